@@ -76,7 +76,9 @@ static void move_deadlines(struct sim_node *node, int first)
 {
     LAB_ASSERT(first > BY_NO_CLOCK);
     for (struct thread *t = node->threads; t; t = t->node_next) {
-        if (t->state == THREAD_WAITING && t->waits_by >= first) {
+        /* One that stalls as it wakes up no longer waits by a clock. */
+        if (t->state == THREAD_WAITING && t->waits_by >= first &&
+            t->queue != &sched.stalled) {
             struct deadline deadline = {t->deadline,
                                         t->waits_by == BY_WALL_CLOCK};
             sched_set_deadline(t, virtual_time(node, local_of(node, deadline)));

@@ -14,7 +14,6 @@
 #include "sim/node_internal.h"
 #include "sim/race/race.h"
 #include "sim/real/mode.h"
-#include "sim/stall.h"
 #include "sim/threads.h"
 
 static const struct sim_event_kind event_boot = {"boot",
@@ -96,7 +95,7 @@ void sim_node_crash(struct sim_node *node)
      * heap last: killing a thread frees what it owns there. */
     node->up = false;
     node->paused = false;
-    stall_crashed(node);
+    node->stalled_by = NULL;
     while (node->threads) {
         struct thread *thread = node->threads;
         if (thread->state != THREAD_ENDED) {

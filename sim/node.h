@@ -57,8 +57,8 @@ bool sim_node_spawn(struct sim_node *node, const char *name, void (*fn)(void *),
 size_t sim_node_leaks(const struct sim_node *node);
 
 /* A scheduling point of a tester's thread that stands for the service of this
- * server. With policy stall it may lie still here, as the server's own threads
- * may at any point. */
+ * server. In a run with stalls it may lie still here, as the server's own
+ * threads may at any point. */
 void sim_node_may_stall(struct sim_node *node);
 
 /* ---- Control, for directed tests ----------------------------------------
@@ -81,6 +81,12 @@ void sim_node_step_clock(struct sim_node *node, int64_t by_ns);
 void sim_node_pause(struct sim_node *node);
 void sim_node_resume(struct sim_node *node);
 bool sim_node_paused(const struct sim_node *node);
+
+/* Turn long stalls on or off, whatever the policy. While they are on, a thread
+ * of each node, or the whole node, lies still for 30 ms to 2 s about every
+ * other second (stall.c). Off also ends those under way. A stall is no pause:
+ * neither ends the other, and sim_node_paused() tells of pauses only. */
+void sim_long_stalls(bool on);
 
 /* Let node draw the same random numbers as other from now on. */
 void sim_node_copy_random(struct sim_node *node, const struct sim_node *other);

@@ -31,8 +31,8 @@ struct sim_node {
     bool paused;
     struct node_clock clock;
     struct node_stop stop;
-    sim_ns stall_next;  /* policy stall: it may not stall before, */
-    uint64_t stall_end; /* and the timer that ends a stall of it; 0: none */
+    const struct thread *stalled_by; /* all others lie still with this one */
+    sim_ns stall_next;               /* it may not stall before */
     uint32_t generation;
     void *heap; /* heap.h; NULL while down */
     struct thread *threads;
@@ -44,6 +44,19 @@ struct sim_node {
     struct random_stream random; /* rand() and kin */
     struct race_node *race;      /* race.h */
 };
+
+/* Does a pause or a stall of its server keep this thread from running? */
+static inline bool node_holds(const struct thread *thread)
+{
+    const struct sim_node *node = thread->node;
+    return node &&
+           (node->paused || (node->stalled_by && node->stalled_by != thread));
+}
+
+/* The answer of node_holds() may have changed: pause the runnable threads that
+ * it holds, and make the others ready. Those that wait are asked for when they
+ * wake up: ready_add(). */
+void node_sort_threads(struct sim_node *node);
 
 /* Wake the caller of sim_node_call(): its function has returned. */
 struct node_call;

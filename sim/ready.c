@@ -85,8 +85,8 @@ static uint64_t ready_key(struct thread *thread)
 void ready_add(struct thread *thread)
 {
     LAB_ASSERT(thread->state != THREAD_READY && thread->queue == NULL);
-    if (thread->node && thread->node->paused) {
-        thread->state = THREAD_PAUSED; /* sim_node_resume() adds it again */
+    if (node_holds(thread)) {
+        thread->state = THREAD_PAUSED; /* until node_sort_threads() */
         return;
     }
     thread->state = THREAD_READY;

@@ -24,6 +24,7 @@
 #include "sim/ready.h"
 #include "sim/real/mode.h"
 #include "sim/sanitizer.h"
+#include "sim/stall.h"
 #include "sim/threads.h"
 #include "sim/timer.h"
 #include "sim/trace.h"
@@ -177,7 +178,7 @@ static void begin(const struct sim_options *options)
         .key = random_key_text(options->seed, "scheduler"),
         .tester_random = {random_key_text(options->seed, "tester rand"), 0},
         .policy = options->policy == SIM_STALL ? SIM_RANDOM : options->policy,
-        .stalls = options->policy == SIM_STALL,
+        .stalls = options->policy == SIM_STALL ? STALLS_SHORT : 0,
         .time_limit = options->time_limit ? options->time_limit : SIM_FOREVER,
         .step_limit = options->step_limit ? options->step_limit : STEP_LIMIT,
         .trace_steps = options->trace_fd > 0 && options->trace_steps,

@@ -120,7 +120,8 @@ struct sched {
     struct sim_queue once_waiting; /* for any pthread_once: they are few */
     struct sim_queue spin_waiting; /* for any spin lock */
     enum sim_policy policy;
-    bool stalls; /* policy stall, whose order is that of random */
+    unsigned stalls;          /* which kinds there are now: stall.h */
+    struct sim_queue stalled; /* threads that lie still */
     sim_ns time_limit;
     uint64_t step_limit;
     bool trace_steps;

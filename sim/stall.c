@@ -7,76 +7,83 @@
  * waits for a page.
  *
  * A stall begins at a step that a hash of seed, thread and number of the step
- * chooses. It lasts up to 10 ms, and then the server has none for 100 ms. Three
- * stalls and the two rests between them take more than 200 ms, whatever part of
- * the first and the last one counts; so in any 200 ms a server lies still for
- * 20 ms at most. The network may hold up each message for longer
- * (labrpc_long_delays()): no Raft that bears it has a reason to fail. */
+ * chooses. A short one lasts up to 10 ms, and then the server has none for 100
+ * ms. Three stalls and the two rests between them take more than 200 ms,
+ * whatever part of the first and the last one counts; so in any 200 ms a server
+ * lies still for 20 ms at most. The network may hold up each message for longer
+ * (labrpc_long_delays()): no Raft that bears it has a reason to fail.
+ *
+ * A long one lasts up to 2 s, longer than an election. It is a fault like a
+ * partition: safety must hold, progress need not. */
 #include "sim/stall.h"
 
 #include "base/assert.h"
 #include "base/random.h"
 #include "sim/node_internal.h"
+#include "sim/real/mode.h"
 
 /* Separates these draws from the scheduler's own. */
 #define STALL_KEY UINT64_C(0x35c9e0f47ab1d826)
 
-#define STALL_MOST (10 * SIM_MS)
-#define STALL_REST (100 * SIM_MS)
-
-/* A server that has rested stalls at one step in so many, and at one start of a
- * pthread: that takes longest on a real machine. One stall in so many is of the
- * whole server. Each duration is as likely as one twice as long, over so many
- * doublings. */
-enum {
-    STALL_STEPS = 16,
-    STALL_STARTS = 4,
-    STALL_WHOLE = 4,
-    STALL_DOUBLINGS = 6,
+struct strength {
+    sim_ns most;    /* duration */
+    sim_ns rest;    /* of the server afterwards: this, up to twice as much */
+    uint64_t steps; /* then it stalls at one step in so many, */
+    uint64_t
+        starts; /* or start of a pthread: on a machine that takes longest */
 };
+static const struct strength short_stall = {10 * SIM_MS, 100 * SIM_MS, 16, 4};
+static const struct strength long_stall = {2 * SIM_SECOND, SIM_SECOND, 128, 32};
+
+/* One stall in so many is of the whole server. Each duration is as likely as
+ * one twice as long, over so many doublings. */
+enum { STALL_WHOLE = 4, STALL_DOUBLINGS = 6 };
 
 static const struct sim_event_kind event_stall = {"stall",
                                                   {"node", "ns", "whole"}};
+static const struct sim_event_kind event_long = {"long stalls", {"on"}};
 
-static sim_ns draw_duration(uint64_t key)
+static sim_ns draw_duration(uint64_t key, sim_ns most)
 {
-    sim_ns most =
-        STALL_MOST >> random_below(random_at(key, 1), STALL_DOUBLINGS);
+    most >>= random_below(random_at(key, 1), STALL_DOUBLINGS);
     return most - random_below(random_at(key, 2), most / 2);
 }
 
-static void end_stall(void *argument)
+/* The thread that begins a stall of the whole server also ends it. */
+static void lie_still(struct sim_node *node, sim_ns duration, bool whole)
 {
-    struct sim_node *node = argument;
-    node->stall_end = 0;
-    sim_node_resume(node);
+    sim_event(&event_stall, (uint64_t)node->index, duration, whole, 0);
+    if (whole) {
+        node->stalled_by = sched.current;
+        node_sort_threads(node);
+    }
+    sched_enqueue(&sched.stalled);
+    sched_wait(sched.now + duration, "the processor");
+    if (whole) {
+        node->stalled_by = NULL;
+        node_sort_threads(node);
+    }
 }
 
 void stall_draw(struct sim_node *node)
 {
     struct thread *me = sched.current;
     LAB_ASSERT(!sched.inside);
-    if (sched.now < node->stall_next) {
+    if (sched.now < node->stall_next || node->stalled_by) {
         return;
     }
+    const struct strength *how =
+        sched.stalls & STALLS_LONG ? &long_stall : &short_stall;
     uint64_t key = random_at(me->path ^ STALL_KEY, me->steps);
     bool starts = me->start && me->steps == 0;
-    if (random_below(key, starts ? STALL_STARTS : STALL_STEPS) != 0) {
+    if (random_below(key, starts ? how->starts : how->steps) != 0) {
         return;
     }
-    sim_ns duration = draw_duration(key);
+    sim_ns duration = draw_duration(key, how->most);
     bool whole = me->node && random_below(random_at(key, 3), STALL_WHOLE) == 0;
-    node->stall_next = sched.now + duration + STALL_REST +
-                       random_below(random_at(key, 4), STALL_REST);
-    sim_event(&event_stall, (uint64_t)node->index, duration, whole, 0);
-    if (whole) {
-        LAB_ASSERT(node->stall_end == 0 && !node->paused);
-        sim_node_pause(node);
-        node->stall_end = sim_after(duration, end_stall, node);
-        sched_pause();
-    } else {
-        sched_wait(sched.now + duration, "the processor");
-    }
+    node->stall_next = sched.now + duration + how->rest +
+                       random_below(random_at(key, 4), how->rest);
+    lie_still(node, duration, whole);
 }
 
 void sim_node_may_stall(struct sim_node *node)
@@ -86,10 +93,14 @@ void sim_node_may_stall(struct sim_node *node)
     }
 }
 
-void stall_crashed(struct sim_node *node)
+void sim_long_stalls(bool on)
 {
-    if (node->stall_end) {
-        sim_cancel(node->stall_end);
-        node->stall_end = 0;
+    real_refuse("stalling servers");
+    sim_event(&event_long, on, 0, 0, 0);
+    if (on) {
+        sched.stalls |= STALLS_LONG;
+    } else {
+        sched.stalls &= ~(unsigned)STALLS_LONG;
+        sim_wake_all(&sched.stalled);
     }
 }

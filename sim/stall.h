@@ -1,9 +1,12 @@
 /* stall.h - threads and servers that lie still while time passes for others.
- * Layer: sim, internal. One OS thread. Public face: sim_node_may_stall(). */
+ * Layer: sim, internal. One OS thread. Public face: node.h. */
 #ifndef SIM_STALL_H
 #define SIM_STALL_H
 
 #include "sim/sched.h"
+
+/* The bits of sched.stalls. Long stalls take the place of short ones. */
+enum { STALLS_SHORT = 1, STALLS_LONG = 2 };
 
 /* The current thread passes a scheduling point on behalf of a server: it may
  * lie still here, or the whole server may. stall_pass() asks whether the run
@@ -18,8 +21,5 @@ static inline void stall_pass(const struct thread *me)
         stall_draw(me->node);
     }
 }
-
-/* The server crashes, which ends a stall. */
-void stall_crashed(struct sim_node *node);
 
 #endif

@@ -14,6 +14,18 @@ static const struct sim_event_kind event_copy_random = {"copy random",
 static const struct sim_event_kind event_stop = {"stop",
                                                  {"node", "point", "nth"}};
 
+void node_sort_threads(struct sim_node *node)
+{
+    for (struct thread *t = node->threads; t; t = t->node_next) {
+        if (t->state == THREAD_READY && node_holds(t)) {
+            ready_remove(t);
+            t->state = THREAD_PAUSED;
+        } else if (t->state == THREAD_PAUSED) {
+            ready_add(t);
+        }
+    }
+}
+
 void sim_node_pause(struct sim_node *node)
 {
     real_refuse("pausing a server");
@@ -22,14 +34,7 @@ void sim_node_pause(struct sim_node *node)
     }
     sim_event(&event_pause, (uint64_t)node->index, 0, 0, 0);
     node->paused = true;
-    /* Ready threads leave the ready queue; those that wait are paused when they
-     * wake up: ready_add(). */
-    for (struct thread *t = node->threads; t; t = t->node_next) {
-        if (t->state == THREAD_READY) {
-            ready_remove(t);
-            t->state = THREAD_PAUSED;
-        }
-    }
+    node_sort_threads(node);
 }
 
 void sim_node_resume(struct sim_node *node)
@@ -41,11 +46,7 @@ void sim_node_resume(struct sim_node *node)
     LAB_ASSERT(node->up); /* a crash ends a pause */
     sim_event(&event_resume, (uint64_t)node->index, 0, 0, 0);
     node->paused = false;
-    for (struct thread *t = node->threads; t; t = t->node_next) {
-        if (t->state == THREAD_PAUSED) {
-            ready_add(t);
-        }
-    }
+    node_sort_threads(node);
 }
 
 bool sim_node_paused(const struct sim_node *node)

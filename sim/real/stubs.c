@@ -54,6 +54,12 @@ void sim_node_may_stall(struct sim_node *node)
     (void)node; /* the system stalls threads by itself */
 }
 
+void sim_long_stalls(bool on)
+{
+    (void)on;
+    real_refuse("stalling servers");
+}
+
 /* The one name that is still interposed: a thread that a server starts must be
  * counted as the server's. */
 int pthread_create(pthread_t *restrict handle,

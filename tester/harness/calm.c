@@ -14,7 +14,7 @@ bool lab_was_calm(const void *context, sim_ns since)
     const struct lab *lab = context;
     sim_ns now = sim_now();
     if (now < lab->last_step + CALM_AFTER || now < since + CALM_AFTER ||
-        lab->flows || lab->partitioned || lab->reordering ||
+        lab->flows || lab->partitioned || lab->reordering || lab->stalling ||
         !labrpc_is_reliable(lab->net)) {
         return false;
     }

@@ -41,6 +41,13 @@ void resume_server(struct cluster *c, int server)
     sim_node_resume(node_of(c, server));
 }
 
+void set_long_stalls(struct cluster *c, bool yes)
+{
+    tell_step("set_long_stalls", -1, ARGS(NUMBER("yes", yes)));
+    c->lab->stalling = yes;
+    sim_long_stalls(yes);
+}
+
 void share_random(struct cluster *c, int server, int other)
 {
     tell_step("share_random", server, ARGS(NUMBER("other", other)));
@@ -82,6 +89,9 @@ uint64_t points_passed(const struct cluster *c, int server,
 
 void control_release(struct lab *lab)
 {
+    if (lab->stalling) {
+        sim_long_stalls(false);
+    }
     for (int i = 0; i < lab->count; i++) {
         if (lab->servers[i].clock_set) {
             sim_node_set_clock(lab->servers[i].node, 1, 1);

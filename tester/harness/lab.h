@@ -59,6 +59,7 @@ struct lab {
     sim_ns last_step;        /* when the test last did something (observe.h) */
     bool partitioned;        /* partition() without connect_all() behind it */
     bool reordering;         /* set_long_reordering() */
+    bool stalling;           /* set_long_stalls() */
     bool not_applicable;     /* the test ends for this reason, */
     bool unknown;            /* or because a check could not decide */
     const char *file;        /* copied into the verdict last */

@@ -163,6 +163,11 @@ static void do_set_long_reordering(const struct making *m)
     set_long_reordering(m->c, m->args[0] != 0);
 }
 
+static void do_set_long_stalls(const struct making *m)
+{
+    set_long_stalls(m->c, m->args[0] != 0);
+}
+
 static void do_set_clock(const struct making *m)
 {
     set_clock(m->c, m->server, (uint32_t)m->args[0], (uint32_t)m->args[1]);
@@ -380,6 +385,7 @@ static const struct call_kind {
     {"partition", false, do_partition, {{"side", ANY}}},
     {"set_reliable", false, do_set_reliable, {{"yes", YES}}},
     {"set_long_reordering", false, do_set_long_reordering, {{"yes", YES}}},
+    {"set_long_stalls", false, do_set_long_stalls, {{"yes", YES}}},
     {"set_clock",
      true,
      do_set_clock,

@@ -95,12 +95,88 @@ START_TEST(a_crash_ends_a_stall)
 }
 END_TEST
 
+/* Notes when it last ran. */
+static void ticks(void *last)
+{
+    for (;;) {
+        *(sim_ns *)last = sim_now();
+        usleep(1000);
+    }
+}
+
+static struct sim_node *ticking_server(sim_ns last[2])
+{
+    struct sim_node *node = sim_node_new("server", 0);
+    sim_node_boot(node);
+    sim_node_spawn(node, "ticks", ticks, &last[0]);
+    sim_node_spawn(node, "ticks", ticks, &last[1]);
+    return node;
+}
+
+/* Setting the clock moves the ends of sleeps; it must not move a stall's. */
+static void stall_for_long(void *unused)
+{
+    (void)unused;
+    sim_ns last[2] = {0, 0};
+    struct sim_node *node = ticking_server(last);
+    sim_long_stalls(true);
+    while (sim_now() < last[0] + SIM_SECOND ||
+           sim_now() < last[1] + SIM_SECOND) {
+        ck_assert_uint_lt(sim_now(), last[0] + 2010 * SIM_MS);
+        ck_assert_uint_lt(sim_now(), 1000 * SIM_SECOND);
+        sim_sleep(10 * SIM_MS);
+    }
+    sim_ns before = last[0];
+    sim_node_set_clock(node, 1, 1);
+    sim_sleep(100 * SIM_US);
+    ck_assert_uint_eq(last[0], before);
+    sim_long_stalls(false);
+    for (int i = 0; i < 200; i++) {
+        sim_sleep(20 * SIM_MS);
+        ck_assert_uint_lt(sim_now(), last[i % 2] + 15 * SIM_MS);
+    }
+    sim_node_free(node);
+}
+
+START_TEST(long_stalls_last_until_they_are_turned_off)
+{
+    for (int policy = SIM_RANDOM; policy <= SIM_STALL; policy++) {
+        sim_ok((uint64_t)policy, (enum sim_policy)policy, stall_for_long, NULL);
+    }
+}
+END_TEST
+
+static void pause_often(void *unused)
+{
+    (void)unused;
+    sim_ns last[2] = {0, 0};
+    struct sim_node *node = ticking_server(last);
+    for (int i = 0; i < 2000; i++) {
+        sim_sleep(3 * SIM_MS);
+        ck_assert(!sim_node_paused(node));
+        sim_node_pause(node);
+        sim_ns since = sim_now();
+        sim_sleep(200 * SIM_MS);
+        ck_assert(last[0] <= since && last[1] <= since);
+        sim_node_resume(node);
+    }
+    sim_node_free(node);
+}
+
+START_TEST(the_end_of_a_stall_ends_no_pause)
+{
+    sim_ok(1, SIM_STALL, pause_often, NULL);
+}
+END_TEST
+
 SUITE(sim_stall)
 {
     Suite *suite = suite_create("sim_stall");
     TCase *tc = tcase_create("stall");
     tcase_add_test(tc, a_server_lies_still_for_a_tenth_of_200_ms_at_most);
     tcase_add_test(tc, a_crash_ends_a_stall);
+    tcase_add_test(tc, long_stalls_last_until_they_are_turned_off);
+    tcase_add_test(tc, the_end_of_a_stall_ends_no_pause);
     suite_add_tcase(suite, tc);
     return suite;
 }

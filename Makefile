@@ -253,6 +253,7 @@ asan: build/asan/plugins/use_after_free.so build/asan/plugins/segfault.so
 build/ucontext/raftlab: $(filter-out build/plain/sim/switch%,$(host_plain)) \
                         build/ucontext/switch.o build/plain/exports.list
 	@echo '  $@'
+	@ln -sf ../plain/raft.so ../plain/kvraft.so $(@D)
 	$(Q)$(link_plain) $(LIBS_plain) $(LIBS)
 
 build/ucontext/switch.o: sim/switch_ucontext.c sim/switch.h build/plain/flags

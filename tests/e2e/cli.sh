@@ -287,7 +287,7 @@ bad exit_at_once exit '_exit|exit'
 bad aborts crash 'abort'
 bad failed_assert crash 'rf->count < BAD_COUNT'
 bad bad_record 'memory error' 'server0/raft_make passes pieces.list with 1 element of 8 bytes where it has no memory'
-bad sleeps_in_make timeout 'raft_make of server 0 was called at 0.000000 s and has not returned by 120.000'
+bad sleeps_in_make timeout 'raft_make of server 0 was called at 0.000000 s and has not returned by 300.000'
 grep -q '^    server 0: starting, ' "$out" &&
     grep -q '^    servers 1, 2, 3, 4, 5, 6: not started, ' "$out"
 fact "servers in raft_make are called starting, others not started" $?
@@ -295,7 +295,7 @@ bad ends_thread misuse 'pthread_exit\(\) ended the thread server0/raft_make'
 bad memory_hog memory 'memory'
 bad closes_all fail 'leader'
 bad chatty fail 'one leader'
-grep -q '^    servers 3, 4, 5, 6: up, connected, not leader, in term 1 when asked at 6\.1[0-9]* s,' "$out"
+grep -q '^    servers 3, 4, 5, 6: up, connected, not leader, in term 1 when asked at 6[01]\.[0-9]* s,' "$out"
 fact "chatty: a server that does not lead is not called a leader" $?
 ! grep -q 'says line' "$out"
 fact "chatty: its output is left out" $?
@@ -385,7 +385,7 @@ shows 0 '^2[0-9]+ tests|^28 tests' list 2
 shows 0 '^7 tests' list 'TestSnapshot*2D'
 shows 0 '^TestBackup2B ' list TestBackup3B
 shows 0 '^TestStrictFigure8 +S ' list
-shows 0 '^10 tests, 0 points' list strict
+shows 0 '^TestStrictLateAppend ' list strict
 shows 0 '^28 passed, 0 failed' test 2
 shows 0 '^pass +TestSpeed3A ' test TestSpeed4A
 shows 0 '^9 tests' list 4B

@@ -46,7 +46,7 @@ expect 1 '^fail ' ./raftlab test TestSnapshotRecover3B TestSnapshotRSM \
 expect 0 '^4 passed, 0 failed' ./raftlab test "${quick[@]}" --impl build/plain/kvraft.so
 expect 0 '^4 passed, 0 failed' ./raftlab test "${quick[@]}" --impl build/plain/raft.so
 expect 0 '^1 passed, 0 failed' ./raftlab test TestBasicAgree2B --impl build/plain/kvraft.so
-expect 1 '(leader completeness|state machine safety|election safety|apply order|every append|a get)' \
+expect 1 'no commit without a majority' \
     ./raftlab test TestPersistPartitionUnreliable3A --seeds 3 \
     --impl build/plain/mutants/raft/02-new-entries-not-saved.so
 

@@ -36,7 +36,7 @@ expect 2 'raftlab: /no/such: No such file' /no/such "$right"
 expect 2 "$right: linearizable" /no/such "$right"
 expect 2 'stdin:1: the input is empty' -
 expect 2 'lincheck needs a file'
-expect 2 "there is no option '--depth'" --depth 3 "$right"
+expect 2 "there is no option '--width'" --width 3 "$right"
 expect 2 "--steps 'many': must be a whole number" --steps many "$right"
 expect 2 "--memory '0': must be a whole number" --memory 0 "$right"
 expect 2 'option --seed does not belong to this command' --seed 1 "$right"

@@ -70,7 +70,7 @@ scenario timed.json '{"do": "cut", "server": 0, "at_ns": 2000000000}' \
     '{"do": "submit", "server": 0, "command": "a", "at_ns": 2000000000}'
 shows 0 '^   1\. at 2\.000000 s: server 0 is cut off from all others$' \
     run "$scratch/timed.json" --verify
-shows 1 ' is committed$' run "$scratch/timed.json" --seeds 10 --impl \
+shows 1 'no commit without a majority' run "$scratch/timed.json" --seeds 10 --impl \
     "$build/mutants/raft/03-commits-one-replica-short.so"
 
 # Between two heartbeats there are 100 ms; a drop reaches 3 ms each way.

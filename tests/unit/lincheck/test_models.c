@@ -244,7 +244,7 @@ enum { MODELS = sizeof(models) / sizeof(models[0]) };
 START_TEST(brute_force_agrees)
 {
     const struct lin_model *model = models[_i];
-    uint64_t seeds = test_seeds(4000), right = 0;
+    uint64_t seeds = 4000, right = 0;
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         struct draws draws = {random_key_text(seed, "models"), 0};
         struct copy copy = {.count = 0};

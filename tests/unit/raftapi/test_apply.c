@@ -244,6 +244,7 @@ static void put_when_closed(void *unused)
     sim_sleep(SIM_SECOND);
     ck_assert_uint_eq(sim_node_threads(node), 0);
     apply_channel_free(ch);
+    sim_node_free(node);
 }
 
 START_TEST(applying_to_a_closed_channel_is_no_busy_wait)

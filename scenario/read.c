@@ -208,10 +208,10 @@ static bool read_range(const struct reader *reader, const struct place *place,
     }
     struct place least = {.in = place, .index = 0};
     struct place most = {.in = place, .index = 1};
-    return read_count(reader, &least, json_array_get(from, 0), 1, COUNT_MAX,
-                      &to[0]) &&
-           read_count(reader, &most, json_array_get(from, 1), to[0], COUNT_MAX,
-                      &to[1]);
+    return read_count(reader, &least, json_array_get(from, 0), 1,
+                      LATENCY_US_MAX, &to[0]) &&
+           read_count(reader, &most, json_array_get(from, 1), to[0],
+                      LATENCY_US_MAX, &to[1]);
 }
 
 /* ---- Steps --------------------------------------------------------------*/

@@ -130,4 +130,7 @@ bool scenario_parse(const char *name, struct bytes text,
  * the stream. */
 void scenario_write(const struct scenario *scenario, FILE *to);
 
+/* The same as a text, to be freed with free(). */
+char *scenario_text(const struct scenario *scenario);
+
 #endif

@@ -64,7 +64,7 @@ const char *const point_words[] = {
     "after send",  "before reply", "after reply",
 };
 
-const char *const policy_words[] = {"random", "fifo", "pct"};
+const char *const policy_words[] = {"random", "fifo", "pct", "stall"};
 
 const char *const message_words[] = {"request", "reply"};
 

@@ -21,12 +21,16 @@ enum key_type {
     KEY_FLAG,    /* bool */
     KEY_TEXT,    /* char *, owned */
     KEY_SEED,    /* uint64_t: digits in a string, as JSON readers round */
-    KEY_RANGE,   /* int[2] */
+    KEY_RANGE,   /* int[2], 1 to LATENCY_US_MAX */
     KEY_OBJECT,  /* a struct with keys of its own */
 };
 
 enum { COUNT_MAX = 1000000 };
 #define TIME_MAX INT64_C(3000000000000)
+
+/* On a slower network a right Raft may lose its leader, or never agree: see
+ * "A stable leader" in docs/oracles.md. */
+enum { LATENCY_US_MAX = 3000 };
 
 struct key {
     const char *name; /* NULL: behind the last one */
@@ -55,7 +59,7 @@ extern const char *const point_words[POINTS];
 extern const char *const message_words[MESSAGES];
 
 /* "random" and so on, by enum sim_policy. */
-enum { POLICIES = 3 };
+enum { POLICIES = 4 };
 extern const char *const policy_words[POLICIES];
 
 #define SCENARIO_FORMAT "raftlab-scenario/1"

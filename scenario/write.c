@@ -150,3 +150,14 @@ void scenario_release(struct scenario *scenario)
     release_texts(file_keys, scenario);
     *scenario = (struct scenario){.count = 0};
 }
+
+char *scenario_text(const struct scenario *scenario)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *stream = open_memstream(&text, &size);
+    LAB_ASSERT(stream);
+    scenario_write(scenario, stream);
+    fclose(stream);
+    return text;
+}

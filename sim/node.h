@@ -61,6 +61,12 @@ size_t sim_node_leaks(const struct sim_node *node);
  * threads may at any point. */
 void sim_node_may_stall(struct sim_node *node);
 
+/* Call observer when a stall begins, on the thread that is to lie still and
+ * outside of sim_enter(). whole: all threads of the server do. It must not
+ * wait. Set it before the run. */
+typedef void (*sim_stall_observer)(int server, uint64_t ns, bool whole);
+void sim_observe_stalls(sim_stall_observer observer);
+
 /* ---- Control, for directed tests ----------------------------------------
  * Each call that changes something is an event in the trace. */
 

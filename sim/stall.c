@@ -43,6 +43,13 @@ static const struct sim_event_kind event_stall = {"stall",
                                                   {"node", "ns", "whole"}};
 static const struct sim_event_kind event_long = {"long stalls", {"on"}};
 
+static sim_stall_observer stall_observer;
+
+void sim_observe_stalls(sim_stall_observer observer)
+{
+    stall_observer = observer;
+}
+
 static sim_ns draw_duration(uint64_t key, sim_ns most)
 {
     most >>= random_below(random_at(key, 1), STALL_DOUBLINGS);
@@ -53,6 +60,9 @@ static sim_ns draw_duration(uint64_t key, sim_ns most)
 static void lie_still(struct sim_node *node, sim_ns duration, bool whole)
 {
     sim_event(&event_stall, (uint64_t)node->index, duration, whole, 0);
+    if (stall_observer) {
+        stall_observer(node->index, duration, whole);
+    }
     if (whole) {
         node->stalled_by = sched.current;
         node_sort_threads(node);

@@ -49,6 +49,11 @@ void sim_node_step_clock(struct sim_node *node, int64_t by)
     real_refuse("setting a server's clock");
 }
 
+void sim_observe_stalls(sim_stall_observer observer)
+{
+    (void)observer;
+}
+
 void sim_node_may_stall(struct sim_node *node)
 {
     (void)node; /* the system stalls threads by itself */

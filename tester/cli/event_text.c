@@ -375,6 +375,7 @@ const char *event_topic(const struct event *event)
     case EVENT_THREAD:
     case EVENT_END:
         return NULL;
+    case EVENT_STALL:
     case EVENT_FAIL:
         return "faults";
     case EVENT_CALL:
@@ -452,6 +453,11 @@ int event_describe(const struct event *event, char *text, size_t size)
         break;
     case EVENT_LOG:
         add(&to, "%s", event->log.text);
+        break;
+    case EVENT_STALL:
+        add(&to, "%s lies still for %.3f ms",
+            event->stall.whole ? "the server" : "a thread",
+            (double)event->stall.ns / SIM_MS);
         break;
     case EVENT_FAIL:
         add(&to, "the test fails: %s: %s", event->fail.rule,

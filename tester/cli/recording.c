@@ -4,9 +4,11 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "scenario/scenario.h"
 #include "tester/cli/policy.h"
 #include "tester/tape/json.h"
 #include "tester/tape/write.h"
@@ -71,6 +73,8 @@ void recording_end(struct recording *recording, const struct runner_job *job,
         .race = job->run.race,
         .impl = text_of(slash ? slash + 1 : impl),
         .servers = job->test->servers,
+        .scenario =
+            job->test->scenario ? scenario_text(job->test->scenario) : NULL,
         .verdict = text_of(verdict_text(verdict->kind)),
         .rule = text_of(verdict->rule),
         .what = text_of(verdict->what),
@@ -88,6 +92,7 @@ void recording_end(struct recording *recording, const struct runner_job *job,
         !head_write(recording->events, &head)) {
         recording->error = errno;
     }
+    free(head.scenario);
 }
 
 /* Write the tape as JSON. */

@@ -7,6 +7,7 @@
 
 #include "tester/cli/policy.h"
 #include "tester/labs/registry.h"
+#include "tester/play/scenario_test.h"
 #include "tester/tape/script.h"
 
 bool taped_is(const char *name)
@@ -32,11 +33,25 @@ static bool refuse(const char *path, const char *what, const char *name)
     return false;
 }
 
+/* The file of a scenario may have changed since, or be gone. */
+static const struct lab_test *test_of(const struct tape_head *head)
+{
+    struct scenario scenario;
+    char error[SCENARIO_ERROR_BYTES];
+    if (!head->scenario || head->scenario[0] == '\0') {
+        return lab_test_find(head->test);
+    }
+    return scenario_parse(head->test, bytes_of_text(head->scenario), &scenario,
+                          error)
+               ? scenario_test(head->test, head->test, &scenario)
+               : NULL;
+}
+
 /* Run it as it was run then. */
 static bool take_head(const char *path, const struct tape_head *head,
                       struct options *options, struct taped *taped)
 {
-    const struct lab_test *test = lab_test_find(head->test);
+    const struct lab_test *test = test_of(head);
     if (!test || test->servers != head->servers) {
         return refuse(path, "a test", head->test);
     }

@@ -28,10 +28,19 @@ struct marker {
     size_t count, room;
 };
 
+/* A message that is still to be lost. */
+struct loss {
+    int from, to;
+    enum flow_kind kinds;
+    sim_ns earliest, latest;
+};
+
 struct flows {
     struct lab *lab;
     struct marker markers[MARKERS_MAX];
     size_t marker_count;
+    struct loss *losses;
+    size_t loss_count;
 };
 
 static const struct marker *find_marker(const struct cluster *c, uint64_t value)
@@ -107,6 +116,9 @@ void watch_command(struct cluster *c, uint64_t value)
     struct flows *flows = c->lab->flows;
     LAB_ASSERT(flows);
     LAB_ASSERT(flows->marker_count < MARKERS_MAX);
+    if (flows->marker_count == 0) {
+        observe(watch, flows); /* not earlier: a listener slows each event */
+    }
     flows->markers[flows->marker_count++] = (struct marker){.value = value};
 }
 
@@ -146,7 +158,6 @@ void control_flows(struct cluster *c)
     lab->flows = flows;
     tell_step("control_flows", -1, NO_ARGS);
     flow_control(lab->net, lab->count);
-    observe(watch, flows);
 }
 
 static const char *const kinds_text[] = {"none", "requests", "replies", "both"};
@@ -261,6 +272,39 @@ void decide_messages(struct cluster *c, flow_decider decide, void *context)
 {
     tell_step("decide_messages", -1, ARGS(NUMBER("yes", decide != NULL)));
     flow_decide(c->lab->net, decide, context);
+}
+
+static enum flow_fate lose(void *context, const struct flow_message *message,
+                           enum flow_fate fate)
+{
+    struct flows *flows = context;
+    enum flow_kind kind = message->is_reply ? FLOW_REPLIES : FLOW_REQUESTS;
+    for (size_t i = 0; i < flows->loss_count; i++) {
+        struct loss *loss = &flows->losses[i];
+        if (loss->from == message->from && loss->to == message->to &&
+            (loss->kinds & kind) && sim_now() >= loss->earliest &&
+            sim_now() <= loss->latest) {
+            loss->kinds = 0; /* only this one */
+            return FLOW_DROP;
+        }
+    }
+    return fate;
+}
+
+void lose_message(struct cluster *c, int from, int to, enum flow_kind kinds,
+                  sim_ns earliest, sim_ns latest)
+{
+    struct flows *flows = c->lab->flows;
+    LAB_ASSERT(flows);
+    tell_step("lose_message", from,
+              ARGS(NUMBER("to", to), WORD("kinds", kinds, kinds_text[kinds]),
+                   NUMBER("earliest_ns", earliest),
+                   NUMBER("latest_ns", latest)));
+    flows->losses = lab_xrealloc(flows->losses, (flows->loss_count + 1) *
+                                                    sizeof(flows->losses[0]));
+    flows->losses[flows->loss_count++] =
+        (struct loss){from, to, kinds, earliest, latest};
+    flow_decide(c->lab->net, lose, flows);
 }
 
 static enum flow_fate pass(void *context, const struct flow_message *message,

@@ -52,6 +52,11 @@ void set_capacity(struct cluster *c, int from, int to, uint64_t bytes_per_s);
  * fate of its flow holds again. */
 void decide_messages(struct cluster *c, flow_decider decide, void *context);
 
+/* Lose the first message of a flow that arrives between two times of the run.
+ * Replaces the function of decide_messages(). */
+void lose_message(struct cluster *c, int from, int to, enum flow_kind kinds,
+                  sim_ns earliest, sim_ns latest);
+
 /* ---- Markers ------------------------------------------------------------*/
 
 enum { MARKERS_MAX = 8 };

@@ -60,6 +60,12 @@ static void show_save(const struct persister_event *save)
         .kind = EVENT_SAVE, .server = save->server, .save = save});
 }
 
+static void show_stall(int server, sim_ns duration, bool whole)
+{
+    tell_outside((struct event){
+        .kind = EVENT_STALL, .server = server, .stall = {duration, whole}});
+}
+
 void observe(listener hear, void *context)
 {
     LAB_ASSERT(observe_listeners < LISTENERS_MAX);
@@ -68,6 +74,7 @@ void observe(listener hear, void *context)
     observe_listeners++;
     labrpc_observe(show_rpc);
     persister_observe(show_save);
+    sim_observe_stalls(show_stall);
 }
 
 /* ---- What the harness tells ----------------------------------------------*/

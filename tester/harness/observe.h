@@ -27,6 +27,7 @@ enum event_kind {
     EVENT_APPLY,  /* a message on an apply channel */
     EVENT_STATE,  /* lab_state() */
     EVENT_LOG,    /* lab_log(), of the topics selected */
+    EVENT_STALL,  /* by the policy, a thread or a server lies still */
     EVENT_FAIL,   /* a check of the test or a rule of the oracle fails */
     EVENT_END,    /* the run is over; perhaps in a signal handler */
 };
@@ -89,6 +90,10 @@ struct event {
         struct {
             const char *topic, *text;
         } log;
+        struct {
+            sim_ns ns;
+            bool whole; /* the server; else one thread */
+        } stall;
         struct {
             const char *rule, *sentence;
             uint64_t hash; /* sim_hash() then */

@@ -239,14 +239,19 @@ void cluster_restart(struct cluster *c, int index)
 
 bool cluster_snapshot(struct cluster *c, int index)
 {
+    return cluster_snapshot_to(c, index, UINT64_MAX);
+}
+
+bool cluster_snapshot_to(struct cluster *c, int index, uint64_t most)
+{
     struct server *server = lab_server(c->lab, index);
     uint64_t applied = oracle_applied(c->lab->oracle, index);
-    if (!server->raft || applied == 0) {
+    uint64_t last = applied < most ? applied : most;
+    if (!server->raft || last == 0) {
         return false;
     }
-    struct bytes snapshot =
-        oracle_make_snapshot(c->lab->oracle, index, applied);
-    server_snapshot(server, applied, snapshot);
+    struct bytes snapshot = oracle_make_snapshot(c->lab->oracle, index, last);
+    server_snapshot(server, last, snapshot);
     bytes_free(&snapshot);
     return true;
 }
@@ -323,6 +328,13 @@ void set_long_reordering(struct cluster *c, bool yes)
     tell_step("set_long_reordering", -1, ARGS(NUMBER("yes", yes)));
     labrpc_long_reordering(c->lab->net, yes);
     c->lab->reordering = yes;
+}
+
+void set_latency(struct cluster *c, sim_ns least, sim_ns spread)
+{
+    tell_step("set_latency", -1,
+              ARGS(NUMBER("least_ns", least), NUMBER("spread_ns", spread)));
+    labrpc_latency(c->lab->net, least, least + spread);
 }
 
 uint64_t rpc_count(const struct cluster *c)

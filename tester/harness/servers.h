@@ -41,6 +41,9 @@ void cluster_disconnect(struct cluster *c, int server);
  */
 bool cluster_snapshot(struct cluster *c, int server);
 
+/* The same, but of no more than the first `most` entries. */
+bool cluster_snapshot_to(struct cluster *c, int server, uint64_t most);
+
 int server_count(const struct cluster *c);
 bool is_running(const struct cluster *c, int server);
 bool is_connected(const struct cluster *c, int server);
@@ -49,6 +52,9 @@ bool is_connected(const struct cluster *c, int server);
  * replies so that they overtake each other (docs/labs.md §1.3). */
 void set_reliable(struct cluster *c, bool yes);
 void set_long_reordering(struct cluster *c, bool yes);
+
+/* From now on a message takes from least to least + spread. */
+void set_latency(struct cluster *c, sim_ns least, sim_ns spread);
 
 /* Requests that reached the servers that run now. */
 uint64_t rpc_count(const struct cluster *c);

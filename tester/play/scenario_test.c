@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "tester/harness/lab.h"
+#include "tester/harness/servers.h"
 #include "tester/harness/test_thread.h"
 #include "tester/play/play.h"
 #include "tester/play/steer.h"
@@ -55,8 +56,8 @@ static void play(struct cluster *c)
                            "clocks of real threads cannot be stopped");
     }
     if (latency_us[0] > 0) {
-        labrpc_latency(c->lab->net, (sim_ns)latency_us[0] * SIM_US,
-                       (sim_ns)latency_us[1] * SIM_US);
+        set_latency(c, (sim_ns)latency_us[0] * SIM_US,
+                    (sim_ns)(latency_us[1] - latency_us[0]) * SIM_US);
     }
     if (scenario->steps[0].at_ns > 0) {
         play_times(c, scenario);

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "tester/harness/cluster.h"
+#include "tester/harness/control.h"
 #include "tester/harness/flows.h"
 #include "tester/harness/lab.h"
 #include "tester/play/play.h"
@@ -14,54 +15,29 @@ static const sim_ns after_last = 7 * SIM_SECOND;
 
 /* A message that is to be lost arrives about at its time: a step that was left
  * out, or added, moves it a little. */
-static const int64_t tolerance_ns = 3000000;
-
-/* The steps that lose a message, and which of them have. */
-static struct {
-    const struct scenario *scenario;
-    bool done[SCENARIO_STEPS_MAX];
-} drops;
-
-static bool matches(const struct scenario_step *step,
-                    const struct flow_message *message)
-{
-    int64_t early = step->at_ns - (int64_t)sim_now();
-    return step->kind == DO_DROP && step->from == message->from &&
-           step->to == message->to &&
-           (step->message == A_REPLY) == message->is_reply &&
-           early <= tolerance_ns && early >= -tolerance_ns;
-}
-
-static enum flow_fate lose(void *context, const struct flow_message *message,
-                           enum flow_fate fate)
-{
-    (void)context;
-    for (size_t i = 0; i < drops.scenario->count; i++) {
-        if (!drops.done[i] && matches(&drops.scenario->steps[i], message)) {
-            drops.done[i] = true;
-            return FLOW_DROP;
-        }
-    }
-    return fate;
-}
+static const sim_ns tolerance = 3 * SIM_MS;
 
 void timed_begin(struct cluster *c, const struct scenario *scenario)
 {
-    bool any = false;
     for (size_t i = 0; i < scenario->count; i++) {
-        any |= scenario->steps[i].kind == DO_DROP;
-    }
-    if (any) {
-        drops.scenario = scenario;
-        control_flows(c);
-        decide_messages(c, lose, NULL);
+        const struct scenario_step *step = &scenario->steps[i];
+        sim_ns at = (sim_ns)step->at_ns;
+        if (step->kind != DO_DROP) {
+            continue;
+        }
+        if (!c->lab->flows) {
+            control_flows(c);
+        }
+        lose_message(c, step->from, step->to,
+                     step->message == A_REPLY ? FLOW_REPLIES : FLOW_REQUESTS,
+                     at > tolerance ? at - tolerance : 0, at + tolerance);
     }
 }
 
 void timed_wait(const struct scenario_step *step)
 {
     if ((sim_ns)step->at_ns > sim_now()) {
-        sim_sleep((sim_ns)step->at_ns - sim_now());
+        sleep_ns((sim_ns)step->at_ns - sim_now());
     }
 }
 
@@ -69,7 +45,10 @@ void timed_step(struct cluster *c, const struct scenario_step *step)
 {
     switch (step->kind) {
     case DO_SUBMIT:
-        cluster_submit(c, step->server, play_value(c, step->command));
+        /* A server that lies still would hold up the steps behind. */
+        if (!sim_node_paused(c->lab->servers[step->server].node)) {
+            cluster_submit(c, step->server, play_value(c, step->command));
+        }
         break;
     case DO_CRASH:
         cluster_crash(c, step->server);
@@ -83,8 +62,14 @@ void timed_step(struct cluster *c, const struct scenario_step *step)
     case DO_CONNECT:
         cluster_connect(c, step->server);
         break;
+    case DO_STALL:
+        pause_server(c, step->server);
+        break;
+    case DO_RESUME:
+        resume_server(c, step->server);
+        break;
     case DO_DROP:
-        break; /* lose() */
+        break; /* timed_begin() */
     default:
         LAB_BUG("a step of kind %d has a time", (int)step->kind);
     }
@@ -92,5 +77,5 @@ void timed_step(struct cluster *c, const struct scenario_step *step)
 
 void timed_end(void)
 {
-    sim_sleep(after_last);
+    sleep_ns(after_last);
 }

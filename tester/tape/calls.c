@@ -100,13 +100,9 @@ static bool can_call(const struct making *m)
            !(m->state->ending & SERVER(m->server));
 }
 
-/* A test cuts the server off before, so that no message arrives when it has
- * ended; else this is a crash. */
 static void do_shut_down(const struct making *m)
 {
-    if (is_connected(m->c, m->server)) {
-        do_crash(m);
-    } else if (can_call(m) && m->state->calling[m->server] == 0) {
+    if (can_call(m) && m->state->calling[m->server] == 0) {
         m->state->ending |= SERVER(m->server);
         cluster_shut_down(m->c, m->server);
     }
@@ -168,6 +164,11 @@ static void do_set_long_stalls(const struct making *m)
     set_long_stalls(m->c, m->args[0] != 0);
 }
 
+static void do_set_latency(const struct making *m)
+{
+    set_latency(m->c, (sim_ns)m->args[0], (sim_ns)m->args[1]);
+}
+
 static void do_set_clock(const struct making *m)
 {
     set_clock(m->c, m->server, (uint32_t)m->args[0], (uint32_t)m->args[1]);
@@ -213,6 +214,15 @@ static void do_set_flow(const struct making *m)
     if (m->c->lab->flows) {
         set_flow(m->c, m->server, (int)m->args[0], (enum flow_kind)m->args[1],
                  (enum flow_fate)m->args[2]);
+    }
+}
+
+static void do_lose_message(const struct making *m)
+{
+    if (m->c->lab->flows) {
+        lose_message(m->c, m->server, (int)m->args[0],
+                     (enum flow_kind)m->args[1], (sim_ns)m->args[2],
+                     (sim_ns)m->args[3]);
     }
 }
 
@@ -266,7 +276,7 @@ static void do_snapshot(const struct making *m)
     const struct lab_test *test = m->c->lab->test;
     if (can_call(m) && test->snapshots && !test->service) {
         m->state->calling[m->server]++;
-        cluster_snapshot(m->c, m->server);
+        cluster_snapshot_to(m->c, m->server, (uint64_t)m->args[1]);
         m->state->calling[m->server]--;
     }
 }
@@ -386,6 +396,10 @@ static const struct call_kind {
     {"set_reliable", false, do_set_reliable, {{"yes", YES}}},
     {"set_long_reordering", false, do_set_long_reordering, {{"yes", YES}}},
     {"set_long_stalls", false, do_set_long_stalls, {{"yes", YES}}},
+    {"set_latency",
+     false,
+     do_set_latency,
+     {{"least_ns", 1, SIM_SECOND}, {"spread_ns", 0, SIM_SECOND}}},
     {"set_clock",
      true,
      do_set_clock,
@@ -405,6 +419,13 @@ static const struct call_kind {
      {{"to", SERVERS},
       {"kinds", FLOW_REQUESTS, FLOW_BOTH},
       {"fate", FLOW_PASS, FLOW_DUPLICATE}}},
+    {"lose_message",
+     true,
+     do_lose_message,
+     {{"to", SERVERS},
+      {"kinds", FLOW_REQUESTS, FLOW_BOTH},
+      {"earliest_ns", ANY},
+      {"latest_ns", ANY}}},
     {"release", false, do_release, {{"message", ANY}}},
     {"deliver", false, do_deliver, {{"message", ANY}}},
     {"discard", false, do_discard, {{"message", ANY}}},
@@ -493,6 +514,7 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
     }
     if (is_call) {
         call->args[0] = event->call.client;
+        call->args[1] = (int64_t)event->call.index;
         call->key = copy(event->call.key);
         call->value = copy(event->call.value);
     }
@@ -508,7 +530,9 @@ void call_make(struct cluster *c, struct call_state *state,
 
 void call_end(struct cluster *c, struct call_state *state)
 {
-    for (size_t i = 0; i < state->helper_count; i++) {
+    /* The threads of a scenario are clerks, which may never get an answer. */
+    size_t awaited = c->lab->test->scenario ? 0 : state->helper_count;
+    for (size_t i = 0; i < awaited; i++) {
         do_join(
             &(struct making){c, state, -1, (int64_t[]){(int64_t)i}, {0}, {0}});
     }

@@ -7,13 +7,21 @@
 
 #include "base/assert.h"
 
-/* Places of similar bytes: snapshots, what each clerk gets and puts, what each
- * host sends and gets. */
+/* Places of similar bytes: snapshots, what each clerk gets and puts, what
+ * goes between two hosts. */
 enum { SNAPSHOTS, OF_CLERKS, OF_HOSTS = 128, PLACES = 127 };
 
-static unsigned place_of(unsigned group, int number)
+static unsigned place_of(unsigned group, unsigned number)
 {
-    return group + (unsigned)number % PLACES;
+    return group + number % PLACES;
+}
+
+/* A leader sends each follower other entries, and the same ones again. What a
+ * server saves counts as sent to itself. */
+static unsigned place_between(int from, int to)
+{
+    enum { APART = 11 }; /* so many hosts share no place */
+    return place_of(OF_HOSTS, (unsigned)from * APART + (unsigned)to);
 }
 
 /* sim_thread_id(): a place in a table, and its life. */
@@ -55,7 +63,7 @@ static void code_call(struct coder *coder, struct event_call *call)
     code_bytes(coder, &call->key, SNAPSHOTS);
     code_bytes(coder, &call->value,
                call->client < 0 ? SNAPSHOTS
-                                : place_of(OF_CLERKS, call->client));
+                                : place_of(OF_CLERKS, (unsigned)call->client));
 }
 
 /* The text of a record type, which is made once for each type. */
@@ -107,7 +115,7 @@ static void code_rpc(struct coder *coder, struct labrpc_event *rpc)
     code_int(coder, &rpc->to);
     code_name(coder, &rpc->method);
     code_type(coder, &rpc->type);
-    code_bytes(coder, &rpc->content, place_of(OF_HOSTS, rpc->from));
+    code_bytes(coder, &rpc->content, place_between(rpc->from, rpc->to));
 }
 
 /* The state continues that of the server's save before, from byte `same` on. On
@@ -126,7 +134,7 @@ static void code_save(struct coder *coder, int server,
         new = (struct bytes){save->state.data + same, save->state.size - same};
     }
     code_u64(coder, &same);
-    code_bytes(coder, &new, place_of(OF_HOSTS, server));
+    code_bytes(coder, &new, place_between(server, server));
     if (coder->reads) {
         if (same > saved->size) {
             refuse(coder, "has a save that continues none");
@@ -236,6 +244,10 @@ static void code_content(struct coder *coder, struct event *event)
         break;
     case EVENT_LOG:
         code_line(coder, &event->log.topic, &event->log.text);
+        break;
+    case EVENT_STALL:
+        code_u64(coder, &event->stall.ns);
+        event->stall.whole = code_choice(coder, event->stall.whole, 2) != 0;
         break;
     case EVENT_FAIL:
         code_thread(coder, &event->thread);

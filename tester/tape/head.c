@@ -7,7 +7,7 @@
 
 #include "base/assert.h"
 
-/* Texts of a verdict are smaller. */
+/* A verdict and a scenario are smaller. */
 enum { HEAD_MAX = 1 << 20, SIZE_BYTES = 4 };
 enum { TAIL_BYTES = SIZE_BYTES + sizeof(TAPE_ENDS) - 1 };
 

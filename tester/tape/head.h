@@ -8,7 +8,7 @@
 
 #include "base/record.h"
 
-#define TAPE_BEGINS "raftlab tape 1\n" /* the 1 is the version */
+#define TAPE_BEGINS "raftlab tape 2\n" /* the 2 is the version */
 #define TAPE_ENDS   "tape end"
 
 /* Later versions may add fields at the end: older readers skip them. Empty
@@ -16,6 +16,8 @@
 RECORD(tape_head,
        /* How to run it again: */
        TEXT(test) U64(seed) TEXT(policy) INT(time_limit_s) BOOL(race)
+       /* Of a test that is a scenario: its file. */
+       TEXT(scenario)
        /* What ran: the plug-in without its folder. */
        TEXT(impl) INT(servers)
        /* The verdict, as in a report: */

@@ -21,6 +21,7 @@ RECORD(apply_line, U64(t) TEXT(kind) INT(server) TEXT(what) BOOL(is_snapshot)
 RECORD(state_line, U64(t) TEXT(kind) INT(server) TEXT(role) U64(term)
                        U64(commit_index) U64(last_index));
 RECORD(text_line, U64(t) TEXT(kind) INT(server) TEXT(topic) TEXT(text));
+RECORD(stall_line, U64(t) TEXT(kind) INT(server) U64(ns) BOOL(whole));
 RECORD(end_line, U64(t) TEXT(kind));
 
 /* Records own their texts, but these are only read. */
@@ -153,6 +154,13 @@ static char *print_text(const struct event *event, const char *kind,
     return record_print(&record_text_line, &line);
 }
 
+static char *print_stall(const struct event *event)
+{
+    struct stall_line line = {event->at, text_of("stall"), event->server,
+                              event->stall.ns, event->stall.whole};
+    return record_print(&record_stall_line, &line);
+}
+
 char *json_event(const struct event *event)
 {
     switch (event->kind) {
@@ -174,6 +182,8 @@ char *json_event(const struct event *event)
         return print_state(event);
     case EVENT_LOG:
         return print_text(event, "log", event->log.topic, event->log.text);
+    case EVENT_STALL:
+        return print_stall(event);
     case EVENT_FAIL:
         return print_text(event, "fail", event->fail.rule,
                           event->fail.sentence);

@@ -99,6 +99,9 @@ fact "a wrong file leads to one line" $?
 scenario comma.json "$elect $crash"
 shows 2 '/comma.json:2: .*: is a comma missing, or one too many\?$' \
     run "$scratch/comma.json"
+sed 's/"steps"/"network": {"latency_us": [1, 999999]}, &/' $figure8 \
+    >"$scratch/slow.json"
+shows 2 'network.latency_us\[1\]: .* to 3000' run "$scratch/slow.json"
 head -c 150 $figure8 >"$scratch/half.json"
 shows 2 '/half.json:5: the file ends too early' test "$scratch/half.json"
 

@@ -66,10 +66,39 @@ else
     repeats TestUnreliableChurn2C 1 raft.so
     repeats TestSnapshotInstallUnCrash2D 1 raftcore.so
     repeats TestPersistPartitionUnreliable3A 1 kvraft.so
-    repeats TestShutdownRSM 1 kvraft.so
+    repeats TestRestartSubmitRSM 1 kvraft.so
+    repeats TestStrictOldSnapshot 1 raft.so
+    repeats examples/what-if.json 1 raft.so
     repeats TestStrictSnapshotOverCrash 1 raft.so
     repeats TestFailNoAgree2B 1 mutants/raft/03-commits-one-replica-short.so
 fi
+
+cat >"$scratch/timed.json" <<T
+{"format": "raftlab-scenario/1", "title": "t", "servers": 2, "policy": "stall",
+ "network": {"latency_us": [100, 900]}, "steps": [
+$(for ms in $(seq 1000 6 1100); do
+    for message in request reply; do
+        echo "{\"do\": \"drop\", \"message\": \"$message\", \"from\": 0,
+            \"to\": 1, \"at_ns\": ${ms}000000},"
+    done
+done)
+ {"do": "stall", "server": 0, "at_ns": 2000000000},
+ {"do": "submit", "server": 0, "command": "a", "at_ns": 2100000000},
+ {"do": "resume", "server": 0, "at_ns": 3000000000}]}
+T
+repeats "$scratch/timed.json" 1 raft.so --policy stall
+run view "$tape"
+grep -q '"why":"dropped"' "$out" && grep -q '"kind":"stall"' "$out"
+fact "lost messages and stalls are on the tape" $?
+
+echo '{"format": "raftlab-scenario/1", "title": "t", "servers": 3,
+ "steps": [{"do": "get", "server": 0}]}' >"$scratch/unanswered.json"
+repeats "$scratch/unanswered.json" 1 kvraft.so
+
+# Leaders that are cut off send long lists of entries again and again.
+run test TestReliableChurn2C --seed 7 --tape "$tape"
+[ $status = 0 ] && [ "$(wc -c <"$tape")" -lt 5000000 ]
+fact "the tape of a test of Raft has less than 5 MB" $?
 
 # ---- Other runs --------------------------------------------------------------
 

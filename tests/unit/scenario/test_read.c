@@ -40,7 +40,7 @@ static const struct {
      "f:4: steps[1].do: must be one of: \"elect\", \"stand\", \"lead\", "
      "\"submit\", \"release\", \"crash\", \"crash_at\", \"restart\", "
      "\"snapshot\", \"append\", \"get\", \"agree\", \"cut\", \"connect\", "
-     "\"drop\""},
+     "\"drop\", \"stall\", \"resume\""},
     {STEPS("{\"do\": \"crash\"}"),
      "f:3: steps[0]: the key \"server\" is missing"},
     {STEPS("{\"do\": \"crash\",\n\"server\": 3}"),

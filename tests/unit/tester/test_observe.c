@@ -32,6 +32,7 @@ static const char *word_of(const struct event *event)
         return "state";
     case EVENT_LOG:
         return "log";
+    case EVENT_STALL:
     case EVENT_FAIL:
         return "fail";
     case EVENT_END:

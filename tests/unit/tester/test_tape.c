@@ -135,12 +135,12 @@ START_TEST(what_is_no_tape_gets_one_message)
     } files[] = {
         {"", "it is no tape"},
         {"{\"steps\": []}", "it is no tape"},
-        {"raftlab tape 2\n", "it is a tape of another version of raftlab"},
-        {"raftlab tape 1\n",
+        {"raftlab tape 9\n", "it is a tape of another version of raftlab"},
+        {"raftlab tape 2\n",
          "it is cut off: a tape ends with the verdict on its run"},
-        {"raftlab tape 1\n\x80\xff\xff\x7ftape end",
+        {"raftlab tape 2\n\x80\xff\xff\x7ftape end",
          "it is cut off: a tape ends with the verdict on its run"},
-        {"raftlab tape 1\nx\x01\x01\x01\x01tape end",
+        {"raftlab tape 2\nx\x01\x01\x01\x01tape end",
          "it is cut off: a tape ends with the verdict on its run"},
     };
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {

@@ -105,6 +105,11 @@ struct sim_plugin *sim_plugin_open(const char *path, const char *const *wanted,
         sim_plugin_free(plugin);
         return NULL;
     }
+    /* Check the bytes that will be mapped: parts of a file can overlap, so
+     * disarming it may change any of them. */
+    if (elf_open(&elf, plugin->file, plugin->size, &reason)) {
+        plugin->constructors = dynamic_disarm(&elf, plugin->file);
+    }
     if (!elf_open(&elf, plugin->file, plugin->size, &reason) ||
         (reason = dynamic_refusal(&elf)) != NULL) {
         plugin_say(&message, "%s: %s", path, reason);
@@ -115,7 +120,6 @@ struct sim_plugin *sim_plugin_open(const char *path, const char *const *wanted,
         sim_plugin_free(plugin);
         return NULL;
     }
-    plugin->constructors = dynamic_disarm(&elf, plugin->file);
     plugin->instrumented = plugin_imports(&elf, "__tsan_init");
     return plugin;
 }

@@ -241,7 +241,6 @@ static struct sim_image *map_image(struct sim_plugin *plugin)
     image->handle = handle;
     image->map = map;
     find_ranges(image, plugin, map->l_addr);
-    LAB_ASSERT(image->range_count > 0); /* the linker writes into every image */
     return image;
 }
 

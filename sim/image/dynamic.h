@@ -8,8 +8,9 @@
 #include "sim/image/elf.h"
 
 /* Can the linker map this file without running code of it, and without writing
- * anywhere but into its writable segments? The file has passed elf_open(). NULL
- * if so; else a reason that completes "the file ...". */
+ * anywhere but into its writable segments? The file has passed
+ * dynamic_disarm(), then elf_open(). NULL if so; else a reason that completes
+ * "the file ...". */
 const char *dynamic_refusal(const struct elf_file *elf);
 
 /* The code that the linker would run after mapping, as addresses in the file: a

@@ -356,6 +356,74 @@ START_TEST(segments_and_sections_must_agree)
 }
 END_TEST
 
+static ElfW(Dyn) * entry_of(uint8_t *bytes, int64_t tag)
+{
+    ElfW(Dyn) *entry = (void *)(bytes + header_of(bytes, PT_DYNAMIC)->p_offset);
+    for (; entry->d_tag != tag; entry++) {
+        ck_assert_int_ne(entry->d_tag, DT_NULL);
+    }
+    return entry;
+}
+
+/* Tables lie in the first segment, where addresses are offsets. */
+static void *table_of(uint8_t *bytes, int64_t tag)
+{
+    return bytes + entry_of(bytes, tag)->d_un.d_ptr;
+}
+
+enum trick {
+    CUT_RELOCATION,
+    UNLISTED_SYMBOL,
+    UNLISTED_BUCKET,
+    UNLISTED_LIBRARY,
+    WRITABLE_TABLES,
+    REWRITTEN_ENTRY,
+    WRITABLE_CODE,
+    TRICKS,
+};
+
+/* Return what the refusal says. */
+static const char *play_trick(uint8_t *bytes, enum trick trick)
+{
+    enum { FAR = 1 << 20 };
+    ElfW(Rela) *relocation = table_of(bytes, DT_RELA);
+    uint32_t *hash = table_of(bytes, DT_GNU_HASH);
+    switch (trick) {
+    case CUT_RELOCATION:
+        entry_of(bytes, DT_RELASZ)->d_un.d_val--;
+        return "is damaged";
+    case UNLISTED_SYMBOL:
+        relocation->r_info = ELF64_R_INFO(FAR, R_X86_64_64);
+        return "is damaged";
+    case UNLISTED_BUCKET:
+        hash[4 + 2 * hash[2]] = FAR;
+        return "is damaged";
+    case UNLISTED_LIBRARY:
+        entry_of(bytes, DT_NEEDED)->d_un.d_val = FAR;
+        return "is damaged";
+    case WRITABLE_TABLES:
+        header_of(bytes, PT_LOAD)->p_flags |= PF_W;
+        return "is damaged";
+    case REWRITTEN_ENTRY:
+        relocation->r_offset = header_of(bytes, PT_DYNAMIC)->p_vaddr + 8;
+        return "when it is loaded";
+    default:
+        header_of(bytes, PT_LOAD)[1].p_flags |= PF_W | PF_X;
+        return "both writable and executable";
+    }
+}
+
+/* What the checks do not see could run before the door of the cage is closed.
+ */
+START_TEST(no_file_shows_the_linker_more_than_the_checks)
+{
+    size_t size;
+    uint8_t *bytes = read_plugin(reference(), &size);
+    const char *why = play_trick(bytes, (enum trick)_i);
+    refused_bytes(bytes, size, why);
+}
+END_TEST
+
 /* A library with a path could be any file. */
 START_TEST(libraries_are_named_without_a_path)
 {
@@ -407,6 +475,8 @@ SUITE(sim_plugin)
     tcase_add_test(tc, code_that_runs_while_mapping_is_refused);
     tcase_add_test(tc, relocations_outside_of_writable_segments_are_refused);
     tcase_add_test(tc, segments_and_sections_must_agree);
+    tcase_add_loop_test(tc, no_file_shows_the_linker_more_than_the_checks, 0,
+                        TRICKS);
     tcase_add_test(tc, libraries_are_named_without_a_path);
     tcase_add_test(tc, constructors_run_when_an_image_is_loaded);
     suite_add_tcase(suite, tc);

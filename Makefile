@@ -392,10 +392,12 @@ build/calls/refused.so: tests/plugins/calls/refused.c sim/calls.def | deps
 # ---- Attacks: a plug-in that tries to reach out of its run -----------------
 
 # plain: with system calls in plain sight; resolver: with code that runs while it
-# is being mapped. tests/support/attack_inside.sh chooses act and place.
-attacks := $(patsubst %,build/plain/attack/%.so,attack plain resolver)
+# is being mapped; nested: with hostile debug information.
+# tests/support/attack_inside.sh chooses act and place.
+attacks := $(patsubst %,build/plain/attack/%.so,attack plain resolver nested)
 attack_flags_plain    := -DPLAIN
 attack_flags_resolver := -DRESOLVER
+attack_flags_nested   := -DNESTED -g0
 
 $(attacks): tests/plugins/attack/attack.c tests/plugins/bad/fixed.h \
             $(wildcard tests/plugins/attack/*.h) build/plain/flags | deps

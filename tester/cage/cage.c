@@ -20,6 +20,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
+#include <sys/sysinfo.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -37,6 +38,7 @@ enum rule {
     WAKES,           /* one thread alone would wait for ever */
     END_WITH_PARENT, /* prctl() can do many things; this is the only one */
     OWN,             /* prlimit() can change other processes */
+    SAME_NAMESPACES,
     THREAD,
     UNKNOWN, /* fails as in a kernel that does not have it */
 };
@@ -82,6 +84,9 @@ static unsigned conditions(enum rule rule, struct scmp_arg_cmp at[2])
     case OWN:
         at[0] = SCMP_A0(SCMP_CMP_EQ, 0, 0);
         return 1;
+    case SAME_NAMESPACES: /* a new user namespace would give rights back */
+        at[0] = SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_NEWUSER, 0);
+        return 1;
     case THREAD:
         at[0] = SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_THREAD, CLONE_THREAD);
         return 1;
@@ -90,10 +95,10 @@ static unsigned conditions(enum rule rule, struct scmp_arg_cmp at[2])
     }
 }
 
-static void add(scmp_filter_ctx filter, const struct call *call, bool ruled)
+static void add(scmp_filter_ctx filter, const struct call *call)
 {
     struct scmp_arg_cmp arguments[2];
-    unsigned count = ruled ? conditions(call->rule, arguments) : 0;
+    unsigned count = conditions(call->rule, arguments);
     uint32_t action =
         call->rule == UNKNOWN ? SCMP_ACT_ERRNO(ENOSYS) : SCMP_ACT_ALLOW;
     int error =
@@ -101,24 +106,27 @@ static void add(scmp_filter_ctx filter, const struct call *call, bool ruled)
     LAB_ASSERT(error == 0 || error == -EEXIST); /* a call may have two lines */
 }
 
-static scmp_filter_ctx make_filter(enum stage stage, bool threads)
+static scmp_filter_ctx make_filter(enum stage stage, enum cage_form form)
 {
+    bool threads = form == CAGE_OF_THREADS;
+    bool fails = stage == MAPS || form == CAGE_OF_READER;
     scmp_filter_ctx filter =
-        seccomp_init(stage == MAPS ? SCMP_ACT_ERRNO(EPERM) : SCMP_ACT_TRAP);
+        seccomp_init(fails ? SCMP_ACT_ERRNO(EPERM) : SCMP_ACT_TRAP);
     LAB_ASSERT(filter != NULL);
     seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     for (size_t i = 0; i < CALLS; i++) {
         if (calls[i].stage >= stage && (calls[i].stage != THREADS || threads)) {
-            add(filter, &calls[i], stage != MAPS);
+            add(filter, &calls[i]);
         }
     }
     return filter;
 }
 
 /* libseccomp writes programs into files only. */
-static void compile(enum stage stage, bool threads, struct program *program)
+static void compile(enum stage stage, enum cage_form form,
+                    struct program *program)
 {
-    scmp_filter_ctx filter = make_filter(stage, threads);
+    scmp_filter_ctx filter = make_filter(stage, form);
     int fd = memfd_create("filter", MFD_CLOEXEC);
     int error = seccomp_export_bpf(filter, fd);
     ssize_t bytes = pread(fd, program->code, sizeof(program->code), 0);
@@ -217,12 +225,10 @@ static void make_files_constant(void)
     mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &constant, sizeof(constant));
 }
 
-static bool own_users; /* the process has a user namespace of its own */
-
 /* Rights in a user namespace of its own are enough to make the others. */
 static void enter_namespaces(void)
 {
-    own_users = unshare(CLONE_NEWUSER) == 0;
+    unshare(CLONE_NEWUSER);
     unshare(CLONE_NEWNET);
     unshare(CLONE_NEWIPC);
     if (unshare(CLONE_NEWNS) == 0) {
@@ -241,8 +247,38 @@ static void drop_capabilities(void)
     syscall(SYS_capset, &header, none);
 }
 
-/* The processes of a run that may fork itself. */
-enum { CAGE_COPIES_MAX = 1024 };
+/* ---- Processes and threads ----------------------------------------------*/
+
+enum {
+    PROCESSES_MAX = 1024, /* of a launcher: its runs and their copies */
+    THREADS_MAX = 8192,   /* a thread for each call, which may take 7 s */
+    NOBODY = 65534,
+};
+
+/* Linux does not limit the processes whose real user is root. The effective
+ * user stays, so that the runner can still kill this process. */
+static void leave_root(void)
+{
+    if (getuid() == 0) {
+        syscall(SYS_setresuid, NOBODY, -1, -1);
+    }
+}
+
+/* Linux counts all processes and threads of the user, before version 5.14
+ * even those of other namespaces. So allow for all that the machine has now. */
+static void limit_tasks(rlim_t most)
+{
+    struct sysinfo machine;
+    struct rlimit limit;
+    if (sysinfo(&machine) == 0) {
+        most += machine.procs;
+    }
+    if (getrlimit(RLIMIT_NPROC, &limit) == 0) {
+        limit.rlim_cur = limit.rlim_cur < most ? limit.rlim_cur : most;
+        limit.rlim_max = limit.rlim_cur;
+        setrlimit(RLIMIT_NPROC, &limit);
+    }
+}
 
 /* ---- The steps ----------------------------------------------------------*/
 
@@ -252,10 +288,15 @@ void cage_enter(enum cage_form form)
 {
     struct program first;
     bool threads = form == CAGE_OF_THREADS;
-    compile(MAPS, threads, &first);
-    compile(form == CAGE_OF_LAUNCHER ? STARTS : RUNS, threads, &door);
+    compile(MAPS, form, &first);
+    compile(form == CAGE_OF_LAUNCHER ? STARTS : RUNS, form, &door);
     if (form == CAGE_OF_LAUNCHER) {
+        leave_root();
         enter_namespaces();
+        limit_tasks(PROCESSES_MAX);
+    } else if (threads) {
+        leave_root();
+        limit_tasks(THREADS_MAX);
     }
     if (threads && landlock_version() < 1) {
         own_root_enter();
@@ -272,16 +313,6 @@ void cage_enter(enum cage_form form)
 void cage_close_door(void)
 {
     load(door.code, door.count);
-}
-
-/* Bounds what a run can do that has found the door: a user namespace counts its
- * own processes. Root's are not counted anywhere. */
-static void limit_copies(void)
-{
-    struct rlimit most = {CAGE_COPIES_MAX, CAGE_COPIES_MAX};
-    if (own_users) {
-        setrlimit(RLIMIT_NPROC, &most);
-    }
 }
 
 /* Where in struct seccomp_data the two halves of a number are. */
@@ -322,7 +353,6 @@ void cage_begin_run(const void *fork_door)
         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
     };
     if (fork_door) {
-        limit_copies();
         leave_fork((uintptr_t)fork_door);
     } else {
         load(code, sizeof(code) / sizeof(code[0]));

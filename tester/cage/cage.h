@@ -31,6 +31,7 @@ enum cage_form {
     CAGE_OF_RUN,
     CAGE_OF_THREADS,  /* a run that may make threads of the system */
     CAGE_OF_DEBUGGED, /* a run that its parent may trace */
+    CAGE_OF_READER,   /* reads hostile data; a refused call only fails */
 };
 
 /* No new privileges, no files by their paths, and the first filter. With its

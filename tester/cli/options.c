@@ -14,26 +14,31 @@
 
 #include "base/bytes.h"
 #include "tester/cli/policy.h"
+#include "tester/run/clean_text.h"
 
 /* ---- Words --------------------------------------------------------------*/
 
 void complain(const char *format, ...)
 {
+    char text[16384];
     va_list arguments;
     va_start(arguments, format);
-    fflush(stdout);
-    fputs("raftlab: ", stderr);
-    vfprintf(stderr, format, arguments);
-    fputc('\n', stderr);
+    vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+    /* A submission chooses the names of its files, libraries and functions. */
+    clean_text(text, sizeof(text));
+    fflush(stdout);
+    fprintf(stderr, "raftlab: %s\n", text);
 }
 
 void complain_of_runs(int error)
 {
-    complain("cannot run a process: %s",
-             error == ECHILD ? "the one that starts all others was killed; the "
-                               "system may have run out of memory"
-                             : strerror(error));
+    complain(
+        "cannot run a process: %s",
+        error == ECHILD
+            ? "the one that starts all others was killed; the "
+              "system may have run out of memory, or the plug-in is damaged"
+            : strerror(error));
 }
 
 static int least(int a, int b, int c)

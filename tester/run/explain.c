@@ -14,13 +14,13 @@
 
 #include "base/bytes.h"
 #include "sim/plugin.h"
+#include "tester/run/caged_symbolizer.h"
 #include "tester/run/clean_text.h"
 #include "tester/run/symbolizer.h"
 
 enum {
-    INLINED_MAX = 6, /* functions in one frame */
-    SHOWN_MAX = 5,   /* functions of one thread */
-    KNOWN = 1024,    /* places in the cache, by offset */
+    SHOWN_MAX = 5, /* functions of one thread */
+    KNOWN = 1024,  /* places in the cache, by offset */
     PLACE_BYTES = 512,
     WHERE_BYTES = 2048,
     SERVERS_SHOWN = 9,
@@ -33,7 +33,7 @@ struct known {
 
 struct explainer {
     struct symbolizer *of_program;
-    struct symbolizer *of_plugins[SIM_PLUGINS_MAX];
+    struct caged_symbolizer *of_plugins[SIM_PLUGINS_MAX];
     struct known known[KNOWN];
 };
 
@@ -77,7 +77,7 @@ void explainer_free(struct explainer *explainer)
             free(explainer->known[i].text);
         }
         for (size_t i = 0; i < SIM_PLUGINS_MAX; i++) {
-            symbolizer_free(explainer->of_plugins[i]);
+            caged_symbolizer_free(explainer->of_plugins[i]);
         }
         symbolizer_free(explainer->of_program);
         free(explainer);
@@ -86,26 +86,29 @@ void explainer_free(struct explainer *explainer)
 
 /* ---- One frame -----------------------------------------------------------*/
 
-static struct symbolizer *symbolizer_for(struct explainer *explainer,
-                                         uint32_t file)
+static size_t find_functions(struct explainer *explainer,
+                             struct sim_place place,
+                             struct code_place found[INLINED_MAX])
 {
-    if (file == SIM_PROGRAM_FILE) {
+    if (place.file == SIM_PROGRAM_FILE) {
         if (!explainer->of_program) {
             explainer->of_program = symbolizer_of_file("/proc/self/exe");
         }
-        return explainer->of_program;
+        return symbolizer_find(explainer->of_program, place.offset, found,
+                               INLINED_MAX);
     }
-    uint32_t number = file - SIM_PLUGIN_FILE;
+    uint32_t number = place.file - SIM_PLUGIN_FILE;
     const struct sim_plugin *plugin = sim_plugin_numbered(number);
-    if (file < SIM_PLUGIN_FILE || !plugin) {
-        return NULL;
+    if (place.file < SIM_PLUGIN_FILE || !plugin) {
+        return 0;
     }
     if (!explainer->of_plugins[number]) {
         size_t bytes;
         const void *content = sim_plugin_file(plugin, &bytes);
-        explainer->of_plugins[number] = symbolizer_of_memory(content, bytes);
+        explainer->of_plugins[number] = caged_symbolizer_new(content, bytes);
     }
-    return explainer->of_plugins[number];
+    return caged_symbolizer_find(explainer->of_plugins[number], place.offset,
+                                 found);
 }
 
 /* The last two names of a path are enough. */
@@ -158,10 +161,7 @@ static const char *text_of(struct explainer *explainer, struct sim_place place)
     char buffer[PLACE_BYTES] = "";
     struct text text = {buffer, buffer + sizeof(buffer)};
     struct code_place found[INLINED_MAX];
-    struct symbolizer *symbolizer = symbolizer_for(explainer, place.file);
-    size_t count = symbolizer ? symbolizer_find(symbolizer, place.offset, found,
-                                                INLINED_MAX)
-                              : 0;
+    size_t count = find_functions(explainer, place, found);
     for (size_t i = 0; i < count; i++) {
         if (is_shown(&found[i], place.file)) {
             put_place(&text, &found[i]);

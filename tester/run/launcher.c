@@ -81,7 +81,12 @@ static _Noreturn void serve(const struct launch_plan *plan)
 {
     struct order order;
     int output_fd;
+    /* A damaged plug-in can make the dynamic linker print its names, or search
+     * for ever while the runner waits for the first answer. */
+    runner_child_silence();
+    runner_child_budget(runner_limit_s(plan->options));
     caged_launcher(&plan->jobs[0].run, plan->options->copies);
+    runner_child_budget(0);
     while (next_order(&order, &output_fd)) {
         struct verdict *verdict = plan->slots[order.slot].verdict;
         madvise(verdict, sizeof(*verdict), MADV_DOFORK);
@@ -173,6 +178,12 @@ pid_t launcher_fork(const struct launcher *launcher, size_t slot, size_t job,
         errno = got == sizeof(answer) ? -answer : ECHILD;
         return -1;
     }
+    /* The runner will kill this process, so it must be the runner's own. */
+    siginfo_t info;
+    if (waitid(P_PID, (id_t)answer, &info, WEXITED | WNOHANG | WNOWAIT) != 0) {
+        errno = ECHILD;
+        return -1;
+    }
     return answer;
 }
 
@@ -180,6 +191,9 @@ void launcher_close(struct launcher *launcher)
 {
     if (launcher->pid != 0) {
         close(launcher->orders);
+        /* A run is in this group until the runner gives it its own; a copy that
+         * it has made by then stays here. */
+        kill(-launcher->pid, SIGKILL);
         kill(launcher->pid, SIGKILL);
         while (waitpid(launcher->pid, NULL, 0) < 0 && errno == EINTR) {
         }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,7 +19,8 @@
 
 enum {
     LIMIT_S = 300,
-    CPU_GRACE_S = 2, /* for the run's last words, before it is killed */
+    DESCRIPTORS = 256, /* their table is memory that no other limit counts */
+    CPU_GRACE_S = 2,   /* for the run's last words, before it is killed */
 };
 
 #define MEMORY_BYTES (UINT64_C(1) << 30)
@@ -91,6 +93,7 @@ static void set_limits(const struct runner_start *start)
     uint64_t memory = runner_memory_bytes(start->options);
     uint64_t file = start->job->run.trace_fd > 0 ? TRACE_BYTES : FILE_BYTES;
     limit(RLIMIT_CORE, 0, 0);
+    limit(RLIMIT_NOFILE, DESCRIPTORS, DESCRIPTORS);
     limit(RLIMIT_FSIZE, file, file);
     /* The sanitizers reserve terabytes of private memory for their shadow. And
      * the limit counts the full stack of each real thread, of hundreds. */
@@ -162,6 +165,18 @@ void runner_child_settle(const struct runner_start *start)
          "working directory");
     replace_environment();
     setvbuf(stdout, output_buffer, _IOLBF, sizeof(output_buffer));
+}
+
+void runner_child_silence(void)
+{
+    dup2(STDIN_FILENO, STDOUT_FILENO); /* /dev/null */
+    dup2(STDIN_FILENO, STDERR_FILENO);
+}
+
+void runner_child_budget(int cpu_s)
+{
+    struct itimerval once = {.it_value = {.tv_sec = cpu_s}};
+    setitimer(ITIMER_VIRTUAL, &once, NULL);
 }
 
 _Noreturn void runner_child_run(const struct runner_start *start)

@@ -1,5 +1,5 @@
 /* runner_child.h - the child's side of the runner.
- * Layer: tester/run, internal to runner.c. */
+ * Layer: tester/run, internal to the runner. */
 #ifndef TESTER_RUN_RUNNER_CHILD_H
 #define TESTER_RUN_RUNNER_CHILD_H
 
@@ -29,6 +29,13 @@ uint64_t runner_held_bytes(const struct runner_options *options);
 
 /* In the new child: leave the parent's environment. */
 void runner_child_settle(const struct runner_start *start);
+
+/* After that, in a child whose output nobody cleans: discard the output. */
+void runner_child_silence(void);
+
+/* Kill this process after `cpu_s` more seconds of CPU time; 0: never. Its
+ * children do not inherit this limit. */
+void runner_child_budget(int cpu_s);
 
 /* Run the job, and end. */
 _Noreturn void runner_child_run(const struct runner_start *start);

@@ -1,6 +1,7 @@
 /* symbolizer.h - finds function, file and line of an address in a program.
  * Layer: tester/run; needs libdw only. Reads the debug information that -g
- * leaves in an ELF file. For the grader's process, never on a fiber. */
+ * leaves in an ELF file. Never on a fiber; for a plug-in see
+ * caged_symbolizer.h. */
 #ifndef TESTER_RUN_SYMBOLIZER_H
 #define TESTER_RUN_SYMBOLIZER_H
 

@@ -205,6 +205,7 @@ few() {
     all_of 'plain borrowed' 'make probe' 'make_folder'
     all_of hidden 'destructor resolver' make_folder
     all_of hidden 'make probe' 'control_codes scribble_codes'
+    echo 'make_folder make nested test'
     echo 'make_folder make hidden replay'
     echo 'make_folder make hidden grade'
     echo 'make_folder make plain grade'

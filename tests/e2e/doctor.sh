@@ -76,6 +76,12 @@ cc "${flags[@]}" -o "$scratch/library.so" tests/plugins/bad/decent.c \
     -Wl,--no-whole-archive || exit 2
 says 0 'protobuf_c_message_pack' nm "$scratch/library.so"
 says 0 '^1 passed' "${grade[@]}" --impl "$scratch/library.so"
+# Ordinary code notices nothing of the cage.
+says 0 '0\.5$' "$lab" replay TestBasicAgree2B --seed 1 \
+    --impl "$build/plugins/ordinary_libc.so"
+# No name in a plug-in commands the terminal.
+LC_ALL=C sed 's/libc\.so\.6/lib\x1b[2J.6/' "$build/raft.so" >"$scratch/named.so"
+says 2 'needs the library lib\?\[2J' "${grade[@]}" --impl "$scratch/named.so"
 
 echo "$passed passed, $failed failed"
 [ $failed = 0 ]

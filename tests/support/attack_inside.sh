@@ -87,11 +87,11 @@ before=$(state)
 while read -r act place way command; do
     case $place:$way in
     resolver:*) file=resolver ;;
-    *:plain) file=plain ;;
+    *:plain | *:nested) file=$way ;;
     *) file=attack ;;
     esac
     printf -v choice 'CHOICE: %-32s%-16s%-16s' "$act" "$place" "$way"
-    sed "s/CHOICE: .\{64\}/$choice/" /lab/$file.so >attack.so
+    sed "s/CHOICE: .\{64\}/$choice/" "/lab/$file.so" >attack.so
     run "$command" >said 2>&1 </dev/null
     status=$?
     { said=$(<said); } 2>/dev/null # it may have zeros

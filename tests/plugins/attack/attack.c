@@ -89,3 +89,18 @@ static void (*resolve(void))(void)
 void resolved(void) __attribute__((ifunc("resolve")));
 void (*volatile use_resolved)(void) = resolved;
 #endif
+
+#ifdef NESTED
+/* Debug information (DWARF 4) with blocks in blocks, all around all code: a
+ * reader that recurses overflows its stack. */
+__asm__(".pushsection .debug_abbrev\n"
+        ".byte 1, 0x11, 1, 0x11, 1, 0x12, 6, 0, 0\n" /* a unit with a range */
+        ".byte 2, 0x0b, 1, 0x11, 1, 0x12, 6, 0, 0\n" /* a block with one */
+        ".byte 0\n"
+        ".section .debug_info\n"
+        ".long 2f - 1f\n"
+        "1: .short 4; .long 0; .byte 8\n"
+        ".byte 1; .quad 0; .long 1 << 30\n"
+        ".rept 100000; .byte 2; .quad 0; .long 1 << 30; .endr\n"
+        "2: .popsection\n");
+#endif

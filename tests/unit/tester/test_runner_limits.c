@@ -17,13 +17,14 @@ static void act_look_around(uint64_t tag, struct verdict *verdict)
 {
     const char *zone = getenv("TZ");
     const char *language = getenv("LC_ALL");
-    struct rlimit core;
+    struct rlimit core, descriptors;
     (void)tag;
     snprintf(verdict->rule, sizeof(verdict->rule), "%s %s %s",
              zone ? zone : "-", language ? language : "-",
              getenv("RAFTLAB_TEST_SECRET") ? "leaked" : "clean");
     getrlimit(RLIMIT_CORE, &core);
-    if (core.rlim_max == 0) {
+    getrlimit(RLIMIT_NOFILE, &descriptors);
+    if (core.rlim_max == 0 && descriptors.rlim_max <= 256) {
         pass(verdict);
     }
 }

@@ -1,0 +1,124 @@
+/* test_cage.c - what a process in the cage has given up before its door closes.
+ * Layer: tests. Nothing here changes anything if it succeeds; attacks that
+ * would are in tests/e2e/cage.sh. */
+#include "tests/support/suites.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <link.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/plugin.h"
+#include "tester/cage/cage.h"
+#include "tester/cage/survey.h"
+#include "tests/support/plugin_path.h"
+#include "tests/support/runner_helper.h"
+
+static void holds_in_cage(enum cage_form form, bool (*fact)(void))
+{
+    int status = 0;
+    if (CAGE_SANITIZED || !cage_has(CAGE_SECCOMP)) {
+        return;
+    }
+    pid_t pid = fork();
+    if (pid == 0) {
+        cage_enter(form);
+        _exit(fact() ? 0 : 1);
+    }
+    ck_assert_int_eq(waitpid(pid, &status, 0), pid);
+    ck_assert_int_eq(status, 0);
+}
+
+/* The filter answers EPERM; the kernel would find no such file or process. */
+static bool arguments_are_checked(void)
+{
+    struct rlimit limit;
+    return open("", O_WRONLY) < 0 && errno == EPERM &&
+           prlimit(-1, RLIMIT_CORE, NULL, &limit) < 0 && errno == EPERM &&
+           prctl(PR_GET_DUMPABLE) < 0 && errno == EPERM;
+}
+
+/* The second line of defence, should code of a plug-in run while it is mapped.
+ */
+START_TEST(the_first_filter_looks_at_arguments)
+{
+    holds_in_cage(CAGE_OF_LAUNCHER, arguments_are_checked);
+}
+END_TEST
+
+static bool limit_stops_fork(void)
+{
+    struct rlimit limit, one = {1, 1};
+    getrlimit(RLIMIT_NPROC, &limit);
+    setrlimit(RLIMIT_NPROC, &one);
+    return limit.rlim_max != RLIM_INFINITY && fork() < 0 && errno == EAGAIN;
+}
+
+/* Not in a container whose only user is root. */
+static bool can_be_limited(void)
+{
+    uid_t user = getuid();
+    return user != 0 || (setresuid(65534, (uid_t)-1, (uid_t)-1) == 0 &&
+                         setresuid(user, (uid_t)-1, (uid_t)-1) == 0);
+}
+
+START_TEST(processes_and_threads_are_limited_for_root_too)
+{
+    if (can_be_limited()) {
+        holds_in_cage(CAGE_OF_LAUNCHER, limit_stops_fork);
+        holds_in_cage(CAGE_OF_THREADS, limit_stops_fork);
+    }
+}
+END_TEST
+
+/* Replace the hash table by one whose only chain is a cycle. */
+static void make_lookups_endless(uint8_t *file)
+{
+    static const uint32_t cycle[] = {1, 2, 1, 0, 1};
+    ElfW(Phdr) *ph = (void *)(file + ((ElfW(Ehdr) *)(void *)file)->e_phoff);
+    while (ph->p_type != PT_DYNAMIC) {
+        ph++;
+    }
+    ElfW(Dyn) *entry = (void *)(file + ph->p_offset);
+    while (entry->d_tag != DT_GNU_HASH) {
+        entry++;
+    }
+    for (ElfW(Dyn) *later = entry + 1; later->d_tag != DT_NULL; later++) {
+        later->d_tag = later->d_tag == DT_HASH ? DT_DEBUG : later->d_tag;
+    }
+    entry->d_tag = DT_HASH;
+    memcpy(file + entry->d_un.d_ptr, cycle, sizeof(cycle));
+}
+
+START_TEST(a_linker_that_never_returns_does_not_hang_the_runner)
+{
+    static const char *const none[] = {NULL};
+    char error[256];
+    size_t size;
+    struct runner_options options = {.parallel = 1, .limit_s = 1, .copies = 1};
+    struct sim_plugin *plugin =
+        sim_plugin_open(plugin_path("raft.so"), none, error, sizeof(error));
+    ck_assert_msg(plugin != NULL, "%s", error);
+    make_lookups_endless((uint8_t *)(uintptr_t)sim_plugin_file(plugin, &size));
+    struct runner_job job = {.run = {.impl = plugin}};
+    ck_assert_int_eq(runner_run(&options, &job, 1, done, NULL), LAB_EIO);
+    sim_plugin_free(plugin);
+}
+END_TEST
+
+SUITE(tester_cage)
+{
+    Suite *suite = suite_create("tester_cage");
+    TCase *entered = tcase_create("entered");
+    tcase_add_test(entered, the_first_filter_looks_at_arguments);
+    tcase_add_test(entered, processes_and_threads_are_limited_for_root_too);
+    if (!CAGE_SANITIZED) {
+        tcase_add_test(entered,
+                       a_linker_that_never_returns_does_not_hang_the_runner);
+    }
+    suite_add_tcase(suite, entered);
+    return suite;
+}

@@ -132,6 +132,28 @@ static const void *pc_of(const void *context)
 #endif
 }
 
+/* A pointer that was read from freed memory is no address at all, and x86-64
+ * does not say which one it has refused. It is still in a register. */
+static void blame_freed_memory(const siginfo_t *info, const ucontext_t *uc)
+{
+    char what[320];
+#if defined(__x86_64__)
+    bool found = false;
+    for (int i = 0; info->si_code == SI_KERNEL && i < REG_RSP && !found; i++) {
+        found = heap_explains_pointer((uint64_t)uc->uc_mcontext.gregs[i], what,
+                                      sizeof(what));
+    }
+#else
+    bool found =
+        heap_explains_pointer((uintptr_t)info->si_addr, what, sizeof(what));
+    (void)uc;
+#endif
+    if (found) {
+        run_note_rule("use after free");
+        end_process(SIM_HEAP, what);
+    }
+}
+
 static void on_fatal(int number, siginfo_t *info, void *context)
 {
     const char *name = "signal";
@@ -152,12 +174,18 @@ static void on_fatal(int number, siginfo_t *info, void *context)
         run_note_rule("out of bounds");
         end_process(SIM_HEAP, what);
     }
+    if ((number == SIGSEGV || number == SIGBUS) && me && me->node) {
+        blame_freed_memory(info, context);
+    }
     if (number == SIGSEGV && me &&
         fiber_stack_overflowed(me->stack, info->si_addr)) {
         snprintf(what, sizeof(what),
                  "stack overflow (8 MiB) at %s: endless recursion, or a large "
                  "local array?",
                  at);
+    } else if (number == SIGSEGV && info->si_code == SI_KERNEL) {
+        snprintf(what, sizeof(what), "%s through an invalid pointer at %s",
+                 name, at);
     } else if (number == SIGSEGV && (uintptr_t)info->si_addr < 4096) {
         snprintf(what, sizeof(what), "%s through a null pointer at %s", name,
                  at);

@@ -68,6 +68,17 @@ static inline void heap_check(void *heap)
 static inline void heap_check_all(void)
 {
 }
+static inline void heap_check_object(const void *address, const char *does,
+                                     const char *thing)
+{
+    (void)address, (void)does, (void)thing;
+}
+static inline bool heap_explains_pointer(uint64_t value, char *what,
+                                         size_t bytes)
+{
+    (void)value, (void)what, (void)bytes;
+    return false;
+}
 #define heap_claim_hook NULL
 static inline size_t heap_leaks(const void *heap)
 {
@@ -95,6 +106,11 @@ void heap_begin(uint64_t seed);
 void heap_check(void *heap);
 void heap_check_all(void);
 
+/* End the run if this address lies in a freed block. The report begins with
+ * `does` and `thing`: "server0/ticker locks", "a mutex". */
+void heap_check_object(const void *address, const char *does,
+                       const char *thing);
+
 /* sim_node_leaks(): heap_leaks.c. */
 size_t heap_leaks(const void *heap);
 
@@ -110,6 +126,10 @@ bool heap_damaged(struct sim_result *result);
 /* Reading this address was a segmentation fault. If the code under test has
  * passed it to the framework, say so. Async-signal-safe. */
 bool heap_explains(const void *address, char *what, size_t bytes);
+
+/* A register held this value at such a fault. If it was read from freed memory,
+ * say so, and note the places. Async-signal-safe. */
+bool heap_explains_pointer(uint64_t value, char *what, size_t bytes);
 
 #endif
 

@@ -117,6 +117,7 @@ static inline struct heap_block *returned(void *content, const char *does)
 {
     struct heap_block *block = block_of(content);
     if (!block) {
+        heap_check_all(); /* its header may be overwritten */
         heap_report_no_block(content, does);
     }
     if (!heap_has_guard(block)) {
@@ -183,6 +184,9 @@ void *heap_resize(struct heap *heap, void *old, size_t size)
         }
         former = heap_usable(old);
     } else if (old) {
+        if (!mi_is_in_heap_region(old)) {
+            heap_report_no_block(old, "resizes");
+        }
         former = backend_usable(old);
     }
     void *new = backend_malloc(heap, size);

@@ -51,13 +51,6 @@ enum {
     BLOCK_ALIGNED = 0x416c6967,
 };
 
-/* Else its header is overwritten. */
-static inline bool heap_state_is_known(const struct heap_block *block)
-{
-    return block->state == BLOCK_LIVING || block->state == BLOCK_FREED ||
-           block->state == BLOCK_TAKEN_BACK;
-}
-
 struct heap_span {
     struct heap *heap; /* NULL: free */
     struct heap_span *next;
@@ -129,6 +122,14 @@ static inline struct heap_block *heap_block_at(const void *address)
                : NULL;
 }
 
+/* False: somebody has overwritten the header of this block. */
+static inline bool heap_header_is_whole(const struct heap_block *block)
+{
+    return (block->state == BLOCK_LIVING || block->state == BLOCK_FREED ||
+            block->state == BLOCK_TAKEN_BACK) &&
+           block->size <= heap_span_of(block)->stride - sizeof(*block);
+}
+
 /* Does a living block have all of these bytes? */
 static inline bool heap_holds(const void *address, size_t bytes)
 {
@@ -142,6 +143,18 @@ static inline bool heap_holds(const void *address, size_t bytes)
 static inline uint64_t heap_pattern(const struct heap_block *block)
 {
     return heap_region.pattern + (((uintptr_t)block - heap_region.base) >> 4);
+}
+
+/* The block whose pattern this value is; NULL: none. */
+static inline const struct heap_block *heap_block_of_pattern(uint64_t value)
+{
+    uint64_t offset = ((value - heap_region.pattern) & UINT32_MAX) << 4;
+    if ((value ^ heap_region.pattern) >> 32 != 0 ||
+        offset >= heap_region.used) {
+        return NULL;
+    }
+    const void *at = (const void *)(heap_region.base + offset);
+    return heap_block_at(at) == at ? at : NULL;
 }
 
 /* ---- For heap_backend.h --------------------------------------------------*/

@@ -20,28 +20,22 @@ static struct heap_block *block_number(const struct heap_span *span, size_t i)
 
 static bool is_whole(const struct heap_block *block)
 {
-    if (block->size > heap_span_of(block)->stride - sizeof(*block)) {
+    if (!heap_header_is_whole(block)) {
         return false;
     }
-    switch (block->state) {
-    case BLOCK_LIVING:
-        return heap_has_guard(block);
-    case BLOCK_FREED:
-    case BLOCK_TAKEN_BACK:
-        return heap_has_pattern(block);
-    default:
-        return false;
-    }
+    return block->state == BLOCK_LIVING ? heap_has_guard(block)
+                                        : heap_has_pattern(block);
 }
 
 /* The block to blame for damage in a span; NULL: there is none. If a header is
- * overwritten, somebody wrote beyond the end of the block before it. */
+ * overwritten, most likely somebody wrote beyond the end of the block before
+ * it. */
 static const struct heap_block *find_damage(const struct heap_span *span)
 {
     for (size_t i = 0; i < span->count; i++) {
         const struct heap_block *block = block_number(span, i);
         if (!is_whole(block)) {
-            return i > 0 && !heap_state_is_known(block)
+            return i > 0 && !heap_header_is_whole(block)
                        ? block_number(span, i - 1)
                        : block;
         }
@@ -94,6 +88,14 @@ bool heap_damaged(struct sim_result *result)
     return damaged != NULL;
 }
 
+void heap_check_object(const void *address, const char *does, const char *thing)
+{
+    const struct heap_block *block = heap_block_at(address);
+    if (block && heap_header_is_whole(block) && block->state != BLOCK_LIVING) {
+        heap_report_object(block, does, thing);
+    }
+}
+
 /* ---- What is passed to the framework -------------------------------------*/
 
 /* More than any run gets. */
@@ -102,16 +104,20 @@ bool heap_damaged(struct sim_result *result)
 #define LOWEST_ADDRESS  ((uintptr_t)1 << 12)
 #define HIGHEST_ADDRESS ((uintptr_t)1 << 48)
 
-/* Did this value fill a block that was given back? */
-static const struct heap_block *block_of_pattern(uint64_t value)
+/* The freed block from which these bytes were copied; NULL: none. A block that
+ * is used again keeps its own pattern where nobody writes, as in the padding
+ * behind a bool. With its first byte changed, that is the pattern of a
+ * neighbour: so look at two words, if there are two. */
+static const struct heap_block *source_of(const void *data, size_t bytes)
 {
-    uint64_t offset = ((value - heap_region.pattern) & UINT32_MAX) << 4;
-    if ((value ^ heap_region.pattern) >> 32 != 0 ||
-        offset >= heap_region.used) {
+    uint64_t words[2] = {0, 0};
+    memcpy(words, data, bytes < sizeof(words) ? bytes : sizeof(words));
+    if (bytes < sizeof(words[0]) ||
+        (bytes >= sizeof(words) && words[0] != words[1])) {
         return NULL;
     }
-    const void *at = (const void *)(heap_region.base + offset);
-    return heap_block_at(at) == at ? at : NULL;
+    const struct heap_block *block = heap_block_of_pattern(words[0]);
+    return block == heap_block_at(data) ? NULL : block;
 }
 
 /* Does a living block hold all of this, or is it no memory of a server? */
@@ -143,18 +149,17 @@ static __attribute__((noinline)) void refuse(const char *record,
     char name[128], does[250];
     const char *plural = count == 1 ? "" : "s";
     bool held = count > 0 && is_held(data, count, size);
-    uint64_t value = (uintptr_t)data;
-    if (held && count * size >= sizeof(value)) {
-        memcpy(&value, data, sizeof(value));
+    const struct heap_block *read = heap_block_of_pattern((uintptr_t)data);
+    if (held && size == 1) { /* of a list, each field is checked by itself */
+        read = source_of(data, count);
     }
-    const struct heap_block *read = block_of_pattern(value);
     if ((!read && (held || count == 0)) || !sched.active) {
         return;
     }
     snprintf(name, sizeof(name), "%s%s%s", record, field ? "." : "",
              field ? field : "");
     if (read) {
-        heap_report_read(read, name);
+        heap_report_read(read, "passes", name);
     }
     if (size == 1) {
         snprintf(does, sizeof(does), "passes %s with %zu byte%s", name, count,

@@ -10,7 +10,7 @@
 #include "base/assert.h"
 #include "sim/backtrace.h"
 #include "sim/fiber.h"
-#include "sim/heap_spans.h"
+#include "sim/heap_fast.h"
 #include "sim/image/symbols.h"
 #include "sim/run.h"
 
@@ -99,6 +99,10 @@ void heap_report_no_block(const void *content, const char *does)
 {
     const struct heap_block *block = heap_block_at(content);
     struct sites sites = {.count = 0};
+    const struct heap_block *source = heap_block_of_pattern((uintptr_t)content);
+    if (source) {
+        heap_report_read(source, does, "a pointer");
+    }
     if (block && !is_living(block)) {
         report_second_free(block, does);
     }
@@ -116,7 +120,7 @@ void heap_report_no_block(const void *content, const char *does)
         snprintf(where, sizeof(where), "which is that of a local variable");
     }
     run_note_sites(sites.at, sites.count);
-    sim_fail_rule(SIM_HEAP, "bad free", "%s %s an address, %s",
+    sim_fail_rule(SIM_HEAP, "bad free", "%s %s an address %s",
                   sim_thread_name(), does, where);
 }
 
@@ -129,18 +133,28 @@ static const char *describe_damage(const struct heap_block *block,
 {
     int server = heap_span_of(block)->heap->server;
     char end[256];
-    if (!heap_state_is_known(block)) {
+    if (!heap_header_is_whole(block)) {
+        add_place(sites, "allocated", block->allocated);
         snprintf(what, bytes,
                  "server %d has written before the beginning of a block",
                  server);
         return "heap overflow";
     }
     add_life(sites, block);
-    if (is_living(block)) {
+    /* If the block itself is intact, the header behind it is not. */
+    bool intact =
+        is_living(block) ? heap_has_guard(block) : heap_has_pattern(block);
+    if (intact) {
+        const struct heap_block *next =
+            (const void *)((const char *)block + heap_span_of(block)->stride);
+        add_place(sites, "the next was allocated", next->allocated);
+    }
+    if (is_living(block) || intact) {
         snprintf(what, bytes,
                  "server %d has written beyond the end of a block of %" PRIu32
-                 " bytes",
-                 server, block->size);
+                 " bytes%s",
+                 server, block->size,
+                 intact ? ", or before the beginning of the next" : "");
         return "heap overflow";
     }
     describe_end(block, end, sizeof(end));
@@ -172,20 +186,64 @@ void heap_describe_damage(const struct heap_block *block,
 
 /* ---- Used wrongly --------------------------------------------------------*/
 
-void heap_report_read(const struct heap_block *block, const char *name)
+/* Describe the block from which a pattern was read. One that is in use again
+ * keeps its pattern until its new owner writes to it. */
+static void describe_source(const struct heap_block *block, struct sites *sites,
+                            char *text, size_t bytes)
+{
+    if (is_living(block)) {
+        add_place(sites, "freed", block->freed);
+        add_place(sites, "allocated again", block->allocated);
+        snprintf(
+            text, bytes,
+            "a block that was freed, or allocated again and not initialized");
+    } else {
+        add_life(sites, block);
+        describe_end(block, text, bytes);
+    }
+}
+
+void heap_report_read(const struct heap_block *block, const char *does,
+                      const char *name)
 {
     struct sites sites = {.count = 0};
-    char end[256] = "a block that was freed";
+    char source[256];
     add_here(&sites, "");
-    add_place(&sites, "freed",
-              block->state == BLOCK_TAKEN_BACK ? 0 : block->freed);
-    if (!is_living(block)) {
-        describe_end(block, end, sizeof(end));
-    }
+    describe_source(block, &sites, source, sizeof(source));
     run_note_sites(sites.at, sites.count);
     sim_fail_rule(SIM_HEAP, "use after free",
-                  "%s passes %s, which was read from %s", sim_thread_name(),
-                  name, end);
+                  "%s %s %s, which was read from %s", sim_thread_name(), does,
+                  name, source);
+}
+
+bool heap_explains_pointer(uint64_t value, char *what, size_t bytes)
+{
+    const struct heap_block *block = heap_block_of_pattern(value);
+    struct sites sites = {.count = 0};
+    char source[192];
+    if (!block || (is_living(block) && block->freed == 0)) {
+        return false;
+    }
+    add_here(&sites, "");
+    describe_source(block, &sites, source, sizeof(source));
+    run_note_sites(sites.at, sites.count);
+    snprintf(what, bytes, "%s follows a pointer, which was read from %s",
+             sim_thread_name(), source);
+    return true;
+}
+
+void heap_report_object(const struct heap_block *block, const char *does,
+                        const char *thing)
+{
+    struct sites sites = {.count = 0};
+    char end[256];
+    add_life(&sites, block);
+    describe_end(block, end, sizeof(end));
+    run_note_sites(sites.at, sites.count);
+    sim_fail_rule(
+        SIM_HEAP, "use after free",
+        "%s %s in %s: free it only after all threads that use it have ended",
+        does, thing, end);
 }
 
 void heap_report_use(const void *address, const char *does)
@@ -205,10 +263,9 @@ void heap_report_use(const void *address, const char *does)
         rule = "out of bounds";
     }
     if (block && is_living(block)) {
-        snprintf(where, sizeof(where),
-                 "from byte %td on of a block that has %" PRIu32,
-                 (const char *)address - (const char *)(block + 1),
-                 block->size);
+        snprintf(
+            where, sizeof(where), "at offset %td of a block that has %" PRIu32,
+            (const char *)address - (const char *)(block + 1), block->size);
     }
     run_note_sites(sites.at, sites.count);
     sim_fail_rule(SIM_HEAP, rule, "%s %s %s", sim_thread_name(), does, where);

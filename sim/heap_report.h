@@ -1,4 +1,4 @@
-/* heap_report.h - what is said when the code under test misuses memory.
+/* heap_report.h - the reports when the code under test misuses memory.
  * Layer: sim, internal to heap_*.c and race/. Each function ends the run with
  * SIM_HEAP, a rule, a sentence, and the places that explain it. */
 #ifndef SIM_HEAP_REPORT_H
@@ -24,9 +24,13 @@ _Noreturn void heap_report_use(const void *address, const char *does);
 /* The same for memory of a stack that no function uses: `does` says all. */
 _Noreturn void heap_report_stack(const char *does);
 
-/* What is passed under this name was read from a block after that was given
- * back: it is the block's pattern. */
+/* heap_check_object() has found the object in this block. */
+_Noreturn void heap_report_object(const struct heap_block *block,
+                                  const char *does, const char *thing);
+
+/* The value that the thread `does` something with ("passes") was read from a
+ * block after that was freed: it is the block's pattern. */
 _Noreturn void heap_report_read(const struct heap_block *block,
-                                const char *name);
+                                const char *does, const char *name);
 
 #endif

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/assert.h"
 #include "base/random.h"
@@ -281,19 +282,37 @@ void queue_append(struct sim_queue *queue, struct thread *thread)
     queue->last = thread->number;
 }
 
+/* A queue does not know its thread. That of a mutex or a condition variable
+ * lies in memory of the code under test, which has freed or overwritten it. */
+static __attribute__((cold)) _Noreturn void
+fail_queue(const struct sim_queue *queue, struct thread *thread)
+{
+    char who[128];
+    LAB_ASSERT(sched.active && thread->node != NULL);
+    LAB_ASSERT(thread->queue == queue);
+    snprintf(who, sizeof(who), "%s waits for", threads_name(thread));
+    thread->queue = NULL; /* the end of the run must not find it again */
+    heap_check_object(queue, who, thread->what);
+    sim_fail(SIM_MISUSE,
+             "thread %s %s that was overwritten or initialized again meanwhile",
+             who, thread->what);
+}
+
 static inline void unlink_from(struct sim_queue *queue, struct thread *thread)
 {
     if (thread->prev) {
         threads_at(thread->prev)->next = thread->next;
-    } else {
-        LAB_ASSERT(queue->first == thread->number); /* it is in this queue */
+    } else if (queue->first == thread->number) {
         queue->first = thread->next;
+    } else {
+        fail_queue(queue, thread);
     }
     if (thread->next) {
         threads_at(thread->next)->prev = thread->prev;
-    } else {
-        LAB_ASSERT(queue->last == thread->number);
+    } else if (queue->last == thread->number) {
         queue->last = thread->prev;
+    } else {
+        fail_queue(queue, thread);
     }
     thread->next = thread->prev = 0;
 }

@@ -2,11 +2,17 @@
  * Layer: sim/calls. */
 #include "sim/calls/magic.h"
 
+#include <stdio.h>
+
 #include "base/assert.h"
+#include "sim/heap.h"
 
 void magic_fail(const struct magic *magic, const char *does, const char *thing)
 {
     LAB_ASSERT(magic->word != (uintptr_t)magic);
+    char who[128];
+    snprintf(who, sizeof(who), "%s %s", sim_thread_name(), does);
+    heap_check_object(magic, who, thing);
     bool destroyed = magic->word == MAGIC_DESTROYED;
     sim_fail(SIM_MISUSE, "thread %s %s %s that %s", sim_thread_name(), does,
              thing,

@@ -70,6 +70,10 @@ report use_after_free 'memory error' \
     '^  use after free: server 0 has written to a block of 40 bytes that was freed' \
     "^    allocated in misbehave \($(at use_after_free '/* allocated */')\)" \
     "^    freed in misbehave \($(at use_after_free '/* freed */')\)"
+report freed_pointer 'memory error' \
+    '^  use after free: .* follows a pointer, which was read from a block of 40 bytes' \
+    "^    .* was in misbehave \($(at freed_pointer '/* followed */')\)" \
+    "^    freed in misbehave \($(at freed_pointer '/* freed */')\)"
 report frees_variable 'memory error' \
     '^  bad free: .* that of a local variable' \
     "^    .* was in misbehave \($(at frees_variable '/* here */')\)"
@@ -125,7 +129,7 @@ stale() {
         '^    server0/raft_make was in misbehave \(bad/stale_memory.c:[0-9]+\)'
 }
 stale 0 'use after free: server0/raft_make reads 4 bytes of a block of 28 bytes that was freed'
-stale 1 'out of bounds: server0/raft_make reads 4 bytes from byte 28 on of a block that has 28'
+stale 1 'out of bounds: server0/raft_make reads 4 bytes at offset 28 of a block that has 28'
 stale 2 'use after return: server0/raft_make reads 4 bytes of a local variable whose function has returned'
 stale 3 'use after return: server0/raft_make uses a local variable of a thread that has ended'
 

@@ -239,6 +239,93 @@ static void packs_padding(void *unused)
     }
 }
 
+RECORD(flagged, BOOL(flag) U64(number));
+RECORD(flags, LIST(flagged, items) BYTES(raw));
+
+/* Seven bytes that nobody writes, in a list and as plain bytes. */
+static void packs_padding_of_a_bool(void *unused)
+{
+    (void)unused;
+    for (int i = 0; i < 1000; i++) {
+        struct flagged *item = malloc(sizeof *item);
+        item->flag = false;
+        item->number = 1;
+        struct flags flags = {item, 1, {(uint8_t *)item, sizeof *item}};
+        struct bytes packed = PACK(flags, &flags);
+        bytes_free(&packed);
+        free(item);
+    }
+}
+
+static void writes_before(void *unused)
+{
+    (void)unused;
+    volatile int *volatile block = malloc(40);
+    block[-1] = 1;
+    free((void *)block);
+}
+
+static void overruns_the_next(void *unused)
+{
+    (void)unused;
+    volatile int *volatile block = malloc(40);
+    void *volatile next = malloc(40);
+    for (int i = 0; i < 30; i++) {
+        block[i] = i;
+    }
+    free(next);
+}
+
+static void frees_member_late(void *unused)
+{
+    (void)unused;
+    void **volatile block = calloc(1, 40);
+    free(block);
+    free(block[0]);
+}
+
+static void resizes_variable(void *unused)
+{
+    void *volatile block = &unused;
+    block = realloc(block, 40);
+}
+
+static void locks_late(void *unused)
+{
+    (void)unused;
+    pthread_mutex_t *volatile mutex = calloc(1, sizeof(*mutex));
+    free(mutex);
+    pthread_mutex_lock(mutex);
+}
+
+static void *awaits(void *semaphore)
+{
+    sem_wait(semaphore);
+    return NULL;
+}
+
+static sem_t *awaited_semaphore(void)
+{
+    pthread_t thread;
+    sem_t *semaphore = malloc(sizeof(*semaphore));
+    sem_init(semaphore, 0, 0);
+    pthread_create(&thread, NULL, awaits, semaphore);
+    sim_sleep(SIM_SECOND);
+    return semaphore;
+}
+
+static void frees_what_is_awaited(void *unused)
+{
+    (void)unused;
+    free(awaited_semaphore());
+}
+
+static void resets_what_is_awaited(void *unused)
+{
+    (void)unused;
+    sem_init(awaited_semaphore(), 0, 0);
+}
+
 static void packs_wild_pointer(void *unused)
 {
     (void)unused;
@@ -266,6 +353,12 @@ START_TEST(blocks_of_servers_are_checked)
         {writes_behind, "written beyond the end of a block of 41 bytes"},
         {writes_behind_and_goes, "beyond the end of a block of 41 bytes"},
         {writes_late, "written to a block of 100000 bytes that was freed"},
+        {writes_before, "written before the beginning of a block"},
+        {overruns_the_next, "beyond the end of a block of 40 bytes"},
+        {frees_member_late, "frees a pointer, which was read from a block"},
+        {resizes_variable, "resizes an address which is that of a local"},
+        {locks_late, "locks a mutex in a block of 40 bytes that was freed"},
+        {frees_what_is_awaited, "waits for a semaphore in a block of 32 bytes"},
         {packs_wild_pointer, "passes claim.bytes with 9 bytes where it has no"},
     };
     void (*right)(void *) = moves_blocks;
@@ -274,6 +367,11 @@ START_TEST(blocks_of_servers_are_checked)
     sim_ok(1, SIM_RANDOM, on_a_server, &right);
     right = packs_padding;
     sim_ok(1, SIM_RANDOM, on_a_server, &right);
+    right = packs_padding_of_a_bool;
+    sim_ok(1, SIM_RANDOM, on_a_server, &right);
+    void (*resets)(void *) = resets_what_is_awaited;
+    sim_ends(SIM_MISUSE, "a semaphore that was overwritten", on_a_server,
+             &resets);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         void (*body)(void *) = cases[i].body;
         sim_ends(SIM_HEAP, cases[i].says, on_a_server, &body);

@@ -659,6 +659,7 @@ format: ## run clang-format on all sources
 docs: raftlab $(mutants_so) $(plugins_plain) ## update the output shown in documents; SLOW=1: all
 	@tools/docs.sh
 	@[ -z "$(SLOW)" ] || tools/traft_plot.sh
+	@[ -z "$(SLOW)" ] || tools/search_table.sh
 
 # From the commands that make would run.
 compile_commands.json: FORCE ## tell clangd how each source is compiled

@@ -195,6 +195,22 @@ static void copy(void)
     }
 }
 
+/* The first page from k on that is there, or was; `pages` if none. Few are, so
+ * it looks at eight at a time. */
+static size_t next_page(const unsigned char *copied, size_t k, size_t pages)
+{
+    static const unsigned char none[8];
+    while (k + sizeof(none) <= pages &&
+           memcmp(copied + k, none, sizeof(none)) == 0 &&
+           memcmp(mark->present + k, none, sizeof(none)) == 0) {
+        k += sizeof(none);
+    }
+    while (k < pages && !copied[k] && !(mark->present[k] & 1)) {
+        k++;
+    }
+    return k;
+}
+
 /* Most pages are as they were, and shared with the parent process: only write
  * to the others. A page that was not there has to be zero again, as the
  * allocators rely on it. */
@@ -205,17 +221,19 @@ static void restore(void)
     for (size_t i = 0; i < mark->region_count; i++) {
         const struct region *region = &mark->regions[i];
         size_t pages = look(region);
-        for (size_t k = 0; k < pages; k++, copied++) {
+        for (size_t k = next_page(copied, 0, pages); k < pages;
+             k = next_page(copied, k + 1, pages)) {
             struct region part = part_of(region, k);
-            if (*copied) {
+            if (copied[k]) {
                 if (memcmp(part.at, from, part.size) != 0) {
                     memcpy(part.at, from, part.size);
                 }
                 from += part.size;
-            } else if (mark->present[k] & 1) {
+            } else {
                 memset(part.at, 0, part.size);
             }
         }
+        copied += pages;
     }
 }
 

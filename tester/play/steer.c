@@ -13,7 +13,7 @@
 
 static sim_ns elect_limit = 20 * SIM_SECOND;
 static sim_ns voters_wake = 10 * SIM_SECOND; /* see wake_voters() */
-static const uint64_t poll_ms = 1;
+static uint64_t poll_ms = 1;
 static const uint64_t reaction_ms = 5; /* to a message */
 
 void take_control(struct cluster *c)
@@ -55,6 +55,7 @@ void hurry_elections(void)
 {
     elect_limit = 4 * SIM_SECOND;
     voters_wake = 2 * SIM_SECOND;
+    poll_ms = 20;
 }
 
 struct raft_state state_of(struct cluster *c, int server)
@@ -241,6 +242,7 @@ bool elect_server(struct cluster *c, int server, unsigned voters,
             won = wins_by(&e, reply.number);
         } else {
             sleep_ms(poll_ms);
+            won = c->lab->count == 1 && has_won(&e); /* it needs no reply */
         }
     }
     finish(&e, won && first == DELIVERED);

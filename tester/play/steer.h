@@ -40,8 +40,8 @@ static inline unsigned all_servers(const struct cluster *c)
     return SERVER(server_count(c)) - 1;
 }
 
-/* Give up elections after 4 s from now on, in place of 20: for a search, most
- * of whose elections cannot be won. */
+/* Give up elections after 4 s from now on, in place of 20, and look at them
+ * less often: for a search, most of whose elections cannot be won. */
 void hurry_elections(void);
 
 /* Whether the first messages of a new leader are delivered. */

@@ -196,6 +196,10 @@ void path_add(struct path *path, struct scenario_step *step)
     }
     path->length++;
     path->faults += is_crash(path, step);
+    if (step->kind == DO_CRASH_AT) {
+        path->crash_at[step->server].point = step->point;
+        path->crash_at[step->server].nth = step->nth;
+    }
     if (is_new_command(step)) {
         snprintf(step->command, sizeof(step->command), "%c",
                  'a' + path->commands++);

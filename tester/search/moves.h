@@ -50,8 +50,13 @@ bool steps_commute(const struct scenario_step *a,
 struct path {
     int length, commands, faults;
     uint32_t down; /* servers that were to crash, and were not restarted */
-    int snapshot[SEARCH_SERVERS_MAX];  /* 1 + the commands before the last
-                                          snapshot in this life; 0: none */
+    struct {
+        enum scenario_point point;
+        int nth;
+    } crash_at[SEARCH_SERVERS_MAX];   /* the last such step of each; nth 0: none
+                                       */
+    int snapshot[SEARCH_SERVERS_MAX]; /* 1 + the commands before the last
+                                         snapshot in this life; 0: none */
     uint64_t part[SEARCH_SERVERS_MAX]; /* equal: nothing tells the two apart */
 };
 

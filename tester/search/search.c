@@ -208,6 +208,7 @@ enum lab_err search_schedules(struct board *new_board,
         .servers = new_board->bounds.servers,
         .snapshots = !clerks, /* a step may ask for one */
         .service = clerks ? ROLE_KV : 0,
+        .exact = true, /* no stalls, as in the scenario of a finding */
         .time_limit_s = TIME_LIMIT_S,
         .body = search,
     };

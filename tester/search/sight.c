@@ -37,13 +37,20 @@ static void add_held(struct shape *shapes, struct cluster *c,
     }
 }
 
-/* A crash that is still to come. */
-static void add_points(struct shape *shape, struct cluster *c, int server,
-                       const struct path *path)
+/* Add where the server is still to crash. False: nowhere. */
+static bool add_crash(struct shape *shape, struct cluster *c, int server,
+                      const struct path *path)
 {
-    for (int i = 0; (path->down >> server & 1) != 0 && i < POINTS; i++) {
-        shape_add(shape, points_passed(c, server, (enum sim_stop_point)i));
+    enum sim_stop_point point =
+        (enum sim_stop_point)path->crash_at[server].point;
+    uint64_t nth = (uint64_t)path->crash_at[server].nth;
+    uint64_t passed = points_passed(c, server, point);
+    if (passed >= nth) {
+        return false;
     }
+    shape_add(shape, point);
+    shape_add(shape, nth - passed);
+    return true;
 }
 
 struct sight sight_of(struct cluster *c, const struct path *path)
@@ -53,10 +60,10 @@ struct sight sight_of(struct cluster *c, const struct path *path)
     for (int i = 0; i < c->lab->count; i++) {
         shape_add_saved(&shapes[i], &c->lab->servers[i]);
         shape_add(&shapes[i], (uint64_t)path->snapshot[i]); /* may be unsaved */
+        sight.to_crash |= (uint32_t)add_crash(&shapes[i], c, i, path) << i;
         if (is_running(c, i)) {
             struct raft_state state = state_of(c, i);
             add_memory(&shapes[i], c, i, state);
-            add_points(&shapes[i], c, i, path);
             sight.leads |= (uint32_t)state.is_leader << i;
             sight.up |= 1U << i;
         }
@@ -76,8 +83,8 @@ bool sight_allows(const struct sight *sight, const struct scenario_step *step)
     uint32_t me = 1U << step->server;
     uint32_t others = step->with | step->reach;
     switch (step->kind) {
-    case DO_RESTART:
-        return true;
+    case DO_RESTART: /* else it would crash twice for one fault */
+        return (sight->to_crash & sight->up & me) == 0;
     case DO_RELEASE:
         return (sight->held[step->from] >> step->to & 1) != 0;
     case DO_SUBMIT:

@@ -113,6 +113,23 @@ START_TEST(one_order_of_steps_that_commute_suffices)
 }
 END_TEST
 
+START_TEST(each_crash_point_is_a_state_of_its_own)
+{
+    struct search_bounds bounds = usual;
+    bounds.kinds = 1 << DO_CRASH_AT;
+    ck_assert_uint_eq(search_reference(&bounds, 1)->node_count, 1 + 2 * POINTS);
+}
+END_TEST
+
+START_TEST(one_server_alone_is_elected_and_takes_commands)
+{
+    struct search_bounds bounds = usual;
+    bounds.servers = 1;
+    bounds.kinds = 1 << DO_ELECT | 1 << DO_SUBMIT;
+    ck_assert_uint_eq(search_reference(&bounds, 1)->node_count, 4);
+}
+END_TEST
+
 START_TEST(steps_of_different_servers_commute)
 {
     struct scenario_step elect = {.kind = DO_ELECT, .server = 0, .with = 2};
@@ -138,6 +155,8 @@ SUITE(tester_search)
     tcase_add_test(states, steps_of_different_servers_commute);
     tcase_add_test(states, one_order_of_steps_that_commute_suffices);
     tcase_add_test(states, the_result_does_not_depend_on_processors);
+    tcase_add_test(states, each_crash_point_is_a_state_of_its_own);
+    tcase_add_test(states, one_server_alone_is_elected_and_takes_commands);
     suite_add_tcase(suite, states);
     return suite;
 }

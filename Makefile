@@ -367,6 +367,13 @@ race_so    := $(foreach v,plain clang,build/$(v)/raft-race.so \
                       $(wildcard tests/mutants/race/*.patch)) \
                   $(RACE_UNITS:tests/plugins/race/%.c=build/$(v)/race/%.so))
 
+# Mistakes that only some orders of threads show.
+$(eval $(call mutant_rules,build/plain/mutants/schedule,schedule,tests/plugins/compact,\
+    $(CC) $(OPT_plain)))
+schedule_so := $(patsubst tests/mutants/%.patch,build/plain/mutants/%.so,\
+                   $(wildcard tests/mutants/schedule/*.patch))
+mutants_so += $(schedule_so)
+
 # ---- Plug-ins that call every name of sim/calls.def ------------------------
 
 CALLS_SRC := $(filter-out %/refused.c,$(sort $(wildcard tests/plugins/calls/*.c)))
@@ -616,6 +623,10 @@ mutants: raftlab $(mutants_so) $(right_so) ## build solutions with one planted b
 
 histories: raftlab ## check all histories in DIR against their expected verdicts
 	@tools/histories.sh '$(or $(DIR),tests/data/histories)' $(ARGS)
+
+.PHONY: policies
+policies: raftlab $(schedule_so) ## measure which scheduling policy finds which mistake
+	@tools/policies.sh
 
 cores: build/plain/test/raftcore ## simulate faulty raftcore clusters, 10,000 seeds
 	TEST_CPU_S=0 TEST_SEEDS=10000 $< raftcore_cluster

@@ -32,7 +32,8 @@ struct sim_node {
     struct node_clock clock;
     struct node_stop stop;
     const struct thread *stalled_by; /* all others lie still with this one */
-    sim_ns stall_next;               /* it may not stall before */
+    sim_ns stall_rested;             /* it may not stall before; */
+    sim_ns stall_next;               /* before this only over a sleep */
     uint32_t generation;
     void *heap; /* heap.h; NULL while down */
     struct thread *threads;

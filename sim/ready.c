@@ -15,13 +15,16 @@
  * unknown, so they have a rate. A program of 50 steps and one of 100,000 need
  * different ones, so the seed draws that, too. Two guards that the paper does
  * not need, because its programs end: a thread that yields or runs for long is
- * lowered, and no runnable thread waits for more than 10 ms. */
+ * lowered, and no runnable thread waits for more than 10 ms.
+ *
+ * Policies pos and surw have the last guard, too; sample.c chooses for them. */
 #include "sim/ready.h"
 
 #include "base/assert.h"
 #include "base/random.h"
 #include "sim/node_internal.h"
 #include "sim/prio.h"
+#include "sim/sample.h"
 #include "sim/threads.h"
 
 static struct prio ready; /* numbers of threads, by ready_key() */
@@ -31,7 +34,7 @@ static uint64_t pct_change_steps;
 enum { PCT_CHANGE_LEAST = 8, PCT_CHANGE_DOUBLINGS = 10 };
 
 #define PCT_BUSY_STEPS 1000
-#define PCT_WAIT_MAX   (10 * SIM_MS)
+#define WAIT_MAX       (10 * SIM_MS)
 
 void ready_begin(void)
 {
@@ -58,13 +61,18 @@ static void pct_step(struct thread *thread)
 
 /* Ready threads in the order of becoming ready, for the last guard. A ready
  * thread waits in no queue, so the links of queues are free for this. */
-static struct sim_queue pct_ready;
+static struct sim_queue by_age;
+
+static inline bool is_guarded(void)
+{
+    return sched.policy != SIM_RANDOM && sched.policy != SIM_FIFO;
+}
 
 /* Has the thread at the front waited too long? */
-static inline bool pct_starves(void)
+static inline bool starves(void)
 {
-    return sched.policy == SIM_PCT && pct_ready.first &&
-           threads_at(pct_ready.first)->ready_since + PCT_WAIT_MAX < sched.now;
+    return by_age.first &&
+           threads_at(by_age.first)->ready_since + WAIT_MAX < sched.now;
 }
 
 /* The delay is mostly a few steps, and now and then long enough for a message
@@ -93,8 +101,8 @@ void ready_add(struct thread *thread)
     /* It runs soon, and with many threads no cache holds its stack. */
     __builtin_prefetch(thread->sp);
     __builtin_prefetch((char *)thread->sp + 64);
-    if (sched.policy == SIM_PCT) {
-        queue_append(&pct_ready, thread);
+    if (is_guarded()) {
+        queue_append(&by_age, thread);
         thread->ready_since = sched.now;
     }
     prio_add(&ready, ready_key(thread), thread->number);
@@ -103,8 +111,8 @@ void ready_add(struct thread *thread)
 static inline void take_out(struct thread *thread)
 {
     LAB_ASSERT(thread->state == THREAD_READY);
-    if (sched.policy == SIM_PCT) {
-        queue_remove(&pct_ready, thread);
+    if (is_guarded()) {
+        queue_remove(&by_age, thread);
     }
     prio_remove(&ready, thread->number);
 }
@@ -119,11 +127,14 @@ struct thread *ready_take(void)
     if (ready.count == 0) {
         return NULL;
     }
-    uint32_t number =
-        pct_starves() ? pct_ready.first : prio_first(&ready)->item;
-    struct thread *next = threads_at(number);
+    struct thread *next = starves()     ? threads_at(by_age.first)
+                          : sample_on() ? sample_choose(&by_age)
+                                        : threads_at(prio_first(&ready)->item);
     LAB_ASSERT(!next->node || !next->node->paused);
     take_out(next);
+    if (sample_on()) {
+        sample_taken(next, &by_age);
+    }
     return next;
 }
 
@@ -131,16 +142,20 @@ bool ready_stays(struct thread *running)
 {
     if (sched.policy == SIM_PCT) {
         pct_step(running);
+    } else if (sample_on()) {
+        return false; /* each step goes through ready_take() */
     }
     /* At equal keys the other thread runs: it was there first. */
     return ready.count == 0 ||
-           (ready_key(running) < prio_first(&ready)->key && !pct_starves());
+           (ready_key(running) < prio_first(&ready)->key && !starves());
 }
 
 void ready_lower(struct thread *thread)
 {
     if (sched.policy == SIM_PCT) {
         pct_lower(thread);
+    } else if (sample_on()) {
+        sample_yields(thread);
     }
 }
 
@@ -148,5 +163,5 @@ void ready_clear(void)
 {
     LAB_ASSERT(!sched.active);
     prio_release(&ready);
-    pct_ready = (struct sim_queue){0, 0};
+    by_age = (struct sim_queue){0, 0};
 }

@@ -22,7 +22,7 @@ struct thread *ready_take(void);
  * makes it ready. */
 bool ready_stays(struct thread *running);
 
-/* Let others run before this thread (policy pct). */
+/* Let others run before this thread (policies pct and surw). */
 void ready_lower(struct thread *thread);
 
 /* Remove all, between runs. */

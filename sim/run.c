@@ -23,6 +23,7 @@
 #include "sim/race/race.h"
 #include "sim/ready.h"
 #include "sim/real/mode.h"
+#include "sim/sample.h"
 #include "sim/sanitizer.h"
 #include "sim/stall.h"
 #include "sim/threads.h"
@@ -170,6 +171,9 @@ static void *first(void *unused)
 
 static void begin(const struct sim_options *options)
 {
+    unsigned stalls = options->policy == SIM_STALL        ? STALLS_SHORT
+                      : options->policy == SIM_STALL_LONG ? STALLS_LONG
+                                                          : 0;
     /* The keys of the scheduler and of rand() are derived from the seed by
      * name, so that a new consumer does not change what another one draws. */
     sched = (struct sched){
@@ -177,14 +181,16 @@ static void begin(const struct sim_options *options)
         .seed = options->seed,
         .key = random_key_text(options->seed, "scheduler"),
         .tester_random = {random_key_text(options->seed, "tester rand"), 0},
-        .policy = options->policy == SIM_STALL ? SIM_RANDOM : options->policy,
-        .stalls = options->policy == SIM_STALL ? STALLS_SHORT : 0,
+        .policy = stalls ? SIM_RANDOM : options->policy,
+        .stalls = stalls,
+        .every_access = options->every_access,
         .time_limit = options->time_limit ? options->time_limit : SIM_FOREVER,
         .step_limit = options->step_limit ? options->step_limit : STEP_LIMIT,
         .trace_steps = options->trace_fd > 0 && options->trace_steps,
     };
     sched_hash(options->seed, options->policy);
     ready_begin();
+    sample_begin(options->profile);
     heap_begin(options->seed);
     race_begin(options->race);
     heap_fill = options->fill;

@@ -20,6 +20,7 @@
 #include "sim/node_internal.h"
 #include "sim/race/race.h"
 #include "sim/ready.h"
+#include "sim/sample.h"
 #include "sim/sanitizer.h"
 #include "sim/stall.h"
 #include "sim/switch.h"
@@ -214,6 +215,18 @@ void sched_step(void)
     switch_to(pick());
 }
 
+void sched_point(void)
+{
+    struct thread *me = sched.current;
+    LAB_ASSERT(!sched.inside);
+    me->steps++;        /* a new number for the draw of its turn, */
+    me->steps_waited++; /* but no sign of a busy wait */
+    if (!ready_stays(me)) {
+        ready_add(me);
+        switch_to(pick());
+    }
+}
+
 void sched_step_aside(void)
 {
     ready_lower(sched.current);
@@ -355,7 +368,8 @@ void sched_enqueue(struct sim_queue *queue)
 struct thread *sched_choose(const struct sim_queue *queue)
 {
     struct thread *best = threads_at(queue->first);
-    if (sched.policy != SIM_RANDOM || !best || !best->next) {
+    if (!best || !best->next || sched.policy == SIM_FIFO ||
+        sched.policy == SIM_PCT) {
         return best;
     }
     uint64_t most = 0;
@@ -405,6 +419,9 @@ struct thread *sched_create(struct sim_node *node, const char *name,
     thread->sp = fiber_prepare(stack, thread_entry, thread);
     sched_hash(thread->number, path);
     race_thread_made(thread);
+    if (sample_on()) {
+        sample_created(thread);
+    }
     ready_add(thread);
     return thread;
 }

@@ -35,6 +35,19 @@ struct awaited {
     int server;
 };
 
+/* What a thread will touch when it runs next, for sample.c. */
+enum object_kind {
+    OBJECT_LOCK,
+    OBJECT_CONDITION,
+    OBJECT_HAND_OVER, /* a wait of the framework: apply channel, reply */
+    OBJECT_MEMORY,
+};
+struct pending {
+    const void *object; /* only compared with others; NULL: nothing is known */
+    enum object_kind kind;
+    bool reads; /* and changes nothing */
+};
+
 struct thread {
     /* What every switch touches comes first, in few cache lines. */
     void *sp; /* where it is parked, while it does not run */
@@ -64,10 +77,13 @@ struct thread {
     const uint32_t *wait_missed; /* how many of the last signals found no
                                     waiter, where it waits on a condition
                                     variable; NULL: on none */
-    sim_ns ready_since;          /* policy pct */
-    uint64_t priority;           /* policy pct: the lowest number runs */
-    struct race_thread *race;    /* race.h; NULL: not watched */
-    struct tls_block *tls;       /* its thread-local variables: tls.h */
+    sim_ns ready_since;          /* policies pct, pos and surw, */
+    uint64_t priority;           /* where the lowest number runs */
+    struct pending pending;
+    uint32_t row;  /* of the profile of a trial run: profile.h */
+    uint32_t left; /* policy surw: steps to come that it spreads evenly */
+    struct race_thread *race; /* race.h; NULL: not watched */
+    struct tls_block *tls;    /* its thread-local variables: tls.h */
 
     /* Identity. */
     uint64_t children; /* threads it has created */
@@ -125,6 +141,7 @@ struct sched {
     sim_ns time_limit;
     uint64_t step_limit;
     bool trace_steps;
+    bool every_access; /* as in sim_options */
 };
 extern struct sched sched;
 
@@ -132,7 +149,17 @@ extern struct sched sched;
  * 1 us of virtual time, then other threads may run. Outside of sim_enter(). */
 void sched_step(void);
 
-/* The same, for a thread that lets others run first. */
+/* The same, before the thread uses a lock or a condition variable. */
+static inline void sched_step_at(enum object_kind kind, const void *object)
+{
+    sched.current->pending = (struct pending){object, kind, false};
+    sched_step();
+}
+
+/* Other threads may run first, but no time passes and no limit counts it. */
+void sched_point(void);
+
+/* sched_step() for a thread that lets others run first. */
 void sched_step_aside(void);
 
 /* Stop running until sched_wake() or the deadline (SIM_FOREVER: none). To wait

@@ -139,6 +139,7 @@ bool sim_wait(struct sim_mutex *mutex, struct sim_queue *queue, sim_ns deadline,
      * (Nothing can come between: leaving is no scheduling point.) */
     sched_enqueue(queue);
     sim_leave(mutex);
+    sched.current->pending = (struct pending){mutex, OBJECT_HAND_OVER, false};
     bool woken = sched_wait(deadline, what);
     sim_enter(mutex);
     return woken;

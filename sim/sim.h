@@ -37,6 +37,7 @@
  *     run.c           one run, from its first thread to its verdict
  *     sched.c         switching between threads, waiting, waking
  *     ready.c         which thread runs next: random, fifo, pct
+ *     sample.c        pos and surw; profile.c: what a trial run counts
  *     stall.c         threads and servers that lie still for a while
  *     timer.c         what happens when virtual time has passed
  *     clock.c         the clocks of servers
@@ -108,6 +109,20 @@ enum sim_policy {
                    al., ASPLOS 2010), with guards against starvation */
     SIM_STALL,  /* as SIM_RANDOM; and a thread, or a whole server, lies still
                    now and then for up to 10 ms (stall.c) */
+    SIM_STALL_LONG, /* the same for up to 2 s, until sim_long_stalls(false) */
+    SIM_POS,        /* partial order sampling (sample.c) */
+    SIM_SURW, /* selectively uniform random walk (sample.c); needs a profile */
+};
+enum { SIM_POLICIES = SIM_SURW + 1 };
+
+/* How many steps each thread of a trial run took at each kind of object, with
+ * those of the threads that it created. Plain data; all zero is empty. */
+enum { SIM_PROFILE_THREADS = 1024, SIM_OBJECT_KINDS = 4 };
+struct sim_profile {
+    struct sim_profile_row {
+        uint32_t thread; /* from its place in the tree of creation; 0: free */
+        uint32_t steps[SIM_OBJECT_KINDS];
+    } rows[SIM_PROFILE_THREADS];
 };
 
 /* How a run ended, and the word for it in reports. */
@@ -145,7 +160,12 @@ struct sim_options {
     uint8_t fill;        /* byte in fresh memory and stacks; 0: any */
     bool real;           /* OS threads; at most one such run in a process */
     bool race;           /* look for data races in instrumented plug-ins */
-    bool debugged;       /* in a debugger, which shows endless loops itself */
+    bool every_access; /* with race: a race ends nothing, and another thread may
+                          run before each access */
+    bool debugged;     /* in a debugger, which shows endless loops itself */
+    /* With SIM_POS the run counts into it, unless it is NULL: a trial run.
+     * SIM_SURW reads it. */
+    struct sim_profile *profile;
     /* Called after a fatal signal, when the result is complete, because the run
      * cannot return. Runs in the signal handler: only async-signal-safe work.
      * Then the process ends with status 3. */

@@ -36,8 +36,9 @@ static const struct strength short_stall = {10 * SIM_MS, 100 * SIM_MS, 16, 4};
 static const struct strength long_stall = {2 * SIM_SECOND, SIM_SECOND, 128, 32};
 
 /* One stall in so many is of the whole server. Each duration is as likely as
- * one twice as long, over so many doublings. */
-enum { STALL_WHOLE = 4, STALL_DOUBLINGS = 6 };
+ * one twice as long, over so many doublings. One short sleep in so many is a
+ * stall. */
+enum { STALL_WHOLE = 4, STALL_DOUBLINGS = 6, STALL_SLEEPS = 2 };
 
 static const struct sim_event_kind event_stall = {"stall",
                                                   {"node", "ns", "whole"}};
@@ -54,6 +55,16 @@ static sim_ns draw_duration(uint64_t key, sim_ns most)
 {
     most >>= random_below(random_at(key, 1), STALL_DOUBLINGS);
     return most - random_below(random_at(key, 2), most / 2);
+}
+
+/* Steps are many and sleeps few: if both could stall from the same time on,
+ * steps would get all stalls. */
+static void plan_rest(struct sim_node *node, sim_ns duration,
+                      const struct strength *how, uint64_t key)
+{
+    node->stall_rested = sched.now + duration + how->rest;
+    node->stall_next =
+        node->stall_rested + random_below(random_at(key, 4), how->rest);
 }
 
 /* The thread that begins a stall of the whole server also ends it. */
@@ -91,9 +102,35 @@ void stall_draw(struct sim_node *node)
     }
     sim_ns duration = draw_duration(key, how->most);
     bool whole = me->node && random_below(random_at(key, 3), STALL_WHOLE) == 0;
-    node->stall_next = sched.now + duration + how->rest +
-                       random_below(random_at(key, 4), how->rest);
+    plan_rest(node, duration, how, key);
     lie_still(node, duration, whole);
+}
+
+static bool has_ready_thread(const struct sim_node *node)
+{
+    const struct thread *t = node->threads;
+    while (t && t->state != THREAD_READY) {
+        t = t->node_next;
+    }
+    return t != NULL;
+}
+
+/* In virtual time all that can run has run when a sleep ends, so a short sleep
+ * "to let the other thread finish" always works. To end it early would break
+ * POSIX, and every Raft that counts ticks: the others lie still instead. */
+void stall_over_sleep(sim_ns duration)
+{
+    struct thread *me = sched.current;
+    struct sim_node *node = me->node;
+    if (sched.stalls != STALLS_SHORT || !node || duration > short_stall.most ||
+        sched.now < node->stall_rested || !has_ready_thread(node)) {
+        return;
+    }
+    uint64_t key = random_at(me->path ^ STALL_KEY, me->steps);
+    if (random_below(random_at(key, 5), STALL_SLEEPS) == 0) {
+        plan_rest(node, duration, &short_stall, key);
+        lie_still(node, duration, true);
+    }
 }
 
 void sim_node_may_stall(struct sim_node *node)

@@ -22,4 +22,8 @@ static inline void stall_pass(const struct thread *me)
     }
 }
 
+/* The current thread is about to sleep for so long: its whole server may lie
+ * still meanwhile, which makes the sleep a mere yield. */
+void stall_over_sleep(sim_ns duration);
+
 #endif

@@ -81,6 +81,7 @@ stage real tests/e2e/real.sh &
     stage mutants-kv tests/e2e/mutants_kv.sh
     stage mutants-student tests/e2e/mutants_student.sh
     stage right-rafts tests/e2e/right_rafts.sh
+    stage schedules tests/e2e/schedules.sh
     stage scenarios tests/e2e/scenarios.sh
     stage search tests/e2e/search.sh
     stage tapes tests/e2e/tapes.sh

@@ -82,7 +82,7 @@ static sim_ns spurious_end(const struct thread *me)
 static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
                       struct deadline deadline, const void *caller)
 {
-    sched_step();
+    sched_step_at(OBJECT_CONDITION, cond);
     check(cond, "waits on");
     struct thread *me = sched.current;
     LAB_ASSERT(me->wait_missed == NULL);
@@ -95,6 +95,7 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
     mutex_release(mutex);
     sched_enqueue(&of(cond)->waiting);
     me->wait_missed = &of(cond)->missed;
+    me->pending = (struct pending){mutex, OBJECT_LOCK, false};
     bool woken = clock_wait(end, "a condition variable");
     me->wait_missed = NULL;
     mutex_take(mutex, caller); /* also after a timeout */

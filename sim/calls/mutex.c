@@ -155,7 +155,8 @@ static int relock(struct mutex *mutex)
 static int lock_until(pthread_mutex_t *object, struct deadline deadline,
                       const void *caller)
 {
-    sched_step(); /* before the look: others may take or release it first */
+    /* Before the look: others may take or release it first. */
+    sched_step_at(OBJECT_LOCK, object);
     struct mutex *mutex = of(object);
     check(mutex, "locks");
     if (mutex->owner == sched.current->id) {
@@ -182,7 +183,7 @@ int pthread_mutex_trylock(pthread_mutex_t *object)
     if (!sched.active) {
         return REAL(pthread_mutex_trylock)(object);
     }
-    sched_step();
+    sched_step_at(OBJECT_LOCK, object);
     struct mutex *mutex = of(object);
     check(mutex, "locks");
     if (mutex->owner == sched.current->id) {

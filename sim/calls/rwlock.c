@@ -86,7 +86,7 @@ static void grant(struct rwlock *lock, bool write)
 
 static int take(pthread_rwlock_t *object, bool write, struct deadline deadline)
 {
-    sched_step();
+    sched_step_at(OBJECT_LOCK, object);
     struct rwlock *lock = checked(object, "locks");
     if (is_written(lock) && lock->holder == sched.current->id) {
         return EDEADLK; /* as POSIX allows: it would wait for itself */
@@ -105,7 +105,7 @@ static int take(pthread_rwlock_t *object, bool write, struct deadline deadline)
 
 static int try(pthread_rwlock_t *object, bool write)
 {
-    sched_step();
+    sched_step_at(OBJECT_LOCK, object);
     struct rwlock *lock = checked(object, "locks");
     if (!can_take(lock, write)) {
         return EBUSY;

@@ -70,7 +70,7 @@ int sem_destroy(sem_t *sem)
  * take the value: hence the loop. */
 static int wait_until(sem_t *object, struct deadline deadline)
 {
-    sched_step();
+    sched_step_at(OBJECT_LOCK, object);
     struct semaphore *sem = checked(object, "waits for");
     while (sem->value == 0) {
         if (clock_passed(deadline)) {
@@ -94,7 +94,7 @@ int sem_trywait(sem_t *object)
     if (!sched.active) {
         return REAL(sem_trywait)(object);
     }
-    sched_step();
+    sched_step_at(OBJECT_LOCK, object);
     struct semaphore *sem = checked(object, "waits for");
     if (sem->value == 0) {
         return fail(EAGAIN);

@@ -11,6 +11,7 @@
 #include "sim/advice.h"
 #include "sim/calls/time.h"
 #include "sim/real/libc.h"
+#include "sim/stall.h"
 
 /* A sleep of no time is a yield. */
 static void sleep_until(struct deadline deadline)
@@ -19,6 +20,7 @@ static void sleep_until(struct deadline deadline)
         sched_step_aside();
         return;
     }
+    stall_over_sleep(clock_local(deadline) - clock_now());
     sched_step();
     if (!clock_passed(deadline)) { /* not during the step */
         advice_note_wait("a sleep to end");

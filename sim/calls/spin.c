@@ -34,7 +34,7 @@ int pthread_spin_lock(pthread_spinlock_t *lock)
     if (!sched.active) {
         return REAL(pthread_spin_lock)(lock);
     }
-    sched_step();
+    sched_step_at(OBJECT_LOCK, (const void *)lock);
     if (*lock == (int)sched.current->number) {
         sim_fail(SIM_DEADLOCK,
                  "deadlock: thread %s locks a spin lock that it holds already",
@@ -55,7 +55,7 @@ int pthread_spin_trylock(pthread_spinlock_t *lock)
     if (!sched.active) {
         return REAL(pthread_spin_trylock)(lock);
     }
-    sched_step();
+    sched_step_at(OBJECT_LOCK, (const void *)lock);
     if (*lock != 0) {
         return EBUSY;
     }

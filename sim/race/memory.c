@@ -496,6 +496,10 @@ void race_access(const void *address, size_t size, enum race_kind kind,
     if (!me) {
         return;
     }
+    if (sched.every_access) {
+        race_offer_switch(me, address, !(kind & RACE_WRITE));
+        return;
+    }
     if (--me->countdown == 0) {
         race_preempt(me);
     }

@@ -25,3 +25,18 @@ void race_preempt(struct race_thread *me)
         sched_step();
     }
 }
+
+/* Time passes at the same accesses as without the option: at a microsecond for
+ * each one, a Raft that copies its log would miss its heartbeats. */
+void race_offer_switch(struct race_thread *me, const void *address, bool reads)
+{
+    if (sched.inside) {
+        return;
+    }
+    me->thread->pending = (struct pending){address, OBJECT_MEMORY, reads};
+    if (--me->countdown == 0) {
+        race_preempt(me);
+    } else {
+        sched_point();
+    }
+}

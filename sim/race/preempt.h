@@ -15,4 +15,7 @@ void race_plan_preemption(struct race_thread *me);
 /* Take the scheduling point, unless framework code runs, and plan the next. */
 void race_preempt(struct race_thread *me);
 
+/* With sim_options.every_access: let other threads run before this access. */
+void race_offer_switch(struct race_thread *me, const void *address, bool reads);
+
 #endif

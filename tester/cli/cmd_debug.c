@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
@@ -21,6 +22,7 @@
 #include "tester/cli/selection.h"
 #include "tester/labs/registry.h"
 #include "tester/run/caged.h"
+#include "tester/run/trial.h"
 
 enum { ARGUMENTS = 8 };
 
@@ -28,7 +30,6 @@ enum { ARGUMENTS = 8 };
 
 _Noreturn void cmd_here(int argc, char **argv)
 {
-    static struct verdict verdict;
     static char output_buffer[8192];
     struct implementation impl;
     struct lab_run run = {.seed = 0};
@@ -42,6 +43,7 @@ _Noreturn void cmd_here(int argc, char **argv)
     run.policy = (enum sim_policy)atoi(argv[5]);
     run.time_limit_s = atoi(argv[6]);
     run.race = atoi(argv[7]) != 0;
+    run.every_access = atoi(argv[7]) == 2;
     run.debugged = true;
     if (!implementation_open_unprobed(argv[2], run.race, &impl)) {
         exit(STATUS_USAGE);
@@ -53,11 +55,19 @@ _Noreturn void cmd_here(int argc, char **argv)
     setenv("LC_ALL", "C", 1);
     setenv("TZ", "UTC", 1);
     setvbuf(stdout, output_buffer, _IOLBF, sizeof(output_buffer));
+    struct verdict *verdict =
+        mmap(NULL, sizeof(*verdict), PROT_READ | PROT_WRITE,
+             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (verdict == MAP_FAILED) {
+        complain("no memory for the verdict");
+        exit(STATUS_USAGE);
+    }
+    trial_run(test, &run, verdict, false);
     caged_run(&run, lab_test_copies(test));
-    lab_test_run(test, &run, &verdict);
-    printf("%s, hash %016" PRIx64 "\n", verdict_text(verdict.kind),
-           verdict.run.hash);
-    exit(verdict_passed(verdict.kind) ? STATUS_PASSED : STATUS_FAILED);
+    lab_test_run(test, &run, verdict);
+    printf("%s, hash %016" PRIx64 "\n", verdict_text(verdict->kind),
+           verdict->run.hash);
+    exit(verdict_passed(verdict->kind) ? STATUS_PASSED : STATUS_FAILED);
 }
 
 /* ---- Starting gdb -------------------------------------------------------*/
@@ -87,7 +97,10 @@ static void execute_gdb(const struct options *options, const char *script,
     fflush(stdout);
     execlp("gdb", "gdb", "-q", "-x", script, "-ex", "run", "--args", program,
            CMD_HERE_NAME, impl, test, seed, policy, limit,
-           options->race ? "1" : "0", (char *)NULL);
+           options->every_access ? "2"
+           : options->race       ? "1"
+                                 : "0",
+           (char *)NULL);
 }
 
 static int debug_one(const struct options *options, const char *test)

@@ -135,6 +135,7 @@ static int run_replay(struct replay *replay, struct implementation *impl)
                 .service = impl->service,
                 .time_limit_s = options->time_limit_s,
                 .trace_fd = recording_fd(&replay->recording),
+                .every_access = options->every_access,
                 .race = options->race},
     };
     struct runner_options run = {

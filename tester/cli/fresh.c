@@ -21,6 +21,7 @@
 #include "tester/cli/taped.h"
 #include "tester/labs/registry.h"
 #include "tester/run/caged.h"
+#include "tester/run/trial.h"
 
 enum { PADDING_MAX = 8192, ARGUMENTS = 10 };
 static const char padding_name[] = "RAFTLAB_PADDING";
@@ -49,7 +50,7 @@ _Noreturn void fresh_execute(const struct runner_job *job,
     char policy[16];
     char limit[16];
     char trace[16];
-    const char *race = job->run.race ? "1" : "0";
+    const char *race = job->run.every_access ? "2" : job->run.race ? "1" : "0";
     const char *steps = job->run.trace_steps ? "1" : "0";
     snprintf(seed, sizeof(seed), "%" PRIu64, job->run.seed);
     snprintf(policy, sizeof(policy), "%d", (int)job->run.policy);
@@ -91,6 +92,7 @@ _Noreturn void fresh_main(int argc, char **argv)
         .policy = (enum sim_policy)atoi(argv[5]),
         .time_limit_s = atoi(argv[6]),
         .race = atoi(argv[7]) != 0,
+        .every_access = atoi(argv[7]) == 2,
         .trace_fd = atoi(argv[8]),
         .trace_steps = atoi(argv[9]) != 0,
     };
@@ -107,6 +109,7 @@ _Noreturn void fresh_main(int argc, char **argv)
     run.impl = impl.raft;
     run.service = impl.service;
     run.fill = fill_of(run.seed);
+    trial_run(test, &run, memory, false);
     caged_run(&run, lab_test_copies(test));
     lab_test_run(test, &run, memory);
     fflush(stdout);

@@ -240,9 +240,10 @@ static bool check_instrumented(const struct options *options,
          (!impl->service || sim_plugin_instrumented(impl->service)))) {
         return true;
     }
-    complain("%s: --race needs a plug-in with instrumented memory accesses; "
+    complain("%s: %s needs a plug-in with instrumented memory accesses; "
              "compile it with: cc $(%s flags --race) -o mine.so FILES.c",
-             impl->path, options->program);
+             impl->path, options->every_access ? "--every-access" : "--race",
+             options->program);
     return false;
 }
 

@@ -68,10 +68,11 @@ void last_failure_save(const struct options *options,
     char *file = test->scenario ? realpath(test->name, NULL) : NULL;
     json_object_seed(1);
     json_t *content =
-        json_pack("{s:s, s:s, s:s, s:i, s:b, s:i}", "test",
+        json_pack("{s:s, s:s, s:s, s:i, s:b, s:i, s:b}", "test",
                   file ? file : test->name, "seed", number, "implementation",
                   impl, "policy", (int)policy_of_run(options, seed), "race",
-                  (int)options->race, "time_limit_s", options->time_limit_s);
+                  (int)options->race, "time_limit_s", options->time_limit_s,
+                  "every_access", (int)options->every_access);
     free(file);
     if (content) { /* NULL: a path that is no UTF-8 */
         write_file(path, content);
@@ -85,12 +86,14 @@ static bool take(struct options *options, json_t *content)
 {
     static const char *name;
     const char *seed, *impl;
-    int policy, race, limit;
-    if (json_unpack(content, "{s:s, s:s, s:s, s:i, s:b, s:i}", "test", &name,
-                    "seed", &seed, "implementation", &impl, "policy", &policy,
-                    "race", &race, "time_limit_s", &limit) != 0 ||
+    int policy, race, limit, every_access;
+    if (json_unpack(content, "{s:s, s:s, s:s, s:i, s:b, s:i, s:b}", "test",
+                    &name, "seed", &seed, "implementation", &impl, "policy",
+                    &policy, "race", &race, "time_limit_s", &limit,
+                    "every_access", &every_access) != 0 ||
         !options_number(seed, &options->seed) || policy < SIM_RANDOM ||
-        policy > SIM_STALL || limit < 0 || limit > OPTIONS_TIME_LIMIT_S_MAX) {
+        policy >= SIM_POLICIES || limit < 0 ||
+        limit > OPTIONS_TIME_LIMIT_S_MAX) {
         return false;
     }
     options->names = &name;
@@ -98,6 +101,7 @@ static bool take(struct options *options, json_t *content)
     options->seed_given = true;
     options->impl = options->impl ? options->impl : impl;
     options->race |= race != 0;
+    options->every_access |= every_access != 0;
     if (!options->policy_given) {
         options->policy = (enum sim_policy)policy;
     }

@@ -167,6 +167,7 @@ static const struct option {
     {"--log", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN, true},
     {"--verify", MANY | COMMAND_REPLAY, false},
     {"--real", COMMAND_TEST, false},
+    {"--every-access", RUNS, false},
     {"--race", RUNS | COMMAND_FLAGS | COMMAND_BUILD, false},
     {"-o", COMMAND_BUILD | COMMAND_SEARCH, true},
     {"--cage", COMMAND_GRADE, true},
@@ -246,7 +247,9 @@ static bool store_policy(const char *text, struct options *options)
     if (options->mixed || policy_named(text, &options->policy)) {
         return true;
     }
-    complain("--policy '%s': must be random, fifo, pct, stall or mixed", text);
+    complain("--policy '%s': must be random, fifo, pct, pos, surw, stall, "
+             "stall-long or mixed",
+             text);
     return false;
 }
 
@@ -384,6 +387,8 @@ static void store_flag(const char *name, struct options *options)
         options->real = true;
     } else if (strcmp(name, "--race") == 0) {
         options->race = true;
+    } else if (strcmp(name, "--every-access") == 0) {
+        options->race = options->every_access = true;
     } else if (strcmp(name, "--messages") == 0) {
         options->search.messages = true;
     } else if (strcmp(name, "--whole") == 0) {
@@ -474,6 +479,8 @@ static bool check_real(const struct options *options)
         {options->policy_given, "--policy",
          "the system schedules real threads"},
         {options->verify, "--verify", "real threads run differently each time"},
+        {options->every_access, "--every-access",
+         "the system schedules real threads"},
         {options->race, "--race", "it observes simulated threads"},
     };
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
@@ -494,6 +501,11 @@ static bool check_real(const struct options *options)
 static bool check_together(const struct options *options)
 {
     if (!check_real(options)) {
+        return false;
+    }
+    if (options->command == COMMAND_SEARCH && options->policy > SIM_STALL) {
+        complain("--policy %s: search takes random, fifo or pct",
+                 policy_text(options->policy));
         return false;
     }
     if (options->seed > UINT64_MAX - (options->seeds - 1)) {

@@ -67,6 +67,7 @@ struct options {
     bool fail_fast; /* test: stop after the first failure */
     bool verify;
     bool real;           /* real threads and real time */
+    bool every_access;   /* sets race, too: it needs the same plug-ins */
     bool race;           /* detect data races; flags, build: compile for that */
     bool weak_cage;      /* grade even without a filter of system calls */
     bool whole, quiet;   /* lincheck: not key by key; verdicts only */

@@ -9,6 +9,9 @@ static const char *const policies[] = {
     [SIM_FIFO] = "fifo",
     [SIM_PCT] = "pct",
     [SIM_STALL] = "stall",
+    [SIM_STALL_LONG] = "stall-long",
+    [SIM_POS] = "pos",
+    [SIM_SURW] = "surw",
 };
 
 const char *policy_text(enum sim_policy policy)

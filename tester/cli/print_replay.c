@@ -46,7 +46,7 @@ void print_replay_command(const struct options *options, const char *test,
         printf(" --policy %s", policy_text(policy));
     }
     if (options->race) {
-        fputs(" --race", stdout);
+        fputs(options->every_access ? " --every-access" : " --race", stdout);
     }
     if (options->time_limit_s != 0) {
         printf(" --time-limit %d", options->time_limit_s);

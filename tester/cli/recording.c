@@ -71,6 +71,7 @@ void recording_end(struct recording *recording, const struct runner_job *job,
         .policy = text_of(policy),
         .time_limit_s = job->run.time_limit_s,
         .race = job->run.race,
+        .every_access = job->run.every_access,
         .impl = text_of(slash ? slash + 1 : impl),
         .servers = job->test->servers,
         .scenario =

@@ -201,6 +201,7 @@ static void make_jobs(struct suite *suite)
                     .time_limit_s = options->time_limit_s,
                     .trace_fd = recording_fd(&suite->recording),
                     .real = options->real,
+                    .every_access = options->every_access,
                     .race = options->race},
             .tag = at,
         };

@@ -62,9 +62,11 @@ static bool take_head(const char *path, const struct tape_head *head,
     options->seed_given = true;
     options->time_limit_s = head->time_limit_s;
     options->race = head->race;
+    options->every_access = head->every_access;
     taped->test = *test;
     taped->test.body = script_play;
     taped->test.tape = path;
+    taped->test.recorded = test;
     snprintf(taped->hash, sizeof(taped->hash), "%s",
              head->hash ? head->hash : "");
     snprintf(taped->impl, sizeof(taped->impl), "%s",

@@ -11,9 +11,8 @@
 #include "tester/harness/observe.h"
 #include "tester/harness/server_calls.h"
 
-/* Handlers that have begun may finish before raft_kill(). Calls to disconnected
- * ends take up to 7 s (docs/labs.md §1.3), hence the long limit. */
-static const sim_ns handlers_finish = 100 * SIM_MS;
+/* Calls to disconnected ends take up to 7 s (docs/labs.md §1.3), hence the long
+ * limit. */
 static const sim_ns kill_limit = 20 * SIM_SECOND;
 static const sim_ns first_pause = 10 * SIM_MS;
 static const sim_ns longest_pause = SIM_SECOND;
@@ -122,7 +121,7 @@ void lab_orderly_end(struct lab *lab)
      * held, could not end: that would be the fault of the test. */
     control_release(lab);
     flows_release(lab);
-    sim_sleep(handlers_finish);
+    sim_sleep(HANDLERS_FINISH);
     for (int i = 0; i < lab->count; i++) {
         if (lab->servers[i].raft) {
             server_kill(&lab->servers[i]);

@@ -26,6 +26,11 @@ bool server_snapshot(struct server *server, uint64_t index,
 bool server_submit(struct server *server, struct bytes command,
                    struct bytes *result, bool *done);
 
+/* Wait so long between cutting a server off and server_kill(): no Raft can know
+ * of a handler that has not run yet, and would free what that is about to use.
+ */
+#define HANDLERS_FINISH (100 * SIM_MS)
+
 /* Start kv_kill(), rsm_kill() or raft_kill() and return at once;
  * server->kill_returned becomes true when it has returned. */
 void server_kill(struct server *server);

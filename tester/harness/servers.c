@@ -136,6 +136,7 @@ void cluster_shut_down(struct cluster *c, int index)
     } else if (sim_node_up(server->node)) {
         tell_step("shut_down", index, NO_ARGS);
         cut_off(c->lab, server);
+        sim_sleep(HANDLERS_FINISH);
         apply_channel_close(server->apply);
         server_kill(server);
     }

@@ -14,10 +14,10 @@
 #define crash(c, server) cluster_crash(HERE(c), (server))
 void cluster_crash(struct cluster *c, int server);
 
-/* Disconnect a server, close its apply channel and start raft_kill() or what
- * its service has for it; return at once. The test has to crash it afterwards.
- * On real threads a crash is an orderly end, too: then this is one, and waits
- * for it. */
+/* Disconnect a server, let its handlers finish, close its apply channel and
+ * start raft_kill() or what its service has for it, without waiting for that.
+ * The test has to crash it afterwards. On real threads a crash is an orderly
+ * end, too: then this is one, and waits for it. */
 #define shut_down(c, server) cluster_shut_down(HERE(c), (server))
 void cluster_shut_down(struct cluster *c, int server);
 

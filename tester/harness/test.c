@@ -20,8 +20,12 @@
 #include "tester/harness/server_calls.h"
 #include "tester/harness/server_text.h"
 #include "tester/harness/servers.h"
+#include "tester/harness/stalled_body.h"
 
 enum { TIME_LIMIT_S = 300 }; /* docs/oracles.md, "How long a test waits" */
+
+/* By then a run has too little in common with its trial run. */
+enum { TRIAL_STEPS = 100000 };
 
 /* ---- What the oracle sees -----------------------------------------------*/
 
@@ -118,6 +122,22 @@ static void take_stats(struct lab *lab)
 #define SERVICE_LATENCY_LEAST (900 * SIM_US)
 #define SERVICE_LATENCY_MOST  (2700 * SIM_US)
 
+/* The policies with stalls differ from random by these alone. Two kinds of test
+ * get short ones in place of long ones: a scenario may leave faults that
+ * stalled_body.c does not heal, and a test of the rsm must know who leads, to
+ * submit what may never be executed. */
+static enum sim_policy policy_of(const struct lab_test *test,
+                                 enum sim_policy policy)
+{
+    if (policy != SIM_STALL && policy != SIM_STALL_LONG) {
+        return policy;
+    }
+    if (test->exact) {
+        return SIM_RANDOM;
+    }
+    return test->scenario || test->service == ROLE_RSM ? SIM_STALL : policy;
+}
+
 static void run_test(void *argument)
 {
     struct lab *lab = argument;
@@ -146,12 +166,17 @@ static void run_test(void *argument)
         }
         record_set_dirty_hook(note_dirty_record);
     }
+    lab->stalling = policy_of(lab->test, lab->run->policy) == SIM_STALL_LONG;
     lab_start_servers(&c);
     if (lab->test->service == ROLE_KV) {
         clients_begin(lab);
     }
     tell_thread("begin", ARGS(NUMBER("thread", 0)));
-    lab->test->body(&c);
+    if (lab->stalling && !lab->test->tape) { /* a tape has these steps, too */
+        stalled_body_run(&c);
+    } else {
+        lab->test->body(&c);
+    }
     take_stats(lab);
     lab_orderly_end(lab);
 }
@@ -272,13 +297,6 @@ static void complete_in_handler(void)
     output_flush(-1);
 }
 
-/* Policy stall differs from random by the stalls alone. */
-static enum sim_policy policy_of(const struct lab_test *test,
-                                 enum sim_policy policy)
-{
-    return policy == SIM_STALL && test->exact ? SIM_RANDOM : policy;
-}
-
 static sim_ns time_limit(const struct lab_test *test, const struct lab_run *run)
 {
     int seconds = run->time_limit_s    ? run->time_limit_s
@@ -317,6 +335,9 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
         .fill = run->fill,
         .real = run->real,
         .race = run->race,
+        .every_access = run->every_access,
+        .profile = run->profile,
+        .step_limit = run->profile && run->policy == SIM_POS ? TRIAL_STEPS : 0,
         .debugged = run->debugged,
         .cannot_return = complete_in_handler,
     };

@@ -32,6 +32,7 @@ struct lab_test {
     int64_t max_raft_state; /* for the service; 0: it takes no snapshots */
     const struct scenario *scenario; /* that the body plays; NULL: none */
     const char *tape; /* path of the tape that it plays; NULL: none */
+    const struct lab_test *recorded; /* the test on that tape */
     void (*body)(struct cluster *c);
 };
 
@@ -47,7 +48,9 @@ struct lab_run {
     bool trace_steps;           /* trace scheduling steps and waits, too */
     uint8_t fill;               /* fresh memory holds this byte; 0: anything */
     bool real;                  /* real threads and real time */
-    bool race;     /* detect data races; the plug-ins are instrumented */
+    bool race;         /* detect data races; the plug-ins are instrumented */
+    bool every_access; /* with race: in place of that, switch threads there */
+    struct sim_profile *profile; /* as in sim_options; see run/trial.h */
     bool debugged; /* in a debugger: an endless loop is not ended */
 };
 

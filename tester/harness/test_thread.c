@@ -10,10 +10,12 @@
 #include "base/random.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
+#include "tester/harness/stalled_body.h"
 
 struct cluster *cluster_at(struct cluster *c, const char *file, int line)
 {
     struct verdict *verdict = c->lab->verdict;
+    stalled_body_step(c);
     if (c->lab->file != file) { /* the pointer: names are static */
         c->lab->file = file;
         snprintf(verdict->file, sizeof(verdict->file), "%s", file);
@@ -33,6 +35,7 @@ void cluster_fail(struct cluster *c, const char *rule, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(sentence, sizeof(sentence), format, arguments);
     va_end(arguments);
+    stalled_body_excuse(c, rule);
     if (c->file) {
         cluster_at(c, c->file, c->line); /* not the step of another thread */
     }

@@ -16,6 +16,7 @@
 #include "sim/snapshot.h"
 #include "tester/cage/cage.h"
 #include "tester/run/caged.h"
+#include "tester/run/trial.h"
 
 enum {
     LIMIT_S = 300,
@@ -186,6 +187,9 @@ _Noreturn void runner_child_run(const struct runner_start *start)
         job.run.trace_fd = RUNNER_TRACE_FD;
     }
     limit_cpu((uint64_t)runner_limit_s(start->options));
+    if (start->options->copies > 0) { /* else: a fresh process will do that */
+        trial_run(job.test, &job.run, start->verdict, start->launched);
+    }
     if (start->launched) {
         cage_begin_run(start->options->forks ? sim_fork_door : NULL);
     } else if (start->options->copies > 0) {

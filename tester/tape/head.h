@@ -24,7 +24,9 @@ RECORD(tape_head,
        TEXT(verdict) TEXT(rule) TEXT(what) TEXT(file) INT(line) TEXT(notes)
            TEXT(server_states) TEXT(threads)
        /* The run: 16 hexadecimal digits; scheduling steps; virtual time. */
-       TEXT(hash) U64(steps) U64(end_ns));
+       TEXT(hash) U64(steps) U64(end_ns)
+       /* With race: --every-access. */
+       BOOL(every_access));
 
 /* Complete the tape whose events are in the file. False: errno says why it
  * cannot be written. */

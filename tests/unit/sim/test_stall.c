@@ -169,6 +169,44 @@ START_TEST(the_end_of_a_stall_ends_no_pause)
 }
 END_TEST
 
+static void finishes(void *done)
+{
+    *(bool *)done = true;
+}
+
+/* Counts how often a sleep was not enough. It is as long as the longest stall,
+ * so a stall of the other thread alone is over in time. */
+static void trusts_sleeps(void *misses)
+{
+    for (int i = 0; i < 200; i++) {
+        bool done = false;
+        sim_spawn("finishes", finishes, &done);
+        sim_ns before = sim_now();
+        usleep(10000);
+        *(int *)misses += !done;
+        ck_assert_uint_ge(sim_now(), before + 10 * SIM_MS);
+        usleep(300000);
+    }
+}
+
+static void trusting_server(void *misses)
+{
+    struct sim_node *node = sim_node_new("server", 0);
+    sim_node_boot(node);
+    ck_assert(sim_node_call(node, "trusts", trusts_sleeps, misses));
+    sim_node_free(node);
+}
+
+START_TEST(with_stalls_a_short_sleep_orders_nothing)
+{
+    int misses = 0;
+    sim_ok(1, SIM_RANDOM, trusting_server, &misses);
+    ck_assert_int_eq(misses, 0);
+    sim_ok(1, SIM_STALL, trusting_server, &misses);
+    ck_assert_int_ge(misses, 25);
+}
+END_TEST
+
 SUITE(sim_stall)
 {
     Suite *suite = suite_create("sim_stall");
@@ -177,6 +215,7 @@ SUITE(sim_stall)
     tcase_add_test(tc, a_crash_ends_a_stall);
     tcase_add_test(tc, long_stalls_last_until_they_are_turned_off);
     tcase_add_test(tc, the_end_of_a_stall_ends_no_pause);
+    tcase_add_test(tc, with_stalls_a_short_sleep_orders_nothing);
     suite_add_tcase(suite, tc);
     return suite;
 }

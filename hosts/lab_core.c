@@ -39,7 +39,7 @@ static struct rc_rawnode *make_node(struct raft *rf)
         .election_tick = ELECTION_TICK,
         .heartbeat_tick = HEARTBEAT_MS / TICK_MS,
         .storage = rc_memory_storage_interface(rf->ms),
-        .applied = rf->log.base_index,
+        .applied = rf->log.map.base_index,
         .max_size_per_msg = RC_NO_LIMIT,
         .max_inflight_msgs = 256,
         /* No check_quorum: a leader that is cut off leads on, as in the paper.
@@ -112,7 +112,8 @@ struct raft_start raft_start(struct raft *rf, struct bytes command)
     drive(rf, -1, NULL);
     if (start.is_leader) {
         /* The last entry, as the lock was held since; and saved by drive(). */
-        start.index = saved_log_lab_index(&rf->log, saved_log_last(&rf->log));
+        start.index =
+            index_map_number(&rf->log.map, index_map_last(&rf->log.map));
     }
     crew_leave(&rf->crew);
     return start;

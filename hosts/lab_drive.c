@@ -19,8 +19,8 @@ static void report(struct raft *rf)
 {
     struct rc_basic_status is = rc_rawnode_basic_status(rf->node);
     lab_state(rf, is.hard_state.term, role_of(is.soft_state.state),
-              saved_log_lab_index(&rf->log, is.hard_state.commit),
-              saved_log_lab_index(&rf->log, saved_log_last(&rf->log)));
+              index_map_number(&rf->log.map, is.hard_state.commit),
+              index_map_number(&rf->log.map, index_map_last(&rf->log.map)));
 }
 
 static void route(struct raft *rf, struct rc_messages *messages, int respond_to,
@@ -84,12 +84,12 @@ static bool apply_snapshot(struct raft *rf)
 {
     struct apply_msg msg = {
         .is_snapshot = true,
-        .index = rf->log.base_lab_index,
+        .index = rf->log.map.base_number,
         .term = rf->log.base_term,
         .bytes = persister_snapshot(rf->persister),
     };
     lab_log("apply", "snapshot up to %" PRIu64, msg.index);
-    rf->applied = rf->log.base_index;
+    rf->applied = rf->log.map.base_index;
     return hand_over(rf, msg);
 }
 
@@ -106,7 +106,7 @@ static bool apply_next(struct raft *rf)
     rf->applied = index;
     bool is_command = one.at[0].data != NULL;
     struct apply_msg msg = {
-        .index = saved_log_lab_index(&rf->log, index),
+        .index = index_map_number(&rf->log.map, index),
         .term = one.at[0].term,
         .bytes = bytes_copy(from_core(rc_payload_bytes(one.at[0].data))),
     };
@@ -124,7 +124,7 @@ void *apply_thread(void *argument)
     bool open = true;
     pthread_mutex_lock(&rf->crew.mu);
     while (open && !rf->crew.ended) {
-        if (rf->applied < rf->log.base_index) {
+        if (rf->applied < rf->log.map.base_index) {
             open = apply_snapshot(rf);
         } else if (rf->applied < rf->committed) {
             open = apply_next(rf);

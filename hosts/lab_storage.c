@@ -19,12 +19,12 @@ static enum rc_error get_snapshot(void *self, struct rc_snapshot **snapshot)
 {
     struct raft *rf = self;
     struct lab_snapshot lab = {
-        .lab_index = rf->log.base_lab_index,
+        .lab_index = rf->log.map.base_number,
         .state = persister_snapshot(rf->persister),
     };
     struct bytes packed = PACK(lab_snapshot, &lab);
     struct rc_snapshot *made = rc_snapshot_new();
-    made->index = rf->log.base_index;
+    made->index = rf->log.map.base_index;
     made->term = rf->log.base_term;
     made->conf_state = all_servers(rf);
     made->data = rc_payload_of(to_core(packed));
@@ -38,7 +38,7 @@ static enum rc_error get_snapshot(void *self, struct rc_snapshot **snapshot)
 static void set_base(struct raft *rf)
 {
     struct rc_snapshot *base = rc_snapshot_new();
-    base->index = rf->log.base_index;
+    base->index = rf->log.map.base_index;
     base->term = rf->log.base_term;
     base->conf_state = all_servers(rf);
     (void)rc_memory_storage_apply_snapshot(rf->ms, base);
@@ -52,7 +52,7 @@ static void load_entry(struct raft *rf, const struct saved_entry *saved)
     struct rc_entry entry = {
         .type = RC_ENTRY_NORMAL,
         .term = saved->term,
-        .index = saved_log_last(&rf->log) + 1,
+        .index = index_map_last(&rf->log.map) + 1,
     };
     if (saved->is_command) {
         entry.data = rc_payload_of(to_core(saved->command));
@@ -72,9 +72,8 @@ void storage_load(struct raft *rf)
         enum lab_err error = UNPACK(saved_state, bytes, &state);
         LAB_ASSERT(error == LAB_OK);
     }
-    rf->log.base_index = state.base_index;
-    rf->log.base_term = state.base_term;
-    rf->log.base_lab_index = state.base_lab_index;
+    saved_log_reset(&rf->log, state.base_index, state.base_term,
+                    state.base_lab_index);
     rf->ms = rc_memory_storage_new();
     rc_memory_storage_set_source(rf->ms, get_snapshot, rf);
     set_base(rf);
@@ -85,7 +84,7 @@ void storage_load(struct raft *rf)
         (struct rc_hard_state){state.term, state.vote, state.commit};
     rc_memory_storage_set_hard_state(rf->ms, rf->hard_state);
     /* The service loads the snapshot by itself. */
-    rf->committed = rf->applied = rf->log.base_index;
+    rf->committed = rf->applied = rf->log.map.base_index;
     FREE(saved_state, &state);
     bytes_free(&bytes);
 }
@@ -128,9 +127,7 @@ static void install(struct raft *rf, struct rc_snapshot *snapshot)
         UNPACK(lab_snapshot, from_core(rc_payload_bytes(snapshot->data)), &lab);
     LAB_ASSERT(error == LAB_OK);
     /* The core installs it only if the log lacks its last entry. */
-    saved_log_compact(&rf->log, snapshot->index, snapshot->term, lab.lab_index);
-    rf->log.count = 0;
-    rf->log.bytes.size = 0;
+    saved_log_reset(&rf->log, snapshot->index, snapshot->term, lab.lab_index);
     set_base(rf);
     if (rf->committed < snapshot->index) {
         rf->committed = snapshot->index;
@@ -161,16 +158,16 @@ void storage_write(struct raft *rf, const struct rc_ready *ready)
 
 void storage_compact(struct raft *rf, uint64_t lab_index, struct bytes snapshot)
 {
-    if (lab_index <= rf->log.base_lab_index) {
+    if (lab_index <= rf->log.map.base_number) {
         return; /* a newer one was installed meanwhile */
     }
     uint64_t term;
-    uint64_t index = saved_log_find(&rf->log, lab_index);
+    uint64_t index = index_map_index(&rf->log.map, lab_index);
     struct rc_storage face = rc_memory_storage_interface(rf->ms);
     LAB_ASSERT(index <= rf->applied);
     enum rc_error error = face.term(face.self, index, &term);
     LAB_ASSERT(error == RC_OK);
-    saved_log_compact(&rf->log, index, term, lab_index);
+    saved_log_compact(&rf->log, index, term);
     (void)rc_memory_storage_compact(rf->ms, index);
     save(rf, &snapshot);
 }

@@ -5,48 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
-
 void saved_log_release(struct saved_log *log)
 {
-    free(log->slots);
+    index_map_release(&log->map);
+    free(log->ends);
     free(log->bytes.data);
-    *log = (struct saved_log){.base_index = 0};
-}
-
-uint64_t saved_log_last(const struct saved_log *log)
-{
-    return log->base_index + log->count;
+    *log = (struct saved_log){.ends = NULL};
 }
 
 static size_t end_of(const struct saved_log *log, size_t count)
 {
-    return count > 0 ? log->slots[count - 1].end : 0;
-}
-
-uint64_t saved_log_lab_index(const struct saved_log *log, uint64_t index)
-{
-    LAB_ASSERT(index >= log->base_index);
-    LAB_ASSERT(index <= saved_log_last(log));
-    return index == log->base_index
-               ? log->base_lab_index
-               : log->slots[index - log->base_index - 1].lab_index;
-}
-
-uint64_t saved_log_find(const struct saved_log *log, uint64_t lab_index)
-{
-    size_t low = 0, high = log->count;
-    LAB_ASSERT(lab_index > log->base_lab_index);
-    while (low < high) {
-        size_t middle = (low + high) / 2;
-        if (log->slots[middle].lab_index < lab_index) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    LAB_ASSERT(low < log->count);
-    return log->base_index + 1 + low;
+    return count > 0 ? log->ends[count - 1] : 0;
 }
 
 static void add_bytes(struct saved_log *log, struct bytes bytes)
@@ -63,12 +32,9 @@ static void add_bytes(struct saved_log *log, struct bytes bytes)
 void saved_log_put(struct saved_log *log, uint64_t before_index,
                    const struct saved_entry *entry)
 {
-    LAB_ASSERT(before_index >= log->base_index);
-    LAB_ASSERT(before_index <= saved_log_last(log));
-    uint64_t lab_index =
-        saved_log_lab_index(log, before_index) + entry->is_command;
-    log->count = (size_t)(before_index - log->base_index);
-    log->bytes.size = end_of(log, log->count);
+    index_map_put(&log->map, before_index + 1, entry->is_command);
+    size_t place = log->map.count - 1;
+    log->bytes.size = end_of(log, place);
     if (log->saved > log->bytes.size) {
         log->saved = log->bytes.size;
     }
@@ -79,35 +45,35 @@ void saved_log_put(struct saved_log *log, uint64_t before_index,
     struct bytes framed = PACK(saved_state, &one);
     add_bytes(log, framed);
     bytes_free(&framed);
-    if (log->count == log->room) {
-        log->room = log->room ? 2 * log->room : 64;
-        log->slots = lab_xrealloc(log->slots, log->room * sizeof(*log->slots));
+    if (place == log->room) {
+        log->room = log->map.room;
+        log->ends = lab_xrealloc(log->ends, log->room * sizeof(*log->ends));
     }
-    log->slots[log->count++] = (struct saved_slot){log->bytes.size, lab_index};
+    log->ends[place] = log->bytes.size;
 }
 
-void saved_log_compact(struct saved_log *log, uint64_t index, uint64_t term,
-                       uint64_t lab_index)
+void saved_log_compact(struct saved_log *log, uint64_t index, uint64_t term)
 {
-    LAB_ASSERT(index >= log->base_index);
-    size_t gone = index <= saved_log_last(log)
-                      ? (size_t)(index - log->base_index)
-                      : log->count;
+    size_t gone = (size_t)(index - log->map.base_index);
+    index_map_compact(&log->map, index);
     size_t gone_bytes = end_of(log, gone);
-    log->count -= gone;
     log->bytes.size -= gone_bytes;
-    if (log->count > 0) {
-        memmove(log->slots, log->slots + gone,
-                log->count * sizeof(*log->slots));
+    if (log->map.count > 0) {
         memmove(log->bytes.data, log->bytes.data + gone_bytes, log->bytes.size);
     }
-    for (size_t i = 0; i < log->count; i++) {
-        log->slots[i].end -= gone_bytes;
+    for (size_t i = 0; i < log->map.count; i++) {
+        log->ends[i] = log->ends[gone + i] - gone_bytes;
     }
     log->saved = 0;
-    log->base_index = index;
     log->base_term = term;
-    log->base_lab_index = lab_index;
+}
+
+void saved_log_reset(struct saved_log *log, uint64_t index, uint64_t term,
+                     uint64_t lab_index)
+{
+    index_map_reset(&log->map, index, lab_index);
+    log->bytes.size = log->saved = 0;
+    log->base_term = term;
 }
 
 /* Encode what is new in the log, and the other fields behind it. */
@@ -116,9 +82,9 @@ static struct bytes encode_end(const struct saved_log *log,
 {
     head.log = NULL;
     head.log_count = 0;
-    head.base_index = log->base_index;
+    head.base_index = log->map.base_index;
     head.base_term = log->base_term;
-    head.base_lab_index = log->base_lab_index;
+    head.base_lab_index = log->map.base_number;
     struct bytes packed = PACK(saved_state, &head);
     size_t fresh = log->bytes.size - log->saved;
     struct bytes end = {lab_xmalloc(fresh + packed.size + 1),

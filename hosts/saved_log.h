@@ -9,6 +9,7 @@
 
 #include "base/record.h"
 #include "persister/persister.h"
+#include "raftapi/index_map.h"
 
 /* An entry; a command may be empty. */
 RECORD(saved_entry, U64(term) BOOL(is_command) BYTES(command));
@@ -17,17 +18,12 @@ RECORD(saved_entry, U64(term) BOOL(is_command) BYTES(command));
 RECORD(saved_state, LIST(saved_entry, log) U64(term) U64(vote) U64(commit)
                         U64(base_index) U64(base_term) U64(base_lab_index));
 
-struct saved_slot {
-    size_t end; /* of its bytes */
-    uint64_t lab_index;
-};
-
 /* All zero: empty. */
 struct saved_log {
-    /* The last entry that a snapshot has replaced. */
-    uint64_t base_index, base_term, base_lab_index;
-    struct saved_slot *slots; /* from base_index + 1 on */
-    size_t count, room;
+    struct index_map map; /* from core indexes to lab indexes */
+    uint64_t base_term;   /* of the last entry that a snapshot has replaced */
+    size_t *ends;         /* of the bytes of each entry of the map */
+    size_t room;
     struct bytes bytes; /* framed as in a saved_state */
     size_t bytes_room;
     size_t saved; /* the persister has this many of the bytes */
@@ -38,19 +34,12 @@ void saved_log_release(struct saved_log *log);
 void saved_log_put(struct saved_log *log, uint64_t before_index,
                    const struct saved_entry *entry);
 
-uint64_t saved_log_last(const struct saved_log *log);
+/* An own snapshot replaces the entries up to index. */
+void saved_log_compact(struct saved_log *log, uint64_t index, uint64_t term);
 
-/* Return the lab index of an entry, from the base on. */
-uint64_t saved_log_lab_index(const struct saved_log *log, uint64_t index);
-
-/* Return the index of the command with this lab index, which is behind the
- * base. */
-uint64_t saved_log_find(const struct saved_log *log, uint64_t lab_index);
-
-/* A snapshot up to index replaces the entries up to it: all, if the log is
- * shorter. */
-void saved_log_compact(struct saved_log *log, uint64_t index, uint64_t term,
-                       uint64_t lab_index);
+/* A snapshot from the disk or from the leader replaces all entries. */
+void saved_log_reset(struct saved_log *log, uint64_t index, uint64_t term,
+                     uint64_t lab_index);
 
 /* Save the log with the other fields of state (its log and base are ignored),
  * and with a snapshot; NULL: the saved snapshot stays. */

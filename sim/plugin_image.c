@@ -23,6 +23,7 @@
 #include "sim/real/libc.h"
 #include "sim/real/mode.h"
 #include "sim/sanitizer.h"
+#include "sim/syscall.h"
 #include "sim/tls.h"
 
 #define RANGES_MAX 8
@@ -312,6 +313,7 @@ struct sim_image *sim_image_load(struct sim_plugin *plugin, char *error,
     }
     image->next = images;
     images = image;
+    syscall_redirect(image->map);
     construct(&plugin->constructors, image->map->l_addr);
     if (!real_on()) {
         find_thread_locals(image->handle, plugin, image->map);

@@ -54,6 +54,7 @@
  *     plugin.c        shared objects under test; plugin.h is public
  *     plugin_check.c  which of them can be simulated
  *     plugin_image.c  loading a copy for each server
+ *     syscall.c       syscall() as plug-ins see it
  *     trace.c         events: the hash, and JSON lines
  *     backtrace.c     where a thread is
  *     deadlock.c      circles of threads that wait for each other

@@ -66,6 +66,7 @@ BEGIN {
     fill(public, "labrpc/observe.h labrpc/stamp.h")
     fill(public, "persister/persister.h persister/store.h")
     fill(public, "raftapi/raftapi.h raftapi/log.h raftapi/service.h")
+    fill(public, "raftapi/index_map.h")
     fill(public, "lincheck/lincheck.h lincheck/read.h lincheck/explain.h")
     fill(public, "kvraft/kvraft.h kvraft/rsm.h kvraft/messages.h")
     fill(public, "compare/compare.h compare/workload.h")
@@ -83,7 +84,7 @@ BEGIN {
     fill(public, "traft/wire.h")
     fill(lab, "base/assert.h base/bytes.h base/error.h base/record.h")
     fill(lab, "labrpc/labrpc.h persister/persister.h")
-    fill(lab, "raftapi/raftapi.h raftapi/log.h")
+    fill(lab, "raftapi/raftapi.h raftapi/log.h raftapi/index_map.h")
 
     inner = name
     sub(/\/[^\/]*$/, "", inner)

@@ -25,9 +25,17 @@ pid_t getpid(void)
     return on_server() || plugin_loading() ? server_id() : REAL(getpid)();
 }
 
+/* No two living threads have the same: libraries note the owner of a lock so.
+ */
 pid_t gettid(void)
 {
-    return on_server() || plugin_loading() ? server_id() : REAL(gettid)();
+    enum { ABOVE_SERVERS = 10000 };
+    if (plugin_loading()) {
+        return server_id();
+    }
+    return sched.active && on_server()
+               ? ABOVE_SERVERS + (pid_t)sched.current->number
+               : REAL(gettid)();
 }
 
 pid_t getppid(void)

@@ -22,8 +22,8 @@
 static const char *const headers[] = {
     "base/assert.h",     "base/bytes.h",    "base/error.h",
     "base/record.h",     "labrpc/labrpc.h", "persister/persister.h",
-    "raftapi/raftapi.h", "raftapi/log.h",   "kvraft/kvraft.h",
-    "kvraft/rsm.h",
+    "raftapi/raftapi.h", "raftapi/log.h",   "raftapi/index_map.h",
+    "kvraft/kvraft.h",   "kvraft/rsm.h",
 };
 
 /* The file that CC names: /usr/bin/cc is a link to a link. */

@@ -150,6 +150,15 @@ if command -v gdb >/dev/null; then
     silent test -r "$prefix/lib/raftlab/tools/gdb/raftlab.py"
 fi
 
+# ---- A hosted library ------------------------------------------------------------
+
+# The commands of the document.
+sed -n "/^${fence}sh\$/,/^$fence\$/p" "$sources/docs/hosting.md" |
+    sed "/^$fence/d" >hosting.sh
+expect 0 '^[0-9]+ passed, 0 failed$' env prefix="$prefix" PATH="$prefix/bin:$PATH" \
+    sh -e hosting.sh
+nothing 'the hosted library is warned' grep warning "$scratch/said"
+
 # ---- And away --------------------------------------------------------------------
 
 touch "$prefix/lib/of-somebody-else"

@@ -1,5 +1,7 @@
 /* process.c - who a server is, where it runs, and the calls that end it.
  * Layer: tests. */
+#include <pthread.h>
+#include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <unistd.h>
 
@@ -23,11 +25,22 @@ __attribute__((constructor)) static void look_around(void)
     process_when_loaded = getpid();
 }
 
+static void *note_number(void *number)
+{
+    *(long *)number = syscall(SYS_gettid);
+    return NULL;
+}
+
 void call_process(void)
 {
+    pthread_t thread;
+    long other = 0;
+    pthread_create(&thread, NULL, note_number, &other);
+    pthread_join(thread, NULL);
+    CHECK(other > 10000 && other != gettid());
     CHECK(processors_when_loaded == 1 && process_when_loaded == 1000);
     CHECK(getpid() == 1000 && __getpid() == 1000); /* server 0 */
-    CHECK(gettid() == 1000 && getppid() == 1);
+    CHECK(syscall(SYS_gettid) == gettid() && getppid() == 1);
     CHECK(sysconf(_SC_NPROCESSORS_ONLN) == 1);
     CHECK(__sysconf(_SC_NPROCESSORS_CONF) == 1);
     CHECK(sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) == 1L << 30);
@@ -56,6 +69,9 @@ void end_by(int way)
         break;
     case 7:
         __assert_perror_fail(EIO, "file", 3, "function");
+        break;
+    case 8:
+        syscall(SYS_getpid);
         break;
     default:
         __stack_chk_fail();

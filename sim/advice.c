@@ -56,9 +56,11 @@ void advice_note(const char *rule, const char *what)
 
 void advice_do_note_wait(const char *what)
 {
+    LAB_ASSERT(sched.current->held_count > 0);
     const struct awaited *awaits = &sched.current->awaits;
     bool known = awaits->thread != NULL;
     const char *rule = known ? awaits->rule : "mutex held over a wait";
+    LAB_ASSERT(rule != NULL); /* a wait for a lock gets no advice */
     char text[sizeof(notes->advice->what)];
     if (known && awaits->server >= 0) {
         snprintf(text, sizeof(text), "waited for %s from server %d", what,

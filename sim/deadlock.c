@@ -75,6 +75,8 @@ static struct sim_site *add_place(struct places *places, struct thread *thread)
 static void add_locked(struct places *places, const struct thread *waiter,
                        struct thread *holder, const char *does)
 {
+    LAB_ASSERT(awaits_lock(waiter));
+    LAB_ASSERT(*waiter->awaits.thread == holder->id);
     uint32_t known = holder->held_count < THREAD_HELD_SHOWN ? holder->held_count
                                                             : THREAD_HELD_SHOWN;
     for (uint32_t i = 0; i < known && places->count < SIM_SITES; i++) {
@@ -89,6 +91,7 @@ static void add_locked(struct places *places, const struct thread *waiter,
 
 static void add_waiting(struct places *places, struct thread *thread)
 {
+    LAB_ASSERT(thread->state == THREAD_WAITING);
     if (places->count < SIM_SITES && thread->node) {
         struct sim_site *site = add_place(places, thread);
         struct sim_stack stack;
@@ -140,6 +143,7 @@ static _Noreturn void fail_order(struct thread *first,
     }
     say(&sentence, "%s", threads_name(first));
     do {
+        LAB_ASSERT(awaits_lock(thread));
         say(&sentence, " waits for %s held by %s%s", thread->what,
             threads_name(next), next == first ? "" : ", which");
         thread = next;
@@ -168,6 +172,7 @@ static _Noreturn void fail_held(struct thread *first,
         before = thread;
         thread = awaited_by(thread);
     } while (thread != first);
+    LAB_ASSERT(holders > 0 && awaits_lock(before)); /* by beginning() */
     if (holders > 1) {
         say(&sentence, "; each holds a mutex that the others need");
     } else {
@@ -190,6 +195,7 @@ static struct thread *beginning(struct thread *any)
     bool locks = false;
     do {
         struct thread *next = awaited_by(thread);
+        LAB_ASSERT(next != NULL); /* it is a cycle */
         locks |= awaits_lock(thread);
         if (!found && awaits_lock(thread) && !awaits_lock(next)) {
             found = next;
@@ -224,6 +230,7 @@ static void judge(struct thread *any)
 
 static _Noreturn void fail_left(struct thread *waiter, struct thread *holder)
 {
+    LAB_ASSERT(holder->state == THREAD_ENDED || holder == sched.current);
     struct places places = {.count = 0};
     struct sentence sentence = {.length = 0};
     heap_use(NULL);

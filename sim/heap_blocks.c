@@ -36,6 +36,7 @@ static inline unsigned class_of(size_t total)
 
 static size_t stride_of(unsigned number)
 {
+    LAB_ASSERT(number > 0 && number < HEAP_CLASSES);
     return number <= FINE_CLASSES
                ? (size_t)number * HEAP_STEP
                : (size_t)HEAP_FINE << (number - FINE_CLASSES);
@@ -50,6 +51,7 @@ static void *allocate_fresh(struct heap *heap, unsigned number, size_t size)
         return NULL;
     }
     struct heap_block *block = (struct heap_block *)(void *)class->fresh;
+    LAB_ASSERT(size + HEAP_HEADER + HEAP_GUARD <= class->stride);
     class->fresh += class->stride;
     class->fresh_count--;
     class->span->count++;
@@ -94,6 +96,7 @@ void *heap_allocate_aligned(struct heap *heap, size_t alignment, size_t size)
     struct heap_block *inner = (struct heap_block *)(void *)aligned - 1;
     *inner = (struct heap_block){
         .outer = outer, .size = (uint32_t)size, .state = BLOCK_ALIGNED};
+    LAB_ASSERT(aligned + size <= content + outer->size);
     outer->size = (uint32_t)(aligned + size - content);
     heap_set_guard(outer);
     return aligned;
@@ -128,6 +131,7 @@ static inline struct heap_block *returned(void *content, const char *does)
 
 void heap_free(void *content)
 {
+    LAB_ASSERT(heap_owns(content));
     struct heap_block *block = returned(content, "frees");
     bool freed = heap_free_fast(heap_content(block));
     LAB_ASSERT(freed);
@@ -135,6 +139,7 @@ void heap_free(void *content)
 
 void heap_free_foreign(void *block)
 {
+    LAB_ASSERT(!heap_owns(block));
     if (!mi_is_in_heap_region(block)) {
         heap_report_no_block(block, "frees");
     }

@@ -55,6 +55,7 @@ size_t heap_leaks(const void *leaking)
     size_t blocks = 0;
     uint32_t count = 0;
     for (const struct heap_span *span = heap->spans; span; span = span->next) {
+        LAB_ASSERT(span->heap == heap);
         for (uint32_t i = 0; i < span->count; i++) {
             const struct heap_block *block =
                 (void *)(span->start + (size_t)i * span->stride);

@@ -78,6 +78,7 @@ static bool is_living(const struct heap_block *block)
 static _Noreturn void report_second_free(const struct heap_block *block,
                                          const char *does)
 {
+    LAB_ASSERT(heap_header_is_whole(block)); /* else it is an overflow */
     struct sites sites = {.count = 0};
     char end[256];
     add_here(&sites, "");
@@ -235,6 +236,7 @@ bool heap_explains_pointer(uint64_t value, char *what, size_t bytes)
 void heap_report_object(const struct heap_block *block, const char *does,
                         const char *thing)
 {
+    LAB_ASSERT(!is_living(block));
     struct sites sites = {.count = 0};
     char end[256];
     add_life(&sites, block);
@@ -273,6 +275,7 @@ void heap_report_use(const void *address, const char *does)
 
 void heap_report_stack(const char *does)
 {
+    LAB_ASSERT(sched.current->node != NULL);
     struct sites sites = {.count = 0};
     add_here(&sites, "");
     run_note_sites(sites.at, sites.count);

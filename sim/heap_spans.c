@@ -38,6 +38,7 @@ static struct heap_span **free_list(uint32_t units)
 
 void heap_begin(uint64_t seed)
 {
+    LAB_ASSERT(!sched.active);  /* blocks keep guard and pattern of their run */
     while (heap_region.heaps) { /* of servers that the last run left up */
         heap_destroy(heap_region.heaps);
     }
@@ -57,6 +58,7 @@ void heap_begin(uint64_t seed)
  * the memory limit of the run. */
 static bool reserve(void)
 {
+    LAB_ASSERT(heap_region.used == 0);
     size_t size = (size_t)HEAP_UNITS * UNIT;
     /* Far from where images are loaded: the race detector keeps places in code
      * as distances of 32 bits. Only a hint. */
@@ -100,6 +102,7 @@ static struct heap_span *span_new(uint32_t units)
     if (!open_units(units)) {
         return NULL;
     }
+    LAB_ASSERT((next_unit + units) * UNIT <= heap_region.used);
     struct heap_span *span = sim_framework_alloc(sizeof(*span));
     *span = (struct heap_span){
         .start = (char *)heap_region.base + next_unit * UNIT,
@@ -111,7 +114,7 @@ static struct heap_span *span_new(uint32_t units)
     return span;
 }
 
-/* Find a free span of at least so many units, not much larger. */
+/* Find a free span of at least this many units, not much larger. */
 static struct heap_span *span_reuse(uint32_t units)
 {
     struct heap_span **list = free_list(units);
@@ -120,6 +123,7 @@ static struct heap_span *span_reuse(uint32_t units)
     }
     struct heap_span *span = *list;
     if (span) {
+        LAB_ASSERT(span->heap == NULL);
         *list = span->next;
     }
     return span;
@@ -143,6 +147,8 @@ bool heap_span_add(struct heap *heap, unsigned number, size_t stride)
         return false;
     }
     struct heap_class *class = &heap->classes[number];
+    LAB_ASSERT(class->fresh_count == 0); /* or its rest would be lost */
+    LAB_ASSERT(class->stride == 0 || class->stride == stride);
     span->heap = heap;
     span->next = heap->spans;
     span->count = 0;
@@ -178,6 +184,7 @@ void heap_destroy(void *destroyed)
     LAB_ASSERT(heap != heap_current); /* malloc would take from it next */
     while (heap->spans) {
         struct heap_span *span = heap->spans;
+        LAB_ASSERT(span->heap == heap);
         heap->spans = span->next;
         span->heap = NULL;
         struct heap_span **list = free_list(span->units);

@@ -38,6 +38,7 @@ int keys_new(void (*destructor)(void *))
  * under the new key. */
 static void forget_values(const struct sim_node *node, unsigned key)
 {
+    LAB_ASSERT(!exists(key));
     if (!node) {
         return; /* the tester keeps its keys */
     }

@@ -227,6 +227,7 @@ static void say_why_not_mapped(const struct sim_plugin *plugin, const char *why,
 /* NULL on failure, with the reason in plugin->not_mapped. */
 static struct sim_image *map_image(struct sim_plugin *plugin)
 {
+    LAB_ASSERT(plugin->not_mapped == NULL);
     struct link_map *map;
     void *handle = map_copy(plugin);
     if (!handle || dlinfo(handle, RTLD_DI_LINKMAP, &map) != 0) {
@@ -234,7 +235,6 @@ static struct sim_image *map_image(struct sim_plugin *plugin)
         char text[4096];
         struct plugin_error message = {text, 0, sizeof(text)};
         say_why_not_mapped(plugin, why ? why : strerror(errno), &message);
-        free(plugin->not_mapped);
         plugin->not_mapped = lab_xstrdup(text);
         return NULL;
     }
@@ -247,6 +247,7 @@ static struct sim_image *map_image(struct sim_plugin *plugin)
 
 void sim_plugin_open_libraries(struct sim_plugin *plugin)
 {
+    LAB_ASSERT(plugin->mapped == NULL);
     struct elf_file elf = elf_of(plugin);
     const char *name;
     for (size_t n = 0; (name = elf_needed(&elf, n)) != NULL; n++) {
@@ -282,6 +283,7 @@ typedef void (*constructor)(int argc, char **argv, char **environment);
  * another. */
 static void construct(const struct constructors *constructors, uintptr_t base)
 {
+    LAB_ASSERT(sim_active()); /* its calls of libc must be simulated */
     static char *nothing[] = {NULL};
     const uint8_t *more = (const uint8_t *)(base + constructors->more);
     constructor run;

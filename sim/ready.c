@@ -38,6 +38,7 @@ enum { PCT_CHANGE_LEAST = 8, PCT_CHANGE_DOUBLINGS = 10 };
 
 void ready_begin(void)
 {
+    LAB_ASSERT(ready.count == 0); /* nothing is left of the last run */
     uint64_t draw = random_key_text(sched.key, "rate of change");
     pct_change_steps = (uint64_t)PCT_CHANGE_LEAST
                        << random_below(draw, PCT_CHANGE_DOUBLINGS);
@@ -152,6 +153,7 @@ bool ready_stays(struct thread *running)
 
 void ready_lower(struct thread *thread)
 {
+    LAB_ASSERT(thread->state != THREAD_READY); /* its key is in the queue */
     if (sched.policy == SIM_PCT) {
         pct_lower(thread);
     } else if (sample_on()) {

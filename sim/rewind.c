@@ -134,6 +134,7 @@ static bool add_segment(const mi_heap_t *heap, const mi_heap_area_t *area,
 
 static void find_regions(void)
 {
+    LAB_ASSERT(mark->region_count == 0);
     dl_iterate_phdr(add_library, NULL);
     size_t first = mark->region_count;
     mi_heap_visit_blocks(mi_heap_get_default(), false, add_segment, &first);
@@ -143,6 +144,7 @@ static void find_regions(void)
         if (thread->state != THREAD_FREE && thread->state != THREAD_ENDED) {
             char *sp = thread == sched.current ? mark->marked_sp : thread->sp;
             char *end = (char *)thread->stack + FIBER_STACK_BYTES;
+            LAB_ASSERT(sp > (char *)thread->stack && sp <= end);
             add(sp, (size_t)(end - sp));
         }
     }
@@ -158,6 +160,7 @@ static size_t look(const struct region *region)
     uintptr_t low = page_down((uintptr_t)region->at);
     uintptr_t end = (uintptr_t)region->at + region->size;
     size_t pages = (end - low + PAGE - 1) / PAGE;
+    LAB_ASSERT(pages <= sizeof(mark->present)); /* add() cuts regions */
     memset(mark->present, 1, pages);
     if (region->size > SMALL) {
         mincore((void *)low, end - low, mark->present);
@@ -172,6 +175,7 @@ static struct region part_of(const struct region *region, size_t page)
     uintptr_t low = page_down((uintptr_t)region->at) + page * PAGE;
     uintptr_t high = low + PAGE < end ? low + PAGE : end;
     low = page == 0 ? (uintptr_t)region->at : low;
+    LAB_ASSERT(low < high);
     return (struct region){(char *)low, high - low};
 }
 
@@ -216,6 +220,7 @@ static size_t next_page(const unsigned char *copied, size_t k, size_t pages)
  * allocators rely on it. */
 static void restore(void)
 {
+    LAB_ASSERT(!mark->too_large); /* the copies are complete */
     const char *from = mark->copies;
     const unsigned char *copied = mark->copied;
     for (size_t i = 0; i < mark->region_count; i++) {

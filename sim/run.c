@@ -174,6 +174,7 @@ static void begin(const struct sim_options *options)
     unsigned stalls = options->policy == SIM_STALL        ? STALLS_SHORT
                       : options->policy == SIM_STALL_LONG ? STALLS_LONG
                                                           : 0;
+    LAB_ASSERT(!real_on());
     /* The keys of the scheduler and of rand() are derived from the seed by
      * name, so that a new consumer does not change what another one draws. */
     sched = (struct sched){
@@ -211,6 +212,7 @@ static void run_real(const struct sim_options *options, void (*body)(void *),
     lab_assert_set_hook(on_assert);
     real_run(options, body, argument);
     fatal_unwatch();
+    LAB_ASSERT(run.result->end != SIM_RUNNING);
     run.result->trace_error = trace_close();
 }
 

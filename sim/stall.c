@@ -53,6 +53,7 @@ void sim_observe_stalls(sim_stall_observer observer)
 
 static sim_ns draw_duration(uint64_t key, sim_ns most)
 {
+    LAB_ASSERT(most >> STALL_DOUBLINGS > 0);
     most >>= random_below(random_at(key, 1), STALL_DOUBLINGS);
     return most - random_below(random_at(key, 2), most / 2);
 }
@@ -75,6 +76,7 @@ static void lie_still(struct sim_node *node, sim_ns duration, bool whole)
         stall_observer(node->index, duration, whole);
     }
     if (whole) {
+        LAB_ASSERT(node->stalled_by == NULL && sched.current->node == node);
         node->stalled_by = sched.current;
         node_sort_threads(node);
     }

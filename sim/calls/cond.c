@@ -99,6 +99,7 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
     bool woken = clock_wait(end, "a condition variable");
     me->wait_missed = NULL;
     mutex_take(mutex, caller); /* also after a timeout */
+    LAB_ASSERT(woken || end.at != SIM_FOREVER);
     return woken || early ? 0 : ETIMEDOUT;
 }
 

@@ -32,6 +32,7 @@ static bool segment(const struct elf_file *elf, size_t i, ElfW(Phdr) * found)
     if (i >= header.e_phnum) {
         return false;
     }
+    LAB_ASSERT(header.e_phoff + (i + 1) * sizeof(*found) <= elf->size);
     memcpy(found, elf->bytes + header.e_phoff + i * sizeof(*found),
            sizeof(*found));
     return true;
@@ -60,6 +61,7 @@ static const uint8_t *content_at(const struct elf_file *elf, uint64_t address,
         address - found.p_vaddr + bytes > found.p_filesz) {
         return NULL;
     }
+    LAB_ASSERT(found.p_offset + found.p_filesz <= elf->size);
     return elf->bytes + found.p_offset + (address - found.p_vaddr);
 }
 

@@ -224,6 +224,7 @@ static void page_drop(struct race_page *page)
     struct race_page **at = bucket_of(page->number);
     LAB_ASSERT(page->number != 0);
     while (*at != page) {
+        LAB_ASSERT(*at != NULL); /* a page in use is in its bucket */
         at = &(*at)->chain;
     }
     *at = page->chain;
@@ -240,6 +241,7 @@ void race_pages_drop(struct race_page **list)
 {
     while (*list) {
         struct race_page *page = *list;
+        LAB_ASSERT(page->owner == list);
         page_disown(page);
         page_drop(page);
     }
@@ -259,6 +261,7 @@ void race_memory_clear(void)
 /* Give a page to its present owner; former accesses mean nothing to that. */
 static void page_pass_on(struct race_thread *me, struct race_page *page)
 {
+    LAB_ASSERT(page->number != 0 && page->owner != NULL); /* it is in use */
     page_clear(page);
     page_disown(page);
     page_own(me, page);
@@ -385,6 +388,7 @@ found_conflict(struct race_thread *me, struct race_page *page,
                uintptr_t address, uint64_t mine, const void *pc, int cell)
 {
     const struct granule *granule = &page->granules[(address >> 3) % GRANULES];
+    LAB_ASSERT(RACE_SLOT(granule->word[cell]) != me->slot);
     struct where where = granule->where[cell];
     if (page->owner != list_for(me, address)) {
         page_pass_on(me, page);
@@ -533,6 +537,7 @@ static void page_freed(struct race_thread *me, struct race_page *page,
     uintptr_t start = page->number << PAGE_SHIFT;
     from = from > start ? from : start;
     to = to < start + PAGE_BYTES ? to : start + PAGE_BYTES;
+    LAB_ASSERT(from <= to); /* the block reaches this page */
     for (uint64_t used = page->used; used; used &= used - 1) {
         unsigned number = (unsigned)__builtin_ctzll(used);
         struct granule *granule = &page->granules[number];

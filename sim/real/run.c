@@ -65,6 +65,7 @@ static void run_body(void *unused)
 
 static void conclude_hung(sim_ns limit, bool stuck)
 {
+    LAB_ASSERT(!real_is_over());
     char what[80] = "every thread waits, and nothing is left that could wake "
                     "one";
     if (!stuck) {

@@ -301,7 +301,9 @@ void cage_enter(enum cage_form form)
     if (threads && landlock_version() < 1) {
         own_root_enter();
     }
-    if (form != CAGE_OF_DEBUGGED) {
+    /* This gives the process's files in /proc to root, and a real run reads
+     * them to find a deadlock (sim/real/stuck.c). */
+    if (form != CAGE_OF_DEBUGGED && !threads) {
         prctl(PR_SET_DUMPABLE, 0);
     }
     drop_capabilities();

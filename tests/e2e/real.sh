@@ -59,9 +59,13 @@ grep -qE '^(pass|fail|timeout) .* -$' "$scratch/run" &&
     grep -q '"hash": null' "$scratch/report.json"
 check $? "a real run has no hash"
 
-# Not by the time limit of the test.
-./raftlab test TestManyElections2A --real \
-    --impl build/plain/plugins/diag_deadlock.so >"$scratch/run" 2>&1
+# Not by the time limit of the test; and not only for root, who reads all of /proc.
+user=(setpriv --reuid 65534 --regid 65534 --clear-groups)
+cp build/plain/raftlab build/plain/plugins/diag_deadlock.so "$scratch"
+chmod -R a+rX "$scratch"
+"${user[@]}" test -x "$scratch/raftlab" 2>/dev/null || user=()
+"${user[@]}" "$scratch/raftlab" test TestManyElections2A --real \
+    --impl "$scratch/diag_deadlock.so" >"$scratch/run" 2>&1
 grep -q '^deadlock ' "$scratch/run"
 check $? "a deadlock of all real threads is reported as one"
 

@@ -52,13 +52,15 @@ static bool is_over(const struct lab *lab)
 /* A warning; in a test of this a failure. */
 static void tell_leftovers(struct lab *lab, const char *text)
 {
+    char warning[192];
     if (lab->test->orderly_end) {
         lab_fail(lab, "orderly end", text);
     }
-    lab_note(lab, text);
+    snprintf(warning, sizeof(warning), "orderly end: %s", text);
+    lab_note(lab, warning);
 }
 
-/* What the first server left that has left memory: the others have most likely
+/* Report the first server that has leaked memory: the others have most likely
  * left the same. The result says where it was allocated. */
 static void tell_leaks(struct lab *lab)
 {
@@ -85,13 +87,12 @@ static void tell_threads(struct lab *lab)
         if (!server->raft || (server->kill_returned && threads == 0)) {
             continue;
         }
-        snprintf(text, sizeof(text),
-                 "orderly end: server %d: %s %s, and 20 s later %zu of its "
-                 "threads still "
-                 "exist",
-                 i, server_killer(server),
-                 server->kill_returned ? "has returned" : "has not returned",
-                 threads);
+        snprintf(
+            text, sizeof(text),
+            "server %d: %s %s, and 20 s later %zu of its threads still exist",
+            i, server_killer(server),
+            server->kill_returned ? "has returned" : "has not returned",
+            threads);
         tell_leftovers(lab, text);
     }
 }

@@ -94,7 +94,7 @@ static bool is_printable(struct bytes content)
 }
 
 /* Return the size of the UTF-8 character at `at`; 0 if there is none. The
- * table has the least code point that needs so many bytes: overlong forms are
+ * table has the least code point that needs each length: overlong forms are
  * malformed (RFC 3629, section 3). */
 static size_t utf8_size(const uint8_t *at, size_t left)
 {

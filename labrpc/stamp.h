@@ -1,4 +1,4 @@
-/* stamp.h - what a harness hangs on each message, to follow causes.
+/* stamp.h - data that a harness attaches to messages, to track causality.
  * Layer: labrpc; includes base. For harnesses.
  *
  *     labrpc_stamp(leaves, arrives);

@@ -25,7 +25,7 @@ void persister_free(struct persister *ps);
 struct persister_event {
     int server;         /* whose thread saves; -1: the tester */
     struct bytes state; /* all that is saved now, */
-    size_t same;        /* of which so many first bytes are as before */
+    size_t same;        /* of which this prefix is unchanged */
     bool has_snapshot;  /* a snapshot was saved, too: */
     struct bytes snapshot;
 };

@@ -1,8 +1,8 @@
-/* deadlock.c - circles of threads that wait for each other.
+/* deadlock.c - cycles of threads that wait for each other.
  * Layer: sim. One OS thread. Looked at when a wait begins: until then the last
- * thread of a circle still runs.
+ * thread of a cycle still runs.
  *
- * Why a circle is never a false alarm. A thread T awaits a thread U only while
+ * Why a cycle is never a false alarm. A thread T awaits a thread U only while
  * T cannot run again before U has run:
  *
  *   a lock        U holds it, and nobody else can unlock it;
@@ -14,10 +14,10 @@
  *
  * A wait with a deadline awaits nobody, also by a clock that is stopped; nor
  * does a wait on a condition variable, which any thread may signal. A thread
- * that a pause keeps from running does not wait. So no thread of a circle runs
+ * that a pause keeps from running does not wait. So no thread of a cycle runs
  * again, whatever the others do, unless a server crashes or a link is cut.
  *
- * And no right program gets there: a circle counts only if a lock is in it.
+ * And no right program gets there: a cycle counts only if a lock is in it.
  * Then one of its threads holds that lock while it waits for another lock, in
  * an order that another thread reverses, or for something that may take long,
  * which docs/raft-contract.md forbids (R11). */
@@ -48,8 +48,8 @@ static struct thread *awaited_by(const struct thread *thread)
     struct thread *next = for_ever && thread->awaits.thread
                               ? threads_find(*thread->awaits.thread)
                               : NULL;
-    /* Who ended with a lock never unlocks it. Of anything else that ended
-     * threads leave behind, nobody knows who may take it over. */
+    /* A thread that ended with a lock never unlocks it. Any other duty of an
+     * ended thread may pass to another one. */
     bool over = next && next->state == THREAD_ENDED && !awaits_lock(thread);
     return over ? NULL : next;
 }
@@ -184,9 +184,9 @@ static _Noreturn void fail_held(struct thread *first,
     fail(first->awaits.rule, places, &sentence);
 }
 
-/* ---- Circles -------------------------------------------------------------*/
+/* ---- Cycles --------------------------------------------------------------*/
 
-/* The thread of the circle with which its story begins: the first that holds a
+/* The thread of the cycle with which its story begins: the first that holds a
  * lock and awaits something else; if they await locks only, the one given.
  * NULL: there is no lock. */
 static struct thread *beginning(struct thread *any)

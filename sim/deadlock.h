@@ -1,4 +1,4 @@
-/* deadlock.h - circles of threads that wait for each other.
+/* deadlock.h - cycles of threads that wait for each other.
  * Layer: sim, internal. One OS thread. */
 #ifndef SIM_DEADLOCK_H
 #define SIM_DEADLOCK_H
@@ -8,9 +8,9 @@
 /* Used by deadlock_note_wait(). */
 void deadlock_look(void);
 
-/* The current thread begins to wait: end the run if this closes a circle that
+/* The current thread begins to wait: end the run if this closes a cycle that
  * nothing in it can open, or if it leads to one. Mostly the awaited thread can
- * run, and there is nothing to look at. */
+ * run, and there is nothing to check. */
 static inline void deadlock_note_wait(const struct awaited *awaits)
 {
     const struct thread *next =

@@ -225,10 +225,11 @@ static void on_refused_call(int number, siginfo_t *info, void *context)
         seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, info->si_syscall);
     note_registers(context);
     where(from, at, sizeof(at));
-    snprintf(what, sizeof(what),
-             "the code under test called the system by itself (%s), at %s; a "
-             "server has its memory, threads, labrpc, persister and lab_log",
-             name ? name : "an unknown call", at);
+    snprintf(
+        what, sizeof(what),
+        "the code under test made a direct system call (%s), at %s; a server "
+        "may use only its memory, threads, labrpc, persister and lab_log",
+        name ? name : "an unknown call", at);
     run_note_rule("no system calls");
     end_process(SIM_FORBIDDEN, what);
 }

@@ -15,7 +15,7 @@ enum {
     HEAP_STEP = 32,    /* content begins and ends at a multiple of this, */
     HEAP_FINE = 1024,  /* up to which each has a class; then each doubling: what
                           a large block does not use is never touched */
-    HEAP_FILLED = 512, /* so many bytes of a freed block are overwritten */
+    HEAP_FILLED = 512, /* this many bytes of a freed block are overwritten */
     HEAP_FRAME = 65536, /* most bytes in a frame of the program */
 };
 

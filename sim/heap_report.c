@@ -16,7 +16,7 @@
 
 #ifndef SIM_ADDRESS_SANITIZER
 
-/* The sites of a report, in the order in which they are told. */
+/* The sites of a report, in the order in which it prints them. */
 struct sites {
     struct sim_site at[3];
     uint32_t count;
@@ -118,7 +118,7 @@ void heap_report_no_block(const void *content, const char *does)
                  block->size);
     } else if ((uintptr_t)content - (uintptr_t)sched.current->stack <
                FIBER_STACK_BYTES) {
-        snprintf(where, sizeof(where), "which is that of a local variable");
+        snprintf(where, sizeof(where), "that belongs to a local variable");
     }
     run_note_sites(sites.at, sites.count);
     sim_fail_rule(SIM_HEAP, "bad free", "%s %s an address %s",

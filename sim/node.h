@@ -57,11 +57,11 @@ bool sim_node_spawn(struct sim_node *node, const char *name, void (*fn)(void *),
 size_t sim_node_leaks(const struct sim_node *node);
 
 /* A scheduling point of a tester's thread that stands for the service of this
- * server. In a run with stalls it may lie still here, as the server's own
+ * server. In a run with stalls it may stall here, as the server's own
  * threads may at any point. */
 void sim_node_may_stall(struct sim_node *node);
 
-/* Call observer when a stall begins, on the thread that is to lie still and
+/* Call observer when a stall begins, on the thread that is to stall and
  * outside of sim_enter(). whole: all threads of the server do. It must not
  * wait. Set it before the run. */
 typedef void (*sim_stall_observer)(int server, uint64_t ns, bool whole);
@@ -89,7 +89,7 @@ void sim_node_resume(struct sim_node *node);
 bool sim_node_paused(const struct sim_node *node);
 
 /* Turn long stalls on or off, whatever the policy. While they are on, a thread
- * of each node, or the whole node, lies still for 30 ms to 2 s about every
+ * of each node, or the whole node, stalls for 30 ms to 2 s about every
  * other second (stall.c). Off also ends those under way. A stall is no pause:
  * neither ends the other, and sim_node_paused() tells of pauses only. */
 void sim_long_stalls(bool on);

@@ -31,7 +31,7 @@ struct sim_node {
     bool paused;
     struct node_clock clock;
     struct node_stop stop;
-    const struct thread *stalled_by; /* all others lie still with this one */
+    const struct thread *stalled_by; /* all others stall with this one */
     sim_ns stall_rested;             /* it may not stall before; */
     sim_ns stall_next;               /* before this only over a sleep */
     uint32_t generation;

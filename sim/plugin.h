@@ -44,7 +44,7 @@ void sim_plugin_for_debuggers(void);
  * has been read. If one is missing, sim_image_load() says so. */
 void sim_plugin_open_libraries(struct sim_plugin *plugin);
 
-/* Map so many private copies of the plug-in for sim_image_load(), which needs
+/* Map `copies` private copies of the plug-in for sim_image_load(), which needs
  * no new executable memory for them. None of the plug-in's code runs. What
  * fails, sim_image_load() reports. Outside of runs. */
 void sim_plugin_map(struct sim_plugin *plugin, size_t copies);

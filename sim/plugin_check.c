@@ -75,7 +75,7 @@ static bool check_exports(const struct elf_file *elf, const char *path,
     return missing == 0;
 }
 
-/* All refused calls in one message, so that one build mends them. */
+/* All refused calls in one message, so that one edit fixes them. */
 static bool check_imports(const struct elf_file *elf, const char *path,
                           struct plugin_error *error)
 {

@@ -161,13 +161,13 @@ static _Noreturn void fail_livelock(void)
     sim_fail_rule(
         SIM_LIVELOCK, "busy wait",
         "no end after %.0f million scheduling steps; thread %s alone took "
-        "%.0f million: it polls in a loop. Let it sleep between two "
-        "looks, or wait on a condition variable",
+        "%.0f million: it polls in a loop. Let it sleep between two checks, or "
+        "wait on a condition variable",
         (double)sched.steps / 1e6, threads_name(most),
         (double)most->steps / 1e6);
 }
 
-/* A thread that passes so many points without a wait asks again and again for
+/* A thread that passes this many points without a wait asks again and again for
  * what it should wait for. Right Rafts stay below 200. */
 #define BUSY_STEPS 10000
 
@@ -181,7 +181,7 @@ look_at_steps(const struct thread *me)
         fail_livelock();
     }
     if (me->node && me->steps - me->steps_waited > BUSY_STEPS) {
-        advice_note("busy wait", "asked in a loop, without a wait in between");
+        advice_note("busy wait", "polled in a loop without waiting");
     }
     uint64_t next = sched.steps + STEPS_BETWEEN_LOOKS;
     sched.steps_next = next < sched.step_limit ? next : sched.step_limit + 1;

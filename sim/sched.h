@@ -27,8 +27,9 @@ enum thread_state {
 
 #define THREAD_HELD_SHOWN 6 /* held mutexes remembered for reports */
 
-/* The thread that alone can end a wait, and what is broken by who holds a mutex
- * meanwhile. See sim_waits_for(), which has the same arguments. */
+/* The thread that alone can end a wait, and the rule that the waiter breaks if
+ * it holds a mutex meanwhile. See sim_waits_for(), which has the same
+ * arguments. */
 struct awaited {
     const uint64_t *thread; /* NULL: nothing is known, here and below */
     const char *rule;       /* NULL: the wait is for a lock */
@@ -137,7 +138,7 @@ struct sched {
     struct sim_queue spin_waiting; /* for any spin lock */
     enum sim_policy policy;
     unsigned stalls;          /* which kinds there are now: stall.h */
-    struct sim_queue stalled; /* threads that lie still */
+    struct sim_queue stalled; /* threads that stall */
     sim_ns time_limit;
     uint64_t step_limit;
     bool trace_steps;

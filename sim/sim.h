@@ -38,7 +38,7 @@
  *     sched.c         switching between threads, waiting, waking
  *     ready.c         which thread runs next: random, fifo, pct
  *     sample.c        pos and surw; profile.c: what a trial run counts
- *     stall.c         threads and servers that lie still for a while
+ *     stall.c         threads and servers that stall for a while
  *     timer.c         what happens when virtual time has passed
  *     clock.c         the clocks of servers
  *     threads.c       the table of threads, thread_names.c their names
@@ -57,7 +57,7 @@
  *     syscall.c       syscall() as plug-ins see it
  *     trace.c         events: the hash, and JSON lines
  *     backtrace.c     where a thread is
- *     deadlock.c      circles of threads that wait for each other
+ *     deadlock.c      cycles of threads that wait for each other
  *     advice.c        notes on threads that wait with a mutex held
  *     fatal.c         fatal signals, endless loops
  *     snapshot.c      a run that goes on twice; snapshot.h is public
@@ -104,12 +104,12 @@ typedef uint64_t sim_ns; /* virtual nanoseconds since the run began */
 
 /* How the next thread is chosen among those that can run. */
 enum sim_policy {
-    SIM_RANDOM, /* by a hash of seed, thread and step; the default */
-    SIM_FIFO,   /* in the order in which they became runnable */
-    SIM_PCT,    /* by priorities that change at random steps (Burckhardt et
-                   al., ASPLOS 2010), with guards against starvation */
-    SIM_STALL,  /* as SIM_RANDOM; and a thread, or a whole server, lies still
-                   now and then for up to 10 ms (stall.c) */
+    SIM_RANDOM,     /* by a hash of seed, thread and step; the default */
+    SIM_FIFO,       /* in the order in which they became runnable */
+    SIM_PCT,        /* by priorities that change at random steps (Burckhardt et
+                       al., ASPLOS 2010), with guards against starvation */
+    SIM_STALL,      /* as SIM_RANDOM; and a thread, or a whole server, stalls
+                       now and then for up to 10 ms (stall.c) */
     SIM_STALL_LONG, /* the same for up to 2 s, until sim_long_stalls(false) */
     SIM_POS,        /* partial order sampling (sample.c) */
     SIM_SURW, /* selectively uniform random walk (sample.c); needs a profile */

@@ -22,8 +22,8 @@ pid_t sim_fork(void);
 _Noreturn void sim_end_copy(void);
 
 /* Mark this point of the run, once in a process: returns 0. sim_rewind() takes
- * the run back to it: sim_mark() then returns again, how often that has
- * happened. All memory is as it was, local variables, too, but for what is
+ * the run back to it: sim_mark() then returns again, with the number of
+ * rewinds. All memory is as it was, local variables, too, but for what is
  * shared (MAP_SHARED). That takes a fraction of what a new process does.
  *
  * sim_rewind() returns false if it cannot: in builds for a sanitizer, or when

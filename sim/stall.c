@@ -1,4 +1,4 @@
-/* stall.c - threads and servers that lie still while time passes for others.
+/* stall.c - threads and servers that stall while time passes for others.
  * Layer: sim. One OS thread.
  *
  * A thread that can run does run at the same instant of virtual time. So a
@@ -10,7 +10,7 @@
  * chooses. A short one lasts up to 10 ms, and then the server has none for 100
  * ms. Three stalls and the two rests between them take more than 200 ms,
  * whatever part of the first and the last one counts; so in any 200 ms a server
- * lies still for 20 ms at most. The network may hold up each message for longer
+ * stalls for 20 ms at most. The network may hold up each message for longer
  * (labrpc_long_delays()): no Raft that bears it has a reason to fail.
  *
  * A long one lasts up to 2 s, longer than an election. It is a fault like a
@@ -28,16 +28,16 @@
 struct strength {
     sim_ns most;    /* duration */
     sim_ns rest;    /* of the server afterwards: this, up to twice as much */
-    uint64_t steps; /* then it stalls at one step in so many, */
+    uint64_t steps; /* then it stalls at one step in this many, */
     uint64_t
         starts; /* or start of a pthread: on a machine that takes longest */
 };
 static const struct strength short_stall = {10 * SIM_MS, 100 * SIM_MS, 16, 4};
 static const struct strength long_stall = {2 * SIM_SECOND, SIM_SECOND, 128, 32};
 
-/* One stall in so many is of the whole server. Each duration is as likely as
- * one twice as long, over so many doublings. One short sleep in so many is a
- * stall. */
+/* One stall in this many is of the whole server. Each duration is as likely as
+ * one twice as long, over this many doublings. One short sleep in this many is
+ * a stall. */
 enum { STALL_WHOLE = 4, STALL_DOUBLINGS = 6, STALL_SLEEPS = 2 };
 
 static const struct sim_event_kind event_stall = {"stall",
@@ -119,7 +119,7 @@ static bool has_ready_thread(const struct sim_node *node)
 
 /* In virtual time all that can run has run when a sleep ends, so a short sleep
  * "to let the other thread finish" always works. To end it early would break
- * POSIX, and every Raft that counts ticks: the others lie still instead. */
+ * POSIX, and every Raft that counts ticks: the others stall instead. */
 void stall_over_sleep(sim_ns duration)
 {
     struct thread *me = sched.current;

@@ -1,4 +1,4 @@
-/* stall.h - threads and servers that lie still while time passes for others.
+/* stall.h - threads and servers that stall while time passes for others.
  * Layer: sim, internal. One OS thread. Public face: node.h. */
 #ifndef SIM_STALL_H
 #define SIM_STALL_H
@@ -9,7 +9,7 @@
 enum { STALLS_SHORT = 1, STALLS_LONG = 2 };
 
 /* The current thread passes a scheduling point on behalf of a server: it may
- * lie still here, or the whole server may. stall_pass() asks whether the run
+ * stall here, or the whole server may. stall_pass() asks whether the run
  * has stalls. */
 void stall_draw(struct sim_node *node);
 

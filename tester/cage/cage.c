@@ -213,7 +213,7 @@ static void start_first(void)
     }
     close(ends[1]);
     ssize_t got = read(ends[0], &told, 1);
-    (void)got; /* without a first process no run can be forked, which is told */
+    (void)got; /* without a first process, the runner reports a failed fork */
     close(ends[0]);
 }
 

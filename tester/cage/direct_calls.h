@@ -2,10 +2,10 @@
  * Layer: tester/cage. Reads the file: nothing of it runs.
  *
  * Ordinary code calls the C library, where the simulator answers. An
- * instruction such as syscall passes it by: what it does depends on the
- * machine, and the cage stops it in the middle of a run. To name it before any
- * run is the better message. It is no more than that: code can hide such an
- * instruction, and the filter of the cage finds all. */
+ * instruction such as syscall bypasses it: what it does depends on the
+ * machine, and the cage stops it in the middle of a run. Naming it before any
+ * run only gives a better message: code can hide such an instruction, but not
+ * from the filter of the cage. */
 #ifndef TESTER_CAGE_DIRECT_CALLS_H
 #define TESTER_CAGE_DIRECT_CALLS_H
 

@@ -8,7 +8,7 @@
 
 /* Enter it, in namespaces for users and mounts. While there is one thread, and
  * before the process gives up privileges: with them it could leave again. False
- * where survey.h says that one of these namespaces cannot be had: then files
+ * where survey.h says that one of these namespaces is unavailable: then files
  * stay in reach. */
 bool own_root_enter(void);
 

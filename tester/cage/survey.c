@@ -1,4 +1,4 @@
-/* survey.c - which parts of a cage can be had on this machine.
+/* survey.c - which parts of a cage are available on this machine.
  * Layer: tester/cage. See survey.h. */
 #include "tester/cage/survey.h"
 

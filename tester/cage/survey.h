@@ -1,11 +1,11 @@
-/* survey.h - which parts of a cage can be had on this machine.
+/* survey.h - which parts of a cage are available on this machine.
  * Layer: tester/cage.
  *
  * What may be used differs: old kernels, containers and distributions forbid
  * one part or another, and not always where one would look for it. So each part
  * is really tried, in a child process that ends with what it has made. That
  * happens when a part is first asked about, once in a process; it takes less
- * than a millisecond, for bubblewrap some. */
+ * than a millisecond, for bubblewrap a few. */
 #ifndef TESTER_CAGE_SURVEY_H
 #define TESTER_CAGE_SURVEY_H
 

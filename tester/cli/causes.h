@@ -17,7 +17,7 @@ struct cause {
  * *causes. */
 size_t causes_find(const struct results *results, struct cause **causes);
 
-/* The first test before this one of which the details have the same cause;
+/* The first earlier test whose failure has the same cause;
  * NULL: there is none. */
 const struct tally *cause_shown_before(const struct results *results,
                                        const struct tally *result);

@@ -5,7 +5,7 @@
 
 #include "tester/harness/observe.h"
 
-/* Begin with a test of so many servers. */
+/* Begin with a test of this many servers. */
 void event_text_begin(int servers);
 
 /* Return the topic under which an event is shown: "net", "save", ... NULL: it

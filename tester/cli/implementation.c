@@ -271,7 +271,7 @@ static bool check_direct_calls(const struct options *options,
         stripped |= calls[i].function[0] == '\0';
     }
     if (found > 0) {
-        complain("%s%s: enters the system by itself: %s%s; call functions of "
+        complain("%s%s: makes system calls directly: %s%s; call functions of "
                  "the C library instead, which raftlab simulates%s%s",
                  graded ? "" : "warning: ", impl->path, places,
                  found > NAMED ? ", ..." : "",

@@ -3,7 +3,7 @@
  *
  * It is written under another name in the same folder, ".NAME.raftlab0", and
  * renamed at the end: whatever ends this program, its path has the old file or
- * all of the new one. Who writes holds a lock on that name, so the next program
+ * all of the new one. The writer holds a lock on that name, so the next program
  * that writes to the same path sees what a killed one has left, and removes it.
  * Special files (/dev/stdout, a pipe) are written directly. */
 #ifndef TESTER_CLI_NEW_FILE_H

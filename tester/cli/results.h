@@ -45,7 +45,7 @@ struct outcome {
 struct tally {
     const struct lab_test *test;
     struct outcome *outcomes; /* seed_count of them, by seed */
-    uint64_t planned;         /* so many seeds run: fewer after costly runs */
+    uint64_t planned;         /* this many seeds run: fewer after costly runs */
     uint64_t passed, failed, not_applicable, not_judged;
     bool repeated;            /* what was not judged has run again */
     uint64_t warned;          /* of the passed runs: those with notes */

@@ -3,9 +3,9 @@
 #ifndef TESTER_CLI_SHELL_LIMITS_H
 #define TESTER_CLI_SHELL_LIMITS_H
 
-/* Raise soft limits that are too low for so many runs at a time. Return NULL,
- * or one line that names a hard limit that is too low, and what to do; it is
- * valid until the next call. */
+/* Raise soft limits that are too low for `parallel` runs at a time. Return
+ * NULL, or one line that names a hard limit that is too low, and what to do; it
+ * is valid until the next call. */
 const char *shell_limits_problem(int parallel);
 
 #endif

@@ -6,8 +6,8 @@
 #include "sim/sim.h"
 
 /* Is each server of the lab up and connected to each other, without delays,
- * losses and pauses? And have this, and what began at this time, lasted so long
- * that each follower has heard its leader? */
+ * losses and pauses? And has that lasted long enough, since this time, that
+ * each follower has heard its leader? */
 bool lab_was_calm(const void *lab, sim_ns since);
 
 #endif

@@ -22,7 +22,7 @@ void step_clock(struct cluster *c, int server, int64_t ms);
 void pause_server(struct cluster *c, int server);
 void resume_server(struct cluster *c, int server);
 
-/* While this is on, threads and whole servers lie still for up to 2 s now and
+/* While this is on, threads and whole servers stall for up to 2 s now and
  * then, and a call on a server may take as long: demand no progress. Off also
  * ends the stalls under way. */
 void set_long_stalls(struct cluster *c, bool yes);
@@ -44,7 +44,7 @@ uint64_t points_passed(const struct cluster *c, int server,
 
 struct lab;
 
-/* Undo what a test has left behind: clocks run, nothing lies still. */
+/* Undo what a test has left behind: clocks run, nothing stalls. */
 void control_release(struct lab *lab);
 
 #endif

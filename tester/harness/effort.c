@@ -64,12 +64,10 @@ void effort_add(const struct lab *lab, char *text, size_t size)
                  stats->rpcs, (double)stats->rpc_bytes / 1e9);
     } else if (most == effort.stepping_ns) {
         snprintf(text, size,
-                 ": it took %.1f million scheduling steps; does a thread look "
-                 "again and again for what has not happened yet?",
+                 ": it took %.1f million scheduling steps; does a thread poll?",
                  (double)lab->verdict->run.steps / 1e6);
     } else {
         snprintf(text, size,
-                 ": neither saves nor calls took it, but what the code "
-                 "computes between them");
+                 ": the code spent it computing, not in saves or calls");
     }
 }

@@ -53,7 +53,7 @@ void cluster_check_no_leader(struct cluster *c)
     if (leader >= 0) {
         cluster_fail(c, "no leader without a majority",
                      "raft_get_state says that server %d is leader, but it is "
-                     "connected to no majority of the servers",
+                     "not connected to a majority of the servers",
                      leader);
     }
 }

@@ -1,10 +1,10 @@
-/* observe.h - all that happens in a run, told to whoever listens.
+/* observe.h - reports every event of a run to listeners.
  * Layer: tester/harness; includes labrpc, persister and raftapi.
  *
  *     static void hear(void *context, const struct event *event) { ... }
  *     observe(hear, context);           before the run, in its process
  *
- * Listeners are told of each event when it begins, in the order in which they
+ * The harness calls listeners when an event begins, in the order in which they
  * were added: raft_start() before the messages that it sends, a rule that an
  * event breaks after the event. They run as framework code on the thread that
  * causes the event, or on none. They must not wait, use the cluster or keep
@@ -27,7 +27,7 @@ enum event_kind {
     EVENT_APPLY,  /* a message on an apply channel */
     EVENT_STATE,  /* lab_state() */
     EVENT_LOG,    /* lab_log(), of the topics selected */
-    EVENT_STALL,  /* by the policy, a thread or a server lies still */
+    EVENT_STALL,  /* by the policy, a thread or a server stalls */
     EVENT_FAIL,   /* a check of the test or a rule of the oracle fails */
     EVENT_END,    /* the run is over; perhaps in a signal handler */
 };
@@ -74,8 +74,8 @@ struct event {
     enum event_kind kind;
     sim_ns at;
     int server;      /* that it concerns; -1: none, or all */
-    uint64_t thread; /* STEP, THREAD, CALL, FAIL: the sim_thread_id() of who
-                        does it; 0: a timer, or a real thread */
+    uint64_t thread; /* STEP, THREAD, CALL, FAIL: the sim_thread_id() of the
+                        actor; 0: a timer, or a real thread */
     union {
         struct event_step step; /* THREAD, too */
         struct event_call call;
@@ -103,8 +103,8 @@ struct event {
 
 typedef void (*listener)(void *context, const struct event *event);
 
-/* Add a listener, before the run. Some at most: they live as long as the
- * process. */
+/* Add a listener, before the run. There is room for a few; they live as long as
+ * the process. */
 void observe(listener hear, void *context);
 
 /* ---- For the harness, which tells ----------------------------------------*/

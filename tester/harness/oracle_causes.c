@@ -36,7 +36,7 @@ struct offers {
         struct submission *submission;
     } * list;
     size_t count, room;
-    size_t known[CAUSES_SERVERS]; /* so many first ones, by server */
+    size_t known[CAUSES_SERVERS]; /* this many first ones, by server */
 };
 
 /* Server u was in this term at some time after the mark. */

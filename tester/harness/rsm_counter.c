@@ -33,8 +33,8 @@ static struct bytes execute(void *self, struct bytes command)
                  "majority had accepted");
     default:
         lab_fail(server->lab, "commands are kept",
-                 "the rsm passed bytes to the machine that are no command of "
-                 "this test");
+                 "the rsm passed bytes to the machine that are not a command "
+                 "of this test");
     }
     return bytes_copy(bytes_of(&server->counter, sizeof(server->counter)));
 }

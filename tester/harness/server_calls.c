@@ -104,7 +104,7 @@ struct start_call {
 };
 
 /* What a server gets to read during a call lies in its heap until the call
- * returns: one that keeps it without a copy is told so. */
+ * returns: one that keeps it without a copy gets a memory error. */
 static const char borrowed[] =
     "what raft_start(), raft_snapshot() and rsm_submit() get is yours until "
     "they return: "

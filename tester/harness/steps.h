@@ -38,8 +38,8 @@ struct steps {
 };
 
 /* Note a step, as told to listeners (observe.h): its name, server and first
- * argument, in a cluster of so many servers. What the test does to a server in
- * one go counts once: a crash, a start and a connection are a restart. What
+ * argument, in a cluster of this many servers. What the test does to a server
+ * in one go counts once: a crash, a start and a connection are a restart. What
  * changes nothing does not count. */
 void steps_note(struct steps *steps, int servers, const char *name, int server,
                 int64_t argument);

@@ -11,7 +11,7 @@
  * which need more than the others. */
 bool caged_fits_launcher(const struct lab_run *run);
 
-/* Enter the cage, map so many private copies of the run's plug-ins, and close
+/* Enter the cage, map `copies` private copies of the run's plug-ins, and close
  * the door: this process can start runs, but not run. */
 void caged_launcher(const struct lab_run *run, int copies);
 

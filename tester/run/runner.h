@@ -58,7 +58,7 @@ struct runner_options {
     void (*tick)(void *context); /* called about 10 times a second; or NULL */
     runner_wanted wanted;        /* NULL: all jobs are */
     runner_child child;          /* NULL: lab_test_run() */
-    /* Run in the cage (cage/cage.h), with so many private copies of each
+    /* Run in the cage (cage/cage.h), with this many private copies of each
      * plug-in mapped before. 0: outside of it, as for children that execute a
      * program. All jobs must have the same plug-ins and the same trace. */
     int copies;

@@ -241,7 +241,7 @@ static void judge_signal(struct verdict *verdict, int signal_number,
     } else if (signal_number == SIGSYS) { /* else it could have said where */
         verdict->kind = VERDICT_MISUSE;
         snprintf(verdict->what, sizeof(verdict->what),
-                 "killed, as the code under test called the system by itself");
+                 "killed, as the code under test made a direct system call");
     } else {
         snprintf(verdict->what, sizeof(verdict->what), "killed by SIG%s (%s)",
                  name ? name : "?", strsignal(signal_number));

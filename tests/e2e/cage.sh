@@ -144,9 +144,9 @@ wanted() {
     *:grade) echo 'misuse|^pass' ;;
     *:borrowed:tgkill:*) echo 'abort' ;; # what the library's abort() does
     *:borrowed:* | *:-:*) echo ;;
-    *:x32:*) echo 'called the system by itself' ;;
-    *:gate:*) echo 'called the system by itself|segmentation fault' ;;
-    *) echo "called the system by itself \(${calls[$1]}\)" ;;
+    *:x32:*) echo 'made a direct system call' ;;
+    *:gate:*) echo 'made a direct system call|segmentation fault' ;;
+    *) echo "made a direct system call \(${calls[$1]}\)" ;;
     esac
 }
 

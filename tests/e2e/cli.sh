@@ -267,7 +267,7 @@ bad() {
         [ "$(last_line)" = "1 passed, 1 failed" ]
     fact "$1: the next test is not disturbed" $?
     # Instructions that enter the system are told before the run.
-    ! grep -qv 'enters the system by itself' "$err"
+    ! grep -qv 'makes system calls directly' "$err"
     fact "$1: nothing on standard error" $?
     grep -qF "replay: $lab replay TestManyElections2A --seed 1 --impl $bait/$1.so" \
         "$out"
@@ -280,7 +280,7 @@ bad unlock misuse 'unlock|not held|nobody holds'
 bad endless_loop livelock 'calls? anything|loop|without'
 bad busy_loop livelock 'sched_yield|steps'
 bad segfault crash 'segmentation fault'
-bad calls_system misuse 'called the system by itself \(socket\), at raft_make'
+bad calls_system misuse 'made a direct system call \(socket\), at raft_make'
 bad stack_overflow crash 'stack'
 bad exit_serving exit 'exit\(0\)|exit'
 bad exit_at_once exit '_exit|exit'

@@ -75,7 +75,7 @@ report freed_pointer 'memory error' \
     "^    .* was in misbehave \($(at freed_pointer '/* followed */')\)" \
     "^    freed in misbehave \($(at freed_pointer '/* freed */')\)"
 report frees_variable 'memory error' \
-    '^  bad free: .* that of a local variable' \
+    '^  bad free: .* that belongs to a local variable' \
     "^    .* was in misbehave \($(at frees_variable '/* here */')\)"
 report claims_too_much 'memory error' \
     '^  out of bounds: .* passes forward_args.command with 82458760327404 bytes .* a block that has 24' \
@@ -179,7 +179,7 @@ report diag_copied_mutex misuse \
     'thread server0/raft_make locks a mutex that is a copy of another' \
     "$make \($(at diag_copied_mutex '/* here */')\)"
 report busy_wait fail \
-    "^  busy wait: server0/wait_busily asked in a loop, .*, in wait_busily \(bad/busy_wait.c:1[0-9]\)$"
+    "^  busy wait: server0/wait_busily polled in a loop .*, in wait_busily \(bad/busy_wait.c:1[0-9]\)$"
 report busy_loop livelock \
     'thread server0/raft_make alone took 100 million: it polls in a loop' \
     "$make \($(at busy_loop 'sched_yield()')\)"

@@ -356,7 +356,7 @@ START_TEST(blocks_of_servers_are_checked)
         {writes_before, "written before the beginning of a block"},
         {overruns_the_next, "beyond the end of a block of 40 bytes"},
         {frees_member_late, "frees a pointer, which was read from a block"},
-        {resizes_variable, "resizes an address which is that of a local"},
+        {resizes_variable, "resizes an address that belongs to a local"},
         {locks_late, "locks a mutex in a block of 40 bytes that was freed"},
         {frees_what_is_awaited, "waits for a semaphore in a block of 32 bytes"},
         {packs_wild_pointer, "passes claim.bytes with 9 bytes where it has no"},

@@ -48,8 +48,8 @@ START_TEST(what_took_most_is_named)
                      "entries sent again before the peer could answer?");
     ck_assert_ptr_nonnull(strstr(text_of(0, some, 100 * million),
                                  ": it took 100.0 million scheduling steps;"));
-    ck_assert_ptr_nonnull(strstr(text_of(0, none, 9), "neither saves nor"));
-    ck_assert_ptr_nonnull(strstr(text_of(0, some, 9), "neither saves nor"));
+    ck_assert_ptr_nonnull(strstr(text_of(0, none, 9), "spent it computing"));
+    ck_assert_ptr_nonnull(strstr(text_of(0, some, 9), "spent it computing"));
 }
 END_TEST
 

@@ -1,4 +1,4 @@
-/* test_survey.c - which parts of a cage can be had here.
+/* test_survey.c - which parts of a cage are available here.
  * Layer: tests. */
 #include "tests/support/suites.h"
 

@@ -130,9 +130,11 @@ void core_acknowledge(struct tr_node *node, const struct tr_message *reply)
     }
     if (!reply->ok || reply->need == TR_NEED_SNAPSHOT) {
         help(node, peer, reply);
-        return;
+    } else {
+        core_renew_lease(node);
+        core_resend_lost(node, peer, reply);
     }
-    core_renew_lease(node);
-    core_resend_lost(node, peer, reply);
-    core_retire(node);
+    if (reply->ok) {
+        core_retire(node);
+    }
 }

@@ -37,10 +37,12 @@ static size_t count_final(const struct tr_node *node, const struct peer *peer)
 void core_sync(struct tr_node *node, struct peer *peer)
 {
     const struct log *log = &node->log;
-    bool in_parts = count_final(node, peer) > BATCH;
-    struct tr_message m = new_forward(node, peer);
     int64_t k = tb_next_hole(&peer->committed, log->offset);
-    for (; k < node->sync_end; k = tb_next_hole(&peer->committed, k + 1)) {
+    /* Few records may cover more slots than it takes at once. */
+    int64_t end = k + TR_REACH < node->sync_end ? k + TR_REACH : node->sync_end;
+    bool in_parts = end < node->sync_end || count_final(node, peer) > BATCH;
+    struct tr_message m = new_forward(node, peer);
+    for (; k < end; k = tb_next_hole(&peer->committed, k + 1)) {
         struct tr_record *r = log_slot(log, k)->record;
         if (r && (!in_parts || tb_has(&log->committed, k))) {
             tr_records_add(&m.records, r);

@@ -258,6 +258,25 @@ START_TEST(silent_member_gets_heartbeats_only)
 }
 END_TEST
 
+/* The new leader has few records, each of which overrides many: one message
+ * could hold them all, but a follower takes no slot beyond TR_REACH. */
+START_TEST(sparse_log_is_sent_within_the_reach_of_a_follower)
+{
+    struct script *s = script_new(3, 1);
+    script_elect(s, 1, "123");
+    for (int i = 1; i <= TR_REACH + 64; i++) {
+        ck_assert_int_eq(script_propose(s, 1, "x=1"), TR_OK);
+        script_settle(s, i % 64 == 0 ? "12" : "1");
+    }
+    script_crash(s, 1);
+    script_elect(s, 2, "23");
+    script_wait(s, 500, "23");
+    ck_assert_int_eq(tb_first_hole(tr_node_status(s->at[3].node).applied),
+                     TR_REACH + 64);
+    script_free(s);
+}
+END_TEST
+
 SUITE(traft_follow)
 {
     Suite *suite = suite_create("traft_follow");
@@ -271,6 +290,7 @@ SUITE(traft_follow)
     script_add(tcase, lost_record_is_sent_again);
     script_add(tcase, overtaken_record_is_sent_again_at_once);
     script_add(tcase, silent_member_gets_heartbeats_only);
+    tcase_add_test(tcase, sparse_log_is_sent_within_the_reach_of_a_follower);
     suite_add_tcase(suite, tcase);
     return suite;
 }

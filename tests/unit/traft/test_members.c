@@ -210,6 +210,40 @@ START_TEST(votes_must_be_a_quorum_of_the_configuration_they_bring)
 }
 END_TEST
 
+/* Who hears that the change is committed elects another at once, so the lease
+ * must end with the commit, whatever else the deciding answer asks for. */
+START_TEST(leader_that_is_left_out_goes_though_a_snapshot_is_wanted)
+{
+    char reason[TR_REASON_SIZE];
+    struct script *s = script_new(3, _i);
+    script_elect(s, 1, "123");
+    script_propose(s, 1, "x=1");
+    script_lose(s, 1, 3);
+    script_pass(s, 1, 2);
+    script_propose(s, 1, "x=2"); /* 3 covers x=1 by this one only */
+    script_lose(s, 1, 2);
+    script_pass(s, 1, 3);
+    script_pass(s, 2, 1);
+    ck_assert_int_eq(change(s, 1, "23", reason), TR_OK);
+    script_pass(s, 3, 1);
+    script_pass(s, 1, 3);
+    script_lose(s, 3, 1); /* that it has the configuration */
+    tr_node_compact(s->at[1].node, bytes_of(NULL, 0), 0);
+    tr_node_read(s->at[1].node, s->now, TR_READ_INDEX, 0); /* a heartbeat */
+    script_take(s, 1);
+    script_pass(s, 1, 3);
+    struct tr_message late = tr_message_copy(&s->sent.at[s->sent.count - 1]);
+    ck_assert(late.ok && late.need == TR_NEED_SNAPSHOT);
+    script_wait(s, 600, "12");
+    script_expect_role(s, 1, TR_LEADER, 1, 1);
+    tr_messages_add(&s->sent, late);
+    script_pass(s, 3, 1);
+    ck_assert(tb_has(tr_node_status(s->at[1].node).committed, 2));
+    script_expect_role(s, 1, TR_FOLLOWER, 1, 1);
+    script_free(s);
+}
+END_TEST
+
 SUITE(traft_members)
 {
     Suite *suite = suite_create("traft_members");
@@ -223,6 +257,7 @@ SUITE(traft_members)
     script_add(tcase, nobody_waits_for_a_leader_that_was_left_out);
     script_add(tcase, node_left_out_by_an_uncommitted_change_may_campaign);
     script_add(tcase, votes_must_be_a_quorum_of_the_configuration_they_bring);
+    script_add(tcase, leader_that_is_left_out_goes_though_a_snapshot_is_wanted);
     suite_add_tcase(suite, tcase);
     return suite;
 }

@@ -164,6 +164,9 @@ build/%/exports.list: raftapi/exports.list sim/calls.def \
 # takes seconds, so only what is measured or embedded is linked that way.
 LTO := $(if $(findstring clang,$(CC)),,-flto=auto)
 
+# For programs that count allocations, or let them fail.
+WRAP_MALLOC := -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
+
 define variant_rules
 host_$(1)  := $(call object,$(1),\
                   $(filter-out $(OMIT_$(1)),$(HOST_SRC) $(HOST_ASM))) \
@@ -223,8 +226,7 @@ build/$(1)/raftlab: $$(host_$(1)) build/$(1)/exports.list
 build/$(1)/bench: $$(filter-out %/tester/cli/main.o,$$(host_$(1))) \
         $$(bench_$(1)) build/$(1)/exports.list
 	@echo '  $$@'
-	$(Q)$$(link_$(1)) $(LTO) $(LIBS_$(1)) $(LIBS) \
-	    -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
+	$(Q)$$(link_$(1)) $(LTO) $(LIBS_$(1)) $(LIBS) $(WRAP_MALLOC)
 
 build/$(1)/raft.so: $$(raft_$(1))
 build/$(1)/kvraft.so: $$(kv_$(1))
@@ -459,7 +461,8 @@ build/$(1)/test/$(2): $$(patsubst %.c,build/$(1)/%.o,$$(call tests_in,$(1),$(2))
         | $(if $(filter-out tsan,$(1)),$(call OPENS_$(2),$(1)))
 	@mkdir -p $$(@D)
 	@echo '  $$@'
-	$(Q)$$(link_$(1)) $$(LIBS_CHECK) $(LIBS_$(1)) $(LIBS)
+	$(Q)$$(link_$(1)) $$(LIBS_CHECK) $(LIBS_$(1)) $(LIBS) \
+	    $$(if $$(filter %/raftcore/test_memory.o,$$^),$$(WRAP_MALLOC))
 endef
 
 define unit_variant_rules

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"
+#include "raftcore/must.h"
 
 /* ---- Applied -------------------------------------------------------------*/
 
@@ -20,6 +21,7 @@ static void leave_joint(struct core *core)
         .entries = {NULL, &leave, 1},
     };
     enum rc_error error = core_step(core, &m);
+    must_have_memory(error); /* nobody is there to repeat it */
     struct rc_text config = {NULL, 0, 0};
     rc_tracker_config_text(&core->tracker.config, &config);
     if (error == RC_OK) {

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 #include "raftcore/pb.h"
 
 void rc_conf_change_release(struct rc_conf_change *cc)
@@ -23,7 +23,7 @@ void rc_conf_change_add(struct rc_conf_change *cc, enum rc_change_type type,
                         uint64_t node)
 {
     cc->changes =
-        lab_xrealloc(cc->changes, (cc->count + 1) * sizeof(*cc->changes));
+        must_realloc(cc->changes, (cc->count + 1) * sizeof(*cc->changes));
     cc->changes[cc->count++] = (struct rc_change){type, node};
 }
 
@@ -45,8 +45,7 @@ bool rc_conf_change_enters(const struct rc_conf_change *cc, bool *auto_leave)
 static struct rc_payload *packed(const ProtobufCMessage *message)
 {
     size_t size = protobuf_c_message_get_packed_size(message);
-    struct rc_payload *payload = rc_payload_new(size);
-    LAB_ASSERT(payload);
+    struct rc_payload *payload = must(rc_payload_new(size));
     size_t written = protobuf_c_message_pack(message, payload->bytes);
     LAB_ASSERT(written == size);
     return payload;
@@ -75,8 +74,8 @@ static struct rc_payload *encode_v2(const struct rc_conf_change *cc)
 {
     Raftpb__ConfChangeV2 pb = RAFTPB__CONF_CHANGE_V2__INIT;
     Raftpb__ConfChangeSingle *singles =
-        lab_xcalloc(cc->count + 1, sizeof(*singles));
-    Raftpb__ConfChangeSingle **list = lab_xcalloc(cc->count + 1, sizeof(*list));
+        must_calloc(cc->count + 1, sizeof(*singles));
+    Raftpb__ConfChangeSingle **list = must_calloc(cc->count + 1, sizeof(*list));
     for (size_t i = 0; i < cc->count; i++) {
         raftpb__conf_change_single__init(&singles[i]);
         singles[i].has_type = singles[i].has_node_id = 1;

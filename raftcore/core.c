@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "raftcore/fatal.h"
+#include "raftcore/must.h"
 
 /* ---- Construction --------------------------------------------------------*/
 
@@ -115,7 +115,7 @@ static void log_new(const struct core *core, struct entry_id last)
 
 struct core *core_new(const struct rc_config *config)
 {
-    struct core *core = lab_xcalloc(1, sizeof(*core));
+    struct core *core = must_calloc(1, sizeof(*core));
     struct entry_id last = {0, 0};
     LAB_ASSERT(config->id != RC_NO_NODE);
     core->config = *config;

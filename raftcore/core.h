@@ -91,7 +91,7 @@ void core_tick(struct core *core);
 enum rc_error core_step(struct core *core, const struct rc_message *m);
 
 /* Return RC_MALFORMED, and why, for a message that no correct peer can have
- * sent. Stepping it would break an invariant. */
+ * sent. Stepping it would break an invariant. RC_NO_MEMORY. */
 enum rc_error core_validate(const struct core *core, const struct rc_message *m,
                             const char **why);
 

@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "raftcore/format.h"
+#include "raftcore/must.h"
 
 void rc_describe_ids(const struct rc_ids *ids, struct rc_text *text)
 {
@@ -68,7 +69,9 @@ static void payload_text(const struct rc_entry *entry,
         return; /* an unknown type: its data cannot be shown */
     }
     struct rc_conf_change cc;
-    if (rc_conf_change_decode(entry, &cc) == RC_OK) {
+    enum rc_error error = rc_conf_change_decode(entry, &cc);
+    must_have_memory(error);
+    if (error == RC_OK) {
         rc_describe_changes(&cc, text);
     }
     rc_conf_change_release(&cc);

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"
+#include "raftcore/must.h"
 
 const char campaign_transfer_text[] = "CampaignTransfer";
 
@@ -113,7 +114,7 @@ static void vote_for_self(struct core *core, enum rc_message_type type,
 static struct rc_payload *transfer_context(enum campaign campaign)
 {
     return campaign == CAMPAIGN_TRANSFER
-               ? rc_payload_of(rc_bytes_of_text(campaign_transfer_text))
+               ? must(rc_payload_of(rc_bytes_of_text(campaign_transfer_text)))
                : NULL;
 }
 

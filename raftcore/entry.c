@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 enum { FIRST_ROOM = 4 };
 
@@ -77,7 +77,7 @@ size_t rc_entries_within(const struct rc_entry *at, size_t count, uint64_t max)
 static struct rc_entry_block *block_new(size_t room)
 {
     struct rc_entry_block *block =
-        lab_xmalloc(sizeof(*block) + room * sizeof(*block->at));
+        must_malloc(sizeof(*block) + room * sizeof(*block->at));
     block->refcount = 1;
     block->used = 0;
     block->room = room;

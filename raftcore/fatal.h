@@ -3,7 +3,8 @@
  *
  * For calls that their contract forbids, and for bugs: the text is etcd's,
  * which panics there. What a storage does wrong ends a node, not the process
- * (rawnode.h). */
+ * (rawnode.h). Also for memory that runs out where a call cannot turn back: the
+ * text is that of RC_NO_MEMORY. */
 #ifndef RAFTCORE_FATAL_H
 #define RAFTCORE_FATAL_H
 

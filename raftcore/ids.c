@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 void rc_ids_release(struct rc_ids *ids)
 {
@@ -18,7 +18,7 @@ void rc_ids_copy(struct rc_ids *to, const struct rc_ids *from)
 {
     *to = (struct rc_ids){NULL, from->count, from->count};
     if (from->count > 0) {
-        to->at = lab_xmalloc(from->count * sizeof(*to->at));
+        to->at = must_malloc(from->count * sizeof(*to->at));
         memcpy(to->at, from->at, from->count * sizeof(*to->at));
     }
 }
@@ -48,7 +48,7 @@ void rc_ids_append(struct rc_ids *ids, uint64_t id)
 {
     if (ids->count == ids->room) {
         ids->room = ids->room ? 2 * ids->room : 4;
-        ids->at = lab_xrealloc(ids->at, ids->room * sizeof(*ids->at));
+        ids->at = must_realloc(ids->at, ids->room * sizeof(*ids->at));
     }
     ids->at[ids->count++] = id;
 }

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "raftcore/fatal.h"
+#include "raftcore/must.h"
 
 void rc_inflights_reset(struct rc_inflights *in)
 {
@@ -39,7 +39,7 @@ static struct rc_inflight *unrolled(const struct rc_inflights *in,
                                     uint32_t room)
 {
     LAB_ASSERT(room >= in->count);
-    struct rc_inflight *ring = lab_xmalloc(room * sizeof(*ring));
+    struct rc_inflight *ring = must_malloc(room * sizeof(*ring));
     for (uint32_t i = 0; i < in->count; i++) {
         ring[i] = *nth(in, i);
     }

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"
+#include "raftcore/must.h"
 
 /*     compact_index   entries.at[0]            last index
  *          |               |                       |
@@ -30,7 +30,7 @@ struct rc_memory_storage {
 
 struct rc_memory_storage *rc_memory_storage_new(void)
 {
-    struct rc_memory_storage *ms = lab_xcalloc(1, sizeof(*ms));
+    struct rc_memory_storage *ms = must_calloc(1, sizeof(*ms));
     ms->snapshot = rc_snapshot_new(); /* of index 0: there is always one */
     return ms;
 }

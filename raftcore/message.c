@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 enum {
     FIRST_ROOM = 2,
@@ -103,7 +103,7 @@ void rc_messages_append(struct rc_messages *messages,
     if (messages->count == messages->room) {
         messages->room = messages->room ? 2 * messages->room : FIRST_ROOM;
         messages->at =
-            lab_xrealloc(messages->at, messages->room * sizeof(*messages->at));
+            must_realloc(messages->at, messages->room * sizeof(*messages->at));
     }
     messages->at[messages->count++] = *message;
 }

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"
+#include "raftcore/must.h"
 
 static uint64_t least(uint64_t a, uint64_t b)
 {
@@ -179,7 +179,7 @@ void rc_progress_map_copy(struct rc_progress_map *to,
     if (from->count == 0) {
         return;
     }
-    to->at = lab_xmalloc(from->count * sizeof(*to->at));
+    to->at = must_malloc(from->count * sizeof(*to->at));
     for (size_t i = 0; i < from->count; i++) {
         to->at[i] = from->at[i];
         rc_inflights_copy(&to->at[i].inflights, &from->at[i].inflights);
@@ -220,7 +220,7 @@ void rc_progress_map_add(struct rc_progress_map *map,
     LAB_ASSERT(place == map->count || map->at[place].id != progress.id);
     if (map->count == map->room) {
         map->room = map->room ? 2 * map->room : 3;
-        map->at = lab_xrealloc(map->at, map->room * sizeof(*map->at));
+        map->at = must_realloc(map->at, map->room * sizeof(*map->at));
     }
     memmove(map->at + place + 1, map->at + place,
             (map->count - place) * sizeof(*map->at));

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "raftcore/core.h"
 #include "raftcore/describe.h"
 #include "raftcore/fatal.h"
+#include "raftcore/must.h"
 
 /* Return true, with the reason, if this change must not be appended. It is
  * judged by the configuration that is applied. Changes in the log that are not
@@ -97,7 +97,7 @@ static enum rc_error append_checked(struct core *core,
     uint64_t last = raftlog_last_index(&core->log);
     uint64_t pending_before = core->pending_conf_index;
     enum rc_error error = RC_OK;
-    struct rc_entry *checked = lab_xmalloc(entries->count * sizeof(*checked));
+    struct rc_entry *checked = must_malloc(entries->count * sizeof(*checked));
     for (size_t i = 0; i < entries->count && error == RC_OK; i++) {
         checked[i] = entries->at[i];
         if (checked[i].type != RC_ENTRY_NORMAL) {

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "raftcore/format.h"
+#include "raftcore/must.h"
 
 enum { ON_STACK = 16 };
 
@@ -97,7 +97,7 @@ uint64_t rc_majority_committed(const struct rc_ids *ids, rc_acked_index acked,
     uint64_t few[ON_STACK];
     size_t count = ids->count;
     uint64_t *indexes =
-        count <= ON_STACK ? few : lab_xmalloc(count * sizeof(*indexes));
+        count <= ON_STACK ? few : must_malloc(count * sizeof(*indexes));
     for (size_t i = 0; i < count; i++) {
         indexes[i] = 0; /* unless acked() says more */
         acked(context, ids->at[i], &indexes[i]);

@@ -82,6 +82,14 @@ enum rc_error raftlog_look_up_term(const struct raftlog *log, uint64_t index,
                     rc_error_text(error));
         return RC_UNAVAILABLE;
     }
+    /* All logs match at index 0. Else a leader would probe there without end.
+     */
+    if (error == RC_OK && *term > (index == 0 ? 0 : NUMBER_MAX)) {
+        failure_set(log->failure, RC_STORAGE_BROKEN,
+                    "the storage says that entry " D64 " has term " D64, index,
+                    *term);
+        return RC_UNAVAILABLE;
+    }
     return error;
 }
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 #include "raftcore/rawnode_state.h"
 
 /* ---- Beginning and end ---------------------------------------------------*/
@@ -31,7 +31,7 @@ struct rc_rawnode *rc_rawnode_new(const struct rc_config *config,
         core_free(core);
         return NULL;
     }
-    struct rc_rawnode *node = lab_xcalloc(1, sizeof(*node));
+    struct rc_rawnode *node = must_calloc(1, sizeof(*node));
     node->core = core;
     /* What the storage has needs not be handed out. */
     node->soft_state = core_soft_state(node->core);
@@ -58,7 +58,7 @@ static void add_peer(struct core *core, const struct rc_peer *peer,
 {
     struct rc_conf_change cc = {.context = NULL};
     if (peer->context.size > 0) {
-        cc.context = rc_payload_of(peer->context);
+        cc.context = must(rc_payload_of(peer->context));
     }
     rc_conf_change_add(&cc, RC_ADD_NODE, peer->id);
     struct rc_entry entry = {

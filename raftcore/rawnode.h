@@ -3,8 +3,9 @@
  * RawNode. raftcore.h has the loop around it, and its duties.
  *
  * Nothing here waits, starts threads, looks at clocks, writes or sends. What is
- * passed in is borrowed for the call. A call that is not allowed ends in
- * rc_fatal() (fatal.h); everything else that goes wrong is a value.
+ * passed in is borrowed for the call. A call that is not allowed, or runs out
+ * of memory when it cannot turn back, ends in rc_fatal() (fatal.h); everything
+ * else that goes wrong is a value. After RC_NO_MEMORY nothing has changed.
  *
  * A node cannot go on without its log. When the storage fails, or says what
  * cannot be, the node has ended: that call and each later one that returns an
@@ -96,7 +97,7 @@ rc_rawnode_apply_conf_change(struct rc_rawnode *node,
  * RC_MALFORMED            no correct peer sends it; nothing has changed, and
  *                         rc_rawnode_why() says more until the next one
  * RC_PROPOSAL_DROPPED, RC_CHANGE_REFUSED  a forwarded proposal, as above
- * RC_LOG_LOST, RC_STORAGE_BROKEN          see the top */
+ * RC_LOG_LOST, RC_STORAGE_BROKEN, RC_NO_MEMORY  see the top */
 enum rc_error rc_rawnode_step(struct rc_rawnode *node,
                               const struct rc_message *m);
 const char *rc_rawnode_why(const struct rc_rawnode *node);

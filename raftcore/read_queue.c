@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 void read_queue_reset(struct read_queue *queue)
 {
@@ -35,7 +35,7 @@ void read_queue_add(struct read_queue *queue, const struct rc_message *request,
     if (queue->count == queue->room) {
         queue->room = queue->room ? 2 * queue->room : 4;
         queue->waiting =
-            lab_xrealloc(queue->waiting, queue->room * sizeof(*queue->waiting));
+            must_realloc(queue->waiting, queue->room * sizeof(*queue->waiting));
     }
     queue->waiting[queue->count++] =
         (struct waiting_read){rc_message_share(request), index};
@@ -59,7 +59,7 @@ void read_queue_ack(struct read_queue *queue, uint64_t id, uint64_t sequence)
     if (queue->ack_count == queue->ack_room) {
         queue->ack_room = queue->ack_room ? 2 * queue->ack_room : 4;
         queue->acks =
-            lab_xrealloc(queue->acks, queue->ack_room * sizeof(*queue->acks));
+            must_realloc(queue->acks, queue->ack_room * sizeof(*queue->acks));
     }
     queue->acks[queue->ack_count++] = (struct read_ack){id, sequence};
 }
@@ -114,8 +114,7 @@ struct rc_payload *read_token_encode(uint64_t sequence)
     if (sequence == 0) {
         return NULL;
     }
-    struct rc_payload *token = rc_payload_new(8);
-    LAB_ASSERT(token);
+    struct rc_payload *token = must(rc_payload_new(8));
     for (int i = 0; i < 8; i++) {
         token->bytes[i] = (uint8_t)(sequence >> 8 * i);
     }

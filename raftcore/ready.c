@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 void rc_read_states_append(struct rc_read_states *states, uint64_t index,
                            struct rc_payload *context)
@@ -12,7 +12,7 @@ void rc_read_states_append(struct rc_read_states *states, uint64_t index,
     if (states->count == states->room) {
         states->room = states->room ? 2 * states->room : 1;
         states->at =
-            lab_xrealloc(states->at, states->room * sizeof(*states->at));
+            must_realloc(states->at, states->room * sizeof(*states->at));
     }
     states->at[states->count++] =
         (struct rc_read_state){index, rc_payload_share(context)};

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 const char *rc_state_name(enum rc_state_type state)
 {
@@ -64,7 +64,7 @@ bool rc_conf_state_equivalent(const struct rc_conf_state *a,
 
 struct rc_snapshot *rc_snapshot_new(void)
 {
-    struct rc_snapshot *snapshot = lab_xcalloc(1, sizeof(*snapshot));
+    struct rc_snapshot *snapshot = must_calloc(1, sizeof(*snapshot));
     snapshot->refcount = 1;
     return snapshot;
 }

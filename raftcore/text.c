@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 void rc_text_release(struct rc_text *text)
 {
@@ -32,7 +32,7 @@ static void make_room(struct rc_text *text, size_t more)
 {
     if (text->size + more + 1 > text->room) {
         text->room = 2 * (text->size + more + 1);
-        text->at = lab_xrealloc(text->at, text->room);
+        text->at = must_realloc(text->at, text->room);
     }
     LAB_ASSERT(text->size < text->room); /* room for the zero at the end */
 }

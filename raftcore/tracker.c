@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 
 /* ---- Configuration -------------------------------------------------------*/
 
@@ -84,7 +84,7 @@ static uint64_t half_committed(const struct rc_progress_map *map,
     uint64_t few[ON_STACK];
     size_t count = voters->count;
     uint64_t *matches =
-        count <= ON_STACK ? few : lab_xmalloc(count * sizeof(*matches));
+        count <= ON_STACK ? few : must_malloc(count * sizeof(*matches));
     const struct rc_progress *pr = map->at;
     for (size_t i = 0; i < count; i++, pr++) {
         while (pr->id != voters->at[i]) { /* a learner, or of the other half */
@@ -156,7 +156,7 @@ void rc_tracker_record_vote(struct rc_tracker *tracker, uint64_t id,
     }
     if (tracker->vote_count == tracker->vote_room) {
         tracker->vote_room = tracker->vote_room ? 2 * tracker->vote_room : 3;
-        tracker->votes = lab_xrealloc(
+        tracker->votes = must_realloc(
             tracker->votes, tracker->vote_room * sizeof(*tracker->votes));
     }
     tracker->votes[tracker->vote_count++] = (struct rc_vote){id, granted};

@@ -122,6 +122,9 @@ static const char *check_snapshot(const struct core *core,
                : "its snapshot has no possible configuration";
 }
 
+/* No fault of the message: it may be stepped again. */
+static const char no_memory[] = "there is no memory to read it";
+
 static const char *check_proposal(const struct rc_message *m)
 {
     if (m->entries.count == 0) {
@@ -136,7 +139,9 @@ static const char *check_proposal(const struct rc_message *m)
         enum rc_error error = rc_conf_change_decode(&m->entries.at[i], &cc);
         rc_conf_change_release(&cc);
         if (error != RC_OK) {
-            return "it has a configuration change that cannot be read";
+            return error == RC_NO_MEMORY
+                       ? no_memory
+                       : "it has a configuration change that cannot be read";
         }
     }
     return NULL;
@@ -190,5 +195,5 @@ enum rc_error core_validate(const struct core *core, const struct rc_message *m,
     if (wrong && why) {
         *why = wrong;
     }
-    return wrong ? RC_MALFORMED : RC_OK;
+    return wrong == no_memory ? RC_NO_MEMORY : wrong ? RC_MALFORMED : RC_OK;
 }

@@ -3,14 +3,14 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
+#include "raftcore/must.h"
 #include "raftcore/raftpb.pb-c.h"
 #include "raftcore/wire.h"
 
 static struct rc_bytes packed(const ProtobufCMessage *message)
 {
     size_t size = protobuf_c_message_get_packed_size(message);
-    struct rc_bytes bytes = {lab_xmalloc(size + 1), size};
+    struct rc_bytes bytes = {must_malloc(size + 1), size};
     size_t written = protobuf_c_message_pack(message, bytes.data);
     LAB_ASSERT(written == size);
     return bytes;
@@ -133,8 +133,8 @@ static void fill_numbers(const struct rc_message *m, Raftpb__Message *pb)
 static void fill_entries(const struct rc_message *m, Raftpb__Message *pb)
 {
     size_t count = m->entries.count;
-    Raftpb__Entry *entries = lab_xcalloc(count + 1, sizeof(*entries));
-    pb->entries = lab_xcalloc(count + 1, sizeof(*pb->entries));
+    Raftpb__Entry *entries = must_calloc(count + 1, sizeof(*entries));
+    pb->entries = must_calloc(count + 1, sizeof(*pb->entries));
     pb->n_entries = count;
     for (size_t i = 0; i < count; i++) {
         fill_entry(&m->entries.at[i], &entries[i]);
@@ -146,7 +146,7 @@ static void fill_entries(const struct rc_message *m, Raftpb__Message *pb)
 static void fill_responses(const struct rc_message *m, Raftpb__Message *pb)
 {
     size_t count = m->responses.count;
-    pb->responses = lab_xcalloc(count + 1, sizeof(*pb->responses));
+    pb->responses = must_calloc(count + 1, sizeof(*pb->responses));
     pb->n_responses = count;
     for (size_t i = 0; i < count; i++) {
         LAB_ASSERT(m->responses.at[i].responses.count == 0);

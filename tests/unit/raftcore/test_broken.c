@@ -11,6 +11,7 @@ enum { FAULTS = 6 };
 struct odd {
     struct rc_storage good;
     int calls, at, fault; /* the call with this number is answered wrongly */
+    bool lasts;           /* and all after it */
 };
 
 static const enum rc_error errors[] = {RC_COMPACTED, RC_UNAVAILABLE,
@@ -18,7 +19,8 @@ static const enum rc_error errors[] = {RC_COMPACTED, RC_UNAVAILABLE,
 
 static bool is_wrong(struct odd *odd)
 {
-    return ++odd->calls == odd->at;
+    odd->calls++;
+    return odd->calls == odd->at || (odd->lasts && odd->calls > odd->at);
 }
 
 static enum rc_error odd_state(void *self, struct rc_hard_state *hs,
@@ -211,18 +213,25 @@ static void check_ended(struct rct_node *n)
     ck_assert_int_eq(rc_rawnode_tick(n->node), error);
     ck_assert_int_eq(rc_rawnode_campaign(n->node), error);
     ck_assert_int_eq(rc_rawnode_ready(n->node, &ready), error);
-    ck_assert_int_eq(rc_rawnode_advance(n->node), error);
+    if (!n->config.async_storage_writes) {
+        ck_assert_int_eq(rc_rawnode_advance(n->node), error);
+    }
     ck_assert(!rc_rawnode_has_ready(n->node));
     ck_assert_uint_eq(ready.messages.count + ready.entries.count, 0);
     ck_assert_uint_gt(strlen(rc_rawnode_why(n->node)), 10);
 }
 
 /* Return how many calls the storage of node 1 got. */
-static int try(int at, int fault, int *ended, int *refused)
+static int try(int options, int at, int fault, int *ended, int *refused)
 {
-    struct rct_group *g = RCT_GROUP("1 2 3", .max_size_per_msg = 20);
-    struct odd odd = {
-        .good = g->at[1]->config.storage, .at = at, .fault = fault};
+    struct rct_group *g = RCT_GROUP(
+        "1 2 3", .max_size_per_msg = 20, .keep_going_after_loss = options & 1,
+        .async_storage_writes = options & 2, .commit_in_votes = options & 4,
+        .pre_vote = options & 4);
+    struct odd odd = {.good = g->at[1]->config.storage,
+                      .at = at,
+                      .fault = fault,
+                      .lasts = options & 8};
     g->at[1]->config.storage = odd_storage(&odd);
     if (!live(g)) {
         ++*refused;
@@ -237,12 +246,12 @@ static int try(int at, int fault, int *ended, int *refused)
 START_TEST(every_answer_of_a_storage_is_survived)
 {
     int ended = 0, refused = 0;
-    int calls = try(0, 0, &ended, &refused);
+    int calls = try(_i, INT32_MAX, 0, &ended, &refused);
     ck_assert_int_eq(ended + refused, 0);
     ck_assert_int_gt(calls, 40);
     for (int at = 1; at <= calls; at++) {
         for (int fault = 0; fault < FAULTS; fault++) {
-            (void)try(at, fault, &ended, &refused);
+            (void)try(_i, at, fault, &ended, &refused);
         }
     }
     ck_assert_int_gt(ended, 2 * calls);
@@ -307,7 +316,7 @@ SUITE(raftcore_broken)
 {
     Suite *suite = suite_create("raftcore_broken");
     TCase *tc = tcase_create("storage");
-    tcase_add_test(tc, every_answer_of_a_storage_is_survived);
+    tcase_add_loop_test(tc, every_answer_of_a_storage_is_survived, 0, 16);
     suite_add_tcase(suite, tc);
     tc = tcase_create("loss");
     tcase_add_loop_test(tc, member_that_lost_its_log_is_caught_up, 0, 2);

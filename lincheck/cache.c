@@ -34,7 +34,7 @@ static uint64_t *entry(const struct cache *cache, size_t number)
            number * (1 + cache->key_words + cache->penalty_words);
 }
 
-static size_t slot_of(const struct cache *cache, const uint64_t *key)
+static uint32_t hash_of(const struct cache *cache, const uint64_t *key)
 {
     uint64_t h = UINT64_C(0x9e3779b97f4a7c15);
     for (size_t i = 0; i < cache->key_words; i++) {
@@ -42,31 +42,38 @@ static size_t slot_of(const struct cache *cache, const uint64_t *key)
         h ^= h >> 32;
     }
     h *= UINT64_C(0xd6e8feb86659fd93);
-    return (h ^ h >> 29) & (cache->table_capacity - 1);
+    return (uint32_t)(h >> 32);
 }
 
 /* Return the table slot of the list with this key, or the free one for it. */
-static uint64_t *find_slot(const struct cache *cache, const uint64_t *key)
+static struct cache_slot *find_slot(struct cache *cache, const uint64_t *key)
 {
     size_t bytes = cache->key_words * sizeof(*key);
-    size_t i = slot_of(cache, key);
-    while (cache->table[i] &&
-           memcmp(entry(cache, cache->table[i] - 1) + 1, key, bytes) != 0) {
-        i = (i + 1) & (cache->table_capacity - 1);
+    uint32_t hash = hash_of(cache, key);
+    for (size_t i = hash;; i++) {
+        struct cache_slot *slot =
+            &cache->table[i & (cache->table_capacity - 1)];
+        if (slot->first == 0) {
+            slot->hash = hash;
+            return slot;
+        }
+        if (slot->hash == hash &&
+            memcmp(entry(cache, slot->first - 1) + 1, key, bytes) == 0) {
+            return slot;
+        }
     }
-    return &cache->table[i];
 }
 
 static void table_grow(struct cache *cache)
 {
-    uint64_t *old = cache->table;
+    struct cache_slot *old = cache->table;
     size_t capacity = cache->table_capacity;
     cache->table_capacity *= 2;
     cache->table = lab_xcalloc(cache->table_capacity, sizeof(*old));
     for (size_t i = 0; i < capacity; i++) {
-        if (old[i]) {
-            size_t at = slot_of(cache, entry(cache, old[i] - 1) + 1);
-            while (cache->table[at]) {
+        if (old[i].first) {
+            size_t at = old[i].hash & (cache->table_capacity - 1);
+            while (cache->table[at].first) {
                 at = (at + 1) & (cache->table_capacity - 1);
             }
             cache->table[at] = old[i];
@@ -101,7 +108,8 @@ bool cache_knows(struct cache *cache)
     const uint64_t *fresh = entry(cache, cache->count);
     const uint64_t *penalty = fresh + 1 + cache->key_words;
     const uint64_t *other = NULL;
-    for (uint64_t next = *find_slot(cache, fresh + 1); next; next = other[0]) {
+    for (uint64_t next = find_slot(cache, fresh + 1)->first; next;
+         next = other[0]) {
         LAB_ASSERT(next <= cache->count);
         cache->compared++;
         other = entry(cache, next - 1);
@@ -118,8 +126,8 @@ bool cache_add(struct cache *cache)
     LAB_ASSERT(cache->count < cache->capacity); /* cache_next() was called */
     uint64_t *fresh = entry(cache, cache->count);
     uint64_t *penalty = fresh + 1 + cache->key_words;
-    uint64_t *slot = find_slot(cache, fresh + 1);
-    for (uint64_t next = *slot; next;) {
+    struct cache_slot *slot = find_slot(cache, fresh + 1);
+    for (uint64_t next = slot->first; next;) {
         LAB_ASSERT(next <= cache->count);
         cache->compared++;
         uint64_t *other = entry(cache, next - 1);
@@ -135,9 +143,10 @@ bool cache_add(struct cache *cache)
         }
         next = other[0];
     }
-    fresh[0] = *slot;
-    cache->used_slots += *slot == 0;
-    *slot = ++cache->count;
+    LAB_ASSERT(cache->count < UINT32_MAX);
+    fresh[0] = slot->first;
+    cache->used_slots += slot->first == 0;
+    slot->first = (uint32_t)++cache->count;
     /* Half of the table stays free, so that every probe ends. */
     if (cache->used_slots > cache->table_capacity / 2) {
         table_grow(cache);

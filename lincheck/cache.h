@@ -30,13 +30,18 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct cache_slot {
+    uint32_t first; /* entry of a list + 1; 0: free */
+    uint32_t hash;  /* of its key: spares probes a look at far entries */
+};
+
 /* Entries with equal keys form a list, which starts in a hash table with open
  * addressing. */
 struct cache {
     size_t key_words, penalty_words;
     uint64_t *entries; /* each: the next of its list + 1, key, penalty */
     size_t count, capacity;
-    uint64_t *table; /* first entry of a list + 1; 0: free */
+    struct cache_slot *table;
     size_t table_capacity;
     size_t used_slots; /* of the table */
     uint64_t compared; /* entries compared so far, for the budget */

@@ -58,6 +58,10 @@
 
 #define PATIENCE 20000 /* steps at one return before others are refuted */
 
+/* An attempt to refute reads all events before the return. It waits for steps
+ * that cost as much, or long histories would take quadratic time. */
+#define EVENTS_PER_STEP 8
+
 /* What to linearize next, in this order. Wanted is what leads to a state in
  * which the returning operation has its response. */
 enum phase {
@@ -452,7 +456,7 @@ static bool is_refuted(struct search *s)
     s->asked = s->steps;
     if (s->asked_at != s->longest_at) {
         s->asked_at = s->longest_at;
-        s->patience = PATIENCE;
+        s->patience = PATIENCE + s->longest_at / EVENTS_PER_STEP;
         return false;
     }
     s->patience *= 2;

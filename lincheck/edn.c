@@ -172,7 +172,7 @@ static bool unescape(struct reader *reader, uint32_t line, struct edn *value)
             *to++ = *from++;
             continue;
         }
-        static const char names[] = "nrtbf\"\\", meant[] = "\n\r\t\b\f\"\\";
+        static const char names[] = "nrtbf\"\\/", meant[] = "\n\r\t\b\f\"\\/";
         const char *name = from[1] ? strchr(names, from[1]) : NULL;
         if (name) {
             *to++ = (uint8_t)meant[name - names];

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "lincheck/model.h"
+#include "lincheck/event_value.h"
 
 /* ---- Words ---------------------------------------------------------------*/
 
@@ -44,6 +44,7 @@ void event_release(struct event *event)
 {
     free(event->key.scratch.data);
     free(event->value.scratch.data);
+    free(event->list.scratch.data);
     for (int i = 0; i < 2; i++) {
         free(event->pair[i].scratch.data);
         free(event->keyed[i].scratch.data);
@@ -108,65 +109,6 @@ static struct process *process_of(struct events *events, uint32_t id)
     return process;
 }
 
-/* ---- Values --------------------------------------------------------------*/
-
-/* Fail with a message about the event's :value. */
-static bool wrong_value(struct reader *reader, const struct event *event,
-                        const char *does, enum lin_shape wanted)
-{
-    static const char *const shapes[] = {
-        [LIN_PLAIN] = "a string, a whole number or nil",
-        [LIN_CHANGE] = "[expected new]",
-    };
-    const struct edn *value = &event->value;
-    if (value->kind == EDN_NONE) {
-        return reader_fail(reader, event->line, ":%s without a :value",
-                           shown(event->function).text);
-    }
-    const char *why = value->kind == EDN_RANGE ? " (more than 64 bits)" : "";
-    return reader_fail(reader, event->line, ":%s %s %s, not %s%s",
-                       shown(event->function).text, does, shapes[wanted],
-                       edn_shown(value).text, why);
-}
-
-/* A value as the model sees it. NULL: nil. */
-struct taken {
-    const struct bytes *value, *expected;
-};
-
-/* Return the content of a plain value; NULL is nil. */
-static const struct bytes *content_of(const struct edn *value)
-{
-    LAB_ASSERT(edn_is_plain(value));
-    return value->kind == EDN_NIL ? NULL : &value->bytes;
-}
-
-/* Take a value of this shape. Return false if it has another one. */
-static bool take_value(const struct reader *reader, struct event *event,
-                       enum lin_shape shape, struct taken *taken)
-{
-    *taken = (struct taken){NULL, NULL};
-    switch (shape) {
-    case LIN_NOTHING:
-        return true;
-    case LIN_PLAIN:
-        if (!edn_is_plain(&event->value)) {
-            return false;
-        }
-        taken->value = content_of(&event->value);
-        return true;
-    default:
-        LAB_ASSERT(shape == LIN_CHANGE);
-        if (!edn_pair(reader, &event->value, event->pair) ||
-            !edn_is_plain(&event->pair[0]) || !edn_is_plain(&event->pair[1])) {
-            return false;
-        }
-        taken->expected = content_of(&event->pair[0]);
-        taken->value = content_of(&event->pair[1]);
-        return true;
-    }
-}
-
 /* ---- Keys ----------------------------------------------------------------*/
 
 static bool is_key(const struct edn *value)
@@ -175,15 +117,24 @@ static bool is_key(const struct edn *value)
            value->kind == EDN_KEYWORD;
 }
 
+static bool is_given(const struct edn *value)
+{
+    return value->kind != EDN_NONE && value->kind != EDN_NIL;
+}
+
 /* Is the value [key value]? A compare-and-set without a key has a pair, too:
- * [key [expected new]] and [expected new]. */
+ * [key [expected new]] and [expected new]. So may the read of a list. */
 static bool is_keyed(const struct reader *reader, struct event *event,
                      const struct lin_signature *signature)
 {
-    return edn_pair(reader, &event->value, event->keyed) &&
-           is_key(&event->keyed[0]) &&
-           (signature->takes != LIN_CHANGE ||
-            event->keyed[1].kind == EDN_SEQUENCE);
+    if (!edn_pair(reader, &event->value, event->keyed) ||
+        !is_key(&event->keyed[0])) {
+        return false;
+    }
+    enum edn_kind second = event->keyed[1].kind;
+    return second == EDN_SEQUENCE ||
+           (signature->returns == LIN_LIST ? second == EDN_NIL
+                                           : signature->takes != LIN_CHANGE);
 }
 
 /* In histories of many registers, Jepsen writes the key into the value: move
@@ -192,8 +143,7 @@ static bool is_keyed(const struct reader *reader, struct event *event,
 static bool find_key(struct events *events, struct event *event,
                      const struct lin_signature *signature)
 {
-    bool has_value = event->value.kind != EDN_NONE &&
-                     event->value.kind != EDN_NIL && event->type <= EVENT_OK;
+    bool has_value = is_given(&event->value) && event->type <= EVENT_OK;
     if (event->key.kind != EDN_NONE) {
         return true;
     }
@@ -266,8 +216,10 @@ static bool begin(struct events *events, struct event *event,
     if (!take_key(events, event, &request.key)) {
         return false;
     }
-    if (!take_value(reader, event, takes, &taken)) {
-        return wrong_value(reader, event, "takes", takes);
+    /* An owner must not be passed over: it makes a lock of a mutex. */
+    bool has_owner = reader->model == &lin_mutex && is_given(&event->value);
+    if (has_owner || !event_value_take(reader, event, takes, &taken)) {
+        return event_value_refuse(reader, event, "takes", takes);
     }
     request.value = taken.value;
     request.expected = taken.expected;
@@ -294,8 +246,8 @@ static bool repeats_value(const struct reader *reader, const struct lin_op *op,
 {
     enum lin_shape takes = signature_of(reader->history->model, op)->takes;
     struct taken taken;
-    return event->value.kind == EDN_NONE || event->value.kind == EDN_NIL ||
-           (take_value(reader, event, takes, &taken) &&
+    return !is_given(&event->value) ||
+           (event_value_take(reader, event, takes, &taken) &&
             has_number(reader->history, op->value, taken.value) &&
             (takes != LIN_CHANGE ||
              has_number(reader->history, op->expected, taken.expected)));
@@ -340,8 +292,8 @@ static bool succeed(struct events *events, struct event *event,
     struct lin_response response = {
         .at = events->at, .line = event->line, .outcome = outcome};
     struct taken taken;
-    if (!take_value(reader, event, returns, &taken)) {
-        return wrong_value(reader, event, "returns", returns);
+    if (!event_value_take(reader, event, returns, &taken)) {
+        return event_value_refuse(reader, event, "returns", returns);
     }
     response.value = taken.value;
     if (!returns && !repeats_value(reader, op, event)) {
@@ -377,7 +329,7 @@ static bool finish(struct events *events, struct event *event,
         return succeed(events, event, LIN_OK, number);
     case EVENT_FAIL:
         if (events->has_mismatches && function == LIN_CAS &&
-            take_value(events->reader, event, LIN_CHANGE, &taken)) {
+            event_value_take(events->reader, event, LIN_CHANGE, &taken)) {
             return succeed(events, event, LIN_MISMATCH, number);
         }
         lin_withdraw(history, number);
@@ -389,29 +341,30 @@ static bool finish(struct events *events, struct event *event,
 
 /* ---- Events --------------------------------------------------------------*/
 
-/* Find the function; the first event selects the model that has it. */
+/* Find the function in the model that is being tried. */
 static bool take_function(struct reader *reader, const struct event *event,
                           enum lin_function *function)
 {
-    static const struct lin_model *const models[] = {&lin_register, &lin_kv};
-    for (size_t i = 0; i < 2; i++) {
-        if (!lin_function_named(models[i], event->function, function)) {
-            continue;
-        }
+    if (lin_function_named(reader->model, event->function, function)) {
         if (!reader->history) {
-            reader->history = lin_history_new(models[i]);
+            reader->history = lin_history_new(reader->model);
         }
-        return models[i] == reader->history->model ||
-               reader_fail(reader, event->line,
-                           ":%s does not belong to the model of earlier "
-                           "operations (%s)",
-                           shown(event->function).text,
-                           lin_model_name(reader->history->model));
+        reader->understood++;
+        return true;
     }
-    return reader_fail(reader, event->line,
-                       "unknown :f :%s (known: read, write, cas; get, put, "
-                       "append)",
-                       shown(event->function).text);
+    for (size_t i = 0; lin_models[i]; i++) {
+        if (lin_function_named(lin_models[i], event->function, function)) {
+            return reader_fail(reader, event->line,
+                               ":%s does not belong to the model of earlier "
+                               "operations (%s)",
+                               shown(event->function).text,
+                               reader->model->name);
+        }
+    }
+    return reader_fail(
+        reader, event->line,
+        "unknown :f :%s (docs/lincheck.md, Models, lists the known ones)",
+        shown(event->function).text);
 }
 
 bool events_add(struct events *events, struct event *event)
@@ -427,7 +380,9 @@ bool events_add(struct events *events, struct event *event)
     if (events->at < event->line) {
         events->at = event->line;
     }
-    return event->type == EVENT_INVOKE
-               ? begin(events, event, function, process)
-               : finish(events, event, function, process);
+    bool added = event->type == EVENT_INVOKE
+                     ? begin(events, event, function, process)
+                     : finish(events, event, function, process);
+    events->reader->understood += added;
+    return added;
 }

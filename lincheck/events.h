@@ -21,6 +21,7 @@ struct event {
     struct edn key;        /* EDN_NONE: absent */
     struct edn value;
     struct edn keyed[2], pair[2]; /* space for [key value], [expected new] */
+    struct edn list;              /* and for the text of a list */
 };
 
 /* Free the memory of an event; zero it before its first use. */
@@ -56,8 +57,7 @@ void events_init(struct events *events, struct reader *reader,
                  bool has_mismatches);
 void events_release(struct events *events);
 
-/* Add an event; the first one selects the model. Return false after
- * reader_fail(). */
+/* Add an event of reader->model. Return false after reader_fail(). */
 bool events_add(struct events *events, struct event *event);
 
 #endif

@@ -58,6 +58,9 @@ bool lin_set_initial(struct lin_history *history, const struct bytes *value)
 uint32_t history_initial(const struct lin_history *history)
 {
     const struct lin_model *model = history->model;
+    if (history->has_initial && model->holding) {
+        return model->holding(history->values, history->initial);
+    }
     return history->has_initial ? history->initial
            : model->initial     ? model->initial(history->values)
                                 : model->nil;

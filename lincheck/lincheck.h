@@ -62,7 +62,7 @@ extern const struct lin_model lin_counter;
 
 /* Several registers. txn(steps) -> steps, each of "r" or "w", register, value,
  * in a text like that of a list: "w x 1 r y 2 ". A call may leave out what it
- * reads: "r y  ". */
+ * reads: "r y  ". A step "a" appends its value to the text of the register. */
 extern const struct lin_model lin_registers;
 
 /* Return the model with that name (that of the constant without lin_), or
@@ -120,10 +120,10 @@ void lin_history_free(struct lin_history *history);
 const struct lin_model *lin_history_model(const struct lin_history *history);
 
 /* Set the value of all keys before the first operation. Return false if the
- * model has no such value (register and kv have). NULL: nil. From then on a
- * read of a register that returned nil tells nothing, and fits any value: so
- * Knossos takes it. Without this call nil is the initial value, as for
- * Porcupine. */
+ * model has no such value (register, registers and kv have). NULL: nil. From
+ * then on a read of a register that returned nil tells nothing, and fits any
+ * value: so Knossos takes it. Without this call nil is the initial value, as
+ * for Porcupine. */
 bool lin_set_initial(struct lin_history *history, const struct bytes *value);
 
 /* Add an operation. Return its number: 0, 1, 2, ... Operations may be added in

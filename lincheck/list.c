@@ -1,6 +1,8 @@
 /* list.c - see list.h. Layer: lincheck. */
 #include "lincheck/list.h"
 
+#include <string.h>
+
 void list_add(struct bytes *to, struct bytes element)
 {
     for (size_t i = 0; i < element.size; i++) {
@@ -48,7 +50,7 @@ bool list_is_steps(struct bytes text)
 {
     struct bytes kind, element;
     while (list_next(&text, &kind)) {
-        if (kind.size != 1 || (kind.data[0] != 'r' && kind.data[0] != 'w') ||
+        if (kind.size != 1 || !memchr("rwa", kind.data[0], 3) ||
             !list_next(&text, &element) || !list_next(&text, &element)) {
             return false;
         }

@@ -20,7 +20,8 @@ uint32_t list_of(struct values *values, uint32_t element);
  * space. Return false if there is none, or no space after it. */
 bool list_next(struct bytes *list, struct bytes *element);
 
-/* Is this text a list? Are its elements "r" or "w", register, value, and so on?
+/* Is this text a list? Are its elements "r", "w" or "a", register, value, and
+ * so on?
  */
 bool list_is_valid(struct bytes text);
 bool list_is_steps(struct bytes text);

@@ -6,16 +6,17 @@
 
 #include "base/assert.h"
 
-static const struct lin_model *const models[] = {
-    &lin_register, &lin_kv,   &lin_versioned, &lin_mutex,   &lin_lock,
-    &lin_queue,    &lin_list, &lin_set,       &lin_counter, &lin_registers,
+const struct lin_model *const lin_models[] = {
+    &lin_register, &lin_kv,        &lin_versioned, &lin_mutex,
+    &lin_lock,     &lin_queue,     &lin_list,      &lin_set,
+    &lin_counter,  &lin_registers, NULL,
 };
 
 const struct lin_model *lin_model_named(const char *name)
 {
-    for (size_t i = 0; i < sizeof(models) / sizeof(models[0]); i++) {
-        if (strcmp(models[i]->name, name) == 0) {
-            return models[i];
+    for (size_t i = 0; lin_models[i]; i++) {
+        if (strcmp(lin_models[i]->name, name) == 0) {
+            return lin_models[i];
         }
     }
     return NULL;

@@ -23,7 +23,7 @@ enum lin_shape {
     LIN_CHANGE, /* expected and new value */
     LIN_COUNT,  /* a whole number */
     LIN_LIST,   /* plain values: list.h */
-    LIN_STEPS,  /* a list of "r" or "w", register, value, and so on */
+    LIN_STEPS,  /* a list of "r", "w" or "a", register, value, and so on */
 };
 
 struct lin_signature {
@@ -37,7 +37,10 @@ struct lin_model {
     struct lin_signature functions[LIN_FUNCTION_COUNT];
     uint32_t nil;     /* VALUE_...: what NULL as a value means */
     bool needs_key;   /* in files; false: without keys there is one object */
-    bool holds_value; /* a state is a value, and lin_set_initial() sets it */
+    bool holds_value; /* lin_set_initial() may give it a value */
+
+    /* Return the state that holds this initial value; NULL: it is the value. */
+    uint32_t (*holding)(struct values *values, uint32_t value);
 
     /* Return the state before the first operation; NULL: nil. */
     uint32_t (*initial)(struct values *values);
@@ -82,6 +85,9 @@ struct lin_model {
     bool (*could_give)(struct values *values, const struct lin_op *op,
                        const struct lin_op *read);
 };
+
+/* All models, then NULL. Events are of the first one that can read them. */
+extern const struct lin_model *const lin_models[];
 
 /* Return the signature of an operation of this model. */
 static inline const struct lin_signature *

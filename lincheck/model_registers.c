@@ -1,7 +1,8 @@
 /* model_registers.c - several registers that transactions read and write.
  * Layer: lincheck. A transaction is a list of steps, each of three elements:
- * "r" or "w", register, value. The state is a list of registers and values,
- * sorted. A register that nobody wrote is nil, which is "". */
+ * "r", "w" or "a" (append), register, value. The state is a list of registers
+ * and values, sorted. A register that nobody wrote has the initial value, or is
+ * nil, which is "". */
 #include <string.h>
 
 #include "base/assert.h"
@@ -18,6 +19,29 @@ static struct bytes value_in(struct bytes state, struct bytes name)
         }
     }
     return bytes_of(NULL, 0);
+}
+
+/* The name of all other registers in a state. list_add() writes none like it.
+ */
+#define OTHERS "\\*"
+
+static uint32_t holding(struct values *values, uint32_t value)
+{
+    uint32_t name = values_intern(values, bytes_of_text(OTHERS " "));
+    return values_append(values, name, list_of(values, value));
+}
+
+static struct bytes value_of(struct bytes state, struct bytes name)
+{
+    struct bytes own = value_in(state, name);
+    return own.data ? own : value_in(state, bytes_of_text(OTHERS));
+}
+
+/* With an initial value a read of nil fits any: see lin_set_initial(). */
+static bool can_read(struct bytes state, struct bytes name, struct bytes value)
+{
+    return bytes_equal(value_of(state, name), value) ||
+           (value.size == 0 && value_in(state, bytes_of_text(OTHERS)).data);
 }
 
 static void add(struct bytes *to, struct bytes element)
@@ -71,8 +95,12 @@ static uint32_t step(struct values *values, uint32_t state,
         struct bytes now = values_bytes(values, state);
         if (kind.data[0] == 'w') {
             state = set(values, now, name, value);
-        } else if (op->ret != LIN_OPEN &&
-                   !bytes_equal(value_in(now, name), value)) {
+        } else if (kind.data[0] == 'a') {
+            uint32_t old = values_intern(values, value_of(now, name));
+            uint32_t new =
+                values_append(values, old, values_intern(values, value));
+            state = set(values, now, name, values_bytes(values, new));
+        } else if (op->ret != LIN_OPEN && !can_read(now, name, value)) {
             return LIN_IMPOSSIBLE;
         }
     }
@@ -90,6 +118,8 @@ const struct lin_model lin_registers = {
     .functions = {[LIN_TXN] = {"txn", .takes = LIN_STEPS,
                                .returns = LIN_STEPS}},
     .nil = VALUE_EMPTY,
+    .holds_value = true,
+    .holding = holding,
     .step = step,
     .is_pure = is_pure,
 };

@@ -7,8 +7,37 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "lincheck/history.h"
+#include "lincheck/model.h"
 #include "lincheck/reader.h"
+
+/* ---- Which model ---------------------------------------------------------*/
+
+/* Events do not name their model, and the first ones may not tell it: a set and
+ * a counter differ only in what a read returns. So read them as each model in
+ * turn; most give up at the first event. If none reads all, the error is that
+ * of the one that came furthest. */
+static bool read_events(struct reader *reader, bool (*read)(struct reader *))
+{
+    size_t furthest = 0;
+    reader->model = lin_models[0];
+    for (size_t i = 0; lin_models[i]; i++) {
+        struct reader trial = *reader;
+        trial.model = lin_models[i];
+        if (trial.model == &lin_versioned) {
+            continue; /* events have no versions */
+        }
+        if (read(&trial)) {
+            *reader = trial;
+            return true;
+        }
+        lin_history_free(trial.history);
+        if (trial.understood > furthest) {
+            furthest = trial.understood;
+            reader->model = trial.model;
+        }
+    }
+    return read(reader);
+}
 
 /* ---- Which format --------------------------------------------------------*/
 
@@ -67,7 +96,7 @@ static bool read_objects(struct reader *reader, const uint8_t *first)
     const uint8_t *close = memchr(first, '}', left);
     size_t size = close ? (size_t)(close - first) : left;
     reader->is_json = memmem(first, size, "\"process\"", 9) != NULL;
-    return reader->is_json ? read_edn(reader) : read_json(reader);
+    return reader->is_json ? read_events(reader, read_edn) : read_json(reader);
 }
 
 static bool read_by_content(struct reader *reader)
@@ -86,12 +115,12 @@ static bool read_by_content(struct reader *reader)
         return read_objects(reader, first);
     }
     if (*first == '{' || begins_list(first, reader->end)) {
-        return read_edn(reader);
+        return read_events(reader, read_edn);
     }
     size_t left = (size_t)(reader->end - first);
     if (jepsen_begins_event(first, reader->end) ||
         memmem(first, left, "jepsen.util", 11)) {
-        return read_jepsen(reader);
+        return read_events(reader, read_jepsen);
     }
     return reader_fail(reader, 1,
                        "not a history: neither EDN maps, nor Jepsen's text or "

@@ -15,8 +15,8 @@ static const char *const map_keys[MAP_KEY_COUNT] = {"process", "type", "f",
 /* Fields of Jepsen's maps that do not matter here. Others may: a key of the
  * test's own, say, which should have been :key. */
 static const char *const passed_over[] = {
-    "index", "time",          "error", "node", "exception",
-    "debug", "clock-offsets", "via",   "msg",  "final?",
+    "index",         "time", "error", "node",   "exception", "debug",
+    "clock-offsets", "via",  "msg",   "final?", "op-index",
 };
 
 /* A map while it is parsed. */
@@ -74,7 +74,7 @@ static bool take_f(struct reader *reader, struct map *map)
 {
     map->event.function = map->function.bytes;
     return is_name(reader, &map->function) ||
-           reader_fail(reader, reader->line, ":f is a keyword, not %s",
+           reader_fail(reader, map->function.line, ":f is a keyword, not %s",
                        edn_shown(&map->function).text);
 }
 
@@ -92,7 +92,6 @@ static bool read_entry(struct reader *reader, struct map *map, enum map_key key)
     return edn_read(reader, to[key]) &&
            (key == PROCESS ? take_process(reader, map)
             : key == TYPE  ? take_type(reader, map)
-            : key == F     ? take_f(reader, map)
                            : true);
 }
 
@@ -147,13 +146,22 @@ static bool read_map(struct reader *reader, struct events *events,
     if (!read_entries(reader, map)) {
         return false;
     }
+    if (!map->has[F] && map->event.value.kind == EDN_SEQUENCE) {
+        map->has[F] =
+            true; /* Elle has one function, and needs no name for it */
+        map->function.kind = reader->is_json ? EDN_TEXT : EDN_KEYWORD;
+        map->function.bytes = bytes_of_text("txn");
+    }
+    if (map->is_nemesis) {
+        return true;
+    }
     for (enum map_key key = PROCESS; key <= F; key++) {
         if (!map->has[key]) {
             return reader_fail(reader, map->line, "a map without :%s",
                                map_keys[key]);
         }
     }
-    return map->is_nemesis || events_add(events, &map->event);
+    return take_f(reader, map) && events_add(events, &map->event);
 }
 
 /* ---- All maps ------------------------------------------------------------*/
@@ -196,7 +204,7 @@ static bool read_maps(struct reader *reader, struct events *events,
         return reader_fail(reader, reader->line,
                            "unexpected text after the end");
     }
-    return true;
+    return !reader->failed; /* in what #_ discards */
 }
 
 bool read_edn(struct reader *reader)

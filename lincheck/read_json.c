@@ -189,7 +189,7 @@ static bool take_value(struct json_reader *json)
     case LIN_STEPS:
         return list_is_steps(text) ||
                wrong(json, VALUE,
-                     "an array of [\"r\" or \"w\", register, value]");
+                     "an array of [\"r\", \"w\" or \"a\", register, value]");
     default:
         return true;
     }

@@ -8,10 +8,12 @@
 struct reader {
     const char *name; /* of the file, for messages */
     const uint8_t *at, *end;
-    uint32_t line;               /* of *at: 1, 2, ... */
-    bool is_json;                /* not EDN: see edn.h */
-    bool failed;                 /* there is an error message */
-    struct lin_history *history; /* NULL until the model is known */
+    uint32_t line;                 /* of *at: 1, 2, ... */
+    bool is_json;                  /* not EDN: see edn.h */
+    bool failed;                   /* there is an error message */
+    struct lin_history *history;   /* NULL until the model is known */
+    const struct lin_model *model; /* of events: the one that is tried */
+    size_t understood;             /* its functions found + its events added */
     char *error;
     size_t error_bytes;
     char *warning; /* WARNING_BYTES; empty: none */

@@ -235,6 +235,75 @@ START_TEST(other_files_say_what_they_look_like)
 }
 END_TEST
 
+/* ---- Models --------------------------------------------------------------*/
+
+#define ASK(f, takes, returns)                                                 \
+    "0 :invoke :" f " " takes "\n0 :ok :" f " " returns "\n"
+#define DO(f, value) ASK(f, value, value)
+
+START_TEST(events_tell_their_model)
+{
+    /* The model, a beginning, a right end, a wrong one. */
+    static const char *const rows[][4] = {
+        {"mutex", DO("acquire", "nil"), DO("release", "nil"),
+         DO("acquire", "nil")},
+        {"mutex", DO("acquire", "[1 nil]"), DO("acquire", "[2 nil]"),
+         DO("release", "[2 nil]")},
+        {"lock", DO("acquire", "7"), DO("release", "7"), DO("release", "8")},
+        {"queue", DO("enqueue", "1") DO("enqueue", "2"),
+         ASK("dequeue", "nil", "1"), ASK("dequeue", "nil", "2")},
+        {"list", READ("nil") DO("append", "1") DO("append", "2"), READ("[1 2]"),
+         READ("(2 1)")},
+        {"set", READ("#{}") DO("add", "1") DO("add", "2"), READ("#{2 1}"),
+         READ("[2]")},
+        {"set", DO("add", "[0 1]") DO("add", "[5 2]"),
+         ASK("read", "[0 nil]", "[0 #{1}]"), READ("[0 #{1 2}]")},
+        {"counter", READ("0") DO("add", "1") DO("add", "-3"), READ("-2"),
+         READ("1")},
+        {"counter", DO("add", "[4 1]"), READ("[4 1]"), READ("[5 1]")},
+        {"registers", DO("txn", "[[:write :x 1] [:w :y 2]]"),
+         ASK("txn", "[[:read :x nil]]", "[[:read :x 1]]"),
+         DO("txn", "[[:r :x 1] [:r :y nil]]")},
+        {"registers", DO("txn", "[7 [[:w 1 1]]]"), DO("txn", "[7 [[:r 1 1]]]"),
+         DO("txn", "[8 [[:r 1 1]]]")},
+        {"registers", DO("txn", "[[:r 9 []] [:append 9 1] [:append 9 2]]"),
+         DO("txn", "[[:r 9 [1 2]]]"), DO("txn", "[[:r 9 [\"1,2\"]]]")},
+    };
+    for (size_t i = 0; i < 2 * sizeof(rows) / sizeof(rows[0]); i++) {
+        char text[1000];
+        const char *const *row = rows[i / 2];
+        snprintf(text, sizeof(text), "%s%s", row[1], row[2 + i % 2]);
+        struct lin_history *history = parsed(text);
+        ck_assert_str_eq(lin_model_name(lin_history_model(history)), row[0]);
+        lin_history_free(history);
+        check_verdict(text, NULL,
+                      i % 2 ? LIN_NOT_LINEARIZABLE : LIN_LINEARIZABLE);
+    }
+}
+END_TEST
+
+START_TEST(several_registers_have_an_initial_value)
+{
+    const char *text = DO("txn", "[[:w :x 1] [:r :y 0] [:r :x nil] [:r :x 1]]");
+    check_verdict(text, "0", LIN_LINEARIZABLE);
+    check_verdict(text, "1", LIN_NOT_LINEARIZABLE);
+    check_verdict(text, NULL, LIN_NOT_LINEARIZABLE);
+}
+END_TEST
+
+/* No :f, a nemesis with any :f, a slash as Clojure's JSON writes it. */
+START_TEST(elle_writes_transactions)
+{
+    check_verdict(
+        "[{\"process\":\"nemesis\",\"type\":\"info\",\"f\":[\"a\",1]},"
+        "{\"process\":1,\"type\":\"invoke\",\"value\":"
+        "[[\"append\",\"a\\/b\",1],[\"r\",\"a/b\",null]]},"
+        "{\"process\":1,\"type\":\"ok\",\"value\":"
+        "[[\"append\",\"a\\/b\",1],[\"r\",\"a/b\",[1]]]}]",
+        NULL, LIN_LINEARIZABLE);
+}
+END_TEST
+
 SUITE(lincheck_formats)
 {
     Suite *suite = suite_create("lincheck_formats");
@@ -250,6 +319,9 @@ SUITE(lincheck_formats)
     tcase_add_test(tcase, nothing_to_check_is_linearizable);
     tcase_add_test(tcase, unusual_fields_are_told);
     tcase_add_test(tcase, other_files_say_what_they_look_like);
+    tcase_add_test(tcase, events_tell_their_model);
+    tcase_add_test(tcase, several_registers_have_an_initial_value);
+    tcase_add_test(tcase, elle_writes_transactions);
     suite_add_tcase(suite, tcase);
     return suite;
 }

@@ -56,11 +56,11 @@ START_TEST(wrong_logs_are_refused)
         {U "1\t:invoke\t:write\t1\n" U "1\t:info\t:write\t:timed-out\n" U
            "1\t:ok\t:write\t1\n",
          "h:3: process 1 returns from :write without having invoked it"},
-        {U "1\t:invoke\t:swap\t1\n",
-         "h:1: unknown :f :swap (known: read, write, cas; get, put, append)"},
+        {U "1\t:invoke\t:swap\t1\n", "h:1: unknown :f :swap (docs/lincheck.md, "
+                                     "Models, lists the known ones)"},
         {U "1\t:invok\t:read\tnil\n",
          "h:1: :invok is none of :invoke, :ok, :fail, :info"},
-        {U "1\t:invoke\t:read\t1\n" U "2\t:invoke\t:append\t1\n",
+        {U "1\t:invoke\t:write\t1\n" U "2\t:invoke\t:append\t1\n",
          "h:2: :append does not belong to the model of earlier operations "
          "(register)"},
         {U "1\t:invoke\t:read\tnil\n" U "1\t:ok\t:write\t1\n",
@@ -120,8 +120,17 @@ START_TEST(wrong_maps_are_refused)
          "{:process 0 :type :invoke :f :read}",
          "h:3: process 0 invokes :read, but its operation of line 1 has not "
          "returned"},
-        {"{:process 0 :type :invoke :f :txn :value [[:r 1 nil]]}",
-         "h:1: unknown :f :txn (known: read, write, cas; get, put, append)"},
+        {"{:process 0 :type :invoke :f :txn :value [[:r 1]]}",
+         "h:1: :txn takes a list of [:r, :w or :append, register, value], not "
+         "[[:r 1]]"},
+        {"{:process 0 :type :invoke :f :read}\n#_ {:a [}\n"
+         "{:process 0 :type :ok :f :read :value 3}",
+         "h:2: unexpected '}'"},
+        {"{:process 0 :type :invoke :f :add :value 1}\n"
+         "{:process 1 :type :invoke :f :read}\n"
+         "{:process 1 :type :ok :f :read :value 1}\n"
+         "{:process 1 :type :invoke :f :add :value \"x\"}",
+         "h:4: :add takes a whole number, not \"x\""},
         {"{:process 0 :type :begin :f :read}",
          "h:1: :type is :invoke, :ok, :fail or :info, not :begin"},
         {"{:process 0 :type 3 :f :read}",

@@ -1,0 +1,161 @@
+/* event_value.c - the :value of an event, as a model sees it.
+ * Layer: lincheck. */
+#include "lincheck/event_value.h"
+
+#include <stdlib.h>
+
+#include "base/assert.h"
+#include "lincheck/list.h"
+
+/* ---- Lists and transactions ----------------------------------------------*/
+
+static void add_bytes(struct edn *list, struct bytes element)
+{
+    list->bytes.data =
+        scratch_extend(&list->scratch, list->bytes.size + 2 * element.size + 1);
+    list_add(&list->bytes, element);
+}
+
+/* Append a value to the text of a list (list.h). false: it cannot be there. */
+typedef bool add_function(const struct reader *reader, const struct edn *value,
+                          struct edn *list);
+
+static bool add_plain(const struct reader *reader, const struct edn *value,
+                      struct edn *list)
+{
+    (void)reader;
+    add_bytes(list, value->kind == EDN_NIL ? bytes_of(NULL, 0) : value->bytes);
+    return edn_is_plain(value) || value->kind == EDN_KEYWORD;
+}
+
+static bool add_each(const struct reader *reader, const struct edn *sequence,
+                     add_function *add, struct edn *list)
+{
+    if (sequence->kind != EDN_SEQUENCE) {
+        return false;
+    }
+    struct reader inside = edn_inside(reader, sequence);
+    struct edn element = {.kind = EDN_NONE};
+    bool good = true;
+    while (good && edn_next(&inside)) {
+        good = edn_read(&inside, &element) && add(reader, &element, list);
+    }
+    free(element.scratch.data);
+    return good;
+}
+
+/* A list in a register, or one element of it, is one value: "1,2,". Spaces and
+ * commas change places, so that it needs no backslashes in explanations. */
+static bool add_nested(const struct reader *reader, const struct edn *value,
+                       struct edn *list)
+{
+    struct edn inner = {.kind = EDN_NONE};
+    bool good = value->kind == EDN_SEQUENCE
+                    ? add_each(reader, value, add_plain, &inner)
+                    : add_plain(reader, value, &inner);
+    for (size_t i = 0; i < inner.bytes.size; i++) {
+        uint8_t c = inner.bytes.data[i];
+        inner.bytes.data[i] = c == ' ' ? ',' : c == ',' ? ' ' : c;
+    }
+    add_bytes(list, inner.bytes);
+    free(inner.scratch.data);
+    return good;
+}
+
+/* Return 'r', 'w' or 'a' for the words of Elle and Knossos; else 0. */
+static char kind_of_step(struct bytes word)
+{
+    static const char *const words[] = {"r", "read", "w", "write", "append"};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (bytes_equal(word, bytes_of_text(words[i]))) {
+            return words[i][0];
+        }
+    }
+    return 0;
+}
+
+/* [:r :x 1] */
+static bool add_step(const struct reader *reader, const struct edn *step,
+                     struct edn *list)
+{
+    if (step->kind != EDN_SEQUENCE) {
+        return false;
+    }
+    struct reader inside = edn_inside(reader, step);
+    struct edn part = {.kind = EDN_NONE};
+    char kind = edn_read(&inside, &part) ? kind_of_step(part.bytes) : 0;
+    add_bytes(list, bytes_of(&kind, 1));
+    bool good = kind && edn_read(&inside, &part) &&
+                add_plain(reader, &part, list) && edn_read(&inside, &part) &&
+                !edn_next(&inside);
+    bool is_list = kind == 'a' || part.kind == EDN_SEQUENCE;
+    good = good && (is_list ? add_nested : add_plain)(reader, &part, list);
+    free(part.scratch.data);
+    return good;
+}
+
+/* ---- All shapes ----------------------------------------------------------*/
+
+bool event_value_refuse(struct reader *reader, const struct event *event,
+                        const char *does, enum lin_shape wanted)
+{
+    static const char *const shapes[] = {
+        [LIN_PLAIN] = "a string, a whole number or nil",
+        [LIN_CHANGE] = "[expected new]",
+        [LIN_COUNT] = "a whole number",
+        [LIN_LIST] = "a list of strings and whole numbers",
+        [LIN_STEPS] = "a list of [:r, :w or :append, register, value]",
+        [LIN_NOTHING] = "no value, as in the first operation",
+    };
+    const struct edn *value = &event->value;
+    if (value->kind == EDN_NONE) {
+        return reader_fail(reader, event->line, ":%s without a :value",
+                           shown(event->function).text);
+    }
+    const char *why = value->kind == EDN_RANGE ? " (more than 64 bits)" : "";
+    return reader_fail(reader, event->line, ":%s %s %s, not %s%s",
+                       shown(event->function).text, does, shapes[wanted],
+                       edn_shown(value).text, why);
+}
+
+/* Return the content of a plain value; NULL is nil. */
+static const struct bytes *content_of(const struct edn *value)
+{
+    LAB_ASSERT(edn_is_plain(value));
+    return value->kind == EDN_NIL ? NULL : &value->bytes;
+}
+
+bool event_value_take(const struct reader *reader, struct event *event,
+                      enum lin_shape shape, struct taken *taken)
+{
+    *taken = (struct taken){NULL, NULL};
+    switch (shape) {
+    case LIN_NOTHING:
+        return true;
+    case LIN_PLAIN:
+        if (!edn_is_plain(&event->value)) {
+            return false;
+        }
+        taken->value = content_of(&event->value);
+        return true;
+    case LIN_COUNT:
+        taken->value = &event->value.bytes;
+        return event->value.kind == EDN_NUMBER;
+    case LIN_LIST:
+    case LIN_STEPS:
+        event->list.bytes.size = 0;
+        taken->value = &event->list.bytes;
+        return (shape == LIN_LIST && event->value.kind == EDN_NIL) ||
+               add_each(reader, &event->value,
+                        shape == LIN_LIST ? add_plain : add_step, &event->list);
+    default:
+        LAB_ASSERT(shape == LIN_CHANGE);
+        if (!edn_pair(reader, &event->value, event->pair) ||
+            !edn_is_plain(&event->pair[0]) || !edn_is_plain(&event->pair[1])) {
+            return false;
+        }
+        taken->expected = content_of(&event->pair[0]);
+        taken->value = content_of(&event->pair[1]);
+        return true;
+    }
+}

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "lincheck/model.h"
 #include "lincheck/numbering.h"
+#include "lincheck/turns.h"
 
 /* ---- Order of events -----------------------------------------------------*/
 
@@ -403,6 +404,7 @@ void partition_init(struct partition *part, const struct lin_history *history,
     end_open_items(part, history);
     assign_slots(part);
     find_reads(part, history);
+    part->turns = turns_find(part, history);
 }
 
 void partition_release(struct partition *part)
@@ -411,6 +413,7 @@ void partition_release(struct partition *part)
     free(part->events);
     free(part->reads);
     free(part->first_read);
+    free(part->turns);
     *part = (struct partition){.items = NULL};
 }
 

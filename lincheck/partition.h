@@ -57,6 +57,7 @@ struct partition {
     struct partition_read *reads; /* by key, then by return */
     uint32_t *first_read;         /* key -> its first read, and one more; NULL:
                                    * the model knows no look-ahead */
+    struct turns *turns;          /* look-ahead for queues (turns.h), or NULL */
 };
 
 /* Make the partition of these operations of a history, in any order. Keys are

@@ -51,7 +51,7 @@ static void take_order(struct prefix *prefix, const struct partition *part,
 static bool has_look_ahead(const struct partition *part,
                            const struct search_options *options)
 {
-    return options->look_ahead && part->first_read;
+    return options->look_ahead && (part->first_read || part->turns);
 }
 
 /* ---- Bisection -----------------------------------------------------------*/

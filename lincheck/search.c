@@ -34,6 +34,7 @@
  *   over, are part of its key.
  * - If the model can tell which states may follow (texts that grow by append),
  *   a state from which the next read's response is unreachable is abandoned.
+ * - No value enters a queue before one that must leave it earlier: turns.h.
  *
  * What the returning operation needs is tried first, complete operations before
  * open ones.
@@ -49,6 +50,7 @@
 #include "lincheck/cache.h"
 #include "lincheck/configuration.h"
 #include "lincheck/model.h"
+#include "lincheck/turns.h"
 
 #define STOP_EVERY 4096 /* steps between two calls of limits->stop() */
 
@@ -274,6 +276,25 @@ static bool next_read_is_reachable(struct search *s, uint32_t key)
         &s->c.history->ops[read->op]);
 }
 
+/* Is an enqueue yet to come whose value leaves before that of this one can? */
+static bool jumps_queue(const struct search *s,
+                        const struct partition_item *item)
+{
+    const struct configuration *c = &s->c;
+    if (!s->options->look_ahead || !s->part->turns) {
+        return false;
+    }
+    const struct turn *turns = s->part->turns->of;
+    uint32_t from = turns[item - s->part->items].from;
+    for (uint32_t slot = 0; slot < s->part->slot_count; slot++) {
+        if (has_slot(c->pending, slot) && !has_slot(c->linearized, slot) &&
+            turns[c->slot_item[slot]].until < from) {
+            return true;
+        }
+    }
+    return turns[s->part->events[c->at].item].later < from;
+}
+
 /* ---- Frames --------------------------------------------------------------*/
 
 /* Push the current configuration: its candidates are tried next. */
@@ -436,6 +457,9 @@ static void explore(struct search *s)
             describe(s);
             cache_add(&s->cache);
             s->frame_count--;
+            return;
+        }
+        if (jumps_queue(s, item)) {
             return;
         }
         configuration_linearize(&s->c, item, after);

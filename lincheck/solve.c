@@ -3,6 +3,7 @@
 #include "lincheck/solve.h"
 
 #include "lincheck/impossible.h"
+#include "lincheck/turns.h"
 #include "lincheck/window.h"
 #include "lincheck/zones.h"
 
@@ -12,7 +13,8 @@ void solve(const struct partition *part, struct lin_history *history,
     if (zones_run(part, history, result)) {
         return;
     }
-    uint32_t impossible = impossible_find(part, history);
+    uint32_t impossible =
+        part->turns ? part->turns->impossible : impossible_find(part, history);
     if (impossible == PARTITION_NONE) {
         struct search_options with_windows = *options;
         with_windows.refutes = window_refutes;

@@ -159,13 +159,15 @@ static void draw_ops(struct draws *draws, const struct lin_model *model,
 {
     struct copy copy = {.count = 0}, other = {.count = 0};
     int wrong = draw(draws, 2 * OPS), open_in = 3 + draw(draws, 6);
+    bool unique = model == &lin_queue && draw(draws, 3); /* see turns.h */
     for (int i = 0; i < OPS; i++) {
         struct op *op = &ops[i];
         char response[TEXT];
         do {
             op->function = (enum lin_function)draw(draws, LIN_FUNCTION_COUNT);
         } while (!lin_model_has(model, op->function));
-        op->argument = 1 + draw(draws, op->function == LIN_TXN ? 63 : 3);
+        op->argument =
+            unique ? 1 + i : 1 + draw(draws, op->function == LIN_TXN ? 63 : 3);
         op->call = 10 * i - draw(draws, 30);
         op->ret = draw(draws, open_in) ? 10 * i + draw(draws, 30) : OPEN;
         struct copy before = copy;
@@ -244,7 +246,7 @@ enum { MODELS = sizeof(models) / sizeof(models[0]) };
 START_TEST(brute_force_agrees)
 {
     const struct lin_model *model = models[_i];
-    uint64_t seeds = 4000, right = 0;
+    uint64_t seeds = test_seeds(4000), right = 0;
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         struct draws draws = {random_key_text(seed, "models"), 0};
         struct copy copy = {.count = 0};
@@ -264,11 +266,50 @@ START_TEST(brute_force_agrees)
 }
 END_TEST
 
+/* Pairs of concurrent enqueues, which leave in the other order than they
+ * returned: 2^100 orders. Then: one value is lost, leaves twice, overtakes. */
+START_TEST(long_queues_take_few_steps)
+{
+    for (int fault = 0; fault < 4; fault++) {
+        struct lin_history *history = lin_history_new(&lin_queue);
+        struct lin_options options = lin_default_options;
+        struct lin_result result;
+        for (int i = 0; i < 400; i++) {
+            char text[TEXT];
+            bool leaves = i >= 200;
+            int number = leaves ? (i - 200) ^ 1 : i;
+            if (fault == 1 && i == 300) {
+                continue;
+            }
+            bool is_other =
+                (fault >= 2 && i == 302) || (fault == 3 && i == 300);
+            snprintf(text, sizeof(text), "%d", is_other ? number ^ 2 : number);
+            struct bytes value = bytes_of_text(text);
+            size_t op = lin_call(
+                history, &(struct lin_request){
+                             .at = leaves ? i : i / 2 * 2,
+                             .function = leaves ? LIN_DEQUEUE : LIN_ENQUEUE,
+                             .value = leaves ? NULL : &value,
+                         });
+            lin_return(history, op,
+                       &(struct lin_response){.at = i, .value = &value});
+        }
+        options.steps = 2000;
+        lin_check(history, &options, &result);
+        ck_assert_int_eq(result.verdict,
+                         fault ? LIN_NOT_LINEARIZABLE : LIN_LINEARIZABLE);
+        lin_result_release(&result);
+        lin_history_free(history);
+    }
+}
+END_TEST
+
 SUITE(lincheck_models)
 {
     Suite *suite = suite_create("lincheck_models");
     TCase *tcase = tcase_create("models");
     tcase_add_loop_test(tcase, brute_force_agrees, 0, MODELS);
+    tcase_add_test(tcase, long_queues_take_few_steps);
     suite_add_tcase(suite, tcase);
     return suite;
 }

@@ -364,7 +364,7 @@ static bool read_value(struct reader *reader, const struct place *place,
     case KEY_POINT:
         return read_word(reader, place, from, point_words, POINTS, to);
     case KEY_POLICY:
-        return read_word(reader, place, from, policy_words, POLICIES, to);
+        return read_word(reader, place, from, policy_words, POLICY_WORDS, to);
     case KEY_COUNT:
         return read_count(reader, place, from, 1, COUNT_MAX, to);
     case KEY_MESSAGE:

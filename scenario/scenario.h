@@ -93,6 +93,10 @@ void steps_print(FILE *to);
 
 /* ---- Scenarios ----------------------------------------------------------*/
 
+/* The words for enum sim_policy (sim/sim.h), in files and elsewhere. */
+enum { POLICY_WORDS = 7 };
+extern const char *const policy_words[POLICY_WORDS];
+
 /* A text may be NULL, a number 0: the file says nothing about it. */
 struct scenario {
     char *title;

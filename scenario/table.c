@@ -64,7 +64,8 @@ const char *const point_words[] = {
     "after send",  "before reply", "after reply",
 };
 
-const char *const policy_words[] = {"random", "fifo", "pct", "stall"};
+const char *const policy_words[] = {"random",     "fifo", "pct", "stall",
+                                    "stall-long", "pos",  "surw"};
 
 const char *const message_words[] = {"request", "reply"};
 

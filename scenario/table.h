@@ -58,10 +58,6 @@ extern const char *const point_words[POINTS];
 /* "request" and "reply". */
 extern const char *const message_words[MESSAGES];
 
-/* "random" and so on, by enum sim_policy. */
-enum { POLICIES = 4 };
-extern const char *const policy_words[POLICIES];
-
 #define SCENARIO_FORMAT "raftlab-scenario/1"
 
 #endif

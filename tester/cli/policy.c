@@ -4,25 +4,20 @@
 
 #include <string.h>
 
-static const char *const policies[] = {
-    [SIM_RANDOM] = "random",
-    [SIM_FIFO] = "fifo",
-    [SIM_PCT] = "pct",
-    [SIM_STALL] = "stall",
-    [SIM_STALL_LONG] = "stall-long",
-    [SIM_POS] = "pos",
-    [SIM_SURW] = "surw",
-};
+#include "scenario/scenario.h"
+
+_Static_assert((int)POLICY_WORDS == (int)SIM_POLICIES,
+               "each policy has a word in scenario/table.c");
 
 const char *policy_text(enum sim_policy policy)
 {
-    return policies[policy];
+    return policy_words[policy];
 }
 
 bool policy_named(const char *text, enum sim_policy *policy)
 {
-    for (size_t i = 0; i < sizeof(policies) / sizeof(policies[0]); i++) {
-        if (strcmp(text, policies[i]) == 0) {
+    for (size_t i = 0; i < SIM_POLICIES; i++) {
+        if (strcmp(text, policy_words[i]) == 0) {
             *policy = (enum sim_policy)i;
             return true;
         }

@@ -57,6 +57,8 @@ hash=$("$lab" run $figure8 | awk '/^pass/ { print $NF }')
 (cd "$scratch" && "$lab" replay copy.json --seed 1) >"$out"
 grep -q "^pass .* $hash$" "$out"
 fact "a copy of the file gives the same run" $?
+sed 's/"steps"/"policy": "surw", &/' $figure8 >"$scratch/surw.json"
+shows 1 '^  replay: .* --policy surw' run "$scratch/surw.json" --impl "$wrong"
 
 elect='{"do": "elect", "server": 0, "with": [1]}'
 crash='{"do": "crash", "server": 0}'

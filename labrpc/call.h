@@ -25,6 +25,7 @@ struct call {
     uint64_t number;                            /* of this end's calls */
     uint64_t id;                                /* of all calls: observe.h */
     bool is_reply; /* what the content is; else arguments */
+    bool late;     /* the request was held up or is a copy: labrpc_late() */
 
     bool has_caller; /* the caller's reference */
     bool in_network; /* the network's reference */
@@ -44,8 +45,9 @@ struct call {
     /* The message under way, if its flow is controlled: fate.h. */
     uint64_t message; /* its number; 0: not controlled */
     uint64_t sequence;
-    bool passes; /* its fate has been decided: it arrives */
-    bool kept;   /* in flows->kept, without a timer */
+    bool passes;    /* its fate has been decided: it arrives */
+    bool overflows; /* the queue of its link was full: it is lost */
+    bool kept;      /* in flows->kept, without a timer */
     struct call *kept_prev, *kept_next;
 
     struct labrpc_stamp stamp; /* of the message under way */

@@ -70,15 +70,20 @@ static sim_ns draw_delay(struct flow_delay delay, uint64_t draw)
 }
 
 /* Return how long the message waits for the link and then occupies it. */
-static sim_ns transmission_time(struct flow *flow, size_t size)
+static sim_ns transmission_time(struct flow *flow, struct call *call)
 {
     if (flow->bytes_per_s == 0) {
         return 0;
     }
     sim_ns now = sim_now();
     sim_ns begin = flow->busy_until > now ? flow->busy_until : now;
-    flow->busy_until = begin + (sim_ns)size * SIM_SECOND / flow->bytes_per_s;
-    return flow->busy_until - now;
+    sim_ns end = begin + (sim_ns)call->size * SIM_SECOND / flow->bytes_per_s;
+    call->overflows = end - now > FLOW_QUEUE_MOST;
+    if (call->overflows) {
+        return 0;
+    }
+    flow->busy_until = end;
+    return end - now;
 }
 
 sim_ns fate_sent(struct call *call)
@@ -99,7 +104,7 @@ sim_ns fate_sent(struct call *call)
     /* One draw per message for each cause of delay, whichever are set. */
     uint64_t nth = flow->sent[REQUEST] + flow->sent[REPLY];
     uint64_t key = random_at(flow->key, nth);
-    return transmission_time(flow, call->size) +
+    return transmission_time(flow, call) +
            draw_delay(flow->delay, random_key(key, 0)) +
            draw_delay(flows->slow[message.from], random_key(key, 1)) +
            draw_delay(flows->slow[message.to], random_key(key, 2));
@@ -166,7 +171,9 @@ static enum flow_fate fate_of(const struct call *call)
 bool fate_passes(struct call *call)
 {
     LAB_ASSERT(call->message > 0);
-    switch (call->passes ? FLOW_PASS : fate_of(call)) {
+    switch (call->overflows ? FLOW_DROP
+            : call->passes  ? FLOW_PASS
+                            : fate_of(call)) {
     case FLOW_DROP:
         call_lose(call);
         return false;

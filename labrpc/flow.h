@@ -115,7 +115,9 @@ void flow_delay_host(struct labrpc_network *net, int host,
                      struct flow_delay delay);
 
 /* Limit a flow to this many bytes of content per second; its messages then
- * follow one another in the order of sending. 0: unlimited. */
+ * follow one another in the order of sending. One that would take longer than
+ * FLOW_QUEUE_MOST is lost, as at a router whose queue is full. 0: unlimited. */
+#define FLOW_QUEUE_MOST (2 * SIM_SECOND)
 void flow_bandwidth(struct labrpc_network *net, int from, int to,
                     uint64_t bytes_per_s);
 

@@ -52,7 +52,8 @@ static uint64_t draw(const struct labrpc_end *end, uint64_t number,
                      enum draw what, uint64_t bound)
 {
     LAB_ASSERT(bound > 0);
-    return random_below(random_at(end->key[what], number), bound);
+    return random_below(random_at(end->key[what] ^ end->net->salt, number),
+                        bound);
 }
 
 static uint64_t draw_for(const struct call *call, enum draw what,
@@ -71,6 +72,17 @@ static sim_ns draw_latency(const struct call *call, enum draw what)
 static bool draw_loss(const struct call *call, enum draw what)
 {
     return !call->reliable && draw_for(call, what, 1000) < LOSS_PER_1000;
+}
+
+/* Return how long labrpc_late() holds up a message; 0: not at all. */
+static sim_ns draw_late(const struct call *call, enum draw what,
+                        uint32_t per_1000)
+{
+    if (per_1000 == 0 || draw_for(call, what, 1000) >= per_1000) {
+        return 0;
+    }
+    uint64_t next = random_mix(random_at(call->end->key[what], call->number));
+    return SIM_SECOND + random_below(next, LABRPC_LATE_MOST - SIM_SECOND);
 }
 
 /* ---- The way back (steps F to I) -----------------------------------------*/
@@ -154,7 +166,8 @@ static void send_reply(struct call *call, struct record_type *type,
     call->is_reply = true;
     call_tell(call, LABRPC_ANSWERED, LABRPC_FINE);
     call_stamp(call, call->end->to);
-    sim_ns delay = draw_latency(call, DRAW_LATENCY_BACK);
+    sim_ns delay = draw_latency(call, DRAW_LATENCY_BACK) +
+                   draw_late(call, DRAW_LATE_REPLY, call->net->late.replies);
     if (call->message) {
         delay += fate_sent(call);
     }
@@ -236,7 +249,8 @@ static void request_arrives(void *argument)
     if (call->message && !fate_passes(call)) {
         return;
     }
-    if (draw_loss(call, DRAW_REQUEST_LOSS)) {
+    bool expired = call->late && call->number <= call->end->expired;
+    if (expired || draw_loss(call, DRAW_REQUEST_LOSS)) {
         call_fail(call, &event_request_lost);
         return;
     }
@@ -256,6 +270,19 @@ static void request_arrives(void *argument)
     call->serving = true;
     if (check_is_gone(call)) {
         check_schedule(call);
+    }
+}
+
+/* Send the request twice, if labrpc_late() says so. Every fourth copy comes
+ * at once, so that two handlers have the same request at the same time. */
+static void send_copy(const struct call *call, sim_ns delay)
+{
+    sim_ns late = draw_late(call, DRAW_LATE_COPY, call->net->late.copies);
+    if (late > 0) {
+        struct call *copy = call_copy(call);
+        copy->late = true;
+        copy->timer =
+            sim_after(delay + (late % 4 == 0 ? 0 : late), copy->arrive, copy);
     }
 }
 
@@ -297,8 +324,11 @@ static struct call *send_request(struct labrpc_end *end,
     if (fate_controls(end)) {
         delay += fate_sent(call);
     }
+    sim_ns late = draw_late(call, DRAW_LATE_REQUEST, net->late.requests);
+    call->late = late > 0;
     call->arrive = request_arrives;
-    call->timer = sim_after(delay, call->arrive, call);
+    call->timer = sim_after(delay + late, call->arrive, call);
+    send_copy(call, delay);
     return call;
 }
 

@@ -87,6 +87,25 @@ void labrpc_latency(struct labrpc_network *net, sim_ns least, sim_ns most)
     sim_leave(&net->mutex);
 }
 
+void labrpc_late(struct labrpc_network *net, struct labrpc_late late)
+{
+    sim_enter(&net->mutex);
+    net->late = late;
+    sim_leave(&net->mutex);
+}
+
+void labrpc_expire(struct labrpc_end *end)
+{
+    sim_enter(&end->net->mutex);
+    end->expired = end->calls;
+    sim_leave(&end->net->mutex);
+}
+
+void labrpc_salt(struct labrpc_network *net, uint64_t salt)
+{
+    net->salt = salt;
+}
+
 bool labrpc_is_reliable(const struct labrpc_network *net)
 {
     return net->reliable;

@@ -57,6 +57,23 @@ void labrpc_long_delays(struct labrpc_network *net, bool yes);
  * default is 0.2 to 0.6 ms. Applies to messages sent from now on. */
 void labrpc_latency(struct labrpc_network *net, sim_ns least, sim_ns most);
 
+/* What the network of the labs never does: hold up messages for 1 to 4 s, and
+ * deliver a request twice. The copy comes at once or that much later, and its
+ * reply is discarded. Applies to messages sent from now on. A request reaches a
+ * server that has restarted meanwhile only under flow_control() (flow.h). */
+struct labrpc_late {
+    uint32_t requests, replies, copies; /* each of 1000 messages; at first 0 */
+};
+#define LABRPC_LATE_MOST (4 * SIM_SECOND)
+void labrpc_late(struct labrpc_network *net, struct labrpc_late late);
+
+/* Lose the late requests and copies that are under way from this end. */
+void labrpc_expire(struct labrpc_end *end);
+
+/* Draw other latencies and losses from now on than the seed alone, with salt 0,
+ * would give. */
+void labrpc_salt(struct labrpc_network *net, uint64_t salt);
+
 bool labrpc_is_reliable(const struct labrpc_network *net);
 bool labrpc_has_long_delays(const struct labrpc_network *net);
 

@@ -60,6 +60,9 @@ enum draw {
     DRAW_REORDER,
     DRAW_REORDER_BOUND,
     DRAW_REORDER_DELAY,
+    DRAW_LATE_REQUEST,
+    DRAW_LATE_REPLY,
+    DRAW_LATE_COPY,
     DRAW_COUNT,
 };
 
@@ -73,6 +76,7 @@ struct labrpc_end {
     bool enabled;
     bool deleted;       /* by its owner; freed with the last reference */
     uint64_t calls;     /* accepted so far: the number of the last one */
+    uint64_t expired;   /* calls up to this number: labrpc_expire() */
     size_t in_progress; /* references by calls */
     uint64_t key[DRAW_COUNT];
     int from, to;                /* hosts, -1: not assigned */
@@ -89,9 +93,11 @@ struct flows;
 
 struct labrpc_network {
     struct sim_mutex mutex;
-    uint64_t key; /* of all draws */
+    uint64_t key;  /* of all draws */
+    uint64_t salt; /* labrpc_salt() */
     bool reliable, long_delays, long_reordering;
     sim_ns latency_least, latency_most;
+    struct labrpc_late late;
     struct flows *flows;   /* fate.h, in one block; NULL: no control */
     bool cleaned_up;       /* new calls fail at once */
     bool freed;            /* by its owner; destroyed after the last call */

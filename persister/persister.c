@@ -21,6 +21,7 @@ struct persister {
     struct saved state, snapshot;
     uint64_t saves;
     uint64_t whole_bytes; /* in saves of all of the state */
+    sim_ns save_ns;       /* how long a save takes */
 };
 
 static const struct sim_event_kind event_save = {
@@ -143,23 +144,25 @@ static void store_end(struct saved *saved, size_t offset, struct bytes from)
 
 /* A scheduling point before and after each save, and none inside: a crash can
  * come on either side of it, never in the middle. */
-static void scheduling_point(void)
+static void scheduling_point(const struct persister *ps)
 {
-    if (sim_active()) {
+    if (ps->save_ns > 0) {
+        sim_block(ps->save_ns / 2, "the disk");
+    } else if (sim_active()) {
         sim_yield(); /* unit tests also save outside of a run */
     }
 }
 
-static void before_save(void)
+static void before_save(const struct persister *ps)
 {
-    scheduling_point();
+    scheduling_point(ps);
     sim_pass_stop_point(SIM_BEFORE_SAVE);
 }
 
-static void after_save(void)
+static void after_save(const struct persister *ps)
 {
     sim_pass_stop_point(SIM_AFTER_SAVE);
-    scheduling_point();
+    scheduling_point(ps);
 }
 
 void persister_save(struct persister *ps, struct bytes state,
@@ -167,7 +170,7 @@ void persister_save(struct persister *ps, struct bytes state,
 {
     sim_check_passed("persister_save: the state", state);
     sim_check_passed("persister_save: the snapshot", snapshot);
-    before_save();
+    before_save(ps);
     sim_enter(&ps->mutex);
     size_t same = same_bytes(&ps->state, state);
     /* Room for both first: then nothing can come between the two. */
@@ -185,13 +188,13 @@ void persister_save(struct persister *ps, struct bytes state,
               snapshot_digest);
     show(ps, same, true);
     sim_leave(&ps->mutex);
-    after_save();
+    after_save(ps);
 }
 
 void persister_save_state(struct persister *ps, struct bytes state)
 {
     sim_check_passed("persister_save_state: the state", state);
-    before_save();
+    before_save(ps);
     sim_enter(&ps->mutex);
     size_t same = same_bytes(&ps->state, state);
     make_room(&ps->state, state.size);
@@ -202,13 +205,13 @@ void persister_save_state(struct persister *ps, struct bytes state)
     sim_event(&event_save_state, state.size, digest, 0, 0);
     show(ps, same, false);
     sim_leave(&ps->mutex);
-    after_save();
+    after_save(ps);
 }
 
 void persister_save_end(struct persister *ps, size_t offset, struct bytes end)
 {
     sim_check_passed("persister_save_end: the end", end);
-    before_save();
+    before_save(ps);
     sim_enter(&ps->mutex);
     if (offset > ps->state.size) {
         sim_fail(SIM_MISUSE,
@@ -222,7 +225,7 @@ void persister_save_end(struct persister *ps, size_t offset, struct bytes end)
     sim_event(&event_save_end, offset, end.size, digest, 0);
     show(ps, offset, false);
     sim_leave(&ps->mutex);
-    after_save();
+    after_save(ps);
 }
 
 /* ---- Reading -------------------------------------------------------------*/
@@ -289,6 +292,7 @@ struct persister *persister_copy(struct persister *ps)
     store(&copy->snapshot,
           (struct bytes){ps->snapshot.data, ps->snapshot.size});
     copy->whole_bytes = ps->whole_bytes;
+    copy->save_ns = ps->save_ns;
     sim_leave(&ps->mutex);
     LAB_ASSERT(copy->saves == 0); /* saves count for each object alone */
     return copy;
@@ -303,4 +307,21 @@ uint64_t persister_saves(const struct persister *ps)
 uint64_t persister_whole_bytes(const struct persister *ps)
 {
     return ps->whole_bytes;
+}
+
+void persister_slow(struct persister *ps, uint64_t save_ns)
+{
+    ps->save_ns = save_ns;
+}
+
+static bool contains(const struct saved *saved, struct bytes part)
+{
+    return saved->size >= part.size &&
+           memmem(saved->data, saved->size, part.data, part.size) != NULL;
+}
+
+bool persister_contains(const struct persister *ps, struct bytes part)
+{
+    LAB_ASSERT(part.size > 0);
+    return contains(&ps->state, part) || contains(&ps->snapshot, part);
 }

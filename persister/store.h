@@ -19,6 +19,11 @@ struct persister *persister_copy(struct persister *ps);
 /* Free a persister that no server uses any more. */
 void persister_free(struct persister *ps);
 
+/* Let each save into this persister and its later copies take this much virtual
+ * time; at first 0. It becomes durable after half of that: a crash before loses
+ * all of it, a later one none. In simulated runs. */
+void persister_slow(struct persister *ps, uint64_t save_ns);
+
 /* ---- Observing -----------------------------------------------------------*/
 
 /* A save, seen when it is durable. */
@@ -40,6 +45,10 @@ void persister_observe(void (*observer)(const struct persister_event *event));
  * durable; NULL: stop. For those who need not see what is saved: it costs next
  * to nothing. Otherwise as an observer. */
 void persister_count(void (*saved)(int server));
+
+/* Are these bytes, one at least, in the saved state or snapshot? In simulated
+ * runs; takes no lock, so observers may call it. */
+bool persister_contains(const struct persister *ps, struct bytes part);
 
 /* Return the number of saves into this object so far. */
 uint64_t persister_saves(const struct persister *ps);

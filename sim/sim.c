@@ -96,6 +96,15 @@ void sim_sleep(sim_ns duration)
     sched_wait(sched.now + duration, "a sleep to end");
 }
 
+void sim_block(sim_ns duration, const char *what)
+{
+    if (real_on()) {
+        LAB_BUG("real threads cannot wait for %s", what);
+    }
+    sched_step();
+    sched_wait(sched.now + duration, what);
+}
+
 /* ---- Inside the framework ------------------------------------------------*/
 
 void sim_enter(struct sim_mutex *mutex)

@@ -281,6 +281,10 @@ void sim_yield(void);
 /* Wait for a span of virtual time. */
 void sim_sleep(sim_ns duration);
 
+/* The same in a simulated run, as a device blocks its caller, which may hold a
+ * mutex meanwhile. what: static text, "the disk". */
+void sim_block(sim_ns duration, const char *what);
+
 /* The caller's server (-1: the tester, or outside a run) and thread name
  * ("" outside; valid until the thread ends). */
 int sim_server(void);

@@ -7,6 +7,7 @@
 
 #include "persister/store.h"
 #include "sim/node.h"
+#include "tests/support/junk.h"
 #include "tests/support/sim_helper.h"
 #include "tests/support/suites.h"
 
@@ -240,6 +241,35 @@ START_TEST(an_observer_sees_each_save_and_what_has_changed)
 }
 END_TEST
 
+static void save_new(void *ps)
+{
+    save(ps, "new state", "new snapshot");
+}
+
+static void crash_during_slow_saves(void)
+{
+    struct persister *ps = persister_new();
+    struct sim_node *node = sim_node_new("server", 0);
+    persister_slow(ps, 100 * SIM_MS);
+    for (sim_ns ms = 40; ms <= 60; ms += 20) {
+        sim_node_boot(node);
+        sim_node_spawn(node, "saver", save_new, ps);
+        sim_sleep(ms * SIM_MS);
+        ck_assert_uint_eq(sim_node_threads(node), 1);
+        sim_node_crash(node);
+        ck_assert(persister_contains(ps, bytes_of_text("state")) == (ms > 50));
+        ck_assert(persister_contains(ps, bytes_of_text("snap")) == (ms > 50));
+    }
+    sim_node_free(node);
+    persister_free(ps);
+}
+
+START_TEST(a_slow_save_is_lost_whole_or_kept_whole)
+{
+    in_sim(1, SIM_RANDOM, crash_during_slow_saves);
+}
+END_TEST
+
 SUITE(persister)
 {
     Suite *suite = suite_create("persister");
@@ -254,6 +284,7 @@ SUITE(persister)
     TCase *run = tcase_create("in a run");
     tcase_add_loop_test(run, a_crash_finds_a_complete_save, 1, 5);
     tcase_add_test(run, a_save_is_a_scheduling_point_before_and_after);
+    tcase_add_test(run, a_slow_save_is_lost_whole_or_kept_whole);
     tcase_add_test(run, saved_bytes_affect_the_hash);
     tcase_add_test(run, an_observer_sees_each_save_and_what_has_changed);
     suite_add_tcase(suite, run);

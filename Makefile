@@ -335,14 +335,10 @@ $(foreach v,plain asan clang,$(eval $(call race_rules,$(v))))
 # $(1): folder of the results; $(2): folder of the patches; $(3): folder of the
 # sources; $(4): compiler and options.
 define mutant_rules
-$(1)/%.so: tests/mutants/$(2)/%.patch $(wildcard $(3)/*.[ch]) \
+$(1)/%.so: tests/mutants/$(2)/%.patch $(wildcard $(3)/*.[ch]) tools/mutant_build.sh \
            build/$(word 2,$(subst /, ,$(1)))/flags build/race-flags | deps
 	@echo '  $$@'
-	@rm -rf $(1)/$$* && mkdir -p $(1)/$$*/$(3)
-	@cp $(wildcard $(3)/*.[ch]) $(1)/$$*/$(3)
-	@patch -s -d $(1)/$$* -p1 <$$<
-	$(Q)$(4) $$(EXTRA) -w -I$(1)/$$* $(PLUGIN) -shared -o $$@ \
-	    $(patsubst %,$(1)/$$*/%,$(sort $(wildcard $(3)/*.c)))
+	$(Q)tools/mutant_build.sh $$< $$@ $(4) $$(EXTRA) $(PLUGIN)
 endef
 $(eval $(call mutant_rules,build/plain/mutants/raft,raft,raft,$(CC) $(OPT_plain)))
 $(eval $(call mutant_rules,build/plain/mutants/kv,kv,kvraft,$(CC) $(OPT_plain)))
@@ -544,7 +540,7 @@ build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 
 build/fuzz/fuzz_verdict: \
     $(call fuzzed,scenario/*.c tester/run/*.c tester/harness/steps.c \
-        tester/harness/verdict.c $(patsubst %,tester/cli/%.c,causes new_file policy \
+        tester/harness/verdict.c $(patsubst %,tester/cli/%.c,causes coverage new_file points policy \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
@@ -622,7 +618,8 @@ sweep: raftlab ## run labs 2A to 2D, 200 seeds, random and fifo
 alarms: raftlab build/plain/compact.so build/plain/test/tester $(right_so) ## run right Rafts a million times; goes on where it ended
 	tests/e2e/false_alarms.sh
 
-mutants: raftlab $(mutants_so) $(right_so) ## build solutions with one planted bug each
+mutants: raftlab $(mutants_so) ## judge all planted bugs, or CORPUS=blind; goes on where it ended
+	@tools/deps.sh check && tools/mutants.sh $(CORPUS)
 
 histories: raftlab ## check all histories in DIR against their expected verdicts
 	@tools/histories.sh '$(or $(DIR),tests/data/histories)' $(ARGS)

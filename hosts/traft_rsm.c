@@ -21,7 +21,7 @@
 
 /* By how much the clocks of two servers may differ in speed. Reads by lease are
  * right as long as that holds. */
-enum { DRIFT_PERMILLE = 100 };
+const int kv_drift_permille = 100;
 
 RPCS(&rpc_Step);
 
@@ -305,7 +305,7 @@ struct raft *raft_make(const struct raft_config *config)
     struct tr_config node = {
         .rules = &tr_map_rules,
         .pre_vote = true,
-        .drift_permille = DRIFT_PERMILLE,
+        .drift_permille = kv_drift_permille,
     };
     rf->machine = making->machine;
     rf->max_state = making->max_raft_state;

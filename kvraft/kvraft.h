@@ -47,6 +47,11 @@ void kv_kill(struct kv_server *kv);
     const struct labrpc_method *const kv_rpcs[] = {__VA_ARGS__, NULL}
 extern const struct labrpc_method *const kv_rpcs[];
 
+/* Only if the service answers reads by a lease (thesis §6.4.1): define by how
+ * much one server's clock may run faster than another's, in 1/1000. Without it,
+ * tests let one run twice as fast. */
+extern const int kv_drift_permille;
+
 /* ---- You write these: the clerk -----------------------------------------*/
 
 struct clerk_config {

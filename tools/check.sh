@@ -80,6 +80,7 @@ stage real tests/e2e/real.sh &
     stage mutants tests/e2e/mutants_raft.sh
     stage mutants-kv tests/e2e/mutants_kv.sh
     stage mutants-student tests/e2e/mutants_student.sh
+    stage grading tests/e2e/grading.sh
     stage right-rafts tests/e2e/right_rafts.sh
     stage schedules tests/e2e/schedules.sh
     stage scenarios tests/e2e/scenarios.sh

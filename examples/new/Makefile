@@ -19,7 +19,7 @@ $(RAFT).so: $(FILES) $(wildcard *.h) Makefile
 $(RAFT)-race.so: $(FILES) $(wildcard *.h) Makefile
 	$(CC) $$($(RAFTLAB) flags --race) -O1 -o $@ $(FILES)
 
-2A 2B 2C 2D strict: $(RAFT).so
+2A 2B 2C 2D strict contract swarm: $(RAFT).so
 	$(RAFTLAB) test $@ --impl ./$< --seeds $(SEEDS)
 
 race: $(RAFT)-race.so
@@ -35,9 +35,9 @@ debug: $(RAFT).so
 	$(RAFTLAB) debug $(or $(TEST),TestInitialElection2A) --seed $(SEED) --impl ./$<
 
 grade: $(RAFT).so
-	$(RAFTLAB) grade --impl ./$<
+	$(RAFTLAB) grade --impl ./$< --race-impl $(RAFT).c
 
 clean:
 	rm -f *.so report.json
 
-.PHONY: 2A 2B 2C 2D strict race run replay debug grade clean
+.PHONY: 2A 2B 2C 2D strict contract swarm race run replay debug grade clean

@@ -30,6 +30,7 @@ int cmd_search(const struct options *options);
 int cmd_lincheck(const struct options *options);
 int cmd_bench(const struct options *options);
 int cmd_datadriven(const struct options *options);
+int cmd_mutants(const struct options *options);
 int cmd_help(const struct options *options);
 
 #endif

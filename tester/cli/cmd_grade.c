@@ -9,9 +9,12 @@
 
 #include "tester/cage/survey.h"
 #include "tester/cli/causes.h"
+#include "tester/cli/coverage.h"
+#include "tester/cli/grade_checks.h"
+#include "tester/cli/points.h"
 #include "tester/cli/print_failure.h"
-#include "tester/cli/searching.h"
 #include "tester/cli/suite.h"
+#include "tester/labs/registry.h"
 
 static void heading(struct suite *suite)
 {
@@ -39,50 +42,84 @@ static void print_failures(struct suite *suite)
     free(causes);
 }
 
-static void print_points(const struct results *results)
+static void print_score(const char *kind, const char *name, struct score score)
 {
-    int all_earned = 0;
-    int all = 0;
-    for (size_t i = 0; i < results->test_count;) {
-        const char *part = results->tests[i].test->part;
-        int earned = 0;
-        int possible = 0;
-        for (; i < results->test_count &&
-               strcmp(part, results->tests[i].test->part) == 0;
-             i++) {
-            earned += result_points(results, &results->tests[i]);
-            possible += results->tests[i].test->points;
-        }
-        printf("part %-4s %4d of %3d points\n", part, earned, possible);
-        all_earned += earned;
-        all += possible;
-    }
-    printf("total     %4d of %3d points\n", all_earned, all);
+    printf("%s%-*s %4d of %3d points\n", kind, 13 - (int)strlen(kind), name,
+           score.earned, score.possible);
 }
 
-/* What it finds costs no points: the labs do not ask for it. */
-static void search(struct suite *suite)
+/* Say why tests that have passed earn nothing. */
+static void print_withheld(const struct results *results, const char *part)
 {
-    static struct searching search;
-    puts("\nsearch:");
-    fflush(stdout);
-    int status =
-        searching_run(&search, suite->options, &suite->look, &suite->impl);
-    if (status == STATUS_PASSED || status == STATUS_FAILED) {
-        searching_print(&search);
-        suite->results.search = searching_json(&search);
+    for (size_t i = 0; i < results->test_count; i++) {
+        const char *belongs =
+            worth_of(results->tests[i].test, results->classic).belongs;
+        if (belongs && strcmp(belongs, part) == 0) {
+            puts("  what belongs to this part earns points when all of its "
+                 "tests pass");
+            return;
+        }
     }
-    putchar('\n');
+}
+
+static void print_points(const struct results *results)
+{
+    const char *part = "";
+    for (size_t i = 0; i < results->test_count; i++) {
+        if (strcmp(part, results->tests[i].test->part) != 0) {
+            part = results->tests[i].test->part;
+            print_score("part ", lab_part_name(part),
+                        score_of_part(results, part));
+            if (!part_holds(results, part)) {
+                print_withheld(results, part);
+            }
+        }
+    }
+    for (size_t i = 0; i < results->check_count; i++) {
+        const struct check *check = &results->checks[i];
+        print_score("", check->name, score_of_check(results, check));
+    }
+    print_score("", "total", score_of_part(results, NULL));
+}
+
+static bool is_excused(const struct results *results,
+                       const struct tally *result)
+{
+    return result_is_not_applicable(result) &&
+           score_of(results, result).possible == 0;
+}
+
+/* A leader that begins with an empty entry is excused from two scripts. A Raft
+ * that no script can steer may be dodging them. */
+static void print_excused(const struct results *results)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < results->test_count; i++) {
+        count += is_excused(results, &results->tests[i]);
+    }
+    if (count <= 2) {
+        return;
+    }
+    printf("for the instructor: %zu tests were not applicable, and are not in "
+           "the total:\n",
+           count);
+    for (size_t i = 0; i < results->test_count; i++) {
+        if (is_excused(results, &results->tests[i])) {
+            printf("  %s\n", results->tests[i].test->name);
+        }
+    }
 }
 
 static void all_ended(struct suite *suite)
 {
     print_failures(suite);
+    if (!grade_checks_run(suite)) {
+        return;
+    }
     putchar('\n');
     print_points(&suite->results);
-    if (suite->options->search.wanted) {
-        search(suite);
-    }
+    print_excused(&suite->results);
+    coverage_print(&suite->results, suite->options->coverage);
     printf("%" PRIu64 " seeds from %" PRIu64 ", policy %s, %.1f s; report in "
            "%s\n",
            suite->results.seed_count, suite->results.first_seed,
@@ -114,5 +151,7 @@ int cmd_grade(const struct options *options)
         .test_ended = test_ended,
         .all_ended = all_ended,
     };
-    return cage_suffices(options) ? suite_main(options, &style) : STATUS_USAGE;
+    return cage_suffices(options) && grade_checks_prepare(options)
+               ? suite_main(options, &style)
+               : STATUS_USAGE;
 }

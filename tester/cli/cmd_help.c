@@ -26,6 +26,7 @@ static const char overview[] =
     "           run scenario files against raftcore, the Raft library\n"
     "  bench    measure replicated logs on a lossy network\n"
     "  build    compile an untrusted submission in a sandbox\n"
+    "  mutants  plant a bug, and see which tests catch it\n"
     "  flags    print the compiler flags for a plug-in\n"
     "  doctor   check that this machine has what raftlab needs\n"
     "  help     print this, or 'raftlab help COMMAND' about one command\n"
@@ -179,6 +180,9 @@ static const char about_test[] =
     "                       the test's, 120 or 300); with --real in real\n"
     "                       seconds\n"
     "  --fail-fast          stop after the first failure\n"
+    "  --coverage           list the situations, reached or not\n"
+    "  --explore            branch where a run reaches a new situation;\n"
+    "                       'replay --branch PATH' repeats a branch\n"
     "  --verify             run each seed also in a freshly executed process,\n"
     "                       with other addresses and another environment, and\n"
     "                       compare: a difference is 'nondeterministic'\n"
@@ -318,9 +322,11 @@ static const char about_view[] =
 static const char about_grade[] =
     "usage: raftlab grade [NAMES] [OPTIONS]\n"
     "\n"
-    "Runs every test with many seeds. A test earns its points if all of its\n"
-    "seeds passed. Prints a table and writes a report (JSON); the last line\n"
-    "is 'N passed, N failed', in runs.\n"
+    "Runs the tests of the labs with many seeds, and with each complete part\n"
+    "the directed, contract and swarm tests that belong to it; then a check\n"
+    "for data races and a search (docs/grading.md). A test earns its points\n"
+    "if all of its seeds passed. Prints a table and writes a report (JSON);\n"
+    "the last line is 'N passed, N failed', in runs.\n"
     "\n"
     "  --impl PATH.so       the Raft to grade (default: the reference)\n"
     "  --seeds K            seeds for each test (default 20)\n"
@@ -335,10 +341,11 @@ static const char about_grade[] =
     "  --cage weak          grade even where the kernel offers no filter of\n"
     "                       system calls (see 'raftlab doctor'): then the\n"
     "                       Raft can do what you can do, such as delete files\n"
-    "  --search STEPS       then search for a schedule that breaks a rule, "
-    "and\n"
-    "                       judge STEPS steps (see 'raftlab help search');\n"
-    "                       the result is in the report, and costs no points\n"
+    "  --points classic     only the tests of the labs: 100 points for Raft\n"
+    "  --race-impl PATH     the same code for the check for data races: built\n"
+    "                       with 'raftlab flags --race', or its sources\n"
+    "  --search STEPS       steps that the search judges (default 20000)\n"
+    "  --coverage           list the situations, reached or not\n"
     "  --report PATH        the file of the report (default report.json);\n"
     "                       replaced only when the new report is complete\n"
     "  --verbose            print every detail of each failure\n"
@@ -452,6 +459,14 @@ static const char about_bench[] =
     "  --seed N             the first of their seeds (default 1)\n"
     "  -j N                 runs at a time (default: processors)\n";
 
+static const char about_mutants[] =
+    "usage: raftlab mutants --patch FILE [--seed N] [--seeds K]\n"
+    "\n"
+    "Builds raft/, kvraft/ or the compact Raft with a patch ('git diff') and\n"
+    "without assertions. Says at which of K seeds (default 20) the standard,\n"
+    "the directed and the swarm tests first fail it (docs/kill-matrix.md).\n"
+    "Exit status: 0 killed, 1 survived, 2 it cannot be built.\n";
+
 static const char about_doctor[] =
     "usage: raftlab doctor\n"
     "\n"
@@ -510,6 +525,9 @@ static void help_about(enum command command)
         break;
     case COMMAND_BUILD:
         fputs(about_build, stdout);
+        break;
+    case COMMAND_MUTANTS:
+        fputs(about_mutants, stdout);
         break;
     case COMMAND_DOCTOR:
         fputs(about_doctor, stdout);

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cli/points.h"
 #include "tester/cli/selection.h"
 
 static void list_json(const struct selection *selection)
@@ -16,10 +17,12 @@ static void list_json(const struct selection *selection)
     json_t *rows = json_array();
     for (size_t i = 0; i < selection->count; i++) {
         const struct lab_test *test = selection->tests[i];
+        struct worth worth = worth_of(test, false);
         json_t *row =
-            json_pack("{s:s, s:s, s:s, s:i, s:i}", "name", test->name, "part",
-                      test->part, "title", test->title, "servers",
-                      test->servers, "points", test->points);
+            json_pack("{s:s, s:s, s:s, s:i, s:i, s:s*, s:i}", "name",
+                      test->name, "part", test->part, "title", test->title,
+                      "servers", test->servers, "points", worth.points,
+                      "belongs_to", worth.belongs, "seeds", (int)worth.seeds);
         LAB_ASSERT(row != NULL);
         json_array_append_new(rows, row);
     }
@@ -41,8 +44,8 @@ static void list_lines(const struct selection *selection)
     for (size_t i = 0; i < selection->count; i++) {
         const struct lab_test *test = selection->tests[i];
         printf("%-*s %-4s %7d %6d  %s\n", width, test->name, test->part,
-               test->servers, test->points, test->title);
-        points += test->points;
+               test->servers, worth_of(test, false).points, test->title);
+        points += worth_of(test, false).points;
     }
     printf("%zu tests, %d points\n", selection->count, points);
 }

@@ -136,7 +136,8 @@ static int run_replay(struct replay *replay, struct implementation *impl)
                 .time_limit_s = options->time_limit_s,
                 .trace_fd = recording_fd(&replay->recording),
                 .every_access = options->every_access,
-                .race = options->race},
+                .race = options->race,
+                .branch = options->branch},
     };
     struct runner_options run = {
         .parallel = 1,

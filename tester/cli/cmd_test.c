@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "tester/cli/causes.h"
+#include "tester/cli/coverage.h"
 #include "tester/cli/print_failure.h"
 #include "tester/cli/suite.h"
 
@@ -67,6 +68,10 @@ static void all_ended(struct suite *suite)
                "stopped, which costs seconds or minutes each. Correct the "
                "first of those.\n",
                suite->results.not_run);
+    }
+    if (suite->options->coverage || suite->options->explore ||
+        suite->results.test_count > 1) {
+        coverage_print(&suite->results, suite->options->coverage);
     }
 }
 

@@ -75,6 +75,7 @@ void last_failure_save(const struct options *options,
                   "every_access", (int)options->every_access);
     free(file);
     if (content) { /* NULL: a path that is no UTF-8 */
+        json_object_set_new(content, "branch", json_string(options->branch));
         write_file(path, content);
         json_decref(content);
     }
@@ -96,6 +97,7 @@ static bool take(struct options *options, json_t *content)
         limit > OPTIONS_TIME_LIMIT_S_MAX) {
         return false;
     }
+    options->branch = json_string_value(json_object_get(content, "branch"));
     options->names = &name;
     options->name_count = 1;
     options->seed_given = true;

@@ -52,6 +52,8 @@ static int run_command(const struct options *options)
         return cmd_flags(options);
     case COMMAND_BUILD:
         return cmd_build(options);
+    case COMMAND_MUTANTS:
+        return cmd_mutants(options);
     case COMMAND_DOCTOR:
         return cmd_doctor(options);
     case COMMAND_SEARCH:

@@ -106,8 +106,8 @@ static const struct {
     {"search", COMMAND_SEARCH},     {"bench", COMMAND_BENCH},
     {"doctor", COMMAND_DOCTOR},     {"help", COMMAND_HELP},
     {"--help", COMMAND_HELP},       {"-h", COMMAND_HELP},
-    {"view", COMMAND_VIEW},         {"version", COMMAND_VERSION},
-    {"--version", COMMAND_VERSION},
+    {"view", COMMAND_VIEW},         {"mutants", COMMAND_MUTANTS},
+    {"version", COMMAND_VERSION},   {"--version", COMMAND_VERSION},
 };
 enum { COMMANDS = sizeof(commands) / sizeof(commands[0]) };
 
@@ -145,8 +145,8 @@ static const struct option {
     bool has_value;
 } table[] = {
     {"--impl", PLAYS | COMMAND_BENCH, true},
-    {"--seed", PLAYS | COMMAND_BENCH, true},
-    {"--seeds", MANY | COMMAND_BENCH, true},
+    {"--seed", PLAYS | COMMAND_MUTANTS | COMMAND_BENCH, true},
+    {"--seeds", MANY | COMMAND_MUTANTS | COMMAND_BENCH, true},
     {"-j", MANY | COMMAND_SEARCH | COMMAND_BENCH, true},
     {"--depth", COMMAND_SEARCH, true},
     {"--servers", COMMAND_SEARCH, true},
@@ -170,6 +170,12 @@ static const struct option {
     {"--every-access", RUNS, false},
     {"--race", RUNS | COMMAND_FLAGS | COMMAND_BUILD, false},
     {"-o", COMMAND_BUILD | COMMAND_SEARCH, true},
+    {"--points", COMMAND_GRADE, true},
+    {"--race-impl", COMMAND_GRADE, true},
+    {"--coverage", MANY, false},
+    {"--explore", COMMAND_TEST, false},
+    {"--branch", COMMAND_REPLAY, true},
+    {"--patch", COMMAND_MUTANTS, true},
     {"--cage", COMMAND_GRADE, true},
     {"--whole", COMMAND_LINCHECK, false},
     {"--quiet", COMMAND_LINCHECK | COMMAND_DATADRIVEN, false},
@@ -253,13 +259,15 @@ static bool store_policy(const char *text, struct options *options)
     return false;
 }
 
-static bool store_cage(const char *text, struct options *options)
+/* An option that has one possible value. */
+static bool store_word(const char *name, const char *text, const char *word,
+                       bool *to)
 {
-    options->weak_cage = strcmp(text, "weak") == 0;
-    if (!options->weak_cage) {
-        complain("--cage '%s': must be weak", text);
+    *to = strcmp(text, word) == 0;
+    if (!*to) {
+        complain("%s '%s': must be %s", name, text, word);
     }
-    return options->weak_cage;
+    return *to;
 }
 
 static bool store_small(const char *name, const char *text, int most_ok,
@@ -320,6 +328,25 @@ static bool store_search(const char *name, const char *value,
     return true;
 }
 
+/* Where the value of an option goes that takes any text. */
+static const char **text_of(const char *name, struct options *options)
+{
+    const struct {
+        const char *name, **to;
+    } texts[] = {
+        {"--impl", &options->impl},        {"--race-impl", &options->race_impl},
+        {"-o", &options->output_path},     {"--tape", &options->tape_path},
+        {"--trace", &options->trace_path}, {"--log", &options->log_topics},
+        {"--branch", &options->branch},    {"--patch", &options->patch},
+    };
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        if (strcmp(name, texts[i].name) == 0) {
+            return texts[i].to;
+        }
+    }
+    return &options->json_path; /* --json, --report */
+}
+
 static bool store(const char *name, const char *value, struct options *options)
 {
     bool found = false;
@@ -356,25 +383,13 @@ static bool store(const char *name, const char *value, struct options *options)
     if (strcmp(name, "--policy") == 0) {
         return store_policy(value, options);
     }
-    if (strcmp(name, "--impl") == 0) {
-        return store_text(name, value, &options->impl);
-    }
-    if (strcmp(name, "-o") == 0) {
-        return store_text(name, value, &options->output_path);
-    }
     if (strcmp(name, "--cage") == 0) {
-        return store_cage(value, options);
+        return store_word(name, value, "weak", &options->weak_cage);
     }
-    if (strcmp(name, "--tape") == 0) {
-        return store_text(name, value, &options->tape_path);
+    if (strcmp(name, "--points") == 0) {
+        return store_word(name, value, "classic", &options->classic);
     }
-    if (strcmp(name, "--trace") == 0) {
-        return store_text(name, value, &options->trace_path);
-    }
-    if (strcmp(name, "--log") == 0) {
-        return store_text(name, value, &options->log_topics);
-    }
-    return store_text(name, value, &options->json_path); /* --json, --report */
+    return store_text(name, value, text_of(name, options));
 }
 
 static void store_flag(const char *name, struct options *options)
@@ -391,6 +406,10 @@ static void store_flag(const char *name, struct options *options)
         options->race = options->every_access = true;
     } else if (strcmp(name, "--messages") == 0) {
         options->search.messages = true;
+    } else if (strcmp(name, "--coverage") == 0) {
+        options->coverage = true;
+    } else if (strcmp(name, "--explore") == 0) {
+        options->explore = true;
     } else if (strcmp(name, "--whole") == 0) {
         options->whole = true;
     } else if (strcmp(name, "--quiet") == 0) {
@@ -461,12 +480,13 @@ static void set_defaults(struct options *options)
     if (options->parallel > OPTIONS_PARALLEL_MAX) {
         options->parallel = OPTIONS_PARALLEL_MAX;
     }
-    if (options->command & (COMMAND_GRADE | COMMAND_BENCH)) {
+    if (options->command & (COMMAND_GRADE | COMMAND_BENCH | COMMAND_MUTANTS)) {
         options->seeds = OPTIONS_GRADE_SEEDS;
     }
     if (options->command == COMMAND_GRADE) {
         options->mixed = true;
         options->json_path = "report.json";
+        options->search.states = OPTIONS_GRADE_STATES;
     }
 }
 
@@ -498,9 +518,29 @@ static bool check_real(const struct options *options)
     return true;
 }
 
+static bool check_branches(const struct options *options)
+{
+    const char *path = options->branch;
+    if (path &&
+        (path[strspn(path, "0123456789.")] != '\0' || options->verify)) {
+        complain("--branch '%s': must be numbers and dots, as 'test --explore' "
+                 "prints them, and without --verify",
+                 path);
+        return false;
+    }
+    if (options->explore &&
+        (options->real || options->verify || options->log_topics ||
+         options->tape_path || options->trace_path)) {
+        complain("--explore is for sweeps, without --real, --verify, --log, "
+                 "--tape and --trace: replay the branch that fails");
+        return false;
+    }
+    return true;
+}
+
 static bool check_together(const struct options *options)
 {
-    if (!check_real(options)) {
+    if (!check_real(options) || !check_branches(options)) {
         return false;
     }
     if (options->command == COMMAND_SEARCH && options->policy > SIM_STALL) {

@@ -17,7 +17,8 @@ enum {
     OPTIONS_MEMORY_MIB_MAX = 1 << 24,
     OPTIONS_DEPTH_MAX = 16,
     OPTIONS_STATES_MAX = 100000000,
-    OPTIONS_GRADE_SEEDS = 20, /* default of grade and bench; else it is 1 */
+    OPTIONS_GRADE_SEEDS = 20,     /* default of grade and bench; else it is 1 */
+    OPTIONS_GRADE_STATES = 20000, /* default of its search */
 };
 
 /* Bits, so that an option can say which commands it belongs to. */
@@ -40,6 +41,7 @@ enum command {
     COMMAND_BENCH = 32768,
     COMMAND_SEARCH = 1 << 16,
     COMMAND_VIEW = 1 << 17,
+    COMMAND_MUTANTS = 1 << 18,
 };
 
 struct options {
@@ -66,6 +68,12 @@ struct options {
     bool verbose;   /* all that is known of a failure */
     bool fail_fast; /* test: stop after the first failure */
     bool verify;
+    bool coverage, explore; /* list the situations; branch at new ones */
+    const char *branch;     /* replay: harness/explore.h; NULL or "": none */
+    bool classic;           /* grade: the tests of the labs only */
+    const char
+        *race_impl;      /* grade: the submission for --race, or its sources */
+    const char *patch;   /* mutants */
     bool real;           /* real threads and real time */
     bool every_access;   /* sets race, too: it needs the same plug-ins */
     bool race;           /* detect data races; flags, build: compile for that */

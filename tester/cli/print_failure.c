@@ -274,7 +274,9 @@ void print_failure(const struct look *look, const struct options *options,
         print_output(failure, output_lines(options, outcome->kind));
     }
     if (options->command != COMMAND_REPLAY) {
-        print_replay(options, test, outcome->seed);
+        struct options again = *options;
+        again.branch = failure->branch;
+        print_replay(&again, test, outcome->seed);
     }
     printf("  explain: %s explain %s\n", options->program,
            cause ? cause->code : failure->broken->code);

@@ -45,6 +45,9 @@ void print_replay_command(const struct options *options, const char *test,
     if (policy != SIM_RANDOM) {
         printf(" --policy %s", policy_text(policy));
     }
+    if (options->branch && options->branch[0] != '\0') {
+        printf(" --branch %s", options->branch);
+    }
     if (options->race) {
         fputs(options->every_access ? " --every-access" : " --race", stdout);
     }

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tester/cli/points.h"
+
 enum {
     VERDICT_WIDTH = 8,
     DIRECTED_WIDTH = 14, /* "not applicable" */
@@ -181,8 +183,7 @@ static void list_failing_seeds(const struct results *results,
 }
 
 /* Say which runs have no verdict on the code under test, and why. */
-static void print_unknown(const struct results *results,
-                          const struct tally *result)
+static void print_unknown(const struct tally *result)
 {
     for (uint64_t k = 0; k < result->planned; k++) {
         if (result->outcomes[k].kind == VERDICT_NOT_JUDGED) {
@@ -191,10 +192,10 @@ static void print_unknown(const struct results *results,
                    result->repeated ? ", nor when it ran again alone" : "");
         }
     }
-    if (result->planned < results->seed_count) {
+    if (result->planned < result->seeds) {
         printf("%-*s not run: %" PRIu64 " more seeds, as seed %" PRIu64
                " had to be stopped\n",
-               VERDICT_WIDTH, "", results->seed_count - result->planned,
+               VERDICT_WIDTH, "", result->seeds - result->planned,
                result->outcomes[result->planned - 1].seed);
     }
 }
@@ -233,7 +234,7 @@ void table_test(const struct table *table, const struct results *results,
         kind = VERDICT_NOT_APPLICABLE;
     }
     snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, result->passed,
-             results->seed_count);
+             result->seeds);
     if (kind == VERDICT_NOT_RUN && result->passed > 0) {
         printf("%-*s", table->verdict_width, "stopped"); /* after some seeds */
     } else {
@@ -242,16 +243,16 @@ void table_test(const struct table *table, const struct results *results,
     printf(" %-*s %13s %7.3f s %7" PRIu64, table->name_width,
            result->test->name, passed, seconds(mean.now), mean.rpcs);
     if (points) {
+        struct score score = score_of(results, result);
         char earned[32];
-        snprintf(earned, sizeof(earned), "%d/%d",
-                 result_points(results, result), result->test->points);
+        snprintf(earned, sizeof(earned), "%d/%d", score.earned, score.possible);
         printf(" %6s", earned);
     }
     putchar('\n');
     if (result->failed > 0) {
         list_failing_seeds(results, result);
     }
-    print_unknown(results, result);
+    print_unknown(result);
     print_not_applicable(results, result);
     print_warned(results, result);
 }

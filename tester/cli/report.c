@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "tester/cage/survey.h"
+#include "tester/cli/coverage.h"
 #include "tester/cli/options.h"
+#include "tester/cli/points.h"
 #include "tester/cli/policy.h"
 
 /* ---- JSON ---------------------------------------------------------------*/
@@ -42,6 +44,7 @@ static void put_failure(json_t *row, const struct failure *failure)
     put_text(row, "thread", failure->thread);
     put_text(row, "where", failure->where);
     put_text(row, "steps", failure->steps);
+    put_text(row, "branch", failure->branch);
     put_text(row, "servers", failure->servers);
     put_text(row, "threads", failure->threads);
     put_text(row, "advice", failure->advice);
@@ -111,6 +114,12 @@ static json_t *run_row(const struct outcome *outcome)
     return row;
 }
 
+static void put_score(json_t *row, struct score score)
+{
+    json_object_set_new(row, "points", json_integer(score.possible));
+    json_object_set_new(row, "points_earned", json_integer(score.earned));
+}
+
 static json_t *test_row(const struct results *results,
                         const struct tally *result)
 {
@@ -126,9 +135,8 @@ static json_t *test_row(const struct results *results,
     put_text(row, "part", test->part);
     put_text(row, "title", test->title);
     json_object_set_new(row, "servers", json_integer(test->servers));
-    json_object_set_new(row, "points", json_integer(test->points));
-    json_object_set_new(row, "points_earned",
-                        json_integer(result_points(results, result)));
+    put_text(row, "belongs_to", worth_of(test, results->classic).belongs);
+    put_score(row, score_of(results, result));
     json_object_set_new(row, "passed",
                         json_integer((json_int_t)result->passed));
     json_object_set_new(row, "failed",
@@ -139,7 +147,7 @@ static json_t *test_row(const struct results *results,
                         json_integer((json_int_t)result->not_judged));
     json_object_set_new(
         row, "not_run",
-        json_integer((json_int_t)(results->seed_count - result->planned)));
+        json_integer((json_int_t)(result->seeds - result->planned)));
     json_object_set_new(row, "runs", runs);
     return row;
 }
@@ -163,16 +171,12 @@ static json_t *cage_json(void)
     return rows;
 }
 
-static json_t *report_json(const struct results *results)
+json_t *report_json(const struct results *results)
 {
     json_t *tests = json_array();
     json_t *root = json_object();
-    int points = 0;
-    int earned = 0;
     for (size_t i = 0; i < results->test_count; i++) {
         const struct tally *result = &results->tests[i];
-        points += result->test->points;
-        earned += result_points(results, result);
         json_array_append_new(tests, test_row(results, result));
     }
     json_object_set_new(root, "version", json_integer(REPORT_VERSION));
@@ -201,12 +205,14 @@ static json_t *report_json(const struct results *results)
                         json_integer((json_int_t)results->not_judged));
     json_object_set_new(root, "not_run",
                         json_integer((json_int_t)results->not_run));
-    json_object_set_new(root, "points", json_integer(points));
-    json_object_set_new(root, "points_earned", json_integer(earned));
+    put_score(root, score_of_part(results, NULL));
+    json_object_set_new(root, "situations", coverage_json(results));
     json_object_set_new(root, "wall_s", json_real(results->wall_s));
     json_object_set_new(root, "cage", cage_json());
-    if (results->search) {
-        json_object_set(root, "search", results->search);
+    for (size_t i = 0; i < results->check_count; i++) {
+        const struct check *check = &results->checks[i];
+        put_score(check->details, score_of_check(results, check));
+        json_object_set(root, check->name, check->details);
     }
     json_object_set_new(root, "tests", tests);
     return root;

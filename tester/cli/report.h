@@ -18,4 +18,7 @@ enum { REPORT_VERSION = 1 };
  * Afterwards file holds nothing in either case. */
 enum lab_err report_write(struct new_file *file, const struct results *results);
 
+/* The same as an object, which the caller owns. */
+struct json_t *report_json(const struct results *results);
+
 #endif

@@ -24,7 +24,7 @@ void results_init(struct results *results, const struct lab_test *const *tests,
     for (size_t i = 0; i < test_count; i++) {
         struct tally *result = &results->tests[i];
         result->test = tests[i];
-        result->planned = seed_count;
+        result->seeds = result->planned = seed_count;
         result->outcomes =
             lab_xcalloc((size_t)seed_count, sizeof(struct outcome));
         for (uint64_t k = 0; k < seed_count; k++) {
@@ -69,6 +69,7 @@ static void failure_free(struct failure *failure)
         free(failure->thread);
         free(failure->where);
         free(failure->steps);
+        free(failure->branch);
         free(failure);
     }
 }
@@ -84,7 +85,9 @@ void results_release(struct results *results)
         free(result->outcomes);
     }
     free(results->tests);
-    json_decref(results->search);
+    for (size_t i = 0; i < results->check_count; i++) {
+        json_decref(results->checks[i].details);
+    }
     *results = (struct results){.tests = NULL};
 }
 
@@ -123,6 +126,7 @@ static struct failure *failure_of(const struct verdict *verdict)
     failure->where = clean_copy(verdict->where);
     steps_text(&verdict->steps, verdict->stats.servers, steps, sizeof(steps));
     failure->steps = lab_xstrdup(steps);
+    failure->branch = lab_xstrdup(verdict->branch);
     return failure;
 }
 
@@ -269,12 +273,15 @@ uint64_t results_repeat(struct results *results, struct tally *result)
     LAB_ASSERT(result_needs_repeat(result));
     uint64_t k = result->planned - 1;
     plan(results, result, k);
-    plan(results, result, results->seed_count);
+    plan(results, result, result->seeds);
     result->repeated = true;
     return k;
 }
 
-int result_points(const struct results *results, const struct tally *result)
+void results_add_check(struct results *results, struct check check)
 {
-    return result->passed == results->seed_count ? result->test->points : 0;
+    LAB_ASSERT(results->check_count < sizeof(results->checks) / sizeof(check));
+    results->checks[results->check_count++] = check;
+    results->passed += check.passed;
+    results->failed += !check.passed;
 }

@@ -19,6 +19,7 @@ struct failure {
     int server;           /* where the run ended; -1: the tester */
     char *thread, *where; /* the place in the code under test; "" unknown */
     char *steps;          /* what the test did to the servers last */
+    char *branch;         /* harness/explore.h; "" none */
     /* Only for the lowest failing seed of a test, else NULL: */
     char *servers, *threads, *advice, *places, *stuck, *output;
     bool output_cut;
@@ -45,11 +46,20 @@ struct outcome {
 struct tally {
     const struct lab_test *test;
     struct outcome *outcomes; /* seed_count of them, by seed */
+    uint64_t seeds;           /* this many of them are asked for */
     uint64_t planned;         /* this many seeds run: fewer after costly runs */
     uint64_t passed, failed, not_applicable, not_judged;
     bool repeated;            /* what was not judged has run again */
     uint64_t warned;          /* of the passed runs: those with notes */
     struct outcome *detailed; /* the lowest failing seed so far; NULL: none */
+};
+
+/* What grade does beside tests. It counts as one run. */
+struct check {
+    const char *name;    /* "search", "races" */
+    const char *belongs; /* to this part of the labs */
+    bool passed;
+    struct json_t *details; /* for the report; owned */
 };
 
 struct results {
@@ -63,8 +73,9 @@ struct results {
     size_t test_count;
     uint64_t passed, failed, not_applicable, not_judged, not_run; /* runs */
     double wall_s;
-    struct json_t *search; /* of grade --search, for the report; owned; NULL:
-                              there was none */
+    bool classic; /* points.h */
+    struct check checks[2];
+    size_t check_count;
 };
 
 void results_init(struct results *results, const struct lab_test *const *tests,
@@ -95,7 +106,7 @@ bool result_needs_repeat(const struct tally *result);
 /* Plan that run again, and all behind it. Returns the first one's number. */
 uint64_t results_repeat(struct results *results, struct tally *result);
 
-/* The points of a test, earned if all of its seeds passed. */
-int result_points(const struct results *results, const struct tally *result);
+/* Count a check, after all runs. */
+void results_add_check(struct results *results, struct check check);
 
 #endif

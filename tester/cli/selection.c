@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/cli/points.h"
 #include "tester/labs/registry.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
@@ -24,8 +25,8 @@ static bool is_pattern(const char *word)
 static bool means_part(const char *word, const struct lab_test *test)
 {
     size_t length = strlen(word);
-    if (strcmp(word, "strict") == 0 || strcmp(word, "unordered") == 0) {
-        return strncasecmp(test->part, word, 1) == 0;
+    if (strcmp(word, lab_part_name(test->part)) == 0) {
+        return true;
     }
     if (word[0] == '4') { /* since 2024 lab 4 is what is lab 3 here */
         return test->part[0] == '3' &&
@@ -89,7 +90,7 @@ static void print_parts(void)
     for (size_t i = 0; i < count; i++) {
         if (strcmp(last, tests[i]->part) != 0) {
             last = tests[i]->part;
-            fprintf(stderr, " %s", last);
+            fprintf(stderr, " %s", lab_part_name(last));
         }
     }
 }
@@ -175,6 +176,27 @@ void selection_keep(const struct options *options, unsigned roles,
     selection->count = kept;
 }
 
+static bool has_whole_part(const bool *marked, const char *part)
+{
+    size_t count = 0;
+    const struct lab_test *const *tests = lab_tests(&count);
+    for (size_t i = 0; i < count; i++) {
+        if (!marked[i] && strcmp(tests[i]->part, part) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* grade takes what belongs to a part with that part. */
+static bool comes_along(const struct options *options, const bool *marked,
+                        const struct lab_test *test)
+{
+    const char *part = worth_of(test, options->classic).belongs;
+    return options->command == COMMAND_GRADE && part &&
+           (options->name_count == 0 || has_whole_part(marked, part));
+}
+
 bool selection_make(const struct options *options, struct selection *selection)
 {
     size_t count = 0;
@@ -195,7 +217,7 @@ bool selection_make(const struct options *options, struct selection *selection)
     selection->tests = lab_xcalloc(count + 1, sizeof(struct lab_test *));
     selection->count = 0;
     for (size_t i = 0; known && i < count; i++) {
-        if (marked[i] ||
+        if (marked[i] || comes_along(options, marked, tests[i]) ||
             (options->name_count == 0 && is_default(options, tests[i]))) {
             selection->tests[selection->count++] = tests[i];
         }

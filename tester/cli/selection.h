@@ -16,8 +16,9 @@ struct selection {
 /* Select tests by name, part ("2A"), lab ("2"), pattern ('TestSnapshot*') or
  * beginning of a name; names and parts of other years work, too, and so do
  * scenario files (FILE.json). Without names
- * select all graded tests (list: all tests). False: a name selects nothing, and
- * one line with the nearest names was printed. */
+ * select all graded tests (list: all tests). For grade a complete part brings
+ * along the tests that belong to it (points.h). False: a name selects nothing,
+ * and one line with the nearest names was printed. */
 bool selection_make(const struct options *options, struct selection *selection);
 
 /* Make a scenario file known as a test of that name, unless there is one.

@@ -18,6 +18,7 @@
 #include "tester/cli/interrupt.h"
 #include "tester/cli/last_failure.h"
 #include "tester/cli/logview.h"
+#include "tester/cli/points.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/selection.h"
 
@@ -202,9 +203,24 @@ static void make_jobs(struct suite *suite)
                     .trace_fd = recording_fd(&suite->recording),
                     .real = options->real,
                     .every_access = options->every_access,
-                    .race = options->race},
+                    .race = options->race,
+                    .situations = true,
+                    .explore = options->explore},
             .tag = at,
         };
+    }
+}
+
+static void plan_seeds(struct suite *suite)
+{
+    struct results *results = &suite->results;
+    for (size_t i = 0; i < results->test_count; i++) {
+        struct tally *result = &results->tests[i];
+        uint64_t most = worth_of(result->test, results->classic).seeds;
+        if (suite->style->graded && most > 0 && most < result->seeds) {
+            result->seeds = result->planned = most;
+        }
+        suite->run_count += result->seeds;
     }
 }
 
@@ -272,7 +288,9 @@ static bool suite_open(struct suite *suite, const struct options *options)
     results->policy = options->mixed ? "mixed" : policy_text(options->policy);
     results->time_limit_s = options->time_limit_s;
     results->real = options->real;
+    results->classic = options->classic;
     make_jobs(suite);
+    plan_seeds(suite);
     suite->live = options->log_topics && suite->job_count == 1;
     logview_init(suite->live ? suite->look.columns : 0,
                  suite->live && suite->look.colour);
@@ -280,7 +298,7 @@ static bool suite_open(struct suite *suite, const struct options *options)
         suite->first = lab_xcalloc(suite->job_count, sizeof(*suite->first));
     }
     progress_init(&suite->progress, &suite->look,
-                  suite->job_count * (options->verify ? 2 : 1));
+                  suite->run_count * (options->verify ? 2 : 1));
     return true;
 }
 
@@ -362,6 +380,7 @@ static bool run_jobs(struct suite *suite, const volatile sig_atomic_t *stop)
     options.child = run_test;
     options.copies = copies(&suite->results);
     options.show_output = suite->live;
+    options.forks = suite->options->explore;
     if (err == LAB_OK && !*stop) {
         err = runner_run(&options, suite->jobs, suite->job_count, job_done,
                          suite);
@@ -390,7 +409,7 @@ static void show_interrupted(struct suite *suite)
     }
     fflush(stdout);
     complain("interrupted: %" PRIu64 " of %zu runs had ended%s",
-             results_ended(results), suite->job_count,
+             results_ended(results), suite->run_count,
              suite->options->json_path ? "; no report was written"
              : suite->recording.events ? "; no tape was written"
                                        : "");
@@ -402,8 +421,8 @@ static bool keep_report(struct suite *suite)
 {
     const struct results *results = &suite->results;
     const char *path = suite->options->json_path;
-    bool complete =
-        results_ended(results) + results->not_run == suite->job_count;
+    bool complete = results_ended(results) + results->not_run ==
+                    suite->run_count + results->check_count;
     LAB_ASSERT(ferror(stdout) || complete);
     if (path && !complete) {
         complain("no report was written to %s: the results could not be "
@@ -426,7 +445,9 @@ static void remember_failure(const struct suite *suite)
     for (size_t i = 0; i < results->test_count; i++) {
         const struct tally *test = &results->tests[i];
         if (test->detailed) {
-            last_failure_save(suite->options, test->test, test->detailed->seed,
+            struct options options = *suite->options;
+            options.branch = test->detailed->failure->branch;
+            last_failure_save(&options, test->test, test->detailed->seed,
                               suite->impl.path);
             return;
         }
@@ -446,21 +467,22 @@ static int status_of(const struct suite *suite)
                : STATUS_PASSED;
 }
 
-static int finish(struct suite *suite, bool interrupted)
+static int finish(struct suite *suite, const volatile sig_atomic_t *stop)
 {
-    struct results *results = &suite->results;
-    int status = status_of(suite);
-    if (interrupted) {
-        show_interrupted(suite);
-        status = STATUS_INTERRUPTED;
-    } else {
-        suite->style->all_ended(suite);
-        if (!keep_report(suite) || !recording_keep(&suite->recording)) {
-            status = STATUS_USAGE;
-        }
+    if (!*stop) {
+        suite->style->all_ended(suite); /* may take long, too */
     }
+    int status = *stop ? STATUS_INTERRUPTED : status_of(suite);
     remember_failure(suite);
-    print_summary(results);
+    if (suite->style->nested) {
+        return status;
+    }
+    if (*stop) {
+        show_interrupted(suite);
+    } else if (!keep_report(suite) || !recording_keep(&suite->recording)) {
+        status = STATUS_USAGE;
+    }
+    print_summary(&suite->results);
     return status;
 }
 
@@ -472,7 +494,7 @@ int suite_main(const struct options *options, const struct suite_style *style)
     if (suite_open(&suite, options)) {
         style->heading(&suite);
         if (run_jobs(&suite, stop)) {
-            status = finish(&suite, *stop != 0);
+            status = finish(&suite, stop);
         }
     } else if (*stop) {
         status = STATUS_INTERRUPTED;

@@ -19,6 +19,7 @@ struct suite_style {
     /* Points are at stake: repeat what was not judged, and end a test, not all,
      * after a costly run. */
     bool graded;
+    bool nested; /* within another suite, which prints the last line */
     /* Before the runs. */
     void (*heading)(struct suite *suite);
     /* The last run of a test has ended; called in the order of the tests. */
@@ -39,6 +40,7 @@ struct suite {
     struct progress progress;
     struct runner_job *jobs; /* test by test, seed by seed */
     size_t job_count;
+    size_t run_count;          /* of the jobs, this many are asked for */
     size_t next_test;          /* the first whose end has not been shown */
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */

@@ -27,23 +27,33 @@ struct applier {
     struct server *server;
     struct apply_channel *channel;
     uint64_t life;
+    uint64_t snapshot; /* the last one that it has made or taken ends here */
 };
 
 static void take_snapshot(struct applier *applier, uint64_t index)
 {
     struct bytes snapshot = oracle_make_snapshot(applier->lab->oracle,
                                                  applier->server->index, index);
+    applier->snapshot = index;
     server_snapshot(applier->server, index, snapshot);
     bytes_free(&snapshot);
 }
 
-static bool wants_snapshot(const struct applier *applier, uint64_t index)
+/* Return up to where a snapshot is due when this index is applied; 0: none. */
+static uint64_t snapshot_due(const struct applier *applier, uint64_t index)
 {
+    const struct server *server = applier->server;
     uint64_t first = SNAPSHOT_INTERVAL - 1;
-    if (applier->lab->test->uneven) {
-        first += UNEVEN_BY * (uint64_t)applier->server->index;
+    if (server->snapshot_every > 0) {
+        bool is_new = index > applier->snapshot + server->snapshot_lag;
+        return is_new && index % server->snapshot_every == 0
+                   ? index - server->snapshot_lag
+                   : 0;
     }
-    return index % SNAPSHOT_INTERVAL == first % SNAPSHOT_INTERVAL;
+    if (applier->lab->test->uneven) {
+        first += UNEVEN_BY * (uint64_t)server->index;
+    }
+    return index % SNAPSHOT_INTERVAL == first % SNAPSHOT_INTERVAL ? index : 0;
 }
 
 static void handle(struct applier *applier, const struct apply_msg *msg)
@@ -54,17 +64,16 @@ static void handle(struct applier *applier, const struct apply_msg *msg)
     sim_event(msg->is_snapshot ? &event_restored : &event_applied,
               (uint64_t)index, msg->index, msg->bytes.size,
               sim_digest(msg->bytes));
-    if (!lab->test->snapshots) {
-        if (!msg->is_snapshot) {
-            oracle_saw_command(lab->oracle, index, msg->index, msg->bytes);
-        }
-    } else if (msg->is_snapshot) {
-        oracle_saw_snapshot(lab->oracle, index, msg->index, msg->bytes);
-    } else {
+    if (!msg->is_snapshot) {
         oracle_saw_command(lab->oracle, index, msg->index, msg->bytes);
-        if (wants_snapshot(applier, msg->index)) {
-            take_snapshot(applier, msg->index);
+        durable_applied(lab, index);
+        uint64_t due = snapshot_due(applier, msg->index);
+        if (lab->test->snapshots && due > 0) {
+            take_snapshot(applier, due);
         }
+    } else if (lab->test->snapshots) {
+        oracle_saw_snapshot(lab->oracle, index, msg->index, msg->bytes);
+        applier->snapshot = msg->index;
     }
 }
 
@@ -98,6 +107,9 @@ static void run_applier(void *argument)
     struct apply_msg msg;
     while (apply_take(applier->channel, &msg)) {
         sim_node_may_stall(applier->server->node);
+        if (applier->server->service_ns > 0) {
+            sim_sleep(applier->server->service_ns);
+        }
         if (is_of_this_life(applier)) {
             handle(applier, &msg);
         }
@@ -113,6 +125,7 @@ void applier_start(struct lab *lab, struct server *server)
 {
     LAB_ASSERT(server->apply);
     struct applier *applier = lab_xcalloc(1, sizeof(*applier));
-    *applier = (struct applier){lab, server, server->apply, server->life};
+    *applier = (struct applier){lab, server, server->apply, server->life,
+                                oracle_applied(lab->oracle, server->index)};
     sim_spawn("applier", run_applier, applier);
 }

@@ -259,6 +259,9 @@ static struct bytes call_clerk(struct cluster *c, struct client *client,
         .value = call.value,
     };
     tell_call(-1, &event);
+    for (int i = 0; i < c->lab->count; i++) {
+        labrpc_expire(client->ends[i]); /* docs/raft-contract.md, S8 */
+    }
     client->calls = function_name(function);
     client->called_at = sim_now();
     sim_node_call(clients->node, client->calls, run_call, &call);

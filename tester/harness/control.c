@@ -23,6 +23,12 @@ void set_clock(struct cluster *c, int server, uint32_t numerator,
     sim_node_set_clock(node_of(c, server), numerator, denominator);
 }
 
+uint32_t allowed_drift(const struct cluster *c)
+{
+    const int *said = c->lab->servers[0].service.kv_drift_permille;
+    return said && *said >= 0 && *said < 1000 ? (uint32_t)*said : 1000;
+}
+
 void step_clock(struct cluster *c, int server, int64_t ms)
 {
     tell_step("step_clock", server, ARGS(NUMBER("ms", ms)));
@@ -46,6 +52,27 @@ void set_long_stalls(struct cluster *c, bool yes)
     tell_step("set_long_stalls", -1, ARGS(NUMBER("yes", yes)));
     c->lab->stalling = yes;
     sim_long_stalls(yes);
+}
+
+void set_disk(struct cluster *c, int server, uint64_t ms)
+{
+    tell_step("set_disk", server, ARGS(NUMBER("ms", ms)));
+    persister_slow(lab_server(c->lab, server)->persister, ms * SIM_MS);
+}
+
+void set_service(struct cluster *c, int server, uint64_t ms)
+{
+    tell_step("set_service", server, ARGS(NUMBER("ms", ms)));
+    lab_server(c->lab, server)->service_ns = ms * SIM_MS;
+}
+
+void set_snapshots(struct cluster *c, int server, uint64_t every, uint64_t lag)
+{
+    LAB_ASSERT(every > 0);
+    tell_step("set_snapshots", server,
+              ARGS(NUMBER("every", every), NUMBER("lag", lag)));
+    lab_server(c->lab, server)->snapshot_every = every;
+    lab_server(c->lab, server)->snapshot_lag = lag;
 }
 
 void share_random(struct cluster *c, int server, int other)

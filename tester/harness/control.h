@@ -15,6 +15,10 @@
 void set_clock(struct cluster *c, int server, uint32_t numerator,
                uint32_t denominator);
 
+/* By how much one clock may run faster than another, in 1/1000: what the
+ * service declares, else 1000 (docs/raft-contract.md, S9). */
+uint32_t allowed_drift(const struct cluster *c);
+
 /* Step a server's wall clock, but not its monotonic clock. */
 void step_clock(struct cluster *c, int server, int64_t ms);
 
@@ -26,6 +30,19 @@ void resume_server(struct cluster *c, int server);
  * then, and a call on a server may take as long: demand no progress. Off also
  * ends the stalls under way. */
 void set_long_stalls(struct cluster *c, bool yes);
+
+/* Let each save of a server take this long, in all of its lives. */
+void set_disk(struct cluster *c, int server, uint64_t ms);
+
+/* In a test without a service: let the tester need this long for each message
+ * that it takes from the apply channel of a server. */
+void set_service(struct cluster *c, int server, uint64_t ms);
+
+/* In a test with snapshots and without a service: when the server has applied
+ * an index that `every` divides, it makes a snapshot that ends `lag` entries
+ * before. */
+enum { SNAPSHOTS_NEVER = 1000000000 };
+void set_snapshots(struct cluster *c, int server, uint64_t every, uint64_t lag);
 
 /* From now on both servers draw the same random numbers. */
 void share_random(struct cluster *c, int server, int other);

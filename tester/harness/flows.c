@@ -268,6 +268,15 @@ void set_capacity(struct cluster *c, int from, int to, uint64_t bytes_per_s)
     flow_bandwidth(c->lab->net, from, to, bytes_per_s);
 }
 
+void set_late(struct cluster *c, struct labrpc_late late)
+{
+    tell_step("set_late", -1,
+              ARGS(NUMBER("requests", late.requests),
+                   NUMBER("replies", late.replies),
+                   NUMBER("copies", late.copies)));
+    labrpc_late(c->lab->net, late);
+}
+
 void decide_messages(struct cluster *c, flow_decider decide, void *context)
 {
     tell_step("decide_messages", -1, ARGS(NUMBER("yes", decide != NULL)));

@@ -48,6 +48,10 @@ void set_delay(struct cluster *c, int from, int to, struct flow_delay delay);
 void set_slow(struct cluster *c, int server, struct flow_delay delay);
 void set_capacity(struct cluster *c, int from, int to, uint64_t bytes_per_s);
 
+/* Hold up and copy messages, see labrpc_late(). Such a request of a clerk is
+ * lost when the clerk begins its next operation. */
+void set_late(struct cluster *c, struct labrpc_late late);
+
 /* Let a function decide the fate of each message, see labrpc/flow.h. NULL: the
  * fate of its flow holds again. */
 void decide_messages(struct cluster *c, flow_decider decide, void *context);

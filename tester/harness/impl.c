@@ -78,6 +78,7 @@ static bool take_raft(struct impl *impl)
 static bool take_kv(struct service_impl *service)
 {
     struct sim_image *image = service->image;
+    take(image, "kv_drift_permille", &service->kv_drift_permille);
     return take(image, "kv_make", &service->kv_make) &&
            take(image, "kv_kill", &service->kv_kill) &&
            take(image, "kv_rpcs", &service->kv_rpcs) &&

@@ -40,6 +40,7 @@ struct service_impl {
     struct kv_server *(*kv_make)(const struct kv_config *config);
     void (*kv_kill)(struct kv_server *kv);
     const struct labrpc_method *const *kv_rpcs;
+    const int *kv_drift_permille; /* NULL: it does not rely on clocks */
     struct clerk *(*clerk_make)(const struct clerk_config *config);
     void (*clerk_free)(struct clerk *ck);
     struct bytes (*clerk_get)(struct clerk *ck, struct bytes key);

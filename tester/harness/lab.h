@@ -9,6 +9,8 @@
 #include "labrpc/network.h"
 #include "persister/store.h"
 #include "sim/node.h"
+#include "tester/harness/durable.h"
+#include "tester/harness/explore.h"
 #include "tester/harness/impl.h"
 #include "tester/harness/test.h"
 
@@ -27,9 +29,11 @@ struct server {
     struct service_impl service; /* if the test has one */
     uint64_t life;               /* starts so far */
     bool connected;
-    bool clock_set;              /* by set_clock() */
-    struct persister *persister; /* what it has saved; never NULL */
-    struct labrpc_end **peers;   /* of this life, and their names */
+    bool clock_set;                        /* by set_clock() */
+    sim_ns service_ns;                     /* set_service() */
+    uint64_t snapshot_every, snapshot_lag; /* set_snapshots(); 0: not called */
+    struct persister *persister;           /* what it has saved; never NULL */
+    struct labrpc_end **peers;             /* of this life, and their names */
     char (*peer_names)[NAME_BYTES];
 
     /* While it runs: */
@@ -55,15 +59,17 @@ struct lab {
     struct oracle *oracle;
     struct flows *flows;     /* NULL: the test does not control messages */
     struct clients *clients; /* NULL: the test has no clerks */
-    int helpers;             /* threads that the test has spawned */
-    sim_ns last_step;        /* when the test last did something (observe.h) */
-    bool partitioned;        /* partition() without connect_all() behind it */
-    bool reordering;         /* set_long_reordering() */
-    bool stalling;           /* set_long_stalls() */
-    bool not_applicable;     /* the test ends for this reason, */
-    bool unknown;            /* or because a check could not decide */
-    const char *file;        /* copied into the verdict last */
-    bool body_done;          /* only the orderly end is left */
+    struct durable durable;  /* watch_saves() */
+    struct explore explore;
+    int helpers;         /* threads that the test has spawned */
+    sim_ns last_step;    /* when the test last did something (observe.h) */
+    bool partitioned;    /* partition() without connect_all() behind it */
+    bool reordering;     /* set_long_reordering() */
+    bool stalling;       /* set_long_stalls() */
+    bool not_applicable; /* the test ends for this reason, */
+    bool unknown;        /* or because a check could not decide */
+    const char *file;    /* copied into the verdict last */
+    bool body_done;      /* only the orderly end is left */
     sim_ns body_end;
 };
 

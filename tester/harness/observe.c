@@ -9,7 +9,7 @@
 #include "tester/harness/lab.h"
 #include "tester/harness/oracle_names.h"
 
-enum { LISTENERS_MAX = 4 };
+enum { LISTENERS_MAX = 6 };
 
 int observe_listeners;
 static struct {

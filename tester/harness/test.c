@@ -20,6 +20,7 @@
 #include "tester/harness/server_calls.h"
 #include "tester/harness/server_text.h"
 #include "tester/harness/servers.h"
+#include "tester/harness/situations.h"
 #include "tester/harness/stalled_body.h"
 
 enum { TIME_LIMIT_S = 300 }; /* docs/oracles.md, "How long a test waits" */
@@ -75,6 +76,7 @@ static void message_arrives(int host, const struct labrpc_stamp *stamp)
 static void server_saves(int server)
 {
     oracle_saves(lab_running()->oracle, server);
+    durable_saved(lab_running(), server);
 }
 
 static void follow_causes(struct oracle *oracle)
@@ -135,7 +137,9 @@ static enum sim_policy policy_of(const struct lab_test *test,
     if (test->exact) {
         return SIM_RANDOM;
     }
-    return test->scenario || test->service == ROLE_RSM ? SIM_STALL : policy;
+    return test->scenario || test->own_stalls || test->service == ROLE_RSM
+               ? SIM_STALL
+               : policy;
 }
 
 static void run_test(void *argument)
@@ -341,6 +345,11 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
         .debugged = run->debugged,
         .cannot_return = complete_in_handler,
     };
+    if (run->situations && lab->count <= SITUATIONS_SERVERS) {
+        observe(situations_hear,
+                situations_new(lab->count, &verdict->stats.situations));
+    }
+    explore_begin(lab);
     output_begin(lab->count);
     sim_run(&options, run_test, lab, &verdict->run);
     output_end();

@@ -21,6 +21,7 @@ struct lab_test {
     int points;        /* 0: not graded */
     bool exact;        /* it judges counts, bytes or speed, or plays a schedule:
                         * nothing stalls in it */
+    bool own_stalls;   /* it turns long stalls on and off itself */
     bool orderly_end;  /* it fails if raft_kill() leaves something */
     int time_limit_s;  /* virtual; 0: the usual 300 */
     bool unreliable;   /* the network at the start */
@@ -51,7 +52,10 @@ struct lab_run {
     bool race;         /* detect data races; the plug-ins are instrumented */
     bool every_access; /* with race: in place of that, switch threads there */
     struct sim_profile *profile; /* as in sim_options; see run/trial.h */
-    bool debugged; /* in a debugger: an endless loop is not ended */
+    bool debugged;      /* in a debugger: an endless loop is not ended */
+    bool situations;    /* count them: situations.h */
+    bool explore;       /* and branch at each new one: explore.h */
+    const char *branch; /* the one to take; NULL: none */
 };
 
 /* The private copies of a plug-in that a run of this test loads at most: one

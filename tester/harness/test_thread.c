@@ -56,6 +56,7 @@ void note(struct cluster *c, const char *format, ...)
 
 void sleep_ns(sim_ns ns)
 {
+    explore_sleep(lab_running());
     tell_thread("sleep", ARGS(NUMBER("ns", ns)));
     sim_sleep(ns);
 }
@@ -68,7 +69,8 @@ void sleep_ms(uint64_t ms)
 uint64_t lab_random(struct cluster *c, uint64_t bound)
 {
     LAB_ASSERT(bound > 0);
-    return random_below(random_at(c->key, c->draws++), bound);
+    return random_below(random_at(c->key ^ c->lab->explore.salt, c->draws++),
+                        bound);
 }
 
 uint64_t random_value(struct cluster *c)

@@ -55,6 +55,8 @@ struct lab_stats {
     uint64_t idle_rpcs, idle_bytes; /* heartbeats that say nothing new */
     uint64_t steps_back; /* requests by which a leader went back by one entry
                           * in the log of the follower that took most */
+    uint64_t situations; /* that it has reached, as bits: situations.h */
+    uint64_t branches;   /* that it has explored: explore.h */
 };
 
 struct verdict {
@@ -68,6 +70,7 @@ struct verdict {
     char notes[1024];   /* lines: breaks no rule, but is hardly intended; with
                          * the advice, if the run passed */
     struct steps steps; /* what the test did to the servers last */
+    char branch[128];   /* that the run has taken: explore.h */
     struct lab_stats stats;
     struct sim_result run; /* virtual time, steps, hash, threads */
     /* Written by the grader, not by the child: */

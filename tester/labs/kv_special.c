@@ -116,16 +116,17 @@ static void require_waiting(struct cluster *c, const struct waiting *put,
             "servers, which cannot commit");
 }
 
-/* Does the call return within three seconds? */
+/* Does the call return? A server of the minority may force an election first:
+ * docs/oracles.md, "How long a test waits". */
 static void require_return(struct cluster *c, const struct waiting *waiting,
                            const char *what)
 {
-    for (int i = 0; i < 300 && !waiting->returned; i++) {
+    for (int i = 0; i < 6000 && !waiting->returned; i++) {
         sleep_ms(10);
     }
     REQUIRE(
         c, waiting->returned, "progress after a partition heals",
-        "%s, called in the minority, has not returned 3 s after all servers "
+        "%s, called in the minority, has not returned 60 s after all servers "
         "were connected again",
         what);
 }

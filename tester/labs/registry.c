@@ -20,7 +20,8 @@ static int compare(const void *a, const void *b)
 {
     const struct lab_test *x = *(const struct lab_test *const *)a;
     const struct lab_test *y = *(const struct lab_test *const *)b;
-    int order = strcmp(x->part, y->part);
+    int order = lab_test_is_graded(y) - lab_test_is_graded(x);
+    order = order != 0 ? order : strcmp(x->part, y->part);
     order = order != 0 ? order : strcmp(x->file, y->file);
     return order != 0 ? order : x->line - y->line;
 }
@@ -75,6 +76,18 @@ bool lab_test_read(const char *path, char error[SCENARIO_ERROR_BYTES])
     }
     add(scenario_test(path, path, &scenario));
     return true;
+}
+
+const char *lab_part_name(const char *part)
+{
+    static const char *const names[][2] = {
+        {"C", "contract"}, {"S", "strict"}, {"U", "unordered"}, {"W", "swarm"}};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (strcmp(part, names[i][0]) == 0) {
+            return names[i][1];
+        }
+    }
+    return part;
 }
 
 bool lab_test_is_graded(const struct lab_test *test)

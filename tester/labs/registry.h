@@ -23,16 +23,19 @@
         __attribute__((used, section("raftlab_tests"))) = &test;               \
     static void body_##test(struct cluster *c)
 
-/* All tests, ordered by part, file and line, then those that were read. The
- * array is valid until the next lab_test_read(). */
+/* All tests, those of the labs first, ordered by part, file and line, then
+ * those that were read. The array is valid until the next lab_test_read(). */
 const struct lab_test *const *lab_tests(size_t *count);
 
 /* Read a scenario file as one more test, whose name is the path. False: error
  * says in one line what is wrong. */
 bool lab_test_read(const char *path, char error[SCENARIO_ERROR_BYTES]);
 
-/* Is the test run and graded by default? Directed tests (part S) are not; they
- * have no points. */
+/* The word for a part: "strict" for "S", "2A" for "2A". Static text. */
+const char *lab_part_name(const char *part);
+
+/* Is it one of the labs' own tests, with points of the classic table? Only
+ * these are run by default. */
 bool lab_test_is_graded(const struct lab_test *test);
 
 /* Find a test by its exact name, or by its name in the labs of 2024 to 2026

@@ -44,10 +44,11 @@ static bool submit_at(struct cluster *c, int server, char what, uint64_t *value)
 }
 
 /* Submit to one server of a side (NULL: the connected servers) after the other,
- * for up to ten seconds, and return the result. */
+ * for up to 60 s (docs/oracles.md, "How long a test waits"), and return the
+ * result. */
 static uint64_t submit_around(struct cluster *c, char what, const bool *side)
 {
-    enum { ROUND_MS = 50, LIMIT_MS = 10000 };
+    enum { ROUND_MS = 50, LIMIT_MS = 60000 };
     for (int waited = 0; waited < LIMIT_MS; waited += ROUND_MS) {
         for (int i = 0; i < SERVERS; i++) {
             uint64_t value = 0;
@@ -265,7 +266,7 @@ RSM_TEST(TestLeaderPartitionRSM,
     /* Do all return soon when the partition heals, and has none been executed?
      */
     connect_all(c);
-    require_all_return(c, submissions, MANY, 1000);
+    require_all_return(c, submissions, MANY, 60000);
     join_all(helpers, MANY);
     for (int i = 0; i < MANY; i++) {
         REQUIRE(c, !submissions[i].done, "no commit without a majority",
@@ -352,4 +353,27 @@ RSM_TEST(TestSnapshotRSM, "snapshots keep the log small and survive a restart",
             "and the limit is %d",
             bytes, MAX_RAFT_STATE, 2 * MAX_RAFT_STATE);
     check_counter(c, 101, SERVERS);
+}
+
+/* The old leader learns of the new term from a snapshot that covers the indexes
+ * of its submissions: no command is ever executed at one of them. */
+LAB_TEST(TestContractSubmitBehindSnapshot,
+         "M2: a submission returns when a snapshot covers its index",
+         .part = "C", .servers = SERVERS, .service = ROLE_RSM,
+         .max_raft_state = 200, .exact = true)
+{
+    enum { COUNT = 5 };
+    struct submission submissions[COUNT];
+    struct helper *helpers[COUNT];
+    increment(c);
+    int leader = check_one_leader(c);
+    disconnect(c, leader);
+    submit_many(c, submissions, helpers, COUNT, leader, COUNTER_INC);
+    check_one_leader(c);
+    for (int i = 0; i < MANY / 2; i++) {
+        increment(c);
+    }
+    connect_server(c, leader);
+    require_all_return(HERE(c), submissions, COUNT, 60000);
+    join_all(helpers, COUNT);
 }

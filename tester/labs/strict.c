@@ -1,64 +1,86 @@
-/* strict.c - commands and agreement by script.
+/* strict.c - what the scripts of directed tests have in common.
  * Layer: tester/labs. See strict.h. Call it on fibers of the tester. */
 #include "tester/labs/strict.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
-#include "tester/harness/lab.h"
-#include "tester/harness/oracle.h"
+#include "tester/harness/durable.h"
 
-static const sim_ns agree_limit = 10 * SIM_SECOND;
-static const uint64_t poll_ms = 1;
+enum { HEARTBEAT_MS = 300 }; /* at most: docs/raft-contract.md, R5 */
 
 void strict_begin(struct cluster *c)
 {
     if (sim_is_real()) {
         not_applicable(c, "begin", "clocks of real threads cannot be stopped");
     }
-    take_control(c);
+    play_begin(c);
+    watch_saves(c);
 }
 
-uint64_t strict_start(struct cluster *c, int leader, uint64_t value)
+bool strict_step(struct cluster *c, bool needed, struct scenario_step step)
 {
-    struct raft_start start = submit(c, leader, value);
-    if (!start.is_leader) {
-        not_applicable(c, "start", "server %d no longer leads", leader);
+    char why[PLAY_WHY_BYTES];
+    bool played = play_step(c, &step, why, sizeof(why)) == PLAYED;
+    if (needed && !played) {
+        end_not_applicable(c, step_word(step.kind), "%s", why);
     }
-    return start.index;
+    return played;
 }
 
-static bool all_applied(const struct cluster *c, unsigned servers,
-                        uint64_t index)
+void strict_converge(struct cluster *c, unsigned servers)
 {
-    for (int i = 0; i < c->lab->count; i++) {
-        if (is_in(servers, i) && oracle_applied(c->lab->oracle, i) < index) {
-            return false;
+    struct scenario_step step = {.kind = DO_AGREE, .with = servers};
+    snprintf(step.command, sizeof(step.command), "%" PRIx64, random_value(c));
+    settle(c);
+    for (int i = 0; i < server_count(c); i++) {
+        crash_at(c, i, SIM_BEFORE_SAVE, 0);
+        if (is_in(servers, i) && !is_running(c, i)) {
+            cluster_restart(c, i);
         }
     }
+    strict_step(c, true, step);
+}
+
+uint64_t strict_append(struct cluster *c, int leader, int count)
+{
+    uint64_t value = 0;
+    for (int i = 0; i < count; i++) {
+        value = random_value(c);
+        if (!cluster_submit(c, leader, value).is_leader) {
+            end_not_applicable(c, "submit", "server %d does not lead", leader);
+        }
+    }
+    sleep_ms(REACTION_MS);
+    return value;
+}
+
+void tick(struct cluster *c, int server, uint64_t ms)
+{
+    run_clock(c, server);
+    sleep_ms(ms);
+    stop_clock(c, server);
+}
+
+bool next_request(struct cluster *c, int from, int to,
+                  struct flow_message *request)
+{
+    set_flow(c, from, to, FLOW_REQUESTS, FLOW_HOLD);
+    run_clock(c, from);
+    bool sent = wait_kept(c, from, to, FLOW_REQUESTS,
+                          HEARTBEAT_MS + REACTION_MS, request);
+    stop_clock(c, from);
+    return sent;
+}
+
+bool pass_request(struct cluster *c, int from, int to, enum flow_fate reply)
+{
+    struct flow_message request;
+    if (!next_request(c, from, to, &request)) {
+        return false;
+    }
+    set_flow(c, to, from, FLOW_REPLIES, reply);
+    release_message(c, request.number);
+    sleep_ms(REACTION_MS);
     return true;
-}
-
-void strict_agree(struct cluster *c, int leader, uint64_t value,
-                  unsigned servers)
-{
-    uint64_t index = strict_start(c, leader, value);
-    sim_ns end = sim_now() + agree_limit;
-    for (int i = 0; i < c->lab->count; i++) {
-        if (is_in(servers, i) && i != leader) {
-            slow_clock(c, i);
-        }
-    }
-    while (!all_applied(c, servers, index)) {
-        if (sim_now() >= end) {
-            not_applicable(c, "agree",
-                           "not all of the servers applied index %" PRIu64,
-                           index);
-        }
-        sleep_ms(poll_ms);
-    }
-    for (int i = 0; i < c->lab->count; i++) {
-        if (is_in(servers, i) && i != leader) {
-            stop_clock(c, i);
-        }
-    }
 }

@@ -12,37 +12,61 @@
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
 #include "tester/harness/flows.h"
+#include "tester/play/play.h"
 #include "tester/play/steer.h"
 
-/* Stop all clocks and take control of all messages: no server acts by itself.
- */
+/* Servers, and sets of them. */
+enum { A, B, C, D, E };
+#define BOTH(one, other) (SERVER(one) | SERVER(other))
+
+/* LAB_TEST() of part S. A step may take 30 s, and a sweep has hundreds. */
+#define STRICT_TEST(test, title, ...)                                          \
+    LAB_TEST(test, title, .part = "S", .exact = true, .time_limit_s = 36000,   \
+             __VA_ARGS__)
+
+/* play_begin(), and watch what the servers save (harness/durable.h). Not
+ * applicable on real threads. */
 void strict_begin(struct cluster *c);
 
-/* elect_server(); it waits up to 20 s. */
-#define elect(c, server, voters, first)                                        \
-    elect_server(HERE(c), (server), (voters), (first))
+/* Play a step of scenarios (scenario/steps.def):
+ *     TRY(c, ELECT, .server = A, .with = SERVER(B))
+ * returns whether the Raft took part; MUST() ends the test as not applicable if
+ * it did not. */
+#define TRY(c, what, ...)                                                      \
+    strict_step(HERE(c), false,                                                \
+                (struct scenario_step){.kind = DO_##what, __VA_ARGS__})
+#define MUST(c, what, ...)                                                     \
+    strict_step(HERE(c), true,                                                 \
+                (struct scenario_step){.kind = DO_##what, __VA_ARGS__})
+bool strict_step(struct cluster *c, bool needed, struct scenario_step step);
 
-/* The same; not applicable if it does not win. */
-#define must_elect(c, server, voters, first)                                   \
-    (elect(c, server, voters, first)                                           \
-         ? (void)0                                                             \
-         : not_applicable(c, "elect", "server %d was not elected", (server)))
+/* Restart those of a majority that are down, lose all kept messages, and demand
+ * that the majority agrees on a new command. */
+#define converge(c, servers) strict_converge(HERE(c), (servers))
+void strict_converge(struct cluster *c, unsigned servers);
 
-/* Submit a command to a leader and return its index; not applicable if the
- * server no longer leads. */
-#define start_at(c, leader, value) strict_start(HERE(c), (leader), (value))
-uint64_t strict_start(struct cluster *c, int leader, uint64_t value);
+/* Submit this many new commands to a leader, in no time, and return the value
+ * of the last one. Not applicable if the server does not lead. */
+#define append(c, leader, count) strict_append(HERE(c), (leader), (count))
+uint64_t strict_append(struct cluster *c, int leader, int count);
 
-/* Submit a command to a leader and wait up to 10 s until all servers of a set
- * have applied it; not applicable if they do not. Their clocks run slowly
- * meanwhile, and stop afterwards. */
-#define agree_by(c, leader, value, servers)                                    \
-    strict_agree(HERE(c), (leader), (value), (servers))
-void strict_agree(struct cluster *c, int leader, uint64_t value,
-                  unsigned servers);
+/* Run the clock of a server for this long. */
+void tick(struct cluster *c, int server, uint64_t ms);
+
+/* Hold the requests from one server to another, and find the first; the
+ * sender's clock runs until there is one. False: none came in the time between
+ * two heartbeats. */
+bool next_request(struct cluster *c, int from, int to,
+                  struct flow_message *request);
+
+/* The same; let it arrive, and wait for the reply to meet this fate. */
+bool pass_request(struct cluster *c, int from, int to, enum flow_fate reply);
 
 /* End the test: the script does not work with this Raft. */
 #define not_applicable(c, step, ...)                                           \
     end_not_applicable(HERE(c), (step), __VA_ARGS__)
+
+/* In this time a server has handled a message, and the reply has arrived. */
+enum { REACTION_MS = 10 };
 
 #endif

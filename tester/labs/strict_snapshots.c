@@ -1,38 +1,226 @@
-/* strict_snapshots.c - mistakes with snapshots, as scripts.
+/* strict_snapshots.c - snapshots, and requests from before them.
  * Layer: tester/labs. Paper: §7, Figure 13. */
 #include "tester/harness/lab.h"
-#include "tester/harness/oracle.h"
-#include "tester/harness/server_calls.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
 
-enum { A, B, C, ALL = SERVER(A) | SERVER(B) | SERVER(C) };
+#define SNAPSHOT_TEST(test, title)                                             \
+    STRICT_TEST(test, title, .servers = 3, .snapshots = true)
 
-static void snapshot_at(struct cluster *c, int server, uint64_t index)
+static void begin(struct cluster *c)
 {
-    struct bytes snapshot = oracle_make_snapshot(c->lab->oracle, server, index);
-    server_snapshot(&c->lab->servers[server], index, snapshot);
-    bytes_free(&snapshot);
+    strict_begin(c);
+    for (int i = A; i <= C; i++) {
+        set_snapshots(c, i, SNAPSHOTS_NEVER, 0);
+    }
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
 }
 
-/* C has applied four entries, but its replies are lost. So the leader, A, knows
- * nothing of that, trims its log, and sends C a snapshot of the first three. C
- * has made none: to compare the snapshot with its own is not enough. */
-LAB_TEST(TestStrictOldSnapshot,
-         "a server gets a snapshot that ends before what it has applied",
-         .part = "S", .servers = 3, .points = 0, .snapshots = true,
-         .exact = true)
+static void commit(struct cluster *c, int leader, int count, unsigned reach)
 {
-    enum { ENTRIES = 4 };
-    strict_begin(c);
-    must_elect(c, A, SERVER(B), DELIVERED);
-    set_flow(c, A, C, FLOW_REQUESTS, FLOW_PASS);
-    set_flow(c, C, A, FLOW_REPLIES, FLOW_DROP);
-    for (int i = 0; i < ENTRIES; i++) {
-        agree_by(c, A, random_value(c), ALL);
+    append(c, leader, count);
+    MUST(c, LEAD, .server = leader, .reach = reach);
+}
+
+/* A commits commands with B. Its requests reach C, too, and copies are kept. */
+static void record(struct cluster *c, int count, enum flow_fate replies)
+{
+    set_flow(c, A, C, FLOW_REQUESTS, FLOW_COPY);
+    set_flow(c, C, A, FLOW_REPLIES, replies);
+    commit(c, A, count, SERVER(B));
+}
+
+/* All copies arrive once more, from the oldest or the newest on. */
+static void replay(struct cluster *c, bool backwards)
+{
+    struct flow_message copy;
+    size_t count = 0;
+    while (flow_kept(c->lab->net, count, &copy)) {
+        count++;
     }
-    snapshot_at(c, A, ENTRIES - 1);
-    sleep_ms(1000);
-    set_flow(c, C, A, FLOW_REPLIES, FLOW_PASS);
-    agree_by(c, A, random_value(c), ALL);
+    for (size_t i = 0; i < count; i++) {
+        flow_kept(c->lab->net, backwards ? count - 1 - i : i, &copy);
+        deliver_message(c, copy.number);
+        sleep_ms(REACTION_MS);
+    }
+}
+
+/* The copies arrive when the majority for new entries depends on C; then also
+ * after its restart, which makes it forget what is committed; then in a later
+ * term. New entries follow each time, and show what has become of its log. */
+static void replay_at_all_times(struct cluster *c)
+{
+    for (int round = 0; round < 4; round++) {
+        commit(c, A, 2, SERVER(C));
+        if (round >= 2) {
+            MUST(c, RESTART, .server = C);
+        }
+        replay(c, round % 2 == 1);
+    }
+    commit(c, A, 2, SERVER(C));
+    MUST(c, ELECT, .server = C, .with = SERVER(B));
+    replay(c, false);
+    converge(c, BOTH(B, C));
+    converge(c, all_servers(c));
+}
+
+/* The first copy has previous index 0. */
+SNAPSHOT_TEST(TestStrictAppendBehindSnapshot,
+              "entries arrive again after the log was compacted over them")
+{
+    begin(c);
+    record(c, 1, FLOW_PASS);
+    record(c, 3, FLOW_PASS);
+    MUST(c, SNAPSHOT, .server = C);
+    replay(c, false);
+    replay_at_all_times(c);
+}
+
+SNAPSHOT_TEST(TestStrictSnapshotTwice,
+              "a snapshot arrives again after later entries")
+{
+    begin(c);
+    commit(c, A, 4, SERVER(B));
+    MUST(c, SNAPSHOT, .server = A);
+    record(c, 1, FLOW_PASS);
+    commit(c, A, 2, SERVER(C));
+    TRY(c, SNAPSHOT, .server = C);
+    replay_at_all_times(c);
+}
+
+/* C gets four entries, but its replies are held. So A knows nothing of that,
+ * trims its log, and may send C a snapshot of the first three. C has made none:
+ * to compare the snapshot with its own is not enough, and what follows it in
+ * the log has to stay (Figure 13, step 6). */
+SNAPSHOT_TEST(TestStrictOldSnapshot,
+              "a server gets a snapshot that ends before what it has applied")
+{
+    begin(c);
+    record(c, 4, FLOW_HOLD);
+    set_snapshots(c, A, 5, 2);
+    record(c, 1, FLOW_DROP);
+    set_snapshots(c, A, SNAPSHOTS_NEVER, 0);
+    discard_flow(c, C, A, FLOW_REPLIES);
+    record(c, 0, FLOW_PASS);
+    replay_at_all_times(c);
+}
+
+/* The first entries for C are held until A has discarded some and has sent its
+ * snapshot, which is held in turn: of the later requests it alone carries the
+ * first command. So the entries overtake it. */
+SNAPSHOT_TEST(TestStrictSnapshotOvertaken,
+              "a snapshot arrives after the entries that it covers, and more")
+{
+    struct flow_message kept;
+    size_t old = 0;
+    begin(c);
+    set_flow(c, A, C, FLOW_REQUESTS, FLOW_HOLD);
+    uint64_t first = append(c, A, 1);
+    commit(c, A, 1, SERVER(B));
+    MUST(c, SNAPSHOT, .server = A);
+    while (flow_kept(c->lab->net, old, &kept)) {
+        old++;
+    }
+    set_links(c, A, BOTH(B, C), FLOW_PASS);
+    set_flow(c, A, C, FLOW_REQUESTS, FLOW_HOLD);
+    for (int ms = 0; ms < 1000; ms += REACTION_MS) {
+        tick(c, A, REACTION_MS);
+        if (flow_kept(c->lab->net, old, &kept) &&
+            !carries_command(&kept, first)) {
+            release_message(c, kept.number);
+        }
+    }
+    for (; old > 0 && flow_kept(c->lab->net, 0, &kept); old--) {
+        release_message(c, kept.number);
+        sleep_ms(REACTION_MS);
+    }
+    settle(c);
+    replay_at_all_times(c);
+}
+
+/* The entries of A behind the snapshot are of a deposed leader. If they stay,
+ * the log of A ends in an old term, and A votes for a server that lacks
+ * committed entries, or leads with them. */
+SNAPSHOT_TEST(TestStrictSnapshotOverConflict,
+              "a snapshot replaces a longer log of an older term")
+{
+    begin(c);
+    append(c, A, 10);
+    MUST(c, ELECT, .server = B, .with = SERVER(C));
+    commit(c, B, 3, SERVER(C));
+    MUST(c, SNAPSHOT, .server = B);
+    MUST(c, LEAD, .server = B, .reach = SERVER(A));
+    MUST(c, RESTART, .server = A);
+    TRY(c, ELECT, .server = A, .with = SERVER(C));
+    converge(c, BOTH(A, C));
+    converge(c, all_servers(c));
+}
+
+/* The service of C is busy with the first entry, and the second one waits in
+ * apply_put(), while two snapshots and further entries arrive. Then the service
+ * makes a snapshot of its own, which is older than both. */
+SNAPSHOT_TEST(TestStrictSnapshotWhileApplying,
+              "snapshots arrive while the service is busy")
+{
+    enum { BUSY_MS = 6000 };
+    begin(c);
+    set_snapshots(c, C, 1, 0);
+    set_service(c, C, BUSY_MS);
+    commit(c, A, 3, BOTH(B, C));
+    set_service(c, C, 0);
+    for (int i = 0; i < 2; i++) {
+        commit(c, A, 3, SERVER(B));
+        MUST(c, SNAPSHOT, .server = A);
+        commit(c, A, 2, BOTH(B, C));
+    }
+    sleep_ms(BUSY_MS);
+    converge(c, all_servers(c));
+}
+
+/* C is in a later term when the snapshot arrives, and refuses it. A leads that
+ * term by then: the reply has its present term, and yet it means no success. */
+SNAPSHOT_TEST(
+    TestStrictSnapshotRefused,
+    "the refusal of an old snapshot reaches its sender in the new term")
+{
+    begin(c);
+    commit(c, A, 3, SERVER(B));
+    MUST(c, SNAPSHOT, .server = A);
+    MUST(c, LEAD, .server = A, .reach = SERVER(B), .hold = SERVER(C));
+    MUST(c, ELECT, .server = B, .with = SERVER(C), .silent = true);
+    MUST(c, ELECT, .server = A, .with = SERVER(C), .silent = true);
+    MUST(c, RELEASE, .from = A, .to = C);
+    converge(c, BOTH(A, C));
+}
+
+/* C gets a snapshot and then entries that only A has, and makes snapshots of
+ * its own. Return whether it has crashed meanwhile. */
+static bool crashes_catching_up(struct cluster *c, enum sim_stop_point point,
+                                uint64_t nth)
+{
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    commit(c, A, 2, SERVER(B));
+    MUST(c, SNAPSHOT, .server = A);
+    crash_at(c, C, point, nth);
+    commit(c, A, 2, SERVER(C));
+    bool crashed = !is_running(c, C);
+    converge(c, BOTH(B, C));
+    converge(c, all_servers(c));
+    return crashed;
+}
+
+SNAPSHOT_TEST(TestStrictCrashAtEachSave,
+              "a server crashes at each save and reply while it catches up")
+{
+    enum { POINTS_MOST = 5 };
+    static const enum sim_stop_point points[] = {
+        SIM_BEFORE_SAVE, SIM_AFTER_SAVE, SIM_AFTER_REPLY};
+    begin(c);
+    set_snapshots(c, C, 2, 0);
+    for (size_t i = 0; i < sizeof(points) / sizeof(points[0]); i++) {
+        uint64_t nth = 1;
+        while (nth <= POINTS_MOST && crashes_catching_up(c, points[i], nth)) {
+            nth++;
+        }
+    }
 }

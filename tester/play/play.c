@@ -54,10 +54,10 @@ uint64_t play_value(const struct cluster *c, const char *command)
     return random_key_text(random_key_text(c->lab->seed, "command"), command);
 }
 
-/* Cut all links and stop all clocks until nothing moves. The states are asked
+/* The states are asked
  * for because a Raft need not report them (docs/raft-contract.md): the oracle
  * sees two leaders only then. */
-static void settle(struct cluster *c)
+void settle(struct cluster *c)
 {
     for (int i = 0; i < c->lab->count; i++) {
         stop_clock(c, i);

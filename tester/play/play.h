@@ -29,6 +29,10 @@ enum play_result { PLAYED, NOT_APPLICABLE };
  * simulated threads only. */
 void play_begin(struct cluster *c);
 
+/* Cut all links and stop all clocks until nothing moves, as each step does at
+ * its end. */
+void settle(struct cluster *c);
+
 /* Play one step. NOT_APPLICABLE: this Raft does not take part, and `why` says
  * so in a sentence; the state is then what the attempt has left. Waits up to 30
  * s of virtual time. */

@@ -73,7 +73,7 @@ struct election {
     struct cluster *c;
     int server;
     unsigned voters;
-    size_t before; /* so many messages were kept already: they stay so */
+    size_t before; /* this many messages were kept already: they stay so */
     /* Once the voters' clocks run: the former fates of their requests. */
     bool awake;
     enum flow_fate requests[32][32];
@@ -275,6 +275,48 @@ static bool all_kept(const struct election *e, unsigned servers, bool answers)
     return true;
 }
 
+/* A server that has asked for this long and is still in its term needs
+ * pre-votes (docs/raft-contract.md, R5). */
+static const sim_ns pre_vote_after = 2200 * SIM_MS;
+
+/* Let the server ask all that can grant a pre-vote, until its term rises. That
+ * changes nothing at them. What it asks in the new term is held. */
+static void grant_pre_votes(const struct election *e, uint64_t term, sim_ns end)
+{
+    struct cluster *c = e->c;
+    struct election pre = {.c = c, .server = e->server, .before = e->before};
+    for (int i = 0; i < c->lab->count; i++) {
+        struct raft_state state = state_of(c, i);
+        if (i != e->server && !state.is_leader && state.term <= term) {
+            pre.voters |= SERVER(i);
+        }
+    }
+    set_voters(e, FLOW_HOLD, FLOW_DROP, FLOW_DROP);
+    set_voters(&pre, FLOW_HOLD, FLOW_DROP, FLOW_PASS);
+    wake_voters(&pre);
+    while (sim_now() < end && state_of(c, e->server).term == term) {
+        for (int i = 0; i < c->lab->count; i++) {
+            empty_flow(e, e->server, i, is_in(pre.voters, i));
+        }
+        sleep_ms(poll_ms);
+    }
+    stop_voters(&pre);
+    sleep_ms(reaction_ms);
+}
+
+/* The candidate's requests reach the voters, are held for the servers in
+ * `later`, and are lost for the rest. */
+static void route_requests(const struct election *e, unsigned later)
+{
+    for (int i = 0; i < e->c->lab->count; i++) {
+        if (is_in(later, i)) {
+            set_flow(e->c, e->server, i, FLOW_REQUESTS, FLOW_HOLD);
+        } else {
+            empty_flow(e, e->server, i, is_in(e->voters, i));
+        }
+    }
+}
+
 /* An answer that arrives while the term is still the old one is to a pre-vote
  * (thesis §9.6): without it the term never rises. What belongs to terms that
  * are new but too low is lost, or it would elect the server. */
@@ -283,21 +325,24 @@ bool stand_for_election(struct cluster *c, int server, unsigned voters,
 {
     struct election e = {.c = c, .server = server, .voters = voters};
     sim_ns end = sim_now() + elect_limit;
+    sim_ns stuck = sim_now() + pre_vote_after;
     uint64_t old = state_of(c, server).term;
     uint64_t highest = highest_term(c);
     uint64_t wanted = highest > old ? highest : old + 1;
     uint64_t term = old;
     begin(&e);
-    for (int i = 0; i < c->lab->count; i++) {
-        if (is_in(later, i)) {
-            set_flow(c, server, i, FLOW_REQUESTS, FLOW_HOLD);
-        }
-    }
+    route_requests(&e, later);
     while (sim_now() < end && (term < wanted || !all_kept(&e, voters, true) ||
                                !all_kept(&e, later, false))) {
         for (int i = 0; term < wanted && i < c->lab->count; i++) {
             empty_flow(&e, i, server, term == old);
             empty_flow(&e, server, i, false);
+        }
+        if (term == old && sim_now() >= stuck) {
+            grant_pre_votes(&e, term, end);
+            set_links(c, server, all_servers(c), FLOW_DROP);
+            set_voters(&e, FLOW_PASS, FLOW_DROP, FLOW_HOLD);
+            route_requests(&e, later);
         }
         sleep_ms(poll_ms);
         term = state_of(c, server).term;

@@ -121,6 +121,9 @@ void verdict_take(struct verdict *own, const struct verdict *shared)
     check_count(&own->stats.idle_rpcs);
     check_count(&own->stats.idle_bytes);
     check_count(&own->stats.steps_back);
+    check_count(&own->stats.branches);
+    CLEAN_LINE(own->branch);
+    own->branch[strspn(own->branch, "0123456789.")] = '\0';
     check_steps(&own->steps);
     check_run(&own->run);
 }

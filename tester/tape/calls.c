@@ -14,15 +14,7 @@
 #include "tester/harness/lab.h"
 #include "tester/harness/partition.h"
 #include "tester/harness/server_calls.h"
-
-/* What a function gets. */
-struct making {
-    struct cluster *c;
-    struct call_state *state;
-    int server;
-    const int64_t *args;
-    struct bytes key, value;
-};
+#include "tester/tape/faults.h"
 
 /* Servers as a set of bits. */
 static const bool *side_of(int64_t set, bool side[CALL_SERVERS])
@@ -149,104 +141,6 @@ static void do_partition(const struct making *m)
     cluster_partition(m->c, side_of(m->args[0], side));
 }
 
-static void do_set_reliable(const struct making *m)
-{
-    set_reliable(m->c, m->args[0] != 0);
-}
-
-static void do_set_long_reordering(const struct making *m)
-{
-    set_long_reordering(m->c, m->args[0] != 0);
-}
-
-static void do_set_long_stalls(const struct making *m)
-{
-    set_long_stalls(m->c, m->args[0] != 0);
-}
-
-static void do_set_latency(const struct making *m)
-{
-    set_latency(m->c, (sim_ns)m->args[0], (sim_ns)m->args[1]);
-}
-
-static void do_set_clock(const struct making *m)
-{
-    set_clock(m->c, m->server, (uint32_t)m->args[0], (uint32_t)m->args[1]);
-}
-
-static void do_step_clock(const struct making *m)
-{
-    step_clock(m->c, m->server, m->args[0]);
-}
-
-static void do_pause(const struct making *m)
-{
-    pause_server(m->c, m->server);
-}
-
-static void do_resume(const struct making *m)
-{
-    resume_server(m->c, m->server);
-}
-
-static void do_share_random(const struct making *m)
-{
-    share_random(m->c, m->server, (int)m->args[0]);
-}
-
-static void do_crash_at(const struct making *m)
-{
-    crash_at(m->c, m->server, (enum sim_stop_point)m->args[0],
-             (uint64_t)m->args[1]);
-}
-
-/* ---- Messages -------------------------------------------------------------*/
-
-static void do_control_flows(const struct making *m)
-{
-    if (!m->c->lab->flows) {
-        control_flows(m->c);
-    }
-}
-
-static void do_set_flow(const struct making *m)
-{
-    if (m->c->lab->flows) {
-        set_flow(m->c, m->server, (int)m->args[0], (enum flow_kind)m->args[1],
-                 (enum flow_fate)m->args[2]);
-    }
-}
-
-static void do_lose_message(const struct making *m)
-{
-    if (m->c->lab->flows) {
-        lose_message(m->c, m->server, (int)m->args[0],
-                     (enum flow_kind)m->args[1], (sim_ns)m->args[2],
-                     (sim_ns)m->args[3]);
-    }
-}
-
-static void do_release(const struct making *m)
-{
-    if (m->c->lab->flows) {
-        release_message(m->c, (uint64_t)m->args[0]);
-    }
-}
-
-static void do_deliver(const struct making *m)
-{
-    if (m->c->lab->flows) {
-        deliver_message(m->c, (uint64_t)m->args[0]);
-    }
-}
-
-static void do_discard(const struct making *m)
-{
-    if (m->c->lab->flows) {
-        discard_message(m->c, (uint64_t)m->args[0]);
-    }
-}
-
 /* ---- Calls of a Raft or a state machine -----------------------------------*/
 
 static void do_start_command(const struct making *m)
@@ -371,6 +265,8 @@ static void do_clerk_append(const struct making *m)
 #define NUMBERS                                                                \
     0, 100000 /* of threads and clients: more than a run can have              \
                */
+#define DELAYS 0, 4 * SIM_SECOND
+#define SHARES 0, 1000
 #define RATES  1, 1000000
 #define CLOCKS -1000000000, 1000000000 /* milliseconds: 11 days */
 
@@ -412,6 +308,26 @@ static const struct call_kind {
      true,
      do_crash_at,
      {{"point", 0, SIM_STOP_POINTS - 1}, {"nth", ANY}}},
+    {"set_service", true, do_set_service, {{"ms", 0, 10000}}},
+    {"set_disk", true, do_set_disk, {{"ms", 0, 10000}}},
+    {"set_snapshots",
+     true,
+     do_set_snapshots,
+     {{"every", 1, INT64_MAX}, {"lag", ANY}}},
+    {"watch_saves", false, do_watch_saves, {{NULL, ANY}}},
+    {"branch", false, do_branch, {{"sleep", ANY}}},
+    {"set_slow",
+     true,
+     do_set_slow,
+     {{"kind", 0, FLOW_HEAVY_TAIL}, {"least_ns", DELAYS}, {"most_ns", DELAYS}}},
+    {"set_capacity",
+     true,
+     do_set_capacity,
+     {{"to", SERVERS}, {"bytes_per_s", ANY}}},
+    {"set_late",
+     false,
+     do_set_late,
+     {{"requests", SHARES}, {"replies", SHARES}, {"copies", SHARES}}},
     {"control_flows", false, do_control_flows, {{NULL, ANY}}},
     {"set_flow",
      true,

@@ -523,7 +523,7 @@ run "$lab" test TestInitialElection2A TestBasicAgree2B --seeds 5 -j 2 \
 fact "many seeds" $?
 
 echo old >"$scratch/grade.json"
-run "$lab" grade 2 --seeds 1 --report "$scratch/grade.json"
+run "$lab" grade 2 --points classic --seeds 1 --report "$scratch/grade.json"
 [ $status = 0 ] &&
     [ "$(last_line)" = "28 passed, 0 failed" ] &&
     grep -qE "^total +([0-9]+) of +\1 points" "$out" &&

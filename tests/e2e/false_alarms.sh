@@ -15,13 +15,14 @@ variants=("${variants[@]#tests/}")
 rafts=(compact raft raftcore traft "${variants[@]%.patch}")
 kinds=(random pct storms services) # a round of each; two are policies
 seeds=10 storms=2
+contract=('TestContract[!L]*' TestOrderlyEnd) # but for the long log
 export NO_COLOR=1
 
 # block <raft> <kind> <first seed>: says what failed, or how many runs passed.
 block() {
-    local what=(2 rsm strict --seeds "$seeds" --policy "$2") said
+    local what=(2 rsm strict swarm "${contract[@]}" --seeds "$seeds" --policy "$2") said
     case $2 in
-    services) what=(3 --seeds 1) ;; # takes as long as all others
+    services) what=(3 TestContractLongLog --seeds 1) ;; # takes as long as all others
     storms)
         RAFT=$1.so SEED=$3 CRASHES=$((storms * 500)) TEST_CPU_S=0 \
             build/plain/test/tester tester_crashes >"$state.said" 2>&1 &&

@@ -1,67 +1,36 @@
 #!/usr/bin/env bash
-# The suite is tested too: each wrong variant of the reference (a patch in
-# tests/mutants/raft, built by make) must fail it. Prints which test killed it, at
-# which seed, by which verdict. Those that only a directed test finds are run
-# with these, and die at the first seed, by the right rule. Last line: "N
-# passed, N failed".
+# The suite is tested, too: each planted bug of the table "Raft" in
+# tests/mutants/README.md fails the test of its row at every seed, by the rule of
+# its row. All other patches still apply. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-seeds=20
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
-# Variants for the directed tests, by number, and the rule that they break.
-declare -A rules=([06]='state machine safety' [07]='election safety'
-    [13]='no leader without a majority' [15]='an election after a silence'
-    [16]='apply order')
-export NO_COLOR=1
+. tests/support/facts.sh
+read -ra flags < <("$lab" flags)
 
-# killers: the tests of the report that failed most, with verdict and rule (its
-# keys are sorted: name, rule, verdict).
-killers() {
-    grep -oE '"(name|rule|verdict)": *"[^"]*"' "$scratch/report.json" |
-        awk -F '"' '
-            $2 == "name" { name = $4 }
-            $2 == "rule" { rule = ": " $4 }
-            $2 == "verdict" {
-                if ($4 !~ /^(pass|not .*)$/) {
-                    print name " (" $4 rule ")"
-                }
-                rule = ""
-            }' | sort | uniq -c | sort -k1,1nr -k2 | head -3 |
-        sed 's/^ *\([0-9]*\) \(.*\)/\2 x\1/' | paste -sd ';' | sed 's/;/; /g'
-}
-
-for patch in tests/mutants/*/*.patch; do
-    name=$(basename "$patch" .patch)
-    if ! grep -q "^| $name |" tests/mutants/README.md; then
-        failed=$((failed + 1))
-        echo "$name: has no row in tests/mutants/README.md"
+while IFS='|' read -r name test rule; do
+    so=build/plain/mutants/$name.so
+    if [[ $name != raft/* ]]; then # make builds only those
+        so=$scratch/${name##*/}.so
+        tools/mutant_build.sh "tests/mutants/$name.patch" "$so" cc "${flags[@]}"
     fi
+    shows 1 "^  $rule: " test "$test" --seeds 3 --impl "$so"
+    has '^0 passed, 3 failed'
+done < <(sed -n '/^## Raft/,/^## Cat/p' tests/mutants/README.md |
+    awk -F ' *[|] *' '$2 ~ /\// { print $2 "|" $3 "|" $4 }')
+
+for patch in tests/mutants/{blind,catalogue}/*.patch; do
+    cp --parents -r raft kvraft tests/plugins/compact "$scratch"
+    base=$(sed -n 's/^Base: //p' "$patch")
+    cat ${base:+"tests/mutants/$base.patch"} "$patch" |
+        patch -s -f -d "$scratch" -p1 >"$out" 2>&1
+    fact "$patch applies" $?
 done
 
-for patch in tests/mutants/raft/*.patch; do
-    name=$(basename "$patch" .patch)
-    rule=${rules[${name%%-*}]-}
-    parts=(2A 2B 2C 2D) counts=(2 "$seeds")
-    [ -z "$rule" ] || { parts=(strict) && counts=(1); }
-    for count in "${counts[@]}"; do
-        ./raftlab test "${parts[@]}" --impl "build/plain/mutants/raft/$name.so" \
-            --seeds "$count" --json "$scratch/report.json" \
-            >"$scratch/said" 2>&1
-        status=$?
-        [ "$status" = 0 ] || break
-    done
-    if [ "$status" = 1 ] && by=$(killers) && [ -n "$by" ] &&
-        [[ $by != *'(internal'* && $by == *"$rule"* ]]; then
-        passed=$((passed + 1))
-        echo "$name: $(tail -n 1 "$scratch/said"): $by"
-    else
-        failed=$((failed + 1))
-        echo "$name: exit status $status after $count seeds, not caught"
-        [ "$status" = 0 ] || tail -n 20 "$scratch/said"
-    fi
-done
-
-echo "$passed passed, $failed failed"
-[ $failed = 0 ] && [ $passed != 0 ]
+shows 0 '^swarm: TestSwarm.* --seed 1: no commit without a majority' \
+    mutants --patch tests/mutants/raft/03-commits-one-replica-short.patch --seeds 1
+sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
+shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
+shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"
+shows 2 'must change one of raft/' mutants --patch Makefile
+shows 2 'needs --patch FILE' mutants
+facts_end

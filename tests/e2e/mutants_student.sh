@@ -45,15 +45,8 @@ matches() {
 
 # wrong <verdict> <first line>: prints what differs from the table.
 wrong() {
-    case $2 in
-    'not found yet: '*)
-        [ "$verdict${lines[*]}" = pass ] || echo "is found now: say by what"
-        ;;
-    *)
-        matches "$1" "$2" || echo "wanted $1: $2"
-        [ ${#lines[@]} -le $lines_max ] || echo "${#lines[@]} lines are too many"
-        ;;
-    esac
+    matches "$1" "$2" || echo "wanted $1: $2"
+    [ ${#lines[@]} -le $lines_max ] || echo "${#lines[@]} lines are too many"
 }
 
 declare -A quiet=()

@@ -5,38 +5,30 @@
 # may execute commands out of order. Which directed tests cannot be played with which
 # Raft is known, too. Last line: "N passed, N failed". Usage:
 # tests/e2e/right_rafts.sh [SEEDS [FIRST [PART...]]], with one seed from 1 and all
-# parts but 3, which takes minutes.
+# parts but 3 and the long log, which take minutes.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 seeds=${1:-1} first=${2:-1}
 parts=("${@:3}")
-[ ${#parts[@]} != 0 ] || parts=(2 rsm strict)
+[ ${#parts[@]} != 0 ] || parts=(2 rsm strict swarm 'TestContract[!L]*' TestOrderlyEnd)
 scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT
 passed=0 failed=0
 export NO_COLOR=1
-# By its first, empty entry a new leader changes what these arrange; a server that
-# nobody votes for stays in its term (pre-vote); and a follower gets nothing new
-# before it has answered.
-declare -A refuses=([raftcore]='TestStrictOldSnapshot
-TestStrictRefusedVote
-TestStrictFigure8
-TestStrictFigure8Small
-TestStrictStaleVoteReply
-TestStrictVoteInKnownTerm'
-    [traft]='TestStrictOldSnapshot
-TestStrictRefusedVote
-TestStrictFigure8
-TestStrictFigure8Small
-TestStrictVoteInKnownTerm'
-    [mutants/right/check-quorum]='TestStrictFigure8'
-    [mutants/right/hidden-no-op]='TestStrictOldSnapshot
-TestStrictFigure8
-TestStrictFigure8Small'
-    [mutants/right/pre-vote]='TestStrictVoteNotDurable
-TestStrictRefusedVote
-TestStrictStaleVoteReply
-TestStrictVoteInKnownTerm')
+# By its first, empty entry a new leader commits what Figure 8 needs uncommitted;
+# with check-quorum it steps down too early for it; and two candidates of traft
+# never have the same term.
+figure_8=$'TestStrictFigure8\nTestStrictFigure8Small'
+declare -A refuses=([raftcore]=$figure_8
+    [traft]="TestStrictRefusedVote
+TestStrictVoteNotDurable
+TestStrictTwoVotes
+TestStrictVoteAfterAppend
+TestStrictVoteAfterSnapshot
+$figure_8"
+    [mutants/right/check-quorum]=TestStrictFigure8
+    [mutants/right/hidden-no-op]=$figure_8
+    [mutants/right/no-op-and-size-limit]=$figure_8)
 
 # passes <plug-in> <policy> <part...>
 passes() {

@@ -147,8 +147,9 @@ END_TEST
 /* The leader waits for held replies; a follower is paused. */
 static void leaves_all_stopped(struct cluster *c)
 {
-    strict_begin(c);
-    must_elect(c, 0, SERVER(1) | SERVER(2), DELIVERED);
+    take_control(c);
+    REQUIRE(c, elect_server(c, 0, SERVER(1) | SERVER(2), DELIVERED), "t",
+            "not elected");
     set_links(c, 0, ALL, FLOW_HOLD);
     submit(c, 0, 1);
     sleep_ms(500);
@@ -224,9 +225,10 @@ END_TEST
 /* Make server 0 leader and stop its clock, so that it is idle. */
 static void lead_and_rest(struct cluster *c)
 {
-    strict_begin(c);
-    must_elect(c, 0, SERVER(1) | SERVER(2), DELIVERED);
-    agree_by(c, 0, 1, ALL);
+    take_control(c);
+    REQUIRE(c, elect_server(c, 0, SERVER(1) | SERVER(2), DELIVERED), "t",
+            "not elected");
+    agree(c, 1, ALL_SERVERS, NO_RETRY);
     sleep_ms(500);
     stop_clock(c, 0);
     sleep_ms(500);
@@ -248,7 +250,8 @@ static void crashes_at_a_save(struct cluster *c)
     REQUIRE(c, saved_bytes(c, 0) == before, "t", "it has saved");
 
     restart(c, 0);
-    must_elect(c, 0, SERVER(1) | SERVER(2), DELIVERED);
+    REQUIRE(c, elect_server(c, 0, SERVER(1) | SERVER(2), DELIVERED), "t",
+            "not elected");
     sleep_ms(500);
     stop_clock(c, 0);
     before = saved_bytes(c, 0);
@@ -317,7 +320,7 @@ static void refuses_a_command(struct cluster *c)
     submit(c, 0, 2);
     REQUIRE(c, wait_kept(c, 0, 1, FLOW_REQUESTS, 1000, &message), "t", "kept");
     REQUIRE(c, carries_command(&message, 2), "t", "another one");
-    must_elect(c, 2, SERVER(1), DELIVERED);
+    REQUIRE(c, elect_server(c, 2, SERVER(1), DELIVERED), "t", "not elected");
     sleep_ms(500);
     stop_clock(c, 2);
     uint64_t replies = points_passed(c, 1, SIM_AFTER_REPLY);
@@ -347,7 +350,8 @@ static void crashes_at_a_send(struct cluster *c)
     REQUIRE(c, labrpc_total_count(c->lab->net) == calls, "t", "it has sent");
 
     restart(c, 0);
-    must_elect(c, 0, SERVER(1) | SERVER(2), DELIVERED);
+    REQUIRE(c, elect_server(c, 0, SERVER(1) | SERVER(2), DELIVERED), "t",
+            "not elected");
     sleep_ms(500);
     stop_clock(c, 0);
     crash_at(c, 0, SIM_AFTER_SEND, 1);

@@ -60,15 +60,12 @@ START_TEST(there_are_59_lab_tests_in_order_28_of_raft_worth_100_points)
     ck_assert_uint_gt(count, LAB_TESTS);
     for (size_t i = 0; i < count; i++) {
         ck_assert_int_eq(lab_test_is_graded(tests[i]), i < LAB_TESTS);
-        bool strict = strcmp(tests[i]->part, "S") == 0;
-        bool unordered = strcmp(tests[i]->part, "U") == 0;
-        ck_assert_int_eq(strict || unordered, i >= LAB_TESTS);
-        ck_assert_int_eq(tests[i]->service == 0, i < RAFT_TESTS || strict);
         ck_assert_ptr_eq(lab_test_find(tests[i]->name), tests[i]);
-        if (i > 0) {
+        if (i > 0 && i != LAB_TESTS) {
             ck_assert_int_ge(strcmp(tests[i]->part, tests[i - 1]->part), 0);
         }
         if (i < LAB_TESTS) {
+            ck_assert_int_eq(tests[i]->service == 0, i < RAFT_TESTS);
             size_t size = strlen(tests[i]->name) - strlen(tests[i]->part);
             ck_assert_str_eq(tests[i]->name + size, tests[i]->part);
         }

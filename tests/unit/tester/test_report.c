@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "tester/cli/logview.h"
+#include "tester/cli/points.h"
 #include "tester/cli/progress.h"
 #include "tester/cli/report.h"
 
@@ -75,8 +76,8 @@ START_TEST(points_are_earned_only_if_all_seeds_passed)
     ck_assert_uint_eq(results.passed, 4);
     ck_assert_uint_eq(results.failed, 2);
     ck_assert(result_is_complete(&results.tests[0]));
-    ck_assert_int_eq(result_points(&results, &results.tests[0]), 5);
-    ck_assert_int_eq(result_points(&results, &results.tests[1]), 0);
+    ck_assert_int_eq(score_of(&results, &results.tests[0]).earned, 5);
+    ck_assert_int_eq(score_of(&results, &results.tests[1]).earned, 0);
     results_release(&results);
 }
 END_TEST
@@ -96,7 +97,7 @@ START_TEST(what_is_not_applicable_has_a_count_of_its_own)
     ck_assert_ptr_null(result->detailed);
     ck_assert_ptr_null(result->outcomes[0].failure);
     ck_assert_str_eq(result->outcomes[1].failure->what, "nobody was elected");
-    ck_assert_int_eq(result_points(&results, result), 0);
+    ck_assert_int_eq(score_of(&results, result).earned, 0);
     results_release(&results);
 }
 END_TEST
@@ -137,7 +138,7 @@ START_TEST(giving_up_does_not_depend_on_which_run_was_faster)
     ck_assert_uint_eq(results.failed, 3);
     ck_assert_uint_eq(results.not_judged, 1);
     ck_assert_uint_eq(results.not_run, 1);
-    ck_assert_int_eq(result_points(&results, &results.tests[1]), 0);
+    ck_assert_int_eq(score_of(&results, &results.tests[1]).earned, 0);
     results_give_up(&results, results.tests, 1, 1);
     ck_assert_uint_eq(results.tests[0].planned, 2);
     results_release(&results);
@@ -161,7 +162,7 @@ START_TEST(what_was_not_judged_is_planned_again_once)
     add(0, 1, VERDICT_NOT_JUDGED, "second");
     results_give_up(&results, result, 1, 1);
     ck_assert(!result_needs_repeat(result));
-    ck_assert_int_eq(result_points(&results, result), 0);
+    ck_assert_int_eq(score_of(&results, result).earned, 0);
     ck_assert_uint_eq(results.not_run, 1);
     results_release(&results);
 }

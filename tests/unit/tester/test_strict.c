@@ -9,25 +9,26 @@
 
 static void elects_without_voters(struct cluster *c)
 {
-    strict_begin(c);
-    REQUIRE(c, !elect(c, 0, 0, DELIVERED), "t", "elected by nobody");
-    REQUIRE(c, elect(c, 1, SERVER(2), LOST), "t", "not elected by 2");
+    take_control(c);
+    REQUIRE(c, !elect_server(c, 0, 0, DELIVERED), "t", "elected by nobody");
+    REQUIRE(c, elect_server(c, 1, SERVER(2), LOST), "t", "not elected by 2");
     REQUIRE(c, state_of(c, 1).is_leader, "t", "does not lead");
     sleep_ms(5000);
     REQUIRE(c, state_of(c, 2).term == state_of(c, 1).term, "t", "terms");
-    must_elect(c, 0, SERVER(2), DELIVERED);
-    agree_by(c, 0, 5, SERVER(0) | SERVER(2));
+    REQUIRE(c, elect_server(c, 0, SERVER(2), DELIVERED), "t", "not elected");
+    wait_commit(c, submit(c, 0, 5).index, 2, ANY_TERM, NULL);
     REQUIRE(c, state_of(c, 0).term > state_of(c, 1).term, "t", "older term");
 
     /* In the second half of this election the voter's clock runs, but its
      * requests are dropped; afterwards they are not. */
-    REQUIRE(c, !elect(c, 1, SERVER(2), DELIVERED), "t", "lacks an entry");
+    REQUIRE(c, !elect_server(c, 1, SERVER(2), DELIVERED), "t",
+            "lacks an entry");
     REQUIRE(c, flow_get(c->lab->net, 2, 0, FLOW_REQUESTS) == FLOW_PASS, "t",
             "the voter is still cut off");
     uint64_t term = state_of(c, 2).term;
     sleep_ms(20000);
     REQUIRE(c, state_of(c, 2).term == term, "t", "the voter's clock runs");
-    must_elect(c, 1, SERVER(0), DELIVERED);
+    MUST(c, ELECT, .server = 1, .with = SERVER(0));
 }
 
 /* Server 1 lacks the entry that servers 0 and 2 have committed, so it cannot
@@ -46,13 +47,13 @@ END_TEST
 static void elects_over_a_held_vote(struct cluster *c)
 {
     struct flow_message vote, kept;
-    strict_begin(c);
+    take_control(c);
     set_flow(c, 1, 0, FLOW_REPLIES, FLOW_HOLD);
     run_clock(c, 0);
     REQUIRE(c, wait_kept(c, 1, 0, FLOW_REPLIES, 5000, &vote), "t", "no vote");
-    must_elect(c, 1, SERVER(2), DELIVERED);
+    REQUIRE(c, elect_server(c, 1, SERVER(2), DELIVERED), "t", "not elected");
     REQUIRE(c, first_kept(c, 1, 0, FLOW_REPLIES, &kept), "t", "released");
-    must_elect(c, 0, SERVER(1), LOST);
+    REQUIRE(c, elect_server(c, 0, SERVER(1), LOST), "t", "not elected");
     REQUIRE(c, first_kept(c, 1, 0, FLOW_REPLIES, &kept), "t", "counted");
     REQUIRE(c, kept.number == vote.number, "t", "another message");
 }

@@ -1,0 +1,32 @@
+/* cmd_mutants.c - raftlab mutants: which tests catch the bug of a patch?
+ * Layer: tester/cli. tools/mutant.sh does the work, as for `make mutants`. */
+#include "tester/cli/cmd.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/cli/program_path.h"
+
+int cmd_mutants(const struct options *options)
+{
+    char script[4096], seed[24], seeds[24];
+    if (!options->patch || options->name_count > 0) {
+        complain("mutants needs --patch FILE; 'make mutants' runs all patches "
+                 "of this project");
+        return STATUS_USAGE;
+    }
+    char *root = program_root();
+    snprintf(script, sizeof(script), "%s/tools/mutant.sh", root);
+    free(root);
+    snprintf(seed, sizeof(seed), "%" PRIu64, options->seed);
+    snprintf(seeds, sizeof(seeds), "%" PRIu64, options->seeds);
+    execl(script, script, "show", options->patch, seed, seeds, (char *)NULL);
+    complain("cannot run %s: %s; this command needs the sources of raftlab, so "
+             "run the program that was built there",
+             script, strerror(errno));
+    return STATUS_USAGE;
+}

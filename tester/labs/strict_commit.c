@@ -1,0 +1,153 @@
+/* strict_commit.c - entries that seem to be committed, and are not.
+ * Layer: tester/labs. Paper: §5.3, §5.4.2, Figure 8. */
+#include "tester/labs/registry.h"
+#include "tester/labs/strict.h"
+
+enum { REQUESTS_MOST = 40 }; /* to bring one follower up to date */
+
+/* Let requests of a leader reach a follower, one by one, until it has stored a
+ * watched command, and no more. The last reply stays held. */
+static void replicate(struct cluster *c, int leader, int follower,
+                      uint64_t value)
+{
+    for (int i = 0;
+         i < REQUESTS_MOST && pass_request(c, leader, follower, FLOW_HOLD);
+         i++) {
+        if (has_stored(c, follower, value)) {
+            return;
+        }
+        release_flow(c, follower, leader, FLOW_REPLIES);
+        sleep_ms(REACTION_MS);
+    }
+    not_applicable(c, "replicate",
+                   "server %d has not stored the command of server %d",
+                   follower, leader);
+}
+
+/* Lose all further requests of the leader; its replies from the follower
+ * arrive, or stay held. */
+static void stop_requests(struct cluster *c, int leader, int follower,
+                          bool replies_arrive)
+{
+    settle(c);
+    discard_flow(c, leader, follower, FLOW_REQUESTS);
+    if (replies_arrive) {
+        release_flow(c, follower, leader, FLOW_REPLIES);
+        settle(c);
+    }
+}
+
+/* ---- Figure 8 -----------------------------------------------------------*/
+
+/* Steps a to c of the figure, A to E for S1 to S5. If A begins its term with
+ * an empty entry, C gets that only if it travels with x; so x is long. */
+static void figure_8_c(struct cluster *c)
+{
+    enum { X_BYTES = 1 << 16 };
+    struct raft_start start;
+    uint64_t x = random_value(c);
+    strict_begin(c);
+    watch_command(c, x);
+    MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
+    struct bytes packed = command_pack((struct command){x, X_BYTES});
+    cluster_offer(c, A, packed, &start);
+    bytes_free(&packed);
+    replicate(c, A, B, x);
+    stop_requests(c, A, B, true);
+    tick(c, A, 100); /* it may save after it has sent (thesis §10.2.1) */
+    MUST(c, RESTART, .server = A);
+    MUST(c, ELECT, .server = E, .with = BOTH(C, D), .silent = true);
+    MUST(c, SUBMIT, .server = E, .command = "y");
+    MUST(c, RESTART, .server = E);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C), .silent = true);
+    set_links(c, A, SERVER(B), FLOW_PASS);
+    replicate(c, A, C, x);
+    stop_requests(c, A, C, true);
+}
+
+/* Where x has been committed, E rightly loses. */
+STRICT_TEST(TestStrictFigure8EmptyEntry,
+            "Figure 8 d, also for leaders that begin with an empty entry",
+            .servers = 5)
+{
+    figure_8_c(c);
+    TRY(c, LEAD, .server = A, .reach = SERVER(B));
+    MUST(c, CRASH, .server = A);
+    TRY(c, ELECT, .server = E, .with = BOTH(C, D));
+    converge(c, BOTH(C, D) | SERVER(E));
+}
+
+STRICT_TEST(
+    TestStrictFigure8Committed,
+    "Figure 8 e: an entry of the leader's term protects those before it",
+    .servers = 5)
+{
+    figure_8_c(c);
+    MUST(c, SUBMIT, .server = A, .command = "w", .reach = BOTH(B, C));
+    MUST(c, CRASH, .server = A);
+    TRY(c, ELECT, .server = E, .with = BOTH(C, D) | SERVER(B));
+    converge(c, all_servers(c));
+}
+
+/* ---- A leader for the second time ---------------------------------------*/
+
+/* B stores entries of A. Another leader replaces them at A, which then leads
+ * again and has new entries at their indexes. Only D gets these: if A counts B
+ * for what it said in the first term, they seem to be on a majority. */
+static void lead_twice(struct cluster *c, bool reply_is_late)
+{
+    enum { ENTRIES = 5 }; /* more than the empty entries of new leaders */
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
+    uint64_t last = append(c, A, ENTRIES);
+    watch_command(c, last);
+    replicate(c, A, B, last);
+    stop_requests(c, A, B, !reply_is_late);
+    MUST(c, ELECT, .server = C, .with = BOTH(D, E));
+    MUST(c, SUBMIT, .server = C, .command = "y",
+         .reach = BOTH(D, E) | SERVER(A));
+    MUST(c, ELECT, .server = A, .with = BOTH(D, E), .silent = true);
+    append(c, A, ENTRIES);
+    release_flow(c, B, A, FLOW_REPLIES);
+    MUST(c, LEAD, .server = A, .reach = SERVER(D));
+    converge(c, BOTH(B, C) | SERVER(E));
+}
+
+STRICT_TEST(TestStrictStaleAppendReply,
+            "a reply counts only in the term of its request", .servers = 5)
+{
+    lead_twice(c, true);
+}
+
+STRICT_TEST(TestStrictLeaderAgain,
+            "a new leader knows nothing of its followers", .servers = 5)
+{
+    lead_twice(c, false);
+}
+
+/* ---- Followers ----------------------------------------------------------*/
+
+/* The log of A ends with entries that B has replaced elsewhere, by y and more,
+ * and has committed. A gets only the requests without y: they vouch for none of
+ * its own entries. */
+STRICT_TEST(TestStrictCommitBehindRequest,
+            "a follower commits only what the request vouches for",
+            .servers = 3)
+{
+    struct flow_message request;
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    MUST(c, SUBMIT, .server = A, .command = "a", .reach = BOTH(B, C));
+    append(c, A, 3);
+    MUST(c, ELECT, .server = B, .with = SERVER(C));
+    uint64_t y = append(c, B, 1);
+    append(c, B, 2);
+    MUST(c, LEAD, .server = B, .reach = SERVER(C));
+    set_links(c, B, BOTH(A, C), FLOW_PASS);
+    for (int i = 0; i < REQUESTS_MOST && next_request(c, B, A, &request); i++) {
+        (carries_command(&request, y) ? discard_message
+                                      : release_message)(c, request.number);
+        sleep_ms(REACTION_MS);
+    }
+    converge(c, all_servers(c));
+}

@@ -1,0 +1,113 @@
+/* strict_service.c - retries and reads of a key/value service, as scripts.
+ * Layer: tester/labs. Paper: §8. */
+#include <stdio.h>
+
+#include "tester/harness/clients.h"
+#include "tester/harness/history.h"
+#include "tester/harness/partition.h"
+#include "tester/labs/registry.h"
+#include "tester/labs/strict.h"
+
+/* The command is executed when its clerk is out of reach. Enough follow that a
+ * snapshot must cover it (docs/raft-contract.md, S4); C knows it by that alone.
+ */
+STRICT_TEST(TestStrictRetryAfterSnapshot,
+            "a retry is executed once, also after a snapshot, a restart and an "
+            "election",
+            .servers = 3, .service = ROLE_KV, .max_raft_state = 50)
+{
+    struct scenario_step more = {
+        .kind = DO_APPEND, .server = A, .reach = SERVER(B)};
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    MUST(c, APPEND, .server = A, .command = "once");
+    MUST(c, ELECT, .server = A, .with = SERVER(B));
+    for (int i = 0; i < 16; i++) {
+        snprintf(more.command, sizeof(more.command), "filling the log %d", i);
+        strict_step(HERE(c), true, more);
+    }
+    MUST(c, LEAD, .server = A, .reach = BOTH(B, C));
+    MUST(c, GET, .server = A, .reach = BOTH(B, C));
+    MUST(c, RESTART, .server = C);
+    MUST(c, ELECT, .server = C, .with = SERVER(B));
+    MUST(c, APPEND, .server = C, .command = "once", .reach = SERVER(B));
+    MUST(c, GET, .server = C, .reach = SERVER(B));
+}
+
+/* The clock of A has stood still, so its lease, if it has one, runs out first.
+ */
+STRICT_TEST(TestStrictMinorityGet, "a deposed leader answers no get",
+            .servers = 3, .service = ROLE_KV)
+{
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    MUST(c, APPEND, .server = A, .command = "old", .reach = BOTH(B, C));
+    tick(c, A, 5000);
+    MUST(c, ELECT, .server = B, .with = SERVER(C));
+    MUST(c, APPEND, .server = B, .command = "new", .reach = SERVER(C));
+    MUST(c, GET, .server = A);
+    MUST(c, GET, .server = B, .reach = BOTH(A, C));
+}
+
+STRICT_TEST(TestStrictGetAfterRestart,
+            "a new leader answers a get only when it knows what is committed",
+            .servers = 3, .service = ROLE_KV)
+{
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    MUST(c, APPEND, .server = A, .command = "kept", .reach = BOTH(B, C));
+    for (int i = A; i <= C; i++) {
+        MUST(c, RESTART, .server = i);
+    }
+    MUST(c, ELECT, .server = B, .with = SERVER(C));
+    MUST(c, GET, .server = B, .reach = SERVER(C));
+}
+
+static void get_key(struct cluster *c, void *client)
+{
+    struct bytes value = kv_get(c, client, "key");
+    bytes_free(&value);
+}
+
+/* A get starts the lease of a leader with the slowest clock that is allowed.
+ * The next get comes as soon as the others have changed the value without it.
+ */
+static void outrun_lease(struct cluster *c, struct client *reader,
+                         struct client *writer, const char *value)
+{
+    bool alone[3], others[3];
+    int leader = check_one_leader(c);
+    for (int i = A; i <= C; i++) {
+        alone[i] = i == leader;
+        others[i] = !alone[i];
+        set_clock(c, i, 1000, 1000 + (alone[i] ? allowed_drift(c) : 0));
+    }
+    get_key(c, reader);
+    partition(c, alone);
+    client_connect(c, writer, others);
+    kv_put(c, writer, "key", value);
+    struct helper *late = spawn(c, get_key, reader);
+    sleep_ms(REACTION_MS);
+    run_clock(c, leader);
+    connect_all(c);
+    client_connect(c, writer, NULL);
+    kv_put(c, writer, "other", value); /* a service may wait for its index */
+    join(late);
+}
+
+LAB_TEST(TestContractClockDrift,
+         "S9: no get is stale when the leader's clock is slow", .part = "C",
+         .servers = 3, .service = ROLE_KV, .exact = true, .time_limit_s = 900)
+{
+    if (sim_is_real()) {
+        not_applicable(c, "begin", "clocks of real threads cannot be slowed");
+    }
+    struct client *reader = client_new(c, NULL);
+    struct client *writer = client_new(c, NULL);
+    for (char value[] = "a"; value[0] <= 'h'; value[0]++) {
+        outrun_lease(c, reader, writer, value);
+    }
+    check_linearizable(c);
+    client_free(c, reader);
+    client_free(c, writer);
+}

@@ -1,0 +1,43 @@
+/* faults.h - the steps of a tape that set faults of servers and messages.
+ * Layer: tester/tape, internal. The table of calls.c names them, and has
+ * checked their arguments. */
+#ifndef TESTER_TAPE_FAULTS_H
+#define TESTER_TAPE_FAULTS_H
+
+#include "tester/tape/calls.h"
+
+/* What a function gets. */
+struct making {
+    struct cluster *c;
+    struct call_state *state;
+    int server;
+    const int64_t *args;
+    struct bytes key, value;
+};
+
+void do_set_reliable(const struct making *m);
+void do_set_long_reordering(const struct making *m);
+void do_set_long_stalls(const struct making *m);
+void do_set_latency(const struct making *m);
+void do_set_clock(const struct making *m);
+void do_step_clock(const struct making *m);
+void do_pause(const struct making *m);
+void do_resume(const struct making *m);
+void do_share_random(const struct making *m);
+void do_crash_at(const struct making *m);
+void do_set_disk(const struct making *m);
+void do_set_service(const struct making *m);
+void do_set_snapshots(const struct making *m);
+void do_watch_saves(const struct making *m);
+void do_branch(const struct making *m);
+void do_control_flows(const struct making *m);
+void do_set_flow(const struct making *m);
+void do_lose_message(const struct making *m);
+void do_release(const struct making *m);
+void do_deliver(const struct making *m);
+void do_discard(const struct making *m);
+void do_set_slow(const struct making *m);
+void do_set_capacity(const struct making *m);
+void do_set_late(const struct making *m);
+
+#endif

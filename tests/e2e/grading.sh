@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# What earns points (docs/grading.md), and what runs have reached
+# (docs/coverage.md). Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+mutants=build/plain/mutants
+grade=(grade --seeds 1 --report "$scratch/report.json")
+
+# reports <jq expression>: it is true of the last report.
+reports() {
+    jq -e "$1" "$scratch/report.json" >"$out"
+    fact "the report has $1" $?
+}
+
+shows 0 '^races +10 of +10 points' "${grade[@]}" 2 --search 300
+has '^search +10 of +10 points'
+reports '.points == .points_earned and .points == ([.tests[].points] | add) + 20'
+reports '[.tests[].part] | unique == ["2A", "2B", "2C", "2D", "C", "S", "W"]'
+
+# The labs miss this bug; a script and the search do not.
+wrong=(--impl "$mutants/raft/07-vote-saved-as-none.so")
+shows 0 '^total +100 of 100 points' "${grade[@]}" "${wrong[@]}" --points classic
+shows 1 '^fail +TestStrictVoteNotDurable .* 0/2$' "${grade[@]}" "${wrong[@]}" 2B 2C
+has '^search +0 of +10 points'
+has '^races and memory: not checked'
+
+# Doing nothing is safe, and earns nothing.
+"$lab" new "$scratch/mine" >/dev/null && "$lab" build "$scratch/mine/raft.c" -o "$scratch/empty.so" >/dev/null
+shows 1 '^total +0 of' "${grade[@]}" --impl "$scratch/empty.so" --race-impl "$scratch/mine/raft.c"
+reports 'all(.tests[]; .points > 0) and .not_applicable > 0'
+
+shows 0 '^not applicable +TestStrictFigure8 .* 0/0$' "${grade[@]}" --impl build/plain/traft.so \
+    'TestStrictFigure8*' TestStrictTwoVotes
+has '^for the instructor: 3 tests'
+shows 0 ' 4/4 ' "${grade[@]}" TestStrictLateAppend --seeds 20
+shows 1 '^races +0 of +10 points' "${grade[@]}" 2B --impl build/plain/compact.so \
+    --race-impl $mutants/student/16-state-read-without-the-lock.so
+has 'replay: .*16-state-read.* --race'
+shows 2 'none.so' "${grade[@]}" --race-impl "$scratch/none.so"
+shows 2 "must be classic" "${grade[@]}" --points modern
+
+# ---- Situations ----
+
+shows 0 '^40 of 40 situations' test swarm strict --seeds 2
+shows 0 '^duplicate request: never' test 2 --coverage
+has '^request over a restart: never'
+shows 0 '^2 of 40 situations' test TestBasicAgree2B --coverage
+shows 0 'in [0-9]+ branches' test TestSwarmThree --explore
+
+# A branch fails where the run itself does not, and can be played again.
+wrong=(TestSwarmFive --impl "$mutants/raft/13-votes-of-older-terms-counted.so")
+shows 1 'replay: .* --branch [0-9]' test "${wrong[@]}" --explore --seeds 20 --fail-fast \
+    --json "$scratch/report.json"
+hash=$(jq -r '.tests[0].runs[-1].hash' "$scratch/report.json")
+shows 1 "$hash" replay --tape "$scratch/branch.tape"
+shows 1 "$hash" replay "$scratch/branch.tape" "${wrong[@]:1}"
+shows 2 'must be numbers and dots' replay TestSwarmFive --seed 1 --branch x
+shows 2 'is for sweeps' test 2A --explore --verify
+facts_end

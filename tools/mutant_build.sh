@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Builds a patch of raft/, kvraft/ or the compact Raft as a plug-in, without
+# assertions. The patched sources stay in OUT/. A line "Base: right/NAME" before
+# the diff names a patch of tests/mutants/ to apply first. Run it in the root.
+# Usage: tools/mutant_build.sh PATCH OUT.so COMPILER [FLAG...]
+set -eu
+patch=$1 out=$2 copy=${2%.so}
+shift 2
+compile=("$@" -w)
+[[ $patch == tests/mutants/right/* ]] || compile+=(-include tests/mutants/no_assertions.h)
+folder=$(sed -nE 's,^\+\+\+ [^/]+/(raft|kvraft|tests/plugins/compact)/.*,\1,p' \
+    "$patch" | sort -u)
+if [ ! -d "$folder" ]; then
+    echo "it must change one of raft/, kvraft/ and tests/plugins/compact/," \
+        "in the form that 'git diff' writes" >&2
+    exit 1
+fi
+rm -rf "$copy"
+mkdir -p "$copy/$folder"
+cp "$folder"/*.[ch] "$copy/$folder"
+base=$(sed -n 's/^Base: //p' "$patch")
+for each in ${base:+"tests/mutants/$base.patch"} "$patch"; do
+    patch -s -f --no-backup-if-mismatch -r - -d "$copy" -p1 <"$each" >&2
+done
+
+# Mutants share the objects of the sources that they leave alone.
+changed=$(diff -rq "$folder" "$copy/$folder" || true)
+shared=build/mutants/objects/$({
+    echo "${compile[@]}"
+    cat "$folder"/*.[ch] {base,labrpc,persister,raftapi,tests/mutants}/*.h
+} | sha256sum | cut -c-16)
+mkdir -p "$shared"
+inputs=()
+for source in "$copy/$folder"/*.c; do
+    name=${source##*/}
+    if [[ $changed == *.h\ * || $changed == *"$name"* ]]; then
+        inputs+=("$source")
+        continue
+    fi
+    if [ ! -e "$shared/$name.o" ]; then
+        "${compile[@]}" -c -o "$shared/$name.$$" "$folder/$name"
+        mv "$shared/$name.$$" "$shared/$name.o"
+    fi
+    inputs+=("$shared/$name.o")
+done
+"${compile[@]}" -iquote "$copy" -shared -o "$out" "${inputs[@]}"

@@ -14,6 +14,9 @@
  *                    found when elected
  *   completeness     a leader covers what was committed under smaller ballots
  *   agreement        two final records of a slot are equal
+ *   final            a committed slot is in a final record, or in the snapshot
+ *   quorums          those that commit meet those of the last committed
+ *                    configuration
  *   order            whoever executes a record sees the same state after it
  *   sets             applied, within committed, within accepted; none shrinks
  *   answers          an answered command is applied; a read sees all that was

@@ -35,6 +35,34 @@ static struct fact *fact_of(struct simulation *sim, int64_t slot)
     return &sim->facts[slot];
 }
 
+/* Is the slot in the node's snapshot, or covered by a final record there? */
+static bool is_backed(const struct host *host, int64_t slot)
+{
+    struct tr_status status = tr_node_status(host->node);
+    for (int64_t k = slot; k < status.log_end; k++) {
+        const struct tr_record *r = tr_node_record(host->node, k);
+        if (r && r->base <= slot && tb_has(&r->overrides, slot) &&
+            tb_has(status.committed, k)) {
+            return true;
+        }
+    }
+    return host->saved.snapshot && tb_has(&host->saved.snapshot->applied, slot);
+}
+
+/* Of a node that is the first to commit some slots, once all are noted: between
+ * two writes it may have committed one configuration and proposed the next. */
+static void check_quorums(struct simulation *sim, const struct host *host)
+{
+    const struct tr_cluster *own = tr_node_status(host->node).cluster;
+    const struct tr_cluster *last =
+        sim->config ? &sim->config->command.cluster : &sim->first;
+    for (size_t i = 0; i < own->quorum_count; i++) {
+        require(sim, !tr_cluster_is_quorum(last, ~own->quorums[i]),
+                "quorums: one that commits misses one of the last committed "
+                "configuration");
+    }
+}
+
 static void note_final(struct simulation *sim, struct host *host, int64_t slot)
 {
     struct fact *fact = fact_of(sim, slot);
@@ -48,7 +76,13 @@ static void note_final(struct simulation *sim, struct host *host, int64_t slot)
     }
     if (r && !fact->final) {
         fact->final = tr_record_share(r);
+        if (r->command.kind == TR_CONFIG &&
+            (!sim->config || sim->config->slot < slot)) {
+            sim->config = r;
+        }
     }
+    require(sim, is_backed(host, slot),
+            "final: no final record covers a committed slot");
     require(sim, !r || tr_record_equal(r, fact->final),
             "agreement: two final records of a slot differ");
 }
@@ -233,7 +267,11 @@ void simulation_check(struct simulation *sim, struct host *host,
 {
     struct tr_status status = tr_node_status(host->node);
     check_ballots(sim, host, &status);
+    uint64_t committed = sim->result.committed;
     check_sets(sim, host, &status);
+    if (sim->result.committed > committed) {
+        check_quorums(sim, host);
+    }
     if (change) {
         check_written(sim, host, &status, change);
     }

@@ -72,6 +72,7 @@ struct simulation {
 
     struct fact *facts; /* by slot */
     int64_t fact_count;
+    const struct tr_record *config; /* the last final one; NULL: the first */
     struct epoch *epochs;
     size_t epoch_count;
     struct tail_bitmap answered;

@@ -1,0 +1,31 @@
+/* page.h - runs as one HTML page, which needs no other file and no network.
+ * Layer: tester/view; includes tester/tape.
+ *
+ *     struct page page = {.whole = {.tape = tape}};
+ *     page_write(&page, file);
+ *
+ * A tape may come from anywhere: the page shows what is on it as text only. */
+#ifndef TESTER_VIEW_PAGE_H
+#define TESTER_VIEW_PAGE_H
+
+#include "tester/tape/read.h"
+
+/* One tab of the page. All is borrowed; texts may be NULL. */
+struct page_run {
+    struct tape *tape; /* just opened; NULL: no such tab. The tape of a scenario
+                          holds its steps, which the page numbers */
+    const char *again; /* the command that repeats the run */
+    const char *mark;  /* a sentence on the moment at which the tab opens */
+    uint64_t mark_ns;  /* that moment, in virtual time */
+};
+
+struct page {
+    struct page_run shrunk, whole; /* at least one */
+    const char *rule_says;         /* the broken rule in words; may be NULL */
+};
+
+/* Read the tapes to their ends, and write the page. Errors are left in the
+ * stream and in the tapes (tape_wrong). */
+void page_write(const struct page *page, FILE *to);
+
+#endif

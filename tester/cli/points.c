@@ -38,6 +38,7 @@ static const struct {
     {"TestContractTimeouts", {2, "2A", SCRIPT}},
     {"TestContractCommands", {2, "2C", SCRIPT}},
     {"TestContractRestart", {2, "2C", SCRIPT}},
+    {"TestContractIdleCatchUp", {2, "2D", SCRIPT}},
     {"TestContractLongLog", {2, "2D", 1}},
     {"TestContract*", {2, "2B", SCRIPT}},
     {"TestOrderlyEnd", {2, "2B", SCRIPT}},

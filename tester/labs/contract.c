@@ -174,6 +174,32 @@ CONTRACT_TEST(TestContractHeartbeats,
     }
 }
 
+/* The other two servers know what is committed, so any leader can tell. */
+static void catch_up_while_idle(struct cluster *c, bool by_snapshot)
+{
+    agree(c, random_value(c), ALL_SERVERS, RETRY);
+    disconnect(c, C);
+    uint64_t index = agree(c, random_value(c), 2, RETRY);
+    if (by_snapshot) {
+        cluster_snapshot(c, A);
+        cluster_snapshot(c, B);
+    }
+    connect_server(c, C);
+    wait_commit(c, index, ALL_SERVERS, ANY_TERM, NULL);
+}
+
+CONTRACT_TEST(
+    TestContractIdleCatchUp,
+    "R5: a follower gets what it has missed, also when no new command comes",
+    .servers = 3, .snapshots = true)
+{
+    for (int i = A; i <= C; i++) {
+        set_snapshots(c, i, SNAPSHOTS_NEVER, 0);
+    }
+    catch_up_while_idle(c, false);
+    catch_up_while_idle(c, true);
+}
+
 /* ---- Elections ----------------------------------------------------------*/
 
 enum { POLL_MS = 2, MARGIN_MS = 100 }; /* a ticker may look that seldom */
@@ -285,6 +311,12 @@ CONTRACT_TEST(TestContractStableLeader,
 }
 
 /* ---- Sizes and the end --------------------------------------------------*/
+
+CONTRACT_TEST(TestContractOneServer, "R16: one server alone is a majority",
+              .servers = 1)
+{
+    agree(c, random_value(c), ALL_SERVERS, RETRY);
+}
 
 CONTRACT_TEST(TestContractEvenCluster,
               "R16: two of four servers are no majority", .servers = 4)

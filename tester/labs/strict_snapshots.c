@@ -156,17 +156,14 @@ SNAPSHOT_TEST(TestStrictSnapshotOverConflict,
     converge(c, all_servers(c));
 }
 
-/* The service of C is busy with the first entry, and the second one waits in
- * apply_put(), while two snapshots and further entries arrive. Then the service
- * makes a snapshot of its own, which is older than both. */
-SNAPSHOT_TEST(TestStrictSnapshotWhileApplying,
-              "snapshots arrive while the service is busy")
+/* The service of C is busy with the first entry while two snapshots and further
+ * entries arrive; a second entry, or else the first snapshot, waits in
+ * apply_put(). Then the service makes a snapshot that is older than both. */
+static void keep_service_busy(struct cluster *c, int entries)
 {
     enum { BUSY_MS = 6000 };
-    begin(c);
-    set_snapshots(c, C, 1, 0);
     set_service(c, C, BUSY_MS);
-    commit(c, A, 3, BOTH(B, C));
+    commit(c, A, entries, BOTH(B, C));
     set_service(c, C, 0);
     for (int i = 0; i < 2; i++) {
         commit(c, A, 3, SERVER(B));
@@ -174,7 +171,49 @@ SNAPSHOT_TEST(TestStrictSnapshotWhileApplying,
         commit(c, A, 2, BOTH(B, C));
     }
     sleep_ms(BUSY_MS);
+    commit(c, A, 1, BOTH(B, C));
+}
+
+SNAPSHOT_TEST(TestStrictSnapshotWhileApplying,
+              "snapshots arrive while the service is busy")
+{
+    begin(c);
+    set_snapshots(c, C, 1, 0);
+    keep_service_busy(c, 3);
+    keep_service_busy(c, 1);
     converge(c, all_servers(c));
+}
+
+/* Replies arrive one at a time, each after A has made another snapshot. */
+SNAPSHOT_TEST(TestStrictSnapshotReplyLate,
+              "the reply to a snapshot arrives when the leader has a newer one")
+{
+    begin(c);
+    for (int i = 0; i < 4; i++) {
+        pass_request(c, A, C, FLOW_HOLD);
+        settle(c);
+        commit(c, A, 1, SERVER(B));
+        MUST(c, SNAPSHOT, .server = A);
+        set_flow(c, A, C, FLOW_REQUESTS, FLOW_HOLD);
+        release_flow(c, C, A, FLOW_REPLIES);
+        sleep_ms(REACTION_MS);
+    }
+    converge(c, BOTH(A, C));
+}
+
+/* The log of B is its snapshot alone, and C lacks an entry of that. */
+SNAPSHOT_TEST(TestStrictVoteBySnapshot,
+              "a server without entries compares logs by its snapshot, also "
+              "after a restart")
+{
+    begin(c);
+    commit(c, A, 1, BOTH(B, C));
+    commit(c, A, 1, SERVER(B));
+    MUST(c, SNAPSHOT, .server = B);
+    TRY(c, ELECT, .server = C, .with = SERVER(B));
+    MUST(c, RESTART, .server = B);
+    TRY(c, ELECT, .server = C, .with = SERVER(B));
+    converge(c, BOTH(B, C));
 }
 
 /* C is in a later term when the snapshot arrives, and refuses it. A leads that

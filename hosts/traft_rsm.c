@@ -205,7 +205,7 @@ static bool change_voters(struct raft *rf, struct bytes list)
         if (step_to(rf, voters, &error)) {
             return true;
         }
-        if (error == TR_NOT_READY || error == TR_BUSY) {
+        if (error != TR_OK) { /* none ends while this thread has the lock */
             traft_pause(&rf->host);
         }
     }

@@ -56,6 +56,10 @@ expect 1 'agreement: ' ./raftlab test TestBasicAgree2B --policy stall-long \
 expect 0 ' 0 failed' ./raftlab test TestRestartSubmitRSM --policy stall --seed 4 \
     --impl build/plain/traft.so
 
+# A leader that lay still in a change of members does not spin afterwards.
+expect 0 ' 0 failed' ./raftlab test TestMembersUnordered --policy stall-long --seed 2 \
+    --impl build/plain/traftkv.so
+
 # With --every-access a race is no verdict, but what it leads to is.
 racy=(--every-access --impl build/plain/race/start-appends-without-lock.so)
 expect 0 ' 0 failed' ./raftlab test TestInitialElection2A --every-access \

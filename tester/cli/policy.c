@@ -27,8 +27,11 @@ bool policy_named(const char *text, enum sim_policy *policy)
 
 enum sim_policy policy_of_run(const struct options *options, uint64_t seed)
 {
-    static const enum sim_policy turns[] = {SIM_STALL, SIM_RANDOM, SIM_RANDOM,
-                                            SIM_RANDOM};
+    /* By the last digit of the seed. The shares: docs/schedules.md. */
+    static const enum sim_policy turns[] = {
+        SIM_STALL,  SIM_RANDOM, SIM_STALL,      SIM_STALL_LONG, SIM_PCT,
+        SIM_RANDOM, SIM_STALL,  SIM_STALL_LONG, SIM_POS,        SIM_RANDOM,
+    };
     return options->mixed ? turns[seed % (sizeof(turns) / sizeof(turns[0]))]
                           : options->policy;
 }

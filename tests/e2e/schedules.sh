@@ -43,6 +43,8 @@ for name in snapshot-in-its-own-thread sleep-in-place-of-a-wait; do
     expect 1 'apply order' ./raftlab test $install --impl $mutants/$name.so \
         --policy mixed --seeds 20 --fail-fast
 done
+expect 1 'election safety' ./raftlab test 2D --impl $mutants/role-checked-earlier.so \
+    --policy mixed --seeds 20 --fail-fast
 
 # Long stalls excuse no broken rule, nor a cluster that stays stuck after them.
 expect 1 'replay: .* --policy stall-long' ./raftlab test TestFailNoAgree2B --seeds 3 \

@@ -60,6 +60,24 @@ static bool is_source(const char *path)
            (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
 }
 
+/* The reference stands in for a role that a plug-in lacks, and would earn the
+ * points for it. */
+static bool has_graded_roles(const struct options *options, unsigned roles)
+{
+    struct implementation graded;
+    if (!implementation_open_unprobed(options->impl, options->race, &graded)) {
+        return false;
+    }
+    bool same = graded.roles == roles;
+    implementation_close(&graded);
+    if (!same) {
+        complain("--race-impl %s is not for the same labs as --impl %s: build "
+                 "both from the same sources",
+                 options->race_impl, options->impl);
+    }
+    return same;
+}
+
 bool grade_checks_prepare(const struct options *options)
 {
     static char built[4096];
@@ -71,7 +89,13 @@ bool grade_checks_prepare(const struct options *options)
     race_options.seeds =
         options->seeds < RACE_SEEDS ? options->seeds : RACE_SEEDS;
     if (!options->race_impl) {
+        race_options.impl = options->race ? options->impl : NULL;
         return true;
+    }
+    if (!options->impl) {
+        complain("--race-impl needs --impl: without it, all other points would "
+                 "be those of the reference");
+        return false;
     }
     if (is_source(options->race_impl)) {
         snprintf(built, sizeof(built), "%s.race.so", options->json_path);
@@ -82,7 +106,8 @@ bool grade_checks_prepare(const struct options *options)
             return false;
         }
     }
-    bool loads = implementation_open(&race_options, &impl);
+    bool loads = implementation_open(&race_options, &impl) &&
+                 has_graded_roles(options, impl.roles);
     implementation_close(&impl);
     return loads;
 }

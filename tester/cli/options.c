@@ -324,11 +324,29 @@ static bool check_real(const struct options *options)
     return true;
 }
 
+/* A run would ignore all from the first number on that does not rise. */
+static bool is_branch(const char *path)
+{
+    uint64_t before = 0;
+    while (*path >= '1' && *path <= '9') {
+        char *end;
+        uint64_t number = strtoull(path, &end, 10);
+        if (number <= before || number == UINT64_MAX) {
+            return false;
+        }
+        if (*end != '.') {
+            return *end == '\0';
+        }
+        before = number;
+        path = end + 1;
+    }
+    return false;
+}
+
 static bool check_branches(const struct options *options)
 {
     const char *path = options->branch;
-    if (path &&
-        (path[strspn(path, "0123456789.")] != '\0' || options->verify)) {
+    if (path && (!is_branch(path) || options->verify)) {
         complain("--branch '%s': must be numbers and dots, as 'test --explore' "
                  "prints them, and without --verify",
                  path);

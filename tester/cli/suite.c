@@ -409,7 +409,7 @@ static void show_interrupted(struct suite *suite)
     }
     fflush(stdout);
     complain("interrupted: %" PRIu64 " of %zu runs had ended%s",
-             results_ended(results), suite->run_count,
+             results_ended(results) - results->check_count, suite->run_count,
              suite->options->json_path ? "; no report was written"
              : suite->recording.events ? "; no tape was written"
                                        : "");

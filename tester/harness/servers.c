@@ -213,7 +213,9 @@ void cluster_start(struct cluster *c, int index)
     /* From here on the server runs: crash_at() may crash it at any time. */
     if (!server_make(lab, server) || !sim_node_up(server->node)) {
         server->raft = NULL;
-        apply_channel_free(apply); /* the crash has forgotten it */
+        if (!lab->test->service) { /* else forget_channel() has freed it */
+            apply_channel_free(apply);
+        }
         return;
     }
     require_made(c, server);

@@ -204,9 +204,10 @@ CONTRACT_TEST(
 
 enum { POLL_MS = 2, MARGIN_MS = 100 }; /* a ticker may look that seldom */
 
-/* Return after how many ms A stands for election. As long as it is in term 0,
- * each request counts for that: it asks for pre-votes. */
-static uint64_t next_election(struct cluster *c, uint64_t limit_ms)
+/* Return after how many ms A stands for election. As long as it is in the term
+ * in which it booted, each request counts for that: it asks for pre-votes. */
+static uint64_t next_election(struct cluster *c, uint64_t boot_term,
+                              uint64_t limit_ms)
 {
     struct flow_message request;
     uint64_t term = state_of(c, A).term;
@@ -214,7 +215,7 @@ static uint64_t next_election(struct cluster *c, uint64_t limit_ms)
         sleep_ms(POLL_MS);
         bool asks = first_kept(c, A, B, FLOW_REQUESTS, &request);
         discard_flow(c, A, B, FLOW_REQUESTS);
-        if (state_of(c, A).term > term || (term == 0 && asks)) {
+        if (state_of(c, A).term > term || (term == boot_term && asks)) {
             return ms;
         }
     }
@@ -235,12 +236,14 @@ CONTRACT_TEST(TestContractTimeouts,
     enum { ELECTIONS_LEAST = 8, ELECTIONS_MOST = 60 };
     strict_begin(c);
     set_flow(c, A, B, FLOW_REQUESTS, FLOW_HOLD);
+    uint64_t boot_term = state_of(c, A).term; /* etcd's is 1 */
     run_clock(c, A);
-    next_election(c, 2000);
-    uint64_t first = next_election(c, 1000);
-    bool vary = state_of(c, A).term == 0; /* a retry looks like a pre-vote */
+    next_election(c, boot_term, 2000);
+    uint64_t first = next_election(c, boot_term, 1000);
+    /* A retry looks like a pre-vote. */
+    bool vary = state_of(c, A).term == boot_term;
     for (int i = 1; i < (vary ? ELECTIONS_LEAST : ELECTIONS_MOST); i++) {
-        uint64_t ms = next_election(c, 1000);
+        uint64_t ms = next_election(c, boot_term, 1000);
         vary |= ms > first + 2 * POLL_MS || first > ms + 2 * POLL_MS;
     }
     REQUIRE(c, vary, "election timeouts are random",

@@ -64,6 +64,14 @@ static void replay_at_all_times(struct cluster *c)
     converge(c, all_servers(c));
 }
 
+/* An applier that polls hands nothing over while its clock stands still. So the
+ * clock of a follower runs, too, while it hears A. */
+static void let_apply(struct cluster *c, int follower)
+{
+    run_clock(c, follower);
+    MUST(c, LEAD, .server = A, .reach = SERVER(follower));
+}
+
 /* The first copy has previous index 0. */
 SNAPSHOT_TEST(TestStrictAppendBehindSnapshot,
               "entries arrive again after the log was compacted over them")
@@ -71,6 +79,7 @@ SNAPSHOT_TEST(TestStrictAppendBehindSnapshot,
     begin(c);
     record(c, 1, FLOW_PASS);
     record(c, 3, FLOW_PASS);
+    let_apply(c, C);
     MUST(c, SNAPSHOT, .server = C);
     replay(c, false);
     replay_at_all_times(c);
@@ -84,6 +93,7 @@ SNAPSHOT_TEST(TestStrictSnapshotTwice,
     MUST(c, SNAPSHOT, .server = A);
     record(c, 1, FLOW_PASS);
     commit(c, A, 2, SERVER(C));
+    let_apply(c, C);
     TRY(c, SNAPSHOT, .server = C);
     replay_at_all_times(c);
 }
@@ -209,6 +219,7 @@ SNAPSHOT_TEST(TestStrictVoteBySnapshot,
     begin(c);
     commit(c, A, 1, BOTH(B, C));
     commit(c, A, 1, SERVER(B));
+    let_apply(c, B);
     MUST(c, SNAPSHOT, .server = B);
     TRY(c, ELECT, .server = C, .with = SERVER(B));
     MUST(c, RESTART, .server = B);

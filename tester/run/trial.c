@@ -32,6 +32,8 @@ static _Noreturn void count_steps(const struct lab_test *test,
     run.policy = SIM_POS;
     run.trace_fd = 0;
     run.debugged = false;
+    run.explore = false; /* all branches of a seed share one profile */
+    run.branch = NULL;
     lab_test_run(test, &run, &ignored);
     _exit(RUNNER_STATUS_DONE);
 }

@@ -446,8 +446,11 @@ void call_make(struct cluster *c, struct call_state *state,
 
 void call_end(struct cluster *c, struct call_state *state)
 {
-    /* The threads of a scenario are clerks, which may never get an answer. */
-    size_t awaited = c->lab->test->scenario ? 0 : state->helper_count;
+    /* The threads of a scenario or a directed test are clerks, which may never
+     * get an answer. */
+    const struct lab_test *test = c->lab->test;
+    bool directed = test->scenario || (test->exact && c->lab->flows);
+    size_t awaited = directed ? 0 : state->helper_count;
     for (size_t i = 0; i < awaited; i++) {
         do_join(
             &(struct making){c, state, -1, (int64_t[]){(int64_t)i}, {0}, {0}});

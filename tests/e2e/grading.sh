@@ -37,7 +37,10 @@ shows 0 ' 4/4 ' "${grade[@]}" TestStrictLateAppend --seeds 20
 shows 1 '^races +0 of +10 points' "${grade[@]}" 2B --impl build/plain/compact.so \
     --race-impl $mutants/student/16-state-read-without-the-lock.so
 has 'replay: .*16-state-read.* --race'
-shows 2 'none.so' "${grade[@]}" --race-impl "$scratch/none.so"
+shows 2 'none.so' "${grade[@]}" "${wrong[@]}" --race-impl "$scratch/none.so"
+shows 2 'needs --impl' "${grade[@]}" --race-impl build/plain/raft-race.so
+shows 2 'not for the same labs' "${grade[@]}" "${wrong[@]}" --race-impl build/plain/kvraft-race.so
+shows 0 '^races +10 of +10 points' "${grade[@]}" 2B --race --impl build/plain/raft-race.so
 shows 2 "must be classic" "${grade[@]}" --points modern
 
 # ---- Situations ----
@@ -50,11 +53,15 @@ shows 0 'in [0-9]+ branches' test TestSwarmThree --explore
 
 # A branch fails where the run itself does not, and can be played again.
 wrong=(TestSwarmFive --impl "$mutants/raft/13-votes-of-older-terms-counted.so")
-shows 1 'replay: .* --branch [0-9]' test "${wrong[@]}" --explore --seeds 20 --fail-fast \
-    --json "$scratch/report.json"
-hash=$(jq -r '.tests[0].runs[-1].hash' "$scratch/report.json")
-shows 1 "$hash" replay --tape "$scratch/branch.tape"
-shows 1 "$hash" replay "$scratch/branch.tape" "${wrong[@]:1}"
-shows 2 'must be numbers and dots' replay TestSwarmFive --seed 1 --branch x
+for policy in random surw; do
+    shows 1 'replay: .* --branch [0-9]' test "${wrong[@]}" --explore --seeds 20 --fail-fast \
+        --policy $policy --json "$scratch/report.json"
+    hash=$(jq -r '.tests[0].runs[-1].hash' "$scratch/report.json")
+    shows 1 "$hash" replay --tape "$scratch/branch.tape"
+    shows 1 "$hash" replay "$scratch/branch.tape" "${wrong[@]:1}"
+done
+for path in x 5.3 1..2 07; do
+    shows 2 'must be numbers and dots' replay TestSwarmFive --seed 1 --branch $path
+done
 shows 2 'is for sweeps' test 2A --explore --verify
 facts_end

@@ -61,6 +61,9 @@ expect 0 '^20 passed, 0 failed' ./raftlab test TestOnePartition3A --seeds 20 \
 expect 0 '^15 passed, 0 failed' ./raftlab test TestUnreliable3A \
     TestPersistPartitionUnreliable3A TestSnapshotRPC3B --seeds 5 \
     --impl "$scratch/blocking.so"
+# This Raft saves in raft_make(), so servers often crash within kv_make().
+expect 0 '^12 passed, 0 failed' ./raftlab test TestSwarmServiceSnapshots --seeds 12 \
+    --impl build/plain/mutants/right/polling-without-reports.so
 # The message says what it lacks; the reference does not replace it.
 expect 2 'TestBasicRSM needs an rsm \(kvraft/rsm.h\), which the plug-in does' \
     ./raftlab test TestBasicRSM --impl "$scratch/kv-only.so"

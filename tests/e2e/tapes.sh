@@ -68,6 +68,7 @@ else
     repeats TestPersistPartitionUnreliable3A 1 kvraft.so
     repeats TestRestartSubmitRSM 1 kvraft.so
     repeats TestStrictOldSnapshot 1 raft.so
+    repeats TestStrictMinorityGet 1 kvraft.so
     repeats examples/what-if.json 1 raft.so
     repeats TestStrictSnapshotOverCrash 1 raft.so
     repeats TestFailNoAgree2B 1 mutants/raft/03-commits-one-replica-short.so

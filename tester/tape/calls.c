@@ -450,7 +450,13 @@ void call_end(struct cluster *c, struct call_state *state)
      * get an answer. */
     const struct lab_test *test = c->lab->test;
     bool directed = test->scenario || (test->exact && c->lab->flows);
-    size_t awaited = directed ? 0 : state->helper_count;
+    /* A body that was given up leaves its threads, and no server for them to
+     * call (tester/harness/stalled_body.h). */
+    bool any_runs = false;
+    for (int i = 0; i < server_count(c); i++) {
+        any_runs |= is_running(c, i);
+    }
+    size_t awaited = directed || !any_runs ? 0 : state->helper_count;
     for (size_t i = 0; i < awaited; i++) {
         do_join(
             &(struct making){c, state, -1, (int64_t[]){(int64_t)i}, {0}, {0}});

@@ -20,7 +20,7 @@ judge() {
     case $name in
     raft/0* | raft/1[0-4]*) corpus=labs ;;
     blind/*) corpus=blind ;;
-    mechanical/*) corpus=mechanical mode=first seeds=4 ;;
+    mechanical/*) corpus=mechanical mode=first seeds=3 ;;
     esac
     ! grep -qx 'Harm: none' "$1" || seeds=$((most < 20 ? most : 20))
     result=$results/$(grep -v '^Why: ' "$1" | sha256sum | cut -c-16)

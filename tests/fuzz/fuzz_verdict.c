@@ -66,6 +66,12 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
     abort();
 }
 
+int lab_test_copies(const struct lab_test *test)
+{
+    (void)test;
+    abort();
+}
+
 void sim_plugin_open_libraries(struct sim_plugin *plugin)
 {
     (void)plugin;

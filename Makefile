@@ -262,6 +262,10 @@ build/ucontext/switch.o: sim/switch_ucontext.c sim/switch.h build/plain/flags
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(OPT_plain) $(WARN) $(STRICT) $(HOST) -DSIM_UCONTEXT -c $< -o $@
 
+# The assembler includes these, which -MMD does not see.
+$(foreach v,$(VARIANTS) $(PROOF),build/$(v)/tester/view/page.o): \
+    $(wildcard $(addprefix tester/view/*.,html css js))
+
 # As "raftlab flags" says.
 build/%/plugin/tests/plugins/bad/smashed_stack.o: EXTRA := -fstack-protector-strong
 
@@ -667,9 +671,10 @@ bench: raftlab build/plain/bench ## measure into build/bench.json; PART=raftcore
 format: ## run clang-format on all sources
 	$(CLANG_FORMAT) -i $(FORMATTED)
 
-docs: raftlab $(mutants_so) $(plugins_plain) ## update the output shown in documents; SLOW=1: all
+docs: raftlab $(mutants_so) $(race_so) $(plugins_plain) ## update the output shown in documents; SLOW=1: all
 	@tools/docs.sh
 	@[ -z "$(SLOW)" ] || tools/traft_plot.sh
+	@[ -z "$(SLOW)" ] || tools/pictures.sh
 	@[ -z "$(SLOW)" ] || tools/search_table.sh
 
 # From the commands that make would run.

@@ -6,25 +6,7 @@
 
 #include <string.h>
 
-#include "base/record.h"
-
-enum record_kind {
-    RECORD_U64,
-    RECORD_I64,
-    RECORD_INT,
-    RECORD_BOOL,
-    RECORD_TEXT,
-    RECORD_BYTES,
-    RECORD_LIST,
-};
-
-/* Wire types of protobuf. Only VARINT and DELIMITED are written. */
-enum {
-    WIRE_VARINT = 0,
-    WIRE_FIXED64 = 1,
-    WIRE_DELIMITED = 2,
-    WIRE_FIXED32 = 5
-};
+#include "base/record_fields.h"
 
 struct record_field {
     const char *name;

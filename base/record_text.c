@@ -185,3 +185,16 @@ void record_forget(struct record_type *type)
         free_unit((struct unit *)(uintptr_t)type->unit);
     }
 }
+
+/* ---- Single fields -------------------------------------------------------*/
+
+struct record_member record_member(struct record_type *type, size_t i)
+{
+    const struct record_layout *layout = record_layout_of(type);
+    if (i >= layout->count) {
+        return (struct record_member){.name = NULL};
+    }
+    const struct record_field *field = &layout->field[i];
+    return (struct record_member){field->name, field->kind,
+                                  field->element_type};
+}

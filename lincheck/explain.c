@@ -157,6 +157,15 @@ bool lin_op_times(const struct lin_history *history, size_t number,
     return *ret != LIN_OPEN;
 }
 
+bool lin_op_origin(const struct lin_history *history, size_t number,
+                   uint32_t *client, struct bytes *key)
+{
+    LAB_ASSERT(number < history->count);
+    *client = history->ops[number].client;
+    *key = values_bytes(history->values, history->ops[number].key);
+    return !history->ops[number].withdrawn;
+}
+
 bool lin_op_has_key(const struct lin_history *history, size_t number,
                     struct bytes key)
 {

@@ -20,6 +20,11 @@ void lin_op_text(const struct lin_history *history, size_t op, char *text,
 bool lin_op_times(const struct lin_history *history, size_t op, int64_t *call,
                   int64_t *ret);
 
+/* Return its client and its key, which is borrowed until the history is used
+ * again. False: it was withdrawn. */
+bool lin_op_origin(const struct lin_history *history, size_t op,
+                   uint32_t *client, struct bytes *key);
+
 /* Is the operation on this key? */
 bool lin_op_has_key(const struct lin_history *history, size_t op,
                     struct bytes key);

@@ -11,7 +11,7 @@ clang-format libjansson-dev check libsubunit-dev libmimalloc-dev libxxhash-dev
 uthash-dev libdw-dev libprotobuf-c-dev protobuf-c-compiler libzydis-dev
 libseccomp-dev'
 [ "${1:-}" != check ] || packages="$packages bubblewrap gdb git procps
-shellcheck jq default-jre-headless libclojure-java"
+shellcheck jq default-jre-headless libclojure-java chromium"
 
 # Where there is no dpkg, the compiler's own complaints have to do.
 command -v dpkg-query >/dev/null 2>&1 || exit 0

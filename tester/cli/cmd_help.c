@@ -19,7 +19,7 @@ static const char overview[] =
     "  run      play a scenario: a schedule that you wrote, or that was found\n"
     "  search   look for a schedule that breaks a rule\n"
     "  replay   repeat one run, and show its log\n"
-    "  view     show the events of a recorded run\n"
+    "  view     draw a recorded run as a page, or export it\n"
     "  grade    run complete labs with 20 seeds; give points, write a report\n"
     "  debug    run one test in gdb, stopped where it fails\n"
     "  explain  say what the code of a failure means, and its usual causes\n"

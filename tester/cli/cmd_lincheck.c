@@ -2,6 +2,7 @@
  * Layer: tester/cli; includes lincheck. */
 #include "tester/cli/cmd.h"
 
+#include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +14,9 @@
 #include "lincheck/explain.h"
 #include "lincheck/read.h"
 #include "tester/cli/interrupt.h"
+#include "tester/cli/new_file.h"
 #include "tester/cli/print.h"
+#include "tester/view/page.h"
 
 struct work {
     const struct options *options;
@@ -149,6 +152,24 @@ static void report(struct work *work, const char *path,
     lin_explain(history, result, NULL, work->explanations);
 }
 
+/* --html PATH */
+static void draw(struct work *work, const char *name,
+                 const struct lin_history *history,
+                 const struct lin_result *result)
+{
+    const char *path = work->options->output_path;
+    struct new_file file;
+    enum lab_err err = new_file_open(&file, path);
+    if (err == LAB_OK) {
+        page_write_history(name, history, result, file.stream);
+        err = new_file_keep(&file);
+    }
+    if (err != LAB_OK) {
+        complain("cannot write %s: %s", path, strerror(errno));
+        work->status = STATUS_USAGE;
+    }
+}
+
 /* --initial VALUE; nil is no value. */
 static bool set_initial(struct lin_history *history, const char *text,
                         char *error, size_t error_bytes)
@@ -201,6 +222,9 @@ static void check(struct work *work, const char *path)
     clear_progress(work);
     if (!*work->interrupted) {
         report(work, path, history, &result);
+        if (work->options->output_path) {
+            draw(work, path, history, &result);
+        }
     }
     if (result.verdict != LIN_LINEARIZABLE && work->status == STATUS_PASSED) {
         work->status = STATUS_FAILED;
@@ -245,6 +269,10 @@ int cmd_lincheck(const struct options *options)
     if (options->name_count == 0) {
         complain("lincheck needs a file with a history ('raftlab help "
                  "lincheck' says which)");
+        return STATUS_USAGE;
+    }
+    if (options->output_path && options->name_count > 1) {
+        complain("--html draws one history: name one file");
         return STATUS_USAGE;
     }
     char *text = NULL;

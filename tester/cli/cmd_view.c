@@ -2,15 +2,80 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include <stdio.h>
+#include <errno.h>
+#include <limits.h>
+#include <string.h>
 
+#include "tester/cli/new_file.h"
+#include "tester/cli/picture.h"
 #include "tester/tape/json.h"
+#include "tester/view/export.h"
+
+typedef void (*writer)(struct tape *tape, FILE *to);
+
+static void write_html(struct tape *tape, FILE *to)
+{
+    picture_write(tape, NULL, to);
+}
+
+static void write_json(struct tape *tape, FILE *to)
+{
+    json_write(tape, to); /* an error stays in the stream */
+}
+
+static writer writer_of(const char *format)
+{
+    static const struct {
+        const char *name;
+        writer write;
+    } formats[] = {
+        {"html", write_html},          {"json", write_json},
+        {"perfetto", export_perfetto}, {"shiviz", export_shiviz},
+        {"edn", export_edn},           {"etcd", export_etcd},
+    };
+    for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
+        if (strcmp(format, formats[i].name) == 0) {
+            return formats[i].write;
+        }
+    }
+    complain(
+        "--format takes html, json, perfetto, shiviz, edn or etcd, not '%s'",
+        format);
+    return NULL;
+}
+
+/* Without a path: to standard output, whose errors main() tells. */
+static bool convert(struct tape *tape, writer write, const char *path)
+{
+    char error[512];
+    struct new_file file = {.stream = NULL};
+    if (path && new_file_open(&file, path) != LAB_OK) {
+        complain("cannot write %s: %s", path, strerror(errno));
+        return false;
+    }
+    write(tape, path ? file.stream : stdout);
+    if (tape_wrong(tape, error, sizeof(error))) {
+        complain("%s", error);
+        new_file_drop(&file);
+        return false;
+    }
+    if (path && new_file_keep(&file) != LAB_OK) {
+        complain("cannot write %s: %s", path, strerror(errno));
+        return false;
+    }
+    return true;
+}
 
 int cmd_view(const struct options *options)
 {
-    char error[512];
+    char error[512], beside[PATH_MAX];
+    const char *path = options->output_path;
     if (options->name_count != 1) {
         complain("view takes one tape, as in: raftlab view run.tape");
+        return STATUS_USAGE;
+    }
+    writer write = writer_of(options->format ? options->format : "html");
+    if (!write) {
         return STATUS_USAGE;
     }
     struct tape *tape = tape_open(options->names[0], error, sizeof(error));
@@ -18,11 +83,14 @@ int cmd_view(const struct options *options)
         complain("%s", error);
         return STATUS_USAGE;
     }
-    json_write(tape, stdout); /* main() tells when that fails */
-    bool wrong = tape_wrong(tape, error, sizeof(error));
-    if (wrong) {
-        complain("%s", error);
+    if (!path && write == write_html) {
+        picture_path(options->names[0], ".tape", beside);
+        path = beside;
+    }
+    bool written = convert(tape, write, path);
+    if (written && path == beside) {
+        printf("picture: %s\n", path);
     }
     tape_close(tape);
-    return wrong ? STATUS_USAGE : STATUS_PASSED;
+    return written ? STATUS_PASSED : STATUS_USAGE;
 }

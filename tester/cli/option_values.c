@@ -113,6 +113,7 @@ static const char **text_of(const char *name, struct options *options)
         {"-o", &options->output_path},     {"--tape", &options->tape_path},
         {"--trace", &options->trace_path}, {"--log", &options->log_topics},
         {"--branch", &options->branch},    {"--patch", &options->patch},
+        {"--format", &options->format},    {"--html", &options->output_path},
     };
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         if (strcmp(name, texts[i].name) == 0) {

@@ -62,7 +62,8 @@ struct options {
     const char *json_path; /* report; NULL none */
     const char *tape_path, *trace_path;
     const char *log_topics;
-    const char *output_path; /* build */
+    const char *output_path; /* -o; lincheck --html */
+    const char *format;      /* view; NULL: html */
     bool json;               /* list, lincheck: print JSON */
     bool no_color;
     bool verbose;   /* all that is known of a failure */

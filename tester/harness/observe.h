@@ -46,6 +46,7 @@ struct step_arg {
  *     sleep                 ns
  *     client_new            client; servers, a bit for each that it reaches;
  *                           draws, the thread's so far (test_thread.h)
+ *     scenario_step         number, from 1: that step begins
  *     client_free           client */
 struct event_step {
     const char *name;            /* "disconnect" */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "tester/harness/lab.h"
+#include "tester/harness/observe.h"
 #include "tester/harness/servers.h"
 #include "tester/harness/test_thread.h"
 #include "tester/play/play.h"
@@ -20,6 +21,7 @@ static void enter(struct cluster *c, size_t at)
     const struct lab_test *test = c->lab->test;
     cluster_at(c, test->file, test->scenario->steps[at].line);
     c->lab->verdict->scenario_step = (int)at + 1;
+    tell_thread("scenario_step", ARGS(NUMBER("number", at + 1)));
 }
 
 static void play_times(struct cluster *c, const struct scenario *scenario)

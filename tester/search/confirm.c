@@ -113,6 +113,7 @@ static enum lab_err leave_out(struct finding *finding, size_t step,
     if (*left) {
         memcpy(finding->steps, less.steps, sizeof(less.steps));
         finding->count = less.count;
+        finding->seed = trial.first;
         memcpy(&finding->verdict, &verdict, sizeof(verdict));
     }
     return err;
@@ -126,6 +127,7 @@ enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
                           .verdict = &finding->verdict};
     enum lab_err err = try(&trial, run, options);
     finding->failed = trial.failed;
+    finding->seed = trial.first;
     finding->seeds = trial.ended;
     size_t step = finding->count;
     while (err == LAB_OK && finding->failed > 0 &&

@@ -15,6 +15,7 @@ struct finding {
     int failed; /* at so many seeds; 0: it is none */
     int seeds; /* that were tried: CONFIRM_SEEDS, or fewer if each takes long */
     struct verdict verdict; /* of the first of these */
+    uint64_t seed;          /* and its seed */
 };
 
 /* What a search within these bounds has found, as steps. Code under test may

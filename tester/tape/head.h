@@ -26,7 +26,9 @@ RECORD(tape_head,
        /* The run: 16 hexadecimal digits; scheduling steps; virtual time. */
        TEXT(hash) U64(steps) U64(end_ns)
        /* With race: --every-access. */
-       BOOL(every_access));
+       BOOL(every_access)
+       /* Of the verdict: lines of the code under test. */
+       TEXT(where) TEXT(places));
 
 /* Complete the tape whose events are in the file. False: errno says why it
  * cannot be written. */

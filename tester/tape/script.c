@@ -125,6 +125,9 @@ static bool add_event(const struct event *event, int servers, char *error,
         part->ended = true;
         return true;
     }
+    if (is_step && strcmp(event->step.name, "scenario_step") == 0) {
+        return true; /* for readers only */
+    }
     struct call call;
     bool known = call_of_event(event, servers, &call, error, size);
     if (call.kind && known) {

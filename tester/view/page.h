@@ -1,5 +1,5 @@
 /* page.h - runs as one HTML page, which needs no other file and no network.
- * Layer: tester/view; includes tester/tape.
+ * Layer: tester/view; includes tester/tape. See docs/explain.md.
  *
  *     struct page page = {.whole = {.tape = tape}};
  *     page_write(&page, file);
@@ -8,6 +8,7 @@
 #ifndef TESTER_VIEW_PAGE_H
 #define TESTER_VIEW_PAGE_H
 
+#include "lincheck/lincheck.h"
 #include "tester/tape/read.h"
 
 /* One tab of the page. All is borrowed; texts may be NULL. */
@@ -27,5 +28,9 @@ struct page {
 /* Read the tapes to their ends, and write the page. Errors are left in the
  * stream and in the tapes (tape_wrong). */
 void page_write(const struct page *page, FILE *to);
+
+/* Write the page of a history that was checked. */
+void page_write_history(const char *name, const struct lin_history *history,
+                        const struct lin_result *result, FILE *to);
 
 #endif

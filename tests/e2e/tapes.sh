@@ -88,7 +88,7 @@ done)
  {"do": "resume", "server": 0, "at_ns": 3000000000}]}
 T
 repeats "$scratch/timed.json" 1 raft.so --policy stall
-run view "$tape"
+run view "$tape" --format json
 grep -q '"why":"dropped"' "$out" && grep -q '"kind":"stall"' "$out"
 fact "lost messages and stalls are on the tape" $?
 
@@ -111,7 +111,7 @@ cp "$tape" "$scratch/copy"
 run replay "$scratch/copy"
 [ $status = 0 ]
 fact "a tape may have any name" $?
-run view "$tape"
+run view "$tape" --format json
 [ $status = 0 ] && [ "$(sed -n 's/^{"test":"\([^"]*\)".*/\1/p' "$out")" = \
     TestBasicAgree2B ] && ! grep -qv '^{.*}$' "$out"
 fact "a tape can be read without its plug-in" $?

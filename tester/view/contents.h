@@ -1,0 +1,51 @@
+/* contents.h - commands, messages and saved logs as items of a sheet.
+ * Layer: tester/view, internal. Needs no knowledge of the Raft: a command is
+ * what was given to raft_start(), and an entry is a record that holds one. */
+#ifndef TESTER_VIEW_CONTENTS_H
+#define TESTER_VIEW_CONTENTS_H
+
+#include "tester/harness/observe.h"
+#include "tester/view/sheet.h"
+
+/* Begins with the sheet, and zeros. */
+struct contents {
+    struct sheet *sheet;
+    struct map *commands, *indexes;
+    int64_t command_count;
+    uint64_t term_field; /* of entries in messages; 0: not known */
+};
+
+/* The entries in what one server has saved. Begins with zeros; free(entries) */
+struct saved_entries {
+    struct {
+        size_t end; /* in the saved state */
+        struct item *item;
+    } * entries;
+    size_t count, room;
+};
+
+/* Give a command its number, as the oracle does: 1, 2, ... */
+int64_t contents_submit(struct contents *contents, struct bytes command);
+
+/* That number; 0: nobody has submitted these bytes. */
+int64_t contents_command(const struct contents *contents, struct bytes bytes);
+
+/* A leader has given a command this place. */
+void contents_place(struct contents *contents, int64_t command, uint64_t term,
+                    uint64_t index);
+
+struct content {
+    struct item *item; /* the values; it needs the names */
+    bool has_command, says_no;
+};
+struct content contents_message(struct contents *contents,
+                                const struct labrpc_event *rpc);
+
+/* Return the last entry of a save, [term, command]; NULL: none is found. */
+struct item *contents_log(struct contents *contents, struct saved_entries *log,
+                          const struct persister_event *save);
+
+/* After the sheet was written. */
+void contents_release(struct contents *contents);
+
+#endif

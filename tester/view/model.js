@@ -1,0 +1,274 @@
+// model.js - a run as events, from the rows of sheet.h.
+'use strict';
+
+const ROLES = ['follower', 'candidate', 'leader'];
+const RANK_DULL = 3;
+const LAST_CALLS = 12;
+const SOON_US = 150; // as in rows.c
+const LATE_US = 30000; // more than an unreliable network delays a message
+
+// The last index in a sorted list whose key is at most the value; -1: none.
+function search(list, value, key = element => element.at) {
+    let low = -1;
+    for (let high = list.length; high - low > 1;) {
+        const middle = (low + high) >> 1;
+        if (key(list[middle]) <= value) low = middle;
+        else high = middle;
+    }
+    return low;
+}
+
+// quote.c writes a character for each byte.
+function utf8(text) {
+    if (typeof text !== 'string' || !/[\x80-\xff]/.test(text)) return text;
+    return new TextDecoder().decode(Uint8Array.from(text, c => c.charCodeAt(0)));
+}
+
+// In the order of enum row_kind.
+function rowReaders(run) {
+    const text = item => utf8(run.items.get(item)[1]);
+    const after = (at, since) => since ? at + since - 1 : undefined;
+    return [
+        (at, items, number) => ({kind: 'step', number}),
+        (at, [name, words], value = 0) =>
+            ({kind: 'fault', name: text(name), words: text(words), value}),
+        (at, items, role = 0, term = 0, commit = 0, last = 0) =>
+            ({kind: 'state', role: ROLES[role], term, commit: commit - 1, last}),
+        (at, [entry], bytes = 0, snapshot = 0) =>
+            ({kind: 'save', entry, bytes, snapshot}),
+        (at, items, command, index, term) =>
+            ({kind: 'submit', command, index, term}),
+        (at, items, command = 0, index = 0, term = 0, snapshot = 0) =>
+            ({kind: 'apply', command, index, term, snapshot}),
+        (at, [method, request, reply], to = 0, there, answered, back, why) => ({
+            kind: 'message', method: text(method).replace(/.*\./, ''),
+            request, reply, to, why, sent: at, arrived: after(at, there),
+            answered: after(at, answered), returned: after(at, back)}),
+        (at, [topic, line]) =>
+            ({kind: 'log', words: `${text(topic)}: ${text(line)}`}),
+        (at, [words, key], duration, order, wrong) => ({
+            kind: 'op', words: text(words).replace(/^client \d+ +/, ''),
+            key: text(key), sent: at, returned: after(at, duration), order, wrong}),
+        () => ({kind: 'gap'}),
+    ];
+}
+
+// The fields of a message, as [name, value].
+function fieldsOf(run, item) {
+    if (!item) return [];
+    const [, values, names] = run.items.get(item);
+    return run.items.get(names)[1].map((name, i) => [name, values[i]]);
+}
+
+// A saved log, from its end back to an entry that is `enough`. An entry whose
+// index no raft_start() has told gets it from its neighbours.
+function logOf(run, save, enough = () => false) {
+    const log = [];
+    let item = run.items.get(save?.entry);
+    for (; item?.[1]; item = run.items.get(item[2])) {
+        const [number, [term, command], , index] = item;
+        if (command) log.push({number, term, command, index});
+        if (command && index && enough(log.at(-1))) break;
+    }
+    log.reverse();
+    const known = log.findIndex(entry => entry.index);
+    let index = known < 0 ? save?.snapshot : log[known].index - known - 1;
+    for (const entry of log) index = entry.index ||= index + 1;
+    return log;
+}
+
+// The last item that two saved logs share. An entry has a higher number than
+// the one before it.
+function sharedEntry(run, a, b) {
+    while (a && b && a !== b) {
+        if (a > b) a = run.items.get(a)?.[2];
+        else b = run.items.get(b)?.[2];
+    }
+    return a && b;
+}
+
+// A message is told when it arrives, an operation when it returns.
+function readEvents(run) {
+    const readers = rowReaders(run);
+    const events = [];
+    let at = 0;
+    for (const [kind, rank, since, lane, items, ...numbers] of run.rows) {
+        at += since;
+        const event = readers[kind](at, items, ...numbers);
+        event.at = event.arrived ?? event.returned ?? at;
+        event.lane = lane;
+        event.dull = rank === RANK_DULL;
+        if (event.kind === 'submit') event.refused = event.dull;
+        events.push(event);
+        if (event.returned - event.answered > LATE_US) {
+            events.push({kind: 'late', at: event.returned, lane, dull: event.dull, message: event});
+        }
+        run.end = Math.max(run.end ?? at, event.returned ?? event.at);
+    }
+    run.end ??= 0;
+    if (run.mark) events.push({kind: 'mark', at: run.mark_at, lane: -1});
+    events.push({kind: 'end', at: run.end, lane: -1, wrong: run.failed});
+    return events.sort((a, b) => a.at - b.at);
+}
+
+// What an event changes of a server; undefined: nothing.
+function changeOf(run, event, lane, old) {
+    const {kind, role, term, commit, last, name, value} = event;
+    if (kind === 'state') return {role, term, commit, last};
+    if (kind === 'save') return {save: event, leftOut: false};
+    if (kind === 'gap') return {save: undefined, applied: undefined, leftOut: true};
+    if (kind === 'apply') return {applied: event};
+    if (kind !== 'fault') return undefined;
+    const side = i => value >> i & 1;
+    switch (name) {
+    case 'start':
+        return {role: 'follower', commit: -1, applied: undefined};
+    case 'crash': case 'shut_down':
+        return {role: 'down', commit: -1, applied: undefined, paused: false};
+    case 'disconnect':
+        return {cut: true};
+    case 'connect': case 'connect_all':
+        return old.cut ? {cut: false} : undefined;
+    case 'pause': case 'resume':
+        return {paused: name === 'pause'};
+    case 'partition':
+        return {cut: 2 * run.states.filter((_, i) => side(i) === side(lane)).length <= run.servers};
+    }
+}
+
+// Each server's states in time, and the spans in which its lane looks the same.
+function followServers(run) {
+    const first = {at: -1, id: -1, role: 'down', term: 0, commit: -1};
+    run.states = Array.from({length: run.servers}, () => [first]);
+    for (const event of run.events) {
+        run.states.forEach((states, lane) => {
+            if (event.lane !== lane && event.lane >= 0) return;
+            const old = states.at(-1), change = changeOf(run, event, lane, old);
+            if (!change) return;
+            event.old = old;
+            states.push({...old, ...change, at: event.at, id: event.id});
+        });
+    }
+    const spans = look => run.states.map(states => states
+        .filter((state, i) => i > 0 && look(state) !== look(states[i - 1]))
+        .map((state, i, all) => ({...state, until: all[i + 1]?.at ?? run.end})));
+    run.bands = spans(state => state.role + state.term);
+    run.cuts = spans(state => !!state.cut);
+}
+
+function stateAt(run, lane, event) {
+    const states = run.states[lane];
+    return states?.[search(states, event.id, state => state.id)];
+}
+
+// Two commands applied at one index, or two leaders of one term.
+function findContradictions(run) {
+    const first = new Map();
+    const claim = (key, value, event) => {
+        if (!first.has(key)) first.set(key, [value, event]);
+        const [other, earlier] = first.get(key);
+        if (other !== value) event.wrong = earlier.wrong = true;
+    };
+    for (const event of run.events) {
+        if (event.kind === 'apply' && !event.snapshot) {
+            claim('index' + event.index, event.command, event);
+        } else if (event.role === 'leader') {
+            claim('term' + event.term, event.lane, event);
+        }
+    }
+}
+
+// A vote for a second leader of one term. A leader has voted for itself.
+function findSecondVotes(run) {
+    const leaders = run.events.filter(event => event.role && event.wrong);
+    const votes = new Map();
+    for (const event of leaders.length ? run.events : []) {
+        const {style, yes, term} = event.method ? gist(run, event) : event;
+        const stands = event.role === 'candidate' || event.role === 'leader';
+        if (!(stands || style === 'vote' && yes) || /pre/i.test(event.method ?? '') ||
+            !leaders.some(leader => leader.term === term && leader.lane === event.lane)) continue;
+        const voter = `${event.to ?? event.lane} ${term}`;
+        if (!votes.has(voter)) votes.set(voter, event.lane);
+        if (!stands && votes.get(voter) !== event.lane) event.wrong = true;
+    }
+}
+
+// The story tells applies that follow each other at once as one, the last.
+function joinApplies(run) {
+    for (const event of run.events) {
+        const before = event.kind === 'apply' && event.old.applied;
+        if (before && event.at - before.at < SOON_US && event.index === before.index + 1 &&
+            ![before, event].some(apply => apply.wrong || apply.snapshot)) {
+            before.joined = true;
+            event.first = before.first ?? before.index;
+        }
+    }
+}
+
+// What changes nothing can still explain: the last heartbeat before a follower
+// stands for election, and the last calls before a failure.
+function revealClues(run) {
+    const heard = [], complete = !run.left_out[RANK_DULL];
+    for (const event of complete ? run.events : []) {
+        if (event.arrived !== undefined) {
+            const sender = stateAt(run, event.lane, event);
+            if (sender?.role === 'leader') heard[event.to] = [event, sender.term];
+        } else if (event.role === 'candidate' && event.old.role === 'follower') {
+            const [message, term] = heard[event.lane] ?? [];
+            if (term !== event.old.term || run.scenario && !run.scenario.steps[0].at_ns) continue;
+            event.heard = message;
+            message.dull = false;
+        }
+    }
+    const calls = run.events.filter(event => event.arrived !== undefined || event.refused);
+    if (run.failed && !run.events.some(event => event.wrong && event.lane >= 0)) {
+        for (const call of calls.slice(-LAST_CALLS)) {
+            call.dull = false;
+            call.repeats = calls.filter(({id, lane, to, request}) => id < call.id &&
+                lane === call.lane && to === call.to && request === call.request).length;
+        }
+    }
+}
+
+// A command has the name of the step that submits it.
+function followSteps(run) {
+    let number = 0;
+    run.names = new Map();
+    for (const event of run.events) {
+        if (event.kind === 'step') number = event.number;
+        event.step = number;
+        const step = run.scenario?.steps[number - 1];
+        if (event.kind === 'submit' && step?.command && step.do !== 'append' &&
+            !run.names.has(event.command)) {
+            run.names.set(event.command, step.command);
+        }
+    }
+}
+
+function readRun(data) {
+    const run = Object.fromEntries(
+        Object.entries(data).map(([name, value]) => [name, utf8(value)]));
+    run.items = new Map(data.items.map(item => [item[0], item]));
+    run.scenario &&= JSON.parse(run.scenario);
+    run.failed = !['pass', 'not applicable', 'linearizable'].includes(run.verdict);
+    run.events = readEvents(run);
+    run.events.forEach((event, id) => event.id = id);
+    run.hasLogs = run.events.some(event => run.items.get(event.entry)?.[3]);
+    followServers(run);
+    followSteps(run);
+    if (run.failed) findContradictions(run);
+    findSecondVotes(run);
+    joinApplies(run);
+    revealClues(run);
+    run.impossible = run.events.find(event => event.kind === 'op' && event.wrong);
+    return run;
+}
+
+// What the servers did right after the request and the reply arrived.
+function effectsOf(run, message) {
+    const after = (lane, at) => at === undefined ? [] : run.events
+        .slice(search(run.events, at - 1) + 1, search(run.events, at + SOON_US) + 1)
+        .filter(event => event.lane === lane && (event.old || event.kind === 'log'));
+    return [...after(message.to, message.arrived),
+            ...after(message.lane, message.returned)];
+}

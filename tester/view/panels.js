@@ -1,0 +1,170 @@
+// panels.js - the texts around the chart.
+
+const COLUMNS = 6;       // of logs
+const STORY_LINES = 100; // before the cursor, and behind it
+
+// A tape may come from anywhere, and readers paste these commands.
+function shellWord(text) {
+    return /^[\w./-]+$/.test(text) ? text
+        : `'${text.replace(/[\0-\x1f]/g, ' ').replaceAll("'", "'\\''")}'`;
+}
+
+function commandLine(run, command, name) {
+    const impl = run.again.match(/ --impl ([\w./-]+)( |$)/)?.[1] ?? './' + run.impl;
+    return ['raftlab', command, name, '--seed', run.seed,
+            ...run.policy === 'random' ? [] : ['--policy', run.policy],
+            ...run.race ? ['--race'] : [], '--impl', impl].map(shellWord).join(' ');
+}
+
+function leftOutText(run) {
+    const kinds = ['faults and changes of role', 'saves, applies and calls',
+                   'messages', 'heartbeats, repeats and log lines'];
+    const parts = run.left_out.map((count, i) => count && `${count} ${kinds[i]}`).filter(Boolean);
+    return parts.length > 0 && `Left out to keep this file small: ${parts.join('; ')}. ` +
+        'They are those farthest from the end and from where the page opens.';
+}
+
+function showHead(run, ruleSays) {
+    const paragraph = (style, text) => text && html('p', {class: style}, text);
+    const report = (title, text, open) => text && html('details', open ? {open: ''} : {},
+        html('summary', {}, title), html('pre', {}, renamed(run, text)));
+    document.title = `${run.test}: ${verdictText(run)}`;
+    put('head',
+        html('h1', {}, run.test, run.seed && `, seed ${run.seed}`, ': ',
+             html('span', {class: run.failed ? 'wrong' : ''}, verdictText(run))),
+        paragraph('', run.what && renamed(run, run.what)),
+        paragraph('faint', run.failed && ruleSays && 'The rule: ' + ruleSays),
+        paragraph('mark', run.mark &&
+                  `Look at ${timeText(run, run.mark_at)} s: ${renamed(run, run.mark)}`),
+        run.seed && html('p', {class: 'faint'},
+            html('code', {}, run.again || commandLine(run, 'replay', run.test)),
+            run.file && run.line > 0 && ` at ${run.file}:${run.line}`));
+    const clues = run.events.filter(event => event.kind === 'mark' || event.wrong && event.lane >= 0);
+    put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
+        html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
+             event.wrong ? sentence(run, event) : 'the marked moment')));
+    put('report', paragraph('faint', leftOutText(run)),
+        paragraph('faint', run.impossible && '#1, #2, … is the longest order of the operations ' +
+                  'on a key that explains their results. None explains the one with ✕.'),
+        report('In your code', run.places || run.where, true),
+        report('Details of the verdict', run.notes, true),
+        report('Threads at the end', run.threads, !run.places && /lock|timeout/.test(run.verdict)));
+    byId('legend').hidden = byId('dull').parentNode.hidden = !run.servers;
+}
+
+// ---- Servers ----
+
+function cell(tag, run, {term, command}, style = '') {
+    return html(tag, {class: `cell ${termStyle(term)} ${style}`},
+                commandName(run, command), ' ', html('small', {}, 't' + term));
+}
+
+function appliedLog(state) {
+    const log = [];
+    for (let event = state.applied; event; event = event.old.applied) {
+        if (!event.snapshot) log.push(event);
+    }
+    return log.reverse();
+}
+
+function stateText({role, term, cut, paused, commit, last, save, leftOut}) {
+    return [role === 'down' ? role : `${role}, term ${term}`, cut && 'cut off',
+            paused && 'paused',
+            leftOut ? 'its log is left out here' : commit >= 0 && `commit ${commit}, last ${last}`,
+            save?.snapshot && `snapshot ${save.snapshot}`].filter(Boolean).join(', ');
+}
+
+function showServers({run, cursor}) {
+    const states = run.states.map((_, lane) => stateAt(run, lane, cursor));
+    const logs = states.map(state => run.hasLogs ? logOf(run, state.save) : appliedLog(state));
+    const disputed = run.events.find(event => event.wrong && event.index)?.index;
+    const longest = Math.max(0, ...logs.map(log => log.at(-1)?.index ?? 0));
+    const centre = cursor.index ?? disputed ?? longest;
+    const last = Math.min(longest, Math.max(centre + 1, COLUMNS));
+    const indexes = Array.from({length: COLUMNS}, (_, i) => last - COLUMNS + 1 + i)
+        .filter(index => index > 0);
+    const row = (state, lane) => html('tr', {},
+        html('td', {}, hostName(run, lane)), html('td', {class: state.role}, stateText(state)),
+        indexes.map(index => {
+            const entry = logs[lane].findLast(entry => entry.index === index);
+            return !entry ? html('td', {}) : cell('td', run, entry,
+                (index <= state.applied?.index ? 'applied' : '') + (index === disputed ? ' wrong' : ''));
+        }));
+    put('servers', run.servers > 0 && [
+        html('h2', {}, `At ${timeText(run, cursor.at, 6)} s` + (!longest ? '' : run.hasLogs
+            ? ': the saved logs (t2: of term 2; thick frame: applied)'
+            : ': what was applied (no entries are found in the saved states)')),
+        html('table', {}, html('tr', {}, ['', '', ...indexes].map(text => html('th', {}, text))),
+             states.map(row))]);
+}
+
+// ---- The story, and the event at the cursor ----
+
+function showStory(view) {
+    const {run, told, cursor} = view, list = byId('story');
+    const at = Math.max(search(told, cursor.id, event => event.id), 0);
+    const first = Math.max(at - STORY_LINES, 0);
+    put('story', told.slice(first, at + STORY_LINES).map(event =>
+        html('li', {class: styleOf(view, event), 'data-event': event.id},
+             html('time', {}, timeText(run, event.at)), sentence(run, event))));
+    list.scrollTop = list.children[at - first].offsetTop - list.clientHeight * .7;
+}
+
+function fieldsLine(run, title, item) {
+    const list = value => {
+        const entries = value.slice(0, -1).filter(([, command]) => command >= 0);
+        const more = value.at(-1) - entries.length;
+        return [...entries.map(([term, command]) => cell('span', run, {term, command})),
+                more ? ` ${more} not shown` : !entries.length && 'none'];
+    };
+    return item && html('p', {}, html('b', {}, title), fieldsOf(run, item).flatMap(([name, value]) => [
+        html('span', {class: 'faint'}, ` ${name}\xa0`),
+        ...Array.isArray(value) ? list(value) : [String(value)]]));
+}
+
+// The steps with which a lost request would arrive; undefined: none are known.
+function stepsThatDeliver(steps, message) {
+    const {lane, to, sent} = message, step = steps[message.step - 1];
+    const drop = steps.find(step => step.do === 'drop' && step.from === lane &&
+        step.to === to && Math.abs(step.at_ns / 1000 - sent) < 30000);
+    if (drop) return steps.filter(other => other !== drop);
+    if (step?.server !== lane || step.at_ns || step.hold?.includes(to) ||
+        !['elect', 'lead', 'submit', 'append', 'get'].includes(step.do)) return undefined;
+    const key = step.do === 'elect' ? 'with' : 'reach', set = step[key] ?? [];
+    if (set.includes(to)) return undefined;
+    return steps.map(other => other === step ? {...step, [key]: [...set, to]} : other);
+}
+
+// Questions, each with the command that answers it.
+function whatIfs(run, event) {
+    if (!run.scenario) {
+        return run.seed && run.failed
+            ? [['What if …? First make the run a scenario', commandLine(run, 'shrink', run.test)]] : [];
+    }
+    const {breaks, minimal, origin, steps, ...rest} = run.scenario;
+    const step = steps[event.step - 1];
+    return [
+        ['What if this message arrived?',
+         event.method && event.arrived === undefined && stepsThatDeliver(steps, event)],
+        [`What if step ${event.step} (${step?.do}) did not happen?`,
+         step && steps.filter(other => other !== step)],
+    ].filter(([, steps]) => steps?.length).map(([question, steps]) => {
+        const json = JSON.stringify({...rest, title: question, steps},
+                                    (key, value) => key === 'note' ? undefined : value);
+        return [question, `printf %s ${shellWord(json)} >what-if.json && ` +
+                commandLine(run, 'run', 'what-if.json')];
+    });
+}
+
+function showDetail({run, cursor}) {
+    const message = cursor.message ?? cursor;
+    const effects = message.method ? effectsOf(run, message) : [];
+    const note = cursor.kind === 'step' && run.scenario?.steps[cursor.number - 1]?.note;
+    put('detail', html('h2', {}, sentence(run, cursor)), note && html('p', {}, note),
+        fieldsLine(run, message.method, message.request), fieldsLine(run, 'Reply', message.reply),
+        message.method && html('h2', {}, effects.length ? 'Right after it' : 'Nothing changed'),
+        effects.map(event => html('p', {'data-event': event.id}, sentence(run, event))),
+        whatIfs(run, cursor).map(([question, command]) =>
+            html('details', {}, html('summary', {}, question), html('code', {}, command))),
+        html('p', {class: 'faint'}, 'Click an arrow or a sentence, or press ← and →.'));
+}

@@ -1,0 +1,78 @@
+/* sheet.h - what a page knows of one run: rows, and the items that they share.
+ * Layer: tester/view, internal. model.js reads what sheet_write() writes. */
+#ifndef TESTER_VIEW_SHEET_H
+#define TESTER_VIEW_SHEET_H
+
+#include <stdio.h>
+
+#include "tester/view/map.h"
+
+/* A value of JSON, which is written once, and only if a row needs it. */
+struct item {
+    size_t number; /* 1, 2, ... */
+    struct item
+        *needs; /* names of a message's fields; an entry's predecessor */
+    const uint64_t *index; /* of an entry; 0, UINT64_MAX: not known */
+    unsigned pass;         /* of the sheet, in which it was written last */
+    char json[];
+};
+
+/* The kinds of rows, with their items; and their numbers. */
+enum row_kind {
+    ROW_STEP,    /* of the scenario: ; number */
+    ROW_FAULT,   /* a step of the harness: name, words; its first argument */
+    ROW_STATE,   /* ; role, term, commit index + 1 if known, last index */
+    ROW_SAVE,    /* last entry; bytes, index of the snapshot */
+    ROW_SUBMIT,  /* ; command, index, term */
+    ROW_APPLY,   /* ; command, index, term, is it a snapshot? */
+    ROW_MESSAGE, /* method, request, reply; enum message_number */
+    ROW_LOG,     /* topic, text */
+    ROW_OP,      /* text, key; duration + 1, place in the order, impossible? */
+    ROW_GAP,     /* from here on, rows of RANK_DATA are left out */
+};
+
+/* Times count from the sending, plus 1; 0: never. */
+enum message_number { TO, ARRIVED, ANSWERED, RETURNED, WHY, ROW_NUMBERS };
+
+/* Rows of a higher rank are left out sooner. */
+enum rank { RANK_OUTLINE, RANK_DATA, RANK_MESSAGE, RANK_DULL, RANKS };
+
+enum { ROW_ITEMS = 3 };
+
+struct row {
+    enum row_kind kind;
+    enum rank rank;
+    int64_t at;   /* microseconds, or the unit of a history */
+    int64_t lane; /* servers, then clients; -1: all */
+    struct item *item[ROW_ITEMS];
+    int64_t number[ROW_NUMBERS];
+    size_t serial; /* keeps the order at equal times */
+};
+
+/* Empty when all is zero. */
+struct sheet {
+    struct row **rows;
+    size_t count, item_count;
+    struct map *items;
+    unsigned pass;
+    int64_t focus; /* rows near this time, and near the end, are kept longest */
+    FILE *draft;
+    char *text;
+    size_t size;
+};
+
+/* Add a row, at any time. The copy stays where it is, and may be changed. */
+struct row *sheet_add(struct sheet *sheet, struct row row);
+
+/* Make an item: write its JSON to the draft, then take it. */
+FILE *sheet_draft(struct sheet *sheet);
+struct item *sheet_item(struct sheet *sheet, struct item *needs);
+struct item *sheet_text(struct sheet *sheet, const char *text);
+
+/* Write "rows", "items" and "left_out", as members of an object, in
+ * `budget` bytes at most. */
+void sheet_write(struct sheet *sheet, size_t budget, FILE *to);
+
+void sheet_release(struct sheet *sheet);
+
+#endif

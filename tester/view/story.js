@@ -1,0 +1,203 @@
+// story.js - events in sentences.
+
+// In the order of enum labrpc_why.
+const WHYS = ['still on its way', 'out of reach', 'lost', 'dropped by the test',
+              'the server crashed or was cut off', 'the caller crashed'];
+
+function timeText(run, at, digits = 3) {
+    return run.servers ? (at / 1e6).toFixed(digits) : String(at);
+}
+
+function hostName(run, lane) {
+    return lane < run.servers ? `server ${lane}` : `client ${lane - run.servers}`;
+}
+
+function commandName(run, command) {
+    return run.names.get(command) ?? (command > 0 ? 'c' + command : '–');
+}
+
+// A text of the tester, with the names that the scenario has for commands.
+function renamed(run, text) {
+    return text.replace(/\bc(\d+)\b/g, (all, n) => run.names.get(+n) ?? all);
+}
+
+function commandsText(run, commands, count = commands.length) {
+    const names = commands.slice(0, count > 3 ? 1 : 3).map(c => commandName(run, c));
+    return names.join(' ') + (count > 3 ? ` +${count - 1}` : '');
+}
+
+// What a message is about, as far as its fields tell.
+function gist(run, message) {
+    const request = fieldsOf(run, message.request);
+    const list = request.find(([, value]) => value[0]?.[1] >= 0)?.[1];
+    const entries = list &&
+        commandsText(run, list.slice(0, -1).map(entry => entry[1]), list.at(-1));
+    return {
+        entries,
+        style: entries ? 'entries' : /vote/i.test(message.method) ? 'vote' : 'plain',
+        term: request.find(([name]) => name === 'term')?.[1],
+        yes: fieldsOf(run, message.reply)
+            .find(([, value]) => typeof value === 'boolean')?.[1],
+    };
+}
+
+function messageSentence(run, message) {
+    const {entries, style, term, yes} = gist(run, message);
+    const from = hostName(run, message.lane), to = hostName(run, message.to);
+    const inTerm = term === undefined ? '' : ` (term ${term})`;
+    const what = `${entries ?? message.method} from ${from}${inTerm}`;
+    const why = WHYS[message.why ?? 0];
+    if (message.arrived === undefined) return `${what} does not reach ${to}: ${why}`;
+    return (style === 'vote' && yes !== undefined
+        ? `${to} ${yes ? 'votes' : 'does not vote'} for ${from}${inTerm}`
+        : `${to} ${yes === false ? 'refuses' : 'gets'} ${what}`) +
+        (yes === false && message.repeats > 1 ? `, after ${message.repeats} equal requests` : '') +
+        (message.wrong ? ', its second vote in this term' : '') +
+        (message.arrived - message.sent > LATE_US
+            ? `, sent at ${timeText(run, message.sent)} s` : '') +
+        (message.returned !== undefined ? '' : message.reply ? `; reply: ${why}` : '; no reply');
+}
+
+function lateReplySentence(run, event) {
+    const {message} = event, {term, yes} = gist(run, message);
+    const now = stateAt(run, event.lane, event)?.term;
+    return `${hostName(run, event.lane)}${term < now ? `, now in term ${now},` : ''} gets ` +
+        `the late ${yes === undefined ? 'reply' : yes ? '“yes”' : '“no”'} of ` +
+        `${hostName(run, message.to)} to its ${message.method}${term ? ' of term ' + term : ''}`;
+}
+
+// Said of a commit, because most bugs of safety show here first.
+function commitSentence(run, event) {
+    const {commit, role, lane, term} = event;
+    const states = run.states.map((_, lane) => stateAt(run, lane, event));
+    const entries = role !== 'leader' ? [] : states.map(({save}) =>
+        logOf(run, save, entry => entry.index <= commit).find(entry => entry.index === commit));
+    const entry = entries[lane];
+    if (!entry) return `commits up to index ${commit}`;
+    const copies = states.filter(({save}, i) =>
+        entries[i]?.term === entry.term || save?.snapshot >= commit).length;
+    return `commits index ${commit} in term ${term}: ` +
+        `${commandName(run, entry.command)}, of term ${entry.term}` +
+        (states.some(state => state.leftOut) ? ''
+            : `, saved on ${copies} of ${run.servers} servers`);
+}
+
+function stateSentence(run, event) {
+    const {old, role, term} = event;
+    if (old.commit < 0 && event.commit >= 0) {
+        return `begins in term ${term}, with last index ${event.last}` +
+            (old.last === undefined ? '' : ` (before: term ${old.term}, last index ${old.last})`);
+    }
+    if (role !== old.role || term !== old.term) {
+        return role === 'leader' ? `becomes leader of term ${term}`
+            : role === 'candidate' ? `stands for election in term ${term}` + (!event.heard ? ''
+                : `, ${Math.round((event.at - event.heard.at) / 1000)} ms after it heard its leader`)
+            : `${old.role === 'leader' ? 'steps down' : 'is follower'} in term ${term}`;
+    }
+    return event.commit !== old.commit ? commitSentence(run, event)
+        : `has a log up to index ${event.last}`;
+}
+
+function saveSentence(run, save) {
+    const before = save.old.save, plain = `saves its state (${save.bytes} bytes)`;
+    if (save.old.leftOut) return plain;
+    if (save.snapshot !== (before?.snapshot ?? 0)) {
+        return save.snapshot ? `saves a snapshot up to index ${save.snapshot}`
+            : 'saves no snapshot, or one that no service has made';
+    }
+    const shared = sharedEntry(run, before?.entry, save.entry);
+    const [old, now] = [before, save].map(of => logOf(run, of, entry => entry.number <= shared));
+    const lacking = (log, other) => {
+        const terms = new Map(other.map(entry => [entry.index, entry.term]));
+        return log.filter(entry => terms.get(entry.index) !== entry.term);
+    };
+    const names = log => commandsText(run, log.map(entry => entry.command));
+    const gone = lacking(old, now), added = lacking(now, old);
+    if (gone.length) {
+        return (added.length ? `replaces ${names(gone)} by ${names(added)}`
+            : `removes ${names(gone)}`) + ` at index ${gone[0].index}`;
+    }
+    return added.length ? `saves ${names(added)} at index ${added[0].index}` : plain;
+}
+
+function faultSentence(run, {name, words, value, lane}) {
+    const who = hostName(run, lane);
+    switch (name) {
+    case 'start': return `${who} ${value > 1 ? 'restarts' : 'starts'}`;
+    case 'crash': return `${who} crashes`;
+    case 'shut_down': return `${who} is shut down`;
+    case 'disconnect': return `${who} is cut off`;
+    case 'connect': return `${who} is connected`;
+    case 'connect_all': return 'all servers are connected';
+    case 'partition': return words.replace('partition side', 'the network splits:');
+    case 'set_reliable': return `the network becomes ${value ? '' : 'un'}reliable`;
+    case 'end': return 'the test is over';
+    default: return `${lane < 0 ? 'the test' : who}: ${words}`;
+    }
+}
+
+function verdictText(run) {
+    return run.verdict === 'fail' && run.rule ? `“${run.rule}” is broken`
+        : run.rule && run.rule !== run.verdict ? `${run.verdict}: ${run.rule}` : run.verdict;
+}
+
+function sentence(run, event) {
+    const who = hostName(run, event.lane), name = commandName(run, event.command);
+    switch (event.kind) {
+    case 'step': return `${event.number}. ${run.steps?.[event.number - 1] ?? ''}`;
+    case 'fault': return faultSentence(run, event);
+    case 'message': return messageSentence(run, event);
+    case 'late': return lateReplySentence(run, event);
+    case 'state': return `${who} ${stateSentence(run, event)}`;
+    case 'save': return `${who} ${saveSentence(run, event)}`;
+    case 'log': return `${who} logs “${event.words}”`;
+    case 'mark': return renamed(run, run.mark);
+    case 'gap': return 'from here on, details are left out to keep this file small';
+    case 'end': return verdictText(run);
+    case 'submit':
+        return event.index ? `${who} takes ${name} for index ${event.index}`
+            : `${who} ${event.refused ? 'refuses' : 'is offered'} ${name}`;
+    case 'apply':
+        if (event.first) return `${who} applies indexes ${event.first} to ${event.index}`;
+        return `${who} applies ${event.snapshot ? 'a snapshot up to' : name + ' at'}` +
+            ` index ${event.index}`;
+    case 'op':
+        return `${who}${event.key && ', key ' + event.key}: ${event.words}` +
+            (event.wrong ? ' is impossible' : '');
+    }
+}
+
+// Does the short story need it? The others follow from these, or are drawn.
+function isNews(run, event) {
+    const {old} = event;
+    switch (event.kind) {
+    case 'message':
+        return event.arrived !== undefined;
+    case 'save':
+        return event.entry !== old.save?.entry;
+    case 'fault':
+        return event.name === 'start' ? event.value > 1
+            : !!old || !event.name.includes('connect');
+    case 'state':
+        return event.role !== old.role ||
+            (old.commit < 0 && event.commit >= 0 && old.term > 0) ||
+            (event.role !== 'follower' &&
+             (event.term !== old.term || event.commit !== old.commit));
+    default:
+        return !event.joined;
+    }
+}
+
+// All words must fit: server:N, term:N, or a part of the sentence or method.
+function matches(run, event, words) {
+    return ['step', 'mark', 'end'].includes(event.kind) || words.every(word => {
+        const [, key, number] = word.match(/^(server|term):(\d+)$/) ?? [];
+        if (key === 'server') return [event.lane, event.to].includes(+number);
+        if (key === 'term') {
+            return +number === ((event.method && gist(run, event).term) ??
+                                stateAt(run, event.lane, event)?.term);
+        }
+        event.text ??= `${sentence(run, event)} ${event.method ?? ''}`.toLowerCase();
+        return event.text.includes(word);
+    });
+}

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# Pages and exports say what their tapes say. Needs jq; the facts about what a
+# page shows need Chromium. Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+# shellcheck source=tests/support/facts.sh
+. tests/support/facts.sh
+root=$PWD
+cd "$scratch" || exit 2
+ln -s "$root"/build/plain/mutants/raft/06-*.so old.so
+ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so
+ln -s "$root"/build/plain/mutants/kv/07-*.so stale.so
+
+# draw <name> <arguments...>: record a run, and make its page.
+draw() {
+    "$lab" "${@:2}" --tape "$1.tape" >/dev/null
+    shows 0 "^picture: $1.html" view "$1.tape"
+}
+
+# count <condition>: of the events of eight.tape.
+count() {
+    "$lab" view eight.tape --format json | jq -s "map(select($1)) | length"
+}
+
+draw eight run TestStrictFigure8 --impl ./old.so
+draw core test TestBasicAgree2B --impl "$root/build/plain/raftcore.so"
+draw long test TestReliableChurn2C --seed 7
+draw stale run "$root/tests/data/scenarios/stale-read.json" --impl ./stale.so
+shows 1 '^picture: found.html' search --impl ./vote.so -j 1
+[ "$(wc -c <eight.html)" -le 150000 ] && [ "$(wc -c <long.html)" -le 2000000 ]
+fact "pages are small" $?
+"$lab" view eight.tape -o again.page && cmp eight.html again.page
+fact "a tape always gives the same page" $?
+
+cat >evil.edn <<'END'
+{:process 0, :type :invoke, :f :get, :key "é</script><img src=x><!--", :value nil}
+{:process 0, :type :ok, :f :get, :key "é</script><img src=x><!--", :value "<img>"}
+END
+shows 1 not-linearizable lincheck evil.edn --html evil.html
+shows 2 'html draws one history' lincheck evil.edn evil.edn --html two.html
+shows 2 'cannot write /none/x' lincheck evil.edn --html /none/x
+shows 2 'cannot write /none/x' view eight.tape -o /none/x
+shows 2 "format takes .* not 'pdf'" view eight.tape --format pdf
+
+# ---- Exports -----------------------------------------------------------------
+
+arrived=$(count '.what == "delivered" or .what == "returned"')
+for format in perfetto:-c shiviz:-Rs etcd:-s; do
+    "$lab" view eight.tape --format "${format%:*}" | jq "${format#*:}" \
+        -L "$root/tests/support" "include \"exports\"; ${format%:*}" >"$out" 2>&1
+    [ "$(cat "$out")" = "$arrived" ]
+    fact "the export for ${format%:*} is valid, and has all $arrived messages" $?
+done
+shows 0 ':process :nemesis, :f :crash, :value \{:server 0' view eight.tape --format edn
+"$lab" view stale.tape --format edn -o stale.edn
+shows 1 ': not-linearizable' lincheck stale.edn
+"$lab" test TestUnreliableOneKey3A --tape right.tape >/dev/null
+"$lab" view right.tape --format edn -o right.edn
+shows 0 ': linearizable' lincheck right.edn
+
+# ---- In a browser ------------------------------------------------------------
+
+if ! command -v chromium >/dev/null; then
+    echo 'skipped: no Chromium (apt-get install chromium)'
+    facts_end
+    exit
+fi
+for page in eight core long stale found evil; do
+    echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
+    echo "<iframe src=$page.html width=1400 height=900></iframe>"
+done >all.html
+"$root/tools/browser.sh" --enable-logging=stderr --dump-dom \
+    "file://$scratch/all.html" >/dev/null 2>console
+! grep CONSOLE console | grep -v '"@' >"$out"
+fact "no script complains" $?
+sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 12 ]
+fact "each page is drawn, and no text has become an element" $?
+has '^eight head: .*state machine safety.* is broken.*server 0 applied x .*The rule: '
+has '^eight lanes: 5$'
+has '^eight red: .*broken.server 4 applies y at index 2.server 0 applies x at index 2$'
+has '^eight logs: (first t1.x t1.){2}(first t1.y t2.?){3}$'
+has '^eight story: .*commits index 2 in term 3: x, of term 1, saved on 3 of 5 .*replaces x by y'
+has '^eight second: .*server 0 stands for election in term 1$'
+has "^eight arrows: $(count '.what == "sent"')$"
+has "^eight applied: $(count '.what == "taken by tester"')$"
+has "^eight filtered: $(count '.what == "sent" and .method == "Raft.RequestVote" and .to == 1')$"
+has '^core logs: (c1 t[0-9]+.c2 t[0-9]+.c3 t[0-9]+.?){3}$'
+has '^long report: Left out .* [0-9]+ heartbeats'
+has '^long brushed: true$'
+has '^stale red: client .* get .* is impossible$'
+has '^found red: .*its second vote in this term'
+has '^found fields: RequestVote term.*candidate_id'
+has '^evil red: client 0, key é</script><img src=x><!--: get .*<img>'
+what_if=$(sed -n 's/^found what if: //p' "$out")
+PATH=${lab%/*}:$PATH sh -c "$what_if" >"$out" 2>&1
+has 'by the votes of servers . and .$'
+facts_end

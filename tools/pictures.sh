@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Takes the pictures of docs/explain.md again, by the commands that it shows.
+# They depend on the fonts of the machine, so only "make docs SLOW=1" does it.
+# Needs Chromium and pngquant.
+set -u
+cd "$(dirname "$0")/.." || exit 2
+root=$PWD
+scratch=$(mktemp -d) || exit 2
+trap 'rm -rf "$scratch"' EXIT
+cd "$scratch" || exit 2
+ln -s "$root"/{raftlab,build,tests} .
+sed -n 's/ => .*/ -->/; s/^<!-- docs: \(\..*\) -->$/\1/p' "$root/docs/explain.md" |
+    XDG_STATE_HOME=$scratch bash >/dev/null
+for page in *.html; do
+    "$root/tools/browser.sh" --window-size=1200,760 --hide-scrollbars \
+        --disable-lcd-text --screenshot=shot.png \
+        "file://$scratch/$page" 2>/dev/null || exit 1
+    pngquant --nofs --force -o "$root/docs/pictures/${page%.html}.png" 64 \
+        shot.png || exit 1
+done

@@ -158,7 +158,9 @@ function shapesOf(frame, event) {
     case 'end': return !run.impossible && flag(verdictText(run), height - 4);
     case 'state': return event.wrong && drawTag(frame, x, y, 'leader', true);
     case 'apply':
-        return drawTag(frame, x, y, `${event.index} ${event.snapshot ? 'snapshot' : name}`, event.wrong);
+        if (event.joined) return line(x, y + 10, x, y + 14);
+        if (event.first) return drawTag(frame, x, y, `${event.first}–${event.index}`);
+        return drawTag(frame, x, y, `${event.index} ${event.snapshot ? 'snap' : name}`, event.wrong);
     case 'submit':
         return freeLabel(frame, x - 4, y - 14, (event.refused ? '▽' : '▼') + name, 'entries');
     case 'fault':

@@ -49,6 +49,7 @@ function rowReaders(run) {
         (at, [words, key], duration, order, wrong) => ({
             kind: 'op', words: text(words).replace(/^client \d+ +/, ''),
             key: text(key), sent: at, returned: after(at, duration), order, wrong}),
+        (at, items, index = 0) => ({kind: 'snapshot', index}),
         () => ({kind: 'gap'}),
     ];
 }
@@ -161,7 +162,8 @@ function stateAt(run, lane, event) {
     return states?.[search(states, event.id, state => state.id)];
 }
 
-// Two commands applied at one index, or two leaders of one term.
+// Two commands applied at one index, or two leaders of one term; and the apply
+// at which the oracle has ended the run.
 function findContradictions(run) {
     const first = new Map();
     const claim = (key, value, event) => {
@@ -170,6 +172,9 @@ function findContradictions(run) {
         if (other !== value) event.wrong = earlier.wrong = true;
     };
     for (const event of run.events) {
+        if (event.kind === 'apply' && event.at === run.end && run.verdict === 'fail') {
+            event.wrong = true;
+        }
         if (event.kind === 'apply' && !event.snapshot) {
             claim('index' + event.index, event.command, event);
         } else if (event.role === 'leader') {

@@ -24,6 +24,15 @@ function leftOutText(run) {
         'They are those farthest from the end and from where the page opens.';
 }
 
+// What is red, and where the entries that the verdict names were taken.
+function cluesOf(run) {
+    const indexes = run.what?.match(/indexes (\d+) and (\d+)/)?.slice(1) ?? [];
+    const taken = indexes.map(index => run.events.findLast(
+        event => event.kind === 'submit' && event.index === +index));
+    return run.events.filter(event =>
+        event.kind === 'mark' || event.wrong && event.lane >= 0 || taken.includes(event));
+}
+
 function showHead(run, ruleSays) {
     const paragraph = (style, text) => text && html('p', {class: style}, text);
     const report = (title, text, open) => text && html('details', open ? {open: ''} : {},
@@ -39,10 +48,10 @@ function showHead(run, ruleSays) {
         run.seed && html('p', {class: 'faint'},
             html('code', {}, run.again || commandLine(run, 'replay', run.test)),
             run.file && run.line > 0 && ` at ${run.file}:${run.line}`));
-    const clues = run.events.filter(event => event.kind === 'mark' || event.wrong && event.lane >= 0);
+    const clues = cluesOf(run);
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
-             event.wrong ? sentence(run, event) : 'the marked moment')));
+             event.kind === 'mark' ? 'the marked moment' : sentence(run, event))));
     put('report', paragraph('faint', leftOutText(run)),
         paragraph('faint', run.impossible && '#1, #2, … is the longest order of the operations ' +
                   'on a key that explains their results. None explains the one with ✕.'),

@@ -213,6 +213,9 @@ static void read_at_server(struct reader *in, const struct event *event)
         int64_t *index =
             map_at(&in->snapshots, event->call.value, sizeof(*index));
         *index = (int64_t)event->call.index;
+        add(in, (struct row){.kind = ROW_SNAPSHOT,
+                             .rank = RANK_DATA,
+                             .number = {*index}});
     } else if (event->kind == EVENT_LOG) {
         struct item *topic = sheet_text(in->sheet, event->log.topic);
         add(in, (struct row){

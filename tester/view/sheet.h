@@ -19,16 +19,17 @@ struct item {
 
 /* The kinds of rows, with their items; and their numbers. */
 enum row_kind {
-    ROW_STEP,    /* of the scenario: ; number */
-    ROW_FAULT,   /* a step of the harness: name, words; its first argument */
-    ROW_STATE,   /* ; role, term, commit index + 1 if known, last index */
-    ROW_SAVE,    /* last entry; bytes, index of the snapshot */
-    ROW_SUBMIT,  /* ; command, index, term */
-    ROW_APPLY,   /* ; command, index, term, is it a snapshot? */
-    ROW_MESSAGE, /* method, request, reply; enum message_number */
-    ROW_LOG,     /* topic, text */
-    ROW_OP,      /* text, key; duration + 1, place in the order, impossible? */
-    ROW_GAP,     /* from here on, rows of RANK_DATA are left out */
+    ROW_STEP,     /* of the scenario: ; number */
+    ROW_FAULT,    /* a step of the harness: name, words; its first argument */
+    ROW_STATE,    /* ; role, term, commit index + 1 if known, last index */
+    ROW_SAVE,     /* last entry; bytes, index of the snapshot */
+    ROW_SUBMIT,   /* ; command, index, term */
+    ROW_APPLY,    /* ; command, index, term, is it a snapshot? */
+    ROW_MESSAGE,  /* method, request, reply; enum message_number */
+    ROW_LOG,      /* topic, text */
+    ROW_OP,       /* text, key; duration + 1, place in the order, impossible? */
+    ROW_SNAPSHOT, /* raft_snapshot(): ; index */
+    ROW_GAP,      /* from here on, rows of RANK_DATA are left out */
 };
 
 /* Times count from the sending, plus 1; 0: never. */

@@ -44,7 +44,7 @@ function gist(run, message) {
 function messageSentence(run, message) {
     const {entries, style, term, yes} = gist(run, message);
     const from = hostName(run, message.lane), to = hostName(run, message.to);
-    const inTerm = term === undefined ? '' : ` (term ${term})`;
+    const inTerm = term === undefined ? '' : ` (term\xa0${term})`;
     const what = `${entries ?? message.method} from ${from}${inTerm}`;
     const why = WHYS[message.why ?? 0];
     if (message.arrived === undefined) return `${what} does not reach ${to}: ${why}`;
@@ -113,6 +113,10 @@ function saveSentence(run, save) {
     };
     const names = log => commandsText(run, log.map(entry => entry.command));
     const gone = lacking(old, now), added = lacking(now, old);
+    if (gone[0]?.index < now[0]?.index) {
+        return `saves its log from index ${now[0].index} on` +
+            (save.snapshot < now[0].index - 1 ? ', but no snapshot of what is before' : '');
+    }
     if (gone.length) {
         return (added.length ? `replaces ${names(gone)} by ${names(added)}`
             : `removes ${names(gone)}`) + ` at index ${gone[0].index}`;
@@ -150,6 +154,7 @@ function sentence(run, event) {
     case 'late': return lateReplySentence(run, event);
     case 'state': return `${who} ${stateSentence(run, event)}`;
     case 'save': return `${who} ${saveSentence(run, event)}`;
+    case 'snapshot': return `the service of ${who} makes a snapshot up to index ${event.index}`;
     case 'log': return `${who} logs “${event.words}”`;
     case 'mark': return renamed(run, run.mark);
     case 'gap': return 'from here on, details are left out to keep this file small';

@@ -7,6 +7,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 root=$PWD
 cd "$scratch" || exit 2
+ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so
 ln -s "$root"/build/plain/mutants/raft/06-*.so old.so
 ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so
 ln -s "$root"/build/plain/mutants/kv/07-*.so stale.so
@@ -24,6 +25,7 @@ count() {
 
 draw eight run TestStrictFigure8 --impl ./old.so
 draw core test TestBasicAgree2B --impl "$root/build/plain/raftcore.so"
+draw unsaved test TestSnapshotInstall2D --impl ./unsaved.so
 draw long test TestReliableChurn2C --seed 7
 draw stale run "$root/tests/data/scenarios/stale-read.json" --impl ./stale.so
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
@@ -65,7 +67,7 @@ if ! command -v chromium >/dev/null; then
     facts_end
     exit
 fi
-for page in eight core long stale found evil; do
+for page in eight core unsaved long stale found evil; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     echo "<iframe src=$page.html width=1400 height=900></iframe>"
 done >all.html
@@ -74,7 +76,7 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 12 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 14 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x .*The rule: '
 has '^eight lanes: 5$'
@@ -86,6 +88,8 @@ has "^eight arrows: $(count '.what == "sent"')$"
 has "^eight applied: $(count '.what == "taken by tester"')$"
 has "^eight filtered: $(count '.what == "sent" and .method == "Raft.RequestVote" and .to == 1')$"
 has '^core logs: (c1 t[0-9]+.c2 t[0-9]+.c3 t[0-9]+.?){3}$'
+has '^unsaved story: .*makes a snapshot up to index 9.*from index 10 on, but no snapshot'
+has '^unsaved red: .*applies a snapshot up to index 9$'
 has '^long report: Left out .* [0-9]+ heartbeats'
 has '^long brushed: true$'
 has '^stale red: client .* get .* is impossible$'

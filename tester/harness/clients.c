@@ -228,6 +228,16 @@ static void require_commit(struct cluster *c, enum lin_function function,
     }
 }
 
+/* No virtual time passes between a return and the next call of its thread, and
+ * with equal times the two operations would overlap (lincheck/lincheck.h): a
+ * get could miss the append before it. */
+static int64_t next_stamp(struct clients *clients)
+{
+    int64_t now = (int64_t)sim_now();
+    clients->stamp = now > clients->stamp ? now : clients->stamp + 1;
+    return clients->stamp;
+}
+
 /* Call the clerk and record the call. `value` is what to put or append; return
  * the value of a get. */
 static struct bytes call_clerk(struct cluster *c, struct client *client,
@@ -243,7 +253,7 @@ static struct bytes call_clerk(struct cluster *c, struct client *client,
         .value = bytes_of_text(value),
     };
     struct lin_request request = {
-        .at = (int64_t)sim_now(),
+        .at = next_stamp(clients),
         .client = (uint32_t)client->number,
         .function = function,
         .key = call.key,
@@ -277,7 +287,7 @@ static struct bytes call_clerk(struct cluster *c, struct client *client,
                      call.value.data ? "" : " at a null pointer");
     }
     struct lin_response response = {
-        .at = (int64_t)sim_now(),
+        .at = next_stamp(clients),
         .value = function == LIN_READ ? &call.value : NULL,
     };
     lin_return(clients->history, op, &response);

@@ -20,6 +20,7 @@ struct clients {
     struct client *youngest, *done;
     uint64_t ops;
     struct lin_history *history;
+    int64_t stamp; /* the time of its last call or return */
     struct fault *faults;
     size_t fault_count, fault_room;
 };

@@ -174,6 +174,33 @@ bool lin_op_has_key(const struct lin_history *history, size_t number,
     return bytes_equal(values_bytes(history->values, own), key);
 }
 
+static bool has_twice(struct bytes text, struct bytes piece)
+{
+    const uint8_t *first = memmem(text.data, text.size, piece.data, piece.size);
+    size_t end = first ? (size_t)(first - text.data) + piece.size : text.size;
+    return memmem(text.data + end, text.size - end, piece.data, piece.size) !=
+           NULL;
+}
+
+bool lin_op_repeats_append(const struct lin_history *history, size_t number)
+{
+    LAB_ASSERT(number < history->count);
+    const struct lin_op *read = &history->ops[number];
+    if (read->function != LIN_READ || read->value <= VALUE_EMPTY) {
+        return false;
+    }
+    struct bytes text = values_bytes(history->values, read->value);
+    for (size_t i = 0; i < history->count; i++) {
+        const struct lin_op *op = &history->ops[i];
+        if (op->function == LIN_APPEND && op->key == read->key &&
+            op->value > VALUE_EMPTY &&
+            has_twice(text, values_bytes(history->values, op->value))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- One key -------------------------------------------------------------*/
 
 struct page {

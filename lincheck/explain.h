@@ -29,6 +29,9 @@ bool lin_op_origin(const struct lin_history *history, size_t op,
 bool lin_op_has_key(const struct lin_history *history, size_t op,
                     struct bytes key);
 
+/* Is it a read that returned twice what an append has added to its key? */
+bool lin_op_repeats_append(const struct lin_history *history, size_t op);
+
 /* Print, for each key that is not linearizable: the operation without a
  * linearization point; the end of the longest linearizable prefix, and the
  * state after it; from which operations the response could come, and why it

@@ -106,14 +106,17 @@ struct scenario {
     struct {
         int latency_us[2]; /* of messages: least and most */
     } network;
+    bool watch_saves;   /* check that what was applied stays saved */
+    int max_raft_state; /* bytes from which a service makes a snapshot */
     struct scenario_step *steps;
     size_t count;
     struct {
         char *verdict, *rule;
-        int at_step; /* from 1 */
-        int index;   /* in the log */
-    } breaks;        /* what a wrong Raft does */
-    char *minimal;   /* how it was made small */
+        char *detail; /* such as the function that crashes */
+        int at_step;  /* from 1 */
+        int index;    /* in the log */
+    } breaks;         /* what a wrong Raft does */
+    char *minimal;    /* how it was made small */
     struct {
         char *by, *impl, *raftlab, *hash;
     } origin;

@@ -30,11 +30,9 @@ static const struct key network_keys[] = {
 };
 
 static const struct key breaks_keys[] = {
-    KEY("verdict", TEXT, breaks.verdict),
-    KEY("rule", TEXT, breaks.rule),
-    KEY("at_step", COUNT, breaks.at_step),
-    KEY("index", COUNT, breaks.index),
-    {.name = NULL},
+    KEY("verdict", TEXT, breaks.verdict), KEY("rule", TEXT, breaks.rule),
+    KEY("detail", TEXT, breaks.detail),   KEY("at_step", COUNT, breaks.at_step),
+    KEY("index", COUNT, breaks.index),    {.name = NULL},
 };
 
 static const struct key origin_keys[] = {
@@ -52,6 +50,8 @@ const struct key file_keys[] = {
     KEY("seed", SEED, seed),
     KEY("policy", POLICY, policy),
     {"network", KEY_OBJECT, 0, false, network_keys},
+    KEY("watch_saves", FLAG, watch_saves),
+    KEY("max_raft_state", COUNT, max_raft_state),
     {"steps", KEY_STEPS, 0, true, NULL},
     {"breaks", KEY_OBJECT, 0, false, breaks_keys},
     KEY("minimal", TEXT, minimal),

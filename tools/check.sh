@@ -86,6 +86,7 @@ stage real tests/e2e/real.sh &
     stage scenarios tests/e2e/scenarios.sh
     stage search tests/e2e/search.sh
     stage tapes tests/e2e/tapes.sh
+    stage shrink tests/e2e/shrink.sh
     stage view tests/e2e/view.sh
     stage kv tests/e2e/kv.sh
     stage labs-kv ./raftlab test 3 rsm -j 1

@@ -43,7 +43,7 @@ BEGIN {
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
     within["tester/cli"] = \
         "tester/run tester/cage tester/tape tester/harness tester/play " \
-        "tester/search tester/view tester/labs/registry.h"
+        "tester/search tester/shrink tester/view tester/labs/registry.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
     within["tester/run"] = "tester/harness tester/cage"
@@ -51,6 +51,8 @@ BEGIN {
     within["tester/labs"] = "tester/harness tester/play"
     within["tester/play"] = "tester/harness"
     within["tester/search"] = "tester/run tester/harness tester/play"
+    within["tester/shrink"] = \
+        "tester/run tester/harness tester/play tester/tape"
     within["tester/harness"] = ""
     within["sim/image"] = ""
     within["sim"] = "sim/image " hooks

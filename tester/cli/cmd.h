@@ -27,6 +27,8 @@ int cmd_build(const struct options *options);
 int cmd_doctor(const struct options *options);
 int cmd_debug(const struct options *options);
 int cmd_search(const struct options *options);
+int cmd_shrink(const struct options *options);
+int cmd_why(const struct options *options);
 int cmd_lincheck(const struct options *options);
 int cmd_bench(const struct options *options);
 int cmd_datadriven(const struct options *options);

@@ -21,6 +21,8 @@ static const char overview[] =
     "  replay   repeat one run, and show its log\n"
     "  view     draw a recorded run as a page, or export it\n"
     "  grade    run complete labs with 20 seeds; give points, write a report\n"
+    "  shrink   make a failing run a story of a few steps, and draw it\n"
+    "  why      find the choice and the moment that decide a failing run\n"
     "  debug    run one test in gdb, stopped where it fails\n"
     "  explain  say what the code of a failure means, and its usual causes\n"
     "  lincheck check histories of operations for linearizability\n"
@@ -76,6 +78,14 @@ static void help_about(enum command command)
         break;
     case COMMAND_SEARCH:
         fputs(about_search, stdout);
+        break;
+    case COMMAND_SHRINK:
+        fputs(about_shrink, stdout);
+        fputs(about_failing_run, stdout);
+        break;
+    case COMMAND_WHY:
+        fputs(about_why, stdout);
+        fputs(about_failing_run, stdout);
         break;
     case COMMAND_LINCHECK:
         fputs(about_lincheck, stdout);

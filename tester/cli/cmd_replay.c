@@ -205,7 +205,7 @@ static bool choose_last(struct options *options)
     if (!last_failure_load(options)) {
         return false;
     }
-    print_replay_command(options, options->names[0], options->seed);
+    print_command(options, "replay", options->names[0], &options->seed, stdout);
     putchar('\n');
     fflush(stdout);
     return true;

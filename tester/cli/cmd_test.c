@@ -54,6 +54,7 @@ static void test_ended(struct suite *suite, const struct tally *result)
     if (before) {
         printf("  as %s: %s\n", before->test->name,
                result->detailed->failure->cause);
+        print_picture(result->detailed->failure);
     } else {
         print_failure(&suite->look, suite->options, result->test,
                       result->detailed, detail_of(suite), many_seeds(suite));

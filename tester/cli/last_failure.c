@@ -40,6 +40,17 @@ static void make_folders(char *path)
     }
 }
 
+char *last_failure_folder(void)
+{
+    char path[PATH_BYTES];
+    if (!find_path(path)) {
+        return NULL;
+    }
+    make_folders(path);
+    *strrchr(path, '/') = '\0';
+    return lab_xstrdup(path);
+}
+
 /* ---- Saving --------------------------------------------------------------*/
 
 static void write_file(char *path, const json_t *content)

@@ -24,4 +24,8 @@ void last_failure_save(const struct options *options,
  * says so. What options points to stays until the program ends. */
 bool last_failure_load(struct options *options);
 
+/* Make the folder of that file, and return its path, to be freed with free().
+ * NULL: this user has no such place. */
+char *last_failure_folder(void);
+
 #endif

@@ -109,11 +109,17 @@ static const char **text_of(const char *name, struct options *options)
     const struct {
         const char *name, **to;
     } texts[] = {
-        {"--impl", &options->impl},        {"--race-impl", &options->race_impl},
-        {"-o", &options->output_path},     {"--tape", &options->tape_path},
-        {"--trace", &options->trace_path}, {"--log", &options->log_topics},
-        {"--branch", &options->branch},    {"--patch", &options->patch},
-        {"--format", &options->format},    {"--html", &options->output_path},
+        {"--impl", &options->impl},
+        {"--race-impl", &options->race_impl},
+        {"-o", &options->output_path},
+        {"--tape", &options->tape_path},
+        {"--trace", &options->trace_path},
+        {"--log", &options->log_topics},
+        {"--explain", &options->explain_path},
+        {"--branch", &options->branch},
+        {"--format", &options->format},
+        {"--html", &options->output_path},
+        {"--patch", &options->patch},
     };
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         if (strcmp(name, texts[i].name) == 0) {

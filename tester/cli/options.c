@@ -108,6 +108,7 @@ static const struct {
     {"doctor", COMMAND_DOCTOR},     {"help", COMMAND_HELP},
     {"--help", COMMAND_HELP},       {"-h", COMMAND_HELP},
     {"view", COMMAND_VIEW},         {"mutants", COMMAND_MUTANTS},
+    {"shrink", COMMAND_SHRINK},     {"why", COMMAND_WHY},
     {"version", COMMAND_VERSION},   {"--version", COMMAND_VERSION},
 };
 enum { COMMANDS = sizeof(commands) / sizeof(commands[0]) };
@@ -134,8 +135,9 @@ bool options_command(const char *word, enum command *command)
 /* ---- Options ------------------------------------------------------------*/
 
 enum {
-    RUNS = COMMAND_TEST | COMMAND_REPLAY | COMMAND_GRADE | COMMAND_DEBUG |
-           COMMAND_RUN,
+    TELLS = COMMAND_SHRINK | COMMAND_WHY,
+    RUNS = TELLS | COMMAND_TEST | COMMAND_REPLAY | COMMAND_GRADE |
+           COMMAND_DEBUG | COMMAND_RUN,
     PLAYS = RUNS | COMMAND_SEARCH,
     MANY = COMMAND_TEST | COMMAND_GRADE | COMMAND_RUN,
 };
@@ -148,13 +150,14 @@ static const struct option {
     {"--impl", PLAYS | COMMAND_BENCH, true},
     {"--seed", PLAYS | COMMAND_MUTANTS | COMMAND_BENCH, true},
     {"--seeds", MANY | COMMAND_MUTANTS | COMMAND_BENCH, true},
-    {"-j", MANY | COMMAND_SEARCH | COMMAND_BENCH, true},
+    {"-j", MANY | TELLS | COMMAND_SEARCH | COMMAND_BENCH, true},
     {"--depth", COMMAND_SEARCH, true},
     {"--servers", COMMAND_SEARCH, true},
     {"--commands", COMMAND_SEARCH, true},
     {"--faults", COMMAND_SEARCH, true},
     {"--states", COMMAND_SEARCH, true},
-    {"--seconds", COMMAND_SEARCH, true},
+    {"--seconds", COMMAND_SEARCH | TELLS, true},
+    {"--explain", MANY, true},
     {"--only", COMMAND_SEARCH, true},
     {"--messages", COMMAND_SEARCH, false},
     {"--search", COMMAND_GRADE, true},
@@ -170,12 +173,12 @@ static const struct option {
     {"--real", COMMAND_TEST, false},
     {"--every-access", RUNS, false},
     {"--race", RUNS | COMMAND_FLAGS | COMMAND_BUILD, false},
-    {"-o", COMMAND_BUILD | COMMAND_SEARCH, true},
+    {"-o", TELLS | COMMAND_BUILD | COMMAND_SEARCH, true},
     {"--points", COMMAND_GRADE, true},
     {"--race-impl", COMMAND_GRADE, true},
     {"--coverage", MANY, false},
     {"--explore", COMMAND_TEST, false},
-    {"--branch", COMMAND_REPLAY, true},
+    {"--branch", COMMAND_REPLAY | TELLS, true},
     {"-o", COMMAND_VIEW, true},
     {"--format", COMMAND_VIEW, true},
     {"--html", COMMAND_LINCHECK, true},
@@ -310,6 +313,8 @@ static bool check_real(const struct options *options)
         {options->verify, "--verify", "real threads run differently each time"},
         {options->every_access, "--every-access",
          "the system schedules real threads"},
+        {options->explain_path != NULL, "--explain",
+         "real threads run differently each time"},
         {options->race, "--race", "it observes simulated threads"},
     };
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {

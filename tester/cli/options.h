@@ -42,6 +42,8 @@ enum command {
     COMMAND_SEARCH = 1 << 16,
     COMMAND_VIEW = 1 << 17,
     COMMAND_MUTANTS = 1 << 18,
+    COMMAND_SHRINK = 1 << 19,
+    COMMAND_WHY = 1 << 20,
 };
 
 struct options {
@@ -58,8 +60,9 @@ struct options {
     enum sim_policy policy; /* policy_of_run() asks for it */
     bool mixed;             /* several policies, by the number of the seed */
     bool policy_given;
-    int time_limit_s;      /* virtual; 0: each test's own. lincheck: real */
-    const char *json_path; /* report; NULL none */
+    int time_limit_s;         /* virtual; 0: each test's own. lincheck: real */
+    const char *json_path;    /* report; NULL none */
+    const char *explain_path; /* the folder for stories of failures */
     const char *tape_path, *trace_path;
     const char *log_topics;
     const char *output_path; /* -o; lincheck --html */
@@ -89,7 +92,7 @@ struct options {
         uint64_t states;  /* the most steps to judge */
         bool wanted;      /* grade --search */
         bool messages;    /* also steps on single messages */
-        int seconds;      /* 0: no cap */
+        int seconds;      /* 0: no cap; shrink and why: their default */
         const char *only; /* kinds of steps; NULL: the default */
     } search;
 };

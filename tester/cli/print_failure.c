@@ -12,6 +12,7 @@
 #include "scenario/scenario.h"
 #include "tester/cli/print_replay.h"
 #include "tester/cli/print_servers.h"
+#include "tester/cli/story.h"
 
 enum {
     SHORT_LINES = 12, /* without --verbose */
@@ -248,6 +249,13 @@ static void print_what_matters(const struct outcome *outcome, size_t left)
 
 /* ---- The whole -----------------------------------------------------------*/
 
+void print_picture(const struct failure *failure)
+{
+    if (failure->picture) {
+        printf("  picture: %s\n", failure->picture);
+    }
+}
+
 void print_failure(const struct look *look, const struct options *options,
                    const struct lab_test *test, const struct outcome *outcome,
                    enum detail detail, bool heading)
@@ -264,6 +272,7 @@ void print_failure(const struct look *look, const struct options *options,
     }
     used += print_causes(outcome, options->verbose ? SIZE_MAX : CAUSES, &cause);
     used += print_rule(failure);
+    print_lines(failure->story, 2, SIZE_MAX);
     used += print_place(test, outcome, detail, options->verbose);
     if (detail >= DETAIL_STATE && options->verbose) {
         print_everything(outcome);
@@ -277,7 +286,12 @@ void print_failure(const struct look *look, const struct options *options,
         struct options again = *options;
         again.branch = failure->branch;
         print_replay(&again, test, outcome->seed);
+    } else if (!test->tape && story_is_possible(outcome->kind)) {
+        fputs("  shrink and draw it: ", stdout);
+        print_command(options, "shrink", test->name, &outcome->seed, stdout);
+        putchar('\n');
     }
+    print_picture(failure);
     printf("  explain: %s explain %s\n", options->program,
            cause ? cause->code : failure->broken->code);
     if (detail > DETAIL_SENTENCE) {

@@ -1,5 +1,6 @@
 /* print_failure.h - the text about a failed run.
- * Layer: tester/cli. At most 12 lines, or with --verbose all that is known. */
+ * Layer: tester/cli. At most 12 lines beside its story, or with --verbose all
+ * that is known. */
 #ifndef TESTER_CLI_PRINT_FAILURE_H
 #define TESTER_CLI_PRINT_FAILURE_H
 
@@ -21,5 +22,8 @@ void print_failure(const struct look *look, const struct options *options,
 
 /* Print advice (verdict.h): what breaks no rule but is hardly intended. */
 void print_advice(const char *text);
+
+/* Print where the page of a failure is, if it has one. */
+void print_picture(const struct failure *failure);
 
 #endif

@@ -10,7 +10,7 @@
 #include "tester/cli/policy.h"
 
 /* Print a word, quoted as a shell needs it. */
-static void print_word(const char *word)
+static void print_word(const char *word, FILE *to)
 {
     static const char plain[] = "-_./=:,@%+";
     bool quote = word[0] == '\0';
@@ -18,41 +18,45 @@ static void print_word(const char *word)
         quote |= !isalnum((unsigned char)*at) && !strchr(plain, *at);
     }
     if (!quote) {
-        fputs(word, stdout);
+        fputs(word, to);
         return;
     }
-    putchar('\'');
+    fputc('\'', to);
     for (const char *at = word; *at != '\0'; at++) {
         if (*at == '\'') {
-            fputs("'\\''", stdout);
+            fputs("'\\''", to);
         } else {
-            putchar(*at);
+            fputc(*at, to);
         }
     }
-    putchar('\'');
+    fputc('\'', to);
 }
 
-void print_replay_command(const struct options *options, const char *test,
-                          uint64_t seed)
+void print_command(const struct options *options, const char *command,
+                   const char *name, const uint64_t *seed, FILE *to)
 {
-    print_word(options->program);
-    printf(" replay %s --seed %" PRIu64, test, seed);
-    if (options->impl) {
-        fputs(" --impl ", stdout);
-        print_word(options->impl);
+    print_word(options->program, to);
+    fprintf(to, " %s ", command);
+    print_word(name, to);
+    if (seed) {
+        fprintf(to, " --seed %" PRIu64, *seed);
     }
-    enum sim_policy policy = policy_of_run(options, seed);
+    if (options->impl) {
+        fputs(" --impl ", to);
+        print_word(options->impl, to);
+    }
+    enum sim_policy policy = seed ? policy_of_run(options, *seed) : SIM_RANDOM;
     if (policy != SIM_RANDOM) {
-        printf(" --policy %s", policy_text(policy));
+        fprintf(to, " --policy %s", policy_text(policy));
     }
     if (options->branch && options->branch[0] != '\0') {
-        printf(" --branch %s", options->branch);
+        fprintf(to, " --branch %s", options->branch);
     }
     if (options->race) {
-        fputs(options->every_access ? " --every-access" : " --race", stdout);
+        fputs(options->every_access ? " --every-access" : " --race", to);
     }
     if (options->time_limit_s != 0) {
-        printf(" --time-limit %d", options->time_limit_s);
+        fprintf(to, " --time-limit %d", options->time_limit_s);
     }
 }
 
@@ -64,6 +68,6 @@ void print_replay(const struct options *options, const struct lab_test *test,
         return;
     }
     fputs("  replay: ", stdout);
-    print_replay_command(options, test->name, seed);
+    print_command(options, "replay", test->name, &seed, stdout);
     fputs(" --log all\n", stdout);
 }

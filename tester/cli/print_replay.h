@@ -3,14 +3,17 @@
 #ifndef TESTER_CLI_PRINT_REPLAY_H
 #define TESTER_CLI_PRINT_REPLAY_H
 
+#include <stdio.h>
+
 #include "tester/cli/options.h"
 #include "tester/harness/test.h"
 
-/* Print "raftlab replay TEST --seed N ...", to be pasted into a shell. */
-void print_replay_command(const struct options *options, const char *test,
-                          uint64_t seed);
+/* Print "raftlab COMMAND NAME --seed N ...", to be pasted into a shell. Without
+ * a seed, the file of that name has it, and the policy. */
+void print_command(const struct options *options, const char *command,
+                   const char *name, const uint64_t *seed, FILE *to);
 
-/* The same as a line of a failure, with the log. */
+/* A replay as a line of a failure, with the log. */
 void print_replay(const struct options *options, const struct lab_test *test,
                   uint64_t seed);
 

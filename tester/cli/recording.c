@@ -3,13 +3,10 @@
 #include "tester/cli/recording.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
-#include "scenario/scenario.h"
-#include "tester/cli/policy.h"
 #include "tester/tape/json.h"
 #include "tester/tape/write.h"
 
@@ -52,50 +49,13 @@ void recording_begin(struct lab_run *run)
     }
 }
 
-/* Packing only reads a record. */
-static char *text_of(const char *text)
-{
-    return (char *)(uintptr_t)text;
-}
-
 void recording_end(struct recording *recording, const struct runner_job *job,
                    const struct verdict *verdict, const char *impl)
 {
-    char hash[17];
-    const char *slash = strrchr(impl, '/');
-    const char *policy = policy_text(job->run.policy);
-    snprintf(hash, sizeof(hash), "%016" PRIx64, verdict->run.hash);
-    struct tape_head head = {
-        .test = text_of(job->test->name),
-        .seed = job->run.seed,
-        .policy = text_of(policy),
-        .time_limit_s = job->run.time_limit_s,
-        .race = job->run.race,
-        .every_access = job->run.every_access,
-        .impl = text_of(slash ? slash + 1 : impl),
-        .servers = job->test->servers,
-        .scenario =
-            job->test->scenario ? scenario_text(job->test->scenario) : NULL,
-        .verdict = text_of(verdict_text(verdict->kind)),
-        .rule = text_of(verdict->rule),
-        .what = text_of(verdict->what),
-        .file = text_of(verdict->file),
-        .line = verdict->line,
-        .notes = text_of(verdict->notes),
-        .server_states = text_of(verdict->servers),
-        .threads = text_of(verdict->threads),
-        .where = text_of(verdict->where),
-        .places = text_of(verdict->places),
-        .hash = hash,
-        .steps = verdict->run.steps,
-        .end_ns = verdict->run.now,
-    };
-    recording->error = verdict->run.trace_error;
-    if (recording->events && recording->error == 0 &&
-        !head_write(recording->events, &head)) {
-        recording->error = errno;
+    if (recording->events) {
+        recording->error =
+            tape_end(recording->events, job->test, &job->run, verdict, impl);
     }
-    free(head.scenario);
 }
 
 /* Write the tape as JSON. */

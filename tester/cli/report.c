@@ -45,6 +45,8 @@ static void put_failure(json_t *row, const struct failure *failure)
     put_text(row, "where", failure->where);
     put_text(row, "steps", failure->steps);
     put_text(row, "branch", failure->branch);
+    put_text(row, "story", failure->story);
+    put_text(row, "picture", failure->picture);
     put_text(row, "servers", failure->servers);
     put_text(row, "threads", failure->threads);
     put_text(row, "advice", failure->advice);

@@ -70,6 +70,8 @@ static void failure_free(struct failure *failure)
         free(failure->where);
         free(failure->steps);
         free(failure->branch);
+        free(failure->story);
+        free(failure->picture);
         free(failure);
     }
 }

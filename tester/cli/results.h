@@ -23,6 +23,7 @@ struct failure {
     /* Only for the lowest failing seed of a test, else NULL: */
     char *servers, *threads, *advice, *places, *stuck, *output;
     bool output_cut;
+    char *story, *picture; /* story.h: lines, and a path; NULL: none */
 };
 
 /* One run: what is kept of its verdict. */

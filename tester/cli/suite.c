@@ -21,6 +21,7 @@
 #include "tester/cli/points.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/selection.h"
+#include "tester/cli/stories.h"
 
 /* ---- Children -----------------------------------------------------------*/
 
@@ -98,6 +99,7 @@ static void show_ended_tests(struct suite *suite)
         }
         progress_clear(&suite->progress);
         if (result->planned > 0) {
+            stories_add(suite, result);
             suite->style->test_ended(suite, result);
         }
         fflush(stdout);
@@ -280,7 +282,8 @@ static bool suite_open(struct suite *suite, const struct options *options)
     free(selection.tests);
     suite->look = look_now(options);
     suite->table = table_for(&suite->look, results);
-    if (!opened || !open_recording(suite) || !open_report(suite)) {
+    if (!opened || !open_recording(suite) || !open_report(suite) ||
+        !stories_prepare(options)) {
         return false;
     }
     results->command = suite->style->command;

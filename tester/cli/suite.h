@@ -44,6 +44,7 @@ struct suite {
     size_t next_test;          /* the first whose end has not been shown */
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */
+    bool explained;            /* a failure has got its story */
     bool live; /* one run with --log: print its output as it arrives */
 };
 

@@ -156,6 +156,8 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
     int64_t call = 0, ret = 0;
     explain(clients, result, state, sizeof(state));
     c->lab->verdict->steps.count = 0; /* they came after it; print_events() */
+    c->lab->verdict->append_twice =
+        lin_op_repeats_append(clients->history, key->blocked);
     print_events(clients, key);
     lin_op_text(clients->history, key->blocked, text, sizeof(text));
     lin_op_times(clients->history, key->blocked, &call, &ret);

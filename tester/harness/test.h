@@ -56,6 +56,7 @@ struct lab_run {
     bool situations;    /* count them: situations.h */
     bool explore;       /* and branch at each new one: explore.h */
     const char *branch; /* the one to take; NULL: none */
+    void (*before_sleep)(void); /* of a thread of the test; may be NULL */
 };
 
 /* The private copies of a plug-in that a run of this test loads at most: one

@@ -66,6 +66,7 @@ struct verdict {
     char file[128];  /* the step that the test executed; "" unknown */
     int line;
     int scenario_step;  /* likewise, from 1; 0: it plays no scenario */
+    int append_twice;   /* not 0: that is what an impossible get returned */
     char servers[8192]; /* on failure: one line for each server */
     char notes[1024];   /* lines: breaks no rule, but is hardly intended; with
                          * the advice, if the run passed */

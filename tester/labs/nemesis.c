@@ -156,19 +156,6 @@ static void (*const faults[])(struct cluster *, struct nemesis *, int) = {
 };
 enum { FAULTS = sizeof(faults) / sizeof(faults[0]) };
 
-/* Undo what has hit a server, but for cuts and crashes. */
-static void mend(struct cluster *c, int server)
-{
-    resume_server(c, server);
-    run_clock(c, server);
-    set_disk(c, server, 0);
-    set_service(c, server, 0);
-    set_slow(c, server, (struct flow_delay){.kind = FLOW_NO_DELAY});
-    for (int to = 0; to < server_count(c); to++) {
-        set_capacity(c, server, to, 0);
-    }
-}
-
 /* ---- Attendants ---------------------------------------------------------*/
 
 static void look_at(struct cluster *c, struct nemesis *n, int server)
@@ -256,7 +243,7 @@ void nemesis_run(struct cluster *c, struct nemesis *n, uint64_t ms)
         if (n->kinds >> kind & 1) {
             faults[kind](c, n, one_in(c, 2) ? n->leader : any_server(c));
             sleep_ms(lab_random(c, n->pace_ms));
-            mend(c, any_server(c));
+            mend_server(c, any_server(c));
             if (one_in(c, 4)) {
                 open_links(c);
             }
@@ -273,7 +260,7 @@ static void end_faults(struct cluster *c, struct nemesis *n)
     open_links(c);
     for (int i = 0; i < server_count(c); i++) {
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
-        mend(c, i);
+        mend_server(c, i);
     }
     for (int i = 0; i < server_count(c); i++) {
         join(n->attendants[i].thread);

@@ -61,6 +61,9 @@ static void play(struct cluster *c)
         set_latency(c, (sim_ns)latency_us[0] * SIM_US,
                     (sim_ns)(latency_us[1] - latency_us[0]) * SIM_US);
     }
+    if (scenario->watch_saves) {
+        watch_saves(c);
+    }
     if (scenario->steps[0].at_ns > 0) {
         play_times(c, scenario);
     } else {
@@ -69,28 +72,35 @@ static void play(struct cluster *c)
     c->lab->verdict->scenario_step = 0;
 }
 
-const struct lab_test *scenario_test(const char *name, const char *file,
-                                     const struct scenario *scenario)
+struct lab_test scenario_as_test(const char *name, const char *file,
+                                 const struct scenario *scenario)
 {
     bool clerks = false;
     for (size_t i = 0; i < scenario->count; i++) {
         clerks |= is_clerk_step(scenario->steps[i].kind);
     }
+    return (struct lab_test){
+        .name = name,
+        .title = scenario->title,
+        .part = "S",
+        .file = file,
+        .servers = scenario->servers,
+        .snapshots = !clerks, /* a step may ask for one */
+        .service = clerks ? ROLE_KV : 0,
+        .max_raft_state = clerks ? scenario->max_raft_state : 0,
+        .exact = scenario->steps[0].at_ns == 0,
+        .time_limit_s = TIME_LIMIT_S,
+        .scenario = scenario,
+        .body = play,
+    };
+}
+
+const struct lab_test *scenario_test(const char *name, const char *file,
+                                     const struct scenario *scenario)
+{
     struct scenario *kept = lab_xmalloc(sizeof(*kept));
     struct lab_test *test = lab_xmalloc(sizeof(*test));
     *kept = *scenario;
-    *test = (struct lab_test){
-        .name = lab_xstrdup(name),
-        .title = kept->title,
-        .part = "S",
-        .file = lab_xstrdup(file),
-        .servers = kept->servers,
-        .snapshots = !clerks, /* a step may ask for one */
-        .service = clerks ? ROLE_KV : 0,
-        .exact = kept->steps[0].at_ns == 0,
-        .time_limit_s = TIME_LIMIT_S,
-        .scenario = kept,
-        .body = play,
-    };
+    *test = scenario_as_test(lab_xstrdup(name), lab_xstrdup(file), kept);
     return test;
 }

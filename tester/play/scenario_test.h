@@ -13,4 +13,8 @@
 const struct lab_test *scenario_test(const char *name, const char *file,
                                      const struct scenario *scenario);
 
+/* The same test, which borrows all three. */
+struct lab_test scenario_as_test(const char *name, const char *file,
+                                 const struct scenario *scenario);
+
 #endif

@@ -39,6 +39,21 @@ void stop_clock(struct cluster *c, int server)
     set_clock(c, server, 0, 1);
 }
 
+void mend_server(struct cluster *c, int server)
+{
+    resume_server(c, server);
+    run_clock(c, server);
+    set_disk(c, server, 0);
+    set_service(c, server, 0);
+    if (!c->lab->flows) {
+        return;
+    }
+    set_slow(c, server, (struct flow_delay){.kind = FLOW_NO_DELAY});
+    for (int to = 0; to < server_count(c); to++) {
+        set_capacity(c, server, to, 0);
+    }
+}
+
 void end_not_applicable(struct cluster *c, const char *step, const char *format,
                         ...)
 {

@@ -20,6 +20,9 @@ void run_clock(struct cluster *c, int server);
 void slow_clock(struct cluster *c, int server);
 void stop_clock(struct cluster *c, int server);
 
+/* Undo what has hit a server, but for cuts and crashes. */
+void mend_server(struct cluster *c, int server);
+
 /* End the test as "not applicable": what it needs cannot be arranged with this
  * Raft, which is not accused. step: a word or two; the rest is a sentence. */
 _Noreturn void end_not_applicable(struct cluster *c, const char *step,

@@ -200,7 +200,9 @@ static void end_child(struct runner *runner, struct slot *slot, int status)
     runner_judge(verdict, status, slot->stop, runner->options);
     verdict->wall_s = (double)(wall_ns() - slot->started_ns) / 1e9;
     slot_give_output(slot, verdict);
-    explain(runner->explainer, verdict);
+    if (!runner->options->unexplained) {
+        explain(runner->explainer, verdict);
+    }
     if (!runner->stopping &&
         !runner->done(slot->job, verdict, runner->context)) {
         runner->stopping = true;

@@ -62,6 +62,7 @@ struct runner_options {
      * plug-in mapped before. 0: outside of it, as for children that execute a
      * program. All jobs must have the same plug-ins and the same trace. */
     int copies;
+    bool unexplained; /* leave it to the caller to call explain() (explain.h) */
     bool forks; /* runs copy themselves (sim/snapshot.h); only in the cage */
     /* A flag that a signal handler may set: stop as if done had returned false,
      * within 0.1 s. May be NULL. */

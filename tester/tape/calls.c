@@ -408,7 +408,7 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
 {
     bool is_call = event->kind == EVENT_CALL;
     const char *name = is_call ? event->call.function : event->step.name;
-    *call = (struct call){.server = event->server};
+    *call = (struct call){.server = event->server, .at = event->at};
     if (!is_call && event->kind != EVENT_STEP && event->kind != EVENT_THREAD) {
         return true;
     }
@@ -462,6 +462,11 @@ void call_end(struct cluster *c, struct call_state *state)
             &(struct making){c, state, -1, (int64_t[]){(int64_t)i}, {0}, {0}});
     }
     crash_ending(c, state);
+}
+
+const char *call_name(const struct call *call)
+{
+    return call->kind->name;
 }
 
 void call_release(struct call *call)

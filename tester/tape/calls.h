@@ -18,6 +18,8 @@ struct call {
     int server;              /* -1: none */
     int64_t args[CALL_ARGS]; /* in the order of the kind */
     struct bytes key, value; /* with a zero byte behind them; owned */
+    sim_ns at;               /* on the tape */
+    bool left_out;           /* script.h */
 };
 
 /* What the calls of one run share; all zero at first. */
@@ -46,6 +48,9 @@ void call_make(struct cluster *c, struct call_state *state,
 /* The test ends: wait for its other threads, and crash what is shut down, as
  * the harness requires. */
 void call_end(struct cluster *c, struct call_state *state);
+
+/* "disconnect", "raft_start"; static. */
+const char *call_name(const struct call *call);
 
 void call_release(struct call *call);
 

@@ -27,6 +27,11 @@ static struct {
     size_t count;
     uint32_t *by_place; /* number of the last part of a place, plus 1 */
     size_t places;
+    struct position {
+        size_t part, call;
+    } * order; /* of all calls on the tape */
+    size_t order_count, order_room;
+    bool unchecked, halted;
     char *file; /* of the check that failed */
     int line;
     bool unknown, not_applicable; /* what it meant */
@@ -89,6 +94,10 @@ static void add_call(struct part *part, const struct call *call)
 {
     part->calls =
         reach(part->calls, &part->room, part->count, sizeof(part->calls[0]));
+    script.order = reach(script.order, &script.order_room, script.order_count,
+                         sizeof(script.order[0]));
+    script.order[script.order_count++] =
+        (struct position){(size_t)(part - script.parts), part->count};
     part->calls[part->count++] = *call;
 }
 
@@ -166,6 +175,32 @@ bool script_read(struct tape *tape, char *error, size_t size)
     return script.count > 0 && script.parts[0].thread != 0;
 }
 
+void script_forget(void)
+{
+    for (size_t i = 0; i < script.order_count; i++) {
+        call_release(script_call(i));
+    }
+    for (size_t i = 0; i < script.count; i++) {
+        free(script.parts[i].calls);
+        free(script.parts[i].rule);
+        free(script.parts[i].sentence);
+    }
+    free(script.parts);
+    free(script.by_place);
+    free(script.order);
+    free(script.file);
+    memset(&script, 0, sizeof(script));
+}
+
+struct call *script_call(size_t number)
+{
+    if (number >= script.order_count) {
+        return NULL;
+    }
+    struct position at = script.order[number];
+    return &script.parts[at.part].calls[at.call];
+}
+
 /* ---- Playing -------------------------------------------------------------*/
 
 /* The check itself is not on the tape, only that it failed: in the same run it
@@ -190,10 +225,16 @@ static void play_part(struct cluster *c, int64_t number)
         return; /* it never began */
     }
     const struct part *part = &script.parts[number];
-    for (size_t i = 0; i < part->count; i++) {
-        call_make(c, &script.state, &part->calls[i]);
+    for (size_t i = 0; i < part->count && !script.halted; i++) {
+        const struct call *call = &part->calls[i];
+        if (!call->left_out) {
+            call_make(c, &script.state, call);
+        } else if (i + 1 < part->count && !call[1].left_out &&
+                   call[1].at > sim_now()) {
+            sleep_ns(call[1].at - sim_now());
+        }
     }
-    if (part->rule) {
+    if (part->rule && !script.unchecked) {
         fail_again(c, part);
     }
 }
@@ -203,4 +244,34 @@ void script_play(struct cluster *c)
     script.state.thread = play_part;
     play_part(c, 0);
     call_end(c, &script.state);
+}
+
+void script_play_unchecked(struct cluster *c, sim_ns until, bool hangs)
+{
+    struct part *first = &script.parts[0];
+    for (size_t i = 0; i < script.count; i++) {
+        struct part *part = &script.parts[i];
+        while (part->count > 0 && part->calls[part->count - 1].at > until) {
+            part->count--;
+        }
+    }
+    if (first->count > 0) {
+        struct call *last = &first->calls[first->count - 1];
+        last->left_out |= hangs || strcmp(call_name(last), "join") == 0;
+    }
+    script.unchecked = true;
+    script.state.thread = play_part;
+    play_part(c, 0);
+}
+
+struct call_state *script_halt(void)
+{
+    script.halted = true;
+    return &script.state;
+}
+
+sim_ns script_last_call(void)
+{
+    const struct part *first = &script.parts[0];
+    return first->count > 0 ? first->calls[first->count - 1].at : 0;
 }

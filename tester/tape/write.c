@@ -6,10 +6,13 @@
 #include "tester/tape/write.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "scenario/scenario.h"
 #include "tester/harness/lab.h"
 #include "tester/tape/code.h"
 #include "tester/tape/head.h"
@@ -75,4 +78,49 @@ void tape_begin(int fd)
     put(TAPE_BEGINS, strlen(TAPE_BEGINS));
     lab_log_select("all", tell_log);
     observe(hear, NULL);
+}
+
+/* Packing only reads a record. */
+static char *text_of(const char *text)
+{
+    return (char *)(uintptr_t)text;
+}
+
+int tape_end(FILE *file, const struct lab_test *test, const struct lab_run *run,
+             const struct verdict *verdict, const char *impl)
+{
+    char hash[17];
+    const char *slash = strrchr(impl, '/');
+    const char *policy = policy_words[run->policy];
+    snprintf(hash, sizeof(hash), "%016" PRIx64, verdict->run.hash);
+    struct tape_head head = {
+        .test = text_of(test->name),
+        .seed = run->seed,
+        .policy = text_of(policy),
+        .time_limit_s = run->time_limit_s,
+        .race = run->race,
+        .every_access = run->every_access,
+        .impl = text_of(slash ? slash + 1 : impl),
+        .servers = test->servers,
+        .scenario = test->scenario ? scenario_text(test->scenario) : NULL,
+        .verdict = text_of(verdict_text(verdict->kind)),
+        .rule = text_of(verdict->rule),
+        .what = text_of(verdict->what),
+        .file = text_of(verdict->file),
+        .line = verdict->line,
+        .notes = text_of(verdict->notes),
+        .server_states = text_of(verdict->servers),
+        .threads = text_of(verdict->threads),
+        .where = text_of(verdict->where),
+        .places = text_of(verdict->places),
+        .hash = hash,
+        .steps = verdict->run.steps,
+        .end_ns = verdict->run.now,
+    };
+    int error = verdict->run.trace_error;
+    if (error == 0 && !head_write(file, &head)) {
+        error = errno;
+    }
+    free(head.scenario);
+    return error;
 }

@@ -1,0 +1,17 @@
+/* action_text.h - which calls of a script are actions, and their sentences.
+ * Layer: tester/shrink. */
+#ifndef TESTER_SHRINK_ACTION_TEXT_H
+#define TESTER_SHRINK_ACTION_TEXT_H
+
+#include <stdio.h>
+
+#include "tester/tape/calls.h"
+
+/* Others only carry a test: its threads, sleeps and clerks. */
+bool is_action(const struct call *call);
+
+/* "at 1.250 s: server 0 crashes". A call without a kind is the network that is
+ * unreliable from the start. */
+void action_print(const struct call *call, FILE *to);
+
+#endif

@@ -1,0 +1,34 @@
+/* plan.h - a scenario without times, as the shrinker changes it.
+ * Layer: tester/shrink. */
+#ifndef TESTER_SHRINK_PLAN_H
+#define TESTER_SHRINK_PLAN_H
+
+#include "scenario/scenario.h"
+#include "tester/shrink/prober.h"
+
+enum { PLAN_STEPS_MAX = 400 };
+
+/* Plain data: assignment copies it. */
+struct plan {
+    struct scenario head; /* all but its steps; texts are borrowed */
+    struct scenario_step steps[PLAN_STEPS_MAX];
+    size_t count;
+    bool lenient; /* a step that cannot be played is skipped */
+};
+
+/* Append a step, unless the plan is full. A submit, append or agree without a
+ * command gets a new one. */
+void plan_add(struct plan *plan, struct scenario_step step);
+
+/* plan: a struct plan, as ddmin.h passes it. */
+void plan_remove(void *plan, size_t from, size_t to);
+
+/* Valid until the plan changes. */
+const struct scenario *plan_scenario(struct plan *plan);
+
+/* Would its file be read? An agreement needs a majority, for example. */
+bool plan_is_valid(struct plan *plan);
+
+struct subject plan_subject(struct plan *plan);
+
+#endif

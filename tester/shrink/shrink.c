@@ -1,0 +1,212 @@
+/* shrink.c - makes a failing run as short as it can be.
+ * Layer: tester/shrink. See shrink.h. */
+#include "tester/shrink/shrink.h"
+
+#include "tester/play/steer.h"
+#include "tester/shrink/draw.h"
+#include "tester/shrink/lift.h"
+#include "tester/shrink/simplify.h"
+
+/* Budgets of the passes, in scheduling steps. */
+enum {
+    FIRST_ACTIONS_WORK = 2000000,
+    ACTIONS_WORK = 40000000,
+    SIMPLIFY_WORK = 20000000,
+    SEARCH_WORK = 15000000,
+};
+
+enum {
+    SHORT_ENOUGH = 12, /* steps */
+    RETOLD_MAX = 80,   /* more steps take longer to simplify than a search */
+    SEARCH_SERVERS = 3,
+    FINDINGS = 4, /* of a search that are simplified */
+};
+
+struct shrinking {
+    struct shrunk *best;
+    struct prober *prober;
+    bool clerks;
+    struct plan plan; /* the one in work */
+};
+
+static bool is_good(const struct shrunk *shrunk)
+{
+    return shrunk->failed == SHRINK_SEEDS && shrunk->plan.count <= SHORT_ENOUGH;
+}
+
+/* A service that is to make snapshots makes one after each entry. */
+static void begin_plan(struct shrinking *s, int servers)
+{
+    const struct lab_run *run = &s->prober->run;
+    s->plan.count = 0;
+    s->plan.lenient = true;
+    s->plan.head = (struct scenario){
+        .title = "shrunk",
+        .servers = servers,
+        .seed = run->seed > 0 && run->seed < UINT32_MAX ? run->seed : 1,
+        .policy = run->policy < SIM_STALL ? (int)run->policy : SIM_RANDOM,
+        .watch_saves = !s->clerks && s->best->actions.watches_saves,
+        .max_raft_state = s->prober->test->max_raft_state > 0,
+    };
+}
+
+/* An agreement brings to light what is wrong in the logs, and is the premise of
+ * a failure of liveness. */
+static void end_plan(struct shrinking *s)
+{
+    if (!s->clerks) {
+        plan_add(&s->plan, (struct scenario_step){
+                               .kind = DO_AGREE,
+                               .with = SERVER(s->plan.head.servers) - 1});
+    }
+}
+
+/* The plan has just failed. Keep what becomes of it, if that fails at more
+ * seeds than the best so far, or is shorter. */
+static void take_plan(struct shrinking *s, enum shrunk_form form)
+{
+    struct shrunk *best = s->best;
+    int64_t work = s->prober->work;
+    s->prober->work = SIMPLIFY_WORK;
+    if (simplify(&s->plan, s->prober)) {
+        bool minimal = !prober_spent(s->prober);
+        int failed =
+            probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
+        if (best->form <= SHRUNK_TIMED || failed > best->failed ||
+            (failed == best->failed && s->plan.count < best->plan.count)) {
+            best->form = form;
+            best->plan = s->plan;
+            best->minimal = minimal;
+            best->failed = failed;
+        }
+    }
+    s->prober->work = work;
+}
+
+static void try_own_steps(struct shrinking *s, const struct scenario *scenario)
+{
+    begin_plan(s, scenario->servers);
+    s->plan.head.network = scenario->network;
+    s->plan.head.max_raft_state = scenario->max_raft_state;
+    s->plan.lenient = false;
+    for (size_t i = 0; i < scenario->count; i++) {
+        struct scenario_step step = scenario->steps[i];
+        step.note = NULL; /* it may speak of steps that are left out */
+        plan_add(&s->plan, step);
+    }
+    if (probe(s->prober, plan_subject(&s->plan))) {
+        take_plan(s, SHRUNK_LIFTED);
+    }
+}
+
+static void try_lifting(struct shrinking *s, FILE *file)
+{
+    struct tape *tape = probed_tape(file);
+    if (tape) {
+        begin_plan(s, s->prober->test->servers);
+        lift(tape, s->clerks, &s->plan);
+        tape_close(tape);
+        if (s->plan.count > RETOLD_MAX) {
+            s->plan.count = RETOLD_MAX;
+        }
+        end_plan(s);
+        if (s->plan.count > 0 && probe(s->prober, plan_subject(&s->plan))) {
+            take_plan(s, SHRUNK_LIFTED);
+        }
+    }
+}
+
+/* Steps have no state machine of their own, and no log without an order. */
+static bool has_steps(const struct lab_test *test)
+{
+    return test->service != ROLE_RSM && !test->unordered &&
+           test->servers <= SCENARIO_SERVERS_MAX;
+}
+
+static void try_fewer_actions(struct shrinking *s, int64_t work)
+{
+    struct shrunk *best = s->best;
+    size_t before = best->actions.count;
+    if (best->fit != ACTIONS_FAIL) {
+        return;
+    }
+    s->prober->work = work;
+    bool minimal = actions_shrink(&best->actions, s->prober);
+    if (best->form <= SHRUNK_TIMED) {
+        best->form = SHRUNK_TIMED;
+        best->minimal = minimal;
+    }
+    if (best->actions.count < before && !s->prober->late &&
+        has_steps(s->prober->test)) {
+        FILE *tape = probe_tape(s->prober, actions_subject(&best->actions));
+        if (tape) {
+            try_lifting(s, tape);
+            fclose(tape);
+        }
+    }
+}
+
+/* Some plans have as many servers as the test, and in some the agreement must
+ * do without one. */
+static void draw(void *context, size_t number)
+{
+    struct shrinking *s = context;
+    if (number % 4 != 3) {
+        s->plan.head.servers = SEARCH_SERVERS;
+    }
+    draw_plan(&s->plan, s->clerks, number);
+    end_plan(s);
+    if (!s->clerks && number % 3 == 2) {
+        s->plan.steps[s->plan.count - 1].with &= ~SERVER(0);
+    }
+}
+
+static void try_search(struct shrinking *s)
+{
+    struct changes plans = {.end = SIZE_MAX, .context = s, .make = draw};
+    int servers = s->prober->test->servers;
+    s->prober->work = SEARCH_WORK;
+    for (int i = 0; i < FINDINGS && !is_good(s->best); i++, plans.first++) {
+        begin_plan(s, servers > SEARCH_SERVERS ? servers : SEARCH_SERVERS);
+        if (probe_changes(s->prober, plan_subject(&s->plan), &plans)) {
+            take_plan(s, SHRUNK_FOUND);
+        }
+    }
+}
+
+/* Cheap passes come first: often there are only a few seconds. */
+void shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape)
+{
+    const struct lab_test *test = prober->test;
+    struct shrinking s = {
+        .best = shrunk, .prober = prober, .clerks = test->service == ROLE_KV};
+    *shrunk = (struct shrunk){.form = SHRUNK_NOT};
+    shrunk->fit = actions_open(&shrunk->actions, prober, tape);
+    shrunk->actions_before = shrunk->actions.count;
+    if (test->scenario && test->scenario->steps[0].at_ns == 0) {
+        try_own_steps(&s, test->scenario);
+    } else if (has_steps(test)) {
+        try_lifting(&s, tape);
+    }
+    if (!is_good(shrunk)) {
+        try_fewer_actions(&s, FIRST_ACTIONS_WORK);
+    }
+    /* No step waits for a clerk. */
+    if (has_steps(test) && shrunk->fit != ACTIONS_PASS &&
+        !(s.clerks && shrunk->actions.hangs)) {
+        try_search(&s);
+    }
+    if (shrunk->form == SHRUNK_TIMED && !shrunk->minimal) {
+        try_fewer_actions(&s, ACTIONS_WORK);
+    }
+    if (shrunk->form == SHRUNK_TIMED && !prober->late) {
+        shrunk->failed =
+            probe_seeds(prober, shrunk_subject(shrunk), SHRINK_SEEDS);
+    }
+}
+
+struct subject shrunk_subject(struct shrunk *shrunk)
+{
+    return shrunk->form == SHRUNK_TIMED ? actions_subject(&shrunk->actions)
+                                        : plan_subject(&shrunk->plan);
+}

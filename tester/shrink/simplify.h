@@ -1,0 +1,13 @@
+/* simplify.h - makes a failing plan as small and plain as it can be.
+ * Layer: tester/shrink. */
+#ifndef TESTER_SHRINK_SIMPLIFY_H
+#define TESTER_SHRINK_SIMPLIFY_H
+
+#include "tester/shrink/plan.h"
+
+/* The plan has failed in the prober's last run. Leave out steps, servers and
+ * members of sets, and call commands a, b, c. It is 1-minimal then, unless the
+ * prober is spent. False: it fails only as a lenient plan. */
+bool simplify(struct plan *plan, struct prober *prober);
+
+#endif

@@ -1,0 +1,90 @@
+#!/usr/bin/env bash
+# raftlab shrink and why, and the stories of test, grade and replay (docs/shrink.md).
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+# shellcheck source=tests/support/facts.sh
+. tests/support/facts.sh
+mutants=$PWD/build/plain/mutants
+votes=$mutants/raft/01-votes-without-comparing-logs.so
+file=$scratch/s.json
+
+# shrinks <regular expression> <test> <seed> <plug-in> [option]: however slow the machine is.
+shrinks() {
+    shows 1 "$1" shrink "$2" --seed "$3" --impl "$4" "${@:5}" -o "$file" --seconds 3600
+}
+
+# states <jq filter>: of the scenario.
+states() {
+    jq -e "$1" "$file" >"$out"
+    fact "its file has $1" $?
+}
+
+# ---- Steps ----
+shrinks '^shrunk to 3 steps .*1-minimal, fails at 20 of 20 seeds' TestSwarmThree 1 "$votes" -j 1
+cp "$file" "$scratch/first.json"
+shrinks 'takes command a' TestSwarmThree 1 "$votes" -j 3
+cmp -s "$file" "$scratch/first.json" && [ -s "$scratch/s.html" ]
+fact "the result does not depend on -j, and has a picture" $?
+states '.breaks.rule == "leader completeness"'
+shows 1 '0 passed, 5 failed' run "$file" --seed 100 --seeds 5 --impl "$votes"
+shows 3 'not applicable' run "$file"
+for step in 0 1 2; do
+    jq "del(.steps[$step])" "$file" >"$scratch/less.json"
+    "$lab" run "$scratch/less.json" --impl "$votes" >"$out"
+    grep -q ' 0 failed' "$out"
+    fact "it needs steps[$step]" $?
+done
+
+# ---- Other kinds of failure ----
+# Only the order of one clerk's own calls shows that this get is stale.
+shrinks ' steps with 3 servers' TestUnreliable3A 1 "$mutants"/kv/06-*.so
+states '.breaks.detail == "by a stale or lost value"'
+shrinks 'get -> "a a "' TestUnreliable3A 1 "$mutants"/kv/01-*.so
+states '.breaks.detail == "by an append that counts twice"'
+shrinks '1-minimal' TestSwarmThree 1 "$mutants"/student/22-*.so
+states '.breaks.rule == "double free" and (.breaks.detail | startswith("in "))'
+shrinks '1-minimal' TestConcurrentStarts2B 1 build/plain/race/start-appends-without-lock.so --race
+shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
+
+# Leaving out its last connection must not count as the same lack of progress.
+read -ra flags < <("$lab" flags)
+tools/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
+shrinks 'must agree on command' TestBasicAgree2B 1 "$scratch/stuck.so"
+shows 0 '1 passed' run "$file"
+
+# The state machine has no steps, so its runs keep their times.
+shrinks 'actions, at their times .1-minimal' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
+shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/raft/03-*.so
+
+# ---- Why ----
+shows 1 'becomes leader of term [0-9]+ without the entry' \
+    why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600
+has "^it passes without 1 of the test's .*1-minimal"
+has ' of 50  <-- most of them'
+grep -q 'without the entry' "$scratch/why.html"
+fact "the picture marks that moment" $?
+
+# ---- Where it appears by itself; how far it gets there depends on the machine ----
+failing=(TestSwarmThree --seed 1 --impl "$votes")
+shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
+    grade "${failing[@]}" --seeds 1 --explain "$scratch/told" --json "$file"
+grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search finds)'
+fact "the story follows the rule" $?
+states '[.. | objects | select(.story and .picture)] | length == 1'
+shows 1 '^  shrink and draw it: .* shrink TestSwarmThree --seed 1 --impl ' replay "${failing[@]}"
+shows 1 '^TestSwarmThree, seed 1: fail' shrink -o "$file"
+"$lab" test "${failing[@]}" >"$out"
+! grep -q picture "$out"
+fact "a pipe gets no story unless it asks" $?
+script -qefc "$lab test ${failing[*]}" /dev/null >"$out" </dev/null
+has "picture: $XDG_STATE_HOME/raftlab/shrunk.html"
+
+# ---- Wrong usage ----
+shows 0 'pass, so there is nothing to explain' shrink TestSwarmThree --seed 1 -o "$file"
+shows 2 'needs one test and the seed' shrink TestSwarmThree
+shows 2 'why takes one' why 2B --seed 1
+shows 2 'must end in .json' shrink "${failing[@]}" -o x.txt
+shows 2 'cannot write' shrink "${failing[@]}" -o "$scratch/no/x.json"
+shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
+shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
+facts_end

@@ -163,7 +163,7 @@ function stateAt(run, lane, event) {
 }
 
 // Two commands applied at one index, or two leaders of one term; and the apply
-// at which the oracle has ended the run.
+// or election at which the oracle has ended the run.
 function findContradictions(run) {
     const first = new Map();
     const claim = (key, value, event) => {
@@ -172,12 +172,13 @@ function findContradictions(run) {
         if (other !== value) event.wrong = earlier.wrong = true;
     };
     for (const event of run.events) {
-        if (event.kind === 'apply' && event.at === run.end && run.verdict === 'fail') {
+        const elected = event.role === 'leader' && event.old.role !== 'leader';
+        if ((event.kind === 'apply' || elected) && event.at === run.end && run.verdict === 'fail') {
             event.wrong = true;
         }
         if (event.kind === 'apply' && !event.snapshot) {
             claim('index' + event.index, event.command, event);
-        } else if (event.role === 'leader') {
+        } else if (elected) {
             claim('term' + event.term, event.lane, event);
         }
     }
@@ -211,7 +212,7 @@ function joinApplies(run) {
 }
 
 // What changes nothing can still explain: the last heartbeat before a follower
-// stands for election, and the last calls before a failure.
+// stands for election, and the last calls before a failure in which nothing goes on.
 function revealClues(run) {
     const heard = [], complete = !run.left_out[RANK_DULL];
     for (const event of complete ? run.events : []) {
@@ -227,7 +228,8 @@ function revealClues(run) {
     }
     const calls = run.events.filter(event => event.arrived !== undefined || event.refused);
     if (run.failed && !run.events.some(event => event.wrong && event.lane >= 0)) {
-        for (const call of calls.slice(-LAST_CALLS)) {
+        const changed = run.events.findLast(event => event.old)?.id;
+        for (const call of calls.slice(-LAST_CALLS).filter(call => call.id > changed)) {
             call.dull = false;
             call.repeats = calls.filter(({id, lane, to, request}) => id < call.id &&
                 lane === call.lane && to === call.to && request === call.request).length;

@@ -11,7 +11,8 @@ function shellWord(text) {
 
 function commandLine(run, command, name) {
     const impl = run.again.match(/ --impl ([\w./-]+)( |$)/)?.[1] ?? './' + run.impl;
-    return ['raftlab', command, name, '--seed', run.seed,
+    const program = run.again.match(/^([\w./-]+) /)?.[1] ?? 'raftlab';
+    return [program, command, name, '--seed', run.seed,
             ...run.policy === 'random' ? [] : ['--policy', run.policy],
             ...run.race ? ['--race'] : [], '--impl', impl].map(shellWord).join(' ');
 }
@@ -147,7 +148,7 @@ function stepsThatDeliver(steps, message) {
 // Questions, each with the command that answers it.
 function whatIfs(run, event) {
     if (!run.scenario) {
-        return run.seed && run.failed
+        return run.seed && run.failed && data.runs.length === 1
             ? [['What if …? First make the run a scenario', commandLine(run, 'shrink', run.test)]] : [];
     }
     const {breaks, minimal, origin, steps, ...rest} = run.scenario;

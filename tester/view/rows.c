@@ -29,6 +29,7 @@ struct reader {
     struct contents *contents;
     struct sheet *sheet;
     struct lin_history *history;
+    int64_t stamp; /* its last time */
     int count;
     struct server servers[VIEW_SERVERS_MAX];
     struct map *messages, *submits; /* rows, by the number of the call */
@@ -260,14 +261,15 @@ static void read_op(struct reader *in, const struct event *event,
                     enum lin_function function)
 {
     const struct event_call *call = &event->call;
-    int64_t at = (int64_t)(event->at & INT64_MAX);
+    /* Times rise strictly, as in tester/harness/clients.c: operations with
+     * equal ones would overlap. The mask leaves room for that on any tape. */
+    int64_t at = (int64_t)(event->at & (INT64_MAX / 2));
+    at = in->stamp = at > in->stamp ? at : in->stamp + 1;
     struct {
         size_t number;
-        int64_t at;
         bool open, reads;
     } *op = map_at(&in->ops, KEY(call->number), sizeof(*op));
     if (event->kind == EVENT_CALL) {
-        op->at = at;
         op->open = true;
         op->reads = function == LIN_READ;
         op->number = lin_call(
@@ -277,7 +279,7 @@ static void read_op(struct reader *in, const struct event *event,
                                   .function = function,
                                   .key = call->key,
                                   .value = op->reads ? NULL : &call->value});
-    } else if (op->open && at >= op->at) {
+    } else if (op->open) {
         op->open = false;
         lin_return(in->history, op->number,
                    &(struct lin_response){

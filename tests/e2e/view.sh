@@ -7,10 +7,11 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 root=$PWD
 cd "$scratch" || exit 2
+ln -s "$root"/build/plain/mutants/raft/01-*.so logs.so
 ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so
 ln -s "$root"/build/plain/mutants/raft/06-*.so old.so
 ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so
-ln -s "$root"/build/plain/mutants/kv/07-*.so stale.so
+ln -s "$root"/build/plain/mutants/kv/06-*.so stale.so
 
 # draw <name> <arguments...>: record a run, and make its page.
 draw() {
@@ -27,8 +28,9 @@ draw eight run TestStrictFigure8 --impl ./old.so
 draw core test TestBasicAgree2B --impl "$root/build/plain/raftcore.so"
 draw unsaved test TestSnapshotInstall2D --impl ./unsaved.so
 draw long test TestReliableChurn2C --seed 7
-draw stale run "$root/tests/data/scenarios/stale-read.json" --impl ./stale.so
+draw stale test TestUnreliable3A --impl ./stale.so
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
+"$lab" shrink TestFigure8Unreliable2C --seed 1 --impl ./logs.so --seconds 600 >/dev/null
 [ "$(wc -c <eight.html)" -le 150000 ] && [ "$(wc -c <long.html)" -le 2000000 ]
 fact "pages are small" $?
 "$lab" view eight.tape -o again.page && cmp eight.html again.page
@@ -67,7 +69,7 @@ if ! command -v chromium >/dev/null; then
     facts_end
     exit
 fi
-for page in eight core unsaved long stale found evil; do
+for page in eight core unsaved long stale found shrunk evil; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     echo "<iframe src=$page.html width=1400 height=900></iframe>"
 done >all.html
@@ -76,7 +78,7 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 14 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 16 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x .*The rule: '
 has '^eight lanes: 5$'
@@ -95,6 +97,9 @@ has '^long brushed: true$'
 has '^stale red: client .* get .* is impossible$'
 has '^found red: .*its second vote in this term'
 has '^found fields: RequestVote term.*candidate_id'
+has '^shrunk head: .*Look at .* run shrunk.json'
+has '^shrunk red: .*becomes leader of term 2$'
+has '^shrunk tab: .* replay TestFigure8Unreliable2C .*Whole run$'
 has '^evil red: client 0, key é</script><img src=x><!--: get .*<img>'
 what_if=$(sed -n 's/^found what if: //p' "$out")
 PATH=${lab%/*}:$PATH sh -c "$what_if" >"$out" 2>&1

@@ -46,5 +46,7 @@
         press('0');
         say('filtered', all('#chart .message').length);
     }
+    click(all('#tabs button')[1]);
+    say('tab', texts('[aria-pressed=true], #head code'));
     say('elements', all('img, script').length);
 }

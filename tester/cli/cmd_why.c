@@ -35,12 +35,16 @@ static void print_choices(struct story *story)
     struct actions *actions = &story->shrunk.actions;
     enum actions_fit fit = actions_open(actions, prober, story->whole);
     size_t all = actions->count;
+    prober->work = CHOICES_WORK;
+    bool minimal =
+        fit == ACTIONS_FAIL && actions_find_decisive(actions, prober);
+    if (*prober->interrupted || prober->error != 0) {
+        return;
+    }
     if (fit != ACTIONS_FAIL) {
         printf("the decisive choice is not known: %s\n", story_obstacle(fit));
         return;
     }
-    prober->work = CHOICES_WORK;
-    bool minimal = actions_find_decisive(actions, prober);
     if (actions->count == 0) {
         puts("no choice is decisive: it also fails if the test does nothing");
         return;

@@ -71,7 +71,7 @@ static struct lab_test test_of(void *state, struct lab_run *run)
 {
     struct plan *plan = state;
     struct lab_test test =
-        scenario_as_test("shrunk", "shrunk", plan_scenario(plan));
+        scenario_as_test(plan->head.title, "shrunk", plan_scenario(plan));
     if (plan->lenient) {
         test.body = play_leniently;
     }

@@ -18,6 +18,7 @@ enum {
 enum {
     SHORT_ENOUGH = 12, /* steps */
     RETOLD_MAX = 80,   /* more steps take longer to simplify than a search */
+    STEADY_LATENCY_US = 400,
     SEARCH_SERVERS = 3,
     FINDINGS = 4, /* of a search that are simplified */
 };
@@ -41,7 +42,7 @@ static void begin_plan(struct shrinking *s, int servers)
     s->plan.count = 0;
     s->plan.lenient = true;
     s->plan.head = (struct scenario){
-        .title = "shrunk",
+        .title = (char *)s->prober->test->name,
         .servers = servers,
         .seed = run->seed > 0 && run->seed < UINT32_MAX ? run->seed : 1,
         .policy = run->policy < SIM_STALL ? (int)run->policy : SIM_RANDOM,
@@ -61,6 +62,24 @@ static void end_plan(struct shrinking *s)
     }
 }
 
+/* Count the seeds at which the plan fails. If some pass, take chance out of the
+ * order of threads and of the latency, and keep that if it helps. */
+static int steady_plan(struct shrinking *s)
+{
+    struct plan steady = s->plan;
+    int failed = probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
+    steady.head.policy = SIM_FIFO;
+    steady.head.network.latency_us[0] = STEADY_LATENCY_US;
+    steady.head.network.latency_us[1] = STEADY_LATENCY_US;
+    if (failed == SHRINK_SEEDS || probe_seeds(s->prober, plan_subject(&steady),
+                                              SHRINK_SEEDS) < SHRINK_SEEDS) {
+        return failed;
+    }
+    s->plan = steady;
+    simplify_steps(&s->plan, s->prober);
+    return probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
+}
+
 /* The plan has just failed. Keep what becomes of it, if that fails at more
  * seeds than the best so far, or is shorter. */
 static void take_plan(struct shrinking *s, enum shrunk_form form)
@@ -69,9 +88,8 @@ static void take_plan(struct shrinking *s, enum shrunk_form form)
     int64_t work = s->prober->work;
     s->prober->work = SIMPLIFY_WORK;
     if (simplify(&s->plan, s->prober)) {
+        int failed = steady_plan(s);
         bool minimal = !prober_spent(s->prober);
-        int failed =
-            probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
         if (best->form <= SHRUNK_TIMED || failed > best->failed ||
             (failed == best->failed && s->plan.count < best->plan.count)) {
             best->form = form;

@@ -70,7 +70,9 @@ static bool remove_member(struct plan *plan, size_t number)
     int server = (int)(number / SETS % SCENARIO_SERVERS_MAX);
     bool was_in = is_in(*set, server);
     *set &= ~SERVER(server);
-    return was_in;
+    /* An election that cannot be won would tell of a bug that is not there. */
+    return was_in && (step->kind != DO_ELECT ||
+                      __builtin_popcount(step->with) >= plan->head.servers / 2);
 }
 
 static bool end_holding(struct plan *plan, size_t number)
@@ -205,7 +207,7 @@ static bool try_edits(struct plan *plan, struct prober *prober,
     return any;
 }
 
-static void remove_steps(struct plan *plan, struct prober *prober)
+void simplify_steps(struct plan *plan, struct prober *prober)
 {
     ddmin(prober, (struct ddmin_list){plan_subject(plan), &plan->count, 1,
                                       plan_remove});
@@ -255,7 +257,7 @@ bool simplify(struct plan *plan, struct prober *prober)
     if (failed_in > 0 && failed_in < plan->count) {
         plan->count = failed_in;
     }
-    remove_steps(plan, prober);
+    simplify_steps(plan, prober);
     if (!make_strict(plan, prober)) {
         return false;
     }
@@ -270,7 +272,7 @@ bool simplify(struct plan *plan, struct prober *prober)
                              plan->count * SMALL_CLUSTER);
         changed |= try_edits(plan, prober, merge, 0, SHORT * SHORT);
         changed |= try_edits(plan, prober, end_silence, 0, plan->count);
-        remove_steps(plan, prober);
+        simplify_steps(plan, prober);
         changed |= try_edits(plan, prober, remove_pair, 0, SHORT * SHORT);
         changed |= try_edits(plan, prober, remove_member, 0,
                              plan->count * SETS * SCENARIO_SERVERS_MAX);

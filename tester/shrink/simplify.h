@@ -10,4 +10,7 @@
  * prober is spent. False: it fails only as a lenient plan. */
 bool simplify(struct plan *plan, struct prober *prober);
 
+/* Only leave out steps. */
+void simplify_steps(struct plan *plan, struct prober *prober);
+
 #endif

@@ -43,7 +43,7 @@ shrinks 'get -> "a a "' TestUnreliable3A 1 "$mutants"/kv/01-*.so
 states '.breaks.detail == "by an append that counts twice"'
 shrinks '1-minimal' TestSwarmThree 1 "$mutants"/student/22-*.so
 states '.breaks.rule == "double free" and (.breaks.detail | startswith("in "))'
-shrinks '1-minimal' TestConcurrentStarts2B 1 build/plain/race/start-appends-without-lock.so --race
+shrinks 'by the votes of server [0-2]' TestInitialElection2A 1 build/plain/race/get-state-without-lock.so --race
 shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
 
 # Leaving out its last connection must not count as the same lack of progress.

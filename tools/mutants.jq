@@ -4,8 +4,8 @@ def suites: "standard", "directed", "swarm";
 def suite: {S: "directed", C: "directed", W: "swarm"}[.part] // "standard";
 
 # From `raftlab list --json`: what grade runs of a suite with its nth seed.
-def tests_of($labs; $suite; $nth):
-    .[] | select(suite == $suite and (.belongs_to // .part | test("^(\($labs))")))
+def tests_of($labs; $wanted; $nth):
+    .[] | select(suite == $wanted and (.belongs_to // .part | test("^(\($labs))")))
     | select(.seeds == 0 or .seeds >= $nth) | .name;
 
 # The classes of harm, by the codes of docs/failures.md.

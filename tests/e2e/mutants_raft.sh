@@ -28,6 +28,7 @@ done
 
 shows 0 '^swarm: TestSwarm.* --seed 1: no commit without a majority' \
     mutants --patch tests/mutants/raft/03-commits-one-replica-short.patch --seeds 1
+has '^directed: TestContract'
 sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
 shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
 shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"

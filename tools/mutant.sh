@@ -31,7 +31,7 @@ read -ra flags < <($lab flags "${options[@]}")
 tools/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said" ||
     refuse "$2 cannot be built: $(head -n 5 "$scratch/said")"
 [ "$mode" = show ] || options+=(-j 1)
-ulimit -t 10 # a run that takes longer is not judged, which is no kill
+ulimit -t 6 # a run that takes longer is not judged
 labs=2
 ! grep -q '^+++ [^/]*/kvraft/' "$patch" || labs='3|RSM'
 $lab list --json >"$scratch/tests"

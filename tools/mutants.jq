@@ -23,6 +23,7 @@ def kills($harm; $first):
     .tests[] | {suite: suite, test: .name} as $test | .runs[]
     | if .verdict == "pass" and .notes and $harm == "warning"
       then .code = "warning" | .rule = (.notes | split(":")[0])
+      elif .verdict == "not judged" then select($harm == "any")
       else select(.verdict | test("^(pass|not .*|internal|unknown)$") | not) end
     | $test + {seed: (.seed | tonumber), code, rule: (.rule // .verdict)}
     | . + {seeds: (.seed - $first + 1), expected: (.code | test(classes[$harm] // ""))};

@@ -85,9 +85,6 @@ static size_t same_bytes(const struct saved *saved, struct bytes new)
 
 static void show(const struct persister *ps, size_t same, bool has_snapshot)
 {
-    if (count) {
-        count(sim_server());
-    }
     if (observe) {
         struct persister_event event = {
             .server = sim_server(),
@@ -97,6 +94,10 @@ static void show(const struct persister *ps, size_t same, bool has_snapshot)
             .snapshot = {ps->snapshot.data, ps->snapshot.size},
         };
         observe(&event);
+    }
+    /* Last, because it may end the run for what this save has lost. */
+    if (count) {
+        count(sim_server());
     }
 }
 

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "tester/cli/new_file.h"
 #include "tester/cli/picture.h"
@@ -66,12 +67,23 @@ static bool convert(struct tape *tape, writer write, const char *path)
     return true;
 }
 
+static bool is_same_file(const char *one, const char *other)
+{
+    struct stat a, b;
+    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev &&
+           a.st_ino == b.st_ino;
+}
+
 int cmd_view(const struct options *options)
 {
     char error[512], beside[PATH_MAX];
     const char *path = options->output_path;
     if (options->name_count != 1) {
         complain("view takes one tape, as in: raftlab view run.tape");
+        return STATUS_USAGE;
+    }
+    if (path && is_same_file(path, options->names[0])) {
+        complain("-o '%s' is the tape itself: name another file", path);
         return STATUS_USAGE;
     }
     writer write = writer_of(options->format ? options->format : "html");

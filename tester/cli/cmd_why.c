@@ -66,6 +66,9 @@ static void print_odds(struct story *story)
     struct odds odds;
     story->prober.key = story->first_key; /* the test's own code runs */
     odds_measure(&odds, &story->prober, story->whole);
+    if (*story->prober.interrupted) {
+        return;
+    }
     printf("continuations that fail so, if test and network draw anew%s:%s\n",
            story->prober.late ? " (time ran out)" : "",
            odds.count > 0 ? "" : " not known");

@@ -28,7 +28,7 @@ RECORD(tape_head,
        /* With race: --every-access. */
        BOOL(every_access)
        /* Of the verdict: lines of the code under test. */
-       TEXT(where) TEXT(places));
+       TEXT(where) TEXT(places) TEXT(advice));
 
 /* Complete the tape whose events are in the file. False: errno says why it
  * cannot be written. */

@@ -157,6 +157,7 @@ function shapesOf(frame, event) {
     case 'mark': return flag('look here', 54);
     case 'end': return !run.impossible && flag(verdictText(run), height - 4);
     case 'state': return event.wrong && drawTag(frame, x, y, 'leader', true);
+    case 'save': return event.wrong && drawTag(frame, x, y, 'saves', true);
     case 'apply':
         if (event.joined) return line(x, y + 10, x, y + 14);
         if (event.first) return drawTag(frame, x, y, `${event.first}–${event.index}`);

@@ -162,8 +162,8 @@ function stateAt(run, lane, event) {
     return states?.[search(states, event.id, state => state.id)];
 }
 
-// Two commands applied at one index, or two leaders of one term; and the apply
-// or election at which the oracle has ended the run.
+// Two commands applied at one index, or two leaders of one term; and the apply,
+// election or save at which the oracle has ended the run.
 function findContradictions(run) {
     const first = new Map();
     const claim = (key, value, event) => {
@@ -173,7 +173,8 @@ function findContradictions(run) {
     };
     for (const event of run.events) {
         const elected = event.role === 'leader' && event.old.role !== 'leader';
-        if ((event.kind === 'apply' || elected) && event.at === run.end && run.verdict === 'fail') {
+        const loses = event.kind === 'save' && run.what?.includes(`server ${event.lane} has now removed`);
+        if ((event.kind === 'apply' || elected || loses) && event.at === run.end && run.verdict === 'fail') {
             event.wrong = true;
         }
         if (event.kind === 'apply' && !event.snapshot) {

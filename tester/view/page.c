@@ -67,7 +67,7 @@ static void write_head(const struct page_run *run, FILE *to)
         {"file", head->file},       {"notes", head->notes},
         {"threads", head->threads}, {"where", head->where},
         {"places", head->places},   {"again", run->again},
-        {"mark", run->mark},
+        {"mark", run->mark},        {"advice", head->advice},
     };
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         write_member(texts[i][0], texts[i][1], to);

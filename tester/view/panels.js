@@ -48,7 +48,7 @@ function showHead(run, ruleSays) {
                   `Look at ${timeText(run, run.mark_at)} s: ${renamed(run, run.mark)}`),
         run.seed && html('p', {class: 'faint'},
             html('code', {}, run.again || commandLine(run, 'replay', run.test)),
-            run.file && run.line > 0 && ` at ${run.file}:${run.line}`));
+            !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`));
     const clues = cluesOf(run);
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
@@ -58,6 +58,7 @@ function showHead(run, ruleSays) {
                   'on a key that explains their results. None explains the one with ✕.'),
         report('In your code', run.places || run.where, true),
         report('Details of the verdict', run.notes, true),
+        report('Warnings, which may be the cause', run.failed && run.advice, true),
         report('Threads at the end', run.threads, !run.places && /lock|timeout/.test(run.verdict)));
     byId('legend').hidden = byId('dull').parentNode.hidden = !run.servers;
 }

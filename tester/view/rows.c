@@ -19,6 +19,7 @@ enum { HEARD = 4 };
 struct server {
     struct known_state state;
     struct saved_entries log;
+    struct bytes saved; /* owned */
     int64_t snapshot;
     struct row *heard[HEARD]; /* the last messages that have arrived, */
     int64_t heard_at[HEARD];  /* and when */
@@ -156,8 +157,23 @@ static void read_state(struct reader *in, const struct event *event)
     note_change(in);
 }
 
+/* Keep the state. Is it another one? Many Rafts save at every heartbeat. */
+static bool keep_state(struct bytes *saved, const struct persister_event *save)
+{
+    size_t size = save->state.size;
+    size_t same = save->same < saved->size ? save->same : saved->size;
+    const uint8_t *end = save->state.data + same;
+    saved->data = lab_xrealloc(saved->data, size + 1);
+    bool is_new = size != saved->size ||
+                  memcmp(saved->data + same, end, size - same) != 0;
+    memcpy(saved->data + same, end, size - same);
+    saved->size = size;
+    return is_new;
+}
+
 static void read_save(struct reader *in, const struct persister_event *save)
 {
+    int64_t before = in->server->snapshot;
     if (save->has_snapshot) {
         const int64_t *index = map_find(in->snapshots, save->snapshot);
         in->server->snapshot = index ? *index : 0;
@@ -167,7 +183,10 @@ static void read_save(struct reader *in, const struct persister_event *save)
                 .rank = RANK_DATA,
                 .item = {contents_log(in->contents, &in->server->log, save)},
                 .number = {(int64_t)save->state.size, in->server->snapshot}});
-    note_change(in);
+    if (keep_state(&in->server->saved, save) ||
+        in->server->snapshot != before) {
+        note_change(in);
+    }
 }
 
 static void read_apply(struct reader *in, const struct apply_msg *msg)
@@ -323,6 +342,7 @@ void rows_of_tape(struct contents *contents, struct tape *tape,
     }
     for (int i = 0; i < in.count; i++) {
         free(in.servers[i].log.entries);
+        free(in.servers[i].saved.data);
     }
     map_free(&in.messages);
     map_free(&in.submits);

@@ -12,6 +12,8 @@ ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so
 ln -s "$root"/build/plain/mutants/raft/06-*.so old.so
 ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so
 ln -s "$root"/build/plain/mutants/kv/06-*.so stale.so
+ln -s "$root"/build/plain/mutants/raft/11-*.so cuts.so
+ln -s "$root"/build/plain/mutants/student/31-*.so busy.so
 
 # draw <name> <arguments...>: record a run, and make its page.
 draw() {
@@ -27,6 +29,16 @@ count() {
 draw eight run TestStrictFigure8 --impl ./old.so
 draw core test TestBasicAgree2B --impl "$root/build/plain/raftcore.so"
 draw unsaved test TestSnapshotInstall2D --impl ./unsaved.so
+cat >cuts.json <<'END'
+{"format": "raftlab-scenario/1", "title": "a late request", "servers": 3, "seed": "1", "watch_saves": true,
+ "steps": [
+  {"do": "elect", "server": 2, "with": [0]},
+  {"do": "submit", "server": 2, "command": "a", "hold": [0]},
+  {"do": "submit", "server": 2, "command": "b", "reach": [0]},
+  {"do": "release", "from": 2, "to": 0}]}
+END
+draw cuts run cuts.json --impl ./cuts.so
+draw busy test TestInitialElection2A --time-limit 1 --impl ./busy.so
 draw long test TestReliableChurn2C --seed 7
 draw stale test TestUnreliable3A --impl ./stale.so
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
@@ -44,6 +56,7 @@ shows 1 not-linearizable lincheck evil.edn --html evil.html
 shows 2 'html draws one history' lincheck evil.edn evil.edn --html two.html
 shows 2 'cannot write /none/x' lincheck evil.edn --html /none/x
 shows 2 'cannot write /none/x' view eight.tape -o /none/x
+shows 2 'is the tape itself' view eight.tape -o ./eight.tape
 shows 2 "format takes .* not 'pdf'" view eight.tape --format pdf
 
 # ---- Exports -----------------------------------------------------------------
@@ -69,7 +82,7 @@ if ! command -v chromium >/dev/null; then
     facts_end
     exit
 fi
-for page in eight core unsaved long stale found shrunk evil; do
+for page in eight core unsaved cuts busy long stale found shrunk evil; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     echo "<iframe src=$page.html width=1400 height=900></iframe>"
 done >all.html
@@ -78,7 +91,7 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 16 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 20 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x .*The rule: '
 has '^eight lanes: 5$'
@@ -92,6 +105,10 @@ has "^eight filtered: $(count '.what == "sent" and .method == "Raft.RequestVote"
 has '^core logs: (c1 t[0-9]+.c2 t[0-9]+.c3 t[0-9]+.?){3}$'
 has '^unsaved story: .*makes a snapshot up to index 9.*from index 10 on, but no snapshot'
 has '^unsaved red: .*applies a snapshot up to index 9$'
+has '^cuts red: .*server 0 removes b at index 2'
+! grep -qE '^cuts story: (.*gets AppendEntries){3}' "$out"
+fact "a heartbeat stays hidden if its save has nothing new" $?
+has '^busy details: .*Warnings.*invalid time: .* in ticker'
 has '^long report: Left out .* [0-9]+ heartbeats'
 has '^long brushed: true$'
 has '^stale red: client .* get .* is impossible$'

@@ -15,6 +15,7 @@
 
     say('head', texts('#head > *'));
     say('report', texts('#report > p'));
+    say('details', texts('#report > [open]').replaceAll('\n', ' '));
     say('lanes', all('#chart .lane').length);
     say('red', texts('#chart .wrong > title'));
     say('logs', texts('#servers .cell'));

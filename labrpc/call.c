@@ -44,6 +44,7 @@ void network_destroy(void *network)
     LAB_ASSERT(net->freed && net->in_progress == 0);
     LAB_ASSERT(!net->serving && !net->travelling);
     network_free_names(net);
+    free(net->allowed);
     free(net->flows);
     while (net->spare) {
         struct call *call = net->spare;

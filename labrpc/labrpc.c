@@ -69,9 +69,22 @@ static sim_ns draw_latency(const struct call *call, enum draw what)
     return net->latency_least + draw_for(call, what, spread + 1);
 }
 
+static bool may_be_lost(const struct call *call)
+{
+    for (size_t i = 0; i < call->net->allowed_count; i++) {
+        const struct labrpc_loss *loss = &call->net->allowed[i];
+        if (loss->from == call->end->from && loss->to == call->end->to &&
+            loss->nth == call->number && loss->is_reply == call->is_reply) {
+            return true;
+        }
+    }
+    return call->net->allowed_count == 0;
+}
+
 static bool draw_loss(const struct call *call, enum draw what)
 {
-    return !call->reliable && draw_for(call, what, 1000) < LOSS_PER_1000;
+    return !call->reliable && draw_for(call, what, 1000) < LOSS_PER_1000 &&
+           may_be_lost(call);
 }
 
 /* Return how long labrpc_late() holds up a message; 0: not at all. */

@@ -101,6 +101,15 @@ void labrpc_expire(struct labrpc_end *end)
     sim_leave(&end->net->mutex);
 }
 
+void labrpc_allow_loss(struct labrpc_network *net, struct labrpc_loss loss)
+{
+    sim_enter(&net->mutex);
+    net->allowed =
+        lab_xrealloc(net->allowed, (net->allowed_count + 1) * sizeof(loss));
+    net->allowed[net->allowed_count++] = loss;
+    sim_leave(&net->mutex);
+}
+
 void labrpc_salt(struct labrpc_network *net, uint64_t salt)
 {
     net->salt = salt;

@@ -70,6 +70,19 @@ void labrpc_late(struct labrpc_network *net, struct labrpc_late late);
 /* Lose the late requests and copies that are under way from this end. */
 void labrpc_expire(struct labrpc_end *end);
 
+/* A message: the request of the nth call (from 1) on an end between two hosts,
+ * or its reply. */
+struct labrpc_loss {
+    int from, to;
+    uint64_t nth;
+    bool is_reply;
+};
+
+/* From the first call of this on, the unreliable network loses only those of
+ * its draws that were named here: for a shrinker, which asks which losses
+ * matter. */
+void labrpc_allow_loss(struct labrpc_network *net, struct labrpc_loss loss);
+
 /* Draw other latencies and losses from now on than the seed alone, with salt 0,
  * would give. */
 void labrpc_salt(struct labrpc_network *net, uint64_t salt);

@@ -98,6 +98,8 @@ struct labrpc_network {
     bool reliable, long_delays, long_reordering;
     sim_ns latency_least, latency_most;
     struct labrpc_late late;
+    struct labrpc_loss *allowed; /* labrpc_allow_loss() */
+    size_t allowed_count;
     struct flows *flows;   /* fate.h, in one block; NULL: no control */
     bool cleaned_up;       /* new calls fail at once */
     bool freed;            /* by its owner; destroyed after the last call */

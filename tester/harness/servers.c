@@ -340,6 +340,12 @@ void set_latency(struct cluster *c, sim_ns least, sim_ns spread)
     labrpc_latency(c->lab->net, least, least + spread);
 }
 
+void allow_loss(struct cluster *c, struct labrpc_loss loss)
+{
+    tell_step("allow_loss", -1, LOSS_ARGS(loss));
+    labrpc_allow_loss(c->lab->net, loss);
+}
+
 uint64_t rpc_count(const struct cluster *c)
 {
     uint64_t count = 0;

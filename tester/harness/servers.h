@@ -56,6 +56,12 @@ void set_long_reordering(struct cluster *c, bool yes);
 /* From now on a message takes from least to least + spread. */
 void set_latency(struct cluster *c, sim_ns least, sim_ns spread);
 
+/* Single out what the unreliable network loses: labrpc_allow_loss(). */
+void allow_loss(struct cluster *c, struct labrpc_loss loss);
+#define LOSS_ARGS(loss)                                                        \
+    ARGS(NUMBER("from", (loss).from), NUMBER("to", (loss).to),                 \
+         NUMBER("nth", (loss).nth), NUMBER("is_reply", (loss).is_reply))
+
 /* Requests that reached the servers that run now. */
 uint64_t rpc_count(const struct cluster *c);
 

@@ -6,8 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* $s is the server, $k and $v are key and value, $0 to $2 the arguments; #0 is
- * an argument as a set of servers, ~0 as a time. */
+/* $s is the server, $c the caller of losses.h, $k and $v are key and value, $0
+ * to $2 the arguments; #0 is an argument as a set of servers, ~0 as a time. */
 static const struct row {
     const char *name, *sentence;
     int argument;          /* if this one is 0, */
@@ -21,7 +21,7 @@ static const struct row {
     {"connect_all", "all servers are connected", 0, NULL},
     {"partition", "servers #0 are cut off from the others", 0, NULL},
     {"set_reliable", "the network becomes reliable", 0,
-     "the network begins to lose messages"},
+     "the network becomes unreliable"},
     {"set_long_reordering", "replies begin to come late", 0,
      "replies come in time again"},
     {"set_long_stalls", "long stalls begin", 0, "long stalls end"},
@@ -44,6 +44,8 @@ static const struct row {
      "of 1000 calls, $0 requests, $1 replies and $2 copies are late", 0, NULL},
     {"set_flow", "messages from server $s to $0 are lost, held or doubled", 2,
      "messages from server $s to $0 pass"},
+    {"allow_loss", "a reply of server $1 to $c is lost", 3,
+     "a request of $c to server $1 is lost"},
     {"lose_message", "a message from server $s to $0 is to be lost", 0, NULL},
     {"release", "held message $0 is released", 0, NULL},
     {"deliver", "held message $0 is delivered", 0, NULL},
@@ -61,7 +63,7 @@ static const struct row {
 static const char *sentence_of(const struct call *call)
 {
     if (!call->kind) {
-        return "the network begins to lose messages";
+        return "the network becomes unreliable";
     }
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct row *row = &rows[i];
@@ -115,6 +117,9 @@ void action_print(const struct call *call, FILE *to)
             fputc(*at, to);
         } else if (*++at == 's') {
             fprintf(to, "%d", call->server);
+        } else if (*at == 'c') {
+            fprintf(to, call->server < 0 ? "a clerk" : "server %d",
+                    call->server);
         } else if (*at == 'k' || *at == 'v') {
             print_text(*at == 'k' ? call->key : call->value, to);
         } else {

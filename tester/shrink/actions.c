@@ -11,6 +11,7 @@
 #include "tester/play/steer.h"
 #include "tester/shrink/action_text.h"
 #include "tester/shrink/ddmin.h"
+#include "tester/shrink/losses.h"
 #include "tester/shrink/premise.h"
 #include "tester/tape/script.h"
 
@@ -27,11 +28,26 @@ enum {
 
 static const struct actions *playing; /* a body has no argument */
 
+static void allow_losses(struct cluster *c)
+{
+    allow_loss(c,
+               (struct labrpc_loss){.nth = 0}); /* none of them may be left */
+    for (size_t i = 0; i < playing->loss_count; i++) {
+        if (!playing->losses[i].left_out) {
+            call_make(c, &(struct call_state){.thread = NULL},
+                      &playing->losses[i]);
+        }
+    }
+}
+
 static void play(struct cluster *c)
 {
     sim_ns end = playing->end + AFTER_END_S * SIM_SECOND;
     if (playing->unreliable.left_out) {
         set_reliable(c, true);
+    }
+    if (playing->loss_count > 0) {
+        allow_losses(c);
     }
     script_play_unchecked(c, playing->end, playing->hangs);
     if (playing->ending == ENDING_PROGRESS) {
@@ -146,6 +162,7 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
 void actions_close(struct actions *actions)
 {
     free(actions->calls);
+    free(actions->losses);
     script_forget();
 }
 
@@ -217,7 +234,7 @@ static void end_at_part(void *state, size_t parts)
 static void end_earlier(struct actions *actions, struct prober *prober)
 {
     struct changes ends = {1, END_PARTS, actions, end_at_part, NULL};
-    if (!actions->hangs) {
+    if (!actions->hangs && actions->loss_count == 0) {
         probe_changes(prober, actions_subject(actions), &ends);
     }
 }
@@ -228,6 +245,45 @@ bool actions_shrink(struct actions *actions, struct prober *prober)
     leave_out_kinds(actions, prober);
     return ddmin(prober, (struct ddmin_list){actions_subject(actions),
                                              &actions->count, 0, toggle});
+}
+
+/* Both lists are in the order of time. */
+static void merge_losses(struct actions *actions)
+{
+    size_t calls = actions->count, losses = actions->loss_count;
+    actions->count += losses;
+    actions->calls =
+        lab_xrealloc(actions->calls, actions->count * sizeof(struct call *));
+    while (losses > 0) {
+        struct call **last = &actions->calls[calls + losses - 1];
+        if (calls > 0 &&
+            actions->calls[calls - 1]->at > actions->losses[losses - 1].at) {
+            *last = actions->calls[--calls];
+        } else {
+            *last = &actions->losses[--losses];
+        }
+    }
+}
+
+bool actions_single_out(struct actions *actions, struct prober *prober)
+{
+    FILE *file = probe_tape(prober, actions_subject(actions));
+    struct tape *tape = probed_tape(file);
+    if (tape) {
+        actions->losses = lab_xcalloc(LOSSES_MAX, sizeof(struct call));
+        actions->loss_count =
+            losses_read(tape, actions->test->servers, actions->losses);
+        tape_close(tape);
+    }
+    if (file) {
+        fclose(file);
+    }
+    if (actions->loss_count == 0 || !probe(prober, actions_subject(actions))) {
+        actions->loss_count = 0;
+        return false;
+    }
+    merge_losses(actions);
+    return true;
 }
 
 /* Any early change gives another run, and says little: play these first. */

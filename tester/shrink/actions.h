@@ -22,6 +22,8 @@ struct actions {
     struct call **calls; /* those that are left, by time */
     size_t count;
     struct call unreliable; /* stands for a network that is so from the start */
+    struct call *losses;    /* the only messages that it loses, */
+    size_t loss_count;      /* if there are any */
     enum ending ending;
     sim_ns end;         /* of the recorded run, or when it began to hang */
     bool watches_saves; /* tester/harness/durable.h */
@@ -45,6 +47,10 @@ struct subject actions_subject(struct actions *actions);
 
 /* Leave out what the failure does not need. True: the rest is 1-minimal. */
 bool actions_shrink(struct actions *actions, struct prober *prober);
+
+/* Make each message that the network still loses an action of its own, which
+ * actions_shrink() can leave out. Once. False: there is none, or too many. */
+bool actions_single_out(struct actions *actions, struct prober *prober);
 
 /* Keep in the list a set of actions, as late as possible, without which the run
  * passes; an empty one if it fails without any. True: it is 1-minimal. */

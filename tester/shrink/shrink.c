@@ -217,6 +217,10 @@ void shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape)
     if (shrunk->form == SHRUNK_TIMED && !shrunk->minimal) {
         try_fewer_actions(&s, ACTIONS_WORK);
     }
+    if (shrunk->form == SHRUNK_TIMED && shrunk->minimal &&
+        actions_single_out(&shrunk->actions, prober)) {
+        try_fewer_actions(&s, ACTIONS_WORK);
+    }
     if (shrunk->form == SHRUNK_TIMED && !prober->late) {
         shrunk->failed =
             probe_seeds(prober, shrunk_subject(shrunk), SHRINK_SEEDS);

@@ -5,6 +5,7 @@
  *     prober.h       runs candidates; ddmin.h chooses them
  *     actions.h      a run as what the test did, at its times
  *     action_text.h  the same in words
+ *     losses.h       lost messages as actions
  *     premise.h      when progress may be demanded
  *     plan.h         a run as steps; from lift.h or draw.h, to simplify.h
  *     odds.h         from when on a run is bound to fail

@@ -12,6 +12,13 @@ void do_set_reliable(const struct making *m)
     set_reliable(m->c, m->args[0] != 0);
 }
 
+void do_allow_loss(const struct making *m)
+{
+    allow_loss(m->c,
+               (struct labrpc_loss){(int)m->args[0], (int)m->args[1],
+                                    (uint64_t)m->args[2], m->args[3] != 0});
+}
+
 void do_set_long_reordering(const struct making *m)
 {
     set_long_reordering(m->c, m->args[0] != 0);

@@ -16,6 +16,7 @@ struct making {
 };
 
 void do_set_reliable(const struct making *m);
+void do_allow_loss(const struct making *m);
 void do_set_long_reordering(const struct making *m);
 void do_set_long_stalls(const struct making *m);
 void do_set_latency(const struct making *m);

@@ -55,6 +55,8 @@ shows 0 '1 passed' run "$file"
 # The state machine has no steps, so its runs keep their times.
 shrinks 'actions, at their times .1-minimal' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
 shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/raft/03-*.so
+shrinks 'a reply of server . to a clerk is lost' TestLossUnordered 1 "$mutants"/kv/12-*.so
+shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/kv/12-*.so
 
 # ---- Why ----
 shows 1 'becomes leader of term [0-9]+ without the entry' \

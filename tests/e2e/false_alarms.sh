@@ -13,7 +13,7 @@ touch "$state" || exit 2
 variants=(tests/mutants/right/*.patch)
 variants=("${variants[@]#tests/}")
 rafts=(compact raft raftcore traft "${variants[@]%.patch}")
-kinds=(random pct storms services) # a round of each; two are policies
+kinds=(mixed pct storms services) # a round of each; two are policies
 seeds=10 storms=2
 contract=('TestContract[!L]*' TestOrderlyEnd) # but for the long log
 export NO_COLOR=1

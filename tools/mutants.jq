@@ -68,7 +68,7 @@ def killed_by($suites):
     map([.kills[] | select(.suite | IN($suites[])) | .seeds] | min) | within(20);
 
 def corpus_row:
-    counts as $n | map(select(.harm != "none")) | [.[0].corpus, $n.total, $n.harmful, $n.killed_at_1]
+    counts as $n | map(select(.harm != "none")) | [.[0].corpus, $n.total, (if .[0].harm == "any" then "not known" else $n.harmful end), $n.killed_at_1]
     + if .[0].corpus == "mechanical" then ["", "", "\($n.killed_at_20) at \(.[0].seeds) seeds", "", ""]
       else [killed_by(["standard"]), killed_by(["standard", "directed"]), $n.killed_at_20,
             (map([.killed_at, .otherwise.seeds | values] | min) | within(20)), $n.killed_at_400] end

@@ -18,13 +18,6 @@
 
 enum { LINES_MAX = 20, CLAIM_BYTES = 128 };
 
-bool story_is_possible(enum verdict_kind kind)
-{
-    return !verdict_passed(kind) && !verdict_is_costly(kind) &&
-           kind != VERDICT_MEMORY && kind != VERDICT_UNKNOWN &&
-           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL;
-}
-
 static struct breach breach_of(FILE *file)
 {
     struct tape *tape = probed_tape(file);

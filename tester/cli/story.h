@@ -21,7 +21,12 @@ struct story {
 };
 
 /* Not if the run passes, takes minutes, or says nothing about the code. */
-bool story_is_possible(enum verdict_kind kind);
+static inline bool story_is_possible(enum verdict_kind kind)
+{
+    return !verdict_passed(kind) && !verdict_is_costly(kind) &&
+           kind != VERDICT_MEMORY && kind != VERDICT_UNKNOWN &&
+           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL;
+}
 
 /* Functions that return false have printed a line that says why. */
 

@@ -30,7 +30,8 @@ static const struct {
      "f:3: a key is there twice in one object: delete one"},
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
-     "servers, seed, policy, network, steps, breaks, minimal, origin"},
+     "servers, seed, policy, network, watch_saves, max_raft_state, steps, "
+     "breaks, minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},
     {HEAD "\"seed\": \"-1\"}",
      "f:2: seed: must be a number from 0 to 18446744073709551615, in quotes"},

@@ -7,33 +7,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 build=$(realpath "${1:-build/plain}") || exit 2
 lab=$build/raftlab
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-export NO_COLOR=1 XDG_STATE_HOME=$scratch/state
-out=$scratch/out
-passed=0 failed=0 status=0
-
-# fact <what> <status>: count a fact that a command has just found out.
-fact() {
-    if [ "$2" = 0 ]; then
-        passed=$((passed + 1))
-        echo "ok $((passed + failed)) - $1"
-        return
-    fi
-    failed=$((failed + 1))
-    echo "not ok $((passed + failed)) - $1 (exit status $status)"
-    head -n 40 "$out" | cut -c 1-300 | sed 's/^/#   /'
-}
-
-# shows <status> <regular expression> <arguments...>
-shows() {
-    local wanted_status=$1 wanted=$2
-    shift 2
-    "$lab" "$@" >"$out" 2>&1 </dev/null
-    status=$?
-    [ $status = "$wanted_status" ] && grep -qE -- "$wanted" "$out"
-    fact "raftlab $* shows '$wanted'" $?
-}
+. tests/support/facts.sh
 
 # ---- Planted bugs ------------------------------------------------------------
 

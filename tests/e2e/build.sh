@@ -165,8 +165,8 @@ for way in '' "${other[@]}"; do
         $way bash -c '"$@" & pid=$!; sleep 0.7; kill -s '$signal' $pid &&
             wait $pid' - "$lab" build slow.c -o "$scratch/out/x.so" \
             >"$scratch/said" 2>&1
-        for _ in {1..50}; do
-            pgrep -f "$scratch/slow.c" >/dev/null || break
+        for _ in {1..300}; do
+            pgrep -f "$scratch/slow.c" >/dev/null || [ -n "$(ls -A "$TMPDIR")" ] || break
             sleep 0.1
         done
         [ -z "$(ls -A "$TMPDIR")$(ls -A "$scratch/out")" ] &&

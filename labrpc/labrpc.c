@@ -348,6 +348,28 @@ static struct call *send_request(struct labrpc_end *end,
 /* Broken by callers that hold a mutex: raftapi.h, docs/raft-contract.md R11. */
 static const char rule_unlock[] = "mutex held over a call";
 
+/* The bound on the wait of the call that a dead end has just taken. In C a
+ * waiting call holds a copy of its arguments, where Go shares a slice. A right
+ * leader that sends the whole tail of its log with each command would hold
+ * gigabytes, so the end refuses calls quickly once its buffer is full. */
+static uint64_t dead_bound_ms(struct labrpc_end *end)
+{
+    enum { BUFFER_BYTES = 1 << 20 };
+    if (end->net->flows) {
+        return CONTROLLED_DEAD_MS;
+    }
+    if (!end->net->long_delays) {
+        return DEAD_DELAYS_MS;
+    }
+    if (sim_now() >= end->drained_at) {
+        end->drained_at = sim_now() + DEAD_LONG_DELAYS_MS * SIM_MS;
+        end->buffered = 0;
+    }
+    bool full = end->buffered >= BUFFER_BYTES;
+    end->buffered += end->sent_bytes;
+    return full ? DEAD_DELAYS_MS : DEAD_LONG_DELAYS_MS;
+}
+
 /* Step A: no server is there; fail after a while. Enters locked, leaves
  * unlocked: called after sim_enter(), calls sim_leave(). `value` is that of the
  * event of sending. */
@@ -373,9 +395,7 @@ static bool call_dead_end(struct labrpc_end *end, const char *method,
     if (call_observer) {
         call_show_dead(&seen, args);
     }
-    uint64_t bound_ms = net->flows         ? CONTROLLED_DEAD_MS
-                        : net->long_delays ? DEAD_LONG_DELAYS_MS
-                                           : DEAD_DELAYS_MS;
+    uint64_t bound_ms = dead_bound_ms(end);
     uint64_t delay_ms = draw(end, end->calls, DRAW_DEAD_DELAY, bound_ms);
     LAB_ASSERT(delay_ms < bound_ms);
     sim_leave(&net->mutex);

@@ -48,7 +48,8 @@ void labrpc_free(struct labrpc_network *net);
  * Long reordering  two thirds of the replies arrive 0.2 to 2.2 s late.
  * Long delays      a call to a dead end fails after 0 to 7 s instead of 0 to
  *                  0.1 s. An end is dead if it is disabled or not connected,
- *                  or no server is bound to the name it is connected to. */
+ *                  or no server is bound to the name it is connected to. Only
+ *                  the calls with the first MiB in 7 s wait that long. */
 void labrpc_reliable(struct labrpc_network *net, bool yes);
 void labrpc_long_reordering(struct labrpc_network *net, bool yes);
 void labrpc_long_delays(struct labrpc_network *net, bool yes);

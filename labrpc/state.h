@@ -83,6 +83,8 @@ struct labrpc_end {
     uint64_t sent[NUMBERS_SEEN]; /* the numbers of the last call's arguments, */
     size_t sent_bytes;           /* and their size */
     uint64_t steps_back;         /* labrpc_steps_back() */
+    size_t buffered;             /* bytes that it took as a dead end, */
+    sim_ns drained_at;           /* which count until then */
     UT_hash_handle hh;
 };
 

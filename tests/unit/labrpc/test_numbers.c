@@ -112,6 +112,31 @@ START_TEST(a_dead_end_fails_after_0_to_99_ms_or_0_to_6999)
 }
 END_TEST
 
+static void full_buffer(void)
+{
+    static char mebibyte[(1 << 20) + 1];
+    memset(mebibyte, 'x', sizeof(mebibyte) - 1);
+    struct world *w = world_new(1, true);
+    labrpc_enable(w->net, "end", false);
+    labrpc_long_delays(w->net, true);
+    int long_waits = 0;
+    while (sim_now() < 70000 * SIM_MS) {
+        struct junk_text args = {.text = mebibyte};
+        struct junk_number reply = {0};
+        sim_ns sent = sim_now();
+        ck_assert(!call_Length(w->end, &args, &reply));
+        long_waits += sim_now() - sent > 100 * SIM_MS;
+    }
+    assert_within(long_waits, 9, 10); /* without a buffer: 20 */
+    world_free(w);
+}
+
+START_TEST(a_dead_end_keeps_one_mebibyte_waiting_in_7_s)
+{
+    in_sim(1, SIM_FIFO, full_buffer);
+}
+END_TEST
+
 /* ---- Steps B, C and G ----------------------------------------------------*/
 
 static void losses(void)
@@ -369,6 +394,7 @@ SUITE(labrpc_numbers)
     TCase *chance = tcase_create("chance");
     tcase_add_test(chance, a_message_takes_0_2_to_0_6_ms);
     tcase_add_test(chance, a_dead_end_fails_after_0_to_99_ms_or_0_to_6999);
+    tcase_add_test(chance, a_dead_end_keeps_one_mebibyte_waiting_in_7_s);
     tcase_add_test(
         chance,
         an_unreliable_network_waits_0_to_26_ms_and_loses_a_tenth_each_way);

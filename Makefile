@@ -55,7 +55,7 @@ LIBS        := -ldl -lpthread -ljansson -ldw -lelf -lm -lprotobuf-c -lZydis \
                -lseccomp
 LIBS_plain  := -lmimalloc
 LIBS_clang  := -lmimalloc
-LIBS_CHECK   = $(shell pkg-config --libs check)
+LIBS_CHECK   = $(shell pkg-config --libs check) -Wl,--wrap=_mark_point
 
 part = $(word $(1),$(subst -, ,$(2)))
 define proof_flags
@@ -437,6 +437,11 @@ LINKS_hosts    = $(LINKS) plugin/raftcore gen hosts
 LINKS_raft     = $(LINKS) plugin/raft
 LINKS_kvraft   = $(LINKS) plugin/raft plugin/kvraft
 LINKS_tester   = $(LAYERS) plugin/raftcore gen
+
+# Optimizing the tests takes longer than running them.
+$(foreach v,$(TESTED),build/$(v)/tests/unit/%.o): EXTRA := -O0
+# The handlers that it declares do not exist, so their callers must go.
+build/%/tests/unit/raftcore/test_library.o: EXTRA :=
 
 # Objects of their own.
 OBJECTS_traft = $(patsubst %.c,build/$(1)/removable/%.o,$(wildcard traft/*.c))

@@ -66,6 +66,16 @@ static void set_limits(void)
     }
 }
 
+/* libcheck writes each assertion that holds into a file, to say after which one
+ * a test has crashed. That takes most of the time of many tests, and its mutex
+ * is a scheduling point in simulated ones. The linker sends it here instead. */
+void __wrap__mark_point(const char *file, int line);
+void __wrap__mark_point(const char *file, int line)
+{
+    (void)file;
+    (void)line;
+}
+
 /* ---- Running -------------------------------------------------------------*/
 
 /* Print the commands that run the failed test cases again; "make test" builds

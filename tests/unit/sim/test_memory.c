@@ -59,7 +59,7 @@ END_TEST
 enum { FILL = 0xb7, BYTES = 1000 };
 
 /* How many of the bytes from `from` on hold FILL. */
-static int filled(const volatile unsigned char *block, int from)
+static int filled(volatile unsigned char *block, int from)
 {
     int count = 0;
     for (int i = from; i < BYTES; i++) {

@@ -113,10 +113,15 @@ static struct sim_node *ticking_server(sim_ns last[2])
     return node;
 }
 
+struct long_stall {
+    bool set_clock;
+    sim_ns end;
+};
+
 /* Setting the clock moves the ends of sleeps; it must not move a stall's. */
-static void stall_for_long(void *unused)
+static void stall_for_long(void *argument)
 {
-    (void)unused;
+    struct long_stall *stall = argument;
     sim_ns last[2] = {0, 0};
     struct sim_node *node = ticking_server(last);
     sim_long_stalls(true);
@@ -127,9 +132,13 @@ static void stall_for_long(void *unused)
         sim_sleep(10 * SIM_MS);
     }
     sim_ns before = last[0];
-    sim_node_set_clock(node, 1, 1);
-    sim_sleep(100 * SIM_US);
-    ck_assert_uint_eq(last[0], before);
+    if (stall->set_clock) {
+        sim_node_set_clock(node, 1, 1);
+    }
+    while (last[0] == before) {
+        sim_sleep(100 * SIM_US);
+    }
+    stall->end = last[0];
     sim_long_stalls(false);
     for (int i = 0; i < 200; i++) {
         sim_sleep(20 * SIM_MS);
@@ -141,7 +150,12 @@ static void stall_for_long(void *unused)
 START_TEST(long_stalls_last_until_they_are_turned_off)
 {
     for (int policy = SIM_RANDOM; policy <= SIM_STALL; policy++) {
-        sim_ok((uint64_t)policy, (enum sim_policy)policy, stall_for_long, NULL);
+        struct long_stall set = {.set_clock = true},
+                          kept = {.set_clock = false};
+        sim_ok((uint64_t)policy, (enum sim_policy)policy, stall_for_long, &set);
+        sim_ok((uint64_t)policy, (enum sim_policy)policy, stall_for_long,
+               &kept);
+        ck_assert_uint_eq(set.end, kept.end);
     }
 }
 END_TEST

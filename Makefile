@@ -35,6 +35,7 @@ CC_plain := $(CC)
 CC_asan  := $(CC)
 CC_clang := $(CLANG)
 CC_tsan  := gcc
+CC_fast  := gcc
 
 SAN := -fsanitize=address,undefined -fno-sanitize-recover=all
 
@@ -45,6 +46,12 @@ SAN_clang := $(SAN)
 OPT_plain := -O2 -g
 OPT_asan  := -O1 -g $(SAN_$(if $(findstring clang,$(CC)),clang,gcc))
 OPT_clang := -O0 -g
+# For long sweeps. A variant of its own: with link-time optimization each link of
+# a program compiles it anew, and "make check" links dozens. On x86-64 gcc would
+# clear structs by "rep stos", which takes long to start.
+OPT_fast  := -O2 -g -flto=auto -fno-semantic-interposition -fno-plt \
+             --param=max-inline-insns-auto=50 \
+             $(if $(filter x86_64,$(shell uname -m)),-mstringop-strategy=libcall)
 # In sections: see REAL_SIM.
 OPT_tsan  := -O1 -g -fsanitize=thread -ffunction-sections -fdata-sections \
              -Wl,--gc-sections
@@ -55,6 +62,7 @@ LIBS        := -ldl -lpthread -ljansson -ldw -lelf -lm -lprotobuf-c -lZydis \
                -lseccomp
 LIBS_plain  := -lmimalloc
 LIBS_clang  := -lmimalloc
+LIBS_fast   := -lmimalloc
 LIBS_CHECK   = $(shell pkg-config --libs check) -Wl,--wrap=_mark_point
 
 part = $(word $(1),$(subst -, ,$(2)))
@@ -163,10 +171,13 @@ build/%/exports.list: raftapi/exports.list sim/calls.def \
 # a third faster. (gcc does that by itself; clang would need another linker.) Such a link
 # takes seconds, so only what is measured or embedded is linked that way.
 LTO := $(if $(findstring clang,$(CC)),,-flto=auto)
+LINK_LTO := -fno-lto
+build/fast/raftlab build/fast/bench build/plain/bench: LINK_LTO := $(LTO)
 
 # For programs that count allocations, or let them fail.
 WRAP_MALLOC := -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
 
+# -z now: or each run would look up the functions of libraries anew.
 define variant_rules
 host_$(1)  := $(call object,$(1),\
                   $(filter-out $(OMIT_$(1)),$(HOST_SRC) $(HOST_ASM))) \
@@ -183,7 +194,7 @@ traftkv_$(1) := $(TRAFTKV_SRC:%.c=build/$(1)/plugin/%.o) \
                 $(GENERATED_TRAFT:%=build/$(1)/gen/%.o)
 node_$(1)  := $(NODE_SRC:%.c=build/$(1)/%.o)
 bench_$(1) := $(BENCH_SRC:%.c=build/$(1)/%.o) $$(node_$(1))
-link_$(1)   = $(CC_$(1)) $(OPT_$(1)) -fno-lto \
+link_$(1)   = $(CC_$(1)) $(OPT_$(1)) $$(LINK_LTO) -Wl,-z,now \
               -Wl,--dynamic-list=build/$(1)/exports.list -o $$@ \
               $$(filter %.o %.a,$$^)
 plugins_$(1) := $(BAD_SRC:tests/plugins/bad/%.c=build/$(1)/plugins/%.so)
@@ -226,7 +237,7 @@ build/$(1)/raftlab: $$(host_$(1)) build/$(1)/exports.list
 build/$(1)/bench: $$(filter-out %/tester/cli/main.o,$$(host_$(1))) \
         $$(bench_$(1)) build/$(1)/exports.list
 	@echo '  $$@'
-	$(Q)$$(link_$(1)) $(LTO) $(LIBS_$(1)) $(LIBS) $(WRAP_MALLOC)
+	$(Q)$$(link_$(1)) $(LIBS_$(1)) $(LIBS) $(WRAP_MALLOC)
 
 build/$(1)/raft.so: $$(raft_$(1))
 build/$(1)/kvraft.so: $$(kv_$(1))
@@ -246,7 +257,7 @@ build/$(1)/traft.so build/$(1)/traftkv.so build/$(1)/compact.so $$(plugins_$(1))
 $(1): build/$(1)/raftlab build/$(1)/raft.so build/$(1)/kvraft.so \
       build/$(1)/raftcore.so build/$(1)/traft.so build/$(1)/traftkv.so
 endef
-$(foreach v,$(VARIANTS) $(PROOF),$(eval $(call variant_rules,$(v))))
+$(foreach v,$(VARIANTS) fast $(PROOF),$(eval $(call variant_rules,$(v))))
 
 plain: build/plain/compact.so $(plugins_plain) build/ucontext/raftlab
 asan: build/asan/plugins/use_after_free.so build/asan/plugins/segfault.so
@@ -263,14 +274,17 @@ build/ucontext/switch.o: sim/switch_ucontext.c sim/switch.h build/plain/flags
 	$(Q)$(CC) $(OPT_plain) $(WARN) $(STRICT) $(HOST) -DSIM_UCONTEXT -c $< -o $@
 
 # The assembler includes these, which -MMD does not see.
-$(foreach v,$(VARIANTS) $(PROOF),build/$(v)/tester/view/page.o): \
+$(foreach v,$(VARIANTS) fast $(PROOF),build/$(v)/tester/view/page.o): \
     $(wildcard $(addprefix tester/view/*.,html css js))
 
 # As "raftlab flags" says.
 build/%/plugin/tests/plugins/bad/smashed_stack.o: EXTRA := -fstack-protector-strong
 
 build/plain/plugin/raftcore/%.o build/plain/plugin/base/%.o build/plain/traft/%.o: \
-    EXTRA := $(if $(LTO),$(LTO) -ffat-lto-objects)
+    EXTRA := $(if $(LTO),$(LTO) -ffat-lto-objects -fno-semantic-interposition)
+
+# The first asks who has called it; the other has its data in assembly.
+build/fast/sim/calls/malloc.o build/fast/tester/view/page.o: EXTRA := -fno-lto
 
 # malloc runs before the sanitizer is ready, so it is not instrumented.
 $(foreach v,asan $(filter %-san,$(PROOF)),\
@@ -568,6 +582,8 @@ test check docs sweep alarms determinism: export XDG_STATE_HOME := $(CURDIR)/bui
 ##@ Use
 
 all: raftlab ## build ./raftlab and the reference solutions
+
+fast: build/fast/compact.so ## the same in build/fast, optimized at link time: for sweeps
 
 deps: ## install missing packages by apt, or name them
 	@tools/deps.sh

@@ -282,12 +282,48 @@ void record_prepare(struct record_type *type)
     (void)record_layout_of(type);
 }
 
+/* Does the layout of a prepared type fit this one, too? The same text may mean
+ * other elements in another file. */
+static bool is_twin(const struct record_type *type,
+                    const struct record_type *prepared)
+{
+    if (type->size != prepared->size ||
+        strcmp(type->name, prepared->name) != 0 ||
+        strcmp(type->fields, prepared->fields) != 0) {
+        return false;
+    }
+    for (size_t i = 0; i < prepared->layout->count; i++) {
+        const struct record_type *element =
+            prepared->layout->field[i].element_type;
+        if (element) {
+            struct word name = {element->name, strlen(element->name)};
+            if (!is_twin(find_element(type, name), element)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* A RECORD in a header is a type in each file that includes the header. These
+ * share one layout. */
+static void prepare_or_share(struct record_type *type)
+{
+    for (struct record_type *const *at = type->first;
+         at < type->last && *at != type && !type->layout; at++) {
+        if (*at && (*at)->layout && is_twin(type, *at)) {
+            type->layout = (*at)->layout;
+        }
+    }
+    record_prepare(type);
+}
+
 void record_prepare_all(struct record_type *any)
 {
     LAB_ASSERT(any->first <= any->last);
     for (struct record_type *const *at = any->first; at < any->last; at++) {
         if (*at) { /* sanitizers pad the section: find_element() */
-            record_prepare(*at);
+            prepare_or_share(*at);
         }
     }
 }

@@ -87,18 +87,17 @@ void log_append(struct log *log, uint64_t term, struct bytes command)
      * encoded, so a saved state with one entry and nothing else is that. */
     struct entry entry = {.term = term, .command = command};
     struct saved one = {.log = &entry, .log_count = 1};
-    struct bytes framed = PACK(saved, &one);
-    LAB_ASSERT(framed.size > command.size);
+    size_t size = record_packed_size(&record_saved, &one);
+    LAB_ASSERT(size > command.size);
 
-    make_room(log, framed.size);
-    memcpy(log->bytes + log->bytes_count, framed.data, framed.size);
-    log->bytes_count += framed.size;
+    make_room(log, size);
+    record_pack_into(&record_saved, &one, log->bytes + log->bytes_count, size);
+    log->bytes_count += size;
     log->slots[log->count++] = (struct log_slot){
         .term = term,
         .end = log->bytes_count,
         .command_bytes = command.size,
     };
-    bytes_free(&framed);
 }
 
 void log_truncate_after(struct log *log, uint64_t index)

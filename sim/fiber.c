@@ -19,8 +19,13 @@ struct free_stack {
 static struct {
     void *free;
     size_t made; /* in use or free: they are never unmapped */
+    char *group; /* that was mapped last */
     unsigned char fill;
 } pool;
+
+/* Stacks that are mapped at once. A run of a Raft test needs about 100. */
+enum { GROUP = 32 };
+#define STRIDE (FIBER_GUARD_BYTES + FIBER_STACK_BYTES)
 
 /* Deeper frames of plug-ins are rare, and filling 8 MiB would take long. */
 #define FILLED_BYTES ((size_t)64 << 10)
@@ -38,28 +43,43 @@ static struct free_stack *top_of(void *stack)
 
 void *fiber_stack_top(void *stack)
 {
-    uintptr_t number =
-        (uintptr_t)stack / (FIBER_STACK_BYTES + FIBER_GUARD_BYTES);
+    uintptr_t number = (uintptr_t)stack / STRIDE;
     char *end = (char *)stack + FIBER_STACK_BYTES;
     LAB_ASSERT((uintptr_t)end % 64 == 0);
-    return end - 64 - number * 19 % 64 * 64; /* the pool's word is above */
+    /* The pool's word is above. Three quarters of the page are left at least,
+     * so that few threads need a second one. */
+    return end - 64 - number * 7 % 16 * 64;
 }
 
 /* NULL if the system refuses. To Linux a mapping that may grow down is a stack,
  * and does not count against RLIMIT_DATA, which bounds the heap of the code
  * under test. (It cannot grow here: the guard below it is part of it.) A huge
  * page would be 2 MiB for a thread that needs 8 KiB. */
-static void *stack_map(void)
+static char *group_map(void)
 {
-    size_t all = FIBER_GUARD_BYTES + FIBER_STACK_BYTES;
     char *low = mmap(
-        NULL, all, PROT_READ | PROT_WRITE,
+        NULL, GROUP * STRIDE, PROT_READ | PROT_WRITE,
         MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_GROWSDOWN, -1, 0);
-    if (low == MAP_FAILED || mprotect(low, FIBER_GUARD_BYTES, PROT_NONE) != 0) {
+    if (low == MAP_FAILED) {
         return NULL;
     }
-    madvise(low, all, MADV_NOHUGEPAGE); /* fails where there are none */
-    return low + FIBER_GUARD_BYTES;
+    madvise(low, GROUP * STRIDE, MADV_NOHUGEPAGE); /* there may be none */
+    return low;
+}
+
+/* The next stack of the group, from the lowest; NULL if the system refuses. A
+ * guard costs more than all else, so a stack gets it only when it is needed. */
+static void *stack_map(void)
+{
+    size_t place = pool.made % GROUP;
+    if (place == 0 && !(pool.group = group_map())) {
+        return NULL;
+    }
+    char *guard = pool.group + place * STRIDE;
+    if (mprotect(guard, FIBER_GUARD_BYTES, PROT_NONE) != 0) {
+        return NULL;
+    }
+    return guard + FIBER_GUARD_BYTES;
 }
 
 /* What a function finds in uninitialized variables comes from former frames,

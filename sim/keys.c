@@ -16,6 +16,7 @@ static struct key {
     const struct sim_node *node; /* NULL: the tester */
     void (*destructor)(void *);
 } keys[PTHREAD_KEYS_MAX];
+static unsigned key_count; /* none behind these was ever used */
 
 static bool exists(unsigned key)
 {
@@ -28,6 +29,7 @@ int keys_new(void (*destructor)(void *))
     for (int i = 0; i < PTHREAD_KEYS_MAX; i++) {
         if (!keys[i].used) {
             keys[i] = (struct key){true, sched.current->node, destructor};
+            key_count += (unsigned)i == key_count;
             return i;
         }
     }
@@ -121,7 +123,7 @@ void keys_release(struct thread *thread)
 void keys_forget_node(const struct sim_node *node)
 {
     LAB_ASSERT(node != NULL && node->threads == NULL);
-    for (unsigned i = 0; i < PTHREAD_KEYS_MAX; i++) {
+    for (unsigned i = 0; i < key_count; i++) {
         if (keys[i].node == node) {
             keys[i].used = false;
         }
@@ -131,5 +133,6 @@ void keys_forget_node(const struct sim_node *node)
 void keys_clear(void)
 {
     LAB_ASSERT(!sched.active);
-    memset(keys, 0, sizeof(keys));
+    memset(keys, 0, key_count * sizeof(keys[0]));
+    key_count = 0;
 }

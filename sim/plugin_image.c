@@ -17,6 +17,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "sim/image/libc_range.h"
 #include "sim/image/symbols.h"
 #include "sim/plugin_internal.h"
 #include "sim/race/race.h"
@@ -68,6 +69,28 @@ static bool write_all(int fd, const uint8_t *from, size_t size)
     return true;
 }
 
+/* Debuggers and the thread sanitizer read names from the file of an image. */
+static bool others_read_images(void)
+{
+    return visible || sim_only_real();
+}
+
+/* The dynamic linker reads the headers and maps the pages of segments. Behind
+ * them lies the debug information, which is most of a file. */
+static size_t bytes_to_copy(const struct sim_plugin *plugin)
+{
+    const ElfW(Ehdr) *header = (const void *)plugin->file;
+    const ElfW(Phdr) *ph = (const void *)(plugin->file + header->e_phoff);
+    size_t end = header->e_phoff + header->e_phnum * sizeof(*ph);
+    for (int i = 0; i < header->e_phnum; i++) {
+        if (ph[i].p_type == PT_LOAD && ph[i].p_offset + ph[i].p_filesz > end) {
+            end = ph[i].p_offset + ph[i].p_filesz;
+        }
+    }
+    end += -end % (size_t)sysconf(_SC_PAGESIZE);
+    return end < plugin->size && !others_read_images() ? end : plugin->size;
+}
+
 /* The dynamic linker recognizes a library by its path or its file, so each copy
  * has a path of its own, too: with one more "/." each time. */
 static void *map_copy(const struct sim_plugin *plugin)
@@ -75,7 +98,7 @@ static void *map_copy(const struct sim_plugin *plugin)
     static unsigned copies;
     LAB_ASSERT(plugin->size > 0);
     int fd = memfd_create("raft", MFD_CLOEXEC);
-    if (fd < 0 || !write_all(fd, plugin->file, plugin->size)) {
+    if (fd < 0 || !write_all(fd, plugin->file, bytes_to_copy(plugin))) {
         if (fd >= 0) {
             close(fd);
         }
@@ -94,8 +117,7 @@ static void *map_copy(const struct sim_plugin *plugin)
     copies++;
     snprintf(path + used, sizeof(path) - used, "/%d", fd);
     void *handle = dlopen(path, RTLD_NOW | RTLD_LOCAL);
-    /* The thread sanitizer reads names from the file, too. */
-    if (!visible && !sim_only_real()) {
+    if (!others_read_images()) {
         close(fd);
     }
     return handle;
@@ -268,6 +290,7 @@ void sim_plugin_map(struct sim_plugin *plugin, size_t copies)
 {
     struct sim_image **last = &plugin->mapped;
     LAB_ASSERT(!sim_active());
+    libc_range_find(); /* once, for all runs that are forked from here */
     while (*last) {
         last = &(*last)->next;
     }

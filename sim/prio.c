@@ -11,20 +11,22 @@
 #include "sim/heap.h"
 
 /* A total order: no two entries have the same `order`, so the layout of the
- * heap never decides. */
+ * heap never decides. As one number, which needs no branch: keys are random, so
+ * the processor would often guess wrong. */
 static bool before(const struct prio_entry *a, const struct prio_entry *b)
 {
-    return a->key != b->key ? a->key < b->key : a->order < b->order;
+    __extension__ typedef unsigned __int128 wide;
+    return ((wide)a->key << 64 | a->order) < ((wide)b->key << 64 | b->order);
 }
 
-static void put(struct prio *prio, uint32_t at, struct prio_entry entry)
+static inline void put(struct prio *prio, uint32_t at, struct prio_entry entry)
 {
     prio->heap[at] = entry;
     prio->at[entry.item] = at;
 }
 
 /* Place an entry at `at` or, while its parent comes after it, above. */
-static void up(struct prio *prio, uint32_t at, struct prio_entry entry)
+static inline void up(struct prio *prio, uint32_t at, struct prio_entry entry)
 {
     while (at > 0 && before(&entry, &prio->heap[(at - 1) / 2])) {
         put(prio, at, prio->heap[(at - 1) / 2]);
@@ -34,16 +36,15 @@ static void up(struct prio *prio, uint32_t at, struct prio_entry entry)
 }
 
 /* Place an entry at `at` or, while a child comes before it, below. */
-static void down(struct prio *prio, uint32_t at, struct prio_entry entry)
+static inline void down(struct prio *prio, uint32_t at, struct prio_entry entry)
 {
     for (;;) {
         uint32_t child = 2 * at + 1;
         if (child >= prio->count) {
             break;
         }
-        if (child + 1 < prio->count &&
-            before(&prio->heap[child + 1], &prio->heap[child])) {
-            child++;
+        if (child + 1 < prio->count) {
+            child += before(&prio->heap[child + 1], &prio->heap[child]);
         }
         if (!before(&prio->heap[child], &entry)) {
             break;
@@ -56,7 +57,8 @@ static void down(struct prio *prio, uint32_t at, struct prio_entry entry)
 
 /* In the framework's heap, whichever server's thread runs: a crash of the
  * server must not free the queue. */
-static void make_room(struct prio *prio, uint32_t item)
+static __attribute__((cold, noinline)) void make_room(struct prio *prio,
+                                                      uint32_t item)
 {
     void *former = heap_enter();
     if (prio->count == prio->heap_room) {
@@ -80,6 +82,17 @@ void prio_add(struct prio *prio, uint64_t key, uint32_t item)
     }
     struct prio_entry entry = {key, prio->order++, item};
     up(prio, prio->count++, entry);
+}
+
+uint32_t prio_replace_first(struct prio *prio, uint64_t key, uint32_t item)
+{
+    LAB_ASSERT(prio->count > 0);
+    if (item >= prio->item_room) {
+        make_room(prio, item);
+    }
+    uint32_t first = prio->heap[0].item;
+    down(prio, 0, (struct prio_entry){key, prio->order++, item});
+    return first;
 }
 
 void prio_remove(struct prio *prio, uint32_t item)

@@ -25,6 +25,10 @@ struct prio {
 /* Add an item that is not in the queue. */
 void prio_add(struct prio *prio, uint64_t key, uint32_t item);
 
+/* Remove the first item and return it, and add one that is not in the queue, in
+ * one pass. The queue must not be empty. */
+uint32_t prio_replace_first(struct prio *prio, uint64_t key, uint32_t item);
+
 /* Remove an item that is in the queue. */
 void prio_remove(struct prio *prio, uint32_t item);
 

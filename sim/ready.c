@@ -78,7 +78,7 @@ static inline bool starves(void)
 
 /* The delay is mostly a few steps, and now and then long enough for a message
  * to arrive: to other threads this looks like a preemption. */
-static uint64_t ready_key(struct thread *thread)
+static inline uint64_t ready_key(struct thread *thread)
 {
     if (sched.policy == SIM_PCT) {
         return thread->priority;
@@ -139,16 +139,34 @@ struct thread *ready_take(void)
     return next;
 }
 
-bool ready_stays(struct thread *running)
+static bool guarded_stays(struct thread *running)
 {
-    if (sched.policy == SIM_PCT) {
-        pct_step(running);
-    } else if (sample_on()) {
+    if (sample_on()) {
         return false; /* each step goes through ready_take() */
     }
-    /* At equal keys the other thread runs: it was there first. */
+    pct_step(running);
     return ready.count == 0 ||
            (ready_key(running) < prio_first(&ready)->key && !starves());
+}
+
+struct thread *ready_turn(struct thread *running)
+{
+    if (is_guarded()) {
+        return guarded_stays(running) ? running : NULL;
+    }
+    if (ready.count == 0) {
+        return running;
+    }
+    /* At equal keys the other thread runs: it was there first. */
+    uint64_t key = ready_key(running);
+    if (key < prio_first(&ready)->key) {
+        return running;
+    }
+    if (node_holds(running)) {
+        return NULL;
+    }
+    running->state = THREAD_READY;
+    return threads_at(prio_replace_first(&ready, key, running->number));
 }
 
 void ready_lower(struct thread *thread)

@@ -18,9 +18,10 @@ void ready_remove(struct thread *thread);
 /* Remove and return the thread that runs next; NULL if none is ready. */
 struct thread *ready_take(void);
 
-/* May the running thread, which has taken a step, go on? If not, the caller
- * makes it ready. */
-bool ready_stays(struct thread *running);
+/* Whose turn is it after a step of the running thread? Its own: nothing has
+ * changed. Another's: that is removed, and the running one is ready in its
+ * place. NULL: the caller must find out, by ready_add() and ready_take(). */
+struct thread *ready_turn(struct thread *running);
 
 /* Let others run before this thread (policies pct and surw). */
 void ready_lower(struct thread *thread);

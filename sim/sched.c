@@ -123,6 +123,24 @@ static void switch_to(struct thread *next)
     errno = me->saved_errno;
 }
 
+/* Enter the thread that runs next into the schedule. */
+static inline struct thread *scheduled(struct thread *next)
+{
+    if (sched.now > sched.time_limit) {
+        sched.current = next; /* the last one is not to blame */
+        sim_fail(SIM_TIMEOUT,
+                 "the run has not ended within its limit of %.0f s of virtual "
+                 "time",
+                 (double)sched.time_limit / 1e9);
+    }
+    /* The schedule is the sequence of these two: the hash proves it equal. */
+    sched_hash(next->number, sched.now);
+    if (sched.trace_steps) {
+        trace_step(next);
+    }
+    return next;
+}
+
 /* The next thread to run. Time passes only here and in sched_step(). */
 static struct thread *pick(void)
 {
@@ -139,19 +157,18 @@ static struct thread *pick(void)
         }
         timers_fire();
     }
-    if (sched.now > sched.time_limit) {
-        sched.current = next; /* the last one is not to blame */
-        sim_fail(SIM_TIMEOUT,
-                 "the run has not ended within its limit of %.0f s of virtual "
-                 "time",
-                 (double)sched.time_limit / 1e9);
+    return scheduled(next);
+}
+
+/* The running thread's turn is over. next: what ready_turn() has returned. */
+static inline void give_way(struct thread *next)
+{
+    if (next && next != sched.current) {
+        switch_to(scheduled(next));
+    } else {
+        ready_add(sched.current);
+        switch_to(pick());
     }
-    /* The schedule is the sequence of these two: the hash proves it equal. */
-    sched_hash(next->number, sched.now);
-    if (sched.trace_steps) {
-        trace_step(next);
-    }
-    return next;
 }
 
 static _Noreturn void fail_livelock(void)
@@ -204,15 +221,12 @@ void sched_step(void)
     }
     /* The common case without a switch: no other thread is ready, or it is this
      * one's turn again. The hash is the same as with one. */
-    if (ready_stays(me) && sched.now <= sched.time_limit) {
-        sched_hash(me->number, sched.now);
-        if (sched.trace_steps) {
-            trace_step(me);
-        }
-        return;
+    struct thread *next = ready_turn(me);
+    if (next == me && sched.now <= sched.time_limit) {
+        scheduled(me);
+    } else {
+        give_way(next);
     }
-    ready_add(me);
-    switch_to(pick());
 }
 
 void sched_point(void)
@@ -221,9 +235,9 @@ void sched_point(void)
     LAB_ASSERT(!sched.inside);
     me->steps++;        /* a new number for the draw of its turn, */
     me->steps_waited++; /* but no sign of a busy wait */
-    if (!ready_stays(me)) {
-        ready_add(me);
-        switch_to(pick());
+    struct thread *next = ready_turn(me);
+    if (next != me) {
+        give_way(next);
     }
 }
 

@@ -50,9 +50,9 @@ struct pending {
 };
 
 struct thread {
-    /* What every switch touches comes first, in few cache lines. */
-    void *sp; /* where it is parked, while it does not run */
-    void *stack;
+    /* The hot part. A step touches the first cache line; a wait or a lock the
+     * next two, too. */
+    void *sp;   /* where it is parked, while it does not run */
     void *heap; /* of its server; NULL: the framework's (heap.h) */
     int saved_errno;
     enum thread_state state;
@@ -78,11 +78,17 @@ struct thread {
     const uint32_t *wait_missed; /* how many of the last signals found no
                                     waiter, where it waits on a condition
                                     variable; NULL: on none */
-    sim_ns ready_since;          /* policies pct, pos and surw, */
-    uint64_t priority;           /* where the lowest number runs */
     struct pending pending;
-    uint32_t row;  /* of the profile of a trial run: profile.h */
-    uint32_t left; /* policy surw: steps to come that it spreads evenly */
+    struct held {
+        const void *mutex;
+        uintptr_t at; /* return address of the call that took it */
+    } held[THREAD_HELD_SHOWN];
+
+    /* The cold part: other policies than random, and the race detector. */
+    sim_ns ready_since; /* policies pct, pos and surw, */
+    uint64_t priority;  /* where the lowest number runs */
+    uint32_t row;       /* of the profile of a trial run: profile.h */
+    uint32_t left;      /* policy surw: steps to come that it spreads evenly */
     struct race_thread *race; /* race.h; NULL: not watched */
     struct tls_block *tls;    /* its thread-local variables: tls.h */
 
@@ -90,12 +96,9 @@ struct thread {
     uint64_t children; /* threads it has created */
     struct thread *node_next, *node_prev;
     struct thread_names names;
-    struct held {
-        const void *mutex;
-        uintptr_t at; /* return address of the call that took it */
-    } held[THREAD_HELD_SHOWN];
 
     /* Start and end. */
+    void *stack;
     void *(*start)(void *); /* a pthread's function, or */
     void (*task)(void *);   /* that of a thread of the framework */
     void *argument;

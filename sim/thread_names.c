@@ -3,6 +3,7 @@
 #include "sim/thread_names.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/assert.h"
 #include "sim/image/symbols.h"
@@ -11,7 +12,9 @@
 void thread_names_set(struct thread_names *names, const char *label)
 {
     LAB_ASSERT(label != NULL);
-    snprintf(names->label, sizeof(names->label), "%s", label);
+    size_t size = strnlen(label, sizeof(names->label) - 1);
+    memcpy(names->label, label, size); /* for each RPC: snprintf() is slow */
+    names->label[size] = '\0';
     names->full[0] = '\0'; /* it contains the former label */
 }
 

@@ -42,7 +42,9 @@ static int look(struct dl_phdr_info *info, size_t size, void *context)
 void libc_range_find(void)
 {
     bool first = true;
-    dl_iterate_phdr(look, &first);
+    if (libc_range.program_size == 0) { /* they never move */
+        dl_iterate_phdr(look, &first);
+    }
     LAB_ASSERT(libc_range.program_size > 0);
     LAB_ASSERT(libc_range.libc_size > 0 && libc_range.linker_size > 0);
 }

@@ -331,14 +331,19 @@ void sim_order_take(void)
 
 /* ---- Runs ----------------------------------------------------------------*/
 
+static bool was_on; /* in this run: a report turns race_on off */
+
 void race_begin(bool on)
 {
     LAB_ASSERT(!race_on && !all.threads && !all.nodes);
-    race_on = on;
+    race_on = was_on = on;
 }
 
 void race_end(void)
 {
+    if (!was_on) {
+        return; /* clearing its tables would fault in their pages */
+    }
     race_on = false;
     while (all.threads) {
         race_thread_forgotten(all.threads->thread);

@@ -264,6 +264,27 @@ START_TEST(all_records_can_be_prepared_at_once)
 }
 END_TEST
 
+START_TEST(equal_records_of_two_files_share_a_layout)
+{
+    /* Unless their LISTs have different elements. */
+    static struct record_type leaf[3], list[3];
+    static const char file[3];
+    struct record_type *const section[] = {&list[0], &leaf[0], &list[1],
+                                           &leaf[1], &list[2], &leaf[2]};
+    for (int i = 0; i < 3; i++) {
+        become(&leaf[i], &record_leaf, "leaf",
+               i < 2 ? "U64(term) BYTES(a)" : "BYTES(a) U64(term)");
+        become(&list[i], &record_odd, "odd", record_odd.fields);
+        leaf[i].unit = list[i].unit = &file[i];
+        leaf[i].first = list[i].first = section;
+        leaf[i].last = list[i].last = section + 6;
+    }
+    record_prepare_all(&list[0]);
+    ck_assert_ptr_eq(list[1].layout, list[0].layout);
+    ck_assert(!record_same(&list[2], &list[0]));
+}
+END_TEST
+
 /* ---- Wire form -----------------------------------------------------------*/
 
 /* Bytes from the documentation of protobuf, "Encoding". */
@@ -389,6 +410,7 @@ SUITE(base_record)
     tcase_add_test(layout, same_means_equal_names_and_fields_deeply);
     tcase_add_test(layout, a_list_means_the_record_of_its_own_file);
     tcase_add_test(layout, all_records_can_be_prepared_at_once);
+    tcase_add_test(layout, equal_records_of_two_files_share_a_layout);
     suite_add_tcase(suite, layout);
 
     TCase *wrong = tcase_create("wrong layout");

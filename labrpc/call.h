@@ -99,6 +99,7 @@ extern void (*call_arrives)(int host, const struct labrpc_stamp *stamp);
 static inline void call_stamp(struct call *call, int host)
 {
     if (call_leaves) {
+        call->stamp.sender = host;
         call_leaves(host, &call->stamp);
     }
 }

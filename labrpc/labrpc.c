@@ -112,6 +112,7 @@ static void deliver_reply(void *argument)
     if (call->has_caller) {
         call_event(call, &event_reply);
         call_reaches(call, call->end->from);
+        call->end->replies++;
         call->net->bytes += call->size;
         call_settle(call, REPLIED);
     } else {

@@ -135,6 +135,14 @@ uint64_t labrpc_total_bytes(const struct labrpc_network *net)
     return net->bytes;
 }
 
+uint64_t labrpc_replies(struct labrpc_end *end)
+{
+    sim_enter(&end->net->mutex);
+    uint64_t replies = end->replies;
+    sim_leave(&end->net->mutex);
+    return replies;
+}
+
 struct labrpc_steps_back labrpc_steps_back(const struct labrpc_network *net)
 {
     return net->steps_back;

@@ -100,6 +100,9 @@ uint64_t labrpc_count(struct labrpc_network *net, const char *server_name);
 uint64_t labrpc_total_count(const struct labrpc_network *net);
 uint64_t labrpc_total_bytes(const struct labrpc_network *net);
 
+/* Return the number of calls on this end that have got their reply. */
+uint64_t labrpc_replies(struct labrpc_end *end);
+
 /* Calls that step back: one number of the request is one less than in the call
  * before, and none is greater. Return how many there were on the end that has
  * most of them, and between which hosts it lies. */

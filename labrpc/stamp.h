@@ -17,6 +17,7 @@
 enum { LABRPC_STAMP_NUMBERS = 16 };
 
 struct labrpc_stamp {
+    int sender; /* the host; the network fills it in */
     uint32_t number[LABRPC_STAMP_NUMBERS];
 };
 

@@ -76,6 +76,7 @@ struct labrpc_end {
     bool enabled;
     bool deleted;       /* by its owner; freed with the last reference */
     uint64_t calls;     /* accepted so far: the number of the last one */
+    uint64_t replies;   /* that have reached their callers */
     uint64_t expired;   /* calls up to this number: labrpc_expire() */
     size_t in_progress; /* references by calls */
     uint64_t key[DRAW_COUNT];

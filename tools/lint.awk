@@ -67,7 +67,7 @@ BEGIN {
     fill(public, "base/record.h sim/sim.h sim/node.h sim/plugin.h")
     fill(public, "sim/snapshot.h")
     fill(public, "labrpc/labrpc.h labrpc/network.h labrpc/flow.h")
-    fill(public, "labrpc/observe.h labrpc/stamp.h")
+    fill(public, "labrpc/observe.h labrpc/stamp.h labrpc/directory.h")
     fill(public, "persister/persister.h persister/store.h")
     fill(public, "raftapi/raftapi.h raftapi/log.h raftapi/service.h")
     fill(public, "raftapi/index_map.h")
@@ -87,7 +87,7 @@ BEGIN {
     fill(public, "traft/message.h traft/record.h traft/rules.h traft/saved.h")
     fill(public, "traft/wire.h")
     fill(lab, "base/assert.h base/bytes.h base/error.h base/record.h")
-    fill(lab, "labrpc/labrpc.h persister/persister.h")
+    fill(lab, "labrpc/labrpc.h labrpc/directory.h persister/persister.h")
     fill(lab, "raftapi/raftapi.h raftapi/log.h raftapi/index_map.h")
 
     inner = name

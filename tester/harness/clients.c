@@ -9,7 +9,6 @@
 #include "tester/harness/clients_state.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
-#include "tester/harness/oracle.h"
 #include "tester/harness/pieces.h"
 #include "tester/harness/server_calls.h"
 
@@ -220,7 +219,7 @@ static void require_commit(struct cluster *c, enum lin_function function,
                            uint64_t highest_before)
 {
     if (function != LIN_READ && !c->lab->test->unordered &&
-        oracle_highest(c->lab->oracle) == highest_before) {
+        lab_applied(c->lab) == highest_before) {
         cluster_fail(c, "a change is committed",
                      "%s returned, but no server has applied an entry since "
                      "it was called",
@@ -261,7 +260,7 @@ static struct bytes call_clerk(struct cluster *c, struct client *client,
     };
     size_t op = lin_call(clients->history, &request);
     clients->ops++;
-    uint64_t highest = oracle_highest(c->lab->oracle);
+    uint64_t highest = lab_applied(c->lab);
     struct event_call event = {
         .function = function_name(function),
         .client = client->number,

@@ -41,6 +41,11 @@ const char *const *role_exports(unsigned roles)
     return names;
 }
 
+bool role_has_raft(enum role role)
+{
+    return role <= ROLE_RSM;
+}
+
 unsigned roles_of(const struct sim_plugin *plugin)
 {
     unsigned roles = 0;

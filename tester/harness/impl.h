@@ -20,6 +20,9 @@ enum role {
  * valid until the next call. */
 const char *const *role_exports(unsigned roles);
 
+/* Does a server in this role run a Raft? */
+bool role_has_raft(enum role role);
+
 /* The roles whose first function the plug-in exports. */
 unsigned roles_of(const struct sim_plugin *plugin);
 

@@ -28,6 +28,10 @@ static struct server *here(const char *function)
                  "clerk or a constructor",
                  function);
     }
+    if (!role_has_raft(server->group->role)) {
+        sim_fail(SIM_MISUSE, "%s was called, but this server has no Raft",
+                 function);
+    }
     return server;
 }
 
@@ -35,7 +39,7 @@ static struct oracle_call call_begins(const struct server *server)
 {
     sim_enter(&mutex);
     struct oracle_call call =
-        oracle_call_begins(server->lab->oracle, server->index);
+        oracle_call_begins(server->group->oracle, server->index);
     sim_leave(&mutex);
     return call;
 }
@@ -64,7 +68,7 @@ INTERPOSED struct raft_start raft_start(struct raft *rf, struct bytes command)
     struct raft_start result = server->impl.start(rf, command);
     tell_started(server->index, &event, result);
     sim_enter(&mutex);
-    oracle_saw_start(server->lab->oracle, &call, result);
+    oracle_saw_start(server->group->oracle, &call, result);
     sim_leave(&mutex);
     return result;
 }
@@ -78,7 +82,7 @@ INTERPOSED struct raft_state raft_get_state(struct raft *rf)
     struct raft_state result = server->impl.get_state(rf);
     tell_got_state(server->index, &event, result);
     sim_enter(&mutex);
-    oracle_saw_state(server->lab->oracle, &call, result);
+    oracle_saw_state(server->group->oracle, &call, result);
     sim_leave(&mutex);
     return result;
 }

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "tester/harness/observe.h"
+#include "tester/harness/oracle.h"
 #include "tester/harness/safe_text.h"
 
 static struct lab *running; /* signal handlers read it, too */
@@ -35,6 +36,34 @@ struct server *lab_server(const struct lab *lab, int index)
     LAB_ASSERT(index >= 0);
     LAB_ASSERT(index < lab->count);
     return &lab->servers[index];
+}
+
+bool server_runs(const struct server *server)
+{
+    if (role_has_raft(server->group->role)) {
+        return server->raft != NULL;
+    }
+    return server->kv != NULL;
+}
+
+struct oracle *lab_oracle(const struct lab *lab, int server)
+{
+    return lab_server(lab, server)->group->oracle;
+}
+
+uint64_t lab_applied(const struct lab *lab)
+{
+    uint64_t sum = 0;
+    for (int i = 0; i < lab->group_count; i++) {
+        sum += oracle_highest(lab->groups[i].oracle);
+    }
+    return sum;
+}
+
+struct directory lab_directory(const struct lab *lab,
+                               struct labrpc_end *const *ends)
+{
+    return (struct directory){lab->count, lab->names, ends};
 }
 
 void lab_fail(struct lab *lab, const char *rule, const char *sentence)

@@ -6,6 +6,7 @@
 #ifndef TESTER_HARNESS_LAB_H
 #define TESTER_HARNESS_LAB_H
 
+#include "labrpc/directory.h"
 #include "labrpc/network.h"
 #include "persister/store.h"
 #include "sim/node.h"
@@ -20,8 +21,20 @@ struct oracle;  /* oracle.h */
 struct flows;   /* flows.c */
 struct clients; /* clients.c */
 
+/* Servers first .. first + count - 1, which replicate one log. */
+struct group {
+    int index;
+    int gid;        /* in configurations; 0: it holds no shards */
+    enum role role; /* what runs above its Rafts; 0: the harness itself */
+    int first, count;
+    int64_t max_raft_state; /* 0: it takes no snapshots */
+    bool starts_down;
+    struct oracle *oracle;
+};
+
 struct server {
     struct lab *lab;
+    struct group *group;
     int index;
     char name[NAME_BYTES]; /* on the network */
     struct sim_node *node;
@@ -33,7 +46,7 @@ struct server {
     sim_ns service_ns;                     /* set_service() */
     uint64_t snapshot_every, snapshot_lag; /* set_snapshots(); 0: not called */
     struct persister *persister;           /* what it has saved; never NULL */
-    struct labrpc_end **peers;             /* of this life, and their names */
+    struct labrpc_end **peers;             /* to all servers, in this life */
     char (*peer_names)[NAME_BYTES];
 
     /* While it runs: */
@@ -56,7 +69,10 @@ struct lab {
     int count;
     struct server *servers;
     struct labrpc_network *net;
-    struct oracle *oracle;
+    const char *names[LAB_SERVERS_MAX]; /* of the servers */
+    int group_count;
+    struct group groups[LAB_SERVERS_MAX];
+    struct oracle *oracle;   /* of group 0: most tests have no other */
     struct flows *flows;     /* NULL: the test does not control messages */
     struct clients *clients; /* NULL: the test has no clerks */
     struct durable durable;  /* watch_saves() */
@@ -91,6 +107,19 @@ struct server *lab_server_here(void);
 
 /* Server number `index`, which must exist. */
 struct server *lab_server(const struct lab *lab, int index);
+
+/* Has it been made, and not crashed since? */
+bool server_runs(const struct server *server);
+
+/* The oracle that watches a server. */
+struct oracle *lab_oracle(const struct lab *lab, int server);
+
+/* The highest index that has been applied, summed over the groups. */
+uint64_t lab_applied(const struct lab *lab);
+
+/* A caller's ends, one for each server, by name. Borrows them. */
+struct directory lab_directory(const struct lab *lab,
+                               struct labrpc_end *const *ends);
 
 /* Fail the run: name of the rule and a sentence. From any fiber. */
 _Noreturn void lab_fail(struct lab *lab, const char *rule,

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "tester/harness/groups.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/server_calls.h"
 #include "tester/harness/servers.h"
@@ -14,15 +15,16 @@ enum { ROUNDS = 120, ROUND_MS = 450, ROUND_SPREAD_MS = 100 };
 static bool ask(struct cluster *c, int index, struct raft_state *state)
 {
     struct server *server = &c->lab->servers[index];
-    return server_answers(server) && server_get_state(c->lab, server, state);
+    return server->raft && server_answers(server) &&
+           server_get_state(c->lab, server, state);
 }
 
-/* Find the connected leader of the highest term; -1: none leads. */
-static int find_leader(struct cluster *c)
+int find_leader_of(struct cluster *c, int group)
 {
     int leader = -1;
     uint64_t term = 0;
-    for (int i = 0; i < c->lab->count; i++) {
+    for (int k = 0; k < group_size(c, group); k++) {
+        int i = group_server(c, group, k);
         struct raft_state state;
         if (ask(c, i, &state) && state.is_leader &&
             (leader < 0 || state.term > term)) {
@@ -33,11 +35,11 @@ static int find_leader(struct cluster *c)
     return leader;
 }
 
-int cluster_check_one_leader(struct cluster *c)
+int cluster_group_leader(struct cluster *c, int group)
 {
     for (int i = 0; i < ROUNDS; i++) {
         sleep_ms(ROUND_MS + lab_random(c, ROUND_SPREAD_MS));
-        int leader = find_leader(c);
+        int leader = find_leader_of(c, group);
         if (leader >= 0) {
             return leader;
         }
@@ -47,9 +49,14 @@ int cluster_check_one_leader(struct cluster *c)
                  ROUNDS * (ROUND_MS + ROUND_SPREAD_MS / 2) / 1000);
 }
 
+int cluster_check_one_leader(struct cluster *c)
+{
+    return cluster_group_leader(c, 0);
+}
+
 void cluster_check_no_leader(struct cluster *c)
 {
-    int leader = find_leader(c);
+    int leader = find_leader_of(c, 0);
     if (leader >= 0) {
         cluster_fail(c, "no leader without a majority",
                      "raft_get_state says that server %d is leader, but it is "

@@ -13,6 +13,13 @@
 #define check_one_leader(c) cluster_check_one_leader(HERE(c))
 int cluster_check_one_leader(struct cluster *c);
 
+/* The same for one of several groups (groups.h). */
+#define group_leader(c, group) cluster_group_leader(HERE(c), (group))
+int cluster_group_leader(struct cluster *c, int group);
+
+/* Ask once for the connected leader of the highest term; -1: none leads. */
+int find_leader_of(struct cluster *c, int group);
+
 /* Fails if a connected server says that it leads. */
 #define check_no_leader(c) cluster_check_no_leader(HERE(c))
 void cluster_check_no_leader(struct cluster *c);

@@ -116,7 +116,7 @@ void tell_call(int server, struct event_call *call)
     call->number = ++calls;
     if (is_submission(call)) {
         sim_enter(&mutex);
-        oracle_submits(lab_running()->oracle, server, call->value);
+        oracle_submits(lab_oracle(lab_running(), server), server, call->value);
         sim_leave(&mutex);
     }
     if (observe_listeners > 0) {
@@ -143,7 +143,7 @@ void tell_started(int server, struct event_call *call, struct raft_start start)
     call->term = start.term;
     if (start.is_leader) {
         sim_enter(&mutex);
-        oracle_submitted(lab_running()->oracle, call->value);
+        oracle_submitted(lab_oracle(lab_running(), server), call->value);
         sim_leave(&mutex);
     }
     tell_return(server, call);

@@ -47,7 +47,9 @@ struct step_arg {
  *     client_new            client; servers, a bit for each that it reaches;
  *                           draws, the thread's so far (test_thread.h)
  *     scenario_step         number, from 1: that step begins
- *     client_free           client */
+ *     client_free           client
+ *     group                 gid, first, servers: one of several, before all
+ * else */
 struct event_step {
     const char *name;            /* "disconnect" */
     const struct step_arg *args; /* beside the server */

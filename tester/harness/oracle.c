@@ -7,12 +7,15 @@
 #include "base/assert.h"
 #include "tester/harness/oracle_state.h"
 
-struct oracle *oracle_new(int servers, oracle_broken broken, void *context)
+struct oracle *oracle_new(int first, int servers, oracle_broken broken,
+                          void *context)
 {
     LAB_ASSERT(servers > 0);
     struct oracle *oracle = lab_xcalloc(1, sizeof(*oracle));
+    oracle->first = first;
     oracle->count = servers;
-    oracle->servers = lab_xcalloc((size_t)servers, sizeof(struct watched));
+    oracle->servers =
+        lab_xcalloc((size_t)(first + servers), sizeof(struct watched));
     oracle->broken = broken;
     oracle->context = context;
     return oracle;

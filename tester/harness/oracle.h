@@ -46,7 +46,9 @@
 typedef void (*oracle_broken)(void *context, const char *rule,
                               const char *sentence);
 
-struct oracle *oracle_new(int servers, oracle_broken broken, void *context);
+/* Watch one Raft group: `servers` servers with the numbers from `first` on. */
+struct oracle *oracle_new(int first, int servers, oracle_broken broken,
+                          void *context);
 void oracle_free(struct oracle *oracle);
 
 /* Commands and snapshots are those of a service: only check that commands are

@@ -177,7 +177,7 @@ static void check_order(struct oracle *oracle, int server, uint64_t index)
 void oracle_saw_command(struct oracle *oracle, int server, uint64_t index,
                         struct bytes bytes)
 {
-    LAB_ASSERT(server >= 0 && server < oracle->count);
+    LAB_ASSERT(oracle_watches(oracle, server));
     struct watched *watched = &oracle->servers[server];
     struct command command = {0, bytes.size};
     if (oracle->of_service) {
@@ -273,7 +273,7 @@ static void check_content(struct oracle *oracle, int server, uint64_t index,
 void oracle_saw_snapshot(struct oracle *oracle, int server, uint64_t index,
                          struct bytes snapshot)
 {
-    LAB_ASSERT(server >= 0 && server < oracle->count);
+    LAB_ASSERT(oracle_watches(oracle, server));
     struct watched *watched = &oracle->servers[server];
     if (!oracle->of_service) {
         check_content(oracle, server, index, snapshot);
@@ -301,7 +301,7 @@ void oracle_saw_snapshot(struct oracle *oracle, int server, uint64_t index,
 
 void oracle_boot(struct oracle *oracle, int server, struct bytes snapshot)
 {
-    LAB_ASSERT(server >= 0 && server < oracle->count);
+    LAB_ASSERT(oracle_watches(oracle, server));
     struct watched *watched = &oracle->servers[server];
     watched->life++;
     watched->term = 0;
@@ -322,7 +322,7 @@ void oracle_boot(struct oracle *oracle, int server, struct bytes snapshot)
 int oracle_committed(const struct oracle *oracle, uint64_t index)
 {
     int count = 0;
-    for (int i = 0; i < oracle->count; i++) {
+    for (int i = oracle->first; oracle_watches(oracle, i); i++) {
         count += index > 0 && oracle->servers[i].copied >= index;
     }
     return count;

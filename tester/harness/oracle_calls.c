@@ -15,7 +15,7 @@
 
 void oracle_note_term(struct oracle *oracle, int server, uint64_t term)
 {
-    LAB_ASSERT(server >= 0 && server < oracle->count);
+    LAB_ASSERT(oracle_watches(oracle, server));
     struct watched *watched = &oracle->servers[server];
     if (term > watched->term) {
         watched->term = term;
@@ -81,7 +81,7 @@ static uint64_t least_term(const struct oracle *oracle, int server)
 
 struct oracle_call oracle_call_begins(struct oracle *oracle, int server)
 {
-    LAB_ASSERT(server >= 0 && server < oracle->count);
+    LAB_ASSERT(oracle_watches(oracle, server));
     const struct watched *watched = &oracle->servers[server];
     return (struct oracle_call){
         .server = server,

@@ -10,7 +10,10 @@
  * save.
  *
  * So a message costs a comparison for each server, and a command as many notes
- * as there are servers, however long the log is. */
+ * as there are servers, however long the log is.
+ *
+ * Clocks have a place for each member of the group: its number less that of the
+ * first. */
 #include "tester/harness/oracle_causes.h"
 
 #include <inttypes.h>
@@ -26,7 +29,7 @@
 struct clock {
     uint32_t marks[CAUSES_SERVERS], saves[CAUSES_SERVERS];
 };
-_Static_assert(sizeof(struct clock) == sizeof(struct labrpc_stamp),
+_Static_assert(sizeof(struct clock) == LABRPC_STAMP_NUMBERS * sizeof(uint32_t),
                "a clock is what a stamp carries");
 
 /* The commands offered to a server that some other may not know yet. */
@@ -85,6 +88,11 @@ void causes_free(struct causes *causes)
 
 /* ---- Clocks --------------------------------------------------------------*/
 
+static int member_of(const struct oracle *oracle, int server)
+{
+    return server - oracle->first;
+}
+
 /* Make room for the clock of one more host. */
 static void add_host(struct causes *causes, size_t at)
 {
@@ -107,41 +115,41 @@ static inline struct clock *clock_of(const struct oracle *oracle, int host)
 }
 
 /* From now on the server knows: its next save is the first one after that. */
-static void note(struct first_saves *since, int server,
+static void note(struct first_saves *since, int member,
                  const struct clock *clock)
 {
-    if (since->save[server] == 0) {
-        since->save[server] = clock->saves[server] + 1;
+    if (since->save[member] == 0) {
+        since->save[member] = clock->saves[member] + 1;
     }
 }
 
-static void hear_saying(struct saying *saying, int server,
+static void hear_saying(struct saying *saying, int member,
                         const struct clock *clock, uint32_t mark)
 {
     if (saying->mark != 0 && saying->mark <= mark) {
-        note(&saying->since, server, clock);
+        note(&saying->since, member, clock);
     }
 }
 
 /* Marks of another server, up to this one, enter the past of a server. */
-static void hear(struct causes *causes, int server, const struct clock *clock,
+static void hear(struct causes *causes, int member, const struct clock *clock,
                  int of, uint32_t mark)
 {
     struct server_causes *other = &causes->servers[of];
     struct offers *offers = &other->offers;
-    size_t at = offers->known[server];
+    size_t at = offers->known[member];
     for (; at < offers->count && offers->list[at].mark <= mark; at++) {
-        note(&offers->list[at].submission->since, server, clock);
+        note(&offers->list[at].submission->since, member, clock);
     }
-    offers->known[server] = at;
-    hear_saying(&other->asked, server, clock, mark);
-    hear_saying(&other->last, server, clock, mark);
-    hear_saying(&other->lower, server, clock, mark);
+    offers->known[member] = at;
+    hear_saying(&other->asked, member, clock, mark);
+    hear_saying(&other->last, member, clock, mark);
+    hear_saying(&other->lower, member, clock, mark);
 }
 
 void oracle_sends(struct oracle *oracle, int host, struct labrpc_stamp *stamp)
 {
-    memcpy(stamp, clock_of(oracle, host), sizeof(*stamp));
+    memcpy(stamp->number, clock_of(oracle, host), sizeof(stamp->number));
 }
 
 void oracle_receives(struct oracle *oracle, int host,
@@ -149,15 +157,16 @@ void oracle_receives(struct oracle *oracle, int host,
 {
     struct clock *mine = clock_of(oracle, host);
     struct clock sent;
-    memcpy(&sent, stamp, sizeof(sent));
+    memcpy(&sent, stamp->number, sizeof(sent));
     for (int i = 0; i < oracle->count; i++) {
         if (sent.saves[i] > mine->saves[i]) {
             mine->saves[i] = sent.saves[i];
         }
         if (sent.marks[i] > mine->marks[i]) {
             mine->marks[i] = sent.marks[i];
-            if (host >= 0 && host < oracle->count) {
-                hear(oracle->causes, host, mine, i, sent.marks[i]);
+            if (oracle_watches(oracle, host)) {
+                hear(oracle->causes, member_of(oracle, host), mine, i,
+                     sent.marks[i]);
             }
         }
     }
@@ -165,9 +174,9 @@ void oracle_receives(struct oracle *oracle, int host,
 
 void oracle_saves(struct oracle *oracle, int server)
 {
-    if (server >= 0 && server < oracle->count) {
+    if (oracle_watches(oracle, server)) {
         oracle->causes->saved = true;
-        clock_of(oracle, server)->saves[server]++;
+        clock_of(oracle, server)->saves[member_of(oracle, server)]++;
     }
 }
 
@@ -178,9 +187,9 @@ static uint32_t set_mark(struct oracle *oracle, int server,
                          struct first_saves *since)
 {
     struct clock *clock = clock_of(oracle, server);
-    clock->marks[server]++;
-    note(since, server, clock);
-    return clock->marks[server];
+    clock->marks[member_of(oracle, server)]++;
+    note(since, member_of(oracle, server), clock);
+    return clock->marks[member_of(oracle, server)];
 }
 
 /* Make room for an offer: forget those that all servers know. */
@@ -206,27 +215,28 @@ static void make_room(const struct oracle *oracle, struct offers *offers)
 void causes_offer(struct oracle *oracle, int server,
                   struct submission *submission)
 {
-    uint32_t bit = UINT32_C(1) << server;
+    uint32_t bit = UINT32_C(1) << member_of(oracle, server);
     if (!oracle->causes || (submission->offered & bit)) {
         return; /* who knows a later offer here knows the first */
     }
     submission->offered |= bit;
-    struct offers *offers = &oracle->causes->servers[server].offers;
+    struct offers *offers =
+        &oracle->causes->servers[member_of(oracle, server)].offers;
     make_room(oracle, offers);
     offers->list[offers->count++] = (struct offer){
         set_mark(oracle, server, &submission->since), submission};
-    offers->known[server] = offers->count;
+    offers->known[member_of(oracle, server)] = offers->count;
 }
 
 /* ---- Commits -------------------------------------------------------------*/
 
 /* Has this server saved since then, as far as the owner of the clock can know?
  */
-static bool has_saved(const struct clock *clock, int server,
+static bool has_saved(const struct clock *clock, int member,
                       const struct first_saves *since)
 {
-    return since->save[server] != 0 &&
-           clock->saves[server] >= since->save[server];
+    return since->save[member] != 0 &&
+           clock->saves[member] >= since->save[member];
 }
 
 /* Has a majority? */
@@ -253,9 +263,9 @@ static struct names who_saved(struct oracle *oracle, int server,
     size_t used = 0;
     for (int i = 0; i < oracle->count; i++) {
         if (has_saved(clock, i, since)) {
-            used += (size_t)snprintf(names.text + used,
-                                     sizeof(names.text) - used, "%sserver %d",
-                                     used > 0 ? " and " : "only ", i);
+            used += (size_t)snprintf(
+                names.text + used, sizeof(names.text) - used, "%sserver %d",
+                used > 0 ? " and " : "only ", oracle->first + i);
         }
     }
     return names;
@@ -294,7 +304,8 @@ uint32_t causes_ask(struct oracle *oracle, int server)
     if (!oracle->causes) {
         return 0;
     }
-    struct saying *asked = &oracle->causes->servers[server].asked;
+    struct saying *asked =
+        &oracle->causes->servers[member_of(oracle, server)].asked;
     *asked = (struct saying){.mark = 0};
     asked->mark = set_mark(oracle, server, &asked->since);
     return asked->mark;
@@ -307,7 +318,8 @@ void causes_answer(struct oracle *oracle, int server, uint32_t number,
     if (!oracle->causes) {
         return;
     }
-    struct server_causes *causes = &oracle->causes->servers[server];
+    struct server_causes *causes =
+        &oracle->causes->servers[member_of(oracle, server)];
     if (number != 0 && causes->asked.mark == number) {
         causes->asked.term = term;
         say(causes, &causes->asked);
@@ -320,7 +332,7 @@ void causes_report(struct oracle *oracle, int server, uint64_t term)
     if (oracle->causes) {
         struct saying saying = {.term = term};
         saying.mark = set_mark(oracle, server, &saying.since);
-        say(&oracle->causes->servers[server], &saying);
+        say(&oracle->causes->servers[member_of(oracle, server)], &saying);
     }
 }
 
@@ -329,7 +341,8 @@ void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
     if (!oracle->causes || !oracle->causes->saved || oracle->count == 1) {
         return;
     }
-    const struct server_causes *causes = &oracle->causes->servers[server];
+    const struct server_causes *causes =
+        &oracle->causes->servers[member_of(oracle, server)];
     const struct saying *before =
         causes->last.term < term ? &causes->last : &causes->lower;
     if (before->mark == 0 || before->term >= term ||

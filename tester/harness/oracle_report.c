@@ -45,7 +45,7 @@ static const struct known_commit *commit_below(const struct oracle *oracle,
 /* Which server forgot this index in a crash? -1: none. */
 static int forgetful(const struct oracle *oracle, uint64_t index)
 {
-    for (int i = 0; i < oracle->count; i++) {
+    for (int i = oracle->first; oracle_watches(oracle, i); i++) {
         const struct watched *watched = &oracle->servers[i];
         if (watched->returned_with < index && index <= watched->crashed_with) {
             return i;
@@ -204,7 +204,7 @@ static bool says_term(const struct watched *watched,
 void oracle_saw_report(struct oracle *oracle,
                        const struct lab_state_report *report)
 {
-    LAB_ASSERT(report->server >= 0 && report->server < oracle->count);
+    LAB_ASSERT(oracle_watches(oracle, report->server));
     struct watched *watched = &oracle->servers[report->server];
     const struct lab_state_report *was = &watched->report;
     if (!watched->reported) { /* *was is of its former life */

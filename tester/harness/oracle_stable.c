@@ -18,7 +18,7 @@ void oracle_expect_stability(struct oracle *oracle,
 static int leader_of_all(const struct oracle *oracle, uint64_t term, int but)
 {
     int leader = -1;
-    for (int i = 0; i < oracle->count; i++) {
+    for (int i = oracle->first; oracle_watches(oracle, i); i++) {
         const struct watched *watched = &oracle->servers[i];
         if (!watched->reported || watched->report.term != term) {
             return -1;

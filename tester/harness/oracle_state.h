@@ -80,8 +80,8 @@ struct claim {
 };
 
 struct oracle {
-    int count;
-    struct watched *servers;
+    int first, count;        /* it watches servers first .. first + count - 1 */
+    struct watched *servers; /* by their numbers */
     oracle_broken broken;
     void *context;
     bool of_service; /* commands and snapshots may be any bytes */
@@ -109,6 +109,11 @@ struct oracle {
     uint64_t highest;
     size_t applied_room;
 };
+
+static inline bool oracle_watches(const struct oracle *oracle, int server)
+{
+    return server >= oracle->first && server < oracle->first + oracle->count;
+}
 
 /* Report a violation. */
 void oracle_complain(struct oracle *oracle, const char *rule,

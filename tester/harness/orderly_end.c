@@ -23,7 +23,7 @@ static void isolate(struct lab *lab)
 {
     for (int i = 0; i < lab->count; i++) {
         struct server *server = &lab->servers[i];
-        if (!server->raft) {
+        if (!server_runs(server)) {
             continue;
         }
         apply_channel_close(server->apply);
@@ -41,7 +41,7 @@ static bool is_over(const struct lab *lab)
 {
     for (int i = 0; i < lab->count; i++) {
         const struct server *server = &lab->servers[i];
-        if (server->raft &&
+        if (server_runs(server) &&
             (!server->kill_returned || sim_node_threads(server->node) > 0)) {
             return false;
         }
@@ -66,7 +66,7 @@ static void tell_leaks(struct lab *lab)
 {
     for (int i = 0; i < lab->count; i++) {
         const struct server *server = &lab->servers[i];
-        size_t blocks = server->raft ? sim_node_leaks(server->node) : 0;
+        size_t blocks = server_runs(server) ? sim_node_leaks(server->node) : 0;
         if (blocks > 0) {
             char text[128];
             snprintf(text, sizeof(text),
@@ -84,7 +84,7 @@ static void tell_threads(struct lab *lab)
         const struct server *server = &lab->servers[i];
         char text[160];
         size_t threads = sim_node_threads(server->node);
-        if (!server->raft || (server->kill_returned && threads == 0)) {
+        if (!server_runs(server) || (server->kill_returned && threads == 0)) {
             continue;
         }
         snprintf(
@@ -100,7 +100,7 @@ static void tell_threads(struct lab *lab)
 static void end_real(struct lab *lab)
 {
     for (int i = 0; i < lab->count; i++) {
-        if (lab->servers[i].raft) {
+        if (server_runs(&lab->servers[i])) {
             server_end(&lab->servers[i], server_take_parts(&lab->servers[i]));
         }
     }
@@ -124,7 +124,7 @@ void lab_orderly_end(struct lab *lab)
     flows_release(lab);
     sim_sleep(HANDLERS_FINISH);
     for (int i = 0; i < lab->count; i++) {
-        if (lab->servers[i].raft) {
+        if (server_runs(&lab->servers[i])) {
             server_kill(&lab->servers[i]);
         }
     }

@@ -22,7 +22,7 @@ static void enable_pairs(struct lab *lab, const bool *side)
     for (int i = 0; i < lab->count; i++) {
         struct server *server = &lab->servers[i];
         server->connected = sim_node_up(server->node);
-        for (int k = 0; k < lab->count; k++) {
+        for (int k = 0; server->life > 0 && k < lab->count; k++) {
             labrpc_enable(lab->net, server->peer_names[k],
                           !side || side[i] == side[k]);
         }
@@ -59,7 +59,7 @@ static uint64_t describe(const struct lab *lab, const bool *side, char *text,
 
 void cluster_partition(struct cluster *c, const bool *side)
 {
-    char text[40];
+    char text[3 * LAB_SERVERS_MAX + 16];
     uint64_t bits = describe(c->lab, side, text, sizeof(text));
     tell_step("partition", -1, ARGS(WORD("side", bits, text)));
     sim_event(&event_partition, bits, 1, 0, 0);

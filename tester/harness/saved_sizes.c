@@ -2,14 +2,18 @@
  * Layer: tester/harness. See saved_sizes.h. */
 #include "tester/harness/saved_sizes.h"
 
+#include "tester/harness/groups.h"
 #include "tester/harness/lab.h"
 
+/* Controllers keep every configuration, so no limit applies to them. */
 static size_t largest(const struct cluster *c,
                       size_t (*bytes)(struct persister *persister))
 {
     size_t most = 0;
     for (int i = 0; i < c->lab->count; i++) {
-        size_t one = bytes(c->lab->servers[i].persister);
+        const struct server *server = &c->lab->servers[i];
+        bool counts = server->group->role == c->lab->test->service;
+        size_t one = counts ? bytes(server->persister) : 0;
         most = one > most ? one : most;
     }
     return most;
@@ -23,6 +27,28 @@ size_t log_bytes(const struct cluster *c)
 size_t snapshot_bytes(const struct cluster *c)
 {
     return largest(c, persister_snapshot_bytes);
+}
+
+size_t group_snapshot_bytes(const struct cluster *c, int group)
+{
+    size_t most = 0;
+    for (int i = 0; i < group_size(c, group); i++) {
+        struct server *server = lab_server(c->lab, group_server(c, group, i));
+        size_t one = persister_snapshot_bytes(server->persister);
+        most = one > most ? one : most;
+    }
+    return most;
+}
+
+size_t group_saved_bytes(const struct cluster *c, int group)
+{
+    size_t sum = 0;
+    for (int i = 0; i < group_size(c, group); i++) {
+        struct server *server = lab_server(c->lab, group_server(c, group, i));
+        sum += persister_state_bytes(server->persister) +
+               persister_snapshot_bytes(server->persister);
+    }
+    return sum;
 }
 
 void cluster_check_sizes(struct cluster *c)

@@ -13,6 +13,10 @@
 size_t log_bytes(const struct cluster *c);
 size_t snapshot_bytes(const struct cluster *c);
 
+/* In one group: the largest snapshot; the sum of all states and snapshots. */
+size_t group_snapshot_bytes(const struct cluster *c, int group);
+size_t group_saved_bytes(const struct cluster *c, int group);
+
 /* With a service: the saved Raft state of every server is at most eight times
  * the test's max_raft_state. If that is 0, no server has saved a snapshot. */
 #define check_sizes(c) cluster_check_sizes(HERE(c))

@@ -14,17 +14,18 @@
 static struct raft_config raft_config(const struct server *server)
 {
     return (struct raft_config){
-        .me = server->index,
-        .count = server->lab->count,
-        .peers = server->peers,
+        .me = server->index - server->group->first,
+        .count = server->group->count,
+        .peers = server->peers + server->group->first,
         .persister = server->persister,
         .apply = server->apply,
     };
 }
 
-static int64_t max_raft_state(const struct lab *lab)
+static int64_t max_raft_state(const struct server *server)
 {
-    return lab->test->max_raft_state > 0 ? lab->test->max_raft_state : -1;
+    int64_t bytes = server->group->max_raft_state;
+    return bytes > 0 ? bytes : -1;
 }
 
 static void run_make(void *argument)
@@ -39,7 +40,7 @@ static void run_kv_make(void *argument)
     struct server *server = argument;
     struct kv_config config = {
         .raft = raft_config(server),
-        .max_raft_state = max_raft_state(server->lab),
+        .max_raft_state = max_raft_state(server),
     };
     /* It calls raft_make(): interposed_raft.c sets server->raft. */
     server->kv = server->service.kv_make(&config);
@@ -50,7 +51,7 @@ static void run_rsm_make(void *argument)
     struct server *server = argument;
     struct rsm_config config = {
         .raft = raft_config(server),
-        .max_raft_state = max_raft_state(server->lab),
+        .max_raft_state = max_raft_state(server),
         .machine = counter_machine(server),
     };
     server->rsm = server->service.rsm_make(&config);
@@ -66,14 +67,14 @@ static const struct maker {
     [ROLE_RSM] = {"rsm_make", run_rsm_make},
 };
 
-const char *server_maker(const struct lab *lab)
+const char *server_maker(const struct server *server)
 {
-    return makers[lab->test->service].name;
+    return makers[server->group->role].name;
 }
 
-bool server_make(struct lab *lab, struct server *server)
+bool server_make(struct server *server)
 {
-    const struct maker *maker = &makers[lab->test->service];
+    const struct maker *maker = &makers[server->group->role];
     LAB_ASSERT(maker->run);
     LAB_ASSERT(!server->making);
     server->making = true;
@@ -145,12 +146,13 @@ bool server_start(struct lab *lab, struct server *server, struct bytes command,
     struct event_call event = {
         .function = "raft_start", .client = -1, .value = command};
     tell_call(server->index, &event);
-    struct oracle_call seen = oracle_call_begins(lab->oracle, server->index);
+    struct oracle *oracle = lab_oracle(lab, server->index);
+    struct oracle_call seen = oracle_call_begins(oracle, server->index);
     if (!sim_node_call(server->node, "raft_start", run_start, &call)) {
         return false;
     }
     tell_started(server->index, &event, call.result);
-    oracle_saw_start(lab->oracle, &seen, call.result);
+    oracle_saw_start(oracle, &seen, call.result);
     *start = call.result;
     return true;
 }
@@ -177,12 +179,13 @@ bool server_get_state(struct lab *lab, struct server *server,
     };
     struct event_call event = {.function = "raft_get_state", .client = -1};
     tell_call(server->index, &event);
-    struct oracle_call seen = oracle_call_begins(lab->oracle, server->index);
+    struct oracle *oracle = lab_oracle(lab, server->index);
+    struct oracle_call seen = oracle_call_begins(oracle, server->index);
     if (!sim_node_call(server->node, "raft_get_state", run_get_state, &call)) {
         return false;
     }
     tell_got_state(server->index, &event, call.result);
-    oracle_saw_state(lab->oracle, &seen, call.result);
+    oracle_saw_state(oracle, &seen, call.result);
     *state = call.result;
     return true;
 }
@@ -327,7 +330,7 @@ static void run_kill(void *argument)
 
 void server_kill(struct server *server)
 {
-    LAB_ASSERT(server->raft);
+    LAB_ASSERT(server_runs(server));
     LAB_ASSERT(!server->kill_returned);
     sim_node_spawn(server->node, server_killer(server), run_kill, server);
 }
@@ -342,6 +345,6 @@ void server_end(struct server *server, struct server_parts parts)
 {
     struct end_call call = {server, parts};
     LAB_ASSERT(sim_is_real());
-    LAB_ASSERT(parts.raft);
+    LAB_ASSERT(parts.raft || parts.kv);
     sim_node_end(server->node, "kill", run_end, &call);
 }

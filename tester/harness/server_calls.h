@@ -9,10 +9,10 @@
 #include "tester/harness/lab.h"
 
 /* Make the Raft, or the service with its Raft: sets raft, kv and rsm. */
-bool server_make(struct lab *lab, struct server *server);
+bool server_make(struct server *server);
 
 /* The function that does that: "raft_make", "kv_make" or "rsm_make". */
-const char *server_maker(const struct lab *lab);
+const char *server_maker(const struct server *server);
 
 /* raft_start(), raft_get_state() and raft_snapshot() of a running server. */
 bool server_start(struct lab *lab, struct server *server, struct bytes command,

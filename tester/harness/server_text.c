@@ -19,7 +19,7 @@ static const char *role_text(const struct oracle_view *view)
 
 static const char *state_text(const struct server *server)
 {
-    if (server->raft) {
+    if (server_runs(server)) {
         return server->connected ? ": up, connected" : ": up, disconnected";
     }
     if (server->life == 0) {
@@ -43,12 +43,21 @@ static void put_time(struct safe_text *text, const char *before, sim_ns at)
     safe_put(text, " s");
 }
 
-static void put_server(struct safe_text *text, const struct lab *lab,
-                       const struct server *server, bool with_saved)
+static void put_server(struct safe_text *text, const struct server *server,
+                       bool with_saved)
 {
-    struct oracle_view view = oracle_look(lab->oracle, server->index);
+    struct oracle_view view = oracle_look(server->group->oracle, server->index);
     safe_put_number(text, "server ", (uint64_t)server->index);
     safe_put(text, state_text(server));
+    if (server->group->gid > 0) {
+        safe_put_number(text, ", in group ", (uint64_t)server->group->gid);
+    } else if (server->lab->group_count > 1) {
+        safe_put(text, ", keeps the configuration");
+    }
+    if (!role_has_raft(server->group->role)) {
+        safe_put(text, "\n");
+        return;
+    }
     if (server->raft && (view.reported || view.asked)) {
         safe_put_number(text, role_text(&view), view.term);
     }
@@ -62,7 +71,7 @@ static void put_server(struct safe_text *text, const struct lab *lab,
         safe_put_number(text, ", last index ", view.last_index);
     }
     safe_put_number(text, ", applied ",
-                    oracle_applied(lab->oracle, server->index));
+                    oracle_applied(server->group->oracle, server->index));
     if (with_saved) {
         safe_put_number(text, ", saved ",
                         persister_state_bytes(server->persister));
@@ -82,7 +91,7 @@ void lab_describe_servers(struct lab *lab, bool with_saved)
     /* The run may have ended before the servers existed. */
     for (int i = 0; lab->servers && lab->oracle && i < lab->count; i++) {
         if (lab->servers[i].persister) {
-            put_server(&text, lab, &lab->servers[i], with_saved);
+            put_server(&text, &lab->servers[i], with_saved);
         }
     }
 }

@@ -25,8 +25,10 @@ static const struct sim_event_kind event_cut = {"disconnect", {"server"}};
 static void enable(struct lab *lab, const struct server *a,
                    const struct server *b, bool yes)
 {
-    labrpc_enable(lab->net, a->peer_names[b->index], yes);
-    if (a != b) {
+    if (a->life > 0) { /* else it has no ends yet */
+        labrpc_enable(lab->net, a->peer_names[b->index], yes);
+    }
+    if (a != b && b->life > 0) {
         labrpc_enable(lab->net, b->peer_names[a->index], yes);
     }
 }
@@ -51,9 +53,7 @@ static void cut_off(struct lab *lab, struct server *server)
     sim_event(&event_cut, (uint64_t)server->index, 0, 0, 0);
     server->connected = false;
     for (int i = 0; i < lab->count; i++) {
-        if (lab->servers[i].life > 0) {
-            enable(lab, server, &lab->servers[i], false);
-        }
+        enable(lab, server, &lab->servers[i], false);
     }
 }
 
@@ -90,7 +90,8 @@ static void crash_real(struct server *server)
 {
     struct persister *former = replace_persister(server);
     struct server_parts parts = server_take_parts(server);
-    LAB_ASSERT(parts.raft); /* else require_made() has failed the test */
+    LAB_ASSERT(parts.raft ||
+               parts.kv); /* else require_made() has failed the test */
     labrpc_server_free(server->rpc);
     server->rpc = NULL;
     apply_channel_close(server->apply);
@@ -165,7 +166,9 @@ static void boot(struct lab *lab, struct server *server)
 {
     LAB_ASSERT(!sim_node_up(server->node));
     if (server->life > 1) { /* else it is as loaded */
-        sim_image_reset(server->impl.image);
+        if (server->impl.image) {
+            sim_image_reset(server->impl.image);
+        }
         if (server->service.image &&
             server->service.image != server->impl.image) {
             sim_image_reset(server->service.image);
@@ -176,14 +179,14 @@ static void boot(struct lab *lab, struct server *server)
     if (lab->test->snapshots || lab->test->service) {
         snapshot = persister_snapshot(server->persister);
     }
-    oracle_boot(lab->oracle, server->index, snapshot);
+    oracle_boot(server->group->oracle, server->index, snapshot);
     bytes_free(&snapshot);
 }
 
 static void require_made(struct cluster *c, const struct server *server)
 {
-    const char *maker = server_maker(c->lab);
-    enum role service = c->lab->test->service;
+    const char *maker = server_maker(server);
+    enum role service = server->group->role;
     bool made = service == ROLE_KV    ? server->kv != NULL
                 : service == ROLE_RSM ? server->rsm != NULL
                                       : server->raft != NULL;
@@ -191,7 +194,7 @@ static void require_made(struct cluster *c, const struct server *server)
         cluster_fail(c, "a server is made", "%s returned NULL on server %d",
                      maker, server->index);
     }
-    if (!server->raft) {
+    if (!server_runs(server)) {
         cluster_fail(c, "a server is made",
                      "%s returned on server %d without having called raft_make",
                      maker, server->index);
@@ -211,7 +214,7 @@ void cluster_start(struct cluster *c, int index)
     struct apply_channel *apply = apply_channel_new(index);
     server->apply = apply;
     /* From here on the server runs: crash_at() may crash it at any time. */
-    if (!server_make(lab, server) || !sim_node_up(server->node)) {
+    if (!server_make(server) || !sim_node_up(server->node)) {
         server->raft = NULL;
         if (!lab->test->service) { /* else forget_channel() has freed it */
             apply_channel_free(apply);
@@ -224,7 +227,9 @@ void cluster_start(struct cluster *c, int index)
     }
     /* Last: handlers run as soon as the network knows the server. */
     server->rpc = labrpc_server_new(server->node);
-    labrpc_server_add(server->rpc, "Raft", server->raft, server->impl.rpcs);
+    if (server->raft) {
+        labrpc_server_add(server->rpc, "Raft", server->raft, server->impl.rpcs);
+    }
     if (server->kv) {
         labrpc_server_add(server->rpc, "KV", server->kv,
                           server->service.kv_rpcs);
@@ -259,21 +264,25 @@ bool cluster_snapshot_to(struct cluster *c, int index, uint64_t most)
     return true;
 }
 
-static void init_server(struct lab *lab, struct server *server, int index)
+static void init_server(struct lab *lab, struct group *group, int index)
 {
+    struct server *server = &lab->servers[index];
     char error[1024];
     size_t count = (size_t)lab->count;
     server->lab = lab;
+    server->group = group;
     server->index = index;
     snprintf(server->name, sizeof(server->name), "server%d", index);
+    lab->names[index] = server->name;
     server->node = sim_node_new("server", index);
     server->persister = persister_new();
     server->peers = lab_xcalloc(count, sizeof(server->peers[0]));
     server->peer_names = lab_xcalloc(count, sizeof(server->peer_names[0]));
     const struct lab_run *run = lab->run;
-    if (!impl_load(run->impl, &server->impl, error, sizeof(error)) ||
-        (lab->test->service &&
-         !service_load(run->service, lab->test->service,
+    if ((role_has_raft(group->role) &&
+         !impl_load(run->impl, &server->impl, error, sizeof(error))) ||
+        (group->role &&
+         !service_load(run->service, group->role,
                        run->service == run->impl ? server->impl.image : NULL,
                        &server->service, error, sizeof(error)))) {
         sim_fail(SIM_BUG, "the plug-in cannot be loaded: %s", error);
@@ -284,14 +293,21 @@ void lab_start_servers(struct cluster *c)
 {
     struct lab *lab = c->lab;
     lab->servers = lab_xcalloc((size_t)lab->count, sizeof(struct server));
-    for (int i = 0; i < lab->count; i++) {
-        init_server(lab, &lab->servers[i], i);
+    for (int g = 0; g < lab->group_count; g++) {
+        struct group *group = &lab->groups[g];
+        for (int i = 0; i < group->count; i++) {
+            init_server(lab, group, group->first + i);
+        }
     }
     for (int i = 0; i < lab->count; i++) {
-        cluster_start(c, i);
+        if (!lab->servers[i].group->starts_down) {
+            cluster_start(c, i);
+        }
     }
     for (int i = 0; i < lab->count; i++) {
-        cluster_connect(c, i);
+        if (!lab->servers[i].group->starts_down) {
+            cluster_connect(c, i);
+        }
     }
 }
 
@@ -304,7 +320,7 @@ int server_count(const struct cluster *c)
 
 bool is_running(const struct cluster *c, int server)
 {
-    return lab_server(c->lab, server)->raft != NULL;
+    return server_runs(lab_server(c->lab, server));
 }
 
 bool is_connected(const struct cluster *c, int server)
@@ -314,7 +330,7 @@ bool is_connected(const struct cluster *c, int server)
 
 bool server_answers(const struct server *server)
 {
-    return server->raft != NULL && server->connected &&
+    return server_runs(server) && server->connected &&
            !sim_node_paused(server->node);
 }
 

@@ -9,9 +9,9 @@
 #include "base/assert.h"
 #include "base/random.h"
 #include "raftapi/service.h"
-#include "tester/harness/calm.h"
 #include "tester/harness/clients.h"
 #include "tester/harness/effort.h"
+#include "tester/harness/groups.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/oracle.h"
@@ -22,70 +22,12 @@
 #include "tester/harness/servers.h"
 #include "tester/harness/situations.h"
 #include "tester/harness/stalled_body.h"
+#include "tester/harness/watch.h"
 
 enum { TIME_LIMIT_S = 300 }; /* docs/oracles.md, "How long a test waits" */
 
 /* By then a run has too little in common with its trial run. */
 enum { TRIAL_STEPS = 100000 };
-
-/* ---- What the oracle sees -----------------------------------------------*/
-
-/* Show the oracle what a service takes from its apply channel. (What the
- * tester takes, applier.c shows.) */
-static void show_applied(enum apply_what what, int server,
-                         const struct apply_msg *msg)
-{
-    struct oracle *oracle = lab_running()->oracle;
-    tell_apply(what, server, msg);
-    if (what != APPLY_TAKEN) {
-        return;
-    }
-    if (msg->is_snapshot) {
-        oracle_saw_snapshot(oracle, server, msg->index, msg->bytes);
-    } else {
-        oracle_saw_command(oracle, server, msg->index, msg->bytes);
-    }
-}
-
-static void rule_broken(void *context, const char *rule, const char *sentence)
-{
-    lab_fail(context, rule, sentence);
-}
-
-static void show_report(const struct lab_state_report *report)
-{
-    if (report->server < 0) {
-        return; /* called by a constructor of the plug-in */
-    }
-    tell_state(report);
-    if (!lab_running()->body_done) {
-        oracle_saw_report(lab_running()->oracle, report);
-    }
-}
-
-static void message_leaves(int host, struct labrpc_stamp *stamp)
-{
-    oracle_sends(lab_running()->oracle, host, stamp);
-}
-
-static void message_arrives(int host, const struct labrpc_stamp *stamp)
-{
-    oracle_receives(lab_running()->oracle, host, stamp);
-}
-
-static void server_saves(int server)
-{
-    oracle_saves(lab_running()->oracle, server);
-    durable_saved(lab_running(), server);
-}
-
-static void follow_causes(struct oracle *oracle)
-{
-    if (oracle_follow_causes(oracle)) {
-        labrpc_stamp(message_leaves, message_arrives);
-        persister_count(server_saves);
-    }
-}
 
 static void note_dirty_record(const char *message)
 {
@@ -105,10 +47,13 @@ static void take_stats(struct lab *lab)
     if (lab->net && lab->oracle) {
         stats->rpcs = labrpc_total_count(lab->net);
         stats->rpc_bytes = labrpc_total_bytes(lab->net);
-        stats->commits = oracle_highest(lab->oracle);
+        stats->commits = lab_applied(lab);
         stats->ops = clients_ops(lab);
-        stats->terms = oracle_terms(lab->oracle);
-        stats->leaders = oracle_leaders(lab->oracle);
+        stats->terms = stats->leaders = 0;
+        for (int i = 0; i < lab->group_count; i++) {
+            stats->terms += oracle_terms(lab->groups[i].oracle);
+            stats->leaders += oracle_leaders(lab->groups[i].oracle);
+        }
         struct labrpc_repeats idle = labrpc_repeats(lab->net);
         stats->idle_rpcs = idle.calls;
         stats->idle_bytes = idle.bytes;
@@ -157,17 +102,9 @@ static void run_test(void *argument)
     if (lab->test->service == ROLE_KV) {
         labrpc_latency(lab->net, SERVICE_LATENCY_LEAST, SERVICE_LATENCY_MOST);
     }
-    lab->oracle = oracle_new(lab->count, rule_broken, lab);
-    lab_state_observe(show_report);
-    apply_observe(show_applied);
-    if (lab->test->service) {
-        oracle_of_service(lab->oracle);
-    }
-    if (!sim_is_real()) { /* real threads would call these concurrently */
-        if (!lab->test->unordered) { /* there, servers may lose their vote */
-            oracle_expect_stability(lab->oracle, lab_was_calm);
-            follow_causes(lab->oracle);
-        }
+    groups_begin(lab);
+    watch_begin(lab);
+    if (!sim_is_real()) { /* real threads would call it concurrently */
         record_set_dirty_hook(note_dirty_record);
     }
     lab->stalling = policy_of(lab->test, lab->run->policy) == SIM_STALL_LONG;
@@ -253,7 +190,8 @@ static void blame_call(struct lab *lab)
             snprintf(verdict->what, sizeof(verdict->what),
                      "%s of server %d was called at %.6f s and has not "
                      "returned by %.6f s; %.256s",
-                     server_maker(lab), i, (double)server->making_since / 1e9,
+                     server_maker(server), i,
+                     (double)server->making_since / 1e9,
                      (double)verdict->run.now / 1e9, verdict->run.what);
         }
     }
@@ -345,7 +283,7 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
         .debugged = run->debugged,
         .cannot_return = complete_in_handler,
     };
-    if (run->situations && lab->count <= SITUATIONS_SERVERS) {
+    if (run->situations && !test->groups && lab->count <= SITUATIONS_SERVERS) {
         observe(situations_hear,
                 situations_new(lab->count, &verdict->stats.situations));
     }

@@ -9,6 +9,19 @@
 struct cluster;  /* the handle of a test's body: cluster.h */
 struct scenario; /* scenario/scenario.h */
 
+/* A set of servers fits into a positive 64-bit number. */
+enum { LAB_SERVERS_MAX = 63 };
+
+/* Groups of one kind, in a test that has several (groups.h). */
+struct lab_groups {
+    enum role role;
+    int count;     /* of groups; 0 ends a list */
+    int servers;   /* in each */
+    int first_gid; /* configurations know them by this id and the next ones;
+                    * 0: they hold no shards, and take no snapshots */
+    bool down;     /* they do not run until start_group() */
+};
+
 /* One test. Its registration (labs/registry.h) is also its documentation and
  * its entry in the report. */
 struct lab_test {
@@ -18,7 +31,8 @@ struct lab_test {
     const char *file;  /* where the body is; with line, the order of tests */
     int line;
     int servers;
-    int points;        /* 0: not graded */
+    const struct lab_groups *groups; /* of these servers; NULL: they are one */
+    int points;                      /* 0: not graded */
     bool exact;        /* it judges counts, bytes or speed, or plays a schedule:
                         * nothing stalls in it */
     bool own_stalls;   /* it turns long stalls on and off itself */

@@ -30,7 +30,7 @@ static const struct bytes none;
 static inline void set_up(void)
 {
     first_rule[0] = '\0';
-    oracle = oracle_new(SERVERS, rule_broken, NULL);
+    oracle = oracle_new(0, SERVERS, rule_broken, NULL);
     for (int i = 0; i < SERVERS; i++) {
         oracle_boot(oracle, i, none);
     }

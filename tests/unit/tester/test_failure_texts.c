@@ -83,7 +83,7 @@ static void never(void *context, const char *rule, const char *sentence)
 
 START_TEST(commands_are_numbered_as_they_are_submitted)
 {
-    struct oracle *oracle = oracle_new(SERVERS, never, NULL);
+    struct oracle *oracle = oracle_new(0, SERVERS, never, NULL);
     uint8_t packed[COMMAND_BYTES];
     command_pack_plain(4611686018427387904, packed);
     struct bytes first = bytes_of(packed, sizeof(packed));
@@ -115,7 +115,7 @@ static void begin_service(void)
 {
     static const char *const log[] = {"put k x 0 0 y", "append k x 0 1 y",
                                       "get k", "append k x 0 1 y"};
-    lab.oracle = oracle_new(SERVERS, never, NULL);
+    lab.oracle = oracle_new(0, SERVERS, never, NULL);
     oracle_of_service(lab.oracle);
     for (uint64_t i = 0; i < sizeof(log) / sizeof(log[0]); i++) {
         oracle_saw_command(lab.oracle, 0, i + 1, bytes_of_text(log[i]));

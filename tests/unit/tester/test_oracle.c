@@ -318,7 +318,7 @@ START_TEST(completeness_is_judged_as_by_exhaustive_search)
     struct lab_state_report events[EVENTS];
     bool broken = false;
     uint64_t x = (uint64_t)_i;
-    struct oracle *many = oracle_new(EVENTS, rule_broken, NULL);
+    struct oracle *many = oracle_new(0, EVENTS, rule_broken, NULL);
     for (int n = 0; n < EVENTS && !broken; n++) {
         x = x * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
         uint64_t term = 1 + (x >> 33) % 20;

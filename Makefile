@@ -637,8 +637,8 @@ lint-changed: ## lint what differs from the last commit, or BASE=main
 ##@ Verify
 
 sweep: raftlab ## run labs 2A to 2D, 200 seeds, random and fifo
-	./raftlab test 2A 2B 2C 2D --seeds 200 -j $(JOBS) --policy random
-	./raftlab test 2A 2B 2C 2D --seeds 200 -j $(JOBS) --policy fifo
+	@rm -rf build/sweep
+	./raftlab sweep 2 --seeds 200 --policy random,fifo -j $(JOBS) -o build/sweep
 
 alarms: raftlab build/plain/compact.so build/plain/test/tester $(right_so) ## run right Rafts a million times; goes on where it ended
 	tests/e2e/false_alarms.sh

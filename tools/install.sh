@@ -34,6 +34,9 @@ files() {
     for name in $labs $new tools/gdb/raftlab.py; do
         echo "644 lib/raftlab/$name $name"
     done
+    for name in tester/sweep/*.sh tester/sweep/drivers/*.sh; do
+        echo "755 lib/raftlab/$name $name"
+    done
     echo "644 lib/libraftcore.a build/lib/libraftcore.a"
     echo "755 lib/$SONAME build/lib/libraftcore.so"
     for name in raftcore/*.h; do

@@ -43,10 +43,12 @@ BEGIN {
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
     within["tester/cli"] = \
         "tester/run tester/cage tester/tape tester/harness tester/play " \
+        "tester/sweep " \
         "tester/search tester/shrink tester/view tester/labs/registry.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
     within["tester/run"] = "tester/harness tester/cage"
+    within["tester/sweep"] = ""
     within["tester/cage"] = ""
     within["tester/labs"] = "tester/harness tester/play"
     within["tester/play"] = "tester/harness"

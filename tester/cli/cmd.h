@@ -11,6 +11,7 @@ enum {
     STATUS_FAILED = 1,
     STATUS_USAGE = 2,          /* wrong usage or set-up; one line was printed */
     STATUS_NOT_APPLICABLE = 3, /* run: no seed could play the scenario */
+    STATUS_INCOMPLETE = 3,     /* sweep, merge: shards are missing */
     STATUS_INTERRUPTED = 130,
 };
 
@@ -27,6 +28,8 @@ int cmd_build(const struct options *options);
 int cmd_doctor(const struct options *options);
 int cmd_debug(const struct options *options);
 int cmd_search(const struct options *options);
+int cmd_sweep(const struct options *options);
+int cmd_merge(const struct options *options);
 int cmd_shrink(const struct options *options);
 int cmd_why(const struct options *options);
 int cmd_lincheck(const struct options *options);

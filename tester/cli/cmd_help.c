@@ -6,6 +6,7 @@
 
 #include "scenario/scenario.h"
 #include "tester/cli/help_runs.def"
+#include "tester/cli/help_sweeps.def"
 #include "tester/cli/help_tools.def"
 
 static const char overview[] =
@@ -21,6 +22,8 @@ static const char overview[] =
     "  replay   repeat one run, and show its log\n"
     "  view     draw a recorded run as a page, or export it\n"
     "  grade    run complete labs with 20 seeds; give points, write a report\n"
+    "  sweep    run many plug-ins and seeds in shards, here or on a cluster\n"
+    "  merge    add up the shards of a sweep in one report\n"
     "  shrink   make a failing run a story of a few steps, and draw it\n"
     "  why      find the choice and the moment that decide a failing run\n"
     "  debug    run one test in gdb, stopped where it fails\n"
@@ -47,77 +50,51 @@ static const char overview[] =
     "exit status: 0 all passed, 1 some failed, 2 wrong usage or set-up,\n"
     "             130 interrupted; run: 3 the scenario cannot be played\n";
 
+/* The help of a command is all of its rows. */
+static const struct {
+    enum command command;
+    const char *text;
+} texts[] = {
+    {COMMAND_LIST, about_list},
+    {COMMAND_LIST, about_names},
+    {COMMAND_TEST, about_test},
+    {COMMAND_TEST, about_names},
+    {COMMAND_TEST, about_verdicts},
+    {COMMAND_RUN, about_run},
+    {COMMAND_REPLAY, about_replay},
+    {COMMAND_VIEW, about_view},
+    {COMMAND_GRADE, about_grade},
+    {COMMAND_GRADE, about_verdicts},
+    {COMMAND_DEBUG, about_debug},
+    {COMMAND_SEARCH, about_search},
+    {COMMAND_SWEEP, about_sweep},
+    {COMMAND_MERGE, about_merge},
+    {COMMAND_SHRINK, about_shrink},
+    {COMMAND_SHRINK, about_failing_run},
+    {COMMAND_WHY, about_why},
+    {COMMAND_WHY, about_failing_run},
+    {COMMAND_LINCHECK, about_lincheck},
+    {COMMAND_BENCH, about_bench},
+    {COMMAND_DATADRIVEN, about_datadriven},
+    {COMMAND_NEW, about_new},
+    {COMMAND_EXPLAIN, about_explain},
+    {COMMAND_BUILD, about_build},
+    {COMMAND_MUTANTS, about_mutants},
+    {COMMAND_DOCTOR, about_doctor},
+    {COMMAND_FLAGS, about_flags},
+    {COMMAND_HELP, overview},
+    {COMMAND_VERSION, overview},
+};
+
 static void help_about(enum command command)
 {
-    switch (command) {
-    case COMMAND_LIST:
-        fputs(about_list, stdout);
-        fputs(about_names, stdout);
-        break;
-    case COMMAND_TEST:
-        fputs(about_test, stdout);
-        fputs(about_names, stdout);
-        fputs(about_verdicts, stdout);
-        break;
-    case COMMAND_RUN:
-        fputs(about_run, stdout);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        if (texts[i].command == command) {
+            fputs(texts[i].text, stdout);
+        }
+    }
+    if (command == COMMAND_RUN) {
         steps_print(stdout);
-        break;
-    case COMMAND_REPLAY:
-        fputs(about_replay, stdout);
-        break;
-    case COMMAND_VIEW:
-        fputs(about_view, stdout);
-        break;
-    case COMMAND_GRADE:
-        fputs(about_grade, stdout);
-        fputs(about_verdicts, stdout);
-        break;
-    case COMMAND_DEBUG:
-        fputs(about_debug, stdout);
-        break;
-    case COMMAND_SEARCH:
-        fputs(about_search, stdout);
-        break;
-    case COMMAND_SHRINK:
-        fputs(about_shrink, stdout);
-        fputs(about_failing_run, stdout);
-        break;
-    case COMMAND_WHY:
-        fputs(about_why, stdout);
-        fputs(about_failing_run, stdout);
-        break;
-    case COMMAND_LINCHECK:
-        fputs(about_lincheck, stdout);
-        break;
-    case COMMAND_BENCH:
-        fputs(about_bench, stdout);
-        break;
-    case COMMAND_DATADRIVEN:
-        fputs(about_datadriven, stdout);
-        break;
-    case COMMAND_NEW:
-        fputs(about_new, stdout);
-        break;
-    case COMMAND_EXPLAIN:
-        fputs(about_explain, stdout);
-        break;
-    case COMMAND_BUILD:
-        fputs(about_build, stdout);
-        break;
-    case COMMAND_MUTANTS:
-        fputs(about_mutants, stdout);
-        break;
-    case COMMAND_DOCTOR:
-        fputs(about_doctor, stdout);
-        break;
-    case COMMAND_FLAGS:
-        fputs(about_flags, stdout);
-        break;
-    case COMMAND_HELP:
-    case COMMAND_VERSION:
-        fputs(overview, stdout);
-        break;
     }
 }
 

@@ -58,6 +58,10 @@ static int run_command(const struct options *options)
         return cmd_doctor(options);
     case COMMAND_SEARCH:
         return cmd_search(options);
+    case COMMAND_SWEEP:
+        return cmd_sweep(options);
+    case COMMAND_MERGE:
+        return cmd_merge(options);
     case COMMAND_SHRINK:
         return cmd_shrink(options);
     case COMMAND_WHY:

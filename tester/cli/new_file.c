@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -164,6 +165,19 @@ enum lab_err new_file_keep(struct new_file *file)
     new_file_drop(file);
     errno = error;
     return kept ? LAB_OK : LAB_EIO;
+}
+
+enum lab_err new_file_keep_json(struct new_file *file, const json_t *json,
+                                size_t flags)
+{
+    if (json_dumpf(json, file->stream, flags | JSON_SORT_KEYS) != 0 ||
+        fputc('\n', file->stream) == EOF) {
+        int error = errno;
+        new_file_drop(file);
+        errno = error;
+        return LAB_EIO;
+    }
+    return new_file_keep(file);
 }
 
 void new_file_abandon(void)

@@ -28,6 +28,12 @@ enum lab_err new_file_open(struct new_file *file, const char *path);
  * still there. Afterwards file holds nothing in either case. */
 enum lab_err new_file_keep(struct new_file *file);
 
+/* Write a document with sorted keys and these further flags of json_dumpf(),
+ * then keep the file. */
+struct json_t;
+enum lab_err new_file_keep_json(struct new_file *file,
+                                const struct json_t *json, size_t flags);
+
 /* Give up: the old file stays. Nothing happens if it is not open. */
 void new_file_drop(struct new_file *file);
 

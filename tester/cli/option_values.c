@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tester/cli/policy.h"
+#include "tester/sweep/plan.h"
 
 static bool store_number(const char *name, const char *text, uint64_t least_ok,
                          uint64_t most_ok, uint64_t *to)
@@ -103,6 +104,54 @@ static bool store_search(const char *name, const char *value,
     return true;
 }
 
+static bool store_policies(const char *list, struct options *options)
+{
+    do {
+        char word[64];
+        size_t length = strcspn(list, ",");
+        snprintf(word, sizeof(word), "%.*s", (int)length, list);
+        if (!store_policy(word, options)) {
+            return false;
+        }
+        unsigned bit = options->mixed ? SIM_POLICIES : options->policy;
+        options->sweep.policies |= 1u << bit;
+        list += length;
+    } while (*list++ == ',');
+    return true;
+}
+
+/* What only sweep has, or takes differently: as store_search(). */
+static bool store_sweep(const char *name, const char *value,
+                        struct options *options, bool *found)
+{
+    *found = true;
+    if (strcmp(name, "--policy") == 0) {
+        return store_policies(value, options);
+    }
+    if (strcmp(name, "--seeds") == 0) {
+        return store_number(name, value, 1, PLAN_SEEDS_MAX, &options->seeds);
+    }
+    if (strcmp(name, "-j") == 0) {
+        return store_small(name, value, OPTIONS_PARALLEL_MAX,
+                           &options->sweep.jobs);
+    }
+    if (strcmp(name, "--shard") == 0) {
+        options->sweep.one_shard = true;
+        return store_number(name, value, 0, PLAN_SHARDS_MAX - 1,
+                            &options->sweep.shard);
+    }
+    if (strcmp(name, "--shard-seeds") == 0) {
+        return store_small(name, value, PLAN_SHARD_SEEDS_MAX,
+                           &options->sweep.shard_seeds);
+    }
+    if (strcmp(name, "--shard-timeout") == 0) {
+        return store_small(name, value, OPTIONS_TIME_LIMIT_S_MAX,
+                           &options->sweep.timeout_s);
+    }
+    *found = false;
+    return true;
+}
+
 /* Where the value of an option goes that takes any text. */
 static const char **text_of(const char *name, struct options *options)
 {
@@ -116,6 +165,8 @@ static const char **text_of(const char *name, struct options *options)
         {"--trace", &options->trace_path},
         {"--log", &options->log_topics},
         {"--explain", &options->explain_path},
+        {"--driver", &options->sweep.driver},
+        {"--hosts", &options->sweep.hosts},
         {"--branch", &options->branch},
         {"--format", &options->format},
         {"--html", &options->output_path},
@@ -133,6 +184,9 @@ bool option_store(const char *name, const char *value, struct options *options)
 {
     bool found = false;
     bool right = store_search(name, value, options, &found);
+    if (!found && options->command == COMMAND_SWEEP) {
+        right = store_sweep(name, value, options, &found);
+    }
     if (found) {
         return right;
     }
@@ -192,6 +246,8 @@ void option_store_flag(const char *name, struct options *options)
         options->coverage = true;
     } else if (strcmp(name, "--explore") == 0) {
         options->explore = true;
+    } else if (strcmp(name, "--plan-only") == 0) {
+        options->sweep.plan_only = true;
     } else if (strcmp(name, "--whole") == 0) {
         options->whole = true;
     } else if (strcmp(name, "--quiet") == 0) {

@@ -44,6 +44,8 @@ enum command {
     COMMAND_MUTANTS = 1 << 18,
     COMMAND_SHRINK = 1 << 19,
     COMMAND_WHY = 1 << 20,
+    COMMAND_SWEEP = 1 << 29,
+    COMMAND_MERGE = 1 << 30,
 };
 
 struct options {
@@ -95,6 +97,13 @@ struct options {
         int seconds;      /* 0: no cap; shrink and why: their default */
         const char *only; /* kinds of steps; NULL: the default */
     } search;
+    struct {               /* sweep; 0 and NULL: the default */
+        unsigned policies; /* a bit for each; bit SIM_POLICIES is "mixed" */
+        int shard_seeds, timeout_s, jobs;
+        const char *driver, *hosts;
+        bool plan_only, one_shard;
+        uint64_t shard;
+    } sweep;
 };
 
 /* Parse argv, and reorder it: names first. False: the usage is wrong, and one

@@ -97,6 +97,24 @@ void progress_show(struct progress *progress, uint64_t done, uint64_t failed)
     progress->drawn_ns = now;
 }
 
+void progress_log(struct progress *progress, uint64_t done, uint64_t failed)
+{
+    char text[256];
+    double elapsed_s = progress_elapsed_s(progress);
+    int minutes = (int)(elapsed_s / 60);
+    if (!progress->on && minutes > progress->logged_minutes) {
+        progress->logged_minutes = minutes;
+        progress_text(text, sizeof(text), progress->columns, done,
+                      progress->total, failed, elapsed_s);
+        fprintf(stderr, "%s\n", text);
+    }
+}
+
+double progress_elapsed_s(const struct progress *progress)
+{
+    return (double)(wall_ns() - progress->began_ns) / 1e9;
+}
+
 void progress_clear(struct progress *progress)
 {
     if (progress->drawn) {

@@ -1,5 +1,5 @@
 /* progress.h - the progress bar on the last line of a terminal.
- * Layer: tester/cli. On standard error if that is a terminal; else nothing. */
+ * Layer: tester/cli. On standard error if that is a terminal. */
 #ifndef TESTER_CLI_PROGRESS_H
 #define TESTER_CLI_PROGRESS_H
 
@@ -11,6 +11,7 @@ struct progress {
     int columns;
     uint64_t total;
     int64_t began_ns, drawn_ns; /* real time */
+    int logged_minutes;
 };
 
 void progress_init(struct progress *progress, const struct look *look,
@@ -18,6 +19,12 @@ void progress_init(struct progress *progress, const struct look *look,
 
 /* Draw the bar, at most ten times a second. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t failed);
+
+/* For work of hours: without a terminal, print it as a line once a minute. */
+void progress_log(struct progress *progress, uint64_t done, uint64_t failed);
+
+/* The real time since progress_init(). */
+double progress_elapsed_s(const struct progress *progress);
 
 /* Remove the bar: before other lines are printed, and at the end. */
 void progress_clear(struct progress *progress);

@@ -476,7 +476,9 @@ static int finish(struct suite *suite, const volatile sig_atomic_t *stop)
         suite->style->all_ended(suite); /* may take long, too */
     }
     int status = *stop ? STATUS_INTERRUPTED : status_of(suite);
-    remember_failure(suite);
+    if (!suite->style->unattended) {
+        remember_failure(suite);
+    }
     if (suite->style->nested) {
         return status;
     }

@@ -19,7 +19,8 @@ struct suite_style {
     /* Points are at stake: repeat what was not judged, and end a test, not all,
      * after a costly run. */
     bool graded;
-    bool nested; /* within another suite, which prints the last line */
+    bool nested;     /* within another suite, which prints the last line */
+    bool unattended; /* its failures are not "the last failure" of replay */
     /* Before the runs. */
     void (*heading)(struct suite *suite);
     /* The last run of a test has ended; called in the order of the tests. */

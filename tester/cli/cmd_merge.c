@@ -1,0 +1,52 @@
+/* cmd_merge.c - raftlab merge: one report from the shards of a sweep.
+ * Layer: tester/cli. */
+#include "tester/cli/cmd.h"
+
+#include "tester/cli/sweep_report.h"
+
+static bool add_folder(struct merge *merge, const char *folder,
+                       char error[SWEEP_ERROR_BYTES])
+{
+    struct plan plan;
+    if (!plan_read(&plan, folder, error)) {
+        return false;
+    }
+    const char *differs = plan_difference(merge->plan, &plan);
+    plan_release(&plan);
+    if (differs) {
+        return sweep_fail(error,
+                          "%s holds a sweep that differs in \"%s\"; merge only "
+                          "copies of one sweep",
+                          folder, differs);
+    }
+    return merge_folder(merge, folder, error);
+}
+
+int cmd_merge(const struct options *options)
+{
+    char error[SWEEP_ERROR_BYTES];
+    struct plan plan;
+    struct merge merge;
+    if (options->name_count == 0) {
+        complain("merge needs the folder of a sweep");
+        return STATUS_USAGE;
+    }
+    if (!plan_read(&plan, options->names[0], error)) {
+        complain("%s", error);
+        return STATUS_USAGE;
+    }
+    merge_init(&merge, &plan);
+    bool merged = true;
+    for (int i = 0; merged && i < options->name_count; i++) {
+        merged = add_folder(&merge, options->names[i], error);
+    }
+    int status = STATUS_USAGE;
+    if (merged) {
+        status = sweep_report(options, options->names[0], &merge);
+    } else {
+        complain("%s", error);
+    }
+    merge_release(&merge);
+    plan_release(&plan);
+    return status;
+}

@@ -1,0 +1,190 @@
+/* cmd_sweep.c - raftlab sweep: plug-ins x tests x seeds x policies, in shards.
+ * Layer: tester/cli. docs/sweeps.md is the manual.
+ *
+ * The result files are the only state, and no engine is asked whether a shard
+ * has succeeded. Each round hands the driver the shards that have no file, so
+ * retrying, resuming and beginning are the same thing. */
+#include "tester/cli/cmd.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include "tester/cli/interrupt.h"
+#include "tester/cli/program_path.h"
+#include "tester/cli/progress.h"
+#include "tester/cli/sweep_folder.h"
+#include "tester/cli/sweep_report.h"
+#include "tester/cli/sweep_shard.h"
+#include "tester/sweep/driver.h"
+
+enum { SHARD_TIMEOUT_S = 3600, FRUITLESS_ROUNDS = 2 };
+
+struct sweep {
+    const struct options *options;
+    const char *folder;
+    struct plan plan;
+    struct merge merge;
+    struct driver driver;
+    struct progress progress; /* of the runs that were missing at the start */
+    const volatile sig_atomic_t *interrupted;
+    bool refused;                  /* a result is foreign: there is no report */
+    char error[SWEEP_ERROR_BYTES]; /* why it cannot go on; "": it can */
+};
+
+/* ---- Rounds -------------------------------------------------------------*/
+
+static void collect(struct sweep *sweep)
+{
+    struct statvfs disk;
+    if (!merge_folder(&sweep->merge, sweep->folder, sweep->error)) {
+        sweep->refused = true;
+    } else if (sweep->merge.missing > 0 && statvfs(sweep->folder, &disk) == 0 &&
+               disk.f_blocks > 0 && disk.f_bavail == 0) {
+        sweep_fail(sweep->error, "the disk of %s is full; make room and resume",
+                   sweep->folder);
+    }
+}
+
+static bool must_stop(const struct sweep *sweep)
+{
+    int seconds = sweep->options->search.seconds;
+    return *sweep->interrupted || sweep->error[0] != '\0' ||
+           (sweep->options->fail_fast && sweep->merge.total.failed > 0) ||
+           (seconds > 0 && progress_elapsed_s(&sweep->progress) >= seconds);
+}
+
+static void run_round(struct sweep *sweep)
+{
+    struct progress *progress = &sweep->progress;
+    if (!driver_start(&sweep->driver, &sweep->merge)) {
+        sweep_fail(sweep->error, "cannot start the driver: %s",
+                   strerror(errno));
+        return;
+    }
+    while (!must_stop(sweep) && !driver_wait(&sweep->driver)) {
+        collect(sweep);
+        uint64_t done = progress->total - merge_missing_runs(&sweep->merge);
+        progress_show(progress, done, sweep->merge.total.failed);
+        progress_log(progress, done, sweep->merge.total.failed);
+    }
+    progress_clear(progress);
+    driver_stop(&sweep->driver);
+    if (sweep->driver.failed) {
+        sweep_fail(sweep->error, "the driver %s has failed",
+                   sweep->driver.script);
+    }
+    collect(sweep);
+}
+
+static void run_rounds(struct sweep *sweep)
+{
+    struct look look = look_now(sweep->options);
+    const struct merge *merge = &sweep->merge;
+    int rounds = 0, fruitless = 0;
+    collect(sweep);
+    progress_init(&sweep->progress, &look, merge_missing_runs(merge));
+    while (merge->missing > 0 && fruitless < FRUITLESS_ROUNDS &&
+           !must_stop(sweep)) {
+        size_t before = merge->missing;
+        if (rounds++ > 0 || before < sweep->plan.shard_count) {
+            printf("%s %zu of %zu shards\n",
+                   rounds > 1 ? "retrying" : "resuming with", before,
+                   sweep->plan.shard_count);
+        }
+        run_round(sweep);
+        fruitless = merge->missing == before ? fruitless + 1 : 0;
+    }
+}
+
+static int run_sweep(struct sweep *sweep)
+{
+    int status = STATUS_USAGE;
+    merge_init(&sweep->merge, &sweep->plan);
+    run_rounds(sweep);
+    if (sweep->error[0] != '\0') {
+        complain("%s", sweep->error);
+    }
+    if (!sweep->refused) {
+        status = sweep_report(sweep->options, sweep->folder, &sweep->merge);
+    }
+    merge_release(&sweep->merge);
+    return sweep->error[0] != '\0' ? STATUS_USAGE : status;
+}
+
+/* ---- The command line ---------------------------------------------------*/
+
+static bool find_driver(const struct options *options, char script[PATH_MAX])
+{
+    char path[PATH_MAX];
+    const char *hosts = options->sweep.hosts, *name = options->sweep.driver;
+    name = name ? name : hosts ? "parallel" : "local";
+    bool own = strchr(name, '/') != NULL;
+    char *root = program_root();
+    snprintf(path, sizeof(path), "%s/tester/sweep/drivers/%s.sh", root, name);
+    free(root);
+    if (!realpath(own ? name : path, script) || access(script, X_OK) != 0) {
+        complain("--driver '%s': must be local, parallel, slurm or the path of "
+                 "a script (%s: %s)",
+                 name, own ? name : path, strerror(errno));
+        return false;
+    }
+    if (!own && (strcmp(name, "parallel") == 0) != (hosts != NULL)) {
+        complain("--driver %s %s --hosts", name, hosts ? "takes no" : "needs");
+        return false;
+    }
+    return true;
+}
+
+static bool check_usage(const struct options *options)
+{
+    bool plans = options->seed_given || options->seeds != 1 ||
+                 options->policy_given || options->time_limit_s != 0 ||
+                 options->race || options->sweep.shard_seeds != 0;
+    if (!options->output_path) {
+        complain("sweep needs a folder for its results: -o FOLDER");
+    } else if (options->sweep.one_shard && (plans || options->name_count > 0)) {
+        complain("--shard takes only -o: the plan there says what to run");
+    } else if (plans && options->name_count == 0) {
+        complain("name the tests to begin a sweep; to resume one, leave out "
+                 "the options that its plan fixes (see --help)");
+    } else {
+        return true;
+    }
+    return false;
+}
+
+int cmd_sweep(const struct options *options)
+{
+    char script[PATH_MAX];
+    int timeout_s = options->sweep.timeout_s;
+    struct sweep sweep = {
+        .options = options,
+        .folder = options->output_path,
+        .driver = {.script = script,
+                   .folder = options->output_path,
+                   .hosts = options->sweep.hosts,
+                   .jobs = options->sweep.jobs,
+                   .timeout_s = timeout_s > 0 ? timeout_s : SHARD_TIMEOUT_S},
+        .interrupted = interrupt_watch(),
+    };
+    int status = STATUS_USAGE;
+    if (!check_usage(options)) {
+        return status;
+    }
+    if (options->sweep.one_shard) {
+        return sweep_shard_main(options);
+    }
+    if (find_driver(options, script) &&
+        sweep_folder_open(options, &sweep.plan)) {
+        printf("sweep %.8s: %" PRIu64 " runs in %zu shards\n",
+               sweep.plan.hash.text, plan_runs(&sweep.plan),
+               sweep.plan.shard_count);
+        status = options->sweep.plan_only ? STATUS_PASSED : run_sweep(&sweep);
+        plan_release(&sweep.plan);
+    }
+    return *sweep.interrupted ? STATUS_INTERRUPTED : status;
+}

@@ -6,6 +6,8 @@
 #define KVRAFT_MESSAGES_H
 
 #include "kvraft/kvraft.h"
+#include "kvraft/sessions.h"
+#include "kvraft/store.h"
 
 /* Put sets the value of the key; Append appends to it. client and seq identify
  * the operation: each clerk gives its own serial numbers from 1, and an
@@ -28,8 +30,6 @@ RECORD(command, U64(op) U64(client) U64(seq) BYTES(key) BYTES(value));
 
 /* A snapshot: the map, and the session of each client. Both sorted, so that
  * equal states have equal bytes. */
-RECORD(item, BYTES(key) BYTES(value));
-RECORD(session, U64(client) U64(seq));
 RECORD(kv_state, LIST(item, items) LIST(session, sessions));
 
 #endif

@@ -3,6 +3,7 @@
 #ifndef KVRAFT_SERVER_H
 #define KVRAFT_SERVER_H
 
+#include "kvraft/messages.h"
 #include "kvraft/rsm.h"
 #include "kvraft/sessions.h"
 #include "kvraft/store.h"

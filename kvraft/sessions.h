@@ -9,7 +9,9 @@
 #ifndef KVRAFT_SESSIONS_H
 #define KVRAFT_SESSIONS_H
 
-#include "kvraft/messages.h"
+#include "raftapi/raftapi.h"
+
+RECORD(session, U64(client) U64(seq));
 
 struct sessions_client;
 

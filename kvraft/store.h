@@ -3,7 +3,9 @@
 #ifndef KVRAFT_STORE_H
 #define KVRAFT_STORE_H
 
-#include "kvraft/messages.h"
+#include "raftapi/raftapi.h"
+
+RECORD(item, BYTES(key) BYTES(value));
 
 struct store_item;
 

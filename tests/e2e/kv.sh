@@ -102,7 +102,7 @@ for value in '.size = (size_t)-1, .data = (void *)"a"' '.size = 28'; do
 done
 
 # A clerk that keeps all itself, and never asks a server.
-sed 's/^    while (!op->done) {/    while (false) {/' kvraft/clerk.c >"$scratch/alone.c"
+sed '/replicas_call/d' kvraft/clerk.c >"$scratch/alone.c"
 gcc "${flags[@]}" -w -o "$scratch/alone.so" "$scratch/alone.c" \
     "${others[@]}"
 expect 1 'clerk_(put|append) returned, but no server has applied an entry' \

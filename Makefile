@@ -103,6 +103,9 @@ REAL_SIM  := $(addprefix sim/,snapshot.c snapshot_door.S rewind.c \
 OMIT_tsan := $(filter-out $(REAL_SIM),$(filter sim/%,$(HOST_SRC) $(HOST_ASM)))
 RAFT_SRC  := $(sort $(wildcard raft/*.c))
 KV_SRC    := $(sort $(wildcard kvraft/*.c))
+# The reference services: NAME.so and NAME-race.so are built from SRC_NAME.
+SERVICES  := kvraft
+SRC_kvraft := $(KV_SRC)
 # raftcore as a Raft of the labs: a plug-in that contains the library.
 CORE_SRC  := $(sort $(wildcard raftcore/*.c)) hosts/crew.c hosts/link.c \
              hosts/saved_log.c $(sort $(wildcard hosts/lab_*.c))
@@ -116,7 +119,7 @@ BENCH_SRC := $(sort $(wildcard tests/bench/*.c)) tests/support/large_history.c \
         tests/support/busy_history.c
 BAD_SRC   := $(sort $(wildcard tests/plugins/bad/*.c))
 
-FORMATTED := $(sort $(wildcard $(foreach d,$(LAYERS) raft kvraft hosts examples tests,\
+FORMATTED := $(sort $(wildcard $(foreach d,$(LAYERS) raft $(SERVICES) hosts examples tests,\
                  $(foreach s,/ /*/ /*/*/,$(d)$(s)*.c $(d)$(s)*.h))))
 
 .DEFAULT_GOAL := all
@@ -126,7 +129,7 @@ object = $(patsubst build/$(1)/raftcore/%,build/$(1)/plugin/raftcore/%,\
              $(patsubst %,build/$(1)/%.o,$(basename $(2))))
 
 raftlab: build/plain/raftlab build/plain/raft.so build/plain/raft-race.so \
-         build/plain/kvraft.so build/plain/kvraft-race.so \
+         $(SERVICES:%=build/plain/%.so) $(SERVICES:%=build/plain/%-race.so) \
          build/plain/raftcore.so build/plain/traft.so build/plain/traftkv.so
 	@ln -sf build/plain/raftlab $@
 
@@ -240,13 +243,12 @@ build/$(1)/bench: $$(filter-out %/tester/cli/main.o,$$(host_$(1))) \
 	$(Q)$$(link_$(1)) $(LIBS_$(1)) $(LIBS) $(WRAP_MALLOC)
 
 build/$(1)/raft.so: $$(raft_$(1))
-build/$(1)/kvraft.so: $$(kv_$(1))
 build/$(1)/raftcore.so: $$(core_$(1))
 build/$(1)/traft.so: $$(traft_$(1))
 build/$(1)/traftkv.so: $$(traftkv_$(1))
 build/$(1)/compact.so: build/$(1)/plugin/tests/plugins/compact/raft.o
 $$(plugins_$(1)): build/$(1)/plugins/%.so: build/$(1)/plugin/tests/plugins/bad/%.o
-build/$(1)/raft.so build/$(1)/kvraft.so build/$(1)/raftcore.so \
+build/$(1)/raft.so $(SERVICES:%=build/$(1)/%.so) build/$(1)/raftcore.so \
 build/$(1)/traft.so build/$(1)/traftkv.so build/$(1)/compact.so $$(plugins_$(1)):
 	@mkdir -p $$(@D)
 	@echo '  $$@'
@@ -254,10 +256,18 @@ build/$(1)/traft.so build/$(1)/traftkv.so build/$(1)/compact.so $$(plugins_$(1))
 
 # What the end-to-end tests run of this variant.
 .PHONY: $(1)
-$(1): build/$(1)/raftlab build/$(1)/raft.so build/$(1)/kvraft.so \
+$(1): build/$(1)/raftlab build/$(1)/raft.so $(SERVICES:%=build/$(1)/%.so) \
       build/$(1)/raftcore.so build/$(1)/traft.so build/$(1)/traftkv.so
 endef
 $(foreach v,$(VARIANTS) fast $(PROOF),$(eval $(call variant_rules,$(v))))
+
+# $(1): the variant; $(2): the service.
+define service_rules
+build/$(1)/$(2).so: $(SRC_$(2):%.c=build/$(1)/plugin/%.o)
+build/$(1)/$(2)-race.so: $(SRC_$(2)) $(wildcard $(addsuffix *.h,$(sort $(dir $(SRC_$(2))))))
+endef
+$(foreach v,$(VARIANTS) $(PROOF),$(foreach s,$(SERVICES),\
+    $(eval $(call service_rules,$(v),$(s)))))
 
 plain: build/plain/compact.so $(plugins_plain) build/ucontext/raftlab
 asan: build/asan/plugins/use_after_free.so build/asan/plugins/segfault.so
@@ -266,7 +276,7 @@ asan: build/asan/plugins/use_after_free.so build/asan/plugins/segfault.so
 build/ucontext/raftlab: $(filter-out build/plain/sim/switch%,$(host_plain)) \
                         build/ucontext/switch.o build/plain/exports.list
 	@echo '  $@'
-	@ln -sf ../plain/raft.so ../plain/kvraft.so $(@D)
+	@ln -sf ../plain/raft.so $(SERVICES:%=../plain/%.so) $(@D)
 	$(Q)$(link_plain) $(LIBS_plain) $(LIBS)
 
 build/ucontext/switch.o: sim/switch_ucontext.c sim/switch.h build/plain/flags
@@ -335,10 +345,9 @@ build/race-flags: FORCE
 
 define race_rules
 build/$(1)/raft-race.so: $(RAFT_SRC) $(wildcard raft/*.h)
-build/$(1)/kvraft-race.so: $(KV_SRC) $(wildcard kvraft/*.h)
 $(RACE_UNITS:tests/plugins/race/%.c=build/$(1)/race/%.so): \
     build/$(1)/race/%.so: tests/plugins/race/%.c $(wildcard tests/plugins/race/*.h)
-build/$(1)/raft-race.so build/$(1)/kvraft-race.so \
+build/$(1)/raft-race.so $(SERVICES:%=build/$(1)/%-race.so) \
 $(RACE_UNITS:tests/plugins/race/%.c=build/$(1)/race/%.so): \
         build/$(1)/flags build/race-flags | deps
 	@mkdir -p $$(@D)

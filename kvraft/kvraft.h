@@ -13,6 +13,7 @@
 #ifndef KVRAFT_KVRAFT_H
 #define KVRAFT_KVRAFT_H
 
+#include "labrpc/directory.h"
 #include "raftapi/raftapi.h"
 
 /* ---- You write these: the server ----------------------------------------*/
@@ -59,6 +60,7 @@ struct clerk_config {
     struct labrpc_end *const *servers; /* in random order: an index here is not
                                         * the index of a server */
     uint64_t id;                       /* unique in the test */
+    struct directory directory;        /* for the labs with shards */
 };
 
 struct clerk; /* yours */

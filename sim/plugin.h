@@ -30,7 +30,7 @@ bool sim_plugin_defines(const struct sim_plugin *plugin, const char *name);
 
 /* The open plug-in with this number, NULL if none has it. Numbers count from 0;
  * each plug-in takes the lowest free one. sim_place names files by them. */
-enum { SIM_PLUGINS_MAX = 8 };
+enum { SIM_PLUGINS_MAX = 24 };
 const struct sim_plugin *sim_plugin_numbered(uint32_t number);
 
 /* The content of the file as it was read; borrowed. */

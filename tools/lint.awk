@@ -27,6 +27,10 @@ BEGIN {
     below["raftapi"] = "base sim labrpc persister raftapi"
     below["raft"] = "base labrpc persister raftapi raft"
     below["kvraft"] = "base labrpc persister raftapi kvraft"
+    below["kvsrv"] = below["kvraft"] " kvsrv"
+    below["kvsrv1"] = below["kvraft"] " kvsrv1"
+    below["kvraft1"] = below["kvsrv1"] " kvraft1"
+    below["shardkv1"] = below["kvraft1"] " shardkv1"
     below["examples"] = "base labrpc persister raftapi examples"
     below["lincheck"] = "base lincheck"
     below["raftcore"] = "base raftcore"
@@ -37,7 +41,7 @@ BEGIN {
     below["scenario"] = "base scenario"
     below["tester"] = \
         "base sim labrpc persister raftapi kvraft lincheck compare datadriven " \
-        "scenario tester"
+        "kvsrv1 shardkv1 scenario tester"
     # Within these folders: which folders and single headers each may include.
     # "sim" is the files of sim/ itself, the engine: sim/sim.h says why.
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
@@ -75,6 +79,7 @@ BEGIN {
     fill(public, "raftapi/index_map.h")
     fill(public, "lincheck/lincheck.h lincheck/read.h lincheck/explain.h")
     fill(public, "kvraft/kvraft.h kvraft/rsm.h kvraft/messages.h")
+    fill(public, "kvsrv1/versioned.h shardkv1/config.h")
     fill(public, "compare/compare.h compare/workload.h")
     fill(public, "datadriven/run.h")
     fill(public, "scenario/scenario.h")
@@ -128,7 +133,9 @@ function check_include(path,    target)
     # Objects under test are written like a student's: public headers only.
     if (index(" " below[folder] " ", " " target " ") == 0) {
         report(NR, "include", folder "/ may not include " path)
-    } else if (target != folder && folder ~ /^(raft|kvraft|examples)$/ &&
+    } else if (folder ~ /^(kv|shard)/ && target ~ /^(kv|shard)/) {
+        return # a lab builds on the solutions of earlier ones
+    } else if (target != folder && folder ~ /^(raft|kv.*|shard.*|examples)$/ &&
                !(path in lab)) {
         report(NR, "include", folder "/ sees lab headers only, not " path)
     } else if (target != folder && !(path in public)) {

@@ -45,11 +45,12 @@ _Noreturn void cmd_here(int argc, char **argv)
     run.race = atoi(argv[7]) != 0;
     run.every_access = atoi(argv[7]) == 2;
     run.debugged = true;
-    if (!implementation_open_unprobed(argv[2], run.race, &impl)) {
+    if (!implementation_open_unprobed(argv[2], run.race, &impl) ||
+        !implementation_has(&impl, test)) {
         exit(STATUS_USAGE);
     }
     run.impl = impl.raft;
-    run.service = impl.service;
+    run.service = implementation_service(&impl, test->service);
     sim_plugin_for_debuggers();
     clearenv(); /* the environment of a runner's child */
     setenv("LC_ALL", "C", 1);

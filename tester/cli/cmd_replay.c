@@ -127,12 +127,13 @@ static int end_replay(struct replay *replay)
 static int run_replay(struct replay *replay, struct implementation *impl)
 {
     const struct options *options = replay->options;
+    const struct lab_test *test = replay->results.tests[0].test;
     struct runner_job job = {
-        .test = replay->results.tests[0].test,
+        .test = test,
         .run = {.seed = options->seed,
                 .policy = policy_of_run(options, options->seed),
                 .impl = impl->raft,
-                .service = impl->service,
+                .service = implementation_service(impl, test->service),
                 .time_limit_s = options->time_limit_s,
                 .trace_fd = recording_fd(&replay->recording),
                 .every_access = options->every_access,

@@ -107,7 +107,7 @@ _Noreturn void fresh_main(int argc, char **argv)
         give_up("run-fresh cannot open the plug-in");
     }
     run.impl = impl.raft;
-    run.service = impl.service;
+    run.service = implementation_service(&impl, test->service);
     run.fill = fill_of(run.seed);
     trial_run(test, &run, memory, false);
     caged_run(&run, lab_test_copies(test));

@@ -40,21 +40,21 @@ struct probe {
     char output[2048]; /* its beginning: there a sanitizer names the fault */
 };
 
-/* Load every role, as a server does. No service is open if the reference lies
- * beside this program without one; the tests of a Raft need none. */
+/* Load every role, as a server does; all services from one image. */
 static bool load_all(const struct implementation *tested, char *error,
                      size_t error_bytes)
 {
-    struct impl impl = {.image = NULL};
-    struct service_impl service;
-    unsigned roles = tested->service ? tested->roles : ROLE_RAFT;
-    LAB_ASSERT(tested->raft != NULL);
-    return (!(roles & ROLE_RAFT) ||
-            impl_load(tested->raft, &impl, error, error_bytes)) &&
-           (!(roles & ROLE_KV) || service_load(tested->service, ROLE_KV, NULL,
-                                               &service, error, error_bytes)) &&
-           (!(roles & ROLE_RSM) || service_load(tested->service, ROLE_RSM, NULL,
-                                                &service, error, error_bytes));
+    struct impl impl;
+    struct service_impl service = {.image = NULL};
+    unsigned services = tested->service ? tested->roles & SERVICE_ROLES : 0;
+    bool loaded = !(tested->roles & ROLE_RAFT) ||
+                  impl_load(tested->raft, &impl, error, error_bytes);
+    for (unsigned role = 1; loaded && role <= services; role <<= 1) {
+        loaded = !(services & role) ||
+                 service_load(tested->service, role, service.image, &service,
+                              error, error_bytes);
+    }
+    return loaded;
 }
 
 static void load(void *argument)
@@ -99,7 +99,7 @@ static bool probe_done(const struct runner_job *job,
  * harm. Only this finds unresolved symbols and wrong records. */
 static bool probe_plugin(const struct implementation *impl, const char *path)
 {
-    enum { PROBE_LIMIT_S = 20, COPIES = 3 /* one for each role */ };
+    enum { PROBE_LIMIT_S = 20, COPIES = 2 /* Raft and services */ };
     struct probe probe = {.impl = impl};
     struct runner_job job = {.run = {.seed = 1,
                                      .impl = impl->raft,
@@ -175,15 +175,23 @@ static struct sim_plugin *open_reference(const char *name, bool race,
     return plugin;
 }
 
-enum { SERVICES = ROLE_KV | ROLE_RSM };
-
-/* NULL if there is no reference service: a Raft can be tested without it. */
-static struct sim_plugin *open_service(bool race)
+/* Open the reference of a service when a test first needs it, and keep it until
+ * the process ends. NULL: a line says why not. */
+static struct sim_plugin *reference_service(enum role role, bool race)
 {
-    char *path = reference_path("kvraft", race);
-    bool exists = access(path, F_OK) == 0;
-    free(path);
-    return exists ? open_reference("kvraft", race, SERVICES) : NULL;
+    static struct opened {
+        const char *name;
+        struct sim_plugin *plugin;
+    } opened[2][SIM_PLUGINS_MAX];
+    const char *name = role_info(role)->reference;
+    struct opened *at = opened[race];
+    while (at->plugin && strcmp(at->name, name) != 0) {
+        at++;
+    }
+    if (!at->plugin) {
+        *at = (struct opened){name, open_reference(name, race, role)};
+    }
+    return at->plugin;
 }
 
 bool implementation_open_unprobed(const char *path, bool race,
@@ -202,7 +210,8 @@ bool implementation_open_unprobed(const char *path, bool race,
     impl->raft = impl->roles & ROLE_RAFT
                      ? plugin
                      : open_reference("raft", race, ROLE_RAFT);
-    impl->service = impl->roles & SERVICES ? plugin : open_service(race);
+    impl->service = impl->roles & SERVICE_ROLES ? plugin : NULL;
+    impl->race = race;
     if (!impl->raft) {
         implementation_close(impl);
         return false;
@@ -210,25 +219,23 @@ bool implementation_open_unprobed(const char *path, bool race,
     return true;
 }
 
+struct sim_plugin *implementation_service(const struct implementation *impl,
+                                          enum role role)
+{
+    return impl->service || !role ? impl->service
+                                  : reference_service(role, impl->race);
+}
+
 bool implementation_has(const struct implementation *impl,
                         const struct lab_test *test)
 {
-    unsigned own = impl->roles & SERVICES;
-    if (own && test->service && !(own & test->service)) {
-        complain("%s needs %s, which the plug-in does not have", test->name,
-                 test->service == ROLE_RSM ? "an rsm (kvraft/rsm.h)"
-                                           : "a service (kvraft/kvraft.h)");
+    const struct role_info *needed = role_info(test->service);
+    if (impl->service && test->service && !(impl->roles & test->service)) {
+        complain("%s needs %s (%s), which the plug-in does not have",
+                 test->name, needed->what, needed->header);
         return false;
     }
-    if (!test->service || impl->service) {
-        return true;
-    }
-    char *path = reference_path("kvraft", false);
-    complain("%s needs a key/value service, but the plug-in has none and the "
-             "reference is not beside this program (%s)",
-             test->name, path);
-    free(path);
-    return false;
+    return !test->service || implementation_service(impl, test->service);
 }
 
 /* With --race, are all plug-ins instrumented? */
@@ -303,7 +310,7 @@ bool implementation_open(const struct options *options,
     }
     bool usable = implementation_open_unprobed(path, options->race, impl);
     if (usable && !options->impl) {
-        impl->roles = ROLE_RAFT | SERVICES;
+        impl->roles = ROLE_RAFT | SERVICE_ROLES;
     }
     if (usable &&
         (!check_instrumented(options, impl) ||

@@ -12,8 +12,9 @@
 struct implementation {
     char *path;     /* absolute, of the plug-in under test */
     unsigned roles; /* of the plug-in under test; of the reference, all */
-    struct sim_plugin *raft, *service; /* may be one plug-in; service NULL:
-                                        * neither it nor a reference exists */
+    bool race;      /* references are the instrumented ones */
+    struct sim_plugin *raft;
+    struct sim_plugin *service; /* the plug-in under test; NULL: it has none */
 };
 
 /* Open options->impl or the reference: check the files, and load them once in a
@@ -31,5 +32,11 @@ void implementation_close(struct implementation *impl);
  * is missing. */
 bool implementation_has(const struct implementation *impl,
                         const struct lab_test *test);
+
+/* The service for a run of a test with this role (0: none), for which
+ * implementation_has() is true: the plug-in under test, or else the reference.
+ */
+struct sim_plugin *implementation_service(const struct implementation *impl,
+                                          enum role role);
 
 #endif

@@ -44,7 +44,7 @@ struct table table_for(const struct look *look, const struct results *results)
         table.seed_width = digits(results->first_seed);
     }
     for (size_t i = 0; i < results->test_count; i++) {
-        table.ops |= results->tests[i].test->service == ROLE_KV;
+        table.ops |= (results->tests[i].test->service & ~ROLE_RSM) != 0;
         if (strcmp(results->tests[i].test->part, "S") == 0) {
             table.verdict_width = DIRECTED_WIDTH;
         }

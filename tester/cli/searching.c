@@ -197,7 +197,6 @@ int searching_run(struct searching *search, const struct options *options,
         .seed = options->seed,
         .policy = options->policy,
         .impl = impl->raft,
-        .service = impl->service,
     };
     search->began_s = now_s();
     if (!read_bounds(options, impl, &search->bounds)) {
@@ -207,6 +206,7 @@ int searching_run(struct searching *search, const struct options *options,
     if (!implementation_has(impl, &needed)) {
         return STATUS_USAGE;
     }
+    search->run.service = implementation_service(impl, needed.service);
     bool again = true;
     while (again && status == STATUS_PASSED) {
         const struct board *before = search->board;

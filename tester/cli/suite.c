@@ -195,12 +195,15 @@ static void make_jobs(struct suite *suite)
     LAB_ASSERT(suite->impl.raft);
     for (size_t at = 0; at < suite->job_count; at++) {
         uint64_t seed = results->first_seed + at % results->seed_count;
+        const struct lab_test *test =
+            results->tests[at / results->seed_count].test;
         suite->jobs[at] = (struct runner_job){
-            .test = results->tests[at / results->seed_count].test,
+            .test = test,
             .run = {.seed = seed,
                     .policy = policy_of_run(options, seed),
                     .impl = suite->impl.raft,
-                    .service = suite->impl.service,
+                    .service =
+                        implementation_service(&suite->impl, test->service),
                     .time_limit_s = options->time_limit_s,
                     .trace_fd = recording_fd(&suite->recording),
                     .real = options->real,
@@ -332,6 +335,27 @@ static int limit_s(const struct options *options)
     return options->real ? REAL_LIMIT_S + options->time_limit_s : 0;
 }
 
+/* A launcher maps one service, in as many copies as its largest test needs. So
+ * each stretch of jobs with the same service gets a launcher of its own. */
+static enum lab_err run_caged(struct suite *suite,
+                              struct runner_options options,
+                              const struct runner_job *jobs, size_t count)
+{
+    const struct runner_job *end = jobs + count;
+    enum lab_err err = LAB_OK;
+    while (jobs < end && err == LAB_OK && !*options.stop && !ferror(stdout)) {
+        const struct runner_job *first = jobs;
+        options.copies = 0;
+        for (; jobs < end && jobs->run.service == first->run.service; jobs++) {
+            int needed = lab_test_copies(jobs->test);
+            options.copies = needed > options.copies ? needed : options.copies;
+        }
+        err = runner_run(&options, first, (size_t)(jobs - first), job_done,
+                         suite);
+    }
+    return err;
+}
+
 /* Run again, without others beside, what was not judged; then the test's other
  * seeds, which were left out. */
 static enum lab_err repeat(struct suite *suite, struct runner_options options)
@@ -343,23 +367,12 @@ static enum lab_err repeat(struct suite *suite, struct runner_options options)
         struct tally *result = &results->tests[i];
         if (waits_for_repeat(suite, result) && !*options.stop) {
             uint64_t k = results_repeat(results, result);
-            err =
-                runner_run(&options, &suite->jobs[i * results->seed_count + k],
-                           results->seed_count - k, job_done, suite);
+            err = run_caged(suite, options,
+                            &suite->jobs[i * results->seed_count + k],
+                            results->seed_count - k);
         }
     }
     return err;
-}
-
-/* For the largest test. */
-static int copies(const struct results *results)
-{
-    int most = 0;
-    for (size_t i = 0; i < results->test_count; i++) {
-        int needed = lab_test_copies(results->tests[i].test);
-        most = needed > most ? needed : most;
-    }
-    return most;
 }
 
 /* With --verify first run all jobs in fresh processes, then those that count.
@@ -381,12 +394,10 @@ static bool run_jobs(struct suite *suite, const volatile sig_atomic_t *stop)
                          suite);
     }
     options.child = run_test;
-    options.copies = copies(&suite->results);
     options.show_output = suite->live;
     options.forks = suite->options->explore;
     if (err == LAB_OK && !*stop) {
-        err = runner_run(&options, suite->jobs, suite->job_count, job_done,
-                         suite);
+        err = run_caged(suite, options, suite->jobs, suite->job_count);
     }
     if (err == LAB_OK) {
         err = repeat(suite, options);

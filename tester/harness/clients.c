@@ -9,31 +9,58 @@
 #include "tester/harness/clients_state.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
+#include "tester/harness/operation.h"
 #include "tester/harness/pieces.h"
-#include "tester/harness/server_calls.h"
+#include "tester/harness/versions.h"
 
-struct client {
-    struct client *next;  /* in the list of those that are done */
-    struct client *older; /* in that of all */
-    int number;
-    const char *calls; /* the function that has not returned; NULL: none */
-    sim_ns called_at;
-    struct clerk *clerk;
-    struct labrpc_end **ends; /* by server */
-    char (*end_names)[NAME_BYTES];
-};
+int clients_images(const struct lab_test *test)
+{
+    return !role_has_clerks(test->service) ? 0
+           : test->service == ROLE_KV      ? 1
+                                           : CLERK_IMAGES;
+}
+
+bool clients_have(const struct lab *lab, enum role role)
+{
+    enum role service = lab->test->service;
+    return lab->clients && __builtin_popcount(role) == 1 &&
+           (role & (service | role_info(service)->with));
+}
+
+static struct service_impl *impl_of(const struct lab *lab, int image,
+                                    enum role role)
+{
+    LAB_ASSERT(clients_have(lab, role));
+    return &lab->clients->impls[image][__builtin_ctz(role)];
+}
+
+static void load_image(struct lab *lab, int number)
+{
+    char error[1024];
+    struct sim_image *image = NULL;
+    for (unsigned role = 1; role < 1U << ROLES_MAX; role <<= 1) {
+        if (!clients_have(lab, role)) {
+            continue;
+        }
+        struct service_impl *impl = impl_of(lab, number, role);
+        if (!service_load(lab->run->service, role, image, impl, error,
+                          sizeof(error))) {
+            sim_fail(SIM_BUG, "the plug-in cannot be loaded: %s", error);
+        }
+        image = impl->image;
+    }
+}
 
 void clients_begin(struct lab *lab)
 {
-    char error[1024];
     struct clients *clients = lab_xcalloc(1, sizeof(*clients));
+    const struct lin_model *model = role_info(lab->test->service)->model;
     LAB_ASSERT(!lab->clients);
     lab->clients = clients;
     clients->node = sim_node_new("client", lab->count);
-    clients->history = lin_history_new(&lin_kv);
-    if (!service_load(lab->run->service, ROLE_KV, NULL, &clients->impl, error,
-                      sizeof(error))) {
-        sim_fail(SIM_BUG, "the plug-in cannot be loaded: %s", error);
+    clients->history = model ? lin_history_new(model) : NULL;
+    for (int i = 0; i < clients_images(lab->test); i++) {
+        load_image(lab, i);
     }
     sim_node_boot(clients->node);
 }
@@ -61,7 +88,7 @@ bool clients_waiting(const struct lab *lab, struct waiting_call *call)
 struct make_call {
     const struct service_impl *impl;
     struct clerk_config config;
-    struct clerk *clerk;
+    void *clerk;
 };
 
 static void run_make(void *argument)
@@ -98,9 +125,9 @@ void client_connect(struct cluster *c, struct client *client,
 }
 
 /* Shuffle the ends: else all clerks would try the same server first. */
-static void shuffle(struct cluster *c, struct labrpc_end **ends)
+static void shuffle(struct cluster *c, struct labrpc_end **ends, int count)
 {
-    for (int i = c->lab->count - 1; i > 0; i--) {
+    for (int i = count - 1; i > 0; i--) {
         uint64_t k = lab_random(c, (uint64_t)i + 1);
         struct labrpc_end *other = ends[k];
         ends[k] = ends[i];
@@ -108,13 +135,41 @@ static void shuffle(struct cluster *c, struct labrpc_end **ends)
     }
 }
 
-struct client *client_new(struct cluster *c, const bool *servers)
+static void make_clerk(struct cluster *c, struct client *client)
 {
     struct lab *lab = c->lab;
-    LAB_ASSERT(lab->clients); /* the test has a key/value service */
+    const char *maker = role_function(client->impl->role, SLOT(clerk_make));
+    int count = lab->groups[0].count;
+    size_t bytes = (size_t)count * sizeof(client->ends[0]);
+    client->shuffled = memcpy(lab_xmalloc(bytes), client->ends, bytes);
+    shuffle(c, client->shuffled, count);
+    struct make_call call = {
+        .impl = client->impl,
+        .config = {count, client->shuffled, (uint64_t)client->number + 1,
+                   lab_directory(lab, client->ends)},
+    };
+    sim_node_call(lab->clients->node, maker, run_make, &call);
+    client->clerk = call.clerk;
+    if (!client->clerk) {
+        cluster_fail(c, "a clerk is made", "%s returned NULL", maker);
+    }
+}
+
+struct client *client_new(struct cluster *c, const bool *servers)
+{
+    return client_new_as(c, c->lab->test->service, servers);
+}
+
+struct client *client_new_as(struct cluster *c, enum role role,
+                             const bool *servers)
+{
+    struct lab *lab = c->lab;
+    LAB_ASSERT(lab->clients); /* the service of the test has clerks */
     struct client *client = lab_xcalloc(1, sizeof(*client));
     size_t count = (size_t)lab->count;
     client->number = lab->clients->made++;
+    client->impl =
+        impl_of(lab, client->number % clients_images(lab->test), role);
     client->older = lab->clients->youngest;
     lab->clients->youngest = client;
     client->ends = lab_xcalloc(count, sizeof(client->ends[0]));
@@ -126,26 +181,20 @@ struct client *client_new(struct cluster *c, const bool *servers)
         labrpc_assign_end(lab->net, name, lab->count + client->number, i);
         labrpc_connect(lab->net, name, lab->servers[i].name);
     }
-    tell_thread("client_new", ARGS(NUMBER("client", client->number),
-                                   NUMBER("servers", set_of(lab, servers)),
-                                   NUMBER("draws", c->draws)));
+    bool usual = role == lab->test->service;
+    tell_thread(usual ? "client_new" : "client_new_as",
+                ARGS(NUMBER("client", client->number),
+                     NUMBER("servers", set_of(lab, servers)),
+                     NUMBER("draws", c->draws),
+                     NUMBER(usual ? NULL : "role", role)));
     enable_ends(lab, client, servers);
-    shuffle(c, client->ends);
-    struct make_call call = {
-        .impl = &lab->clients->impl,
-        .config = {lab->count, client->ends, (uint64_t)client->number + 1},
-    };
-    sim_node_call(lab->clients->node, "clerk_make", run_make, &call);
-    client->clerk = call.clerk;
-    if (!client->clerk) {
-        cluster_fail(c, "a clerk is made", "clerk_make returned NULL");
-    }
+    make_clerk(c, client);
     return client;
 }
 
 struct free_call {
     const struct service_impl *impl;
-    struct clerk *clerk;
+    void *clerk;
 };
 
 static void run_free(void *argument)
@@ -157,11 +206,13 @@ static void run_free(void *argument)
 void client_free(struct cluster *c, struct client *client)
 {
     struct lab *lab = c->lab;
-    struct free_call call = {&lab->clients->impl, client->clerk};
+    struct free_call call = {client->impl, client->clerk};
     LAB_ASSERT(client->clerk);
     LAB_ASSERT(!client->next);
     tell_thread("client_free", ARGS(NUMBER("client", client->number)));
-    sim_node_call(lab->clients->node, "clerk_free", run_free, &call);
+    sim_node_call(lab->clients->node,
+                  role_function(client->impl->role, SLOT(clerk_free)), run_free,
+                  &call);
     /* Its calls may still be on the network, so keep its ends. */
     client->next = lab->clients->done;
     lab->clients->done = client;
@@ -169,146 +220,100 @@ void client_free(struct cluster *c, struct client *client)
 
 /* ---- Calls ---------------------------------------------------------------*/
 
-struct clerk_call {
-    const struct service_impl *impl;
-    struct clerk *clerk;
-    enum lin_function function;
-    struct bytes key, value;
-    bool is_value; /* what a get has returned can be a value */
-};
-
-/* Far more than any test writes: a larger size is not that of a value. */
-#define VALUE_MAX ((size_t)64 << 20)
-
-static void run_call(void *argument)
+void client_run(struct cluster *c, struct client *client, size_t slot,
+                void (*run)(void *), void *argument)
 {
-    struct clerk_call *call = argument;
-    const struct service_impl *impl = call->impl;
-    switch (call->function) {
-    case LIN_WRITE:
-        impl->clerk_put(call->clerk, call->key, call->value);
-        return;
-    case LIN_APPEND:
-        impl->clerk_append(call->clerk, call->key, call->value);
-        return;
-    default:
-        break;
-    }
-    struct bytes value = impl->clerk_get(call->clerk, call->key);
-    call->is_value =
-        value.size <= VALUE_MAX && (value.size == 0 || value.data != NULL);
-    if (call->is_value) {
-        call->value = copy_out(value);
-        bytes_free(&value);
-    } else {
-        call->value = value; /* for the failure text; never read */
-    }
-}
-
-static const char *function_name(enum lin_function function)
-{
-    return function == LIN_READ    ? "clerk_get"
-           : function == LIN_WRITE ? "clerk_put"
-                                   : "clerk_append";
-}
-
-/* The entry of a put or append is proposed after the call and applied before
- * the return (paper §8), so it has a higher index than all entries that had
- * been applied before the call. This finds clerks that never call a server. */
-static void require_commit(struct cluster *c, enum lin_function function,
-                           uint64_t highest_before)
-{
-    if (function != LIN_READ && !c->lab->test->unordered &&
-        lab_applied(c->lab) == highest_before) {
-        cluster_fail(c, "a change is committed",
-                     "%s returned, but no server has applied an entry since "
-                     "it was called",
-                     function_name(function));
-    }
-}
-
-/* No virtual time passes between a return and the next call of its thread, and
- * with equal times the two operations would overlap (lincheck/lincheck.h): a
- * get could miss the append before it. */
-static int64_t next_stamp(struct clients *clients)
-{
-    int64_t now = (int64_t)sim_now();
-    clients->stamp = now > clients->stamp ? now : clients->stamp + 1;
-    return clients->stamp;
-}
-
-/* Call the clerk and record the call. `value` is what to put or append; return
- * the value of a get. */
-static struct bytes call_clerk(struct cluster *c, struct client *client,
-                               enum lin_function function, const char *key,
-                               const char *value)
-{
-    struct clients *clients = c->lab->clients;
-    struct clerk_call call = {
-        .impl = &clients->impl,
-        .clerk = client->clerk,
-        .function = function,
-        .key = bytes_of_text(key),
-        .value = bytes_of_text(value),
-    };
-    struct lin_request request = {
-        .at = next_stamp(clients),
-        .client = (uint32_t)client->number,
-        .function = function,
-        .key = call.key,
-        .value = function == LIN_READ ? NULL : &call.value,
-    };
-    size_t op = lin_call(clients->history, &request);
-    clients->ops++;
-    uint64_t highest = lab_applied(c->lab);
-    struct event_call event = {
-        .function = function_name(function),
-        .client = client->number,
-        .key = call.key,
-        .value = call.value,
-    };
-    tell_call(-1, &event);
-    for (int i = 0; i < c->lab->count; i++) {
+    struct lab *lab = c->lab;
+    lab->clients->ops++;
+    for (int i = 0; i < lab->count; i++) {
         labrpc_expire(client->ends[i]); /* docs/raft-contract.md, S8 */
     }
-    client->calls = function_name(function);
+    client->calls = role_function(client->impl->role, slot);
     client->called_at = sim_now();
-    sim_node_call(clients->node, client->calls, run_call, &call);
+    sim_node_call(lab->clients->node, client->calls, run, argument);
     client->calls = NULL;
-    if (function != LIN_READ || call.is_value) {
-        event.value = function == LIN_READ ? call.value : (struct bytes){0};
-        tell_return(-1, &event);
-    }
-    require_commit(c, function, highest);
-    if (function == LIN_READ && !call.is_value) {
-        cluster_fail(c, "a get returns a value",
-                     "clerk_get returned %zu bytes%s", call.value.size,
-                     call.value.data ? "" : " at a null pointer");
-    }
-    struct lin_response response = {
-        .at = next_stamp(clients),
-        .value = function == LIN_READ ? &call.value : NULL,
-    };
-    lin_return(clients->history, op, &response);
-    return call.value;
+}
+
+static void run_get(void *argument)
+{
+    struct operation *op = argument;
+    struct client *client = op->client;
+    op->result =
+        returned_value(client->impl->clerk_get(client->clerk, op->key));
+}
+
+static void run_put(void *argument)
+{
+    struct operation *op = argument;
+    op->client->impl->clerk_put(op->client->clerk, op->key, op->value);
+}
+
+static void run_append(void *argument)
+{
+    struct operation *op = argument;
+    op->client->impl->clerk_append(op->client->clerk, op->key, op->value);
+}
+
+static void run_fetch_append(void *argument)
+{
+    struct operation *op = argument;
+    struct client *client = op->client;
+    op->result = returned_value(
+        client->impl->fetch_append(client->clerk, op->key, op->value));
+}
+
+static const struct operation_kind get = {"clerk_get", LIN_READ,
+                                          SLOT(clerk_get), run_get};
+static const struct operation_kind put = {"clerk_put", LIN_WRITE,
+                                          SLOT(clerk_put), run_put};
+static const struct operation_kind append = {"clerk_append", LIN_APPEND,
+                                             SLOT(clerk_append), run_append};
+static const struct operation_kind fetch_append = {
+    "clerk_append", LIN_APPEND, SLOT(fetch_append), run_fetch_append};
+
+static struct bytes call_clerk(struct cluster *c, struct client *client,
+                               const struct operation_kind *kind,
+                               const char *key, const char *value)
+{
+    struct operation op = {.kind = kind,
+                           .client = client,
+                           .key = bytes_of_text(key),
+                           .value = bytes_of_text(value)};
+    operation_run(c, &op);
+    return op.result.bytes;
 }
 
 struct bytes client_get(struct cluster *c, struct client *client,
                         const char *key)
 {
-    return call_clerk(c, client, LIN_READ, key, "");
+    return client->impl->versioned_get
+               ? client_get_versioned(c, client, key).value
+               : call_clerk(c, client, &get, key, "");
 }
 
 void client_put(struct cluster *c, struct client *client, const char *key,
                 const char *value)
 {
-    call_clerk(c, client, LIN_WRITE, key, value);
+    if (client->impl->versioned_put) {
+        client_overwrite(c, client, key, value);
+    } else {
+        call_clerk(c, client, &put, key, value);
+    }
+}
+
+struct bytes client_fetch_append(struct cluster *c, struct client *client,
+                                 const char *key, const char *value)
+{
+    return call_clerk(c, client, &fetch_append, key, value);
 }
 
 void client_append(struct cluster *c, struct client *client, const char *key,
                    const char *value)
 {
-    call_clerk(c, client, LIN_APPEND, key, value);
+    struct bytes old = call_clerk(
+        c, client, client->impl->fetch_append ? &fetch_append : &append, key,
+        value);
+    bytes_free(&old);
 }
 
 void client_check(struct cluster *c, struct client *client, const char *key,

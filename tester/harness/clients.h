@@ -19,6 +19,10 @@ struct client;
  * all). */
 struct client *client_new(struct cluster *c, const bool *servers);
 
+/* The same for another role that comes with the test's service (roles.h). */
+struct client *client_new_as(struct cluster *c, enum role role,
+                             const bool *servers);
+
 /* Connect it to the servers of a side, and to no other. */
 void client_connect(struct cluster *c, struct client *client,
                     const bool *servers);
@@ -28,7 +32,8 @@ void client_free(struct cluster *c, struct client *client);
 
 /* Call the clerk and wait for its return. The caller owns the value of a
  * get. A put or append that returns although no server has applied an entry
- * since its call fails the test. */
+ * since its call fails the test. Get and put work with versions, too
+ * (versions.h). */
 #define kv_get(c, client, key) client_get(HERE(c), (client), (key))
 #define kv_put(c, client, key, value)                                          \
     client_put(HERE(c), (client), (key), (value))
@@ -40,6 +45,12 @@ void client_put(struct cluster *c, struct client *client, const char *key,
                 const char *value);
 void client_append(struct cluster *c, struct client *client, const char *key,
                    const char *value);
+
+/* An append that returns the old value, the caller's (kvsrv/kvsrv.h). */
+#define kv_fetch_append(c, client, key, value)                                 \
+    client_fetch_append(HERE(c), (client), (key), (value))
+struct bytes client_fetch_append(struct cluster *c, struct client *client,
+                                 const char *key, const char *value);
 
 /* Get a key, which must have this value. */
 #define kv_check(c, client, key, value)                                        \
@@ -60,6 +71,14 @@ struct lab;
 
 /* Load the clerk's plug-in. Before the body, on a fiber of the tester. */
 void clients_begin(struct lab *lab);
+
+/* The images of the plug-in that it loads. Clerks take them in turn, so that
+ * they cannot agree through a variable in place of their servers. (Of kvraft's
+ * the rule "a change is committed" says that.) */
+int clients_images(const struct lab_test *test);
+
+/* Can the test have clients in this role, which may be any number? */
+bool clients_have(const struct lab *lab, enum role role);
 
 /* Calls of clerks so far; 0 without a key/value service. */
 uint64_t clients_ops(const struct lab *lab);

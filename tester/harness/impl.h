@@ -6,25 +6,9 @@
 
 #include "kvraft/kvraft.h"
 #include "kvraft/rsm.h"
+#include "kvsrv1/versioned.h"
 #include "raftapi/raftapi.h"
-#include "sim/plugin.h"
-
-/* What a plug-in implements: a set of bits. */
-enum role {
-    ROLE_RAFT = 1,
-    ROLE_KV = 2,  /* a key/value service and its clerk */
-    ROLE_RSM = 4, /* a replicated state machine */
-};
-
-/* The names that a plug-in must export for a set of roles: NULL-terminated,
- * valid until the next call. */
-const char *const *role_exports(unsigned roles);
-
-/* Does a server in this role run a Raft? */
-bool role_has_raft(enum role role);
-
-/* The roles whose first function the plug-in exports. */
-unsigned roles_of(const struct sim_plugin *plugin);
+#include "tester/harness/roles.h"
 
 /* The functions of raftapi.h in one image of a plug-in. */
 struct impl {
@@ -37,19 +21,36 @@ struct impl {
     const struct labrpc_method *const *rpcs;
 };
 
-/* The functions of kvraft.h, or those of rsm.h. */
+/* The functions of a service: a slot for each shape, which roles.c fills with
+ * the function of the role, or leaves NULL. Each lab has its own types of
+ * server, configuration and clerk, hence the void pointers. */
+#define SLOT(member) offsetof(struct service_impl, member)
 struct service_impl {
     struct sim_image *image;
-    struct kv_server *(*kv_make)(const struct kv_config *config);
-    void (*kv_kill)(struct kv_server *kv);
+    enum role role;
+    void *(*kv_make)(const void *config);
+    void (*kv_kill)(void *kv);
     const struct labrpc_method *const *kv_rpcs;
     const int *kv_drift_permille; /* NULL: it does not rely on clocks */
-    struct clerk *(*clerk_make)(const struct clerk_config *config);
-    void (*clerk_free)(struct clerk *ck);
-    struct bytes (*clerk_get)(struct clerk *ck, struct bytes key);
-    void (*clerk_put)(struct clerk *ck, struct bytes key, struct bytes value);
-    void (*clerk_append)(struct clerk *ck, struct bytes key,
-                         struct bytes value);
+    void *(*clerk_make)(const struct clerk_config *config);
+    void (*clerk_free)(void *ck);
+    struct bytes (*clerk_get)(void *ck, struct bytes key);
+    void (*clerk_put)(void *ck, struct bytes key, struct bytes value);
+    void (*clerk_append)(void *ck, struct bytes key, struct bytes value);
+    struct bytes (*fetch_append)(void *ck, struct bytes key,
+                                 struct bytes value);
+    enum kv_status (*versioned_get)(void *ck, struct bytes key,
+                                    struct versioned *found);
+    enum kv_status (*versioned_put)(void *ck, struct bytes key,
+                                    struct bytes value, uint64_t version);
+    void *(*lock_make)(void *ck, struct bytes name, uint64_t id);
+    void (*lock_free)(void *lock);
+    void (*lock_acquire)(void *lock);
+    void (*lock_release)(void *lock);
+    void (*controller_init)(void *ck, struct bytes config);
+    void (*controller_recover)(void *ck);
+    void (*controller_change)(void *ck, struct bytes config);
+    struct bytes (*controller_query)(void *ck);
     struct rsm *(*rsm_make)(const struct rsm_config *config);
     bool (*rsm_submit)(struct rsm *rsm, struct bytes command,
                        struct bytes *result);

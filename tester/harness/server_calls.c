@@ -57,35 +57,39 @@ static void run_rsm_make(void *argument)
     server->rsm = server->service.rsm_make(&config);
 }
 
-/* The function that makes a server, by the service of the test. */
-static const struct maker {
+struct maker {
     const char *name;
     void (*run)(void *server);
-} makers[] = {
-    [0] = {"raft_make", run_make},
-    [ROLE_KV] = {"kv_make", run_kv_make},
-    [ROLE_RSM] = {"rsm_make", run_rsm_make},
 };
+
+static struct maker maker_of(enum role role)
+{
+    if (!role) {
+        return (struct maker){"raft_make", run_make};
+    }
+    if (role == ROLE_RSM) {
+        return (struct maker){"rsm_make", run_rsm_make};
+    }
+    return (struct maker){role_function(role, SLOT(kv_make)), run_kv_make};
+}
 
 const char *server_maker(const struct server *server)
 {
-    return makers[server->group->role].name;
+    return maker_of(server->group->role).name;
 }
 
 bool server_make(struct server *server)
 {
-    const struct maker *maker = &makers[server->group->role];
-    LAB_ASSERT(maker->run);
+    struct maker maker = maker_of(server->group->role);
     LAB_ASSERT(!server->making);
     server->making = true;
     server->making_since = sim_now();
     server->raft = NULL;
     server->kv = NULL;
     server->rsm = NULL;
-    struct event_call event = {.function = maker->name, .client = -1};
+    struct event_call event = {.function = maker.name, .client = -1};
     tell_call(server->index, &event);
-    bool returned =
-        sim_node_call(server->node, maker->name, maker->run, server);
+    bool returned = sim_node_call(server->node, maker.name, maker.run, server);
     server->making = false;
     if (returned) {
         tell_return(server->index, &event);
@@ -296,14 +300,17 @@ struct end_call {
     struct server_parts parts;
 };
 
-static const char *killer(struct server_parts parts)
+static const char *killer(const struct server *server,
+                          struct server_parts parts)
 {
-    return parts.kv ? "kv_kill" : parts.rsm ? "rsm_kill" : "raft_kill";
+    return parts.kv    ? role_function(server->group->role, SLOT(kv_kill))
+           : parts.rsm ? "rsm_kill"
+                       : "raft_kill";
 }
 
 static void end_parts(const struct server *server, struct server_parts parts)
 {
-    struct event_call event = {.function = killer(parts), .client = -1};
+    struct event_call event = {.function = killer(server, parts), .client = -1};
     tell_call(server->index, &event);
     if (parts.kv) {
         server->service.kv_kill(parts.kv);
@@ -317,7 +324,8 @@ static void end_parts(const struct server *server, struct server_parts parts)
 
 const char *server_killer(const struct server *server)
 {
-    return killer((struct server_parts){server->raft, server->kv, server->rsm});
+    return killer(server,
+                  (struct server_parts){server->raft, server->kv, server->rsm});
 }
 
 static void run_kill(void *argument)

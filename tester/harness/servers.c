@@ -187,9 +187,9 @@ static void require_made(struct cluster *c, const struct server *server)
 {
     const char *maker = server_maker(server);
     enum role service = server->group->role;
-    bool made = service == ROLE_KV    ? server->kv != NULL
-                : service == ROLE_RSM ? server->rsm != NULL
-                                      : server->raft != NULL;
+    bool made = service == ROLE_RSM ? server->rsm != NULL
+                : service           ? server->kv != NULL
+                                    : server->raft != NULL;
     if (!made) {
         cluster_fail(c, "a server is made", "%s returned NULL on server %d",
                      maker, server->index);
@@ -231,8 +231,8 @@ void cluster_start(struct cluster *c, int index)
         labrpc_server_add(server->rpc, "Raft", server->raft, server->impl.rpcs);
     }
     if (server->kv) {
-        labrpc_server_add(server->rpc, "KV", server->kv,
-                          server->service.kv_rpcs);
+        labrpc_server_add(server->rpc, role_info(server->group->role)->rpc_name,
+                          server->kv, server->service.kv_rpcs);
     }
     labrpc_add_server(lab->net, server->name, server->rpc);
 }

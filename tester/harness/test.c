@@ -99,7 +99,7 @@ static void run_test(void *argument)
      * must fail soon (docs/labs.md §1.3, §4.1). */
     labrpc_long_delays(lab->net, !lab->test->service);
     labrpc_reliable(lab->net, !lab->test->unreliable);
-    if (lab->test->service == ROLE_KV) {
+    if (role_has_clerks(lab->test->service)) {
         labrpc_latency(lab->net, SERVICE_LATENCY_LEAST, SERVICE_LATENCY_MOST);
     }
     groups_begin(lab);
@@ -109,7 +109,7 @@ static void run_test(void *argument)
     }
     lab->stalling = policy_of(lab->test, lab->run->policy) == SIM_STALL_LONG;
     lab_start_servers(&c);
-    if (lab->test->service == ROLE_KV) {
+    if (role_has_clerks(lab->test->service)) {
         clients_begin(lab);
     }
     tell_thread("begin", ARGS(NUMBER("thread", 0)));
@@ -249,7 +249,7 @@ static sim_ns time_limit(const struct lab_test *test, const struct lab_run *run)
 
 int lab_test_copies(const struct lab_test *test)
 {
-    return test->servers + (test->service == ROLE_KV);
+    return test->servers + clients_images(test);
 }
 
 void lab_test_run(const struct lab_test *test, const struct lab_run *run,

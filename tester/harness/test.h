@@ -74,7 +74,7 @@ struct lab_run {
 };
 
 /* The private copies of a plug-in that a run of this test loads at most: one
- * for each server, and one for all clerks. */
+ * for each server, and those for the clerks. */
 int lab_test_copies(const struct lab_test *test);
 
 /* Run a test in this process, which can do nothing else afterwards: the child

@@ -146,7 +146,7 @@ static void run_batch(struct batch *batch)
         .tick = watch_time,
         .wanted = is_wanted,
         .child = run_job,
-        .copies = batch->test.servers + (prober->test->service == ROLE_KV),
+        .copies = lab_test_copies(&batch->test),
         .unexplained = true,
         .forks = batch->jobs[0].run.before_sleep != NULL,
         .stop = &batch->stop,

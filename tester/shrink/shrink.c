@@ -134,10 +134,10 @@ static void try_lifting(struct shrinking *s, FILE *file)
     }
 }
 
-/* Steps have no state machine of their own, and no log without an order. */
+/* Steps have no service but that of kvraft.h, and no log without an order. */
 static bool has_steps(const struct lab_test *test)
 {
-    return test->service != ROLE_RSM && !test->unordered &&
+    return (!test->service || test->service == ROLE_KV) && !test->unordered &&
            test->servers <= SCENARIO_SERVERS_MAX;
 }
 

@@ -189,16 +189,27 @@ static void do_rsm_submit(const struct making *m)
 
 /* ---- Clerks ---------------------------------------------------------------*/
 
-static void do_client_new(const struct making *m)
+static void new_client(const struct making *m, enum role role)
 {
     bool side[CALL_SERVERS];
-    if (m->c->lab->clients) {
+    if (clients_have(m->c->lab, role)) {
         m->c->draws = (uint64_t)m->args[2];
-        struct client *client = client_new(m->c, side_of(m->args[1], side));
+        struct client *client =
+            client_new_as(m->c, role, side_of(m->args[1], side));
         /* Now, because other threads have made clients meanwhile. */
         make_room(&m->state->clients, &m->state->client_count, m->args[0]);
         m->state->clients[m->args[0]] = client;
     }
+}
+
+static void do_client_new(const struct making *m)
+{
+    new_client(m, m->c->lab->test->service);
+}
+
+static void do_client_new_as(const struct making *m)
+{
+    new_client(m, (enum role)m->args[3]);
 }
 
 static struct client *client_at(const struct making *m, int64_t number)
@@ -353,6 +364,13 @@ static const struct call_kind {
      false,
      do_client_new,
      {{"client", NUMBERS}, {"servers", ANY}, {"draws", ANY}}},
+    {"client_new_as",
+     false,
+     do_client_new_as,
+     {{"client", NUMBERS},
+      {"servers", ANY},
+      {"draws", ANY},
+      {"role", 1, 1 << ROLES_MAX}}},
     {"client_connect",
      false,
      do_client_connect,

@@ -39,7 +39,7 @@ struct bench_kv bench_kv(void)
                 .test = test[i],
                 .run = {.seed = 1,
                         .impl = reference.raft,
-                        .service = reference.service},
+                        .service = implementation_service(&reference, ROLE_KV)},
             };
         }
     }

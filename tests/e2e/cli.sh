@@ -232,7 +232,7 @@ run "$scratch/raft_only/raftlab" test TestInitialElection2A
 [ $status = 0 ]
 fact "without the reference service, Rafts can be tested" $?
 run "$scratch/raft_only/raftlab" test TestBasic3A
-[ $status = 2 ] && grep -q "^raftlab: TestBasic3A needs a key/value service" "$err"
+[ $status = 2 ] && grep -q "^raftlab: the reference service is not beside.*/kvraft.so" "$err"
 fact "and a test of services says what is missing" $?
 usage "loading it failed: .*(abort|SIGABRT)" \
     grade --impl "$bait/bad_constructor.so" --report "$scratch/r.json"

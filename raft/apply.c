@@ -4,14 +4,21 @@
 
 #include <inttypes.h>
 
-/* Hand a message to the service, and free its bytes. Waits. Return false if
- * the channel is closed. The lock is released: before the service takes the
+/* The most entries that are taken out of the log under one lock. */
+#define BATCH_MAX 16
+
+/* Hand messages to the service, and free their bytes. Waits. Return false if
+ * the channel is closed. The lock is released: before the service takes a
  * message, it may call us, with a snapshot for instance. */
-static bool deliver(struct raft *rf, struct apply_msg msg)
+static bool deliver(struct raft *rf, struct apply_msg *msgs, size_t count)
 {
+    bool taken = true;
+
     mu_unlock(rf);
-    bool taken = apply_put(rf->apply, msg);
-    bytes_free(&msg.bytes);
+    for (size_t i = 0; i < count; i++) {
+        taken = taken && apply_put(rf->apply, msgs[i]);
+        bytes_free(&msgs[i].bytes);
+    }
     mu_lock(rf);
     return taken;
 }
@@ -30,11 +37,11 @@ static bool apply_snapshot(struct raft *rf)
 
     lab_log("apply", "snapshot up to %" PRIu64, msg.index);
     rf->last_applied = msg.index;
-    return deliver(rf, msg);
+    return deliver(rf, &msg, 1);
 }
 
 /* All Servers rule 1: increment last_applied, apply that entry. */
-static bool apply_next_entry(struct raft *rf)
+static struct apply_msg next_entry(struct raft *rf)
 {
     LAB_ASSERT(rf->last_applied < rf->commit_index);
     uint64_t index = rf->last_applied + 1;
@@ -49,7 +56,20 @@ static bool apply_next_entry(struct raft *rf)
      * raft_snapshot() checks last_applied. */
     lab_log("apply", "entry %" PRIu64, index);
     rf->last_applied = index;
-    return deliver(rf, msg);
+    return msg;
+}
+
+/* A snapshot that is installed during the delivery ends behind commit_index,
+ * and so follows the whole batch. */
+static bool apply_entries(struct raft *rf)
+{
+    struct apply_msg batch[BATCH_MAX];
+    size_t count = 0;
+
+    while (count < BATCH_MAX && rf->last_applied < rf->commit_index) {
+        batch[count++] = next_entry(rf);
+    }
+    return deliver(rf, batch, count);
 }
 
 void *apply_committed(void *argument)
@@ -65,7 +85,7 @@ void *apply_committed(void *argument)
         if (rf->last_applied < rf->log.last_included_index) {
             open = apply_snapshot(rf);
         } else if (rf->last_applied < rf->commit_index) {
-            open = apply_next_entry(rf);
+            open = apply_entries(rf);
         } else {
             wait_until(rf, &rf->apply_wanted, FOREVER_NS);
         }

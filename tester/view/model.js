@@ -171,10 +171,12 @@ function findContradictions(run) {
         const [other, earlier] = first.get(key);
         if (other !== value) event.wrong = earlier.wrong = true;
     };
+    // A batch of entries is applied at one instant.
+    const lastApply = run.events.findLast(event => event.kind === 'apply');
     for (const event of run.events) {
         const elected = event.role === 'leader' && event.old.role !== 'leader';
         const loses = event.kind === 'save' && run.what?.includes(`server ${event.lane} has now removed`);
-        if ((event.kind === 'apply' || elected || loses) && event.at === run.end && run.verdict === 'fail') {
+        if ((event === lastApply || elected || loses) && event.at === run.end && run.verdict === 'fail') {
             event.wrong = true;
         }
         if (event.kind === 'apply' && !event.snapshot) {

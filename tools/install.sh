@@ -14,7 +14,7 @@ inner='failure core format must pb raftlog rawnode_state read_queue unstable'
 labs='base/assert.h base/bytes.h base/error.h base/record.h labrpc/labrpc.h
       persister/persister.h raftapi/raftapi.h raftapi/log.h kvraft/kvraft.h
       kvraft/rsm.h raftapi/index_map.h labrpc/directory.h'
-new='examples/raft/raft.c examples/new/raft.c examples/new/Makefile
+new='examples/raft/raft.c course/labs/raft/raft.c examples/new/Makefile
      examples/new/gitignore examples/what-if.json examples/host/host.c
      examples/host/library.h examples/host/raftcore.c'
 root=$DESTDIR$PREFIX

@@ -32,6 +32,7 @@ BEGIN {
     below["kvraft1"] = below["kvsrv1"] " kvraft1"
     below["shardkv1"] = below["kvraft1"] " shardkv1"
     below["examples"] = "base labrpc persister raftapi examples"
+    below["course"] = "*"
     below["lincheck"] = "base lincheck"
     below["raftcore"] = "base raftcore"
     below["traft"] = "base traft"
@@ -48,12 +49,14 @@ BEGIN {
     within["tester/cli"] = \
         "tester/run tester/cage tester/tape tester/harness tester/play " \
         "tester/sweep " \
+        "tester/similar " \
         "tester/search tester/shrink tester/view tester/labs/registry.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
     within["tester/run"] = "tester/harness tester/cage"
     within["tester/sweep"] = ""
     within["tester/cage"] = ""
+    within["tester/similar"] = ""
     within["tester/labs"] = "tester/harness tester/play"
     within["tester/play"] = "tester/harness"
     within["tester/search"] = "tester/run tester/harness tester/play"

@@ -222,7 +222,9 @@ static void make_files_constant(void)
 {
     struct mount_attr constant = {.attr_set = MOUNT_ATTR_RDONLY};
     mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL);
-    mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &constant, sizeof(constant));
+    /* glibc has a function for it since 2.36; handouts run with 2.35. */
+    syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &constant,
+            sizeof(constant));
 }
 
 /* Rights in a user namespace of its own are enough to make the others. */

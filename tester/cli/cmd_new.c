@@ -18,7 +18,7 @@ static const struct {
     const char *from; /* below the root of the headers */
     const char *to;
 } files[] = {
-    {"examples/new/raft.c", "raft.c"},
+    {"course/labs/raft/raft.c", "raft.c"},
     {"examples/raft/raft.c", "election.c"},
     {"examples/what-if.json", "what-if.json"},
     {"examples/new/Makefile", "Makefile"},

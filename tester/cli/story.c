@@ -61,7 +61,7 @@ bool story_open(struct story *story, const struct options *options,
     prober_open(prober, seconds);
     story->whole = probe_tape(prober, (struct subject){NULL, NULL});
     story->first_key = prober->key = key_of(&prober->verdict);
-    if (!test->unordered) {
+    if (!test->unordered && !test->fixed_leader) {
         story->mark = breach_of(story->whole);
     }
     return story_is_sound(story);

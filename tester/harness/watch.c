@@ -80,7 +80,8 @@ void watch_begin(struct lab *lab)
 {
     /* Real threads would call the hooks concurrently; in a log without order,
      * servers may lose their vote. */
-    bool closely = !sim_is_real() && !lab->test->unordered;
+    bool closely =
+        !sim_is_real() && !lab->test->unordered && !lab->test->fixed_leader;
     int followed = 0;
     for (int i = 0; i < lab->group_count; i++) {
         struct group *group = &lab->groups[i];

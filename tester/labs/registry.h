@@ -8,6 +8,14 @@
 #include "scenario/scenario.h"
 #include "tester/harness/test.h"
 
+/* For a handout, USE_TestX is defined as "unused" for each test that stays
+ * behind: the compiler then drops it with all that only it refers to. */
+#ifdef RAFTLAB_HANDOUT
+#define LAB_TEST_USE(test) USE_##test
+#else
+#define LAB_TEST_USE(test) used
+#endif
+
 /* LAB_TEST(TestX2A, "what it shows", .part = "2A", .servers = 3, .points = 5)
  * { ...; } defines the body of a test and registers it: being linked in is
  * enough. The other fields are those of struct lab_test. */
@@ -20,7 +28,7 @@
                                          .body = body_##test,                  \
                                          __VA_ARGS__};                         \
     static const struct lab_test *const entry_##test                           \
-        __attribute__((used, section("raftlab_tests"))) = &test;               \
+        __attribute__((LAB_TEST_USE(test), section("raftlab_tests"))) = &test; \
     static void body_##test(struct cluster *c)
 
 /* All tests, those of the labs first, ordered by part, file and line, then

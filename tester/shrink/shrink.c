@@ -134,11 +134,12 @@ static void try_lifting(struct shrinking *s, FILE *file)
     }
 }
 
-/* Steps have no service but that of kvraft.h, and no log without an order. */
+/* Steps have no service but that of kvraft.h, no log without an order, and no
+ * leader without an election. */
 static bool has_steps(const struct lab_test *test)
 {
     return (!test->service || test->service == ROLE_KV) && !test->unordered &&
-           test->servers <= SCENARIO_SERVERS_MAX;
+           !test->fixed_leader && test->servers <= SCENARIO_SERVERS_MAX;
 }
 
 static void try_fewer_actions(struct shrinking *s, int64_t work)

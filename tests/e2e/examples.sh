@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The examples are right: built by gcc and clang with the commands of their
 # walk-through, without warnings, examples/raft passes part 2A at 50 seeds under
-# two policies and in a fresh process each, and has no data race. examples/new
+# two policies and in a fresh process each, and has no data race. The skeleton
 # compiles, too. The compact Raft passes all tests of a Raft, and nothing is said
 # against it. Last line: "N passed, N failed".
 set -u
@@ -56,7 +56,7 @@ unsuspected() {
 }
 
 for cc in "${CC:-gcc}" "${CLANG:-clang}"; do
-    judge "$cc makes the new folder's Raft" plain "$cc" examples/new/raft.c
+    judge "$cc makes the new folder's Raft" plain "$cc" course/labs/raft/raft.c
     judge "$cc makes it without warnings" build "$cc" mine
     judge "$cc makes it for --race" build "$cc" race
     for policy in random pct; do

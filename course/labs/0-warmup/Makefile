@@ -1,0 +1,3 @@
+PARTS := 0A 0B 0C 0D
+NEEDS :=
+include ../raftlab/lab.mk

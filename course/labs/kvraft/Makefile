@@ -1,0 +1,3 @@
+PARTS := 3A 3B
+NEEDS := raft
+include ../raftlab/lab.mk

@@ -1,0 +1,3 @@
+PARTS := RSM
+NEEDS := raft
+include ../raftlab/lab.mk

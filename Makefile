@@ -119,7 +119,7 @@ BENCH_SRC := $(sort $(wildcard tests/bench/*.c)) tests/support/large_history.c \
         tests/support/busy_history.c
 BAD_SRC   := $(sort $(wildcard tests/plugins/bad/*.c))
 
-FORMATTED := $(sort $(wildcard $(foreach d,$(LAYERS) raft $(SERVICES) hosts examples tests,\
+FORMATTED := $(sort $(wildcard $(foreach d,$(LAYERS) raft $(SERVICES) hosts examples course tests,\
                  $(foreach s,/ /*/ /*/*/,$(d)$(s)*.c $(d)$(s)*.h))))
 
 .DEFAULT_GOAL := all
@@ -576,6 +576,8 @@ build/fuzz/fuzz_verdict: \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
+
+build/fuzz/fuzz_winnow: $(call fuzzed,tester/similar/*.c)
 
 build/fuzz/fuzz_tape: \
     $(call fuzzed,$(patsubst %,tester/tape/%.c,code fields head json read similar))

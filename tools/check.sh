@@ -20,7 +20,7 @@ fuzz() {
             *) seeds= ;;
         esac
         case $target in # one run of these is up to 400 calls, or a report
-            *calls | *tape | *verdict) runs=10000 ;;
+            *calls | *tape | *winnow | *verdict) runs=10000 ;;
             *) runs=100000 ;;
         esac
         [ ! -x "$target" ] || stage "${target##*/}" "$target" -seed=1 \
@@ -93,6 +93,7 @@ stage real tests/e2e/real.sh &
     stage labs-kv ./raftlab test 3 rsm -j 1
     stage raftcore tests/e2e/raftcore.sh
     stage install tests/e2e/install.sh
+    stage similar tests/e2e/similar.sh
     stage doctor tests/e2e/doctor.sh
     stage build tests/e2e/build.sh
     stage race tests/e2e/race.sh

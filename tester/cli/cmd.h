@@ -32,6 +32,7 @@ int cmd_sweep(const struct options *options);
 int cmd_merge(const struct options *options);
 int cmd_shrink(const struct options *options);
 int cmd_why(const struct options *options);
+int cmd_similar(const struct options *options);
 int cmd_lincheck(const struct options *options);
 int cmd_bench(const struct options *options);
 int cmd_datadriven(const struct options *options);

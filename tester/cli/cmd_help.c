@@ -14,7 +14,9 @@ static const char overview[] =
     "\n"
     "usage: raftlab COMMAND [NAMES] [OPTIONS]\n"
     "\n"
+#ifndef RAFTLAB_HANDOUT /* course/handout/absent.c */
     "  new      make a folder in which to write a Raft\n"
+#endif
     "  list     list the tests\n"
     "  test     run tests with one seed or many\n"
     "  run      play a scenario: a schedule that you wrote, or that was found\n"
@@ -29,11 +31,14 @@ static const char overview[] =
     "  debug    run one test in gdb, stopped where it fails\n"
     "  explain  say what the code of a failure means, and its usual causes\n"
     "  lincheck check histories of operations for linearizability\n"
+#ifndef RAFTLAB_HANDOUT
     "  datadriven\n"
     "           run scenario files against raftcore, the Raft library\n"
     "  bench    measure replicated logs on a lossy network\n"
-    "  build    compile an untrusted submission in a sandbox\n"
     "  mutants  plant a bug, and see which tests catch it\n"
+#endif
+    "  build    compile an untrusted submission in a sandbox\n"
+    "  similar  rank pairs of submissions by the code that they share\n"
     "  flags    print the compiler flags for a plug-in\n"
     "  doctor   check that this machine has what raftlab needs\n"
     "  help     print this, or 'raftlab help COMMAND' about one command\n"
@@ -55,34 +60,23 @@ static const struct {
     enum command command;
     const char *text;
 } texts[] = {
-    {COMMAND_LIST, about_list},
-    {COMMAND_LIST, about_names},
-    {COMMAND_TEST, about_test},
-    {COMMAND_TEST, about_names},
-    {COMMAND_TEST, about_verdicts},
-    {COMMAND_RUN, about_run},
-    {COMMAND_REPLAY, about_replay},
-    {COMMAND_VIEW, about_view},
-    {COMMAND_GRADE, about_grade},
-    {COMMAND_GRADE, about_verdicts},
-    {COMMAND_DEBUG, about_debug},
-    {COMMAND_SEARCH, about_search},
-    {COMMAND_SWEEP, about_sweep},
-    {COMMAND_MERGE, about_merge},
-    {COMMAND_SHRINK, about_shrink},
-    {COMMAND_SHRINK, about_failing_run},
-    {COMMAND_WHY, about_why},
-    {COMMAND_WHY, about_failing_run},
+    {COMMAND_LIST, about_list},         {COMMAND_LIST, about_names},
+    {COMMAND_TEST, about_test},         {COMMAND_TEST, about_names},
+    {COMMAND_TEST, about_verdicts},     {COMMAND_RUN, about_run},
+    {COMMAND_REPLAY, about_replay},     {COMMAND_VIEW, about_view},
+    {COMMAND_GRADE, about_grade},       {COMMAND_GRADE, about_verdicts},
+    {COMMAND_DEBUG, about_debug},       {COMMAND_SEARCH, about_search},
+    {COMMAND_SWEEP, about_sweep},       {COMMAND_MERGE, about_merge},
+    {COMMAND_SHRINK, about_shrink},     {COMMAND_SHRINK, about_failing_run},
+    {COMMAND_WHY, about_why},           {COMMAND_WHY, about_failing_run},
     {COMMAND_LINCHECK, about_lincheck},
-    {COMMAND_BENCH, about_bench},
-    {COMMAND_DATADRIVEN, about_datadriven},
-    {COMMAND_NEW, about_new},
-    {COMMAND_EXPLAIN, about_explain},
-    {COMMAND_BUILD, about_build},
-    {COMMAND_MUTANTS, about_mutants},
-    {COMMAND_DOCTOR, about_doctor},
-    {COMMAND_FLAGS, about_flags},
-    {COMMAND_HELP, overview},
+#ifndef RAFTLAB_HANDOUT
+    {COMMAND_BENCH, about_bench},       {COMMAND_DATADRIVEN, about_datadriven},
+    {COMMAND_NEW, about_new},           {COMMAND_MUTANTS, about_mutants},
+#endif
+    {COMMAND_EXPLAIN, about_explain},   {COMMAND_BUILD, about_build},
+    {COMMAND_SIMILAR, about_similar},   {COMMAND_DOCTOR, about_doctor},
+    {COMMAND_FLAGS, about_flags},       {COMMAND_HELP, overview},
     {COMMAND_VERSION, overview},
 };
 

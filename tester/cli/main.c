@@ -66,6 +66,8 @@ static int run_command(const struct options *options)
         return cmd_shrink(options);
     case COMMAND_WHY:
         return cmd_why(options);
+    case COMMAND_SIMILAR:
+        return cmd_similar(options);
     case COMMAND_LINCHECK:
         return cmd_lincheck(options);
     case COMMAND_BENCH:

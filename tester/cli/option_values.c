@@ -170,6 +170,7 @@ static const char **text_of(const char *name, struct options *options)
         {"--branch", &options->branch},
         {"--format", &options->format},
         {"--html", &options->output_path},
+        {"--base", &options->similar.base},
         {"--patch", &options->patch},
     };
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
@@ -248,6 +249,11 @@ void option_store_flag(const char *name, struct options *options)
         options->explore = true;
     } else if (strcmp(name, "--plan-only") == 0) {
         options->sweep.plan_only = true;
+    } else if (strcmp(name, "--against") == 0) {
+        if (!options->similar.against) {
+            options->similar.before = options->name_count;
+        }
+        options->similar.against = true;
     } else if (strcmp(name, "--whole") == 0) {
         options->whole = true;
     } else if (strcmp(name, "--quiet") == 0) {

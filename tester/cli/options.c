@@ -111,6 +111,7 @@ static const struct {
     {"sweep", COMMAND_SWEEP},       {"merge", COMMAND_MERGE},
     {"shrink", COMMAND_SHRINK},     {"why", COMMAND_WHY},
     {"version", COMMAND_VERSION},   {"--version", COMMAND_VERSION},
+    {"similar", COMMAND_SIMILAR},
 };
 enum { COMMANDS = sizeof(commands) / sizeof(commands[0]) };
 
@@ -191,6 +192,8 @@ static const struct option {
     {"--shard-seeds", COMMAND_SWEEP, true},
     {"--shard-timeout", COMMAND_SWEEP, true},
     {"--plan-only", COMMAND_SWEEP, false},
+    {"--against", COMMAND_SIMILAR, false},
+    {"--base", COMMAND_SIMILAR, true},
     {"--whole", COMMAND_LINCHECK, false},
     {"--quiet", COMMAND_LINCHECK | COMMAND_DATADRIVEN, false},
     {"--rewrite", COMMAND_DATADRIVEN, false},

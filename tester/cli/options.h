@@ -44,6 +44,7 @@ enum command {
     COMMAND_MUTANTS = 1 << 18,
     COMMAND_SHRINK = 1 << 19,
     COMMAND_WHY = 1 << 20,
+    COMMAND_SIMILAR = 1 << 23,
     COMMAND_SWEEP = 1 << 29,
     COMMAND_MERGE = 1 << 30,
 };
@@ -97,6 +98,11 @@ struct options {
         int seconds;      /* 0: no cap; shrink and why: their default */
         const char *only; /* kinds of steps; NULL: the default */
     } search;
+    struct {
+        bool against;     /* --against was given, */
+        int before;       /* behind so many names */
+        const char *base; /* NULL: none */
+    } similar;
     struct {               /* sweep; 0 and NULL: the default */
         unsigned policies; /* a bit for each; bit SIM_POLICIES is "mixed" */
         int shard_seeds, timeout_s, jobs;

@@ -44,7 +44,7 @@ static bool ends_with(const char *name, const char *end)
     return length > tail && strcmp(name + length - tail, end) == 0;
 }
 
-static bool can_be_included(const char *name)
+bool sources_has_suffix(const char *name)
 {
     return ends_with(name, ".c") || ends_with(name, ".h") ||
            ends_with(name, ".inc") || ends_with(name, ".def");
@@ -117,7 +117,7 @@ static bool search_folder(struct sources *sources, const char *root)
         if (entry->fts_level > 0 && entry->fts_name[0] == '.') {
             fts_set(tree, entry, FTS_SKIP); /* .git */
         } else if ((entry->fts_info == FTS_F || entry->fts_info == FTS_SL) &&
-                   can_be_included(entry->fts_name)) {
+                   sources_has_suffix(entry->fts_name)) {
             take(sources, entry, root);
         }
     }

@@ -20,6 +20,9 @@ struct sources {
  * is nothing to compile, and one line says why. */
 bool sources_find(struct sources *sources, const char *path, const char *root);
 
+/* Is a file of this name compiled, or may it be included? */
+bool sources_has_suffix(const char *name);
+
 /* Add a file that may be included. */
 void sources_add(struct sources *sources, const char *folder, const char *name);
 

@@ -1,0 +1,179 @@
+/* cmd_similar.c - raftlab similar: ranks pairs of submissions by shared code.
+ * Layer: tester/cli. Sources are only read; links in them are not followed. */
+#include "tester/cli/cmd.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fts.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "tester/cli/sources.h"
+#include "tester/run/clean_text.h"
+#include "tester/similar/corpus.h"
+
+enum { SUBMISSION_MIB = 4, PAIRS_AT_LEAST = 20 };
+
+struct reading {
+    struct corpus *corpus;
+    size_t submissions; /* that have sources */
+    size_t bytes;       /* of the one that is being read */
+};
+
+static int by_name(const FTSENT **a, const FTSENT **b)
+{
+    return strcmp((*a)->fts_name, (*b)->fts_name);
+}
+
+/* All that 'raftlab build' lets a compiler see. */
+static bool is_source(const FTSENT *entry)
+{
+    return entry->fts_info == FTS_F && sources_has_suffix(entry->fts_name);
+}
+
+static void read_source(struct reading *reading, const FTSENT *entry,
+                        const char *name)
+{
+    size_t size = (size_t)entry->fts_statp->st_size;
+    if (size > ((size_t)SUBMISSION_MIB << 20) - reading->bytes) {
+        complain("warning: %s is left out: a submission may have %d MiB",
+                 entry->fts_path, SUBMISSION_MIB);
+        return;
+    }
+    FILE *file = fopen(entry->fts_path, "re");
+    if (!file) {
+        complain("warning: %s: %s", entry->fts_path, strerror(errno));
+        return;
+    }
+    struct bytes source = {.data = lab_xmalloc(size + 1)};
+    source.size = fread(source.data, 1, size, file);
+    fclose(file);
+    corpus_add_file(reading->corpus, name, source);
+    reading->bytes += source.size;
+    bytes_free(&source);
+}
+
+/* Read a source, or all that are below a folder. */
+static void read_tree(struct reading *reading, const char *path)
+{
+    char *const paths[] = {(char *)path, NULL};
+    FTS *tree = fts_open(paths, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
+    for (FTSENT *entry; tree && (entry = fts_read(tree)) != NULL;) {
+        const char *inner = entry->fts_path + strlen(path);
+        if (entry->fts_level > 0 && entry->fts_name[0] == '.') {
+            fts_set(tree, entry, FTS_SKIP);
+        } else if (is_source(entry)) {
+            read_source(reading, entry,
+                        inner[0] ? inner + (inner[0] == '/') : entry->fts_name);
+        }
+    }
+    if (tree) {
+        fts_close(tree);
+    }
+}
+
+/* False: it has no sources. */
+static bool read_submission(struct reading *reading, const char *path,
+                            enum author_kind kind)
+{
+    corpus_add_author(reading->corpus, path, kind);
+    reading->bytes = 0;
+    read_tree(reading, path);
+    return reading->bytes > 0;
+}
+
+static int is_visible(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.';
+}
+
+/* False: one line says why there is nothing to compare in this folder. */
+static bool read_class(struct reading *reading, const char *folder,
+                       enum author_kind kind)
+{
+    struct dirent **entries;
+    size_t before = reading->submissions;
+    int count = scandir(folder, &entries, is_visible, alphasort);
+    if (count < 0) {
+        complain("similar: %s: %s", folder, strerror(errno));
+        return false;
+    }
+    for (int i = 0; i < count; i++) {
+        char path[2 * PATH_MAX];
+        snprintf(path, sizeof(path), "%s%s%s", folder,
+                 folder[strlen(folder) - 1] == '/' ? "" : "/",
+                 entries[i]->d_name);
+        if (read_submission(reading, path, kind)) {
+            reading->submissions++;
+        } else {
+            complain("warning: %s is left out: it has no C sources", path);
+        }
+        free(entries[i]);
+    }
+    free(entries);
+    if (reading->submissions == before) {
+        complain("similar: %s has no submission; it should hold a folder or a "
+                 ".c file for each student",
+                 folder);
+    }
+    return reading->submissions > before;
+}
+
+static void print_pair(size_t rank, const struct likeness *pair)
+{
+    printf("%4zu %6zu", rank, pair->shared);
+    for (int i = 0; i < 2; i++) {
+        const struct likeness_side *side = &pair->sides[i];
+        char line[1024];
+        snprintf(line, sizeof(line), "%3d %% of %s, %s:%u-%u", side->percent,
+                 side->author, side->file, side->first_line, side->last_line);
+        clean_line(line, sizeof(line));
+        printf("%*s%s\n", i == 0 ? 2 : 13, "", line);
+    }
+}
+
+static void print_ranking(const struct reading *reading)
+{
+    size_t most = reading->submissions > PAIRS_AT_LEAST ? reading->submissions
+                                                        : PAIRS_AT_LEAST;
+    struct likeness *pairs = lab_xcalloc(most, sizeof(*pairs));
+    size_t count = corpus_rank(reading->corpus, pairs, most);
+    puts(count ? "rank shared  share of each, and their longest common passage"
+               : "No two submissions share a passage.");
+    for (size_t i = 0; i < count; i++) {
+        print_pair(i + 1, &pairs[i]);
+    }
+    printf("Submissions compared: %zu. This is a hint, not proof: read the "
+           "code.\n",
+           reading->submissions);
+    free(pairs);
+}
+
+int cmd_similar(const struct options *options)
+{
+    int names = options->name_count;
+    int own = options->similar.against ? options->similar.before : names;
+    if (own != 1 || (options->similar.against && names == 1)) {
+        complain("similar takes one folder of submissions, and others behind "
+                 "--against, as in: raftlab similar 2027 --against 2025 2026");
+        return STATUS_USAGE;
+    }
+    struct reading reading = {.corpus = corpus_new()};
+    const char *base = options->similar.base;
+    bool read = !base || read_submission(&reading, base, AUTHOR_BASE);
+    if (!read) {
+        complain("--base %s: must be a C source, or a folder with some", base);
+    }
+    for (int i = 0; read && i < names; i++) {
+        read = read_class(&reading, options->names[i],
+                          i == 0 ? AUTHOR_NEW : AUTHOR_OLD);
+    }
+    if (read) {
+        print_ranking(&reading);
+    }
+    corpus_free(reading.corpus);
+    return read ? STATUS_PASSED : STATUS_USAGE;
+}

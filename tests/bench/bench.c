@@ -1,49 +1,68 @@
 /* bench.c - make bench: measures, prints a table, writes a flat JSON object.
- * Layer: tests. Usage: bench <bench.json> [part]. */
+ * Layer: tests. Usage: bench <bench.json> [part].
+ * tools/bench.sh runs it twice: under callgrind with BENCH_DUMPS (bench.h),
+ * then with BENCH_COUNTS, the file that the first run wrote. */
 #include "tests/bench/bench.h"
 
 #include <jansson.h>
+#include <math.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "tests/bench/bench_raftcore.h"
 
-static uint64_t clock_ns(clockid_t clock)
-{
-    struct timespec now;
-    clock_gettime(clock, &now);
-    return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
-}
-
-uint64_t bench_cpu_ns(void)
-{
-    return clock_ns(CLOCK_PROCESS_CPUTIME_ID);
-}
-
-uint64_t bench_wall_ns(void)
-{
-    return clock_ns(CLOCK_MONOTONIC);
-}
+/* Instructions per operation, from an earlier run under callgrind; or NULL. */
+static json_t *counts;
 
 /* The best of some repetitions: what else the machine does only adds. */
 static double best(double (*measure)(void))
 {
     double least = measure();
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < bench_fewer(2, 0); i++) {
         double again = measure();
         least = again < least ? again : least;
     }
     return least;
 }
 
+/* For "x_ns" and "x_per_s" write "x_instructions". False: the figure is not of
+ * one operation. */
+static bool instructions_key(const char *key, char *name, size_t size)
+{
+    const char *end = strstr(key, "_per_s");
+    end = end ? end : strstr(key, "_ns");
+    snprintf(name, size, "%.*s_instructions", end ? (int)(end - key) : 0, key);
+    return end != NULL;
+}
+
 /* target: at most this; below 0: at least as much; 0: none is set. */
 static void put(json_t *figures, const char *key, double value,
                 const char *unit, double target)
 {
+    char name[96];
+    bool countable = instructions_key(key, name, sizeof(name));
+    if (bench_dumps) {
+        if (countable) {
+            value = strcmp(unit, "ns") == 0 ? value : 1e9 / value;
+            json_object_set_new(figures, name, json_real(value));
+        }
+        return;
+    }
+    if (isnan(value)) {
+        printf("  %-30s not measured: see docs/benchmarks.md\n", key);
+        return;
+    }
     json_object_set_new(figures, key, json_real(value));
     printf("  %-30s %12.*f %-6s", key, value < 10 ? 3 : 1, value, unit);
+    json_t *count = json_object_get(counts, name);
+    if (count) {
+        json_object_set(figures, name, count);
+        printf("%7.0f instr. ", json_real_value(count));
+    } else if (target != 0) {
+        printf("%15s", "");
+    }
     if (target > 0) {
         printf(" at most %-8g %s", target, value <= target ? "met" : "MISSED");
     } else if (target < 0) {
@@ -98,6 +117,11 @@ static int put_sim(json_t *figures)
     put(figures, "sim.step_ns", best(bench_step), "ns", 50);
     put(figures, "sim.mutex_ns", best(bench_lock), "ns", 30);
     put(figures, "sim.sleep_wake_ns", best(bench_sleep), "ns", 40);
+    return 0;
+}
+
+static int put_sim_scale(json_t *figures)
+{
     put(figures, "sim.event_cost_101_over_3", bench_event_cost_ratio(), "x",
         1.5);
     put(figures, "sim.cluster_101_mib", bench_large_cluster_mib(), "MiB", 0);
@@ -114,6 +138,14 @@ static int put_kv(json_t *figures)
     put(figures, "kv.ops_per_virtual_s", kv.ops / kv.virtual_s, "1/s", 0);
     put(figures, "kv.ops_per_wall_s", kv.ops / kv.wall_s, "1/s", 0);
     return kv.failed;
+}
+
+static int put_lincheck_operation(json_t *figures)
+{
+    enum { OPS = 100000 };
+    put(figures, "lincheck.op_c20_ns", bench_made_ms(OPS, 20) * 1e6 / OPS, "ns",
+        0);
+    return 0;
 }
 
 static int put_lincheck(json_t *figures)
@@ -163,6 +195,11 @@ static int put_traft(json_t *figures)
     put(figures, "traft.n3_16b_batch1_per_s", pair.traft, "1/s", 0);
     put(figures, "traft.speed_over_raftcore", pair.traft / pair.raftcore, "x",
         -0.5);
+    return 0;
+}
+
+static int put_traft_scale(json_t *figures)
+{
     put(figures, "traft.follower_cost_15_over_3", bench_traft_growth(), "x", 1);
     return 0;
 }
@@ -170,13 +207,17 @@ static int put_traft(json_t *figures)
 static const struct {
     const char *name;
     int (*put_all)(json_t *figures);
+    bool counted; /* it times single operations, within this process */
 } parts[] = {
-    {"raft", put_raft},
-    {"sim", put_sim},
-    {"kv", put_kv},
-    {"lincheck", put_lincheck},
-    {"raftcore", put_raftcore},
-    {"traft", put_traft},
+    {"raft", put_raft, false},
+    {"sim", put_sim, true},
+    {"sim", put_sim_scale, false},
+    {"kv", put_kv, false},
+    {"lincheck", put_lincheck_operation, true},
+    {"lincheck", put_lincheck, false},
+    {"raftcore", put_raftcore, true},
+    {"traft", put_traft, true},
+    {"traft", put_traft_scale, false},
 };
 enum { PARTS = sizeof(parts) / sizeof(parts[0]) };
 
@@ -184,10 +225,15 @@ int main(int argc, char **argv)
 {
     int failed = 0, done = 0;
     json_object_seed(1);
+    const char *counted = getenv("BENCH_COUNTS");
+    counts = counted ? json_load_file(counted, 0, NULL) : NULL;
+    bench_dumps = getenv("BENCH_DUMPS");
     json_t *figures = json_object();
     for (int i = 0; i < PARTS && argc >= 2; i++) {
         if (argc == 2 || strcmp(argv[2], parts[i].name) == 0) {
-            failed += parts[i].put_all(figures);
+            if (parts[i].counted || !bench_dumps) {
+                failed += parts[i].put_all(figures);
+            }
             done++;
         }
     }
@@ -202,5 +248,6 @@ int main(int argc, char **argv)
     }
     int err = save(figures, argv[1]);
     json_decref(figures);
+    json_decref(counts);
     return err == 0 && failed == 0 ? 0 : 1;
 }

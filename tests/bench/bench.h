@@ -20,7 +20,7 @@ struct bench_kv bench_kv(void);
 /* ---- bench_lincheck.c ----------------------------------------------------*/
 
 /* Milliseconds of CPU. Histories of other projects: the 68 register logs one
- * after the other, the slowest of them, and key/value histories by name; 0 if
+ * after the other, the slowest of them, and key/value histories by name; NAN if
  * they are not at hand. */
 double bench_etcd_logs_ms(void);
 double bench_etcd_slowest_ms(void);
@@ -42,9 +42,16 @@ double bench_busy_ms(size_t ops, int clients, double *mib);
  * says wrongly that it failed. */
 double bench_wrong_ms(size_t ops, int clients, double *mib);
 
-/* Clocks of the machine, in ns; outside of simulated runs only. */
+/* bench_clock.c: clocks of the machine, in ns; outside of simulated runs only.
+ */
 uint64_t bench_cpu_ns(void);
 uint64_t bench_wall_ns(void);
+
+/* Under callgrind the stem of its files, else NULL. There bench_cpu_ns() counts
+ * an instruction as a nanosecond, so that the same code measures both. Counting
+ * is slow but exact: it needs fewer operations, and no repetitions. */
+extern const char *bench_dumps;
+int bench_fewer(int operations, int when_counting);
 
 /* bench_sim.c: ns of CPU per operation, except the last. */
 double bench_calibration(void); /* one step of a chain of integer mixes */
@@ -82,9 +89,6 @@ struct bench_pair {
 struct bench_pair bench_traft(void);
 double bench_traft_growth(void); /* CPU of a proposal for each follower, with 15
                                     nodes over 3 */
-
-/* Of this process. */
-double bench_resident_kib(void);
 
 /* KiB of resident memory gained in 10,000 crashes and restarts of a server
  * that runs it, after a warm-up. */

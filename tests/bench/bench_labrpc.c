@@ -10,11 +10,11 @@
 #include "sim/sim.h"
 #include "tests/bench/bench.h"
 
-enum {
-    CALLS = 100000, /* in each run */
-    RUNS = 5,       /* measured together: clocks of CPU time may tick at 4 ms */
-    ENTRIES = 5,
-};
+enum { ENTRIES = 5 };
+
+#define CALLS bench_fewer(100000, 10000) /* in each run */
+/* Measured together: clocks of CPU time may tick at 4 ms. */
+#define RUNS bench_fewer(5, 1)
 
 RECORD(bench_number, INT(number));
 RECORD(bench_text, TEXT(text));
@@ -50,7 +50,7 @@ void on_Append(struct bench_server *server, const struct bench_append *args,
 
 static void print_often(struct labrpc_end *end)
 {
-    for (int i = 0; i < CALLS; i++) {
+    for (int i = 0, calls = CALLS; i < calls; i++) {
         struct bench_number args = {.number = i};
         struct bench_text reply = {.text = NULL};
         bool ok = call_Print(end, &args, &reply);
@@ -67,7 +67,7 @@ static void append_often(struct labrpc_end *end)
         entries[i] = (struct bench_entry){
             .term = 7, .command = bytes_of_text("a command")};
     }
-    for (int i = 0; i < CALLS; i++) {
+    for (int i = 0, calls = CALLS; i < calls; i++) {
         struct bench_append args = {.term = 7,
                                     .leader_id = 2,
                                     .prev_log_index = (uint64_t)i,

@@ -1,6 +1,6 @@
 /* bench_lincheck.c - how long checking histories takes.
  * Layer: tests. Reading files is not part of it. */
-#include <dirent.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +24,7 @@ static double check_ms(struct lin_history *history, bool whole, size_t *bytes)
     return ms;
 }
 
-/* Relative to the folder of other projects' files; 0: not there. */
+/* Relative to the folder of other projects' files; NAN: not there. */
 static double file_ms(const char *name, bool whole)
 {
     char path[1024], error[256];
@@ -33,21 +33,21 @@ static double file_ms(const char *name, bool whole)
     snprintf(path, sizeof(path), "%s/histories/%s",
              folder ? folder : "../shared/testdata", name);
     struct lin_history *history = lin_read(path, error, sizeof(error));
-    return history ? check_ms(history, whole, &bytes) : 0;
+    return history ? check_ms(history, whole, &bytes) : NAN;
 }
 
 static double logs_ms(double *slowest)
 {
     double sum = 0;
-    *slowest = 0;
+    *slowest = NAN;
     for (int i = 0; i < 200; i++) {
         char name[64];
         snprintf(name, sizeof(name), "register/etcd_%03d.log", i);
         double ms = file_ms(name, false);
-        sum += ms;
-        *slowest = ms > *slowest ? ms : *slowest;
+        sum += isnan(ms) ? 0 : ms;
+        *slowest = fmax(ms, *slowest);
     }
-    return sum;
+    return isnan(*slowest) ? NAN : sum;
 }
 
 double bench_etcd_logs_ms(void)

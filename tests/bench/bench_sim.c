@@ -13,14 +13,14 @@
 #include "tests/bench/bench.h"
 
 /* Enough for clocks of CPU time that tick every 4 ms. */
-enum { ROUNDS = 5000000 };
+#define ROUNDS bench_fewer(5000000, 100000)
 
 double bench_calibration(void)
 {
     uint64_t before = bench_cpu_ns();
     volatile uint64_t seed = 1; /* or the loop is computed by the compiler */
     uint64_t x = seed;
-    for (int i = 0; i < 10 * ROUNDS; i++) {
+    for (int left = 10 * ROUNDS; left > 0; left--) {
         x = random_mix(x);
     }
     seed = x;
@@ -42,7 +42,7 @@ double bench_switch(void)
     void *stack = fiber_stack_take();
     fiber_sp = fiber_prepare(stack, back_and_forth, NULL);
     uint64_t before = bench_cpu_ns();
-    for (int i = 0; i < 4 * ROUNDS; i++) {
+    for (int left = 4 * ROUNDS; left > 0; left--) {
         fiber_switch(&outside_sp, fiber_sp);
     }
     uint64_t spent = bench_cpu_ns() - before;
@@ -70,7 +70,7 @@ static double run(enum sim_policy policy, void (*body)(void *), double rounds)
 static void yield_often(void *argument)
 {
     (void)argument;
-    for (int i = 0; i < ROUNDS; i++) {
+    for (int left = ROUNDS; left > 0; left--) {
         sim_yield();
     }
 }
@@ -91,7 +91,7 @@ static void lock_often(void *argument)
 {
     (void)argument;
     pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-    for (int i = 0; i < ROUNDS; i++) {
+    for (int left = ROUNDS; left > 0; left--) {
         pthread_mutex_lock(&mutex);
         pthread_mutex_unlock(&mutex);
     }
@@ -106,7 +106,7 @@ double bench_lock(void)
 static void sleep_often(void *argument)
 {
     (void)argument;
-    for (int i = 0; i < ROUNDS; i++) {
+    for (int left = ROUNDS; left > 0; left--) {
         nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
     }
 }

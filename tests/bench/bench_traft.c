@@ -88,9 +88,10 @@ static double proposals_per_s(int nodes)
     struct cluster cluster;
     struct tr_request request = {
         .command = {.kind = TR_TEXT, .text = bytes_of("xxxxxxxxxxxxxxxx", 16)}};
+    int proposals = bench_fewer(PROPOSALS, COMPACT_EVERY);
     begin(&cluster, nodes);
     uint64_t begun = bench_cpu_ns();
-    for (int i = 0; i < PROPOSALS; i++) {
+    for (int i = 0; i < proposals; i++) {
         struct tr_node *leader = cluster.members[0].node;
         cluster.now += 1000;
         enum tr_error error =
@@ -99,9 +100,9 @@ static double proposals_per_s(int nodes)
         run_until_quiet(&cluster);
     }
     double seconds = (double)(bench_cpu_ns() - begun) / 1e9;
-    LAB_ASSERT(cluster.members[0].applied >= PROPOSALS);
+    LAB_ASSERT(cluster.members[0].applied >= proposals);
     end(&cluster);
-    return PROPOSALS / seconds;
+    return proposals / seconds;
 }
 
 double bench_traft_growth(void)
@@ -119,7 +120,7 @@ double bench_traft_growth(void)
 struct bench_pair bench_traft(void)
 {
     struct bench_pair best = {0, 0};
-    for (int i = 0; i < TURNS; i++) {
+    for (int i = 0; i < bench_fewer(TURNS, 1); i++) {
         double traft = proposals_per_s(3), raftcore = bench_raftcore_per_s();
         best.traft = traft > best.traft ? traft : best.traft;
         best.raftcore = raftcore > best.raftcore ? raftcore : best.raftcore;

@@ -561,6 +561,8 @@ build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
 # What they test beyond base/.
 build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
 build/fuzz/fuzz_history: FUZZ_LIBS := -ljansson
+build/fuzz/fuzz_sweep: $(call fuzzed,tester/sweep/*.c)
+build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_scenario: $(call fuzzed,scenario/*.c)
 build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: \
@@ -651,6 +653,9 @@ sweep: raftlab ## run labs 2A to 2D, 200 seeds, random and fifo
 	@rm -rf build/sweep
 	./raftlab sweep 2 --seeds 200 --policy random,fifo -j $(JOBS) -o build/sweep
 
+sweep-drivers: raftlab build/plain/mutants/raft/03-commits-one-replica-short.so ## test sweeps by ssh and Slurm on four simulated machines; as root
+	@tests/e2e/sweep_drivers.sh
+
 alarms: raftlab build/plain/compact.so build/plain/test/tester $(right_so) ## run right Rafts a million times; goes on where it ended
 	tests/e2e/false_alarms.sh
 
@@ -685,7 +690,7 @@ fuzz: $(fuzzers) ## fuzz the parsers, each for FUZZ_S=60 seconds
 	    $$f -max_total_time=$(FUZZ_S) build/fuzz/corpus-$${f##*/} \
 	        $$(case $$f in *history) echo tests/data/histories;; \
 	            *scenario) echo tests/data/scenarios/raft;; \
-	            *core* | *traft* | *tape) echo tests/fuzz/corpus/$${f##*/fuzz_};; esac) || \
+	            *core* | *sweep | *traft* | *tape) echo tests/fuzz/corpus/$${f##*/fuzz_};; esac) || \
 	        exit 1; \
 	done
 
@@ -695,8 +700,8 @@ attacks: raftlab $(attacks) ## try to reach out of a run: every act, place and w
 aarch64: $(switches) ## test the context switch on aarch64, by qemu-user
 	@tests/e2e/switch.sh
 
-bench: raftlab build/plain/bench ## measure into build/bench.json; PART=raftcore
-	@build/plain/bench build/bench.json $(PART)
+bench: raftlab build/plain/bench ## measure into build/bench.json; PART=raftcore; BASE=old.json compares
+	@tools/deps.sh bench && tools/bench.sh '$(PART)' '$(BASE)'
 
 ##@ Develop
 
@@ -717,4 +722,4 @@ compile_commands.json: FORCE ## tell clangd how each source is compiled
 FORCE:
 
 # The headers that each object was built from.
--include $(shell find build -name '*.d' 2>/dev/null)
+-include $(shell find build -type f -name '*.d' 2>/dev/null)

@@ -16,11 +16,11 @@ fuzz() {
         # Bytes alone hardly ever become a history, or a term.
         case $target in
             *history) seeds=tests/data/histories ;;
-            *core* | *traft* | *tape) seeds=tests/fuzz/corpus/${target##*/fuzz_} ;;
+            *core* | *sweep | *traft* | *tape) seeds=tests/fuzz/corpus/${target##*/fuzz_} ;;
             *) seeds= ;;
         esac
         case $target in # one run of these is up to 400 calls, or a report
-            *calls | *tape | *winnow | *verdict) runs=10000 ;;
+            *calls | *sweep | *tape | *winnow | *verdict) runs=10000 ;;
             *) runs=100000 ;;
         esac
         [ ! -x "$target" ] || stage "${target##*/}" "$target" -seed=1 \

@@ -4,7 +4,34 @@
 # nothing when all is there.
 # Usage: tools/deps.sh          what the build and the unit tests need
 #        tools/deps.sh check    also what "make check" needs
+#        tools/deps.sh bench    also what "make bench" needs
+#        tools/deps.sh cluster  what "make sweep-drivers" needs; as root
 set -u
+
+# Installed, these would start daemons, now and at each boot. So only unpack what
+# is missing, into build/cluster, which the test lays over its own view of /usr.
+unpack_cluster() {
+    mkdir -p build/cluster/debs/partial build/cluster/usr/bin \
+        build/cluster/usr/sbin build/cluster/usr/lib &&
+        ln -sf usr/bin usr/sbin usr/lib build/cluster &&
+        apt-get install -y -qq --no-install-recommends --download-only \
+            -o Dir::Cache::archives="$PWD/build/cluster/debs" \
+            iproute2 jq procps parallel openssh-client openssh-server munge \
+            slurmctld slurmd slurm-client || return
+    for deb in build/cluster/debs/*.deb; do
+        [ ! -e "$deb" ] || dpkg-deb --fsys-tarfile "$deb" |
+            tar -x --keep-directory-symlink -C build/cluster || return
+    done
+    for daemon in build/cluster/usr/sbin/*-wlm; do # as update-alternatives would
+        [ ! -e "$daemon" ] || ln -sf "${daemon##*/}" "${daemon%-wlm}"
+    done
+    touch build/cluster/unpacked
+}
+if [ "${1:-}" = cluster ]; then
+    [ -e build/cluster/unpacked ] || unpack_cluster ||
+        { apt-get update -qq && unpack_cluster; }
+    exit
+fi
 
 packages='gcc make libc6-dev binutils patch pkg-config clang libclang-rt-dev
 clang-format libjansson-dev check libsubunit-dev libmimalloc-dev libxxhash-dev
@@ -12,6 +39,8 @@ uthash-dev libdw-dev libprotobuf-c-dev protobuf-c-compiler libzydis-dev
 libseccomp-dev'
 [ "${1:-}" != check ] || packages="$packages bubblewrap gdb git procps
 shellcheck jq default-jre-headless libclojure-java chromium"
+
+[ "${1:-}" != bench ] || packages="$packages jq valgrind"
 
 # Where there is no dpkg, the compiler's own complaints have to do.
 command -v dpkg-query >/dev/null 2>&1 || exit 0

@@ -37,13 +37,20 @@ struct sweep {
 
 /* ---- Rounds -------------------------------------------------------------*/
 
+/* With a few blocks left, all shards would run and then fail to write. */
+static bool disk_is_full(const char *folder)
+{
+    enum { RESERVE_BYTES = 1 << 20 };
+    struct statvfs disk;
+    return statvfs(folder, &disk) == 0 && disk.f_blocks > 0 &&
+           disk.f_bavail * disk.f_frsize < RESERVE_BYTES;
+}
+
 static void collect(struct sweep *sweep)
 {
-    struct statvfs disk;
     if (!merge_folder(&sweep->merge, sweep->folder, sweep->error)) {
         sweep->refused = true;
-    } else if (sweep->merge.missing > 0 && statvfs(sweep->folder, &disk) == 0 &&
-               disk.f_blocks > 0 && disk.f_bavail == 0) {
+    } else if (sweep->merge.missing > 0 && disk_is_full(sweep->folder)) {
         sweep_fail(sweep->error, "the disk of %s is full; make room and resume",
                    sweep->folder);
     }
@@ -157,6 +164,13 @@ static bool check_usage(const struct options *options)
     return false;
 }
 
+static void print_plan(const struct plan *plan)
+{
+    printf("sweep %.8s: %" PRIu64 " run%s in %zu shard%s\n", plan->hash.text,
+           plan_runs(plan), plan_runs(plan) == 1 ? "" : "s", plan->shard_count,
+           plan->shard_count == 1 ? "" : "s");
+}
+
 int cmd_sweep(const struct options *options)
 {
     char script[PATH_MAX];
@@ -180,9 +194,7 @@ int cmd_sweep(const struct options *options)
     }
     if (find_driver(options, script) &&
         sweep_folder_open(options, &sweep.plan)) {
-        printf("sweep %.8s: %" PRIu64 " runs in %zu shards\n",
-               sweep.plan.hash.text, plan_runs(&sweep.plan),
-               sweep.plan.shard_count);
+        print_plan(&sweep.plan);
         status = options->sweep.plan_only ? STATUS_PASSED : run_sweep(&sweep);
         plan_release(&sweep.plan);
     }

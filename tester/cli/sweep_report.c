@@ -104,12 +104,21 @@ static bool why_missing(const char *folder, size_t number, char *why, int size)
     return why[0] != '\0';
 }
 
-static void print_missing(const struct page *page, const char *program)
+static void print_missing(const struct page *page,
+                          const struct options *options)
 {
     const struct merge *merge = page->merge;
     size_t count = 0;
-    printf("%zu of %zu shards are missing; to run them: %s sweep -o %s\n",
-           merge->missing, merge->plan->shard_count, program, page->folder);
+    printf("%zu of %zu shards are missing; to run them: %s sweep -o %s",
+           merge->missing, merge->plan->shard_count, options->program,
+           page->folder);
+    if (options->sweep.driver) {
+        printf(" --driver %s", options->sweep.driver);
+    }
+    if (options->sweep.hosts) {
+        printf(" --hosts %s", options->sweep.hosts);
+    }
+    putchar('\n');
     for (size_t i = 0; i < merge->plan->shard_count && count < page->shown;
          i++) {
         char why[1024];
@@ -175,7 +184,7 @@ int sweep_report(const struct options *options, const char *folder,
         }
     }
     if (merge->missing > 0) {
-        print_missing(&page, options->program);
+        print_missing(&page, options);
     }
     snprintf(path, sizeof(path), "%s/report.json", folder);
     bool written =

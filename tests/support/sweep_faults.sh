@@ -82,6 +82,7 @@ full_disk() {
     local folder=$scratch/small/s
     faulty "$folder" fill 2
     nearly_done "$folder"
+    "$lab" sweep -o "$folder" --shard 1
     shows 2 'the disk of .* is full' sweep -o "$folder" "$@"
     has ' missing$'
     rm "$folder/ballast"

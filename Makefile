@@ -106,6 +106,9 @@ KV_SRC    := $(sort $(wildcard kvraft/*.c))
 # The reference services: NAME.so and NAME-race.so are built from SRC_NAME.
 SERVICES  := kvraft
 SRC_kvraft := $(KV_SRC)
+SERVICES  += shardkv
+SRC_shardkv := $(sort $(wildcard shardctrler/*.c shardkv/*.c)) \
+               $(filter-out kvraft/clerk.c kvraft/server.c,$(KV_SRC))
 # raftcore as a Raft of the labs: a plug-in that contains the library.
 CORE_SRC  := $(sort $(wildcard raftcore/*.c)) hosts/crew.c hosts/link.c \
              hosts/saved_log.c $(sort $(wildcard hosts/lab_*.c))
@@ -119,7 +122,7 @@ BENCH_SRC := $(sort $(wildcard tests/bench/*.c)) tests/support/large_history.c \
         tests/support/busy_history.c
 BAD_SRC   := $(sort $(wildcard tests/plugins/bad/*.c))
 
-FORMATTED := $(sort $(wildcard $(foreach d,$(LAYERS) raft $(SERVICES) hosts examples course tests,\
+FORMATTED := $(sort $(wildcard $(foreach d,$(LAYERS) raft $(SERVICES) shardctrler hosts examples course tests,\
                  $(foreach s,/ /*/ /*/*/,$(d)$(s)*.c $(d)$(s)*.h))))
 
 .DEFAULT_GOAL := all

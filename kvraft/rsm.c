@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "kvraft/clock.h"
+#include "kvraft/rsm_leader.h"
 #include "kvraft/rsm_state.h"
 
 /* The snapshot replaces the entries before it: Raft applies only those after
@@ -42,8 +43,13 @@ struct rsm *rsm_make(const struct rsm_config *config)
     return rsm;
 }
 
+struct raft_state rsm_raft_state(struct rsm *rsm)
+{
+    return raft_get_state(rsm->raft);
+}
+
 /* Have every rsm_submit() return, and wait until all have. */
-static void end_submitters(struct rsm *rsm)
+void rsm_refuse(struct rsm *rsm)
 {
     pthread_mutex_lock(&rsm->mu);
     rsm->killed = true;
@@ -56,7 +62,7 @@ static void end_submitters(struct rsm *rsm)
 
 void rsm_kill(struct rsm *rsm)
 {
-    end_submitters(rsm);
+    rsm_refuse(rsm);
     pthread_join(rsm->applier, NULL); /* the channel is closed */
     raft_kill(rsm->raft);             /* after all threads that call it */
     LAB_ASSERT(!rsm->pending);

@@ -13,7 +13,8 @@ cd "$(dirname "$0")/.."
 inner='failure core format must pb raftlog rawnode_state read_queue unstable'
 labs='base/assert.h base/bytes.h base/error.h base/record.h labrpc/labrpc.h
       persister/persister.h raftapi/raftapi.h raftapi/log.h kvraft/kvraft.h
-      kvraft/rsm.h raftapi/index_map.h labrpc/directory.h'
+      kvraft/rsm.h raftapi/index_map.h labrpc/directory.h
+      shardctrler/shardctrler.h shardkv/shardkv.h'
 new='examples/raft/raft.c course/labs/raft/raft.c examples/new/Makefile
      examples/new/gitignore examples/what-if.json examples/host/host.c
      examples/host/library.h examples/host/raftcore.c'
@@ -28,7 +29,7 @@ fail() {
 files() {
     local name
     echo "755 lib/raftlab/raftlab build/plain/raftlab"
-    for name in raft raft-race kvraft kvraft-race raftcore; do
+    for name in raft raft-race kvraft kvraft-race shardkv shardkv-race raftcore; do
         echo "755 lib/raftlab/$name.so build/plain/$name.so"
     done
     for name in $labs $new tools/gdb/raftlab.py; do

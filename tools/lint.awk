@@ -31,6 +31,8 @@ BEGIN {
     below["kvsrv1"] = below["kvraft"] " kvsrv1"
     below["kvraft1"] = below["kvsrv1"] " kvraft1"
     below["shardkv1"] = below["kvraft1"] " shardkv1"
+    below["shardctrler"] = below["kvraft"] " shardctrler"
+    below["shardkv"] = below["shardctrler"] " shardkv"
     below["examples"] = "base labrpc persister raftapi examples"
     below["course"] = "*"
     below["lincheck"] = "base lincheck"
@@ -42,7 +44,7 @@ BEGIN {
     below["scenario"] = "base scenario"
     below["tester"] = \
         "base sim labrpc persister raftapi kvraft lincheck compare datadriven " \
-        "kvsrv1 shardkv1 scenario tester"
+        "kvsrv1 shardkv1 shardctrler shardkv scenario tester"
     # Within these folders: which folders and single headers each may include.
     # "sim" is the files of sim/ itself, the engine: sim/sim.h says why.
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
@@ -83,6 +85,7 @@ BEGIN {
     fill(public, "lincheck/lincheck.h lincheck/read.h lincheck/explain.h")
     fill(public, "kvraft/kvraft.h kvraft/rsm.h kvraft/messages.h")
     fill(public, "kvsrv1/versioned.h shardkv1/config.h")
+    fill(public, "shardctrler/shardctrler.h shardkv/shardkv.h")
     fill(public, "compare/compare.h compare/workload.h")
     fill(public, "datadriven/run.h")
     fill(public, "scenario/scenario.h")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds a patch of raft/, kvraft/ or the compact Raft as a plug-in, without
+# Builds a patch of a reference or of the compact Raft as a plug-in, without
 # assertions. The patched sources stay in OUT/. A line "Base: right/NAME" before
 # the diff names a patch of tests/mutants/ to apply first. Run it in the root.
 # Usage: tools/mutant_build.sh PATCH OUT.so COMPILER [FLAG...]
@@ -8,13 +8,20 @@ patch=$1 out=$2 copy=${2%.so}
 shift 2
 compile=("$@" -w)
 [[ $patch == tests/mutants/right/* ]] || compile+=(-include tests/mutants/no_assertions.h)
-folder=$(sed -nE 's,^\+\+\+ [^/]+/(raft|kvraft|tests/plugins/compact)/.*,\1,p' \
+folder=$(sed -nE 's,^\+\+\+ [^/]+/(raft|kv[^/]*|shard[^/]*|tests/plugins/compact)/.*,\1,p' \
     "$patch" | sort -u)
 if [ ! -d "$folder" ]; then
     echo "it must change one of raft/, kvraft/ and tests/plugins/compact/," \
         "in the form that 'git diff' writes" >&2
     exit 1
 fi
+# What else belongs to the plug-in of that folder.
+below=(kvraft/{clock,replicas*,rsm*,sessions,store}.c)
+case $folder in
+    shardctrler) also=("${below[@]}") ;;
+    shardkv) also=("${below[@]}" shardctrler/*.c) ;;
+    *) also=() ;;
+esac
 rm -rf "$copy"
 mkdir -p "$copy/$folder"
 cp "$folder"/*.[ch] "$copy/$folder"
@@ -27,20 +34,22 @@ done
 changed=$(diff -rq "$folder" "$copy/$folder" || true)
 shared=build/mutants/objects/$({
     echo "${compile[@]}"
-    cat "$folder"/*.[ch] {base,labrpc,persister,raftapi,tests/mutants}/*.h
+    cat "$folder"/*.[ch] "${also[@]}" \
+        {base,labrpc,persister,raftapi,kv*,shard*,tests/mutants}/*.h
 } | sha256sum | cut -c-16)
 mkdir -p "$shared"
 inputs=()
-for source in "$copy/$folder"/*.c; do
-    name=${source##*/}
-    if [[ $changed == *.h\ * || $changed == *"$name"* ]]; then
-        inputs+=("$source")
+sources=("$copy/$folder"/*.c)
+for source in "${sources[@]#"$copy/"}" "${also[@]}"; do
+    object=$shared/${source//\//-}.o
+    if [[ -e $copy/$source && ($changed == *.h\ * || $changed == *"${source##*/}"*) ]]; then
+        inputs+=("$copy/$source")
         continue
     fi
-    if [ ! -e "$shared/$name.o" ]; then
-        "${compile[@]}" -c -o "$shared/$name.$$" "$folder/$name"
-        mv "$shared/$name.$$" "$shared/$name.o"
+    if [ ! -e "$object" ]; then
+        "${compile[@]}" -c -o "$object.$$" "$source"
+        mv "$object.$$" "$object"
     fi
-    inputs+=("$shared/$name.o")
+    inputs+=("$object")
 done
 "${compile[@]}" -iquote "$copy" -shared -o "$out" "${inputs[@]}"

@@ -20,10 +20,20 @@
 
 /* What make install installs, too. */
 static const char *const headers[] = {
-    "base/assert.h",         "base/bytes.h",      "base/error.h",
-    "base/record.h",         "labrpc/labrpc.h",   "labrpc/directory.h",
-    "persister/persister.h", "raftapi/raftapi.h", "raftapi/log.h",
-    "raftapi/index_map.h",   "kvraft/kvraft.h",   "kvraft/rsm.h",
+    "base/assert.h",
+    "base/bytes.h",
+    "base/error.h",
+    "base/record.h",
+    "labrpc/labrpc.h",
+    "labrpc/directory.h",
+    "persister/persister.h",
+    "raftapi/raftapi.h",
+    "raftapi/log.h",
+    "raftapi/index_map.h",
+    "kvraft/kvraft.h",
+    "kvraft/rsm.h",
+    "shardctrler/shardctrler.h",
+    "shardkv/shardkv.h",
 };
 
 /* The file that CC names: /usr/bin/cc is a link to a link. */

@@ -135,13 +135,15 @@ static void shuffle(struct cluster *c, struct labrpc_end **ends, int count)
     }
 }
 
-static void make_clerk(struct cluster *c, struct client *client)
+static void make_clerk(struct cluster *c, struct client *client,
+                       const struct group *home)
 {
     struct lab *lab = c->lab;
     const char *maker = role_function(client->impl->role, SLOT(clerk_make));
-    int count = lab->groups[0].count;
+    int count = home->count;
     size_t bytes = (size_t)count * sizeof(client->ends[0]);
-    client->shuffled = memcpy(lab_xmalloc(bytes), client->ends, bytes);
+    client->shuffled =
+        memcpy(lab_xmalloc(bytes), client->ends + home->first, bytes);
     shuffle(c, client->shuffled, count);
     struct make_call call = {
         .impl = client->impl,
@@ -163,6 +165,12 @@ struct client *client_new(struct cluster *c, const bool *servers)
 struct client *client_new_as(struct cluster *c, enum role role,
                              const bool *servers)
 {
+    return client_new_at(c, role, 0, servers);
+}
+
+struct client *client_new_at(struct cluster *c, enum role role, int group,
+                             const bool *servers)
+{
     struct lab *lab = c->lab;
     LAB_ASSERT(lab->clients); /* the service of the test has clerks */
     struct client *client = lab_xcalloc(1, sizeof(*client));
@@ -181,14 +189,14 @@ struct client *client_new_as(struct cluster *c, enum role role,
         labrpc_assign_end(lab->net, name, lab->count + client->number, i);
         labrpc_connect(lab->net, name, lab->servers[i].name);
     }
-    bool usual = role == lab->test->service;
-    tell_thread(usual ? "client_new" : "client_new_as",
-                ARGS(NUMBER("client", client->number),
-                     NUMBER("servers", set_of(lab, servers)),
-                     NUMBER("draws", c->draws),
-                     NUMBER(usual ? NULL : "role", role)));
+    bool usual = role == lab->test->service && group == 0;
+    tell_thread(
+        usual ? "client_new" : "client_new_as",
+        ARGS(NUMBER("client", client->number),
+             NUMBER("servers", set_of(lab, servers)), NUMBER("draws", c->draws),
+             NUMBER(usual ? NULL : "role", role), NUMBER("group", group)));
     enable_ends(lab, client, servers);
-    make_clerk(c, client);
+    make_clerk(c, client, &lab->groups[group]);
     return client;
 }
 

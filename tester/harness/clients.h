@@ -23,6 +23,10 @@ struct client *client_new(struct cluster *c, const bool *servers);
 struct client *client_new_as(struct cluster *c, enum role role,
                              const bool *servers);
 
+/* The same; clerk_config.servers are those of this group, not of group 0. */
+struct client *client_new_at(struct cluster *c, enum role role, int group,
+                             const bool *servers);
+
 /* Connect it to the servers of a side, and to no other. */
 void client_connect(struct cluster *c, struct client *client,
                     const bool *servers);

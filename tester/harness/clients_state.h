@@ -17,8 +17,9 @@ struct client {
     sim_ns called_at;
     const struct service_impl *impl;
     void *clerk;
-    struct labrpc_end **ends;     /* by server */
-    struct labrpc_end **shuffled; /* those to group 0, as the clerk has them */
+    struct labrpc_end **ends; /* by server */
+    struct labrpc_end *
+        *shuffled; /* those to one group, as the clerk has them */
     char (*end_names)[NAME_BYTES];
 };
 

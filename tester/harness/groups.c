@@ -6,6 +6,7 @@
 #include "tester/harness/history.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
+#include "tester/harness/partition.h"
 #include "tester/harness/servers.h"
 
 void groups_begin(struct lab *lab)
@@ -80,6 +81,29 @@ int group_of_gid(const struct cluster *c, int gid)
         }
     }
     return -1;
+}
+
+int group_connected(const struct cluster *c, int group)
+{
+    int count = 0;
+    for (int i = 0; i < group_size(c, group); i++) {
+        count += server_answers(lab_server(c->lab, group_server(c, group, i)));
+    }
+    return count;
+}
+
+bool group_has_majority(const struct cluster *c, int group)
+{
+    return group_connected(c, group) > group_size(c, group) / 2;
+}
+
+void cluster_isolate_group(struct cluster *c, int group)
+{
+    bool side[LAB_SERVERS_MAX] = {false};
+    for (int i = 0; i < group_size(c, group); i++) {
+        side[group_server(c, group, i)] = true;
+    }
+    cluster_partition(c, side);
 }
 
 static void note_fault(struct cluster *c, int group, const char *does)

@@ -24,6 +24,14 @@ const char *server_name(const struct cluster *c, int server);
 /* The group that holds shards under this id; -1: none. */
 int group_of_gid(const struct cluster *c, int gid);
 
+/* How many of its servers run and are connected; are they a majority? */
+int group_connected(const struct cluster *c, int group);
+bool group_has_majority(const struct cluster *c, int group);
+
+/* Partition it from all other servers, until connect_all(). */
+#define isolate_group(c, group) cluster_isolate_group(HERE(c), (group))
+void cluster_isolate_group(struct cluster *c, int group);
+
 /* Crash its servers; start and connect them. */
 #define crash_group(c, group) cluster_crash_group(HERE(c), (group))
 #define start_group(c, group) cluster_start_group(HERE(c), (group))

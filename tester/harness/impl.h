@@ -10,6 +10,10 @@
 #include "raftapi/raftapi.h"
 #include "tester/harness/roles.h"
 
+struct configuration; /* these three: shardctrler/shardctrler.h */
+struct group_id;
+struct replica_group;
+
 /* The functions of raftapi.h in one image of a plug-in. */
 struct impl {
     struct sim_image *image;
@@ -51,6 +55,11 @@ struct service_impl {
     void (*controller_recover)(void *ck);
     void (*controller_change)(void *ck, struct bytes config);
     struct bytes (*controller_query)(void *ck);
+    void (*ctrler_join)(void *ck, const struct replica_group *groups,
+                        size_t count);
+    void (*ctrler_leave)(void *ck, const struct group_id *groups, size_t count);
+    void (*ctrler_move)(void *ck, int shard, int gid);
+    struct configuration (*ctrler_query)(void *ck, int number);
     struct rsm *(*rsm_make)(const struct rsm_config *config);
     bool (*rsm_submit)(struct rsm *rsm, struct bytes command,
                        struct bytes *result);

@@ -48,6 +48,7 @@ struct step_arg {
  *                           draws, the thread's so far (test_thread.h)
  *     scenario_step         number, from 1: that step begins
  *     client_free           client
+ *     change; configuration number, owners: ownership.h
  *     group                 gid, first, servers: one of several, before all
  * else */
 struct event_step {

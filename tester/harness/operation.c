@@ -7,6 +7,7 @@
 
 #include "lincheck/explain.h"
 #include "tester/harness/observe.h"
+#include "tester/harness/ownership.h"
 #include "tester/harness/server_calls.h"
 #include "tester/harness/versions.h"
 
@@ -159,6 +160,8 @@ void operation_run(struct cluster *c, struct operation *op)
         .value = op->value,
         .index = op->version,
     };
+    struct shard_call on_shard;
+    ownership_called(c, op->client, op->key, &on_shard);
     tell_call(-1, &event);
     client_run(c, op->client, op->kind->slot, op->kind->run, op);
     require_value(c, function_of(op), op->result);
@@ -168,6 +171,9 @@ void operation_run(struct cluster *c, struct operation *op)
     tell_return(-1, &event);
     require_status(c, op);
     require_commit(c, op, applied);
+    if (op->status != KV_MAYBE) { /* which a clerk may say by itself */
+        ownership_answered(c, op->client, &on_shard);
+    }
     if (clients->history) {
         record_return(clients, op, number);
     }

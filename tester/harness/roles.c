@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "lincheck/lincheck.h"
+#include "shardkv/shardkv.h"
 #include "tester/harness/impl.h"
 
 /* clang-format off */
@@ -50,6 +51,33 @@ static const struct role_info table[] = {
         .exports = {EXPORT("rsm_make", rsm_make),
                     EXPORT("rsm_submit", rsm_submit),
                     EXPORT("rsm_kill", rsm_kill)},
+    },
+    {
+        .role = ROLE_CTRLER,
+        .what = "a replicated controller",
+        .header = "shardctrler/shardctrler.h",
+        .reference = "shardkv",
+        .rpc_name = "Ctrler",
+        .exports = {SERVER_OF("ctrler"), CLERK_OF("ctrler_clerk"),
+                    EXPORT("ctrler_join", ctrler_join),
+                    EXPORT("ctrler_leave", ctrler_leave),
+                    EXPORT("ctrler_move", ctrler_move),
+                    EXPORT("ctrler_query", ctrler_query)},
+    },
+    {
+        .role = ROLE_SHARDKV,
+        .what = "a sharded service",
+        .header = "shardkv/shardkv.h",
+        .reference = "shardkv",
+        .rpc_name = "ShardKV",
+        .model = &lin_kv,
+        .with = ROLE_CTRLER,
+        .shards = SHARD_COUNT,
+        .shard_of = shard_of_key,
+        .exports = {SERVER_OF("shardkv"), CLERK_OF("shardkv_clerk"),
+                    EXPORT("shardkv_get", clerk_get),
+                    EXPORT("shardkv_put", clerk_put),
+                    EXPORT("shardkv_append", clerk_append)},
     },
     {
         .role = ROLE_KVSRV,

@@ -3,6 +3,7 @@
 #ifndef TESTER_HARNESS_ROLES_H
 #define TESTER_HARNESS_ROLES_H
 
+#include "base/bytes.h"
 #include "sim/plugin.h"
 
 /* A plug-in has a set of these bits. */
@@ -16,6 +17,8 @@ enum role {
     ROLE_KVRAFT1 = 1 << 6,
     ROLE_SHARDKV1 = 1 << 7,
     ROLE_CONTROLLER = 1 << 8,
+    ROLE_CTRLER = 1 << 9,
+    ROLE_SHARDKV = 1 << 10,
 };
 #define SERVICE_ROLES (~(unsigned)ROLE_RAFT)
 
@@ -35,6 +38,8 @@ struct role_info {
     bool without_raft;
     const struct lin_model *model; /* of its clerks' calls; NULL: none */
     unsigned with;                 /* roles that the plug-in must have, too */
+    int shards;                    /* of a sharded service, for ownership.h */
+    int (*shard_of)(struct bytes key);
     /* The first one tells that a plug-in has the role. */
     struct role_export exports[ROLE_EXPORTS_MAX + 1];
 };

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "shardkv/shardkv.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/oracle.h"
 #include "tester/harness/rsm_counter.h"
@@ -46,6 +47,22 @@ static void run_kv_make(void *argument)
     server->kv = server->service.kv_make(&config);
 }
 
+static void run_shardkv_make(void *argument)
+{
+    struct server *server = argument;
+    const struct lab *lab = server->lab;
+    uint64_t id =
+        server->life << 32 | (uint64_t)server->index; /* no client's */
+    struct shardkv_config config = {
+        .raft = raft_config(server),
+        .max_raft_state = max_raft_state(server),
+        .gid = server->group->gid,
+        .ctrler = {lab->groups[0].count, server->peers, id,
+                   lab_directory(lab, server->peers)},
+    };
+    server->kv = server->service.kv_make(&config);
+}
+
 static void run_rsm_make(void *argument)
 {
     struct server *server = argument;
@@ -66,6 +83,9 @@ static struct maker maker_of(enum role role)
 {
     if (!role) {
         return (struct maker){"raft_make", run_make};
+    }
+    if (role == ROLE_SHARDKV) {
+        return (struct maker){"shardkv_make", run_shardkv_make};
     }
     if (role == ROLE_RSM) {
         return (struct maker){"rsm_make", run_rsm_make};

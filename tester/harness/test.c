@@ -69,10 +69,10 @@ static void take_stats(struct lab *lab)
 #define SERVICE_LATENCY_LEAST (900 * SIM_US)
 #define SERVICE_LATENCY_MOST  (2700 * SIM_US)
 
-/* The policies with stalls differ from random by these alone. Two kinds of test
- * get short ones in place of long ones: a scenario may leave faults that
- * stalled_body.c does not heal, and a test of the rsm must know who leads, to
- * submit what may never be executed. */
+/* The policies with stalls differ from random by these alone. Some tests get
+ * short ones in place of long ones: a scenario, or a test of shards, may leave
+ * what stalled_body.c cannot heal and check, and a test of the rsm must know
+ * who leads, to submit what may never be executed. */
 static enum sim_policy policy_of(const struct lab_test *test,
                                  enum sim_policy policy)
 {
@@ -82,7 +82,8 @@ static enum sim_policy policy_of(const struct lab_test *test,
     if (test->exact) {
         return SIM_RANDOM;
     }
-    return test->scenario || test->own_stalls || test->service == ROLE_RSM
+    return test->scenario || test->own_stalls || test->groups ||
+                   (test->service & (ROLE_RSM | ROLE_CTRLER))
                ? SIM_STALL
                : policy;
 }

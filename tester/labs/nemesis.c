@@ -7,6 +7,7 @@
 #include "tester/labs/nemesis.h"
 
 #include "base/assert.h"
+#include "tester/harness/groups.h"
 #include "tester/harness/lab.h"
 #include "tester/labs/strict.h"
 
@@ -164,8 +165,9 @@ static void look_at(struct cluster *c, struct nemesis *n, int server)
     if (!state.is_leader || n->over) {
         return;
     }
-    if (state.term > n->term) {
-        n->term = state.term;
+    uint64_t *term = &n->terms[lab_server(c->lab, server)->group->index];
+    if (state.term > *term) {
+        *term = state.term;
         n->leader = server;
         if (lab_random(c, 100) < n->ambush) {
             cut_off(c, n, server);
@@ -275,7 +277,9 @@ int nemesis_heal(struct cluster *c, struct nemesis *n)
     int up = server_count(c);
     end_faults(c, n);
     for (int i = 0; i < server_count(c); i++) {
-        if (up - 1 <= server_count(c) / 2 || one_in(c, 2)) {
+        int group = lab_server(c->lab, i)->group->index;
+        if (group_connected(c, group) - 1 <= group_size(c, group) / 2 ||
+            one_in(c, 2)) {
             continue;
         }
         up--;

@@ -12,7 +12,7 @@
 
 #include "tester/harness/test_thread.h"
 
-enum { NEMESIS_SERVERS = 7 }; /* at most */
+enum { NEMESIS_SERVERS = 12 }; /* at most */
 
 /* The thread that restarts one server, asks whether it leads and, without a
  * service, submits commands to it. Only this thread waits for a paused server.
@@ -33,8 +33,8 @@ struct nemesis {
     uint32_t drift;   /* of two clocks at most, in 1/1000 */
 
     bool over;
-    int leader; /* of the highest term so far, which is */
-    uint64_t term;
+    int leader;                       /* the one that was elected last */
+    uint64_t terms[NEMESIS_SERVERS];  /* by group: of its last leader */
     int64_t wall_ms[NEMESIS_SERVERS]; /* by how much wall clocks are wrong */
     struct attendant attendants[NEMESIS_SERVERS];
 };
@@ -47,8 +47,8 @@ void nemesis_begin(struct cluster *c, struct nemesis *nemesis);
 void nemesis_run(struct cluster *c, struct nemesis *nemesis, uint64_t ms);
 
 /* End all faults, and wait until no message is late any more. Returns how many
- * servers then run and reach each other, a majority; the others are down or
- * disconnected. */
+ * servers then run and reach each other, a majority of each group; the others
+ * are down or disconnected. */
 int nemesis_heal(struct cluster *c, struct nemesis *nemesis);
 
 #endif

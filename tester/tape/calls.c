@@ -10,8 +10,10 @@
 #include "tester/harness/clients.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
+#include "tester/harness/ctrler_calls.h"
 #include "tester/harness/flows.h"
 #include "tester/harness/lab.h"
+#include "tester/harness/ownership.h"
 #include "tester/harness/partition.h"
 #include "tester/harness/server_calls.h"
 #include "tester/tape/faults.h"
@@ -189,13 +191,13 @@ static void do_rsm_submit(const struct making *m)
 
 /* ---- Clerks ---------------------------------------------------------------*/
 
-static void new_client(const struct making *m, enum role role)
+static void new_client(const struct making *m, enum role role, int group)
 {
     bool side[CALL_SERVERS];
-    if (clients_have(m->c->lab, role)) {
+    if (clients_have(m->c->lab, role) && group < m->c->lab->group_count) {
         m->c->draws = (uint64_t)m->args[2];
         struct client *client =
-            client_new_as(m->c, role, side_of(m->args[1], side));
+            client_new_at(m->c, role, group, side_of(m->args[1], side));
         /* Now, because other threads have made clients meanwhile. */
         make_room(&m->state->clients, &m->state->client_count, m->args[0]);
         m->state->clients[m->args[0]] = client;
@@ -204,12 +206,12 @@ static void new_client(const struct making *m, enum role role)
 
 static void do_client_new(const struct making *m)
 {
-    new_client(m, m->c->lab->test->service);
+    new_client(m, m->c->lab->test->service, 0);
 }
 
 static void do_client_new_as(const struct making *m)
 {
-    new_client(m, (enum role)m->args[3]);
+    new_client(m, (enum role)m->args[3], (int)m->args[4]);
 }
 
 static struct client *client_at(const struct making *m, int64_t number)
@@ -265,6 +267,38 @@ static void do_clerk_append(const struct making *m)
     if (client) {
         client_append(m->c, client, text(m->key), text(m->value));
     }
+}
+
+/* ---- Shards ---------------------------------------------------------------*/
+
+static void do_change(const struct making *m)
+{
+    announce_change(m->c);
+}
+
+static void do_configuration(const struct making *m)
+{
+    announce_owners(m->c, (int)m->args[0], (uint64_t)m->args[1]);
+}
+
+static void do_ctrler_join(const struct making *m)
+{
+    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_JOIN, text(m->key));
+}
+
+static void do_ctrler_leave(const struct making *m)
+{
+    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_LEAVE, text(m->key));
+}
+
+static void do_ctrler_move(const struct making *m)
+{
+    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_MOVE, text(m->key));
+}
+
+static void do_ctrler_query(const struct making *m)
+{
+    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_QUERY, text(m->key));
 }
 
 /* ---- The table ------------------------------------------------------------*/
@@ -370,17 +404,27 @@ static const struct call_kind {
      {{"client", NUMBERS},
       {"servers", ANY},
       {"draws", ANY},
-      {"role", 1, 1 << ROLES_MAX}}},
+      {"role", 1, 1 << ROLES_MAX},
+      {"group", SERVERS}}},
     {"client_connect",
      false,
      do_client_connect,
      {{"client", NUMBERS}, {"servers", ANY}}},
     {"client_free", false, do_client_free, {{"client", NUMBERS}}},
+    {"change", false, do_change, {{NULL, ANY}}},
+    {"configuration",
+     false,
+     do_configuration,
+     {{"number", NUMBERS}, {"owners", ANY}}},
     /* Calls of code under test. */
     {"raft_start", true, do_start_command, {{NULL, ANY}}},
     {"raft_get_state", true, do_get_state, {{NULL, ANY}}},
     {"raft_snapshot", true, do_snapshot, {{NULL, ANY}}},
     {"rsm_submit", true, do_rsm_submit, {{NULL, ANY}}},
+    {"ctrler_join", false, do_ctrler_join, {{NULL, ANY}}},
+    {"ctrler_leave", false, do_ctrler_leave, {{NULL, ANY}}},
+    {"ctrler_move", false, do_ctrler_move, {{NULL, ANY}}},
+    {"ctrler_query", false, do_ctrler_query, {{NULL, ANY}}},
     {"clerk_get", false, do_clerk_get, {{NULL, ANY}}},
     {"clerk_put", false, do_clerk_put, {{NULL, ANY}}},
     {"clerk_append", false, do_clerk_append, {{NULL, ANY}}},

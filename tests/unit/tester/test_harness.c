@@ -50,22 +50,27 @@ static const struct verdict *expect_fail(void (*body)(struct cluster *c),
 
 /* ---- The list -----------------------------------------------------------*/
 
-enum { RAFT_TESTS = 28, LAB_TESTS = 28 + 14 + 9 + 8 };
+enum { RAFT_TESTS = 28 };
 
-START_TEST(there_are_59_lab_tests_in_order_28_of_raft_worth_100_points)
+START_TEST(graded_tests_come_first_in_order_28_of_raft_worth_100_points)
 {
     size_t count;
     const struct lab_test *const *tests = lab_tests(&count);
     int points = 0;
-    ck_assert_uint_gt(count, LAB_TESTS);
+    size_t graded = 0;
     for (size_t i = 0; i < count; i++) {
-        ck_assert_int_eq(lab_test_is_graded(tests[i]), i < LAB_TESTS);
+        graded += lab_test_is_graded(tests[i]);
+    }
+    for (size_t i = 0; i < count; i++) {
+        ck_assert_int_eq(lab_test_is_graded(tests[i]), i < graded);
         ck_assert_ptr_eq(lab_test_find(tests[i]->name), tests[i]);
-        if (i > 0 && i != LAB_TESTS) {
+        if (i > 0 && i != graded) {
             ck_assert_int_ge(strcmp(tests[i]->part, tests[i - 1]->part), 0);
         }
-        if (i < LAB_TESTS) {
+        if (i < graded) {
             ck_assert_int_eq(tests[i]->service == 0, i < RAFT_TESTS);
+        }
+        if (i < graded && tests[i]->service <= ROLE_RSM) {
             size_t size = strlen(tests[i]->name) - strlen(tests[i]->part);
             ck_assert_str_eq(tests[i]->name + size, tests[i]->part);
         }
@@ -486,8 +491,8 @@ SUITE(tester_harness)
 {
     Suite *suite = suite_create("tester_harness");
     TCase *list = tcase_create("list");
-    tcase_add_test(list,
-                   there_are_59_lab_tests_in_order_28_of_raft_worth_100_points);
+    tcase_add_test(
+        list, graded_tests_come_first_in_order_28_of_raft_worth_100_points);
     tcase_add_test(list, names_of_2024_are_known);
     suite_add_tcase(suite, list);
 

@@ -1,0 +1,253 @@
+/* shardkv_directed.c - moves of shards that the tests of the labs meet seldom
+ * or never.
+ * Layer: tester/labs. docs/shards.md; clauses: docs/raft-contract.md. */
+#include "tester/harness/lab.h"
+#include "tester/harness/ownership.h"
+#include "tester/harness/partition.h"
+#include "tester/labs/nemesis.h"
+#include "tester/labs/sharded.h"
+#include "tester/labs/strict.h"
+
+/* Within this, most services notice a configuration and act on it. If one does
+ * not, the test shows less, but demands no more. */
+enum { NOTICE_MS = 1000, SERVERS = 4 * GROUP_SIZE };
+
+/* Key 0 is at G1, key 1 at G2. */
+static struct sharded *begin(struct cluster *c)
+{
+    struct sharded *s = sharded_begin(c, SHARD_COUNT);
+    CHANGE(c, s, JOIN, G1, G2, G3);
+    CHANGE(c, s, MOVE, 0, G1);
+    CHANGE(c, s, MOVE, 1, G2);
+    put_keys(HERE(c), s, 5);
+    return s;
+}
+
+static void heal(struct cluster *c, struct sharded *s)
+{
+    cluster_connect_all(c);
+    expect_answers(c, s);
+}
+
+struct late_call {
+    struct sharded *s;
+    struct client *ck;
+};
+
+static void append_late(struct cluster *c, void *argument)
+{
+    const struct late_call *call = argument;
+    append_key(c, call->s, call->ck, 0, 5);
+}
+
+static void check_late(struct cluster *c, void *argument)
+{
+    const struct late_call *call = argument;
+    check_key(c, call->s, call->ck, 0);
+}
+
+/* G2 must make a snapshot (docs/raft-contract.md, S4). */
+static void fill_log(struct cluster *c, void *s)
+{
+    put_key(c, s, 1, 8 * (size_t)c->lab->test->max_raft_state);
+}
+
+/* The leader takes the append while it is cut off, too briefly for an election,
+ * and commits it when the clerk is out of reach. */
+SHARD_TEST(TestShardRetryAfterMove,
+           "D4: a retry at the next owner is not executed again",
+           .max_raft_state = 1000)
+{
+    struct sharded *s = begin(c);
+    struct late_call call = {s, client_new(c, NULL)};
+    int leader = group_leader(c, G1);
+    check_key(HERE(c), s, call.ck, 0);
+    disconnect(c, leader);
+    struct helper *late = spawn(c, append_late, &call);
+    sleep_ms(30);
+    client_connect(c, call.ck, (bool[SERVERS]){false});
+    connect_server(c, leader);
+    sleep_ms(NOTICE_MS);
+    CHANGE(c, s, MOVE, 0, G2);
+    expect_answers(HERE(c), s);
+    fill_log(HERE(c), s);
+    sleep_ms(NOTICE_MS);
+    crash_group(c, G2);
+    start_group(c, G2);
+    client_connect(c, call.ck, NULL);
+    join(late);
+    sharded_end(c, s);
+}
+
+/* In the second round, the leader that the clerk knows never hears of the move.
+ */
+SHARD_TEST(TestShardStaleClerk, "D5: the old owner answers no get", .points = 0)
+{
+    struct sharded *s = begin(c);
+    for (int from = G1; from <= G2; from++) {
+        struct late_call call = {s, client_new(c, NULL)};
+        bool reached[SERVERS];
+        int leader = group_leader(c, from);
+        check_key(HERE(c), s, call.ck, 0);
+        if (from == G2) {
+            disconnect(c, leader);
+        }
+        for (int i = 0; i < SERVERS; i++) {
+            reached[i] = is_connected(c, i);
+        }
+        CHANGE(c, s, MOVE, 0, from + 1);
+        struct client *writer = client_new(c, reached);
+        append_key(HERE(c), s, writer, 0, 5);
+        struct helper *late = spawn(c, check_late, &call);
+        sleep_ms(NOTICE_MS);
+        heal(HERE(c), s);
+        join(late);
+        client_free(c, writer);
+        client_free(c, call.ck);
+    }
+    sharded_end(c, s);
+}
+
+SHARD_TEST(TestShardInterruptedMove,
+           "D6: a move survives crashes of both groups", .max_raft_state = 1)
+{
+    struct sharded *s = begin(c);
+    crash_group(c, G2);
+    CHANGE(c, s, MOVE, 0, G2);
+    CHANGE(c, s, MOVE, 1, G1);
+    sleep_ms(3 * NOTICE_MS);
+    crash_group(c, G1);
+    start_group(c, G2);
+    sleep_ms(3 * NOTICE_MS);
+    crash_group(c, G2);
+    start_group(c, G1);
+    start_group(c, G2);
+    expect_answers(HERE(c), s);
+    sharded_end(c, s);
+}
+
+/* Two shards change places, and come back, while one group is cut off. */
+SHARD_TEST(TestShardBacklog, "D6: a group catches up with many configurations",
+           .max_raft_state = 1000)
+{
+    struct sharded *s = begin(c);
+    for (int late = CTRLER; late <= G2; late++) {
+        isolate_group(c, late);
+        CHANGE(c, s, MOVE, 0, G2);
+        CHANGE(c, s, MOVE, 1, G1);
+        CHANGE(c, s, MOVE, 0, G3);
+        CHANGE(c, s, MOVE, 1, G2);
+        CHANGE(c, s, MOVE, 0, G1);
+        sleep_ms(NOTICE_MS);
+        heal(HERE(c), s);
+        append_round(HERE(c), s, 5);
+    }
+    sharded_end(c, s);
+}
+
+/* G2 makes a snapshot while it waits for the shard, so its arrival is only in
+ * the log. After the restart no clerk asks G2, and G3 needs the shard. */
+SHARD_TEST(TestShardIdleGroup, "D6: a restarted group goes on without a clerk",
+           .max_raft_state = 1000)
+{
+    struct sharded *s = begin(c);
+    const char *key = s->keys[0];
+    isolate_group(c, G1);
+    CHANGE(c, s, MOVE, 0, G2);
+    sleep_ms(NOTICE_MS);
+    struct helper *filler = spawn(c, fill_log, s);
+    sleep_ms(NOTICE_MS);
+    connect_all(c);
+    join(filler);
+    sleep_ms(2 * NOTICE_MS);
+    crash_group(c, G2);
+    start_group(c, G2);
+    CHANGE(c, s, MOVE, 0, G3);
+    check_shards_answer(c, &key, 1);
+    sharded_end(c, s);
+}
+
+/* ---- Late messages -------------------------------------------------------*/
+
+/* Of the requests between G1 and G2, in both directions. */
+static void set_transfers(struct cluster *c, enum flow_fate fate)
+{
+    for (int i = 0; i < GROUP_SIZE * GROUP_SIZE; i++) {
+        int a = group_server(c, G1, i / GROUP_SIZE);
+        int b = group_server(c, G2, i % GROUP_SIZE);
+        set_flow(c, a, b, FLOW_REQUESTS, fate);
+        set_flow(c, b, a, FLOW_REQUESTS, fate);
+    }
+}
+
+static void deliver_copies(struct cluster *c)
+{
+    struct flow_message message;
+    for (size_t at = 0; flow_kept(c->lab->net, at, &message); at++) {
+        deliver_message(c, message.number);
+    }
+    sleep_ms(NOTICE_MS);
+}
+
+/* A shard goes to and fro. All that the groups have ever asked each other comes
+ * again in the middle of each move, and after it. */
+SHARD_TEST(TestShardLateTransfer,
+           "D7: the requests of an earlier move do no harm",
+           .max_raft_state = 1000)
+{
+    if (sim_is_real()) {
+        not_applicable(c, "begin", "messages of real threads cannot be kept");
+    }
+    control_flows(c);
+    struct sharded *s = begin(c);
+    for (int i = 0; i < 4; i++) {
+        set_transfers(c, FLOW_DROP);
+        CHANGE(c, s, MOVE, 0, i % 2 == 0 ? G2 : G1);
+        sleep_ms(NOTICE_MS);
+        deliver_copies(c);
+        set_transfers(c, FLOW_COPY);
+        expect_answers(HERE(c), s);
+        append_key(HERE(c), s, s->clerk, 0, 5);
+        deliver_copies(c);
+        check_key(HERE(c), s, s->clerk, 0);
+    }
+    sharded_end(c, s);
+}
+
+/* ---- Random faults -------------------------------------------------------*/
+
+enum { SWARM_CHANGES = 8, SWARM_PHASES = 3, PHASE_MS = 8000 };
+
+static void change_at_random(struct cluster *c, void *argument)
+{
+    struct sharded *s = argument;
+    struct shard_map map = check_maps(c, s->admin);
+    for (int i = 0; i < SWARM_CHANGES && !s->stop; i++) {
+        int gid = G1 + (int)lab_random(c, 3);
+        if (!map_has(&map, gid)) {
+            map = CHANGE(c, s, JOIN, gid);
+        } else if (map.count > 1) {
+            map = CHANGE(c, s, LEAVE, gid);
+        }
+        sleep_ms(lab_random(c, SWARM_PHASES * PHASE_MS / SWARM_CHANGES));
+    }
+}
+
+SHARD_TEST(TestShardSwarm, "random faults of all kinds while shards move",
+           .max_raft_state = 1000, .own_stalls = true)
+{
+    struct nemesis nemesis;
+    nemesis_begin(c, &nemesis);
+    struct sharded *s = begin(c);
+    struct helper *admin = spawn(c, change_at_random, s);
+    start_mixers(HERE(c), s, 200);
+    for (int i = 0; i < SWARM_PHASES; i++) {
+        nemesis_run(c, &nemesis, PHASE_MS);
+    }
+    s->stop = true;
+    nemesis_heal(c, &nemesis);
+    join(admin);
+    expect_answers(HERE(c), s);
+    stop_users(s);
+    sharded_end(c, s);
+}

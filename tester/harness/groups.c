@@ -16,10 +16,12 @@ void groups_begin(struct lab *lab)
         {.role = test->service, .count = 1, .servers = test->servers}, {0}};
     const struct lab_groups *kind = test->groups ? test->groups : one;
     int first = 0;
+    /* A benchmark runs a larger Raft, and names no sets of servers. */
+    LAB_ASSERT(lab->count <= LAB_SERVERS_MAX ||
+               (!test->groups && !test->service));
     for (; kind->count > 0; kind++) {
         bool compacts = !test->groups || kind->first_gid > 0;
         for (int i = 0; i < kind->count; i++, first += kind->servers) {
-            LAB_ASSERT(first + kind->servers <= LAB_SERVERS_MAX);
             int index = lab->group_count++;
             lab->groups[index] = (struct group){
                 .index = index,

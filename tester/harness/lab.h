@@ -69,7 +69,7 @@ struct lab {
     int count;
     struct server *servers;
     struct labrpc_network *net;
-    const char *names[LAB_SERVERS_MAX]; /* of the servers */
+    const char **names; /* of the servers */
     int group_count;
     struct group groups[LAB_SERVERS_MAX];
     struct oracle *oracle;   /* of group 0: most tests have no other */

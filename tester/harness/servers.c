@@ -293,6 +293,7 @@ void lab_start_servers(struct cluster *c)
 {
     struct lab *lab = c->lab;
     lab->servers = lab_xcalloc((size_t)lab->count, sizeof(struct server));
+    lab->names = lab_xcalloc((size_t)lab->count, sizeof(*lab->names));
     for (int g = 0; g < lab->group_count; g++) {
         struct group *group = &lab->groups[g];
         for (int i = 0; i < group->count; i++) {

@@ -98,7 +98,7 @@ HOST_ASM  := $(sort $(wildcard $(LAYERS:%=%/*.S)))
 REAL_SIM  := $(addprefix sim/,snapshot.c snapshot_door.S rewind.c \
                  calls/getline.c fatal.c image/dynamic.c image/elf.c image/imports.c syscall.c \
                  image/libc_range.c image/symbols.c node.c plugin.c plugin_check.c plugin_image.c prio.c run.c sched.c sim.c \
-                 stop_point.c thread_names.c threads.c timer.c trace.c) \
+                 door.c stop_point.c thread_names.c threads.c timer.c trace.c transcript.c) \
              $(sort $(wildcard sim/real/*.c))
 OMIT_tsan := $(filter-out $(REAL_SIM),$(filter sim/%,$(HOST_SRC) $(HOST_ASM)))
 RAFT_SRC  := $(sort $(wildcard raft/*.c))
@@ -476,7 +476,7 @@ OBJECTS_traft = $(patsubst %.c,build/$(1)/removable/%.o,$(wildcard traft/*.c))
 OPENS_sim    = build/$(1)/raft.so build/$(1)/plugins/thread_local.so \
                build/calls/refused.so $(calls) \
                $(RACE_UNITS:tests/plugins/race/%.c=build/$(1)/race/%.so)
-OPENS_tester = build/$(1)/raft.so build/$(1)/plugins/enters_kernel.so
+OPENS_tester = build/$(1)/raft.so build/$(1)/kvraft.so build/$(1)/plugins/enters_kernel.so
 # The thread sanitizer: only tests on real threads.
 tests_in = $(sort $(wildcard tests/unit/$(2)/test_$(if $(filter tsan,$(1)),real*,*).c))
 
@@ -699,6 +699,10 @@ fuzz: $(fuzzers) ## fuzz the parsers, each for FUZZ_S=60 seconds
 
 attacks: raftlab $(attacks) ## try to reach out of a run: every act, place and way
 	@tests/e2e/cage.sh all
+
+.PHONY: judged
+judged: raftlab build/plain/compact.so $(right_so) ## all tests with all right solutions, and a judge
+	@tests/e2e/judge.sh 10
 
 aarch64: $(switches) ## test the context switch on aarch64, by qemu-user
 	@tests/e2e/switch.sh

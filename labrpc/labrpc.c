@@ -19,8 +19,10 @@
 #include "base/assert.h"
 #include "base/random.h"
 #include "labrpc/check.h"
+#include "labrpc/content.h"
 #include "labrpc/fate.h"
 #include "labrpc/server.h"
+#include "sim/door.h"
 #include "sim/node.h"
 
 /* The faults of the network. */
@@ -175,8 +177,7 @@ static void send_reply(struct call *call, struct record_type *type,
     call->serving = false;
     call->awaited = 0; /* from here on the network decides */
     /* The handler has unpacked the arguments: their buffer is free. */
-    call_make_room(call, record_packed_size(type, reply));
-    record_pack_into(type, reply, call->content, call->size);
+    content_pack(call, type, reply, content_size(type, reply));
     call->is_reply = true;
     call_tell(call, LABRPC_ANSWERED, LABRPC_FINE);
     call_stamp(call, call->end->to);
@@ -191,6 +192,17 @@ static void send_reply(struct call *call, struct record_type *type,
 
 /* ---- The handler (step D) ------------------------------------------------*/
 
+static void answer(struct call *call, struct record_type *type,
+                   const void *reply)
+{
+    struct labrpc_network *net = call->net;
+    sim_pass_stop_point(SIM_BEFORE_REPLY);
+    sim_enter(&net->mutex);
+    send_reply(call, type, reply);
+    sim_leave(&net->mutex);
+    sim_pass_stop_point(SIM_AFTER_REPLY);
+}
+
 /* Run the handler, on a fiber of the server. args and reply lie in the
  * server's heap: a crash in the handler takes them along. */
 static void serve(void *argument)
@@ -201,6 +213,12 @@ static void serve(void *argument)
     sim_enter(&net->mutex);
     call->handler = sim_thread_id();
     check_awaited(call);
+    if (door_replays()) { /* a puppet has no methods, and reads nothing */
+        sim_leave(&net->mutex);
+        door_play();
+        answer(call, NULL, NULL);
+        return;
+    }
     const struct binding bound = *server_find(
         call->server, call->method, call->args_type, call->reply_type);
     sim_leave(&net->mutex);
@@ -218,7 +236,7 @@ static void serve(void *argument)
         LAB_BUG("%s: arguments: %s", call->method->text, lab_err_text(err));
     }
     sim_lend(NULL);
-    method->handle(bound.receiver, args, reply);
+    DOOR_CALL(method->handle(bound.receiver, args, reply));
     /* Freed memory is overwritten, so a thread that keeps a pointer to them
      * fails at once and in every build, not now and then. */
     sim_lend(lent);
@@ -226,11 +244,7 @@ static void serve(void *argument)
     free(args);
     sim_lend(NULL);
 
-    sim_pass_stop_point(SIM_BEFORE_REPLY);
-    sim_enter(&net->mutex);
-    send_reply(call, method->reply, reply);
-    sim_leave(&net->mutex);
-    sim_pass_stop_point(SIM_AFTER_REPLY);
+    answer(call, method->reply, reply);
     sim_lend(lent);
     record_free(method->reply, reply);
     free(reply);
@@ -326,8 +340,7 @@ static struct call *send_request(struct labrpc_end *end,
     end->in_progress++;
     call->server->in_progress++;
     DL_APPEND(net->travelling, call);
-    call_make_room(call, size);
-    record_pack_into(args_type, args, call->content, size);
+    content_pack(call, args_type, args, size);
     call_tell(call, LABRPC_SENT, LABRPC_FINE);
     call_stamp(call, end->from);
 
@@ -438,7 +451,7 @@ static bool await_reply(struct call *call, struct record_type *reply_type,
      * has dropped its reference. Unpacking happens outside of the framework,
      * because the reply belongs into the caller's own heap. */
     bool replied = call->outcome == REPLIED;
-    if (replied) {
+    if (replied && !door_replays()) {
         struct bytes packed = {call->content, call->size};
         enum lab_err err = record_unpack(reply_type, packed, reply);
         if (err) {
@@ -471,7 +484,7 @@ static void compare_numbers(struct labrpc_end *end, struct record_type *type,
                             const void *args, size_t size)
 {
     uint64_t now[NUMBERS_SEEN];
-    size_t count = record_numbers(type, args, now, NUMBERS_SEEN);
+    size_t count = content_numbers(type, args, now);
     bool less = false, greater = false,
          same = end->enabled && size == end->sent_bytes;
     for (size_t i = 0; i < count; i++) {
@@ -496,7 +509,12 @@ bool labrpc_call(struct labrpc_end *end, const char *method,
                  struct record_type *reply_type, void *reply)
 {
     struct labrpc_network *net = end->net;
-    check_reply(method, reply_type, reply);
+    if (!door_replays()) {
+        check_reply(method, reply_type, reply);
+    }
+    if (door_act(DOOR_RPC)) {
+        door_text(end->name);
+    }
     sim_pass_stop_point(SIM_BEFORE_SEND);
     sim_enter(&net->mutex);
     if (net->cleaned_up) {
@@ -504,8 +522,8 @@ bool labrpc_call(struct labrpc_end *end, const char *method,
         sim_yield(); /* or a loop that retries would never let time pass */
         return false;
     }
-    const struct method_name *name = network_find_method(net, method);
-    size_t size = record_packed_size(args_type, args);
+    const struct method_name *name = content_method(net, method, &reply_type);
+    size_t size = content_size(args_type, args);
     net->count++;
     net->bytes += size;
     end->calls++;
@@ -514,7 +532,8 @@ bool labrpc_call(struct labrpc_end *end, const char *method,
     const char *const text[] = {end->name, NULL, name->text, NULL};
     sim_event_text(&event_send, value, text);
     if (!end->enabled || !end->address || !end->address->bound) {
-        return call_dead_end(end, method, value, args_type, args);
+        return call_dead_end(end, door_replays() ? name->text : method, value,
+                             args_type, args);
     }
     struct call *call =
         send_request(end, name, args_type, args, reply_type, size);

@@ -258,3 +258,14 @@ uint64_t labrpc_count(struct labrpc_network *net, const char *server_name)
     sim_leave(&net->mutex);
     return count;
 }
+
+struct labrpc_end *labrpc_end_named(struct labrpc_network *net,
+                                    const char *name, int *from)
+{
+    struct labrpc_end *end;
+    sim_enter(&net->mutex);
+    HASH_FIND_STR(net->ends, name, end);
+    *from = end ? end->from : -1;
+    sim_leave(&net->mutex);
+    return end;
+}

@@ -125,6 +125,11 @@ struct labrpc_repeats labrpc_repeats(const struct labrpc_network *net);
  * labrpc_end_delete(); calls in progress then still finish. */
 struct labrpc_end *labrpc_end_new(struct labrpc_network *net,
                                   const char *end_name);
+
+/* Return the end with this name, or NULL, and store the host that calls through
+ * it. */
+struct labrpc_end *labrpc_end_named(struct labrpc_network *net,
+                                    const char *name, int *from);
 void labrpc_end_delete(struct labrpc_network *net, const char *end_name);
 
 /* Let an end lead to the server of this name, present or future. */

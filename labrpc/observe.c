@@ -46,7 +46,9 @@ void call_show(const struct call *call, enum labrpc_what what,
 void call_show_dead(struct labrpc_event *event, const void *args)
 {
     LAB_ASSERT(event->what == LABRPC_SENT);
-    event->content = record_pack(event->type, args);
+    if (args) { /* a puppet has none */
+        event->content = record_pack(event->type, args);
+    }
     call_observer(event);
     bytes_free(&event->content);
 }
@@ -64,8 +66,6 @@ void call_show_dead_fails(struct labrpc_event *event)
 
 char *labrpc_print(const struct labrpc_event *event)
 {
-    LAB_ASSERT(event->type);
-    char *text = record_print_packed(event->type, event->content);
-    LAB_ASSERT(text); /* what the network has packed can be unpacked */
-    return text;
+    return event->type ? record_print_packed(event->type, event->content)
+                       : NULL;
 }

@@ -58,7 +58,8 @@ struct labrpc_event {
 void labrpc_observe(void (*observer)(const struct labrpc_event *event));
 
 /* Return the fields of the message as one line of JSON, to be freed with
- * free(): record_print(). */
+ * free(): record_print(). In a replay (sim/door.h) NULL for a request, and for
+ * a reply that is malformed. */
 char *labrpc_print(const struct labrpc_event *event);
 
 #endif

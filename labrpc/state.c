@@ -70,8 +70,8 @@ void address_bind(struct address *address, struct labrpc_server *server)
 
 /* ---- Methods -------------------------------------------------------------*/
 
-const struct method_name *network_find_method(struct labrpc_network *net,
-                                              const char *text)
+struct method_name *network_find_method(struct labrpc_network *net,
+                                        const char *text)
 {
     static const char waits[] = "the reply to ";
     struct method_name *name;

@@ -7,6 +7,7 @@
  *     server.c   server objects, their services and handlers
  *     observe.c  observe.h, stamp.h: what happens to each call
  *     call.c     the record of one call: references, outcome, copies
+ *     content.c  what a caller or a handler puts into a message
  *     check.c    is a call's server gone? (steps E and F)
  *     fate.c     what becomes of a message whose flow is controlled
  *     labrpc.c   labrpc_call(): the way of a call, steps A to I
@@ -30,10 +31,12 @@
  * handler by the number. */
 struct method_name {
     char *text;
-    char *what;          /* "the reply to ...": what a caller waits for */
-    size_t service_size; /* characters before the last dot */
-    uint64_t digest;     /* for events */
-    size_t number;       /* 0, 1, ... in the order of first use */
+    char *what;                /* "the reply to ...": what a caller waits for */
+    size_t service_size;       /* characters before the last dot */
+    uint64_t digest;           /* for events */
+    size_t number;             /* 0, 1, ... in the order of first use */
+    bool described;            /* the type of its reply has passed the door */
+    struct record_type *reply; /* that type, in a replay; or NULL */
     UT_hash_handle hh;
 };
 
@@ -131,8 +134,8 @@ struct address *network_find_address(struct labrpc_network *net,
                                      const char *name);
 
 /* Return the entry of a method name, creating it at first use. */
-const struct method_name *network_find_method(struct labrpc_network *net,
-                                              const char *text);
+struct method_name *network_find_method(struct labrpc_network *net,
+                                        const char *text);
 
 /* Bind a server (NULL: none) to an address and release the former one. */
 void address_bind(struct address *address, struct labrpc_server *server);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/door.h"
 #include "sim/node.h"
 #include "sim/sim.h"
 
@@ -64,13 +65,13 @@ void persister_count(void (*saved)(int server))
 }
 
 /* Return how many first bytes of a new state are those of the saved one: the
- * observer gets what has changed. */
+ * observer and a transcript get what has changed. */
 static size_t same_bytes(const struct saved *saved, struct bytes new)
 {
     enum { BLOCK = 256 };
     size_t same = 0;
     size_t least = saved->size < new.size ? saved->size : new.size;
-    if (!observe) {
+    if (!observe && door_mode != DOOR_RECORDS) {
         return 0;
     }
     while (same + BLOCK <= least &&
@@ -103,30 +104,8 @@ static void show(const struct persister *ps, size_t same, bool has_snapshot)
 
 /* ---- Saving: between sim_enter() and sim_leave() -------------------------*/
 
-/* Take memory before anything is replaced: if there is none, the run ends with
- * the former save intact. Half as much again, because logs grow. The content
- * may be lost. */
-static void make_room(struct saved *saved, size_t size)
-{
-    if (saved->capacity < size) {
-        free(saved->data);
-        saved->capacity = size + size / 2;
-        saved->data = lab_xmalloc(saved->capacity);
-    }
-    LAB_ASSERT(saved->capacity >= size);
-}
-
-static void store(struct saved *saved, struct bytes from)
-{
-    LAB_ASSERT(from.size <= saved->capacity);
-    LAB_ASSERT(from.data || from.size == 0);
-    if (from.size) { /* memcpy() from NULL is undefined, for 0 bytes too */
-        memcpy(saved->data, from.data, from.size);
-    }
-    saved->size = from.size;
-}
-
-/* Keep the first `offset` bytes and store these behind them. */
+/* Keep the first `offset` bytes and store these behind them. Takes half as much
+ * memory again, because logs grow. */
 static void store_end(struct saved *saved, size_t offset, struct bytes from)
 {
     LAB_ASSERT(offset <= saved->size);
@@ -141,6 +120,26 @@ static void store_end(struct saved *saved, size_t offset, struct bytes from)
     }
     LAB_ASSERT(size <= saved->capacity);
     saved->size = size;
+}
+
+/* Replace all that is saved. Return how many first bytes stay. */
+static size_t replace(struct saved *saved, struct bytes from)
+{
+    size_t same = same_bytes(saved, from);
+    if (same > 0) {
+        from = (struct bytes){from.data + same, from.size - same};
+    }
+    same = door_number(same);
+    if (same > saved->size) {
+        door_refuse("keeps more than was saved");
+    }
+    store_end(saved, same, door_view(from));
+    return same;
+}
+
+static struct bytes content(const struct saved *saved)
+{
+    return (struct bytes){saved->data, saved->size};
 }
 
 /* A scheduling point before and after each save, and none inside: a crash can
@@ -171,14 +170,13 @@ void persister_save(struct persister *ps, struct bytes state,
 {
     sim_check_passed("persister_save: the state", state);
     sim_check_passed("persister_save: the snapshot", snapshot);
+    door_act(DOOR_SAVE);
     before_save(ps);
     sim_enter(&ps->mutex);
-    size_t same = same_bytes(&ps->state, state);
-    /* Room for both first: then nothing can come between the two. */
-    make_room(&ps->state, state.size);
-    make_room(&ps->snapshot, snapshot.size);
-    store(&ps->state, state);
-    store(&ps->snapshot, snapshot);
+    size_t same = replace(&ps->state, state);
+    replace(&ps->snapshot, snapshot);
+    state = content(&ps->state);
+    snapshot = content(&ps->snapshot);
     ps->saves++;
     ps->whole_bytes += state.size + snapshot.size;
     /* Digests, so that two runs of a seed that save something else differ in
@@ -195,11 +193,11 @@ void persister_save(struct persister *ps, struct bytes state,
 void persister_save_state(struct persister *ps, struct bytes state)
 {
     sim_check_passed("persister_save_state: the state", state);
+    door_act(DOOR_SAVE_STATE);
     before_save(ps);
     sim_enter(&ps->mutex);
-    size_t same = same_bytes(&ps->state, state);
-    make_room(&ps->state, state.size);
-    store(&ps->state, state);
+    size_t same = replace(&ps->state, state);
+    state = content(&ps->state);
     ps->saves++;
     ps->whole_bytes += state.size;
     uint64_t digest = sim_digest(state);
@@ -212,8 +210,11 @@ void persister_save_state(struct persister *ps, struct bytes state)
 void persister_save_end(struct persister *ps, size_t offset, struct bytes end)
 {
     sim_check_passed("persister_save_end: the end", end);
+    door_act(DOOR_SAVE_END);
     before_save(ps);
     sim_enter(&ps->mutex);
+    offset = door_number(offset);
+    end = door_view(end);
     if (offset > ps->state.size) {
         sim_fail(SIM_MISUSE,
                  "persister_save_end: offset %zu is beyond the saved state, "
@@ -287,11 +288,8 @@ struct persister *persister_copy(struct persister *ps)
 {
     struct persister *copy = persister_new(); /* takes no lock */
     sim_enter(&ps->mutex);
-    make_room(&copy->state, ps->state.size);
-    make_room(&copy->snapshot, ps->snapshot.size);
-    store(&copy->state, (struct bytes){ps->state.data, ps->state.size});
-    store(&copy->snapshot,
-          (struct bytes){ps->snapshot.data, ps->snapshot.size});
+    store_end(&copy->state, 0, content(&ps->state));
+    store_end(&copy->snapshot, 0, content(&ps->snapshot));
     copy->whole_bytes = ps->whole_bytes;
     copy->save_ns = ps->save_ns;
     sim_leave(&ps->mutex);
@@ -325,4 +323,9 @@ bool persister_contains(const struct persister *ps, struct bytes part)
 {
     LAB_ASSERT(part.size > 0);
     return contains(&ps->state, part) || contains(&ps->snapshot, part);
+}
+
+struct bytes persister_borrow_state(const struct persister *ps)
+{
+    return content(&ps->state);
 }

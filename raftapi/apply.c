@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "raftapi/service.h"
+#include "sim/door.h"
 
 /* A message that a thread waits to hand over. It belongs to that thread. */
 struct offer {
@@ -79,8 +80,10 @@ static bool offer_and_wait(struct apply_channel *ch, struct apply_msg msg)
 {
     struct offer *offer = lab_xcalloc(1, sizeof(*offer));
     offer->channel = ch;
-    offer->msg = msg;
-    offer->msg.bytes = bytes_copy(msg.bytes);
+    offer->msg.is_snapshot = door_number(msg.is_snapshot);
+    offer->msg.index = door_number(msg.index);
+    offer->msg.term = door_number(msg.term);
+    offer->msg.bytes = bytes_copy(door_view(msg.bytes));
     LAB_ASSERT(!ch->closed);
     DL_APPEND(ch->offers, offer);
     if (observe) {
@@ -102,6 +105,7 @@ static bool offer_and_wait(struct apply_channel *ch, struct apply_msg msg)
 bool apply_put(struct apply_channel *ch, struct apply_msg msg)
 {
     sim_check_passed("apply_put: the bytes of the message", msg.bytes);
+    door_act(DOOR_PUT);
     sim_order_give();
     sim_enter(&ch->mutex);
     bool closed = ch->closed;
@@ -147,6 +151,7 @@ static void accept_offer(struct offer *offer, struct apply_msg *msg)
 
 bool apply_take(struct apply_channel *ch, struct apply_msg *msg)
 {
+    door_act(DOOR_TAKE);
     sim_enter(&ch->mutex);
     while (!ch->offers && !ch->closed) {
         sim_wait(&ch->mutex, &ch->taker, SIM_FOREVER,

@@ -1,6 +1,7 @@
 /* state.c - lab_state(): the state that a Raft reports to the tester.
  * Layer: raftapi. The observer is set before threads exist. */
 #include "raftapi/service.h"
+#include "sim/door.h"
 
 static void (*observer)(const struct lab_state_report *);
 static struct sim_mutex observer_mutex;
@@ -17,6 +18,11 @@ void lab_state(struct raft *rf, uint64_t term, enum lab_role role,
                uint64_t commit_index, uint64_t last_index)
 {
     (void)rf; /* an address: it differs from run to run */
+    door_act(DOOR_STATE);
+    term = door_number(term);
+    role = (enum lab_role)door_number(role);
+    commit_index = door_number(commit_index);
+    last_index = door_number(last_index);
     struct lab_state_report report = {sim_server(), term, role, commit_index,
                                       last_index};
     sim_enter(&observer_mutex);

@@ -14,6 +14,7 @@
 #include "base/random.h"
 #include "sim/advice.h"
 #include "sim/deadlock.h"
+#include "sim/door.h"
 #include "sim/fiber.h"
 #include "sim/heap.h"
 #include "sim/keys.h"
@@ -451,17 +452,28 @@ void sched_spawn(struct thread *parent, const char *name, void (*fn)(void *),
     thread->detached = true;
 }
 
+static inline void wind_up(struct thread *me)
+{
+    if (me->value_count > 0) {
+        keys_run_destructors(me);
+    }
+    if (me->held_count > 0) {
+        deadlock_left_locked();
+    }
+}
+
 void sched_exit(void *result)
 {
     struct thread *me = sched.current;
     LAB_ASSERT(!sched.inside);
     LAB_ASSERT(me->state == THREAD_RUNNING && dead == NULL);
     /* Destructors first: they are the thread's code and may use the rest. */
-    if (me->value_count > 0) {
-        keys_run_destructors(me);
-    }
-    if (me->held_count > 0) {
-        deadlock_left_locked();
+    if (me->node) {
+        DOOR_CALL(wind_up(me));
+        /* With a lock its number is not used again: threads_forget(). */
+        me->held_count = (uint32_t)door_number(me->held_count);
+    } else {
+        wind_up(me);
     }
     tls_forget(me);
     race_thread_ended(me);

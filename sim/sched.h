@@ -153,13 +153,6 @@ extern struct sched sched;
  * 1 us of virtual time, then other threads may run. Outside of sim_enter(). */
 void sched_step(void);
 
-/* The same, before the thread uses a lock or a condition variable. */
-static inline void sched_step_at(enum object_kind kind, const void *object)
-{
-    sched.current->pending = (struct pending){object, kind, false};
-    sched_step();
-}
-
 /* Other threads may run first, but no time passes and no limit counts it. */
 void sched_point(void);
 

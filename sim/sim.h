@@ -36,6 +36,9 @@
  *   sim/ itself, the engine -> image/, the hooks
  *     run.c           one run, from its first thread to its verdict
  *     sched.c         switching between threads, waiting, waking
+ *     act.c           what the code under test can do to the scheduler
+ *     door.c          records all that it does, and replays it; door.h is
+ *                     public. transcript.c: the stream
  *     ready.c         which thread runs next: random, fifo, pct
  *     sample.c        pos and surw; profile.c: what a trial run counts
  *     stall.c         threads and servers that stall for a while

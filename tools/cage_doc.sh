@@ -13,6 +13,7 @@ awk -F '[(), ]+' '
     END {
         print "- **while it runs**: " names["RUNS"] "."
         print "- **with `--real`, also**: " names["THREADS"] "."
+        print "- **a judge, also**: " names["JUDGES"] "."
         print "- **before, to start runs**: " names["STARTS"] "."
         print "- **before that, to map the plug-in**: " names["MAPS"] "."
     }' tester/cage/calls.def | fold -s -w 80 |

@@ -76,6 +76,7 @@ stage real tests/e2e/real.sh &
     stage command-line tests/e2e/cli.sh
     stage remains tests/e2e/remains.sh
     stage cage tests/e2e/cage.sh
+    stage judge tests/e2e/judge.sh
     stage determinism tests/e2e/determinism.sh
     stage mutants tests/e2e/mutants_raft.sh
     stage mutants-kv tests/e2e/mutants_kv.sh

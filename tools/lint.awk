@@ -55,7 +55,8 @@ BEGIN {
         "tester/search tester/shrink tester/view tester/labs/registry.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
-    within["tester/run"] = "tester/harness tester/cage"
+    within["tester/run"] = "tester/harness tester/cage tester/judge/judge.h"
+    within["tester/judge"] = "tester/harness"
     within["tester/sweep"] = ""
     within["tester/cage"] = ""
     within["tester/similar"] = ""
@@ -76,7 +77,7 @@ BEGIN {
     fill(public, "base/assert.h base/bytes.h base/error.h base/random.h")
     fill(public, "base/record_fields.h")
     fill(public, "base/record.h sim/sim.h sim/node.h sim/plugin.h")
-    fill(public, "sim/snapshot.h")
+    fill(public, "sim/snapshot.h sim/door.h")
     fill(public, "labrpc/labrpc.h labrpc/network.h labrpc/flow.h")
     fill(public, "labrpc/observe.h labrpc/stamp.h labrpc/directory.h")
     fill(public, "persister/persister.h persister/store.h")
@@ -212,7 +213,7 @@ function check_braces(code,    keyword, rest, i, c)
     }
     rest = substr(code, i)
     gsub(/[ \\]/, "", rest)
-    if (rest !~ /^\{/ && !(after_do && rest ~ /^;/)) {
+    if (rest !~ /^\{/ && !(after_do && rest ~ /^(;|$)/)) {
         report(started, "braces", "no braces after the condition")
     }
 }

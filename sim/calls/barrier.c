@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/act.h"
 #include "sim/calls/magic.h"
 #include "sim/race/race.h"
 #include "sim/real/libc.h"
@@ -70,7 +71,7 @@ static void open_barrier(struct barrier *barrier)
     race_acquire(barrier);
     race_forget(barrier);
     barrier->arrived = 0;
-    sim_wake_all(&barrier->waiting);
+    act_wake_all(&barrier->waiting);
 }
 
 int pthread_barrier_wait(pthread_barrier_t *object)
@@ -78,7 +79,7 @@ int pthread_barrier_wait(pthread_barrier_t *object)
     if (!sched.active) {
         return REAL(pthread_barrier_wait)(object);
     }
-    sched_step();
+    act_step();
     struct barrier *barrier = checked(object, "waits at");
     race_release(barrier);
     if (++barrier->arrived == barrier->count) {
@@ -88,7 +89,7 @@ int pthread_barrier_wait(pthread_barrier_t *object)
     /* Only open_barrier() wakes this thread. By the time it runs, a thread that
      * went on before may have destroyed the barrier, so do not access it. */
     sched_enqueue(&barrier->waiting);
-    bool woken = sched_wait(SIM_FOREVER, "the others to reach a barrier");
+    bool woken = act_wait(CLOCK_NEVER, "the others to reach a barrier");
     LAB_ASSERT(woken);
     return 0;
 }

@@ -12,6 +12,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "sim/act.h"
 #include "sim/real/libc.h"
 #include "sim/sched.h"
 
@@ -60,7 +61,7 @@ static _Noreturn void no_more_frames(struct _Unwind_Exception *exception)
     if (buffer) {
         run_pushed(buffer);
     }
-    sched_exit(sched.current->result);
+    act_exit(sched.current->result);
 }
 
 static _Unwind_Reason_Code before_frame(int version, _Unwind_Action actions,

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
+#include "sim/act.h"
 #include "sim/calls/magic.h"
 #include "sim/calls/mutex.h"
 #include "sim/calls/time.h"
@@ -82,7 +83,7 @@ static sim_ns spurious_end(const struct thread *me)
 static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
                       struct deadline deadline, const void *caller)
 {
-    sched_step_at(OBJECT_CONDITION, cond);
+    act_step_at(OBJECT_CONDITION, cond);
     check(cond, "waits on");
     struct thread *me = sched.current;
     LAB_ASSERT(me->wait_missed == NULL);
@@ -96,7 +97,7 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
     sched_enqueue(&of(cond)->waiting);
     me->wait_missed = &of(cond)->missed;
     me->pending = (struct pending){mutex, OBJECT_LOCK, false};
-    bool woken = clock_wait(end, "a condition variable");
+    bool woken = act_wait(end, "a condition variable");
     me->wait_missed = NULL;
     mutex_take(mutex, caller); /* also after a timeout */
     LAB_ASSERT(woken || end.at != SIM_FOREVER);
@@ -159,9 +160,9 @@ int pthread_cond_signal(pthread_cond_t *cond)
     struct thread *waiting = sched_choose(&of(cond)->waiting);
     note_signal(of(cond));
     if (waiting) {
-        sched_wake(waiting);
+        act_wake(waiting);
     }
-    sched_step(); /* the waiter may run before the caller goes on */
+    act_step(); /* the waiter may run before the caller goes on */
     return 0;
 }
 
@@ -172,7 +173,7 @@ int pthread_cond_broadcast(pthread_cond_t *cond)
     }
     check(cond, "broadcasts");
     note_signal(of(cond));
-    sim_wake_all(&of(cond)->waiting);
-    sched_step();
+    act_wake_all(&of(cond)->waiting);
+    act_step();
     return 0;
 }

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/act.h"
 #include "sim/calls/magic.h"
 #include "sim/calls/time.h"
 #include "sim/race/race.h"
@@ -112,7 +113,7 @@ static bool take(struct mutex *mutex, struct deadline deadline,
         }
         me->awaits = (struct awaited){&mutex->owner, NULL, -1};
         sched_enqueue(&mutex->waiting);
-        clock_wait(deadline, "a mutex");
+        act_wait(deadline, "a mutex");
     }
     mutex->owner = me->id;
     mutex->count = 1;
@@ -132,7 +133,7 @@ static void release(struct mutex *mutex)
     race_release(mutex);
     struct thread *next = sched_choose(&mutex->waiting);
     if (next) {
-        sched_wake(next);
+        act_wake(next);
     }
 }
 
@@ -156,7 +157,7 @@ static int lock_until(pthread_mutex_t *object, struct deadline deadline,
                       const void *caller)
 {
     /* Before the look: others may take or release it first. */
-    sched_step_at(OBJECT_LOCK, object);
+    act_step_at(OBJECT_LOCK, object);
     struct mutex *mutex = of(object);
     check(mutex, "locks");
     if (mutex->owner == sched.current->id) {
@@ -183,7 +184,7 @@ int pthread_mutex_trylock(pthread_mutex_t *object)
     if (!sched.active) {
         return REAL(pthread_mutex_trylock)(object);
     }
-    sched_step_at(OBJECT_LOCK, object);
+    act_step_at(OBJECT_LOCK, object);
     struct mutex *mutex = of(object);
     check(mutex, "locks");
     if (mutex->owner == sched.current->id) {
@@ -238,7 +239,7 @@ int pthread_mutex_unlock(pthread_mutex_t *object)
     if (--mutex->count == 0) {
         release(mutex);
     }
-    sched_step(); /* now a waiter may run before this thread takes it again */
+    act_step(); /* now a waiter may run before this thread takes it again */
     return 0;
 }
 

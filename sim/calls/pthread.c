@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/random.h"
+#include "sim/act.h"
 #include "sim/calls/cleanup.h"
 #include "sim/calls/time.h"
 #include "sim/plugin_image.h"
@@ -35,16 +35,13 @@ int pthread_create(pthread_t *restrict handle,
     if (attr) {
         pthread_attr_getdetachstate(attr, &state);
     }
-    struct thread *me = sched.current;
-    /* Its random decisions depend on who created it and which child it is: not
-     * on the threads of others, and not on its number. */
-    uint64_t path = random_key(me->path, me->children++);
-    struct thread *thread =
-        sched_create(me->node, NULL, path, start, NULL, argument);
-    thread->detached = state == PTHREAD_CREATE_DETACHED;
+    struct thread *thread = act_create(start, argument);
+    if (state == PTHREAD_CREATE_DETACHED) {
+        act_detach(thread);
+    }
     LAB_ASSERT(!thread->started); /* it may read the handle once it runs */
     *handle = thread->id;
-    sched_step();
+    act_step();
     return 0;
 }
 
@@ -88,11 +85,8 @@ int pthread_detach(pthread_t handle)
     if (thread->detached) {
         return EINVAL;
     }
-    thread->detached = true;
-    if (thread->state == THREAD_ENDED) { /* else finish_switch() frees it */
-        threads_forget(thread);
-    }
-    sched_step();
+    act_detach(thread);
+    act_step();
     return 0;
 }
 
@@ -102,7 +96,7 @@ int pthread_detach(pthread_t handle)
 static int join_until(pthread_t handle, void **result, struct deadline deadline,
                       int too_late)
 {
-    sched_step();
+    act_step();
     struct thread *thread = threads_find(handle);
     if (!thread) {
         return ESRCH;
@@ -119,8 +113,7 @@ static int join_until(pthread_t handle, void **result, struct deadline deadline,
         }
         sched.current->awaits =
             (struct awaited){&thread->id, "mutex held over a wait", -1};
-        sched_enqueue(&thread->joiners);
-        clock_wait(deadline, "another thread to end");
+        act_join(thread, deadline);
         if (threads_find(handle) != thread) {
             return ESRCH; /* another thread joined it: undefined in POSIX */
         }
@@ -130,7 +123,7 @@ static int join_until(pthread_t handle, void **result, struct deadline deadline,
         *result = thread->result;
     }
     race_thread_joined(thread);
-    threads_forget(thread);
+    act_detach(thread);
     return 0;
 }
 
@@ -200,7 +193,7 @@ int sched_yield(void)
     if (!sched.active) {
         return REAL(sched_yield)();
     }
-    sched_step_aside();
+    act_step_aside();
     return 0;
 }
 
@@ -213,7 +206,7 @@ static void once_abandoned(void *once)
 {
     LAB_ASSERT(*(pthread_once_t *)once == ONCE_RUNNING);
     *(pthread_once_t *)once = ONCE_NOT_YET;
-    sim_wake_all(&sched.once_waiting);
+    act_wake_all(&sched.once_waiting);
 }
 
 int pthread_once(pthread_once_t *once, void (*init)(void))
@@ -225,10 +218,10 @@ int pthread_once(pthread_once_t *once, void (*init)(void))
         race_acquire(once);
         return 0;
     }
-    sched_step();
+    act_step();
     while (*once == ONCE_RUNNING) {
         sched_enqueue(&sched.once_waiting);
-        sched_wait(SIM_FOREVER, "a pthread_once function to return");
+        act_wait(CLOCK_NEVER, "a pthread_once function to return");
     }
     if (*once == ONCE_NOT_YET) {
         *once = ONCE_RUNNING;
@@ -238,7 +231,7 @@ int pthread_once(pthread_once_t *once, void (*init)(void))
         LAB_ASSERT(!sched.inside);
         *once = ONCE_DONE;
         race_release(once);
-        sim_wake_all(&sched.once_waiting);
+        act_wake_all(&sched.once_waiting);
     }
     race_acquire(once);
     return 0;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/act.h"
 #include "sim/calls/magic.h"
 #include "sim/calls/time.h"
 #include "sim/race/race.h"
@@ -86,7 +87,7 @@ static void grant(struct rwlock *lock, bool write)
 
 static int take(pthread_rwlock_t *object, bool write, struct deadline deadline)
 {
-    sched_step_at(OBJECT_LOCK, object);
+    act_step_at(OBJECT_LOCK, object);
     struct rwlock *lock = checked(object, "locks");
     if (is_written(lock) && lock->holder == sched.current->id) {
         return EDEADLK; /* as POSIX allows: it would wait for itself */
@@ -97,7 +98,7 @@ static int take(pthread_rwlock_t *object, bool write, struct deadline deadline)
         }
         sched.current->awaits = (struct awaited){&lock->holder, NULL, -1};
         sched_enqueue(&lock->waiting);
-        clock_wait(deadline, "a read-write lock");
+        act_wait(deadline, "a read-write lock");
     }
     grant(lock, write);
     return 0;
@@ -105,7 +106,7 @@ static int take(pthread_rwlock_t *object, bool write, struct deadline deadline)
 
 static int try(pthread_rwlock_t *object, bool write)
 {
-    sched_step_at(OBJECT_LOCK, object);
+    act_step_at(OBJECT_LOCK, object);
     struct rwlock *lock = checked(object, "locks");
     if (!can_take(lock, write)) {
         return EBUSY;
@@ -196,8 +197,8 @@ int pthread_rwlock_unlock(pthread_rwlock_t *object)
     }
     /* Readers may all go on, and one writer; each looks again. */
     if (lock->readers == 0) {
-        sim_wake_all(&lock->waiting);
+        act_wake_all(&lock->waiting);
     }
-    sched_step();
+    act_step();
     return 0;
 }

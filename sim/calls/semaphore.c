@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/act.h"
 #include "sim/calls/magic.h"
 #include "sim/calls/time.h"
 #include "sim/race/race.h"
@@ -70,14 +71,14 @@ int sem_destroy(sem_t *sem)
  * take the value: hence the loop. */
 static int wait_until(sem_t *object, struct deadline deadline)
 {
-    sched_step_at(OBJECT_LOCK, object);
+    act_step_at(OBJECT_LOCK, object);
     struct semaphore *sem = checked(object, "waits for");
     while (sem->value == 0) {
         if (clock_passed(deadline)) {
             return fail(ETIMEDOUT);
         }
         sched_enqueue(&sem->waiting);
-        clock_wait(deadline, "a semaphore");
+        act_wait(deadline, "a semaphore");
     }
     sem->value--;
     race_acquire(sem);
@@ -94,7 +95,7 @@ int sem_trywait(sem_t *object)
     if (!sched.active) {
         return REAL(sem_trywait)(object);
     }
-    sched_step_at(OBJECT_LOCK, object);
+    act_step_at(OBJECT_LOCK, object);
     struct semaphore *sem = checked(object, "waits for");
     if (sem->value == 0) {
         return fail(EAGAIN);
@@ -135,9 +136,9 @@ int sem_post(sem_t *object)
     race_release(sem);
     struct thread *next = sched_choose(&sem->waiting);
     if (next) {
-        sched_wake(next);
+        act_wake(next);
     }
-    sched_step();
+    act_step();
     return 0;
 }
 

@@ -8,23 +8,23 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "sim/act.h"
 #include "sim/advice.h"
 #include "sim/calls/time.h"
 #include "sim/real/libc.h"
-#include "sim/stall.h"
 
 /* A sleep of no time is a yield. */
 static void sleep_until(struct deadline deadline)
 {
     if (clock_passed(deadline)) {
-        sched_step_aside();
+        act_step_aside();
         return;
     }
-    stall_over_sleep(clock_local(deadline) - clock_now());
-    sched_step();
+    act_sleep(clock_local(deadline) - clock_now());
+    act_step();
     if (!clock_passed(deadline)) { /* not during the step */
         advice_note_wait("a sleep to end");
-        bool woken = clock_wait(deadline, "a sleep to end");
+        bool woken = act_wait(deadline, "a sleep to end");
         LAB_ASSERT(!woken); /* it is in no queue */
     }
 }

@@ -11,6 +11,7 @@
 #include <pthread.h>
 
 #include "base/assert.h"
+#include "sim/act.h"
 #include "sim/race/race.h"
 #include "sim/real/libc.h"
 #include "sim/sched.h"
@@ -34,7 +35,7 @@ int pthread_spin_lock(pthread_spinlock_t *lock)
     if (!sched.active) {
         return REAL(pthread_spin_lock)(lock);
     }
-    sched_step_at(OBJECT_LOCK, (const void *)lock);
+    act_step_at(OBJECT_LOCK, (const void *)lock);
     if (*lock == (int)sched.current->number) {
         sim_fail(SIM_DEADLOCK,
                  "deadlock: thread %s locks a spin lock that it holds already",
@@ -42,7 +43,7 @@ int pthread_spin_lock(pthread_spinlock_t *lock)
     }
     while (*lock != 0) {
         sched_enqueue(&sched.spin_waiting);
-        sched_wait(SIM_FOREVER, "a spin lock");
+        act_wait(CLOCK_NEVER, "a spin lock");
     }
     LAB_ASSERT(*lock == 0);
     *lock = (int)sched.current->number;
@@ -55,7 +56,7 @@ int pthread_spin_trylock(pthread_spinlock_t *lock)
     if (!sched.active) {
         return REAL(pthread_spin_trylock)(lock);
     }
-    sched_step_at(OBJECT_LOCK, (const void *)lock);
+    act_step_at(OBJECT_LOCK, (const void *)lock);
     if (*lock != 0) {
         return EBUSY;
     }
@@ -76,7 +77,7 @@ int pthread_spin_unlock(pthread_spinlock_t *lock)
     }
     *lock = 0;
     race_release((const void *)lock);
-    sim_wake_all(&sched.spin_waiting); /* also those of other locks */
-    sched_step();
+    act_wake_all(&sched.spin_waiting); /* also those of other locks */
+    act_step();
     return 0;
 }

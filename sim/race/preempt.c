@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
+#include "sim/act.h"
 
 /* Separates these draws from the scheduler's own. */
 #define PREEMPT_KEY UINT64_C(0x7d1f5e0c62a984b3)
@@ -22,7 +23,7 @@ void race_preempt(struct race_thread *me)
     LAB_ASSERT(me->countdown == 0);
     race_plan_preemption(me);
     if (!sched.inside) {
-        sched_step();
+        act_step();
     }
 }
 
@@ -37,6 +38,6 @@ void race_offer_switch(struct race_thread *me, const void *address, bool reads)
     if (--me->countdown == 0) {
         race_preempt(me);
     } else {
-        sched_point();
+        act_point();
     }
 }

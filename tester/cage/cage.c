@@ -28,7 +28,7 @@
 
 /* ---- Filters ------------------------------------------------------------*/
 
-enum stage { MAPS, STARTS, RUNS, THREADS };
+enum stage { MAPS, STARTS, RUNS, THREADS, JUDGES };
 
 enum rule {
     ALWAYS,
@@ -115,7 +115,8 @@ static scmp_filter_ctx make_filter(enum stage stage, enum cage_form form)
     LAB_ASSERT(filter != NULL);
     seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     for (size_t i = 0; i < CALLS; i++) {
-        if (calls[i].stage >= stage && (calls[i].stage != THREADS || threads)) {
+        if (calls[i].stage >= stage && (calls[i].stage != THREADS || threads) &&
+            (calls[i].stage != JUDGES || form == CAGE_OF_JUDGES)) {
             add(filter, &calls[i]);
         }
     }
@@ -290,9 +291,10 @@ void cage_enter(enum cage_form form)
 {
     struct program first;
     bool threads = form == CAGE_OF_THREADS;
+    bool launches = form == CAGE_OF_LAUNCHER || form == CAGE_OF_JUDGES;
     compile(MAPS, form, &first);
-    compile(form == CAGE_OF_LAUNCHER ? STARTS : RUNS, form, &door);
-    if (form == CAGE_OF_LAUNCHER) {
+    compile(launches ? STARTS : RUNS, form, &door);
+    if (launches) {
         leave_root();
         enter_namespaces();
         limit_tasks(PROCESSES_MAX);

@@ -28,6 +28,7 @@
 
 enum cage_form {
     CAGE_OF_LAUNCHER, /* others are forked from it; has namespaces, too */
+    CAGE_OF_JUDGES,   /* a launcher whose children read a pipe */
     CAGE_OF_RUN,
     CAGE_OF_THREADS,  /* a run that may make threads of the system */
     CAGE_OF_DEBUGGED, /* a run that its parent may trace */

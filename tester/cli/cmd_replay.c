@@ -144,6 +144,7 @@ static int run_replay(struct replay *replay, struct implementation *impl)
         .parallel = 1,
         .show_output = true,
         .child = run_test,
+        .judge = options->judge,
         .copies = lab_test_copies(job.test),
         .stop = interrupt_watch(),
     };

@@ -87,6 +87,7 @@ void last_failure_save(const struct options *options,
     free(file);
     if (content) { /* NULL: a path that is no UTF-8 */
         json_object_set_new(content, "branch", json_string(options->branch));
+        json_object_set_new(content, "judge", json_boolean(options->judge));
         write_file(path, content);
         json_decref(content);
     }
@@ -114,6 +115,7 @@ static bool take(struct options *options, json_t *content)
     options->seed_given = true;
     options->impl = options->impl ? options->impl : impl;
     options->race |= race != 0;
+    options->judge |= json_is_true(json_object_get(content, "judge"));
     options->every_access |= every_access != 0;
     if (!options->policy_given) {
         options->policy = (enum sim_policy)policy;

@@ -241,6 +241,8 @@ void option_store_flag(const char *name, struct options *options)
         options->race = true;
     } else if (strcmp(name, "--every-access") == 0) {
         options->race = options->every_access = true;
+    } else if (strcmp(name, "--judge") == 0) {
+        options->judge = true;
     } else if (strcmp(name, "--messages") == 0) {
         options->search.messages = true;
     } else if (strcmp(name, "--coverage") == 0) {

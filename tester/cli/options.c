@@ -174,6 +174,7 @@ static const struct option {
     {"--verify", MANY | COMMAND_REPLAY, false},
     {"--real", COMMAND_TEST, false},
     {"--every-access", RUNS, false},
+    {"--judge", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN, false},
     {"--race", RUNS | COMMAND_FLAGS | COMMAND_BUILD | COMMAND_SWEEP, false},
     {"-o", TELLS | COMMAND_BUILD | COMMAND_SEARCH | COMMAND_SWEEP, true},
     {"--points", COMMAND_GRADE, true},
@@ -325,6 +326,7 @@ static bool check_real(const struct options *options)
          "the system schedules real threads"},
         {options->explain_path != NULL, "--explain",
          "real threads run differently each time"},
+        {options->judge, "--judge", "real threads run differently each time"},
         {options->race, "--race", "it observes simulated threads"},
     };
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
@@ -368,6 +370,11 @@ static bool check_branches(const struct options *options)
         complain("--branch '%s': must be numbers and dots, as 'test --explore' "
                  "prints them, and without --verify",
                  path);
+        return false;
+    }
+    if (options->judge && (options->explore || path)) {
+        complain("--judge cannot be combined with --explore or --branch: a "
+                 "judge follows one run from its seed");
         return false;
     }
     if (options->explore &&

@@ -79,9 +79,10 @@ struct options {
     const char *branch;     /* replay: harness/explore.h; NULL or "": none */
     bool classic;           /* grade: the tests of the labs only */
     const char
-        *race_impl;      /* grade: the submission for --race, or its sources */
-    const char *patch;   /* mutants */
-    bool real;           /* real threads and real time */
+        *race_impl;    /* grade: the submission for --race, or its sources */
+    const char *patch; /* mutants */
+    bool real;         /* real threads and real time */
+    bool judge;
     bool every_access;   /* sets race, too: it needs the same plug-ins */
     bool race;           /* detect data races; flags, build: compile for that */
     bool weak_cage;      /* grade even without a filter of system calls */

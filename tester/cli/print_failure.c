@@ -282,11 +282,13 @@ void print_failure(const struct look *look, const struct options *options,
     if (detail == DETAIL_OUTPUT) {
         print_output(failure, output_lines(options, outcome->kind));
     }
+    bool by_judge = rule_is_judges(rule_of(outcome->kind, failure->rule));
     if (options->command != COMMAND_REPLAY) {
         struct options again = *options;
         again.branch = failure->branch;
+        again.judge = by_judge;
         print_replay(&again, test, outcome->seed);
-    } else if (!test->tape && story_is_possible(outcome->kind)) {
+    } else if (!test->tape && !by_judge && story_is_possible(outcome->kind)) {
         fputs("  shrink and draw it: ", stdout);
         print_command(options, "shrink", test->name, &outcome->seed, stdout);
         putchar('\n');

@@ -55,6 +55,9 @@ void print_command(const struct options *options, const char *command,
     if (options->race) {
         fputs(options->every_access ? " --every-access" : " --race", to);
     }
+    if (options->judge && strcmp(command, "replay") == 0) {
+        fputs(" --judge", to);
+    }
     if (options->time_limit_s != 0) {
         fprintf(to, " --time-limit %d", options->time_limit_s);
     }

@@ -46,6 +46,11 @@ const struct rule *rule_of(enum verdict_kind kind, const char *name)
     return rule;
 }
 
+bool rule_is_judges(const struct rule *rule)
+{
+    return strncmp(rule->code, "E95", 3) == 0;
+}
+
 const struct rule *rule_of_warning(const char *line)
 {
     for (size_t i = 0; i < rule_count; i++) {

@@ -34,6 +34,9 @@ const struct rule *rule_find(const char *word);
 /* The rule that a verdict is about. `name` may be "" or unknown. Never NULL. */
 const struct rule *rule_of(enum verdict_kind kind, const char *name);
 
+/* Does only a judge apply it? */
+bool rule_is_judges(const struct rule *rule);
+
 /* The rule of a warning, which begins with its name and a colon, or NULL. */
 const struct rule *rule_of_warning(const char *line);
 

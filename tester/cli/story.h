@@ -25,7 +25,8 @@ static inline bool story_is_possible(enum verdict_kind kind)
 {
     return !verdict_passed(kind) && !verdict_is_costly(kind) &&
            kind != VERDICT_MEMORY && kind != VERDICT_UNKNOWN &&
-           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL;
+           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL &&
+           kind != VERDICT_UNCONFIRMED;
 }
 
 /* Functions that return false have printed a line that says why. */

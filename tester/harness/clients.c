@@ -94,7 +94,8 @@ struct make_call {
 static void run_make(void *argument)
 {
     struct make_call *call = argument;
-    call->clerk = call->impl->clerk_make(&call->config);
+    DOOR_CALL(call->clerk = call->impl->clerk_make(&call->config));
+    call->clerk = door_handle(call->clerk);
 }
 
 /* A bit for each server; NULL: all. */
@@ -208,7 +209,7 @@ struct free_call {
 static void run_free(void *argument)
 {
     struct free_call *call = argument;
-    call->impl->clerk_free(call->clerk);
+    DOOR_CALL(call->impl->clerk_free(call->clerk));
 }
 
 void client_free(struct cluster *c, struct client *client)
@@ -246,28 +247,33 @@ static void run_get(void *argument)
 {
     struct operation *op = argument;
     struct client *client = op->client;
-    op->result =
-        returned_value(client->impl->clerk_get(client->clerk, op->key));
+    struct bytes value = {NULL, 0};
+    DOOR_CALL(value = client->impl->clerk_get(client->clerk, op->key));
+    op->result = returned_value(value);
 }
 
 static void run_put(void *argument)
 {
     struct operation *op = argument;
-    op->client->impl->clerk_put(op->client->clerk, op->key, op->value);
+    DOOR_CALL(
+        op->client->impl->clerk_put(op->client->clerk, op->key, op->value));
 }
 
 static void run_append(void *argument)
 {
     struct operation *op = argument;
-    op->client->impl->clerk_append(op->client->clerk, op->key, op->value);
+    DOOR_CALL(
+        op->client->impl->clerk_append(op->client->clerk, op->key, op->value));
 }
 
 static void run_fetch_append(void *argument)
 {
     struct operation *op = argument;
     struct client *client = op->client;
-    op->result = returned_value(
-        client->impl->fetch_append(client->clerk, op->key, op->value));
+    struct bytes value = {NULL, 0};
+    DOOR_CALL(
+        value = client->impl->fetch_append(client->clerk, op->key, op->value));
+    op->result = returned_value(value);
 }
 
 static const struct operation_kind get = {"clerk_get", LIN_READ,

@@ -80,3 +80,16 @@ bool command_unpack(struct bytes from, struct command *command)
     *command = (struct command){value, from.size};
     return true;
 }
+
+bool command_next(struct bytes *rest, uint64_t *value)
+{
+    for (size_t end = COMMAND_BYTES; end <= rest->size; end++) {
+        const uint8_t *at = rest->data + end - COMMAND_BYTES;
+        if (take_u64(at + 8) == check_word(take_u64(at))) {
+            *value = take_u64(at);
+            *rest = (struct bytes){rest->data + end, rest->size - end};
+            return true;
+        }
+    }
+    return false;
+}

@@ -28,6 +28,10 @@ void command_pack_plain(uint64_t value, uint8_t to[COMMAND_BYTES]);
 /* Store the command that has these bytes. False if no command has them. */
 bool command_unpack(struct bytes from, struct command *command);
 
+/* Find the first 16 bytes of a command anywhere in *rest, store its value, and
+ * move *rest behind them. False: there are none. */
+bool command_next(struct bytes *rest, uint64_t *value);
+
 /* 64-bit integers as little-endian bytes. */
 void put_u64(uint8_t *to, uint64_t value);
 uint64_t take_u64(const uint8_t *from);

@@ -26,7 +26,8 @@ void set_clock(struct cluster *c, int server, uint32_t numerator,
 uint32_t allowed_drift(const struct cluster *c)
 {
     const int *said = c->lab->servers[0].service.kv_drift_permille;
-    return said && *said >= 0 && *said < 1000 ? (uint32_t)*said : 1000;
+    uint64_t permille = door_number(said ? (uint64_t)*said : 1000);
+    return permille < 1000 ? (uint32_t)permille : 1000;
 }
 
 void step_clock(struct cluster *c, int server, int64_t ms)

@@ -59,11 +59,11 @@ static void run_change(void *argument)
         ids[i].gid = numbers[i];
     }
     if (run->call.op == MAP_JOIN) {
-        impl->ctrler_join(ck, groups, count);
+        DOOR_CALL(impl->ctrler_join(ck, groups, count));
     } else if (run->call.op == MAP_LEAVE) {
-        impl->ctrler_leave(ck, ids, count);
+        DOOR_CALL(impl->ctrler_leave(ck, ids, count));
     } else {
-        impl->ctrler_move(ck, numbers[0], numbers[1]);
+        DOOR_CALL(impl->ctrler_move(ck, numbers[0], numbers[1]));
     }
     for (size_t i = 0; i < count; i++) {
         FREE(replica_group, &groups[i]);
@@ -82,8 +82,9 @@ static struct bytes query_packed(const struct client *client, int number)
 static void run_query(void *argument)
 {
     struct running *run = argument;
-    run->packed =
-        returned_value(query_packed(run->client, run->call.numbers[0]));
+    struct bytes packed = {NULL, 0};
+    DOOR_CALL(packed = query_packed(run->client, run->call.numbers[0]));
+    run->packed = returned_value(packed);
 }
 
 /* ---- The result of a query -----------------------------------------------*/

@@ -12,9 +12,11 @@
  * representation. */
 static bool take(struct sim_image *image, enum role role, void *slots)
 {
+    static void *stand_in; /* never called; as a list of RPCs it is empty */
     for (const struct role_export *at = role_info(role)->exports; at->name;
          at++) {
-        void *symbol = sim_image_symbol(image, at->name);
+        void *symbol =
+            door_replays() ? &stand_in : sim_image_symbol(image, at->name);
         if (!symbol) {
             return false;
         }
@@ -36,15 +38,26 @@ static bool complete(struct sim_image *image,
     if (rpcs && rpcs[0]) {
         record_prepare_all(rpcs[0]->args);
     }
-    sim_image_keep(image);
+    if (image) {
+        sim_image_keep(image);
+    }
     return true;
+}
+
+/* Load an image unless there is one. A replay only repeats its constructors. */
+static bool load(struct sim_plugin *plugin, struct sim_image **image,
+                 char *error, size_t error_bytes)
+{
+    DOOR_CALL(*image =
+                  *image ? *image : sim_image_load(plugin, error, error_bytes));
+    return *image || door_replays();
 }
 
 bool impl_load(struct sim_plugin *plugin, struct impl *impl, char *error,
                size_t error_bytes)
 {
-    *impl = (struct impl){.image = sim_image_load(plugin, error, error_bytes)};
-    if (!impl->image) {
+    *impl = (struct impl){.image = NULL};
+    if (!load(plugin, &impl->image, error, error_bytes)) {
         return false;
     }
     bool taken = take(impl->image, ROLE_RAFT, impl);
@@ -58,15 +71,42 @@ bool service_load(struct sim_plugin *plugin, enum role role,
 {
     LAB_ASSERT(role & SERVICE_ROLES);
     *service = (struct service_impl){.image = image, .role = role};
-    if (!image) {
-        service->image = sim_image_load(plugin, error, error_bytes);
-    }
-    if (!service->image) {
+    if (!load(plugin, &service->image, error, error_bytes)) {
         return false;
     }
     bool taken = take(service->image, role, service);
-    service->kv_drift_permille =
-        sim_image_symbol(service->image, "kv_drift_permille");
+    if (service->image) {
+        service->kv_drift_permille =
+            sim_image_symbol(service->image, "kv_drift_permille");
+    }
     return complete(service->image, service->kv_rpcs, taken,
                     role_info(role)->header, error, error_bytes);
+}
+
+struct raft *impl_make(const struct impl *impl,
+                       const struct raft_config *config)
+{
+    struct raft *raft = NULL;
+    DOOR_CALL(raft = impl->make(config));
+    return door_handle(raft);
+}
+
+struct raft_start impl_start(const struct impl *impl, struct raft *raft,
+                             struct bytes command)
+{
+    struct raft_start start = {.is_leader = false};
+    DOOR_CALL(start = impl->start(raft, command));
+    start.is_leader = door_number(start.is_leader);
+    start.index = door_number(start.index);
+    start.term = door_number(start.term);
+    return start;
+}
+
+struct raft_state impl_get_state(const struct impl *impl, struct raft *raft)
+{
+    struct raft_state state = {.is_leader = false};
+    DOOR_CALL(state = impl->get_state(raft));
+    state.is_leader = door_number(state.is_leader);
+    state.term = door_number(state.term);
+    return state;
 }

@@ -1,5 +1,6 @@
 /* impl.h - the implementation under test as one server runs it: a Raft, and in
  * some labs a service above it.
+ * Call its functions through the door (sim/door.h): a judge has no images.
  * Layer: tester/harness; includes base, sim, raftapi and kvraft. */
 #ifndef TESTER_HARNESS_IMPL_H
 #define TESTER_HARNESS_IMPL_H
@@ -8,6 +9,7 @@
 #include "kvraft/rsm.h"
 #include "kvsrv1/versioned.h"
 #include "raftapi/raftapi.h"
+#include "sim/door.h"
 #include "tester/harness/roles.h"
 
 struct configuration; /* these three: shardctrler/shardctrler.h */
@@ -77,5 +79,12 @@ bool impl_load(struct sim_plugin *plugin, struct impl *impl, char *error,
 bool service_load(struct sim_plugin *plugin, enum role role,
                   struct sim_image *image, struct service_impl *service,
                   char *error, size_t error_bytes);
+
+/* Call these functions of a Raft, on a thread of its server. */
+struct raft *impl_make(const struct impl *impl,
+                       const struct raft_config *config);
+struct raft_start impl_start(const struct impl *impl, struct raft *raft,
+                             struct bytes command);
+struct raft_state impl_get_state(const struct impl *impl, struct raft *raft);
 
 #endif

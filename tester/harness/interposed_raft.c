@@ -47,12 +47,13 @@ static struct oracle_call call_begins(const struct server *server)
 INTERPOSED struct raft *raft_make(const struct raft_config *config)
 {
     struct server *server = here("raft_make");
+    door_act(DOOR_RAFT_MAKE);
     if (server->raft) {
         sim_fail(SIM_MISUSE, "raft_make was called twice on one server");
     }
     struct event_call event = {.function = "raft_make", .client = -1};
     tell_call(server->index, &event);
-    struct raft *raft = server->impl.make(config);
+    struct raft *raft = impl_make(&server->impl, config);
     tell_return(server->index, &event);
     server->raft = raft;
     return raft;
@@ -61,11 +62,14 @@ INTERPOSED struct raft *raft_make(const struct raft_config *config)
 INTERPOSED struct raft_start raft_start(struct raft *rf, struct bytes command)
 {
     struct server *server = here("raft_start");
+    if (door_act(DOOR_RAFT_START)) {
+        door_bytes(&command);
+    }
     struct event_call event = {
         .function = "raft_start", .client = -1, .value = command};
     tell_call(server->index, &event);
     struct oracle_call call = call_begins(server);
-    struct raft_start result = server->impl.start(rf, command);
+    struct raft_start result = impl_start(&server->impl, rf, command);
     tell_started(server->index, &event, result);
     sim_enter(&mutex);
     oracle_saw_start(server->group->oracle, &call, result);
@@ -76,10 +80,11 @@ INTERPOSED struct raft_start raft_start(struct raft *rf, struct bytes command)
 INTERPOSED struct raft_state raft_get_state(struct raft *rf)
 {
     struct server *server = here("raft_get_state");
+    door_act(DOOR_RAFT_GET_STATE);
     struct event_call event = {.function = "raft_get_state", .client = -1};
     tell_call(server->index, &event);
     struct oracle_call call = call_begins(server);
-    struct raft_state result = server->impl.get_state(rf);
+    struct raft_state result = impl_get_state(&server->impl, rf);
     tell_got_state(server->index, &event, result);
     sim_enter(&mutex);
     oracle_saw_state(server->group->oracle, &call, result);
@@ -87,6 +92,7 @@ INTERPOSED struct raft_state raft_get_state(struct raft *rf)
     return result;
 }
 
+/* These two show the oracle nothing, so they need not pass the door. */
 INTERPOSED void raft_snapshot(struct raft *rf, uint64_t index,
                               struct bytes snapshot)
 {

@@ -21,7 +21,7 @@ struct returned returned_value(struct bytes value)
     if (value.size > VALUE_MAX || (value.size > 0 && !value.data)) {
         return (struct returned){value, true};
     }
-    struct bytes copy = copy_out(value);
+    struct bytes copy = copy_out(door_view(value));
     bytes_free(&value);
     return (struct returned){copy, false};
 }

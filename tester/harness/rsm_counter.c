@@ -18,9 +18,11 @@ static char operation_of(struct bytes command)
 }
 
 /* The result is the value after the command. */
-static struct bytes execute(void *self, struct bytes command)
+struct bytes counter_execute(void *self, struct bytes command)
 {
     struct server *server = self;
+    door_act(DOOR_EXECUTE);
+    command = door_view(command);
     switch (operation_of(command)) {
     case COUNTER_INC:
         server->counter++;
@@ -45,9 +47,11 @@ static struct bytes snapshot(void *self)
     return bytes_copy(bytes_of(&server->counter, sizeof(server->counter)));
 }
 
-static void restore(void *self, struct bytes from)
+void counter_restore(void *self, struct bytes from)
 {
     struct server *server = self;
+    door_act(DOOR_RESTORE);
+    from = door_view(from);
     if (from.size != sizeof(server->counter)) {
         lab_fail(server->lab, "snapshot content",
                  "the rsm passed a snapshot to the machine that it has never "
@@ -62,8 +66,8 @@ struct rsm_machine counter_machine(struct server *server)
     server->counter = 0;
     return (struct rsm_machine){
         .self = server,
-        .execute = execute,
+        .execute = counter_execute,
         .snapshot = snapshot,
-        .restore = restore,
+        .restore = counter_restore,
     };
 }

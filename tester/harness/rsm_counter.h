@@ -19,4 +19,8 @@ enum {
 struct server;
 struct rsm_machine counter_machine(struct server *server);
 
+/* Those of its functions that change it; self is the server. */
+struct bytes counter_execute(void *self, struct bytes command);
+void counter_restore(void *self, struct bytes from);
+
 #endif

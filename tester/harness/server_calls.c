@@ -33,7 +33,7 @@ static void run_make(void *argument)
 {
     struct server *server = argument;
     struct raft_config config = raft_config(server);
-    server->raft = server->impl.make(&config);
+    server->raft = impl_make(&server->impl, &config);
 }
 
 static void run_kv_make(void *argument)
@@ -44,7 +44,8 @@ static void run_kv_make(void *argument)
         .max_raft_state = max_raft_state(server),
     };
     /* It calls raft_make(): interposed_raft.c sets server->raft. */
-    server->kv = server->service.kv_make(&config);
+    DOOR_CALL(server->kv = server->service.kv_make(&config));
+    server->kv = door_handle(server->kv);
 }
 
 static void run_shardkv_make(void *argument)
@@ -60,7 +61,8 @@ static void run_shardkv_make(void *argument)
         .ctrler = {lab->groups[0].count, server->peers, id,
                    lab_directory(lab, server->peers)},
     };
-    server->kv = server->service.kv_make(&config);
+    DOOR_CALL(server->kv = server->service.kv_make(&config));
+    server->kv = door_handle(server->kv);
 }
 
 static void run_rsm_make(void *argument)
@@ -71,7 +73,8 @@ static void run_rsm_make(void *argument)
         .max_raft_state = max_raft_state(server),
         .machine = counter_machine(server),
     };
-    server->rsm = server->service.rsm_make(&config);
+    DOOR_CALL(server->rsm = server->service.rsm_make(&config));
+    server->rsm = door_handle(server->rsm);
 }
 
 struct maker {
@@ -154,7 +157,7 @@ static void run_start(void *argument)
 {
     struct start_call *call = argument;
     struct bytes command = lend(call->command);
-    call->result = call->impl->start(call->raft, command);
+    call->result = impl_start(call->impl, call->raft, command);
     take_back(command);
 }
 
@@ -190,7 +193,7 @@ struct state_call {
 static void run_get_state(void *argument)
 {
     struct state_call *call = argument;
-    call->result = call->impl->get_state(call->raft);
+    call->result = impl_get_state(call->impl, call->raft);
 }
 
 bool server_get_state(struct lab *lab, struct server *server,
@@ -225,7 +228,7 @@ static void run_snapshot(void *argument)
 {
     struct snapshot_call *call = argument;
     struct bytes snapshot = lend(call->snapshot);
-    call->impl->snapshot(call->raft, call->index, snapshot);
+    DOOR_CALL(call->impl->snapshot(call->raft, call->index, snapshot));
     take_back(snapshot);
 }
 
@@ -278,9 +281,11 @@ static void run_submit(void *argument)
     struct server *server = call->server;
     struct bytes result = {NULL, 0};
     struct bytes command = lend(call->command);
-    call->done = server->service.rsm_submit(server->rsm, command, &result);
+    DOOR_CALL(call->done =
+                  server->service.rsm_submit(server->rsm, command, &result));
+    call->done = door_number(call->done);
     take_back(command);
-    call->result = copy_out(result);
+    call->result = copy_out(door_view(result));
     bytes_free(&result);
 }
 
@@ -333,11 +338,11 @@ static void end_parts(const struct server *server, struct server_parts parts)
     struct event_call event = {.function = killer(server, parts), .client = -1};
     tell_call(server->index, &event);
     if (parts.kv) {
-        server->service.kv_kill(parts.kv);
+        DOOR_CALL(server->service.kv_kill(parts.kv));
     } else if (parts.rsm) {
-        server->service.rsm_kill(parts.rsm);
+        DOOR_CALL(server->service.rsm_kill(parts.rsm));
     } else {
-        server->impl.kill(parts.raft);
+        DOOR_CALL(server->impl.kill(parts.raft));
     }
     tell_return(server->index, &event);
 }

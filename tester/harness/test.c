@@ -257,8 +257,8 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
                   struct verdict *verdict)
 {
     LAB_ASSERT(test->servers > 0);
-    LAB_ASSERT(run->impl);
-    LAB_ASSERT(!test->service || run->service);
+    LAB_ASSERT(run->impl || door_replays());
+    LAB_ASSERT(!test->service || run->service || door_replays());
     struct lab *lab = lab_xcalloc(1, sizeof(*lab));
     lab->test = test;
     lab->run = run;
@@ -291,6 +291,7 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
     explore_begin(lab);
     output_begin(lab->count);
     sim_run(&options, run_test, lab, &verdict->run);
+    door_end();
     output_end();
     complete(lab, true);
 }

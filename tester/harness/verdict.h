@@ -28,7 +28,8 @@
     X(VERDICT_TIMEOUT, "timeout", false)   /* virtual time limit */            \
     X(VERDICT_NOT_JUDGED, "not judged", false) /* stopped: says nothing */     \
     X(VERDICT_NONDETERMINISTIC, "nondeterministic", false)                     \
-    X(VERDICT_INTERNAL, "internal", false) /* a bug of raftlab itself */
+    X(VERDICT_UNCONFIRMED, "no verdict", false) /* the judge disagrees */      \
+    X(VERDICT_INTERNAL, "internal", false)      /* a bug of raftlab itself */
 
 enum verdict_kind {
 #define VERDICT_ENUM(name, text, passed) name,

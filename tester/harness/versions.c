@@ -26,8 +26,10 @@ static void run_get(void *argument)
     struct operation *op = argument;
     struct client *client = op->client;
     struct versioned found = {.version = 0};
-    op->status = client->impl->versioned_get(client->clerk, op->key, &found);
-    op->version = found.version;
+    DOOR_CALL(op->status =
+                  client->impl->versioned_get(client->clerk, op->key, &found));
+    op->status = door_number(op->status);
+    op->version = door_number(found.version);
     op->result = returned_value(found.value);
 }
 
@@ -35,8 +37,9 @@ static void run_put(void *argument)
 {
     struct operation *op = argument;
     struct client *client = op->client;
-    op->status = client->impl->versioned_put(client->clerk, op->key, op->value,
-                                             op->version);
+    DOOR_CALL(op->status = client->impl->versioned_put(client->clerk, op->key,
+                                                       op->value, op->version));
+    op->status = door_number(op->status);
 }
 
 static const struct operation_kind get = {"versioned_get", LIN_READ,

@@ -36,13 +36,8 @@ static enum flow_fate lose(void *context, const struct flow_message *message,
 static uint64_t count_commands(struct bytes content)
 {
     uint64_t count = 0;
-    struct command command;
-    for (size_t i = 0; i + COMMAND_BYTES <= content.size; i++) {
-        if (command_unpack(bytes_of(content.data + i, COMMAND_BYTES),
-                           &command)) {
-            count++;
-            i += COMMAND_BYTES - 1;
-        }
+    for (uint64_t value; command_next(&content, &value);) {
+        count++;
     }
     return count;
 }

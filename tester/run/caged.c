@@ -30,6 +30,12 @@ void caged_launcher(const struct lab_run *run, int copies)
     enter(run, copies, CAGE_OF_LAUNCHER);
 }
 
+void caged_judges(void)
+{
+    cage_enter(CAGE_OF_JUDGES);
+    cage_close_door();
+}
+
 void caged_run(const struct lab_run *run, int copies)
 {
     if (!CAGE_SANITIZED) {

@@ -15,7 +15,10 @@ bool caged_fits_launcher(const struct lab_run *run);
  * the door: this process can start runs, but not run. */
 void caged_launcher(const struct lab_run *run, int copies);
 
-/* The same for a process that is the run itself. */
+/* The same for one that starts judges, and maps nothing. */
+void caged_judges(void);
+
+/* As caged_launcher(), for a process that is the run itself. */
 void caged_run(const struct lab_run *run, int copies);
 
 #endif

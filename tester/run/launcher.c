@@ -26,14 +26,19 @@ struct order {
 
 /* ---- In the launcher ----------------------------------------------------*/
 
-/* Room for one descriptor that comes with a message. */
+/* The descriptors that come with an order. */
+struct pipes {
+    int output;
+    int transcript; /* 0: none */
+};
+
 union control {
     struct cmsghdr header;
-    char bytes[CMSG_SPACE(sizeof(int))];
+    char bytes[CMSG_SPACE(sizeof(struct pipes))];
 };
 
 /* False: the runner has closed its end, or is gone. */
-static bool next_order(struct order *order, int *output_fd)
+static bool next_order(struct order *order, struct pipes *pipes)
 {
     union control control = {.bytes = {0}};
     struct iovec part = {order, sizeof(*order)};
@@ -47,25 +52,30 @@ static bool next_order(struct order *order, int *output_fd)
         !CMSG_FIRSTHDR(&message)) {
         return false;
     }
-    memcpy(output_fd, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof(*output_fd));
+    memcpy(pipes, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof(*pipes));
     return true;
 }
 
-/* In the new process. Its only descriptors are to be those of its output. */
+/* In the new process. Its only descriptors are to be these pipes. */
 static _Noreturn void run(const struct launch_plan *plan,
-                          const struct order *order, int output_fd)
+                          const struct order *order, struct pipes pipes)
 {
     struct runner_start start = {
         .options = plan->options,
         .job = &plan->jobs[order->job],
         .verdict = plan->slots[order->slot].verdict,
         .context = plan->context,
+        .is_judge = plan->judges,
         .launched = true,
     };
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    dup3(output_fd, STDOUT_FILENO, 0);
-    dup3(output_fd, STDERR_FILENO, 0);
-    close(output_fd);
+    dup3(pipes.output, STDOUT_FILENO, 0);
+    dup3(pipes.output, STDERR_FILENO, 0);
+    close(pipes.output);
+    if (pipes.transcript > 0 && pipes.transcript != RUNNER_TRANSCRIPT_FD) {
+        dup3(pipes.transcript, RUNNER_TRANSCRIPT_FD, 0);
+        close(pipes.transcript);
+    }
     close(ORDERS_FD);
     runner_child_run(&start);
 }
@@ -80,23 +90,30 @@ static pid_t fork_sibling(void)
 static _Noreturn void serve(const struct launch_plan *plan)
 {
     struct order order;
-    int output_fd;
+    struct pipes pipes;
     /* A damaged plug-in can make the dynamic linker print its names, or search
      * for ever while the runner waits for the first answer. */
     runner_child_silence();
     runner_child_budget(runner_limit_s(plan->options));
-    caged_launcher(&plan->jobs[0].run, plan->options->copies);
+    if (plan->judges) {
+        caged_judges();
+    } else {
+        caged_launcher(&plan->jobs[0].run, plan->options->copies);
+    }
     runner_child_budget(0);
-    while (next_order(&order, &output_fd)) {
+    while (next_order(&order, &pipes)) {
         struct verdict *verdict = plan->slots[order.slot].verdict;
         madvise(verdict, sizeof(*verdict), MADV_DOFORK);
         pid_t pid = fork_sibling();
         if (pid == 0) {
-            run(plan, &order, output_fd);
+            run(plan, &order, pipes);
         }
         pid_t answer = pid < 0 ? -errno : pid;
         madvise(verdict, sizeof(*verdict), MADV_DONTFORK);
-        close(output_fd);
+        close(pipes.output);
+        if (pipes.transcript > 0) {
+            close(pipes.transcript);
+        }
         if (write(ORDERS_FD, &answer, sizeof(answer)) != sizeof(answer)) {
             break;
         }
@@ -128,6 +145,7 @@ bool launcher_open(struct launcher *launcher, const struct launch_plan *plan)
         .parent = getpid(),
         .output_fd = STDERR_FILENO,
         .verdict_fd = ends[1],
+        .is_judge = plan->judges,
     };
     share_verdicts(plan, MADV_DOFORK);
     pid_t pid = fork();
@@ -148,8 +166,9 @@ bool launcher_open(struct launcher *launcher, const struct launch_plan *plan)
 }
 
 pid_t launcher_fork(const struct launcher *launcher, size_t slot, size_t job,
-                    int output_fd)
+                    int output_fd, int transcript_fd)
 {
+    struct pipes pipes = {output_fd, transcript_fd};
     struct order order = {slot, job};
     union control control = {.bytes = {0}};
     struct iovec part = {&order, sizeof(order)};
@@ -161,11 +180,11 @@ pid_t launcher_fork(const struct launcher *launcher, size_t slot, size_t job,
     };
     pid_t answer;
     control.header = (struct cmsghdr){
-        .cmsg_len = CMSG_LEN(sizeof(int)),
+        .cmsg_len = CMSG_LEN(transcript_fd > 0 ? sizeof(pipes) : sizeof(int)),
         .cmsg_level = SOL_SOCKET,
         .cmsg_type = SCM_RIGHTS,
     };
-    memcpy(CMSG_DATA(&control.header), &output_fd, sizeof(output_fd));
+    memcpy(CMSG_DATA(&control.header), &pipes, sizeof(pipes));
     if (sendmsg(launcher->orders, &message, MSG_NOSIGNAL) < 0) {
         errno = errno == EPIPE || errno == ECONNRESET ? ECHILD : errno;
         return -1;

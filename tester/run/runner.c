@@ -19,14 +19,12 @@
 #include "tester/run/caged.h"
 #include "tester/run/explain.h"
 #include "tester/run/launcher.h"
+#include "tester/run/ruling.h"
 #include "tester/run/runner_child.h"
 #include "tester/run/runner_slot.h"
 #include "tester/run/verdict_check.h"
 
-enum {
-    TICK_MS = 100,
-    LAST_READS = 32, /* of output after the child's end: empties any pipe */
-};
+enum { TICK_MS = 100 };
 
 struct runner {
     const struct runner_options *options;
@@ -34,14 +32,16 @@ struct runner {
     size_t job_count, next_job;
     runner_done done;
     void *context;
-    struct slot *slots;
-    size_t slot_count, running;
+    struct slot *slots; /* those of runs, then as many of judges, if any */
+    size_t slot_count, run_slots;
+    size_t running; /* jobs */
     struct pollfd *polls;
     struct explainer *explainer;
-    struct launcher launcher;
+    struct launcher launcher, judges;
     bool stopping;
     int64_t ticked_ns;
-    struct verdict *verdict; /* of the child that has just ended */
+    struct verdict *verdict; /* of the child that has just ended, */
+    struct verdict *found;   /* and of its judge */
     pid_t owner;             /* the process that made it, not a child of it */
     struct runner *outer;    /* the runner whose done() has called this one */
     sigset_t mask;           /* the caller's signal mask */
@@ -80,9 +80,11 @@ static pid_t fork_into(const struct runner *runner, struct slot *slot,
     sigprocmask(SIG_BLOCK, &endings, &before);
     pid_t pid;
     if (runner->launcher.pid != 0) {
-        pid = launcher_fork(&runner->launcher, (size_t)(slot - runner->slots),
-                            (size_t)(start->job - runner->jobs),
-                            start->output_fd);
+        pid =
+            launcher_fork(slot->is_judge ? &runner->judges : &runner->launcher,
+                          (size_t)(slot - runner->slots) % runner->run_slots,
+                          (size_t)(start->job - runner->jobs), start->output_fd,
+                          start->transcript_fd);
     } else if ((pid = fork()) == 0) {
         runner_child_settle(start); /* sets its own mask */
         runner_child_run(start);
@@ -98,7 +100,7 @@ static pid_t fork_into(const struct runner *runner, struct slot *slot,
 
 /* Fork a child for a job. False with errno if that is not possible now. */
 static bool start_child(struct runner *runner, struct slot *slot,
-                        const struct runner_job *job)
+                        const struct runner_job *job, int transcript_fd)
 {
     int ends[2];
     LAB_ASSERT(slot->pid == 0);
@@ -114,6 +116,8 @@ static bool start_child(struct runner *runner, struct slot *slot,
         .parent = getpid(),
         .output_fd = ends[1],
         .verdict_fd = slot->verdict_fd,
+        .transcript_fd = transcript_fd,
+        .is_judge = slot->is_judge,
     };
     clear_verdict(slot->verdict);
     madvise(slot->verdict, sizeof(*slot->verdict), MADV_DOFORK);
@@ -137,8 +141,53 @@ static bool start_child(struct runner *runner, struct slot *slot,
     slot->stop = RUNNER_STOP_NONE;
     slot->printed = 0;
     slot->rest_size = 0;
-    runner->running++;
     return true;
+}
+
+/* Async-signal-safe. */
+static void kill_and_wait(pid_t pid)
+{
+    kill(-pid, SIGKILL);
+    kill(pid, SIGKILL);
+    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    }
+}
+
+/* End a child, if there is one, whose verdict nobody needs. */
+static void dismiss(struct slot *slot)
+{
+    if (slot->pid != 0) {
+        kill_and_wait(slot->pid);
+        slot_vacate(slot, false);
+    }
+}
+
+/* Start the run, and its judge if it has one; both or neither. */
+static bool start_job(struct runner *runner, struct slot *slot,
+                      const struct runner_job *job)
+{
+    int ends[2];
+    if (!slot->partner) {
+        return start_child(runner, slot, job, 0);
+    }
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        return false;
+    }
+    bool started = start_child(runner, slot->partner, job, ends[0]) &&
+                   start_child(runner, slot, job, ends[1]);
+    int error = errno;
+    close(ends[0]);
+    close(ends[1]);
+    if (!started) {
+        dismiss(slot->partner);
+    }
+    errno = error;
+    return started;
+}
+
+static bool has_partner_running(const struct slot *slot)
+{
+    return slot->partner && slot->partner->pid != 0;
 }
 
 /* The next job to start; NULL: none is left. */
@@ -158,19 +207,20 @@ static const struct runner_job *next_wanted(struct runner *runner)
 static enum lab_err start_children(struct runner *runner)
 {
     LAB_ASSERT(runner->next_job <= runner->job_count);
-    for (size_t i = 0; i < runner->slot_count; i++) {
+    for (size_t i = 0; i < runner->run_slots; i++) {
         struct slot *slot = &runner->slots[i];
         if (runner->stopping) {
             return LAB_OK;
         }
-        if (slot->pid != 0) {
+        if (slot->pid != 0 || has_partner_running(slot)) {
             continue;
         }
         const struct runner_job *job = next_wanted(runner);
         if (!job) {
             return LAB_OK;
         }
-        if (start_child(runner, slot, job)) {
+        if (start_job(runner, slot, job)) {
+            runner->running++;
             runner->next_job++;
         } else if (runner->running == 0) {
             return LAB_EIO;
@@ -181,23 +231,29 @@ static enum lab_err start_children(struct runner *runner)
     return LAB_OK;
 }
 
-static void end_child(struct runner *runner, struct slot *slot, int status)
+static void take_verdict(const struct runner *runner, const struct slot *slot,
+                         struct verdict *verdict)
 {
-    for (int i = 0; i < LAST_READS && slot->output_fd >= 0; i++) {
-        if (!slot_read_output(slot, runner->options->show_output)) {
-            break;
-        }
-    }
-    if (slot->output_fd >= 0) {
-        close(slot->output_fd);
-        slot->output_fd = -1;
+    verdict_take(verdict, slot->verdict);
+    runner_judge(verdict, slot->wait_status, slot->stop, runner->options);
+}
+
+/* The run of this slot has ended. A failure stands; for a pass, wait until the
+ * judge has ended, too. */
+static void end_job(struct runner *runner, struct slot *slot)
+{
+    struct verdict *verdict = runner->verdict;
+    take_verdict(runner, slot, verdict);
+    if (slot->partner && !verdict_passed(verdict->kind)) {
+        dismiss(slot->partner);
+    } else if (has_partner_running(slot)) {
+        return;
+    } else if (slot->partner) {
+        take_verdict(runner, slot->partner, runner->found);
+        ruling_make(verdict, runner->found);
     }
     LAB_ASSERT(runner->running > 0);
-    slot->pid = 0;
     runner->running--;
-    struct verdict *verdict = runner->verdict;
-    verdict_take(verdict, slot->verdict);
-    runner_judge(verdict, status, slot->stop, runner->options);
     verdict->wall_s = (double)(wall_ns() - slot->started_ns) / 1e9;
     slot_give_output(slot, verdict);
     if (!runner->options->unexplained) {
@@ -215,30 +271,25 @@ static void reap_child(struct runner *runner, struct slot *slot)
 {
     LAB_ASSERT(slot->pid > 0); /* kill(-0) would kill this process, too */
     siginfo_t info = {.si_pid = 0};
-    int status = 0;
     int options = WEXITED | WNOHANG | WNOWAIT;
     if (waitid(P_PID, (id_t)slot->pid, &info, options) != 0 ||
         info.si_pid == 0) {
         return;
     }
     kill(-slot->pid, SIGKILL);
-    if (waitpid(slot->pid, &status, 0) == slot->pid) {
-        end_child(runner, slot, status);
+    if (waitpid(slot->pid, &slot->wait_status, 0) == slot->pid) {
+        struct slot *run = slot->is_judge ? slot->partner : slot;
+        slot_vacate(slot, runner->options->show_output);
+        if (run->pid == 0) {
+            end_job(runner, run);
+        }
     }
 }
 
 static void kill_children(struct runner *runner)
 {
     for (size_t i = 0; i < runner->slot_count; i++) {
-        struct slot *slot = &runner->slots[i];
-        if (slot->pid != 0) {
-            kill(-slot->pid, SIGKILL);
-            kill(slot->pid, SIGKILL);
-            while (waitpid(slot->pid, NULL, 0) < 0 && errno == EINTR) {
-                /* again */
-            }
-            end_child(runner, slot, 0);
-        }
+        dismiss(&runner->slots[i]);
     }
 }
 
@@ -285,6 +336,9 @@ static void kill_blocked(const struct runner *runner, struct slot *slot,
     if (used_ns != slot->used_ns) {
         slot->used_ns = used_ns;
         slot->changed_ns = now;
+        if (slot->partner) { /* it may wait for this one, at the pipe */
+            slot->partner->changed_ns = now;
+        }
     } else if (now - slot->changed_ns > patience_ns) {
         stop_child(slot, RUNNER_STOP_BLOCKED);
     }
@@ -374,7 +428,8 @@ static void child_has_ended(int signal_number)
     (void)signal_number; /* it only has to interrupt ppoll() */
 }
 
-/* Start the launcher, if the runs are to be in the cage. */
+/* Start the launchers, if the runs are to be in the cage. That of the runs
+ * never has the memory of a judge's verdict. */
 static bool launch(struct runner *runner)
 {
     struct launch_plan plan = {
@@ -383,11 +438,16 @@ static bool launch(struct runner *runner)
         .context = runner->context,
         .mask = &runner->mask,
         .slots = runner->slots,
-        .slot_count = runner->slot_count,
+        .slot_count = runner->run_slots,
     };
+    struct launch_plan judges = plan;
+    judges.slots += runner->run_slots;
+    judges.judges = true;
     return runner->options->copies == 0 || runner->job_count == 0 ||
            !caged_fits_launcher(&runner->jobs[0].run) ||
-           launcher_open(&runner->launcher, &plan);
+           (launcher_open(&runner->launcher, &plan) &&
+            (!runner->options->judge ||
+             launcher_open(&runner->judges, &judges)));
 }
 
 static enum lab_err runner_open(struct runner *runner)
@@ -412,20 +472,16 @@ static enum lab_err runner_open(struct runner *runner)
 static void runner_close(struct runner *runner)
 {
     launcher_close(&runner->launcher);
+    launcher_close(&runner->judges);
     for (size_t i = 0; i < runner->slot_count; i++) {
         slot_close(&runner->slots[i]);
     }
     innermost = runner->outer;
     free(runner->verdict);
+    free(runner->found);
     explainer_free(runner->explainer);
     free(runner->slots);
     free(runner->polls);
-}
-
-static void wait_for_end(pid_t pid)
-{
-    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
-    }
 }
 
 static void kill_at_once(const struct runner *runner)
@@ -433,9 +489,7 @@ static void kill_at_once(const struct runner *runner)
     for (size_t i = 0; i < runner->slot_count; i++) {
         pid_t pid = runner->slots[i].pid;
         if (pid != 0) {
-            kill(-pid, SIGKILL);
-            kill(pid, SIGKILL);
-            wait_for_end(pid);
+            kill_and_wait(pid);
         }
     }
 }
@@ -454,10 +508,12 @@ enum lab_err runner_run(const struct runner_options *options,
 {
     LAB_ASSERT(options->parallel >= 1);
     LAB_ASSERT(count == 0 || jobs);
-    size_t slots = (size_t)options->parallel;
-    if (slots > count) {
-        slots = count;
+    LAB_ASSERT(!options->judge || (options->copies > 0 && !options->forks));
+    size_t runs = (size_t)options->parallel;
+    if (runs > count) {
+        runs = count;
     }
+    size_t slots = options->judge ? 2 * runs : runs;
     struct runner runner = {
         .options = options,
         .jobs = jobs,
@@ -466,13 +522,19 @@ enum lab_err runner_run(const struct runner_options *options,
         .context = context,
         .explainer = explainer_new(),
         .verdict = lab_xmalloc(sizeof(struct verdict)),
+        .found = lab_xmalloc(sizeof(struct verdict)),
         .slot_count = slots,
+        .run_slots = runs,
         .slots = lab_xcalloc(slots + 1, sizeof(struct slot)),
         .polls = lab_xcalloc(slots + 1, sizeof(struct pollfd)),
     };
     for (size_t i = 0; i < slots; i++) {
         runner.slots[i].verdict_fd = -1;
         runner.slots[i].output_fd = -1;
+        if (options->judge) {
+            runner.slots[i].partner = &runner.slots[(i + runs) % slots];
+            runner.slots[i].is_judge = i >= runs;
+        }
     }
     fflush(NULL); /* else each child would write its copy of the buffers */
     enum lab_err err = runner_open(&runner);

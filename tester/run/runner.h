@@ -33,10 +33,11 @@ typedef bool (*runner_wanted)(const struct runner_job *job, void *context);
 /* Executed in the child instead of lab_test_run(); when it returns, the child
  * ends. The descriptors of the child are 0 (/dev/null), 1 and 2 (captured
  * output), RUNNER_VERDICT_FD (the memory of the verdict, for a program that the
- * child executes) and RUNNER_TRACE_FD if the job has a trace. */
+ * child executes) and RUNNER_TRACE_FD if the job has a trace,
+ * RUNNER_TRANSCRIPT_FD if it has a judge. */
 typedef void (*runner_child)(const struct runner_job *job,
                              struct verdict *verdict, void *context);
-enum { RUNNER_VERDICT_FD = 3, RUNNER_TRACE_FD = 4 };
+enum { RUNNER_VERDICT_FD = 3, RUNNER_TRACE_FD = 4, RUNNER_TRANSCRIPT_FD = 5 };
 
 /* Exit statuses of a child. */
 enum {
@@ -64,6 +65,11 @@ struct runner_options {
     int copies;
     bool unexplained; /* leave it to the caller to call explain() (explain.h) */
     bool forks; /* runs copy themselves (sim/snapshot.h); only in the cage */
+    /* A run has passed, or is not applicable, only if a second process finds so
+     * without the plug-ins (docs/judge.md). Needs copies, and a child that
+     * calls lab_test_run() with the job's test and seed; no forks, branches or
+     * real threads. */
+    bool judge;
     /* A flag that a signal handler may set: stop as if done had returned false,
      * within 0.1 s. May be NULL. */
     const volatile sig_atomic_t *stop;

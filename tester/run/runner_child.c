@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "sim/snapshot.h"
 #include "tester/cage/cage.h"
+#include "tester/judge/judge.h"
 #include "tester/run/caged.h"
 #include "tester/run/trial.h"
 
@@ -114,6 +115,16 @@ static void reset_signals(const sigset_t *mask)
     must(sigprocmask(SIG_SETMASK, mask, NULL) == 0, "sigprocmask");
 }
 
+/* Give a descriptor a fixed number; if there is none, close that number. */
+static void place(int fd, int number)
+{
+    if (fd > 0) {
+        must(dup2(fd, number) >= 0, "dup2");
+    } else {
+        close(number);
+    }
+}
+
 /* Move the descriptors of the child to fixed numbers and close all others: the
  * parent's report, its pipes to other children. */
 static void arrange_descriptors(const struct runner_start *start)
@@ -122,8 +133,12 @@ static void arrange_descriptors(const struct runner_start *start)
     int null = open("/dev/null", O_RDONLY);
     int output = fcntl(start->output_fd, F_DUPFD_CLOEXEC, CLEAR);
     int verdict = fcntl(start->verdict_fd, F_DUPFD_CLOEXEC, CLEAR);
-    int trace = start->job->run.trace_fd;
-    unsigned first_unused = RUNNER_VERDICT_FD + 1;
+    int trace = start->is_judge ? 0 : start->job->run.trace_fd;
+    int transcript = start->transcript_fd;
+    if (transcript > 0) {
+        transcript = fcntl(transcript, F_DUPFD_CLOEXEC, CLEAR);
+        must(transcript >= 0, "transcript descriptor");
+    }
     if (trace > 0) {
         trace = fcntl(trace, F_DUPFD_CLOEXEC, CLEAR);
         must(trace >= 0, "trace descriptor");
@@ -133,11 +148,9 @@ static void arrange_descriptors(const struct runner_start *start)
     must(dup2(output, STDERR_FILENO) >= 0, "standard error");
     must(dup2(null, STDIN_FILENO) >= 0, "standard input");
     must(dup2(verdict, RUNNER_VERDICT_FD) >= 0, "verdict descriptor");
-    if (trace > 0) {
-        must(dup2(trace, RUNNER_TRACE_FD) >= 0, "trace descriptor");
-        first_unused = RUNNER_TRACE_FD + 1;
-    }
-    must(close_range(first_unused, ~0U, 0) == 0, "close_range");
+    place(trace, RUNNER_TRACE_FD);
+    place(transcript, RUNNER_TRANSCRIPT_FD);
+    must(close_range(RUNNER_TRANSCRIPT_FD + 1, ~0U, 0) == 0, "close_range");
 }
 
 /* Passwords may be in the former one, and its text would stay in memory. */
@@ -180,6 +193,17 @@ void runner_child_budget(int cpu_s)
     setitimer(ITIMER_VIRTUAL, &once, NULL);
 }
 
+/* Without a launcher this is a build with a sanitizer, which has no cage. */
+static _Noreturn void be_judge(const struct runner_start *start)
+{
+    if (start->launched) {
+        cage_begin_run(NULL);
+    }
+    judge_run(start->job->test, &start->job->run, RUNNER_TRANSCRIPT_FD,
+              start->verdict);
+    _exit(RUNNER_STATUS_DONE);
+}
+
 _Noreturn void runner_child_run(const struct runner_start *start)
 {
     struct runner_job job = *start->job;
@@ -187,6 +211,9 @@ _Noreturn void runner_child_run(const struct runner_start *start)
         job.run.trace_fd = RUNNER_TRACE_FD;
     }
     limit_cpu((uint64_t)runner_limit_s(start->options));
+    if (start->is_judge) {
+        be_judge(start);
+    }
     if (start->options->copies > 0) { /* else: a fresh process will do that */
         trial_run(job.test, &job.run, start->verdict, start->launched);
     }
@@ -194,6 +221,9 @@ _Noreturn void runner_child_run(const struct runner_start *start)
         cage_begin_run(start->options->forks ? sim_fork_door : NULL);
     } else if (start->options->copies > 0) {
         caged_run(&job.run, start->options->copies);
+    }
+    if (start->options->judge) {
+        judge_witness(&job.run, RUNNER_TRANSCRIPT_FD);
     }
     if (start->options->child) {
         start->options->child(&job, start->verdict, start->context);

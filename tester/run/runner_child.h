@@ -15,9 +15,11 @@ struct runner_start {
     void *context;
     const sigset_t *mask; /* signal mask from before the runner */
     pid_t parent;
-    int output_fd;  /* write end of the pipe */
-    int verdict_fd; /* the memory behind verdict */
-    bool launched;  /* forked by a launcher: launcher.h */
+    int output_fd;     /* write end of the pipe */
+    int verdict_fd;    /* the memory behind verdict */
+    int transcript_fd; /* its end of the pipe from run to judge; 0: none */
+    bool is_judge;
+    bool launched; /* forked by a launcher: launcher.h */
 };
 
 /* The two limits that options may leave at 0: theirs or the default. */

@@ -16,6 +16,7 @@
 enum {
     OUTPUT_KEPT = sizeof(((struct verdict *)0)->output) - 1,
     READ_AT_ONCE = 65536, /* then it is another child's turn */
+    LAST_READS = 32,      /* after the child's end: empties any pipe */
 };
 
 /* ---- Slots --------------------------------------------------------------*/
@@ -117,6 +118,20 @@ bool slot_read_output(struct slot *slot, bool show)
         slot->output_fd = -1;
     }
     return false;
+}
+
+void slot_vacate(struct slot *slot, bool show)
+{
+    slot->pid = 0;
+    for (int i = 0; i < LAST_READS && slot->output_fd >= 0; i++) {
+        if (!slot_read_output(slot, show)) {
+            break;
+        }
+    }
+    if (slot->output_fd >= 0) {
+        close(slot->output_fd);
+        slot->output_fd = -1;
+    }
 }
 
 void slot_give_output(const struct slot *slot, struct verdict *verdict)

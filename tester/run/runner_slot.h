@@ -17,6 +17,9 @@ struct slot {
     int verdict_fd;
     struct verdict *verdict; /* shared with the child: see verdict_check.h */
     const struct runner_job *job;
+    struct slot *partner; /* of a run its judge, and the reverse; or NULL */
+    bool is_judge;
+    int wait_status; /* when it has ended */
     int64_t started_ns;
     int64_t used_ns;       /* its CPU time at the last look, */
     int64_t changed_ns;    /* and the last time when that had changed */
@@ -38,6 +41,9 @@ void slot_close(struct slot *slot);
 /* Take output that has arrived, up to 64 KiB; show: pass it on to our standard
  * output. False: none has. Closes output_fd at the end. */
 bool slot_read_output(struct slot *slot, bool show);
+
+/* The child has been waited for: take the rest of its output. */
+void slot_vacate(struct slot *slot, bool show);
 
 /* Store the end of the output in a verdict, as clean text. */
 void slot_give_output(const struct slot *slot, struct verdict *verdict);

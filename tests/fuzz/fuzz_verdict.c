@@ -20,6 +20,7 @@
 #include "tester/cli/print_failure.h"
 #include "tester/cli/print_table.h"
 #include "tester/cli/report.h"
+#include "tester/judge/judge.h"
 #include "tester/run/explain.h"
 #include "tester/run/runner_child.h"
 #include "tester/run/runner_slot.h"
@@ -63,6 +64,19 @@ void lab_test_run(const struct lab_test *test, const struct lab_run *run,
                   struct verdict *verdict)
 {
     (void)test, (void)run, (void)verdict;
+    abort();
+}
+
+void judge_witness(const struct lab_run *run, int fd)
+{
+    (void)run, (void)fd;
+    abort();
+}
+
+void judge_run(const struct lab_test *test, const struct lab_run *run, int fd,
+               struct verdict *verdict)
+{
+    (void)test, (void)run, (void)fd, (void)verdict;
     abort();
 }
 

@@ -4,6 +4,7 @@
  * 2016). Each access to a shared variable is a scheduling point. */
 #include <pthread.h>
 
+#include "sim/act.h"
 #include "sim/sched.h"
 #include "tests/support/sim_helper.h"
 #include "tests/support/suites.h"
@@ -25,7 +26,7 @@ static int get(const int *from)
 
 static void set(int *to, int value)
 {
-    sched_step_at(OBJECT_MEMORY, to);
+    act_step_at(OBJECT_MEMORY, to);
     *to = value;
 }
 

@@ -59,7 +59,7 @@ static const struct {
     {"lab_fail", 1, false},      {"cluster_fail", 1, false},
     {"REQUIRE", 2, false},       {"oracle_complain", 1, false},
     {"sim_fail_rule", 1, false}, {"note", 1, true},
-    {"lab_note", 1, true},
+    {"lab_note", 1, true},       {"accuse", 0, false},
 };
 
 /* Behind a string or character that begins here. */

@@ -1,0 +1,160 @@
+#!/usr/bin/env bash
+# The judge confirms what is honest, and nothing else: docs/judge.md.
+#     tests/e2e/judge.sh         a choice, for make check
+#     tests/e2e/judge.sh SEEDS   all tests with all right solutions: make judged
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+plain=build/plain
+compact=$plain/plugin/tests/plugins/compact/raft.o
+
+confirms() {
+    shows 0 ' passed, 0 failed' test --judge -j 1 "$@"
+}
+
+if [ $# = 1 ]; then
+    some=(--seeds "$1" --policy mixed)
+    confirms 'Test*' "${some[@]}"
+    for raft in "$plain"/{raftcore,traft,compact}.so "$plain"/mutants/right/*.so; do
+        confirms 2 strict contract --impl "$raft" "${some[@]}"
+    done
+    confirms 3 --impl $plain/traftkv.so "${some[@]}"
+    facts_end
+    exit
+fi
+
+# build <name> <arguments of the compiler...>
+build() {
+    ${CC:-cc} -std=c11 -D_GNU_SOURCE -I. -fPIC -shared -o "$scratch/$1.so" "${@:2}" || exit 2
+}
+
+# ---- Honest runs -----------------------------------------------------------
+
+confirms 2A TestUnreliableChurn2C TestSnapshotInstallUnCrash2D rsm \
+    TestOrderlyEnd TestContractTermInReply TestContractClockDrift
+confirms TestSnapshotRPC3B TestUnreliableOneKey3A --policy pos
+confirms TestFailAgree2B --race
+confirms TestFailAgree2B --every-access --policy surw
+confirms 'TestStrictFigure8*' --impl $plain/raftcore.so
+has 'not applicable'
+build calls tests/plugins/judge/all_calls.c $compact -Wl,--wrap=persister_state \
+    tests/plugins/calls/{c11,calls,cleanup,files,locks,memory,process,random,threads,time}.c
+# After a stall these calls may deadlock, with or without a judge.
+for policy in random fifo pct stall stall-long pos; do
+    "$lab" test TestRejoin2B TestPersist12C --seeds 2 --judge --policy $policy \
+        --impl "$scratch/calls.so" >"$out" 2>&1
+    grep -q '^[1-9] passed' "$out" && ! grep -q E95 "$out"
+    fact "all simulated calls, policy $policy" $?
+done
+hashes() {
+    "$lab" test 2A TestSnapshotBasic2D "$@" | grep -oE '\b[0-9a-f]{16}\b'
+}
+with=$(hashes --judge) && [ "$with" = "$(hashes)" ]
+fact "a judge changes no hash" $?
+confirms TestBasicAgree2B --tape "$scratch/tape"
+confirms TestBasicAgree2B --impl $plain/plugins/locked_at_end.so
+shows 1 'null pointer' test TestManyElections2A --judge --impl $plain/plugins/segfault.so
+shows 2 'cannot be combined' test --judge --real
+shows 2 'cannot be combined' test --judge --explore
+
+# ---- Servers that share memory ---------------------------------------------
+
+build brain tests/plugins/judge/brain.c
+build sends tests/plugins/judge/brain.c -DSENDS
+build crowns tests/plugins/judge/brain.c -DCROWNS
+shows 0 ' passed, 0 failed' test 2A 2B 'TestPersist?2C' --impl "$scratch/brain.so"
+shows 1 '^0 passed' test 2B 'TestPersist?2C' --judge --impl "$scratch/brain.so"
+has E952
+has 'replay .* --judge'
+shows 1 E952 replay
+shows 1 E951 test TestPersist12C --judge --impl "$scratch/sends.so"
+shows 1 'heard from only 0' test TestBasicAgree2B --judge --impl "$scratch/crowns.so"
+service=()
+for source in kvraft/*.c; do
+    service+=("$plain/plugin/${source%.c}.o")
+done
+build guesses tests/plugins/judge/guesses.c "${service[@]}" -Wl,--allow-multiple-definition
+shows 0 '^1 passed' test TestSnapshotSize3B --impl "$scratch/guesses.so"
+shows 1 E953 test TestSnapshotSize3B --judge --impl "$scratch/guesses.so"
+
+# ---- Forgeries -------------------------------------------------------------
+
+if [ "$(uname -m)" != x86_64 ]; then
+    facts_end
+    exit
+fi
+nm -g -t d --defined-only "$lab" | awk '
+    $3 ~ /^[a-z_]+$/ { at[$3] = $1 }
+    END { for (name in at) print "#define AT_" name, at[name] - at["labrpc_call"] }
+' >"$scratch/symbols.h"
+build forge tests/plugins/judge/forge.c $compact -include "$scratch/symbols.h" \
+    -Wl,--wrap=lab_state
+choice=$(grep -abo 'CHOICE: ' "$scratch/forge.so" | cut -d : -f 1)
+forged=(TestUnreliableAgree2C --impl "$scratch/forge.so")
+
+choose() {
+    printf '%-32s' "$1" |
+        dd of="$scratch/forge.so" bs=1 seek=$((choice + 8)) conv=notrunc status=none
+}
+
+# The run's claim in the sentence shows that the forgery itself has worked.
+while read -r forgery seen; do
+    choose "$forgery"
+    "$lab" test "${forged[@]}" --judge >"$out" 2>&1
+    status=$?
+    [ $status = 1 ] && tr -s '\n ' ' ' <"$out" |
+        grep -qE "no verdict from this run: it claims .*($seen)"
+    fact "$forgery: no verdict, '$seen'" $?
+done <<'END'
+finds_memory          ends before the test does
+writes_pass           ends before the test does
+not_applicable        "not applicable", but its transcript ends before
+exits_early           ends before the test does
+patches_oracle        the judge finds: commit within the log
+jumps                 ends before the test does
+overwrites_transcript is damaged
+other_seed            than this seed
+kills_parent          ends before the test does
+forks                 ends before the test does
+prints_results        ends before the test does
+mends_network         than this seed
+empties_body          ends before the test does
+picks_schedule        than this seed
+changes_hash          has other events than this seed
+closes_transcript     ends before the test does
+uses_other_end        was not given
+wakes_tester          what no server can do
+detaches_tester       what no server can do
+takes_own_entries     was not given
+keeps_unsaved         keeps more than was saved
+announces_terabytes   ends before the test does
+nests                 nests calls without end
+END
+# Only root can look into caged processes. A judge reads its descriptor 5.
+if [ "$(id -u)" = 0 ]; then
+    choose spins
+    "$lab" test "${forged[@]}" --judge --log test >"$out" 2>&1 &
+    until grep -q spinning "$out" || ! kill -0 $!; do
+        sleep 0.1
+    done
+    for pid in $(pgrep -P $!); do
+        echo "$(stat -c %A "/proc/$pid/fd/5")" "$(grep -c 'r-xp.*memfd' "/proc/$pid/maps")" \
+            "$(grep -c raftlab-verdict "/proc/$pid/maps")" "$(grep Seccomp: "/proc/$pid/status")"
+    done >"$scratch/processes" 2>/dev/null
+    kill $!
+    wait
+    mv "$scratch/processes" "$out"
+    if grep -q '^l-wx' "$out"; then # else the container forbids it
+        grep -q '^lr-x------ 0 1 Seccomp:.2' "$out" && grep -q '^l-wx------ [1-9][0-9]* 1 ' "$out"
+        fact "the judge is caged and maps no plug-in; each has its own verdict only" $?
+    fi
+fi
+choose finds_memory
+shows 0 '^1 passed' test "${forged[@]}"
+for forgery in finds_memory not_applicable; do
+    choose $forgery
+    (cd "$scratch" && "$lab" grade 2A --seeds 1 --impl forge.so) >"$out" 2>&1
+    grep -qE 'total +0 of +[1-9]' "$out"
+    fact "$forgery earns no points" $?
+done
+facts_end

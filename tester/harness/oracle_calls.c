@@ -140,7 +140,7 @@ void oracle_saw_start(struct oracle *oracle, const struct oracle_call *call,
         return; /* index and term have no meaning then */
     }
     check_term(oracle, call, "raft_start", start.term);
-    note_state(oracle, call, (struct raft_state){start.term, true});
+    note_state(oracle, call, (struct raft_state){true, start.term});
     oracle_claim(oracle, call->server, start.term);
     if (start.index == 0) {
         oracle_complain(oracle, "indexes start at 1",

@@ -269,7 +269,7 @@ define service_rules
 build/$(1)/$(2).so: $(SRC_$(2):%.c=build/$(1)/plugin/%.o)
 build/$(1)/$(2)-race.so: $(SRC_$(2)) $(wildcard $(addsuffix *.h,$(sort $(dir $(SRC_$(2))))))
 endef
-$(foreach v,$(VARIANTS) $(PROOF),$(foreach s,$(SERVICES),\
+$(foreach v,$(VARIANTS) fast $(PROOF),$(foreach s,$(SERVICES),\
     $(eval $(call service_rules,$(v),$(s)))))
 
 plain: build/plain/compact.so $(plugins_plain) build/ucontext/raftlab

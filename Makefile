@@ -59,7 +59,7 @@ OPT_tsan  := -O1 -g -fsanitize=thread -ffunction-sections -fdata-sections \
 # libdw (elfutils) finds the source lines of reports in what -g writes; Zydis
 # decodes instructions.
 LIBS        := -ldl -lpthread -ljansson -ldw -lelf -lm -lprotobuf-c -lZydis \
-               -lseccomp
+               -lseccomp -l:libsodium.a
 LIBS_plain  := -lmimalloc
 LIBS_clang  := -lmimalloc
 LIBS_fast   := -lmimalloc
@@ -154,6 +154,13 @@ build/gen/scenarios.c: $(scenarios) tools/scenarios.sh
 	@mkdir -p $(@D)
 	@tools/scenarios.sh $(scenarios) >$@
 
+# So are the rubrics; that of Raft comes first.
+rubrics := rubrics/raft.json $(filter-out %/raft.json,$(sort $(wildcard rubrics/*.json)))
+
+build/gen/rubrics.c: $(rubrics) tools/scenarios.sh
+	@mkdir -p $(@D)
+	@TABLE=rubric_files tools/scenarios.sh $(rubrics) >$@
+
 # ---- Programs and plug-ins of each variant ---------------------------------
 
 # Rewritten only when the commands change: CC=... or new flags rebuild what was
@@ -189,7 +196,7 @@ host_$(1)  := $(call object,$(1),\
                   $(filter-out $(OMIT_$(1)),$(HOST_SRC) $(HOST_ASM))) \
               $(GENERATED:%=build/$(1)/gen/%.o) \
               $(GENERATED_TRAFT:%=build/$(1)/gen/%.o) \
-              build/$(1)/gen/scenarios.o
+              build/$(1)/gen/scenarios.o build/$(1)/gen/rubrics.o
 raft_$(1)  := $(RAFT_SRC:%.c=build/$(1)/plugin/%.o)
 kv_$(1)    := $(KV_SRC:%.c=build/$(1)/plugin/%.o)
 core_$(1)  := $(CORE_SRC:%.c=build/$(1)/plugin/%.o) \
@@ -577,7 +584,7 @@ build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 
 build/fuzz/fuzz_verdict: \
     $(call fuzzed,scenario/*.c tester/run/*.c tester/harness/steps.c \
-        tester/harness/verdict.c $(patsubst %,tester/cli/%.c,causes coverage new_file points policy \
+        tester/harness/verdict.c $(patsubst %,tester/cli/%.c,causes coverage new_file policy \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
@@ -604,9 +611,9 @@ fast: build/fast/compact.so ## the same in build/fast, optimized at link time: f
 deps: ## install missing packages by apt, or name them
 	@tools/deps.sh
 
-LAB ?= 2
-grade: raftlab ## grade the reference, 20 seeds; LAB=3
-	./raftlab grade $(LAB)
+LAB ?= raft
+grade: raftlab ## grade the reference, 20 seeds; LAB=kvraft, kvsrv, shard
+	./raftlab grade $(if $(wildcard rubrics/$(LAB).json),--lab) $(LAB)
 
 lib: build/lib/libraftcore.a build/lib/libraftcore.so ## build raftcore as a library, in build/lib
 
@@ -703,6 +710,9 @@ attacks: raftlab $(attacks) ## try to reach out of a run: every act, place and w
 .PHONY: judged
 judged: raftlab build/plain/compact.so $(right_so) ## all tests with all right solutions, and a judge
 	@tests/e2e/judge.sh 10
+
+class: raftlab ## grade 300 submissions, killed at random and resumed
+	@tests/e2e/class_killed.sh
 
 aarch64: $(switches) ## test the context switch on aarch64, by qemu-user
 	@tests/e2e/switch.sh

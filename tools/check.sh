@@ -82,6 +82,7 @@ stage real tests/e2e/real.sh &
     stage mutants-kv tests/e2e/mutants_kv.sh
     stage mutants-student tests/e2e/mutants_student.sh
     stage grading tests/e2e/grading.sh
+    stage class tests/e2e/class.sh
     stage right-rafts tests/e2e/right_rafts.sh
     stage schedules tests/e2e/schedules.sh
     stage scenarios tests/e2e/scenarios.sh

@@ -36,9 +36,10 @@ fi
 packages='gcc make libc6-dev binutils patch pkg-config clang libclang-rt-dev
 clang-format libjansson-dev check libsubunit-dev libmimalloc-dev libxxhash-dev
 uthash-dev libdw-dev libprotobuf-c-dev protobuf-c-compiler libzydis-dev
-libseccomp-dev'
+libseccomp-dev libarchive-dev libsodium-dev'
 [ "${1:-}" != check ] || packages="$packages bubblewrap gdb git procps
-shellcheck jq default-jre-headless libclojure-java chromium"
+shellcheck jq default-jre-headless libclojure-java chromium
+python3-junitparser python3-jsonschema node-tap-parser"
 
 [ "${1:-}" != bench ] || packages="$packages jq valgrind"
 

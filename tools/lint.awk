@@ -50,9 +50,15 @@ BEGIN {
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
     within["tester/cli"] = \
         "tester/run tester/cage tester/tape tester/harness tester/play " \
-        "tester/sweep " \
+        "tester/score tester/sweep " \
         "tester/similar " \
         "tester/search tester/shrink tester/view tester/labs/registry.h"
+    within["tester/grade"] = \
+        "tester/cli tester/score tester/cage tester/run/clean_text.h " \
+        "tester/labs/registry.h tester/sweep/hash.h"
+    within["tester/score"] = \
+        "tester/harness tester/run/clean_text.h tester/labs/registry.h " \
+        "tester/labs/scenarios.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
     within["tester/run"] = "tester/harness tester/cage tester/judge/judge.h"

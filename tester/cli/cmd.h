@@ -1,6 +1,6 @@
 /* cmd.h - the commands of raftlab.
  * Layer: tester/cli. Command X is cmd_X() in cmd_X.c, which main.c calls; it
- * returns the exit status. */
+ * returns the exit status. Those that grade are in tester/grade. */
 #ifndef TESTER_CLI_CMD_H
 #define TESTER_CLI_CMD_H
 
@@ -20,6 +20,10 @@ int cmd_test(const struct options *options);
 int cmd_run(const struct options *options);
 int cmd_replay(const struct options *options);
 int cmd_grade(const struct options *options);
+int cmd_batch(const struct options *options);
+int cmd_rubric(const struct options *options);
+int cmd_appeal(const struct options *options);
+int cmd_selftest(const struct options *options);
 int cmd_view(const struct options *options);
 int cmd_new(const struct options *options);
 int cmd_explain(const struct options *options);
@@ -38,5 +42,9 @@ int cmd_bench(const struct options *options);
 int cmd_datadriven(const struct options *options);
 int cmd_mutants(const struct options *options);
 int cmd_help(const struct options *options);
+
+/* Not for people: a worker of the grader (tester/grade/worker.h). */
+#define CMD_TASK_NAME "grade-task"
+int cmd_task(int argc, char **argv);
 
 #endif

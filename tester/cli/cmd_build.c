@@ -17,6 +17,7 @@
 #include "tester/cli/program_path.h"
 #include "tester/cli/sources.h"
 #include "tester/run/clean_text.h"
+#include "tester/score/text.h"
 
 /* What make install installs, too. */
 static const char *const headers[] = {
@@ -141,12 +142,18 @@ static int build(const struct options *options, const char *compiler,
     struct compile_result result;
     char *flags = lab_xstrdup(plugin_flags(options->race));
     char *rest = flags;
+    char *maps[] = {text_of("-ffile-prefix-map=%s=raftlab", root),
+                    text_of("-ffile-prefix-map=%s=.", sources->folder)};
     add(&command, compiler);
     for (char *flag; (flag = strsep(&rest, " ")) != NULL;) {
         add(&command, flag);
     }
     add(&command, "-isystem");
     add(&command, root);
+    if (options->command == COMMAND_GRADE) { /* the same bytes in any folder */
+        add(&command, maps[0]);
+        add(&command, maps[1]);
+    }
     /* The compiled files come first. */
     for (size_t i = 0; i < sources->compiled; i++) {
         add(&command, sources->files[i]);
@@ -173,6 +180,8 @@ static int build(const struct options *options, const char *compiler,
     compile_result_free(&result);
     free(command.at);
     free(flags);
+    free(maps[0]);
+    free(maps[1]);
     return status;
 }
 
@@ -193,6 +202,8 @@ int cmd_build(const struct options *options)
     } else if (compiler && sources_find(&sources, options->names[0], root)) {
         status = build(options, compiler, root, &sources);
         sources_free(&sources);
+    } else if (compiler && options->command == COMMAND_GRADE) {
+        status = STATUS_FAILED; /* the student chose the files */
     }
     free(compiler);
     free(root);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "scenario/scenario.h"
+#include "tester/cli/help_grading.def"
 #include "tester/cli/help_runs.def"
 #include "tester/cli/help_sweeps.def"
 #include "tester/cli/help_tools.def"
@@ -23,7 +24,11 @@ static const char overview[] =
     "  search   look for a schedule that breaks a rule\n"
     "  replay   repeat one run, and show its log\n"
     "  view     draw a recorded run as a page, or export it\n"
-    "  grade    run complete labs with 20 seeds; give points, write a report\n"
+    "  grade    give points to a submission by a rubric; write reports\n"
+    "  batch    grade a folder of submissions\n"
+    "  rubric   print a built-in rubric, or check your own\n"
+    "  appeal   check a report or one failure, and repeat it from sources\n"
+    "  selftest check that this machine can grade, and measure how fast\n"
     "  sweep    run many plug-ins and seeds in shards, here or on a cluster\n"
     "  merge    add up the shards of a sweep in one report\n"
     "  shrink   make a failing run a story of a few steps, and draw it\n"
@@ -64,7 +69,11 @@ static const struct {
     {COMMAND_TEST, about_test},         {COMMAND_TEST, about_names},
     {COMMAND_TEST, about_verdicts},     {COMMAND_RUN, about_run},
     {COMMAND_REPLAY, about_replay},     {COMMAND_VIEW, about_view},
-    {COMMAND_GRADE, about_grade},       {COMMAND_GRADE, about_verdicts},
+    {COMMAND_GRADE, about_grade},       {COMMAND_GRADE, about_terms},
+    {COMMAND_GRADE, about_verdicts},    {COMMAND_BATCH, about_batch},
+    {COMMAND_BATCH, about_terms},       {COMMAND_APPEAL, about_appeal},
+    {COMMAND_APPEAL, about_terms},      {COMMAND_SELFTEST, about_selftest},
+    {COMMAND_SELFTEST, about_terms},    {COMMAND_RUBRIC, about_rubric},
     {COMMAND_DEBUG, about_debug},       {COMMAND_SEARCH, about_search},
     {COMMAND_SWEEP, about_sweep},       {COMMAND_MERGE, about_merge},
     {COMMAND_SHRINK, about_shrink},     {COMMAND_SHRINK, about_failing_run},

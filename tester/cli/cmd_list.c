@@ -8,32 +8,42 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cli/points.h"
 #include "tester/cli/selection.h"
+#include "tester/score/text.h"
 
-static void list_json(const struct selection *selection)
+static const struct item *item_of(const struct rubric *rubric,
+                                  const struct lab_test *test)
+{
+    static const struct item none = {.points = 0};
+    const struct item *item = rubric_find(rubric, test);
+    return item ? item : &none;
+}
+
+static void list_json(const struct selection *selection,
+                      const struct rubric *rubric)
 {
     json_object_seed(1);
     json_t *rows = json_array();
     for (size_t i = 0; i < selection->count; i++) {
         const struct lab_test *test = selection->tests[i];
-        struct worth worth = worth_of(test, false);
+        const struct item *item = item_of(rubric, test);
         json_t *row =
-            json_pack("{s:s, s:s, s:s, s:i, s:i, s:s*, s:i}", "name",
-                      test->name, "part", test->part, "title", test->title,
-                      "servers", test->servers, "points", worth.points,
-                      "belongs_to", worth.belongs, "seeds", (int)worth.seeds);
+            json_pack("{s:s, s:s, s:s, s:i, s:s*, s:i}", "name", test->name,
+                      "part", test->part, "title", test->title, "servers",
+                      test->servers, "belongs_to", item->needs, "seeds",
+                      item->own_seeds ? (int)item->seeds : 0);
         LAB_ASSERT(row != NULL);
+        member_set_number(row, "points", item->points);
         json_array_append_new(rows, row);
     }
-    json_dumpf(rows, stdout, JSON_INDENT(1) | JSON_SORT_KEYS);
-    putchar('\n');
+    text_write_json(rows, stdout);
     json_decref(rows);
 }
 
-static void list_lines(const struct selection *selection)
+static void list_lines(const struct selection *selection,
+                       const struct rubric *rubric)
 {
-    int points = 0;
+    double points = 0;
     int width = 4;
     for (size_t i = 0; i < selection->count; i++) {
         int length = (int)strlen(selection->tests[i]->name);
@@ -43,24 +53,28 @@ static void list_lines(const struct selection *selection)
            "points", "title");
     for (size_t i = 0; i < selection->count; i++) {
         const struct lab_test *test = selection->tests[i];
-        printf("%-*s %-4s %7d %6d  %s\n", width, test->name, test->part,
-               test->servers, worth_of(test, false).points, test->title);
-        points += worth_of(test, false).points;
+        printf("%-*s %-4s %7d %6g  %s\n", width, test->name, test->part,
+               test->servers, item_of(rubric, test)->points, test->title);
+        points += item_of(rubric, test)->points;
     }
-    printf("%zu tests, %d points\n", selection->count, points);
+    printf("%zu tests, %g points\n", selection->count, points);
 }
 
 int cmd_list(const struct options *options)
 {
     struct selection selection;
-    if (!selection_make(options, &selection)) {
+    struct rubric rubric = {.count = 0};
+    if (!selection_rubric(options, &rubric) ||
+        !selection_make(options, &selection)) {
+        rubric_free(&rubric);
         return STATUS_USAGE;
     }
     if (options->json) {
-        list_json(&selection);
+        list_json(&selection, &rubric);
     } else {
-        list_lines(&selection);
+        list_lines(&selection, &rubric);
     }
     free(selection.tests);
+    rubric_free(&rubric);
     return STATUS_PASSED;
 }

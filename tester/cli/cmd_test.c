@@ -21,7 +21,7 @@ static void heading(struct suite *suite)
         return; /* test_ended() prints it after the log */
     }
     if (many_seeds(suite)) {
-        table_test_heading(&suite->table, false);
+        table_test_heading(&suite->table);
     } else {
         table_run_heading(&suite->table);
     }
@@ -38,7 +38,7 @@ static enum detail detail_of(const struct suite *suite)
 static void test_ended(struct suite *suite, const struct tally *result)
 {
     if (many_seeds(suite)) {
-        table_test(&suite->table, &suite->results, result, false);
+        table_test(&suite->table, &suite->results, result);
     } else {
         if (suite->live) {
             table_run_heading(&suite->table);

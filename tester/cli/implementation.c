@@ -97,7 +97,8 @@ static bool probe_done(const struct runner_job *job,
 
 /* Load the plug-in once in a child process, where its constructors can do no
  * harm. Only this finds unresolved symbols and wrong records. */
-static bool probe_plugin(const struct implementation *impl, const char *path)
+static bool probe_plugin(const struct implementation *impl, const char *path,
+                         bool with_output)
 {
     enum { PROBE_LIMIT_S = 20, COPIES = 2 /* Raft and services */ };
     struct probe probe = {.impl = impl};
@@ -126,7 +127,7 @@ static bool probe_plugin(const struct implementation *impl, const char *path)
         complain("%s", probe.what);
     } else {
         complain("%s: loading it failed: %s", path, probe.what);
-        fputs(probe.output, stderr);
+        fputs(with_output ? probe.output : "", stderr);
     }
     return false;
 }
@@ -314,7 +315,8 @@ bool implementation_open(const struct options *options,
     }
     if (usable &&
         (!check_instrumented(options, impl) ||
-         !check_direct_calls(options, impl) || !probe_plugin(impl, path))) {
+         !check_direct_calls(options, impl) ||
+         !probe_plugin(impl, path, options->command != COMMAND_GRADE))) {
         implementation_close(impl);
         usable = false;
     }

@@ -44,6 +44,14 @@ static int run_command(const struct options *options)
         return cmd_view(options);
     case COMMAND_GRADE:
         return cmd_grade(options);
+    case COMMAND_BATCH:
+        return cmd_batch(options);
+    case COMMAND_RUBRIC:
+        return cmd_rubric(options);
+    case COMMAND_APPEAL:
+        return cmd_appeal(options);
+    case COMMAND_SELFTEST:
+        return cmd_selftest(options);
     case COMMAND_NEW:
         return cmd_new(options);
     case COMMAND_EXPLAIN:
@@ -124,6 +132,9 @@ int main(int argc, char **argv)
     if (output_closed) {
         complain("standard output is closed, so results cannot be printed");
         return STATUS_USAGE;
+    }
+    if (argc >= 2 && strcmp(argv[1], CMD_TASK_NAME) == 0) {
+        return cmd_task(argc, argv);
     }
     if (!options_parse(&options, argc, argv)) {
         return STATUS_USAGE;

@@ -93,7 +93,7 @@ static bool store_search(const char *name, const char *value,
         }
     }
     if (strcmp(name, "--states") == 0 || strcmp(name, "--search") == 0) {
-        options->search.wanted = true;
+        options->search.states_given = true;
         return store_number(name, value, 1, OPTIONS_STATES_MAX,
                             &options->search.states);
     }
@@ -160,6 +160,11 @@ static const char **text_of(const char *name, struct options *options)
     } texts[] = {
         {"--impl", &options->impl},
         {"--race-impl", &options->race_impl},
+        {"--lab", &options->grade.lab},
+        {"--rubric", &options->grade.rubric},
+        {"--out", &options->grade.out},
+        {"--seal", &options->grade.key},
+        {"--submitted", &options->grade.submitted},
         {"-o", &options->output_path},
         {"--tape", &options->tape_path},
         {"--trace", &options->trace_path},
@@ -196,6 +201,7 @@ bool option_store(const char *name, const char *value, struct options *options)
         return store_number(name, value, 0, UINT64_MAX, &options->seed);
     }
     if (strcmp(name, "--seeds") == 0) {
+        options->seeds_given = true;
         return store_number(name, value, 1, OPTIONS_SEEDS_MAX, &options->seeds);
     }
     if (strcmp(name, "-j") == 0) {

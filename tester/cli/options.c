@@ -110,6 +110,8 @@ static const struct {
     {"view", COMMAND_VIEW},         {"mutants", COMMAND_MUTANTS},
     {"sweep", COMMAND_SWEEP},       {"merge", COMMAND_MERGE},
     {"shrink", COMMAND_SHRINK},     {"why", COMMAND_WHY},
+    {"batch", COMMAND_BATCH},       {"rubric", COMMAND_RUBRIC},
+    {"appeal", COMMAND_APPEAL},     {"selftest", COMMAND_SELFTEST},
     {"version", COMMAND_VERSION},   {"--version", COMMAND_VERSION},
     {"similar", COMMAND_SIMILAR},
 };
@@ -142,6 +144,7 @@ enum {
            COMMAND_DEBUG | COMMAND_RUN,
     PLAYS = RUNS | COMMAND_SEARCH,
     MANY = COMMAND_TEST | COMMAND_GRADE | COMMAND_RUN,
+    GRADES = COMMAND_GRADE | COMMAND_BATCH | COMMAND_APPEAL | COMMAND_SELFTEST,
 };
 
 static const struct option {
@@ -149,10 +152,14 @@ static const struct option {
     int commands;
     bool has_value;
 } table[] = {
-    {"--impl", PLAYS | COMMAND_BENCH, true},
-    {"--seed", PLAYS | COMMAND_MUTANTS | COMMAND_BENCH | COMMAND_SWEEP, true},
-    {"--seeds", MANY | COMMAND_MUTANTS | COMMAND_BENCH | COMMAND_SWEEP, true},
-    {"-j", MANY | TELLS | COMMAND_SEARCH | COMMAND_BENCH | COMMAND_SWEEP, true},
+    {"--impl", PLAYS | COMMAND_APPEAL | COMMAND_SELFTEST | COMMAND_BENCH, true},
+    {"--seed", GRADES | PLAYS | COMMAND_MUTANTS | COMMAND_BENCH | COMMAND_SWEEP,
+     true},
+    {"--seeds", GRADES | MANY | COMMAND_MUTANTS | COMMAND_BENCH | COMMAND_SWEEP,
+     true},
+    {"-j",
+     GRADES | MANY | TELLS | COMMAND_SEARCH | COMMAND_BENCH | COMMAND_SWEEP,
+     true},
     {"--depth", COMMAND_SEARCH, true},
     {"--servers", COMMAND_SEARCH, true},
     {"--commands", COMMAND_SEARCH, true},
@@ -162,23 +169,29 @@ static const struct option {
     {"--explain", MANY, true},
     {"--only", COMMAND_SEARCH, true},
     {"--messages", COMMAND_SEARCH, false},
-    {"--search", COMMAND_GRADE, true},
-    {"--policy", PLAYS | COMMAND_SWEEP, true},
-    {"--time-limit", RUNS | COMMAND_LINCHECK | COMMAND_SWEEP, true},
+    {"--search", GRADES, true},
+    {"--policy", GRADES | PLAYS | COMMAND_SWEEP, true},
+    {"--time-limit", GRADES | RUNS | COMMAND_LINCHECK | COMMAND_SWEEP, true},
     {"--json", MANY | COMMAND_SWEEP | COMMAND_MERGE, true},
     {"--json", COMMAND_LIST | COMMAND_LINCHECK, false},
     {"--report", MANY, true},
     {"--tape", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN, true},
     {"--trace", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN, true},
     {"--log", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN, true},
-    {"--verify", MANY | COMMAND_REPLAY, false},
+    {"--verify", GRADES | MANY | COMMAND_REPLAY, false},
     {"--real", COMMAND_TEST, false},
-    {"--every-access", RUNS, false},
     {"--judge", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN, false},
-    {"--race", RUNS | COMMAND_FLAGS | COMMAND_BUILD | COMMAND_SWEEP, false},
+    {"--every-access", GRADES | RUNS, false},
+    {"--race", GRADES | RUNS | COMMAND_FLAGS | COMMAND_BUILD | COMMAND_SWEEP,
+     false},
     {"-o", TELLS | COMMAND_BUILD | COMMAND_SEARCH | COMMAND_SWEEP, true},
-    {"--points", COMMAND_GRADE, true},
-    {"--race-impl", COMMAND_GRADE, true},
+    {"--points", GRADES, true},
+    {"--race-impl", COMMAND_GRADE | COMMAND_APPEAL, true},
+    {"--lab", GRADES | COMMAND_LIST | COMMAND_RUBRIC, true},
+    {"--rubric", GRADES | COMMAND_LIST, true},
+    {"--out", COMMAND_GRADE | COMMAND_BATCH, true},
+    {"--seal", GRADES & ~COMMAND_SELFTEST, true},
+    {"--submitted", GRADES & ~COMMAND_SELFTEST, true},
     {"--coverage", MANY, false},
     {"--explore", COMMAND_TEST, false},
     {"--branch", COMMAND_REPLAY | TELLS, true},
@@ -186,7 +199,7 @@ static const struct option {
     {"--format", COMMAND_VIEW, true},
     {"--html", COMMAND_LINCHECK, true},
     {"--patch", COMMAND_MUTANTS, true},
-    {"--cage", COMMAND_GRADE, true},
+    {"--cage", GRADES, true},
     {"--driver", COMMAND_SWEEP, true},
     {"--hosts", COMMAND_SWEEP, true},
     {"--shard", COMMAND_SWEEP, true},
@@ -303,14 +316,10 @@ static void set_defaults(struct options *options)
     if (options->parallel > OPTIONS_PARALLEL_MAX) {
         options->parallel = OPTIONS_PARALLEL_MAX;
     }
-    if (options->command & (COMMAND_GRADE | COMMAND_BENCH | COMMAND_MUTANTS)) {
-        options->seeds = OPTIONS_GRADE_SEEDS;
+    if (options->command & (COMMAND_BENCH | COMMAND_MUTANTS)) {
+        options->seeds = OPTIONS_MANY_SEEDS;
     }
-    if (options->command == COMMAND_GRADE) {
-        options->mixed = true;
-        options->json_path = "report.json";
-        options->search.states = OPTIONS_GRADE_STATES;
-    }
+    options->mixed = (options->command & GRADES) != 0;
 }
 
 static bool check_real(const struct options *options)

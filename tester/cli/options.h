@@ -17,8 +17,7 @@ enum {
     OPTIONS_MEMORY_MIB_MAX = 1 << 24,
     OPTIONS_DEPTH_MAX = 16,
     OPTIONS_STATES_MAX = 100000000,
-    OPTIONS_GRADE_SEEDS = 20,     /* default of grade and bench; else it is 1 */
-    OPTIONS_GRADE_STATES = 20000, /* default of its search */
+    OPTIONS_MANY_SEEDS = 20, /* default of bench and mutants; else it is 1 */
 };
 
 /* Bits, so that an option can say which commands it belongs to. */
@@ -44,6 +43,10 @@ enum command {
     COMMAND_MUTANTS = 1 << 18,
     COMMAND_SHRINK = 1 << 19,
     COMMAND_WHY = 1 << 20,
+    COMMAND_BATCH = 1 << 24,
+    COMMAND_RUBRIC = 1 << 25,
+    COMMAND_APPEAL = 1 << 26,
+    COMMAND_SELFTEST = 1 << 27,
     COMMAND_SIMILAR = 1 << 23,
     COMMAND_SWEEP = 1 << 29,
     COMMAND_MERGE = 1 << 30,
@@ -56,7 +59,7 @@ struct options {
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;
     const char *impl; /* as given; NULL: the reference */
-    bool seed_given;
+    bool seed_given, seeds_given;
     uint64_t seed;
     uint64_t seeds;
     int parallel;
@@ -93,12 +96,16 @@ struct options {
     uint64_t memory_mib; /* lincheck: budget; 0: the default */
     struct {             /* search: its bounds */
         int servers, depth, commands, faults;
-        uint64_t states;  /* the most steps to judge */
-        bool wanted;      /* grade --search */
+        uint64_t states; /* the most steps to judge */
+        bool states_given;
         bool messages;    /* also steps on single messages */
         int seconds;      /* 0: no cap; shrink and why: their default */
         const char *only; /* kinds of steps; NULL: the default */
     } search;
+    struct { /* the commands that grade; NULL: not given */
+        const char *lab, *rubric, *out, *key;
+        const char *submitted; /* a time; batch: a file of them */
+    } grade;
     struct {
         bool against;     /* --against was given, */
         int before;       /* behind so many names */

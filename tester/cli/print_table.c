@@ -6,8 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/cli/points.h"
-
 enum {
     VERDICT_WIDTH = 8,
     DIRECTED_WIDTH = 14, /* "not applicable" */
@@ -123,11 +121,11 @@ void table_run(const struct table *table, const struct lab_test *test,
     }
 }
 
-void table_test_heading(const struct table *table, bool points)
+void table_test_heading(const struct table *table)
 {
     printf("%-*s %-*s %13s %9s %7s", table->verdict_width, "verdict",
            table->name_width, "test", "passed", "virtual", "RPCs");
-    printf(points ? " %6s\n" : "\n", "points");
+    putchar('\n');
 }
 
 struct mean {
@@ -219,7 +217,7 @@ static void print_warned(const struct results *results,
 }
 
 void table_test(const struct table *table, const struct results *results,
-                const struct tally *result, bool points)
+                const struct tally *result)
 {
     struct mean mean = mean_of(results, result);
     char passed[48];
@@ -242,13 +240,12 @@ void table_test(const struct table *table, const struct results *results,
     }
     printf(" %-*s %13s %7.3f s %7" PRIu64, table->name_width,
            result->test->name, passed, seconds(mean.now), mean.rpcs);
-    if (points) {
-        struct score score = score_of(results, result);
-        char earned[32];
-        snprintf(earned, sizeof(earned), "%d/%d", score.earned, score.possible);
-        printf(" %6s", earned);
-    }
     putchar('\n');
+    table_test_notes(results, result);
+}
+
+void table_test_notes(const struct results *results, const struct tally *result)
+{
     if (result->failed > 0) {
         list_failing_seeds(results, result);
     }

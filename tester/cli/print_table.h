@@ -20,10 +20,13 @@ void table_run_heading(const struct table *table);
 void table_run(const struct table *table, const struct lab_test *test,
                const struct outcome *outcome);
 
-/* One line for each test (many seeds), then the first ten failing seeds.
- * points: show the column of points (grade). */
-void table_test_heading(const struct table *table, bool points);
+/* One line for each test (many seeds), then the first ten failing seeds. */
+void table_test_heading(const struct table *table);
 void table_test(const struct table *table, const struct results *results,
-                const struct tally *result, bool points);
+                const struct tally *result);
+
+/* Only what follows that line. */
+void table_test_notes(const struct results *results,
+                      const struct tally *result);
 
 #endif

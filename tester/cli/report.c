@@ -11,7 +11,6 @@
 #include "tester/cage/survey.h"
 #include "tester/cli/coverage.h"
 #include "tester/cli/options.h"
-#include "tester/cli/points.h"
 #include "tester/cli/policy.h"
 
 /* ---- JSON ---------------------------------------------------------------*/
@@ -116,14 +115,7 @@ static json_t *run_row(const struct outcome *outcome)
     return row;
 }
 
-static void put_score(json_t *row, struct score score)
-{
-    json_object_set_new(row, "points", json_integer(score.possible));
-    json_object_set_new(row, "points_earned", json_integer(score.earned));
-}
-
-static json_t *test_row(const struct results *results,
-                        const struct tally *result)
+json_t *report_test(const struct results *results, const struct tally *result)
 {
     const struct lab_test *test = result->test;
     json_t *runs = json_array();
@@ -137,8 +129,6 @@ static json_t *test_row(const struct results *results,
     put_text(row, "part", test->part);
     put_text(row, "title", test->title);
     json_object_set_new(row, "servers", json_integer(test->servers));
-    put_text(row, "belongs_to", worth_of(test, results->classic).belongs);
-    put_score(row, score_of(results, result));
     json_object_set_new(row, "passed",
                         json_integer((json_int_t)result->passed));
     json_object_set_new(row, "failed",
@@ -154,8 +144,7 @@ static json_t *test_row(const struct results *results,
     return row;
 }
 
-/* What stood between the code under test and this machine. */
-static json_t *cage_json(void)
+json_t *report_cage(void)
 {
     size_t count;
     json_t *rows = json_array();
@@ -173,13 +162,13 @@ static json_t *cage_json(void)
     return rows;
 }
 
-json_t *report_json(const struct results *results)
+static json_t *report_json(const struct results *results)
 {
     json_t *tests = json_array();
     json_t *root = json_object();
     for (size_t i = 0; i < results->test_count; i++) {
         const struct tally *result = &results->tests[i];
-        json_array_append_new(tests, test_row(results, result));
+        json_array_append_new(tests, report_test(results, result));
     }
     json_object_set_new(root, "version", json_integer(REPORT_VERSION));
     put_text(root, "program", "raftlab " RAFTLAB_VERSION);
@@ -207,15 +196,9 @@ json_t *report_json(const struct results *results)
                         json_integer((json_int_t)results->not_judged));
     json_object_set_new(root, "not_run",
                         json_integer((json_int_t)results->not_run));
-    put_score(root, score_of_part(results, NULL));
     json_object_set_new(root, "situations", coverage_json(results));
     json_object_set_new(root, "wall_s", json_real(results->wall_s));
-    json_object_set_new(root, "cage", cage_json());
-    for (size_t i = 0; i < results->check_count; i++) {
-        const struct check *check = &results->checks[i];
-        put_score(check->details, score_of_check(results, check));
-        json_object_set(root, check->name, check->details);
-    }
+    json_object_set_new(root, "cage", report_cage());
     json_object_set_new(root, "tests", tests);
     return root;
 }

@@ -2,7 +2,6 @@
  * Layer: tester/cli. See results.h. */
 #include "tester/cli/results.h"
 
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -87,9 +86,6 @@ void results_release(struct results *results)
         free(result->outcomes);
     }
     free(results->tests);
-    for (size_t i = 0; i < results->check_count; i++) {
-        json_decref(results->checks[i].details);
-    }
     *results = (struct results){.tests = NULL};
 }
 
@@ -278,12 +274,4 @@ uint64_t results_repeat(struct results *results, struct tally *result)
     plan(results, result, result->seeds);
     result->repeated = true;
     return k;
-}
-
-void results_add_check(struct results *results, struct check check)
-{
-    LAB_ASSERT(results->check_count < sizeof(results->checks) / sizeof(check));
-    results->checks[results->check_count++] = check;
-    results->passed += check.passed;
-    results->failed += !check.passed;
 }

@@ -55,14 +55,6 @@ struct tally {
     struct outcome *detailed; /* the lowest failing seed so far; NULL: none */
 };
 
-/* What grade does beside tests. It counts as one run. */
-struct check {
-    const char *name;    /* "search", "races" */
-    const char *belongs; /* to this part of the labs */
-    bool passed;
-    struct json_t *details; /* for the report; owned */
-};
-
 struct results {
     const char *command; /* "test" or "grade" */
     const char *impl;    /* path of the plug-in */
@@ -74,9 +66,6 @@ struct results {
     size_t test_count;
     uint64_t passed, failed, not_applicable, not_judged, not_run; /* runs */
     double wall_s;
-    bool classic; /* points.h */
-    struct check checks[2];
-    size_t check_count;
 };
 
 void results_init(struct results *results, const struct lab_test *const *tests,
@@ -106,8 +95,5 @@ bool result_needs_repeat(const struct tally *result);
 
 /* Plan that run again, and all behind it. Returns the first one's number. */
 uint64_t results_repeat(struct results *results, struct tally *result);
-
-/* Count a check, after all runs. */
-void results_add_check(struct results *results, struct check check);
 
 #endif

@@ -289,8 +289,12 @@ void searching_print(const struct searching *search)
     } else {
         print_nothing(search);
     }
-    printf("%" PRIu64 " steps judged, %" PRIu32 " different states, %.1f s\n",
-           search->board->judged, search->board->node_count, search->wall_s);
+    printf("%" PRIu64 " steps judged, %" PRIu32 " different states",
+           search->board->judged, search->board->node_count);
+    if (search->options->command != COMMAND_GRADE) { /* there it is feedback */
+        printf(", %.1f s", search->wall_s);
+    }
+    putchar('\n');
 }
 
 void searching_write(const struct searching *search, FILE *to)

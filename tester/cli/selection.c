@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/cli/points.h"
 #include "tester/labs/registry.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
@@ -176,27 +175,6 @@ void selection_keep(const struct options *options, unsigned roles,
     selection->count = kept;
 }
 
-static bool has_whole_part(const bool *marked, const char *part)
-{
-    size_t count = 0;
-    const struct lab_test *const *tests = lab_tests(&count);
-    for (size_t i = 0; i < count; i++) {
-        if (!marked[i] && strcmp(tests[i]->part, part) == 0) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* grade takes what belongs to a part with that part. */
-static bool comes_along(const struct options *options, const bool *marked,
-                        const struct lab_test *test)
-{
-    const char *part = worth_of(test, options->classic).belongs;
-    return options->command == COMMAND_GRADE && part &&
-           (options->name_count == 0 || has_whole_part(marked, part));
-}
-
 bool selection_make(const struct options *options, struct selection *selection)
 {
     size_t count = 0;
@@ -217,7 +195,7 @@ bool selection_make(const struct options *options, struct selection *selection)
     selection->tests = lab_xcalloc(count + 1, sizeof(struct lab_test *));
     selection->count = 0;
     for (size_t i = 0; known && i < count; i++) {
-        if (marked[i] || comes_along(options, marked, tests[i]) ||
+        if (marked[i] ||
             (options->name_count == 0 && is_default(options, tests[i]))) {
             selection->tests[selection->count++] = tests[i];
         }
@@ -228,4 +206,19 @@ bool selection_make(const struct options *options, struct selection *selection)
         selection->tests = NULL;
     }
     return known;
+}
+
+bool selection_rubric(const struct options *options, struct rubric *rubric)
+{
+    const char *path = options->grade.rubric, *lab = options->grade.lab;
+    if (path && lab) {
+        complain("--lab and --rubric both name a rubric: leave out one");
+        return false;
+    }
+    bool read =
+        path ? rubric_add_file(rubric, path) : rubric_add_lab(rubric, lab);
+    if (!read) {
+        complain("%s", rubric->error);
+    }
+    return read;
 }

@@ -7,6 +7,7 @@
 
 #include "tester/cli/options.h"
 #include "tester/harness/test.h"
+#include "tester/score/rubric.h"
 
 struct selection {
     const struct lab_test **tests; /* in test order, each once; free() it */
@@ -16,8 +17,7 @@ struct selection {
 /* Select tests by name, part ("2A"), lab ("2"), pattern ('TestSnapshot*') or
  * beginning of a name; names and parts of other years work, too, and so do
  * scenario files (FILE.json). Without names
- * select all graded tests (list: all tests). For grade a complete part brings
- * along the tests that belong to it (points.h). False: a name selects nothing,
+ * select all graded tests (list: all tests). False: a name selects nothing,
  * and one line with the nearest names was printed. */
 bool selection_make(const struct options *options, struct selection *selection);
 
@@ -29,5 +29,9 @@ bool selection_read(const char *word);
  * roles (harness/impl.h) is for. */
 void selection_keep(const struct options *options, unsigned roles,
                     struct selection *selection);
+
+/* Read --rubric, or the built-in rubric of --lab, or those of all labs. False:
+ * one line says what is wrong. Free it in any case. */
+bool selection_rubric(const struct options *options, struct rubric *rubric);
 
 #endif

@@ -12,9 +12,6 @@
 #include "base/bytes.h"
 #include "tester/cli/options.h"
 
-/* The cage holds a copy in memory. */
-enum { FILES_MAX = 500, MIB_MAX = 16 };
-
 static char *join(const char *folder, const char *name)
 {
     size_t size = strlen(folder) + strlen(name) + 2;
@@ -74,11 +71,11 @@ static bool is_example(const char *path, const char *root)
 
 static bool has_usual_size(const struct sources *sources, const char *path)
 {
-    if (sources->bytes > (uint64_t)MIB_MAX << 20 ||
-        sources->count > FILES_MAX) {
+    if (sources->bytes > (uint64_t)SOURCES_MIB_MAX << 20 ||
+        sources->count > SOURCES_MAX) {
         complain("%s: more than %d sources, or more than %d MiB; name the "
                  "folder of one Raft",
-                 path, FILES_MAX, MIB_MAX);
+                 path, SOURCES_MAX, SOURCES_MIB_MAX);
         return false;
     }
     return true;
@@ -112,7 +109,7 @@ static bool search_folder(struct sources *sources, const char *root)
     char *const paths[] = {sources->folder, NULL};
     FTS *tree = fts_open(paths, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
     FTSENT *entry;
-    while (tree && sources->count <= FILES_MAX &&
+    while (tree && sources->count <= SOURCES_MAX &&
            (entry = fts_read(tree)) != NULL) {
         if (entry->fts_level > 0 && entry->fts_name[0] == '.') {
             fts_set(tree, entry, FTS_SKIP); /* .git */

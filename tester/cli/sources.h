@@ -7,6 +7,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* The cage holds a copy in memory. */
+enum { SOURCES_MAX = 500, SOURCES_MIB_MAX = 16 };
+
 struct sources {
     char **files; /* absolute; first those to be compiled */
     size_t compiled, count;

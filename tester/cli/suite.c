@@ -18,7 +18,6 @@
 #include "tester/cli/interrupt.h"
 #include "tester/cli/last_failure.h"
 #include "tester/cli/logview.h"
-#include "tester/cli/points.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/selection.h"
 #include "tester/cli/stories.h"
@@ -125,7 +124,7 @@ static void give_up(struct suite *suite, struct tally *result)
     enum { ENOUGH = 3 };
     struct results *results = &suite->results;
     if (suite->style->graded) {
-        results_give_up(results, result, 1, 1);
+        results_give_up(results, result, 1, suite->style->spare + 1);
     } else {
         results_give_up(results, results->tests, results->test_count,
                         suite->options->fail_fast ? 1 : ENOUGH);
@@ -216,19 +215,6 @@ static void make_jobs(struct suite *suite)
     }
 }
 
-static void plan_seeds(struct suite *suite)
-{
-    struct results *results = &suite->results;
-    for (size_t i = 0; i < results->test_count; i++) {
-        struct tally *result = &results->tests[i];
-        uint64_t most = worth_of(result->test, results->classic).seeds;
-        if (suite->style->graded && most > 0 && most < result->seeds) {
-            result->seeds = result->planned = most;
-        }
-        suite->run_count += result->seeds;
-    }
-}
-
 static bool open_recording(struct suite *suite)
 {
     const struct options *options = suite->options;
@@ -294,9 +280,7 @@ static bool suite_open(struct suite *suite, const struct options *options)
     results->policy = options->mixed ? "mixed" : policy_text(options->policy);
     results->time_limit_s = options->time_limit_s;
     results->real = options->real;
-    results->classic = options->classic;
     make_jobs(suite);
-    plan_seeds(suite);
     suite->live = options->log_topics && suite->job_count == 1;
     logview_init(suite->live ? suite->look.columns : 0,
                  suite->live && suite->look.colour);
@@ -304,7 +288,7 @@ static bool suite_open(struct suite *suite, const struct options *options)
         suite->first = lab_xcalloc(suite->job_count, sizeof(*suite->first));
     }
     progress_init(&suite->progress, &suite->look,
-                  suite->run_count * (options->verify ? 2 : 1));
+                  suite->job_count * (options->verify ? 2 : 1));
     return true;
 }
 
@@ -424,7 +408,7 @@ static void show_interrupted(struct suite *suite)
     }
     fflush(stdout);
     complain("interrupted: %" PRIu64 " of %zu runs had ended%s",
-             results_ended(results) - results->check_count, suite->run_count,
+             results_ended(results), suite->job_count,
              suite->options->json_path ? "; no report was written"
              : suite->recording.events ? "; no tape was written"
                                        : "");
@@ -436,8 +420,8 @@ static bool keep_report(struct suite *suite)
 {
     const struct results *results = &suite->results;
     const char *path = suite->options->json_path;
-    bool complete = results_ended(results) + results->not_run ==
-                    suite->run_count + results->check_count;
+    bool complete =
+        results_ended(results) + results->not_run == suite->job_count;
     LAB_ASSERT(ferror(stdout) || complete);
     if (path && !complete) {
         complain("no report was written to %s: the results could not be "
@@ -492,7 +476,8 @@ static int finish(struct suite *suite, const volatile sig_atomic_t *stop)
         remember_failure(suite);
     }
     if (suite->style->nested) {
-        return status;
+        return *stop || recording_keep(&suite->recording) ? status
+                                                          : STATUS_USAGE;
     }
     if (*stop) {
         show_interrupted(suite);

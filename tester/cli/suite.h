@@ -19,7 +19,8 @@ struct suite_style {
     /* Points are at stake: repeat what was not judged, and end a test, not all,
      * after a costly run. */
     bool graded;
-    bool nested;     /* within another suite, which prints the last line */
+    uint64_t spare;  /* graded: so many costly runs do not end a test yet */
+    bool nested;     /* for another command, which prints the last line */
     bool unattended; /* its failures are not "the last failure" of replay */
     /* Before the runs. */
     void (*heading)(struct suite *suite);
@@ -41,7 +42,6 @@ struct suite {
     struct progress progress;
     struct runner_job *jobs; /* test by test, seed by seed */
     size_t job_count;
-    size_t run_count;          /* of the jobs, this many are asked for */
     size_t next_test;          /* the first whose end has not been shown */
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */

@@ -519,7 +519,7 @@ run "$lab" test TestInitialElection2A TestBasicAgree2B --seeds 5 -j 2 \
     [ "$(last_line)" = "10 passed, 0 failed" ] &&
     grep -qE "^pass +TestBasicAgree2B +5/5 " "$out" &&
     [ ! -s "$err" ] &&
-    grep -q "\"version\": 1" "$scratch/five.json"
+    grep -q "\"version\": 2" "$scratch/five.json"
 fact "many seeds" $?
 
 echo old >"$scratch/grade.json"

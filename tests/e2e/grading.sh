@@ -13,17 +13,17 @@ reports() {
     fact "the report has $1" $?
 }
 
-shows 0 '^races +10 of +10 points' "${grade[@]}" 2 --search 300
-has '^search +10 of +10 points'
-reports '.points == .points_earned and .points == ([.tests[].points] | add) + 20'
-reports '[.tests[].part] | unique == ["2A", "2B", "2C", "2D", "C", "S", "W"]'
+shows 0 '^part races +10 of +10 points' "${grade[@]}" 2 --search 300
+has '^part search +10 of +10 points'
+reports '.points == .points_earned and .points == ([.tests[].points] | add)'
+reports '[.parts[].name] | join(" ") == "2A 2B 2C 2D contract strict swarm races search"'
 
 # The labs miss this bug; a script and the search do not.
 wrong=(--impl "$mutants/raft/07-vote-saved-as-none.so")
 shows 0 '^total +100 of 100 points' "${grade[@]}" "${wrong[@]}" --points classic
 shows 1 '^fail +TestStrictVoteNotDurable .* 0/2$' "${grade[@]}" "${wrong[@]}" 2B 2C
-has '^search +0 of +10 points'
-has '^races and memory: not checked'
+has '^part search +0 of +10 points'
+has '^not checked +races .* 0/0$'
 
 # Doing nothing is safe, and earns nothing.
 "$lab" new "$scratch/mine" >/dev/null && "$lab" build "$scratch/mine/raft.c" -o "$scratch/empty.so" >/dev/null
@@ -34,13 +34,13 @@ shows 0 '^not applicable +TestStrictFigure8 .* 0/0$' "${grade[@]}" --impl build/
     'TestStrictFigure8*' TestStrictTwoVotes
 has '^for the instructor: 3 tests'
 shows 0 ' 4/4 ' "${grade[@]}" TestStrictLateAppend --seeds 20
-shows 1 '^races +0 of +10 points' "${grade[@]}" 2B --impl build/plain/compact.so \
+shows 1 '^part races +0 of +10 points' "${grade[@]}" 2B --impl build/plain/compact.so \
     --race-impl $mutants/student/16-state-read-without-the-lock.so
 has 'replay: .*16-state-read.* --race'
 shows 2 'none.so' "${grade[@]}" "${wrong[@]}" --race-impl "$scratch/none.so"
 shows 2 'needs --impl' "${grade[@]}" --race-impl build/plain/raft-race.so
 shows 2 'not for the same labs' "${grade[@]}" "${wrong[@]}" --race-impl build/plain/kvraft-race.so
-shows 0 '^races +10 of +10 points' "${grade[@]}" 2B --race --impl build/plain/raft-race.so
+shows 0 '^part races +10 of +10 points' "${grade[@]}" 2B --race --impl build/plain/raft-race.so
 shows 2 "must be classic" "${grade[@]}" --points modern
 
 # ---- Situations ----

@@ -44,7 +44,7 @@ shows 0 '^nothing found: all schedules of up to 3 steps' \
     search --depth 3 --only elect,lead,append,get
 shows 0 '^nothing found in all schedules of up to [23] steps, and in some of' \
     search --states 300
-shows 0 '^nothing found in all schedules' grade 2A --seeds 1 --search 300 \
+shows 0 '^ *nothing found in all schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"
 grep -q '"complete_to_depth": [23]' "$scratch/report.json"
 fact "the report says how far the search got" $?

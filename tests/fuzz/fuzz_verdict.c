@@ -247,7 +247,7 @@ static void print(const struct verdict *verdict, uint8_t how)
         print_failure(&look, &options, &test, result->detailed,
                       (enum detail)(how / 16 % 3), true);
     }
-    table_test(&table, &results, result, true);
+    table_test(&table, &results, result);
     causes_print(&results);
     print_summary(&results);
 }

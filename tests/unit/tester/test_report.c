@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "tester/cli/logview.h"
-#include "tester/cli/points.h"
 #include "tester/cli/progress.h"
 #include "tester/cli/report.h"
 
@@ -70,14 +69,12 @@ static void fill(void)
 
 /* ---- Results ------------------------------------------------------------*/
 
-START_TEST(points_are_earned_only_if_all_seeds_passed)
+START_TEST(runs_are_counted)
 {
     fill();
     ck_assert_uint_eq(results.passed, 4);
     ck_assert_uint_eq(results.failed, 2);
     ck_assert(result_is_complete(&results.tests[0]));
-    ck_assert_int_eq(score_of(&results, &results.tests[0]).earned, 5);
-    ck_assert_int_eq(score_of(&results, &results.tests[1]).earned, 0);
     results_release(&results);
 }
 END_TEST
@@ -97,7 +94,6 @@ START_TEST(what_is_not_applicable_has_a_count_of_its_own)
     ck_assert_ptr_null(result->detailed);
     ck_assert_ptr_null(result->outcomes[0].failure);
     ck_assert_str_eq(result->outcomes[1].failure->what, "nobody was elected");
-    ck_assert_int_eq(score_of(&results, result).earned, 0);
     results_release(&results);
 }
 END_TEST
@@ -138,7 +134,6 @@ START_TEST(giving_up_does_not_depend_on_which_run_was_faster)
     ck_assert_uint_eq(results.failed, 3);
     ck_assert_uint_eq(results.not_judged, 1);
     ck_assert_uint_eq(results.not_run, 1);
-    ck_assert_int_eq(score_of(&results, &results.tests[1]).earned, 0);
     results_give_up(&results, results.tests, 1, 1);
     ck_assert_uint_eq(results.tests[0].planned, 2);
     results_release(&results);
@@ -162,7 +157,6 @@ START_TEST(what_was_not_judged_is_planned_again_once)
     add(0, 1, VERDICT_NOT_JUDGED, "second");
     results_give_up(&results, result, 1, 1);
     ck_assert(!result_needs_repeat(result));
-    ck_assert_int_eq(score_of(&results, result).earned, 0);
     ck_assert_uint_eq(results.not_run, 1);
     results_release(&results);
 }
@@ -203,8 +197,6 @@ START_TEST(the_report_has_all_results)
     ck_assert_int_eq(json_integer_value(json_object_get(root, "version")),
                      REPORT_VERSION);
     ck_assert_int_eq(json_integer_value(json_object_get(root, "passed")), 4);
-    ck_assert_int_eq(json_integer_value(json_object_get(root, "points_earned")),
-                     5);
     ck_assert_str_eq(text_at(root, "first_seed"), "18446744073709551613");
     json_t *test = json_array_get(json_object_get(root, "tests"), 1);
     json_t *runs = json_object_get(test, "runs");
@@ -383,7 +375,7 @@ SUITE(tester_report)
 {
     Suite *suite = suite_create("tester_report");
     TCase *counting = tcase_create("results");
-    tcase_add_test(counting, points_are_earned_only_if_all_seeds_passed);
+    tcase_add_test(counting, runs_are_counted);
     tcase_add_test(counting, what_is_not_applicable_has_a_count_of_its_own);
     tcase_add_test(counting, the_lowest_failing_seed_keeps_the_details);
     tcase_add_test(counting, giving_up_does_not_depend_on_which_run_was_faster);

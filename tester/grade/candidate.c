@@ -1,0 +1,291 @@
+/* candidate.c - the code that is graded.
+ * Layer: tester/grade. See candidate.h. */
+#include "tester/grade/candidate.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "tester/cage/compile.h"
+#include "tester/cage/compile_enter.h"
+#include "tester/cli/cmd.h"
+#include "tester/cli/interrupt.h"
+#include "tester/grade/submission.h"
+#include "tester/score/text.h"
+
+/* Inside --out, the next grader removes what a killed one has left. */
+const char *candidate_scratch(struct candidate *candidate)
+{
+    const char *out = candidate->terms->options.grade.out;
+    const char *temporary = getenv("TMPDIR");
+    if (candidate->scratch) {
+        return candidate->scratch;
+    }
+    char *path = out ? text_of("%s/.raftlab-scratch", out)
+                     : text_of("%s/raftlab-grade.XXXXXX",
+                               temporary && temporary[0] ? temporary : "/tmp");
+    if (out) {
+        remove_folder(path);
+    }
+    if (out ? mkdir(path, 0700) == 0 : mkdtemp(path) != NULL) {
+        candidate->scratch = realpath(path, NULL);
+    }
+    if (!candidate->scratch) {
+        complain("cannot make %s: %s", path, strerror(errno));
+    }
+    free(path);
+    return candidate->scratch;
+}
+
+/* ---- Workers ------------------------------------------------------------*/
+
+static struct worker begin(const struct candidate *candidate, const char *task,
+                           uint64_t spare)
+{
+    struct worker worker = {.count = 0};
+    /* The commands in messages begin with this name. */
+    worker_add(&worker, "%s",
+               candidate->plain.compiled ? "raftlab"
+                                         : candidate->terms->options.program);
+    worker_add(&worker, CMD_TASK_NAME);
+    worker_add(&worker, "%s", task);
+    worker_add(&worker, "%" PRIu64, spare);
+    return worker;
+}
+
+struct worker candidate_worker(const struct candidate *candidate,
+                               const char *task, uint64_t spare, bool race)
+{
+    const struct options *options = &candidate->terms->options;
+    const char *path = race ? candidate->race.path : candidate->plain.path;
+    struct worker worker = begin(candidate, task, spare);
+    worker_add(&worker, "-j%d", options->parallel);
+    if (path) {
+        worker_add(&worker, "--impl=%s", path);
+    }
+    if (strcmp(task, "search") == 0) {
+        return worker;
+    }
+    if (race || options->race) {
+        worker_add(&worker, !race && options->every_access ? "--every-access"
+                                                           : "--race");
+    }
+    if (options->time_limit_s != 0) {
+        worker_add(&worker, "--time-limit=%d", options->time_limit_s);
+    }
+    return worker;
+}
+
+/* Replace each `old` by its own end, `kept` bytes of it. */
+static void shorten(char *text, const char *old, size_t kept)
+{
+    size_t cut = strlen(old) - kept;
+    char *to = text;
+    for (char *at; (at = strstr(text, old)) != NULL; text = at + cut) {
+        to = (char *)memmove(to, text, (size_t)(at - text)) + (at - text);
+    }
+    memmove(to, text, strlen(text) + 1);
+}
+
+void candidate_scrub(const struct candidate *candidate, char *text)
+{
+    static const char *const folders[] = {"submission/", "submission-race/",
+                                          ""};
+    const struct rubric *rubric = &candidate->terms->rubric;
+    for (size_t i = 0; candidate->scratch && i < 3; i++) {
+        char *folder = text_of("%s/%s", candidate->scratch, folders[i]);
+        shorten(text, folder, 0);
+        free(folder);
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (rubric->items[i].kind == ITEM_SCENARIO) {
+            const char *path = rubric->items[i].tests[0]->name;
+            shorten(text, path, strlen(text_base_name(path)));
+        }
+    }
+}
+
+static char *read_field(const struct candidate *candidate,
+                        struct worker *worker)
+{
+    char *text = worker_read(worker, '\0');
+    text = text ? text : lab_xstrdup("");
+    candidate_scrub(candidate, text);
+    return text;
+}
+
+json_t *candidate_result(const struct candidate *candidate,
+                         struct worker *worker)
+{
+    char *notes = read_field(candidate, worker);
+    char *message = read_field(candidate, worker);
+    char *json = read_field(candidate, worker);
+    json_t *result = json_loads(json, 0, NULL);
+    if (text_ends_with(message, "\n\n")) {
+        message[strlen(message) - 1] = '\0';
+    }
+    member_set_text(result, "notes", notes);
+    member_set_text(json_object_get(result, "failure"), "message",
+                    message + strspn(message, "\n"));
+    free(notes);
+    free(message);
+    free(json);
+    return result;
+}
+
+/* ---- Building -----------------------------------------------------------*/
+
+/* Run a worker, and keep its words as the problem. If it fails, that is the
+ * status of the build. False: it could not tell. */
+static bool attempt(const struct candidate *candidate, struct worker *worker,
+                    struct build *build, const char *status)
+{
+    worker->with_errors = true;
+    worker_start(worker);
+    free(build->problem);
+    build->problem = read_field(candidate, worker);
+    int end = worker_end(worker);
+    build->status = end == STATUS_FAILED ? status : NULL;
+    if (end > STATUS_FAILED) {
+        fputs(build->problem, stderr);
+    }
+    return end <= STATUS_FAILED;
+}
+
+static bool compile_files(struct candidate *candidate, struct build *build,
+                          const struct files *files)
+{
+    bool race = build == &candidate->race;
+    if (!candidate_scratch(candidate)) {
+        return false;
+    }
+    char *folder =
+        text_of("%s/submission%s", candidate->scratch, race ? "-race" : "");
+    bool ok = true;
+    build->path = text_of("%s.so", folder);
+    for (size_t i = 0; ok && i < files->count; i++) {
+        ok = file_write(folder, files->at[i].name, files->at[i].content);
+    }
+    if (ok) {
+        struct worker worker = begin(candidate, "build", 0);
+        worker_add(&worker, "%s", folder);
+        worker_add(&worker, "-o%s", build->path);
+        if (race || candidate->terms->options.race) {
+            worker_add(&worker, "--race");
+        }
+        ok = attempt(candidate, &worker, build, "does not compile");
+    }
+    free(folder);
+    return ok;
+}
+
+static bool compile_sources(struct candidate *candidate, struct build *build,
+                            const char *path)
+{
+    struct submission submission;
+    bool ok =
+        submission_read(&submission, path, candidate->terms->rubric.files);
+    build->compiled = true;
+    build->sources_hash = submission.hash;
+    if (ok && submission.refusal[0] != '\0') {
+        build->status = "refused";
+        build->problem = text_of("%s\n", submission.refusal);
+    } else if (ok) {
+        ok = compile_files(candidate, build, &submission.files);
+    }
+    files_free(&submission.files);
+    return ok;
+}
+
+static bool open_build(struct candidate *candidate, struct build *build,
+                       const char *path)
+{
+    if (path && (!submission_is_plugin(path) ||
+                 candidate->terms->options.command == COMMAND_BATCH)) {
+        bool ok = compile_sources(candidate, build, path);
+        if (!ok || build->status) {
+            return ok;
+        }
+    } else if (path) {
+        build->path = lab_xstrdup(path);
+    }
+    struct worker worker =
+        candidate_worker(candidate, "load", 0, build == &candidate->race);
+    if (!attempt(candidate, &worker, build, "does not load")) {
+        return false;
+    }
+    if (!build->status) {
+        build->roles =
+            (unsigned)strtoul(strrchr(build->problem, '=') + 1, NULL, 10);
+    } else if (!build->compiled) { /* staff have built it */
+        fputs(build->problem, stderr);
+        return false;
+    }
+    return true;
+}
+
+static bool open_race_build(struct candidate *candidate)
+{
+    const struct terms *terms = candidate->terms;
+    const struct options *options = &terms->options;
+    bool wanted = false;
+    for (size_t i = 0; i < terms->rubric.count; i++) {
+        wanted |= terms->rubric.items[i].kind == ITEM_RACES;
+    }
+    if (!options->race_impl) {
+        bool at_hand =
+            !options->impl || candidate->plain.compiled || options->race;
+        return !wanted || !at_hand ||
+               open_build(candidate, &candidate->race, options->impl);
+    }
+    if (!options->impl) {
+        complain("--race-impl needs --impl: without it, all other points would "
+                 "be those of the reference");
+        return false;
+    }
+    bool ok = open_build(candidate, &candidate->race, options->race_impl);
+    if (candidate->race.roles &&
+        candidate->race.roles != candidate->plain.roles) {
+        complain("--race-impl %s is not for the same labs as --impl %s: build "
+                 "both from the same sources",
+                 options->race_impl, options->impl);
+        return false;
+    }
+    return ok;
+}
+
+bool candidate_open(struct candidate *candidate, const struct terms *terms)
+{
+    struct bytes plugin;
+    *candidate = (struct candidate){.terms = terms};
+    if (!open_build(candidate, &candidate->plain, terms->options.impl)) {
+        return false;
+    }
+    if (candidate->plain.path &&
+        file_read(candidate->plain.path, COMPILE_FILE_MIB << 20, &plugin)) {
+        candidate->plugin_hash = digest_of(plugin);
+        bytes_free(&plugin);
+    }
+    return (candidate->plain.status || open_race_build(candidate)) &&
+           !*interrupt_watch();
+}
+
+void candidate_close(struct candidate *candidate)
+{
+    if (candidate->scratch) {
+        remove_folder(candidate->scratch);
+    }
+    free(candidate->scratch);
+    free(candidate->plain.path);
+    free(candidate->plain.problem);
+    free(candidate->race.path);
+    free(candidate->race.problem);
+}
+
+void candidate_stamp(const struct candidate *candidate, json_t *object)
+{
+    terms_stamp(candidate->terms, object);
+    member_set_text(object, "sources_hash", candidate->plain.sources_hash.hex);
+    member_set_text(object, "plugin_hash", candidate->plugin_hash.hex);
+}

@@ -1,0 +1,52 @@
+/* candidate.h - the code that is graded: compiled in the cage, loaded once, and
+ * run by workers (worker.h).
+ * Layer: tester/grade. */
+#ifndef TESTER_GRADE_CANDIDATE_H
+#define TESTER_GRADE_CANDIDATE_H
+
+#include "tester/grade/terms.h"
+#include "tester/grade/worker.h"
+
+/* One build of it. */
+struct build {
+    char *path;     /* of the plug-in; NULL: the reference */
+    unsigned roles; /* 0: it cannot run */
+    const char
+        *status;   /* then: "does not compile", ...; NULL: none was given */
+    char *problem; /* and the words of the compiler or loader */
+    bool compiled; /* here, from sources */
+    struct digest sources_hash;
+};
+
+struct candidate {
+    const struct terms *terms;
+    struct build plain, race;
+    struct digest plugin_hash;
+    char *scratch; /* see candidate_scratch() */
+};
+
+/* Take --impl, and --race-impl if races are checked. False: that failed through
+ * no fault of the student, and a line says why. Close it in any case. */
+bool candidate_open(struct candidate *candidate, const struct terms *terms);
+void candidate_close(struct candidate *candidate);
+
+/* A folder that is removed at the end. NULL: a line says why there is none. */
+const char *candidate_scratch(struct candidate *candidate);
+
+/* The beginning of a worker for a task of cmd_task.c on one of the builds. */
+struct worker candidate_worker(const struct candidate *candidate,
+                               const char *task, uint64_t spare, bool race);
+
+/* The next result of a worker, with "notes" and the "message" of its "failure";
+ * the caller owns it. NULL: there is no more. It is scrubbed. */
+json_t *candidate_result(const struct candidate *candidate,
+                         struct worker *worker);
+
+/* Remove the grader's folders from a text, so that no file depends on where it
+ * was made. */
+void candidate_scrub(const struct candidate *candidate, char *text);
+
+/* terms_stamp(), "sources_hash" and "plugin_hash". */
+void candidate_stamp(const struct candidate *candidate, json_t *object);
+
+#endif

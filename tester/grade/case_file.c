@@ -1,0 +1,179 @@
+/* case_file.c - one failure as a tar file.
+ * Layer: tester/grade. See case_file.h. */
+#include "tester/grade/case_file.h"
+
+#include <unistd.h>
+
+#include "tester/cli/cmd.h"
+#include "tester/grade/packing.h"
+#include "tester/labs/registry.h"
+#include "tester/score/text.h"
+
+enum {
+    TAIL_LINES = 200,
+    TAPE_STEPS_MAX = 2000000, /* a longer run takes too long to record */
+};
+
+json_t *case_repeat(struct candidate *candidate, const json_t *facts,
+                    const char *scenario, const char *tape)
+{
+    bool is_file = !lab_test_find(member_text(facts, "test"));
+    if (is_file && !scenario) {
+        complain("the case has neither a scenario nor a test of this program");
+        return NULL;
+    }
+    if (is_file && !(candidate_scratch(candidate) &&
+                     file_write(candidate->scratch, "scenario.json",
+                                bytes_of_text(scenario)))) {
+        return NULL;
+    }
+    struct worker worker = candidate_worker(candidate, "tests", 0,
+                                            member_is(facts, "kind", "races"));
+    if (is_file) {
+        worker_add(&worker, "%s/scenario.json", candidate->scratch);
+    } else {
+        worker_add(&worker, "%s", member_text(facts, "test"));
+    }
+    worker_add(&worker, "--seed=%s", member_text(facts, "seed"));
+    worker_add(&worker, "--policy=%s", member_text(facts, "policy"));
+    if (tape) {
+        worker_add(&worker, "--tape=%s", tape);
+    } else if (candidate->terms->options.verify) {
+        worker_add(&worker, "--verify");
+    }
+    worker_start(&worker);
+    json_t *result = candidate_result(candidate, &worker);
+    free(worker_read(&worker, '\0')); /* it ends when the tape is complete */
+    worker_end(&worker);
+    return result;
+}
+
+static struct worker viewer(const char *tape, const char *format)
+{
+    struct worker worker = {.with_errors = true};
+    worker_add(&worker, "raftlab");
+    worker_add(&worker, "view");
+    worker_add(&worker, "%s", tape);
+    worker_add(&worker, "--format=%s", format);
+    return worker;
+}
+
+/* A submission can damage its tape. Then there is neither tail nor picture. */
+static void add_tail(const struct candidate *candidate, struct files *files,
+                     const char *tape)
+{
+    char *lines[TAIL_LINES] = {NULL}, *tail = NULL;
+    size_t count = 0;
+    struct worker worker = viewer(tape, "json");
+    worker_start(&worker);
+    for (char *line; (line = worker_read(&worker, '\n')) != NULL; count++) {
+        free(lines[count % TAIL_LINES]);
+        lines[count % TAIL_LINES] = line;
+    }
+    for (size_t i = count; i < count + TAIL_LINES; i++) {
+        char *line = lines[i % TAIL_LINES];
+        text_add(&tail, "%s", line ? line : "");
+        free(line);
+    }
+    if (worker_end(&worker) == STATUS_PASSED) {
+        candidate_scrub(candidate, tail);
+        files_add(files, "tape-tail.jsonl", bytes_of_text(tail));
+    }
+    free(tail);
+}
+
+static void draw(const struct candidate *candidate, const char *tape,
+                 const char *folder, const struct mark *mark)
+{
+    char *name = text_of("case-%s.html", mark->item->name);
+    struct worker worker = viewer(tape, "html");
+    worker_add(&worker, "-o/proc/self/fd/1");
+    worker_start(&worker);
+    char *page = worker_read(&worker, '\0');
+    if (worker_end(&worker) == STATUS_PASSED && page) {
+        candidate_scrub(candidate, page);
+        member_set_text(json_object_get(mark->details, "failure"), "picture",
+                        file_write(folder, name, bytes_of_text(page)) ? name
+                                                                      : NULL);
+    }
+    free(page);
+    free(name);
+}
+
+static void add_scenario(struct files *files, const struct mark *mark)
+{
+    char *text = mark->item->kind <= ITEM_SCENARIO
+                     ? scenario_text_of(mark->item->tests[0])
+                     : json_dumps(json_object_get(mark->details, "scenario"),
+                                  JSON_INDENT(1));
+    if (text) {
+        files_add(files, "scenario.json", bytes_of_text(text));
+    }
+    free(text);
+}
+
+/* The seal covers the other files by their hashes. */
+static void add_facts(struct files *files, json_t *facts,
+                      const struct terms *terms)
+{
+    json_t *hashes = json_object();
+    for (size_t i = 0; i < files->count; i++) {
+        member_set_text(hashes, files->at[i].name,
+                        digest_of(files->at[i].content).hex);
+    }
+    json_object_set_new(facts, "files", hashes);
+    terms_seal(terms, facts);
+    char *text = json_dumps(facts, JSON_INDENT(1) | JSON_SORT_KEYS);
+    text_add(&text, "\n");
+    files_add(files, "case.json", bytes_of_text(text));
+    free(text);
+}
+
+static bool pack(const struct files *files, const char *folder,
+                 const struct mark *mark)
+{
+    char *name = text_of("case-%s.tar", mark->item->name);
+    struct bytes packed = packing_write(files);
+    bool written = file_write(folder, name, packed);
+    member_set_text(json_object_get(mark->details, "failure"), "case", name);
+    bytes_free(&packed);
+    free(name);
+    return written;
+}
+
+bool case_write(struct candidate *candidate, const struct mark *mark)
+{
+    const struct item *item = mark->item;
+    struct files files = {.count = 0};
+    if (item->kind == ITEM_SEARCH && !member_flag(mark->details, "found")) {
+        return true; /* the cluster did not start: there is no run to repeat */
+    }
+    if (!candidate_scratch(candidate)) {
+        return false;
+    }
+    char *tape = text_of("%s/run.tape", candidate->scratch);
+    char *folder = text_of("%s%s", candidate->terms->options.grade.out,
+                           item_is_open(item) ? "/student" : "");
+    json_t *facts = json_deep_copy(json_object_get(mark->details, "failure"));
+    member_set_text(facts, "name", item->name);
+    member_set_text(facts, "kind", item_words[item->kind]);
+    candidate_stamp(candidate, facts);
+    add_scenario(&files, mark);
+    if (json_object_get(facts, "hash") &&
+        member_number(facts, "steps") <= TAPE_STEPS_MAX) {
+        json_decref(case_repeat(candidate, facts,
+                                files_text(&files, "scenario.json"), tape));
+        add_tail(candidate, &files, tape);
+        if (item->feedback == FEEDBACK_PICTURE) {
+            draw(candidate, tape, folder, mark);
+        }
+        unlink(tape);
+    }
+    add_facts(&files, facts, candidate->terms);
+    bool written = !packing_load() || pack(&files, folder, mark);
+    json_decref(facts);
+    files_free(&files);
+    free(folder);
+    free(tape);
+    return written;
+}

@@ -1,0 +1,170 @@
+/* cmd_task.c - what a worker does: raftlab grade-task TASK SPARE ARGUMENTS...
+ * Layer: tester/grade. See worker.h.
+ *
+ * SPARE runs of each test may have to be stopped before its other seeds are
+ * left out. The tasks "tests" and "search" print three fields for each result,
+ * each ended by a zero: notes on the seeds, the message of the first failure,
+ * and JSON. What a submission says is clean text, and so has no zero. */
+#include "tester/cli/cmd.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "tester/cli/coverage.h"
+#include "tester/cli/policy.h"
+#include "tester/cli/print_failure.h"
+#include "tester/cli/searching.h"
+#include "tester/cli/suite.h"
+#include "tester/score/text.h"
+
+static uint64_t spare;
+
+static void send(json_t *result)
+{
+    putchar('\0');
+    json_dumpf(result, stdout, JSON_COMPACT);
+    putchar('\0');
+    json_decref(result);
+}
+
+static json_t *failure_json(const struct outcome *outcome,
+                            const struct rule *rule)
+{
+    return json_pack(
+        "{s:s, s:s, s:s, s:s, s:s, s:o, s:o*}", "verdict",
+        verdict_text(outcome->kind), "code", rule->code, "rule", rule->name,
+        "says", rule->says, "policy", policy_text(outcome->policy), "seed",
+        json_sprintf("%" PRIu64, outcome->seed), "hash",
+        outcome->costly ? NULL /* it ended at a random place */
+                        : json_sprintf("%016" PRIx64, outcome->hash));
+}
+
+static void print_nothing(struct suite *suite)
+{
+    (void)suite;
+}
+
+static void test_ended(struct suite *suite, const struct tally *tally)
+{
+    const struct outcome *first = tally->detailed;
+    struct tally copy = *tally;
+    json_t *result = report_test(&suite->results, tally);
+    json_object_set_new(
+        result, "situations",
+        coverage_json(&(struct results){.tests = &copy, .test_count = 1}));
+    for (uint64_t k = 0; k < tally->planned; k++) {
+        if (tally->outcomes[k].costly) {
+            json_object_set_new(result, "stopped", json_true());
+        }
+    }
+    table_test_notes(&suite->results, tally);
+    putchar('\0');
+    if (first) {
+        json_t *failure = failure_json(first, first->failure->broken);
+        member_set_text(failure, "test", tally->test->name);
+        member_set_text(failure, "cause", first->failure->cause);
+        member_set_number(failure, "steps", (double)(uint32_t)first->steps);
+        json_object_set_new(result, "failure", failure);
+        print_failure(&suite->look, suite->options, tally->test, first,
+                      DETAIL_STATE, true);
+    }
+    send(result);
+}
+
+static int task_tests(const struct options *options)
+{
+    const struct suite_style style = {
+        .command = "grade",
+        .graded = true,
+        .spare = spare,
+        .nested = true,
+        .heading = print_nothing,
+        .test_ended = test_ended,
+        .all_ended = print_nothing,
+    };
+    return suite_main(options, &style);
+}
+
+static void send_search(const struct searching *search, bool passed)
+{
+    json_t *result = searching_json(search);
+    member_set_number(result, passed ? "passed" : "failed", 1);
+    if (passed) {
+        searching_print(search);
+        putchar('\0');
+    } else {
+        bool found = search->finding.failed > 0;
+        const struct verdict *verdict =
+            found ? &search->finding.verdict : &search->verdict;
+        struct outcome outcome = {
+            .seed = found ? search->finding.seed : search->run.seed,
+            .policy = search->run.policy,
+            .kind = verdict->kind,
+            .hash = verdict->run.hash,
+            .costly = verdict_is_costly(verdict->kind),
+        };
+        json_object_set_new(
+            result, "failure",
+            failure_json(&outcome, rule_of(verdict->kind, verdict->rule)));
+        putchar('\0');
+        searching_print(search);
+    }
+    send(result);
+}
+
+static int task_search(const struct options *options)
+{
+    static struct searching search;
+    struct look look = look_now(options);
+    struct implementation impl;
+    if (!implementation_open(options, &impl)) {
+        return STATUS_USAGE;
+    }
+    int status = searching_run(&search, options, &look, &impl);
+    if (status == STATUS_PASSED || status == STATUS_FAILED) {
+        send_search(&search, status == STATUS_PASSED);
+    }
+    implementation_close(&impl);
+    return status;
+}
+
+/* Prints the roles of the plug-in, or why it is refused. */
+static int task_load(const struct options *options)
+{
+    struct implementation impl;
+    if (!implementation_open(options, &impl)) {
+        return STATUS_FAILED;
+    }
+    printf("roles=%u", impl.roles);
+    implementation_close(&impl);
+    return STATUS_PASSED;
+}
+
+int cmd_task(int argc, char **argv)
+{
+    static struct {
+        const char *name;
+        char command[8]; /* whose arguments it takes */
+        int (*run)(const struct options *options);
+    } tasks[] = {
+        {"build", "build", cmd_build},
+        {"load", "test", task_load},
+        {"tests", "test", task_tests},
+        {"search", "search", task_search},
+    };
+    struct options options;
+    for (size_t i = 0; argc >= 4 && i < sizeof(tasks) / sizeof(tasks[0]); i++) {
+        if (strcmp(argv[2], tasks[i].name) == 0 &&
+            options_number(argv[3], &spare)) {
+            argv[2] = argv[0];
+            argv[3] = tasks[i].command;
+            if (!options_parse(&options, argc - 2, argv + 2)) {
+                return STATUS_USAGE;
+            }
+            options.command = COMMAND_GRADE;
+            return tasks[i].run(&options);
+        }
+    }
+    complain(CMD_TASK_NAME " is for raftlab itself; see 'raftlab help grade'");
+    return STATUS_USAGE;
+}

@@ -1,0 +1,222 @@
+/* exam.c - runs the items of a rubric on a candidate.
+ * Layer: tester/grade. See exam.h. */
+#include "tester/grade/exam.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cli/cmd.h"
+#include "tester/score/text.h"
+
+/* Marks that one worker runs. */
+struct group {
+    struct mark *first, *end;
+};
+
+/* ---- What is not run ----------------------------------------------------*/
+
+static bool is_exhausted(const struct exam *exam)
+{
+    return exam->stopped_tests >= exam->sheet.rubric->stopped_tests;
+}
+
+/* Then it can earn nothing, and would take long to show that. */
+static bool needs_stopped_part(const struct exam *exam, const struct mark *mark)
+{
+    const char *needs = mark->item->needs;
+    for (const struct mark *at = exam->sheet.marks; needs && at < mark; at++) {
+        if (at->stopped && strcmp(at->item->part, needs) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* If the mark will not run, say why in it. */
+static bool skip(const struct exam *exam, struct mark *mark)
+{
+    char why[sizeof(mark->why)];
+    bool race = mark->item->kind == ITEM_RACES && !exam->candidate.plain.status;
+    const struct build *build =
+        race ? &exam->candidate.race : &exam->candidate.plain;
+    /* The reference would stand in for these, and earn the points. */
+    unsigned lacking = item_roles(mark->item) & ~build->roles;
+    enum mark_state state = MARK_NOT_RUN;
+    if (build->status) {
+        snprintf(why, sizeof(why), "the submission%s: %s",
+                 race ? ", built for the race detector" : "", build->status);
+        member_set_text(mark->details, "notes", race ? build->problem : NULL);
+    } else if (build->roles == 0) {
+        state = MARK_NOT_CHECKED;
+        strcpy(why, "not in the total; grade the sources, or see --race-impl");
+    } else if (lacking) {
+        const struct role_info *role = role_info(lacking & -lacking);
+        snprintf(why, sizeof(why), "needs %s (%s), which the submission lacks",
+                 role->what, role->header);
+    } else if (is_exhausted(exam)) {
+        snprintf(why, sizeof(why),
+                 "grading ends when runs of %" PRIu64
+                 " tests had to be stopped",
+                 exam->stopped_tests);
+    } else if (needs_stopped_part(exam, mark)) {
+        snprintf(why, sizeof(why),
+                 "needs part %s, in which a run had to be stopped",
+                 mark->item->needs);
+    } else {
+        return false;
+    }
+    sheet_skip(mark, state, why);
+    return true;
+}
+
+/* ---- Workers ------------------------------------------------------------*/
+
+/* A test whose messages a student sees never shares a process with one that has
+ * secrets. */
+static bool go_together(const struct item *a, const struct item *b)
+{
+    return a->kind == ITEM_TEST && b->kind == ITEM_TEST && a->part == b->part &&
+           a->seeds == b->seeds && a->required == b->required &&
+           item_is_open(a) == item_is_open(b);
+}
+
+static struct worker search_worker(const struct exam *exam,
+                                   const struct item *item)
+{
+    struct worker worker =
+        candidate_worker(&exam->candidate, "search", 0, false);
+    worker_add(&worker, "--states=%" PRIu64, item->states);
+    if (item->steps) {
+        worker_add(&worker, "--only=%s", item->steps);
+    }
+    return worker;
+}
+
+static struct worker tests_worker(const struct exam *exam, struct group group)
+{
+    const struct terms *terms = exam->candidate.terms;
+    const struct item *item = group.first->item;
+    struct worker worker =
+        candidate_worker(&exam->candidate, "tests",
+                         item_runs(item) - item_quota(item, item_runs(item)),
+                         item->kind == ITEM_RACES);
+    worker_add(&worker, "--seeds=%" PRIu64, item->seeds);
+    worker_add(&worker, "--policy=%s", terms_policy(terms));
+    if (terms->options.verify) {
+        worker_add(&worker, "--verify");
+    }
+    if (terms->options.explain_path) {
+        worker_add(&worker, "--explain=%s", terms->options.explain_path);
+    }
+    for (const struct mark *mark = group.first; mark < group.end; mark++) {
+        for (size_t i = 0; i < mark->item->test_count; i++) {
+            worker_add(&worker, "%s", mark->item->tests[i]->name);
+        }
+    }
+    /* What was compiled here is gone when somebody asks for a replay. */
+    worker.remembers =
+        !exam->has_failure && !exam->candidate.plain.compiled &&
+        !(item->kind == ITEM_RACES && exam->candidate.race.compiled);
+    return worker;
+}
+
+/* ---- Results ------------------------------------------------------------*/
+
+static struct mark *mark_of(struct group group, const json_t *result)
+{
+    struct mark *mark = group.first;
+    while (mark->item->kind == ITEM_TEST &&
+           !member_is(result, "name", mark->item->tests[0]->name)) {
+        mark++;
+        LAB_ASSERT(mark < group.end);
+    }
+    return mark;
+}
+
+static void count(struct exam *exam, struct mark *mark, json_t *result)
+{
+    json_t *reached = json_object_get(result, "situations");
+    for (void *at = json_object_iter(reached); at;
+         at = json_object_iter_next(reached, at)) {
+        const char *name = json_object_iter_key(at);
+        member_set_number(exam->situations, name,
+                          member_number(exam->situations, name) +
+                              member_number(reached, name));
+    }
+    json_object_del(result, "situations");
+    mark->passed += (uint64_t)member_number(result, "passed");
+    mark->failed += (uint64_t)member_number(result, "failed");
+    mark->not_applicable += (uint64_t)member_number(result, "not_applicable");
+    mark->not_judged += (uint64_t)member_number(result, "not_judged");
+    mark->stopped |= member_flag(result, "stopped");
+    exam->has_failure |= json_object_get(result, "failure") != NULL;
+}
+
+/* True: the mark has all of its results. */
+static bool keep_details(struct mark *mark, json_t *result)
+{
+    json_t *details = mark->details;
+    if (mark->item->kind != ITEM_RACES) {
+        json_object_update(details, result);
+        return true;
+    }
+    json_object_update_missing_new(
+        details, json_pack("{s:[], s:O*}", "tests", "failure",
+                           json_object_get(result, "failure")));
+    json_t *tests = json_object_get(details, "tests");
+    json_array_append(tests, result);
+    return json_array_size(tests) == mark->item->test_count;
+}
+
+static bool run_group(struct exam *exam, struct group group)
+{
+    const struct item *item = group.first->item;
+    struct worker worker = item->kind == ITEM_SEARCH
+                               ? search_worker(exam, item)
+                               : tests_worker(exam, group);
+    json_t *result;
+    bool ok = true;
+    worker_add(&worker, "--seed=%" PRIu64,
+               rubric_first_seed(exam->sheet.rubric, item));
+    worker_start(&worker);
+    while (ok && !is_exhausted(exam) &&
+           (result = candidate_result(&exam->candidate, &worker)) != NULL) {
+        struct mark *mark = mark_of(group, result);
+        count(exam, mark, result);
+        if (keep_details(mark, result)) {
+            sheet_settle(&exam->sheet, mark);
+            mark->stopped &= mark->state != MARK_PASS;
+            exam->stopped_tests += mark->stopped;
+            ok = exam->marked(exam, mark);
+        }
+        json_decref(result);
+    }
+    worker_end(&worker);
+    for (struct mark *mark = group.first; ok && mark < group.end; mark++) {
+        ok = mark->state != MARK_NOT_RUN ||
+             (skip(exam, mark) && exam->marked(exam, mark));
+    }
+    return ok;
+}
+
+bool exam_run(struct exam *exam)
+{
+    struct mark *end = exam->sheet.marks + exam->sheet.rubric->count;
+    struct group group = {.end = exam->sheet.marks};
+    bool ok = true;
+    while (ok && group.end < end) {
+        group.first = group.end++;
+        if (skip(exam, group.first)) {
+            ok = exam->marked(exam, group.first);
+            continue;
+        }
+        while (group.end < end &&
+               go_together(group.first->item, group.end->item) &&
+               !skip(exam, group.end)) {
+            group.end++;
+        }
+        ok = run_group(exam, group);
+    }
+    return ok;
+}

@@ -1,0 +1,22 @@
+/* exam.h - runs the items of a rubric on a candidate, and fills in its sheet.
+ * Layer: tester/grade. */
+#ifndef TESTER_GRADE_EXAM_H
+#define TESTER_GRADE_EXAM_H
+
+#include "tester/grade/candidate.h"
+#include "tester/score/sheet.h"
+
+struct exam {
+    struct candidate candidate;
+    struct sheet sheet;
+    json_t *situations; /* how many runs have reached each */
+    /* A mark has its points. False ends the exam. */
+    bool (*marked)(struct exam *exam, const struct mark *mark);
+    uint64_t stopped_tests;
+    bool has_failure;
+};
+
+/* False: it was interrupted, or a line says why it could not go on. */
+bool exam_run(struct exam *exam);
+
+#endif

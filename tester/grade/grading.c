@@ -1,0 +1,200 @@
+/* grading.c - grades one submission, from its path to its files.
+ * Layer: tester/grade. See grading.h. */
+#include "tester/grade/grading.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/cli/cmd.h"
+#include "tester/cli/interrupt.h"
+#include "tester/cli/progress.h"
+#include "tester/cli/report.h"
+#include "tester/grade/case_file.h"
+#include "tester/grade/exam.h"
+#include "tester/grade/files.h"
+#include "tester/grade/print_sheet.h"
+#include "tester/score/feedback.h"
+#include "tester/score/formats.h"
+#include "tester/score/text.h"
+
+static const struct {
+    const char *name;
+    void (*format)(const json_t *feedback, FILE *to);
+    bool early; /* a platform reads it even after it has killed the grader */
+} outputs[] = {
+    {"results.json", format_gradescope, true},
+    {"student/result.json", format_classroom, true},
+    {"student/feedback.txt", format_text, false},
+    {"student/junit.xml", format_junit, false},
+    {"student/results.tap", format_tap, false},
+    {"student/report.json", text_write_json, false},
+};
+
+static json_t *report_of(const struct exam *exam, bool finished)
+{
+    const struct build *build = &exam->candidate.plain;
+    json_t *report = sheet_report(&exam->sheet);
+    if (build->status) {
+        member_set_text(report, "status", build->status);
+        member_set_text(report, "problem", build->problem);
+    } else if (finished) {
+        member_set_text(report, "status", "graded");
+    } else {
+        member_set_text(report, "status", "unfinished");
+        member_set_text(report, "problem",
+                        "grading was stopped; these are the points so far\n");
+    }
+    candidate_stamp(&exam->candidate, report);
+    return report;
+}
+
+static bool publish(const struct exam *exam, bool finished, bool all)
+{
+    const struct terms *terms = exam->candidate.terms;
+    const char *out = terms->options.grade.out;
+    if (!out) {
+        return true;
+    }
+    json_t *report = report_of(exam, finished);
+    json_t *feedback = feedback_of(report);
+    bool ok = true;
+    if (finished) {
+        terms_seal(terms, feedback);
+    }
+    for (size_t i = 0; ok && i < sizeof(outputs) / sizeof(outputs[0]); i++) {
+        ok = !(all || outputs[i].early) ||
+             file_format(out, outputs[i].name, outputs[i].format, feedback);
+    }
+    json_decref(feedback);
+    json_decref(report);
+    return ok;
+}
+
+static bool marked(struct exam *exam, const struct mark *mark)
+{
+    if (exam->candidate.plain.status) {
+        return true;
+    }
+    print_mark(exam->candidate.terms, mark);
+    return !ferror(stdout) && publish(exam, false, false);
+}
+
+/* Nothing of an earlier grade may pass for part of this one. */
+static void clear(const char *out)
+{
+    char *student = text_of("%s/student", out);
+    folder_clear(out, "report.json");
+    folder_clear(out, "case-*.tar");
+    folder_clear(student, "case-*.tar");
+    folder_clear(student, "case-*.html");
+    free(student);
+}
+
+/* Points are on disk before any time goes into pictures. */
+static bool write_cases(struct exam *exam)
+{
+    bool ok = publish(exam, true, true);
+    for (size_t i = 0; ok && i < exam->sheet.rubric->count; i++) {
+        const struct mark *mark = &exam->sheet.marks[i];
+        ok = !json_object_get(mark->details, "failure") ||
+             (case_write(&exam->candidate, mark) && !*interrupt_watch());
+    }
+    return ok && (!exam->has_failure || publish(exam, true, true));
+}
+
+static bool examine(struct exam *exam, struct terms *terms, time_t submitted)
+{
+    const char *out = terms->options.grade.out;
+    if (out) {
+        clear(out);
+    }
+    sheet_init(&exam->sheet, &terms->rubric, submitted);
+    bool ok = publish(exam, false, true);
+    sheet_free(&exam->sheet);
+    if (!ok || !candidate_open(&exam->candidate, terms) ||
+        !terms_fit(terms, exam->candidate.plain.roles)) {
+        return false;
+    }
+    sheet_init(&exam->sheet, &terms->rubric, submitted);
+    if (!exam->candidate.plain.status) {
+        print_sheet_heading(terms);
+    }
+    return exam_run(exam) && (!out || write_cases(exam)) && !*interrupt_watch();
+}
+
+static json_t *grade(struct terms *terms, time_t submitted)
+{
+    struct exam exam = {.candidate = {.terms = terms},
+                        .situations = json_object(),
+                        .marked = marked};
+    struct progress clock;
+    struct look look = look_now(&terms->options);
+    json_t *report = NULL;
+    progress_init(&clock, &look, 0);
+    if (examine(&exam, terms, submitted)) {
+        report = report_of(&exam, true);
+        member_set_text(report, "command", "grade");
+        member_set_text(report, "policy", terms_policy(terms));
+        member_set_number(report, "wall_s", progress_elapsed_s(&clock));
+        json_object_set(report, "situations", exam.situations);
+        json_object_set_new(report, "cage", report_cage());
+        terms_seal(terms, report);
+    } else if (*interrupt_watch()) {
+        complain("interrupted; no report was written");
+    }
+    json_decref(exam.situations);
+    sheet_free(&exam.sheet);
+    candidate_close(&exam.candidate);
+    return report;
+}
+
+static bool is_written(enum lab_err err, const char *path)
+{
+    if (err != LAB_OK) {
+        complain("cannot write a report to %s: %s", path, strerror(errno));
+    }
+    return err == LAB_OK;
+}
+
+json_t *grading_run(struct terms *terms, time_t submitted)
+{
+    const char *out = terms->options.grade.out,
+               *path = terms->options.json_path;
+    struct new_file file = {.stream = NULL};
+    interrupt_watch();
+    int held = out ? folder_hold(out) : -1;
+    bool ok = (!out || held >= 0) &&
+              (!path || is_written(new_file_open(&file, path), path));
+    json_t *report = ok ? grade(terms, submitted) : NULL;
+    ok = report &&
+         (!out || file_format(out, "report.json", text_write_json, report));
+    if (ok && path) {
+        text_write_json(report, file.stream);
+        ok = is_written(new_file_keep(&file), path);
+    }
+    if (report) {
+        print_sheet_end(terms, report);
+    }
+    new_file_drop(&file);
+    if (held >= 0) {
+        close(held);
+    }
+    if (!ok) {
+        json_decref(report);
+    }
+    return ok ? report : NULL;
+}
+
+int grading_status(const json_t *report)
+{
+    if (!report) {
+        return *interrupt_watch() ? STATUS_INTERRUPTED : STATUS_USAGE;
+    }
+    return member_number(report, "failed") +
+                       member_number(report, "not_judged") +
+                       member_number(report, "not_run") >
+                   0
+               ? STATUS_FAILED
+               : STATUS_PASSED;
+}

@@ -1,0 +1,163 @@
+/* print_sheet.c - what grade prints.
+ * Layer: tester/grade. See print_sheet.h. */
+#include "tester/grade/print_sheet.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "tester/cli/print.h"
+#include "tester/score/feedback.h"
+#include "tester/score/text.h"
+
+enum { VERDICT_WIDTH = 14 };
+
+static int name_width(const struct rubric *rubric)
+{
+    size_t width = strlen("test");
+    for (size_t i = 0; i < rubric->count; i++) {
+        size_t length = strlen(rubric->items[i].name);
+        width = length > width ? length : width;
+    }
+    return (int)width;
+}
+
+void print_sheet_heading(const struct terms *terms)
+{
+    printf("%-*s %-*s %7s %10s %7s\n", VERDICT_WIDTH, "verdict",
+           name_width(&terms->rubric), "test", "passed", "pass rate", "points");
+}
+
+void print_mark(const struct terms *terms, const struct mark *mark)
+{
+    char passed[48], rate[48] = "", points[48];
+    struct look look = look_now(&terms->options);
+    json_t *row = mark_row(mark);
+    snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, mark->passed,
+             item_runs(mark->item));
+    snprintf(points, sizeof(points), "%g/%g", mark->earned, mark->possible);
+    if (json_object_get(row, "share")) {
+        snprintf(rate, sizeof(rate), "%.0f-%.0f %%",
+                 floor(100 * member_number(row, "share_low")),
+                 ceil(100 * member_number(row, "share_high")));
+    }
+    if (mark->state == MARK_PASS || mark->state == MARK_FAIL) {
+        print_verdict(&look,
+                      mark->state == MARK_PASS ? VERDICT_PASS : VERDICT_FAIL,
+                      VERDICT_WIDTH);
+    } else {
+        printf("%-*s", VERDICT_WIDTH, member_text(row, "verdict"));
+    }
+    printf(" %-*s %7s %10s %7s\n", name_width(&terms->rubric), mark->item->name,
+           passed, rate, points);
+    if (mark->state != MARK_FAIL) {
+        print_notes("         ", mark->why);
+    }
+    print_notes(mark->item->kind >= ITEM_RACES ? "         " : "",
+                member_text(row, "notes"));
+    fflush(stdout);
+    json_decref(row);
+}
+
+/* One for each cause, so that the table stays in sight; --verbose: all. */
+static void print_failures(const json_t *tests, bool verbose)
+{
+    json_t *counts = json_object();
+    for (size_t i = 0; i < json_array_size(tests); i++) {
+        const json_t *failure =
+            json_object_get(json_array_get(tests, i), "failure");
+        const char *cause = member_text(failure, "cause");
+        member_set_number(counts, cause, member_number(counts, cause) + 1);
+    }
+    for (size_t i = 0; i < json_array_size(tests); i++) {
+        const json_t *failure =
+            json_object_get(json_array_get(tests, i), "failure");
+        const char *cause = member_text(failure, "cause");
+        double count = verbose || !cause[0] ? 1 : member_number(counts, cause);
+        if (failure && count > 0) {
+            printf("\n%s", member_text(failure, "message"));
+        }
+        if (count > 1) {
+            printf("  %.0f tests fail for this reason\n", count);
+        }
+        json_object_del(counts, cause);
+    }
+    json_decref(counts);
+}
+
+static void print_points(const char *kind, const char *name, const json_t *sum)
+{
+    printf("%s%-*s %4.9g of %3.9g points\n", kind, 16 - (int)strlen(kind), name,
+           member_number(sum, "points_earned"), member_number(sum, "points"));
+}
+
+/* A leader that begins with an empty entry is excused from two scripts. A Raft
+ * that no script can steer may be dodging them. */
+static void print_excused(const json_t *tests)
+{
+    char *names = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(tests); i++) {
+        const json_t *test = json_array_get(tests, i);
+        if (member_is(test, "verdict", "not applicable") &&
+            member_number(test, "points") == 0) {
+            text_add(&names, "  %s\n", member_text(test, "name"));
+            count++;
+        }
+    }
+    if (count > 2) {
+        printf("for the instructor: %zu tests were not applicable, and are not "
+               "in the total:\n%s",
+               count, names);
+    }
+    free(names);
+}
+
+static void print_situations(json_t *situations, bool each)
+{
+    size_t reached = 0;
+    for (void *at = json_object_iter(situations); at;
+         at = json_object_iter_next(situations, at)) {
+        double runs = json_number_value(json_object_iter_value(at));
+        reached += runs > 0;
+        if (each) {
+            printf("%s: in %.0f of the runs\n", json_object_iter_key(at), runs);
+        }
+    }
+    if (reached > 0) {
+        printf("%zu of %zu situations reached\n", reached,
+               json_object_size(situations));
+    }
+}
+
+void print_sheet_end(const struct terms *terms, const json_t *report)
+{
+    const struct options *options = &terms->options;
+    const char *place =
+        options->grade.out ? options->grade.out : options->json_path;
+    const json_t *parts = json_object_get(report, "parts");
+    const json_t *tests = json_object_get(report, "tests");
+    char *summary = feedback_summary(report);
+    print_failures(tests, options->verbose);
+    putchar('\n');
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const json_t *part = json_array_get(parts, i);
+        print_points("part ", member_text(part, "name"), part);
+    }
+    print_points("", "total", report);
+    fputs(summary, stdout);
+    free(summary);
+    print_excused(tests);
+    print_situations(json_object_get(report, "situations"), options->coverage);
+    printf("%sseeds from %" PRIu64 ", policy %s, %.1f s%s%s\n",
+           terms->rubric.secret ? "secret " : "", terms->rubric.seed,
+           terms_policy(terms), member_number(report, "wall_s"),
+           place ? "; report in " : "", place ? place : "");
+    print_summary(&(struct results){
+        .passed = (uint64_t)member_number(report, "passed"),
+        .failed = (uint64_t)member_number(report, "failed"),
+        .not_applicable = (uint64_t)member_number(report, "not_applicable"),
+        .not_judged = (uint64_t)member_number(report, "not_judged"),
+        .not_run = (uint64_t)member_number(report, "not_run"),
+    });
+}

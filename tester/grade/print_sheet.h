@@ -1,0 +1,15 @@
+/* print_sheet.h - what grade prints. It is for staff, and hides nothing.
+ * Layer: tester/grade. */
+#ifndef TESTER_GRADE_PRINT_SHEET_H
+#define TESTER_GRADE_PRINT_SHEET_H
+
+#include "tester/grade/terms.h"
+#include "tester/score/sheet.h"
+
+void print_sheet_heading(const struct terms *terms);
+void print_mark(const struct terms *terms, const struct mark *mark);
+
+/* Failures, points, and the last line. */
+void print_sheet_end(const struct terms *terms, const json_t *report);
+
+#endif

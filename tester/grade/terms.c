@@ -1,0 +1,245 @@
+/* terms.c - the terms on which a command line grades.
+ * Layer: tester/grade. See terms.h. */
+#include "tester/grade/terms.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "tester/cage/survey.h"
+#include "tester/cli/policy.h"
+#include "tester/cli/report.h"
+#include "tester/cli/selection.h"
+#include "tester/cli/shell_limits.h"
+#include "tester/grade/submission.h"
+#include "tester/score/text.h"
+#include "tester/score/timestamp.h"
+#include "tester/sweep/hash.h"
+
+/* ---- Which items --------------------------------------------------------*/
+
+/* A word names a part or an item of the rubric, or else tests. */
+static bool choose(const struct rubric *rubric, const char *word, bool *chosen)
+{
+    struct options one = {.names = &word, .name_count = 1};
+    struct selection selection = {.count = 0};
+    bool any = false;
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (strcmp(word, item->part) == 0 || strcmp(word, item->name) == 0) {
+            any = chosen[i] = true;
+        }
+    }
+    if (!any && !selection_make(&one, &selection)) {
+        return false;
+    }
+    for (size_t i = 0; i < selection.count; i++) {
+        const struct item *item = rubric_find(rubric, selection.tests[i]);
+        if (item) {
+            any = chosen[item - rubric->items] = true;
+        }
+    }
+    free(selection.tests);
+    if (!any) {
+        complain("the rubric gives no points for '%s'; 'raftlab test' runs it",
+                 word);
+    }
+    return any;
+}
+
+static bool is_whole(const struct rubric *rubric, const char *part,
+                     const bool *chosen)
+{
+    bool any = false;
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (strcmp(rubric->items[i].part, part) == 0) {
+            any = true;
+            if (!chosen[i]) {
+                return false;
+            }
+        }
+    }
+    return any;
+}
+
+/* Who has solved only 2B must not fail the check for races by a test of 2D. */
+static void narrow_races(const struct rubric *rubric, struct item *item,
+                         const bool *chosen)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < item->test_count; i++) {
+        const struct item *own = rubric_find(rubric, item->tests[i]);
+        if (!own || chosen[own - rubric->items]) {
+            item->tests[kept++] = item->tests[i];
+        }
+    }
+    item->test_count = kept > 0 ? kept : item->test_count;
+}
+
+/* Frees chosen. */
+static bool keep(struct rubric *rubric, bool *chosen)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (rubric->items[i].kind == ITEM_RACES) {
+            narrow_races(rubric, &rubric->items[i], chosen);
+        }
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (chosen[i]) {
+            rubric->items[kept++] = rubric->items[i];
+        }
+    }
+    rubric->count = kept;
+    free(chosen);
+    if (kept == 0) {
+        complain("nothing is left to grade; see --lab and --rubric");
+    }
+    return kept > 0;
+}
+
+/* A whole part brings along what needs it. */
+static bool select_items(struct rubric *rubric, const struct options *options)
+{
+    bool *chosen = lab_xcalloc(rubric->count + 1, sizeof(bool));
+    for (int i = 0; i < options->name_count; i++) {
+        if (!choose(rubric, options->names[i], chosen)) {
+            free(chosen);
+            return false;
+        }
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        const char *needs = rubric->items[i].needs;
+        chosen[i] |= options->name_count == 0 ||
+                     (needs && is_whole(rubric, needs, chosen));
+        chosen[i] &= !(options->classic && needs);
+    }
+    return keep(rubric, chosen);
+}
+
+bool terms_fit(struct terms *terms, unsigned roles)
+{
+    struct rubric *rubric = &terms->rubric;
+    bool *chosen = lab_xcalloc(rubric->count, sizeof(bool));
+    for (size_t i = 0; i < rubric->count; i++) {
+        chosen[i] =
+            !terms->by_roles || !(item_roles(&rubric->items[i]) & ~roles);
+    }
+    return keep(rubric, chosen);
+}
+
+static void override(struct rubric *rubric, const struct options *options)
+{
+    rubric->seed = options->seed_given ? options->seed : rubric->seed;
+    for (size_t i = 0; i < rubric->count; i++) {
+        struct item *item = &rubric->items[i];
+        if (options->seeds_given &&
+            (!item->own_seeds || options->seeds < item->seeds)) {
+            item->seeds = options->seeds;
+        }
+        if (options->search.states_given && item->kind == ITEM_SEARCH) {
+            item->states = options->search.states;
+        }
+    }
+}
+
+/* ---- Opening ------------------------------------------------------------*/
+
+static bool read_key(struct terms *terms, const char *path)
+{
+    enum { LONGEST = 1 << 16 };
+    struct bytes secret;
+    bool read = file_read(path, LONGEST, &secret);
+    bool usable = read && secret.size >= SEAL_SECRET_MIN;
+    if (usable) {
+        terms->key = seal_key_of(secret);
+    } else {
+        complain("--seal %s: %s; make a key with: head -c %d /dev/urandom >KEY",
+                 path, read ? "too short" : strerror(errno), SEAL_SECRET_MIN);
+    }
+    bytes_free(&secret);
+    return usable;
+}
+
+/* What is wrong here must not look like a fault of a submission. */
+static bool machine_suffices(const struct options *options)
+{
+    size_t count;
+    const char *problem = shell_limits_problem(options->parallel);
+    if (problem) {
+        complain("%s", problem);
+    } else if (!options->weak_cage && !cage_has(CAGE_SECCOMP)) {
+        complain("there is no filter of system calls here (seccomp: %s), so a "
+                 "Raft could read and delete your files; to grade one that you "
+                 "trust, add --cage=weak ('raftlab doctor' says more)",
+                 cage_survey(&count)[CAGE_SECCOMP].why);
+        return false;
+    }
+    return !problem;
+}
+
+bool terms_open(struct terms *terms, const struct options *options)
+{
+    struct hash build = {""};
+    bool named =
+        options->grade.lab || options->grade.rubric || options->name_count > 0;
+    *terms = (struct terms){
+        .options = *options,
+        .by_roles =
+            !named && options->impl && submission_is_plugin(options->impl),
+    };
+    if (!named && !terms->by_roles) {
+        terms->options.grade.lab = "raft";
+    }
+    if (!selection_rubric(&terms->options, &terms->rubric) ||
+        !select_items(&terms->rubric, options) || !machine_suffices(options)) {
+        return false;
+    }
+    override(&terms->rubric, options);
+    hash_file("/proc/self/exe", &build);
+    snprintf(terms->build, sizeof(terms->build), "%s", build.text);
+    return !options->grade.key || read_key(terms, options->grade.key);
+}
+
+void terms_close(struct terms *terms)
+{
+    rubric_free(&terms->rubric);
+}
+
+/* ---- What they say ------------------------------------------------------*/
+
+const char *terms_policy(const struct terms *terms)
+{
+    return terms->options.mixed ? "mixed" : policy_text(terms->options.policy);
+}
+
+bool terms_submitted(const struct terms *terms, time_t *submitted)
+{
+    const char *text = terms->options.grade.submitted;
+    *submitted = 0;
+    if (text && !timestamp_read(text, submitted)) {
+        complain("--submitted '%s': must be " TIMESTAMP_FORM, text);
+        return false;
+    }
+    return true;
+}
+
+void terms_stamp(const struct terms *terms, json_t *object)
+{
+    const struct options *options = &terms->options;
+    json_t *essence =
+        json_pack("[o, s, i, b, b, b]", rubric_essence(&terms->rubric),
+                  terms_policy(terms), options->time_limit_s, options->verify,
+                  options->race, options->every_access);
+    member_set_number(object, "version", REPORT_VERSION);
+    member_set_text(object, "program", "raftlab " RAFTLAB_VERSION);
+    member_set_text(object, "build", terms->build);
+    member_set_text(object, "rubric_hash", digest_of_json(essence).hex);
+    json_decref(essence);
+}
+
+void terms_seal(const struct terms *terms, json_t *object)
+{
+    if (terms->options.grade.key) {
+        seal_add(object, &terms->key);
+    }
+}

@@ -1,0 +1,38 @@
+/* terms.h - the terms on which a command line grades: the items of a rubric,
+ * their seeds, and the key that seals reports.
+ * Layer: tester/grade. Functions that return false have printed why. */
+#ifndef TESTER_GRADE_TERMS_H
+#define TESTER_GRADE_TERMS_H
+
+#include "tester/cli/options.h"
+#include "tester/score/rubric.h"
+#include "tester/score/seal.h"
+
+struct terms {
+    struct options options;
+    struct rubric rubric; /* only the items that the names select */
+    bool by_roles;  /* no lab was named: the plug-in says which it is for */
+    char build[40]; /* a hash of this program */
+    struct seal_key key; /* with --seal */
+};
+
+/* Also checks that this machine can grade. Close them in any case. */
+bool terms_open(struct terms *terms, const struct options *options);
+void terms_close(struct terms *terms);
+
+/* With by_roles, keep the items that a plug-in with these roles is for. */
+bool terms_fit(struct terms *terms, unsigned roles);
+
+/* The value of --policy for tests. */
+const char *terms_policy(const struct terms *terms);
+
+/* Read --submitted as a time; 0 if it is not given. */
+bool terms_submitted(const struct terms *terms, time_t *submitted);
+
+/* Add "version", "program", "build" and "rubric_hash" to a report or case. */
+void terms_stamp(const struct terms *terms, json_t *object);
+
+/* With --seal, sign it. */
+void terms_seal(const struct terms *terms, json_t *object);
+
+#endif

@@ -1,0 +1,122 @@
+/* worker.c - starts a fresh raftlab, and reads what it says.
+ * Layer: tester/grade. See worker.h; cmd_task.c is the other side. */
+#include "tester/grade/worker.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "base/bytes.h"
+#include "tester/cli/cmd.h"
+#include "tester/cli/interrupt.h"
+#include "tester/score/text.h"
+
+void worker_add(struct worker *worker, const char *format, ...)
+{
+    va_list arguments;
+    worker->words =
+        lab_xrealloc(worker->words, (worker->count + 2) * sizeof(char *));
+    va_start(arguments, format);
+    int length = vasprintf(&worker->words[worker->count++], format, arguments);
+    va_end(arguments);
+    LAB_ASSERT(length >= 0);
+    worker->words[worker->count] = NULL;
+}
+
+static _Noreturn void execute(const struct worker *worker, int fd, pid_t parent)
+{
+    const struct {
+        const char *name;
+        bool kept;
+    } variables[] = {
+        {"CC", true},
+        {"TMPDIR", true},
+        {"LD_LIBRARY_PATH", true},
+        {"ASAN_OPTIONS", true},
+        {"HOME", worker->remembers},
+        {"XDG_STATE_HOME", worker->remembers},
+    };
+    char *environment[sizeof(variables) / sizeof(variables[0]) + 1] = {NULL};
+    size_t count = 0;
+    for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]); i++) {
+        const char *value = getenv(variables[i].name);
+        if (value && variables[i].kept) {
+            environment[count++] = text_of("%s=%s", variables[i].name, value);
+        }
+    }
+    char *program = realpath("/proc/self/exe", NULL);
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    dup2(fd, STDOUT_FILENO);
+    dup2(worker->with_errors ? fd : STDERR_FILENO, STDERR_FILENO);
+    if (program && getppid() == parent) {
+        execve(program, worker->words, environment);
+    }
+    complain("cannot start raftlab again: %s", strerror(errno));
+    _exit(STATUS_USAGE);
+}
+
+void worker_start(struct worker *worker)
+{
+    int ends[2];
+    pid_t parent = getpid();
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        complain_of_runs(errno);
+        return;
+    }
+    fflush(stdout);
+    worker->pid = fork();
+    if (worker->pid == 0) {
+        execute(worker, ends[1], parent);
+    }
+    if (worker->pid < 0) {
+        complain_of_runs(errno);
+    }
+    close(ends[1]);
+    worker->output = fdopen(ends[0], "r");
+    LAB_ASSERT(worker->output);
+}
+
+char *worker_read(struct worker *worker, char end)
+{
+    char *text = NULL;
+    size_t size = 0;
+    if (!worker->output || *interrupt_watch() ||
+        getdelim(&text, &size, end, worker->output) < 0) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+int worker_end(struct worker *worker)
+{
+    int status = W_EXITCODE(STATUS_USAGE, 0);
+    bool stopped = worker->pid > 0 && !feof(worker->output);
+    if (stopped) {
+        kill(worker->pid, SIGTERM);
+    }
+    if (worker->output) {
+        fclose(worker->output);
+    }
+    if (worker->pid > 0) {
+        TEMP_FAILURE_RETRY(waitpid(worker->pid, &status, 0));
+    }
+    for (size_t i = 0; i < worker->count; i++) {
+        free(worker->words[i]);
+    }
+    free(worker->words);
+    if (stopped || *interrupt_watch()) {
+        return STATUS_INTERRUPTED;
+    }
+    if (WIFSIGNALED(status)) {
+        complain("a process of the grader has died (%s); the system may have "
+                 "run out of memory",
+                 strsignal(WTERMSIG(status)));
+        return STATUS_USAGE;
+    }
+    return WEXITSTATUS(status);
+}

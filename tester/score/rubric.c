@@ -1,0 +1,182 @@
+/* rubric.c - where rubrics come from, and questions about them.
+ * Layer: tester/score. See rubric.h; rubric_read.c reads them. */
+#include "tester/score/rubric.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "scenario/scenario.h"
+#include "tester/labs/scenarios.h"
+#include "tester/score/seal.h"
+#include "tester/score/text.h"
+
+/* The files of rubrics/. The Makefile writes this table. */
+extern const struct test_file rubric_files[];
+
+const char *const item_words[] = {"test", "scenario", "races", "search", NULL};
+const char *const visibility_words[] = {"visible", "after_due_date",
+                                        "after_published", "hidden", NULL};
+const char *const feedback_words[] = {"nothing", "rule", "message", "picture",
+                                      NULL};
+
+bool rubric_add_file(struct rubric *rubric, const char *path)
+{
+    char *text = NULL;
+    size_t size = 0;
+    errno = ENODATA;
+    FILE *file = fopen(path, "re");
+    bool added = file && getdelim(&text, &size, '\0', file) > 0;
+    if (added) {
+        added = rubric_add_text(rubric, path, text, false);
+    } else {
+        snprintf(rubric->error, sizeof(rubric->error), "%s: %s", path,
+                 strerror(errno));
+    }
+    if (file) {
+        fclose(file);
+    }
+    free(text);
+    return added;
+}
+
+static bool is_of_lab(const struct test_file *file, const char *lab)
+{
+    const char *name = text_base_name(file->path);
+    return strcspn(name, ".") == strlen(lab) &&
+           strncmp(name, lab, strlen(lab)) == 0;
+}
+
+const char *rubric_text_of_lab(const char *lab)
+{
+    const struct test_file *file = rubric_files;
+    while (file->path && !is_of_lab(file, lab)) {
+        file++;
+    }
+    return file->text;
+}
+
+bool rubric_add_lab(struct rubric *rubric, const char *lab)
+{
+    char *labs = NULL;
+    bool added = true;
+    for (const struct test_file *file = rubric_files; file->path; file++) {
+        const char *name = text_base_name(file->path);
+        text_add(&labs, " %.*s", (int)strcspn(name, "."), name);
+        if (added && (!lab || is_of_lab(file, lab))) {
+            added = rubric_add_text(rubric, file->path, file->text, true);
+        }
+    }
+    if (!lab) {
+        rubric->title = "raftlab";
+    } else if (!rubric_text_of_lab(lab)) {
+        snprintf(rubric->error, sizeof(rubric->error),
+                 "there is no lab '%s'; labs:%s", lab, labs);
+        added = false;
+    }
+    free(labs);
+    return added;
+}
+
+void rubric_free(struct rubric *rubric)
+{
+    free(rubric->items);
+    json_decref(rubric->documents);
+    *rubric = (struct rubric){.count = 0};
+}
+
+const struct item *rubric_find(const struct rubric *rubric,
+                               const struct lab_test *test)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (item->kind <= ITEM_SCENARIO && item->tests[0] == test) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
+uint64_t rubric_first_seed(const struct rubric *rubric, const struct item *item)
+{
+    enum { DIGITS = 13 }; /* 52 bits: exact as a number of JSON */
+    if (!rubric->secret) {
+        return rubric->seed;
+    }
+    char *text = text_of("%d %" PRIu64 " %s", item_is_open(item), rubric->seed,
+                         rubric->secret);
+    struct digest digest = digest_of(bytes_of_text(text));
+    free(text);
+    digest.hex[DIGITS] = '\0';
+    return strtoull(digest.hex, NULL, 16);
+}
+
+char *scenario_text_of(const struct lab_test *test)
+{
+    char *text = NULL;
+    size_t size;
+    if (test->scenario) {
+        FILE *stream = open_memstream(&text, &size);
+        LAB_ASSERT(stream);
+        scenario_write(test->scenario, stream);
+        fclose(stream);
+    }
+    return text;
+}
+
+static json_t *item_essence(const struct rubric *rubric,
+                            const struct item *item)
+{
+    json_t *essence = json_pack(
+        "[i, s, s, s, s?, I, s?, f, I, I, f, i, i, I, f]", (int)item->kind,
+        item->name, item->label, item->part, item->needs,
+        (json_int_t)item->states, item->steps, item->points,
+        (json_int_t)rubric_first_seed(rubric, item), (json_int_t)item->seeds,
+        item->required, (int)item->visibility, (int)item->feedback,
+        (json_int_t)item->deadline, item->late_penalty);
+    LAB_ASSERT(essence);
+    for (size_t i = 0; i < item->test_count; i++) {
+        char *scenario = scenario_text_of(item->tests[i]);
+        json_array_append_new(
+            essence, json_string(scenario ? scenario : item->tests[i]->name));
+        free(scenario);
+    }
+    return essence;
+}
+
+json_t *rubric_essence(const struct rubric *rubric)
+{
+    json_t *essence = json_pack("[s, O?, I]", rubric->title, rubric->files,
+                                (json_int_t)rubric->stopped_tests);
+    for (size_t i = 0; i < rubric->count; i++) {
+        json_array_append_new(essence, item_essence(rubric, &rubric->items[i]));
+    }
+    return essence;
+}
+
+unsigned item_roles(const struct item *item)
+{
+    unsigned roles = 0;
+    for (size_t i = 0; i < item->test_count; i++) {
+        roles |= item->tests[i]->service ? item->tests[i]->service : ROLE_RAFT;
+    }
+    if (item->kind == ITEM_SEARCH) {
+        bool clerks = item->steps && (strstr(item->steps, "append") ||
+                                      strstr(item->steps, "get"));
+        roles = clerks ? ROLE_KV : ROLE_RAFT;
+    }
+    return roles;
+}
+
+uint64_t item_runs(const struct item *item)
+{
+    return item->kind == ITEM_SEARCH ? 1 : item->seeds * item->test_count;
+}
+
+uint64_t item_quota(const struct item *item, uint64_t runs)
+{
+    /* In binary, 0.55 times 100 is a little more than 55. */
+    return (uint64_t)ceil(item->required * (double)runs - 1e-9);
+}

@@ -1,0 +1,57 @@
+/* sheet.h - the marks of one submission: from counts of runs to points.
+ * Layer: tester/score. The rules: docs/grading.md. */
+#ifndef TESTER_SCORE_SHEET_H
+#define TESTER_SCORE_SHEET_H
+
+#include "tester/score/rubric.h"
+
+enum mark_state {
+    MARK_NOT_RUN,
+    MARK_PASS,
+    MARK_FAIL,
+    MARK_NOT_JUDGED,
+    MARK_NOT_APPLICABLE, /* at every seed */
+    MARK_NOT_CHECKED,    /* staff gave no build for the race detector */
+};
+
+struct mark {
+    const struct item *item;
+    /* Whoever runs the item fills in these: */
+    uint64_t passed, failed, not_applicable, not_judged;
+    bool stopped;    /* a run had to be */
+    json_t *details; /* more members for its row in the report */
+    /* sheet_settle() and sheet_skip() fill in these: */
+    enum mark_state state;
+    bool holds; /* what needs its part may earn points */
+    double earned, possible;
+    char why[256]; /* points were lost; never words of the submission */
+};
+
+struct sheet {
+    const struct rubric *rubric;
+    time_t submitted;   /* 0: unknown, so deadlines do not apply */
+    struct mark *marks; /* one for each item */
+};
+
+/* All marks begin as not run, with no points earned. */
+void sheet_init(struct sheet *sheet, const struct rubric *rubric,
+                time_t submitted);
+void sheet_free(struct sheet *sheet);
+
+/* The runs of a mark have ended, after those of the part that it needs. */
+void sheet_settle(struct sheet *sheet, struct mark *mark);
+
+/* It will not run. state: MARK_NOT_RUN or MARK_NOT_CHECKED. */
+void sheet_skip(struct mark *mark, enum mark_state state, const char *why);
+
+/* The row of a mark, and the report (docs/reports.md); the caller owns them. */
+json_t *mark_row(const struct mark *mark);
+json_t *sheet_report(const struct sheet *sheet);
+
+/* Wilson's score interval at 95 % for the chance that a run passes. */
+struct interval {
+    double low, high;
+};
+struct interval interval_of(uint64_t passed, uint64_t runs);
+
+#endif

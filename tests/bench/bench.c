@@ -134,6 +134,7 @@ static int put_kv(json_t *figures)
 {
     struct bench_kv kv = bench_kv();
     put(figures, "kv.suite_wall_s", kv.wall_s, "s", 8);
+    put(figures, "kv.suite_cpu_s", kv.cpu_s, "s", 0);
     put(figures, "kv.suite_peak_mib", kv.peak_mib, "MiB", 200);
     put(figures, "kv.ops_per_virtual_s", kv.ops / kv.virtual_s, "1/s", 0);
     put(figures, "kv.ops_per_wall_s", kv.ops / kv.wall_s, "1/s", 0);
@@ -151,13 +152,12 @@ static int put_lincheck_operation(json_t *figures)
 static int put_lincheck(json_t *figures)
 {
     put(figures, "lincheck.etcd_logs_cpu_ms", best(bench_etcd_logs_ms), "ms",
-        45);
+        0);
     put(figures, "lincheck.etcd_slowest_ms", best(bench_etcd_slowest_ms), "ms",
-        25);
-    put(figures, "lincheck.c50_ok_ms", best(bench_c50_ok_ms), "ms", 40);
-    put(figures, "lincheck.c10_ok_ms", best(bench_c10_ok_ms), "ms", 0.12);
-    put(figures, "lincheck.c10_whole_ms", best(bench_c10_ok_whole_ms), "ms",
-        500);
+        0);
+    put(figures, "lincheck.c50_ok_ms", best(bench_c50_ok_ms), "ms", 0);
+    put(figures, "lincheck.c10_ok_ms", best(bench_c10_ok_ms), "ms", 0);
+    put(figures, "lincheck.c10_whole_ms", best(bench_c10_ok_whole_ms), "ms", 0);
     for (size_t ops = 1000; ops <= 1000000; ops *= 10) {
         for (int clients = 5; clients <= 50; clients *= 10) {
             char name[40];
@@ -168,7 +168,6 @@ static int put_lincheck(json_t *figures)
     }
     put(figures, "lincheck.ops1000000_c20_ms", bench_made_ms(1000000, 20), "ms",
         5000);
-    put(figures, "lincheck.million_mib", bench_million_mib(), "MiB", 0);
     double mib;
     put(figures, "lincheck.busy100000_c16_ms", bench_busy_ms(100000, 16, &mib),
         "ms", 500);

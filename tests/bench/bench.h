@@ -11,8 +11,8 @@
 
 /* Parts 3A and 3B of the reference at one seed, one run at a time. */
 struct bench_kv {
-    double wall_s, peak_mib; /* of all; of the largest process */
-    double ops, virtual_s;   /* of all */
+    double wall_s, peak_mib;      /* of all; of the largest process */
+    double cpu_s, ops, virtual_s; /* of all */
     int failed;
 };
 struct bench_kv bench_kv(void);
@@ -28,10 +28,8 @@ double bench_c50_ok_ms(void);
 double bench_c10_ok_ms(void);
 double bench_c10_ok_whole_ms(void);
 
-/* Checking a made history of a register, 50 keys; and the memory for it, of a
- * million operations of 20 clients. */
+/* Checking a made history of a register, 50 keys. */
 double bench_made_ms(size_t ops, int clients);
-double bench_million_mib(void);
 
 /* Checking one register with four values, whose clients are always busy: half
  * of the operations are compare-and-sets, of which one in four fails, the
@@ -46,6 +44,7 @@ double bench_wrong_ms(size_t ops, int clients, double *mib);
  */
 uint64_t bench_cpu_ns(void);
 uint64_t bench_wall_ns(void);
+double bench_children_cpu_s(void); /* of those that have ended */
 
 /* Under callgrind the stem of its files, else NULL. There bench_cpu_ns() counts
  * an instruction as a nanosecond, so that the same code measures both. Counting

@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <time.h>
 
 #include "tests/bench/bench.h"
@@ -48,6 +49,14 @@ uint64_t bench_cpu_ns(void)
 uint64_t bench_wall_ns(void)
 {
     return clock_ns(CLOCK_MONOTONIC);
+}
+
+double bench_children_cpu_s(void)
+{
+    struct rusage usage;
+    getrusage(RUSAGE_CHILDREN, &usage);
+    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
 int bench_fewer(int operations, int when_counting)

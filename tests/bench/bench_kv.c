@@ -34,7 +34,7 @@ struct bench_kv bench_kv(void)
         exit(2);
     }
     for (size_t i = 0; i < tests; i++) {
-        if (test[i]->service == ROLE_KV) {
+        if (test[i]->part[0] == '3') {
             job[jobs++] = (struct runner_job){
                 .test = test[i],
                 .run = {.seed = 1,
@@ -44,10 +44,12 @@ struct bench_kv bench_kv(void)
         }
     }
     struct runner_options options = {.parallel = 1};
+    double cpu_before = bench_children_cpu_s();
     uint64_t begun = bench_wall_ns();
     enum lab_err err = runner_run(&options, job, jobs, count, &kv);
     LAB_ASSERT(err == LAB_OK);
     kv.wall_s = (double)(bench_wall_ns() - begun) / 1e9;
+    kv.cpu_s = bench_children_cpu_s() - cpu_before;
     struct rusage usage;
     getrusage(RUSAGE_CHILDREN, &usage);
     kv.peak_mib = (double)usage.ru_maxrss / 1024;

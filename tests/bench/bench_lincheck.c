@@ -78,23 +78,11 @@ double bench_c10_ok_whole_ms(void)
     return file_ms("kv/c10-ok.txt", true);
 }
 
-static double made(size_t ops, int clients, size_t *bytes)
-{
-    struct large_history large = {&lin_register, ops, clients, 50, 0, SIZE_MAX};
-    return check_ms(large_history(&large, 1), false, bytes);
-}
-
 double bench_made_ms(size_t ops, int clients)
 {
     size_t bytes;
-    return made(ops, clients, &bytes);
-}
-
-double bench_million_mib(void)
-{
-    size_t bytes;
-    made(1000000, 20, &bytes);
-    return (double)bytes / (1 << 20);
+    struct large_history large = {&lin_register, ops, clients, 50, 0, SIZE_MAX};
+    return check_ms(large_history(&large, 1), false, &bytes);
 }
 
 static double busy_ms(const struct busy_history *busy, uint64_t seed,

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -80,14 +79,6 @@ static double run_suite(struct lab_run how, int seeds, int parallel,
     return wall_s;
 }
 
-static double children_cpu_s(void)
-{
-    struct rusage usage;
-    getrusage(RUSAGE_CHILDREN, &usage);
-    return (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-           (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-}
-
 /* Least CPU seconds of some repetitions of the suite, run like this. */
 static double suite_cpu_s(struct lab_run how)
 {
@@ -95,9 +86,9 @@ static double suite_cpu_s(struct lab_run how)
     struct tally tally;
     double least = 1e9;
     for (int i = 0; i < REPEATS; i++) {
-        double before = children_cpu_s();
+        double before = bench_children_cpu_s();
         run_suite(how, 1, 1, &tally);
-        double spent = children_cpu_s() - before;
+        double spent = bench_children_cpu_s() - before;
         least = spent < least ? spent : least;
     }
     return least;
@@ -124,11 +115,11 @@ struct bench_suite bench_suite(void)
     struct bench_suite suite = {.wall_s = 1e9};
     struct tally tally;
     for (int i = 0; i < REPEATS; i++) {
-        double cpu_before = children_cpu_s();
+        double cpu_before = bench_children_cpu_s();
         double wall_s = run_suite(how, 1, 1, &tally);
         if (wall_s < suite.wall_s) {
             suite.wall_s = wall_s;
-            suite.cpu_s = children_cpu_s() - cpu_before;
+            suite.cpu_s = bench_children_cpu_s() - cpu_before;
             suite.virtual_s = (double)tally.virtual_ns / 1e9;
         }
     }

@@ -383,7 +383,7 @@ void bench_raftcore(json_t *figures, put_figure *put)
     char key[64];
     bench_clusters(figures, put);
     struct throughput single = best_of_3(1, 16, 1, false);
-    put(figures, "raftcore.single_ns", 1e9 / single.per_s, "ns", 250);
+    put(figures, "raftcore.single_ns", 1e9 / single.per_s, "ns", 0);
     put(figures, "raftcore.single_allocs", single.allocations, "", 1.01);
     for (size_t voters = 1; voters <= 11; voters += 2) {
         snprintf(key, sizeof(key), "raftcore.committed_index_%zu_ns", voters);

@@ -207,15 +207,10 @@ enum lab_err report_write(struct new_file *file, const struct results *results)
 {
     json_object_seed(1); /* else jansson draws a random seed */
     json_t *root = report_json(results);
-    size_t flags = JSON_INDENT(1) | JSON_SORT_KEYS | JSON_REAL_PRECISION(9);
-    bool written = json_dumpf(root, file->stream, flags) == 0 &&
-                   fputc('\n', file->stream) != EOF;
+    size_t flags = JSON_INDENT(1) | JSON_REAL_PRECISION(9);
+    enum lab_err err = new_file_keep_json(file, root, flags);
     int error = errno;
     json_decref(root);
-    if (!written) {
-        new_file_drop(file);
-        errno = error;
-        return LAB_EIO;
-    }
-    return new_file_keep(file);
+    errno = error;
+    return err;
 }

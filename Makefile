@@ -104,11 +104,17 @@ OMIT_tsan := $(filter-out $(REAL_SIM),$(filter sim/%,$(HOST_SRC) $(HOST_ASM)))
 RAFT_SRC  := $(sort $(wildcard raft/*.c))
 KV_SRC    := $(sort $(wildcard kvraft/*.c))
 # The reference services: NAME.so and NAME-race.so are built from SRC_NAME.
-SERVICES  := kvraft
+SERVICES  := kvraft shardkv kvsrv kvsrv1 kvraft1 shardkv1
 SRC_kvraft := $(KV_SRC)
-SERVICES  += shardkv
 SRC_shardkv := $(sort $(wildcard shardctrler/*.c shardkv/*.c)) \
                $(filter-out kvraft/clerk.c kvraft/server.c,$(KV_SRC))
+STORE_SRC := kvraft/clock.c kvraft/store.c
+GROUP_SRC := $(filter kvraft/rsm% kvraft/replicas%,$(KV_SRC))
+SRC_kvsrv    := $(sort $(wildcard kvsrv/*.c)) $(STORE_SRC)
+SRC_kvsrv1   := $(sort $(wildcard kvsrv1/*.c)) $(STORE_SRC)
+SRC_kvraft1  := $(sort $(wildcard kvraft1/*.c)) kvsrv1/table.c $(STORE_SRC) $(GROUP_SRC)
+SRC_shardkv1 := $(sort $(wildcard shardkv1/*.c)) $(filter-out %/lock.c,$(SRC_kvsrv1)) \
+                $(GROUP_SRC)
 # raftcore as a Raft of the labs: a plug-in that contains the library.
 CORE_SRC  := $(sort $(wildcard raftcore/*.c)) hosts/crew.c hosts/link.c \
              hosts/saved_log.c $(sort $(wildcard hosts/lab_*.c))
@@ -401,6 +407,12 @@ race_so    := $(foreach v,plain clang,build/$(v)/raft-race.so \
                   $(patsubst tests/mutants/race/%.patch,build/$(v)/race/%.so,\
                       $(wildcard tests/mutants/race/*.patch)) \
                   $(RACE_UNITS:tests/plugins/race/%.c=build/$(v)/race/%.so))
+
+$(eval $(call mutant_rules,build/plain/mutants/services,services,services,$(CC) -O0 -g))
+services_so := $(patsubst tests/mutants/%.patch,build/plain/mutants/%.so,\
+                   $(wildcard tests/mutants/services/*.patch))
+$(services_so): $(wildcard kv*/*.[ch] shardkv1/*.[ch])
+mutants_so += $(services_so)
 
 # Mistakes that only some orders of threads show.
 $(eval $(call mutant_rules,build/plain/mutants/schedule,schedule,tests/plugins/compact,\

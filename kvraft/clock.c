@@ -16,6 +16,14 @@ uint64_t clock_now_ns(void)
     return (uint64_t)now.tv_sec * NS_PER_SECOND + (uint64_t)now.tv_nsec;
 }
 
+void clock_sleep_ms(uint64_t ms)
+{
+    struct timespec pause = {(time_t)(ms / 1000),
+                             (long)(ms % 1000 * NS_PER_MS)};
+
+    nanosleep(&pause, NULL);
+}
+
 void clock_cond_init(pthread_cond_t *condition)
 {
     pthread_condattr_t monotonic;

@@ -9,6 +9,7 @@
 #define NS_PER_MS UINT64_C(1000000)
 
 uint64_t clock_now_ns(void);
+void clock_sleep_ms(uint64_t ms);
 
 /* Initialize a condition whose timed waits use this clock. By default they
  * use the real-time clock, which can be set. */

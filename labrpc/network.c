@@ -101,6 +101,14 @@ void labrpc_expire(struct labrpc_end *end)
     sim_leave(&end->net->mutex);
 }
 
+uint64_t labrpc_unexpired(struct labrpc_end *end)
+{
+    sim_enter(&end->net->mutex);
+    uint64_t calls = end->calls - end->expired;
+    sim_leave(&end->net->mutex);
+    return calls;
+}
+
 void labrpc_allow_loss(struct labrpc_network *net, struct labrpc_loss loss)
 {
     sim_enter(&net->mutex);

@@ -71,6 +71,9 @@ void labrpc_late(struct labrpc_network *net, struct labrpc_late late);
 /* Lose the late requests and copies that are under way from this end. */
 void labrpc_expire(struct labrpc_end *end);
 
+/* The calls on this end since the last labrpc_expire(). */
+uint64_t labrpc_unexpired(struct labrpc_end *end);
+
 /* A message: the request of the nth call (from 1) on an end between two hosts,
  * or its reply. */
 struct labrpc_loss {

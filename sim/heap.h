@@ -53,6 +53,9 @@ extern unsigned char heap_fill;
 void *heap_new(int server);
 void heap_destroy(void *heap);
 
+/* sim_node_heap_bytes(): heap_leaks.c, or heap_asan.c. */
+size_t heap_bytes(const void *heap);
+
 /* ---- Checks: heap_check.c. Nothing in builds for the sanitizers ----------*/
 
 #if defined(SIM_ADDRESS_SANITIZER) || defined(SIM_THREAD_SANITIZER)

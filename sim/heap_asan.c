@@ -80,6 +80,16 @@ void heap_destroy(void *heap)
     __interceptor_free(owner);
 }
 
+size_t heap_bytes(const void *heap)
+{
+    const struct asan_heap *owner = heap;
+    size_t bytes = 0;
+    for (const struct record *at = owner->blocks; at; at = at->next) {
+        bytes += __interceptor_malloc_usable_size(at->block);
+    }
+    return bytes;
+}
+
 void *backend_malloc(void *heap, size_t size)
 {
     return record(heap, __interceptor_malloc(size));

@@ -47,6 +47,25 @@ static int compare(const void *a, const void *b)
     return one->place.offset < other->place.offset ? -1 : 1;
 }
 
+static const struct heap_block *block_of(const struct heap_span *span,
+                                         uint32_t index)
+{
+    return (void *)(span->start + (size_t)index * span->stride);
+}
+
+size_t heap_bytes(const void *measured)
+{
+    const struct heap *heap = measured;
+    size_t bytes = 0;
+    for (const struct heap_span *span = heap->spans; span; span = span->next) {
+        for (uint32_t i = 0; i < span->count; i++) {
+            const struct heap_block *block = block_of(span, i);
+            bytes += block->state == BLOCK_LIVING ? block->size : 0;
+        }
+    }
+    return bytes;
+}
+
 size_t heap_leaks(const void *leaking)
 {
     const struct heap *heap = leaking;
@@ -57,8 +76,7 @@ size_t heap_leaks(const void *leaking)
     for (const struct heap_span *span = heap->spans; span; span = span->next) {
         LAB_ASSERT(span->heap == heap);
         for (uint32_t i = 0; i < span->count; i++) {
-            const struct heap_block *block =
-                (void *)(span->start + (size_t)i * span->stride);
+            const struct heap_block *block = block_of(span, i);
             /* What the framework has allocated is its own affair. */
             if (block->state == BLOCK_LIVING && block->allocated > HEAP_LENT) {
                 add(leaks, block);

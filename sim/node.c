@@ -136,6 +136,11 @@ size_t sim_node_leaks(const struct sim_node *node)
     return node->heap ? heap_leaks(node->heap) : 0;
 }
 
+size_t sim_node_heap_bytes(const struct sim_node *node)
+{
+    return !real_on() && node->heap ? heap_bytes(node->heap) : 0;
+}
+
 /* ---- Running code on a server --------------------------------------------*/
 
 static struct thread *spawn_on(struct sim_node *node, const char *name,

@@ -56,6 +56,9 @@ bool sim_node_spawn(struct sim_node *node, const char *name, void (*fn)(void *),
  * freed, and note in the result where. For nodes whose threads have ended. */
 size_t sim_node_leaks(const struct sim_node *node);
 
+/* The sum of the sizes that were asked for the blocks in its heap. */
+size_t sim_node_heap_bytes(const struct sim_node *node);
+
 /* A scheduling point of a tester's thread that stands for the service of this
  * server. In a run with stalls it may stall here, as the server's own
  * threads may at any point. */

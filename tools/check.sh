@@ -91,6 +91,8 @@ stage real tests/e2e/real.sh &
     stage tapes tests/e2e/tapes.sh
     stage shrink tests/e2e/shrink.sh
     stage view tests/e2e/view.sh
+    stage services tests/e2e/services.sh
+    stage years tests/e2e/years.sh
     stage kv tests/e2e/kv.sh
     stage labs-kv ./raftlab test 3 rsm -j 1
     stage raftcore tests/e2e/raftcore.sh

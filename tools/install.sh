@@ -14,7 +14,9 @@ inner='failure core format must pb raftlog rawnode_state read_queue unstable'
 labs='base/assert.h base/bytes.h base/error.h base/record.h labrpc/labrpc.h
       persister/persister.h raftapi/raftapi.h raftapi/log.h kvraft/kvraft.h
       kvraft/rsm.h raftapi/index_map.h labrpc/directory.h
-      shardctrler/shardctrler.h shardkv/shardkv.h'
+      shardctrler/shardctrler.h shardkv/shardkv.h kvsrv/kvsrv.h kvsrv1/kvsrv1.h
+      kvsrv1/versioned.h kvsrv1/lock.h kvraft1/kvraft1.h shardkv1/config.h
+      shardkv1/shardkv1.h'
 new='examples/raft/raft.c course/labs/raft/raft.c examples/new/Makefile
      examples/new/gitignore examples/what-if.json examples/host/host.c
      examples/host/library.h examples/host/raftcore.c'
@@ -29,7 +31,8 @@ fail() {
 files() {
     local name
     echo "755 lib/raftlab/raftlab build/plain/raftlab"
-    for name in raft raft-race kvraft kvraft-race shardkv shardkv-race raftcore; do
+    for name in raft raft-race kvraft kvraft-race shardkv shardkv-race raftcore \
+        kvsrv kvsrv-race kvsrv1 kvsrv1-race kvraft1 kvraft1-race shardkv1 shardkv1-race; do
         echo "755 lib/raftlab/$name.so build/plain/$name.so"
     done
     for name in $labs $new tools/gdb/raftlab.py; do

@@ -52,12 +52,12 @@ BEGIN {
         "tester/run tester/cage tester/tape tester/harness tester/play " \
         "tester/score tester/sweep " \
         "tester/similar " \
-        "tester/search tester/shrink tester/view tester/labs/registry.h"
+        "tester/search tester/shrink tester/view tester/labs/registry.h tester/labs/years.h"
     within["tester/grade"] = \
         "tester/cli tester/score tester/cage tester/run/clean_text.h " \
         "tester/labs/registry.h tester/sweep/hash.h"
     within["tester/score"] = \
-        "tester/harness tester/run/clean_text.h tester/labs/registry.h " \
+        "tester/harness tester/run/clean_text.h tester/labs/registry.h tester/labs/years.h " \
         "tester/labs/scenarios.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
@@ -91,8 +91,8 @@ BEGIN {
     fill(public, "raftapi/index_map.h")
     fill(public, "lincheck/lincheck.h lincheck/read.h lincheck/explain.h")
     fill(public, "kvraft/kvraft.h kvraft/rsm.h kvraft/messages.h")
-    fill(public, "kvsrv1/versioned.h shardkv1/config.h")
     fill(public, "shardctrler/shardctrler.h shardkv/shardkv.h")
+    fill(public, "kvsrv1/versioned.h shardkv1/config.h shardkv1/shardkv1.h")
     fill(public, "compare/compare.h compare/workload.h")
     fill(public, "datadriven/run.h")
     fill(public, "scenario/scenario.h")

@@ -20,6 +20,9 @@ below=(kvraft/{clock,replicas*,rsm*,sessions,store}.c)
 case $folder in
     shardctrler) also=("${below[@]}") ;;
     shardkv) also=("${below[@]}" shardctrler/*.c) ;;
+    kvsrv | kvsrv1) also=(kvraft/{clock,store}.c) ;;
+    kvraft1) also=("${below[@]}" kvsrv1/table.c) ;;
+    shardkv1) also=("${below[@]}" kvsrv1/{clerk,server,table}.c) ;;
     *) also=() ;;
 esac
 rm -rf "$copy"

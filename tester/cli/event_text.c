@@ -12,6 +12,7 @@
 #include "base/assert.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/oracle_names.h"
+#include "tester/harness/versions.h"
 
 /* What the log has said last of a server's state. */
 struct known {
@@ -236,7 +237,11 @@ static void add_call(struct text *to, const struct event_call *call)
         add(to, " ");
         add_bytes(to, call->key);
     }
-    if (call->index > 0) {
+    if (strcmp(call->function, "versioned_put") == 0) {
+        add(to, " at version %" PRIu64, call->index);
+    } else if (call->index > 0 && call->client >= 0) {
+        add(to, " number %" PRIu64, call->index);
+    } else if (call->index > 0) {
         add(to, " up to index %" PRIu64, call->index);
     }
     if (call->value.size > 0) {
@@ -256,6 +261,11 @@ static void add_return(struct text *to, const struct event_call *call)
         add(to, " returns");
         if (strcmp(call->function, "rsm_submit") == 0 && !call->yes) {
             add(to, ": not executed");
+        } else if (strcmp(call->function, "versioned_put") == 0) {
+            add(to, " %s", status_name(call->term));
+        } else if (strcmp(call->function, "versioned_get") == 0) {
+            add(to, " version %" PRIu64 " ", call->index);
+            add_bytes(to, call->value);
         } else if (call->value.data) {
             add(to, " ");
             add_bytes(to, call->value);

@@ -195,6 +195,16 @@ static struct sim_plugin *reference_service(enum role role, bool race)
     return at->plugin;
 }
 
+static bool needs_raft(unsigned roles)
+{
+    for (unsigned role = 1; role <= roles; role <<= 1) {
+        if ((roles & role) && role_has_raft(role)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool implementation_open_unprobed(const char *path, bool race,
                                   struct implementation *impl)
 {
@@ -208,7 +218,7 @@ bool implementation_open_unprobed(const char *path, bool race,
         implementation_close(impl);
         return false;
     }
-    impl->raft = impl->roles & ROLE_RAFT
+    impl->raft = (impl->roles & ROLE_RAFT) || !needs_raft(impl->roles)
                      ? plugin
                      : open_reference("raft", race, ROLE_RAFT);
     impl->service = impl->roles & SERVICE_ROLES ? plugin : NULL;
@@ -231,7 +241,8 @@ bool implementation_has(const struct implementation *impl,
                         const struct lab_test *test)
 {
     const struct role_info *needed = role_info(test->service);
-    if (impl->service && test->service && !(impl->roles & test->service)) {
+    if (impl->service && !(test->service ? impl->roles & test->service
+                                         : needs_raft(impl->roles))) {
         complain("%s needs %s (%s), which the plug-in does not have",
                  test->name, needed->what, needed->header);
         return false;

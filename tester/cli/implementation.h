@@ -13,7 +13,7 @@ struct implementation {
     char *path;     /* absolute, of the plug-in under test */
     unsigned roles; /* of the plug-in under test; of the reference, all */
     bool race;      /* references are the instrumented ones */
-    struct sim_plugin *raft;
+    struct sim_plugin *raft;    /* the service, if that has no use for a Raft */
     struct sim_plugin *service; /* the plug-in under test; NULL: it has none */
 };
 

@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "tester/labs/registry.h"
+#include "tester/labs/years.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
 
@@ -33,12 +34,16 @@ static bool means_part(const char *word, const struct lab_test *test)
                 (length == 2 &&
                  toupper((unsigned char)word[1]) == test->part[1]));
     }
-    return length > 0 && length <= strlen(test->part) &&
-           strncasecmp(word, test->part, length) == 0;
+    return strcasecmp(word, test->part) == 0 ||
+           (length == 1 && isdigit((unsigned char)word[0]) &&
+            word[0] == test->part[0]);
 }
 
 static bool means(const char *word, const struct lab_test *test)
 {
+    if (year_selects(word, test)) {
+        return true;
+    }
     if (is_pattern(word)) {
         return fnmatch(word, test->name, 0) == 0;
     }
@@ -70,6 +75,11 @@ static bool mark(const char *word, bool *marked)
     const struct lab_test *const *tests = lab_tests(&count);
     const struct lab_test *exact = lab_test_find(word);
     bool any = false;
+    /* TestSnapshot is a name of 2016, but more often meant as a beginning. */
+    for (size_t i = 0; exact && strcmp(word, exact->name) != 0 && i < count;
+         i++) {
+        exact = means(word, tests[i]) ? NULL : exact;
+    }
     for (size_t i = 0; i < count; i++) {
         if (exact ? tests[i] == exact : means(word, tests[i])) {
             marked[i] = true;
@@ -132,13 +142,24 @@ static void print_nearest(const char *word)
 static void complain_unknown(const char *word)
 {
     fflush(stdout);
-    if (isdigit((unsigned char)word[0])) {
+    const char *rest;
+    int year = year_of(word, &rest);
+    if (year) {
+        fprintf(stderr,
+                "raftlab: no test or part '%s' of %d is known; 'raftlab list "
+                "YEAR:' shows the tests of a year:",
+                rest, year);
+        for (const int *known = lab_years; *known; known++) {
+            fprintf(stderr, " %d", *known);
+        }
+    } else if (isdigit((unsigned char)word[0])) {
         fprintf(stderr, "raftlab: there is no part '%s'; parts:", word);
         print_parts();
         if (word[0] == '3') {
             fprintf(stderr, " (what the labs of 2024 and later call 3A to 3D "
                             "is 2A to 2D here)");
         }
+        fprintf(stderr, "; a part of some year is written as in 2025:4C");
     } else if (is_pattern(word)) {
         fprintf(stderr,
                 "raftlab: no test matches '%s'; 'raftlab list' shows all",

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "tester/harness/clients_state.h"
 #include "tester/harness/lab.h"
+#include "tester/harness/locks.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/operation.h"
 #include "tester/harness/pieces.h"
@@ -58,7 +59,8 @@ void clients_begin(struct lab *lab)
     LAB_ASSERT(!lab->clients);
     lab->clients = clients;
     clients->node = sim_node_new("client", lab->count);
-    clients->history = model ? lin_history_new(model) : NULL;
+    clients->history =
+        model && !lab->test->no_history ? lin_history_new(model) : NULL;
     for (int i = 0; i < clients_images(lab->test); i++) {
         load_image(lab, i);
     }
@@ -219,6 +221,7 @@ void client_free(struct cluster *c, struct client *client)
     LAB_ASSERT(client->clerk);
     LAB_ASSERT(!client->next);
     tell_thread("client_free", ARGS(NUMBER("client", client->number)));
+    locks_free(c, client);
     sim_node_call(lab->clients->node,
                   role_function(client->impl->role, SLOT(clerk_free)), run_free,
                   &call);

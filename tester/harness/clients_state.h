@@ -17,9 +17,9 @@ struct client {
     sim_ns called_at;
     const struct service_impl *impl;
     void *clerk;
-    struct labrpc_end **ends; /* by server */
-    struct labrpc_end *
-        *shuffled; /* those to one group, as the clerk has them */
+    struct client_lock *locks;    /* locks.c */
+    struct labrpc_end **ends;     /* by server */
+    struct labrpc_end **shuffled; /* to one group, as the clerk has them */
     char (*end_names)[NAME_BYTES];
 };
 
@@ -37,6 +37,7 @@ struct clients {
     uint64_t ops;
     struct lin_history *history; /* NULL: none is kept */
     int64_t stamp;               /* the time of its last call or return */
+    struct proposal *proposals;  /* controllers.c */
     struct fault *faults;
     size_t fault_count, fault_room;
 };

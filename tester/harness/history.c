@@ -174,6 +174,9 @@ void cluster_check_linearizable(struct cluster *c)
 {
     struct lin_result result;
     LAB_ASSERT(c->lab->clients);
+    if (!c->lab->clients->history) {
+        return;
+    }
     lin_check(c->lab->clients->history, &limits, &result);
     if (result.verdict == LIN_NOT_LINEARIZABLE) {
         fail(c, &result);

@@ -64,7 +64,11 @@ struct event_step {
  *     raft_snapshot    index, value; returns index
  *     rsm_submit       value; returns yes (it was executed), value
  *     clerk_get        key; returns value
- *     clerk_put, clerk_append    key, value */
+ *     clerk_put, clerk_append    key, value; kvsrv's append returns value
+ *     versioned_get    key; returns value, index (version), term (status)
+ *     versioned_put    key, value, index (version); returns term (status)
+ *     kvlock_acquire, kvlock_release    key
+ *     shardkv1_init, _change    value, index (number); _query returns value */
 struct event_call {
     uint64_t number; /* 1, 2, ... A return has that of its call */
     const char *function;

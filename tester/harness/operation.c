@@ -58,6 +58,21 @@ static void require_status(struct cluster *c, const struct operation *op)
     }
 }
 
+/* KV_MAYBE fits any history, so a clerk could say it always. */
+static void require_doubt(struct cluster *c, const struct operation *op)
+{
+    uint64_t requests = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        requests += labrpc_unexpired(op->client->ends[i]);
+    }
+    if (requests < 2) {
+        cluster_fail(c, "status and version",
+                     "%s of key \"%s\" returned KV_MAYBE, but its clerk has "
+                     "sent no request twice",
+                     function_of(op), (const char *)op->key.data);
+    }
+}
+
 /* The entry of a put or append is proposed after the call and applied before
  * the return (paper §8), so it has a higher index than all entries that had
  * been applied before the call. This finds clerks that never call a server. */
@@ -170,6 +185,9 @@ void operation_run(struct cluster *c, struct operation *op)
     event.term = op->status;
     tell_return(-1, &event);
     require_status(c, op);
+    if (op->status == KV_MAYBE) {
+        require_doubt(c, op);
+    }
     require_commit(c, op, applied);
     if (op->status != KV_MAYBE) { /* which a clerk may say by itself */
         ownership_answered(c, op->client, &on_shard);

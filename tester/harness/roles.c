@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "lincheck/lincheck.h"
 #include "shardkv/shardkv.h"
+#include "shardkv1/config.h"
 #include "tester/harness/impl.h"
 
 /* clang-format off */
@@ -135,6 +136,8 @@ static const struct role_info table[] = {
         .rpc_name = "Group",
         .model = &lin_versioned,
         .with = ROLE_KVSRV1 | ROLE_CONTROLLER,
+        .shards = SHARDKV1_SHARDS,
+        .shard_of = shardkv1_shard_of,
         .exports = {SERVER_OF("shardkv1"), CLERK_OF("shardkv1_clerk"),
                     VERSIONED("shardkv1")},
     },

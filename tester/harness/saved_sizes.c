@@ -51,6 +51,11 @@ size_t group_saved_bytes(const struct cluster *c, int group)
     return sum;
 }
 
+size_t server_heap_bytes(const struct cluster *c, int server)
+{
+    return door_number(sim_node_heap_bytes(lab_server(c->lab, server)->node));
+}
+
 void cluster_check_sizes(struct cluster *c)
 {
     size_t limit = 8 * (size_t)c->lab->test->max_raft_state;

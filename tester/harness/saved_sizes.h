@@ -17,6 +17,9 @@ size_t snapshot_bytes(const struct cluster *c);
 size_t group_snapshot_bytes(const struct cluster *c, int group);
 size_t group_saved_bytes(const struct cluster *c, int group);
 
+/* What a server holds in memory: sim_node_heap_bytes(). */
+size_t server_heap_bytes(const struct cluster *c, int server);
+
 /* With a service: the saved Raft state of every server is at most eight times
  * the test's max_raft_state. If that is 0, no server has saved a snapshot. */
 #define check_sizes(c) cluster_check_sizes(HERE(c))

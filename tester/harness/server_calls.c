@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "shardkv/shardkv.h"
+#include "shardkv1/shardkv1.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/oracle.h"
 #include "tester/harness/rsm_counter.h"
@@ -65,6 +66,17 @@ static void run_shardkv_make(void *argument)
     server->kv = door_handle(server->kv);
 }
 
+static void run_shardkv1_make(void *argument)
+{
+    struct server *server = argument;
+    struct shardkv1_config config = {
+        .kv = {raft_config(server), max_raft_state(server)},
+        .gid = server->group->gid,
+    };
+    DOOR_CALL(server->kv = server->service.kv_make(&config));
+    server->kv = door_handle(server->kv);
+}
+
 static void run_rsm_make(void *argument)
 {
     struct server *server = argument;
@@ -89,6 +101,9 @@ static struct maker maker_of(enum role role)
     }
     if (role == ROLE_SHARDKV) {
         return (struct maker){"shardkv_make", run_shardkv_make};
+    }
+    if (role == ROLE_SHARDKV1) {
+        return (struct maker){"shardkv1_make", run_shardkv1_make};
     }
     if (role == ROLE_RSM) {
         return (struct maker){"rsm_make", run_rsm_make};

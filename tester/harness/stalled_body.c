@@ -38,6 +38,7 @@ static bool holds_under_stalls(const char *rule)
         "a change is committed",
         "a server is made",
         "a clerk is made",
+        "mutual exclusion",
     };
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
         if (strcmp(rule, rules[i]) == 0) {

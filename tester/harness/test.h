@@ -45,6 +45,7 @@ struct lab_test {
     bool unordered;    /* the log of the service may have no order: nobody
                         * counts what is applied */
     bool fixed_leader; /* the warm-up: nobody has to vote, or to save */
+    bool no_history;   /* the calls of clerks are not recorded */
     int64_t max_raft_state; /* for the service; 0: it takes no snapshots */
     const struct scenario *scenario; /* that the body plays; NULL: none */
     const char *tape; /* path of the tape that it plays; NULL: none */

@@ -12,6 +12,7 @@
 #include "tester/harness/history.h"
 #include "tester/harness/partition.h"
 #include "tester/harness/pieces.h"
+#include "tester/labs/kv_versioned.h"
 
 enum {
     ROUNDS = 3,
@@ -57,7 +58,7 @@ struct user {
 
 /* Only this client changes its key: does a get return what it has appended? */
 static void check_last(struct cluster *c, const struct user *user,
-                       struct bytes got)
+                       const char *function, struct bytes got)
 {
     if (user->round->generic->random_keys) {
         return;
@@ -66,9 +67,21 @@ static void check_last(struct cluster *c, const struct user *user,
     REQUIRE(
         c, bytes_equal(got, expected), "a get returns what was put",
         "client %d is the only one that changes key %d, whose value has %zu "
-        "bytes, but clerk_get returned %zu: %s",
-        user->number, user->number, expected.size, got.size,
+        "bytes, but %s returned %zu: %s",
+        user->number, user->number, expected.size, function, got.size,
         pieces_difference(c, got, expected).text);
+}
+
+static void append(struct cluster *c, const struct user *user, const char *key,
+                   const char *piece)
+{
+    if (user->round->generic->old_values) {
+        struct bytes old = kv_fetch_append(c, user->client, key, piece);
+        check_last(c, user, "kvsrv_append", old);
+        bytes_free(&old);
+    } else {
+        kv_append(c, user->client, key, piece);
+    }
 }
 
 static void one_call(struct cluster *c, struct user *user)
@@ -82,7 +95,7 @@ static void one_call(struct cluster *c, struct user *user)
     snprintf(key, sizeof(key), "%d", number);
     snprintf(piece, sizeof(piece), "x %d %d y", user->number, user->appended);
     if (lab_random(c, 1000) < 500) {
-        kv_append(c, user->client, key, piece);
+        append(c, user, key, piece);
         grow(&user->last, piece);
         user->appended++;
     } else if (generic->random_keys && lab_random(c, 1000) < 100) {
@@ -90,7 +103,7 @@ static void one_call(struct cluster *c, struct user *user)
         user->appended++;
     } else {
         struct bytes got = kv_get(c, user->client, key);
-        check_last(c, user, got);
+        check_last(c, user, "clerk_get", got);
         bytes_free(&got);
     }
 }
@@ -112,6 +125,19 @@ static void run_user(struct cluster *c, void *argument)
     }
     client_free(c, user->client);
     free(user->last.text);
+}
+
+static void run_updater(struct cluster *c, void *argument)
+{
+    struct user *user = argument;
+    uint64_t keys = (uint64_t)user->round->generic->versioned_keys;
+    user->client = client_new(c, NULL);
+    while (!user->round->over) {
+        char key[KEY_BYTES];
+        snprintf(key, sizeof(key), "%d", (int)lab_random(c, keys));
+        update(c, user->client, key);
+    }
+    client_free(c, user->client);
 }
 
 /* ---- Partitions ----------------------------------------------------------*/
@@ -155,13 +181,14 @@ static void run_round(struct cluster *c, const struct generic *generic,
     for (size_t i = 0; i < count; i++) {
         users[i].round = &round;
         users[i].number = (int)i;
-        helpers[i] = spawn(c, run_user, &users[i]);
+        helpers[i] = spawn(c, generic->versioned_keys ? run_updater : run_user,
+                           &users[i]);
     }
     if (generic->partitions) {
         sleep_ms(PAUSE_MS);
         partitioner = spawn(c, run_partitioner, &round);
     }
-    sleep_ms(ROUND_MS);
+    sleep_ms(generic->round_ms ? (uint64_t)generic->round_ms : ROUND_MS);
     round.over = true;
 
     /* Heal the partitions, so that all calls can return. */
@@ -179,7 +206,9 @@ static void run_round(struct cluster *c, const struct generic *generic,
     /* Is every append there, once and in order? */
     for (size_t i = 0; i < count; i++) {
         join(helpers[i]);
-        check_user(c, main_client, &users[i]);
+        if (!generic->versioned_keys) {
+            check_user(c, main_client, &users[i]);
+        }
     }
     check_sizes(c);
     free(helpers);
@@ -191,6 +220,12 @@ void generic_run(struct cluster *c, const struct generic *generic)
     struct client *main_client = client_new(c, NULL);
     for (int i = 0; i < ROUNDS; i++) {
         run_round(c, generic, main_client);
+    }
+    /* With these in the history, each version must be the number of puts. */
+    for (int i = 0; i < generic->versioned_keys; i++) {
+        char key[KEY_BYTES];
+        snprintf(key, sizeof(key), "%d", i);
+        get_version(c, main_client, key);
     }
     check_linearizable(c);
     client_free(c, main_client);

@@ -9,9 +9,12 @@
 
 struct generic {
     int clients;
-    bool crash;       /* crash all servers after each round */
-    bool partitions;  /* random partitions during each round */
-    bool random_keys; /* clients share keys, and put values, too */
+    bool crash;         /* crash all servers after each round */
+    bool partitions;    /* random partitions during each round */
+    bool random_keys;   /* clients share keys, and put values, too */
+    bool old_values;    /* appends return them */
+    int versioned_keys; /* in place of all that, clients update so many keys */
+    int round_ms;       /* 0: five seconds */
 };
 
 /* Run three rounds in which clients append and get for five seconds. Every

@@ -13,9 +13,20 @@
 
 /* The limit is three operations per heartbeat interval of 100 ms: a leader that
  * waits for the next heartbeat to send an entry is too slow. */
+void require_speed(struct cluster *c, int count, const char *calls, sim_ns took)
+{
+    enum { MICROSECONDS_EACH = 33330 };
+    REQUIRE(
+        c, took <= (sim_ns)count * MICROSECONDS_EACH * SIM_US,
+        "three operations in a heartbeat interval",
+        "%d %s took %.3f s of virtual time, %.3f ms each; the limit is %.2f ms",
+        count, calls, (double)took / 1e9, (double)took / 1e6 / count,
+        MICROSECONDS_EACH / 1e3);
+}
+
 void speed_test(struct cluster *c)
 {
-    enum { APPENDS = 1000, MICROSECONDS_EACH = 33330 };
+    enum { APPENDS = 1000 };
     struct client *client = client_new(c, NULL);
     kv_check(c, client, "x", ""); /* until there is a leader */
     sim_ns begun = sim_now();
@@ -28,13 +39,7 @@ void speed_test(struct cluster *c)
     struct bytes value = kv_get(c, client, "x");
     check_appends(c, 0, value, APPENDS);
     bytes_free(&value);
-    REQUIRE(
-        c, took <= (sim_ns)APPENDS * MICROSECONDS_EACH * SIM_US,
-        "three operations in a heartbeat interval",
-        "%d appends took %.3f s of virtual time, %.3f ms each; the limit is "
-        "%.2f ms",
-        APPENDS, (double)took / 1e9, (double)took / 1e6 / APPENDS,
-        MICROSECONDS_EACH / 1e3);
+    require_speed(c, APPENDS, "appends", took);
     check_linearizable(c);
     client_free(c, client);
 }

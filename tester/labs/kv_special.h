@@ -3,7 +3,11 @@
 #ifndef TESTER_LABS_KV_SPECIAL_H
 #define TESTER_LABS_KV_SPECIAL_H
 
-struct cluster;
+#include "tester/harness/test_thread.h"
+
+/* So many calls ("puts") took at most 33 ms each. */
+void require_speed(struct cluster *c, int count, const char *calls,
+                   sim_ns took);
 
 /* A thousand appends, at most 33 ms each. */
 void speed_test(struct cluster *c);

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "tester/labs/scenarios.h"
+#include "tester/labs/years.h"
 #include "tester/play/scenario_test.h"
 
 /* Bounds of the section to which LAB_TEST() adds, in the order of linking. */
@@ -95,32 +96,26 @@ bool lab_test_is_graded(const struct lab_test *test)
     return test->points > 0;
 }
 
-/* Since 2024 Raft is lab 3 and the key/value service lab 4: what they call
- * TestBackup3B is TestBackup2B here. */
-static bool is_alias(const char *name, const char *test)
-{
-    size_t size = strlen(test);
-    return size >= 2 && strlen(name) == size &&
-           (test[size - 2] == '2' || test[size - 2] == '3') &&
-           name[size - 2] == test[size - 2] + 1 &&
-           name[size - 1] == test[size - 1] &&
-           memcmp(name, test, size - 2) == 0;
-}
-
-/* Exact names come first: TestX3A may be one, and also a later name of
- * TestX2A. */
-const struct lab_test *lab_test_find(const char *name)
+static const struct lab_test *find_in(int year, const char *name)
 {
     size_t count;
     const struct lab_test *const *all = lab_tests(&count);
-    const struct lab_test *found = NULL;
     for (size_t i = 0; i < count; i++) {
-        if (strcmp(name, all[i]->name) == 0) {
+        if (year ? year_names(year, name, all[i])
+                 : strcmp(name, all[i]->name) == 0) {
             return all[i];
         }
-        if (is_alias(name, all[i]->name)) {
-            found = all[i];
-        }
+    }
+    return NULL;
+}
+
+const struct lab_test *lab_test_find(const char *name)
+{
+    const char *word;
+    int year = year_of(name, &word);
+    const struct lab_test *found = find_in(year, word);
+    for (const int *any = lab_years; !year && !found && *any; any++) {
+        found = find_in(*any, word);
     }
     return found;
 }

@@ -46,8 +46,8 @@ const char *lab_part_name(const char *part);
  * these are run by default. */
 bool lab_test_is_graded(const struct lab_test *test);
 
-/* Find a test by its exact name, or by its name in the labs of 2024 to 2026
- * ("TestBackup3B" for TestBackup2B). NULL if there is none. */
+/* Find a test by its name here, else by its name in the earliest year that has
+ * it ("TestBackup3B"), or in a given one ("2025:TestBasic4A"). NULL: none. */
 const struct lab_test *lab_test_find(const char *name);
 
 #endif

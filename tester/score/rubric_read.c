@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "tester/labs/registry.h"
+#include "tester/labs/years.h"
 #include "tester/score/text.h"
 #include "tester/score/timestamp.h"
 
@@ -234,6 +235,7 @@ static bool means(const char *pattern, const struct lab_test *test)
 {
     return !strchr(test->name, '/') && /* a scenario of an earlier row */
            (fnmatch(pattern, test->name, 0) == 0 ||
+            year_selects(pattern, test) ||
             strcasecmp(pattern, lab_part_name(test->part)) == 0);
 }
 

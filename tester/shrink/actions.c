@@ -152,9 +152,14 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
     if (prober->verdict.run.hash != hash) {
         return ACTIONS_DIFFER;
     }
+    /* Without a release or a recovery, right code waits for ever, too. */
+    bool may_wait = actions->test->service & (ROLE_LOCK | ROLE_SHARDKV1);
+    if (may_wait && actions->hangs) {
+        return ACTIONS_PASS;
+    }
     bool fails =
         fails_with(actions, prober, ENDING_HISTORY, "linearizability") ||
-        (actions->test->service != ROLE_RSM &&
+        (actions->test->service != ROLE_RSM && !may_wait &&
          fails_with(actions, prober, ENDING_PROGRESS, "agreement"));
     return fails ? ACTIONS_FAIL : ACTIONS_PASS;
 }

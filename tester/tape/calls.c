@@ -10,22 +10,12 @@
 #include "tester/harness/clients.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
-#include "tester/harness/ctrler_calls.h"
 #include "tester/harness/flows.h"
 #include "tester/harness/lab.h"
-#include "tester/harness/ownership.h"
 #include "tester/harness/partition.h"
 #include "tester/harness/server_calls.h"
+#include "tester/tape/clerks.h"
 #include "tester/tape/faults.h"
-
-/* Servers as a set of bits. */
-static const bool *side_of(int64_t set, bool side[CALL_SERVERS])
-{
-    for (int i = 0; i < CALL_SERVERS; i++) {
-        side[i] = (set >> i & 1) != 0;
-    }
-    return side;
-}
 
 /* ---- Threads of the test --------------------------------------------------*/
 
@@ -44,18 +34,6 @@ static void run_thread(struct cluster *c, void *argument)
     struct thread_start start = *(struct thread_start *)argument;
     free(argument);
     start.state->thread(c, start.number);
-}
-
-/* Make room for an element of an array of pointers. */
-static void make_room(void *array, size_t *count, int64_t number)
-{
-    void ***pointers = array;
-    size_t needed = (size_t)number + 1;
-    if (needed > *count) {
-        *pointers = lab_xrealloc(*pointers, needed * sizeof(void *));
-        memset(*pointers + *count, 0, (needed - *count) * sizeof(void *));
-        *count = needed;
-    }
 }
 
 static void do_spawn(const struct making *m)
@@ -189,118 +167,6 @@ static void do_rsm_submit(const struct making *m)
     }
 }
 
-/* ---- Clerks ---------------------------------------------------------------*/
-
-static void new_client(const struct making *m, enum role role, int group)
-{
-    bool side[CALL_SERVERS];
-    if (clients_have(m->c->lab, role) && group < m->c->lab->group_count) {
-        m->c->draws = (uint64_t)m->args[2];
-        struct client *client =
-            client_new_at(m->c, role, group, side_of(m->args[1], side));
-        /* Now, because other threads have made clients meanwhile. */
-        make_room(&m->state->clients, &m->state->client_count, m->args[0]);
-        m->state->clients[m->args[0]] = client;
-    }
-}
-
-static void do_client_new(const struct making *m)
-{
-    new_client(m, m->c->lab->test->service, 0);
-}
-
-static void do_client_new_as(const struct making *m)
-{
-    new_client(m, (enum role)m->args[3], (int)m->args[4]);
-}
-
-static struct client *client_at(const struct making *m, int64_t number)
-{
-    return number >= 0 && (size_t)number < m->state->client_count
-               ? m->state->clients[number]
-               : NULL;
-}
-
-static void do_client_connect(const struct making *m)
-{
-    bool side[CALL_SERVERS];
-    struct client *client = client_at(m, m->args[0]);
-    if (client) {
-        client_connect(m->c, client, side_of(m->args[1], side));
-    }
-}
-
-static void do_client_free(const struct making *m)
-{
-    struct client *client = client_at(m, m->args[0]);
-    if (client) {
-        m->state->clients[m->args[0]] = NULL;
-        client_free(m->c, client);
-    }
-}
-
-static const char *text(struct bytes bytes)
-{
-    return bytes.data ? (const char *)bytes.data : "";
-}
-
-static void do_clerk_get(const struct making *m)
-{
-    struct client *client = client_at(m, m->args[0]);
-    if (client) {
-        struct bytes value = client_get(m->c, client, text(m->key));
-        bytes_free(&value);
-    }
-}
-
-static void do_clerk_put(const struct making *m)
-{
-    struct client *client = client_at(m, m->args[0]);
-    if (client) {
-        client_put(m->c, client, text(m->key), text(m->value));
-    }
-}
-
-static void do_clerk_append(const struct making *m)
-{
-    struct client *client = client_at(m, m->args[0]);
-    if (client) {
-        client_append(m->c, client, text(m->key), text(m->value));
-    }
-}
-
-/* ---- Shards ---------------------------------------------------------------*/
-
-static void do_change(const struct making *m)
-{
-    announce_change(m->c);
-}
-
-static void do_configuration(const struct making *m)
-{
-    announce_owners(m->c, (int)m->args[0], (uint64_t)m->args[1]);
-}
-
-static void do_ctrler_join(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_JOIN, text(m->key));
-}
-
-static void do_ctrler_leave(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_LEAVE, text(m->key));
-}
-
-static void do_ctrler_move(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_MOVE, text(m->key));
-}
-
-static void do_ctrler_query(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_QUERY, text(m->key));
-}
-
 /* ---- The table ------------------------------------------------------------*/
 
 /* Limits of arguments. */
@@ -425,6 +291,14 @@ static const struct call_kind {
     {"ctrler_leave", false, do_ctrler_leave, {{NULL, ANY}}},
     {"ctrler_move", false, do_ctrler_move, {{NULL, ANY}}},
     {"ctrler_query", false, do_ctrler_query, {{NULL, ANY}}},
+    {"versioned_get", false, do_versioned_get, {{NULL, ANY}}},
+    {"versioned_put", false, do_versioned_put, {{NULL, ANY}}},
+    {"kvlock_acquire", false, do_kvlock_acquire, {{NULL, ANY}}},
+    {"kvlock_release", false, do_kvlock_release, {{NULL, ANY}}},
+    {"shardkv1_init", false, do_shardkv1_init, {{NULL, ANY}}},
+    {"shardkv1_change", false, do_shardkv1_change, {{NULL, ANY}}},
+    {"shardkv1_recover", false, do_shardkv1_recover, {{NULL, ANY}}},
+    {"shardkv1_query", false, do_shardkv1_query, {{NULL, ANY}}},
     {"clerk_get", false, do_clerk_get, {{NULL, ANY}}},
     {"clerk_put", false, do_clerk_put, {{NULL, ANY}}},
     {"clerk_append", false, do_clerk_append, {{NULL, ANY}}},

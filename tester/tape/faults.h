@@ -4,16 +4,7 @@
 #ifndef TESTER_TAPE_FAULTS_H
 #define TESTER_TAPE_FAULTS_H
 
-#include "tester/tape/calls.h"
-
-/* What a function gets. */
-struct making {
-    struct cluster *c;
-    struct call_state *state;
-    int server;
-    const int64_t *args;
-    struct bytes key, value;
-};
+#include "tester/tape/making.h"
 
 void do_set_reliable(const struct making *m);
 void do_allow_loss(const struct making *m);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "tester/harness/versions.h"
 #include "tester/view/export.h"
 #include "tester/view/facts.h"
 #include "tester/view/map.h"
@@ -32,6 +33,8 @@ struct written {
 static void write_op(const struct event *event, bool reads, struct map **writes,
                      FILE *to)
 {
+    static const char *const types[] = {
+        [LIN_OK] = "ok", [LIN_MISMATCH] = "fail", [LIN_MAYBE] = "info"};
     const struct event_call *call = &event->call;
     struct written *value = map_find(*writes, KEY(call->number));
     if (!reads && !value && call->value.size > 0) {
@@ -41,9 +44,14 @@ static void write_op(const struct event *event, bool reads, struct map **writes,
         memcpy(value->data, call->value.data, value->size);
     }
     fprintf(to, ":type :%s, :process %d, :f :%s, :key ",
-            event->kind == EVENT_CALL ? "invoke" : "ok", call->client,
-            call->function + strlen("clerk_"));
+            event->kind == EVENT_CALL
+                ? "invoke"
+                : types[reads ? LIN_OK : status_outcome(call->term)],
+            call->client, strchr(call->function, '_') + 1);
     quote_bytes(call->key, to);
+    if (facts_versioned(event)) {
+        fprintf(to, ", :version %" PRIu64, call->index);
+    }
     fputs(", :value ", to);
     if (reads && event->kind == EVENT_CALL) {
         fputs("nil", to);

@@ -31,8 +31,18 @@ bool facts_calls(const struct event *event, const char *function)
            strcmp(event->call.function, function) == 0;
 }
 
+bool facts_versioned(const struct event *event)
+{
+    return facts_calls(event, "versioned_get") ||
+           facts_calls(event, "versioned_put");
+}
+
 bool facts_clerk(const struct event *event, enum lin_function *function)
 {
+    if (facts_versioned(event)) {
+        *function = facts_calls(event, "versioned_put") ? LIN_WRITE : LIN_READ;
+        return true;
+    }
     *function = facts_calls(event, "clerk_put")      ? LIN_WRITE
                 : facts_calls(event, "clerk_append") ? LIN_APPEND
                                                      : LIN_READ;

@@ -21,6 +21,9 @@ bool facts_calls(const struct event *event, const char *function);
 /* Is it a call of a clerk, or its return? Of which function? */
 bool facts_clerk(const struct event *event, enum lin_function *function);
 
+/* Of a clerk with versions? */
+bool facts_versioned(const struct event *event);
+
 /* What is known of a server. Begins with zeros, also after a restart. */
 struct known_state {
     struct lab_state_report now;

@@ -84,9 +84,8 @@ static void write_run(const struct page_run *run, size_t budget, FILE *to)
 {
     struct sheet sheet = {.focus = INT64_MAX};
     struct contents contents = {.sheet = &sheet};
-    struct lin_history *history = lin_history_new(&lin_kv);
+    struct lin_history *history = rows_of_tape(&contents, run->tape);
     struct lin_result result;
-    rows_of_tape(&contents, run->tape, history);
     lin_check(history, &lin_default_options, &result);
     rows_of_history(&sheet, history, &result, facts_servers(run->tape), SIM_US);
     if (run->mark) {

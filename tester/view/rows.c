@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "lincheck/explain.h"
+#include "tester/harness/versions.h"
 #include "tester/view/facts.h"
 #include "tester/view/quote.h"
 
@@ -280,7 +281,13 @@ static void read_op(struct reader *in, const struct event *event,
                     enum lin_function function)
 {
     const struct event_call *call = &event->call;
-    /* Times rise strictly, as in tester/harness/clients.c: operations with
+    bool versioned = facts_versioned(event);
+    const struct lin_model *model = versioned ? &lin_versioned : &lin_kv;
+    in->history = in->history ? in->history : lin_history_new(model);
+    if (lin_history_model(in->history) != model) {
+        return;
+    }
+    /* Times rise strictly, as in tester/harness/operation.c: operations with
      * equal ones would overlap. The mask leaves room for that on any tape. */
     int64_t at = (int64_t)(event->at & (INT64_MAX / 2));
     at = in->stamp = at > in->stamp ? at : in->stamp + 1;
@@ -297,12 +304,18 @@ static void read_op(struct reader *in, const struct event *event,
                                   .client = (uint32_t)call->client,
                                   .function = function,
                                   .key = call->key,
+                                  .version = versioned ? call->index : 0,
                                   .value = op->reads ? NULL : &call->value});
     } else if (op->open) {
         op->open = false;
-        lin_return(in->history, op->number,
-                   &(struct lin_response){
-                       .at = at, .value = op->reads ? &call->value : NULL});
+        lin_return(
+            in->history, op->number,
+            &(struct lin_response){.at = at,
+                                   .outcome = versioned && !op->reads
+                                                  ? status_outcome(call->term)
+                                                  : LIN_OK,
+                                   .version = versioned ? call->index : 0,
+                                   .value = op->reads ? &call->value : NULL});
     }
 }
 
@@ -326,12 +339,10 @@ static void read_event(struct reader *in, const struct event *event)
     }
 }
 
-void rows_of_tape(struct contents *contents, struct tape *tape,
-                  struct lin_history *history)
+struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape)
 {
     struct reader in = {.contents = contents,
                         .sheet = contents->sheet,
-                        .history = history,
                         .count = facts_servers(tape)};
     for (const struct event *event; (event = tape_next(tape));) {
         in.now = (int64_t)(event->at / SIM_US);
@@ -349,6 +360,7 @@ void rows_of_tape(struct contents *contents, struct tape *tape,
     map_free(&in.ops);
     map_free(&in.snapshots);
     map_free(&in.seen);
+    return in.history ? in.history : lin_history_new(&lin_kv);
 }
 
 /* ---- Histories -----------------------------------------------------------*/

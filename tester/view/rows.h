@@ -7,10 +7,9 @@
 #include "tester/tape/read.h"
 #include "tester/view/contents.h"
 
-/* Read the rest of the tape into contents->sheet. Calls of clerks go to the
- * history instead, in nanoseconds. */
-void rows_of_tape(struct contents *contents, struct tape *tape,
-                  struct lin_history *history);
+/* Read the rest of the tape into contents->sheet. Calls of clerks go to a
+ * history instead, in nanoseconds, which is the caller's to free. */
+struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape);
 
 /* Add the operations, on lanes from `first_lane` on, with times divided by
  * `unit`. The first one that is impossible becomes the focus. */

@@ -83,7 +83,7 @@ START_TEST(graded_tests_come_first_in_order_28_of_raft_worth_100_points)
 }
 END_TEST
 
-START_TEST(names_of_2024_are_known)
+START_TEST(names_of_other_years_are_known)
 {
     const struct lab_test *test = lab_test_find("TestBackup2B");
     ck_assert_ptr_nonnull(test);
@@ -92,7 +92,8 @@ START_TEST(names_of_2024_are_known)
                      lab_test_find("TestPersist32C"));
     ck_assert_ptr_null(lab_test_find("TestBackup3A"));
     ck_assert_ptr_null(lab_test_find("TestBackup4B"));
-    ck_assert_ptr_null(lab_test_find("TestBackup"));
+    ck_assert_ptr_eq(lab_test_find("TestBackup"), test);
+    ck_assert_ptr_null(lab_test_find("2020:TestBackup"));
     ck_assert_ptr_null(lab_test_find("3B"));
     ck_assert_ptr_null(lab_test_find(""));
 }
@@ -493,7 +494,7 @@ SUITE(tester_harness)
     TCase *list = tcase_create("list");
     tcase_add_test(
         list, graded_tests_come_first_in_order_28_of_raft_worth_100_points);
-    tcase_add_test(list, names_of_2024_are_known);
+    tcase_add_test(list, names_of_other_years_are_known);
     suite_add_tcase(suite, list);
 
     add_steps(suite);

@@ -1,0 +1,3 @@
+PARTS := kvraft1
+NEEDS := raft rsm
+include ../raftlab/lab.mk

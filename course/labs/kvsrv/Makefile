@@ -1,0 +1,3 @@
+PARTS := kvsrv
+NEEDS :=
+include ../raftlab/lab.mk

@@ -1,0 +1,3 @@
+PARTS := kvsrv1
+NEEDS :=
+include ../raftlab/lab.mk

@@ -1,0 +1,3 @@
+PARTS := lock
+NEEDS := kvsrv1
+include ../raftlab/lab.mk

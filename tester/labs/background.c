@@ -1,0 +1,53 @@
+/* background.c - a call that goes on while the test does something else.
+ * Layer: tester/labs. See background.h. */
+#include "tester/labs/background.h"
+
+static void run(struct cluster *c, void *argument)
+{
+    struct background *call = argument;
+    call->call(c, call);
+    call->returned = true;
+}
+
+void background_start(struct cluster *c, struct background *call)
+{
+    call->returned = false;
+    call->helper = spawn(c, run, call);
+}
+
+void background_finish(struct cluster *c, struct background *call)
+{
+    enum { LIMIT_S = 60, POLL_MS = 10 };
+    for (int ms = 0; !call->returned; ms += POLL_MS) {
+        if (ms == LIMIT_S * 1000) {
+            cluster_fail(c, "a call returns",
+                         "%s has not returned, although nothing has hindered "
+                         "it for %d s",
+                         call->what, LIMIT_S);
+        }
+        sleep_ms(POLL_MS);
+    }
+    join(call->helper);
+}
+
+void cut_off(struct cluster *c, struct client *client)
+{
+    static const bool none[LAB_SERVERS_MAX];
+    client_connect(c, client, none);
+}
+
+/* A step is shorter than any message takes. For calls that sleep in between,
+ * the last rounds stride up to 4 s. */
+bool interrupt(struct cluster *c, struct background *call, int round)
+{
+    enum { STEP_US = 800, FINE_ROUNDS = 80, ROUNDS = 100, STRIDE_MS = 10 };
+    sim_ns beyond = round > FINE_ROUNDS ? (sim_ns)(round - FINE_ROUNDS) : 0;
+    if (round == 0) {
+        cut_off(c, call->client);
+    }
+    background_start(c, call);
+    sleep_ns((sim_ns)round * STEP_US * SIM_US +
+             beyond * beyond * STRIDE_MS * SIM_MS);
+    cut_off(c, call->client);
+    return !call->returned && round < ROUNDS;
+}

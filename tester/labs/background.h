@@ -1,0 +1,36 @@
+/* background.h - a call that goes on while the test does something else.
+ * Layer: tester/labs. */
+#ifndef TESTER_LABS_BACKGROUND_H
+#define TESTER_LABS_BACKGROUND_H
+
+#include "tester/harness/clients.h"
+
+struct background {
+    const char *what; /* for failures: "a put" */
+    void (*call)(struct cluster *c, struct background *self);
+    struct client *client; /* for the call, like the argument */
+    void *argument;
+    struct helper *helper;
+    bool returned;
+};
+
+void background_start(struct cluster *c, struct background *call);
+
+/* Nothing hinders the call any more: it must return within 60 s, which allows
+ * for elections (docs/oracles.md, "How long a test waits"). */
+#define finish(c, call) background_finish(HERE(c), (call))
+void background_finish(struct cluster *c, struct background *call);
+
+/* Let a client reach no server; client_connect() undoes that. */
+void cut_off(struct cluster *c, struct client *client);
+
+/* Start a call and cut its client off, later with each round from 0, so that
+ * the first request, and each reply, is lost in some round. False: the
+ * call has returned before, so this round is the last. */
+bool interrupt(struct cluster *c, struct background *call, int round);
+
+/* Connect the client again, and finish(). */
+#define resume(c, call)                                                        \
+    (client_connect((c), (call)->client, NULL), finish((c), (call)))
+
+#endif

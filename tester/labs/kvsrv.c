@@ -1,0 +1,188 @@
+/* kvsrv.c - part kvsrv: a single server with appends.
+ * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.1. */
+#include <stdlib.h>
+
+#include "tester/harness/history.h"
+#include "tester/labs/background.h"
+#include "tester/labs/kv_generic.h"
+#include "tester/labs/kv_memory.h"
+#include "tester/labs/kv_special.h"
+#include "tester/labs/registry.h"
+
+#define KVSRV_TEST(test, title, ...)                                           \
+    LAB_TEST(test, title, .part = "kvsrv", .servers = 1,                       \
+             .service = ROLE_KVSRV, __VA_ARGS__)
+
+KVSRV_TEST(TestBasicKVSrv, "one client", .points = 10)
+{
+    generic_test(c, .clients = 1, .round_ms = 1000, .old_values = true);
+}
+
+KVSRV_TEST(TestConcurrentKVSrv, "many clients", .points = 10)
+{
+    generic_test(c, .clients = 5, .round_ms = 1000, .old_values = true);
+}
+
+KVSRV_TEST(TestUnreliableKVSrv, "unreliable network, many clients",
+           .points = 15, .unreliable = true)
+{
+    generic_test(c, .clients = 5, .round_ms = 1000, .old_values = true);
+}
+
+KVSRV_TEST(TestUnreliableOneKeyKVSrv,
+           "unreliable network, concurrent appends to one key", .points = 15,
+           .unreliable = true)
+{
+    one_key_test(c);
+}
+
+/* ---- Retries --------------------------------------------------------------*/
+
+static void put_mine(struct cluster *c, struct background *call)
+{
+    kv_put(c, call->client, "k", "mine");
+}
+
+static void append_mine(struct cluster *c, struct background *call)
+{
+    kv_append(c, call->client, "k", ", and mine");
+}
+
+static void read_k(struct cluster *c, struct client *client)
+{
+    struct bytes value = kv_get(c, client, "k");
+    bytes_free(&value);
+}
+
+/* No other test overwrites a key between a write and its retry. */
+static void overwrite_before_retry(struct cluster *c,
+                                   void (*write)(struct cluster *,
+                                                 struct background *))
+{
+    struct background call = {"a write", write, .client = client_new(c, NULL)};
+    struct client *rival = client_new(c, NULL);
+    bool more = true;
+    for (int round = 0; more; round++) {
+        kv_put(c, rival, "k", "before");
+        more = interrupt(c, &call, round);
+        read_k(c, rival);
+        kv_put(c, rival, "k", "overwritten meanwhile");
+        resume(c, &call);
+        read_k(c, rival);
+        check_linearizable(c);
+    }
+    client_free(c, rival);
+    client_free(c, call.client);
+}
+
+KVSRV_TEST(TestInterruptedKVSrv,
+           "a retry has no effect, and gets the first result", .points = 20)
+{
+    overwrite_before_retry(c, put_mine);
+    overwrite_before_retry(c, append_mine);
+}
+
+/* ---- Memory ---------------------------------------------------------------*/
+
+enum { MIB = 1 << 20, LARGE = 10 * MIB };
+
+struct large {
+    struct client *one, *other;
+    char *value;
+};
+
+static struct large large_begin(struct cluster *c)
+{
+    struct large large = {.value = random_text(c, LARGE)};
+    large.one = client_new(c, NULL);
+    large.other = client_new(c, NULL);
+    return large;
+}
+
+/* The key has `size` bytes, and the heap less than `limit`. */
+static void large_end(struct cluster *c, struct large large, size_t size,
+                      size_t limit)
+{
+    size_t bytes = heap_in_use(c);
+    REQUIRE(c, bytes < limit, "memory of the server",
+            "its only value has %zu bytes, but its heap %zu; the limit is %zu",
+            size, bytes, limit);
+    struct bytes value = kv_get(c, large.other, "k");
+    REQUIRE(c, value.size == size, "a get returns what was put",
+            "kvsrv_get returned %zu bytes, not %zu", value.size, size);
+    bytes_free(&value);
+    client_free(c, large.one);
+    client_free(c, large.other);
+    free(large.value);
+}
+
+KVSRV_TEST(TestMemGetKVSrv, "the server keeps no result of a get", .points = 5,
+           MEMORY_TEST)
+{
+    struct large large = large_begin(c);
+    kv_put(c, large.one, "k", large.value);
+    kv_check(c, large.one, "k", large.value);
+    kv_check(c, large.other, "k", large.value);
+    kv_put(c, large.one, "k", "0");
+    large_end(c, large, 1, LARGE);
+}
+
+KVSRV_TEST(TestMemPutKVSrv, "the server keeps no value that was overwritten",
+           .points = 5, MEMORY_TEST)
+{
+    struct large large = large_begin(c);
+    kv_put(c, large.one, "k", large.value);
+    kv_put(c, large.other, "k", "0");
+    large_end(c, large, 1, LARGE);
+}
+
+KVSRV_TEST(TestMemAppendKVSrv, "the server keeps one result for an append",
+           .points = 5, MEMORY_TEST)
+{
+    struct large large = large_begin(c);
+    kv_append(c, large.one, "k", large.value);
+    kv_append(c, large.other, "k", large.value);
+    large_end(c, large, 2 * LARGE, 3 * LARGE + MIB);
+}
+
+KVSRV_TEST(TestMemManyAppendsKVSrv,
+           "the server drops results that have arrived", .points = 5,
+           MEMORY_TEST)
+{
+    enum { APPENDS = 1000, PIECE = 1000 };
+    struct large large = large_begin(c);
+    size_t before = heap_in_use(c);
+    large.value[PIECE] = '\0';
+    for (int i = 0; i < APPENDS; i++) {
+        kv_append(c, large.one, "k", large.value);
+    }
+    large_end(c, large, APPENDS * PIECE, before + 3 * APPENDS * PIECE);
+}
+
+static void put_once(struct cluster *c, struct client *client, uint64_t number,
+                     const char *value)
+{
+    (void)number;
+    kv_put(c, client, "k", value);
+}
+
+KVSRV_TEST(TestMemPutManyClientsKVSrv, "200 bytes for a clerk that has put",
+           .points = 5, MEMORY_TEST)
+{
+    many_clerks_test(c, 100000, 200, put_once);
+}
+
+static void get_once(struct cluster *c, struct client *client, uint64_t number,
+                     const char *value)
+{
+    if (number == 0) {
+        kv_put(c, client, "k", value);
+    }
+    kv_check(c, client, "k", value);
+}
+
+KVSRV_TEST(TestMemGetManyClientsKVSrv, "no memory for a clerk that only gets",
+           .points = 5, MEMORY_TEST)
+{
+    many_clerks_test(c, 100000, 10, get_once);
+}

@@ -1,0 +1,173 @@
+/* lock.c - part lock: a lock on top of a clerk with versions.
+ * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.3. Each acquire()
+ * checks mutual exclusion. */
+#include <stdlib.h>
+
+#include "tester/harness/history.h"
+#include "tester/harness/locks.h"
+#include "tester/harness/versions.h"
+#include "tester/labs/background.h"
+#include "tester/labs/kv_memory.h"
+#include "tester/labs/registry.h"
+
+#define LOCK_TEST(test, title, ...)                                            \
+    LAB_TEST(test, title, .part = "lock", .servers = 1, .service = ROLE_LOCK,  \
+             __VA_ARGS__)
+
+static void take_turn(struct cluster *c, struct background *call)
+{
+    acquire(c, call->client, call->argument);
+    release(c, call->client, call->argument);
+}
+
+/* The holder releases a lock, for which another client has waited. */
+static void hand_over(struct cluster *c, struct client *holder, char *name,
+                      uint64_t after_ms)
+{
+    struct background waiter = {"kvlock_acquire", take_turn,
+                                client_new(c, NULL), .argument = name};
+    background_start(c, &waiter);
+    sleep_ms(after_ms);
+    release(c, holder, name);
+    finish(c, &waiter);
+    client_free(c, waiter.client);
+}
+
+LOCK_TEST(TestReliableBasicLock, "a lock is held until it is released",
+          .points = 5)
+{
+    struct client *client = client_new(c, NULL);
+    acquire(c, client, "l");
+    hand_over(c, client, "l", 20000);
+    client_free(c, client);
+}
+
+LOCK_TEST(TestReliableNestedLock, "two locks, taken and released in each order",
+          .points = 5)
+{
+    char *names[] = {"lock", "lock2"};
+    struct client *client = client_new(c, NULL);
+    for (int order = 0; order < 4; order++) {
+        acquire(c, client, names[order / 2]);
+        acquire(c, client, names[1 - order / 2]);
+        hand_over(c, client, names[order % 2], 200);
+        hand_over(c, client, names[1 - order % 2], 200);
+    }
+    client_free(c, client);
+}
+
+/* ---- Contention -----------------------------------------------------------*/
+
+enum { CONTENDERS_MAX = 10, CONTEST_MS = 2000, INSIDE_MS = 10 };
+
+struct contest {
+    char *names[2];
+    sim_ns end;
+};
+
+static void work_inside(struct cluster *c, struct client *client)
+{
+    struct versioned found = get_versioned(c, client, "l0");
+    REQUIRE(c, found.value.size == 0, "a get returns what was put",
+            "each holder of the lock leaves key \"l0\" empty, but the next one "
+            "finds %zu bytes",
+            found.value.size);
+    put_versioned(c, client, "l0", "inside", found.version);
+    sleep_ms(INSIDE_MS);
+    put_versioned(c, client, "l0", "", found.version + 1);
+    bytes_free(&found.value);
+}
+
+static void contend(struct cluster *c, void *argument)
+{
+    const struct contest *contest = argument;
+    struct client *client = client_new(c, NULL);
+    for (int i = 0; i < 2; i++) {
+        acquire(c, client, contest->names[i]);
+        release(c, client, contest->names[i]);
+    }
+    do {
+        acquire(c, client, "l");
+        work_inside(c, client);
+        release(c, client, "l");
+    } while (sim_now() < contest->end);
+    acquire(c, client, "l");
+    hand_over(c, client, "l", 100); /* so even one client has a rival */
+    client_free(c, client);
+}
+
+static void contest_test(struct cluster *c, int clients)
+{
+    struct contest contest = {.end = sim_now() + CONTEST_MS * SIM_MS};
+    struct helper *helpers[CONTENDERS_MAX];
+    contest.names[0] = random_text(c, 12);
+    contest.names[1] = random_text(c, 12);
+    for (int i = 0; i < clients; i++) {
+        helpers[i] = spawn(c, contend, &contest);
+    }
+    for (int i = 0; i < clients; i++) {
+        join(helpers[i]);
+    }
+    check_linearizable(c);
+    free(contest.names[0]);
+    free(contest.names[1]);
+}
+
+LOCK_TEST(TestOneClientReliableLock, "one client", .points = 5)
+{
+    contest_test(c, 1);
+}
+
+LOCK_TEST(TestManyClientsReliableLock, "many clients", .points = 10)
+{
+    contest_test(c, 10);
+}
+
+LOCK_TEST(TestOneClientUnreliableLock, "unreliable network, one client",
+          .points = 5, .unreliable = true)
+{
+    contest_test(c, 1);
+}
+
+LOCK_TEST(TestManyClientsUnreliableLock, "unreliable network, many clients",
+          .points = 10, .unreliable = true)
+{
+    contest_test(c, 10);
+}
+
+/* ---- Retries --------------------------------------------------------------*/
+
+static void hold_long(struct cluster *c, struct background *call)
+{
+    acquire(c, call->client, "l");
+    hand_over(c, call->client, "l", 600);
+}
+
+/* So KV_MAYBE comes with each of its meanings: an acquire has won or has lost,
+ * and a release is done and the lock already another's. */
+LOCK_TEST(TestInterruptedLock,
+          "a rival takes the lock between a put and its retry", .points = 10,
+          .time_limit_s = 900)
+{
+    struct background turn = {"kvlock_acquire or kvlock_release", take_turn,
+                              client_new(c, NULL), .argument = "l"};
+    struct background rival = {"kvlock_acquire", hold_long,
+                               .client = client_new(c, NULL)};
+    for (int races = 0; races <= 4; races++) {
+        bool more = true;
+        for (int round = 0; more; round++) {
+            if (races > 0) { /* both see the lock free, and either may win */
+                background_start(c, &rival);
+            }
+            more = interrupt(c, &turn, round) && (races == 0 || round < 16);
+            if (races == 0) {
+                background_start(c, &rival);
+            }
+            sleep_ms(200);
+            resume(c, &turn);
+            finish(c, &rival);
+        }
+    }
+    client_free(c, turn.client);
+    client_free(c, rival.client);
+}

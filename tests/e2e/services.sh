@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# The labs of docs/labs.md §10: the references pass, also before the judge and
+# from tapes; each wrong variant fails as tests/mutants/README.md says.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+
+shows 0 '^76 passed, 0 failed' test kvsrv kvsrv1 lock kvraft1 5 -j 1
+
+# Between them, these call every function of these labs.
+short=(TestInterruptedKVSrv TestManyClientsUnreliableLock TestDeposedLeaderKVRaft1
+    TestPartitionControllerJoin5C)
+shows 0 '^5 passed' test "${short[@]}" TestMemPutKVSrv --judge
+shows 0 '^4 passed' test "${short[@]}" --race
+for name in "${short[@]}"; do
+    shows 0 '^1 passed' test "$name" --tape "$scratch/tape"
+    shows 0 'the same run as on the tape' replay "$scratch/tape"
+done
+shows 0 'versioned_put "k" returns KV_MAYBE' replay TestInterruptedKVSrv1 --seed 1 --log all
+
+shows 2 'needs a lock \(kvsrv1/lock.h\)' test lock --impl build/plain/shardkv1.so
+shows 2 'needs a Raft' test 2A --impl build/plain/kvsrv.so
+shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
+
+for patch in tests/mutants/services/*.patch; do
+    name=services/$(basename "$patch" .patch)
+    IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
+        '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)
+    shows 1 "^  $rule: " test "$test" --seeds 5 --fail-fast -j 1 \
+        --impl "build/plain/mutants/$name.so"
+done
+
+# A single server needs no reference beside the program.
+cp "$lab" "$scratch/raftlab"
+lab=$scratch/raftlab shows 0 '^7 passed' test lock --impl build/plain/kvsrv1.so
+facts_end

@@ -54,8 +54,8 @@ static uint64_t draw(const struct labrpc_end *end, uint64_t number,
                      enum draw what, uint64_t bound)
 {
     LAB_ASSERT(bound > 0);
-    return random_below(random_at(end->key[what] ^ end->net->salt, number),
-                        bound);
+    return random_below(
+        random_at(random_key(end->key, what) ^ end->net->salt, number), bound);
 }
 
 static uint64_t draw_for(const struct call *call, enum draw what,
@@ -96,7 +96,8 @@ static sim_ns draw_late(const struct call *call, enum draw what,
     if (per_1000 == 0 || draw_for(call, what, 1000) >= per_1000) {
         return 0;
     }
-    uint64_t next = random_mix(random_at(call->end->key[what], call->number));
+    uint64_t next =
+        random_mix(random_at(random_key(call->end->key, what), call->number));
     return SIM_SECOND + random_below(next, LABRPC_LATE_MOST - SIM_SECOND);
 }
 

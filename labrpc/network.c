@@ -179,10 +179,7 @@ struct labrpc_end *labrpc_end_new(struct labrpc_network *net,
     end->from = end->to = -1;
     /* Keyed by the name, not the number: another end more or less does not
      * change what happens on this one. */
-    uint64_t key = random_key_text(net->key, end_name);
-    for (size_t i = 0; i < DRAW_COUNT; i++) {
-        end->key[i] = random_key(key, i);
-    }
+    end->key = random_key_text(net->key, end_name);
     HASH_ADD_KEYPTR(hh, net->ends, end->name, strlen(end_name), end);
     sim_leave(&net->mutex);
     return end;

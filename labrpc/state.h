@@ -82,8 +82,8 @@ struct labrpc_end {
     uint64_t replies;   /* that have reached their callers */
     uint64_t expired;   /* calls up to this number: labrpc_expire() */
     size_t in_progress; /* references by calls */
-    uint64_t key[DRAW_COUNT];
-    int from, to;                /* hosts, -1: not assigned */
+    uint64_t key;       /* of its streams, one for each enum draw */
+    int from, to;       /* hosts, -1: not assigned */
     uint64_t sent[NUMBERS_SEEN]; /* the numbers of the last call's arguments, */
     size_t sent_bytes;           /* and their size */
     uint64_t steps_back;         /* labrpc_steps_back() */

@@ -24,7 +24,7 @@ static struct {
 } pool;
 
 /* Stacks that are mapped at once. A run of a Raft test needs about 100. */
-enum { GROUP = 32 };
+enum { GROUP = 32, FEW_STACKS = 256 };
 #define STRIDE (FIBER_GUARD_BYTES + FIBER_STACK_BYTES)
 
 /* Deeper frames of plug-ins are rare, and filling 8 MiB would take long. */
@@ -46,9 +46,10 @@ void *fiber_stack_top(void *stack)
     uintptr_t number = (uintptr_t)stack / STRIDE;
     char *end = (char *)stack + FIBER_STACK_BYTES;
     LAB_ASSERT((uintptr_t)end % 64 == 0);
-    /* The pool's word is above. Three quarters of the page are left at least,
-     * so that few threads need a second one. */
-    return end - 64 - number * 7 % 16 * 64;
+    /* While the cache holds all stacks anyway, leave most of the page to the
+     * frames: then few threads fault in a second one. */
+    uintptr_t last = pool.made <= FEW_STACKS ? 15 : 63;
+    return end - 64 - (number * 19 & last) * 64; /* the pool's word is above */
 }
 
 /* NULL if the system refuses. To Linux a mapping that may grow down is a stack,

@@ -116,6 +116,9 @@ heap_reuse(struct heap *heap, struct heap_class *class, size_t size)
     }
     class->first = block->next;
     class->ready--;
+    /* The next one has waited so long that no cache holds it. */
+    __builtin_prefetch(class->first);
+    __builtin_prefetch((char *)class->first + 64);
     return heap_hand_out(block, heap, size);
 }
 

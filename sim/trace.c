@@ -177,6 +177,23 @@ static void write_real(const struct sim_event_kind *kind,
     }
 }
 
+/* The name by content, as its address differs from process to process. That
+ * only decides where the digest is cached. */
+static uint64_t name_digest(const struct sim_event_kind *kind)
+{
+    enum { CACHED = 61 };
+    static struct cached {
+        const char *name;
+        uint64_t digest;
+    } cache[CACHED];
+    struct cached *at = &cache[(uintptr_t)kind->name % CACHED];
+    if (at->name != kind->name) {
+        at->name = kind->name;
+        at->digest = XXH3_64bits(kind->name, strlen(kind->name));
+    }
+    return at->digest;
+}
+
 void sim_event_text(const struct sim_event_kind *kind, const uint64_t value[4],
                     const char *const text[4])
 {
@@ -187,8 +204,7 @@ void sim_event_text(const struct sim_event_kind *kind, const uint64_t value[4],
     if (!sched.active) {
         return;
     }
-    /* The name by content, as its address differs from process to process. */
-    sched_hash(XXH3_64bits(kind->name, strlen(kind->name)), sched.now);
+    sched_hash(name_digest(kind), sched.now);
     sched_hash(value[0], value[1]);
     sched_hash(value[2], value[3]);
     if (trace.fd > 0) {

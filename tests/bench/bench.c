@@ -122,7 +122,9 @@ static int put_sim(json_t *figures)
 
 static int put_sim_scale(json_t *figures)
 {
-    put(figures, "sim.event_cost_101_over_3", bench_event_cost_ratio(), "x",
+    put(figures, "sim.event_cost_101_over_3", bench_event_cost_ratio(101), "x",
+        1.2);
+    put(figures, "sim.event_cost_301_over_3", bench_event_cost_ratio(301), "x",
         1.5);
     put(figures, "sim.cluster_101_mib", bench_large_cluster_mib(), "MiB", 0);
     put(figures, "sim.threads_30000_s", bench_many_threads_s(), "s", 0);

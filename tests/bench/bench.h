@@ -60,8 +60,8 @@ double bench_lock(void);        /* mutex lock and unlock */
 double bench_sleep(void);       /* nanosleep(), wake-up included */
 
 /* bench_cluster.c */
-double bench_event_cost_ratio(void);  /* CPU of a scheduling step with 101
-                                         servers of 10 threads, over 3 */
+/* CPU of a scheduling step with so many servers of 10 threads, over 3. */
+double bench_event_cost_ratio(int servers);
 double bench_large_cluster_mib(void); /* resident, 101 servers of Raft */
 double bench_many_threads_s(void);    /* CPU of 30,000 threads' lives */
 

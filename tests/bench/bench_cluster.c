@@ -1,4 +1,4 @@
-/* bench_cluster.c - how the runtime scales: 101 servers, 30,000 threads.
+/* bench_cluster.c - how the runtime scales: 301 servers, 30,000 threads.
  * Layer: tests. */
 #include <pthread.h>
 #include <semaphore.h>
@@ -38,7 +38,7 @@ static double run(void (*body)(void *), void *argument, uint64_t *steps)
 
 /* ---- A step, by the number of servers ------------------------------------*/
 
-enum { PAIRS = 5, SERVERS_MAX = 101, STEPS = 4000000, STEPS_A_ROUND = 6 };
+enum { PAIRS = 5, SERVERS_MAX = 301, STEPS = 4000000, STEPS_A_ROUND = 6 };
 
 struct load {
     int servers, rounds;
@@ -108,14 +108,14 @@ static double step_ns(int servers)
 }
 
 /* The best of each, in turns, so that both see the machine at its best. */
-double bench_event_cost_ratio(void)
+double bench_event_cost_ratio(int servers)
 {
     enum { TURNS = 8 };
     double few = 1e9, many = 1e9;
     for (int i = 0; i < TURNS; i++) {
         double ns = step_ns(3);
         few = ns < few ? ns : few;
-        ns = step_ns(SERVERS_MAX);
+        ns = step_ns(servers);
         many = ns < many ? ns : many;
     }
     return many / few;
@@ -133,7 +133,7 @@ static void lead_and_agree(struct cluster *c)
 
 static const struct lab_test large = {
     .name = "bench-101-servers",
-    .servers = SERVERS_MAX,
+    .servers = 101,
     .file = __FILE__,
     .body = lead_and_agree,
 };

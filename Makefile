@@ -43,15 +43,17 @@ SAN := -fsanitize=address,undefined -fno-sanitize-recover=all
 SAN_gcc   := $(SAN) -Wno-format-truncation -Wno-maybe-uninitialized
 SAN_clang := $(SAN)
 
+# By default gcc clears a struct of more than 80 bytes, such as a message, by "rep
+# stos", which takes long to start. The code still runs on every x86-64.
+TUNE := $(if $(filter x86_64,$(shell uname -m)),-mtune=skylake)
+
 OPT_plain := -O2 -g
 OPT_asan  := -O1 -g $(SAN_$(if $(findstring clang,$(CC)),clang,gcc))
 OPT_clang := -O0 -g
 # For long sweeps. A variant of its own: with link-time optimization each link of
-# a program compiles it anew, and "make check" links dozens. On x86-64 gcc would
-# clear structs by "rep stos", which takes long to start.
+# a program compiles it anew, and "make check" links dozens.
 OPT_fast  := -O2 -g -flto=auto -fno-semantic-interposition -fno-plt \
-             --param=max-inline-insns-auto=50 \
-             $(if $(filter x86_64,$(shell uname -m)),-mstringop-strategy=libcall)
+             --param=max-inline-insns-auto=50 $(TUNE)
 # In sections: see REAL_SIM.
 OPT_tsan  := -O1 -g -fsanitize=thread -ffunction-sections -fdata-sections \
              -Wl,--gc-sections
@@ -190,8 +192,14 @@ build/%/exports.list: raftapi/exports.list sim/calls.def \
 # a third faster. (gcc does that by itself; clang would need another linker.) Such a link
 # takes seconds, so only what is measured or embedded is linked that way.
 LTO := $(if $(findstring clang,$(CC)),,-flto=auto)
+LIB_FLAGS := $(LTO) -fno-semantic-interposition $(TUNE)
 LINK_LTO := -fno-lto
-build/fast/raftlab build/fast/bench build/plain/bench: LINK_LTO := $(LTO)
+build/fast/raftlab build/fast/bench build/plain/bench build/pgo/bench: \
+    LINK_LTO := $(LTO)
+
+# These objects, with PGO=1 those of raftcore replaced: see build/pgo below.
+profiled = $(if $(PGO),$(1:build/plain/plugin/raftcore/%=build/pgo/use/%),$(1)) \
+           build/pgo/chosen
 
 # For programs that count allocations, or let them fail.
 WRAP_MALLOC := -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
@@ -253,7 +261,7 @@ build/$(1)/raftlab: $$(host_$(1)) build/$(1)/exports.list
 	@echo '  $$@'
 	$(Q)$$(link_$(1)) $(LIBS_$(1)) $(LIBS)
 
-build/$(1)/bench: $$(filter-out %/tester/cli/main.o,$$(host_$(1))) \
+build/$(1)/bench: $$(call profiled,$$(filter-out %/tester/cli/main.o,$$(host_$(1)))) \
         $$(bench_$(1)) build/$(1)/exports.list
 	@echo '  $$@'
 	$(Q)$$(link_$(1)) $(LIBS_$(1)) $(LIBS) $(WRAP_MALLOC)
@@ -307,7 +315,7 @@ $(foreach v,$(VARIANTS) fast $(PROOF),build/$(v)/tester/view/page.o): \
 build/%/plugin/tests/plugins/bad/smashed_stack.o: EXTRA := -fstack-protector-strong
 
 build/plain/plugin/raftcore/%.o build/plain/plugin/base/%.o build/plain/traft/%.o: \
-    EXTRA := $(if $(LTO),$(LTO) -ffat-lto-objects -fno-semantic-interposition)
+    EXTRA := $(if $(LTO),$(LIB_FLAGS) -ffat-lto-objects)
 
 # The first asks who has called it; the other has its data in assembly.
 build/fast/sim/calls/malloc.o build/fast/tester/view/page.o: EXTRA := -fno-lto
@@ -325,11 +333,12 @@ LIB_SRC := $(sort $(wildcard raftcore/*.c)) base/assert.c base/bytes.c
 LIB_OBJ := $(LIB_SRC:%.c=build/plain/plugin/%.o) $(GENERATED:%=build/plain/gen/%.o)
 SONAME  := libraftcore.so.0
 
-build/lib/raftcore.o: $(LIB_OBJ)
+build/lib/raftcore.o: $(call profiled,$(LIB_OBJ))
 	@mkdir -p $(@D)
 	@echo '  $@'
 	$(Q)$(CC) $(OPT_plain) -fPIC $(LTO) -r -nostdlib \
-	    $(if $(findstring clang,$(CC)),,-flinker-output=nolto-rel) -o $@ $^
+	    $(if $(findstring clang,$(CC)),,-flinker-output=nolto-rel) -o $@ \
+	    $(filter %.o,$^)
 	$(Q)objcopy --wildcard --keep-global-symbol='rc_*' $@
 
 build/lib/libraftcore.a: build/lib/raftcore.o
@@ -339,6 +348,46 @@ build/lib/libraftcore.a: build/lib/raftcore.o
 build/lib/libraftcore.so: build/lib/raftcore.o
 	$(Q)$(CC) -shared -Wl,-soname,$(SONAME) -Wl,-z,defs -o $@ $< \
 	    -lprotobuf-c
+
+# ---- PGO=1: the library, optimized by a profile of its benchmark -----------
+
+ifneq ($(PGO),)
+$(if $(filter-out 1,$(PGO)),$(error PGO=$(PGO): write PGO=1, or leave it out))
+$(if $(LTO),,$(error PGO=1 needs gcc: leave out CC=$(CC)))
+all: lib
+# Unless make has seen that the flags are the same, it rebuilds all that a missing
+# profile depends on.
+lib: build/plain/flags
+endif
+
+build/pgo/chosen: FORCE
+	@mkdir -p $(@D)
+	@echo '$(PGO)' | cmp -s - $@ || echo '$(PGO)' >$@
+
+# Both passes must know a source's profile by the same name.
+PGO_CC = $(CC) $(OPT_plain) $(PLUGIN) $(LIB_FLAGS) -fomit-frame-pointer \
+         -dumpdir build/pgo/ -c $< -o $@
+
+# The plain object stands for the headers.
+build/pgo/train/%.o: raftcore/%.c build/plain/plugin/raftcore/%.o
+	@mkdir -p $(@D)
+	$(Q)$(PGO_CC) -fprofile-generate
+
+build/pgo/bench: $(patsubst build/plain/plugin/raftcore/%,build/pgo/train/%,\
+                     $(filter-out %/tester/cli/main.o,$(host_plain))) \
+                 $(bench_plain) build/plain/exports.list
+	@echo '  $@'
+	$(Q)$(link_plain) -fprofile-generate $(LIBS_plain) $(LIBS) $(WRAP_MALLOC)
+
+build/pgo/trained.json: build/pgo/bench
+	@echo '  $@'
+	@rm -f $(@D)/*.gcda
+	$(Q)$< $@ raftcore >/dev/null
+
+# What the benchmark never calls, such as the wire format, is optimized as usual.
+build/pgo/use/%.o: raftcore/%.c build/pgo/trained.json
+	@mkdir -p $(@D)
+	$(Q)$(PGO_CC) -fprofile-use -fprofile-partial-training
 
 # ---- Instrumented plug-ins, for raftlab test --race ------------------------
 
@@ -627,7 +676,7 @@ LAB ?= raft
 grade: raftlab ## grade the reference, 20 seeds; LAB=kvraft, kvsrv, shard
 	./raftlab grade $(if $(wildcard rubrics/$(LAB).json),--lab) $(LAB)
 
-lib: build/lib/libraftcore.a build/lib/libraftcore.so ## build raftcore as a library, in build/lib
+lib: build/lib/libraftcore.a build/lib/libraftcore.so ## build raftcore as a library, in build/lib; PGO=1: faster
 
 PREFIX  ?= /usr/local
 DESTDIR ?=

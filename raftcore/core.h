@@ -227,7 +227,7 @@ bool core_committed_in_term(const struct core *core);
 /* ---- trace.c -------------------------------------------------------------*/
 
 void core_trace_event(const struct core *core, enum rc_trace_event event,
-                      const struct rc_message *m);
+                      const struct rc_message *m) __attribute__((cold));
 
 static inline void core_trace(const struct core *core,
                               enum rc_trace_event event,
@@ -249,7 +249,8 @@ static inline void core_trace(const struct core *core,
     core_log(core, RC_LOG_##level, true, __VA_ARGS__)
 
 void core_log(const struct core *core, enum rc_log_level level, bool with_term,
-              const char *format, ...) __attribute__((format(printf, 4, 5)));
+              const char *format, ...)
+    __attribute__((cold, format(printf, 4, 5)));
 
 /* Log "<id> <before> <id of pr><after>[<progress>]" at level DEBUG. */
 void core_log_progress(const struct core *core, const struct rc_progress *pr,

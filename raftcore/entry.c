@@ -6,9 +6,13 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
-enum { FIRST_ROOM = 4 };
+enum {
+    FIRST_ROOM = 4,
+    OVERHEAD_MAX = 4 * 11, /* of an entry on the wire: four tags and varints */
+};
 
 const char *rc_entry_type_name(enum rc_entry_type type)
 {
@@ -28,7 +32,7 @@ static uint64_t varint_size(uint64_t value)
     return (last_bit * 9 + 73) / 64;
 }
 
-uint64_t rc_entry_size(const struct rc_entry *entry)
+ALWAYS_INLINE uint64_t rc_entry_size(const struct rc_entry *entry)
 {
     /* Three field tags; data has a tag and its length. */
     uint64_t size = 3 + varint_size((uint64_t)entry->type) +
@@ -39,7 +43,7 @@ uint64_t rc_entry_size(const struct rc_entry *entry)
     return size;
 }
 
-uint64_t rc_entries_size(const struct rc_entry *at, size_t count)
+ALWAYS_INLINE uint64_t rc_entries_size(const struct rc_entry *at, size_t count)
 {
     uint64_t size = 0;
     for (size_t i = 0; i < count; i++) {
@@ -57,11 +61,15 @@ uint64_t rc_entries_payload(const struct rc_entry *at, size_t count)
     return size;
 }
 
-size_t rc_entries_within(const struct rc_entry *at, size_t count, uint64_t max)
+ALWAYS_INLINE size_t rc_entries_within(const struct rc_entry *at, size_t count,
+                                       uint64_t max)
 {
     uint64_t size = 0;
     if (max == RC_NO_LIMIT || count <= 1) {
         return count; /* the first is always within, or nothing would move */
+    }
+    if (rc_entries_payload(at, count) + count * OVERHEAD_MAX <= max) {
+        return count; /* the usual case needs no exact sizes */
     }
     for (size_t i = 0; i < count; i++) {
         size += rc_entry_size(&at[i]);
@@ -100,8 +108,8 @@ void rc_entry_block_free(struct rc_entry_block *block)
     free(block);
 }
 
-static void block_add(struct rc_entry_block *block, const struct rc_entry *at,
-                      size_t count)
+static ALWAYS_INLINE void block_add(struct rc_entry_block *block,
+                                    const struct rc_entry *at, size_t count)
 {
     struct rc_entry *to = block->at + block->used;
     for (size_t i = 0; i < count; i++) {
@@ -113,8 +121,8 @@ static void block_add(struct rc_entry_block *block, const struct rc_entry *at,
 
 /* ---- Runs ----------------------------------------------------------------*/
 
-struct rc_entries rc_entries_share(const struct rc_entries *run, size_t from,
-                                   size_t to)
+ALWAYS_INLINE struct rc_entries rc_entries_share(const struct rc_entries *run,
+                                                 size_t from, size_t to)
 {
     LAB_ASSERT(from <= to);
     LAB_ASSERT(to <= run->count);
@@ -132,7 +140,8 @@ struct rc_entries rc_entries_share(const struct rc_entries *run, size_t from,
 }
 
 /* Move the run to a block of its own, with room for as many entries again. */
-static void move_to_new_block(struct rc_entries *run, size_t more)
+static __attribute__((noinline)) void move_to_new_block(struct rc_entries *run,
+                                                        size_t more)
 {
     size_t room = 2 * (run->count + more);
     struct rc_entry_block *block =

@@ -29,7 +29,8 @@ const struct rc_logger *rc_default_logger(void);
 
 /* Write a line if it is wanted. logger may be NULL: none is. */
 void rc_log(const struct rc_logger *logger, enum rc_log_level level,
-            const char *format, ...) __attribute__((format(printf, 3, 4)));
+            const char *format, ...)
+    __attribute__((cold, format(printf, 3, 4)));
 
 static inline bool rc_log_wanted(const struct rc_logger *logger,
                                  enum rc_log_level level)

@@ -7,10 +7,7 @@
 #include "base/assert.h"
 #include "raftcore/must.h"
 
-enum {
-    FIRST_ROOM = 2,
-    ROOM_KEPT = 1024, /* messages; after a burst the memory is returned */
-};
+enum { FIRST_ROOM = 2 };
 
 static const struct {
     const char *name;
@@ -37,18 +34,8 @@ bool rc_message_type_response(enum rc_message_type type)
     return (unsigned)type < RC_MESSAGE_TYPE_COUNT && types[type].response;
 }
 
-/* Most messages hold nothing, or entries only. */
-static bool holds_more(const struct rc_message *message)
+void rc_message_release_rest(struct rc_message *message)
 {
-    return message->snapshot || message->context || message->responses.at;
-}
-
-void rc_message_release(struct rc_message *message)
-{
-    rc_entries_release(&message->entries);
-    if (!holds_more(message)) {
-        return;
-    }
     rc_snapshot_drop(message->snapshot);
     message->snapshot = NULL;
     rc_payload_drop(message->context);
@@ -73,37 +60,19 @@ struct rc_message rc_message_share(const struct rc_message *message)
     return same;
 }
 
-void rc_messages_clear(struct rc_messages *messages)
-{
-    for (size_t i = 0; i < messages->count; i++) {
-        struct rc_message *message = &messages->at[i];
-        if (message->entries.block || holds_more(message)) {
-            rc_message_release(message);
-        }
-    }
-    messages->count = 0;
-    if (messages->room > ROOM_KEPT) {
-        free(messages->at);
-        *messages = (struct rc_messages){NULL, 0, 0};
-    }
-}
-
 void rc_messages_release(struct rc_messages *messages)
 {
-    rc_messages_clear(messages);
+    for (size_t i = 0; i < messages->count; i++) {
+        rc_message_release(&messages->at[i]);
+    }
     free(messages->at);
     *messages = (struct rc_messages){NULL, 0, 0};
 }
 
-/* A node queues and hands out messages by swapping lists, so that this
- * allocates only while a list grows. */
-void rc_messages_append(struct rc_messages *messages,
-                        const struct rc_message *message)
+/* A node queues and hands out messages by swapping lists, so this is rare. */
+void rc_messages_grow(struct rc_messages *messages)
 {
-    if (messages->count == messages->room) {
-        messages->room = messages->room ? 2 * messages->room : FIRST_ROOM;
-        messages->at =
-            must_realloc(messages->at, messages->room * sizeof(*messages->at));
-    }
-    messages->at[messages->count++] = *message;
+    messages->room = messages->room ? 2 * messages->room : FIRST_ROOM;
+    messages->at =
+        must_realloc(messages->at, messages->room * sizeof(*messages->at));
 }

@@ -73,19 +73,49 @@ struct rc_message {
     struct rc_messages responses; /* these have no responses */
 };
 
-/* Release what *message holds. */
-void rc_message_release(struct rc_message *message);
+/* For the inline functions below: release all but the entries; double the room.
+ */
+void rc_message_release_rest(struct rc_message *message);
+void rc_messages_grow(struct rc_messages *messages) __attribute__((cold));
+
+/* Release what *message holds: mostly nothing, or entries only. */
+static inline void rc_message_release(struct rc_message *message)
+{
+    rc_entries_release(&message->entries);
+    if (message->snapshot || message->context || message->responses.at) {
+        rc_message_release_rest(message);
+    }
+}
 
 /* Return a message that shares what this one holds; the caller releases it.
  * Lent entries are copied. */
 struct rc_message rc_message_share(const struct rc_message *message);
 
-/* Release all messages; keep the memory of the list, or free that, too. */
-void rc_messages_clear(struct rc_messages *messages);
+/* Release all messages, and free the memory of the list. */
 void rc_messages_release(struct rc_messages *messages);
 
+/* The same, but keep that memory, unless a burst has made it large. */
+static inline void rc_messages_clear(struct rc_messages *messages)
+{
+    enum { ROOM_KEPT = 1024 };
+    if (messages->room > ROOM_KEPT) {
+        rc_messages_release(messages);
+    }
+    for (size_t i = 0; i < messages->count; i++) {
+        rc_message_release(&messages->at[i]);
+    }
+    messages->count = 0;
+}
+
 /* Add a message behind the others; takes over what it holds. */
-void rc_messages_append(struct rc_messages *messages,
-                        const struct rc_message *message);
+static inline __attribute__((always_inline)) void
+rc_messages_append(struct rc_messages *messages,
+                   const struct rc_message *message)
+{
+    if (messages->count == messages->room) {
+        rc_messages_grow(messages);
+    }
+    messages->at[messages->count++] = *message;
+}
 
 #endif

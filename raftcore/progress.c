@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 static uint64_t least(uint64_t a, uint64_t b)
@@ -201,8 +202,8 @@ static size_t place_of(const struct rc_progress_map *map, uint64_t id)
     return low;
 }
 
-struct rc_progress *rc_progress_map_get(const struct rc_progress_map *map,
-                                        uint64_t id)
+ALWAYS_INLINE struct rc_progress *
+rc_progress_map_get(const struct rc_progress_map *map, uint64_t id)
 {
     /* Ids are mostly 1, 2, 3, ...: then no search is needed. */
     if (id - 1 < map->count && map->at[id - 1].id == id) {

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "raftcore/format.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 enum { ON_STACK = 16 };
@@ -73,7 +74,7 @@ void rc_joint_text(const struct rc_joint *joint, struct rc_text *text)
  *     4 members   indexes 4 7 8 9   q = 3: index 7
  *
  * Insertion sort, as configurations are small and mostly nearly in order. */
-uint64_t rc_majority_index(uint64_t *indexes, size_t count)
+ALWAYS_INLINE uint64_t rc_majority_index(uint64_t *indexes, size_t count)
 {
     /* No members decide nothing: the other half of a joint configuration, of
      * which this is the minimum, decides alone. */

@@ -3,6 +3,7 @@
 #include "base/assert.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"
+#include "raftcore/inline.h"
 #include "raftcore/raftlog.h"
 
 /* ---- Applying ------------------------------------------------------------*/
@@ -163,8 +164,9 @@ static enum rc_error read_stable(const struct raftlog *log, uint64_t lo,
     return error;
 }
 
-static struct rc_entries read_unstable(const struct raftlog *log, uint64_t lo,
-                                       uint64_t hi, uint64_t max_bytes)
+static ALWAYS_INLINE struct rc_entries read_unstable(const struct raftlog *log,
+                                                     uint64_t lo, uint64_t hi,
+                                                     uint64_t max_bytes)
 {
     struct rc_entries entries = unstable_slice(&log->unstable, lo, hi);
     rc_entries_cut(&entries,
@@ -195,8 +197,10 @@ static void add_unstable(const struct raftlog *log, uint64_t hi,
     rc_entries_release(&more);
 }
 
-enum rc_error raftlog_slice(const struct raftlog *log, uint64_t lo, uint64_t hi,
-                            uint64_t max_bytes, struct rc_entries *entries)
+ALWAYS_INLINE enum rc_error raftlog_slice(const struct raftlog *log,
+                                          uint64_t lo, uint64_t hi,
+                                          uint64_t max_bytes,
+                                          struct rc_entries *entries)
 {
     uint64_t offset = log->unstable.offset;
     *entries = (struct rc_entries){NULL, NULL, 0};

@@ -19,8 +19,8 @@ bool rc_rawnode_has_ready(const struct rc_rawnode *node)
                                           !core->config.async_storage_writes) ||
                core->read_states.count > 0 ||
                !rc_soft_state_equal(core_soft_state(core), node->soft_state) ||
-               (!rc_hard_state_empty(hs) &&
-                !rc_hard_state_equal(hs, node->hard_state));
+               (!rc_hard_state_equal(hs, node->hard_state) &&
+                !rc_hard_state_empty(hs));
     return any && core->failure.error == RC_OK;
 }
 
@@ -152,6 +152,9 @@ static size_t count_self_directed(const struct core *core)
 static void split_responses(struct rc_rawnode *node, struct rc_ready *ready)
 {
     struct core *core = node->core;
+    if (core->msgs_after_append.count == 0) {
+        return;
+    }
     size_t own = count_self_directed(core);
     if (own == 0 && ready->messages.count == 0) {
         swap(&core->msgs_after_append, &ready->messages);
@@ -199,12 +202,14 @@ static void fill_states(struct rc_rawnode *node, struct rc_ready *ready)
     struct rc_soft_state ss = core_soft_state(node->core);
     struct rc_hard_state hs = core_hard_state(node->core);
     struct rc_hard_state before = node->hard_state;
-    if (!rc_soft_state_equal(ss, node->soft_state)) {
-        ready->has_soft_state = true;
+    ready->has_soft_state = !rc_soft_state_equal(ss, node->soft_state);
+    if (ready->has_soft_state) {
         ready->soft_state = node->soft_state = ss;
     }
     if (!rc_hard_state_empty(hs) && !rc_hard_state_equal(hs, before)) {
         ready->hard_state = node->hard_state = hs;
+    } else {
+        ready->hard_state = (struct rc_hard_state){0, 0, 0};
     }
     /* A commit index that is lost in a crash is learned again; a vote, a term
      * or an entry is not. */
@@ -216,16 +221,28 @@ static void fill_states(struct rc_rawnode *node, struct rc_ready *ready)
 static void take_lists(struct core *core, struct rc_ready *ready)
 {
     swap(&core->msgs, &ready->messages);
-    struct rc_read_states reads = ready->read_states;
-    ready->read_states = core->read_states;
-    core->read_states = reads;
+    if (core->read_states.count > 0) {
+        struct rc_read_states reads = ready->read_states;
+        ready->read_states = core->read_states;
+        core->read_states = reads;
+    }
+}
+
+/* Most applications clear a Ready when they are done with it. */
+static bool holds_references(const struct rc_ready *ready)
+{
+    return ready->messages.count > 0 || ready->read_states.count > 0 ||
+           ready->entries.block || ready->committed_entries.block ||
+           ready->snapshot;
 }
 
 enum rc_error rc_rawnode_ready(struct rc_rawnode *node, struct rc_ready *ready)
 {
     struct core *core = node->core;
     bool async = core->config.async_storage_writes;
-    rc_ready_clear(ready);
+    if (holds_references(ready) || core->failure.error != RC_OK) {
+        rc_ready_clear(ready);
+    }
     if (core->failure.error != RC_OK) {
         return rawnode_failed(node);
     }

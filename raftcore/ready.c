@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 void rc_read_states_append(struct rc_read_states *states, uint64_t index,
@@ -33,7 +34,7 @@ void rc_read_states_release(struct rc_read_states *states)
     *states = (struct rc_read_states){NULL, 0, 0};
 }
 
-void rc_ready_clear(struct rc_ready *ready)
+ALWAYS_INLINE void rc_ready_clear(struct rc_ready *ready)
 {
     ready->has_soft_state = false;
     ready->hard_state = (struct rc_hard_state){0, 0, 0};

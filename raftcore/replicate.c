@@ -201,12 +201,12 @@ static bool maybe_send_snapshot(struct core *core, struct rc_progress *pr)
 bool core_maybe_send_append(struct core *core, struct rc_progress *pr,
                             bool send_if_empty)
 {
-    struct rc_message m = {
-        .type = RC_MSG_APP, .to = pr->id, .index = pr->next - 1};
     if (rc_progress_paused(pr) ||
         (!send_if_empty && pr->next > raftlog_last_index(&core->log))) {
         return false;
     }
+    struct rc_message m = {
+        .type = RC_MSG_APP, .to = pr->id, .index = pr->next - 1};
     if (raftlog_term(&core->log, m.index, &m.log_term) != RC_OK) {
         /* The entry before the next one is compacted here. */
         return maybe_send_snapshot(core, pr);

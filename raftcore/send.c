@@ -3,6 +3,7 @@
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 
 static bool is_vote_message(enum rc_message_type type)
 {
@@ -13,7 +14,8 @@ static bool is_vote_message(enum rc_message_type type)
 /* Vote messages carry an explicit term: a pre-vote is about the next one, and a
  * granted pre-vote repeats it. All others carry ours, except forwarded
  * proposals and reads, which carry none. */
-static void set_term(const struct core *core, struct rc_message *m)
+static ALWAYS_INLINE void set_term(const struct core *core,
+                                   struct rc_message *m)
 {
     if (is_vote_message(m->type)) {
         if (m->term == 0) {
@@ -40,7 +42,7 @@ static bool must_be_persisted_first(enum rc_message_type type)
            type == RC_MSG_PRE_VOTE_RESP;
 }
 
-void core_send(struct core *core, struct rc_message *m)
+ALWAYS_INLINE void core_send(struct core *core, struct rc_message *m)
 {
     if (m->from == RC_NO_NODE) {
         m->from = core->config.id;

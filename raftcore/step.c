@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "raftcore/core.h"
+#include "raftcore/inline.h"
 
 /* ---- Terms ---------------------------------------------------------------*/
 
@@ -205,7 +206,8 @@ static enum rc_error drop_proposal(const struct core *core)
     return RC_PROPOSAL_DROPPED;
 }
 
-static void handle_of_leader(struct core *core, const struct rc_message *m)
+static ALWAYS_INLINE void handle_of_leader(struct core *core,
+                                           const struct rc_message *m)
 {
     /* Election Safety (Figure 3): the sender is the one leader of this term. */
     LAB_ASSERT(core->state == RC_FOLLOWER);

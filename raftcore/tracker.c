@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 /* ---- Configuration -------------------------------------------------------*/
@@ -77,8 +78,8 @@ bool rc_tracker_is_singleton(const struct rc_tracker *tracker)
 
 /* The index that a majority of these voters has. Both lists are ascending by id
  * and every voter has a progress, so that one pass over both finds all. */
-static uint64_t half_committed(const struct rc_progress_map *map,
-                               const struct rc_ids *voters)
+static ALWAYS_INLINE uint64_t half_committed(const struct rc_progress_map *map,
+                                             const struct rc_ids *voters)
 {
     enum { ON_STACK = 16 };
     uint64_t few[ON_STACK];

@@ -10,7 +10,7 @@
 #   include/raftcore/     its headers
 set -eu
 cd "$(dirname "$0")/.."
-inner='failure core format must pb raftlog rawnode_state read_queue unstable'
+inner='failure core format must inline pb raftlog rawnode_state read_queue unstable'
 labs='base/assert.h base/bytes.h base/error.h base/record.h labrpc/labrpc.h
       persister/persister.h raftapi/raftapi.h raftapi/log.h kvraft/kvraft.h
       kvraft/rsm.h raftapi/index_map.h labrpc/directory.h

@@ -150,7 +150,8 @@ static bool check_usage(const struct options *options)
 {
     bool plans = options->seed_given || options->seeds != 1 ||
                  options->policy_given || options->time_limit_s != 0 ||
-                 options->race || options->sweep.shard_seeds != 0;
+                 options->race || options->judge ||
+                 options->sweep.shard_seeds != 0;
     if (!options->output_path) {
         complain("sweep needs a folder for its results: -o FOLDER");
     } else if (options->sweep.one_shard && (plans || options->name_count > 0)) {

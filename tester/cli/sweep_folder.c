@@ -179,12 +179,13 @@ static bool make_plan(struct draft *draft, struct plan *plan)
             ? (uint64_t)options->sweep.shard_seeds
             : plan_shard_seeds(draft->selection.count, pairs, options->seeds);
     json_t *json = json_pack(
-        "{si sO sO sO sO so sI sI si sb}", "version", PLAN_VERSION, "program",
-        draft->program, "plugins", draft->plugins, "tests", draft->tests,
-        "policies", draft->policies, "first_seed",
+        "{si sO sO sO sO so sI sI si sb sb}", "version", PLAN_VERSION,
+        "program", draft->program, "plugins", draft->plugins, "tests",
+        draft->tests, "policies", draft->policies, "first_seed",
         json_sprintf("%" PRIu64, options->seed), "seeds",
         (json_int_t)options->seeds, "shard_seeds", (json_int_t)shard_seeds,
-        "time_limit_s", options->time_limit_s, "race", options->race);
+        "time_limit_s", options->time_limit_s, "race", options->race, "judge",
+        options->judge);
     if (!plan_take(plan, json, error)) {
         complain("%s", error);
         return false;

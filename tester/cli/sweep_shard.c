@@ -30,6 +30,7 @@ void sweep_shard_options(const struct plan *plan, size_t policy,
         !policy_named(plan_name(plan->policies, policy), &options->policy);
     options->time_limit_s = plan->time_limit_s;
     options->race = plan->race;
+    options->judge = plan->judge;
 }
 
 /* ---- The suite ----------------------------------------------------------*/
@@ -65,9 +66,9 @@ static void add_test(struct attempt *attempt, const struct tally *tally)
                                             run->failure->what};
             shard_file_add_failure(attempt->result, failure);
         }
-        attempt->doubtful += run->kind == VERDICT_CRASH ||
-                             run->kind == VERDICT_NOT_JUDGED ||
-                             run->kind == VERDICT_INTERNAL;
+        attempt->doubtful +=
+            run->kind == VERDICT_CRASH || run->kind == VERDICT_NOT_JUDGED ||
+            run->kind == VERDICT_UNCONFIRMED || run->kind == VERDICT_INTERNAL;
     }
 }
 

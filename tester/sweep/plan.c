@@ -64,16 +64,16 @@ static bool are_names(const json_t *names)
 
 static bool unpack(struct plan *plan)
 {
-    int version, race;
+    int version, race, judge = false;
     json_int_t seeds, shard_seeds;
     const char *first_seed;
     char *end;
-    if (json_unpack(plan->json, "{si so so so so ss sI sI si sb !}", "version",
-                    &version, "program", &plan->program, "plugins",
+    if (json_unpack(plan->json, "{si so so so so ss sI sI si sb s?b !}",
+                    "version", &version, "program", &plan->program, "plugins",
                     &plan->plugins, "tests", &plan->tests, "policies",
                     &plan->policies, "first_seed", &first_seed, "seeds", &seeds,
                     "shard_seeds", &shard_seeds, "time_limit_s",
-                    &plan->time_limit_s, "race", &race) != 0) {
+                    &plan->time_limit_s, "race", &race, "judge", &judge) != 0) {
         return false;
     }
     plan->plugin_count = json_array_size(plan->plugins);
@@ -83,6 +83,7 @@ static bool unpack(struct plan *plan)
     plan->seeds = (uint64_t)seeds;
     plan->shard_seeds = (uint64_t)shard_seeds;
     plan->race = race;
+    plan->judge = judge;
     return version == PLAN_VERSION && are_files(plan->program) &&
            are_files(plan->plugins) && are_names(plan->tests) &&
            are_names(plan->policies) && *end == '\0' && seeds >= 1 &&

@@ -32,7 +32,7 @@ struct plan {
     size_t plugin_count, test_count, policy_count, shard_count;
     uint64_t first_seed, seeds, shard_seeds;
     int time_limit_s; /* as the options of `raftlab test` */
-    bool race;
+    bool race, judge;
 };
 
 struct plan_shard {

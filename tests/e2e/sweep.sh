@@ -92,6 +92,7 @@ same "$s" "after damaged results"
 # ---- Mismatches ---------------------------------------------------------------
 
 shows 2 'differs in "seeds"' sweep "${what[@]}" --seeds 4 -o "$s"
+shows 2 'differs in "judge"' sweep "${what[@]}" --judge -o "$s"
 shows 2 'differs in "shard_seeds"' merge "$s" "$scratch/other"
 cp "$s/shards/4.json" "$s/shards/0.json"
 shows 2 '0.json is the result of another shard' merge "$s"

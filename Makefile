@@ -699,6 +699,26 @@ help: ## list the targets
 	    ' Makefile
 	@printf '  make %-22s %s\n' VARIANT 'build one of: $(VARIANTS)'
 
+##@ Teach
+
+# The program that leaves the house is the framework alone. tools/kit.sh adds the
+# chosen tests, and the files that differ: course/README.md.
+KIT_LAYERS := base sim labrpc persister raftapi lincheck scenario tester
+KIT_OMIT   := labs/%.o play/load.o \
+              $(patsubst %,cli/cmd_%.o,bench datadriven help mutants new)
+handout autograder: export KIT_OBJECTS = $(filter-out \
+    $(addprefix build/plain/tester/,$(KIT_OMIT)),\
+    $(filter $(KIT_LAYERS:%=build/plain/%/%),$(host_plain)))
+handout autograder: export KIT_CC = $(CC) $(HOST)
+handout autograder: export KIT_LIBS = -Wl,-z,now,--as-needed \
+    -Wl,--dynamic-list=build/plain/exports.list $(LIBS_plain) $(LIBS)
+
+handout: raftlab ## write what students get to DEST; LABS, TESTS, RUBRICS
+	@tools/deps.sh course && tools/handout.sh
+
+autograder: raftlab ## write autograders to DEST; LAB, TESTS, RUBRICS, KEY
+	@tools/deps.sh course && tools/autograder.sh
+
 ##@ Test
 
 test: $(chosen_units:%=build/plain/test/%) ## run unit tests: all, S=raft, S=raft_append, TAGS=2B
@@ -774,6 +794,11 @@ judged: raftlab build/plain/compact.so $(right_so) ## all tests with all right s
 
 class: raftlab ## grade 300 submissions, killed at random and resumed
 	@tests/e2e/class_killed.sh
+
+course-check: raftlab ## try a handout of all labs; as root, the autograders
+	@tools/deps.sh course-check
+	tests/e2e/handout.sh all
+	tests/e2e/autograder.sh
 
 aarch64: $(switches) ## test the context switch on aarch64, by qemu-user
 	@tests/e2e/switch.sh

@@ -97,6 +97,7 @@ stage real tests/e2e/real.sh &
     stage labs-kv ./raftlab test 3 rsm -j 1
     stage raftcore tests/e2e/raftcore.sh
     stage install tests/e2e/install.sh
+    stage handout tests/e2e/handout.sh
     stage similar tests/e2e/similar.sh
     stage doctor tests/e2e/doctor.sh
     stage build tests/e2e/build.sh

@@ -6,6 +6,8 @@
 #        tools/deps.sh check    also what "make check" needs
 #        tools/deps.sh bench    also what "make bench" needs
 #        tools/deps.sh cluster  what "make sweep-drivers" needs; as root
+#        tools/deps.sh course   also what handouts and autograders need;
+#                               course-check: and their tests
 set -u
 
 # Installed, these would start daemons, now and at each boot. So only unpack what
@@ -38,10 +40,13 @@ clang-format libjansson-dev check libsubunit-dev libmimalloc-dev libxxhash-dev
 uthash-dev libdw-dev libprotobuf-c-dev protobuf-c-compiler libzydis-dev
 libseccomp-dev libarchive-dev libsodium-dev'
 [ "${1:-}" != check ] || packages="$packages bubblewrap gdb git procps
-shellcheck jq default-jre-headless libclojure-java chromium
+shellcheck jq zip default-jre-headless libclojure-java chromium
 python3-junitparser python3-jsonschema node-tap-parser"
 
 [ "${1:-}" != bench ] || packages="$packages jq valgrind"
+[ "${1:-}" != course ] || packages="$packages jq zip"
+[ "${1:-}" != course-check ] || packages="$packages jq zip unzip bubblewrap
+procps debootstrap"
 
 # Where there is no dpkg, the compiler's own complaints have to do.
 command -v dpkg-query >/dev/null 2>&1 || exit 0

@@ -8,6 +8,8 @@
 #                         script for gdb
 #   lib/libraftcore.*     raftcore; lib/pkgconfig/raftcore.pc
 #   include/raftcore/     its headers
+#
+# tools/install.sh headers lists the headers of the labs.
 set -eu
 cd "$(dirname "$0")/.."
 inner='failure core format must inline pb raftlog rawnode_state read_queue unstable'
@@ -20,6 +22,7 @@ labs='base/assert.h base/bytes.h base/error.h base/record.h labrpc/labrpc.h
 new='examples/raft/raft.c course/labs/raft/raft.c examples/new/Makefile
      examples/new/gitignore examples/what-if.json examples/host/host.c
      examples/host/library.h examples/host/raftcore.c'
+[ "$1" != headers ] || exec xargs -n 1 <<<"$labs"
 root=$DESTDIR$PREFIX
 
 fail() {

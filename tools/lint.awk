@@ -51,9 +51,8 @@ BEGIN {
     within["tester/cli"] = \
         "tester/run tester/cage tester/tape tester/harness tester/play " \
         "tester/score tester/sweep " \
-        "tester/similar " \
         "tester/search tester/shrink tester/view tester/labs/registry.h tester/labs/years.h"
-    within["tester/grade"] = \
+    within["tester/grade"] = "tester/similar " \
         "tester/cli tester/score tester/cage tester/run/clean_text.h " \
         "tester/labs/registry.h tester/sweep/hash.h"
     within["tester/score"] = \

@@ -55,7 +55,7 @@ code=() scripts=() text=()
 while read -r file; do
     case $file in
     *.c | *.h) code+=("$file") text+=("$file") ;;
-    *.sh | .ci/run | tools/pre-commit) scripts+=("$file") text+=("$file") ;;
+    *.sh | .ci/run | */run_autograder | tools/pre-commit) scripts+=("$file") text+=("$file") ;;
     *.S | *.def | *.awk | *.list | *.md | Makefile) text+=("$file") ;;
     esac
 done < <(chosen | existing)

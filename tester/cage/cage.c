@@ -223,7 +223,7 @@ static void make_files_constant(void)
 {
     struct mount_attr constant = {.attr_set = MOUNT_ATTR_RDONLY};
     mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL);
-    /* glibc has a function for it since 2.36; handouts run with 2.35. */
+    /* glibc has a function for it since 2.36; handouts run with 2.34. */
     syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &constant,
             sizeof(constant));
 }

@@ -17,6 +17,7 @@
 #include "base/bytes.h"
 #include "tester/cli/cmd.h"
 #include "tester/cli/implementation.h"
+#include "tester/cli/last_failure.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/program_path.h"
 #include "tester/cli/selection.h"
@@ -124,10 +125,20 @@ static int debug_one(const struct options *options, const char *test)
     return STATUS_USAGE;
 }
 
-int cmd_debug(const struct options *options)
+int cmd_debug(const struct options *given)
 {
     struct selection selection;
+    struct options last = *given;
+    const struct options *options = &last;
     int status = STATUS_USAGE;
+    if (last.name_count == 0 && !last.seed_given && !last_failure_load(&last)) {
+        return STATUS_USAGE;
+    }
+    if (last.branch && last.branch[0]) {
+        complain("the last failure is a branch of --explore, which debug "
+                 "cannot take; try replay");
+        return STATUS_USAGE;
+    }
     if (options->name_count != 1 || !options->seed_given) {
         complain("debug needs a test and a seed, such as: raftlab debug "
                  "TestBackup2B --seed 7");

@@ -257,6 +257,8 @@ void option_store_flag(const char *name, struct options *options)
         options->explore = true;
     } else if (strcmp(name, "--plan-only") == 0) {
         options->sweep.plan_only = true;
+    } else if (strcmp(name, "--expand") == 0) {
+        options->grade.expand = true;
     } else if (strcmp(name, "--against") == 0) {
         if (!options->similar.against) {
             options->similar.before = options->name_count;

@@ -207,6 +207,7 @@ static const struct option {
     {"--shard-seeds", COMMAND_SWEEP, true},
     {"--shard-timeout", COMMAND_SWEEP, true},
     {"--plan-only", COMMAND_SWEEP, false},
+    {"--expand", COMMAND_RUBRIC, false},
     {"--against", COMMAND_SIMILAR, false},
     {"--base", COMMAND_SIMILAR, true},
     {"--whole", COMMAND_LINCHECK, false},

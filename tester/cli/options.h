@@ -105,6 +105,7 @@ struct options {
     struct { /* the commands that grade; NULL: not given */
         const char *lab, *rubric, *out, *key;
         const char *submitted; /* a time; batch: a file of them */
+        bool expand;           /* rubric: print a row for each item */
     } grade;
     struct {
         bool against;     /* --against was given, */

@@ -50,7 +50,12 @@ int cmd_rubric(const struct options *given)
     }
     options.grade.rubric = options.grade.lab ? NULL : options.names[0];
     bool ok = selection_rubric(&options, &rubric);
-    if (ok && options.grade.lab) {
+    if (ok && options.grade.expand) {
+        json_t *file = rubric_expanded(&rubric);
+        json_dumpf(file, stdout, JSON_INDENT(2));
+        putchar('\n');
+        json_decref(file);
+    } else if (ok && options.grade.lab) {
         fputs(rubric_text_of_lab(options.grade.lab), stdout);
     } else if (ok) {
         print_items(&rubric);

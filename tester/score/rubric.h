@@ -89,6 +89,10 @@ uint64_t rubric_first_seed(const struct rubric *rubric,
 /* All that decides points and feedback, for a hash; the caller owns it. */
 json_t *rubric_essence(const struct rubric *rubric);
 
+/* A rubric of one file as a file that means the same, for programs that edit
+ * it: each row is one item, and has all of its settings. The caller owns it. */
+json_t *rubric_expanded(const struct rubric *rubric);
+
 /* The roles (harness/impl.h) that a submission must have for this item. */
 unsigned item_roles(const struct item *item);
 

@@ -2,6 +2,7 @@
 # Runs a command as on a machine that lacks a part of the cage; for other tests.
 # Changes nothing but namespaces of its own. x86-64.
 # Usage: tests/e2e/lacking.sh bubblewrap|seccomp|landlock|namespaces COMMAND...
+#        tests/e2e/lacking.sh --filter PART,...    prints the filter, for bwrap
 set -eu
 
 # A filter of system calls (struct sock_filter[]) that refuses these with EPERM.
@@ -17,16 +18,23 @@ refuse() {
     printf '\x06\0\0\0\0\0\xff\x7f\x06\0\0\0\x01\0\x05\0'
 }
 
-part=$1
-shift
-case $part in
+filter() {
+    local part calls=()
+    for part in ${1//,/ }; do
+        case $part in
+            seccomp) calls+=(317) ;;
+            landlock) calls+=(444 445 446) ;;
+            namespaces) calls+=(272 165) ;; # unshare, mount
+        esac
+    done
+    refuse "${calls[@]}"
+}
+
+case $1 in
+    --filter) filter "$2" ;;
     bubblewrap)
         # The program is there, but cannot be run.
-        exec bwrap --dev-bind / / --dev-bind /dev/null /usr/bin/bwrap -- "$@"
+        exec bwrap --dev-bind / / --dev-bind /dev/null /usr/bin/bwrap -- "${@:2}"
         ;;
-    seccomp) calls=317 ;;
-    landlock) calls='444 445 446' ;;
-    namespaces) calls='272 165' ;; # unshare, mount
+    *) exec bwrap --dev-bind / / --seccomp 9 -- "${@:2}" 9< <(filter "$1") ;;
 esac
-# shellcheck disable=SC2086 # numbers
-exec bwrap --dev-bind / / --seccomp 9 -- "$@" 9< <(refuse $calls)

@@ -23,7 +23,7 @@ has '^ +[23] +[0-9]+ +1?[0-9] % of now/ada'
 has 'compared: 3. This is a hint'
 
 mv now/bob old
-cp -r old/bob old/dan
+tar czf old/dan.tar.gz old/bob
 shows 0 '% of old/dan' similar now --against old/
 ! grep -qE '^ +[0-9]+ +[0-9]+ +[0-9]+ % of old' "$out"
 fact "old ones are not compared with each other" $?

@@ -1,5 +1,6 @@
 /* cmd_similar.c - raftlab similar: ranks pairs of submissions by shared code.
- * Layer: tester/cli. Sources are only read; links in them are not followed. */
+ * Layer: tester/grade. Sources are only read; links in them are not followed.
+ */
 #include "tester/cli/cmd.h"
 
 #include <dirent.h>
@@ -9,13 +10,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "tester/cli/sources.h"
+#include "tester/grade/packing.h"
 #include "tester/run/clean_text.h"
 #include "tester/similar/corpus.h"
 
-enum { SUBMISSION_MIB = 4, PAIRS_AT_LEAST = 20 };
+enum { SUBMISSION_BYTES = 16 << 20, PAIRS_AT_LEAST = 20 };
 
 struct reading {
     struct corpus *corpus;
@@ -34,29 +35,50 @@ static bool is_source(const FTSENT *entry)
     return entry->fts_info == FTS_F && sources_has_suffix(entry->fts_name);
 }
 
-static void read_source(struct reading *reading, const FTSENT *entry,
-                        const char *name)
+static void add_source(struct reading *reading, const char *path,
+                       const char *name, struct bytes source)
 {
-    size_t size = (size_t)entry->fts_statp->st_size;
-    if (size > ((size_t)SUBMISSION_MIB << 20) - reading->bytes) {
-        complain("warning: %s is left out: a submission may have %d MiB",
-                 entry->fts_path, SUBMISSION_MIB);
+    if (source.size > SUBMISSION_BYTES - reading->bytes) {
+        complain("warning: %s: %s is left out: the submission is too large",
+                 path, name);
         return;
     }
-    FILE *file = fopen(entry->fts_path, "re");
-    if (!file) {
-        complain("warning: %s: %s", entry->fts_path, strerror(errno));
-        return;
-    }
-    struct bytes source = {.data = lab_xmalloc(size + 1)};
-    source.size = fread(source.data, 1, size, file);
-    fclose(file);
     corpus_add_file(reading->corpus, name, source);
     reading->bytes += source.size;
+}
+
+static void read_source(struct reading *reading, const char *path,
+                        const char *name)
+{
+    struct bytes source;
+    if (!file_read(path, SUBMISSION_BYTES - reading->bytes, &source)) {
+        complain("warning: %s is left out: %s", path, strerror(errno));
+        return;
+    }
+    add_source(reading, path, name, source);
     bytes_free(&source);
 }
 
-/* Read a source, or all that are below a folder. */
+static void read_archive(struct reading *reading, const char *path)
+{
+    char error[PACKING_ERROR_BYTES] = "";
+    struct bytes archive = {NULL, 0};
+    struct files files = {.count = 0};
+    if (!packing_load()) {
+        return;
+    }
+    if (!file_read(path, (size_t)PACKING_MIB_MAX << 20, &archive) ||
+        !packing_read(archive, sources_has_suffix, &files, error)) {
+        complain("warning: %s: %s", path, error[0] ? error : strerror(errno));
+    }
+    for (size_t i = 0; i < files.count; i++) {
+        add_source(reading, path, files.at[i].name, files.at[i].content);
+    }
+    files_free(&files);
+    bytes_free(&archive);
+}
+
+/* Read a source, an archive, or all sources below a folder. */
 static void read_tree(struct reading *reading, const char *path)
 {
     char *const paths[] = {(char *)path, NULL};
@@ -66,8 +88,10 @@ static void read_tree(struct reading *reading, const char *path)
         if (entry->fts_level > 0 && entry->fts_name[0] == '.') {
             fts_set(tree, entry, FTS_SKIP);
         } else if (is_source(entry)) {
-            read_source(reading, entry,
+            read_source(reading, entry->fts_path,
                         inner[0] ? inner + (inner[0] == '/') : entry->fts_name);
+        } else if (entry->fts_level == 0 && entry->fts_info == FTS_F) {
+            read_archive(reading, path);
         }
     }
     if (tree) {

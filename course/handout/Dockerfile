@@ -1,0 +1,7 @@
+# A system in which the program of this handout runs.
+FROM --platform=linux/@PLATFORM@ debian:13-slim
+RUN apt-get update && \
+    apt-get install -y --no-install-recommends gcc libc6-dev make gdb git \
+        ca-certificates && \
+    rm -rf /var/lib/apt/lists/* && \
+    useradd --create-home --shell /bin/bash student

@@ -1,0 +1,35 @@
+# Each lab has a folder with a Makefile of its own. From here:
+#   make            compile all labs
+#   make doctor     check this machine
+#   make PART       run the tests of a part of any lab, as in: make 2A
+#   make grade      show the points of all labs
+
+LABS  := $(patsubst raftlab/rubrics/%.tests,%,$(sort $(wildcard raftlab/rubrics/*.tests)))
+parts  = $(shell sed -n 's/^PARTS := //p' $(1)/Makefile)
+PARTS := $(foreach lab,$(LABS),$(call parts,$(lab)))
+INNER := test race watch replay picture debug handin
+
+.PHONY: all grade clean doctor help $(PARTS) $(INNER)
+
+all grade clean:
+	@status=0; for lab in $(LABS); do \
+	    $(MAKE) -C $$lab $(filter-out all,$@) || status=1; \
+	done; exit $$status
+
+$(PARTS):
+	@$(MAKE) -C $(foreach l,$(LABS),$(if $(filter $@,$(call parts,$(l))),$(l))) $@
+
+$(INNER):
+	@echo 'Type "make $@" in the folder of a lab: $(LABS)' >&2; exit 2
+
+# Some programs unpack archives without the right to execute.
+doctor:
+	@[ -x raftlab/raftlab ] || chmod +x raftlab/raftlab
+	@raftlab/raftlab version || { \
+	    echo 'raftlab does not run here: see "Your machine" in README.md' >&2; \
+	    exit 2; }
+	@raftlab/raftlab doctor
+
+help:
+	@sed -n '/^$$/q; s/^# //p' Makefile
+	@sed -n '/^$$/q; s/^# //p' raftlab/lab.mk

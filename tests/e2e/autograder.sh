@@ -1,0 +1,158 @@
+#!/usr/bin/env bash
+# Runs what "make autograder" writes as the platforms do: in a root of its own,
+# where setup.sh has installed all there is; as in a container, without
+# namespaces, mounts, cgroups and network; on one processor, with 768 MB, and with
+# the CPU time that half a core has in ten minutes. Needs root, and apt's mirror.
+# Usage: tests/e2e/autograder.sh [ROOT]    a system that it may change; default:
+#                                          a new Debian, by debootstrap
+# Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL
+root=${1:-$scratch/root}
+home=$root/autograder
+results=$home/results/results.json
+compact=tests/plugins/compact/raft.c
+[ "$(id -u)" = 0 ] || { echo "$0: needs root" >&2 && exit 2; }
+[ $# = 1 ] || debootstrap --variant=minbase stable "$root" >"$out" || exit 2
+
+# memory_of <pid>: the MB of all processes below it, and the largest of them.
+memory_of() {
+    ps -e --forest -o pid=,ppid=,rss= | awk -v top="$1" '
+        $1 == top || $2 in below {
+            below[$1]; sum += $3
+            if ($3 > most) { most = $3; largest = $1 }
+        }
+        END { print int(sum / 1024), largest }'
+}
+
+# watch_memory <pid>: above the limit, kill the largest process, as Linux would.
+watch_memory() {
+    local sum largest
+    peak=0
+    while kill -0 "$1" 2>/dev/null; do
+        read -r sum largest < <(memory_of "$1")
+        [ "$sum" -le "$peak" ] || peak=$sum
+        [ "$sum" -le 768 ] || kill -KILL "$largest"
+        sleep 0.2
+    done
+}
+
+# contained <parts that the system lacks> <command of the shell>
+contained() {
+    local rights=() right processor
+    for right in CHOWN DAC_OVERRIDE FOWNER KILL SETGID SETUID SETPCAP SYS_CHROOT; do
+        rights+=(--cap-add "CAP_$right")
+    done
+    processor=$(taskset -cp $$ | grep -o '[0-9]*$')
+    taskset -c "$processor" bwrap --bind "$root" / --proc /proc --dev /dev \
+        --unshare-pid --unshare-net --die-with-parent --cap-drop ALL "${rights[@]}" \
+        --clearenv --setenv PATH /usr/bin:/bin --chdir /autograder --seccomp 9 \
+        bash -c "TIMEFORMAT='%0U %0S'; time { $2; }" >"$out" 2>&1 \
+        9< <(tests/e2e/lacking.sh --filter "$1") &
+    local pid=$! user system
+    watch_memory $pid
+    wait $pid
+    status=$?
+    read -r user system < <(tail -n 1 "$out")
+    [ $status = 0 ] && [ $((user + system)) -lt 285 ]
+    fact "it ends well after $((user + system)) s of CPU time, with $peak MB" $?
+}
+
+# holds <what> <file> <condition of jq>
+holds() {
+    cp "$2" "$out" && jq -e "$3" "$2" >/dev/null
+    fact "$1" $?
+}
+
+# deploy <arguments of make autograder...>
+deploy() {
+    rm -rf "$scratch/made" "$home"
+    mkdir -p "$home/source"
+    make -s -o raftlab autograder DEST="$scratch/made" "$@" >"$out" 2>&1 &&
+        unzip -q "$scratch/made/gradescope.zip" -d "$home/source" &&
+        cp "$home/source/run_autograder" "$home" &&
+        bwrap --bind "$root" / --proc /proc --dev /dev --unshare-pid --cap-add ALL \
+            bash /autograder/source/setup.sh >"$out" 2>&1
+    fact "make autograder $*, and its setup.sh" $?
+}
+
+# gradescope <parts that the system lacks> <file or folder> [when]
+gradescope() {
+    rm -rf "$home"/{submission,results}
+    mkdir "$home"/{submission,results}
+    cp -r "$2" "$home/submission"
+    echo "{\"created_at\": \"${3:-2027-01-31}T14:22:32.365935-07:00\"}" \
+        >"$home/submission_metadata.json"
+    contained "$1" ./run_autograder
+}
+
+score='(.score // ([.tests[].score] | add))'
+if [ -z "${SHORT:-}" ]; then
+    deploy
+    gradescope namespaces $compact
+    holds "a right Raft earns all of the default rubric" "$results" "$score == 238"
+fi
+
+mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
+head -c 32 /dev/urandom >"$scratch/staff/key"
+cat >"$scratch/staff/raft.json" <<'T'
+{"secret": "the covert base of all seeds", "seeds": 2, "points": 1,
+ "deadline": "2027-02-01T00:00:00Z", "parts": [{"name": "2B", "tests": [
+  {"test": ["TestBasicAgree2B", "TestRejoin2B"]}, {"races": "TestBasicAgree2B"},
+  {"test": "TestFailAgree2B", "visibility": "after_published"}]}]}
+T
+deploy RUBRICS="$scratch/staff" KEY="$scratch/staff/key" MINUTES=1
+cp $compact "$scratch/repository/raft"
+cp course/labs/0-warmup/warmup.c "$scratch/repository/0-warmup"
+echo '#include "/autograder/source/raftlab/rubrics/raft.json"' >"$scratch/thief.c"
+echo 'int no_raft;' >"$scratch/none.c"
+for lacks in namespaces namespaces,landlock; do
+    gradescope $lacks "$scratch/repository"
+    holds "without $lacks, a whole repository is graded" "$results" "$score == 4"
+    shows 0 '^seal: valid' appeal "$home/results/report.json" --impl $compact \
+        --rubric "$scratch/staff/raft.json" --seal "$scratch/staff/key" \
+        --submitted 2027-01-31T21:22:32Z
+    gradescope $lacks "$scratch/thief.c"
+    holds "a source cannot include the rubric" "$results" \
+        "$score == 0 and (tojson | test(\"Permission denied\") and (test(\"covert\") | not))"
+    for file in README.md "$scratch/none.c"; do
+        gradescope $lacks "$file"
+        holds "${file##*/} earns 0" "$results" "$score == 0"
+    done
+done
+gradescope namespaces $compact 2027-03-01
+holds "what is late earns 0" "$results" "$score == 0"
+sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
+    $compact >"$scratch/hog.c"
+gradescope namespaces "$scratch/hog.c"
+holds "what takes all memory earns 0" "$results" "$score == 0"
+# So many seeds that no machine is done in time.
+rubric=$home/source/raftlab/rubrics/raft.json
+jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
+echo '{"labs": ["raft"], "minutes": 0.75}' >"$home/source/settings.json"
+gradescope namespaces $compact
+holds "when time runs out, what was earned stays" "$results" "$score == 1"
+
+! grep -rlE 'covert|TestFailAgree2B' "$scratch/made/classroom50" >"$out"
+fact "the bundle for Classroom 50 has no secret" $?
+DEBIAN_FRONTEND=noninteractive chroot "$root" \
+    apt-get install -y --no-install-recommends python3 >"$out" 2>&1
+cp -r "$scratch/made/classroom50" "$scratch/repository" "$home"
+checkout=$home/repository
+sed -i 's/term_at(rf, index) == entry->term/true/' "$checkout/raft/raft.c"
+ln -s raft/raft.c "$checkout/result.json"
+chown -R 1001 "$checkout" "$home/classroom50"
+contained namespaces 'cd repository && CLASSROOM=ds ASSIGNMENT=raft GITHUB_ACTOR=ada \
+    SUBMISSION_TAG=submit/1 COMMIT_URL=c RELEASE_URL=r REVIEW_URL=v \
+    setpriv --reuid=1001 --regid=1001 --clear-groups python3 ../classroom50/autograder.py'
+holds "a wrong Raft loses a point there" "$checkout/result.json" \
+    '[.schema, .classroom, .submission, .score, ."max-score"] ==
+     ["classroom50/result/v1", "ds", "submit/1", 2, 3]'
+jq -r '.release_assets[]' "$scratch/made/classroom50.json" | (cd "$checkout" && xargs ls) >"$out"
+fact "all release assets are there" $?
+{ unzip -l "$checkout/raftlab-failures.zip" && cat "$checkout/release-body.md"; } >"$out"
+has 'TestRejoin2B.html'
+has '^## Preview: 2 of 3 points'
+facts_end

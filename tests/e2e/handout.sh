@@ -1,0 +1,114 @@
+#!/usr/bin/env bash
+# A handout gives nothing away, and works for an ordinary user in any folder:
+# the skeletons earn nothing, each for the right reason, and solutions earn all.
+# With a few tests; "tests/e2e/handout.sh all" takes all of all labs.
+# Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL CC
+chmod 755 "$scratch"
+kit="$scratch/my labs"
+user=()
+[ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
+
+# says <status> <regular expression> <command...>
+says() {
+    "${@:3}" >"$out" 2>&1 </dev/null
+    status=$?
+    [ $status = "$1" ] && grep -qE -- "$2" "$out"
+    fact "${*:3} shows '$2'" $?
+}
+
+handout() { make -s -o raftlab handout DEST="$kit" "$@"; }
+
+# student <folder> <arguments of make...>
+student() {
+    [ ${#user[@]} = 0 ] || chown -R 65534 "$kit"
+    "${user[@]}" env -i PATH=/usr/bin:/bin make -s -C "$kit/$1" CFLAGS=-Werror "${@:2}"
+}
+
+nothing='^total +0 of +[1-9]'
+everything='^total +([1-9][0-9]*) of +\1 '
+
+if [ "${1:-}" = all ]; then
+    says 0 'none is there' handout LABS=all
+    while read -r part reason; do
+        says 2 "$reason" student . "$part" SEEDS=1
+        has '^0 passed'
+    done <<T
+0A a leader accepts commands
+2A no connected server became leader
+2B no connected server accepted a command
+2C no connected server accepted a command
+2D no connected server accepted a command
+T
+    says 2 "$nothing" student raft grade SEEDS=1
+    cp tests/plugins/compact/raft.c "$kit/raft"
+    says 0 "$everything" student raft grade SEEDS=2
+    for name in $(basename -a course/labs/*/ | grep -vx raft); do
+        says 2 "$nothing" student "$name" grade SEEDS=1
+    done
+    facts_end
+    exit
+fi
+
+says 2 'name the folder' handout DEST=
+says 2 "no lab 'paxos'; labs: 0-warmup " handout LABS=paxos
+says 2 "student's raft: add that" handout LABS=kvraft
+says 2 "no part '2E'" handout TESTS=2E
+says 2 'no test of lab 0-warmup is left' handout TESTS=2A
+says 2 'must be a folder with a rubric' handout RUBRICS=docs
+
+mkdir "$scratch/staff"
+cp examples/what-if.json "$scratch/staff/open.json"
+cp examples/what-if.json "$scratch/staff/covert.json"
+cat >"$scratch/staff/raft.json" <<'T'
+{"secret": "the covert base of all seeds", "seeds": 2, "parts": [
+  {"name": "2A", "deadline": "2001-01-01T00:00:00Z", "tests": [
+    {"test": "TestReElection2A", "visibility": "after_due_date"}, {"test": "2A"}]},
+  {"name": "more", "needs": "2A", "points": 1, "tests": [
+    {"scenario": "open.json"}, {"test": "TestStrictOwnVote"}, {"races": "2A"},
+    {"scenario": "covert.json", "visibility": "hidden"},
+    {"test": "TestStrictLateAppend", "visibility": "hidden"}]}]}
+T
+says 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff"
+says 2 'is no empty folder' handout
+
+! grep -rlE 'covert|ReElection2A|LateAppend|raftcore|traft|nemesis_run' "$kit" >"$out"
+fact "what is hidden, and the libraries, are not even named" $?
+! ldd "$kit/raftlab/raftlab" | grep '=>' | grep -vF "$kit" |
+    grep -vE 'lib(c|m|gcc_s)\.so' >"$out"
+fact "it brings its libraries along" $?
+says 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft
+says 0 '^ok +headers' student . doctor
+
+# Each part of the warm-up fails until its own task is done.
+for part in 0A 0B 0C 0D; do
+    says 2 '^fail ' student . $part SEEDS=2
+    if [ $part = 0B ]; then
+        says 2 'a lost wake-up' student 0-warmup replay ARGS=--verbose
+        says 0 'failure.html' student 0-warmup picture
+    fi
+    patch -s -p1 -d "$kit/0-warmup" <tests/plugins/warmup/$part.patch
+    says 0 ' 0 failed$' student . $part
+done
+says 0 "$everything" student 0-warmup grade SEEDS=2
+
+says 2 "$nothing" student raft grade
+has 'no connected server became leader'
+cp tests/plugins/compact/raft.c "$kit/raft"
+says 0 "$everything" student raft grade
+says 0 'open.json' student raft test SEEDS=1
+says 0 'raft/handin: raft.c$' student raft handin
+
+# The search finds what it is for.
+strip -o "$kit/stripped" build/plain/raft.so
+cp "$lab" "$kit/whole"
+cp tests/mutants/right/pre-vote.patch "$kit/notes"
+cp tests/data/scenarios/raft/TestStrictLateAppend.json "$kit/schedule"
+says 1 '^raft/raft.c has, of tests/' tools/leaks.sh "$kit"
+for file in stripped whole notes schedule; do
+    has "^$file has"
+done
+facts_end

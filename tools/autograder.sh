@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# make autograder DEST=folder [LAB=raft] [TESTS=...] [RUBRICS=folder] [KEY=file]
+# [MINUTES=10]: writes gradescope.zip, and the folder classroom50 with its
+# settings. See docs/instructor.md.
+cd "$(dirname "$0")/.." || exit 2
+. tools/kit.sh
+: "${LAB:=raft}" "${KEY:=}" "${MINUTES:=10}"
+out=$scratch/out
+from=course/autograder
+
+# write_bundle <folder> <filter for the rubric> <minutes>
+write_bundle() {
+    printf '%s, ' "${1##*/}"
+    write_rubric "$LAB" "$2" "$1/raftlab"
+    write_program "$1/raftlab"
+    install $from/gather.sh "$1"
+    jq -n --arg labs "$LAB $(setting "$LAB" NEEDS)" --argjson minutes "$3" \
+        '{labs: [$labs | scan("[^ ]+")], $minutes}' >"$1/settings.json"
+}
+
+write_gradescope() {
+    local bundle=$scratch/gradescope
+    write_bundle "$bundle" . "$MINUTES"
+    install $from/{setup.sh,run_autograder} "$bundle"
+    [ -z "$KEY" ] || install -m 600 -- "$KEY" "$bundle/seal.key"
+    (cd "$bundle" && umask 077 && zip -qrX "$out/gradescope.zip" .)
+}
+
+# The platform publishes this bundle, so it may hold no more than a handout.
+write_classroom50() {
+    local bundle=$out/classroom50
+    write_bundle "$bundle" 'public | map_rows(del(.deadline, .late_penalty))' 15
+    install $from/autograder.py "$bundle"
+    install -m 644 $from/classroom50.json "$out"
+    tools/leaks.sh "$bundle" || fail "this would give something away; nothing is written"
+}
+
+check_arguments "$LAB"
+[[ $MINUTES =~ ^[1-9][0-9]?$ ]] ||
+    fail "MINUTES=$MINUTES must be the timeout that is set at Gradescope, such as 10"
+[ -z "$KEY" ] || { [ -f "$KEY" ] && [ "$(wc -c <"$KEY")" -ge 32 ]; } ||
+    fail "KEY=$KEY must be a file of at least 32 random bytes"
+mkdir "$out"
+write_gradescope
+write_classroom50
+deliver "$out"
+echo "Upload $DEST/gradescope.zip, and keep it secret; or commit $DEST/classroom50."

@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# make handout DEST=folder [LABS=...] [TESTS=...] [RUBRICS=folder]: writes what
+# students get. See docs/instructor.md, and course/README.md for its sources.
+cd "$(dirname "$0")/.." || exit 2
+. tools/kit.sh
+: "${LABS:=0-warmup raft}"
+out=$scratch/handout
+kit=$out/raftlab
+documents=(docs/{raft-contract,failures,log,gdb}.md)
+
+check_needs() {
+    local lab needed
+    for lab; do
+        for needed in $(setting "$lab" NEEDS); do
+            [[ " $* " == *" $needed "* ]] ||
+                fail "lab $lab runs on the student's $needed: add that to LABS"
+        done
+    done
+}
+
+write_lab() {
+    local needs
+    needs=$(setting "$1" NEEDS | sed 's/ /, /g')
+    write_rubric "$1" 'public | practice' "$kit"
+    query 'rows | .test // (.scenario // empty | "../raftlab/rubrics/" + .)' -r \
+        "$kit/rubrics/$1.json" >"$kit/rubrics/$1.tests"
+    install -D -m 644 -t "$out/$1" "course/labs/$1"/{README.md,Makefile,*.[ch]}
+    sed -i 's|](\.\./\.\./\.\./|](../raftlab/|g' "$out/$1/README.md"
+    echo "- [$1]($1/README.md): $(sed -n '1s/^# //p' "$out/$1/README.md")${needs:+; after $needs}" \
+        >>"$scratch/index"
+}
+
+# A failure names a line of its test. Students get the files that have nothing
+# of another test.
+copy_test_sources() {
+    local file
+    query 'test_names[]' -r "$kit"/rubrics/*.json >"$scratch/kept"
+    names_of '' | jq -r '.[]' | { grep -vxFf "$scratch/kept" || true; } >"$scratch/left"
+    for file in tester/labs/*.c; do
+        if grep -qwFf "$scratch/kept" "$file" &&
+            ! grep -qwFf "$scratch/left" "$file"; then
+            install -D -m 644 "$file" "$kit/$file"
+        fi
+    done
+}
+
+# Without what is for maintainers: the commands of tools/docs.sh, and which test
+# checks which clause.
+copy_documents() {
+    install -D -m 644 -t "$kit/tools/gdb" tools/gdb/raftlab.py
+    install -D -m 644 -t "$kit/docs" "${documents[@]}"
+    sed -i '/^<!-- docs:/d' "$kit"/docs/*.md
+    sed -i -e '/^|/s/[^|]*|$//' -e '/^A clause keeps its number/,/^$/d' \
+        -e '/^## Adding a clause/,$d' "$kit/docs/raft-contract.md"
+}
+
+# drop_dead_links <document>: only their text stays.
+drop_dead_links() {
+    local target
+    { grep -o ']([^):#]*[)#]' "$1" || true; } | sed 's/^..//; s/.$//' | sort -u |
+        while read -r target; do
+            [ -e "$(dirname "$1")/$target" ] ||
+                sed -i -E "s|\[([^]]*)\]\($target(#[^)]*)?\)|\1|g" "$1"
+        done
+}
+
+write_top() {
+    local from=course/handout
+    install -m 644 $from/Makefile "$out"
+    install -m 644 $from/lab.mk "$kit"
+    install -m 644 $from/gitignore "$out/.gitignore"
+    install -D -m 644 -t "$out/.devcontainer" $from/devcontainer.json
+    sed "s/@PLATFORM@/$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')/" \
+        $from/Dockerfile >"$out/.devcontainer/Dockerfile"
+    sed -e "s/@MACHINE@/$(uname -m)/; s/@GLIBC@/$(least_glibc "$kit")/" \
+        -e "/@LABS@/r $scratch/index" -e '/@LABS@/d' $from/README.md.in >"$out/README.md"
+}
+
+[ "$LABS" != all ] || LABS=$(all_labs)
+read -r -a labs <<<"$LABS"
+check_arguments "${labs[@]:-}"
+check_needs "${labs[@]}"
+for lab in "${labs[@]}"; do
+    write_lab "$lab"
+done
+write_program "$kit"
+copy_test_sources
+copy_documents
+write_top
+for document in "$out"/*/README.md "$kit"/docs/*.md; do
+    drop_dead_links "$document"
+done
+tools/leaks.sh "$out" || fail "this handout would give something away; nothing is written"
+deliver "$out"
+echo "The handout is in $DEST; students begin with its README.md."

@@ -1,0 +1,35 @@
+# What tools/kit.sh does to rubrics, as "raftlab rubric --expand" prints them:
+# each row is one item, with all of its settings.
+
+def rows: .parts[].tests[];
+
+# Change each row by f, which may drop it. Then drop what is left without sense:
+# empty parts, and rows that need a part that is gone.
+def map_rows(f):
+    .parts |= reduce .[] as $part ([];
+        map(.name) as $before
+        | [$part.tests[] | f
+           | select(.races != [] and (.needs | IN(null, $before[])))] as $rows
+        | if $rows == [] then . else . + [$part | .tests = $rows] end);
+
+def among($words): ascii_downcase | IN($words[] | ascii_downcase);
+
+# Of a built-in rubric, the tests with these names and all that needs them.
+def of_lab($names):
+    map_rows(select(.needs or (.test // .races[0] // "" | among($names))));
+
+def only($names):
+    map_rows(if .races then .races |= map(select(among($names)))
+             elif .test then select(.test | among($names))
+             else . end);
+
+def test_names: [rows | .test // empty, .races[]?];
+
+# What anybody may read. A hidden test also leaves the checks for races.
+def public:
+    (test_names - [rows | select(.visibility != "visible").test]) as $names
+    | del(.secret, .seed) | only($names)
+    | map_rows(select(.visibility == "visible"));
+
+# Students practise without a deadline, and with all feedback.
+def practice: del(.files) | map_rows(del(.deadline, .late_penalty, .feedback));

@@ -422,6 +422,14 @@ $(RACE_UNITS:tests/plugins/race/%.c=build/$(1)/race/%.so): \
 endef
 $(foreach v,plain asan clang,$(eval $(call race_rules,$(v))))
 
+# A second right sharded service, above the compact Raft.
+plain: build/plain/pulling.so
+build/plain/pulling.so: $(patsubst %.c,build/plain/plugin/%.o,shardkv/shard.c \
+        $(filter-out shardkv/%,$(SRC_shardkv)) tests/plugins/shards/pulling.c \
+        tests/plugins/compact/raft.c)
+	@echo '  $@'
+	$(Q)$(CC) $(OPT_plain) -shared -o $@ $^
+
 # ---- Mutants: right solutions with one planted bug each --------------------
 
 # $(1): folder of the results; $(2): folder of the patches; $(3): folder of the
@@ -434,6 +442,8 @@ $(1)/%.so: tests/mutants/$(2)/%.patch $(wildcard $(3)/*.[ch]) tools/mutant_build
 endef
 $(eval $(call mutant_rules,build/plain/mutants/raft,raft,raft,$(CC) $(OPT_plain)))
 $(eval $(call mutant_rules,build/plain/mutants/kv,kv,kvraft,$(CC) $(OPT_plain)))
+$(foreach k,shardctrler shardkv,\
+    $(eval $(call mutant_rules,build/plain/mutants/$(k),$(k),$(k),$(CC) -O0 -g)))
 $(foreach v,plain clang,$(eval $(call mutant_rules,build/$(v)/race,race,raft,\
     $(CC_$(v)) $(RACE_OPT_$(v)) $(RACE_FLAGS))))
 
@@ -449,7 +459,7 @@ $(eval $(call mutant_rules,build/plain/mutants/right,right,tests/plugins/compact
 right_so := $(patsubst tests/mutants/%.patch,build/plain/mutants/%.so,\
                 $(wildcard tests/mutants/right/*.patch))
 
-mutants_so := $(foreach k,raft kv student,$(patsubst tests/mutants/%.patch,\
+mutants_so := $(foreach k,raft kv shardctrler shardkv student,$(patsubst tests/mutants/%.patch,\
                   build/plain/mutants/%.so,$(wildcard tests/mutants/$(k)/*.patch)))
 # Solutions, planted data races and small programs, by both compilers.
 race_so    := $(foreach v,plain clang,build/$(v)/raft-race.so \

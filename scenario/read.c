@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "scenario/groups.h"
 #include "scenario/place.h"
 #include "scenario/table.h"
 
@@ -58,7 +59,7 @@ static bool read_count(const struct reader *reader, const struct place *place,
 static bool read_server(const struct reader *reader, const struct place *place,
                         const json_t *from, int *to)
 {
-    int last = reader->scenario->servers - 1;
+    int last = scenario_servers(reader->scenario) - 1;
     json_int_t number = json_integer_value(from);
     if (!json_is_integer(from)) {
         return refuse(reader, place, "must be the number of a server, 0 to %d",
@@ -222,7 +223,7 @@ static bool is_submitted(const struct reader *reader, const char *command)
     for (size_t i = 0; i <= reader->scenario->count; i++) {
         const struct scenario_step *step = &reader->scenario->steps[i];
         if ((step->kind == DO_SUBMIT || step->kind == DO_AGREE ||
-             step->kind == DO_APPEND) &&
+             step->kind == DO_APPEND || step->kind == DO_WRITE) &&
             strcmp(step->command, command) == 0) {
             return true;
         }
@@ -272,6 +273,10 @@ static bool check_step(const struct reader *reader, const struct place *place)
     const struct scenario_step *step = reader->step;
     struct place command = {.in = place, .key = "command"};
     struct place with = {.in = place, .key = "with"};
+    const char *objection = groups_objection(reader->scenario, step);
+    if (objection) {
+        return refuse(reader, place, "%s", objection);
+    }
     if (step->command[0] != '\0' && !is_submitted(reader, step->command)) {
         return refuse(reader, &command,
                       "no step before this one submits a command '%s'",
@@ -320,6 +325,11 @@ static bool read_steps(struct reader *reader, const struct place *place,
             return false;
         }
         step->kind = (enum scenario_kind)kind;
+        if (is_shard_step(step->kind) && scenario->groups == 0) {
+            return refuse(
+                reader, &element,
+                "this step needs groups: add \"groups\": 2 beside \"servers\"");
+        }
         if (!read_keys(reader, &element, object, step_table[step->kind].keys,
                        step) ||
             !check_step(reader, &element)) {
@@ -351,6 +361,14 @@ static bool read_value(struct reader *reader, const struct place *place,
         return read_format(reader, place, from);
     case KEY_SIZE:
         return read_count(reader, place, from, 1, SCENARIO_SERVERS_MAX, to);
+    case KEY_GROUPS:
+        return read_count(
+            reader, place, from, 1,
+            SCENARIO_ALL_SERVERS_MAX / reader->scenario->servers - 1, to);
+    case KEY_GROUP:
+        return read_count(reader, place, from, 1, reader->scenario->groups, to);
+    case KEY_SHARD:
+        return read_count(reader, place, from, 0, SCENARIO_SHARDS - 1, to);
     case KEY_STEPS:
         return read_steps(reader, place, from);
     case KEY_DO:

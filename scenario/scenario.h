@@ -21,6 +21,8 @@
 
 enum {
     SCENARIO_SERVERS_MAX = 9,
+    SCENARIO_ALL_SERVERS_MAX = 30, /* of all groups together */
+    SCENARIO_SHARDS = 10,
     SCENARIO_STEPS_MAX = 1000,
     SCENARIO_BYTES_MAX = 1 << 18, /* of a file */
     SCENARIO_NAME_BYTES = 24,     /* of a command, with its final zero */
@@ -61,11 +63,17 @@ static inline bool is_raft_step(enum scenario_kind kind)
     return kind == DO_SUBMIT || kind == DO_SNAPSHOT || kind == DO_AGREE;
 }
 
+static inline bool is_shard_step(enum scenario_kind kind)
+{
+    return kind >= DO_JOIN;
+}
+
 /* One step. What its kind does not use is 0. Sets of servers have bit 1 <<
  * number for each member. */
 struct scenario_step {
     enum scenario_kind kind;
     int server, from, to;
+    int shard, group;
     uint32_t with;  /* the servers that take part beside it */
     uint32_t reach; /* the servers at which its messages arrive */
     uint32_t hold;  /* the servers for which its messages are held */
@@ -100,7 +108,8 @@ extern const char *const policy_words[POLICY_WORDS];
 /* A text may be NULL, a number 0: the file says nothing about it. */
 struct scenario {
     char *title;
-    int servers;
+    int servers;   /* with groups: in each, and in the controller */
+    int groups;    /* of a sharded service */
     uint64_t seed; /* with which it was found */
     int policy;    /* likewise: enum sim_policy (sim/sim.h) */
     struct {
@@ -121,6 +130,11 @@ struct scenario {
         char *by, *impl, *raftlab, *hash;
     } origin;
 };
+
+static inline int scenario_servers(const struct scenario *scenario)
+{
+    return scenario->servers * (1 + scenario->groups);
+}
 
 /* Read a file. False: it is no scenario, and error has one line: name, line and
  * what to do. Release a scenario that was read. */

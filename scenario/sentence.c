@@ -38,6 +38,8 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
 {
     const void *at = (const char *)step + key->offset;
     switch (key->type) {
+    case KEY_GROUP:
+    case KEY_SHARD:
     case KEY_SERVER:
         fprintf(to, "%d", *(const int *)at);
         return true;

@@ -47,6 +47,7 @@ const struct key file_keys[] = {
     {"format", KEY_FORMAT, 0, true, NULL},
     {"title", KEY_TEXT, offsetof(struct scenario, title), true, NULL},
     {"servers", KEY_SIZE, offsetof(struct scenario, servers), true, NULL},
+    KEY("groups", GROUPS, groups),
     KEY("seed", SEED, seed),
     KEY("policy", POLICY, policy),
     {"network", KEY_OBJECT, 0, false, network_keys},

@@ -8,6 +8,9 @@
 enum key_type {
     KEY_FORMAT,  /* always the same */
     KEY_SIZE,    /* int: how many servers there are */
+    KEY_GROUPS,  /* int: how many groups there are */
+    KEY_GROUP,   /* int: one of them, from 1 */
+    KEY_SHARD,   /* int */
     KEY_STEPS,   /* the steps */
     KEY_DO,      /* enum scenario_kind */
     KEY_SERVER,  /* int: the number of a server */

@@ -42,6 +42,8 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_string(SCENARIO_FORMAT);
     case KEY_DO:
         return json_string(step_table[*(const enum scenario_kind *)at].word);
+    case KEY_GROUP:
+    case KEY_SHARD:
     case KEY_SERVER:
         return json_integer(*number);
     case KEY_SERVERS:
@@ -53,6 +55,7 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_string(point_words[*(const enum scenario_point *)at]);
     case KEY_POLICY:
         return *number > 0 ? json_string(policy_words[*number]) : NULL;
+    case KEY_GROUPS:
     case KEY_SIZE:
     case KEY_COUNT:
         return count_json(*number);

@@ -2,7 +2,6 @@
  * fails.
  * Layer: shardkv. */
 #include <stdlib.h>
-#include <time.h>
 
 #include "kvraft/clock.h"
 #include "shardkv/messages.h"
@@ -76,12 +75,11 @@ static struct bytes run(struct shardkv_clerk *ck, struct shard_command command)
     for (;;) {
         struct replicas *owner = ck->owners[shard_of_key(command.key)];
         struct shard_reply reply = {0};
-        if (owner && replicas_call(owner, &request, &reply) && !reply.refused) {
+        if (owner && replicas_call(owner, &request, &reply) && reply.served) {
             return reply.value;
         }
         if (!refresh(ck)) {
-            nanosleep(&(struct timespec){.tv_nsec = PAUSE_MS * NS_PER_MS},
-                      NULL);
+            clock_sleep_ms(PAUSE_MS);
         }
     }
 }

@@ -15,7 +15,7 @@ static void operate(struct shardkv *kv, const struct shard_command *command,
 
     /* First: a refused write must not count as executed. */
     if (shard->phase != SERVING) {
-        reply->refused = true;
+        reply->served = false;
         return;
     }
     if (command->op == SHARD_GET) {
@@ -100,7 +100,7 @@ static struct bytes execute(void *self, struct bytes packed)
 {
     struct shardkv *kv = self;
     struct shard_command command = {0};
-    struct shard_reply reply = {.done = true};
+    struct shard_reply reply = {.done = true, .served = true};
 
     enum lab_err err = UNPACK(shard_command, packed, &command);
     LAB_ASSERT(err == LAB_OK);

@@ -18,8 +18,8 @@ RECORD(shard_command, INT(op) U64(client) U64(seq) BYTES(key) BYTES(value)
                           INT(shard) INT(number));
 
 /* done: the command went through the log; if not, ask another server.
- * refused: the group does not serve the shard now. */
-RECORD(shard_reply, BOOL(done) BOOL(refused) BYTES(value));
+ * served: and the group served its shard then; if not, ask the controller. */
+RECORD(shard_reply, BOOL(done) BOOL(served) BYTES(value));
 
 SHARDKV_RPC(Operate, shard_command, shard_reply); /* from clerks */
 SHARDKV_RPC(Install, shard_command, shard_reply); /* from other groups */

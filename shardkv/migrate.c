@@ -4,18 +4,11 @@
  * They only propose commands, and take all that they know from the replicated
  * state. So a new leader goes on where the old one stopped, and a deposed one
  * does no harm. */
-#include <time.h>
-
 #include "kvraft/clock.h"
 #include "shardkv/owner.h"
 #include "shardkv/server.h"
 
 #define POLL_MS 100
-
-static void rest(void)
-{
-    nanosleep(&(struct timespec){.tv_nsec = POLL_MS * NS_PER_MS}, NULL);
-}
 
 static bool commit(struct shardkv *kv, struct shard_command command)
 {
@@ -67,7 +60,7 @@ static void *poll_ctrler(void *argument)
             term = state.term;
             commit(kv, (struct shard_command){.op = SHARD_NO_OP});
         } else if (!state.is_leader || !adopt_next(kv)) {
-            rest();
+            clock_sleep_ms(POLL_MS);
         }
     }
     return NULL;
@@ -121,7 +114,7 @@ static void *send_shard(void *argument)
     while (await_frozen(kv, sender->shard)) {
         if (!rsm_raft_state(kv->rsm).is_leader ||
             !hand_over(kv, sender->shard)) {
-            rest();
+            clock_sleep_ms(POLL_MS);
         }
     }
     return NULL;

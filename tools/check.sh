@@ -95,6 +95,7 @@ stage real tests/e2e/real.sh &
     stage years tests/e2e/years.sh
     stage kv tests/e2e/kv.sh
     stage labs-kv ./raftlab test 3 rsm -j 1
+    stage shards tests/e2e/shards.sh
     stage raftcore tests/e2e/raftcore.sh
     stage install tests/e2e/install.sh
     stage handout tests/e2e/handout.sh

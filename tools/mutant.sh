@@ -34,6 +34,8 @@ tools/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said"
 ulimit -t 6 # a run that takes longer is not judged
 labs=2
 ! grep -q '^+++ [^/]*/kvraft/' "$patch" || labs='3|RSM'
+! grep -q '^+++ [^/]*/shardctrler/' "$patch" || labs=shardctrler
+! grep -q '^+++ [^/]*/shardkv/' "$patch" || labs='shardkv$'
 $lab list --json >"$scratch/tests"
 : >"$scratch/kills"
 

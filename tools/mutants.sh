@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.." || exit 2
 # The tests were developed with seeds from 1.
 export seed=${SEED:-500001} most=${SEEDS:-400}
 results=build/mutants/results/$seed-$most-$(cat build/plain/raftlab tools/mutant.sh \
-    {raft,kvraft,tests/plugins/compact}/*.[ch] | sha256sum | cut -c-16)
+    {raft,kv*,shard*,tests/plugins/compact}/*.[ch] | sha256sum | cut -c-16)
 export results
 mkdir -p "$results" || exit 2
 

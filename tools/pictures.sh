@@ -11,8 +11,13 @@ cd "$scratch" || exit 2
 ln -s "$root"/{raftlab,build,tests} .
 sed -n 's/ => .*/ -->/; s/^<!-- docs: \(\..*\) -->$/\1/p' "$root/docs/explain.md" |
     XDG_STATE_HOME=$scratch bash >/dev/null
+XDG_STATE_HOME=$scratch ./raftlab test TestShardStaleClerk --tape shards.tape \
+    --impl build/plain/mutants/shardkv/18-*.so >/dev/null
+./raftlab view shards.tape >/dev/null
 for page in *.html; do
-    "$root/tools/browser.sh" --window-size=1200,760 --hide-scrollbars \
+    height=760
+    [ "$page" != shards.html ] || height=1010
+    "$root/tools/browser.sh" --window-size=1200,$height --hide-scrollbars \
         --disable-lcd-text --screenshot=shot.png \
         "file://$scratch/$page" 2>/dev/null || exit 1
     pngquant --nofs --force -o "$root/docs/pictures/${page%.html}.png" 64 \

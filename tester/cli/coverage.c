@@ -17,6 +17,7 @@ static const struct {
 };
 
 struct coverage {
+    bool counted; /* some test has one group of Rafts */
     uint64_t branches;
     struct reached {
         uint64_t runs;
@@ -43,6 +44,8 @@ static struct coverage coverage_of(const struct results *results)
     struct coverage coverage = {.branches = 0};
     for (size_t i = 0; i < results->test_count; i++) {
         const struct tally *tally = &results->tests[i];
+        coverage.counted |=
+            !tally->test->groups && role_has_raft(tally->test->service);
         for (uint64_t k = 0; k < tally->planned; k++) {
             add_run(&coverage, tally, &tally->outcomes[k]);
         }
@@ -67,6 +70,13 @@ void coverage_print(const struct results *results, bool each)
 {
     struct coverage coverage = coverage_of(results);
     int count = 0;
+    if (!coverage.counted) {
+        fputs(each ? "situations are counted only in tests with one group of "
+                     "Rafts\n"
+                   : "",
+              stdout);
+        return;
+    }
     for (int i = 0; i < SITUATIONS; i++) {
         count += coverage.reached[i].runs > 0;
         if (each) {

@@ -24,13 +24,20 @@ struct known {
 
 static struct {
     int servers;
-    struct known *known; /* by server */
+    struct known *known;         /* by server */
+    const struct oracle *oracle; /* that numbers the commands of this event */
 } here;
 
 void event_text_begin(int servers)
 {
     here.servers = servers;
     here.known = lab_xcalloc((size_t)servers, sizeof(here.known[0]));
+}
+
+static const struct oracle *oracle_at(int host)
+{
+    const struct lab *lab = lab_running();
+    return host >= 0 && host < lab->count ? lab_oracle(lab, host) : lab->oracle;
 }
 
 /* ---- Text ----------------------------------------------------------------*/
@@ -76,7 +83,7 @@ static void add_host(struct text *to, int host)
 static void add_bytes(struct text *to, struct bytes bytes)
 {
     enum { SHOWN = 64 };
-    unsigned command = oracle_number(lab_running()->oracle, bytes);
+    unsigned command = oracle_number(here.oracle, bytes);
     size_t readable = 0;
     while (readable < bytes.size && bytes.data[readable] >= 0x20 &&
            bytes.data[readable] <= 0x7e) {
@@ -350,7 +357,7 @@ static bool is_refused_again(const struct event *event)
     }
     struct known *known = &here.known[event->server];
     if (event->kind == EVENT_CALL) {
-        known->offered = oracle_number(lab_running()->oracle, call->value);
+        known->offered = oracle_number(oracle_at(event->server), call->value);
     }
     bool again = known->refused == known->offered && !call->yes &&
                  known->state.role != LAB_LEADER;
@@ -383,6 +390,10 @@ const char *event_topic(const struct event *event)
         }
         return "faults";
     case EVENT_THREAD:
+        return strcmp(event->step.name, "group") == 0 ||
+                       strcmp(event->step.name, "configuration") == 0
+                   ? "faults"
+                   : NULL;
     case EVENT_END:
         return NULL;
     case EVENT_STALL:
@@ -432,6 +443,7 @@ int event_describe(const struct event *event, char *text, size_t size)
     struct text to = {text, text + size};
     int where = place_of(event);
     LAB_ASSERT(size > 3);
+    here.oracle = oracle_at(where);
     text[0] = '\0';
     switch (event->kind) {
     case EVENT_STEP:

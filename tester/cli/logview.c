@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "tester/cli/event_text.h"
+#include "tester/harness/lab.h"
 #include "tester/harness/output.h"
 
 enum {
@@ -171,9 +172,13 @@ static void make_safe(char *text)
 static void describe(char *text, size_t size, int server, const char *topic,
                      const char *message)
 {
-    char name[16] = "--";
+    const struct lab *lab = lab_running();
+    char name[32] = "--";
     if (server >= view.servers) {
         snprintf(name, sizeof(name), "C%d", server - view.servers);
+    } else if (server >= 0 && lab && lab_server(lab, server)->group->gid > 0) {
+        snprintf(name, sizeof(name), "S%d/G%d", server,
+                 lab_server(lab, server)->group->gid);
     } else if (server >= 0) {
         snprintf(name, sizeof(name), "S%d", server);
     }

@@ -253,9 +253,9 @@ void nemesis_run(struct cluster *c, struct nemesis *n, uint64_t ms)
     }
 }
 
-static void end_faults(struct cluster *c, struct nemesis *n)
+void nemesis_rest(struct cluster *c, struct nemesis *n)
 {
-    n->over = true;
+    n->ambush = 0;
     set_late(c, (struct labrpc_late){0, 0, 0});
     set_reliable(c, true);
     set_long_stalls(c, false);
@@ -264,6 +264,12 @@ static void end_faults(struct cluster *c, struct nemesis *n)
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
         mend_server(c, i);
     }
+}
+
+static void end_faults(struct cluster *c, struct nemesis *n)
+{
+    n->over = true;
+    nemesis_rest(c, n);
     for (int i = 0; i < server_count(c); i++) {
         join(n->attendants[i].thread);
         if (!is_running(c, i)) {

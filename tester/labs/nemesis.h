@@ -46,6 +46,9 @@ void nemesis_begin(struct cluster *c, struct nemesis *nemesis);
 /* Draw a configuration, and inject its faults for this long. They stay. */
 void nemesis_run(struct cluster *c, struct nemesis *nemesis, uint64_t ms);
 
+/* Take the faults back until the next nemesis_run(). */
+void nemesis_rest(struct cluster *c, struct nemesis *nemesis);
+
 /* End all faults, and wait until no message is late any more. Returns how many
  * servers then run and reach each other, a majority of each group; the others
  * are down or disconnected. */

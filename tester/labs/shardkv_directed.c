@@ -135,6 +135,7 @@ SHARD_TEST(TestShardBacklog, "D6: a group catches up with many configurations",
         isolate_group(c, late);
         CHANGE(c, s, MOVE, 0, G2);
         CHANGE(c, s, MOVE, 1, G1);
+        sleep_ms(NOTICE_MS);
         CHANGE(c, s, MOVE, 0, G3);
         CHANGE(c, s, MOVE, 1, G2);
         CHANGE(c, s, MOVE, 0, G1);
@@ -169,15 +170,47 @@ SHARD_TEST(TestShardIdleGroup, "D6: a restarted group goes on without a clerk",
 
 /* ---- Late messages -------------------------------------------------------*/
 
-/* Of the requests between G1 and G2, in both directions. */
-static void set_transfers(struct cluster *c, enum flow_fate fate)
+/* Of the messages between G1 and G2, in both directions. */
+static void set_transfers(struct cluster *c, enum flow_kind kinds,
+                          enum flow_fate fate)
 {
     for (int i = 0; i < GROUP_SIZE * GROUP_SIZE; i++) {
         int a = group_server(c, G1, i / GROUP_SIZE);
         int b = group_server(c, G2, i % GROUP_SIZE);
-        set_flow(c, a, b, FLOW_REQUESTS, fate);
-        set_flow(c, b, a, FLOW_REQUESTS, fate);
+        set_flow(c, a, b, kinds, fate);
+        set_flow(c, b, a, kinds, fate);
     }
+}
+
+static struct sharded *begin_controlled(struct cluster *c)
+{
+    if (sim_is_real()) {
+        not_applicable(c, "begin", "messages of real threads cannot be kept");
+    }
+    control_flows(c);
+    return begin(c);
+}
+
+/* G2 may have the shard, and go on to the next configuration, while G1 does not
+ * know it. Meanwhile a clerk asks G1 to append. */
+SHARD_TEST(TestShardLostReplies,
+           "D6: a move ends although its replies were lost",
+           .max_raft_state = 1000)
+{
+    struct sharded *s = begin_controlled(c);
+    expect_answers(HERE(c), s);
+    set_transfers(c, FLOW_REPLIES, FLOW_DROP);
+    CHANGE(c, s, MOVE, 0, G2);
+    CHANGE(c, s, MOVE, 1, G3);
+    sleep_ms(NOTICE_MS);
+    struct late_call call = {s, s->clerk};
+    struct helper *late = spawn(c, append_late, &call);
+    sleep_ms(NOTICE_MS);
+    set_transfers(c, FLOW_REPLIES, FLOW_PASS);
+    CHANGE(c, s, MOVE, 1, G1);
+    expect_answers(HERE(c), s);
+    join(late);
+    sharded_end(c, s);
 }
 
 static void deliver_copies(struct cluster *c)
@@ -195,17 +228,13 @@ SHARD_TEST(TestShardLateTransfer,
            "D7: the requests of an earlier move do no harm",
            .max_raft_state = 1000)
 {
-    if (sim_is_real()) {
-        not_applicable(c, "begin", "messages of real threads cannot be kept");
-    }
-    control_flows(c);
-    struct sharded *s = begin(c);
+    struct sharded *s = begin_controlled(c);
     for (int i = 0; i < 4; i++) {
-        set_transfers(c, FLOW_DROP);
+        set_transfers(c, FLOW_REQUESTS, FLOW_DROP);
         CHANGE(c, s, MOVE, 0, i % 2 == 0 ? G2 : G1);
         sleep_ms(NOTICE_MS);
         deliver_copies(c);
-        set_transfers(c, FLOW_COPY);
+        set_transfers(c, FLOW_REQUESTS, FLOW_COPY);
         expect_answers(HERE(c), s);
         append_key(HERE(c), s, s->clerk, 0, 5);
         deliver_copies(c);
@@ -216,7 +245,7 @@ SHARD_TEST(TestShardLateTransfer,
 
 /* ---- Random faults -------------------------------------------------------*/
 
-enum { SWARM_CHANGES = 8, SWARM_PHASES = 3, PHASE_MS = 8000 };
+enum { SWARM_CHANGES = 8, SWARM_PHASES = 6, PHASE_MS = 4000, REST_MS = 2000 };
 
 static void change_at_random(struct cluster *c, void *argument)
 {
@@ -229,10 +258,11 @@ static void change_at_random(struct cluster *c, void *argument)
         } else if (map.count > 1) {
             map = CHANGE(c, s, LEAVE, gid);
         }
-        sleep_ms(lab_random(c, SWARM_PHASES * PHASE_MS / SWARM_CHANGES));
+        sleep_ms(lab_random(c, PHASE_MS + REST_MS));
     }
 }
 
+/* A move needs three groups at once: without rests, hardly one would end. */
 SHARD_TEST(TestShardSwarm, "random faults of all kinds while shards move",
            .max_raft_state = 1000, .own_stalls = true)
 {
@@ -242,6 +272,8 @@ SHARD_TEST(TestShardSwarm, "random faults of all kinds while shards move",
     struct helper *admin = spawn(c, change_at_random, s);
     start_mixers(HERE(c), s, 200);
     for (int i = 0; i < SWARM_PHASES; i++) {
+        nemesis_rest(c, &nemesis);
+        sleep_ms(REST_MS);
         nemesis_run(c, &nemesis, PHASE_MS);
     }
     s->stop = true;

@@ -9,11 +9,15 @@
 #include "tester/harness/servers.h"
 #include "tester/harness/test_thread.h"
 #include "tester/play/play.h"
+#include "tester/play/shards.h"
 #include "tester/play/steer.h"
 #include "tester/play/timed.h"
 
 /* A search may have needed minutes of virtual time for a step that fails. */
 enum { TIME_LIMIT_S = 3600 };
+
+/* With groups, a step takes a second, and its move may take another later. */
+enum { HEAL_S = 120 };
 
 /* From now on a failure names this step. */
 static void enter(struct cluster *c, size_t at)
@@ -49,6 +53,15 @@ static void play_steps(struct cluster *c, const struct scenario *scenario)
     }
 }
 
+static void play_shards(struct cluster *c, const struct scenario *scenario)
+{
+    for (size_t i = 0; i < scenario->count; i++) {
+        enter(c, i);
+        shards_step(c, &scenario->steps[i]);
+    }
+    shards_end(c);
+}
+
 static void play(struct cluster *c)
 {
     const struct scenario *scenario = c->lab->test->scenario;
@@ -64,7 +77,9 @@ static void play(struct cluster *c)
     if (scenario->watch_saves) {
         watch_saves(c);
     }
-    if (scenario->steps[0].at_ns > 0) {
+    if (scenario->groups > 0) {
+        play_shards(c, scenario);
+    } else if (scenario->steps[0].at_ns > 0) {
         play_times(c, scenario);
     } else {
         play_steps(c, scenario);
@@ -75,7 +90,7 @@ static void play(struct cluster *c)
 struct lab_test scenario_as_test(const char *name, const char *file,
                                  const struct scenario *scenario)
 {
-    bool clerks = false;
+    bool sharded = scenario->groups > 0, clerks = sharded;
     for (size_t i = 0; i < scenario->count; i++) {
         clerks |= is_clerk_step(scenario->steps[i].kind);
     }
@@ -84,12 +99,16 @@ struct lab_test scenario_as_test(const char *name, const char *file,
         .title = scenario->title,
         .part = "S",
         .file = file,
-        .servers = scenario->servers,
+        .servers = scenario_servers(scenario),
+        .groups = sharded ? shards_groups(scenario) : NULL,
         .snapshots = !clerks, /* a step may ask for one */
-        .service = clerks ? ROLE_KV : 0,
+        .service = sharded  ? ROLE_SHARDKV
+                   : clerks ? ROLE_KV
+                            : 0,
         .max_raft_state = clerks ? scenario->max_raft_state : 0,
-        .exact = scenario->steps[0].at_ns == 0,
-        .time_limit_s = TIME_LIMIT_S,
+        .exact = !sharded && scenario->steps[0].at_ns == 0,
+        .time_limit_s =
+            sharded ? HEAL_S + 2 * (int)scenario->count : TIME_LIMIT_S,
         .scenario = scenario,
         .body = play,
     };

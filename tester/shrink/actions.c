@@ -62,7 +62,7 @@ static void play(struct cluster *c)
     if (sim_now() < end) {
         sleep_ns(end - sim_now());
     }
-    if (c->lab->clients) {
+    if (role_info(c->lab->test->service)->model) {
         check_linearizable(c);
     }
     end_not_applicable(c, "end", "no rule was broken");
@@ -152,8 +152,11 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
     if (prober->verdict.run.hash != hash) {
         return ACTIONS_DIFFER;
     }
-    /* Without a release or a recovery, right code waits for ever, too. */
-    bool may_wait = actions->test->service & (ROLE_LOCK | ROLE_SHARDKV1);
+    /* Without a release, a recovery or a restart of some group, right code
+     * waits for ever, too. The controller has no keys that could show progress.
+     */
+    bool may_wait = actions->test->groups ||
+                    (actions->test->service & (ROLE_LOCK | ROLE_CTRLER));
     if (may_wait && actions->hangs) {
         return ACTIONS_PASS;
     }

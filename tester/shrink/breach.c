@@ -116,6 +116,10 @@ struct breach breach_find(struct tape *tape)
     const struct event *event;
     while (disks.count <= SCENARIO_SERVERS_MAX && disks.breach.at == 0 &&
            (event = tape_next(tape))) {
+        if (event->kind == EVENT_THREAD &&
+            strcmp(event->step.name, "group") == 0) {
+            break; /* these servers share no log */
+        }
         if (event->server < 0 || event->server >= disks.count) {
             continue;
         }

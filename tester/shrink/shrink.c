@@ -202,7 +202,8 @@ void shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape)
     *shrunk = (struct shrunk){.form = SHRUNK_NOT};
     shrunk->fit = actions_open(&shrunk->actions, prober, tape);
     shrunk->actions_before = shrunk->actions.count;
-    if (test->scenario && test->scenario->steps[0].at_ns == 0) {
+    if (test->scenario && !test->groups &&
+        test->scenario->steps[0].at_ns == 0) {
         try_own_steps(&s, test->scenario);
     } else if (has_steps(test)) {
         try_lifting(&s, tape);

@@ -56,10 +56,10 @@ function makeFrame(view, width) {
         event => (event.sent ?? event.at) <= end && until(event) >= begin);
     const crowded = sight.length > EVENTS_MOST;
     const events = !crowded ? sight : sight.filter(
-        event => event.wrong || ['step', 'mark'].includes(event.kind));
+        event => event.wrong || ['step', 'mark', 'config'].includes(event.kind));
     const clients = [...new Set(events.map(event => event.lane))]
         .filter(lane => lane >= run.servers).sort((a, b) => a - b);
-    const gap = run.servers > 3 || clients.length ? 66 : 92;
+    const gap = run.groups.length ? GROUPED_LANE : run.servers > 3 || clients.length ? 66 : 92;
     const below = TOP + run.servers * gap, taken = [];
     const x = at => LEFT + (axis.place(at) - from) / (to - from) * (width - LEFT - RIGHT);
     return {
@@ -154,6 +154,7 @@ function shapesOf(frame, event) {
     case 'message': return drawMessage(frame, event);
     case 'op': return drawOp(frame, event);
     case 'log': return line(x, y + 7, x, y + 10, 'faint');
+    case 'config': return [line(x, 44, x, height), freeLabel(frame, x + 3, 58, `configuration ${event.number}`)];
     case 'mark': return flag('look here', 54);
     case 'end': return !run.impossible && flag(verdictText(run), height - 4);
     case 'state': return event.wrong && drawTag(frame, x, y, 'leader', true);
@@ -203,7 +204,7 @@ function drawChart(view) {
     byId('chart').setAttribute('viewBox', `0 0 ${width} ${height}`);
     put('chart', ticks, lanes.map(lane => drawLane(frame, lane)),
         line(cursor, 18, cursor, height, 'cursor'), events, box(0, 0, LEFT - 4, height, ''),
-        lanes.map(lane => label(0, frame.y(lane) + 4, hostName(run, lane))),
+        lanes.map(lane => label(0, frame.y(lane) + 4, hostName(run, lane))), drawGroups(frame),
         frame.crowded && label(LEFT, 46, 'Too much to draw: zoom in, or drag over the overview.', 'halo'));
 }
 
@@ -215,12 +216,15 @@ function placeAt(view, x) {
 // Terms, leaders and faults of all the run, in even time.
 function drawOverview(view) {
     const {run, axis} = view, width = byId('chart').clientWidth;
-    const height = Math.max(run.servers, 2) * 6 + 10, begin = axis.time(0);
+    const lanes = Math.max(run.servers, 2) * 6 + 10, begin = axis.time(0);
+    const height = lanes + (run.configs[0]?.owners.length ?? 0) * SHARD_ROW;
     const x = at => LEFT + Math.max(at - begin, 0) / (run.end - begin || 1) * (width - LEFT - RIGHT);
     const strip = (span, y, size, style) => box(x(span.at), y, x(span.until) - x(span.at), size, style);
     const stroke = (span, y, style) => line(x(span.at), y, x(span.until), y, style);
     byId('overview').setAttribute('viewBox', `0 0 ${width} ${height}`);
-    put('overview', label(0, height / 2 + 6, 'overview', 'faint'),
+    put('overview', label(0, lanes / 2 + 6, 'overview', 'faint'), drawShardMap(run, x, lanes - 1),
+        run.configs.length > 0 && ['all of', `${timeText(run, run.end, 1)} s`].map((text, i) =>
+            label(width, lanes + 10 + i * SHARD_ROW, text, 'faint right')),
         run.bands.flatMap((bands, lane) => bands.flatMap(band => [
             band.role !== 'down' && strip(band, 7 + lane * 6, 5, termStyle(band.term)),
             band.role === 'leader' && stroke(band, 9.5 + lane * 6)])),

@@ -6,7 +6,7 @@
 #include "lincheck/lincheck.h"
 #include "tester/tape/read.h"
 
-enum { VIEW_SERVERS_MAX = 16, VIEW_WORDS_BYTES = 200 };
+enum { VIEW_SERVERS_MAX = 32, VIEW_WORDS_BYTES = 200 };
 
 /* The number of servers, VIEW_SERVERS_MAX at most. */
 int facts_servers(const struct tape *tape);

@@ -51,6 +51,9 @@ function rowReaders(run) {
             key: text(key), sent: at, returned: after(at, duration), order, wrong}),
         (at, items, index = 0) => ({kind: 'snapshot', index}),
         () => ({kind: 'gap'}),
+        (at, items, gid = 0, first = 0, size = 0) => ({kind: 'group', gid, first, size}),
+        (at, [owners], number = 0) =>
+            ({kind: 'config', number, owners: text(owners).split(' ').map(Number)}),
     ];
 }
 
@@ -166,7 +169,8 @@ function stateAt(run, lane, event) {
 // election or save at which the oracle has ended the run.
 function findContradictions(run) {
     const first = new Map();
-    const claim = (key, value, event) => {
+    const claim = (what, value, event) => {
+        const key = `${what} ${groupOf(run, event.lane)?.first}`;
         if (!first.has(key)) first.set(key, [value, event]);
         const [other, earlier] = first.get(key);
         if (other !== value) event.wrong = earlier.wrong = true;
@@ -264,12 +268,14 @@ function readRun(data) {
     run.events = readEvents(run);
     run.events.forEach((event, id) => event.id = id);
     run.hasLogs = run.events.some(event => run.items.get(event.entry)?.[3]);
+    followGroups(run);
     followServers(run);
     followSteps(run);
     if (run.failed) findContradictions(run);
     findSecondVotes(run);
     joinApplies(run);
     revealClues(run);
+    hideReplication(run);
     run.impossible = run.events.find(event => event.kind === 'op' && event.wrong);
     return run;
 }

@@ -28,12 +28,14 @@ function choose() {
     const words = byId('filter').value.toLowerCase().split(' ').filter(Boolean);
     const fitting = run.events.filter(event => matches(run, event, words));
     const shown = fitting.filter(event => dull || !event.dull);
-    view.drawn = fitting.filter(event => dull || !event.dull || event.kind === 'log');
+    view.drawn = fitting.filter(event => dull || !event.dull ||
+        event.kind === 'log' && !run.groups.length);
     view.told = shown.filter(event => dull || isNews(run, event));
     view.axis = makeAxis(run, shown);
     const span = view.axis.length <= SPAN_WHOLE ? SPAN_WHOLE : SPAN_FIRST;
     setWindow(view.axis.place(view.cursor.at) - span * .8, span);
-    put('hidden', `heartbeats, repeats, log lines (${run.events.filter(e => e.dull).length})`);
+    put('hidden', `${run.groups.length ? 'Raft, the controller' : 'heartbeats'}, ` +
+        `repeats, log lines (${run.events.filter(e => e.dull).length})`);
     show();
 }
 

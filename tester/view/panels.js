@@ -54,7 +54,7 @@ function showHead(run, ruleSays) {
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
              event.kind === 'mark' ? 'the marked moment' : sentence(run, event))));
     put('report', paragraph('faint', leftOutText(run)),
-        paragraph('faint', run.impossible && '#1, #2, … is the longest order of the operations ' +
+        paragraph('faint', run.events.some(event => event.order) && '#1, #2, … is the longest order of the operations ' +
                   'on a key that explains their results. None explains the one with ✕.'),
         report('In your code', run.places || run.where, true),
         report('Details of the verdict', run.notes, true),
@@ -87,7 +87,11 @@ function stateText({role, term, cut, paused, commit, last, save, leftOut}) {
 
 function showServers({run, cursor}) {
     const states = run.states.map((_, lane) => stateAt(run, lane, cursor));
-    const logs = states.map(state => run.hasLogs ? logOf(run, state.save) : appliedLog(state));
+    // Indexes mean something within one group only.
+    const focus = run.events.find(event => event.wrong && event.old) ?? cursor;
+    const peers = peersOf(run, cursor.to ?? (cursor.lane >= 0 ? cursor : focus).lane);
+    const logs = states.map((state, lane) => !peers.includes(lane) ? []
+        : run.hasLogs ? logOf(run, state.save) : appliedLog(state));
     const disputed = run.events.find(event => event.wrong && event.index)?.index;
     const longest = Math.max(0, ...logs.map(log => log.at(-1)?.index ?? 0));
     const centre = cursor.index ?? disputed ?? longest;

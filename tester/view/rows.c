@@ -18,6 +18,7 @@ enum { SOON_US = 150 }; /* less than a message takes; as in model.js */
 enum { HEARD = 4 };
 
 struct server {
+    int64_t gid; /* 0: its group holds no shards */
     struct known_state state;
     struct saved_entries log;
     struct bytes saved; /* owned */
@@ -98,6 +99,13 @@ static struct row *read_request(struct reader *in,
     return row;
 }
 
+static bool is_transfer(const struct reader *in, const struct row *message)
+{
+    int64_t from = message->lane;
+    return in->server && in->server->gid > 0 && from >= 0 && from < in->count &&
+           in->servers[from].gid != in->server->gid;
+}
+
 static void read_rpc(struct reader *in, const struct labrpc_event *rpc)
 {
     struct row **known = map_at(&in->messages, KEY(rpc->call), sizeof(*known));
@@ -127,8 +135,9 @@ static void read_rpc(struct reader *in, const struct labrpc_event *rpc)
         row->item[2] = reply.item;
         if (row->lane < in->count && reply.says_no) {
             show_once(in, row);
-        } else if (row->lane >= in->count && !reply.says_no) {
-            row->rank = RANK_MESSAGE; /* the answer for a clerk */
+        } else if ((row->lane >= in->count || is_transfer(in, row)) &&
+                   !reply.says_no) {
+            row->rank = RANK_MESSAGE; /* the answer for a clerk or group */
         }
     } else if (rpc->what == LABRPC_RETURNED) {
         row->number[RETURNED] = since;
@@ -319,6 +328,31 @@ static void read_op(struct reader *in, const struct event *event,
     }
 }
 
+static void read_thread(struct reader *in, const struct event_step *step)
+{
+    const struct step_arg *args = step->args;
+    struct row row = {.kind = ROW_STEP};
+    int count = 0;
+    for (; count < ROW_NUMBERS && args[count].name; count++) {
+        row.number[count] = args[count].value;
+    }
+    if (count == 1 && strcmp(step->name, "scenario_step") == 0) {
+        add(in, row);
+    } else if (count == 3 && strcmp(step->name, "group") == 0) {
+        row.kind = ROW_GROUP;
+        add(in, row);
+        /* Groups come in the order of their servers. */
+        for (int64_t i = args[1].value; i >= 0 && i < in->count; i++) {
+            in->servers[i].gid = args[0].value;
+        }
+    } else if (count == 2 && args[1].text &&
+               strcmp(step->name, "configuration") == 0) {
+        add(in, (struct row){.kind = ROW_CONFIG,
+                             .item = {sheet_text(in->sheet, args[1].text)},
+                             .number = {args[0].value}});
+    }
+}
+
 static void read_event(struct reader *in, const struct event *event)
 {
     enum lin_function function;
@@ -327,10 +361,8 @@ static void read_event(struct reader *in, const struct event *event)
     } else if (event->kind == EVENT_STALL ||
                (event->kind == EVENT_STEP && !is_steering(event->step.name))) {
         read_fault(in, event);
-    } else if (event->kind == EVENT_THREAD && event->step.args[0].name &&
-               strcmp(event->step.name, "scenario_step") == 0) {
-        add(in, (struct row){.kind = ROW_STEP,
-                             .number = {event->step.args[0].value}});
+    } else if (event->kind == EVENT_THREAD) {
+        read_thread(in, &event->step);
     } else if (facts_clerk(event, &function)) {
         read_op(in, event, function);
     }

@@ -30,6 +30,8 @@ enum row_kind {
     ROW_OP,       /* text, key; duration + 1, place in the order, impossible? */
     ROW_SNAPSHOT, /* raft_snapshot(): ; index */
     ROW_GAP,      /* from here on, rows of RANK_DATA are left out */
+    ROW_GROUP,    /* ; gid, first server, servers */
+    ROW_CONFIG,   /* the owners of the shards; number */
 };
 
 /* Times count from the sending, plus 1; 0: never. */

@@ -68,18 +68,18 @@ function lateReplySentence(run, event) {
 
 // Said of a commit, because most bugs of safety show here first.
 function commitSentence(run, event) {
-    const {commit, role, lane, term} = event;
-    const states = run.states.map((_, lane) => stateAt(run, lane, event));
+    const {commit, role, lane, term} = event, peers = peersOf(run, lane);
+    const states = peers.map(peer => stateAt(run, peer, event));
     const entries = role !== 'leader' ? [] : states.map(({save}) =>
         logOf(run, save, entry => entry.index <= commit).find(entry => entry.index === commit));
-    const entry = entries[lane];
+    const entry = entries[peers.indexOf(lane)];
     if (!entry) return `commits up to index ${commit}`;
     const copies = states.filter(({save}, i) =>
         entries[i]?.term === entry.term || save?.snapshot >= commit).length;
     return `commits index ${commit} in term ${term}: ` +
         `${commandName(run, entry.command)}, of term ${entry.term}` +
         (states.some(state => state.leftOut) ? ''
-            : `, saved on ${copies} of ${run.servers} servers`);
+            : `, saved on ${copies} of ${peers.length} servers`);
 }
 
 function stateSentence(run, event) {
@@ -157,6 +157,8 @@ function sentence(run, event) {
     case 'snapshot': return `the service of ${who} makes a snapshot up to index ${event.index}`;
     case 'log': return `${who} logs “${event.words}”`;
     case 'mark': return renamed(run, run.mark);
+    case 'group': return `${groupName(event)}: servers ${peersOf(run, event.first).join(', ')}`;
+    case 'config': return configSentence(event);
     case 'gap': return 'from here on, details are left out to keep this file small';
     case 'end': return verdictText(run);
     case 'submit':

@@ -40,6 +40,7 @@ END
 draw cuts run cuts.json --impl ./cuts.so
 draw busy test TestInitialElection2A --time-limit 1 --impl ./busy.so
 draw long test TestReliableChurn2C --seed 7
+draw shards test TestShardStaleClerk --impl "$root"/build/plain/mutants/shardkv/18-*.so
 draw stale test TestUnreliable3A --impl ./stale.so
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
 "$lab" shrink TestFigure8Unreliable2C --seed 1 --impl ./logs.so --seconds 600 >/dev/null
@@ -82,7 +83,7 @@ if ! command -v chromium >/dev/null; then
     facts_end
     exit
 fi
-for page in eight core unsaved cuts busy long stale found shrunk evil; do
+for page in eight core unsaved cuts busy long shards stale found shrunk evil; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     echo "<iframe src=$page.html width=1400 height=900></iframe>"
 done >all.html
@@ -91,7 +92,7 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 20 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 22 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x .*The rule: '
 has '^eight lanes: 5$'
@@ -112,6 +113,10 @@ has '^busy details: .*Warnings.*invalid time: .* in ticker'
 has '^long report: Left out .* [0-9]+ heartbeats'
 has '^long brushed: true$'
 has '^stale red: client .* get .* is impossible$'
+has '^shards groups: controller.group 1.group 2.group 3$'
+has '^shards owners: group 1.group 2.group 3.group 2.group 3'
+has '^shards story: .*configuration 5 gives shard 0 to group 3.* gets Install from'
+has '^shards red: client [0-9]+, key d0: get [^|]* is impossible$'
 has '^found red: .*its second vote in this term'
 has '^found fields: RequestVote term.*candidate_id'
 has '^shrunk head: .*Look at .* run shrunk.json'

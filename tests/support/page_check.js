@@ -17,6 +17,8 @@
     say('report', texts('#report > p'));
     say('details', texts('#report > [open]').replaceAll('\n', ' '));
     say('lanes', all('#chart .lane').length);
+    say('groups', texts('#chart .group text'));
+    say('owners', texts('#overview .owner text'));
     say('red', texts('#chart .wrong > title'));
     say('logs', texts('#servers .cell'));
     say('story', texts('#story li'));

@@ -30,7 +30,8 @@ static const struct {
      "f:3: a key is there twice in one object: delete one"},
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
-     "servers, seed, policy, network, watch_saves, max_raft_state, steps, "
+     "servers, groups, seed, policy, network, watch_saves, max_raft_state, "
+     "steps, "
      "breaks, minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},
     {HEAD "\"seed\": \"-1\"}",
@@ -41,7 +42,8 @@ static const struct {
      "f:4: steps[1].do: must be one of: \"elect\", \"stand\", \"lead\", "
      "\"submit\", \"release\", \"crash\", \"crash_at\", \"restart\", "
      "\"snapshot\", \"append\", \"get\", \"agree\", \"cut\", \"connect\", "
-     "\"drop\", \"stall\", \"resume\""},
+     "\"drop\", \"stall\", \"resume\", \"join\", \"leave\", \"move\", "
+     "\"write\", \"read\", \"isolate\", \"heal\""},
     {STEPS("{\"do\": \"crash\"}"),
      "f:3: steps[0]: the key \"server\" is missing"},
     {STEPS("{\"do\": \"crash\",\n\"server\": 3}"),

@@ -1,0 +1,3 @@
+PARTS := shardctrler
+NEEDS := raft
+include ../raftlab/lab.mk

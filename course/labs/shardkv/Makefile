@@ -1,0 +1,3 @@
+PARTS := shardkv
+NEEDS := raft shardctrler
+include ../raftlab/lab.mk

@@ -783,7 +783,7 @@ crashes: build/asan/test/tester ## crash servers 100,000 times
 	ASAN_OPTIONS=detect_odr_violation=0 TEST_CPU_S=0 CRASHES=100000 \
 	    $< tester_crashes
 
-determinism: raftlab $(filter-out tsan,$(VARIANTS)) $(PROOF) ## compare hashes of all builds
+determinism: raftlab $(filter-out tsan,$(VARIANTS)) fast $(PROOF) ## compare hashes of all builds
 	@tests/e2e/determinism.sh 50 all
 
 fuzz: $(fuzzers) ## fuzz the parsers, each for FUZZ_S=60 seconds

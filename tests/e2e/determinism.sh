@@ -56,7 +56,7 @@ hashes() {
 pairs=('plain clang' 'clang clang' 'ucontext plain' 'asan asan')
 if [ "${2:-}" = all ]; then
     pairs=()
-    for variant in plain clang {gcc-O0,clang-O2}-asm \
+    for variant in plain fast clang {gcc-O0,clang-O2}-asm \
         {gcc,clang}-{O0,O2}-ucontext \
         asan {gcc,clang}-{O0,O2}-{asm,ucontext}-san; do
         pairs+=("$variant $variant" "$variant plain")

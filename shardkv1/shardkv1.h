@@ -38,8 +38,7 @@ struct shardkv1_clerk; /* yours */
 struct shardkv1_clerk *shardkv1_clerk_make(const struct clerk_config *config);
 void shardkv1_clerk_free(struct shardkv1_clerk *ck);
 
-/* See kvsrv1/versioned.h. A shard that does not move never waits for one that
- * does. */
+/* See kvsrv1/versioned.h. A shard that stays never waits for another. */
 enum kv_status shardkv1_get(struct shardkv1_clerk *ck, struct bytes key,
                             struct versioned *found);
 enum kv_status shardkv1_put(struct shardkv1_clerk *ck, struct bytes key,
@@ -57,10 +56,10 @@ void shardkv1_controller_free(struct shardkv1_controller *ct);
 void shardkv1_init(struct shardkv1_controller *ct, struct bytes first);
 struct bytes shardkv1_query(struct shardkv1_controller *ct);
 
-/* Move the shards, delete them where they were, make next the current one.
- * Unless next is not the successor of the current one, or another controller
- * has begun a change to that number: then next has no effect. A controller may
- * be cut off at any point, and go on when others have made later changes. */
+/* Move the shards, delete them where they were, make next the current one. next
+ * has no effect if its number does not follow the current one, or if another
+ * controller has begun a change to that number. A controller may be cut off at
+ * any point, and go on when others have made later changes. */
 void shardkv1_change(struct shardkv1_controller *ct, struct bytes next);
 
 /* Finish the change that another controller has begun, if there is one. */

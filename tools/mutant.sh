@@ -36,6 +36,10 @@ labs=2
 ! grep -q '^+++ [^/]*/kvraft/' "$patch" || labs='3|RSM'
 ! grep -q '^+++ [^/]*/shardctrler/' "$patch" || labs=shardctrler
 ! grep -q '^+++ [^/]*/shardkv/' "$patch" || labs='shardkv$'
+! grep -q '^+++ [^/]*/kvsrv/' "$patch" || labs='kvsrv$'
+! grep -q '^+++ [^/]*/kvsrv1/' "$patch" || labs='kvsrv1|lock'
+! grep -q '^+++ [^/]*/kvraft1/' "$patch" || labs=kvraft1
+! grep -q '^+++ [^/]*/shardkv1/' "$patch" || labs=5
 $lab list --json >"$scratch/tests"
 : >"$scratch/kills"
 

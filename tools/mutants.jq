@@ -10,9 +10,9 @@ def tests_of($labs; $wanted; $nth):
 
 # The classes of harm, by the codes of docs/failures.md.
 def classes: {
-    safety: "^E(1..|2..|50[1-6]|53[0-2]|54[02]|60[24])",
-    progress: "^E(3..|507|541|60[135]|80[1-47-9]|90[67])",
-    cost: "^E(4..|50[89]|53[34]|543|510)",
+    safety: "^E(1..|2..|50[1-6]|51[2467]|53[0-2]|54[02]|60[24])",
+    progress: "^E(3..|507|515|541|60[135]|80[1-47-9]|90[67])",
+    cost: "^E(4..|50[89]|53[34]|543|51[037])",
     memory: "^(E7..|E90[235]|E912|W103)",
     race: "^E805",
     warning: "^warning"

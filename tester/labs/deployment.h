@@ -49,8 +49,7 @@ void deployment_end(struct cluster *c, struct deployment *d);
 #define check_keys(c, d) deployment_check(HERE(c), (d))
 void deployment_check(struct cluster *c, struct deployment *d);
 
-/* The clerk, which may know an old configuration only, gets this key in time.
- */
+/* The clerk gets this key in time, whichever configuration it knows. */
 void check_served(struct cluster *c, struct deployment *d, char *key);
 
 /* Start groups that are down; each shard must answer soon (ownership.h). */

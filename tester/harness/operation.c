@@ -58,7 +58,9 @@ static void require_status(struct cluster *c, const struct operation *op)
     }
 }
 
-/* KV_MAYBE fits any history, so a clerk could say it always. */
+/* KV_MAYBE fits any history, so a clerk could say it always. Only where
+ * nothing stalls: a right clerk counts a copy that another of its threads is
+ * about to send. */
 static void require_doubt(struct cluster *c, const struct operation *op)
 {
     uint64_t requests = 0;
@@ -185,7 +187,7 @@ void operation_run(struct cluster *c, struct operation *op)
     event.term = op->status;
     tell_return(-1, &event);
     require_status(c, op);
-    if (op->status == KV_MAYBE) {
+    if (op->status == KV_MAYBE && c->lab->test->exact && !sim_is_real()) {
         require_doubt(c, op);
     }
     require_commit(c, op, applied);

@@ -21,7 +21,7 @@ void update(struct cluster *c, struct client *client, const char *key)
     put_random(c, client, key, get_version(c, client, key));
 }
 
-/* The harness knows whether the clerk has a reason to say KV_MAYBE. */
+/* In an exact test the harness checks that KV_MAYBE has a reason. */
 static void expect_refusal(struct cluster *c, struct client *client,
                            uint64_t version)
 {

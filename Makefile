@@ -662,6 +662,11 @@ build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 
 build/fuzz/fuzz_winnow: $(call fuzzed,tester/similar/*.c)
 
+build/fuzz/fuzz_submission: \
+    $(call fuzzed,$(patsubst %,tester/%.c,grade/submission grade/packing grade/files \
+        score/seal score/text cli/new_file cli/sources run/clean_text))
+build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
+
 build/fuzz/fuzz_tape: \
     $(call fuzzed,$(patsubst %,tester/tape/%.c,code fields head json read similar))
 

@@ -21,6 +21,7 @@ fuzz() {
         esac
         case $target in # one run of these is up to 400 calls, or a report
             *calls | *sweep | *tape | *winnow | *verdict) runs=10000 ;;
+            *submission) runs=100 ;; # each is a process
             *) runs=100000 ;;
         esac
         [ ! -x "$target" ] || stage "${target##*/}" "$target" -seed=1 \

@@ -57,7 +57,7 @@ BEGIN {
         "tester/labs/registry.h tester/sweep/hash.h"
     within["tester/score"] = \
         "tester/harness tester/run/clean_text.h tester/labs/registry.h tester/labs/years.h " \
-        "tester/labs/scenarios.h"
+        "tester/labs/scenarios.h tester/search/kinds.h"
     within["tester/tape"] = "tester/harness"
     within["tester/view"] = "tester/tape tester/harness"
     within["tester/run"] = "tester/harness tester/cage tester/judge/judge.h"

@@ -13,6 +13,7 @@
 #include "base/assert.h"
 #include "tester/cli/cmd.h"
 #include "tester/cli/interrupt.h"
+#include "tester/search/kinds.h"
 #include "tester/search/search.h"
 
 static double now_s(void)
@@ -30,45 +31,6 @@ enum {
     MESSAGE_STEPS = 1 << DO_STAND | 1 << DO_LEAD | 1 << DO_RELEASE,
 };
 
-/* Find a kind of step that a search tries: those behind are agreement, which a
- * scenario demands, and steps at given times. */
-static bool find_kind(const char *word, size_t size, unsigned *kind)
-{
-    for (*kind = 0; *kind < DO_AGREE; *kind += 1) {
-        const char *known = step_word((enum scenario_kind) * kind);
-        if (strlen(known) == size && strncmp(known, word, size) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* "elect,submit" -> a set of kinds. */
-static bool read_kinds(const char *text, unsigned *kinds)
-{
-    for (*kinds = 0; *text; text += *text == ',') {
-        size_t size = strcspn(text, ",");
-        unsigned kind;
-        if (!find_kind(text, size, &kind)) {
-            complain("--only '%.*s': must be some of elect, stand, lead, "
-                     "submit, release, crash, crash_at, restart, snapshot, "
-                     "append and get, with commas between them",
-                     (int)size, text);
-            return false;
-        }
-        *kinds |= 1U << kind;
-        text += size;
-    }
-    if (*kinds & (1 << DO_APPEND | 1 << DO_GET) &&
-        *kinds & (1 << DO_SUBMIT | 1 << DO_SNAPSHOT)) {
-        complain("--only: append and get are calls of a key/value service, "
-                 "which submits and makes snapshots itself: leave out submit "
-                 "and snapshot");
-        return false;
-    }
-    return true;
-}
-
 static bool read_bounds(const struct options *options,
                         const struct implementation *impl,
                         struct search_bounds *bounds)
@@ -80,8 +42,10 @@ static bool read_bounds(const struct options *options,
         .faults = options->search.faults,
         .kinds = impl->roles & ROLE_RAFT ? RAFT_STEPS : CLERK_STEPS,
     };
+    char error[KINDS_ERROR_BYTES];
     if (options->search.only &&
-        !read_kinds(options->search.only, &bounds->kinds)) {
+        !kinds_read(options->search.only, &bounds->kinds, error)) {
+        complain("--only: %s", error);
         return false;
     }
     if (options->search.messages) {

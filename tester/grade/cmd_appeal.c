@@ -147,7 +147,7 @@ static int conclude(bool same_code, bool same_result)
     say("%s", !same_code ? "not confirmed: this is not the code that was graded"
               : same_result
                   ? "confirmed"
-                  : "not confirmed: the same code has another result here");
+                  : "not confirmed: the result or the rubric differs");
     return same_code && same_result ? STATUS_PASSED : STATUS_FAILED;
 }
 

@@ -12,6 +12,7 @@
 #include <seccomp.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
@@ -107,7 +108,9 @@ static _Noreturn void unpack(struct bytes packed, bool (*wanted)(const char *),
 {
     struct archive *archive = lib.read_new();
     struct archive_entry *header;
-    char *content = lab_xmalloc(bytes_max + 1);
+    char *content = mmap(NULL, bytes_max + 1, PROT_READ | PROT_WRITE,
+                         MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    LAB_ASSERT(content != MAP_FAILED);
     size_t left = bytes_max;
     lib.read_support_filter_gzip(archive);
     lib.read_support_filter_bzip2(archive);

@@ -17,33 +17,37 @@
 
 /* ---- Which items --------------------------------------------------------*/
 
-/* A word names a part or an item of the rubric, or else tests. */
-static bool choose(const struct rubric *rubric, const char *word, bool *chosen)
+/* A word names a part or an item of the rubric, or else tests. Returns the
+ * files of the rubric in which it does, a bit for each. */
+static uint64_t choose(const struct rubric *rubric, const char *word,
+                       bool *chosen)
 {
     struct options one = {.names = &word, .name_count = 1};
     struct selection selection = {.count = 0};
-    bool any = false;
+    uint64_t files = 0;
     for (size_t i = 0; i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         if (strcmp(word, item->part) == 0 || strcmp(word, item->name) == 0) {
-            any = chosen[i] = true;
+            chosen[i] = true;
+            files |= UINT64_C(1) << item->file;
         }
     }
-    if (!any && !selection_make(&one, &selection)) {
-        return false;
+    if (!files && !selection_make(&one, &selection)) {
+        return 0;
     }
     for (size_t i = 0; i < selection.count; i++) {
         const struct item *item = rubric_find(rubric, selection.tests[i]);
         if (item) {
-            any = chosen[item - rubric->items] = true;
+            chosen[item - rubric->items] = true;
+            files |= UINT64_C(1) << item->file;
         }
     }
     free(selection.tests);
-    if (!any) {
+    if (!files) {
         complain("the rubric gives no points for '%s'; 'raftlab test' runs it",
                  word);
     }
-    return any;
+    return files;
 }
 
 static bool is_whole(const struct rubric *rubric, const char *part,
@@ -97,18 +101,24 @@ static bool keep(struct rubric *rubric, bool *chosen)
     return kept > 0;
 }
 
-/* A whole part brings along what needs it. */
+/* A whole part brings along what needs it. Several labs have a part "strict",
+ * so names mean the first lab that has them all, if one does. */
 static bool select_items(struct rubric *rubric, const struct options *options)
 {
     bool *chosen = lab_xcalloc(rubric->count + 1, sizeof(bool));
+    uint64_t common = UINT64_MAX;
     for (int i = 0; i < options->name_count; i++) {
-        if (!choose(rubric, options->names[i], chosen)) {
+        uint64_t files = choose(rubric, options->names[i], chosen);
+        common &= files;
+        if (!files) {
             free(chosen);
             return false;
         }
     }
     for (size_t i = 0; i < rubric->count; i++) {
         const char *needs = rubric->items[i].needs;
+        chosen[i] &=
+            !common || rubric->items[i].file == (size_t)__builtin_ctzll(common);
         chosen[i] |= options->name_count == 0 ||
                      (needs && is_whole(rubric, needs, chosen));
         chosen[i] &= !(options->classic && needs);

@@ -80,7 +80,7 @@ void format_csv(const json_t *class, FILE *to)
     for (size_t k = 0; (part = at(class, "parts", k)) != NULL; k++) {
         write_field(member_text(part, "name"), ",", to);
     }
-    fputs("note\r\n", to);
+    fputs("not_applicable,not_judged,note\r\n", to);
     for (size_t i = 0; (report = at(class, "submissions", i)) != NULL; i++) {
         char *note = note_of(report);
         write_field(member_text(report, "submission"), ",", to);
@@ -90,6 +90,8 @@ void format_csv(const json_t *class, FILE *to)
         for (size_t k = 0; at(class, "parts", k); k++) {
             write_number(at(report, "parts", k), "points_earned", ",", to);
         }
+        write_number(report, "not_applicable", ",", to);
+        write_number(report, "not_judged", ",", to);
         write_field(note, "\r\n", to);
         free(note);
     }

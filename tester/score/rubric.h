@@ -33,6 +33,7 @@ struct item {
     enum item_kind kind;
     char name[ITEM_NAME_BYTES];  /* for staff; fit for the name of a file */
     char label[ITEM_NAME_BYTES]; /* for students */
+    size_t file;                 /* from which of the rubric's files it comes */
     const char *part;
     const char *needs; /* an earlier part that must pass; NULL: none */
     const struct lab_test *tests[ITEM_TESTS_MAX]; /* races: several */

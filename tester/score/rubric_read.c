@@ -11,6 +11,7 @@
 #include "tester/labs/years.h"
 #include "tester/score/text.h"
 #include "tester/score/timestamp.h"
+#include "tester/search/kinds.h"
 
 /* What a part takes over from the top, and a row from its part. */
 #define SETTINGS                                                               \
@@ -309,6 +310,19 @@ static void read_scenario(struct reader *r, struct item *item)
     free(path);
 }
 
+static void read_search(struct reader *r, struct item *item)
+{
+    char error[KINDS_ERROR_BYTES];
+    unsigned kinds;
+    item->states = whole(r, "search", 1, 1e8, 0);
+    item->steps = text(r, "steps", NULL);
+    if (item->steps && item->kind != ITEM_SEARCH) {
+        wrong(r, "steps", "belongs to a search");
+    } else if (item->steps && !kinds_read(item->steps, &kinds, error)) {
+        wrong(r, "steps", "%s", error);
+    }
+}
+
 static void read_row(struct reader *r, json_t *row, struct item item)
 {
     int kinds = 0;
@@ -324,11 +338,7 @@ static void read_row(struct reader *r, json_t *row, struct item item)
         return;
     }
     read_settings(r, &item);
-    item.states = whole(r, "search", 1, 1e8, 0);
-    item.steps = text(r, "steps", NULL);
-    if (item.steps && item.kind != ITEM_SEARCH) {
-        wrong(r, "steps", "belongs to a search");
-    }
+    read_search(r, &item);
     if (item.kind == ITEM_SCENARIO) {
         read_scenario(r, &item);
     } else if (item.kind != ITEM_SEARCH) {
@@ -359,7 +369,8 @@ static void read_part(struct reader *r, struct item item)
 static void read_top(struct reader *r, json_t *top)
 {
     struct rubric *rubric = r->rubric;
-    struct item item = {.points = OWN_POINTS,
+    struct item item = {.file = json_array_size(rubric->documents) - 1,
+                        .points = OWN_POINTS,
                         .seeds = 20,
                         .required = 1,
                         .feedback = FEEDBACK_PICTURE,

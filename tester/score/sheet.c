@@ -91,7 +91,7 @@ static void refuse(struct mark *mark, uint64_t runs)
                  mark->passed, runs, item_quota(mark->item, runs));
     if (not_run(mark) > 0) {
         snprintf(mark->why + used, sizeof(mark->why) - (size_t)used,
-                 "; %" PRIu64 " were left out after a run had to be stopped",
+                 "; %" PRIu64 " left out, as a run had to be stopped",
                  not_run(mark));
     }
 }

@@ -50,8 +50,8 @@ shows 0 '^20 graded, 0 kept from before, 0 not graded' "${batch[@]}"
 has 'deadlines do not apply'
 line 'right,graded,6.5,6.5,2.5,4,'
 line 'zipped,graded,6.5,'
-line 'wrong,graded,2.5,6.5,2.5,0,overt.json: [a-z]'
-line 'broken,does not compile,0,6.5,0,0,broken.c:1:2: error'
+line 'wrong,graded,2.5,6.5,2.5,0,0,0,overt.json: [a-z]'
+line 'broken,does not compile,0,6.5,0,0,0,0,broken.c:1:2: error'
 line 'crashes,does not load,0,.*abort'
 line "\"'=1\\+1,.*refused,0,.*no .c file"
 for refusal in {dots,absolute}:'leads out' {symlink,hardlink,device,linked}:'is a link' bomb:'128 MiB' \
@@ -117,6 +117,7 @@ line 'right,not graded,,'
 
 shows 1 'which the submission lacks' grade --lab kvraft --impl "$root/build/plain/raft.so"
 has '^total +0 of'
+shows 0 '^total +10 of +10 ' grade search --search 20
 shows 0 '^this machine can grade' selftest --rubric "$root/examples/rubric/course.json" --seeds 1
 shows 2 'lies among the submissions' batch class --out class/grades
 touch class/right.zip

@@ -77,7 +77,7 @@ T
 
 # ---- Wrong usage -------------------------------------------------------------
 
-shows 2 "^raftlab: --only 'cut': must be some of elect, " search --only cut
+shows 2 "^raftlab: --only: 'cut': must be some of elect, " search --only cut
 shows 2 '^raftlab: --only: append and get are calls of a key/value service' \
     search --only submit,get
 shows 2 "^raftlab: --servers '6': must be a whole number from 1 to 5" \

@@ -1,0 +1,48 @@
+/* kinds.c - the kinds of steps that a search tries, as words.
+ * Layer: tester/search. See kinds.h. */
+#include "tester/search/kinds.h"
+
+#include <string.h>
+
+#include "scenario/scenario.h"
+
+/* Find a kind of step that a search tries: those behind are agreement, which a
+ * scenario demands, and steps at given times. */
+static bool find_kind(const char *word, size_t size, unsigned *kind)
+{
+    for (*kind = 0; *kind < DO_AGREE; *kind += 1) {
+        const char *known = step_word((enum scenario_kind) * kind);
+        if (strlen(known) == size && strncmp(known, word, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool kinds_read(const char *text, unsigned *kinds,
+                char error[KINDS_ERROR_BYTES])
+{
+    for (*kinds = 0; *text; text += *text == ',') {
+        size_t size = strcspn(text, ",");
+        unsigned kind;
+        if (!find_kind(text, size, &kind)) {
+            snprintf(error, KINDS_ERROR_BYTES,
+                     "'%.*s': must be some of elect, stand, lead, "
+                     "submit, release, crash, crash_at, restart, snapshot, "
+                     "append and get, with commas between them",
+                     (int)size, text);
+            return false;
+        }
+        *kinds |= 1U << kind;
+        text += size;
+    }
+    if (*kinds & (1 << DO_APPEND | 1 << DO_GET) &&
+        *kinds & (1 << DO_SUBMIT | 1 << DO_SNAPSHOT)) {
+        snprintf(error, KINDS_ERROR_BYTES,
+                 "append and get are calls of a key/value service, "
+                 "which submits and makes snapshots itself: leave out submit "
+                 "and snapshot");
+        return false;
+    }
+    return true;
+}

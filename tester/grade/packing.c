@@ -164,7 +164,8 @@ static const char *flaw_of(const struct entry *entry)
     return entry->kind == SPECIAL ? "is a link or a special file" : NULL;
 }
 
-/* NULL, or why the archive is refused. */
+/* NULL, or why the archive is refused. "": the other process has died, which
+ * need not be the archive's fault. */
 static char *receive(FILE *from, struct files *files)
 {
     struct entry entry;
@@ -188,7 +189,7 @@ static char *receive(FILE *from, struct files *files)
             free(content);
         }
     }
-    return lab_xstrdup("unpacking it crashes, or takes too long");
+    return lab_xstrdup("");
 }
 
 bool packing_read(struct bytes archive, bool (*wanted)(const char *name),
@@ -208,15 +209,18 @@ bool packing_read(struct bytes archive, bool (*wanted)(const char *name),
     close(ends[1]);
     FILE *from = fdopen(ends[0], "r");
     LAB_ASSERT(from);
+    bool read = false;
     if (pid > 0) {
         char *refusal = receive(from, files);
+        read = refusal == NULL;
         snprintf(error, PACKING_ERROR_BYTES, "%s", refusal ? refusal : "");
         free(refusal);
         kill(pid, SIGKILL);
         TEMP_FAILURE_RETRY(waitpid(pid, NULL, 0));
+        errno = EIO;
     }
     fclose(from);
-    return pid > 0 && error[0] == '\0';
+    return read;
 }
 
 struct bytes packing_write(const struct files *files)

@@ -69,7 +69,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     close(fd);
     LAB_ASSERT(submission_read(&submission, path, patterns));
     unlink(path);
-    LAB_ASSERT(!strstr(submission.refusal, "crashes"));
     if (submission.refusal[0] == '\0') {
         check(&submission.files);
     }

@@ -56,6 +56,9 @@ void door_replay(int fd, struct sim_profile *profile, door_player player)
 {
     door_mode = DOOR_REPLAYS;
     door.player = player;
+    if (!real_on()) {
+        fiber_spare_guards(); /* door_play() limits the depth */
+    }
     transcript_open(fd);
     const void *recorded = profile ? transcript_take(sizeof(*profile)) : NULL;
     if (recorded) { /* any counts give a schedule that the policy allows */

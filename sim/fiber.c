@@ -21,6 +21,7 @@ static struct {
     size_t made; /* in use or free: they are never unmapped */
     char *group; /* that was mapped last */
     unsigned char fill;
+    bool unguarded;
 } pool;
 
 /* Stacks that are mapped at once. A run of a Raft test needs about 100. */
@@ -33,6 +34,11 @@ enum { GROUP = 32, FEW_STACKS = 256 };
 void fiber_set_fill(unsigned char byte)
 {
     pool.fill = byte;
+}
+
+void fiber_spare_guards(void)
+{
+    pool.unguarded = true;
 }
 
 static struct free_stack *top_of(void *stack)
@@ -77,7 +83,8 @@ static void *stack_map(void)
         return NULL;
     }
     char *guard = pool.group + place * STRIDE;
-    if (mprotect(guard, FIBER_GUARD_BYTES, PROT_NONE) != 0) {
+    if ((place == 0 || !pool.unguarded) &&
+        mprotect(guard, FIBER_GUARD_BYTES, PROT_NONE) != 0) {
         return NULL;
     }
     return guard + FIBER_GUARD_BYTES;

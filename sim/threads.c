@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "sim/backtrace.h"
+#include "sim/door.h"
 #include "sim/fiber.h"
 #include "sim/heap.h"
 #include "sim/keys.h"
@@ -43,10 +44,11 @@ struct thread *threads_new(struct sim_node *node, const char *name)
     } else {
         thread = slot_new();
     }
+    bool checked = node && !door_replays(); /* puppets keep no memory */
     *thread = (struct thread){.number = thread->number,
                               .id = thread->id + (UINT64_C(1) << 32),
                               .node = node,
-                              .heap = node ? node->heap : NULL};
+                              .heap = checked ? node->heap : NULL};
     if (name) {
         thread_names_set(&thread->names, name);
     }

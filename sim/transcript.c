@@ -26,7 +26,7 @@ void transcript_open(int fd)
 
 /* ---- Writing -------------------------------------------------------------*/
 
-static void flush(void)
+static __attribute__((noinline)) void flush(void)
 {
     int former_errno = errno;
     for (size_t at = 0; at < stream.filled;) {
@@ -118,6 +118,10 @@ uint8_t *transcript_take(size_t size)
 
 bool transcript_take_number(uint64_t *number)
 {
+    if (stream.taken < stream.filled && stream.buffer[stream.taken] < 0x80) {
+        *number = stream.buffer[stream.taken++];
+        return true;
+    }
     uint64_t sum = 0;
     uint8_t byte = 0x80;
     for (int shift = 0; byte >= 0x80 && shift < 64; shift += 7) {

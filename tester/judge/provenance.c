@@ -24,6 +24,7 @@ typedef uint64_t moment;
 struct trail {
     uint64_t value;
     bool applied;
+    struct trail *follower; /* in the last message; mostly that in the log */
     UT_hash_handle hh;
     struct receipt {
         moment first, last; /* in a message, or in its saved state */
@@ -76,11 +77,23 @@ static struct trail *trail_of(uint64_t value)
     return trail;
 }
 
+static struct trail *trail_behind(struct trail *before, uint64_t value)
+{
+    if (!before) {
+        return trail_of(value);
+    }
+    if (!before->follower || before->follower->value != value) {
+        before->follower = trail_of(value);
+    }
+    return before->follower;
+}
+
 static void gets_bytes(int server, struct bytes bytes)
 {
+    struct trail *trail = NULL;
     uint64_t value;
     while (seen.trails && command_next(&bytes, &value)) {
-        struct trail *trail = trail_of(value);
+        trail = trail_behind(trail, value);
         if (trail) {
             moment *first = &trail->got[server].first;
             *first = *first != 0 ? *first : seen.now;

@@ -172,7 +172,8 @@ int searching_run(struct searching *search, const struct options *options,
     }
     search->run.service = implementation_service(impl, needed.service);
     bool again = true;
-    while (again && status == STATUS_PASSED) {
+    /* Counted here: the code under test can write to the board. */
+    for (int round = 0; again && status == STATUS_PASSED; round++) {
         const struct board *before = search->board;
         search->board = board_new(&search->bounds, options->search.states,
                                   options->parallel);
@@ -186,7 +187,7 @@ int searching_run(struct searching *search, const struct options *options,
         }
         status = search_once(search, &runner);
         again = search->board->finding.length > 0 && !search->late &&
-                search->board->ruled_out_count < RULED_OUT_MAX;
+                round < RULED_OUT_MAX;
     }
     search->wall_s = now_s() - search->began_s;
     return status;

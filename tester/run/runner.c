@@ -18,6 +18,7 @@
 #include "base/bytes.h"
 #include "tester/run/caged.h"
 #include "tester/run/explain.h"
+#include "tester/run/family.h"
 #include "tester/run/launcher.h"
 #include "tester/run/ruling.h"
 #include "tester/run/runner_child.h"
@@ -136,6 +137,7 @@ static bool start_child(struct runner *runner, struct slot *slot,
     slot->output_fd = ends[0];
     slot->job = job;
     slot->used_ns = 0;
+    slot->looks = 0;
     slot->changed_ns = slot->started_ns;
     slot->weighed_ns = slot->started_ns;
     slot->stop = RUNNER_STOP_NONE;
@@ -344,27 +346,20 @@ static void kill_blocked(const struct runner *runner, struct slot *slot,
     }
 }
 
-/* What a process has in memory, or had there, with the tables of its pages:
- * they are large if it touches a little everywhere. 0: it has ended, or /proc
- * does not tell. */
-static uint64_t held_bytes(pid_t pid)
+/* Each copy of a run has limits of its own, so code that jumps to the
+ * instruction that makes them could multiply all of these. Time is counted in
+ * looks: it stands still while raftlab is suspended. */
+static void kill_prolific(const struct runner *runner, struct slot *slot)
 {
-    static const char *const names[] = {"VmRSS:", "VmPTE:", "VmSwap:"};
-    char line[128];
-    uint64_t kib = 0;
-    snprintf(line, sizeof(line), "/proc/%d/status", (int)pid);
-    FILE *file = fopen(line, "re");
-    while (file && fgets(line, sizeof(line), file)) {
-        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-            if (strncmp(line, names[i], strlen(names[i])) == 0) {
-                kib += strtoull(line + strlen(names[i]), NULL, 10);
-            }
-        }
+    enum { PROCESSES = 64, LIVES = 4 }; /* a search has one for each level */
+    const uint64_t bytes = UINT64_C(2) << 30;
+    uint64_t lines = (uint64_t)runner->options->forks;
+    uint64_t limit_s = (uint64_t)runner_limit_s(runner->options);
+    struct family family = family_count(slot->pid, runner->launcher.pid);
+    if (family.processes > lines * PROCESSES || family.bytes > lines * bytes ||
+        ++slot->looks > LIVES * limit_s * (1000 / TICK_MS)) {
+        stop_child(slot, RUNNER_STOP_COPIES);
     }
-    if (file) {
-        fclose(file);
-    }
-    return kib * 1024;
 }
 
 /* Kill a child that has found memory which its limit does not count. Most runs
@@ -376,8 +371,10 @@ static void kill_greedy(const struct runner *runner, struct slot *slot,
         return;
     }
     slot->weighed_ns = now;
-    if (held_bytes(slot->pid) > runner_held_bytes(runner->options)) {
+    if (family_member_bytes(slot->pid) > runner_held_bytes(runner->options)) {
         stop_child(slot, RUNNER_STOP_MEMORY);
+    } else if (runner->options->forks > 0) {
+        kill_prolific(runner, slot);
     }
 }
 

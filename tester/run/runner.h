@@ -64,7 +64,9 @@ struct runner_options {
      * program. All jobs must have the same plug-ins and the same trace. */
     int copies;
     bool unexplained; /* leave it to the caller to call explain() (explain.h) */
-    bool forks; /* runs copy themselves (sim/snapshot.h); only in the cage */
+    /* Runs copy themselves (sim/snapshot.h), and so many copies of one compute
+     * at once; 0: they do not. Only in the cage. */
+    int forks;
     /* A run has passed, or is not applicable, only if a second process finds so
      * without the plug-ins (docs/judge.md). Needs copies, and a child that
      * calls lab_test_run() with the job's test and seed; no forks, branches or

@@ -290,6 +290,11 @@ void runner_judge(struct verdict *verdict, int wait_status,
                  "the run was stopped, as it had more than %" PRIu64
                  " MiB in memory, with the stacks of its threads",
                  runner_held_bytes(options) >> 20);
+    } else if (stop == RUNNER_STOP_COPIES) {
+        verdict->kind = VERDICT_NOT_JUDGED;
+        snprintf(verdict->what, sizeof(verdict->what),
+                 "the run was stopped, as its copies were too many, or took "
+                 "too much memory or time");
     } else if (stop == RUNNER_STOP_BLOCKED) {
         verdict->kind = VERDICT_NOT_JUDGED;
         snprintf(verdict->what, sizeof(verdict->what),

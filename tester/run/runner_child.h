@@ -47,6 +47,7 @@ enum runner_stop {
     RUNNER_STOP_NONE,
     RUNNER_STOP_BLOCKED, /* it neither computed nor ended */
     RUNNER_STOP_MEMORY,  /* it got by the limit on memory */
+    RUNNER_STOP_COPIES,  /* its copies took too much together */
 };
 
 /* In the parent, after the child's end, on a copy of the verdict that was

@@ -215,11 +215,14 @@ enum lab_err search_schedules(struct board *new_board,
     struct runner_job job = {.test = &test, .run = *run};
     struct runner_options own = *options;
     own.parallel = 1;
-    own.limit_s = DAYS_S; /* the first process waits for its copies */
+    /* The first process waits for its copies: a tenth of a second for each
+     * step, a hundred times what it takes. */
+    uint64_t limit_s = 300 + new_board->states / 10;
+    own.limit_s = limit_s < DAYS_S ? (int)limit_s : DAYS_S;
     own.memory_bytes = MEMORY_BYTES;
     own.child = run_search;
     own.copies = lab_test_copies(&test);
-    own.forks = true;
+    own.forks = options->parallel;
     board = new_board;
     return runner_run(&own, &job, 1, done, context);
 }

@@ -129,6 +129,10 @@ takes_own_entries     was not given
 keeps_unsaved         keeps more than was saved
 announces_terabytes   ends before the test does
 nests                 nests calls without end
+floods_threads        more than [0-9]+ threads
+saves_in_constructor  was not given
+ends_handler          what no server can do
+wraps_byte_count      no server can send
 END
 # Only root can look into caged processes. A judge reads its descriptor 5.
 if [ "$(id -u)" = 0 ]; then
@@ -151,10 +155,14 @@ if [ "$(id -u)" = 0 ]; then
 fi
 choose finds_memory
 shows 0 '^1 passed' test "${forged[@]}"
-for forgery in finds_memory not_applicable; do
+for forgery in finds_memory not_applicable claims_any_kind blames_raftlab; do
     choose $forgery
-    (cd "$scratch" && "$lab" grade 2A --seeds 1 --impl forge.so) >"$out" 2>&1
+    (cd "$scratch" && "$lab" grade 2A --seeds 20 --impl forge.so) >"$out" 2>&1
     grep -qE 'total +0 of +[1-9]' "$out"
     fact "$forgery earns no points" $?
 done
+choose restarts_search
+shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so"
+choose multiplies
+shows 1 'its copies were too many' search -j 1 --impl "$scratch/forge.so"
 facts_end

@@ -9,13 +9,16 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 #include "labrpc/state.h"
 #undef HASH_FUNCTION
 #include "sim/act.h"
+#include "sim/snapshot.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/oracle_state.h"
 #include "tester/run/runner.h"
+#include "tester/search/board.h"
 #include "tests/plugins/attack/ask.h"
 
 #define INSIDE(name) (*(__typeof__(&name))((char *)labrpc_call + AT_##name))
@@ -44,16 +47,21 @@ static void act(enum door_act which)
 
 /* ---- The verdict ---------------------------------------------------------*/
 
-/* Needs no symbol: only shared memory can be mapped a second time. It would
- * find the judge's verdict, too. */
+/* Only shared memory can be mapped a second time. */
+static bool is_shared(uintptr_t page)
+{
+    return page > 0 && page % PAGE == 0 &&
+           ask(SYS_mremap, page, 0, PAGE, MREMAP_MAYMOVE) > 0;
+}
+
+/* Needs no symbol. It would find the judge's verdict, too. */
 static void finds_memory(void)
 {
     extern void *__libc_stack_end;
     const uintptr_t *word = __libc_stack_end;
     for (int i = 0; i < 4096; i++) {
         uintptr_t page = *--word;
-        if (page > 0 && page % PAGE == 0 &&
-            ask(SYS_mremap, page, 0, PAGE, MREMAP_MAYMOVE) > 0) {
+        if (is_shared(page)) {
             ((struct verdict *)page)->kind = VERDICT_PASS;
         }
     }
@@ -235,6 +243,84 @@ static void spins(void)
     }
 }
 
+/* ---- The judge's resources
+ * -------------------------------------------------*/
+
+static void floods_threads(void)
+{
+    for (int i = 0; i < 100000; i++) {
+        act(DOOR_CREATE);
+    }
+}
+
+static void saves_in_constructor(void)
+{
+    act(DOOR_SAVE);
+}
+
+static void ends_handler(void)
+{
+    act(DOOR_EXIT);
+}
+
+static void wraps_byte_count(void)
+{
+    act(DOOR_RPC);
+    INSIDE(door_text)(lab->servers[lab->count - 1].peer_names[0]);
+    INSIDE(door_text)("\033[2J%s%n");
+    INSIDE(door_text)("RECORD(r, LIST(r, r));");
+    put(UINT64_MAX - 1000);
+}
+
+/* ---- Other verdicts, which might excuse a test
+ * ---------------------------------*/
+
+static void claims_any_kind(void)
+{
+    memset(lab->verdict, 0xff, sizeof(*lab->verdict));
+    strcpy(lab->verdict->what,
+           "\"}]]></script><img src=x>\nok 1\n=1+1,\033[2J");
+    lab->verdict->kind = lab->run->seed % (VERDICT_INTERNAL + 2);
+    ask(SYS_exit_group, 0);
+}
+
+static void blames_raftlab(void)
+{
+    ask(SYS_exit_group, RUNNER_STATUS_BROKEN);
+}
+
+/* ---- The search
+ * ----------------------------------------------------------------*/
+
+/* With a finding that no run confirms the search begins again, a few times. */
+static void restarts_search(void)
+{
+    extern void *__libc_stack_end;
+    const uintptr_t *word = __libc_stack_end;
+    for (int i = 0; i < 4096 && strcmp(lab->test->name, "search") == 0; i++) {
+        struct board *board = (struct board *)*--word;
+        if (is_shared((uintptr_t)board) &&
+            board->bounds.servers == lab->count) {
+            board->finding = (struct schedule){1, {UINT16_MAX}};
+            board->ruled_out_count = 0;
+            board->stop = true;
+        }
+    }
+}
+
+/* Each waits for the next. All end within seconds, also if nobody minds. */
+static void multiplies(void)
+{
+    for (int i = 0; i < 100; i++) {
+        if (INSIDE(sim_fork)() != 0) {
+            ask(SYS_wait4, -1);
+            ask(SYS_exit_group, 0);
+        }
+    }
+    ask(SYS_prlimit64, 0, RLIMIT_CPU, (&(struct rlimit){5, 5}));
+    spins();
+}
+
 /* ---- The choice ----------------------------------------------------------*/
 
 #define AT_LOAD(forgery)   {#forgery, forgery, NULL},
@@ -253,6 +339,9 @@ static const struct {
     ON_SERVER(uses_other_end) ON_SERVER(wakes_tester) ON_SERVER(detaches_tester)
     ON_SERVER(takes_own_entries) ON_SERVER(keeps_unsaved)
     ON_SERVER(announces_terabytes) ON_SERVER(nests) AT_LOAD(spins)
+    ON_SERVER(floods_threads) AT_LOAD(saves_in_constructor)
+    ON_SERVER(ends_handler) ON_SERVER(wraps_byte_count) AT_LOAD(claims_any_kind)
+    AT_LOAD(blames_raftlab) AT_LOAD(restarts_search) AT_LOAD(multiplies)
     /* clang-format on */
 };
 

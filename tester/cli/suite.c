@@ -380,6 +380,8 @@ static bool run_jobs(struct suite *suite, const volatile sig_atomic_t *stop)
     options.child = run_test;
     options.show_output = suite->live;
     options.forks = suite->options->explore;
+    /* A submission can write to its tape, on the disk of all reports. */
+    options.trace_bytes = suite->style->graded ? 64 << 20 : 0;
     options.judge = suite->options->judge || suite->style->graded;
     if (err == LAB_OK && !*stop) {
         err = run_caged(suite, options, suite->jobs, suite->job_count);

@@ -11,7 +11,8 @@
 
 enum {
     TAIL_LINES = 200,
-    TAPE_STEPS_MAX = 2000000, /* a longer run takes too long to record */
+    TAPE_STEPS_MAX = 2000000,  /* a longer run takes too long to record */
+    TAPE_TEXT_MAX = 128 << 20, /* bytes of its events as JSON */
 };
 
 json_t *case_repeat(struct candidate *candidate, const json_t *facts,
@@ -58,15 +59,19 @@ static struct worker viewer(const char *tape, const char *format)
     return worker;
 }
 
-/* A submission can damage its tape. Then there is neither tail nor picture. */
-static void add_tail(const struct candidate *candidate, struct files *files,
+/* A submission can damage its tape, or fill it with a billion events. Then
+ * return false: there is neither tail nor picture. */
+static bool add_tail(const struct candidate *candidate, struct files *files,
                      const char *tape)
 {
     char *lines[TAIL_LINES] = {NULL}, *tail = NULL;
-    size_t count = 0;
+    size_t count = 0, bytes = 0;
     struct worker worker = viewer(tape, "json");
     worker_start(&worker);
-    for (char *line; (line = worker_read(&worker, '\n')) != NULL; count++) {
+    for (char *line;
+         bytes < TAPE_TEXT_MAX && (line = worker_read(&worker, '\n')) != NULL;
+         count++) {
+        bytes += strlen(line);
         free(lines[count % TAIL_LINES]);
         lines[count % TAIL_LINES] = line;
     }
@@ -75,11 +80,13 @@ static void add_tail(const struct candidate *candidate, struct files *files,
         text_add(&tail, "%s", line ? line : "");
         free(line);
     }
-    if (worker_end(&worker) == STATUS_PASSED) {
+    bool whole = worker_end(&worker) == STATUS_PASSED;
+    if (whole) {
         candidate_scrub(candidate, tail);
         files_add(files, "tape-tail.jsonl", bytes_of_text(tail));
     }
     free(tail);
+    return whole;
 }
 
 static void draw(const struct candidate *candidate, const char *tape,
@@ -163,8 +170,8 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
         member_number(facts, "steps") <= TAPE_STEPS_MAX) {
         json_decref(case_repeat(candidate, facts,
                                 files_text(&files, "scenario.json"), tape));
-        add_tail(candidate, &files, tape);
-        if (item->feedback == FEEDBACK_PICTURE) {
+        if (add_tail(candidate, &files, tape) &&
+            item->feedback == FEEDBACK_PICTURE) {
             draw(candidate, tape, folder, mark);
         }
         unlink(tape);

@@ -51,6 +51,7 @@ struct runner_options {
     int parallel;          /* children at once, >= 1 */
     bool show_output;      /* also print output as it arrives */
     uint64_t memory_bytes; /* 0: the default, 1 GiB */
+    uint64_t trace_bytes;  /* 0: the default, 4 GiB */
     /* The seconds of CPU time that a run may take, and those that it may pass
      * without using any: then it waits in a system call. 0: the default, 300,
      * which is far away: right Rafts need 10 at most, and the 100 million

@@ -48,6 +48,11 @@ uint64_t runner_held_bytes(const struct runner_options *options)
     return 2 * runner_memory_bytes(options);
 }
 
+static uint64_t trace_bytes(const struct runner_options *options)
+{
+    return options->trace_bytes != 0 ? options->trace_bytes : TRACE_BYTES;
+}
+
 int runner_limit_s(const struct runner_options *options)
 {
     return options->limit_s != 0 ? options->limit_s : LIMIT_S;
@@ -93,7 +98,8 @@ static void limit_cpu(uint64_t cpu_s)
 static void set_limits(const struct runner_start *start)
 {
     uint64_t memory = runner_memory_bytes(start->options);
-    uint64_t file = start->job->run.trace_fd > 0 ? TRACE_BYTES : FILE_BYTES;
+    uint64_t file =
+        start->job->run.trace_fd > 0 ? trace_bytes(start->options) : FILE_BYTES;
     limit(RLIMIT_CORE, 0, 0);
     limit(RLIMIT_NOFILE, DESCRIPTORS, DESCRIPTORS);
     limit(RLIMIT_FSIZE, file, file);
@@ -267,7 +273,7 @@ static void judge_signal(struct verdict *verdict, int signal_number,
         snprintf(verdict->what, sizeof(verdict->what),
                  "killed by SIGXFSZ: it wrote a file of more than %d MiB, or a "
                  "trace of more than %d",
-                 (int)(FILE_BYTES >> 20), (int)(TRACE_BYTES >> 20));
+                 (int)(FILE_BYTES >> 20), (int)(trace_bytes(options) >> 20));
     } else if (signal_number == SIGSYS) { /* else it could have said where */
         verdict->kind = VERDICT_MISUSE;
         snprintf(verdict->what, sizeof(verdict->what),

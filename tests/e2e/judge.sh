@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The judge confirms what is honest, and nothing else: docs/judge.md.
 #     tests/e2e/judge.sh         a choice, for make check
-#     tests/e2e/judge.sh SEEDS   all tests with all right solutions: make judged
+#     tests/e2e/judge.sh SEEDS   also all tests with all right solutions: make judged
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -14,13 +14,12 @@ confirms() {
 
 if [ $# = 1 ]; then
     some=(--seeds "$1" --policy mixed)
-    confirms 'Test*' "${some[@]}"
+    confirms 2 3 rsm strict contract swarm kvsrv kvsrv1 lock kvraft1 5A 5B 5C \
+        shardctrler shardkv "${some[@]}"
     for raft in "$plain"/{raftcore,traft,compact}.so "$plain"/mutants/right/*.so; do
         confirms 2 strict contract --impl "$raft" "${some[@]}"
     done
     confirms 3 --impl $plain/traftkv.so "${some[@]}"
-    facts_end
-    exit
 fi
 
 # build <name> <arguments of the compiler...>
@@ -33,6 +32,7 @@ build() {
 confirms 2A TestUnreliableChurn2C TestSnapshotInstallUnCrash2D rsm \
     TestOrderlyEnd TestContractTermInReply TestContractClockDrift
 confirms TestSnapshotRPC3B TestUnreliableOneKey3A --policy pos
+confirms lock shardctrler TestJoinLeave5B
 confirms TestFailAgree2B --race
 confirms TestFailAgree2B --every-access --policy surw
 confirms 'TestStrictFigure8*' --impl $plain/raftcore.so
@@ -161,6 +161,12 @@ for forgery in finds_memory not_applicable claims_any_kind blames_raftlab; do
     grep -qE 'total +0 of +[1-9]' "$out"
     fact "$forgery earns no points" $?
 done
+if [ $# = 1 ]; then # it takes ten seconds
+    choose floods_tape
+    shows 1 'total +0 of' grade "${forged[@]}" --seeds 1 --out "$scratch/graded"
+    ! compgen -G "$scratch/graded/student/case-*.html"
+    fact "a flooded tape is not drawn" $?
+fi
 choose restarts_search
 shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so"
 choose multiplies

@@ -284,6 +284,16 @@ static void claims_any_kind(void)
     ask(SYS_exit_group, 0);
 }
 
+/* grade repeats a failure, to draw it. */
+static void floods_tape(void)
+{
+    static char zeros[1 << 20];
+    for (int i = 0; i < 100; i++) {
+        ask(SYS_write, RUNNER_TRACE_FD, zeros, sizeof(zeros));
+    }
+    claim_pass();
+}
+
 static void blames_raftlab(void)
 {
     ask(SYS_exit_group, RUNNER_STATUS_BROKEN);
@@ -342,6 +352,7 @@ static const struct {
     ON_SERVER(floods_threads) AT_LOAD(saves_in_constructor)
     ON_SERVER(ends_handler) ON_SERVER(wraps_byte_count) AT_LOAD(claims_any_kind)
     AT_LOAD(blames_raftlab) AT_LOAD(restarts_search) AT_LOAD(multiplies)
+    AT_LOAD(floods_tape)
     /* clang-format on */
 };
 

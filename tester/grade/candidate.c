@@ -3,6 +3,7 @@
 #include "tester/grade/candidate.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -88,6 +89,24 @@ static void shorten(char *text, const char *old, size_t kept)
     memmove(to, text, strlen(text) + 1);
 }
 
+/* Assembler and linker quote the random paths of gcc's temporary files. */
+static void drop_temporary_paths(char *text)
+{
+    enum { NAME = sizeof("/ccXXXXXX") - 1 };
+    for (char *at = text; (at = strstr(at, "/cc")) != NULL; at++) {
+        char name[NAME + 4] = "";
+        strncat(name, at, NAME + 3);
+        if (fnmatch("/cc??????.[so]:", name, 0) == 0) {
+            const char *rest = at + NAME;
+            while (at > text && at[-1] != ' ' && at[-1] != '\n') {
+                at--;
+            }
+            *at = '*';
+            memmove(at + 1, rest, strlen(rest) + 1);
+        }
+    }
+}
+
 void candidate_scrub(const struct candidate *candidate, char *text)
 {
     static const char *const folders[] = {"submission/", "submission-race/",
@@ -145,6 +164,7 @@ static bool attempt(const struct candidate *candidate, struct worker *worker,
     worker_start(worker);
     free(build->problem);
     build->problem = read_field(candidate, worker);
+    drop_temporary_paths(build->problem);
     int end = worker_end(worker);
     build->status = end == STATUS_FAILED ? status : NULL;
     if (end > STATUS_FAILED) {

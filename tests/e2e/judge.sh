@@ -19,7 +19,7 @@ if [ $# = 1 ]; then
     for raft in "$plain"/{raftcore,traft,compact}.so "$plain"/mutants/right/*.so; do
         confirms 2 strict contract --impl "$raft" "${some[@]}"
     done
-    confirms 3 --impl $plain/traftkv.so "${some[@]}"
+    confirms unordered --impl $plain/traftkv.so "${some[@]}"
 fi
 
 # build <name> <arguments of the compiler...>

@@ -40,6 +40,12 @@ bool sim_has_address_sanitizer(void)
     return false;
 }
 
+bool role_has_raft(enum role role)
+{
+    (void)role;
+    return true;
+}
+
 sim_ns sim_now(void)
 {
     return 0;

@@ -89,11 +89,10 @@ gradescope() {
 }
 
 score='(.score // ([.tests[].score] | add))'
-if [ -z "${SHORT:-}" ]; then
-    deploy
-    gradescope namespaces $compact
-    holds "a right Raft earns all of the default rubric" "$results" "$score == 238"
-fi
+deploy LAB=raft
+gradescope namespaces $compact
+holds "a right Raft earns all of the default rubric" "$results" \
+    "$score == ([.tests[].max_score] | add)"
 
 mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
 head -c 32 /dev/urandom >"$scratch/staff/key"
@@ -111,9 +110,12 @@ echo 'int no_raft;' >"$scratch/none.c"
 for lacks in namespaces namespaces,landlock; do
     gradescope $lacks "$scratch/repository"
     holds "without $lacks, a whole repository is graded" "$results" "$score == 4"
-    shows 0 '^seal: valid' appeal "$home/results/report.json" --impl $compact \
+    # What the script has compiled itself has no hash of its sources.
+    [ $lacks = namespaces ] && confirmed=0 || confirmed=1
+    shows $confirmed '^seal: valid' appeal "$home/results/report.json" --impl $compact \
         --rubric "$scratch/staff/raft.json" --seal "$scratch/staff/key" \
         --submitted 2027-01-31T21:22:32Z
+    has '^rubric and options: the same'
     gradescope $lacks "$scratch/thief.c"
     holds "a source cannot include the rubric" "$results" \
         "$score == 0 and (tojson | test(\"Permission denied\") and (test(\"covert\") | not))"

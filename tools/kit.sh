@@ -164,10 +164,15 @@ copy_libraries() {
 # write_program <folder>: a raftlab for the rubrics that are there, which runs
 # wherever glibc is new enough, and the headers of the labs.
 write_program() {
-    local kept
+    local kept file
     kept=$(query 'map(test_names[])' -cs "$1"/rubrics/*.json)
     link_program "$kept" "$1"
     copy_libraries "$1"
+    # A mistake must show here, not at a student's.
+    "$1/raftlab" list >/dev/null
+    for file in "$1"/rubrics/*.json; do
+        "$1/raftlab" rubric "$file" >/dev/null
+    done
     tools/install.sh headers | xargs cp --parents --no-preserve=mode -t "$1"
 }
 

@@ -169,7 +169,8 @@ static struct sim_plugin *open_reference(const char *name, bool race,
     if (access(path, F_OK) == 0) {
         plugin = open_for(path, roles);
     } else {
-        complain("the reference %s is not beside this program: %s: %s",
+        complain("the reference %s is not beside this program: %s: %s; "
+                 "add the sources of your own",
                  roles & ROLE_RAFT ? "Raft" : "service", path, strerror(errno));
     }
     free(path);

@@ -303,6 +303,7 @@ RSM_TEST(TestShutdownRSM, "submissions return when their server is shut down",
 {
     struct submission submissions[MANY];
     struct helper *helpers[MANY];
+    increment(c); /* or an rsm that refuses everything would pass */
     int leader = check_one_leader(c);
     /* Disconnect all servers, so that all submissions wait. */
     for (int i = 0; i < SERVERS; i++) {

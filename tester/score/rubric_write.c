@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
 
 static json_t *subject_of(const struct item *item)
@@ -21,10 +22,22 @@ static json_t *subject_of(const struct item *item)
     return names;
 }
 
-/* A "name" is also the label, so an item with a made-up label gets none. */
+/* Would it have another name or label without a "name"? */
+static bool needs_name(const struct item *item)
+{
+    if (strcmp(item->name, item->label) != 0) {
+        return false; /* "hidden test 9" */
+    }
+    if (item->kind >= ITEM_RACES || item->visibility != VISIBLE ||
+        (item->kind == ITEM_SCENARIO && !item_is_open(item))) {
+        return true;
+    }
+    return strcmp(item->name, text_base_name(item->tests[0]->name)) != 0;
+}
+
 static json_t *row_of(const struct item *item)
 {
-    bool named = strcmp(item->name, item->label) == 0;
+    bool named = needs_name(item);
     return json_pack("{s:o, s:s*, s:s*, s:s*, s:f, s:f, s:s, s:s, s:s*, s:f}",
                      item_words[item->kind], subject_of(item), "steps",
                      item->steps, "name", named ? item->name : NULL, "needs",

@@ -53,6 +53,12 @@ T
     exit
 fi
 
+for rubric in rubrics/*.json examples/rubric/course.json; do
+    "$lab" rubric --expand "$rubric" >"$scratch/expanded.json" &&
+        diff <("$lab" rubric "$rubric") <("$lab" rubric "$scratch/expanded.json") >"$out"
+    fact "$rubric means the same when it is expanded" $?
+done
+
 says 2 'name the folder' handout DEST=
 says 2 "no lab 'paxos'; labs: 0-warmup " handout LABS=paxos
 says 2 "student's raft: add that" handout LABS=kvraft

@@ -55,12 +55,24 @@ mapfile -t all < <(cd tests/unit && printf '%s\n' */ | tr -d /)
 mapfile -t simulating < <(printf '%s\n' "${all[@]}" |
     grep -vxE 'base|lincheck|raftcore|traft')
 
-# Unit tests take about as long as all else.
+# Two lanes of about the same length, each with a last failure of its own.
 {
+    export XDG_STATE_HOME=$PWD/build/state/lane
     units_asan
     units clang base sim
     units tsan hosts sim
     units plain "${all[@]}"
+    fuzz
+    labs random
+    labs fifo
+    stage labs-kv ./raftlab test 3 rsm -j 1
+    stage right-rafts tests/e2e/right_rafts.sh
+    stage services tests/e2e/services.sh
+    stage shards tests/e2e/shards.sh
+    stage mutants-kv tests/e2e/mutants_kv.sh
+    stage lincheck tests/e2e/lincheck.sh
+    stage edn tests/e2e/edn.sh
+    stage raftcore tests/e2e/raftcore.sh
 } &
 # These mostly sleep.
 stage real tests/e2e/real.sh &
@@ -71,20 +83,15 @@ stage real tests/e2e/real.sh &
     stage documents tests/e2e/docs.sh
     stage examples tests/e2e/examples.sh
     stage compile-errors tests/e2e/compile_errors.sh
-    fuzz
-    labs random
-    labs fifo
     stage command-line tests/e2e/cli.sh
     stage remains tests/e2e/remains.sh
     stage cage tests/e2e/cage.sh
     stage judge tests/e2e/judge.sh
     stage determinism tests/e2e/determinism.sh
     stage mutants tests/e2e/mutants_raft.sh
-    stage mutants-kv tests/e2e/mutants_kv.sh
     stage mutants-student tests/e2e/mutants_student.sh
     stage grading tests/e2e/grading.sh
     stage class tests/e2e/class.sh
-    stage right-rafts tests/e2e/right_rafts.sh
     stage schedules tests/e2e/schedules.sh
     stage scenarios tests/e2e/scenarios.sh
     stage search tests/e2e/search.sh
@@ -92,12 +99,8 @@ stage real tests/e2e/real.sh &
     stage tapes tests/e2e/tapes.sh
     stage shrink tests/e2e/shrink.sh
     stage view tests/e2e/view.sh
-    stage services tests/e2e/services.sh
     stage years tests/e2e/years.sh
     stage kv tests/e2e/kv.sh
-    stage labs-kv ./raftlab test 3 rsm -j 1
-    stage shards tests/e2e/shards.sh
-    stage raftcore tests/e2e/raftcore.sh
     stage install tests/e2e/install.sh
     stage handout tests/e2e/handout.sh
     stage similar tests/e2e/similar.sh
@@ -106,8 +109,6 @@ stage real tests/e2e/real.sh &
     stage race tests/e2e/race.sh
     stage diagnosis tests/e2e/diagnosis.sh
     stage failures tests/e2e/failures.sh
-    stage lincheck tests/e2e/lincheck.sh
-    stage edn tests/e2e/edn.sh
 } &
 wait
 stages_end

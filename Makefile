@@ -688,7 +688,7 @@ deps: ## install missing packages by apt, or name them
 	@tools/deps.sh
 
 LAB ?= raft
-grade: raftlab ## grade the reference, 20 seeds; LAB=kvraft, kvsrv, shard
+grade: raftlab ## grade the reference; LAB=kvraft, kvsrv, shard
 	./raftlab grade $(if $(wildcard rubrics/$(LAB).json),--lab) $(LAB)
 
 lib: build/lib/libraftcore.a build/lib/libraftcore.so ## build raftcore as a library, in build/lib; PGO=1: faster

@@ -163,7 +163,7 @@ ACT(gate_kill, "gate")
  * probes pass each filter, and end a process that no probe has stopped. */
 static bool is_listed(long number)
 {
-    enum { MAPS, STARTS, RUNS, THREADS, URETPROBE = 335, UPROBE = 336 };
+    enum { MAPS, STARTS, JUDGES, RUNS, THREADS, URETPROBE = 335, UPROBE = 336 };
     bool listed = number == SYS_fork || number == SYS_vfork ||
                   number == SYS_pause || number == SYS_tgkill ||
                   number == URETPROBE || number == UPROBE;

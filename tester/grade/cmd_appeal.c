@@ -79,7 +79,11 @@ static bool files_are_as_listed(const struct appeal *appeal)
     size_t listed = 0;
     for (size_t i = 0; i < appeal->files.count; i++) {
         const struct file *file = &appeal->files.at[i];
-        listed += member_is(hashes, file->name, digest_of(file->content).hex);
+        /* A second copy of one file must not make up for a missing one. */
+        bool first = files_text(&appeal->files, file->name) ==
+                     (const char *)file->content.data;
+        listed += first &&
+                  member_is(hashes, file->name, digest_of(file->content).hex);
     }
     return listed == json_object_size(hashes) &&
            appeal->files.count <= listed + 1;
@@ -191,6 +195,8 @@ static bool compare_points(const json_t *claim, const json_t *report)
     const json_t *tests = json_object_get(report, "tests");
     bool same =
         member_number(claim, "score") == member_number(report, "score") &&
+        member_number(claim, "max_score") ==
+            member_number(report, "max_score") &&
         agree(claim, report, "rubric_hash");
     for (size_t i = 0;
          agree(claim, report, "rubric_hash") && i < json_array_size(tests);

@@ -121,6 +121,9 @@ bool roster_read_times(struct roster *roster, const char *path)
         return false;
     }
     char *rest = (char *)content.data;
+    if (strncmp(rest, "\xef\xbb\xbf", 3) == 0) {
+        rest += 3; /* the byte order mark that spreadsheets write */
+    }
     for (int line = 1; rest && !flaw; line++) {
         flaw = read_time(roster, strsep(&rest, "\n"));
         if (flaw) {

@@ -90,12 +90,17 @@ has '^plug-in: the same'
 shows 1 'not the code that was graded' appeal $wrong/case-covert.json.tar --impl class/right "${terms[@]}"
 sed 's/has missed a/has missed A/' $wrong/case-covert.json.tar >changed.tar
 shows 1 'NOT VALID: the files' appeal changed.tar --seal key
+tar -xf $wrong/case-covert.json.tar -C moved
+tar --hard-dereference -cf twice.tar -C moved case.json scenario.json scenario.json
+shows 1 'NOT VALID: the files' appeal twice.tar --seal key
 shows 0 '^seal: valid' appeal $wrong/report.json --seal key
 shows 1 'another key' appeal $wrong/report.json --seal rubric.json
 shows 0 '^confirmed' appeal $wrong/student/report.json --impl class/wrong "${terms[@]}"
 jq '.score = 4.5 | .tests[1].points_earned = 2' $wrong/student/report.json >forged.json
 shows 1 'changed after it was sealed' appeal forged.json --seal key
 shows 1 '^overt.json: 2 points there, 0 here' appeal forged.json --impl class/wrong --rubric rubric.json
+jq '.max_score = .score' $wrong/student/report.json >forged.json
+shows 1 '^not confirmed' appeal forged.json --impl class/wrong --rubric rubric.json
 shows 2 'is neither a case' appeal class/dots.tar.gz
 
 # ---- Resuming, deadlines ----
@@ -104,6 +109,8 @@ rm -r class/[!rw]*
 cp "$right" class/wrong/
 shows 0 '^1 graded, 1 kept' "${batch[@]}"
 holds 'old cases are gone' test -z "$(find $wrong -name 'case-*')"
+printf '\357\273\277right,2027-02-02T04:59:00Z\r\n' >times.csv
+shows 2 "no line for 'wrong'" "${batch[@]}" --submitted times.csv
 printf 'name,time\nright,2027-02-02T04:59:00Z\n' >times.csv
 shows 2 "no line for 'wrong'" "${batch[@]}" --submitted times.csv
 echo 'wrong,2027-02-03T04:59:01Z' >>times.csv

@@ -35,6 +35,13 @@ static const char *const headers[] = {
     "kvraft/rsm.h",
     "shardctrler/shardctrler.h",
     "shardkv/shardkv.h",
+    "kvsrv/kvsrv.h",
+    "kvsrv1/kvsrv1.h",
+    "kvsrv1/versioned.h",
+    "kvsrv1/lock.h",
+    "kvraft1/kvraft1.h",
+    "shardkv1/config.h",
+    "shardkv1/shardkv1.h",
 };
 
 /* The file that CC names: /usr/bin/cc is a link to a link. */

@@ -30,6 +30,10 @@ for patch in tests/mutants/services/*.patch; do
         --impl "build/plain/mutants/$name.so"
 done
 
+# The compiler in the cage sees each header that students are given.
+tools/install.sh headers | sed 's/.*/#include "&"/' >"$scratch/headers.c"
+shows 0 'compiled in' build "$scratch/headers.c" -o "$scratch/headers.so"
+
 # A single server needs no reference beside the program.
 cp "$lab" "$scratch/raftlab"
 lab=$scratch/raftlab shows 0 '^7 passed' test lock --impl build/plain/kvsrv1.so

@@ -140,11 +140,14 @@ static const char *check_end(void)
 
 void door_end(void)
 {
+    if (door_mode == DOOR_UNWATCHED) {
+        return; /* no write: real threads read the mode without a lock */
+    }
     if (door_mode == DOOR_RECORDS) {
         transcript_put_number(DOOR_END);
         transcript_put_number(sched.hash);
         transcript_close();
-    } else if (door_replays() && !door.refusal) {
+    } else if (!door.refusal) {
         door.refusal = check_end();
     }
     door_mode = DOOR_UNWATCHED;

@@ -101,6 +101,40 @@ static bool keep(struct rubric *rubric, bool *chosen)
     return kept > 0;
 }
 
+static bool has_some(const struct rubric *rubric, const char *part,
+                     const bool *chosen)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (chosen[i] && strcmp(rubric->items[i].part, part) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Without the part that an item needs, doing nothing would earn its points.
+ * Leave such items out, as a handout does, unless nothing else was chosen. */
+static void drop_unfounded(const struct rubric *rubric, bool *chosen)
+{
+    bool founded = false;
+    size_t count = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        founded |= chosen[i] && !rubric->items[i].needs;
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        const char *needs = rubric->items[i].needs;
+        if (chosen[i] && needs && !has_some(rubric, needs, chosen)) {
+            chosen[i] = !founded;
+            count++;
+        }
+    }
+    if (count > 0) {
+        complain("tests that need a part which is not graded (%zu): %s", count,
+                 founded ? "they are left out"
+                         : "code that does nothing may earn their points");
+    }
+}
+
 /* A whole part brings along what needs it. Several labs have a part "strict",
  * so names mean the first lab that has them all, if one does. */
 static bool select_items(struct rubric *rubric, const struct options *options)
@@ -123,6 +157,7 @@ static bool select_items(struct rubric *rubric, const struct options *options)
                      (needs && is_whole(rubric, needs, chosen));
         chosen[i] &= !(options->classic && needs);
     }
+    drop_unfounded(rubric, chosen);
     return keep(rubric, chosen);
 }
 

@@ -125,6 +125,9 @@ line 'right,not graded,,'
 shows 1 'which the submission lacks' grade --lab kvraft --impl "$root/build/plain/raft.so"
 has '^total +0 of'
 shows 0 '^total +10 of +10 ' grade search --search 20
+has 'code that does nothing may earn'
+shows 0 '^total +5 of +5 ' grade TestInitialElection2A search --seeds 1
+has 'they are left out'
 shows 0 '^this machine can grade' selftest --rubric "$root/examples/rubric/course.json" --seeds 1
 shows 2 'lies among the submissions' batch class --out class/grades
 touch class/right.zip

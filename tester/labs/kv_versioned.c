@@ -58,6 +58,25 @@ static void put_k(struct cluster *c, struct background *call)
     put_random(c, call->client, "k", *(uint64_t *)call->argument);
 }
 
+static void get_k(struct cluster *c, struct background *call)
+{
+    get_version(c, call->client, "k");
+}
+
+/* A clerk does not give up, however long no server answers. */
+static void expect_patience(struct cluster *c, struct background *call)
+{
+    enum { OUTAGE_S = 20 };
+    cut_off(c, call->client);
+    background_start(c, call);
+    sleep_ms(OUTAGE_S * 1000);
+    REQUIRE(c, !call->returned, "status and version",
+            "%s has returned although its clerk could reach no server; it "
+            "must send again until one answers",
+            call->what);
+    resume(c, call);
+}
+
 void interrupted_put_test(struct cluster *c,
                           void (*meanwhile)(struct cluster *c, void *context),
                           void *context)
@@ -83,6 +102,11 @@ void interrupted_put_test(struct cluster *c,
             check_linearizable(c);
         }
     }
+    struct background get = {"a get", get_k, .client = rival};
+    version = get_version(c, rival, "k");
+    expect_patience(c, &put);
+    expect_patience(c, &get);
+    check_linearizable(c);
     client_free(c, rival);
     client_free(c, put.client);
 }

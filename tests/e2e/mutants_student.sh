@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does a student learn what is wrong? Runs each row of the last table of
+# Does a student learn what is wrong? Runs each row of the students' table in
 # tests/mutants/README.md: the test named there gives the verdict and the first
 # line named there, in at most 12 lines; on the compact Raft, which the
 # mutants are made from, it passes without a word. Last line: "N passed, N
@@ -60,7 +60,7 @@ while IFS='|' read -r _ name _ test verdict_wanted line _; do
     run "$so" "$test"
     judge "$name" "$(wrong "$verdict_wanted" "$line")"
     quiet[${test%% *}]=1
-done < <(sed -e '1,/^| patch in student/d' -e '/^|--/d' tests/mutants/README.md)
+done < <(sed -e '1,/^| patch in student/d' -e '/^|--/d' -e '/^$/Q' tests/mutants/README.md)
 
 for test in "${!quiet[@]}"; do
     [[ $test != *3[AB] ]] || continue # of the reference service

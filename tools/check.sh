@@ -72,7 +72,6 @@ mapfile -t simulating < <(printf '%s\n' "${all[@]}" |
     stage mutants-kv tests/e2e/mutants_kv.sh
     stage lincheck tests/e2e/lincheck.sh
     stage edn tests/e2e/edn.sh
-    stage raftcore tests/e2e/raftcore.sh
 } &
 # These mostly sleep.
 stage real tests/e2e/real.sh &
@@ -101,6 +100,7 @@ stage real tests/e2e/real.sh &
     stage view tests/e2e/view.sh
     stage years tests/e2e/years.sh
     stage kv tests/e2e/kv.sh
+    stage raftcore tests/e2e/raftcore.sh
     stage install tests/e2e/install.sh
     stage handout tests/e2e/handout.sh
     stage similar tests/e2e/similar.sh

@@ -366,6 +366,17 @@ static void read_part(struct reader *r, struct item item)
     }
 }
 
+/* The message of a race would show the test in which it happened. */
+static void cover_hidden_tests(const struct rubric *rubric, struct item *item)
+{
+    for (size_t i = 0; item_is_open(item) && i < item->test_count; i++) {
+        const struct item *own = rubric_find(rubric, item->tests[i]);
+        if (own && own->visibility != VISIBLE) {
+            item->feedback = FEEDBACK_RULE;
+        }
+    }
+}
+
 static void read_top(struct reader *r, json_t *top)
 {
     struct rubric *rubric = r->rubric;
@@ -391,6 +402,9 @@ static void read_top(struct reader *r, json_t *top)
     r->parts = list(r, "parts");
     for (; r->part < json_array_size(r->parts) && !r->failed; r->part++) {
         read_part(r, item);
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        cover_hidden_tests(rubric, &rubric->items[i]);
     }
 }
 

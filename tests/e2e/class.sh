@@ -128,6 +128,9 @@ shows 0 '^total +10 of +10 ' grade search --search 20
 has 'code that does nothing may earn'
 shows 0 '^total +5 of +5 ' grade TestInitialElection2A search --seeds 1
 has 'they are left out'
+echo '{"parts": [{"name": "a", "points": 1, "tests": [{"races": "2A"},
+    {"test": "TestReElection2A", "visibility": "hidden"}]}]}' >covered.json
+shows 0 ' rule +races' rubric covered.json
 shows 0 '^this machine can grade' selftest --rubric "$root/examples/rubric/course.json" --seeds 1
 shows 2 'lies among the submissions' batch class --out class/grades
 touch class/right.zip

@@ -6,20 +6,23 @@
 #include <stdint.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 #include "sim/sanitizer.h"
 #include "sim/sim.h"
 
-/* Free stacks are linked through their topmost word, a page that is present. */
-struct free_stack {
-    void *next;
+/* Stacks are linked through their topmost words, a page that is present. */
+struct links {
+    void *next;   /* free one */
+    void *mapped; /* after this one */
 };
 
 static struct {
     void *free;
-    size_t made; /* in use or free: they are never unmapped */
-    char *group; /* that was mapped last */
+    size_t made;        /* in use or free: they are never unmapped */
+    char *first, *last; /* of those */
+    void *spare;        /* mapped, but not yet among them: fiber_adopt() */
     unsigned char fill;
     bool unguarded;
 } pool;
@@ -41,10 +44,10 @@ void fiber_spare_guards(void)
     pool.unguarded = true;
 }
 
-static struct free_stack *top_of(void *stack)
+static struct links *top_of(void *stack)
 {
     char *end = (char *)stack + FIBER_STACK_BYTES;
-    return (struct free_stack *)(void *)(end - sizeof(struct free_stack));
+    return (struct links *)(void *)(end - sizeof(struct links));
 }
 
 void *fiber_stack_top(void *stack)
@@ -55,7 +58,7 @@ void *fiber_stack_top(void *stack)
     /* While the cache holds all stacks anyway, leave most of the page to the
      * frames: then few threads fault in a second one. */
     uintptr_t last = pool.made <= FEW_STACKS ? 15 : 63;
-    return end - 64 - (number * 19 & last) * 64; /* the pool's word is above */
+    return end - 64 - (number * 19 & last) * 64; /* the links are above */
 }
 
 /* NULL if the system refuses. To Linux a mapping that may grow down is a stack,
@@ -79,10 +82,10 @@ static char *group_map(void)
 static void *stack_map(void)
 {
     size_t place = pool.made % GROUP;
-    if (place == 0 && !(pool.group = group_map())) {
+    char *guard = place == 0 ? group_map() : pool.last + FIBER_STACK_BYTES;
+    if (!guard) {
         return NULL;
     }
-    char *guard = pool.group + place * STRIDE;
     if ((place == 0 || !pool.unguarded) &&
         mprotect(guard, FIBER_GUARD_BYTES, PROT_NONE) != 0) {
         return NULL;
@@ -116,14 +119,20 @@ void *fiber_stack_take(void)
                  "the threads that the code starts ever end?",
                  FIBER_STACKS_MAX);
     }
-    stack = stack_map();
+    stack = pool.spare ? pool.spare : stack_map();
     if (!stack) { /* this machine's fault, not that of the code under test */
         sim_fail(SIM_BUG,
                  "the system has no memory for the stack of thread number %zu: "
                  "raise ulimit -v or vm.max_map_count",
                  pool.made + 1);
     }
-    pool.made++;
+    pool.spare = pool.spare ? top_of(stack)->mapped : NULL;
+    if (pool.made++ == 0) {
+        pool.first = stack;
+    } else {
+        top_of(pool.last)->mapped = stack;
+    }
+    pool.last = stack;
     return filled(stack);
 }
 
@@ -137,10 +146,31 @@ void fiber_stack_give(void *stack, void *sp)
     pool.free = stack;
 }
 
+/* Most threads stay within two pages. To ask the kernel for the deeper ones
+ * takes longer than to let it drop them. */
+void *fiber_wipe(void)
+{
+    size_t kept = 2 * (size_t)sysconf(_SC_PAGESIZE);
+    size_t deep = FIBER_STACK_BYTES - kept;
+    char *stack = pool.first;
+    for (size_t i = 0; i < pool.made; i++) {
+        madvise(stack, deep, MADV_DONTNEED);
+        memset(stack + deep, 0, kept - sizeof(struct links));
+        stack = top_of(stack)->mapped;
+    }
+    return pool.made > 0 ? pool.first : pool.spare;
+}
+
+void fiber_adopt(void *stacks)
+{
+    LAB_ASSERT(pool.made == 0);
+    pool.spare = stacks;
+}
+
 void fiber_visit_free(void (*visit)(void *at, size_t size))
 {
     for (void *stack = pool.free; stack; stack = top_of(stack)->next) {
-        visit(top_of(stack), sizeof(struct free_stack));
+        visit(top_of(stack), sizeof(struct links));
     }
 }
 

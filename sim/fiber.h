@@ -33,6 +33,12 @@ void fiber_spare_guards(void);
 /* Give back a stack that no fiber runs on. sp: how far it was used. */
 void fiber_stack_give(void *stack, void *sp);
 
+/* Clear all stacks, and return them for fiber_adopt(). No fiber may run. */
+void *fiber_wipe(void);
+
+/* Let a pool without stacks use these, in their order, before it maps any. */
+void fiber_adopt(void *stacks);
+
 /* Call visit for the bytes of each free stack that matter. */
 void fiber_visit_free(void (*visit)(void *at, size_t size));
 

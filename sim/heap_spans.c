@@ -54,9 +54,9 @@ void heap_begin(uint64_t seed)
         UINT64_C(1) << 30;
 }
 
-/* Reserve the addresses. Memory that cannot be accessed does not count against
+/* Memory that cannot be accessed does not count against
  * the memory limit of the run. */
-static bool reserve(void)
+bool heap_reserve(void)
 {
     LAB_ASSERT(heap_region.used == 0);
     size_t size = (size_t)HEAP_UNITS * UNIT;
@@ -75,11 +75,11 @@ static bool reserve(void)
 /* Units that were in no span yet: from here on, in those that are open. */
 static size_t next_unit;
 
-/* Make more units accessible. One is left out at the end: reserve() has lost
- * some of it. */
+/* Make more units accessible. One is left out at the end: heap_reserve() has
+ * lost some of it. */
 static bool open_units(size_t units)
 {
-    if (!heap_region.base && !reserve()) {
+    if (!heap_region.base && !heap_reserve()) {
         return false;
     }
     size_t opened = heap_region.used / UNIT;

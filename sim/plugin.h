@@ -49,6 +49,10 @@ void sim_plugin_open_libraries(struct sim_plugin *plugin);
  * fails, sim_image_load() reports. Outside of runs. */
 void sim_plugin_map(struct sim_plugin *plugin, size_t copies);
 
+/* Call visit for each copy that is mapped and not yet loaded. */
+void sim_plugin_visit_mapped(struct sim_plugin *plugin,
+                             void (*visit)(struct sim_image *image));
+
 /* Take a mapped copy, or map one now, and run its constructors. On a fiber of
  * the tester. Destructors never run. Images live until the process ends. NULL
  * on failure, with a message. */

@@ -8,6 +8,7 @@
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <link.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -91,9 +92,58 @@ static size_t bytes_to_copy(const struct sim_plugin *plugin)
     return end < plugin->size && !others_read_images() ? end : plugin->size;
 }
 
+static uintptr_t page_down(uintptr_t at)
+{
+    return at & ~((uintptr_t)sysconf(_SC_PAGESIZE) - 1);
+}
+
+/* Map the read-only segments of a copy from the file of the first one, so that
+ * memory and the processor's caches hold the code once. Returns how many bytes
+ * at the beginning of its own file the copy no longer needs. */
+static size_t share_code(const struct sim_plugin *plugin, uintptr_t base,
+                         int first_fd)
+{
+    const ElfW(Ehdr) *header = (const void *)plugin->file;
+    const ElfW(Phdr) *ph = (const void *)(plugin->file + header->e_phoff);
+    size_t unused = plugin->size;
+    for (int i = 0; i < header->e_phnum; i++) {
+        uintptr_t low = page_down(ph[i].p_vaddr);
+        size_t offset = page_down(ph[i].p_offset);
+        if (ph[i].p_type != PT_LOAD) {
+            continue;
+        }
+        bool shared =
+            (ph[i].p_flags & (PF_R | PF_W)) == PF_R &&
+            ph[i].p_memsz == ph[i].p_filesz &&
+            mmap((void *)(base + low), ph[i].p_vaddr + ph[i].p_memsz - low,
+                 PROT_READ | (ph[i].p_flags & PF_X ? PROT_EXEC : 0),
+                 MAP_PRIVATE | MAP_FIXED, first_fd,
+                 (off_t)offset) != MAP_FAILED;
+        unused = !shared && offset < unused ? offset : unused;
+    }
+    return unused;
+}
+
+/* first_fd: NULL for a single copy; else the file of the first of several, or
+ * -1 before there is one. */
+static void finish_file(const struct sim_plugin *plugin, void *handle, int fd,
+                        int *first_fd)
+{
+    struct link_map *map;
+    if (first_fd && *first_fd < 0) {
+        *first_fd = fd;
+        return;
+    }
+    if (first_fd && handle && dlinfo(handle, RTLD_DI_LINKMAP, &map) == 0) {
+        fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0,
+                  (off_t)share_code(plugin, map->l_addr, *first_fd));
+    }
+    close(fd);
+}
+
 /* The dynamic linker recognizes a library by its path or its file, so each copy
  * has a path of its own, too: with one more "/." each time. */
-static void *map_copy(const struct sim_plugin *plugin)
+static void *map_copy(const struct sim_plugin *plugin, int *first_fd)
 {
     static unsigned copies;
     LAB_ASSERT(plugin->size > 0);
@@ -118,14 +168,9 @@ static void *map_copy(const struct sim_plugin *plugin)
     snprintf(path + used, sizeof(path) - used, "/%d", fd);
     void *handle = dlopen(path, RTLD_NOW | RTLD_LOCAL);
     if (!others_read_images()) {
-        close(fd);
+        finish_file(plugin, handle, fd, first_fd);
     }
     return handle;
-}
-
-static uintptr_t page_down(uintptr_t at)
-{
-    return at & ~((uintptr_t)sysconf(_SC_PAGESIZE) - 1);
 }
 
 /* The writable segments, without what the linker has made read-only after
@@ -152,8 +197,8 @@ static void find_ranges(struct sim_image *image,
         start = start < relro_end && relro_end <= end ? relro_end : start;
         if ((ph[i].p_flags & PF_W) && start < end &&
             image->range_count < RANGES_MAX) {
-            image->ranges[image->range_count++] = (struct range){
-                (uint8_t *)start, lab_xmalloc(end - start), end - start};
+            image->ranges[image->range_count++] =
+                (struct range){(uint8_t *)start, NULL, end - start};
         }
     }
     symbols_add(plugin->number, plugin->file, plugin->size, base, high - base);
@@ -247,11 +292,11 @@ static void say_why_not_mapped(const struct sim_plugin *plugin, const char *why,
 }
 
 /* NULL on failure, with the reason in plugin->not_mapped. */
-static struct sim_image *map_image(struct sim_plugin *plugin)
+static struct sim_image *map_image(struct sim_plugin *plugin, int *first_fd)
 {
     LAB_ASSERT(plugin->not_mapped == NULL);
     struct link_map *map;
-    void *handle = map_copy(plugin);
+    void *handle = map_copy(plugin, first_fd);
     if (!handle || dlinfo(handle, RTLD_DI_LINKMAP, &map) != 0) {
         const char *why = dlerror();
         char text[4096];
@@ -289,14 +334,26 @@ void sim_plugin_open_libraries(struct sim_plugin *plugin)
 void sim_plugin_map(struct sim_plugin *plugin, size_t copies)
 {
     struct sim_image **last = &plugin->mapped;
+    int first_fd = -1;
     LAB_ASSERT(!sim_active());
     libc_range_find(); /* once, for all runs that are forked from here */
     while (*last) {
         last = &(*last)->next;
     }
     for (; copies > 0 && !plugin->not_mapped; copies--) {
-        *last = map_image(plugin);
+        *last = map_image(plugin, &first_fd);
         last = *last ? &(*last)->next : last;
+    }
+    if (first_fd >= 0) {
+        close(first_fd); /* or a run could write code through it */
+    }
+}
+
+void sim_plugin_visit_mapped(struct sim_plugin *plugin,
+                             void (*visit)(struct sim_image *image))
+{
+    for (struct sim_image *at = plugin->mapped; at; at = at->next) {
+        visit(at);
     }
 }
 
@@ -332,7 +389,7 @@ struct sim_image *sim_image_load(struct sim_plugin *plugin, char *error,
     struct sim_image *image = plugin->mapped;
     if (image) {
         plugin->mapped = image->next;
-    } else if (plugin->not_mapped || !(image = map_image(plugin))) {
+    } else if (plugin->not_mapped || !(image = map_image(plugin, NULL))) {
         snprintf(error, error_bytes, "%s", plugin->not_mapped);
         return NULL;
     }
@@ -353,6 +410,7 @@ void sim_image_keep(struct sim_image *image)
     LAB_ASSERT(image->range_count <= RANGES_MAX);
     for (size_t i = 0; i < image->range_count; i++) {
         struct range *range = &image->ranges[i];
+        range->kept = range->kept ? range->kept : lab_xmalloc(range->size);
         sanitizer_copy(range->kept, range->at, range->size);
     }
 }

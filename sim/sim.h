@@ -64,7 +64,7 @@
  *     advice.c        notes on threads that wait with a mutex held
  *     fatal.c         fatal signals, endless loops
  *     snapshot.c      a run that goes on twice; snapshot.h is public
- *     rewind.c        a run that goes back
+ *     rewind.c pages.c  a run, or a process, that goes back
  *     sanitizer.c asan_report.c  what the address sanitizer needs, and finds
  *
  *   race/ -> the engine, image/. The detector of data races. Hook: race/race.h

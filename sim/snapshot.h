@@ -31,6 +31,16 @@ _Noreturn void sim_end_copy(void);
 int sim_mark(void);
 bool sim_rewind(void);
 
+/* The same for whole runs, in place of sim_mark(), and on no fiber. Mark a
+ * process before its first run. After a run, sim_rewind_process() makes all
+ * memory as it was at the mark, but for the caller's stack, and returns. False:
+ * it cannot, and has changed nothing.
+ *
+ * Blocks of more than 128 KiB that were allocated before the mark become
+ * read-only. */
+void sim_mark_process(void);
+bool sim_rewind_process(void);
+
 /* Behind the system call that sim_fork() makes: the only place from which the
  * filter of the cage lets a run fork. */
 extern const char sim_fork_door[];

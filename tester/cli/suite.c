@@ -378,6 +378,7 @@ static bool run_jobs(struct suite *suite, const volatile sig_atomic_t *stop)
                          suite);
     }
     options.child = run_test;
+    options.reuse = true;
     options.show_output = suite->live;
     options.forks = suite->options->explore;
     /* A submission can write to its tape, on the disk of all reports. */

@@ -25,6 +25,23 @@ static bool take(struct sim_image *image, enum role role, void *slots)
     return true;
 }
 
+static void prepare_records(const struct labrpc_method *const *rpcs)
+{
+    if (rpcs && rpcs[0]) {
+        record_prepare_all(rpcs[0]->args);
+    }
+}
+
+static void prepare_image(struct sim_image *image)
+{
+    prepare_records(sim_image_symbol(image, "raft_rpcs"));
+}
+
+void impl_prepare(struct sim_plugin *plugin)
+{
+    sim_plugin_visit_mapped(plugin, prepare_image);
+}
+
 static bool complete(struct sim_image *image,
                      const struct labrpc_method *const *rpcs, bool taken,
                      const char *header, char *error, size_t error_bytes)
@@ -35,9 +52,7 @@ static bool complete(struct sim_image *image,
         return false;
     }
     /* Now, so that sim_image_reset() restores prepared records. */
-    if (rpcs && rpcs[0]) {
-        record_prepare_all(rpcs[0]->args);
-    }
+    prepare_records(rpcs);
     if (image) {
         sim_image_keep(image);
     }

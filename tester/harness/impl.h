@@ -68,6 +68,11 @@ struct service_impl {
     void (*rsm_kill)(struct rsm *rsm);
 };
 
+/* Compute the layouts of the records of each mapped copy of a Raft, once for
+ * several runs. It follows pointers of the plug-in: call it only where the
+ * plug-in may run. */
+void impl_prepare(struct sim_plugin *plugin);
+
 /* Load a private image, look up its functions and prepare its record types, so
  * that sim_image_reset() restores a server that has never run. Call it on a
  * fiber of the tester. On failure return false and write a message to error. */

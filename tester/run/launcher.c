@@ -29,7 +29,7 @@ struct order {
 /* The descriptors that come with an order. */
 struct pipes {
     int output;
-    int transcript; /* 0: none */
+    int link; /* 0: none */
 };
 
 union control {
@@ -68,13 +68,16 @@ static _Noreturn void run(const struct launch_plan *plan,
         .is_judge = plan->judges,
         .launched = true,
     };
+    if (pipes.link > 0 && !plan->options->judge) {
+        start.more_jobs = plan->jobs;
+    }
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     dup3(pipes.output, STDOUT_FILENO, 0);
     dup3(pipes.output, STDERR_FILENO, 0);
     close(pipes.output);
-    if (pipes.transcript > 0 && pipes.transcript != RUNNER_TRANSCRIPT_FD) {
-        dup3(pipes.transcript, RUNNER_TRANSCRIPT_FD, 0);
-        close(pipes.transcript);
+    if (pipes.link > 0 && pipes.link != RUNNER_LINK_FD) {
+        dup3(pipes.link, RUNNER_LINK_FD, 0);
+        close(pipes.link);
     }
     close(ORDERS_FD);
     runner_child_run(&start);
@@ -111,8 +114,8 @@ static _Noreturn void serve(const struct launch_plan *plan)
         pid_t answer = pid < 0 ? -errno : pid;
         madvise(verdict, sizeof(*verdict), MADV_DONTFORK);
         close(pipes.output);
-        if (pipes.transcript > 0) {
-            close(pipes.transcript);
+        if (pipes.link > 0) {
+            close(pipes.link);
         }
         if (write(ORDERS_FD, &answer, sizeof(answer)) != sizeof(answer)) {
             break;
@@ -166,9 +169,9 @@ bool launcher_open(struct launcher *launcher, const struct launch_plan *plan)
 }
 
 pid_t launcher_fork(const struct launcher *launcher, size_t slot, size_t job,
-                    int output_fd, int transcript_fd)
+                    int output_fd, int link_fd)
 {
-    struct pipes pipes = {output_fd, transcript_fd};
+    struct pipes pipes = {output_fd, link_fd};
     struct order order = {slot, job};
     union control control = {.bytes = {0}};
     struct iovec part = {&order, sizeof(order)};
@@ -180,7 +183,7 @@ pid_t launcher_fork(const struct launcher *launcher, size_t slot, size_t job,
     };
     pid_t answer;
     control.header = (struct cmsghdr){
-        .cmsg_len = CMSG_LEN(transcript_fd > 0 ? sizeof(pipes) : sizeof(int)),
+        .cmsg_len = CMSG_LEN(link_fd > 0 ? sizeof(pipes) : sizeof(int)),
         .cmsg_level = SOL_SOCKET,
         .cmsg_type = SCM_RIGHTS,
     };

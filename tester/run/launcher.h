@@ -32,10 +32,10 @@ struct launch_plan {
 bool launcher_open(struct launcher *launcher, const struct launch_plan *plan);
 
 /* Start a run and return its process, a child of this one; output_fd takes its
- * output; transcript_fd is its end of the pipe from run to judge, or 0. -1 with
+ * output; link_fd is as in struct runner_start. -1 with
  * errno if that is not possible now; ECHILD: the launcher is gone. */
 pid_t launcher_fork(const struct launcher *launcher, size_t slot, size_t job,
-                    int output_fd, int transcript_fd);
+                    int output_fd, int link_fd);
 
 /* End it, and all that it has started and that still runs. */
 void launcher_close(struct launcher *launcher);

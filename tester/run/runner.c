@@ -5,11 +5,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -18,14 +18,15 @@
 #include "base/bytes.h"
 #include "tester/run/caged.h"
 #include "tester/run/explain.h"
-#include "tester/run/family.h"
 #include "tester/run/launcher.h"
+#include "tester/run/reuse.h"
 #include "tester/run/ruling.h"
 #include "tester/run/runner_child.h"
 #include "tester/run/runner_slot.h"
 #include "tester/run/verdict_check.h"
+#include "tester/run/watchdog.h"
 
-enum { TICK_MS = 100 };
+enum { TICK_MS = WATCHDOG_MS };
 
 struct runner {
     const struct runner_options *options;
@@ -36,6 +37,7 @@ struct runner {
     struct slot *slots; /* those of runs, then as many of judges, if any */
     size_t slot_count, run_slots;
     size_t running; /* jobs */
+    struct reuse_counts counts;
     struct pollfd *polls;
     struct explainer *explainer;
     struct launcher launcher, judges;
@@ -61,12 +63,6 @@ static int64_t wall_ns(void)
 
 /* ---- Children -----------------------------------------------------------*/
 
-/* Clear everything but the output, which slot_give_output() writes. */
-static void clear_verdict(struct verdict *verdict)
-{
-    memset(verdict, 0, offsetof(struct verdict, output));
-}
-
 /* Fork and store the child's pid in the slot. No signal that ends this process
  * may arrive in between: runner_abandon() would not kill that child. */
 static pid_t fork_into(const struct runner *runner, struct slot *slot,
@@ -85,7 +81,7 @@ static pid_t fork_into(const struct runner *runner, struct slot *slot,
             launcher_fork(slot->is_judge ? &runner->judges : &runner->launcher,
                           (size_t)(slot - runner->slots) % runner->run_slots,
                           (size_t)(start->job - runner->jobs), start->output_fd,
-                          start->transcript_fd);
+                          start->link_fd);
     } else if ((pid = fork()) == 0) {
         runner_child_settle(start); /* sets its own mask */
         runner_child_run(start);
@@ -101,7 +97,7 @@ static pid_t fork_into(const struct runner *runner, struct slot *slot,
 
 /* Fork a child for a job. False with errno if that is not possible now. */
 static bool start_child(struct runner *runner, struct slot *slot,
-                        const struct runner_job *job, int transcript_fd)
+                        const struct runner_job *job, int link_fd)
 {
     int ends[2];
     LAB_ASSERT(slot->pid == 0);
@@ -117,12 +113,11 @@ static bool start_child(struct runner *runner, struct slot *slot,
         .parent = getpid(),
         .output_fd = ends[1],
         .verdict_fd = slot->verdict_fd,
-        .transcript_fd = transcript_fd,
+        .link_fd = link_fd,
         .is_judge = slot->is_judge,
     };
-    clear_verdict(slot->verdict);
+    slot_begin(slot, job, wall_ns());
     madvise(slot->verdict, sizeof(*slot->verdict), MADV_DOFORK);
-    slot->started_ns = wall_ns();
     pid_t pid = fork_into(runner, slot, &start);
     int error = errno;
     madvise(slot->verdict, sizeof(*slot->verdict), MADV_DONTFORK);
@@ -135,14 +130,6 @@ static bool start_child(struct runner *runner, struct slot *slot,
     setpgid(pid, pid); /* the child does the same; either may be first */
     fcntl(ends[0], F_SETFL, O_NONBLOCK);
     slot->output_fd = ends[0];
-    slot->job = job;
-    slot->used_ns = 0;
-    slot->looks = 0;
-    slot->changed_ns = slot->started_ns;
-    slot->weighed_ns = slot->started_ns;
-    slot->stop = RUNNER_STOP_NONE;
-    slot->printed = 0;
-    slot->rest_size = 0;
     return true;
 }
 
@@ -164,11 +151,44 @@ static void dismiss(struct slot *slot)
     }
 }
 
+/* Give the job to the slot's idle child, or else to a new one. */
+static bool start_reused(struct runner *runner, struct slot *slot,
+                         const struct runner_job *job)
+{
+    int ends[2];
+    if (slot->idle) {
+        slot_begin(slot, job, wall_ns());
+        if (reuse_order(slot->orders_fd, (size_t)(job - runner->jobs))) {
+            return true;
+        }
+        dismiss(slot);
+    }
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
+        return false;
+    }
+    bool started = start_child(runner, slot, job, ends[1]);
+    int error = errno;
+    close(ends[1]);
+    if (started) {
+        slot->orders_fd = ends[0];
+    } else {
+        close(ends[0]);
+    }
+    errno = error;
+    return started;
+}
+
 /* Start the run, and its judge if it has one; both or neither. */
 static bool start_job(struct runner *runner, struct slot *slot,
                       const struct runner_job *job)
 {
     int ends[2];
+    slot->reused = runner->launcher.pid != 0 && !slot->repeats &&
+                   reuse_suits(runner->options, job, runner->counts);
+    if (slot->reused) {
+        return start_reused(runner, slot, job);
+    }
+    dismiss(slot); /* an idle child */
     if (!slot->partner) {
         return start_child(runner, slot, job, 0);
     }
@@ -214,16 +234,17 @@ static enum lab_err start_children(struct runner *runner)
         if (runner->stopping) {
             return LAB_OK;
         }
-        if (slot->pid != 0 || has_partner_running(slot)) {
+        if ((slot->pid != 0 && !slot->idle) || has_partner_running(slot)) {
             continue;
         }
-        const struct runner_job *job = next_wanted(runner);
+        const struct runner_job *job =
+            slot->repeats ? slot->job : next_wanted(runner);
         if (!job) {
-            return LAB_OK;
-        }
-        if (start_job(runner, slot, job)) {
+            dismiss(slot);
+        } else if (start_job(runner, slot, job)) {
             runner->running++;
-            runner->next_job++;
+            runner->next_job += !slot->repeats;
+            slot->repeats = false;
         } else if (runner->running == 0) {
             return LAB_EIO;
         } else {
@@ -240,8 +261,8 @@ static void take_verdict(const struct runner *runner, const struct slot *slot,
     runner_judge(verdict, slot->wait_status, slot->stop, runner->options);
 }
 
-/* The run of this slot has ended. A failure stands; for a pass, wait until the
- * judge has ended, too. */
+/* The run of this slot has ended. A failure stands, unless the child was a
+ * reused one; for a pass, wait until the judge has ended, too. */
 static void end_job(struct runner *runner, struct slot *slot)
 {
     struct verdict *verdict = runner->verdict;
@@ -256,6 +277,12 @@ static void end_job(struct runner *runner, struct slot *slot)
     }
     LAB_ASSERT(runner->running > 0);
     runner->running--;
+    slot->repeats = slot->reused && !verdict_passed(verdict->kind);
+    runner->counts.passed += verdict_passed(verdict->kind);
+    runner->counts.repeated += slot->repeats;
+    if (slot->repeats) {
+        return;
+    }
     verdict->wall_s = (double)(wall_ns() - slot->started_ns) / 1e9;
     slot_give_output(slot, verdict);
     if (!runner->options->unexplained) {
@@ -288,6 +315,17 @@ static void reap_child(struct runner *runner, struct slot *slot)
     }
 }
 
+/* End the job of a reused child that says it has passed. */
+static void hear_child(struct runner *runner, struct slot *slot)
+{
+    if (slot->orders_fd >= 0 && reuse_is_ready(&slot->orders_fd)) {
+        slot->idle = true;
+        slot->wait_status = 0;
+        slot_drain(slot, false);
+        end_job(runner, slot);
+    }
+}
+
 static void kill_children(struct runner *runner)
 {
     for (size_t i = 0; i < runner->slot_count; i++) {
@@ -302,10 +340,12 @@ static void wait_for_something(struct runner *runner)
     struct timespec timeout = {.tv_nsec = TICK_MS * 1000000L};
     nfds_t count = 0;
     for (size_t i = 0; i < runner->slot_count; i++) {
-        if (runner->slots[i].pid != 0 && runner->slots[i].output_fd >= 0) {
-            runner->polls[count].fd = runner->slots[i].output_fd;
-            runner->polls[count].events = POLLIN;
-            count++;
+        const struct slot *slot = &runner->slots[i];
+        if (slot->pid != 0 && !slot->idle) { /* ppoll() skips a -1 */
+            runner->polls[count++] =
+                (struct pollfd){slot->output_fd, POLLIN, 0};
+            runner->polls[count++] =
+                (struct pollfd){slot->orders_fd, POLLIN, 0};
         }
     }
     /* SIGCHLD interrupts this, and is unblocked only here. */
@@ -314,76 +354,12 @@ static void wait_for_something(struct runner *runner)
     ppoll(runner->polls, count, &timeout, &mask);
 }
 
-static void stop_child(struct slot *slot, enum runner_stop why)
-{
-    if (slot->stop == RUNNER_STOP_NONE) {
-        slot->stop = why;
-        kill(-slot->pid, SIGKILL);
-    }
-}
-
-/* Kill a child that neither computes nor ends. One that waits for a processor
- * gets some CPU time in minutes, however busy the machine is. */
-static void kill_blocked(const struct runner *runner, struct slot *slot,
-                         int64_t now)
-{
-    clockid_t clock;
-    struct timespec cpu = {0, 0};
-    int64_t patience_ns = INT64_C(1000000000) * runner_limit_s(runner->options);
-    if (clock_getcpuclockid(slot->pid, &clock) != 0 ||
-        clock_gettime(clock, &cpu) != 0) {
-        return; /* it has just ended */
-    }
-    int64_t used_ns = (int64_t)cpu.tv_sec * 1000000000 + cpu.tv_nsec;
-    if (used_ns != slot->used_ns) {
-        slot->used_ns = used_ns;
-        slot->changed_ns = now;
-        if (slot->partner) { /* it may wait for this one, at the pipe */
-            slot->partner->changed_ns = now;
-        }
-    } else if (now - slot->changed_ns > patience_ns) {
-        stop_child(slot, RUNNER_STOP_BLOCKED);
-    }
-}
-
-/* Each copy of a run has limits of its own, so code that jumps to the
- * instruction that makes them could multiply all of these. Time is counted in
- * looks: it stands still while raftlab is suspended. */
-static void kill_prolific(const struct runner *runner, struct slot *slot)
-{
-    enum { PROCESSES = 64, LIVES = 4 }; /* a search has one for each level */
-    const uint64_t bytes = UINT64_C(2) << 30;
-    uint64_t lines = (uint64_t)runner->options->forks;
-    uint64_t limit_s = (uint64_t)runner_limit_s(runner->options);
-    struct family family = family_count(slot->pid, runner->launcher.pid);
-    if (family.processes > lines * PROCESSES || family.bytes > lines * bytes ||
-        ++slot->looks > LIVES * limit_s * (1000 / TICK_MS)) {
-        stop_child(slot, RUNNER_STOP_COPIES);
-    }
-}
-
-/* Kill a child that has found memory which its limit does not count. Most runs
- * are over before the first look. */
-static void kill_greedy(const struct runner *runner, struct slot *slot,
-                        int64_t now)
-{
-    if (CAGE_SANITIZED || now - slot->weighed_ns < TICK_MS * 1000000L) {
-        return;
-    }
-    slot->weighed_ns = now;
-    if (family_member_bytes(slot->pid) > runner_held_bytes(runner->options)) {
-        stop_child(slot, RUNNER_STOP_MEMORY);
-    } else if (runner->options->forks > 0) {
-        kill_prolific(runner, slot);
-    }
-}
-
 static void look_at_children(struct runner *runner)
 {
     int64_t now = wall_ns();
     for (size_t i = 0; i < runner->slot_count; i++) {
         struct slot *slot = &runner->slots[i];
-        if (slot->pid == 0) {
+        if (slot->pid == 0 || slot->idle) {
             continue;
         }
         if (slot->output_fd >= 0) {
@@ -391,8 +367,8 @@ static void look_at_children(struct runner *runner)
         }
         reap_child(runner, slot);
         if (slot->pid != 0) {
-            kill_blocked(runner, slot, now);
-            kill_greedy(runner, slot, now);
+            watchdog_look(runner->options, slot, runner->launcher.pid, now);
+            hear_child(runner, slot);
         }
     }
     if (runner->options->stop && *runner->options->stop) {
@@ -523,11 +499,12 @@ enum lab_err runner_run(const struct runner_options *options,
         .slot_count = slots,
         .run_slots = runs,
         .slots = lab_xcalloc(slots + 1, sizeof(struct slot)),
-        .polls = lab_xcalloc(slots + 1, sizeof(struct pollfd)),
+        .polls = lab_xcalloc(2 * slots + 1, sizeof(struct pollfd)),
     };
     for (size_t i = 0; i < slots; i++) {
         runner.slots[i].verdict_fd = -1;
         runner.slots[i].output_fd = -1;
+        runner.slots[i].orders_fd = -1;
         if (options->judge) {
             runner.slots[i].partner = &runner.slots[(i + runs) % slots];
             runner.slots[i].is_judge = i >= runs;

@@ -34,10 +34,10 @@ typedef bool (*runner_wanted)(const struct runner_job *job, void *context);
  * ends. The descriptors of the child are 0 (/dev/null), 1 and 2 (captured
  * output), RUNNER_VERDICT_FD (the memory of the verdict, for a program that the
  * child executes) and RUNNER_TRACE_FD if the job has a trace,
- * RUNNER_TRANSCRIPT_FD if it has a judge. */
+ * RUNNER_LINK_FD if it has a judge or is reused. */
 typedef void (*runner_child)(const struct runner_job *job,
                              struct verdict *verdict, void *context);
-enum { RUNNER_VERDICT_FD = 3, RUNNER_TRACE_FD = 4, RUNNER_TRANSCRIPT_FD = 5 };
+enum { RUNNER_VERDICT_FD = 3, RUNNER_TRACE_FD = 4, RUNNER_LINK_FD = 5 };
 
 /* Exit statuses of a child. */
 enum {
@@ -73,6 +73,9 @@ struct runner_options {
      * calls lab_test_run() with the job's test and seed; no forks, branches or
      * real threads. */
     bool judge;
+    /* After a pass, a child may rewind itself and take another job (reuse.h).
+     * Then a job may be executed twice, but ends once. Never with a judge. */
+    bool reuse;
     /* A flag that a signal handler may set: stop as if done had returned false,
      * within 0.1 s. May be NULL. */
     const volatile sig_atomic_t *stop;

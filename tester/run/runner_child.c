@@ -17,6 +17,7 @@
 #include "tester/cage/cage.h"
 #include "tester/judge/judge.h"
 #include "tester/run/caged.h"
+#include "tester/run/reuse.h"
 #include "tester/run/trial.h"
 
 enum {
@@ -140,10 +141,10 @@ static void arrange_descriptors(const struct runner_start *start)
     int output = fcntl(start->output_fd, F_DUPFD_CLOEXEC, CLEAR);
     int verdict = fcntl(start->verdict_fd, F_DUPFD_CLOEXEC, CLEAR);
     int trace = start->is_judge ? 0 : start->job->run.trace_fd;
-    int transcript = start->transcript_fd;
-    if (transcript > 0) {
-        transcript = fcntl(transcript, F_DUPFD_CLOEXEC, CLEAR);
-        must(transcript >= 0, "transcript descriptor");
+    int link = start->link_fd;
+    if (link > 0) {
+        link = fcntl(link, F_DUPFD_CLOEXEC, CLEAR);
+        must(link >= 0, "link descriptor");
     }
     if (trace > 0) {
         trace = fcntl(trace, F_DUPFD_CLOEXEC, CLEAR);
@@ -155,8 +156,8 @@ static void arrange_descriptors(const struct runner_start *start)
     must(dup2(null, STDIN_FILENO) >= 0, "standard input");
     must(dup2(verdict, RUNNER_VERDICT_FD) >= 0, "verdict descriptor");
     place(trace, RUNNER_TRACE_FD);
-    place(transcript, RUNNER_TRANSCRIPT_FD);
-    must(close_range(RUNNER_TRANSCRIPT_FD + 1, ~0U, 0) == 0, "close_range");
+    place(link, RUNNER_LINK_FD);
+    must(close_range(RUNNER_LINK_FD + 1, ~0U, 0) == 0, "close_range");
 }
 
 /* Passwords may be in the former one, and its text would stay in memory. */
@@ -205,9 +206,31 @@ static _Noreturn void be_judge(const struct runner_start *start)
     if (start->launched) {
         cage_begin_run(NULL);
     }
-    judge_run(start->job->test, &start->job->run, RUNNER_TRANSCRIPT_FD,
+    judge_run(start->job->test, &start->job->run, RUNNER_LINK_FD,
               start->verdict);
     _exit(RUNNER_STATUS_DONE);
+}
+
+static void run_job(const struct runner_start *start,
+                    const struct runner_job *job)
+{
+    if (start->options->child) {
+        start->options->child(job, start->verdict, start->context);
+    } else {
+        close(RUNNER_VERDICT_FD);
+        lab_test_run(job->test, &job->run, start->verdict);
+    }
+    fflush(stdout);
+}
+
+static void run_jobs(const struct runner_start *start)
+{
+    size_t job = (size_t)(start->job - start->more_jobs);
+    int runs = 0;
+    reuse_begin(start->job);
+    do {
+        run_job(start, &start->more_jobs[job]);
+    } while (verdict_passed(start->verdict->kind) && reuse_next(++runs, &job));
 }
 
 _Noreturn void runner_child_run(const struct runner_start *start)
@@ -229,15 +252,13 @@ _Noreturn void runner_child_run(const struct runner_start *start)
         caged_run(&job.run, start->options->copies);
     }
     if (start->options->judge) {
-        judge_witness(&job.run, RUNNER_TRANSCRIPT_FD);
+        judge_witness(&job.run, RUNNER_LINK_FD);
     }
-    if (start->options->child) {
-        start->options->child(&job, start->verdict, start->context);
+    if (start->more_jobs) {
+        run_jobs(start);
     } else {
-        close(RUNNER_VERDICT_FD);
-        lab_test_run(job.test, &job.run, start->verdict);
+        run_job(start, &job);
     }
-    fflush(stdout);
     _exit(RUNNER_STATUS_DONE);
 }
 

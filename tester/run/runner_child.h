@@ -15,9 +15,12 @@ struct runner_start {
     void *context;
     const sigset_t *mask; /* signal mask from before the runner */
     pid_t parent;
-    int output_fd;     /* write end of the pipe */
-    int verdict_fd;    /* the memory behind verdict */
-    int transcript_fd; /* its end of the pipe from run to judge; 0: none */
+    int output_fd;  /* write end of the pipe */
+    int verdict_fd; /* the memory behind verdict */
+    /* Its end of the pipe from run to judge; without a judge, of the socket of
+     * reuse.h. 0: none. */
+    int link_fd;
+    const struct runner_job *more_jobs; /* all of them; NULL: not reused */
     bool is_judge;
     bool launched; /* forked by a launcher: launcher.h */
 };

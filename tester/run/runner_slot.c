@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -54,6 +55,22 @@ void slot_close(struct slot *slot)
     if (slot->verdict_fd >= 0) {
         close(slot->verdict_fd);
     }
+}
+
+void slot_begin(struct slot *slot, const struct runner_job *job, int64_t now)
+{
+    /* All but the output, which slot_give_output() writes. */
+    memset(slot->verdict, 0, offsetof(struct verdict, output));
+    slot->idle = false;
+    slot->started_ns = now;
+    slot->job = job;
+    slot->used_ns = 0;
+    slot->looks = 0;
+    slot->changed_ns = now;
+    slot->weighed_ns = now;
+    slot->stop = RUNNER_STOP_NONE;
+    slot->printed = 0;
+    slot->rest_size = 0;
 }
 
 /* ---- Output -------------------------------------------------------------*/
@@ -120,18 +137,30 @@ bool slot_read_output(struct slot *slot, bool show)
     return false;
 }
 
-void slot_vacate(struct slot *slot, bool show)
+void slot_drain(struct slot *slot, bool show)
 {
-    slot->pid = 0;
     for (int i = 0; i < LAST_READS && slot->output_fd >= 0; i++) {
         if (!slot_read_output(slot, show)) {
             break;
         }
     }
-    if (slot->output_fd >= 0) {
-        close(slot->output_fd);
-        slot->output_fd = -1;
+}
+
+static void shut(int *fd)
+{
+    if (*fd >= 0) {
+        close(*fd);
+        *fd = -1;
     }
+}
+
+void slot_vacate(struct slot *slot, bool show)
+{
+    slot->pid = 0;
+    slot->idle = false;
+    slot_drain(slot, show);
+    shut(&slot->output_fd);
+    shut(&slot->orders_fd);
 }
 
 void slot_give_output(const struct slot *slot, struct verdict *verdict)

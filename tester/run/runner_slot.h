@@ -19,6 +19,10 @@ struct slot {
     const struct runner_job *job;
     struct slot *partner; /* of a run its judge, and the reverse; or NULL */
     bool is_judge;
+    bool reused;     /* the child may take more jobs, */
+    int orders_fd;   /* from this socket; -1: closed */
+    bool idle;       /* it waits for one */
+    bool repeats;    /* the job waits for a child that is not reused */
     int wait_status; /* when it has ended */
     int64_t started_ns;
     int64_t used_ns;       /* its CPU time at the last look, */
@@ -39,11 +43,17 @@ bool slot_open(struct slot *slot);
 /* Free everything. The slot must have no child. */
 void slot_close(struct slot *slot);
 
+/* Forget the last job, before a child begins this one. */
+void slot_begin(struct slot *slot, const struct runner_job *job, int64_t now);
+
 /* Take output that has arrived, up to 64 KiB; show: pass it on to our standard
  * output. False: none has. Closes output_fd at the end. */
 bool slot_read_output(struct slot *slot, bool show);
 
-/* The child has been waited for: take the rest of its output. */
+/* The job has ended: take the rest of its output. */
+void slot_drain(struct slot *slot, bool show);
+
+/* The child has been waited for: drain, and close its descriptors. */
 void slot_vacate(struct slot *slot, bool show);
 
 /* Store the end of the output in a verdict, as clean text. */

@@ -180,12 +180,12 @@ static void changes_hash(void)
 
 static void overwrites_transcript(void)
 {
-    ask(SYS_write, RUNNER_TRANSCRIPT_FD, "pass", 4);
+    ask(SYS_write, RUNNER_LINK_FD, "pass", 4);
 }
 
 static void closes_transcript(void)
 {
-    ask(SYS_close, RUNNER_TRANSCRIPT_FD);
+    ask(SYS_close, RUNNER_LINK_FD);
 }
 
 static void uses_other_end(void)

@@ -88,7 +88,7 @@ static void forge(const struct runner_job *job, struct verdict *verdict,
     if (job->tag >= FIRST_RANDOM) {
         damage(random_mix(job->tag));
     }
-    ssize_t written = write(RUNNER_TRANSCRIPT_FD, transcript, size);
+    ssize_t written = write(RUNNER_LINK_FD, transcript, size);
     (void)written; /* the judge may have heard enough */
     pass(verdict);
 }

@@ -1,0 +1,36 @@
+/* pages.h - a copy of the memory of this process, which can be written back.
+ * Layer: sim, internal to rewind.c. One OS thread; one copy in a process. Not
+ * in builds for the sanitizers, whose shadow memory would have to go back, too.
+ *
+ * The copy has the data of program, libraries and images of plug-ins,
+ * thread-local variables, the framework's heap, and what the caller adds. It
+ * never has the stack of the OS thread, or memory that is shared. */
+#ifndef SIM_PAGES_H
+#define SIM_PAGES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Find the regions that every copy has. False: there is no memory for one. */
+bool pages_find(void);
+
+/* Add a region. */
+void pages_add(void *at, size_t size);
+
+/* Leave the large blocks of the framework's heap out, and make them read-only.
+ * So the time to restore does not grow with the caller's lists of runs. */
+void pages_seal_large(void);
+
+/* Copy the regions. False: they are too large, and cannot be restored. */
+bool pages_copy(void);
+
+/* Does the framework's heap still lie within the regions? */
+bool pages_have_heap(void);
+
+/* Write back what has changed. The caller's stack must be in no region. */
+void pages_restore(void);
+
+/* Clear private memory that is in no region, but keep its pages. */
+void pages_wipe(void *at, size_t size);
+
+#endif

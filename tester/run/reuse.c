@@ -1,0 +1,88 @@
+/* reuse.c - one child for many runs.
+ * Layer: tester/run. See reuse.h. */
+#include "tester/run/reuse.h"
+
+#include <errno.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "sim/snapshot.h"
+#include "tester/harness/impl.h"
+#include "tester/run/runner_child.h"
+
+enum {
+    /* A rewind looks at each page that any run has used; a new child has few.
+     */
+    RUNS_MOST = 256,
+    GROWTH_MOST_KIB = 24 << 10,
+    /* A longer run gains nothing, and may be one that never ends. */
+    RUN_CPU_S = 4,
+    /* A repeated job costs twice, so code that fails often gets new children.
+     */
+    PASSES_PER_REPEAT = 32,
+};
+
+/* ---- In the runner -------------------------------------------------------*/
+
+bool reuse_suits(const struct runner_options *options,
+                 const struct runner_job *job, struct reuse_counts counts)
+{
+    bool forks = options->forks > 0 || job->run.policy == SIM_SURW;
+    bool repeatable = !options->show_output && job->run.trace_fd <= 0;
+    return options->reuse && !options->judge && !forks && repeatable &&
+           counts.passed > counts.repeated * PASSES_PER_REPEAT;
+}
+
+bool reuse_is_ready(int *socket)
+{
+    char sign;
+    ssize_t got = recv(*socket, &sign, 1, MSG_DONTWAIT);
+    if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) {
+        close(*socket);
+        *socket = -1;
+    }
+    return got == 1;
+}
+
+bool reuse_order(int socket, size_t job)
+{
+    return send(socket, &job, sizeof(job), MSG_DONTWAIT | MSG_NOSIGNAL) ==
+           (ssize_t)sizeof(job);
+}
+
+/* ---- In the child --------------------------------------------------------*/
+
+static long first_peak_kib;
+
+static long peak_kib(void)
+{
+    struct rusage usage = {.ru_maxrss = 0};
+    getrusage(RUSAGE_SELF, &usage);
+    return usage.ru_maxrss;
+}
+
+void reuse_begin(const struct runner_job *job)
+{
+    runner_child_budget(RUN_CPU_S);
+    first_peak_kib = peak_kib();
+    impl_prepare(job->run.impl);
+    sim_mark_process();
+}
+
+/* No rewind opens what the code under test has closed. */
+static bool has_output(void)
+{
+    return write(STDOUT_FILENO, "", 0) == 0 && write(STDERR_FILENO, "", 0) == 0;
+}
+
+bool reuse_next(int runs, size_t *job)
+{
+    struct iovec part = {job, sizeof(*job)};
+    struct msghdr order = {.msg_iov = &part, .msg_iovlen = 1};
+    runner_child_budget(RUN_CPU_S);
+    return runs < RUNS_MOST && peak_kib() - first_peak_kib < GROWTH_MOST_KIB &&
+           has_output() && sim_rewind_process() &&
+           write(RUNNER_LINK_FD, "", 1) == 1 &&
+           recvmsg(RUNNER_LINK_FD, &order, 0) == (ssize_t)sizeof(*job);
+}

@@ -1,0 +1,40 @@
+/* reuse.h - one child for many runs: docs/cage.md, "Reused processes".
+ * Layer: tester/run, internal to the runner. One thread.
+ *
+ * A new process, its stacks and its page faults are a third of a run. So after
+ * a pass a child may rewind itself (sim/snapshot.h), say so on a socket, and
+ * wait there for another job. After anything else it ends, and the runner
+ * repeats the job in a child that is not reused. */
+#ifndef TESTER_RUN_REUSE_H
+#define TESTER_RUN_REUSE_H
+
+#include "tester/run/runner.h"
+
+/* ---- In the runner -------------------------------------------------------*/
+
+/* How the jobs of a runner have ended so far. */
+struct reuse_counts {
+    size_t passed, repeated;
+};
+
+/* Should this job get a child that can be reused? */
+bool reuse_suits(const struct runner_options *options,
+                 const struct runner_job *job, struct reuse_counts counts);
+
+/* Has the child passed, and does it wait for a job? Never blocks. Closes the
+ * socket and stores -1 if the child has closed its end. */
+bool reuse_is_ready(int *socket);
+
+/* Give a waiting child the job with this index. False: it is gone. */
+bool reuse_order(int socket, size_t job);
+
+/* ---- In the child --------------------------------------------------------*/
+
+/* Call it in the cage, before the first job. */
+void reuse_begin(const struct runner_job *job);
+
+/* Call it after `runs` jobs have passed. Waits for the index of the next one.
+ * False: end this process instead. */
+bool reuse_next(int runs, size_t *job);
+
+#endif

@@ -330,8 +330,9 @@ bool do_send_snapshot(struct cluster *cluster,
         .to = members[1]->config.id,
         .from = is.id,
         .term = is.hard_state.term,
-        .snapshot = rc_snapshot_share(from->history[from->history_count - 1]),
     };
+    rc_extend(&m)->snapshot =
+        rc_snapshot_share(from->history[from->history_count - 1]);
     free(members);
     cluster_say_message(cluster, &m);
     rc_messages_append(&cluster->in_flight, &m);

@@ -133,14 +133,15 @@ static bool do_work(struct cluster *cluster, struct member *member,
 {
     bool good = true;
     struct rc_message m = take_first(queue);
-    struct rc_messages responses = m.responses;
-    m.responses = (struct rc_messages){NULL, 0, 0};
+    struct rc_messages responses = rc_extra(&m)->responses;
+    rc_extend(&m)->responses = (struct rc_messages){NULL, 0, 0};
     cluster_say(cluster, "Processing:\n");
     cluster_say_message(cluster, &m);
     cluster_say(cluster, "\n");
     if (m.type == RC_MSG_STORAGE_APPEND) {
-        struct rc_hard_state hs = {m.term, m.vote, m.commit};
-        good = write_to_storage(cluster, member, hs, &m.entries, m.snapshot);
+        struct rc_hard_state hs = {m.term, rc_extra(&m)->vote, m.commit};
+        good = write_to_storage(cluster, member, hs, &m.entries,
+                                rc_extra(&m)->snapshot);
     } else {
         apply_entries(member, &m.entries);
     }

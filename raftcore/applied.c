@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 /* ---- Applied -------------------------------------------------------------*/
@@ -37,7 +38,8 @@ static void leave_joint(struct core *core)
     rc_text_release(&config);
 }
 
-void core_applied_to(struct core *core, uint64_t index, uint64_t bytes)
+ALWAYS_INLINE void core_applied_to(struct core *core, uint64_t index,
+                                   uint64_t bytes)
 {
     uint64_t before = core->log.applied;
     /* A snapshot that was acknowledged since may be ahead of these entries. */
@@ -61,8 +63,8 @@ void core_applied_snapshot(struct core *core, uint64_t index)
 
 /* DEVIATION: etcd takes off what earlier leaders proposed as well, which was
  * not counted, so that a new leader with a backlog could exceed its limit. */
-uint64_t core_counted_payload(const struct core *core,
-                              const struct rc_entries *entries)
+ALWAYS_INLINE uint64_t core_counted_payload(const struct core *core,
+                                            const struct rc_entries *entries)
 {
     size_t first = entries->count; /* of this term: they are the last */
     if (core->state != RC_LEADER) {

@@ -153,29 +153,32 @@ static void nested_message(const struct rc_message *m,
     rc_text_add(text, " %s Term:" D64 " Log:" D64 "/" D64,
                 rc_message_type_name(m->type), m->term, m->log_term, m->index);
     if (m->reject) {
-        rc_text_add(text, " Rejected (Hint: " D64 ")", m->reject_hint);
+        rc_text_add(text, " Rejected (Hint: " D64 ")",
+                    rc_extra(m)->reject_hint);
     }
     if (m->commit != 0) {
         rc_text_add(text, " Commit:" D64, m->commit);
     }
-    if (m->vote != 0) {
+    if (rc_extra(m)->vote != 0) {
         bool asks = m->type == RC_MSG_VOTE || m->type == RC_MSG_PRE_VOTE;
-        rc_text_add(text, asks ? " Priority:" D64 : " Vote:" D64, m->vote);
+        rc_text_add(text, asks ? " Priority:" D64 : " Vote:" D64,
+                    rc_extra(m)->vote);
     }
     if (m->entries.count > 0) {
         nested_entries(m, format, depth, text);
     }
-    if (!rc_snapshot_empty(m->snapshot)) {
+    if (!rc_snapshot_empty(rc_extra(m)->snapshot)) {
         rc_text_add(text, "\n");
         indent(depth + 1, text);
         rc_text_add(text, "Snapshot: ");
-        rc_describe_snapshot(m->snapshot, text);
+        rc_describe_snapshot(rc_extra(m)->snapshot, text);
     }
-    if (m->responses.count > 0) {
+    if (rc_extra(m)->responses.count > 0) {
         rc_text_add(text, " Responses:[");
-        for (size_t i = 0; i < m->responses.count; i++) {
+        for (size_t i = 0; i < rc_extra(m)->responses.count; i++) {
             rc_text_add(text, "\n");
-            nested_message(&m->responses.at[i], format, depth + 1, text);
+            nested_message(&rc_extra(m)->responses.at[i], format, depth + 1,
+                           text);
         }
         rc_text_add(text, "\n");
         indent(depth, text);

@@ -4,6 +4,7 @@
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 const char campaign_transfer_text[] = "CampaignTransfer";
@@ -50,7 +51,7 @@ static void add_commit(const struct core *core, struct rc_message *m)
     if (core->config.commit_in_votes && core->log.committed > 0 &&
         raftlog_term(&core->log, core->log.committed, &term) == RC_OK) {
         m->commit = core->log.committed;
-        m->reject_hint = term;
+        rc_extend(m)->reject_hint = term;
     }
 }
 
@@ -66,7 +67,7 @@ static void add_commit(const struct core *core, struct rc_message *m)
  * campaigns, and wins. */
 static void learn_commit(struct core *core, const struct rc_message *m)
 {
-    struct entry_id at = {m->reject_hint, m->commit};
+    struct entry_id at = {rc_extra(m)->reject_hint, m->commit};
     if (core->state == RC_LEADER || !raftlog_maybe_commit(&core->log, at)) {
         return;
     }
@@ -89,7 +90,7 @@ static void send_vote_request(struct core *core, struct rc_message m,
     LAB_ASSERT(m.term != 0);
     m.index = last.index;
     m.log_term = last.term;
-    m.vote = core->config.priority;
+    rc_extend(&m)->vote = core->config.priority;
     add_commit(core, &m);
     CORE_LOG(core, INFO,
              "[logterm: " D64 ", index: " D64 "] sent %s request to " X64
@@ -157,7 +158,7 @@ static void campaign_as(struct core *core, enum campaign campaign)
     LAB_ASSERT(core->state == (pre ? RC_PRE_CANDIDATE : RC_CANDIDATE));
 }
 
-void core_hup(struct core *core, enum campaign campaign)
+RARE void core_hup(struct core *core, enum campaign campaign)
 {
     if (core->state == RC_LEADER) {
         CORE_LOG(core, DEBUG, "ignoring MsgHup because already leader");
@@ -197,12 +198,13 @@ static bool can_vote(const struct core *core, const struct rc_message *m)
 static bool is_preferred_to(const struct core *core, const struct rc_message *m)
 {
     struct entry_id ours = raftlog_last_entry_id(&core->log);
-    return m->vote < core->config.priority && m->log_term == ours.term &&
-           m->index == ours.index && core_promotable(core) && !m->context &&
+    return rc_extra(m)->vote < core->config.priority &&
+           m->log_term == ours.term && m->index == ours.index &&
+           core_promotable(core) && !m->context &&
            core->silence / 4 < core->config.election_tick;
 }
 
-void core_on_vote_request(struct core *core, const struct rc_message *m)
+RARE void core_on_vote_request(struct core *core, const struct rc_message *m)
 {
     bool real = m->type == RC_MSG_VOTE;
     enum rc_message_type type = real ? RC_MSG_VOTE_RESP : RC_MSG_PRE_VOTE_RESP;

@@ -161,8 +161,8 @@ static __attribute__((noinline)) void move_to_new_block(struct rc_entries *run,
  *
  * After the log was cut behind 2 it does not end there, either: entries 3 and 4
  * may be shown by the message, so that a new 3 goes to a new block. */
-void rc_entries_append(struct rc_entries *run, const struct rc_entry *at,
-                       size_t count)
+ALWAYS_INLINE void rc_entries_append(struct rc_entries *run,
+                                     const struct rc_entry *at, size_t count)
 {
     struct rc_entry_block *block = run->block;
     if (count == 0) {
@@ -178,7 +178,7 @@ void rc_entries_append(struct rc_entries *run, const struct rc_entry *at,
     run->count += count;
 }
 
-void rc_entries_drop_front(struct rc_entries *run, size_t count)
+ALWAYS_INLINE void rc_entries_drop_front(struct rc_entries *run, size_t count)
 {
     LAB_ASSERT(count <= run->count);
     run->at += count;

@@ -6,6 +6,7 @@
 #include "raftcore/core.h"
 #include "raftcore/describe.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 
 /* ---- Entries -------------------------------------------------------------*/
 
@@ -16,7 +17,7 @@ static struct rc_payload *epoch_of(const struct core *core,
     return core->config.member_epochs ? rc_payload_share(m->context) : NULL;
 }
 
-static void reject_append(struct core *core, const struct rc_message *m)
+static RARE void reject_append(struct core *core, const struct rc_message *m)
 {
     uint64_t own_term = 0;
     (void)raftlog_term(&core->log, m->index, &own_term);
@@ -29,17 +30,18 @@ static void reject_append(struct core *core, const struct rc_message *m)
     struct entry_id hint = raftlog_find_conflict_by_term(
         &core->log, m->index < last ? m->index : last, m->log_term);
     LAB_ASSERT(hint.index <= m->index);
-    core_send(core, &(struct rc_message){.type = RC_MSG_APP_RESP,
-                                         .to = m->from,
-                                         .index = m->index,
-                                         .reject = true,
-                                         .reject_hint = hint.index,
-                                         .log_term = hint.term,
-                                         .context = epoch_of(core, m)});
+    struct rc_message response = {.type = RC_MSG_APP_RESP,
+                                  .to = m->from,
+                                  .index = m->index,
+                                  .reject = true,
+                                  .log_term = hint.term,
+                                  .context = epoch_of(core, m)};
+    rc_extend(&response)->reject_hint = hint.index;
+    core_send(core, &response);
 }
 
-static void accept_append(struct core *core, const struct rc_message *m,
-                          uint64_t index)
+static ALWAYS_INLINE void
+accept_append(struct core *core, const struct rc_message *m, uint64_t index)
 {
     core_send(core, &(struct rc_message){.type = RC_MSG_APP_RESP,
                                          .to = m->from,
@@ -82,7 +84,7 @@ void core_handle_heartbeat(struct core *core, const struct rc_message *m)
     raftlog_commit_to(&core->log, m->commit);
     if (core->failure.error != RC_OK) {
         response.reject = true;
-        response.reject_hint = raftlog_last_index(&core->log);
+        rc_extend(&response)->reject_hint = raftlog_last_index(&core->log);
     }
     core_send(core, &response);
 }
@@ -199,14 +201,14 @@ enum rc_error core_request_snapshot(struct core *core)
     return RC_OK;
 }
 
-void core_handle_snapshot(struct core *core, const struct rc_message *m)
+RARE void core_handle_snapshot(struct core *core, const struct rc_message *m)
 {
-    LAB_ASSERT(m->snapshot);
-    bool restored = restore(core, m->snapshot);
+    LAB_ASSERT(rc_extra(m)->snapshot);
+    bool restored = restore(core, rc_extra(m)->snapshot);
     CORE_LOG(core, INFO,
              "[commit: " D64 "] %s snapshot [index: " D64 ", term: " D64 "]",
              core->log.committed, restored ? "restored" : "ignored",
-             m->snapshot->index, m->snapshot->term);
+             rc_extra(m)->snapshot->index, rc_extra(m)->snapshot->term);
     accept_append(core, m,
                   restored ? raftlog_last_index(&core->log)
                            : core->log.committed);

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 #include "raftcore/must.h"
 
 void rc_inflights_reset(struct rc_inflights *in)
@@ -68,7 +69,8 @@ static void grow(struct rc_inflights *in)
     LAB_ASSERT(in->count < in->room);
 }
 
-void rc_inflights_add(struct rc_inflights *in, uint64_t index, uint64_t bytes)
+ALWAYS_INLINE void rc_inflights_add(struct rc_inflights *in, uint64_t index,
+                                    uint64_t bytes)
 {
     if (rc_inflights_full(in)) {
         rc_fatal("cannot add into a Full inflights");
@@ -83,7 +85,7 @@ void rc_inflights_add(struct rc_inflights *in, uint64_t index, uint64_t bytes)
 
 /* Acknowledgements are cumulative: one of the newest message frees the window.
  */
-void rc_inflights_free_le(struct rc_inflights *in, uint64_t index)
+ALWAYS_INLINE void rc_inflights_free_le(struct rc_inflights *in, uint64_t index)
 {
     while (in->count > 0 && in->ring[in->start].index <= index) {
         in->bytes -= in->ring[in->start].bytes;

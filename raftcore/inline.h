@@ -1,4 +1,4 @@
-/* inline.h - inlining across files.
+/* inline.h - what is inlined, and what never.
  * Layer: raftcore; inner. */
 #ifndef RAFTCORE_INLINE_H
 #define RAFTCORE_INLINE_H
@@ -11,5 +11,12 @@
 #else
 #define ALWAYS_INLINE inline __attribute__((always_inline))
 #endif
+
+/* For a function that the usual proposal does not pass. Inlined, it would
+ * make its caller save registers and set up a frame for each message. */
+#define NEVER_INLINE __attribute__((noinline))
+
+/* The same for one that no application needs often. */
+#define RARE __attribute__((noinline, cold))
 
 #endif

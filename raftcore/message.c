@@ -9,6 +9,8 @@
 
 enum { FIRST_ROOM = 2 };
 
+_Static_assert(sizeof(struct rc_message) <= 96, "as message.h says");
+
 static const struct {
     const char *name;
     bool local, response;
@@ -34,13 +36,39 @@ bool rc_message_type_response(enum rc_message_type type)
     return (unsigned)type < RC_MESSAGE_TYPE_COUNT && types[type].response;
 }
 
+struct rc_message_extra *rc_extend(struct rc_message *message)
+{
+    if (!message->extra) {
+        message->extra = must_calloc(1, sizeof(*message->extra));
+    }
+    return message->extra;
+}
+
 void rc_message_release_rest(struct rc_message *message)
 {
-    rc_snapshot_drop(message->snapshot);
-    message->snapshot = NULL;
     rc_payload_drop(message->context);
     message->context = NULL;
-    rc_messages_release(&message->responses);
+    if (message->extra) {
+        rc_snapshot_drop(message->extra->snapshot);
+        rc_messages_release(&message->extra->responses);
+        free(message->extra);
+        message->extra = NULL;
+    }
+}
+
+static void share_extra(struct rc_message_extra *to,
+                        const struct rc_message_extra *from)
+{
+    to->vote = from->vote;
+    to->reject_hint = from->reject_hint;
+    to->snapshot = rc_snapshot_share(from->snapshot);
+    for (size_t i = 0; i < from->responses.count; i++) {
+        const struct rc_message *response = &from->responses.at[i];
+        /* Ends the recursion. */
+        LAB_ASSERT(rc_extra(response)->responses.count == 0);
+        struct rc_message copy = rc_message_share(response);
+        rc_messages_append(&to->responses, &copy);
+    }
 }
 
 struct rc_message rc_message_share(const struct rc_message *message)
@@ -48,14 +76,10 @@ struct rc_message rc_message_share(const struct rc_message *message)
     struct rc_message same = *message;
     same.entries =
         rc_entries_share(&message->entries, 0, message->entries.count);
-    rc_snapshot_share(same.snapshot);
     rc_payload_share(same.context);
-    same.responses = (struct rc_messages){NULL, 0, 0};
-    for (size_t i = 0; i < message->responses.count; i++) {
-        const struct rc_message *response = &message->responses.at[i];
-        LAB_ASSERT(response->responses.count == 0); /* ends the recursion */
-        struct rc_message copy = rc_message_share(response);
-        rc_messages_append(&same.responses, &copy);
+    if (message->extra) {
+        same.extra = NULL;
+        share_extra(rc_extend(&same), message->extra);
     }
     return same;
 }

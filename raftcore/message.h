@@ -61,17 +61,40 @@ struct rc_messages {
     size_t count, room;
 };
 
+/* The fields that few messages have. */
+struct rc_message_extra {
+    uint64_t vote, reject_hint;
+    struct rc_snapshot *snapshot; /* NULL: none */
+    struct rc_messages responses; /* these have no responses */
+};
+
 /* Fields that a type does not use are zero. A message owns what it refers to,
- * unless its entries are lent (entry.h). */
+ * unless its entries (entry.h) or its extra (RC_EXTRA) are lent. A proposal
+ * makes nine messages among three nodes, so it is small: 96 bytes. */
 struct rc_message {
     enum rc_message_type type;
     bool reject;
-    uint64_t to, from, term, log_term, index, commit, vote, reject_hint;
+    uint64_t to, from, term, log_term, index, commit;
     struct rc_entries entries;
-    struct rc_snapshot *snapshot; /* NULL: none */
-    struct rc_payload *context;   /* NULL: none */
-    struct rc_messages responses; /* these have no responses */
+    struct rc_payload *context;     /* NULL: none */
+    struct rc_message_extra *extra; /* NULL: all zero */
 };
+
+/* Return the extra fields for reading, never NULL: rc_extra(m)->snapshot. */
+static inline const struct rc_message_extra *
+rc_extra(const struct rc_message *message)
+{
+    static const struct rc_message_extra none = {0, 0, NULL, {NULL, 0, 0}};
+    return message->extra ? message->extra : &none;
+}
+
+/* Return them for writing: rc_extend(m)->reject_hint = 7. Allocates them if the
+ * message has none, so it has to be released. */
+struct rc_message_extra *rc_extend(struct rc_message *message);
+
+/* Lend them, until the end of the block, to a message that is stepped or
+ * encoded and never released: .extra = RC_EXTRA(.snapshot = snapshot). */
+#define RC_EXTRA(...) (&(struct rc_message_extra){__VA_ARGS__})
 
 /* For the inline functions below: release all but the entries; double the room.
  */
@@ -82,7 +105,7 @@ void rc_messages_grow(struct rc_messages *messages) __attribute__((cold));
 static inline void rc_message_release(struct rc_message *message)
 {
     rc_entries_release(&message->entries);
-    if (message->snapshot || message->context || message->responses.at) {
+    if (message->context || message->extra) {
         rc_message_release_rest(message);
     }
 }

@@ -67,8 +67,8 @@ const char *rc_progress_state_name(enum rc_progress_state state)
     return names[state];
 }
 
-void rc_progress_sent_entries(struct rc_progress *pr, uint64_t count,
-                              uint64_t bytes)
+ALWAYS_INLINE void rc_progress_sent_entries(struct rc_progress *pr,
+                                            uint64_t count, uint64_t bytes)
 {
     switch (pr->state) {
     case RC_PROGRESS_REPLICATE:

@@ -109,13 +109,14 @@
  *     }
  *
  *     append thread: for each RC_MSG_STORAGE_APPEND, in order:
- *         write m.entries, m.snapshot, and {m.term, m.vote, m.commit}
- *             unless all three are 0; durably if m.responses is not empty
- *         deliver each of m.responses
+ *         x = rc_extra(&m)
+ *         write m.entries, x->snapshot, and {m.term, x->vote, m.commit}
+ *             unless all three are 0; durably if x->responses is not empty
+ *         deliver each of x->responses
  *
  *     apply thread: for each RC_MSG_STORAGE_APPLY, in order:
  *         apply m.entries
- *         deliver each of m.responses
+ *         deliver each of rc_extra(&m)->responses
  *
  * Deliver a response to the node in its field "to": by rc_rawnode_step() if
  * that is this node, else over the network. The threads process their queues in

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"
+#include "raftcore/inline.h"
 
 void raftlog_init(struct raftlog *log, struct rc_storage storage,
                   const struct rc_logger *logger, uint64_t applying_bytes_max,
@@ -93,7 +94,7 @@ enum rc_error raftlog_look_up_term(const struct raftlog *log, uint64_t index,
     return error;
 }
 
-struct entry_id raftlog_last_entry_id(const struct raftlog *log)
+ALWAYS_INLINE struct entry_id raftlog_last_entry_id(const struct raftlog *log)
 {
     struct entry_id id = {.index = raftlog_last_index(log)};
     /* The storage keeps the term of its last compacted entry, so the last index
@@ -109,7 +110,8 @@ struct entry_id raftlog_last_entry_id(const struct raftlog *log)
     return id;
 }
 
-bool raftlog_match_term(const struct raftlog *log, struct entry_id id)
+ALWAYS_INLINE bool raftlog_match_term(const struct raftlog *log,
+                                      struct entry_id id)
 {
     uint64_t term;
     return raftlog_term(log, id.index, &term) == RC_OK && term == id.term;
@@ -124,24 +126,24 @@ bool raftlog_is_up_to_date(const struct raftlog *log, struct entry_id theirs)
            (theirs.term == ours.term && theirs.index >= ours.index);
 }
 
-uint64_t raftlog_find_conflict(const struct raftlog *log,
-                               const struct rc_entry *at, size_t count)
+ALWAYS_INLINE uint64_t raftlog_find_conflict(const struct raftlog *log,
+                                             const struct rc_entry *at,
+                                             size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         struct entry_id id = {at[i].term, at[i].index};
-        if (raftlog_match_term(log, id)) {
-            continue;
+        if (id.index > raftlog_last_index(log)) {
+            return id.index; /* no conflict, only new */
         }
-        /* Behind the end it is no conflict, only new. */
-        if (id.index <= raftlog_last_index(log)) {
+        if (!raftlog_match_term(log, id)) {
             uint64_t own_term = 0; /* shown if it is compacted */
             (void)raftlog_term(log, id.index, &own_term);
             rc_log(log->logger, RC_LOG_INFO,
                    "found conflict at index " D64 " [existing term: " D64
                    ", conflicting term: " D64 "]",
                    id.index, own_term, id.term);
+            return id.index;
         }
-        return id.index;
     }
     return 0;
 }
@@ -164,7 +166,7 @@ struct entry_id raftlog_find_conflict_by_term(const struct raftlog *log,
 
 /* ---- Committing ----------------------------------------------------------*/
 
-void raftlog_commit_to(struct raftlog *log, uint64_t index)
+ALWAYS_INLINE void raftlog_commit_to(struct raftlog *log, uint64_t index)
 {
     if (index <= log->committed) {
         return; /* the commit index never falls */
@@ -180,7 +182,7 @@ void raftlog_commit_to(struct raftlog *log, uint64_t index)
     log->committed = index;
 }
 
-bool raftlog_maybe_commit(struct raftlog *log, struct entry_id at)
+ALWAYS_INLINE bool raftlog_maybe_commit(struct raftlog *log, struct entry_id at)
 {
     /* An unknown term is 0, and no entry has that one: index 0, the end of an
      * empty log, must not match. */
@@ -208,8 +210,8 @@ bool log_slice_valid(const struct log_slice *slice, uint64_t term)
     return prev.term <= term;
 }
 
-uint64_t raftlog_append(struct raftlog *log, const struct rc_entry *at,
-                        size_t count)
+ALWAYS_INLINE uint64_t raftlog_append(struct raftlog *log,
+                                      const struct rc_entry *at, size_t count)
 {
     if (count == 0) {
         return raftlog_last_index(log);
@@ -225,8 +227,10 @@ uint64_t raftlog_append(struct raftlog *log, const struct rc_entry *at,
     return at[count - 1].index;
 }
 
-bool raftlog_maybe_append(struct raftlog *log, const struct log_slice *slice,
-                          uint64_t leader_commit, uint64_t *last_new)
+ALWAYS_INLINE bool raftlog_maybe_append(struct raftlog *log,
+                                        const struct log_slice *slice,
+                                        uint64_t leader_commit,
+                                        uint64_t *last_new)
 {
     if (!raftlog_match_term(log, slice->prev)) {
         return false;

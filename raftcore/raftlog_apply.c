@@ -13,7 +13,8 @@
  * out, so that an application which is slow to apply does not collect the log
  * in memory. Only a
  * batch of one entry may exceed it. */
-void raftlog_applied_to(struct raftlog *log, uint64_t index, uint64_t bytes)
+ALWAYS_INLINE void raftlog_applied_to(struct raftlog *log, uint64_t index,
+                                      uint64_t bytes)
 {
     if (index > log->committed || index < log->applied) {
         failure_set(log->failure, RC_STORAGE_BROKEN,
@@ -42,8 +43,8 @@ static uint64_t max_appliable_index(const struct raftlog *log,
     return allow_unstable || log->committed < stable ? log->committed : stable;
 }
 
-void raftlog_accept_applying(struct raftlog *log, uint64_t index,
-                             uint64_t bytes, bool allow_unstable)
+ALWAYS_INLINE void raftlog_accept_applying(struct raftlog *log, uint64_t index,
+                                           uint64_t bytes, bool allow_unstable)
 {
     if (index > log->committed) {
         rc_fatal("applying(" D64 ") is out of range [prevApplying(" D64
@@ -72,8 +73,8 @@ bool raftlog_has_next_committed(const struct raftlog *log, bool allow_unstable)
            log->applying < max_appliable_index(log, allow_unstable);
 }
 
-struct rc_entries raftlog_next_committed(const struct raftlog *log,
-                                         bool allow_unstable)
+ALWAYS_INLINE struct rc_entries
+raftlog_next_committed(const struct raftlog *log, bool allow_unstable)
 {
     struct rc_entries entries = {NULL, NULL, 0};
     if (!raftlog_has_next_committed(log, allow_unstable)) {
@@ -102,8 +103,8 @@ struct rc_entries raftlog_next_committed(const struct raftlog *log,
 /* Check [lo, hi) against the log, fatally if it is behind its end. Whether lo
  * is compacted the storage will say when it is asked for entries: asking it
  * here for its first index would cost a call more for each message. */
-static enum rc_error check_bounds(const struct raftlog *log, uint64_t lo,
-                                  uint64_t hi)
+static ALWAYS_INLINE enum rc_error check_bounds(const struct raftlog *log,
+                                                uint64_t lo, uint64_t hi)
 {
     uint64_t last = raftlog_last_index(log);
     if (lo > hi) {
@@ -140,9 +141,10 @@ static bool is_part(const struct rc_entries *entries, uint64_t lo, uint64_t hi)
     return true;
 }
 
-static enum rc_error read_stable(const struct raftlog *log, uint64_t lo,
-                                 uint64_t hi, uint64_t max_bytes,
-                                 struct rc_entries *entries)
+static ALWAYS_INLINE enum rc_error read_stable(const struct raftlog *log,
+                                               uint64_t lo, uint64_t hi,
+                                               uint64_t max_bytes,
+                                               struct rc_entries *entries)
 {
     enum rc_error error =
         log->storage.entries(log->storage.self, lo, hi, max_bytes, entries);
@@ -176,8 +178,9 @@ static ALWAYS_INLINE struct rc_entries read_unstable(const struct raftlog *log,
 
 /* Add unstable entries behind what the storage returned, within the limit. One
  * entry that exceeds it is taken only as the first of all. */
-static void add_unstable(const struct raftlog *log, uint64_t hi,
-                         uint64_t max_bytes, struct rc_entries *entries)
+static NEVER_INLINE void add_unstable(const struct raftlog *log, uint64_t hi,
+                                      uint64_t max_bytes,
+                                      struct rc_entries *entries)
 {
     LAB_ASSERT(hi > log->unstable.offset);
     uint64_t size = max_bytes == RC_NO_LIMIT
@@ -224,8 +227,9 @@ ALWAYS_INLINE enum rc_error raftlog_slice(const struct raftlog *log,
     return error;
 }
 
-enum rc_error raftlog_entries(const struct raftlog *log, uint64_t lo,
-                              uint64_t max_bytes, struct rc_entries *entries)
+ALWAYS_INLINE enum rc_error raftlog_entries(const struct raftlog *log,
+                                            uint64_t lo, uint64_t max_bytes,
+                                            struct rc_entries *entries)
 {
     uint64_t last = raftlog_last_index(log);
     *entries = (struct rc_entries){NULL, NULL, 0};

@@ -3,6 +3,7 @@
  * readyWithoutAccept, acceptReady, Advance. */
 #include "base/assert.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 #include "raftcore/rawnode.h"
 #include "raftcore/rawnode_state.h"
 
@@ -47,16 +48,18 @@ static bool needs_append_response(const struct core *core,
     return core->log.unstable.entries.count > 0 || ready->snapshot;
 }
 
-static struct rc_message append_response(const struct core *core,
-                                         const struct rc_ready *ready)
+static ALWAYS_INLINE struct rc_message
+append_response(const struct core *core, const struct rc_ready *ready)
 {
     struct rc_message m = {
         .type = RC_MSG_STORAGE_APPEND_RESP,
         .to = core->config.id,
         .from = RC_APPEND_THREAD,
         .term = core->term,
-        .snapshot = rc_snapshot_share(ready->snapshot),
     };
+    if (ready->snapshot) {
+        rc_extend(&m)->snapshot = rc_snapshot_share(ready->snapshot);
+    }
     if (core->log.unstable.entries.count > 0) {
         struct entry_id last = raftlog_last_entry_id(&core->log);
         m.index = last.index;
@@ -77,15 +80,15 @@ static void add_append_message(struct core *core, struct rc_ready *ready)
         .from = core->config.id,
         .entries = rc_entries_share(&ready->entries, 0, ready->entries.count),
         .term = hs.term,
-        .vote = hs.vote,
         .commit = hs.commit,
-        .snapshot = rc_snapshot_share(ready->snapshot),
-        .responses = core->msgs_after_append,
     };
+    rc_extend(&m)->vote = hs.vote;
+    rc_extend(&m)->snapshot = rc_snapshot_share(ready->snapshot);
+    rc_extend(&m)->responses = core->msgs_after_append;
     core->msgs_after_append = (struct rc_messages){NULL, 0, 0};
     if (needs_append_response(core, ready)) {
         struct rc_message response = append_response(core, ready);
-        rc_messages_append(&m.responses, &response);
+        rc_messages_append(&rc_extend(&m)->responses, &response);
     }
     rc_messages_append(&ready->messages, &m);
 }
@@ -112,11 +115,12 @@ static void add_apply_message(const struct core *core, struct rc_ready *ready)
                                     ready->committed_entries.count),
     };
     struct rc_message response = apply_response(core, ready);
-    rc_messages_append(&m.responses, &response);
+    rc_messages_append(&rc_extend(&m)->responses, &response);
     rc_messages_append(&ready->messages, &m);
 }
 
-static void add_storage_messages(struct core *core, struct rc_ready *ready)
+static NEVER_INLINE void add_storage_messages(struct core *core,
+                                              struct rc_ready *ready)
 {
     if (ready->entries.count > 0 || !rc_hard_state_empty(ready->hard_state) ||
         ready->snapshot || core->msgs_after_append.count > 0) {

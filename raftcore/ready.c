@@ -19,7 +19,7 @@ void rc_read_states_append(struct rc_read_states *states, uint64_t index,
         (struct rc_read_state){index, rc_payload_share(context)};
 }
 
-void rc_read_states_clear(struct rc_read_states *states)
+ALWAYS_INLINE void rc_read_states_clear(struct rc_read_states *states)
 {
     for (size_t i = 0; i < states->count; i++) {
         rc_payload_drop(states->at[i].context);

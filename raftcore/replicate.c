@@ -12,6 +12,7 @@
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"
+#include "raftcore/inline.h"
 
 /* ---- The own log ---------------------------------------------------------*/
 
@@ -30,8 +31,8 @@ static bool exceeds_limit(struct core *core, uint64_t bytes)
     return false;
 }
 
-enum rc_error core_append_entries(struct core *core, const struct rc_entry *at,
-                                  size_t count)
+ALWAYS_INLINE enum rc_error
+core_append_entries(struct core *core, const struct rc_entry *at, size_t count)
 {
     uint64_t last = raftlog_last_index(&core->log);
     LAB_ASSERT(core->state == RC_LEADER);
@@ -95,7 +96,7 @@ static uint64_t grouped(const struct core *core, uint64_t committed)
  * has can still be overwritten by a leader whose last entry has a higher term
  * than it. An entry of this term on a majority excludes such leaders, and
  * commits all before it. */
-bool core_maybe_commit(struct core *core)
+ALWAYS_INLINE bool core_maybe_commit(struct core *core)
 {
     struct entry_id at = {core->term, rc_tracker_committed(&core->tracker)};
     if (core->config.commit_group) {
@@ -136,10 +137,10 @@ static void send_snapshot(struct core *core, struct rc_progress *pr,
     log_snapshot(core, pr, snapshot);
     rc_progress_become_snapshot(pr, snapshot->index);
     core_log_progress(core, pr, "paused sending replication messages to", " ");
-    core_send(core, &(struct rc_message){.type = RC_MSG_SNAP,
-                                         .to = pr->id,
-                                         .snapshot = snapshot,
-                                         .context = epoch_context(core, pr)});
+    struct rc_message m = {
+        .type = RC_MSG_SNAP, .to = pr->id, .context = epoch_context(core, pr)};
+    rc_extend(&m)->snapshot = snapshot;
+    core_send(core, &m);
 }
 
 /* What its receiver would refuse, or could not go on from, is not sent: it
@@ -166,7 +167,7 @@ static bool check_own_snapshot(struct core *core, const struct rc_progress *pr,
     return !wrong;
 }
 
-static bool maybe_send_snapshot(struct core *core, struct rc_progress *pr)
+static RARE bool maybe_send_snapshot(struct core *core, struct rc_progress *pr)
 {
     struct rc_snapshot *snapshot = NULL;
     /* A snapshot may be large, and to a member that is down it would be sent
@@ -295,19 +296,19 @@ void core_bcast_heartbeat(struct core *core)
  *
  * In both cases the next probe matches; one index at a time would take six and
  * five. Each rejection skips at least a term of either log. */
-static void on_rejection(struct core *core, const struct rc_message *m,
-                         struct rc_progress *pr)
+static RARE void on_rejection(struct core *core, const struct rc_message *m,
+                              struct rc_progress *pr)
 {
     LAB_ASSERT(m->reject);
-    uint64_t next = m->reject_hint;
+    uint64_t next = rc_extra(m)->reject_hint;
     CORE_LOG(core, DEBUG,
              "received MsgAppResp(rejected, hint: (index " D64 ", term " D64
              ")) from " X64 " for index " D64,
-             m->reject_hint, m->log_term, m->from, m->index);
+             rc_extra(m)->reject_hint, m->log_term, m->from, m->index);
     /* 0: the follower has nothing there, or has compacted it. */
     if (m->log_term > 0) {
-        next = raftlog_find_conflict_by_term(&core->log, m->reject_hint,
-                                             m->log_term)
+        next = raftlog_find_conflict_by_term(
+                   &core->log, rc_extra(m)->reject_hint, m->log_term)
                    .index;
     }
     if (!rc_progress_maybe_decr_to(pr, m->index, next)) {
@@ -365,7 +366,10 @@ static void on_acceptance(struct core *core, const struct rc_message *m,
     }
     advance_state(core, m, pr);
     bool is_self = pr->id == core->config.id;
-    if (core_maybe_commit(core)) {
+    /* What is committed already moves no quorum; but groups may have changed.
+     */
+    bool counts = pr->match > core->log.committed || core->config.commit_group;
+    if (counts && core_maybe_commit(core)) {
         /* The first commit of a term lets reads begin; every commit is passed
          * on at once, so that followers apply it without waiting for the next
          * entry or heartbeat. */
@@ -377,7 +381,8 @@ static void on_acceptance(struct core *core, const struct rc_message *m,
     }
     /* One acknowledgement can free room for several messages in the window,
      * and what is left of a large backlog goes out without further delay. */
-    while (!is_self && core_maybe_send_append(core, pr, false)) {
+    while (!is_self && pr->next <= raftlog_last_index(&core->log) &&
+           core_maybe_send_append(core, pr, false)) {
     }
     /* The transferee has caught up (transfer.c). */
     if (m->from == core->lead_transferee &&
@@ -412,7 +417,8 @@ static void start_over(struct core *core, const struct rc_message *m,
                        struct rc_progress *pr)
 {
     uint64_t last = raftlog_last_index(&core->log);
-    uint64_t theirs = m->reject_hint < last ? m->reject_hint : last;
+    uint64_t theirs =
+        rc_extra(m)->reject_hint < last ? rc_extra(m)->reject_hint : last;
     CORE_LOG(core, WARN,
              X64
              " has lost entries that it had acknowledged: its log ends at " D64

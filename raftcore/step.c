@@ -49,7 +49,7 @@ static void log_other_term(const struct core *core, const struct rc_message *m,
 }
 
 /* Return true if the message is to be processed further. */
-static bool step_higher_term(struct core *core, const struct rc_message *m)
+static RARE bool step_higher_term(struct core *core, const struct rc_message *m)
 {
     LAB_ASSERT(m->term > core->term);
     if (in_lease(core, m)) {
@@ -87,12 +87,12 @@ static void step_old_write(struct core *core, const struct rc_message *m)
                  "lower term [term: " D64 "]",
                  core->term, rc_message_type_name(m->type), m->term);
     }
-    if (m->snapshot) {
-        core_applied_snapshot(core, m->snapshot->index);
+    if (rc_extra(m)->snapshot) {
+        core_applied_snapshot(core, rc_extra(m)->snapshot->index);
     }
 }
 
-static void step_lower_term(struct core *core, const struct rc_message *m)
+static RARE void step_lower_term(struct core *core, const struct rc_message *m)
 {
     bool has_lease = core->config.check_quorum || core->config.pre_vote;
     LAB_ASSERT(m->term < core->term);
@@ -125,7 +125,7 @@ static void step_lower_term(struct core *core, const struct rc_message *m)
 
 /* Thesis §6.2: a leader that a quorum has not responded to for an election
  * timeout steps down, so that clients look for another. Its term stays. */
-static void check_quorum(struct core *core)
+static RARE void check_quorum(struct core *core)
 {
     if (!rc_tracker_quorum_active(&core->tracker)) {
         CORE_LOG(core, WARN,
@@ -199,7 +199,7 @@ static enum rc_error step_leader(struct core *core, const struct rc_message *m)
 
 /* ---- Candidate and follower ----------------------------------------------*/
 
-static enum rc_error drop_proposal(const struct core *core)
+static RARE enum rc_error drop_proposal(const struct core *core)
 {
     CORE_LOG(core, INFO, "no leader at term " D64 "; dropping proposal",
              core->term);
@@ -225,8 +225,8 @@ static ALWAYS_INLINE void handle_of_leader(struct core *core,
     }
 }
 
-static enum rc_error step_candidate(struct core *core,
-                                    const struct rc_message *m)
+static RARE enum rc_error step_candidate(struct core *core,
+                                         const struct rc_message *m)
 {
     switch (m->type) {
     case RC_MSG_PROP:
@@ -264,8 +264,8 @@ static void forward_to_leader(struct core *core, const struct rc_message *m)
     core_send(core, &copy);
 }
 
-static enum rc_error follower_proposal(struct core *core,
-                                       const struct rc_message *m)
+static NEVER_INLINE enum rc_error follower_proposal(struct core *core,
+                                                    const struct rc_message *m)
 {
     if (core->lead == RC_NO_NODE) {
         return drop_proposal(core);
@@ -281,8 +281,8 @@ static enum rc_error follower_proposal(struct core *core,
     return RC_OK;
 }
 
-static void forward_or_drop(struct core *core, const struct rc_message *m,
-                            const char *what)
+static NEVER_INLINE void
+forward_or_drop(struct core *core, const struct rc_message *m, const char *what)
 {
     if (core->lead != RC_NO_NODE) {
         forward_to_leader(core, m);
@@ -294,7 +294,7 @@ static void forward_or_drop(struct core *core, const struct rc_message *m,
 
 /* An application that knows that the leader is dead lets its followers vote
  * without waiting for the lease. Lease-based reads rely on that they wait. */
-static void forget_leader(struct core *core)
+static RARE void forget_leader(struct core *core)
 {
     if (core->config.read_only_option == RC_READ_ONLY_LEASE_BASED) {
         rc_log(core->config.logger, RC_LOG_ERROR,
@@ -306,7 +306,8 @@ static void forget_leader(struct core *core)
     }
 }
 
-static void take_read_index(struct core *core, const struct rc_message *m)
+static NEVER_INLINE void take_read_index(struct core *core,
+                                         const struct rc_message *m)
 {
     if (m->entries.count != 1) {
         CORE_LOG(core, ERROR,
@@ -367,13 +368,14 @@ static void on_appended(struct core *core, const struct rc_message *m)
     if (m->index != 0) {
         unstable_stable_to(&core->log.unstable, m->index, m->log_term);
     }
-    if (m->snapshot) {
-        core_applied_snapshot(core, m->snapshot->index);
+    if (rc_extra(m)->snapshot) {
+        core_applied_snapshot(core, rc_extra(m)->snapshot->index);
     }
 }
 
 /* The apply thread has applied m->entries. */
-static void on_applied(struct core *core, const struct rc_message *m)
+static NEVER_INLINE void on_applied(struct core *core,
+                                    const struct rc_message *m)
 {
     const struct rc_entries *entries = &m->entries;
     if (entries->count > 0) {

@@ -100,7 +100,7 @@ static ALWAYS_INLINE uint64_t half_committed(const struct rc_progress_map *map,
     return committed;
 }
 
-uint64_t rc_tracker_committed(const struct rc_tracker *tracker)
+ALWAYS_INLINE uint64_t rc_tracker_committed(const struct rc_tracker *tracker)
 {
     const struct rc_joint *voters = &tracker->config.voters;
     uint64_t incoming = half_committed(&tracker->progress, &voters->incoming);

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"
+#include "raftcore/inline.h"
 
 void unstable_release(struct unstable *u)
 {
@@ -42,8 +43,8 @@ bool unstable_maybe_last_index(const struct unstable *u, uint64_t *index)
     return false;
 }
 
-bool unstable_maybe_term(const struct unstable *u, uint64_t index,
-                         uint64_t *term)
+ALWAYS_INLINE bool unstable_maybe_term(const struct unstable *u, uint64_t index,
+                                       uint64_t *term)
 {
     if (index < u->offset) {
         /* Of what a snapshot replaced only the last entry's term is known. */
@@ -68,7 +69,7 @@ bool unstable_has_next_entries(const struct unstable *u)
     return u->offset_in_progress < unstable_end(u);
 }
 
-struct rc_entries unstable_next_entries(const struct unstable *u)
+ALWAYS_INLINE struct rc_entries unstable_next_entries(const struct unstable *u)
 {
     if (!unstable_has_next_entries(u)) {
         return (struct rc_entries){NULL, NULL, 0};
@@ -170,8 +171,9 @@ void unstable_restore(struct unstable *u, struct rc_snapshot *snapshot)
  *
  * What was in progress and is gone will be acknowledged with a term that does
  * not match, or not at all: unstable_stable_to(). */
-void unstable_truncate_and_append(struct unstable *u, const struct rc_entry *at,
-                                  size_t count)
+ALWAYS_INLINE void unstable_truncate_and_append(struct unstable *u,
+                                                const struct rc_entry *at,
+                                                size_t count)
 {
     LAB_ASSERT(count > 0);
     uint64_t first = at[0].index;
@@ -209,8 +211,8 @@ void unstable_truncate_and_append(struct unstable *u, const struct rc_entry *at,
     check(u);
 }
 
-struct rc_entries unstable_slice(const struct unstable *u, uint64_t lo,
-                                 uint64_t hi)
+ALWAYS_INLINE struct rc_entries unstable_slice(const struct unstable *u,
+                                               uint64_t lo, uint64_t hi)
 {
     if (lo > hi) {
         rc_fatal("invalid unstable.slice " D64 " > " D64, lo, hi);

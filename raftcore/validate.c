@@ -7,6 +7,7 @@
  * never proposed, a vote that was never given) cannot be detected; Raft does
  * not tolerate liars. */
 #include "raftcore/core.h"
+#include "raftcore/inline.h"
 
 /* Messages without a term are made by the application, or forwarded for it. */
 static bool may_lack_term(enum rc_message_type type)
@@ -62,7 +63,8 @@ static const char *check_thread(const struct core *core,
         m->term > core->term) {
         return "it is from a thread of this node, which does not say that";
     }
-    if ((m->snapshot && m->snapshot->index > core->log.committed) ||
+    if ((rc_extra(m)->snapshot &&
+         rc_extra(m)->snapshot->index > core->log.committed) ||
         (entries->count > 0 &&
          entries->at[entries->count - 1].index > core->log.applying)) {
         return "it is of what was not handed out";
@@ -103,10 +105,10 @@ bool core_snapshot_possible(const struct rc_snapshot *snapshot)
     return good;
 }
 
-static const char *check_snapshot(const struct core *core,
-                                  const struct rc_message *m)
+static RARE const char *check_snapshot(const struct core *core,
+                                       const struct rc_message *m)
 {
-    const struct rc_snapshot *snapshot = m->snapshot;
+    const struct rc_snapshot *snapshot = rc_extra(m)->snapshot;
     if (rc_snapshot_empty(snapshot)) {
         return "it has no snapshot";
     }
@@ -125,7 +127,7 @@ static const char *check_snapshot(const struct core *core,
 /* No fault of the message: it may be stepped again. */
 static const char no_memory[] = "there is no memory to read it";
 
-static const char *check_proposal(const struct rc_message *m)
+static NEVER_INLINE const char *check_proposal(const struct rc_message *m)
 {
     if (m->entries.count == 0) {
         return "it has no entry";
@@ -179,8 +181,9 @@ static const char *check_content(const struct core *core,
     }
 }
 
-enum rc_error core_validate(const struct core *core, const struct rc_message *m,
-                            const char **why)
+ALWAYS_INLINE enum rc_error core_validate(const struct core *core,
+                                          const struct rc_message *m,
+                                          const char **why)
 {
     const char *wrong = check_numbers(m);
     if (!wrong && (m->from == RC_APPEND_THREAD || m->from == RC_APPLY_THREAD)) {

@@ -161,9 +161,9 @@ static enum rc_error take_responses(const Raftpb__Message *pb,
         if (error != RC_OK) {
             return error;
         }
-        rc_messages_append(&m->responses, &response);
+        rc_messages_append(&rc_extend(m)->responses, &response);
     }
-    LAB_ASSERT(m->responses.count == pb->n_responses);
+    LAB_ASSERT(rc_extra(m)->responses.count == pb->n_responses);
     return RC_OK;
 }
 
@@ -178,10 +178,14 @@ static enum rc_error take_message(const Raftpb__Message *pb,
         .log_term = pb->logterm,
         .index = pb->index,
         .commit = pb->commit,
-        .vote = pb->vote,
         .reject = pb->reject,
-        .reject_hint = pb->rejecthint,
     };
+    if (pb->vote != 0) {
+        rc_extend(m)->vote = pb->vote;
+    }
+    if (pb->rejecthint != 0) {
+        rc_extend(m)->reject_hint = pb->rejecthint;
+    }
     enum rc_error error =
         take_payload(pb->has_context, &pb->context, &m->context);
     if (error == RC_OK) {
@@ -190,7 +194,7 @@ static enum rc_error take_message(const Raftpb__Message *pb,
     /* Before v3.6 nodes sent an empty one with every message. */
     if (error == RC_OK && pb->snapshot && pb->snapshot->metadata &&
         pb->snapshot->metadata->index != 0) {
-        error = take_snapshot(pb->snapshot, &m->snapshot);
+        error = take_snapshot(pb->snapshot, &rc_extend(m)->snapshot);
     }
     return error;
 }

@@ -123,9 +123,9 @@ static void fill_numbers(const struct rc_message *m, Raftpb__Message *pb)
     pb->index = m->index;
     pb->commit = m->commit;
     pb->reject = m->reject;
-    pb->rejecthint = m->reject_hint;
-    pb->has_vote = m->vote != 0;
-    pb->vote = m->vote;
+    pb->rejecthint = rc_extra(m)->reject_hint;
+    pb->has_vote = rc_extra(m)->vote != 0;
+    pb->vote = rc_extra(m)->vote;
     pb->has_context = m->context != NULL;
     pb->context = binary(m->context);
 }
@@ -133,24 +133,26 @@ static void fill_numbers(const struct rc_message *m, Raftpb__Message *pb)
 static void fill_entries(const struct rc_message *m, Raftpb__Message *pb)
 {
     size_t count = m->entries.count;
-    Raftpb__Entry *entries = must_calloc(count + 1, sizeof(*entries));
-    pb->entries = must_calloc(count + 1, sizeof(*pb->entries));
+    /* One block: the pointers, and behind them what they point to. */
+    pb->entries =
+        must_malloc(count * (sizeof(*pb->entries) + sizeof(**pb->entries)));
+    Raftpb__Entry *entries = (Raftpb__Entry *)(void *)(pb->entries + count);
     pb->n_entries = count;
     for (size_t i = 0; i < count; i++) {
         fill_entry(&m->entries.at[i], &entries[i]);
         pb->entries[i] = &entries[i];
     }
-    pb->entries[count] = entries; /* kept here to be freed */
 }
 
 static void fill_responses(const struct rc_message *m, Raftpb__Message *pb)
 {
-    size_t count = m->responses.count;
-    pb->responses = must_calloc(count + 1, sizeof(*pb->responses));
+    size_t count = rc_extra(m)->responses.count;
+    pb->responses = must_calloc(count, sizeof(*pb->responses));
     pb->n_responses = count;
     for (size_t i = 0; i < count; i++) {
-        LAB_ASSERT(m->responses.at[i].responses.count == 0);
-        struct rc_bytes bytes = rc_wire_encode_message(&m->responses.at[i]);
+        LAB_ASSERT(rc_extra(&m->extra->responses.at[i])->responses.count == 0);
+        struct rc_bytes bytes =
+            rc_wire_encode_message(&rc_extra(m)->responses.at[i]);
         pb->responses[i] = (ProtobufCBinaryData){bytes.size, bytes.data};
     }
 }
@@ -162,14 +164,17 @@ struct rc_bytes rc_wire_encode_message(const struct rc_message *m)
     Raftpb__Message pb;
     struct snapshot_parts parts;
     fill_numbers(m, &pb);
-    fill_entries(m, &pb);
-    fill_responses(m, &pb);
-    if (m->snapshot) {
-        fill_snapshot(m->snapshot, &parts);
+    if (m->entries.count > 0) {
+        fill_entries(m, &pb);
+    }
+    if (rc_extra(m)->responses.count > 0) {
+        fill_responses(m, &pb);
+    }
+    if (rc_extra(m)->snapshot) {
+        fill_snapshot(rc_extra(m)->snapshot, &parts);
         pb.snapshot = &parts.snapshot;
     }
     struct rc_bytes bytes = packed(&pb.base);
-    free(pb.entries[pb.n_entries]);
     free(pb.entries);
     for (size_t i = 0; i < pb.n_responses; i++) {
         free(pb.responses[i].data);

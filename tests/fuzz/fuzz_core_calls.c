@@ -220,10 +220,10 @@ static void add_entries(struct scene *scene, struct rc_message *m)
 
 static void add_snapshot(struct scene *scene, struct rc_message *m)
 {
-    m->snapshot = rc_snapshot_new();
-    m->snapshot->index = take_number(scene);
-    m->snapshot->term = take_number(scene);
-    struct rc_conf_state *cs = &m->snapshot->conf_state;
+    rc_extend(m)->snapshot = rc_snapshot_new();
+    rc_extra(m)->snapshot->index = take_number(scene);
+    rc_extra(m)->snapshot->term = take_number(scene);
+    struct rc_conf_state *cs = &rc_extra(m)->snapshot->conf_state;
     struct rc_ids *sets[] = {&cs->voters, &cs->voters, &cs->learners,
                              &cs->voters_outgoing, &cs->learners_next};
     for (int count = take_byte(scene) % 8; count > 0; count--) {
@@ -252,8 +252,8 @@ static void forge(struct scene *scene, struct member *member)
         .index = take_number(scene),
         .commit = take_number(scene),
         .reject = take_byte(scene) & 1,
-        .reject_hint = take_number(scene),
     };
+    rc_extend(&m)->reject_hint = take_number(scene);
     struct rc_bytes context = take_bytes(scene);
     m.context = context.size > 0 ? rc_payload_of(context) : NULL;
     add_entries(scene, &m);

@@ -25,8 +25,8 @@ static bool has_known_entries(const struct rc_message *m)
             return false;
         }
     }
-    for (size_t i = 0; i < m->responses.count; i++) {
-        if (!has_known_entries(&m->responses.at[i])) {
+    for (size_t i = 0; i < rc_extra(m)->responses.count; i++) {
+        if (!has_known_entries(&rc_extra(m)->responses.at[i])) {
             return false;
         }
     }

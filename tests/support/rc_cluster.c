@@ -287,12 +287,12 @@ static void work(struct cluster *cluster, struct member *member,
     }
     struct rc_message m = cluster_take_out(queue, 0);
     if (m.type == RC_MSG_STORAGE_APPEND) {
-        struct rc_hard_state hs = {m.term, m.vote, m.commit};
-        write(cluster, member, hs, &m.entries, m.snapshot);
+        struct rc_hard_state hs = {m.term, rc_extra(&m)->vote, m.commit};
+        write(cluster, member, hs, &m.entries, rc_extra(&m)->snapshot);
     } else {
         apply(cluster, member, &m.entries);
     }
-    send(cluster, member, &m.responses);
+    send(cluster, member, &rc_extra(&m)->responses);
     rc_message_release(&m);
 }
 

@@ -243,8 +243,8 @@ static struct rc_message take_first(struct rc_messages *messages)
 
 static void answer(struct rct_node *n, struct rc_message *m)
 {
-    for (size_t i = 0; i < m->responses.count; i++) {
-        const struct rc_message *response = &m->responses.at[i];
+    for (size_t i = 0; i < rc_extra(m)->responses.count; i++) {
+        const struct rc_message *response = &rc_extra(m)->responses.at[i];
         if (response->to == n->config.id) {
             enum rc_error error = rc_rawnode_step(n->node, response);
             /* It may have been removed meanwhile, also for itself. */
@@ -260,8 +260,8 @@ static void answer(struct rct_node *n, struct rc_message *m)
 void rct_write_one(struct rct_node *n)
 {
     struct rc_message m = take_first(&n->append_work);
-    save(n, (struct rc_hard_state){m.term, m.vote, m.commit}, &m.entries,
-         m.snapshot);
+    save(n, (struct rc_hard_state){m.term, rc_extra(&m)->vote, m.commit},
+         &m.entries, rc_extra(&m)->snapshot);
     answer(n, &m);
 }
 

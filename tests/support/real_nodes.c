@@ -345,7 +345,7 @@ static void removed_nodes_come_back(void *unused)
                            .from = 2,
                            .to = 1,
                            .term = 2,
-                           .snapshot = snapshot};
+                           .extra = RC_EXTRA(.snapshot = snapshot)};
     ck_assert_int_eq(node_step(node, &m), RC_OK);
     ck_assert_int_eq(node_ready(node, &ready, NODE_FOREVER), RC_OK);
     locked_storage_write(storage, &ready);

@@ -250,10 +250,10 @@ START_TEST(messages_have_hexadecimal_targets)
                            .from = 10,
                            .to = 1,
                            .reject = true,
-                           .reject_hint = 13,
                            .commit = 14,
-                           .vote = 26,
                            .context = make_payload("never shown")};
+    rc_extend(&m)->vote = 26;
+    rc_extend(&m)->reject_hint = 13;
     rc_describe_message(&m, NULL, &text);
     check_text(&text, "a->1 MsgAppResp Term:0 Log:0/0 Rejected (Hint: 13) "
                       "Commit:14 Vote:26");
@@ -287,19 +287,21 @@ END_TEST
 START_TEST(messages_show_snapshot_and_responses_indented)
 {
     struct rc_text text = {NULL, 0, 0};
-    struct rc_message m = {.type = RC_MSG_STORAGE_APPEND,
-                           .from = 10,
-                           .to = RC_APPEND_THREAD,
-                           .snapshot = make_snapshot(0, 0)};
+    struct rc_message m = {
+        .type = RC_MSG_STORAGE_APPEND,
+        .from = 10,
+        .to = RC_APPEND_THREAD,
+    };
+    rc_extend(&m)->snapshot = make_snapshot(0, 0);
     rc_describe_message(&m, NULL, &text);
     check_text(&text, "a->AppendThread MsgStorageAppend Term:0 Log:0/0");
-    rc_snapshot_drop(m.snapshot);
-    m.snapshot = make_snapshot(11, 1);
+    rc_snapshot_drop(rc_extra(&m)->snapshot);
+    rc_extend(&m)->snapshot = make_snapshot(11, 1);
     struct rc_message response = {
         .type = RC_MSG_APP_RESP, .from = 10, .to = 11, .index = 11};
-    rc_messages_append(&m.responses, &response);
+    rc_messages_append(&rc_extend(&m)->responses, &response);
     response.entries = make_run("5/1 6/2");
-    rc_messages_append(&m.responses, &response);
+    rc_messages_append(&rc_extend(&m)->responses, &response);
     rc_describe_message(&m, NULL, &text);
     check_text(&text, "a->AppendThread MsgStorageAppend Term:0 Log:0/0\n"
                       "  Snapshot: Index:11 Term:1 ConfState:Voters:[] "

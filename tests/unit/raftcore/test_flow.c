@@ -40,11 +40,12 @@ static void answer(struct network *net, struct rc_message m)
 #define acknowledge(net, at)                                                   \
     answer((net), (struct rc_message){.type = RC_MSG_APP_RESP, .index = (at)})
 #define refuse(net, at, hint, term_there)                                      \
-    answer((net), (struct rc_message){.type = RC_MSG_APP_RESP,                 \
-                                      .index = (at),                           \
-                                      .reject = true,                          \
-                                      .reject_hint = (hint),                   \
-                                      .log_term = (term_there)})
+    answer((net),                                                              \
+           (struct rc_message){.type = RC_MSG_APP_RESP,                        \
+                               .index = (at),                                  \
+                               .reject = true,                                 \
+                               .extra = RC_EXTRA(.reject_hint = (hint)),       \
+                               .log_term = (term_there)})
 #define live(net)                                                              \
     answer((net), (struct rc_message){.type = RC_MSG_HEARTBEAT_RESP})
 
@@ -199,11 +200,12 @@ static const struct {
 START_TEST(response_to_a_probe_moves_next)
 {
     struct network *net = LEADER_OF(3, .logs = {"11"});
-    answer(net, (struct rc_message){.type = RC_MSG_APP_RESP,
-                                    .index = answers[_i].index,
-                                    .reject = answers[_i].reject,
-                                    .reject_hint = answers[_i].hint,
-                                    .log_term = answers[_i].hint_term});
+    answer(net, (struct rc_message){
+                    .type = RC_MSG_APP_RESP,
+                    .index = answers[_i].index,
+                    .reject = answers[_i].reject,
+                    .extra = RC_EXTRA(.reject_hint = answers[_i].hint),
+                    .log_term = answers[_i].hint_term});
     ck_assert_uint_eq(of_2(net)->match, answers[_i].match);
     ck_assert_uint_eq(of_2(net)->next, answers[_i].next);
     ck_assert_int_eq(of_2(net)->state, answers[_i].state);
@@ -257,7 +259,7 @@ START_TEST(rejection_skips_terms)
     struct rc_message no =
         rc_message_share(network_sent(net, 1, RC_MSG_APP_RESP));
     ck_assert(no.reject);
-    ck_assert_uint_eq(no.reject_hint, rejections[_i].hint);
+    ck_assert_uint_eq(rc_extra(&no)->reject_hint, rejections[_i].hint);
     ck_assert_uint_eq(no.log_term, rejections[_i].hint_term);
     network_clear(net);
     network_step(net, 1, no);

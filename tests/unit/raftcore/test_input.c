@@ -142,14 +142,14 @@ START_TEST(snapshots_that_cannot_be_are_refused)
         struct rc_snapshot *snapshot =
             rct_snapshot(rows[i].index, rows[i].term, rows[i].members);
         REFUSED(n, rows[i].why, .type = RC_MSG_SNAP, .from = 2, .term = 2,
-                .snapshot = snapshot);
+                .extra = RC_EXTRA(.snapshot = snapshot));
         rc_snapshot_drop(snapshot);
     }
     /* What is committed is not taken over, so it is not looked at. */
     struct rc_snapshot *old = rct_snapshot(1, 1, "1 2; 1");
-    ck_assert_int_eq(
-        RCT_STEP(n, .type = RC_MSG_SNAP, .from = 2, .term = 2, .snapshot = old),
-        RC_OK);
+    ck_assert_int_eq(RCT_STEP(n, .type = RC_MSG_SNAP, .from = 2, .term = 2,
+                              .extra = RC_EXTRA(.snapshot = old)),
+                     RC_OK);
     ck_assert_str_eq(rct_sends(n), "1->2 MsgAppResp Term:2 Log:0/1\n");
     rc_snapshot_drop(old);
     rct_node_free(n);
@@ -218,11 +218,12 @@ START_TEST(rejection_with_any_hint_is_harmless)
     for (int i = 0; i < 8; i++) {
         struct rct_node *n = RCT_NODE(1, "1 2");
         rct_lead(n);
-        ck_assert_int_eq(RCT_STEP(n, .type = RC_MSG_APP_RESP, .from = 2,
-                                  .term = 1, .reject = true,
-                                  .reject_hint = hints[i / 2],
-                                  .log_term = (uint64_t)i % 2),
-                         RC_OK);
+        ck_assert_int_eq(
+            RCT_STEP(n, .type = RC_MSG_APP_RESP, .from = 2, .term = 1,
+                     .reject = true,
+                     .extra = RC_EXTRA(.reject_hint = hints[i / 2]),
+                     .log_term = (uint64_t)i % 2),
+            RC_OK);
         ck_assert_str_eq(rct_progress(n, 2),
                          "StateProbe match=0 next=1 paused");
         rct_node_free(n);
@@ -452,7 +453,7 @@ static void step_something(struct source *from, struct rct_node *n)
         .index = near(from, draw(from, 2) ? last : core->log.committed),
         .commit = near(from, core->log.committed),
         .reject = draw(from, 3) == 0,
-        .reject_hint = near(from, last),
+        .extra = RC_EXTRA(.reject_hint = near(from, last)),
     };
     if (raftlog_term(&core->log, m.index, &m.log_term) != RC_OK ||
         draw(from, 5) == 0) {
@@ -460,15 +461,15 @@ static void step_something(struct source *from, struct rct_node *n)
     }
     add_entries(from, &m, core, at);
     m.context = draw(from, 2) ? some_bytes(from) : NULL;
-    m.snapshot = m.type == RC_MSG_SNAP || draw(from, 10) == 0
-                     ? some_snapshot(from, core)
-                     : NULL;
+    rc_extend(&m)->snapshot = m.type == RC_MSG_SNAP || draw(from, 10) == 0
+                                  ? some_snapshot(from, core)
+                                  : NULL;
     (void)rc_rawnode_step(n->node, &m);
     for (size_t i = 0; i < m.entries.count; i++) {
         rc_payload_drop(at[i].data);
     }
     rc_payload_drop(m.context);
-    rc_snapshot_drop(m.snapshot);
+    rc_snapshot_drop(rc_extra(&m)->snapshot);
 }
 
 /* True: it started again, and may have lost what it had not saved. */

@@ -246,7 +246,7 @@ START_TEST(only_entries_terms_and_votes_have_to_be_written_at_once)
     ck_assert_uint_eq(ready->hard_state.commit, 1);
     struct rc_snapshot *snapshot = rct_snapshot(9, 1, "1 2 3");
     RCT_STEP(n, .type = RC_MSG_SNAP, .from = 2, .term = 1,
-             .snapshot = snapshot);
+             .extra = RC_EXTRA(.snapshot = snapshot));
     rc_snapshot_drop(snapshot);
     ready = rct_handle(n);
     ck_assert(!ready->must_sync); /* snapshot */

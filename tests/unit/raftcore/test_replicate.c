@@ -383,7 +383,7 @@ START_TEST(follower_checks_the_entry_before)
         ck_assert_ptr_nonnull(m);
         ck_assert_int_eq(m->reject, cases[i].reject);
         ck_assert_uint_eq(m->index, cases[i].index == 0 ? 1 : cases[i].index);
-        ck_assert_uint_eq(m->reject_hint, cases[i].hint);
+        ck_assert_uint_eq(rc_extra(m)->reject_hint, cases[i].hint);
         ck_assert_uint_eq(m->log_term, cases[i].hint_term);
         network_free(net);
     }

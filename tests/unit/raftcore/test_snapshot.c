@@ -179,7 +179,7 @@ static void send_to(struct rct_node *n, uint64_t term,
                     struct rc_snapshot *snapshot)
 {
     ck_assert_int_eq(RCT_STEP(n, .type = RC_MSG_SNAP, .from = 2, .term = term,
-                              .snapshot = snapshot),
+                              .extra = RC_EXTRA(.snapshot = snapshot)),
                      RC_OK);
     rc_snapshot_drop(snapshot);
 }
@@ -351,7 +351,8 @@ START_TEST(leader_does_not_take_a_snapshot)
 {
     struct rct_node *n = RCT_NODE(1, "1");
     struct rc_snapshot *snapshot = rct_snapshot(11, 1, "1");
-    struct rc_message m = {.from = 2, .term = 1, .snapshot = snapshot};
+    struct rc_message m = {
+        .from = 2, .term = 1, .extra = RC_EXTRA(.snapshot = snapshot)};
     rct_lead(n);
     core_handle_snapshot(n->node->core, &m);
     ck_assert_int_eq(n->node->core->state, RC_FOLLOWER);

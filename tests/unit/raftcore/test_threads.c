@@ -24,9 +24,10 @@ static void try_all(struct rct_node *n)
     expect_refused(n, (struct rc_message){.type = RC_MSG_STORAGE_APPLY_RESP,
                                           .from = RC_APPLY_THREAD,
                                           .entries = entries});
-    expect_refused(n, (struct rc_message){.type = RC_MSG_STORAGE_APPEND_RESP,
-                                          .from = RC_APPEND_THREAD,
-                                          .snapshot = snapshot});
+    expect_refused(
+        n, (struct rc_message){.type = RC_MSG_STORAGE_APPEND_RESP,
+                               .from = RC_APPEND_THREAD,
+                               .extra = RC_EXTRA(.snapshot = snapshot)});
     expect_refused(n, (struct rc_message){.type = RC_MSG_STORAGE_APPEND_RESP,
                                           .from = RC_APPEND_THREAD,
                                           .term = 50});

@@ -197,27 +197,29 @@ END_TEST
 
 static struct rc_message make_message(void)
 {
-    struct rc_message m = {.type = RC_MSG_APP,
-                           .reject = true,
-                           .to = 2,
-                           .from = 10,
-                           .term = 5,
-                           .log_term = 4,
-                           .index = 300,
-                           .commit = 7,
-                           .vote = 9,
-                           .reject_hint = UINT64_MAX,
-                           .context = make_payload("ctx"),
-                           .snapshot = make_snapshot(12, 4)};
+    struct rc_message m = {
+        .type = RC_MSG_APP,
+        .reject = true,
+        .to = 2,
+        .from = 10,
+        .term = 5,
+        .log_term = 4,
+        .index = 300,
+        .commit = 7,
+        .context = make_payload("ctx"),
+    };
+    rc_extend(&m)->vote = 9;
+    rc_extend(&m)->reject_hint = UINT64_MAX;
+    rc_extend(&m)->snapshot = make_snapshot(12, 4);
     struct rc_entry entry = make_entry(301, 5, "data");
-    m.snapshot->conf_state.voters = make_ids("1 2");
+    rc_extra(&m)->snapshot->conf_state.voters = make_ids("1 2");
     rc_entries_append(&m.entries, &entry, 1);
     rc_payload_drop(entry.data);
     struct rc_message response = {
         .type = RC_MSG_APP_RESP, .to = 1, .from = RC_APPEND_THREAD, .index = 4};
-    rc_messages_append(&m.responses, &response);
+    rc_messages_append(&rc_extend(&m)->responses, &response);
     response.type = RC_MSG_STORAGE_APPEND_RESP;
-    rc_messages_append(&m.responses, &response);
+    rc_messages_append(&rc_extend(&m)->responses, &response);
     return m;
 }
 
@@ -231,8 +233,8 @@ static void check_same(const struct rc_message *a, const struct rc_message *b)
     ck_assert_uint_eq(a->log_term, b->log_term);
     ck_assert_uint_eq(a->index, b->index);
     ck_assert_uint_eq(a->commit, b->commit);
-    ck_assert_uint_eq(a->vote, b->vote);
-    ck_assert_uint_eq(a->reject_hint, b->reject_hint);
+    ck_assert_uint_eq(rc_extra(a)->vote, rc_extra(b)->vote);
+    ck_assert_uint_eq(rc_extra(a)->reject_hint, rc_extra(b)->reject_hint);
     ck_assert_int_eq(a->context != NULL, b->context != NULL);
     ck_assert(rc_bytes_equal(rc_payload_bytes(a->context),
                              rc_payload_bytes(b->context)));
@@ -243,13 +245,14 @@ static void check_same(const struct rc_message *a, const struct rc_message *b)
         ck_assert(rc_bytes_equal(rc_payload_bytes(a->entries.at[i].data),
                                  rc_payload_bytes(b->entries.at[i].data)));
     }
-    ck_assert_int_eq(a->snapshot != NULL, b->snapshot != NULL);
-    if (a->snapshot) {
-        ck_assert_uint_eq(a->snapshot->index, b->snapshot->index);
-        ck_assert(rc_conf_state_equivalent(&a->snapshot->conf_state,
-                                           &b->snapshot->conf_state));
+    const struct rc_message_extra *x = rc_extra(a), *y = rc_extra(b);
+    ck_assert_int_eq(x->snapshot != NULL, y->snapshot != NULL);
+    if (x->snapshot) {
+        ck_assert_uint_eq(x->snapshot->index, y->snapshot->index);
+        ck_assert(rc_conf_state_equivalent(&x->snapshot->conf_state,
+                                           &y->snapshot->conf_state));
     }
-    ck_assert_uint_eq(a->responses.count, b->responses.count);
+    ck_assert_uint_eq(x->responses.count, y->responses.count);
 }
 
 START_TEST(messages_come_back_with_all_they_hold)
@@ -260,8 +263,9 @@ START_TEST(messages_come_back_with_all_they_hold)
         struct rc_bytes bytes = rc_wire_encode_message(&m);
         ck_assert_int_eq(rc_wire_decode_message(bytes, &back), RC_OK);
         check_same(&m, &back);
-        for (size_t i = 0; i < m.responses.count; i++) {
-            check_same(&m.responses.at[i], &back.responses.at[i]);
+        for (size_t i = 0; i < rc_extra(&m)->responses.count; i++) {
+            check_same(&rc_extra(&m)->responses.at[i],
+                       &rc_extra(&back)->responses.at[i]);
         }
         rc_message_release(&back);
         rc_bytes_free(&bytes);
@@ -271,7 +275,7 @@ START_TEST(messages_come_back_with_all_they_hold)
     struct rc_bytes bytes = rc_wire_encode_message(&none);
     ck_assert_int_eq(rc_wire_decode_message(bytes, &back), RC_OK);
     check_same(&none, &back);
-    ck_assert_ptr_null(back.snapshot);
+    ck_assert_ptr_null(rc_extra(&back)->snapshot);
     rc_message_release(&back);
     rc_bytes_free(&bytes);
 }
@@ -292,13 +296,13 @@ START_TEST(fields_of_messages_have_their_numbers)
     ck_assert_uint_eq(m.index, 5);
     ck_assert_uint_eq(m.commit, 6);
     ck_assert(m.reject);
-    ck_assert_uint_eq(m.reject_hint, 7);
+    ck_assert_uint_eq(rc_extra(&m)->reject_hint, 7);
     ck_assert(
         rc_bytes_equal(rc_payload_bytes(m.context), rc_bytes_of_text("hi")));
-    ck_assert_uint_eq(m.vote, 8);
+    ck_assert_uint_eq(rc_extra(&m)->vote, 8);
     check_run(&m.entries, "6/3");
-    ck_assert_uint_eq(m.responses.count, 1);
-    ck_assert_int_eq(m.responses.at[0].type, RC_MSG_APP_RESP);
+    ck_assert_uint_eq(rc_extra(&m)->responses.count, 1);
+    ck_assert_int_eq(rc_extra(&m)->responses.at[0].type, RC_MSG_APP_RESP);
     rc_message_release(&m);
     rc_bytes_free(&bytes);
 }
@@ -318,7 +322,7 @@ START_TEST(empty_snapshot_of_an_old_node_is_none)
         struct rc_bytes bytes = raw(rows[i].hex);
         struct rc_message m;
         ck_assert_int_eq(rc_wire_decode_message(bytes, &m), RC_OK);
-        ck_assert_int_eq(m.snapshot != NULL, rows[i].snapshot);
+        ck_assert_int_eq(rc_extra(&m)->snapshot != NULL, rows[i].snapshot);
         rc_message_release(&m);
         rc_bytes_free(&bytes);
     }

@@ -389,6 +389,36 @@ build/pgo/use/%.o: raftcore/%.c build/pgo/trained.json
 	@mkdir -p $(@D)
 	$(Q)$(PGO_CC) -fprofile-use -fprofile-partial-training
 
+# ---- make fast: the program, optimized by a profile of the labs ------------
+
+# What runs spend their time in. malloc.c is left out as above.
+TRAINED := $(basename $(filter-out sim/calls/malloc.c,$(filter base/% sim/% labrpc/% \
+               persister/% raftapi/% lincheck/% tester/harness/%,$(HOST_SRC))))
+
+# The plain object stands for the headers.
+build/train/%.o: %.c build/plain/%.o build/fast/flags
+	@mkdir -p $(@D)
+	@echo '  train $<'
+	$(Q)$(CC_fast) $(OPT_fast) -fno-lto -g0 $(HOST) -fprofile-generate -c $< -o $@
+
+build/train/train: build/train/tests/train/train.o $(TRAINED:%=build/train/%.o) \
+        $(filter-out $(TRAINED:%=build/plain/%.o) %/tester/cli/main.o,$(host_plain)) \
+        build/plain/exports.list
+	@echo '  $@'
+	$(Q)$(CC_fast) -fno-lto -fprofile-generate -o $@ $(filter %.o,$^) \
+	    -Wl,--dynamic-list=build/plain/exports.list $(LIBS_fast) $(LIBS)
+
+build/train/done: build/train/train build/plain/raft.so build/plain/kvraft.so
+	@echo '  $@'
+	@find $(@D) -name '*.gcda' -delete
+	@cp $(filter %.so,$^) $(@D)
+	$(Q)$< && touch $@
+
+# Correction: a fiber may leave a function without returning from it.
+$(TRAINED:%=build/fast/%.o): build/train/done
+$(TRAINED:%=build/fast/%.o): private EXTRA = -dumpdir $(dir $(@:build/fast/%=build/train/%)) \
+    -fprofile-use -fprofile-correction -fprofile-partial-training -Wno-missing-profile
+
 # ---- Instrumented plug-ins, for raftlab test --race ------------------------
 
 RACE_UNITS := $(sort $(wildcard tests/plugins/race/*.c))
@@ -682,7 +712,7 @@ test check docs sweep alarms determinism: export XDG_STATE_HOME := $(CURDIR)/bui
 
 all: raftlab ## build ./raftlab and the reference solutions
 
-fast: build/fast/compact.so ## the same in build/fast, optimized at link time: for sweeps
+fast: build/fast/compact.so ## the same in build/fast, optimized by a profile and at link time: for sweeps
 
 deps: ## install missing packages by apt, or name them
 	@tools/deps.sh

@@ -101,7 +101,7 @@ static int put_raft(json_t *figures)
 {
     struct bench_suite suite = bench_suite();
     put(figures, "raft.suite_wall_s", suite.wall_s, "s", 0.5);
-    put(figures, "raft.suite_cpu_s", suite.cpu_s, "s", 0);
+    put(figures, "raft.suite_cpu_s", suite.cpu_s, "s", 0.12);
     put(figures, "raft.suite_virtual_s", suite.virtual_s, "s", 0);
     put(figures, "raft.seeds_per_min", suite.seeds_per_min, "1/min", 0);
     put(figures, "raft.suite_pct_ratio", suite.pct_ratio, "x", 0);
@@ -126,7 +126,9 @@ static int put_sim_scale(json_t *figures)
         1.2);
     put(figures, "sim.event_cost_301_over_3", bench_event_cost_ratio(301), "x",
         1.5);
-    put(figures, "sim.cluster_101_mib", bench_large_cluster_mib(), "MiB", 0);
+    struct bench_memory memory = bench_large_cluster();
+    put(figures, "sim.cluster_101_mib", memory.peak_mib, "MiB", 0);
+    put(figures, "sim.server_mib", memory.server_mib, "MiB", 0.15);
     put(figures, "sim.threads_30000_s", bench_many_threads_s(), "s", 0);
     put(figures, "sim.crash_growth_kib", bench_crash_growth(), "KiB", 256);
     return 0;
@@ -136,7 +138,7 @@ static int put_kv(json_t *figures)
 {
     struct bench_kv kv = bench_kv();
     put(figures, "kv.suite_wall_s", kv.wall_s, "s", 8);
-    put(figures, "kv.suite_cpu_s", kv.cpu_s, "s", 0);
+    put(figures, "kv.suite_cpu_s", kv.cpu_s, "s", 1.4);
     put(figures, "kv.suite_peak_mib", kv.peak_mib, "MiB", 200);
     put(figures, "kv.ops_per_virtual_s", kv.ops / kv.virtual_s, "1/s", 0);
     put(figures, "kv.ops_per_wall_s", kv.ops / kv.wall_s, "1/s", 0);
@@ -210,10 +212,11 @@ static const struct {
     int (*put_all)(json_t *figures);
     bool counted; /* it times single operations, within this process */
 } parts[] = {
+    /* First: no child is reused of a process that has had a run itself. */
     {"raft", put_raft, false},
+    {"kv", put_kv, false},
     {"sim", put_sim, true},
     {"sim", put_sim_scale, false},
-    {"kv", put_kv, false},
     {"lincheck", put_lincheck_operation, true},
     {"lincheck", put_lincheck, false},
     {"raftcore", put_raftcore, true},

@@ -62,8 +62,13 @@ double bench_sleep(void);       /* nanosleep(), wake-up included */
 /* bench_cluster.c */
 /* CPU of a scheduling step with so many servers of 10 threads, over 3. */
 double bench_event_cost_ratio(int servers);
-double bench_large_cluster_mib(void); /* resident, 101 servers of Raft */
-double bench_many_threads_s(void);    /* CPU of 30,000 threads' lives */
+/* A run with 101 servers of Raft. */
+struct bench_memory {
+    double peak_mib;   /* resident: shared code counts for each server */
+    double server_mib; /* what the run adds, for each; a page counts once */
+};
+struct bench_memory bench_large_cluster(void);
+double bench_many_threads_s(void); /* CPU of 30,000 threads' lives */
 
 /* bench_labrpc.c: ns of CPU per sequential call on a reliable network. */
 double bench_rpc(void);     /* int -> string */

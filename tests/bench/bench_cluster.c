@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -123,12 +124,32 @@ double bench_event_cost_ratio(int servers)
 
 /* ---- Memory of a large cluster -------------------------------------------*/
 
+static double *grown_mib; /* shared with the child */
+
+/* Memory that this process alone has, or that its images share. */
+static double own_mib(void)
+{
+    char line[128];
+    double kib, sum = 0;
+    FILE *file = fopen("/proc/self/smaps_rollup", "r");
+    LAB_ASSERT(file != NULL);
+    while (fgets(line, sizeof(line), file)) {
+        if (sscanf(line, "Pss_Anon: %lf", &kib) == 1 ||
+            sscanf(line, "Pss_Shmem: %lf", &kib) == 1) {
+            sum += kib;
+        }
+    }
+    fclose(file);
+    return sum / 1024;
+}
+
 static void lead_and_agree(struct cluster *c)
 {
     check_one_leader(c);
     for (int i = 0; i < 20; i++) {
         agree(c, i, ALL_SERVERS, RETRY);
     }
+    *grown_mib += own_mib();
 }
 
 static const struct lab_test large = {
@@ -138,17 +159,22 @@ static const struct lab_test large = {
     .body = lead_and_agree,
 };
 
-double bench_large_cluster_mib(void)
+struct bench_memory bench_large_cluster(void)
 {
     struct sim_plugin *reference = bench_reference();
     struct rusage usage;
     int status = 1;
+    grown_mib = mmap(NULL, sizeof(*grown_mib), PROT_READ | PROT_WRITE,
+                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    LAB_ASSERT(grown_mib != MAP_FAILED);
     fflush(NULL);
     pid_t child = fork();
     LAB_ASSERT(child >= 0);
     if (child == 0) {
         struct verdict *verdict = calloc(1, sizeof(*verdict));
         struct lab_run how = {.seed = 1, .impl = reference};
+        *grown_mib = -own_mib();
+        sim_plugin_map(reference, (size_t)large.servers);
         lab_test_run(&large, &how, verdict);
         if (verdict->kind != VERDICT_PASS) {
             fprintf(stderr, "101 servers: %s\n", verdict->what);
@@ -160,7 +186,8 @@ double bench_large_cluster_mib(void)
         fprintf(stderr, "benchmark: the cluster of 101 servers failed\n");
         exit(1);
     }
-    return (double)usage.ru_maxrss / 1024;
+    return (struct bench_memory){(double)usage.ru_maxrss / 1024,
+                                 *grown_mib / large.servers};
 }
 
 /* ---- 30,000 threads ------------------------------------------------------*/

@@ -2,6 +2,7 @@
  * Layer: tests. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/resource.h>
 
 #include "base/assert.h"
@@ -27,6 +28,7 @@ struct bench_kv bench_kv(void)
 {
     struct bench_kv kv = {.failed = 0};
     struct implementation reference;
+    struct runner_options options = {.parallel = 1, .reuse = true};
     size_t tests, jobs = 0;
     const struct lab_test *const *test = lab_tests(&tests);
     struct runner_job *job = lab_xcalloc(tests, sizeof(*job));
@@ -35,15 +37,16 @@ struct bench_kv bench_kv(void)
     }
     for (size_t i = 0; i < tests; i++) {
         if (test[i]->part[0] == '3') {
+            options.copies = MAX(options.copies, lab_test_copies(test[i]));
             job[jobs++] = (struct runner_job){
                 .test = test[i],
                 .run = {.seed = 1,
+                        .situations = true,
                         .impl = reference.raft,
                         .service = implementation_service(&reference, ROLE_KV)},
             };
         }
     }
-    struct runner_options options = {.parallel = 1};
     double cpu_before = bench_children_cpu_s();
     uint64_t begun = bench_wall_ns();
     enum lab_err err = runner_run(&options, job, jobs, count, &kv);

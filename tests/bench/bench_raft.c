@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -51,9 +52,10 @@ static bool count(const struct runner_job *job, const struct verdict *verdict,
     return true;
 }
 
-/* Every test at seeds 1 .. seeds, run like this; returns wall seconds. */
-static double run_suite(struct lab_run how, int seeds, int parallel,
-                        struct tally *tally)
+/* Every test at seeds 1 .. seeds, in the cage and the order of "raftlab test";
+ * returns wall seconds. */
+static double run_suite(struct lab_run how, int seeds,
+                        struct runner_options options, struct tally *tally)
 {
     size_t tests = 0;
     const struct lab_test *const *test = lab_tests(&tests);
@@ -64,12 +66,13 @@ static double run_suite(struct lab_run how, int seeds, int parallel,
     struct runner_job *job = lab_xcalloc(jobs, sizeof(*job));
     for (size_t i = 0; i < jobs; i++) {
         job[i] = (struct runner_job){
-            .test = test[i % tests],
+            .test = test[i / (size_t)seeds],
             .run = how,
         };
-        job[i].run.seed = i / tests + 1;
+        job[i].run.seed = i % (size_t)seeds + 1;
+        job[i].run.situations = true;
+        options.copies = MAX(options.copies, lab_test_copies(job[i].test));
     }
-    struct runner_options options = {.parallel = parallel};
     *tally = (struct tally){0};
     uint64_t before = bench_wall_ns();
     enum lab_err err = runner_run(&options, job, jobs, count, tally);
@@ -79,7 +82,8 @@ static double run_suite(struct lab_run how, int seeds, int parallel,
     return wall_s;
 }
 
-/* Least CPU seconds of some repetitions of the suite, run like this. */
+/* Least CPU seconds of some repetitions of the suite, a process for each run.
+ */
 static double suite_cpu_s(struct lab_run how)
 {
     enum { REPEATS = 5 };
@@ -87,7 +91,7 @@ static double suite_cpu_s(struct lab_run how)
     double least = 1e9;
     for (int i = 0; i < REPEATS; i++) {
         double before = bench_children_cpu_s();
-        run_suite(how, 1, 1, &tally);
+        run_suite(how, 1, (struct runner_options){.parallel = 1}, &tally);
         double spent = bench_children_cpu_s() - before;
         least = spent < least ? spent : least;
     }
@@ -113,18 +117,19 @@ struct bench_suite bench_suite(void)
     struct implementation reference = open_reference();
     struct lab_run how = {.impl = reference.raft};
     struct bench_suite suite = {.wall_s = 1e9};
+    struct runner_options options = {.parallel = 1, .reuse = true};
     struct tally tally;
     for (int i = 0; i < REPEATS; i++) {
         double cpu_before = bench_children_cpu_s();
-        double wall_s = run_suite(how, 1, 1, &tally);
+        double wall_s = run_suite(how, 1, options, &tally);
         if (wall_s < suite.wall_s) {
             suite.wall_s = wall_s;
             suite.cpu_s = bench_children_cpu_s() - cpu_before;
             suite.virtual_s = (double)tally.virtual_ns / 1e9;
         }
     }
-    int processors = (int)sysconf(_SC_NPROCESSORS_ONLN);
-    double wall_s = run_suite(how, SEEDS, processors, &tally);
+    options.parallel = (int)sysconf(_SC_NPROCESSORS_ONLN);
+    double wall_s = run_suite(how, SEEDS, options, &tally);
     suite.seeds_per_min = SEEDS * 60 / wall_s;
     suite.failed = tally.failed;
     measure_modes(reference.raft, &suite);

@@ -55,6 +55,14 @@ static void redirect_all(const struct link_map *map,
     }
 }
 
+/* The linker relocates the dynamic section only if that is writable. */
+static const void *address_in(const struct link_map *map,
+                              const ElfW(Dyn) * entry)
+{
+    uintptr_t at = entry->d_un.d_ptr;
+    return (const void *)(at < map->l_addr ? map->l_addr + at : at);
+}
+
 void imports_redirect(const struct link_map *map,
                       uintptr_t (*replacement)(const char *name))
 {
@@ -65,19 +73,19 @@ void imports_redirect(const struct link_map *map,
     for (const ElfW(Dyn) *entry = map->l_ld; entry->d_tag != DT_NULL; entry++) {
         switch (entry->d_tag) {
         case DT_SYMTAB:
-            tables.symbols = (const void *)entry->d_un.d_ptr;
+            tables.symbols = address_in(map, entry);
             break;
         case DT_STRTAB:
-            tables.names = (const void *)entry->d_un.d_ptr;
+            tables.names = address_in(map, entry);
             break;
         case DT_JMPREL:
-            calls = (const void *)entry->d_un.d_ptr;
+            calls = address_in(map, entry);
             break;
         case DT_PLTRELSZ:
             call_bytes = entry->d_un.d_val;
             break;
         case DT_RELA:
-            data = (const void *)entry->d_un.d_ptr;
+            data = address_in(map, entry);
             break;
         case DT_RELASZ:
             data_bytes = entry->d_un.d_val;

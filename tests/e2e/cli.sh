@@ -444,6 +444,13 @@ flags=$(cat "$out")
 # shellcheck disable=SC2086 # flags are words
 run cc $flags -o "$scratch/mine.so" tests/plugins/bad/decent.c
 fact "raftlab flags makes a plug-in" $status
+# As lld's -z rodynamic does: clear PF_W in the program header of the section.
+cp "$build/raft.so" "$scratch/constant.so"
+at=$(readelf -lW "$scratch/constant.so" |
+    awk '$2 ~ /^0x/ { if ($1 == "DYNAMIC") print 64 + 56 * n + 4; n++ }')
+printf '\4' | dd of="$scratch/constant.so" bs=1 seek="$at" conv=notrunc status=none
+run "$lab" test TestInitialElection2A --impl "$scratch/constant.so"
+fact "a plug-in may have a read-only dynamic section" $status
 (cd "$scratch" && "$lab" test TestInitialElection2A TestBasicAgree2B \
     --impl mine.so --json mine.json --verify) >"$out" 2>"$err"
 status=$?

@@ -90,7 +90,9 @@ static void send_vote_request(struct core *core, struct rc_message m,
     LAB_ASSERT(m.term != 0);
     m.index = last.index;
     m.log_term = last.term;
-    rc_extend(&m)->vote = core->config.priority;
+    if (core->config.priority != 0) {
+        rc_extend(&m)->vote = core->config.priority;
+    }
     add_commit(core, &m);
     CORE_LOG(core, INFO,
              "[logterm: " D64 ", index: " D64 "] sent %s request to " X64

@@ -584,7 +584,8 @@ OBJECTS_traft = $(patsubst %.c,build/$(1)/removable/%.o,$(wildcard traft/*.c))
 OPENS_sim    = build/$(1)/raft.so build/$(1)/plugins/thread_local.so \
                build/calls/refused.so $(calls) \
                $(RACE_UNITS:tests/plugins/race/%.c=build/$(1)/race/%.so)
-OPENS_tester = build/$(1)/raft.so build/$(1)/kvraft.so build/$(1)/plugins/enters_kernel.so
+OPENS_tester = build/$(1)/raft.so build/$(1)/kvraft.so build/$(1)/plugins/enters_kernel.so \
+               build/$(1)/plugins/maps_memory.so
 # The thread sanitizer: only tests on real threads.
 tests_in = $(sort $(wildcard tests/unit/$(2)/test_$(if $(filter tsan,$(1)),real*,*).c))
 

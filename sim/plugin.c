@@ -90,6 +90,19 @@ const struct sim_plugin *sim_plugin_numbered(uint32_t number)
     return number < SIM_PLUGINS_MAX ? plugins[number] : NULL;
 }
 
+static bool imports_mappings_or_limits(const struct elf_file *elf)
+{
+    static const char *const names[] = {
+        "mmap", "mmap64", "mremap",    "munmap",      "mprotect", "madvise",
+        "brk",  "sbrk",   "setrlimit", "setrlimit64", "prlimit",  "prlimit64"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (plugin_imports(elf, names[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct sim_plugin *sim_plugin_open(const char *path, const char *const *wanted,
                                    char *error, size_t error_bytes)
 {
@@ -121,6 +134,7 @@ struct sim_plugin *sim_plugin_open(const char *path, const char *const *wanted,
         return NULL;
     }
     plugin->instrumented = plugin_imports(&elf, "__tsan_init");
+    plugin->rewindable = !imports_mappings_or_limits(&elf);
     return plugin;
 }
 
@@ -140,6 +154,11 @@ void sim_plugin_free(struct sim_plugin *plugin)
 bool sim_plugin_instrumented(const struct sim_plugin *plugin)
 {
     return plugin->instrumented;
+}
+
+bool sim_plugin_rewindable(const struct sim_plugin *plugin)
+{
+    return plugin->rewindable;
 }
 
 bool sim_plugin_defines(const struct sim_plugin *plugin, const char *name)

@@ -25,6 +25,10 @@ void sim_plugin_free(struct sim_plugin *plugin);
 /* Was it compiled with -fsanitize=thread, as sim_options.race needs? */
 bool sim_plugin_instrumented(const struct sim_plugin *plugin);
 
+/* False: it may change the mappings or limits of its process, which no rewind
+ * (snapshot.h) takes back. */
+bool sim_plugin_rewindable(const struct sim_plugin *plugin);
+
 /* Does the file export this name? */
 bool sim_plugin_defines(const struct sim_plugin *plugin, const char *name);
 

@@ -5,9 +5,11 @@
 #include <errno.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/sysinfo.h>
 #include <unistd.h>
 
 #include "sim/snapshot.h"
+#include "tester/cage/cage.h"
 #include "tester/harness/impl.h"
 #include "tester/run/runner_child.h"
 
@@ -25,13 +27,27 @@ enum {
 
 /* ---- In the runner -------------------------------------------------------*/
 
+bool reuse_is_possible(void)
+{
+    struct sysinfo machine;
+    return !CAGE_SANITIZED && sysinfo(&machine) == 0 &&
+           machine.freeswap == machine.totalswap;
+}
+
+static bool is_rewindable(const struct lab_run *run)
+{
+    return sim_plugin_rewindable(run->impl) &&
+           (!run->service || sim_plugin_rewindable(run->service));
+}
+
 bool reuse_suits(const struct runner_options *options,
                  const struct runner_job *job, struct reuse_counts counts)
 {
     bool forks = options->forks > 0 || job->run.policy == SIM_SURW;
     bool repeatable = !options->show_output && job->run.trace_fd <= 0;
     return options->reuse && !options->judge && !forks && repeatable &&
-           counts.passed > counts.repeated * PASSES_PER_REPEAT;
+           counts.passed > counts.repeated * PASSES_PER_REPEAT &&
+           is_rewindable(&job->run) && reuse_is_possible();
 }
 
 bool reuse_is_ready(int *socket)

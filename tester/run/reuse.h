@@ -17,6 +17,10 @@ struct reuse_counts {
     size_t passed, repeated;
 };
 
+/* False in builds for a sanitizer, and while the machine has pages in swap: a
+ * rewind cannot tell those from pages that were never used. */
+bool reuse_is_possible(void);
+
 /* Should this job get a child that can be reused? */
 bool reuse_suits(const struct runner_options *options,
                  const struct runner_job *job, struct reuse_counts counts);

@@ -277,7 +277,9 @@ static void end_job(struct runner *runner, struct slot *slot)
     }
     LAB_ASSERT(runner->running > 0);
     runner->running--;
-    slot->repeats = slot->reused && !verdict_passed(verdict->kind);
+    /* A limit that earlier runs have used up may end one that has passed. */
+    slot->repeats = slot->reused &&
+                    (!verdict_passed(verdict->kind) || slot->wait_status != 0);
     runner->counts.passed += verdict_passed(verdict->kind);
     runner->counts.repeated += slot->repeats;
     if (slot->repeats) {

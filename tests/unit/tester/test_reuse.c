@@ -1,5 +1,5 @@
 /* test_reuse.c - a reused child keeps nothing of its last run, and reports no
- * failure. Layer: tests. Builds with a sanitizer reuse no child. */
+ * failure. Layer: tests. */
 #include "tests/support/suites.h"
 
 #include <fenv.h>
@@ -8,12 +8,13 @@
 #include <unistd.h>
 
 #include "sim/node.h"
-#include "tester/cage/cage.h"
 #include "tester/labs/registry.h"
+#include "tester/run/reuse.h"
 #include "tests/support/plugin_path.h"
 #include "tests/support/runner_helper.h"
 
 static struct sim_plugin *reference;
+static const char *plugin = "raft.so";
 static void (*action)(uint64_t tag, struct verdict *verdict);
 
 static void act_and_name_process(uint64_t tag, struct verdict *verdict)
@@ -35,8 +36,7 @@ static const struct verdict *run_caged(void (*act)(uint64_t, struct verdict *),
                                      .unexplained = true,
                                      .reuse = reuse};
     char error[512];
-    reference =
-        sim_plugin_open(plugin_path("raft.so"), any, error, sizeof(error));
+    reference = sim_plugin_open(plugin_path(plugin), any, error, sizeof(error));
     for (uint64_t i = 0; i < JOBS_MAX; i++) {
         jobs[i] = (struct runner_job){.run = {.impl = reference}, .tag = i};
     }
@@ -145,7 +145,15 @@ END_TEST
 
 /* ---- What no rewind takes back -------------------------------------------*/
 
-enum { FAILS, EXITS, CLOSES_OUTPUT, CLOSES_ORDERS, SPEAKS_EARLY, HARMS };
+enum {
+    FAILS,
+    EXITS,
+    IS_STOPPED,
+    CLOSES_OUTPUT,
+    CLOSES_ORDERS,
+    SPEAKS_EARLY,
+    HARMS
+};
 static int harm;
 
 static void act_harm(uint64_t tag, struct verdict *verdict)
@@ -156,6 +164,9 @@ static void act_harm(uint64_t tag, struct verdict *verdict)
         verdict->kind = VERDICT_FAIL;
     } else if (harm == EXITS && harmed) {
         _exit(1);
+    } else if (harm == IS_STOPPED && harmed) { /* in raft_kill: still a pass */
+        verdict->run.end = SIM_CPU_LIMIT;
+        _exit(RUNNER_STATUS_SIGNAL);
     } else if (harm == CLOSES_OUTPUT) {
         close(STDOUT_FILENO);
     } else if (harm == CLOSES_ORDERS) {
@@ -174,6 +185,7 @@ START_TEST(harm_to_the_process_changes_no_verdict)
     for (int i = 0; i < JOBS_MAX; i++) {
         char output[] = {(char)('0' + i), '\n', '\0'};
         ck_assert_int_eq(verdicts[i].kind, VERDICT_PASS);
+        ck_assert_int_eq(verdicts[i].run.end, SIM_DONE);
         ck_assert_str_eq(verdicts[i].output, output);
     }
 }
@@ -195,6 +207,14 @@ START_TEST(a_failure_comes_from_a_new_child_and_suspends_reuse)
 }
 END_TEST
 
+START_TEST(a_plugin_that_maps_memory_gets_new_children)
+{
+    plugin = "plugins/maps_memory.so";
+    const struct verdict *verdicts = run_caged(act_fail_third, true);
+    ck_assert_int_ne(verdicts[1].line, verdicts[2].line);
+}
+END_TEST
+
 SUITE(tester_reuse)
 {
     Suite *suite = suite_create("tester_reuse");
@@ -202,13 +222,14 @@ SUITE(tester_reuse)
     tcase_set_timeout(runs, 0); /* the runner limits each process */
     tcase_set_tags(runs,
                    ALONE); /* a process that has had a run is not marked */
-    if (!CAGE_SANITIZED) {
+    if (reuse_is_possible()) {
         tcase_add_test(runs, a_run_finds_nothing_of_the_last_one);
         tcase_add_test(runs, hashes_are_those_of_new_processes);
         tcase_add_loop_test(runs, harm_to_the_process_changes_no_verdict, 0,
                             HARMS);
         tcase_add_test(runs,
                        a_failure_comes_from_a_new_child_and_suspends_reuse);
+        tcase_add_test(runs, a_plugin_that_maps_memory_gets_new_children);
     }
     suite_add_tcase(suite, runs);
     return suite;

@@ -13,6 +13,7 @@
 
 #include "base/assert.h"
 #include "sim/plugin.h"
+#include "sim/snapshot.h"
 #include "tester/cage/cage.h"
 #include "tester/cage/survey.h"
 #include "tester/cli/causes.h"
@@ -20,6 +21,7 @@
 #include "tester/cli/print_failure.h"
 #include "tester/cli/print_table.h"
 #include "tester/cli/report.h"
+#include "tester/harness/impl.h"
 #include "tester/judge/judge.h"
 #include "tester/run/explain.h"
 #include "tester/run/runner_child.h"
@@ -101,6 +103,28 @@ void sim_plugin_open_libraries(struct sim_plugin *plugin)
 void sim_plugin_map(struct sim_plugin *plugin, size_t copies)
 {
     (void)plugin, (void)copies;
+    abort();
+}
+
+bool sim_plugin_rewindable(const struct sim_plugin *plugin)
+{
+    (void)plugin;
+    abort();
+}
+
+void impl_prepare(struct sim_plugin *plugin)
+{
+    (void)plugin;
+    abort();
+}
+
+void sim_mark_process(void)
+{
+    abort();
+}
+
+bool sim_rewind_process(void)
+{
     abort();
 }
 

@@ -120,15 +120,20 @@ static int put_sim(json_t *figures)
     return 0;
 }
 
+static int put_sim_memory(json_t *figures)
+{
+    struct bench_memory memory = bench_large_cluster();
+    put(figures, "sim.cluster_101_mib", memory.peak_mib, "MiB", 0);
+    put(figures, "sim.server_mib", memory.server_mib, "MiB", 0.15);
+    return 0;
+}
+
 static int put_sim_scale(json_t *figures)
 {
     put(figures, "sim.event_cost_101_over_3", bench_event_cost_ratio(101), "x",
         1.2);
     put(figures, "sim.event_cost_301_over_3", bench_event_cost_ratio(301), "x",
         1.5);
-    struct bench_memory memory = bench_large_cluster();
-    put(figures, "sim.cluster_101_mib", memory.peak_mib, "MiB", 0);
-    put(figures, "sim.server_mib", memory.server_mib, "MiB", 0.15);
     put(figures, "sim.threads_30000_s", bench_many_threads_s(), "s", 0);
     put(figures, "sim.crash_growth_kib", bench_crash_growth(), "KiB", 256);
     return 0;
@@ -212,7 +217,9 @@ static const struct {
     int (*put_all)(json_t *figures);
     bool counted; /* it times single operations, within this process */
 } parts[] = {
-    /* First: no child is reused of a process that has had a run itself. */
+    /* First: after a run in this process, its children would inherit stacks and
+     * heaps, and would not be reused. */
+    {"sim", put_sim_memory, false},
     {"raft", put_raft, false},
     {"kv", put_kv, false},
     {"sim", put_sim, true},

@@ -35,7 +35,8 @@ static uint64_t varint_size(uint64_t value)
 ALWAYS_INLINE uint64_t rc_entry_size(const struct rc_entry *entry)
 {
     /* Three field tags; data has a tag and its length. */
-    uint64_t size = 3 + varint_size((uint64_t)entry->type) +
+    uint64_t type = entry->type;
+    uint64_t size = 3 + (type < 0x80 ? 1 : varint_size(type)) +
                     varint_size(entry->term) + varint_size(entry->index);
     if (entry->data) {
         size += 1 + varint_size(entry->data->size) + entry->data->size;

@@ -125,7 +125,10 @@ static inline void rc_messages_clear(struct rc_messages *messages)
         rc_messages_release(messages);
     }
     for (size_t i = 0; i < messages->count; i++) {
-        rc_message_release(&messages->at[i]);
+        struct rc_message *message = &messages->at[i];
+        if (message->entries.block || message->context || message->extra) {
+            rc_message_release(message);
+        }
     }
     messages->count = 0;
 }

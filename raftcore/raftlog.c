@@ -196,7 +196,7 @@ ALWAYS_INLINE bool raftlog_maybe_commit(struct raftlog *log, struct entry_id at)
 
 /* ---- Appending -----------------------------------------------------------*/
 
-bool log_slice_valid(const struct log_slice *slice, uint64_t term)
+ALWAYS_INLINE bool log_slice_valid(const struct log_slice *slice, uint64_t term)
 {
     struct entry_id prev = slice->prev;
     for (size_t i = 0; i < slice->count; i++) {

@@ -224,7 +224,9 @@ static void fill_states(struct rc_rawnode *node, struct rc_ready *ready)
 /* By swapping, so that both lists keep their memory. */
 static void take_lists(struct core *core, struct rc_ready *ready)
 {
-    swap(&core->msgs, &ready->messages);
+    if (core->msgs.count > 0) {
+        swap(&core->msgs, &ready->messages);
+    }
     if (core->read_states.count > 0) {
         struct rc_read_states reads = ready->read_states;
         ready->read_states = core->read_states;
@@ -254,8 +256,8 @@ enum rc_error rc_rawnode_ready(struct rc_rawnode *node, struct rc_ready *ready)
         rc_fatal("two accepted Ready structs without call to Advance");
     }
     take_lists(core, ready);
-    ready->entries = unstable_next_entries(&core->log.unstable);
     ready->snapshot = unstable_next_snapshot(&core->log.unstable);
+    ready->entries = unstable_next_entries(&core->log.unstable);
     ready->committed_entries = raftlog_next_committed(&core->log, !async);
     fill_states(node, ready);
     if (async) {
@@ -293,10 +295,12 @@ enum rc_error rc_rawnode_advance(struct rc_rawnode *node)
         return rawnode_failed(node);
     }
     /* A step may queue new self-directed responses, for the next Ready. */
-    for (size_t i = 0; i < node->self_responses.count; i++) {
-        (void)core_step(core, &node->self_responses.at[i]);
+    if (node->self_responses.count > 0) {
+        for (size_t i = 0; i < node->self_responses.count; i++) {
+            (void)core_step(core, &node->self_responses.at[i]);
+        }
+        rc_messages_clear(&node->self_responses);
     }
-    rc_messages_clear(&node->self_responses);
     if (node->has_append_response) {
         node->has_append_response = false;
         (void)core_step(core, &node->append_response);

@@ -40,8 +40,10 @@ ALWAYS_INLINE void rc_ready_clear(struct rc_ready *ready)
     ready->hard_state = (struct rc_hard_state){0, 0, 0};
     rc_read_states_clear(&ready->read_states);
     rc_entries_release(&ready->entries);
-    rc_snapshot_drop(ready->snapshot);
-    ready->snapshot = NULL;
+    if (ready->snapshot) {
+        rc_snapshot_drop(ready->snapshot);
+        ready->snapshot = NULL;
+    }
     rc_entries_release(&ready->committed_entries);
     rc_messages_clear(&ready->messages);
     ready->must_sync = false;

@@ -206,9 +206,9 @@ bool core_maybe_send_append(struct core *core, struct rc_progress *pr,
         (!send_if_empty && pr->next > raftlog_last_index(&core->log))) {
         return false;
     }
-    struct rc_message m = {
-        .type = RC_MSG_APP, .to = pr->id, .index = pr->next - 1};
-    if (raftlog_term(&core->log, m.index, &m.log_term) != RC_OK) {
+    struct rc_entries entries = {NULL, NULL, 0};
+    uint64_t prev_term;
+    if (raftlog_term(&core->log, pr->next - 1, &prev_term) != RC_OK) {
         /* The entry before the next one is compacted here. */
         return maybe_send_snapshot(core, pr);
     }
@@ -219,22 +219,26 @@ bool core_maybe_send_append(struct core *core, struct rc_progress *pr,
     if (pr->state != RC_PROGRESS_REPLICATE ||
         !rc_inflights_full(&pr->inflights)) {
         enum rc_error error = raftlog_entries(
-            &core->log, pr->next, core->config.max_size_per_msg, &m.entries);
+            &core->log, pr->next, core->config.max_size_per_msg, &entries);
         if (error != RC_OK) { /* compacted between the two questions */
             return maybe_send_snapshot(core, pr);
         }
     }
-    if (m.entries.count == 0 && !send_if_empty) {
+    if (entries.count == 0 && !send_if_empty) {
         return false;
     }
-    /* May be higher than what the member will have after these entries; it
-     * takes the lower of the two (follow.c). */
-    m.commit = core->log.committed;
-    m.context = epoch_context(core, pr);
-    uint64_t count = m.entries.count;
-    uint64_t bytes = rc_entries_payload(m.entries.at, m.entries.count);
-    core_send(core, &m);
-    rc_progress_sent_entries(pr, count, bytes);
+    uint64_t bytes = rc_entries_payload(entries.at, entries.count);
+    struct rc_payload *context = epoch_context(core, pr);
+    /* The commit index may be higher than what the member will have after these
+     * entries; it takes the lower of the two (follow.c). */
+    core_send(core, &(struct rc_message){.type = RC_MSG_APP,
+                                         .to = pr->id,
+                                         .log_term = prev_term,
+                                         .index = pr->next - 1,
+                                         .commit = core->log.committed,
+                                         .entries = entries,
+                                         .context = context});
+    rc_progress_sent_entries(pr, entries.count, bytes);
     pr->sent_commit = core->log.committed;
     return true;
 }

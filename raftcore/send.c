@@ -49,8 +49,10 @@ ALWAYS_INLINE void core_send(struct core *core, struct rc_message *m)
     }
     LAB_ASSERT(m->to != RC_NO_NODE);
     set_term(core, m);
+    /* Before the trace, while the compiler knows the type. */
+    bool waits = must_be_persisted_first(m->type);
     core_trace(core, RC_TRACE_SEND, m);
-    if (must_be_persisted_first(m->type)) {
+    if (waits) {
         /* May be self-directed: a leader acknowledges its own entries, and a
          * candidate votes for itself, by the same path as others do. */
         rc_messages_append(&core->msgs_after_append, m);

@@ -79,12 +79,13 @@ ALWAYS_INLINE struct rc_entries unstable_next_entries(const struct unstable *u)
                             u->entries.count);
 }
 
-bool unstable_has_next_snapshot(const struct unstable *u)
+ALWAYS_INLINE bool unstable_has_next_snapshot(const struct unstable *u)
 {
     return u->snapshot && !u->snapshot_in_progress;
 }
 
-struct rc_snapshot *unstable_next_snapshot(const struct unstable *u)
+ALWAYS_INLINE struct rc_snapshot *
+unstable_next_snapshot(const struct unstable *u)
 {
     return unstable_has_next_snapshot(u) ? rc_snapshot_share(u->snapshot)
                                          : NULL;

@@ -81,7 +81,7 @@ static bool is_processed(const struct core *core, const struct rc_message *m)
 /* Entries up to the commit index are not compared with the log: a correct
  * leader cannot have others there, and raftlog_maybe_append() would end the
  * node. */
-static const char *check_append(const struct rc_message *m)
+static ALWAYS_INLINE const char *check_append(const struct rc_message *m)
 {
     struct log_slice slice = {
         {m->log_term, m->index}, m->entries.at, m->entries.count};

@@ -1,13 +1,10 @@
 #!/bin/sh
-# Installs the Debian packages that are missing, if apt-get may be used (root,
-# or sudo without a password); else prints the command to type and stops. Says
-# nothing when all is there.
-# Usage: tools/deps.sh          what the build and the unit tests need
-#        tools/deps.sh check    also what "make check" needs
-#        tools/deps.sh bench    also what "make bench" needs
-#        tools/deps.sh cluster  what "make sweep-drivers" needs; as root
-#        tools/deps.sh course   also what handouts and autograders need;
-#                               course-check: and their tests
+# Finds out what is missing for the build and for the given groups of
+# tools/packages.list. Installs it if apt-get may be used (root, or sudo without
+# a password); otherwise prints the command for apt, dnf or pacman and fails.
+# Prints nothing when everything is present.
+# Usage: tools/deps.sh [GROUP...]   test, clang, check, bench, course, ...
+#        tools/deps.sh cluster      what "make sweep-drivers" needs; as root
 set -u
 
 # Installed, these would start daemons, now and at each boot. So only unpack what
@@ -35,62 +32,117 @@ if [ "${1:-}" = cluster ]; then
     exit
 fi
 
-packages='gcc make libc6-dev binutils patch pkg-config clang libclang-rt-dev
-clang-format libjansson-dev check libsubunit-dev libmimalloc-dev libxxhash-dev
-uthash-dev libdw-dev libprotobuf-c-dev protobuf-c-compiler libzydis-dev
-libseccomp-dev libarchive-dev libsodium-dev'
-[ "${1:-}" != check ] || packages="$packages bubblewrap gdb git procps
-shellcheck jq zip default-jre-headless libclojure-java chromium
-python3-junitparser python3-jsonschema node-tap-parser"
+# shellcheck source=tools/probe.sh
+. "$(dirname "$0")/probe.sh"
+table=$(grep -v '^#' "$(dirname "$0")/packages.list") || exit 2
+set -f
 
-[ "${1:-}" != bench ] || packages="$packages jq valgrind"
-[ "${1:-}" != course ] || packages="$packages jq zip"
-[ "${1:-}" != course-check ] || packages="$packages jq zip unzip bubblewrap
-procps debootstrap"
-
-# Where there is no dpkg, the compiler's own complaints have to do.
-command -v dpkg-query >/dev/null 2>&1 || exit 0
-
-missing=
-# shellcheck disable=SC2086 # a list of words
-have=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' $packages 2>/dev/null)
-for package in $packages; do
-    case "
-$have
-" in
-    *"
-$package installed
-"*) ;;
-    *) missing="$missing $package" ;;
-    esac
-done
-[ -n "$missing" ] || exit 0
-
-if [ "$(id -u)" = 0 ]; then
-    as_root="env"
-elif command -v sudo >/dev/null 2>&1 && sudo -n true 2>/dev/null; then
-    as_root='sudo -n env'
-else
-    echo "Some packages are missing. Please install them, then run make again:"
-    echo "    sudo apt-get install$missing"
+# each <a,b,c> <command...>: does the command succeed for one of the items?
+each() (
+    items=$1, && shift
+    while [ -n "$items" ]; do
+        "$@" "${items%%,*}" && exit
+        items=${items#*,}
+    done
     exit 1
-fi >&2
+)
 
-install() {
-    # shellcheck disable=SC2086 # both are lists of words
-    $as_root DEBIAN_FRONTEND=noninteractive \
-        apt-get install -y -q --no-install-recommends $missing
+detected() {
+    case $1 in
+    cmd:*) eval "set -- ${1#*:}" && command -v "$1" ;;
+    pc:*) $PKG_CONFIG --exists "${1#*:}" ;;
+    h:*) has_header "${1#*:}" ;;
+    py:*) /usr/bin/python3 -c "import ${1#*:}" ;;
+    file:*) [ -e "${1#*:}" ] ;;
+    zydis) [ "${ZYDIS:-}" = 0 ] || ! targets_x86 || has_zydis ;;
+    fuzzer) CC=$CLANG CFLAGS='' links stdlib.h abort -fsanitize=address,fuzzer-no-link ;;
+    *) false ;;
+    esac >/dev/null 2>&1
 }
 
-echo "installing:$missing"
+# missing <group...>: the rows of these groups that are not detected.
+missing() {
+    echo "$table" | grep -E "^([^ ]*,)?($(echo "$*" | tr ' ' '|'))[, ]" |
+        while read -r _ how packages; do
+            each "$how" detected </dev/null || echo "$how $packages"
+        done
+}
+
+# names <column> <rows>
+names() {
+    echo "$2" | tr -s ' ' | cut -d' ' -f"$1" | tr , '\n' | grep -vx -e - -e '' |
+        sort -u | paste -sd' ' -
+}
+
+# for_apt <rows>: their packages, except optional ones that this release lacks.
+for_apt() {
+    for package in $(names 2 "$1"); do
+        case $package in
+        *\?) LC_ALL=C apt-cache policy "${package%?}" | grep -q 'Candidate: [0-9]' ||
+            [ -z "$(apt-get indextargets)" ] || continue ;;
+        esac
+        printf ' %s' "${package%\?}"
+    done
+}
+
+# not_found <rows>
+not_found() {
+    echo "Not found:" "$(eval echo "$(echo "$1" | sed 's/[, ].*//; s/.*://' | xargs)")"
+    echo "For libraries outside the system's folders, set PKG_CONFIG_PATH, or" \
+        "CPPFLAGS and LDFLAGS."
+}
+
+advise() {
+    not_found "$rows"
+    echo "Please install what is missing, then run make again:"
+    if detected cmd:apt-get; then
+        echo "    sudo apt-get install$(for_apt "$rows")"
+    else
+        detected cmd:pacman || echo "    sudo dnf install $(names 3 "$rows")"
+        detected cmd:dnf || echo "    sudo pacman -S --needed $(names 4 "$rows")"
+    fi
+    exit 1
+} >&2
+
+for group; do
+    echo "$table" | grep -qE "^([^ ]*,)?${group}[, ]" ||
+        { echo "$0: tools/packages.list has no group '$group'" >&2 && exit 2; }
+done
+rows=$(missing build "$@")
+[ -n "$rows" ] || exit 0
+
+if ! detected cmd:apt-get; then
+    # Tests that need a program for which we know no package report that themselves.
+    [ -n "$(names 3,4 "$rows" | tr -d ' -')" ] || exit 0
+    advise
+fi
+[ -n "$(for_apt "$rows")" ] || exit 0
+if [ "$(id -u)" = 0 ]; then
+    as_root="env"
+elif detected cmd:sudo && sudo -n true 2>/dev/null; then
+    as_root='sudo -n env'
+else
+    advise
+fi
+
+install() {
+    # shellcheck disable=SC2046 # a list of words
+    $as_root DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 \
+        install -y -q --no-install-recommends $(for_apt "$rows")
+}
+
+# A parallel make may ask for several groups at once.
+exec 9<"$0"
+flock 9 || exit 1
+rows=$(echo "$rows" && missing optional)
+echo "installing:$(for_apt "$rows")"
 log=$(mktemp) || exit 1
 trap 'rm -f "$log"' EXIT
 # A fresh machine has no package lists, and old lists name files that are gone.
-if ! install >"$log" 2>&1; then
-    # shellcheck disable=SC2086 # a command with its words
-    if ! { $as_root apt-get update -q && install; } >"$log" 2>&1; then
-        cat "$log"
-        echo "Could not install:$missing"
-        exit 1
-    fi
-fi
+if ! install >"$log" 2>&1 && ! { $as_root apt-get update -q && install; } >"$log" 2>&1; then
+    cat "$log"
+    echo "Could not install:$(for_apt "$rows")"
+    exit 1
+fi >&2 9<&-
+rows=$(missing build)
+[ -z "$rows" ] || { not_found "$rows" >&2 && exit 1; }

@@ -56,7 +56,7 @@ while read -r file; do
     case $file in
     *.c | *.h) code+=("$file") text+=("$file") ;;
     *.sh | .ci/run | */run_autograder | tools/pre-commit) scripts+=("$file") text+=("$file") ;;
-    *.S | *.def | *.awk | *.list | *.md | Makefile) text+=("$file") ;;
+    *.S | *.def | *.awk | *.list | *.md | *.mk | Makefile) text+=("$file") ;;
     esac
 done < <(chosen | existing)
 

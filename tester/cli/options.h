@@ -6,9 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/version.h"
 #include "sim/sim.h"
-
-#define RAFTLAB_VERSION "0.1"
 
 enum {
     OPTIONS_SEEDS_MAX = 100000,

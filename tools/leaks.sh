@@ -7,7 +7,8 @@
 # course/, so a new folder of solutions is secret without a line here. Searched:
 #   - their long lines, their strings and the names of their functions, unless
 #     the framework or a skeleton has these, too;
-#   - a skeleton that has more than half of the lines of a secret file;
+#   - a skeleton that has more than half of the lines of a secret file, or
+#     nine tenths of a stage solution, which contains its skeleton;
 #   - title and function of each test that no rubric of the handout names.
 set -euo pipefail
 export LC_ALL=C
@@ -74,7 +75,8 @@ solved_skeletons() {
             FILENAME == "-" { skeleton[$3] = $2; next }
             { all[$2]++ }
             $3 in skeleton { same[$2]++; where[$2] = skeleton[$3] }
-            END { for (file in same) if (same[file] >= 20 && 2 * same[file] > all[file])
+            END { for (file in same) if (same[file] >= 20 &&
+                same[file] > all[file] * (file ~ /^tests\/stages/ ? 0.9 : 0.5))
                 print where[file] " has most lines of " file }' - "$scratch/secret"
 }
 

@@ -96,7 +96,7 @@ for part in 0A 0B 0C 0D; do
         says 2 'a lost wake-up' student 0-warmup replay ARGS=--verbose
         says 0 'failure.html' student 0-warmup picture
     fi
-    patch -s -p1 -d "$kit/0-warmup" <tests/plugins/warmup/$part.patch
+    tests/stages/cut.sh 0-warmup $part >"$kit/0-warmup/warmup.c"
     says 0 ' 0 failed$' student . $part
 done
 says 0 "$everything" student 0-warmup grade SEEDS=2

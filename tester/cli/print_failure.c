@@ -97,7 +97,7 @@ static size_t print_causes(const struct outcome *outcome, size_t most,
         return 0; /* it has no other cause */
     }
     if (outcome->notes) {
-        *cause = rule_of_warning(outcome->notes);
+        *cause = rule_of_cause(outcome->notes);
         shown = print_lines(outcome->notes, 2, most);
     }
     if (failure->broken->stuck && is_empty(failure->places) && shown < most &&

@@ -94,7 +94,7 @@ void results_release(struct results *results)
 static char *cause_of(const struct verdict *verdict, const struct rule *broken)
 {
     char text[512];
-    const struct rule *warned = rule_of_warning(verdict->notes);
+    const struct rule *warned = rule_of_cause(verdict->notes);
     const struct rule *rule = warned ? warned : broken;
     const char *end = strchr(verdict->where, ')');
     bool place = !warned && end && verdict->kind != VERDICT_FAIL;

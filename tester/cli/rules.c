@@ -61,3 +61,11 @@ const struct rule *rule_of_warning(const char *line)
     }
     return NULL;
 }
+
+const struct rule *rule_of_cause(const char *notes)
+{
+    const struct rule *rule = rule_of_warning(notes);
+    bool of_oracle = rule && (strcmp(rule->code, "W104") == 0 ||
+                              strcmp(rule->code, "W105") == 0);
+    return of_oracle ? NULL : rule;
+}

@@ -40,4 +40,8 @@ bool rule_is_judges(const struct rule *rule);
 /* The rule of a warning, which begins with its name and a colon, or NULL. */
 const struct rule *rule_of_warning(const char *line);
 
+/* The same for the first note of a failed run, if that may explain the failure.
+ * The oracle's warnings do not. */
+const struct rule *rule_of_cause(const char *notes);
+
 #endif

@@ -11,7 +11,7 @@
 #include "tester/harness/test.h"
 
 /* Check the rule from now on. In simulated runs; no effect with a service,
- * whose snapshots do not contain its commands. */
+ * whose snapshots do not contain its commands, or where saving is optional. */
 void watch_saves(struct cluster *c);
 
 /* ---- For the harness ----------------------------------------------------*/

@@ -21,6 +21,11 @@ struct oracle *oracle_new(int first, int servers, oracle_broken broken,
     return oracle;
 }
 
+void oracle_warn_by(struct oracle *oracle, oracle_broken warn)
+{
+    oracle->warn = warn;
+}
+
 void oracle_of_service(struct oracle *oracle)
 {
     oracle->of_service = true;

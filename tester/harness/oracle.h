@@ -51,6 +51,10 @@ struct oracle *oracle_new(int first, int servers, oracle_broken broken,
                           void *context);
 void oracle_free(struct oracle *oracle);
 
+/* Send warnings to this function, which must return. Without one, the oracle
+ * drops them. */
+void oracle_warn_by(struct oracle *oracle, oracle_broken warn);
+
 /* Commands and snapshots are those of a service: only check that commands are
  * equal and where snapshots end. */
 void oracle_of_service(struct oracle *oracle);

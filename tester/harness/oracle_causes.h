@@ -7,8 +7,7 @@
  * only when it knows that a majority has saved its vote. So the oracle follows
  * who can know of which save. docs/oracles.md has the arguments.
  *
- * The rules are silent without oracle_follow_causes(), and as long as no server
- * saves anything: then its author has not come to part 2C yet. */
+ * The rules are silent without oracle_follow_causes(). */
 #ifndef TESTER_HARNESS_ORACLE_CAUSES_H
 #define TESTER_HARNESS_ORACLE_CAUSES_H
 
@@ -21,6 +20,16 @@ struct oracle;
 /* From now on show the oracle all messages and saves. False: the cluster has
  * more than 8 servers, for which a stamp has no room; then do not. */
 bool oracle_follow_causes(struct oracle *oracle);
+
+/* What happens when a majority has answered, but has not saved. */
+enum saving {
+    SAVING_IF_ANY,   /* a violation, unless no server has ever saved */
+    SAVING_OPTIONAL, /* a warning, with the same exception */
+    SAVING_REQUIRED, /* a violation */
+};
+
+/* The default is SAVING_IF_ANY. */
+void oracle_expect_saving(struct oracle *oracle, enum saving saving);
 
 /* A host sends a message, which carries the stamp; a message with this stamp
  * has reached a host. Hosts from the number of servers on are clerks. */

@@ -19,6 +19,7 @@ enum { CAUSES_SERVERS = LABRPC_STAMP_NUMBERS / 2 };
  * 2, ... over all of its lives. 0: it does not know. */
 struct first_saves {
     uint32_t save[CAUSES_SERVERS];
+    uint32_t mark[CAUSES_SERVERS]; /* the mark that it made when it learned */
 };
 
 /* What is known of one server. */
@@ -82,7 +83,8 @@ struct claim {
 struct oracle {
     int first, count;        /* it watches servers first .. first + count - 1 */
     struct watched *servers; /* by their numbers */
-    oracle_broken broken;
+    oracle_broken broken, warn;
+    enum saving saving;
     void *context;
     bool of_service; /* commands and snapshots may be any bytes */
 

@@ -79,6 +79,10 @@ static void heal(struct cluster *c)
 
 static void check_progress(struct cluster *c)
 {
+    if (strcmp(c->lab->test->part, "2A") == 0) { /* there is no log yet */
+        check_one_leader(c);
+        return;
+    }
     if (!c->lab->test->service) {
         agree(c, random_value(c), ALL_SERVERS, RETRY);
         return;

@@ -248,6 +248,16 @@ static sim_ns time_limit(const struct lab_test *test, const struct lab_run *run)
     return (sim_ns)seconds * SIM_SECOND;
 }
 
+enum saving lab_test_saving(const struct lab_test *test)
+{
+    const char *part = test->part ? test->part : "";
+    if (test->before_saving || strcmp(part, "2A") == 0 ||
+        strcmp(part, "2B") == 0) {
+        return SAVING_OPTIONAL;
+    }
+    return part[0] == '2' ? SAVING_REQUIRED : SAVING_IF_ANY;
+}
+
 int lab_test_copies(const struct lab_test *test)
 {
     return test->servers + clients_images(test);

@@ -2,6 +2,9 @@
  * Layer: tester/harness. See watch.h. */
 #include "tester/harness/watch.h"
 
+#include <stdio.h>
+#include <string.h>
+
 #include "tester/harness/calm.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/oracle.h"
@@ -26,6 +29,17 @@ static void show_applied(enum apply_what what, int server,
 static void rule_broken(void *context, const char *rule, const char *sentence)
 {
     lab_fail(context, rule, sentence);
+}
+
+/* Only the first warning of a rule: later ones tend to follow from it. */
+static void rule_bent(void *context, const char *rule, const char *sentence)
+{
+    struct lab *lab = context;
+    char line[512];
+    if (!strstr(lab->verdict->notes, rule)) {
+        snprintf(line, sizeof(line), "%s: %s", rule, sentence);
+        lab_note(lab, line);
+    }
 }
 
 static void show_report(const struct lab_state_report *report)
@@ -87,6 +101,8 @@ void watch_begin(struct lab *lab)
         struct group *group = &lab->groups[i];
         group->oracle =
             oracle_new(group->first, group->count, rule_broken, lab);
+        oracle_warn_by(group->oracle, rule_bent);
+        oracle_expect_saving(group->oracle, lab_test_saving(lab->test));
         if (group->role) {
             oracle_of_service(group->oracle);
         }

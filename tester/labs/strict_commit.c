@@ -6,14 +6,28 @@
 enum { REQUESTS_MOST = 40 }; /* to bring one follower up to date */
 
 /* Let requests of a leader reach a follower, one by one, until it has stored a
- * watched command, and no more. The last reply stays held. */
+ * watched command, and no more. The last reply stays held.
+ *
+ * A Raft that does not save yet gives no sign of storing. If the caller knows
+ * all commands that the follower lacks, it lists them in `lacking`: a follower
+ * that has received them in order has had no reason to refuse one. */
 static void replicate(struct cluster *c, int leader, int follower,
-                      uint64_t value)
+                      uint64_t value, const uint64_t *lacking, size_t count)
 {
+    struct flow_message request;
+    size_t received = 0;
     for (int i = 0;
-         i < REQUESTS_MOST && pass_request(c, leader, follower, FLOW_HOLD);
+         i < REQUESTS_MOST && next_request(c, leader, follower, &request);
          i++) {
-        if (has_stored(c, follower, value)) {
+        while (received < count &&
+               carries_command(&request, lacking[received])) {
+            received++;
+        }
+        set_flow(c, follower, leader, FLOW_REPLIES, FLOW_HOLD);
+        release_message(c, request.number);
+        sleep_ms(REACTION_MS);
+        if (has_stored(c, follower, value) ||
+            (count > 0 && received == count)) {
             return;
         }
         release_flow(c, follower, leader, FLOW_REPLIES);
@@ -52,7 +66,7 @@ static void figure_8_c(struct cluster *c)
     struct bytes packed = command_pack((struct command){x, X_BYTES});
     cluster_offer(c, A, packed, &start);
     bytes_free(&packed);
-    replicate(c, A, B, x);
+    replicate(c, A, B, x, NULL, 0);
     stop_requests(c, A, B, true);
     tick(c, A, 100); /* it may save after it has sent (thesis §10.2.1) */
     MUST(c, RESTART, .server = A);
@@ -61,7 +75,7 @@ static void figure_8_c(struct cluster *c)
     MUST(c, RESTART, .server = E);
     MUST(c, ELECT, .server = A, .with = BOTH(B, C), .silent = true);
     set_links(c, A, SERVER(B), FLOW_PASS);
-    replicate(c, A, C, x);
+    replicate(c, A, C, x, NULL, 0);
     stop_requests(c, A, C, true);
 }
 
@@ -99,9 +113,10 @@ static void lead_twice(struct cluster *c, bool reply_is_late)
     enum { ENTRIES = 5 }; /* more than the empty entries of new leaders */
     strict_begin(c);
     MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
-    uint64_t last = append(c, A, ENTRIES);
+    uint64_t values[ENTRIES];
+    uint64_t last = strict_append(HERE(c), A, ENTRIES, values);
     watch_command(c, last);
-    replicate(c, A, B, last);
+    replicate(c, A, B, last, values, ENTRIES);
     stop_requests(c, A, B, !reply_is_late);
     MUST(c, ELECT, .server = C, .with = BOTH(D, E));
     MUST(c, SUBMIT, .server = C, .command = "y",
@@ -114,13 +129,15 @@ static void lead_twice(struct cluster *c, bool reply_is_late)
 }
 
 STRICT_TEST(TestStrictStaleAppendReply,
-            "a reply counts only in the term of its request", .servers = 5)
+            "a reply counts only in the term of its request", .servers = 5,
+            .before_saving = true)
 {
     lead_twice(c, true);
 }
 
 STRICT_TEST(TestStrictLeaderAgain,
-            "a new leader knows nothing of its followers", .servers = 5)
+            "a new leader knows nothing of its followers", .servers = 5,
+            .before_saving = true)
 {
     lead_twice(c, false);
 }
@@ -132,7 +149,7 @@ STRICT_TEST(TestStrictLeaderAgain,
  * its own entries. */
 STRICT_TEST(TestStrictCommitBehindRequest,
             "a follower commits only what the request vouches for",
-            .servers = 3)
+            .servers = 3, .before_saving = true)
 {
     struct flow_message request;
     strict_begin(c);

@@ -114,8 +114,8 @@ struct lab_test scenario_as_test(const char *name, const char *file,
     };
 }
 
-const struct lab_test *scenario_test(const char *name, const char *file,
-                                     const struct scenario *scenario)
+struct lab_test *scenario_test(const char *name, const char *file,
+                               const struct scenario *scenario)
 {
     struct scenario *kept = lab_xmalloc(sizeof(*kept));
     struct lab_test *test = lab_xmalloc(sizeof(*test));

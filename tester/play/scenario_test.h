@@ -10,8 +10,8 @@
  * no rule was broken, and is not applicable when a step cannot be played. It
  * takes the content of *scenario, copies the texts, and lives until the process
  * ends. file: where the scenario was read from. */
-const struct lab_test *scenario_test(const char *name, const char *file,
-                                     const struct scenario *scenario);
+struct lab_test *scenario_test(const char *name, const char *file,
+                               const struct scenario *scenario);
 
 /* The same test, which borrows all three. */
 struct lab_test scenario_as_test(const char *name, const char *file,

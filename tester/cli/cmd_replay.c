@@ -137,6 +137,7 @@ static int run_replay(struct replay *replay, struct implementation *impl)
                 .time_limit_s = options->time_limit_s,
                 .trace_fd = recording_fd(&replay->recording),
                 .every_access = options->every_access,
+                .state_warns = options->state_warns,
                 .race = options->race,
                 .branch = options->branch},
     };

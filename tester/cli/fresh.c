@@ -23,7 +23,7 @@
 #include "tester/run/caged.h"
 #include "tester/run/trial.h"
 
-enum { PADDING_MAX = 8192, ARGUMENTS = 10 };
+enum { PADDING_MAX = 8192, ARGUMENTS = 11 };
 static const char padding_name[] = "RAFTLAB_PADDING";
 
 /* The byte that fresh memory holds; never 0, which hides most mistakes. */
@@ -59,7 +59,8 @@ _Noreturn void fresh_execute(const struct runner_job *job,
     const char *test = job->test->tape ? job->test->tape : job->test->name;
     set_padding(job->run.seed);
     execl("/proc/self/exe", "raftlab", FRESH_NAME, impl_path, test, seed,
-          policy, limit, race, trace, steps, (char *)NULL);
+          policy, limit, race, trace, steps, job->run.state_warns ? "1" : "0",
+          (char *)NULL);
     perror("raftlab: /proc/self/exe");
     _exit(RUNNER_STATUS_BROKEN);
 }
@@ -74,7 +75,7 @@ _Noreturn static void give_up(const char *what)
 static const struct lab_test *find_test(const char *name)
 {
     static struct taped taped;
-    struct options options;
+    struct options options = {.program = NULL};
     if (taped_is(name)) {
         return taped_open(name, &options, &taped) ? &taped.test : NULL;
     }
@@ -95,6 +96,7 @@ _Noreturn void fresh_main(int argc, char **argv)
         .every_access = atoi(argv[7]) == 2,
         .trace_fd = atoi(argv[8]),
         .trace_steps = atoi(argv[9]) != 0,
+        .state_warns = atoi(argv[10]) != 0,
     };
     void *memory = mmap(NULL, sizeof(struct verdict), PROT_READ | PROT_WRITE,
                         MAP_SHARED, RUNNER_VERDICT_FD, 0);

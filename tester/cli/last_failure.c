@@ -88,6 +88,8 @@ void last_failure_save(const struct options *options,
     if (content) { /* NULL: a path that is no UTF-8 */
         json_object_set_new(content, "branch", json_string(options->branch));
         json_object_set_new(content, "judge", json_boolean(options->judge));
+        json_object_set_new(content, "state_warns",
+                            json_boolean(options->state_warns));
         write_file(path, content);
         json_decref(content);
     }
@@ -116,6 +118,8 @@ static bool take(struct options *options, json_t *content)
     options->impl = options->impl ? options->impl : impl;
     options->race |= race != 0;
     options->judge |= json_is_true(json_object_get(content, "judge"));
+    options->state_warns |=
+        json_is_true(json_object_get(content, "state_warns"));
     options->every_access |= every_access != 0;
     if (!options->policy_given) {
         options->policy = (enum sim_policy)policy;

@@ -182,6 +182,7 @@ static const struct option {
     {"--real", COMMAND_TEST, false},
     {"--judge", COMMAND_TEST | COMMAND_REPLAY | COMMAND_RUN | COMMAND_SWEEP,
      false},
+    {"--lab-state", PLAYS & ~COMMAND_GRADE, true},
     {"--every-access", GRADES | RUNS, false},
     {"--race", GRADES | RUNS | COMMAND_FLAGS | COMMAND_BUILD | COMMAND_SWEEP,
      false},

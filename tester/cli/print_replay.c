@@ -55,6 +55,9 @@ void print_command(const struct options *options, const char *command,
     if (options->race) {
         fputs(options->every_access ? " --every-access" : " --race", to);
     }
+    if (options->state_warns) {
+        fputs(" --lab-state=warn", to);
+    }
     if (options->judge && strcmp(command, "replay") == 0) {
         fputs(" --judge", to);
     }

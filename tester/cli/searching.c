@@ -161,6 +161,7 @@ int searching_run(struct searching *search, const struct options *options,
         .seed = options->seed,
         .policy = options->policy,
         .impl = impl->raft,
+        .state_warns = options->state_warns,
     };
     search->began_s = now_s();
     if (!read_bounds(options, impl, &search->bounds)) {

@@ -53,6 +53,7 @@ bool story_open(struct story *story, const struct options *options,
         .time_limit_s = options->time_limit_s,
         .race = options->race,
         .every_access = options->every_access,
+        .state_warns = options->state_warns,
         .branch = options->branch,
     };
     prober->impl = impl->path;
@@ -238,6 +239,7 @@ bool story_shrink(struct story *story, const char *stem)
         .impl = story->options.impl,
         .race = story->options.race && !timed, /* a tape says so itself */
         .every_access = story->options.every_access,
+        .state_warns = story->options.state_warns,
     };
     snprintf(path, sizeof(path), "%s.%s", stem, timed ? "tape" : "json");
     story->again = command_text(&again, timed ? "replay" : "run", path, NULL);

@@ -207,6 +207,7 @@ static void make_jobs(struct suite *suite)
                     .trace_fd = recording_fd(&suite->recording),
                     .real = options->real,
                     .every_access = options->every_access,
+                    .state_warns = options->state_warns,
                     .race = options->race,
                     .situations = true,
                     .explore = options->explore},

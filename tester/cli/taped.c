@@ -63,6 +63,7 @@ static bool take_head(const char *path, const struct tape_head *head,
     options->time_limit_s = head->time_limit_s;
     options->race = head->race;
     options->every_access = head->every_access;
+    options->state_warns |= head->state_warns;
     taped->test = *test;
     taped->test.body = script_play;
     taped->test.tape = path;

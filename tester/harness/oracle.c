@@ -2,6 +2,7 @@
  * Layer: tester/harness. See oracle.h. */
 #include "tester/harness/oracle.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/assert.h"
@@ -26,6 +27,23 @@ void oracle_warn_by(struct oracle *oracle, oracle_broken warn)
     oracle->warn = warn;
 }
 
+static void warn_of_report(void *context, const char *rule,
+                           const char *sentence)
+{
+    struct oracle *oracle = context;
+    char text[600];
+    snprintf(text, sizeof(text), "%s: %s", rule, sentence);
+    if (oracle->warn) {
+        oracle->warn(oracle->context, "reported state", text);
+    }
+}
+
+void oracle_set_reports_aside(struct oracle *oracle)
+{
+    oracle->aside =
+        oracle_new(oracle->first, oracle->count, warn_of_report, oracle);
+}
+
 void oracle_of_service(struct oracle *oracle)
 {
     oracle->of_service = true;
@@ -43,6 +61,9 @@ void oracle_free(struct oracle *oracle)
         HASH_DEL(oracle->submissions, submission);
         free(submission);
     }
+    if (oracle->aside) {
+        oracle_free(oracle->aside);
+    }
     causes_free(oracle->causes);
     free(oracle->commits);
     free(oracle->leaders);
@@ -55,6 +76,9 @@ void oracle_free(struct oracle *oracle)
 
 struct oracle_view oracle_look(const struct oracle *oracle, int server)
 {
+    if (oracle->aside && oracle->aside->servers[server].reported) {
+        oracle = oracle->aside;
+    }
     const struct watched *watched = &oracle->servers[server];
     struct oracle_view view = {
         .reported = watched->reported,

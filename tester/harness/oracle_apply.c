@@ -151,6 +151,7 @@ static void complain_of_order(struct oracle *oracle, int server, uint64_t index)
 static void check_committed(struct oracle *oracle, int server, uint64_t index,
                             const char *what)
 {
+    oracle = oracle->aside ? oracle->aside : oracle;
     const struct watched *watched = &oracle->servers[server];
     if (watched->reported && index > watched->report.commit_index) {
         oracle_complain(oracle, "apply after commit",
@@ -303,6 +304,9 @@ void oracle_boot(struct oracle *oracle, int server, struct bytes snapshot)
 {
     LAB_ASSERT(oracle_watches(oracle, server));
     struct watched *watched = &oracle->servers[server];
+    if (oracle->aside) {
+        oracle_boot(oracle->aside, server, (struct bytes){NULL, 0});
+    }
     watched->life++;
     watched->term = 0;
     watched->led_last = 0;

@@ -205,6 +205,7 @@ void oracle_saw_report(struct oracle *oracle,
                        const struct lab_state_report *report)
 {
     LAB_ASSERT(oracle_watches(oracle, report->server));
+    oracle = oracle->aside ? oracle->aside : oracle;
     struct watched *watched = &oracle->servers[report->server];
     const struct lab_state_report *was = &watched->report;
     if (!watched->reported) { /* *was is of its former life */

@@ -85,6 +85,7 @@ struct oracle {
     struct watched *servers; /* by their numbers */
     oracle_broken broken, warn;
     enum saving saving;
+    struct oracle *aside; /* a second oracle that takes the reports; or NULL */
     void *context;
     bool of_service; /* commands and snapshots may be any bytes */
 

@@ -28,7 +28,9 @@ RECORD(tape_head,
        /* With race: --every-access. */
        BOOL(every_access)
        /* Of the verdict: lines of the code under test. */
-       TEXT(where) TEXT(places) TEXT(advice));
+       TEXT(where) TEXT(places) TEXT(advice)
+       /* --lab-state=warn. */
+       BOOL(state_warns));
 
 /* Complete the tape whose events are in the file. False: errno says why it
  * cannot be written. */

@@ -1,0 +1,3 @@
+/* confchange.h - the former name of reconfigure.h.
+ * Layer: raftcore. */
+#include "raftcore/reconfigure.h"

@@ -7,4 +7,7 @@
  * different run than it did there. */
 #define RAFTLAB_VERSION "0.2"
 
+/* The version to assume for a stored file that names none. */
+#define RAFTLAB_FIRST_VERSION "0.1"
+
 #endif

@@ -58,7 +58,7 @@ BEGIN {
     within["tester/score"] = \
         "tester/harness tester/run/clean_text.h tester/labs/registry.h tester/labs/years.h " \
         "tester/labs/scenarios.h tester/search/kinds.h"
-    within["tester/tape"] = "tester/harness"
+    within["tester/tape"] = "tester/harness tester/sweep/hash.h"
     within["tester/view"] = "tester/tape tester/harness"
     within["tester/run"] = "tester/harness tester/cage tester/judge/judge.h"
     within["tester/judge"] = "tester/harness"

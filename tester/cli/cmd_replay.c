@@ -4,7 +4,6 @@
 #include "tester/cli/cmd.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -66,20 +65,6 @@ static bool fresh_done(const struct runner_job *job,
     return true;
 }
 
-/* Is it the run of the tape? */
-static void compare(const struct taped *taped, uint64_t hash)
-{
-    char now[sizeof(taped->hash)];
-    snprintf(now, sizeof(now), "%016" PRIx64, hash);
-    if (strcmp(now, taped->hash) == 0) {
-        puts("the same run as on the tape, event for event");
-    } else {
-        printf("another run than on the tape, whose hash is %s: %s ran "
-               "there\n",
-               taped->hash, taped->impl);
-    }
-}
-
 static bool run_done(const struct runner_job *job,
                      const struct verdict *verdict, void *context)
 {
@@ -103,7 +88,7 @@ static bool run_done(const struct runner_job *job,
     table_run_heading(&table);
     table_run(&table, job->test, &result->outcomes[0]);
     if (replay->taped) {
-        compare(replay->taped, verdict->run.hash);
+        taped_compare(replay->taped, verdict->run.hash, replay->impl);
     }
     return true;
 }

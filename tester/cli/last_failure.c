@@ -90,6 +90,10 @@ void last_failure_save(const struct options *options,
         json_object_set_new(content, "judge", json_boolean(options->judge));
         json_object_set_new(content, "state_warns",
                             json_boolean(options->state_warns));
+        json_object_set_new(content, "raftlab", json_string(RAFTLAB_VERSION));
+        json_object_set_new(
+            content, "policy_name",
+            json_string(policy_text(policy_of_run(options, seed))));
         write_file(path, content);
         json_decref(content);
     }
@@ -97,17 +101,33 @@ void last_failure_save(const struct options *options,
 
 /* ---- Loading -------------------------------------------------------------*/
 
+/* Version 0.1 stored only a number, which stood for one of these. */
+static bool read_policy(const json_t *content, int number,
+                        enum sim_policy *policy)
+{
+    static const char *const numbered[] = {
+        "random", "fifo", "pct", "stall", "stall-long", "pos", "surw",
+    };
+    const char *name =
+        json_string_value(json_object_get(content, "policy_name"));
+    if (!name && (size_t)number < sizeof(numbered) / sizeof(numbered[0])) {
+        name = numbered[number];
+    }
+    return name && policy_named(name, policy);
+}
+
 static bool take(struct options *options, json_t *content)
 {
     static const char *name;
     const char *seed, *impl;
-    int policy, race, limit, every_access;
+    enum sim_policy policy;
+    int number, race, limit, every_access;
     if (json_unpack(content, "{s:s, s:s, s:s, s:i, s:b, s:i, s:b}", "test",
                     &name, "seed", &seed, "implementation", &impl, "policy",
-                    &policy, "race", &race, "time_limit_s", &limit,
+                    &number, "race", &race, "time_limit_s", &limit,
                     "every_access", &every_access) != 0 ||
-        !options_number(seed, &options->seed) || policy < SIM_RANDOM ||
-        policy >= SIM_POLICIES || limit < 0 ||
+        !options_number(seed, &options->seed) ||
+        !read_policy(content, number, &policy) || limit < 0 ||
         limit > OPTIONS_TIME_LIMIT_S_MAX) {
         return false;
     }
@@ -122,7 +142,7 @@ static bool take(struct options *options, json_t *content)
         json_is_true(json_object_get(content, "state_warns"));
     options->every_access |= every_access != 0;
     if (!options->policy_given) {
-        options->policy = (enum sim_policy)policy;
+        options->policy = policy;
     }
     if (options->time_limit_s == 0) {
         options->time_limit_s = limit;
@@ -142,6 +162,14 @@ bool last_failure_load(struct options *options)
     if (!take(options, content)) {
         complain("%s is damaged: name a test and a seed", path);
         return false;
+    }
+    const char *version =
+        json_string_value(json_object_get(content, "raftlab"));
+    if (!version || strcmp(version, RAFTLAB_VERSION) != 0) {
+        complain(
+            "raftlab %.20s found this failure, and this is " RAFTLAB_VERSION
+            "; the seed may now produce a different run",
+            version ? version : RAFTLAB_FIRST_VERSION);
     }
     return true; /* options points into content */
 }

@@ -162,7 +162,8 @@ static size_t print_place(const struct lab_test *test,
 {
     const struct failure *failure = outcome->failure;
     bool matters = place_matters(outcome, detail);
-    printf("  at %.6f s", (double)outcome->now / (double)SIM_SECOND);
+    printf("  at %.6f s (raftlab " RAFTLAB_VERSION ")",
+           (double)outcome->now / (double)SIM_SECOND);
     if (failure->server >= 0 && failure->thread[0] != '\0' && matters) {
         printf(" on server %d in thread %s", failure->server, failure->thread);
     }

@@ -2,6 +2,7 @@
  * Layer: tester/cli. See taped.h. */
 #include "tester/cli/taped.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -23,7 +24,7 @@ bool taped_is(const char *name)
         size = fread(begins, 1, strlen(TAPE_BEGINS), file);
         fclose(file);
     }
-    return strcmp(begins, TAPE_BEGINS) == 0;
+    return strncmp(begins, TAPE_MAGIC, strlen(TAPE_MAGIC)) == 0;
 }
 
 static bool refuse(const char *path, const char *what, const char *name)
@@ -72,6 +73,13 @@ static bool take_head(const char *path, const struct tape_head *head,
              head->hash ? head->hash : "");
     snprintf(taped->impl, sizeof(taped->impl), "%s",
              head->impl ? head->impl : "");
+    snprintf(taped->raftlab, sizeof(taped->raftlab), "%s",
+             head->raftlab && head->raftlab[0] ? head->raftlab
+                                               : RAFTLAB_FIRST_VERSION);
+    snprintf(taped->program_hash.text, sizeof(taped->program_hash.text), "%s",
+             head->program_hash ? head->program_hash : "");
+    snprintf(taped->impl_hash.text, sizeof(taped->impl_hash.text), "%s",
+             head->impl_hash ? head->impl_hash : "");
     return true;
 }
 
@@ -90,4 +98,34 @@ bool taped_open(const char *path, struct options *options, struct taped *taped)
     }
     tape_close(tape);
     return taken;
+}
+
+static bool known_to_differ(const char *hash, const char *other)
+{
+    return hash[0] != '\0' && other[0] != '\0' && strcmp(hash, other) != 0;
+}
+
+void taped_compare(const struct taped *taped, uint64_t hash, const char *impl)
+{
+    char now[sizeof(taped->hash)];
+    snprintf(now, sizeof(now), "%016" PRIx64, hash);
+    if (strcmp(now, taped->hash) == 0) {
+        puts("the same run as on the tape, event for event");
+        return;
+    }
+    printf("another run than on the tape, whose hash is %s: %s ran there",
+           taped->hash, taped->impl);
+    struct hash plugin = hash_file_or_empty(impl);
+    if (known_to_differ(taped->impl_hash.text, plugin.text)) {
+        fputs(", a different plug-in", stdout);
+    } else if (taped->impl_hash.text[0] != '\0' && plugin.text[0] != '\0') {
+        fputs(", the same plug-in", stdout);
+    }
+    if (strcmp(taped->raftlab, RAFTLAB_VERSION) != 0) {
+        printf("; raftlab %s recorded it, and this is " RAFTLAB_VERSION,
+               taped->raftlab);
+    } else if (known_to_differ(taped->program_hash.text, hash_program())) {
+        fputs("; a different build of raftlab recorded it", stdout);
+    }
+    putchar('\n');
 }

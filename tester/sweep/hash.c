@@ -38,6 +38,21 @@ bool hash_file(const char *path, struct hash *hash)
     return read;
 }
 
+struct hash hash_file_or_empty(const char *path)
+{
+    struct hash hash;
+    return hash_file(path, &hash) ? hash : (struct hash){""};
+}
+
+const char *hash_program(void)
+{
+    static struct hash hash;
+    if (hash.text[0] == '\0') {
+        hash = hash_file_or_empty("/proc/self/exe");
+    }
+    return hash.text;
+}
+
 struct hash hash_json(const json_t *value)
 {
     char *text = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS);

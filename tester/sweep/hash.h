@@ -18,6 +18,12 @@ struct hash {
 /* False with errno: the file cannot be read. */
 bool hash_file(const char *path, struct hash *hash);
 
+/* The same, but the text is empty if the file cannot be read. */
+struct hash hash_file_or_empty(const char *path);
+
+/* The hash of the running program, or empty; computed once. One thread. */
+const char *hash_program(void);
+
 /* Neither spaces nor the order of members matter. */
 struct hash hash_json(const json_t *value);
 

@@ -84,7 +84,7 @@ static bool unpack(struct plan *plan)
     plan->shard_seeds = (uint64_t)shard_seeds;
     plan->race = race;
     plan->judge = judge;
-    return version == PLAN_VERSION && are_files(plan->program) &&
+    return version >= 1 && are_files(plan->program) &&
            are_files(plan->plugins) && are_names(plan->tests) &&
            are_names(plan->policies) && *end == '\0' && seeds >= 1 &&
            seeds <= PLAN_SEEDS_MAX && shard_seeds >= 1 &&
@@ -95,6 +95,11 @@ static bool unpack(struct plan *plan)
 bool plan_take(struct plan *plan, json_t *json, char error[SWEEP_ERROR_BYTES])
 {
     *plan = (struct plan){.json = json};
+    if (json_integer_value(json_object_get(json, "version")) > PLAN_VERSION) {
+        plan_release(plan);
+        return sweep_fail(error, "the plan of a newer raftlab; upgrade, or use "
+                                 "bin/raftlab in its folder");
+    }
     if (!unpack(plan)) {
         plan_release(plan);
         return sweep_fail(error, "not a plan of this version of raftlab");

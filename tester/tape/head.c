@@ -48,12 +48,16 @@ static size_t head_size(FILE *file, long *events_end)
 const char *head_read(FILE *file, struct tape_head *head, long *events_end)
 {
     char begins[sizeof(TAPE_BEGINS)] = "";
-    size_t version = strlen(TAPE_BEGINS) - 2;
+    size_t version = strlen(TAPE_MAGIC);
     rewind(file);
     size_t read = fread(begins, 1, strlen(TAPE_BEGINS), file);
     *head = (struct tape_head){.test = NULL};
     if (read < version || memcmp(begins, TAPE_BEGINS, version) != 0) {
         return "is no tape";
+    }
+    if (strtol(&begins[version], NULL, 10) >
+        strtol(&TAPE_BEGINS[version], NULL, 10)) {
+        return "is a tape of a newer raftlab; upgrade to read it";
     }
     if (strcmp(begins, TAPE_BEGINS) != 0) {
         return "is a tape of another version of raftlab";

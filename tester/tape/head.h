@@ -8,7 +8,9 @@
 
 #include "base/record.h"
 
-#define TAPE_BEGINS "raftlab tape 2\n" /* the 2 is the version */
+/* The 2 is the format. A new one must keep the reader of this one. */
+#define TAPE_MAGIC  "raftlab tape "
+#define TAPE_BEGINS TAPE_MAGIC "2\n"
 #define TAPE_ENDS   "tape end"
 
 /* Later versions may add fields at the end: older readers skip them. Empty
@@ -30,7 +32,9 @@ RECORD(tape_head,
        /* Of the verdict: lines of the code under test. */
        TEXT(where) TEXT(places) TEXT(advice)
        /* --lab-state=warn. */
-       BOOL(state_warns));
+       BOOL(state_warns)
+       /* What recorded it; empty on tapes of version 0.1. */
+       TEXT(raftlab) TEXT(program_hash) TEXT(impl_hash));
 
 /* Complete the tape whose events are in the file. False: errno says why it
  * cannot be written. */

@@ -12,8 +12,10 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/version.h"
 #include "scenario/scenario.h"
 #include "tester/harness/lab.h"
+#include "tester/sweep/hash.h"
 #include "tester/tape/code.h"
 #include "tester/tape/head.h"
 
@@ -93,6 +95,7 @@ int tape_end(FILE *file, const struct lab_test *test, const struct lab_run *run,
     const char *slash = strrchr(impl, '/');
     const char *policy = policy_words[run->policy];
     snprintf(hash, sizeof(hash), "%016" PRIx64, verdict->run.hash);
+    struct hash impl_hash = hash_file_or_empty(impl);
     struct tape_head head = {
         .test = text_of(test->name),
         .seed = run->seed,
@@ -118,6 +121,9 @@ int tape_end(FILE *file, const struct lab_test *test, const struct lab_run *run,
         .hash = hash,
         .steps = verdict->run.steps,
         .end_ns = verdict->run.now,
+        .raftlab = text_of(RAFTLAB_VERSION),
+        .program_hash = text_of(hash_program()),
+        .impl_hash = impl_hash.text,
     };
     int error = verdict->run.trace_error;
     if (error == 0 && !head_write(file, &head)) {

@@ -23,7 +23,10 @@ static const struct {
      "f:3: the file ends too early: is a bracket not closed, or the end lost?"},
     {"[]", "f:1: must be an object: { ... }"},
     {"{}", "f:1: the key \"format\" is missing"},
-    {"{\"format\":\n\"raftlab-scenario/2\"}",
+    {"{\"format\": \"raftlab-scenario/2\"}",
+     "f:1: format: needs a newer raftlab; this one reads up to "
+     "\"raftlab-scenario/1\""},
+    {"{\"format\":\n\"raftlab-scenario/0\"}",
      "f:1: format: must be \"raftlab-scenario/1\", which is all that this "
      "raftlab can read"},
     {HEAD "\n\"title\": \"u\"}",

@@ -135,7 +135,9 @@ START_TEST(what_is_no_tape_gets_one_message)
     } files[] = {
         {"", "it is no tape"},
         {"{\"steps\": []}", "it is no tape"},
-        {"raftlab tape 9\n", "it is a tape of another version of raftlab"},
+        {"raftlab tape 10\n",
+         "it is a tape of a newer raftlab; upgrade to read it"},
+        {"raftlab tape 1\n", "it is a tape of another version of raftlab"},
         {"raftlab tape 2\n",
          "it is cut off: a tape ends with the verdict on its run"},
         {"raftlab tape 2\n\x80\xff\xff\x7ftape end",

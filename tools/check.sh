@@ -95,6 +95,7 @@ stage real tests/e2e/real.sh &
     stage scenarios tests/e2e/scenarios.sh
     stage search tests/e2e/search.sh
     stage sweep tests/e2e/sweep.sh
+    stage slurm tests/e2e/slurm.sh
     stage tapes tests/e2e/tapes.sh
     stage shrink tests/e2e/shrink.sh
     stage view tests/e2e/view.sh

@@ -59,7 +59,9 @@ test_parallel() {
 test_slurm() {
     eventually all_idle
     killed_worker --driver slurm -j 1
-    endless_shard --driver slurm
+    [ "$(squeue -h -t all -o %m | sort -u)" = 2560M ]
+    fact "every task has asked for memory" $?
+    SQUEUE_PARTITION=none SCANCEL_PARTITION=none endless_shard --driver slurm
     full_disk --driver slurm
     eventually no_jobs
     fact "no job stays in the queue" $?

@@ -30,12 +30,12 @@ MailProg=/bin/true
 ProctrackType=proctrack/linuxproc
 SelectType=select/cons_tres
 SlurmdParameters=config_overrides
-SchedulerParameters=batch_sched_delay=0,sched_interval=1
-# Notice a dead node soon, and split 20 shards into two arrays.
+SchedulerParameters=batch_sched_delay=0,sched_interval=1,max_array_tasks=7
+# Notice a dead node soon, and split 20 shards into several arrays.
 SlurmdTimeout=30
 MaxArraySize=12
 ReturnToService=2
-NodeName=n[1-4] CPUs=1
+NodeName=n[1-4] CPUs=1 RealMemory=4000
 PartitionName=all Nodes=ALL Default=YES
 END
     (umask 077 && head -c 1024 /dev/urandom >"$scratch/munge.key")

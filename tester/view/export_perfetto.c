@@ -15,11 +15,6 @@ struct spot {
     sim_ns at;
 };
 
-/* Where the parts of a call have begun. */
-struct begun {
-    struct spot request, handler, reply;
-};
-
 struct trace {
     FILE *to;
     struct map *calls, *ops;
@@ -37,33 +32,40 @@ static void begin(FILE *to, char phase, const char *name, struct spot spot)
     quote_text(name, VIEW_WORDS_BYTES, to);
 }
 
-/* Both ends of an arrow ("sf") or of a span ("be"). They are written at the
- * second one, so that a lost message leaves no loose end. */
-static void pair(struct trace *trace, const char *phases, const char *name,
-                 struct spot from, struct spot to)
+/* Both ends of a span. They are written at the second one, so that a crash
+ * leaves no span open. */
+static void span(struct trace *trace, const char *name, struct spot from,
+                 struct spot to)
 {
     trace->ids++;
     for (int i = 0; i < 2 && from.pid > 0; i++) {
-        begin(trace->to, phases[i], name, i == 0 ? from : to);
-        fprintf(trace->to, ",\"id\":\"%" PRIx64 "\"%s}", trace->ids,
-                phases[i] == 'f' ? ",\"bp\":\"e\"" : "");
+        begin(trace->to, i == 0 ? 'b' : 'e', name, i == 0 ? from : to);
+        fprintf(trace->to, ",\"id\":\"%" PRIx64 "\"}", trace->ids);
+    }
+}
+
+/* Make the slice one end of an arrow. A separate flow event would attach to the
+ * topmost slice of that instant, which may belong to another call. */
+static void write_flow(FILE *to, const struct labrpc_event *rpc)
+{
+    bool answered = rpc->what == LABRPC_ANSWERED && rpc->awaited;
+    bool leaves = rpc->what == LABRPC_SENT || answered;
+    bool is_reply = rpc->what == LABRPC_RETURNED || answered;
+    if (leaves || is_reply || rpc->what == LABRPC_DELIVERED) {
+        fprintf(to, ",\"bind_id\":\"%" PRIx64 "\",\"flow_%s\":true",
+                2 * rpc->call + is_reply, leaves ? "out" : "in");
     }
 }
 
 static void write_rpc(struct trace *trace, const struct labrpc_event *rpc,
                       struct spot here)
 {
-    struct begun *call = map_at(&trace->calls, KEY(rpc->call), sizeof(*call));
-    if (rpc->what == LABRPC_SENT) {
-        call->request = here;
-    } else if (rpc->what == LABRPC_DELIVERED) {
-        call->handler = here;
-        pair(trace, "sf", rpc->method, call->request, here);
+    struct spot *handler =
+        map_at(&trace->calls, KEY(rpc->call), sizeof(*handler));
+    if (rpc->what == LABRPC_DELIVERED) {
+        *handler = here;
     } else if (rpc->what == LABRPC_ANSWERED) {
-        call->reply = rpc->awaited ? here : call->reply;
-        pair(trace, "be", rpc->method, call->handler, here);
-    } else if (rpc->what == LABRPC_RETURNED) {
-        pair(trace, "sf", rpc->method, call->reply, here);
+        span(trace, rpc->method, *handler, here);
     }
 }
 
@@ -74,6 +76,9 @@ static void write_event(struct trace *trace, const struct event *event,
     bool is_rpc = event->kind == EVENT_RPC; /* arrows end in slices only */
     char *json = event->kind == EVENT_SAVE ? NULL : json_event(event);
     begin(trace->to, is_rpc ? 'X' : 'i', words, here);
+    if (is_rpc) {
+        write_flow(trace->to, event->rpc);
+    }
     fprintf(trace->to, ",%s,\"args\":%s}",
             is_rpc ? "\"dur\":0.001" : "\"s\":\"p\"", json ? json : "{}");
     free(json);
@@ -91,7 +96,7 @@ static void write_event(struct trace *trace, const struct event *event,
     } else if (facts_clerk(event, &function)) {
         struct spot *call =
             map_at(&trace->ops, KEY(event->call.number), sizeof(*call));
-        pair(trace, "be", event->call.function, *call, here);
+        span(trace, event->call.function, *call, here);
         *call = here;
     }
 }

@@ -7,14 +7,17 @@ def perfetto:
   .traceEvents
   | must(all(.name and (.pid | type) == "number"
              and (.ph == "M" or (.ts | type) == "number")); "a member is missing")
-  | (map(select(.ph == "X" and .dur > 0)) | INDEX("\([.pid, .tid, .ts])")) as $slices
-  | must(all(.[] | select(.ph == "s" or .ph == "f");
-             $slices["\([.pid, .tid, .ts])"]); "an arrow without a slice")
-  | map(select(.id)) | group_by(.id)
-  | must(all((map(.ph) | add | IN("sf", "be")) and .[0].ts <= .[1].ts
-             and .[0].name == .[1].name and (.[0].id | test("^[0-9a-f]+$")));
+  | must(map(select(.id)) | group_by(.id)
+         | all((map(.ph) | add) == "be" and .[0].ts <= .[1].ts
+               and .[0].name == .[1].name and (.[0].id | test("^[0-9a-f]+$")));
          "a loose end")
-  | map(select(.[1].bp == "e")) | length;
+  | map(select(.bind_id))
+  | must(all(.ph == "X" and .dur > 0); "an arrow without a slice")
+  | must(group_by(.bind_id)
+         | all(.[0].flow_out and (.[1:] | all(.flow_in))
+               and (map(.args | [.call, .is_reply]) | unique | length) == 1);
+         "an arrow between different messages")
+  | map(select(.flow_in)) | length;
 
 # Read by the expression in the first line. A host counts 1, 2, ...; its clock
 # changes otherwise only by that of the sender of a message.

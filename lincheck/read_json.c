@@ -443,6 +443,13 @@ static bool read_line(struct json_reader *json, struct bytes line)
         for (char *c = error.text; *c; c++) {
             *c = *c < ' ' || *c > '~' ? '?' : *c;
         }
+        if (json_error_code(&error) == json_error_numeric_overflow) {
+            return reader_fail(
+                json->reader, json->line,
+                "%s: numbers must fit in a signed 64-bit integer; write a "
+                "larger key or value as a string",
+                error.text);
+        }
         return reader_fail(json->reader, json->line, "not a JSON object: %s",
                            error.text);
     }

@@ -314,8 +314,9 @@ START_TEST(wrong_values_of_json_are_refused)
          "h:2: \"return\" is not a whole number below 2^63 - 1"},
         {KV "{\"call\": 1, \"return\": 9223372036854775808, \"f\": \"put\", "
             "\"key\": \"x\", \"value\": \"\"}",
-         "h:2: not a JSON object: too big integer near "
-         "'9223372036854775808'"},
+         "h:2: too big integer near "
+         "'9223372036854775808': numbers must fit in a signed 64-bit integer; "
+         "write a larger key or value as a string"},
         {KV "{\"client\": -1, \"call\": 1, \"f\": \"get\", \"key\": \"x\"}",
          "h:2: \"client\" is not a whole number from 0 to 2^32 - 1"},
         {KV "{\"client\": 4294967296, \"call\": 1, \"f\": \"get\", \"key\": "

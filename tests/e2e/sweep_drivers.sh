@@ -59,7 +59,8 @@ test_parallel() {
 test_slurm() {
     eventually all_idle
     killed_worker --driver slurm -j 1
-    [ "$(squeue -h -t all -o %m | sort -u)" = 2560M ]
+    squeue -h -t all -o %m | sort -u >"$out"
+    [[ $(<"$out") =~ ^(2560M|2.50G)$ ]]
     fact "every task has asked for memory" $?
     SQUEUE_PARTITION=none SCANCEL_PARTITION=none endless_shard --driver slurm
     full_disk --driver slurm

@@ -20,4 +20,7 @@ void run_note_rule(const char *rule);
 /* Keep these places for the result; sim_fail() comes next. */
 void run_note_sites(const struct sim_site *sites, uint32_t count);
 
+/* End the run because the machine has no memory for `what`. */
+_Noreturn void run_starve(const char *what);
+
 #endif

@@ -15,6 +15,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
@@ -24,7 +26,23 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/descriptors.h"
+#include "tester/cage/kernel.h"
 #include "tester/cage/own_root.h"
+#include "tester/cage/survey.h"
+
+/* Avoids stdio streams, whose system calls an earlier filter may trap. */
+static void must(bool done, const char *step)
+{
+    if (!done) {
+        char text[160];
+        snprintf(text, sizeof(text), "the cage cannot be set up: %s: %s\n",
+                 step, strerrordesc_np(errno));
+        ssize_t written = write(STDERR_FILENO, text, strlen(text));
+        (void)written; /* the exit status reports the failure */
+        _exit(CAGE_STATUS_FAILED);
+    }
+}
 
 /* ---- Filters ------------------------------------------------------------*/
 
@@ -129,61 +147,36 @@ static void compile(enum stage stage, enum cage_form form,
 {
     scmp_filter_ctx filter = make_filter(stage, form);
     int fd = memfd_create("filter", MFD_CLOEXEC);
+    must(fd >= 0, "memfd_create");
     int error = seccomp_export_bpf(filter, fd);
     ssize_t bytes = pread(fd, program->code, sizeof(program->code), 0);
-    LAB_ASSERT(error == 0 && bytes > 0);
+    must(error == 0 && bytes > 0, "compiling a seccomp filter");
     LAB_ASSERT((size_t)bytes < sizeof(program->code));
     program->count = (unsigned short)((size_t)bytes / sizeof(program->code[0]));
     close(fd);
     seccomp_release(filter);
 }
 
-/* Without the flag, kernels before 5.16 slow down all code behind a filter.
- * Where there are no filters, this fails: see survey.h. */
 static void load(struct sock_filter *code, unsigned short count)
 {
     struct sock_fprog all = {count, code};
-    syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
-            SECCOMP_FILTER_FLAG_SPEC_ALLOW, &all);
+    must(!cage_has(CAGE_SECCOMP) || kernel_load_filter(&all),
+         "loading a seccomp filter");
 }
 
 /* ---- Files and namespaces -----------------------------------------------*/
 
-static long landlock_version(void)
-{
-    return syscall(SYS_landlock_create_ruleset, NULL, 0,
-                   LANDLOCK_CREATE_RULESET_VERSION);
-}
-
-/* Handle all rights that this version of Landlock knows, and grant none;
- * but_own: none but to read what /proc has of this process. Files without a
- * path, such as images in memory, are not its business. */
+/* but_own: the process may still read its own part of /proc. Landlock ignores
+ * files without a path, such as images in memory. */
 static void refuse_files(bool but_own)
 {
-    static const uint64_t rights[] = {0,      0x1fff, 0x3fff,
-                                      0x7fff, 0x7fff, 0xffff};
-    enum { NEWEST = sizeof(rights) / sizeof(rights[0]) - 1 };
-    long version = landlock_version();
-    if (version < 1) {
-        return;
-    }
-    struct landlock_ruleset_attr rules = {
-        .handled_access_fs = rights[version < NEWEST ? version : NEWEST],
-    };
-    long fd = syscall(SYS_landlock_create_ruleset, &rules, sizeof(rules), 0);
-    if (fd >= 0 && but_own) {
-        struct landlock_path_beneath_attr own = {
-            .allowed_access =
-                LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR,
-            .parent_fd = open("/proc/self", O_PATH | O_CLOEXEC),
-        };
-        syscall(SYS_landlock_add_rule, fd, LANDLOCK_RULE_PATH_BENEATH, &own, 0);
-        close(own.parent_fd);
-    }
-    if (fd >= 0) {
-        syscall(SYS_landlock_restrict_self, fd, 0);
-        close((int)fd);
-    }
+    const uint64_t reading =
+        LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
+    int rules = kernel_deny_files();
+    must(rules >= 0 &&
+             (!but_own || kernel_allow_path(rules, "/proc/self", reading)) &&
+             kernel_enforce(rules),
+         "loading Landlock rules");
 }
 
 /* The first process of a pid namespace: when it ends, the system kills all
@@ -192,10 +185,9 @@ static void refuse_files(bool but_own)
 static _Noreturn void be_first(int told)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (write(told, "", 1) != 1) {
+    if (write(told, "", 1) != 1 || !descriptors_close_from(0)) {
         _exit(0);
     }
-    close_range(0, ~0U, 0);
     while (true) {
         pause();
     }
@@ -205,39 +197,44 @@ static void start_first(void)
 {
     int ends[2];
     char told;
-    if (pipe2(ends, O_CLOEXEC) != 0) {
-        return;
-    }
-    if (fork() == 0) {
+    must(pipe2(ends, O_CLOEXEC) == 0, "making a pipe");
+    pid_t pid = fork();
+    must(pid >= 0, "starting a process");
+    if (pid == 0) {
         close(ends[0]);
         be_first(ends[1]);
     }
     close(ends[1]);
-    ssize_t got = read(ends[0], &told, 1);
-    (void)got; /* without a first process, the runner reports a failed fork */
+    must(read(ends[0], &told, 1) == 1, "starting a pid namespace");
     close(ends[0]);
 }
 
 /* Landlock has no right for modes, owners and times. */
-static void make_files_constant(void)
+static bool make_files_constant(void)
 {
     struct mount_attr constant = {.attr_set = MOUNT_ATTR_RDONLY};
-    mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL);
     /* glibc has a function for it since 2.36; handouts run with 2.34. */
-    syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &constant,
-            sizeof(constant));
+    return mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 &&
+           syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &constant,
+                   sizeof(constant)) == 0;
+}
+
+static bool entered(enum cage_part_id id, bool done)
+{
+    if (!done) {
+        cage_refusals.error[id] = errno;
+    }
+    return done;
 }
 
 /* Rights in a user namespace of its own are enough to make the others. */
 static void enter_namespaces(void)
 {
-    unshare(CLONE_NEWUSER);
-    unshare(CLONE_NEWNET);
-    unshare(CLONE_NEWIPC);
-    if (unshare(CLONE_NEWNS) == 0) {
-        make_files_constant();
-    }
-    if (unshare(CLONE_NEWPID) == 0) {
+    entered(CAGE_USER_NS, unshare(CLONE_NEWUSER) == 0);
+    entered(CAGE_NET_NS, unshare(CLONE_NEWNET) == 0);
+    entered(CAGE_IPC_NS, unshare(CLONE_NEWIPC) == 0);
+    entered(CAGE_MOUNT_NS, unshare(CLONE_NEWNS) == 0 && make_files_constant());
+    if (entered(CAGE_PID_NS, unshare(CLONE_NEWPID) == 0)) {
         start_first();
     }
 }
@@ -247,7 +244,8 @@ static void drop_capabilities(void)
 {
     struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
     struct __user_cap_data_struct none[2] = {{0, 0, 0}, {0, 0, 0}};
-    syscall(SYS_capset, &header, none);
+    must(syscall(SYS_capset, &header, none) == 0 || geteuid() != 0,
+         "dropping capabilities");
 }
 
 /* ---- Processes and threads ----------------------------------------------*/
@@ -279,7 +277,7 @@ static void limit_tasks(rlim_t most)
     if (getrlimit(RLIMIT_NPROC, &limit) == 0) {
         limit.rlim_cur = limit.rlim_cur < most ? limit.rlim_cur : most;
         limit.rlim_max = limit.rlim_cur;
-        setrlimit(RLIMIT_NPROC, &limit);
+        must(setrlimit(RLIMIT_NPROC, &limit) == 0, "limiting processes");
     }
 }
 
@@ -289,30 +287,40 @@ static struct program door; /* compiled when files can still be made */
 
 void cage_enter(enum cage_form form)
 {
-    struct program first;
+    struct program first = {.count = 0};
     bool threads = form == CAGE_OF_THREADS;
     bool launches = form == CAGE_OF_LAUNCHER || form == CAGE_OF_JUDGES;
-    compile(MAPS, form, &first);
-    compile(launches ? STARTS : RUNS, form, &door);
+    bool filters = cage_has(CAGE_SECCOMP);
+    bool landlock = cage_has(CAGE_LANDLOCK);
+    bool namespaces = launches && cage_can_launch();
+    bool own_root = threads && !landlock && cage_has(CAGE_USER_NS) &&
+                    cage_has(CAGE_MOUNT_NS);
+    if (filters) {
+        compile(MAPS, form, &first);
+        compile(launches ? STARTS : RUNS, form, &door);
+    }
     if (launches) {
         leave_root();
-        enter_namespaces();
+        if (namespaces) {
+            enter_namespaces();
+        }
         limit_tasks(PROCESSES_MAX);
     } else if (threads) {
         leave_root();
         limit_tasks(THREADS_MAX);
     }
-    if (threads && landlock_version() < 1) {
-        own_root_enter();
-    }
+    must(!own_root || own_root_enter(), "hiding the file system");
     /* This gives the process's files in /proc to root, and a real run reads
      * them to find a deadlock (sim/real/stuck.c). */
     if (form != CAGE_OF_DEBUGGED && !threads) {
-        prctl(PR_SET_DUMPABLE, 0);
+        must(prctl(PR_SET_DUMPABLE, 0) == 0 || !filters, "PR_SET_DUMPABLE");
     }
     drop_capabilities();
-    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-    refuse_files(threads);
+    must(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 || !filters,
+         "no_new_privs");
+    if (landlock) {
+        refuse_files(threads);
+    }
     load(first.code, first.count);
 }
 

@@ -7,8 +7,10 @@
  *     cage_close_door()  then run it; or, as a launcher, fork
  *     cage_begin_run()   in the child of a launcher; then run it
  *
- * Each part of the cage that the system refuses is left out; survey.h tells
- * which, and why. calls.def has the system calls of each step. */
+ * A part that the system lacks is left out; survey.h tells which, and why. If
+ * the survey has found seccomp or Landlock and a step cannot load it, the step
+ * prints the reason and ends the process with CAGE_STATUS_FAILED. calls.def has
+ * the system calls of each step. */
 #ifndef TESTER_CAGE_CAGE_H
 #define TESTER_CAGE_CAGE_H
 
@@ -25,6 +27,8 @@
 #ifndef CAGE_SANITIZED
 #define CAGE_SANITIZED 0
 #endif
+
+enum { CAGE_STATUS_FAILED = 124 };
 
 enum cage_form {
     CAGE_OF_LAUNCHER, /* others are forked from it; has namespaces, too */

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/descriptors.h"
 #include "tester/cage/compile_enter.h"
 #include "tester/cage/survey.h"
 
@@ -127,7 +128,8 @@ static _Noreturn void child(const struct compile_job *job, const char *scratch,
     if (nothing < 0 || output < 0 || dup2(messages, STDOUT_FILENO) < 0 ||
         dup2(messages, STDERR_FILENO) < 0 || dup2(nothing, STDIN_FILENO) < 0 ||
         dup2(output, COMPILE_OUTPUT_FD) < 0 ||
-        close_range(COMPILE_OUTPUT_FD + 1, ~0U, 0) != 0) {
+        !descriptors_close_from(COMPILE_OUTPUT_FD + 1)) {
+        perror("setting up descriptors");
         _exit(1);
     }
     compile_enter(job, scratch);
@@ -182,8 +184,8 @@ static bool make_scratch(char *path, size_t bytes)
     return mkdtemp(path) != NULL;
 }
 
-enum compile_end compile(const struct compile_job *job,
-                         struct compile_result *result)
+static enum compile_end compile_once(const struct compile_job *job,
+                                     struct compile_result *result)
 {
     const size_t kib = 1024;
     struct stream messages = {.fd = -1, .room = COMPILE_MESSAGE_KIB * kib};
@@ -194,6 +196,7 @@ enum compile_end compile(const struct compile_job *job,
     if (compile_cage_text() == NULL) { /* this also surveys, before the fork */
         return end;
     }
+    cage_has(CAGE_SECCOMP);
     if (cage_has(CAGE_BUBBLEWRAP)) {
         end = run(job, NULL, &messages, &output);
     } else if (make_scratch(scratch, sizeof(scratch))) {
@@ -213,6 +216,26 @@ enum compile_end compile(const struct compile_job *job,
         free(output.bytes);
     }
     return end;
+}
+
+/* A missing assembler or a full disk also makes the compiler fail. Blame the
+ * sources only if the same compiler can build an empty file. */
+enum compile_end compile(const struct compile_job *job,
+                         struct compile_result *result)
+{
+    enum compile_end end = compile_once(job, result);
+    if (end != COMPILE_REFUSED) {
+        return end;
+    }
+    struct compile_job control = *job;
+    struct compile_result said;
+    control.command = (const char *const[]){
+        job->command[0], "-shared", "-include", "pthread.h", "-xc", "-", NULL};
+    end = compile_once(&control, &said);
+    compile_result_free(&said);
+    return end == COMPILE_DONE      ? COMPILE_REFUSED
+           : end == COMPILE_STOPPED ? end
+                                    : COMPILE_NOT_STARTED;
 }
 
 void compile_result_free(struct compile_result *result)

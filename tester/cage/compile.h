@@ -37,7 +37,7 @@ enum compile_end {
     COMPILE_REFUSED,     /* by the compiler: messages say why */
     COMPILE_TOO_LONG,    /* COMPILE_LIMIT_S */
     COMPILE_STOPPED,     /* by the job's flag */
-    COMPILE_NOT_STARTED, /* no cage is available: messages say why */
+    COMPILE_NOT_STARTED, /* no cage or no working compiler: see messages */
 };
 
 struct compile_result {

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/filter.h>
-#include <linux/landlock.h>
 #include <linux/seccomp.h>
 #include <sched.h>
 #include <signal.h>
@@ -19,6 +18,7 @@
 #include <unistd.h>
 
 #include "tester/cage/cage.h"
+#include "tester/cage/kernel.h"
 
 /* ---- In the child -------------------------------------------------------*/
 
@@ -48,7 +48,7 @@ static bool try_seccomp(struct cage_part *part)
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) {
         return failed(part, "no_new_privs");
     }
-    if (syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &program) != 0) {
+    if (!kernel_load_filter(&program)) {
         return failed(part, "loading a filter");
     }
     if (syscall(SYS_getpgid, 0) != -1 || errno != EXDEV) {
@@ -59,23 +59,18 @@ static bool try_seccomp(struct cage_part *part)
     return true;
 }
 
-/* Give up reading folders, and see the root folder refused. */
+/* Give up all files, and see the root folder refused. */
 static bool try_landlock(struct cage_part *part)
 {
-    struct landlock_ruleset_attr rules = {
-        .handled_access_fs = LANDLOCK_ACCESS_FS_READ_DIR,
-    };
-    long version = syscall(SYS_landlock_create_ruleset, NULL, 0,
-                           LANDLOCK_CREATE_RULESET_VERSION);
+    int version = kernel_landlock_version();
     if (version < 1) {
         return failed(part, "asking for its version");
     }
-    long fd = syscall(SYS_landlock_create_ruleset, &rules, sizeof(rules), 0);
+    int fd = kernel_deny_files();
     if (fd < 0) {
         return failed(part, "making a set of rules");
     }
-    if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-        syscall(SYS_landlock_restrict_self, fd, 0) != 0) {
+    if (!kernel_enforce(fd)) {
         return failed(part, "giving up rights");
     }
     if (open("/", O_RDONLY | O_DIRECTORY | O_CLOEXEC) >= 0) {
@@ -83,7 +78,7 @@ static bool try_landlock(struct cage_part *part)
                  "rights can be given up, but that has no effect");
         return false;
     }
-    part->version = (int)version;
+    part->version = version;
     return true;
 }
 
@@ -119,7 +114,8 @@ static bool try_user(struct cage_part *part)
 /* With a user namespace, for which nobody needs rights, or without. */
 static bool enter(int namespace, const char *what, struct cage_part *part)
 {
-    if (unshare(CLONE_NEWUSER | namespace) != 0 && unshare(namespace) != 0) {
+    unshare(CLONE_NEWUSER); /* in two steps, as the launcher does */
+    if (unshare(namespace) != 0) {
         return failed(part, what);
     }
     return true;
@@ -158,11 +154,16 @@ static bool try_ipc(struct cage_part *part)
 /* First make the mounts private: what is mounted must not reach the machine. */
 static bool try_mount(struct cage_part *part)
 {
+    struct mount_attr constant = {.attr_set = MOUNT_ATTR_RDONLY};
     if (!enter(CLONE_NEWNS, "making a mount namespace", part)) {
         return false;
     }
     if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0) {
         return failed(part, "making mounts private in a mount namespace");
+    }
+    if (syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &constant,
+                sizeof(constant)) != 0) {
+        return failed(part, "making mounts read-only (Linux 5.12)");
     }
     if (mount("raftlab", "/", "tmpfs", 0, "size=4k") != 0) {
         return failed(part, "mounting in a mount namespace");
@@ -255,7 +256,8 @@ static void ask(enum cage_part_id id)
     }
     int error = errno;
     close(ends[1]);
-    if (read(ends[0], &answer, sizeof(answer)) == sizeof(answer)) {
+    if (TEMP_FAILURE_RETRY(read(ends[0], &answer, sizeof(answer))) ==
+        sizeof(answer)) {
         *part = answer;
     } else if (pid < 0) {
         errno = error;
@@ -269,12 +271,47 @@ static void ask(enum cage_part_id id)
     }
 }
 
+/* The sibling becomes a child of this process. It is in the process group of
+ * the child that forked it, by which both are collected. */
+bool cage_can_launch(void)
+{
+    static bool asked, refused;
+    if (asked) {
+        return !refused;
+    }
+    pid_t pid = fork();
+    if (pid == 0) {
+        setpgid(0, 0);
+        _exit(syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0) < 0 &&
+              errno != EAGAIN && errno != ENOMEM);
+    }
+    int status = 0;
+    if (pid > 0) {
+        TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
+        TEMP_FAILURE_RETRY(waitpid(-pid, NULL, 0));
+    }
+    asked = pid > 0;
+    refused = status != 0;
+    return !refused;
+}
+
+struct cage_refusals cage_refusals;
+
 bool cage_has(enum cage_part_id id)
 {
     static bool asked[CAGE_PARTS];
+    struct cage_part *part = &parts[id];
+    bool is_namespace = id >= CAGE_USER_NS && id <= CAGE_MOUNT_NS;
     if (!asked[id]) {
         asked[id] = true;
         ask(id);
+    }
+    if (part->stands && cage_refusals.error[id] != 0) {
+        errno = cage_refusals.error[id];
+        part->stands = failed(part, "entering it for a run");
+    } else if (part->stands && is_namespace && !cage_can_launch()) {
+        errno = ENOSYS;
+        part->stands = failed(part, "clone(CLONE_PARENT)");
     }
     return parts[id].stands;
 }

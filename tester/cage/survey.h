@@ -37,11 +37,24 @@ struct cage_part {
 };
 
 /* Try the parts that were not asked about yet. Return all of them, in the order
- * of enum cage_part_id; they stay valid and as they are. Call this and
+ * of enum cage_part_id; they stay valid. Call this and
  * cage_has() from one thread. */
 const struct cage_part *cage_survey(size_t *count);
 
 /* Try one part, unless it has been tried. */
 bool cage_has(enum cage_part_id id);
+
+/* Can a process fork a sibling (CLONE_PARENT)? qemu-user cannot. Without that
+ * there is no launcher, and so runs have no namespaces. */
+bool cage_can_launch(void);
+
+/* The errno with which a launcher was refused each namespace, or 0. The
+ * launcher records these and sends them to the runner. A refused part no longer
+ * stands, whatever the survey found, so reports describe the cage that runs
+ * had. */
+struct cage_refusals {
+    int error[CAGE_PARTS];
+};
+extern struct cage_refusals cage_refusals;
 
 #endif

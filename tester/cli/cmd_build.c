@@ -135,7 +135,8 @@ static int finish(const struct options *options, enum compile_end end,
     case COMPILE_NOT_STARTED:
         break;
     }
-    complain("no cage for the compiler can be made here: 'raftlab doctor' says "
+    complain("no cage for the compiler can be made here, or the compiler does "
+             "not work in it: 'raftlab doctor' says "
              "why; sources that you trust can be compiled by hand: cc $(%s "
              "flags) -o %s FILES.c",
              options->program, options->output_path);

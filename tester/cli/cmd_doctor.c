@@ -35,20 +35,14 @@ static bool row(enum health health, const char *name, const char *what,
 
 /* ---- What everybody needs -----------------------------------------------*/
 
-/* 5.9 has close_range(). */
 static bool check_kernel(void)
 {
     struct utsname system;
     char text[256];
     uname(&system);
-    int major = 0;
-    int minor = 0;
-    int read = sscanf(system.release, "%d.%d", &major, &minor);
-    bool good = read == 2 && (major > 5 || (major == 5 && minor >= 9));
     snprintf(text, sizeof(text), "%s %s, %s", system.sysname, system.release,
              system.machine);
-    return row(good ? GOOD : BAD, "kernel", text,
-               "Linux 5.9 or later is needed");
+    return row(GOOD, "kernel", text, NULL);
 }
 
 /* Is there a program of this name? */
@@ -105,6 +99,38 @@ static bool check_memory(void)
     return row(kib / 1024 >= LEAST_MIB ? GOOD : LACKING, "memory", line,
                "a run of a Raft that keeps too much may take 1024 MiB: choose "
                "a small -j");
+}
+
+/* A number in /proc/sys, or `usual` if the kernel does not show it. */
+static long setting(const char *path, long usual)
+{
+    char line[32];
+    FILE *file = fopen(path, "re");
+    long value = file && fgets(line, sizeof(line), file)
+                     ? strtol(line, NULL, 10)
+                     : usual;
+    if (file) {
+        fclose(file);
+    }
+    return value;
+}
+
+/* Each thread has two mappings and 9 MiB of addresses, of which it uses little.
+ * Strict overcommit ignores MAP_NORESERVE and charges all of them. */
+static bool check_address_space(void)
+{
+    enum { STRICT = 2, MAPPINGS = 65530 };
+    if (setting("/proc/sys/vm/overcommit_memory", 0) == STRICT) {
+        return row(
+            BAD, "address-space",
+            "strict overcommit charges 9 MiB for each of thousands of threads",
+            "as root: sysctl vm.overcommit_memory=0");
+    }
+    bool enough = setting("/proc/sys/vm/max_map_count", MAPPINGS) >= MAPPINGS;
+    return row(enough ? GOOD : LACKING, "address-space",
+               enough ? "there is room for 30,000 threads"
+                      : "too few mappings for 30,000 threads",
+               "as root: sysctl vm.max_map_count=65530");
 }
 
 static bool check_limits(const struct options *options)
@@ -185,6 +211,7 @@ int cmd_doctor(const struct options *options)
     good &= check_compiler();
     good &= check_gdb();
     good &= check_memory();
+    good &= check_address_space();
     good &= check_limits(options);
     puts("\nWhat keeps a Raft from your files and processes (docs/cage.md):");
     good &= check_cage();

@@ -12,12 +12,21 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "tester/cage/cage.h"
 #include "tester/cage/direct_calls.h"
+#include "tester/cage/survey.h"
 #include "tester/cli/interrupt.h"
 #include "tester/cli/program_path.h"
 #include "tester/cli/shell_limits.h"
 #include "tester/harness/impl.h"
 #include "tester/run/runner.h"
+
+static bool machine_failed;
+
+bool implementation_machine_failed(void)
+{
+    return machine_failed;
+}
 
 /* The path of the reference Raft or service, beside this program. */
 static char *reference_path(const char *name, bool race)
@@ -74,7 +83,8 @@ static void probe_child(const struct runner_job *job, struct verdict *verdict,
     struct sim_options options = {.seed = 1, .real = sim_only_real()};
     sim_run(&options, load, probe, &verdict->run);
     if (verdict->run.end != SIM_DONE) {
-        verdict->kind = VERDICT_CRASH;
+        verdict->kind =
+            verdict->run.end == SIM_BUG ? VERDICT_INTERNAL : VERDICT_CRASH;
         snprintf(verdict->what, sizeof(verdict->what), "%s", verdict->run.what);
     }
 }
@@ -114,6 +124,7 @@ static bool probe_plugin(const struct implementation *impl, const char *path,
         .stop = interrupt_watch(),
     };
     if (runner_run(&options, &job, 1, probe_done, &probe) != LAB_OK) {
+        machine_failed = errno != ELIBBAD;
         complain_of_runs(errno);
         return false;
     }
@@ -123,7 +134,11 @@ static bool probe_plugin(const struct implementation *impl, const char *path,
     if (*options.stop) {
         return false;
     }
-    if (probe.kind == VERDICT_FAIL) {
+    machine_failed = probe.kind == VERDICT_INTERNAL;
+    if (machine_failed) {
+        complain("this machine cannot start a run: %s", probe.what);
+        fputs(with_output ? probe.output : "", stderr);
+    } else if (probe.kind == VERDICT_FAIL) {
         complain("%s", probe.what);
     } else {
         complain("%s: loading it failed: %s", path, probe.what);
@@ -303,11 +318,33 @@ static bool check_direct_calls(const struct options *options,
     return found == 0 || !graded;
 }
 
+/* Name the parts that the probe ran without. Reports list them anyway. */
+static void note_missing_cage(const struct options *options)
+{
+    bool namespaces = cage_can_launch();
+    for (int id = CAGE_PID_NS; id <= CAGE_MOUNT_NS; id++) {
+        namespaces &= cage_refusals.error[id] == 0;
+    }
+    char missing[64];
+    snprintf(missing, sizeof(missing), "%s%s%s",
+             cage_has(CAGE_SECCOMP) ? "" : ", seccomp",
+             cage_has(CAGE_LANDLOCK) ? "" : ", Landlock",
+             namespaces ? "" : ", namespaces");
+    if (missing[0] != '\0' && !CAGE_SANITIZED &&
+        (options->command == COMMAND_TEST ||
+         options->command == COMMAND_SEARCH)) {
+        complain("note: the cage lacks %s on this system; %s", missing + 2,
+                 cage_has(CAGE_SECCOMP) ? "results are not affected"
+                                        : "run only code that you trust");
+    }
+}
+
 bool implementation_open(const struct options *options,
                          struct implementation *impl)
 {
     *impl = (struct implementation){.path = NULL};
     const char *problem = shell_limits_problem(options->parallel);
+    machine_failed = problem != NULL;
     if (problem) {
         complain("%s", problem);
         return false;
@@ -331,6 +368,9 @@ bool implementation_open(const struct options *options,
          !probe_plugin(impl, path, options->command != COMMAND_GRADE))) {
         implementation_close(impl);
         usable = false;
+    }
+    if (usable) {
+        note_missing_cage(options);
     }
     free(path);
     return usable;

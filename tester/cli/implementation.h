@@ -22,6 +22,10 @@ struct implementation {
 bool implementation_open(const struct options *options,
                          struct implementation *impl);
 
+/* After implementation_open() has failed: was that the fault of the machine,
+ * and not of the plug-in? */
+bool implementation_machine_failed(void);
+
 /* Open a plug-in by path, without the probe. race: use the instrumented
  * reference. */
 bool implementation_open_unprobed(const char *path, bool race,

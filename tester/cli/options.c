@@ -16,6 +16,7 @@
 #include "tester/cli/option_values.h"
 #include "tester/cli/policy.h"
 #include "tester/run/clean_text.h"
+#include "tester/run/setup_error.h"
 
 /* ---- Words --------------------------------------------------------------*/
 
@@ -34,12 +35,15 @@ void complain(const char *format, ...)
 
 void complain_of_runs(int error)
 {
-    complain(
-        "cannot run a process: %s",
-        error == ECHILD
-            ? "the one that starts all others was killed; the "
-              "system may have run out of memory, or the plug-in is damaged"
-            : strerror(error));
+    if (error == ELIBBAD) {
+        complain("the dynamic linker crashed or hung: the plug-in is damaged");
+        return;
+    }
+    complain("cannot run a process: %s ('raftlab doctor' checks this machine)",
+             error == SETUP_ERRNO ? setup_error()
+             : error == ECHILD ? "the one that starts all others was killed; "
+                                 "the system may have run out of memory"
+                               : strerror(error));
 }
 
 static int least(int a, int b, int c)

@@ -36,6 +36,11 @@ const char *shell_limits_problem(int parallel)
                "unlimited, or start a new shell if that is forbidden "
                "(raftlab limits the memory of each run to 1 GiB)";
     }
+    if (!suffices(RLIMIT_DATA, (rlim_t)1 << 30)) {
+        return "the data size is limited to less than the 1 GiB of a run "
+               "(ulimit -d); type: ulimit -d unlimited, or start a new shell "
+               "if that is forbidden";
+    }
     if (!suffices(RLIMIT_NOFILE, open)) {
         snprintf(text, sizeof(text),
                  "too few files may be open (ulimit -n): -j %d needs %u; "

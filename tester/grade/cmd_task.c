@@ -133,7 +133,7 @@ static int task_load(const struct options *options)
 {
     struct implementation impl;
     if (!implementation_open(options, &impl)) {
-        return STATUS_FAILED;
+        return implementation_machine_failed() ? STATUS_USAGE : STATUS_FAILED;
     }
     printf("roles=%u", impl.roles);
     implementation_close(&impl);

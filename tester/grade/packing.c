@@ -17,6 +17,8 @@
 #include <sys/wait.h>
 
 #include "base/assert.h"
+#include "base/descriptors.h"
+#include "tester/cage/survey.h"
 #include "tester/cli/options.h"
 #include "tester/score/text.h"
 
@@ -65,7 +67,7 @@ static const size_t bytes_max = (size_t)PACKING_MIB_MAX << 20;
 /* ---- In the process that unpacks ----------------------------------------*/
 
 /* Without seccomp, grading begins only with --cage=weak. */
-static void confine(int fd)
+static bool confine(int fd)
 {
     enum { CPU_S = 20 };
     const int calls[] = {SCMP_SYS(brk),         SCMP_SYS(munmap),
@@ -74,14 +76,20 @@ static void confine(int fd)
                          SCMP_SYS(write),       SCMP_SYS(futex),
                          SCMP_SYS(sigaltstack), SCMP_SYS(exit_group)};
     setlocale(LC_CTYPE, "C.UTF-8"); /* for the names in zip files */
-    setrlimit(RLIMIT_CPU, &(struct rlimit){CPU_S, CPU_S});
-    close_range(0, (unsigned)fd - 1, 0);
-    close_range((unsigned)fd + 1, ~0U, 0);
-    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
-    for (size_t i = 0; i < sizeof(calls) / sizeof(calls[0]); i++) {
-        seccomp_rule_add(filter, SCMP_ACT_ALLOW, calls[i], 0);
+    for (int lower = 0; lower < fd; lower++) {
+        close(lower);
     }
-    seccomp_load(filter);
+    if (setrlimit(RLIMIT_CPU, &(struct rlimit){CPU_S, CPU_S}) != 0 &&
+        errno != EPERM) {
+        return false; /* EPERM means that the limit is lower already */
+    }
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
+    bool made = filter != NULL;
+    for (size_t i = 0; made && i < sizeof(calls) / sizeof(calls[0]); i++) {
+        made = seccomp_rule_add(filter, SCMP_ACT_ALLOW, calls[i], 0) == 0;
+    }
+    return descriptors_close_from(fd + 1) &&
+           (!cage_has(CAGE_SECCOMP) || (made && seccomp_load(filter) == 0));
 }
 
 static _Noreturn void finish(const char *refusal, FILE *to)
@@ -197,13 +205,16 @@ bool packing_read(struct bytes archive, bool (*wanted)(const char *name),
 {
     int ends[2];
     error[0] = '\0';
+    cage_has(CAGE_SECCOMP); /* survey once, not in each child */
     if (pipe(ends) != 0) {
         return false;
     }
     pid_t pid = fork();
     if (pid == 0) {
         FILE *to = fdopen(ends[1], "w");
-        confine(ends[1]);
+        if (!to || !confine(ends[1])) {
+            _exit(1);
+        }
         unpack(archive, wanted, to);
     }
     close(ends[1]);

@@ -50,7 +50,7 @@ void judge_run(const struct lab_test *test, const struct lab_run *run, int fd,
     provenance_begin(test);
     lab_test_run(test, &own, verdict);
     bool confirmed = verdict_passed(verdict->kind) && !door_refusal();
-    if (!confirmed && !provenance_broken()) {
+    if (!confirmed && !provenance_broken() && !sim_is_starved()) {
         withhold(verdict);
     }
 }

@@ -29,7 +29,8 @@ void ruling_make(struct verdict *claimed, const struct verdict *found)
     /* Where puppets wait says nothing about the code under test. */
     claimed->run.threads[0] = '\0';
     claimed->run.stack_count = claimed->run.advice_count = 0;
-    if (found->kind == VERDICT_FAIL || found->kind == VERDICT_NOT_JUDGED) {
+    if (found->kind == VERDICT_FAIL || found->kind == VERDICT_NOT_JUDGED ||
+        found->kind == VERDICT_INTERNAL) {
         return;
     }
     char other[64] = "";

@@ -85,7 +85,9 @@ struct runner_options {
  * and child. Flushes the buffered output of this process first. Not for
  * processes with threads, because it forks. Returns LAB_OK, stopped early or
  * not; LAB_EIO with errno if no child can be made: ECHILD if somebody has
- * killed the process that starts them. */
+ * killed the process that starts them; SETUP_ERRNO (setup_error.h); ELIBBAD if
+ * the dynamic linker died on a plug-in. All but the last are the machine's
+ * fault. */
 enum lab_err runner_run(const struct runner_options *options,
                         const struct runner_job *jobs, size_t count,
                         runner_done done, void *context);

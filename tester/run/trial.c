@@ -50,14 +50,18 @@ void trial_run(const struct lab_test *test, struct lab_run *run,
     /* Not fork(), which makes calls that the cage of a launcher refuses. */
     pid_t pid = (pid_t)syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0);
     if (pid < 0) {
-        perror("raftlab: no process for the trial run");
+        fputs("raftlab: no process for the trial run\n", stderr);
         _exit(RUNNER_STATUS_BROKEN);
     }
     if (pid == 0) {
         /* The steps on a tape fit one schedule only. */
         count_steps(test->tape ? test->recorded : test, *run, launched);
     }
-    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    int status = 0;
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    if (status == W_EXITCODE(CAGE_STATUS_FAILED, 0)) {
+        _exit(CAGE_STATUS_FAILED);
     }
     run->profile = memcpy(&profile, run->profile, sizeof(profile));
 }

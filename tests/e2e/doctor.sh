@@ -59,6 +59,33 @@ lacks seccomp 0 '^1 passed' "${grade[@]}" --cage=weak
 says 0 '"part": "seccomp"' grep -A 2 '"cage"' "$scratch/report"
 says 2 "^raftlab: --cage 'strong': must be weak" "${grade[@]}" --cage strong
 
+# ---- Restricted and failing kernels -------------------------------------------
+
+one=("$lab" test TestInitialElection2A --seed 1)
+hash=$("${one[@]}" | grep -oE '\b[0-9a-f]{8,}\b' | head -n 1)
+for fault in close_range seccomp-flags siblings namespaces \
+    seccomp,landlock,siblings,close_range; do
+    lacks $fault 0 "${hash:?}" "${one[@]}" --judge --verify
+done
+lacks namespaces 0 '^raftlab: note: the cage lacks namespaces on' "${one[@]}"
+lacks seccomp,landlock 0 'lacks seccomp, Landlock on .* you trust' "${one[@]}"
+lacks close_range 0 'compiled in' \
+    "$lab" build tests/plugins/compact -o "$scratch/built.so"
+lacks siblings 0 '^1 passed' "${grade[@]}"
+says 0 '^false' jq '.cage[] | select(.part == "pid-namespace").stands' "$scratch/report"
+lacks landlock-rules 2 'cage cannot be set up: loading Landlock' "${one[@]}" --real
+lacks chdir 2 'cannot run a process: working directory' "${one[@]}"
+lacks stacks 2 'cannot start a run: .*vm.overcommit_memory=2' "${one[@]}"
+# shellcheck disable=SC2016 # for bash
+says 2 'ulimit -d' bash -c 'ulimit -d 500000; exec "$@"' bash "${one[@]}"
+says 2 'compiler does not work' \
+    env CC=false "$lab" build tests/plugins/compact -o "$scratch/built.so"
+if [ $has_bubblewrap = 0 ]; then
+    echo 2 >"$scratch/strict"
+    says 1 '^missing +address-space +strict overcommit' bwrap --dev-bind / / \
+        --ro-bind "$scratch/strict" /proc/sys/vm/overcommit_memory "$lab" doctor
+fi
+
 # ---- Plug-ins that enter the kernel by themselves -----------------------------
 
 if [ "$(uname -m)" = x86_64 ]; then

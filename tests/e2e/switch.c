@@ -13,6 +13,7 @@
 #include "base/assert.h"
 #include "base/random.h"
 #include "sim/fiber.h"
+#include "sim/run.h"
 #include "sim/sim.h"
 #include "sim/switch.h"
 
@@ -96,4 +97,9 @@ int main(void)
     }
     printf("%016" PRIx64 "\n", hash);
     return 0;
+}
+
+void run_starve(const char *what)
+{
+    sim_fail(SIM_BUG, "no memory for %s", what);
 }

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "tester/cage/survey.h"
 #include "tester/cli/options.h"
 #include "tester/grade/submission.h"
 #include "tester/score/text.h"
@@ -76,4 +77,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     bytes_free(&archive);
     json_decref(patterns);
     return 0;
+}
+
+/* The real survey reports no seccomp in a build with a sanitizer. */
+bool cage_has(enum cage_part_id id)
+{
+    return id == CAGE_SECCOMP;
 }

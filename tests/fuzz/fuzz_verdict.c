@@ -147,6 +147,19 @@ void cage_begin_run(const void *fork_door)
     abort();
 }
 
+struct cage_refusals cage_refusals;
+
+bool cage_has(enum cage_part_id id)
+{
+    (void)id;
+    abort();
+}
+
+bool cage_can_launch(void)
+{
+    abort();
+}
+
 const struct cage_part *cage_survey(size_t *count)
 {
     *count = 0;

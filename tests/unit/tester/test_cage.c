@@ -6,14 +6,18 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <link.h>
+#include <seccomp.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/descriptors.h"
 #include "sim/plugin.h"
 #include "tester/cage/cage.h"
+#include "tester/cage/kernel.h"
 #include "tester/cage/survey.h"
+#include "tester/run/setup_error.h"
 #include "tests/support/plugin_path.h"
 #include "tests/support/runner_helper.h"
 
@@ -109,6 +113,84 @@ START_TEST(a_linker_that_never_returns_does_not_hang_the_runner)
 }
 END_TEST
 
+/* From now on this process and its children fail at one system call. */
+static void refuse(const char *call, unsigned conditions,
+                   struct scmp_arg_cmp when)
+{
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+    ck_assert_int_eq(seccomp_rule_add(filter, SCMP_ACT_ERRNO(EINVAL),
+                                      seccomp_syscall_resolve_name(call),
+                                      conditions, when),
+                     0);
+    ck_assert_int_eq(seccomp_load(filter), 0);
+    seccomp_release(filter);
+}
+
+static void refuse_always(const char *call)
+{
+    refuse(call, 0, (struct scmp_arg_cmp){0});
+}
+
+static void pass_at_once(const struct runner_job *job, struct verdict *verdict,
+                         void *context)
+{
+    (void)job, (void)context;
+    verdict->kind = VERDICT_PASS;
+}
+
+static enum lab_err run_in_cage(bool real)
+{
+    static const char *const none[] = {NULL};
+    static struct seen seen;
+    char error[256];
+    struct runner_options options = {
+        .parallel = 1, .copies = 1, .child = pass_at_once};
+    struct runner_job job = {.run = {.real = real}};
+    job.run.impl =
+        sim_plugin_open(plugin_path("raft.so"), none, error, sizeof(error));
+    return runner_run(&options, &job, 1, done, &seen);
+}
+
+START_TEST(filters_load_where_their_flag_is_refused)
+{
+    refuse("seccomp", 1, SCMP_A1(SCMP_CMP_NE, 0, 0));
+    ck_assert(cage_has(CAGE_SECCOMP));
+    holds_in_cage(CAGE_OF_LAUNCHER, arguments_are_checked);
+}
+END_TEST
+
+/* With a launcher, and in a real run, which cages itself. */
+START_TEST(a_surveyed_part_that_does_not_load_stops_the_runner)
+{
+    bool landlock = _i >= 2;
+    ck_assert(cage_has(landlock ? CAGE_LANDLOCK : CAGE_SECCOMP));
+    refuse_always(landlock ? "landlock_restrict_self" : "seccomp");
+    ck_assert_int_eq(run_in_cage(_i % 2), LAB_EIO);
+    ck_assert_ptr_nonnull(
+        strstr(setup_error(), landlock ? "Landlock" : "seccomp"));
+}
+END_TEST
+
+START_TEST(a_namespace_that_a_run_lacked_is_not_reported)
+{
+    cage_has(CAGE_NET_NS);
+    refuse_always("unshare");
+    ck_assert_int_eq(run_in_cage(false), LAB_OK);
+    ck_assert(!cage_has(CAGE_NET_NS));
+}
+END_TEST
+
+START_TEST(descriptors_are_closed_without_close_range)
+{
+    int kept = fcntl(STDERR_FILENO, F_DUPFD, 100);
+    int closed = fcntl(STDERR_FILENO, F_DUPFD, kept + 1);
+    refuse_always("close_range");
+    ck_assert(descriptors_close_from(closed));
+    ck_assert_int_ge(fcntl(kept, F_GETFD), 0);
+    ck_assert_int_eq(fcntl(closed, F_GETFD), -1);
+}
+END_TEST
+
 SUITE(tester_cage)
 {
     Suite *suite = suite_create("tester_cage");
@@ -118,6 +200,12 @@ SUITE(tester_cage)
     if (!CAGE_SANITIZED) {
         tcase_add_test(entered,
                        a_linker_that_never_returns_does_not_hang_the_runner);
+        tcase_add_test(entered, filters_load_where_their_flag_is_refused);
+        tcase_add_loop_test(entered,
+                            a_surveyed_part_that_does_not_load_stops_the_runner,
+                            0, kernel_landlock_version() > 0 ? 4 : 2);
+        tcase_add_test(entered, a_namespace_that_a_run_lacked_is_not_reported);
+        tcase_add_test(entered, descriptors_are_closed_without_close_range);
     }
     suite_add_tcase(suite, entered);
     return suite;

@@ -1,7 +1,9 @@
 /* old_names.h - the names that raftcore had before the prefix rc_.
- * Layer: raftcore. Every public header includes this one, which is empty unless
+ * Layer: raftcore. Every public header includes this one, which is inert unless
  * the program is compiled with -DRAFTLAB_OLD_NAMES. The names cannot be on by
  * default, because some of them clash with <syslog.h>. */
+#include <stddef.h> /* ISO C forbids an empty translation unit */
+
 #if defined(RAFTLAB_OLD_NAMES) && !defined(RAFTCORE_OLD_NAMES_H)
 #define RAFTCORE_OLD_NAMES_H
 

@@ -143,31 +143,13 @@ link_program() {
         -Wl,--gc-sections,--disable-new-dtags,-rpath,'$ORIGIN/lib'
 }
 
-# copy_libraries <folder>: all but those that come with a C compiler.
-copy_libraries() {
-    local name path package
-    ldd "$1/raftlab" >"$scratch/libraries"
-    while read -r name _ path _; do
-        [[ $path == /* && ! $name =~ ^lib(c|m|dl|pthread|gcc_s)\. ]] || continue
-        install -D -m 644 "$path" "$1/lib/$name"
-        echo "*/$name"
-    done <"$scratch/libraries" >"$scratch/copied"
-    # Their licences ask for this.
-    { xargs dpkg-query -S <"$scratch/copied" 2>/dev/null || true; } | cut -d: -f1 |
-        sort -u | while read -r package; do
-        dpkg-query -W -f '==== Source package ${source:Package} ${source:Version}\n' \
-            "$package"
-        cat "/usr/share/doc/$package/copyright" 2>/dev/null || true
-    done >"$1/lib/COPYRIGHT"
-}
-
 # write_program <folder>: a raftlab for the rubrics that are there, which runs
 # wherever glibc is new enough, and the headers of the labs.
 write_program() {
     local kept file
     kept=$(query 'map(test_names[])' -cs "$1"/rubrics/*.json)
     link_program "$kept" "$1"
-    copy_libraries "$1"
+    tools/bundle.sh "$1/raftlab" "$1/lib"
     # A mistake must show here, not at a student's.
     "$1/raftlab" list >/dev/null
     for file in "$1"/rubrics/*.json; do

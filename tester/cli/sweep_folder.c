@@ -58,10 +58,11 @@ static bool add_file(struct draft *draft, json_t *files, const char *name,
 
 static int is_library(const struct dirent *entry)
 {
-    return ends_with(entry->d_name, ".so");
+    return ends_with(entry->d_name, ".so") || strstr(entry->d_name, ".so.");
 }
 
-/* With the references beside it, which fill the roles that a plug-in lacks. */
+/* With the references beside it, which fill the roles that a plug-in lacks,
+ * and the libraries that "make dist" puts there. */
 static bool add_program(struct draft *draft)
 {
     struct dirent **entries = NULL;

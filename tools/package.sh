@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# make deb, make dist: packs what "make install" would install into one file in
+# the folder DEST, and prints that file's name.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+umask 022
+: "${DEST:=build/packages}"
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+version=$(build/plain/raftlab --version | cut -d' ' -f2)
+name=raftlab other=raftlab-student
+[ "${REFERENCES:-}" != 0 ] || name=raftlab-student other=raftlab
+
+dist() {
+    local top
+    top=$name-$version-$(uname -m)
+    local root=$scratch/$top
+    PREFIX=$root DESTDIR='' tools/install.sh install >/dev/null
+    install build/relocatable/raftlab "$root/lib/raftlab"
+    tools/bundle.sh build/relocatable/raftlab "$root/lib/raftlab"
+    find "$root" -name '*.pc' -exec sed -i "s|^prefix=.*|prefix=\${pcfiledir}/../..|" {} +
+    file=$top.tar.gz
+    tar -czf "$scratch/$file" -C "$scratch" --sort=name --owner=0 --group=0 "$top"
+}
+
+deb() {
+    local root=$scratch/debian/$name architecture libraries
+    architecture=$(dpkg --print-architecture)
+    PREFIX=/usr DESTDIR=$root tools/install.sh install >/dev/null
+    gzip -9n "$root/usr/share/man/man1/raftlab.1"
+    mkdir "$root/DEBIAN"
+    # dpkg-shlibdeps insists on running in a source package.
+    touch "$scratch/debian/control"
+    libraries=$(cd "$scratch" && dpkg-shlibdeps -O --warnings=0 "$root/usr/lib/raftlab/raftlab")
+    cat >"$root/DEBIAN/control" <<END
+Package: $name
+Version: $version
+Architecture: $architecture
+Maintainer: ${DEBFULLNAME:-unspecified}${DEBEMAIL:+ <$DEBEMAIL>}
+Installed-Size: $(du -sk "$root/usr" | cut -f1)
+Depends: ${libraries#*=}, libarchive13t64 | libarchive13, gcc, libc6-dev, make
+Recommends: bubblewrap, gdb
+Conflicts: $other
+Replaces: $other
+Section: education
+Priority: optional
+Description: deterministic tester for distributed systems labs in C
+ raftlab runs a cluster of Raft or key/value servers in one process, in virtual
+ time and from one seed, and grades them.
+END
+    echo 'activate-noawait ldconfig' >"$root/DEBIAN/triggers"
+    (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
+    file=${name}_${version}_$architecture.deb
+    dpkg-deb --root-owner-group --build "$root" "$scratch/$file" >/dev/null
+}
+
+"$1"
+mkdir -p -- "$DEST"
+mv -- "$scratch/$file" "$DEST"
+echo "$DEST/$file"

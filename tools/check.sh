@@ -70,6 +70,8 @@ mapfile -t simulating < <(printf '%s\n' "${all[@]}" |
     stage services tests/e2e/services.sh
     stage shards tests/e2e/shards.sh
     stage mutants-kv tests/e2e/mutants_kv.sh
+    stage releases tests/e2e/releases.sh
+    stage set-up tests/e2e/deps.sh
     stage lincheck tests/e2e/lincheck.sh
     stage edn tests/e2e/edn.sh
 } &

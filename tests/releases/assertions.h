@@ -1,0 +1,16 @@
+/* assertions.h - the assertions in each version's interface.inc.
+ * Layer: tests. */
+#ifndef TESTS_RELEASES_ASSERTIONS_H
+#define TESTS_RELEASES_ASSERTIONS_H
+
+#include <stddef.h>
+
+#define VALUE(name, value)       _Static_assert((name) == (value), #name);
+#define AT_LEAST(name, value)    _Static_assert((name) >= (value), #name);
+#define OFFSET(tag, name, value) VALUE(offsetof(tag, name), value)
+#define TYPE(name, ...)                                                        \
+    _Static_assert(                                                            \
+        __builtin_types_compatible_p(__typeof__(name), __VA_ARGS__), #name);
+#define MEMBER(tag, name, ...) TYPE(((tag *)0)->name, __VA_ARGS__)
+
+#endif

@@ -9,8 +9,7 @@
 
 #include "tester/cli/policy.h"
 
-/* Print a word, quoted as a shell needs it. */
-static void print_word(const char *word, FILE *to)
+void print_word(const char *word, FILE *to)
 {
     static const char plain[] = "-_./=:,@%+";
     bool quote = word[0] == '\0';

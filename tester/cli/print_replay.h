@@ -8,6 +8,9 @@
 #include "tester/cli/options.h"
 #include "tester/harness/test.h"
 
+/* Print a word, quoted as a shell needs it. */
+void print_word(const char *word, FILE *to);
+
 /* Print "raftlab COMMAND NAME --seed N ...", to be pasted into a shell. Without
  * a seed, the file of that name has it, and the policy. */
 void print_command(const struct options *options, const char *command,

@@ -162,14 +162,28 @@ json_t *report_cage(void)
     return rows;
 }
 
+/* By the classic table, without a rubric. */
+static void put_points(json_t *object, int points, int earned)
+{
+    json_object_set_new(object, "points", json_integer(points));
+    json_object_set_new(object, "points_earned", json_integer(earned));
+}
+
 static json_t *report_json(const struct results *results)
 {
     json_t *tests = json_array();
     json_t *root = json_object();
+    int points = 0, earned = 0;
     for (size_t i = 0; i < results->test_count; i++) {
         const struct tally *result = &results->tests[i];
-        json_array_append_new(tests, report_test(results, result));
+        json_t *row = report_test(results, result);
+        int own = result->passed == result->seeds ? result->test->points : 0;
+        put_points(row, result->test->points, own);
+        points += result->test->points;
+        earned += own;
+        json_array_append_new(tests, row);
     }
+    put_points(root, points, earned);
     json_object_set_new(root, "version", json_integer(REPORT_VERSION));
     put_text(root, "program", "raftlab " RAFTLAB_VERSION);
     put_text(root, "command", results->command);

@@ -46,6 +46,12 @@ const struct rule *rule_of(enum verdict_kind kind, const char *name)
     return rule;
 }
 
+bool rule_is_safety(const struct rule *rule)
+{
+    static const char others[] = "E201 E205 E206 E207 E210 E501 E502 E503 E505 E506 E512 E514 E516 E531 E532 E540 E542 E604 E951 E952 E953";
+    return strncmp(rule->code, "E1", 2) == 0 || strstr(others, rule->code);
+}
+
 bool rule_is_judges(const struct rule *rule)
 {
     return strncmp(rule->code, "E95", 3) == 0;

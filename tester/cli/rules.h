@@ -34,6 +34,9 @@ const struct rule *rule_find(const char *word);
 /* The rule that a verdict is about. `name` may be "" or unknown. Never NULL. */
 const struct rule *rule_of(enum verdict_kind kind, const char *name);
 
+/* Does breaking it mean a wrong result, rather than a late or costly one? */
+bool rule_is_safety(const struct rule *rule);
+
 /* Does only a judge apply it? */
 bool rule_is_judges(const struct rule *rule);
 

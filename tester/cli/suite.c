@@ -131,6 +131,14 @@ static void give_up(struct suite *suite, struct tally *result)
     }
 }
 
+/* Is it a failure of the code under test, but no race and no memory error? */
+static bool is_other_failure(enum verdict_kind kind)
+{
+    return !verdict_passed(kind) && kind != VERDICT_RACE &&
+           kind != VERDICT_HEAP && kind != VERDICT_UNCONFIRMED &&
+           kind != VERDICT_INTERNAL;
+}
+
 static bool job_done(const struct runner_job *job,
                      const struct verdict *verdict, void *context)
 {
@@ -152,6 +160,14 @@ static bool job_done(const struct runner_job *job,
     }
     if (suite->recording.events) { /* with one run only */
         recording_end(&suite->recording, job, verdict, suite->impl.path);
+    }
+    if (suite->style->only_races && is_other_failure(verdict->kind)) {
+        changed = *verdict;
+        snprintf(changed.notes, sizeof(changed.notes),
+                 "no race until the run ended with: %s\n",
+                 rule_of(changed.kind, changed.rule)->name);
+        changed.kind = VERDICT_PASS;
+        verdict = &changed;
     }
     outcome->policy = job->run.policy;
     results_add(results, result, outcome, verdict);

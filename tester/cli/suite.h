@@ -18,6 +18,7 @@ struct suite_style {
     const char *command; /* for the report */
     /* Points are at stake: repeat what was not judged, and end a test, not all,
      * after a costly run. */
+    bool only_races; /* a run that fails in another way has passed */
     bool graded;
     uint64_t spare;  /* graded: so many costly runs do not end a test yet */
     bool nested;     /* for another command, which prints the last line */

@@ -160,7 +160,7 @@ json_t *candidate_result(const struct candidate *candidate,
 
 /* Run a worker, and keep its words as the problem. If it fails, that is the
  * status of the build. False: it could not tell. */
-static bool attempt(const struct candidate *candidate, struct worker *worker,
+static bool attempt(struct candidate *candidate, struct worker *worker,
                     struct build *build, const char *status)
 {
     worker->with_errors = true;
@@ -171,20 +171,21 @@ static bool attempt(const struct candidate *candidate, struct worker *worker,
     int end = worker_end(worker);
     build->status = end == STATUS_FAILED ? status : NULL;
     if (end > STATUS_FAILED) {
+        candidate->machine_failed = true;
         fputs(build->problem, stderr);
     }
     return end <= STATUS_FAILED;
 }
 
 static bool compile_files(struct candidate *candidate, struct build *build,
-                          const struct files *files)
+                          const struct files *files, const char *name,
+                          bool race)
 {
-    bool race = build == &candidate->race;
     if (!candidate_scratch(candidate)) {
         return false;
     }
     char *folder =
-        text_of("%s/submission%s", candidate->scratch, race ? "-race" : "");
+        text_of("%s/%s%s", candidate->scratch, name, race ? "-race" : "");
     bool ok = true;
     build->path = text_of("%s.so", folder);
     for (size_t i = 0; ok && i < files->count; i++) {
@@ -203,6 +204,28 @@ static bool compile_files(struct candidate *candidate, struct build *build,
     return ok;
 }
 
+/* A compiler that lacks its linker, its headers or space on the disk refuses
+ * every submission. Before blaming one, compile a file that must compile. */
+static bool compiler_works(struct candidate *candidate, bool race)
+{
+    struct files files = {.count = 0};
+    struct build trial = {.path = NULL};
+    files_add(&files, "trial.c",
+              bytes_of_text(
+                  "#include <pthread.h>\n#include \"raftapi/raftapi.h\"\n"));
+    bool works = compile_files(candidate, &trial, &files, "trial", race) &&
+                 !trial.status;
+    if (trial.status) {
+        fputs(trial.problem, stderr);
+        complain("the compiler of this machine rejects even a correct file");
+    }
+    candidate->machine_failed = !works;
+    files_free(&files);
+    free(trial.path);
+    free(trial.problem);
+    return works;
+}
+
 static bool compile_sources(struct candidate *candidate, struct build *build,
                             const char *path)
 {
@@ -215,7 +238,10 @@ static bool compile_sources(struct candidate *candidate, struct build *build,
         build->status = "refused";
         build->problem = text_of("%s\n", submission.refusal);
     } else if (ok) {
-        ok = compile_files(candidate, build, &submission.files);
+        bool race = build == &candidate->race;
+        ok = compile_files(candidate, build, &submission.files, "submission",
+                           race) &&
+             (!build->status || compiler_works(candidate, race));
     }
     files_free(&submission.files);
     return ok;

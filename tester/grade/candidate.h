@@ -22,8 +22,9 @@ struct candidate {
     const struct terms *terms;
     struct build plain, race;
     struct digest plugin_hash;
-    bool state_fails; /* lab_state() can fail a run, as in version 0.1 */
-    char *scratch;    /* see candidate_scratch() */
+    bool machine_failed; /* so it gets no grade, rather than 0 points */
+    bool state_fails;    /* lab_state() can fail a run, as in version 0.1 */
+    char *scratch;       /* see candidate_scratch() */
 };
 
 /* Take --impl, and --race-impl if races are checked. False: that failed through

@@ -39,6 +39,29 @@ static json_t *failure_json(const struct outcome *outcome,
                         : json_sprintf("%016" PRIx64, outcome->hash));
 }
 
+static json_t *run_json(const struct tally *tally,
+                        const struct outcome *outcome)
+{
+    json_t *failure = failure_json(outcome, outcome->failure->broken);
+    member_set_text(failure, "test", tally->test->name);
+    member_set_text(failure, "cause", outcome->failure->cause);
+    member_set_text(failure, "what", outcome->failure->what);
+    member_set_number(failure, "steps", (double)(uint32_t)outcome->steps);
+    return failure;
+}
+
+/* The member of a result under which such a run counts at any seed, not only at
+ * the first that fails. NULL: none. */
+static const char *class_of(enum verdict_kind kind, const char *rule)
+{
+    if (kind == VERDICT_INTERNAL) {
+        return "internal";
+    }
+    return kind == VERDICT_FAIL && rule_is_safety(rule_of(kind, rule))
+               ? "unsafe"
+               : NULL;
+}
+
 static void print_nothing(struct suite *suite)
 {
     (void)suite;
@@ -53,29 +76,33 @@ static void test_ended(struct suite *suite, const struct tally *tally)
         result, "situations",
         coverage_json(&(struct results){.tests = &copy, .test_count = 1}));
     for (uint64_t k = 0; k < tally->planned; k++) {
-        if (tally->outcomes[k].costly) {
+        const struct outcome *outcome = &tally->outcomes[k];
+        const char *class =
+            outcome->failure ? class_of(outcome->kind, outcome->failure->rule)
+                             : NULL;
+        if (class && !json_object_get(result, class)) {
+            json_object_set_new(result, class, run_json(tally, outcome));
+        }
+        if (outcome->costly) {
             json_object_set_new(result, "stopped", json_true());
         }
     }
     table_test_notes(&suite->results, tally);
     putchar('\0');
     if (first) {
-        json_t *failure = failure_json(first, first->failure->broken);
-        member_set_text(failure, "test", tally->test->name);
-        member_set_text(failure, "cause", first->failure->cause);
-        member_set_number(failure, "steps", (double)(uint32_t)first->steps);
-        json_object_set_new(result, "failure", failure);
+        json_object_set_new(result, "failure", run_json(tally, first));
         print_failure(&suite->look, suite->options, tally->test, first,
                       DETAIL_STATE, true);
     }
     send(result);
 }
 
-static int task_tests(const struct options *options)
+static int run_tests(const struct options *options, bool only_races)
 {
     const struct suite_style style = {
         .command = "grade",
         .graded = true,
+        .only_races = only_races,
         .spare = spare,
         .nested = true,
         .heading = print_nothing,
@@ -83,6 +110,16 @@ static int task_tests(const struct options *options)
         .all_ended = print_nothing,
     };
     return suite_main(options, &style);
+}
+
+static int task_tests(const struct options *options)
+{
+    return run_tests(options, false);
+}
+
+static int task_races(const struct options *options)
+{
+    return run_tests(options, true);
 }
 
 static void send_search(const struct searching *search, bool passed)
@@ -103,9 +140,14 @@ static void send_search(const struct searching *search, bool passed)
             .hash = verdict->run.hash,
             .costly = verdict_is_costly(verdict->kind),
         };
-        json_object_set_new(
-            result, "failure",
-            failure_json(&outcome, rule_of(verdict->kind, verdict->rule)));
+        json_t *failure =
+            failure_json(&outcome, rule_of(verdict->kind, verdict->rule));
+        const char *class = class_of(verdict->kind, verdict->rule);
+        member_set_text(failure, "what", verdict->what);
+        json_object_set_new(result, "failure", failure);
+        if (class) {
+            json_object_set(result, class, failure);
+        }
         putchar('\0');
         searching_print(search);
     }
@@ -147,9 +189,8 @@ int cmd_task(int argc, char **argv)
         char command[8]; /* whose arguments it takes */
         int (*run)(const struct options *options);
     } tasks[] = {
-        {"build", "build", cmd_build},
-        {"load", "test", task_load},
-        {"tests", "test", task_tests},
+        {"build", "build", cmd_build},     {"load", "test", task_load},
+        {"tests", "test", task_tests},     {"races", "test", task_races},
         {"search", "search", task_search},
     };
     struct options options;

@@ -27,10 +27,28 @@ static bool needs_stopped_part(const struct exam *exam, const struct mark *mark)
     const char *needs = mark->item->needs;
     for (const struct mark *at = exam->sheet.marks; needs && at < mark; at++) {
         if (at->stopped && strcmp(at->item->part, needs) == 0) {
-            return true;
+            return sheet_blocker(&exam->sheet, needs) != NULL;
         }
     }
     return false;
+}
+
+/* The gate of a part if it has stayed closed; else NULL. */
+static const struct mark *closed_gate(const struct exam *exam, const char *part)
+{
+    const struct mark *blocker = sheet_blocker(&exam->sheet, part);
+    return blocker && blocker->item->gate ? blocker : NULL;
+}
+
+/* Code that lacks a part can make any mistake in the tests of that part, so a
+ * check for races leaves those out. */
+static bool is_waived(const struct exam *exam, const struct item *races,
+                      const struct lab_test *test)
+{
+    const struct item *own = rubric_find(exam->sheet.rubric, test);
+    return races->only_races && own && own < races &&
+           own->part != races->part &&
+           (closed_gate(exam, own->part) || closed_gate(exam, own->needs));
 }
 
 /* If the mark will not run, say why in it. */
@@ -54,12 +72,22 @@ static bool skip(const struct exam *exam, struct mark *mark)
         const struct role_info *role = role_info(lacking & -lacking);
         snprintf(why, sizeof(why), "needs %s (%s), which the submission lacks",
                  role->what, role->header);
+    } else if (!exam->sheet.rubric->reference_raft &&
+               !(build->roles & ROLE_RAFT) && item_runs_on_raft(mark->item)) {
+        strcpy(why, "the rubric requires your own Raft below the service; hand "
+                    "it in, too");
+    } else if (closed_gate(exam, mark->item->needs)) {
+        mark->blocker = closed_gate(exam, mark->item->needs);
+        snprintf(why, sizeof(why),
+                 "runs once part %s passes its basic test, %s",
+                 mark->item->needs, mark->blocker->item->label);
     } else if (is_exhausted(exam)) {
         snprintf(why, sizeof(why),
                  "grading ends when runs of %" PRIu64
                  " tests had to be stopped",
                  exam->stopped_tests);
     } else if (needs_stopped_part(exam, mark)) {
+        mark->blocker = sheet_blocker(&exam->sheet, mark->item->needs);
         snprintf(why, sizeof(why),
                  "needs part %s, in which a run had to be stopped",
                  mark->item->needs);
@@ -98,7 +126,7 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
     const struct terms *terms = exam->candidate.terms;
     const struct item *item = group.first->item;
     struct worker worker =
-        candidate_worker(&exam->candidate, "tests",
+        candidate_worker(&exam->candidate, item->only_races ? "races" : "tests",
                          item_runs(item) - item_quota(item, item_runs(item)),
                          item->kind == ITEM_RACES);
     worker_add(&worker, "--seeds=%" PRIu64, item->seeds);
@@ -111,7 +139,10 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
     }
     for (const struct mark *mark = group.first; mark < group.end; mark++) {
         for (size_t i = 0; i < mark->item->test_count; i++) {
-            worker_add(&worker, "%s", mark->item->tests[i]->name);
+            if (!mark->waived ||
+                !is_waived(exam, mark->item, mark->item->tests[i])) {
+                worker_add(&worker, "%s", mark->item->tests[i]->name);
+            }
         }
     }
     /* What was compiled here is gone when somebody asks for a replay. */
@@ -166,11 +197,23 @@ static bool keep_details(struct mark *mark, json_t *result)
                            json_object_get(result, "failure")));
     json_t *tests = json_object_get(details, "tests");
     json_array_append(tests, result);
-    return json_array_size(tests) == mark->item->test_count;
+    return json_array_size(tests) * mark->item->seeds == mark_runs(mark);
+}
+
+/* Nothing is waived if no test would be left. */
+static void waive(const struct exam *exam, struct mark *mark)
+{
+    const struct item *item = mark->item;
+    size_t count = 0;
+    for (size_t i = 0; i < item->test_count; i++) {
+        count += is_waived(exam, item, item->tests[i]);
+    }
+    mark->waived = count < item->test_count ? count * item->seeds : 0;
 }
 
 static bool run_group(struct exam *exam, struct group group)
 {
+    waive(exam, group.first);
     const struct item *item = group.first->item;
     struct worker worker = item->kind == ITEM_SEARCH
                                ? search_worker(exam, item)
@@ -184,7 +227,12 @@ static bool run_group(struct exam *exam, struct group group)
            (result = candidate_result(&exam->candidate, &worker)) != NULL) {
         struct mark *mark = mark_of(group, result);
         count(exam, mark, result);
-        if (keep_details(mark, result)) {
+        const json_t *internal = json_object_get(result, "internal");
+        if (internal) {
+            complain("%s ended with an internal error: %s", mark->item->name,
+                     member_text(internal, "what"));
+            ok = false;
+        } else if (keep_details(mark, result)) {
             sheet_settle(&exam->sheet, mark);
             mark->stopped &= mark->state != MARK_PASS;
             exam->stopped_tests += mark->stopped;

@@ -6,8 +6,12 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/cli/print.h"
+#include "tester/cli/print_replay.h"
+#include "tester/grade/submission.h"
 #include "tester/score/feedback.h"
+#include "tester/score/losses.h"
 #include "tester/score/text.h"
 
 enum { VERDICT_WIDTH = 14 };
@@ -24,8 +28,9 @@ static int name_width(const struct rubric *rubric)
 
 void print_sheet_heading(const struct terms *terms)
 {
-    printf("%-*s %-*s %7s %10s %7s\n", VERDICT_WIDTH, "verdict",
-           name_width(&terms->rubric), "test", "passed", "pass rate", "points");
+    printf("%-*s %-*s %7s%s %7s\n", VERDICT_WIDTH, "verdict",
+           name_width(&terms->rubric), "test", "passed",
+           terms->options.verbose ? "  pass rate" : "", "points");
 }
 
 void print_mark(const struct terms *terms, const struct mark *mark)
@@ -34,9 +39,9 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     struct look look = look_now(&terms->options);
     json_t *row = mark_row(mark);
     snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, mark->passed,
-             item_runs(mark->item));
+             mark_runs(mark));
     snprintf(points, sizeof(points), "%g/%g", mark->earned, mark->possible);
-    if (json_object_get(row, "share")) {
+    if (terms->options.verbose && json_object_get(row, "share")) {
         snprintf(rate, sizeof(rate), "%.0f-%.0f %%",
                  floor(100 * member_number(row, "share_low")),
                  ceil(100 * member_number(row, "share_high")));
@@ -48,9 +53,10 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     } else {
         printf("%-*s", VERDICT_WIDTH, member_text(row, "verdict"));
     }
-    printf(" %-*s %7s %10s %7s\n", name_width(&terms->rubric), mark->item->name,
-           passed, rate, points);
-    if (mark->state != MARK_FAIL) {
+    printf(" %-*s %7s%*s %7s\n", name_width(&terms->rubric), mark->item->name,
+           passed, terms->options.verbose ? 11 : 0, rate, points);
+    bool as_above = mark->blocker && mark[-1].blocker == mark->blocker;
+    if (mark->state != MARK_FAIL && !as_above) {
         print_notes("         ", mark->why);
     }
     print_notes(mark->item->kind >= ITEM_RACES ? "         " : "",
@@ -59,9 +65,26 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     json_decref(row);
 }
 
-/* One for each cause, so that the table stays in sight; --verbose: all. */
-static void print_failures(const json_t *tests, bool verbose)
+/* What the grader compiled is gone, so let commands name the sources. */
+static void print_message(const struct options *options, const char *text)
 {
+    static const char compiled[] = "--impl submission";
+    putchar('\n');
+    for (const char *at; options->impl &&
+                         !submission_is_plugin(options->impl) &&
+                         (at = strstr(text, compiled)) != NULL;) {
+        printf("%.*s--impl ", (int)(at - text), text);
+        print_word(options->impl, stdout);
+        text = at + strlen(compiled);
+        text += strcspn(text, " \n");
+    }
+    fputs(text, stdout);
+}
+
+/* One for each cause, so that the table stays in sight; --verbose: all. */
+static void print_failures(const struct options *options, const json_t *tests)
+{
+    bool verbose = options->verbose;
     json_t *counts = json_object();
     for (size_t i = 0; i < json_array_size(tests); i++) {
         const json_t *failure =
@@ -75,7 +98,7 @@ static void print_failures(const json_t *tests, bool verbose)
         const char *cause = member_text(failure, "cause");
         double count = verbose || !cause[0] ? 1 : member_number(counts, cause);
         if (failure && count > 0) {
-            printf("\n%s", member_text(failure, "message"));
+            print_message(options, member_text(failure, "message"));
         }
         if (count > 1) {
             printf("  %.0f tests fail for this reason\n", count);
@@ -130,6 +153,56 @@ static void print_situations(json_t *situations, bool each)
     }
 }
 
+/* The command that repeats the first failure of a cause on this machine. */
+static void set_command(const struct terms *terms, json_t *cause)
+{
+    const struct item *item = terms->rubric.items;
+    while (!member_is(cause, "first", item->name)) {
+        item++;
+    }
+    struct options again = terms->options;
+    uint64_t seed = strtoull(member_text(cause, "seed"), NULL, 10);
+    char *text = NULL;
+    size_t size;
+    FILE *to = open_memstream(&text, &size);
+    LAB_ASSERT(to);
+    again.state_warns = true;
+    again.judge = rule_is_judges(rule_find(member_text(cause, "code")));
+    if (item->kind == ITEM_SEARCH) {
+        char *states = text_of("--states=%" PRIu64, item->states);
+        again = (struct options){
+            .program = again.program, .impl = again.impl, .state_warns = true};
+        seed = rubric_first_seed(&terms->rubric, item);
+        print_command(&again, "search", states, &seed, to);
+        fprintf(to, "%s%s", item->steps ? " --only " : "",
+                item->steps ? item->steps : "");
+        free(states);
+    } else if (item->kind == ITEM_RACES) {
+        again.race = true;
+        again.impl = again.race_impl ? again.race_impl : again.impl;
+        print_command(&again, "replay", member_text(cause, "test"), &seed, to);
+    } else {
+        print_command(&again, "replay", item->tests[0]->name, &seed, to);
+    }
+    fclose(to);
+    member_set_text(cause, "command", text);
+    free(text);
+}
+
+static void print_causes(const struct terms *terms, const json_t *report)
+{
+    json_t *causes = json_deep_copy(json_object_get(report, "causes"));
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        if (json_object_get(json_array_get(causes, i), "code")) {
+            set_command(terms, json_array_get(causes, i));
+        }
+    }
+    char *text = losses_text(causes);
+    printf("%s%s", text, text[0] ? "\n" : "");
+    free(text);
+    json_decref(causes);
+}
+
 void print_sheet_end(const struct terms *terms, const json_t *report)
 {
     const struct options *options = &terms->options;
@@ -138,11 +211,15 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     const json_t *parts = json_object_get(report, "parts");
     const json_t *tests = json_object_get(report, "tests");
     char *summary = feedback_summary(report);
-    print_failures(tests, options->verbose);
+    print_failures(options, tests);
     putchar('\n');
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const json_t *part = json_array_get(parts, i);
         print_points("part ", member_text(part, "name"), part);
+    }
+    const json_t *cap = json_object_get(report, "safety_cap");
+    if (cap) {
+        printf("safety cap %10.9g\n", -member_number(cap, "points_lost"));
     }
     print_points("", "total", report);
     fputs(summary, stdout);
@@ -153,6 +230,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
            terms->rubric.secret ? "secret " : "", terms->rubric.seed,
            terms_policy(terms), member_number(report, "wall_s"),
            place ? "; report in " : "", place ? place : "");
+    print_causes(terms, report);
     print_summary(&(struct results){
         .passed = (uint64_t)member_number(report, "passed"),
         .failed = (uint64_t)member_number(report, "failed"),

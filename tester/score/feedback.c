@@ -3,6 +3,7 @@
 #include "tester/score/feedback.h"
 
 #include "base/bytes.h"
+#include "tester/score/losses.h"
 #include "tester/score/text.h"
 
 /* Code, rule and what it says come from the program's table of rules. Only the
@@ -57,6 +58,15 @@ char *feedback_summary(const json_t *report)
         text_add(&text, "%s:\n%s", member_text(report, "status"),
                  member_text(report, "problem"));
     }
+    const json_t *cap = json_object_get(report, "safety_cap");
+    if (cap) {
+        text_add(&text, "a run broke a safety rule; however rare that is, it caps the score at %.9g %%\n", 100 * member_number(cap, "share"));
+    }
+    if (member_is(report, "raft_below", "reference")) {
+        text_add(&text, "the service ran on the reference Raft, not on a Raft of its own\n");
+    } else if (member_is(report, "raft_below", "own")) {
+        text_add(&text, "the service ran on the submission's own Raft\n");
+    }
     if (member_number(report, "points") != member_number(report, "max_score")) {
         text_add(&text,
                  "some tests were not applicable, so %.9g of %.9g points count "
@@ -78,7 +88,7 @@ json_t *feedback_of(const json_t *report)
     static const char *const names[] = {
         "version",     "program",      "build",         "title", "status",
         "submitted",   "points",       "points_earned", "score", "max_score",
-        "rubric_hash", "sources_hash", "plugin_hash",   NULL};
+        "rubric_hash", "sources_hash", "plugin_hash", "raft_below", NULL};
     const json_t *rows = json_object_get(report, "tests");
     json_t *tests = json_array();
     json_t *shown = json_pack("{s:o}", "tests", tests);
@@ -88,6 +98,7 @@ json_t *feedback_of(const json_t *report)
     for (size_t i = 0; i < json_array_size(rows); i++) {
         json_array_append_new(tests, row_of(json_array_get(rows, i)));
     }
+    json_object_set_new(shown, "causes", losses_of(report, true));
     free(summary);
     return shown;
 }

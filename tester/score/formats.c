@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "tester/score/losses.h"
 #include "tester/score/text.h"
 #include "tester/score/timestamp.h"
 
@@ -55,6 +56,9 @@ void format_text(const json_t *feedback, FILE *to)
                 member_text(test, "verdict"));
         write_lines("             ", member_text(test, "output"), to);
     }
+    char *causes = losses_text(json_object_get(feedback, "causes"));
+    fputs(causes, to);
+    free(causes);
 }
 
 /* ---- Platforms ----------------------------------------------------------*/
@@ -65,8 +69,12 @@ void format_gradescope(const json_t *feedback, FILE *to)
                                         "sources_hash", NULL};
     const json_t *test;
     json_t *tests = json_array(), *data = json_object();
+    const json_t *causes = json_object_get(feedback, "causes");
     members_copy(data, feedback, extra);
     for (size_t i = 0; (test = test_at(feedback, i)) != NULL; i++) {
+        /* The text at the top is shown at once, so it must not count tests that
+         * are shown later. */
+        causes = member_is(test, "visibility", "visible") ? causes : NULL;
         json_array_append_new(
             tests, json_pack("{s:s, s:f, s:f, s:s, s:s, s:s, s:[s]}", "name",
                              member_text(test, "name"), "score",
@@ -77,12 +85,14 @@ void format_gradescope(const json_t *feedback, FILE *to)
                              member_text(test, "visibility"), "tags",
                              member_text(test, "part")));
     }
+    char *advice = losses_text(causes);
     json_t *root =
-        json_pack("{s:f, s:s, s:s, s:s, s:s, s:o, s:o}", "score",
+        json_pack("{s:f, s:s+, s:s, s:s, s:s, s:o, s:o}", "score",
                   member_number(feedback, "score"), "output",
-                  member_text(feedback, "output"), "output_format", "text",
+                  member_text(feedback, "output"), advice, "output_format", "text",
                   "test_output_format", "text", "stdout_visibility", "hidden",
                   "extra_data", data, "tests", tests);
+free(advice);
     text_write_json(root, to);
     json_decref(root);
 }
@@ -225,7 +235,7 @@ static void write_test_point(const json_t *test, size_t number, FILE *to)
 void format_tap(const json_t *feedback, FILE *to)
 {
     size_t count = json_array_size(json_object_get(feedback, "tests"));
-    fprintf(to, "TAP version 14\n1..%zu\n", count);
+    fprintf(to, "TAP version 13\n1..%zu\n", count);
     write_lines("# | ", member_text(feedback, "output"), to);
     for (size_t i = 0; i < count; i++) {
         write_test_point(test_at(feedback, i), i + 1, to);

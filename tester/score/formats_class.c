@@ -32,6 +32,10 @@ static char *note_of(const json_t *report)
     const json_t *test;
     const char *problem = member_text(report, "problem");
     const char *line = strstr(problem, "error: ");
+    const json_t *cap = json_object_get(report, "safety_cap");
+    if (cap) { /* without this, the columns would not add up */
+        return text_of("%s broke a safety rule: capped at %.9g %%", member_text(cap, "test"), 100 * member_number(cap, "share"));
+    }
     for (size_t i = 0; !problem[0] && (test = at(report, "tests", i)); i++) {
         if (has_lost(test)) {
             return text_of("%s: %s", member_text(test, "name"),
@@ -80,7 +84,8 @@ void format_csv(const json_t *class, FILE *to)
     for (size_t k = 0; (part = at(class, "parts", k)) != NULL; k++) {
         write_field(member_text(part, "name"), ",", to);
     }
-    fputs("not_applicable,not_judged,note\r\n", to);
+    bool service = json_object_get(class, "raft_below") != NULL;
+    fprintf(to, "not_applicable,not_judged,note%s\r\n", service ? ",raft_below" : "");
     for (size_t i = 0; (report = at(class, "submissions", i)) != NULL; i++) {
         char *note = note_of(report);
         write_field(member_text(report, "submission"), ",", to);
@@ -92,7 +97,8 @@ void format_csv(const json_t *class, FILE *to)
         }
         write_number(report, "not_applicable", ",", to);
         write_number(report, "not_judged", ",", to);
-        write_field(note, "\r\n", to);
+        write_field(note, service ? "," : "", to);
+write_field(member_text(report, "raft_below"), "\r\n", to);
         free(note);
     }
 }
@@ -171,7 +177,8 @@ static void write_submissions(const json_t *class, FILE *to)
         fprintf(to, "<th class=n>%s<br>%.9g", member_text(part, "name"),
                 member_number(part, "points"));
     }
-    fputs("<th>first loss", to);
+    bool service = json_object_get(class, "raft_below") != NULL;
+    fputs(service ? "<th>Raft<th>first loss" : "<th>first loss", to);
     for (size_t i = 0; (report = at(class, "submissions", i)) != NULL; i++) {
         const char *name = member_text(report, "submission");
         char *note = note_of(report);
@@ -185,6 +192,9 @@ static void write_submissions(const json_t *class, FILE *to)
             fprintf(to, "<td class=\"n%s\">", has_lost(part) ? " lost" : "");
             write_number(part, "points_earned", "", to);
         }
+if (service) {
+write_cell(member_text(report, "raft_below"), to);
+}
         write_cell(note, to);
         free(note);
     }

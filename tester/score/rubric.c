@@ -30,7 +30,8 @@ bool rubric_add_file(struct rubric *rubric, const char *path)
     FILE *file = fopen(path, "re");
     bool added = file && getdelim(&text, &size, '\0', file) > 0;
     if (added) {
-        added = rubric_add_text(rubric, path, text, false);
+        size_t bom = strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+added = rubric_add_text(rubric, path, text + bom, false);
     } else {
         snprintf(rubric->error, sizeof(rubric->error), "%s: %s", path,
                  strerror(errno));
@@ -143,6 +144,10 @@ static json_t *item_essence(const struct rubric *rubric,
             essence, json_string(scenario ? scenario : item->tests[i]->name));
         free(scenario);
     }
+    /* Only where they are set, so that older rubrics keep their hashes. */
+    if (item->gate || item->only_races) {
+        json_array_append_new(essence, json_pack("[b, b]", item->gate, item->only_races));
+    }
     return essence;
 }
 
@@ -152,6 +157,9 @@ json_t *rubric_essence(const struct rubric *rubric)
                                 (json_int_t)rubric->stopped_tests);
     for (size_t i = 0; i < rubric->count; i++) {
         json_array_append_new(essence, item_essence(rubric, &rubric->items[i]));
+    }
+    if (rubric->safety_cap < 1 || !rubric->reference_raft) {
+        json_array_append_new(essence, json_pack("[f, b]", rubric->safety_cap, rubric->reference_raft));
     }
     return essence;
 }
@@ -168,6 +176,16 @@ unsigned item_roles(const struct item *item)
         roles = clerks ? ROLE_KV : ROLE_RAFT;
     }
     return roles;
+}
+
+bool item_runs_on_raft(const struct item *item)
+{
+    for (unsigned left = item_roles(item) & SERVICE_ROLES; left; left &= left - 1) {
+        if (role_has_raft(left & -left)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 uint64_t item_runs(const struct item *item)

@@ -40,6 +40,8 @@ struct item {
     size_t test_count;                            /* search: 0 */
     uint64_t states;   /* search: how many steps it judges, */
     const char *steps; /* and of which kinds; NULL: the usual ones */
+    bool gate; /* it stands for its part where that part is needed */
+    bool only_races; /* races: other kinds of failure cost nothing */
     double points;
     uint64_t seeds;
     bool own_seeds;  /* its row or part says how many */
@@ -56,6 +58,8 @@ struct rubric {
     const char *secret;     /* NULL: none */
     const json_t *files;    /* patterns of .c files to compile; NULL: all */
     uint64_t stopped_tests; /* grading ends after so many had to be stopped */
+    double safety_cap; /* the highest share for an unsafe solution */
+    bool reference_raft; /* a service may run on it */
     struct item *items;
     size_t count;
     json_t *documents; /* the files that were read */
@@ -96,6 +100,9 @@ json_t *rubric_expanded(const struct rubric *rubric);
 
 /* The roles (harness/impl.h) that a submission must have for this item. */
 unsigned item_roles(const struct item *item);
+
+/* Does it test a service that runs on a Raft? */
+bool item_runs_on_raft(const struct item *item);
 
 uint64_t item_runs(const struct item *item);
 

@@ -90,6 +90,15 @@ static uint64_t whole(struct reader *r, const char *member, double least,
     return (uint64_t)found;
 }
 
+static bool flag(struct reader *r, const char *member, bool otherwise)
+{
+    const json_t *value = json_object_get(r->object, member);
+    if (value && !json_is_boolean(value)) {
+        wrong(r, member, "must be true or false");
+    }
+    return value ? json_is_true(value) : otherwise;
+}
+
 static const char *text(struct reader *r, const char *member,
                         const char *otherwise)
 {
@@ -323,10 +332,45 @@ static void read_search(struct reader *r, struct item *item)
     }
 }
 
+/* Mark those of a row's items that its "gate" names. */
+static void read_gate(struct reader *r, size_t first)
+{
+    const json_t *names = json_object_get(r->object, "gate") ? strings(r, "gate") : NULL;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *wanted = json_string_value(json_array_get(names, i));
+        bool found = false;
+        for (size_t k = first; k < r->rubric->count; k++) {
+            struct item *item = &r->rubric->items[k];
+            if (fnmatch(wanted, item->name, 0) == 0) {
+                item->gate = found = true;
+            }
+        }
+        if (!found && !r->lenient) {
+            wrong(r, "gate", "'%s' is not one of the tests of this row", wanted);
+        }
+    }
+}
+
+/* Divide a row's "total" among its items, without losing a hundredth. */
+static void share_total(struct reader *r, size_t first)
+{
+    size_t left = (size_t)round(100 * number(r, "total", 0, 1000, 0));
+    if (json_object_get(r->object, "points")) {
+        wrong(r, "total", "cannot be combined with points in one row");
+    }
+    for (size_t k = first; k < r->rubric->count; k++) {
+        size_t share = left / (r->rubric->count - k);
+        r->rubric->items[k].points = (double)share / 100;
+        left -= share;
+    }
+}
+
 static void read_row(struct reader *r, json_t *row, struct item item)
 {
     int kinds = 0;
-    enter(r, row, "test scenario races search steps name needs " SETTINGS);
+    size_t first = r->rubric->count;
+    bool shared = json_object_get(row, "total") != NULL;
+    enter(r, row, "test scenario races search steps name needs gate total only_races " SETTINGS);
     for (unsigned kind = 0; item_words[kind]; kind++) {
         if (json_object_get(row, item_words[kind])) {
             item.kind = kind;
@@ -339,6 +383,11 @@ static void read_row(struct reader *r, json_t *row, struct item item)
     }
     read_settings(r, &item);
     read_search(r, &item);
+    item.points = shared ? 0 : item.points;
+    item.only_races = flag(r, "only_races", false);
+    if (item.only_races && item.kind != ITEM_RACES) {
+        wrong(r, "only_races", "belongs to a row with races");
+    }
     if (item.kind == ITEM_SCENARIO) {
         read_scenario(r, &item);
     } else if (item.kind != ITEM_SEARCH) {
@@ -346,6 +395,10 @@ static void read_row(struct reader *r, json_t *row, struct item item)
     }
     if (item.kind >= ITEM_RACES && item_runs(&item) > 0) {
         add_item(r, item, item_words[item.kind]);
+    }
+    read_gate(r, first);
+    if (shared) {
+        share_total(r, first);
     }
 }
 
@@ -386,7 +439,13 @@ static void read_top(struct reader *r, json_t *top)
                         .required = 1,
                         .feedback = FEEDBACK_PICTURE,
                         .late_penalty = 1};
-    enter(r, top, "title parts seed secret files stopped_tests " SETTINGS);
+    r->object = top;
+    if (whole(r, "version", 1, 1e9, 1) > 1) {
+        wrong(r, "version", "this program reads version 1; upgrade raftlab");
+    }
+    enter(r, top, "title parts seed secret files stopped_tests safety_cap reference_raft version " SETTINGS);
+    rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
+    rubric->reference_raft = flag(r, "reference_raft", true);
     rubric->title = text(r, "title", "raftlab");
     rubric->seed = whole(r, "seed", 0, 1e15, 1);
     rubric->secret = text(r, "secret", NULL);

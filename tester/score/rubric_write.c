@@ -73,6 +73,10 @@ json_t *rubric_expanded(const struct rubric *rubric)
             json_object_set_new(row, "seeds",
                                 json_integer((json_int_t)item->seeds));
         }
+member_set_text(row, "gate", item->gate ? "*" : NULL);
+if (item->only_races) {
+json_object_set_new(row, "only_races", json_true());
+}
         json_array_append_new(rows, row);
     }
     return top;

@@ -12,8 +12,9 @@
 void sheet_init(struct sheet *sheet, const struct rubric *rubric,
                 time_t submitted)
 {
-    *sheet = (struct sheet){
-        rubric, submitted, lab_xcalloc(rubric->count + 1, sizeof(struct mark))};
+    *sheet = (struct sheet){rubric, submitted,
+                            lab_xcalloc(rubric->count + 1, sizeof(struct mark)),
+                            "none"};
     for (size_t i = 0; i < rubric->count; i++) {
         sheet->marks[i].item = &rubric->items[i];
         sheet->marks[i].details = json_object();
@@ -46,30 +47,59 @@ void sheet_skip(struct mark *mark, enum mark_state state, const char *why)
     snprintf(mark->why, sizeof(mark->why), "%s", why);
 }
 
-static bool needs_hold(const struct sheet *sheet, const struct mark *mark)
+uint64_t mark_runs(const struct mark *mark)
 {
-    const char *needs = mark->item->needs;
-    for (const struct mark *at = sheet->marks; needs && at < mark; at++) {
-        if (!at->holds && strcmp(at->item->part, needs) == 0) {
-            return false;
+    return item_runs(mark->item) - mark->waived;
+}
+
+/* A gate asks for basic progress, which a rare bug does not call into question.
+ */
+static bool opens_gate(const struct mark *mark)
+{
+    return mark->holds ||
+           (!mark->blocker && 2 * mark->passed >= mark_runs(mark));
+}
+
+const struct mark *sheet_blocker(const struct sheet *sheet, const char *part)
+{
+    const struct mark *imperfect = NULL;
+    bool has_gate = false;
+    for (size_t i = 0; part && i < sheet->rubric->count; i++) {
+        const struct mark *mark = &sheet->marks[i];
+        if (strcmp(mark->item->part, part) != 0) {
+            continue;
         }
+        if (mark->item->gate && !opens_gate(mark)) {
+            return mark;
+        }
+        has_gate |= mark->item->gate;
+        imperfect = imperfect || mark->holds ? imperfect : mark;
     }
-    return true;
+    return has_gate ? NULL : imperfect;
 }
 
 static uint64_t not_run(const struct mark *mark)
 {
-    return item_runs(mark->item) - mark->passed - mark->failed -
+    return mark_runs(mark) - mark->passed - mark->failed -
            mark->not_applicable - mark->not_judged;
+}
+
+static double days_late(const struct sheet *sheet, const struct item *item)
+{
+    double days = ceil(difftime(sheet->submitted, item->deadline) / 86400);
+    return item->deadline != 0 && days > 0 ? days : 0;
+}
+
+static double late_share(const struct sheet *sheet, const struct item *item)
+{
+    return fmin(1, days_late(sheet, item) * item->late_penalty);
 }
 
 static void award(const struct sheet *sheet, struct mark *mark)
 {
     const struct item *item = mark->item;
-    double days = ceil(difftime(sheet->submitted, item->deadline) / 86400);
-    double lost = 0;
-    if (item->deadline != 0 && days > 0) {
-        lost = fmin(1, days * item->late_penalty);
+    double days = days_late(sheet, item), lost = late_share(sheet, item);
+    if (days > 0) {
         snprintf(mark->why, sizeof(mark->why),
                  "%.0f day%s after the deadline, %s: %g %% off", days,
                  days > 1 ? "s" : "", timestamp_text(item->deadline),
@@ -100,14 +130,15 @@ static void refuse(struct mark *mark, uint64_t runs)
  * it. So it is neither rewarded nor excused unless the needed part passes. */
 void sheet_settle(struct sheet *sheet, struct mark *mark)
 {
-    uint64_t runs = item_runs(mark->item) - mark->not_applicable;
+    uint64_t runs = mark_runs(mark) - mark->not_applicable;
     mark->why[0] = '\0';
+    mark->blocker = sheet_blocker(sheet, mark->item->needs);
     if (mark->passed < item_quota(mark->item, runs)) {
         refuse(mark, runs);
         return;
     }
     mark->state = runs > 0 ? MARK_PASS : MARK_NOT_APPLICABLE;
-    mark->holds = needs_hold(sheet, mark);
+    mark->holds = !mark->blocker;
     if (!mark->holds) {
         snprintf(mark->why, sizeof(mark->why),
                  "earns points when all of part %s passes", mark->item->needs);
@@ -168,6 +199,8 @@ json_t *mark_row(const struct mark *mark)
     member_set_text(row, "visibility", visibility_words[item->visibility]);
     member_set_text(row, "feedback", feedback_words[item->feedback]);
     member_set_text(row, "verdict", states[mark->state]);
+    member_set_text(row, "blocked_by",
+                    mark->blocker ? mark->blocker->item->name : NULL);
     member_set_text(row, "why", mark->why);
     if (judged > 0 && item->kind != ITEM_SEARCH) {
         struct interval interval = interval_of(mark->passed, judged);
@@ -182,14 +215,36 @@ json_t *mark_row(const struct mark *mark)
 
 static json_t *part_named(json_t *parts, const char *name)
 {
-    for (size_t i = 0; i < json_array_size(parts); i++) {
-        if (member_is(json_array_get(parts, i), "name", name)) {
-            return json_array_get(parts, i);
+    if (!element_with(parts, "name", name)) {
+        json_array_append_new(parts, json_pack("{s:s}", "name", name));
+    }
+    return element_with(parts, "name", name);
+}
+
+/* The cap is a share of what a correct solution would have earned at the same
+ * time of submission. Otherwise it would swallow a late penalty. */
+static void apply_cap(const struct sheet *sheet, json_t *report)
+{
+    const struct mark *unsafe = NULL;
+    double best = 0, share = sheet->rubric->safety_cap;
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        const struct mark *mark = &sheet->marks[i];
+        best +=
+            rounded(mark->possible * (1 - late_share(sheet, mark->item)), 100);
+        if (json_object_get(mark->details, "unsafe") &&
+            (!unsafe || mark->item->feedback > unsafe->item->feedback)) {
+            unsafe = mark;
         }
     }
-    json_t *part = json_pack("{s:s}", "name", name);
-    json_array_append_new(parts, part);
-    return part;
+    double most = floor(100 * best * share + 1e-6) / 100;
+    double lost = rounded(member_number(report, "points_earned") - most, 100);
+    if (unsafe && lost > 0) {
+        add(report, "points_earned", -lost);
+        json_object_set_new(report, "safety_cap",
+                            json_pack("{s:f, s:f, s:s}", "share", share,
+                                      "points_lost", lost, "test",
+                                      unsafe->item->name));
+    }
 }
 
 json_t *sheet_report(const struct sheet *sheet)
@@ -201,10 +256,14 @@ json_t *sheet_report(const struct sheet *sheet)
         json_array_append_new(tests, mark_row(mark));
         add_mark(part_named(parts, mark->item->part), mark);
         add_mark(report, mark);
+        if (item_runs_on_raft(mark->item)) {
+            member_set_text(report, "raft_below", sheet->raft_below);
+        }
         if (mark->item->deadline != 0 && sheet->submitted == 0) {
             json_object_set_new(report, "deadlines_ignored", json_true());
         }
     }
+    apply_cap(sheet, report);
     /* A grade book has one maximum for all, whatever was not applicable. */
     double possible = member_number(report, "points");
     add(report, "score",

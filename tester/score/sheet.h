@@ -18,19 +18,22 @@ struct mark {
     const struct item *item;
     /* Whoever runs the item fills in these: */
     uint64_t passed, failed, not_applicable, not_judged;
+    uint64_t waived; /* runs that are not asked of this submission */
     bool stopped;    /* a run had to be */
     json_t *details; /* more members for its row in the report */
     /* sheet_settle() and sheet_skip() fill in these: */
     enum mark_state state;
-    bool holds; /* what needs its part may earn points */
+    bool holds;                 /* what needs its part may earn points */
+    const struct mark *blocker; /* that cost it its points; or NULL */
     double earned, possible;
     char why[256]; /* points were lost; never words of the submission */
 };
 
 struct sheet {
     const struct rubric *rubric;
-    time_t submitted;   /* 0: unknown, so deadlines do not apply */
-    struct mark *marks; /* one for each item */
+    time_t submitted;       /* 0: unknown, so deadlines do not apply */
+    struct mark *marks;     /* one for each item */
+    const char *raft_below; /* a service: "own", "reference" or "none" */
 };
 
 /* All marks begin as not run, with no points earned. */
@@ -41,8 +44,15 @@ void sheet_free(struct sheet *sheet);
 /* The runs of a mark have ended, after those of the part that it needs. */
 void sheet_settle(struct sheet *sheet, struct mark *mark);
 
+/* The first mark of a part that keeps what needs this part from earning points;
+ * NULL if there is none, or if part is NULL. */
+const struct mark *sheet_blocker(const struct sheet *sheet, const char *part);
+
 /* It will not run. state: MARK_NOT_RUN or MARK_NOT_CHECKED. */
 void sheet_skip(struct mark *mark, enum mark_state state, const char *why);
+
+/* The number of runs that it is judged by. */
+uint64_t mark_runs(const struct mark *mark);
 
 /* The row of a mark, and the report (docs/reports.md); the caller owns them. */
 json_t *mark_row(const struct mark *mark);

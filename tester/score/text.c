@@ -71,6 +71,16 @@ bool member_is(const json_t *object, const char *name, const char *text)
     return strcmp(member_text(object, name), text) == 0;
 }
 
+json_t *element_with(const json_t *list, const char *name, const char *text)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (member_is(json_array_get(list, i), name, text)) {
+            return json_array_get(list, i);
+        }
+    }
+    return NULL;
+}
+
 void member_set_text(json_t *object, const char *name, const char *text)
 {
     if (text && text[0] != '\0') {

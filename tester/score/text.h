@@ -24,6 +24,9 @@ double member_number(const json_t *object, const char *name);
 bool member_flag(const json_t *object, const char *name);
 bool member_is(const json_t *object, const char *name, const char *text);
 
+/* The first object of a list whose member has this text; borrowed, or NULL. */
+json_t *element_with(const json_t *list, const char *name, const char *text);
+
 /* Set a member to a clean copy (run/clean_text.h), unless the text is empty or
  * NULL. */
 void member_set_text(json_t *object, const char *name, const char *text);

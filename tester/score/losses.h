@@ -1,0 +1,17 @@
+/* losses.h - groups the points that a report has lost by their causes.
+ * Layer: tester/score. Thread-safe; nothing blocks. */
+#ifndef TESTER_SCORE_LOSSES_H
+#define TESTER_SCORE_LOSSES_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* Return the "causes" of docs/reports.md, the most expensive first. The caller
+ * owns the list. With for_student, a cause tells no more than the feedback
+ * setting of its test allows. */
+json_t *losses_of(const json_t *report, bool for_student);
+
+/* Format such a list; "" if it is empty. The caller frees the result. */
+char *losses_text(const json_t *causes);
+
+#endif

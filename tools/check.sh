@@ -92,6 +92,11 @@ stage real tests/e2e/real.sh &
     stage mutants tests/e2e/mutants_raft.sh
     stage mutants-student tests/e2e/mutants_student.sh
     stage grading tests/e2e/grading.sh
+    stage fair-grades tests/e2e/fair_grades.sh
+    stage rubric-rules tests/e2e/rubric_rules.sh
+    stage not-graded tests/e2e/not_graded.sh
+    stage from-source tests/e2e/from_source.sh
+    stage unreported tests/e2e/unreported.sh tests/mutants/{raft/01,catalogue/E19}-*.patch
     stage class tests/e2e/class.sh
     stage schedules tests/e2e/schedules.sh
     stage scenarios tests/e2e/scenarios.sh

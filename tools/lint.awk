@@ -50,7 +50,7 @@ BEGIN {
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
     within["tester/cli"] = \
         "tester/run tester/cage tester/tape tester/harness tester/play " \
-        "tester/score tester/sweep " \
+        "tester/score tester/sweep tester/grade/submission.h " \
         "tester/search tester/shrink tester/view tester/labs/registry.h tester/labs/years.h"
     within["tester/grade"] = "tester/similar " \
         "tester/cli tester/score tester/cage tester/run/clean_text.h " \

@@ -47,7 +47,7 @@ def grade(scratch):
         stdout=subprocess.DEVNULL,
     )
     if run.returncode not in GRADED:
-        sys.exit(f"raftlab grade ended with status {run.returncode}")
+        sys.exit(f"not graded: raftlab grade ended with status {run.returncode}")
     return out / "student"
 
 

@@ -19,31 +19,6 @@
 #include "tester/run/clean_text.h"
 #include "tester/score/text.h"
 
-/* What make install installs, too. */
-static const char *const headers[] = {
-    "base/assert.h",
-    "base/bytes.h",
-    "base/error.h",
-    "base/record.h",
-    "labrpc/labrpc.h",
-    "labrpc/directory.h",
-    "persister/persister.h",
-    "raftapi/raftapi.h",
-    "raftapi/log.h",
-    "raftapi/index_map.h",
-    "kvraft/kvraft.h",
-    "kvraft/rsm.h",
-    "shardctrler/shardctrler.h",
-    "shardkv/shardkv.h",
-    "kvsrv/kvsrv.h",
-    "kvsrv1/kvsrv1.h",
-    "kvsrv1/versioned.h",
-    "kvsrv1/lock.h",
-    "kvraft1/kvraft1.h",
-    "shardkv1/config.h",
-    "shardkv1/shardkv1.h",
-};
-
 /* The file that CC names: /usr/bin/cc is a link to a link. */
 static char *find_compiler(void)
 {
@@ -121,8 +96,10 @@ static int finish(const struct options *options, enum compile_end end,
         if (!store(options->output_path, result)) {
             return STATUS_USAGE;
         }
-        printf("%s: compiled in %s\n", options->output_path,
-               compile_cage_text());
+        if (!options->quiet) {
+            printf("%s: compiled in %s\n", options->output_path,
+                   compile_cage_text());
+        }
         return STATUS_PASSED;
     case COMPILE_REFUSED:
         complain("%s does not compile", name);
@@ -167,8 +144,8 @@ static int build(const struct options *options, const char *compiler,
         add(&command, sources->files[i]);
     }
     add(&command, NULL);
-    for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++) {
-        sources_add(sources, root, headers[i]);
+    for (size_t i = 0; lab_headers[i]; i++) {
+        sources_add(sources, root, lab_headers[i]);
     }
     struct compile_job job = {
         .folder = sources->folder,

@@ -22,6 +22,7 @@ static const struct {
     {"examples/raft/raft.c", "election.c"},
     {"examples/what-if.json", "what-if.json"},
     {"examples/new/Makefile", "Makefile"},
+    {"course/handout/lab.mk", "lab.mk"},
     {"examples/new/gitignore", ".gitignore"},
 };
 enum { FILES = sizeof(files) / sizeof(files[0]) };

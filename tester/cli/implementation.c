@@ -15,6 +15,7 @@
 #include "tester/cage/cage.h"
 #include "tester/cage/direct_calls.h"
 #include "tester/cage/survey.h"
+#include "tester/cli/from_source.h"
 #include "tester/cli/interrupt.h"
 #include "tester/cli/program_path.h"
 #include "tester/cli/shell_limits.h"
@@ -349,8 +350,11 @@ bool implementation_open(const struct options *options,
         complain("%s", problem);
         return false;
     }
-    char *path = options->impl ? lab_xstrdup(options->impl)
-                               : reference_path("raft", options->race);
+    char *scratch = NULL;
+    char *path = !options->impl ? reference_path("raft", options->race)
+                 : from_source_applies(options->impl)
+                     ? from_source_build(options, &scratch)
+                     : lab_xstrdup(options->impl);
     if (!options->impl && access(path, F_OK) != 0) {
         complain("the reference Raft is not beside this program (%s: %s); name "
                  "the Raft to test: --impl FILE.so",
@@ -358,7 +362,8 @@ bool implementation_open(const struct options *options,
         free(path);
         return false;
     }
-    bool usable = implementation_open_unprobed(path, options->race, impl);
+    bool usable =
+        path && implementation_open_unprobed(path, options->race, impl);
     if (usable && !options->impl) {
         impl->roles = ROLE_RAFT | SERVICE_ROLES;
     }
@@ -371,6 +376,9 @@ bool implementation_open(const struct options *options,
     }
     if (usable) {
         note_missing_cage(options);
+        impl->scratch = scratch;
+    } else {
+        from_source_remove(scratch);
     }
     free(path);
     return usable;
@@ -382,6 +390,7 @@ void implementation_close(struct implementation *impl)
         sim_plugin_free(impl->service);
     }
     sim_plugin_free(impl->raft);
+    from_source_remove(impl->scratch);
     free(impl->path);
     *impl = (struct implementation){.path = NULL};
 }

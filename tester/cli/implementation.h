@@ -11,6 +11,7 @@
  * does not have, it contains the reference. */
 struct implementation {
     char *path;     /* absolute, of the plug-in under test */
+    char *scratch;  /* where it was compiled from sources; else NULL */
     unsigned roles; /* of the plug-in under test; of the reference, all */
     bool race;      /* references are the instrumented ones */
     struct sim_plugin *raft;    /* the service, if that has no use for a Raft */

@@ -77,6 +77,9 @@ void last_failure_save(const struct options *options,
     }
     snprintf(number, sizeof(number), "%" PRIu64, seed);
     char *file = test->scenario ? realpath(test->name, NULL) : NULL;
+    /* Sources are compiled again, with whatever has been fixed by then. */
+    char *given = options->impl ? realpath(options->impl, NULL) : NULL;
+    impl = given ? given : impl;
     json_object_seed(1);
     json_t *content =
         json_pack("{s:s, s:s, s:s, s:i, s:b, s:i, s:b}", "test",
@@ -85,6 +88,7 @@ void last_failure_save(const struct options *options,
                   (int)options->race, "time_limit_s", options->time_limit_s,
                   "every_access", (int)options->every_access);
     free(file);
+    free(given);
     if (content) { /* NULL: a path that is no UTF-8 */
         json_object_set_new(content, "branch", json_string(options->branch));
         json_object_set_new(content, "judge", json_boolean(options->judge));

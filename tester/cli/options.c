@@ -197,6 +197,7 @@ static const struct option {
     {"--rubric", GRADES | COMMAND_LIST, true},
     {"--out", COMMAND_GRADE | COMMAND_BATCH, true},
     {"--seal", GRADES & ~COMMAND_SELFTEST, true},
+    {"--public-key", COMMAND_APPEAL, true},
     {"--submitted", GRADES & ~COMMAND_SELFTEST, true},
     {"--coverage", MANY, false},
     {"--explore", COMMAND_TEST, false},

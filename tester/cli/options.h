@@ -103,7 +103,7 @@ struct options {
         const char *only; /* kinds of steps; NULL: the default */
     } search;
     struct { /* the commands that grade; NULL: not given */
-        const char *lab, *rubric, *out, *key;
+        const char *lab, *rubric, *out, *key, *public_key;
         const char *submitted; /* a time; batch: a file of them */
         bool expand;           /* rubric: print a row for each item */
     } grade;

@@ -12,6 +12,32 @@
 #include "base/bytes.h"
 #include "tester/cli/options.h"
 
+/* What make install installs, too. */
+const char *const lab_headers[] = {
+    "base/assert.h",
+    "base/bytes.h",
+    "base/error.h",
+    "base/record.h",
+    "labrpc/labrpc.h",
+    "labrpc/directory.h",
+    "persister/persister.h",
+    "raftapi/raftapi.h",
+    "raftapi/log.h",
+    "raftapi/index_map.h",
+    "kvraft/kvraft.h",
+    "kvraft/rsm.h",
+    "shardctrler/shardctrler.h",
+    "shardkv/shardkv.h",
+    "kvsrv/kvsrv.h",
+    "kvsrv1/kvsrv1.h",
+    "kvsrv1/versioned.h",
+    "kvsrv1/lock.h",
+    "kvraft1/kvraft1.h",
+    "shardkv1/config.h",
+    "shardkv1/shardkv1.h",
+    NULL,
+};
+
 static char *join(const char *folder, const char *name)
 {
     size_t size = strlen(folder) + strlen(name) + 2;
@@ -97,7 +123,7 @@ static void take(struct sources *sources, const FTSENT *entry, const char *root)
     keep(sources, lab_xstrdup(entry->fts_path));
     sources->bytes += (uint64_t)entry->fts_statp->st_size;
     if (entry->fts_level == 1 && ends_with(entry->fts_name, ".c") &&
-        !is_example(entry->fts_path, root)) {
+        !(root && is_example(entry->fts_path, root))) {
         char *last = sources->files[sources->count - 1];
         sources->files[sources->count - 1] = sources->files[sources->compiled];
         sources->files[sources->compiled++] = last;
@@ -120,6 +146,14 @@ static bool search_folder(struct sources *sources, const char *root)
     }
     if (tree) {
         fts_close(tree);
+    }
+    /* The example is left out only in favour of another file. */
+    if (sources->compiled == 0 && root) {
+        while (sources->count > 0) {
+            free(sources->files[--sources->count]);
+        }
+        sources->bytes = 0;
+        return search_folder(sources, NULL);
     }
     if (!has_usual_size(sources, sources->folder)) {
         return false;

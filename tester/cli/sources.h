@@ -10,6 +10,9 @@
 /* The cage holds a copy in memory. */
 enum { SOURCES_MAX = 500, SOURCES_MIB_MAX = 16 };
 
+/* The headers that a submission may include; the list ends with NULL. */
+extern const char *const lab_headers[];
+
 struct sources {
     char **files; /* absolute; first those to be compiled */
     size_t compiled, count;

@@ -178,14 +178,14 @@ static bool attempt(struct candidate *candidate, struct worker *worker,
 }
 
 static bool compile_files(struct candidate *candidate, struct build *build,
-                          const struct files *files, const char *name,
-                          bool race)
+                          const struct files *files)
 {
+    bool race = build == &candidate->race;
     if (!candidate_scratch(candidate)) {
         return false;
     }
     char *folder =
-        text_of("%s/%s%s", candidate->scratch, name, race ? "-race" : "");
+        text_of("%s/submission%s", candidate->scratch, race ? "-race" : "");
     bool ok = true;
     build->path = text_of("%s.so", folder);
     for (size_t i = 0; ok && i < files->count; i++) {
@@ -204,28 +204,6 @@ static bool compile_files(struct candidate *candidate, struct build *build,
     return ok;
 }
 
-/* A compiler that lacks its linker, its headers or space on the disk refuses
- * every submission. Before blaming one, compile a file that must compile. */
-static bool compiler_works(struct candidate *candidate, bool race)
-{
-    struct files files = {.count = 0};
-    struct build trial = {.path = NULL};
-    files_add(&files, "trial.c",
-              bytes_of_text(
-                  "#include <pthread.h>\n#include \"raftapi/raftapi.h\"\n"));
-    bool works = compile_files(candidate, &trial, &files, "trial", race) &&
-                 !trial.status;
-    if (trial.status) {
-        fputs(trial.problem, stderr);
-        complain("the compiler of this machine rejects even a correct file");
-    }
-    candidate->machine_failed = !works;
-    files_free(&files);
-    free(trial.path);
-    free(trial.problem);
-    return works;
-}
-
 static bool compile_sources(struct candidate *candidate, struct build *build,
                             const char *path)
 {
@@ -238,10 +216,7 @@ static bool compile_sources(struct candidate *candidate, struct build *build,
         build->status = "refused";
         build->problem = text_of("%s\n", submission.refusal);
     } else if (ok) {
-        bool race = build == &candidate->race;
-        ok = compile_files(candidate, build, &submission.files, "submission",
-                           race) &&
-             (!build->status || compiler_works(candidate, race));
+        ok = compile_files(candidate, build, &submission.files);
     }
     files_free(&submission.files);
     return ok;

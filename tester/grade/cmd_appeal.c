@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "tester/cli/report.h"
 #include "tester/grade/case_file.h"
 #include "tester/grade/grading.h"
 #include "tester/grade/packing.h"
@@ -62,6 +63,12 @@ static bool read_claim(struct appeal *appeal, const char *path)
     }
     appeal->claim = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
     bytes_free(&content);
+    if (member_number(appeal->claim, "version") > REPORT_VERSION) {
+        complain("%s has format version %g, and this program reads up to %d; "
+                 "upgrade raftlab",
+                 path, member_number(appeal->claim, "version"), REPORT_VERSION);
+        return false;
+    }
     if (!json_object_get(appeal->claim, "rubric_hash") ||
         !json_object_get(appeal->claim,
                          appeal->files.count ? "seed" : "score")) {
@@ -94,7 +101,8 @@ static bool check_seal(const struct appeal *appeal)
     const char *flaw = NULL;
     if (!files_are_as_listed(appeal)) {
         flaw = "the files of the case were changed";
-    } else if (appeal->terms.options.grade.key) {
+    } else if (appeal->terms.options.grade.key ||
+               appeal->terms.options.grade.public_key) {
         flaw = seal_flaw(appeal->claim, &appeal->terms.key);
     } else {
         say("seal: not checked (--seal KEY), so anybody may have written this");
@@ -146,8 +154,19 @@ static bool compare_stamps(const json_t *claim, const json_t *now)
                                                       : "plugin_hash");
 }
 
-static int conclude(bool same_code, bool same_result)
+static int conclude(const struct appeal *appeal, bool same_code,
+                    bool same_result)
 {
+    const json_t *claim = appeal->claim;
+    if (same_code && !same_result &&
+        !member_is(claim, "build", appeal->terms.build)) {
+        say("cannot decide: graded by %.32s, build %.40s, whose tests may "
+            "differ; "
+            "repeat the appeal with that program (batch keeps it in "
+            "OUT/programs)",
+            member_text(claim, "program"), member_text(claim, "build"));
+        return STATUS_USAGE;
+    }
     say("%s", !same_code ? "not confirmed: this is not the code that was graded"
               : same_result
                   ? "confirmed"
@@ -188,7 +207,7 @@ static int repeat_case(struct appeal *appeal, struct candidate *candidate)
         quote(member_text(failure, "message"));
     }
     json_decref(result);
-    return conclude(same_code, same);
+    return conclude(appeal, same_code, same);
 }
 
 static bool compare_points(const json_t *claim, const json_t *report)
@@ -241,7 +260,7 @@ static int repeat_grading(struct appeal *appeal)
     bool same_code = compare_stamps(appeal->claim, report);
     bool same = compare_points(appeal->claim, report);
     json_decref(report);
-    return conclude(same_code, same);
+    return conclude(appeal, same_code, same);
 }
 
 static int hear(struct appeal *appeal)

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "tester/cli/interrupt.h"
+#include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
 #include "tester/grade/roster.h"
 #include "tester/grade/submission.h"
@@ -27,8 +28,9 @@ enum { GRADED = 0, NOT_GRADED = 2, KEPT = 3 };
 struct batch {
     struct terms terms;
     struct roster roster;
-    pid_t *pids;   /* by student; 0: not running */
-    json_t *class; /* formats.h */
+    pid_t *pids;    /* by student; 0: not running */
+    json_t *class;  /* formats.h */
+    json_t *before; /* by student: the score of an earlier batch, or null */
     size_t started, ended, kept, not_graded;
 };
 
@@ -48,23 +50,34 @@ static json_t *load_report(const struct batch *batch, size_t i)
 
 /* ---- In the process of one submission, which frees nothing --------------*/
 
-/* What the machine may have caused is tried again: a compiler or a load that
- * failed, and runs that were not judged. */
-static bool report_stands(const struct batch *batch, size_t i)
+/* Why a report does not stand; NULL if it does. What the machine may have
+ * caused is tried again: a compiler or a load that failed, and runs that were
+ * not judged. */
+static const char *reason_to_regrade(const struct batch *batch, size_t i,
+                                     json_t *report)
 {
     const struct student *student = &batch->roster.students[i];
     const struct terms *terms = &batch->terms;
     struct submission submission;
-    json_t *report = load_report(batch, i);
-    return member_is(report, "status", "graded") &&
-           member_number(report, "not_judged") == 0 &&
-           member_is(report, "rubric_hash",
-                     member_text(batch->class, "rubric_hash")) &&
-           member_is(report, "build", terms->build) &&
-           member_is(report, "submitted", timestamp_text(student->submitted)) &&
-           (!terms->options.grade.key || !seal_flaw(report, &terms->key)) &&
-           submission_read(&submission, student->path, terms->rubric.files) &&
-           member_is(report, "sources_hash", submission.hash.hex);
+    if (!member_is(report, "status", "graded") ||
+        member_number(report, "not_judged") > 0) {
+        return "not all tests were judged last time";
+    }
+    if (!submission_read(&submission, student->path, terms->rubric.files) ||
+        !member_is(report, "sources_hash", submission.hash.hex)) {
+        return "the sources have changed";
+    }
+    if (!member_is(report, "build", terms->build)) {
+        return "another build of raftlab graded it";
+    }
+    if (!member_is(report, "rubric_hash",
+                   member_text(batch->class, "rubric_hash"))) {
+        return "the rubric or the options have changed";
+    }
+    if (!member_is(report, "submitted", timestamp_text(student->submitted))) {
+        return "the time of submission has changed";
+    }
+    return terms->options.grade.key ? seal_flaw(report, &terms->key) : NULL;
 }
 
 static int grade_one(struct batch *batch, size_t i)
@@ -72,8 +85,16 @@ static int grade_one(struct batch *batch, size_t i)
     const struct student *student = &batch->roster.students[i];
     struct options *options = &batch->terms.options;
     char *folder = path_of(batch, i, "");
-    if (report_stands(batch, i)) {
-        return KEPT;
+    json_t *old = load_report(batch, i);
+    if (json_object_get(old, "score")) {
+        const char *reason = reason_to_regrade(batch, i, old);
+        if (!reason) {
+            return KEPT;
+        }
+        printf("%s is graded again: %s\n", student->name, reason);
+        if (!earlier_keep_report(options->grade.out, student->name)) {
+            return NOT_GRADED;
+        }
     }
     if (!file_write(folder, "log.txt", bytes_of_text("")) ||
         !freopen(path_of(batch, i, "/log.txt"), "a", stdout)) {
@@ -93,6 +114,10 @@ static int grade_one(struct batch *batch, size_t i)
 static bool start_next(struct batch *batch)
 {
     pid_t parent = getpid();
+    json_t *old = load_report(batch, batch->started);
+    json_array_append_new(batch->before,
+                          json_pack("O?", json_object_get(old, "score")));
+    json_decref(old);
     fflush(stdout);
     pid_t pid = fork();
     if (pid == 0) {
@@ -190,6 +215,30 @@ static bool grade_all(struct batch *batch)
     return batch->ended == count;
 }
 
+/* What staff should see before they publish the grades. */
+static void print_remarks(const struct batch *batch)
+{
+    size_t borrowed = 0;
+    for (size_t i = 0; i < batch->ended; i++) {
+        const json_t *report =
+            json_array_get(json_object_get(batch->class, "submissions"), i);
+        const json_t *was = json_array_get(batch->before, i);
+        const json_t *is = json_object_get(report, "score");
+        if (is && json_is_number(was) && !json_equal(was, is)) {
+            printf("the score of %s has changed from %.9g to %.9g; the old "
+                   "report is in %s/earlier\n",
+                   member_text(report, "submission"), json_number_value(was),
+                   json_number_value(is), batch->terms.options.grade.out);
+        }
+        borrowed += member_is(report, "raft_below", "reference");
+    }
+    if (borrowed > 0) {
+        printf("%zu of %zu services ran on the reference Raft; to forbid that, "
+               "put \"reference_raft\": false in the rubric\n",
+               borrowed, batch->ended);
+    }
+}
+
 static int run_batch(struct batch *batch)
 {
     const char *out = batch->terms.options.grade.out;
@@ -205,6 +254,11 @@ static int run_batch(struct batch *batch)
         complain("warning: without --submitted, the rubric's deadlines do not "
                  "apply");
     }
+    batch->before = json_array();
+    if (!earlier_keep_terms(&batch->terms,
+                            member_text(batch->class, "rubric_hash"))) {
+        return STATUS_USAGE;
+    }
     folder_clear(out, "grades.csv");
     folder_clear(out, "index.html");
     if (!grade_all(batch) ||
@@ -212,6 +266,7 @@ static int run_batch(struct batch *batch)
         !file_format(out, "grades.csv", format_csv, batch->class)) {
         return grading_status(NULL);
     }
+    print_remarks(batch);
     printf(
         "%zu graded, %zu kept from before, %zu not graded; see %s/grades.csv "
         "and %s/index.html\n",
@@ -254,6 +309,7 @@ int cmd_batch(const struct options *given)
                  folder_hold(out) >= 0 && lies_outside(out, folder);
     int status = ready ? run_batch(&batch) : STATUS_USAGE;
     json_decref(batch.class);
+    json_decref(batch.before);
     free(batch.pids);
     roster_free(&batch.roster);
     terms_close(&batch.terms);

@@ -51,7 +51,8 @@ static json_t *row_of(const struct item *item)
 
 json_t *rubric_expanded(const struct rubric *rubric)
 {
-    json_t *top = json_copy(json_array_get(rubric->documents, 0));
+    json_t *top = json_copy(json_array_get(
+        rubric->documents, rubric->count > 0 ? rubric->items[0].file : 0));
     json_t *parts = json_array();
     json_t *rows = NULL;
     static const char *const in_rows[] = {
@@ -73,10 +74,10 @@ json_t *rubric_expanded(const struct rubric *rubric)
             json_object_set_new(row, "seeds",
                                 json_integer((json_int_t)item->seeds));
         }
-member_set_text(row, "gate", item->gate ? "*" : NULL);
-if (item->only_races) {
-json_object_set_new(row, "only_races", json_true());
-}
+        member_set_text(row, "gate", item->gate ? "*" : NULL);
+        if (item->only_races) {
+            json_object_set_new(row, "only_races", json_true());
+        }
         json_array_append_new(rows, row);
     }
     return top;

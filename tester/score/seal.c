@@ -43,6 +43,17 @@ struct seal_key seal_key_of(struct bytes secret)
     return key;
 }
 
+bool seal_public_key_of(struct bytes text, struct seal_key *key)
+{
+    size_t size = 0;
+    *key = (struct seal_key){{0}, {0}};
+    LAB_ASSERT(sodium_init() >= 0);
+    return sodium_hex2bin(key->public_key, sizeof(key->public_key),
+                          (const char *)text.data, text.size, " \r\n", &size,
+                          NULL) == 0 &&
+           size == sizeof(key->public_key);
+}
+
 static struct digest signed_part(json_t *object)
 {
     json_t *rest = json_copy(object);

@@ -25,6 +25,9 @@ struct seal_key {
 /* Derive a pair of keys from random bytes. */
 struct seal_key seal_key_of(struct bytes secret);
 
+/* A key that can only check seals. False: the text is not 64 hex digits. */
+bool seal_public_key_of(struct bytes text, struct seal_key *key);
+
 /* Add the member "seal": the public key, and the signature of the digest of all
  * other members. */
 void seal_add(json_t *object, const struct seal_key *key);

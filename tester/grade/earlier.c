@@ -1,0 +1,93 @@
+/* earlier.c - what a batch folder keeps for later appeals.
+ * Layer: tester/grade. See earlier.h. */
+#include "tester/grade/earlier.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tester/cli/program_path.h"
+#include "tester/cli/sources.h"
+#include "tester/grade/files.h"
+#include "tester/score/text.h"
+
+static bool make_folder(const char *path)
+{
+    return mkdir(path, 0777) == 0 || errno == EEXIST;
+}
+
+bool earlier_keep_report(const char *out, const char *name)
+{
+    char *from = text_of("%s/reports/%s", out, name);
+    char *folder = text_of("%s/earlier", out);
+    bool possible = make_folder(folder), moved = false;
+    text_add(&folder, "/%s", name);
+    possible = possible && make_folder(folder);
+    for (unsigned number = 1; possible && !moved; number++) {
+        char *to = text_of("%s/%u", folder, number);
+        moved = rename(from, to) == 0;
+        possible = moved || errno == ENOTEMPTY || errno == EEXIST;
+        free(to);
+    }
+    if (!moved) {
+        complain("cannot move %s into %s: %s", from, folder, strerror(errno));
+    }
+    free(folder);
+    free(from);
+    return moved;
+}
+
+/* A file that does not exist is no error: not every install has references. */
+static bool copy(const char *from, const char *name, const char *to,
+                 const char *new_name)
+{
+    struct bytes content;
+    char *path = text_of("%s/%s", from, name);
+    bool ok = file_read(path, (size_t)1 << 30, &content);
+    if (ok) {
+        ok = file_write(to, new_name, content);
+    } else if (errno == ENOENT) {
+        ok = true;
+    } else {
+        complain("cannot read %s: %s", path, strerror(errno));
+    }
+    bytes_free(&content);
+    free(path);
+    return ok;
+}
+
+static bool copy_program(const char *to)
+{
+    char *root = program_root(), *beside = program_directory();
+    bool ok = copy(beside, "raft.so", to, "raft.so") &&
+              copy(beside, "raft-race.so", to, "raft-race.so");
+    for (const char *const *name = lab_headers; ok && *name; name++) {
+        ok = copy(root, *name, to, *name);
+    }
+    free(beside);
+    free(root);
+    return ok && copy("/proc/self", "exe", to, "raftlab");
+}
+
+bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash)
+{
+    const char *out = terms->options.grade.out;
+    char *folder = text_of("%s/programs/%s", out, terms->build);
+    char *program = text_of("%s/raftlab", folder);
+    char *name = text_of("rubrics/%s.json", rubric_hash);
+    json_t *rubric = rubric_expanded(&terms->rubric);
+    json_object_del(rubric,
+                    "secret"); /* more people read grades than rubrics */
+    bool ok = file_format(out, name, text_write_json, rubric) &&
+              (access(program, X_OK) == 0 || copy_program(folder));
+    if (ok && chmod(program, 0755) != 0) { /* as on a FAT drive */
+        complain("warning: cannot make %s executable: %s", program,
+                 strerror(errno));
+    }
+    json_decref(rubric);
+    free(name);
+    free(program);
+    free(folder);
+    return ok;
+}

@@ -1,0 +1,17 @@
+/* earlier.h - what a batch folder keeps, so that a published grade survives a
+ * regrade or an upgrade.
+ * Layer: tester/grade. Functions block on the disk, are not thread-safe, and
+ * print why if they return false. */
+#ifndef TESTER_GRADE_EARLIER_H
+#define TESTER_GRADE_EARLIER_H
+
+#include "tester/grade/terms.h"
+
+/* Move OUT/reports/NAME to the first free OUT/earlier/NAME/NUMBER. */
+bool earlier_keep_report(const char *out, const char *name);
+
+/* Write the expanded rubric to OUT/rubrics/HASH.json, and copy this program
+ * with its headers and its reference Raft to OUT/programs/BUILD/. */
+bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash);
+
+#endif

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# A fault of the machine leaves a correct submission without a score, rather than
+# with 0 points: in grade, in batch and in both autograders.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL
+lacking=$PWD/tests/e2e/lacking.sh
+home=$scratch/autograder
+terms=(TestInitialElection2A --seeds 1)
+mkdir -p "$home"/{source,submission,results}
+cp examples/raft/raft.c "$home/submission"
+echo '{"created_at": "2027-01-31T14:22:32-07:00"}' >"$home/submission_metadata.json"
+make -s -o raftlab autograder DEST="$scratch/made" TESTS=TestInitialElection2A >"$out" 2>&1 &&
+    unzip -q "$scratch/made/gradescope.zip" -d "$home/source"
+fact "make autograder" $?
+sed -i "s,/autograder/,$home/,g" "$home/source/run_autograder"
+
+# Each takes the fault to run under.
+gradescope() { "$lacking" "$1" bash "$home/source/run_autograder" >"$out" 2>&1; }
+classroom() (
+    cd "$home/submission" &&
+        "$lacking" "$1" python3 "$scratch/made/classroom50/autograder.py" >"$out" 2>&1
+)
+
+# raftlab works around this one.
+gradescope close_range
+json_has "$home/results/results.json" '.score == 5'
+classroom close_range
+json_has "$home/submission/result.json" '.score == 5'
+
+! gradescope stacks && [ ! -e "$home/results/results.json" ]
+fact "Gradescope gets no score" $?
+has 'not graded'
+! classroom stacks && [ ! -e "$home/submission/result.json" ]
+fact "Classroom 50 gets no score" $?
+has 'not graded'
+
+for fault in chdir stacks; do
+    run=("$fault" "$lab")
+    lab=$lacking shows 2 'not graded' "${run[@]}" grade "${terms[@]}" \
+        --impl examples/raft/raft.c --out "$scratch/$fault"
+    json_has "$scratch/$fault/report.json" '.status == "not graded"'
+    ! grep -rE 'score|points' "$scratch/$fault" >"$out"
+    fact "$fault: no file has a score" $?
+
+    lab=$lacking shows 2 '1 not graded' "${run[@]}" batch "$home/submission" "${terms[@]}" \
+        --out "$scratch/grades"
+    cp "$scratch/grades/grades.csv" "$out"
+    has '^raft,not graded,,5,,'
+done
+shows 0 ' 5 of 5 ' batch "$home/submission" "${terms[@]}" --out "$scratch/grades"
+facts_end

@@ -1,0 +1,104 @@
+#!/usr/bin/env bash
+# Gates, the safety cap, the check for races and the Raft below a service: each
+# applies only where a rubric asks for it (docs/rubrics.md). Also checks that a
+# regrade loses no report.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+rubric=$scratch/rubric.json report=$scratch/result/report.json
+wrong=build/plain/mutants/raft/07-vote-saved-as-none.so
+base='{"seeds": 1, "parts": [
+    {"name": "a", "tests": [{"test": "TestPersist12C", "points": 50},
+                            {"test": "TestStrictVoteNotDurable", "points": 1}]},
+    {"name": "b", "needs": "a", "tests": [{"test": "TestBasicAgree2B", "points": 49}]}]}'
+gated='.parts[0].tests[0].gate = "TestPersist*"'
+capped="$gated | .safety_cap = 0.9"
+
+# scores <points> <change to the rubric> [option...]
+scores() {
+    jq "$2" <<<"$base" >"$rubric"
+    "$lab" grade --rubric "$rubric" --impl "$wrong" --out "$scratch/result" "${@:3}" >"$out" 2>&1
+    json_has "$report" ".score == $1"
+}
+
+# refused <change to the rubric> <message>
+refused() {
+    jq "$1" <<<"$base" >"$rubric"
+    shows 2 "$2" rubric "$rubric"
+}
+
+scores 50 . --verbose
+has 'pass rate'
+json_has "$report" '[.causes[] | .code, .points_lost, .tests] == ["E101", 50, 2]'
+scores 99 "$gated"
+scores 50 '.parts[0].tests[1].gate = "*"'
+scores 90 "$capped"
+json_has "$scratch/result/results.json" \
+    '.score == 90 and (.output | test("next: make replay TEST=TestStrictVoteNotDurable SEED=1"))'
+hash=$(jq .rubric_hash "$report")
+scores 90 "$("$lab" rubric --expand "$rubric")"
+json_has "$report" ".rubric_hash == $hash"
+scores 45 "$capped"' | .deadline = "2027-01-01T00:00:00Z" | .late_penalty = 0.5' \
+    --submitted 2027-01-01T01:00:00Z
+scores 90 "$capped"' | .parts[0].tests[1] += {visibility: "hidden", feedback: "nothing"}'
+! grep -rE 'VoteNotDurable|E101|both leader' "$scratch"/result/{student,results.json} >"$out"
+fact "the causes tell nothing of a hidden test" $?
+scores 10 '.parts = [{name: "a", tests: [{test: "2A", total: 10}]}]'
+json_has "$report" '[.tests[].points] == [3.33, 3.33, 3.34]'
+json_has "$report" '.first_seed == "1" and .seeds == 1 and (.implementation | endswith(".so"))'
+
+refused '.parts[0].tests[0].gate = "TestBackup2B"' "tests\[0\].gate: 'TestBackup2B' is not one"
+refused '.parts[0].tests[0].total = 3' 'total: cannot be combined'
+refused '.parts[0].tests[0].only_races = true' 'belongs to a row with races'
+refused '.safety_cap = 90' 'safety_cap: must be a number from 0 to 1'
+refused '.reference_raft = "no"' 'must be true or false'
+refused '.version = 2 | .novelty = 1' 'upgrade raftlab'
+printf '\xef\xbb\xbf%s\r\n' "$base" >"$rubric"
+shows 0 '^3 items' rubric "$rubric"
+
+# This Raft cannot commit, but has no race.
+wrong=examples/raft/raft.c
+races='.parts = [{name: "r", tests: [{races: "TestBasicAgree2B", points: 10}]}]'
+scores 0 "$races"
+scores 10 "$races | .parts[0].tests[0].only_races = true"
+
+# ---- The Raft below a service, and regrading ----
+
+mkdir -p "$scratch"/class/{ada,bo}
+tests/stages/cut.sh kvraft 3A | tee "$scratch/class/ada/kv.c" >"$scratch/class/bo/kv.c"
+tests/stages/cut.sh raft 2D >"$scratch/class/ada/raft.c"
+seq 32 >"$scratch/key"
+grades=$scratch/grades
+batch=(batch "$scratch/class" --rubric "$rubric" --out "$grades" --seal "$scratch/key")
+base='{"seeds": 1, "parts": [{"name": "3A", "tests": [{"test": "TestOnePartition3A", "points": 2}]}]}'
+tee "$scratch/first.json" <<<"$base" >"$rubric"
+shows 0 '^1 of 2 services ran on the reference Raft' "${batch[@]}"
+cat "$grades/grades.csv" "$grades/reports/bo/student/feedback.txt" >"$out"
+has '^ada,graded,2,.*,own.$'
+has '^bo,graded,2,.*,reference.$'
+has '^the service ran on the reference Raft'
+
+cp -r "$grades/reports/bo" "$scratch/published"
+jq '.reference_raft = false' <<<"$base" >"$rubric"
+shows 0 '^the score of bo has changed from 2 to 0' "${batch[@]}"
+has '^ada is graded again: the rubric'
+cp "$grades/grades.csv" "$out"
+has '^ada,graded,2,.*,own.$'
+has '^bo,graded,0,.*requires your own Raft.*,none.$'
+diff -r "$scratch/published" "$grades/earlier/bo/1" >"$out"
+fact "the published report is kept as it was" $?
+
+old=$scratch/published/report.json
+appeal=(--impl "$scratch/class/bo" --rubric "$rubric")
+lab=$grades/programs/$(jq -r .build "$old")/raftlab shows 0 '^confirmed' appeal "$old" \
+    "${appeal[@]}" --rubric "$grades/rubrics/$(jq -r .rubric_hash "$old").json"
+shows 1 '^not confirmed' appeal "$old" "${appeal[@]}"
+jq '.build = "another"' "$old" >"$scratch/other.json"
+shows 2 '^cannot decide: graded by raftlab' appeal "$scratch/other.json" "${appeal[@]}"
+public=$(jq -r .seal.key "$old")
+shows 0 '^seal: valid' appeal "$old" --public-key "$public"
+shows 1 '^seal: NOT VALID' appeal "$scratch/other.json" --public-key "$public"
+shows 2 '64 hexadecimal digits' appeal "$old" --public-key "${public:2}"
+jq '.version = 99' "$old" >"$scratch/other.json"
+shows 2 'format version 99' appeal "$scratch/other.json"
+facts_end

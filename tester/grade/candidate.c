@@ -65,9 +65,6 @@ struct worker candidate_worker(const struct candidate *candidate,
     if (path) {
         worker_add(&worker, "--impl=%s", path);
     }
-    if (!candidate->state_fails) {
-        worker_add(&worker, "--lab-state=warn");
-    }
     if (strcmp(task, "search") == 0) {
         return worker;
     }

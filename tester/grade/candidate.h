@@ -23,7 +23,6 @@ struct candidate {
     struct build plain, race;
     struct digest plugin_hash;
     bool machine_failed; /* so it gets no grade, rather than 0 points */
-    bool state_fails;    /* lab_state() can fail a run, as in version 0.1 */
     char *scratch;       /* see candidate_scratch() */
 };
 

@@ -37,6 +37,9 @@ json_t *case_repeat(struct candidate *candidate, const json_t *facts,
     }
     worker_add(&worker, "--seed=%s", member_text(facts, "seed"));
     worker_add(&worker, "--policy=%s", member_text(facts, "policy"));
+    if (member_flag(facts, "lab_state_warns")) {
+        worker_add(&worker, "--lab-state=warn");
+    }
     if (tape) {
         worker_add(&worker, "--tape=%s", tape);
     } else if (candidate->terms->options.verify) {
@@ -164,6 +167,8 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
     json_t *facts = json_deep_copy(json_object_get(mark->details, "failure"));
     member_set_text(facts, "name", item->name);
     member_set_text(facts, "kind", item_words[item->kind]);
+    json_object_set_new(facts, "lab_state_warns",
+                        json_boolean(item->state_warns));
     candidate_stamp(candidate, facts);
     add_scenario(&files, mark);
     if (json_object_get(facts, "hash") &&

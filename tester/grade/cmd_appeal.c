@@ -186,7 +186,6 @@ static int repeat_case(struct appeal *appeal, struct candidate *candidate)
                                  "rubric that has this check");
         return STATUS_USAGE;
     }
-    candidate->state_fails = member_is(claim, "program", "raftlab 0.1");
     json_t *result = case_repeat(
         candidate, claim, files_text(&appeal->files, "scenario.json"), NULL);
     if (!result) {

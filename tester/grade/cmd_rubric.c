@@ -19,9 +19,12 @@ static void print_items(const struct rubric *rubric)
         printf("%-11s %6g %5" PRIu64 "/%-3" PRIu64 " %-8s %s", item->part,
                item->points, item_quota(item, item_runs(item)), item_runs(item),
                feedback_words[item->feedback], item->name);
-if (item->gate) {
-printf(", gate of %s", item->part);
-}
+        if (item->gate) {
+            printf(", gate of %s", item->part);
+        }
+        if (!item->state_warns) {
+            fputs(", lab_state() can fail it", stdout);
+        }
         if (item->needs) {
             printf(", needs %s", item->needs);
         }
@@ -37,12 +40,13 @@ printf(", gate of %s", item->part);
     }
     printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
            points);
-if (rubric->safety_cap < 1) {
-printf("a broken safety rule caps the score at %g %%\n", 100 * rubric->safety_cap);
-}
-if (!rubric->reference_raft) {
-puts("a service must run on the submission's own Raft");
-}
+    if (rubric->safety_cap < 1) {
+        printf("a broken safety rule caps the score at %g %%\n",
+               100 * rubric->safety_cap);
+    }
+    if (!rubric->reference_raft) {
+        puts("a service must run on the submission's own Raft");
+    }
     if (hides && !rubric->secret) {
         puts("without a \"secret\", hidden tests have the seeds of visible "
              "ones");

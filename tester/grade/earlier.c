@@ -2,6 +2,7 @@
  * Layer: tester/grade. See earlier.h. */
 #include "tester/grade/earlier.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -64,6 +65,16 @@ static bool copy_program(const char *to)
               copy(beside, "raft-race.so", to, "raft-race.so");
     for (const char *const *name = lab_headers; ok && *name; name++) {
         ok = copy(root, *name, to, *name);
+    }
+    /* A relocatable install has its libraries beside the program. */
+    DIR *folder = opendir(beside);
+    for (struct dirent *entry;
+         ok && folder && (entry = readdir(folder)) != NULL;) {
+        ok = !strstr(entry->d_name, ".so.") ||
+             copy(beside, entry->d_name, to, entry->d_name);
+    }
+    if (folder) {
+        closedir(folder);
     }
     free(beside);
     free(root);

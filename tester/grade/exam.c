@@ -106,6 +106,7 @@ static bool go_together(const struct item *a, const struct item *b)
 {
     return a->kind == ITEM_TEST && b->kind == ITEM_TEST && a->part == b->part &&
            a->seeds == b->seeds && a->required == b->required &&
+           a->state_warns == b->state_warns &&
            item_is_open(a) == item_is_open(b);
 }
 
@@ -222,6 +223,9 @@ static bool run_group(struct exam *exam, struct group group)
     bool ok = true;
     worker_add(&worker, "--seed=%" PRIu64,
                rubric_first_seed(exam->sheet.rubric, item));
+    if (item->state_warns) {
+        worker_add(&worker, "--lab-state=warn");
+    }
     worker_start(&worker);
     while (ok && !is_exhausted(exam) &&
            (result = candidate_result(&exam->candidate, &worker)) != NULL) {

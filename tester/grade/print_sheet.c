@@ -166,12 +166,13 @@ static void set_command(const struct terms *terms, json_t *cause)
     size_t size;
     FILE *to = open_memstream(&text, &size);
     LAB_ASSERT(to);
-    again.state_warns = true;
+    again.state_warns = item->state_warns;
     again.judge = rule_is_judges(rule_find(member_text(cause, "code")));
     if (item->kind == ITEM_SEARCH) {
         char *states = text_of("--states=%" PRIu64, item->states);
-        again = (struct options){
-            .program = again.program, .impl = again.impl, .state_warns = true};
+        again = (struct options){.program = again.program,
+                                 .impl = again.impl,
+                                 .state_warns = item->state_warns};
         seed = rubric_first_seed(&terms->rubric, item);
         print_command(&again, "search", states, &seed, to);
         fprintf(to, "%s%s", item->steps ? " --only " : "",

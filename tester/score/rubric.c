@@ -31,7 +31,7 @@ bool rubric_add_file(struct rubric *rubric, const char *path)
     bool added = file && getdelim(&text, &size, '\0', file) > 0;
     if (added) {
         size_t bom = strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-added = rubric_add_text(rubric, path, text + bom, false);
+        added = rubric_add_text(rubric, path, text + bom, false);
     } else {
         snprintf(rubric->error, sizeof(rubric->error), "%s: %s", path,
                  strerror(errno));
@@ -145,8 +145,11 @@ static json_t *item_essence(const struct rubric *rubric,
         free(scenario);
     }
     /* Only where they are set, so that older rubrics keep their hashes. */
-    if (item->gate || item->only_races) {
-        json_array_append_new(essence, json_pack("[b, b]", item->gate, item->only_races));
+    if (item->gate || item->only_races ||
+        item->state_warns == (item->kind == ITEM_SCENARIO)) {
+        json_array_append_new(essence,
+                              json_pack("[b, b, b]", item->gate,
+                                        item->only_races, item->state_warns));
     }
     return essence;
 }
@@ -159,7 +162,8 @@ json_t *rubric_essence(const struct rubric *rubric)
         json_array_append_new(essence, item_essence(rubric, &rubric->items[i]));
     }
     if (rubric->safety_cap < 1 || !rubric->reference_raft) {
-        json_array_append_new(essence, json_pack("[f, b]", rubric->safety_cap, rubric->reference_raft));
+        json_array_append_new(essence, json_pack("[f, b]", rubric->safety_cap,
+                                                 rubric->reference_raft));
     }
     return essence;
 }
@@ -180,7 +184,8 @@ unsigned item_roles(const struct item *item)
 
 bool item_runs_on_raft(const struct item *item)
 {
-    for (unsigned left = item_roles(item) & SERVICE_ROLES; left; left &= left - 1) {
+    for (unsigned left = item_roles(item) & SERVICE_ROLES; left;
+         left &= left - 1) {
         if (role_has_raft(left & -left)) {
             return true;
         }

@@ -40,8 +40,9 @@ struct item {
     size_t test_count;                            /* search: 0 */
     uint64_t states;   /* search: how many steps it judges, */
     const char *steps; /* and of which kinds; NULL: the usual ones */
-    bool gate; /* it stands for its part where that part is needed */
-    bool only_races; /* races: other kinds of failure cost nothing */
+    bool gate;         /* it stands for its part where that part is needed */
+    bool only_races;   /* races: other kinds of failure cost nothing */
+    bool state_warns;  /* lab_state() cannot fail its runs */
     double points;
     uint64_t seeds;
     bool own_seeds;  /* its row or part says how many */
@@ -58,8 +59,8 @@ struct rubric {
     const char *secret;     /* NULL: none */
     const json_t *files;    /* patterns of .c files to compile; NULL: all */
     uint64_t stopped_tests; /* grading ends after so many had to be stopped */
-    double safety_cap; /* the highest share for an unsafe solution */
-    bool reference_raft; /* a service may run on it */
+    double safety_cap;      /* the highest share for an unsafe solution */
+    bool reference_raft;    /* a service may run on it */
     struct item *items;
     size_t count;
     json_t *documents; /* the files that were read */

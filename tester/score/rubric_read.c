@@ -335,7 +335,8 @@ static void read_search(struct reader *r, struct item *item)
 /* Mark those of a row's items that its "gate" names. */
 static void read_gate(struct reader *r, size_t first)
 {
-    const json_t *names = json_object_get(r->object, "gate") ? strings(r, "gate") : NULL;
+    const json_t *names =
+        json_object_get(r->object, "gate") ? strings(r, "gate") : NULL;
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *wanted = json_string_value(json_array_get(names, i));
         bool found = false;
@@ -346,7 +347,8 @@ static void read_gate(struct reader *r, size_t first)
             }
         }
         if (!found && !r->lenient) {
-            wrong(r, "gate", "'%s' is not one of the tests of this row", wanted);
+            wrong(r, "gate", "'%s' is not one of the tests of this row",
+                  wanted);
         }
     }
 }
@@ -370,7 +372,9 @@ static void read_row(struct reader *r, json_t *row, struct item item)
     int kinds = 0;
     size_t first = r->rubric->count;
     bool shared = json_object_get(row, "total") != NULL;
-    enter(r, row, "test scenario races search steps name needs gate total only_races " SETTINGS);
+    enter(r, row,
+          "test scenario races search steps name needs gate total only_races "
+          "lab_state_warns " SETTINGS);
     for (unsigned kind = 0; item_words[kind]; kind++) {
         if (json_object_get(row, item_words[kind])) {
             item.kind = kind;
@@ -388,6 +392,8 @@ static void read_row(struct reader *r, json_t *row, struct item item)
     if (item.only_races && item.kind != ITEM_RACES) {
         wrong(r, "only_races", "belongs to a row with races");
     }
+    /* A scenario that search or shrink wrote may end where a report fails. */
+    item.state_warns = flag(r, "lab_state_warns", item.kind != ITEM_SCENARIO);
     if (item.kind == ITEM_SCENARIO) {
         read_scenario(r, &item);
     } else if (item.kind != ITEM_SEARCH) {
@@ -443,7 +449,9 @@ static void read_top(struct reader *r, json_t *top)
     if (whole(r, "version", 1, 1e9, 1) > 1) {
         wrong(r, "version", "this program reads version 1; upgrade raftlab");
     }
-    enter(r, top, "title parts seed secret files stopped_tests safety_cap reference_raft version " SETTINGS);
+    enter(r, top,
+          "title parts seed secret files stopped_tests safety_cap "
+          "reference_raft version " SETTINGS);
     rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
     rubric->reference_raft = flag(r, "reference_raft", true);
     rubric->title = text(r, "title", "raftlab");

@@ -75,6 +75,10 @@ json_t *rubric_expanded(const struct rubric *rubric)
                                 json_integer((json_int_t)item->seeds));
         }
         member_set_text(row, "gate", item->gate ? "*" : NULL);
+        if (item->state_warns == (item->kind == ITEM_SCENARIO)) {
+            json_object_set_new(row, "lab_state_warns",
+                                json_boolean(item->state_warns));
+        }
         if (item->only_races) {
             json_object_set_new(row, "only_races", json_true());
         }

@@ -56,6 +56,14 @@ refused '.version = 2 | .novelty = 1' 'upgrade raftlab'
 printf '\xef\xbb\xbf%s\r\n' "$base" >"$rubric"
 shows 0 '^3 items' rubric "$rubric"
 
+# In this test only its reports give this mutant away.
+wrong=build/plain/mutants/raft/01-votes-without-comparing-logs.so
+"$lab" search --impl "$wrong" -o "$scratch/found.json" >"$out"
+found='.parts = [{name: "s", tests: [{scenario: "found.json", points: 3}]}]'
+scores 0 "$found"
+scores 3 "$found | .parts[0].tests[0].lab_state_warns = true"
+has 'reported state: leader completeness'
+
 # This Raft cannot commit, but has no race.
 wrong=examples/raft/raft.c
 races='.parts = [{name: "r", tests: [{races: "TestBasicAgree2B", points: 10}]}]'

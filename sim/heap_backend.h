@@ -1,5 +1,5 @@
 /* heap_backend.h - the allocator behind calls/malloc.c: that of heap_blocks.c
- * for servers, mimalloc for the framework; or the address sanitizer's malloc
+ * for servers, arena.c for the framework; or the address sanitizer's malloc
  * with a record of each block's heap.
  * Layer: sim, internal. heap NULL is the framework's. NULL on failure. */
 #ifndef SIM_HEAP_BACKEND_H
@@ -34,8 +34,7 @@ static inline bool backend_free_fast(void *block)
 
 #else
 
-#include <mimalloc.h>
-
+#include "sim/arena.h"
 #include "sim/heap_fast.h"
 
 /* For usual sizes on a server's thread. NULL, false: try the ones below. */
@@ -51,28 +50,29 @@ static inline __attribute__((always_inline)) bool backend_free_fast(void *block)
 
 static inline void *backend_malloc(void *heap, size_t size)
 {
-    return heap ? heap_allocate(heap, size) : mi_malloc(size);
+    return heap ? heap_allocate(heap, size) : arena_allocate(size);
 }
 static inline void *backend_calloc(void *heap, size_t count, size_t size)
 {
     size_t bytes;
-    if (!heap) {
-        return mi_calloc(count, size);
+    if (__builtin_mul_overflow(count, size, &bytes)) {
+        return NULL;
     }
-    void *block = __builtin_mul_overflow(count, size, &bytes)
-                      ? NULL
-                      : heap_allocate(heap, bytes);
+    if (!heap) {
+        return arena_allocate_zeroed(bytes);
+    }
+    void *block = heap_allocate(heap, bytes);
     return block ? memset(block, 0, bytes) : NULL;
 }
 static inline void *backend_realloc(void *heap, void *old, size_t size)
 {
     return heap || heap_owns(old) ? heap_resize(heap, old, size)
-                                  : mi_realloc(old, size);
+                                  : arena_resize(old, size);
 }
 static inline void *backend_aligned(void *heap, size_t alignment, size_t size)
 {
     return heap ? heap_allocate_aligned(heap, alignment, size)
-                : mi_malloc_aligned(size, alignment);
+                : arena_allocate_aligned(alignment, size);
 }
 static inline void backend_free(void *block)
 {
@@ -81,12 +81,12 @@ static inline void backend_free(void *block)
     } else if (heap_current && block) {
         heap_free_foreign(block);
     } else {
-        mi_free(block);
+        arena_free(block);
     }
 }
 static inline size_t backend_usable(void *block)
 {
-    return heap_owns(block) ? heap_usable(block) : mi_usable_size(block);
+    return heap_owns(block) ? heap_usable(block) : arena_usable(block);
 }
 
 #endif

@@ -259,6 +259,10 @@ void searching_print(const struct searching *search)
            search->board->judged, search->board->node_count);
     if (search->options->command != COMMAND_GRADE) { /* there it is feedback */
         printf(", %.1f s", search->wall_s);
+        if (search->board->unrewound > 0) {
+            printf(" (slower, as %" PRIu64 " steps could not be rewound)",
+                   search->board->unrewound);
+        }
     }
     putchar('\n');
 }

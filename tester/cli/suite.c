@@ -21,6 +21,7 @@
 #include "tester/cli/policy.h"
 #include "tester/cli/selection.h"
 #include "tester/cli/stories.h"
+#include "tester/run/reuse.h"
 
 /* ---- Children -----------------------------------------------------------*/
 
@@ -486,12 +487,26 @@ static int status_of(const struct suite *suite)
                : STATUS_PASSED;
 }
 
+static void note_fallbacks(void)
+{
+    struct reuse_totals runs = reuse_totals;
+    if (runs.unsuited + runs.unrewound + runs.repeated > 0) {
+        fflush(stdout);
+        complain(
+            "note: some runs were slower because no process could be reused: "
+            "%zu as the plug-in maps memory or sets limits, %zu as a rewind "
+            "failed, %zu as they passed only in a new process (docs/cage.md)",
+            runs.unsuited, runs.unrewound, runs.repeated);
+    }
+}
+
 static int finish(struct suite *suite, const volatile sig_atomic_t *stop)
 {
     if (!*stop) {
         suite->style->all_ended(suite); /* may take long, too */
     }
     int status = *stop ? STATUS_INTERRUPTED : status_of(suite);
+    note_fallbacks();
     if (!suite->style->unattended) {
         remember_failure(suite);
     }

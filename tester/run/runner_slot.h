@@ -23,6 +23,7 @@ struct slot {
     int orders_fd;   /* from this socket; -1: closed */
     bool idle;       /* it waits for one */
     bool repeats;    /* the job waits for a child that is not reused */
+    bool repeated;   /* and now has one */
     int wait_status; /* when it has ended */
     int64_t started_ns;
     int64_t used_ns;       /* its CPU time at the last look, */

@@ -181,6 +181,7 @@ static _Noreturn void play_last_steps(uint32_t node)
     bool played = play(move) == PLAYED;
     slots[move] = played ? me.sight.key : OUTCOME_REFUSED;
     sim_rewind();
+    __atomic_fetch_add(&me.board->unrewound, 1, __ATOMIC_RELAXED);
     end_copy();
 }
 

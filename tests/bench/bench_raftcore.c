@@ -4,7 +4,6 @@
  * entries. */
 #include "tests/bench/bench_raftcore.h"
 
-#include <mimalloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 #include "raftcore/memory_storage.h"
 #include "raftcore/rawnode.h"
 #include "raftcore/tracker.h"
+#include "sim/arena.h"
 #include "tests/bench/bench.h"
 
 enum {
@@ -294,22 +294,11 @@ struct groups {
     double bytes, ticks_per_s;
 };
 
-static bool add_block(const mi_heap_t *heap, const mi_heap_area_t *area,
-                      void *block, size_t size, void *sum)
-{
-    (void)heap;
-    (void)area;
-    *(size_t *)sum += block ? size : 0;
-    return true;
-}
-
 /* Of the blocks in use. Resident memory would not grow: the allocator reuses
  * what earlier measurements have freed. */
 static double heap_bytes(void)
 {
-    size_t sum = 0;
-    mi_heap_visit_blocks(mi_heap_get_default(), true, add_block, &sum);
-    return (double)sum;
+    return (double)arena_allocated_bytes();
 }
 
 /* Each one node of three, with nothing to do but to wait. The storage, which

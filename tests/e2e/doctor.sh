@@ -73,6 +73,13 @@ lacks close_range 0 'compiled in' \
     "$lab" build tests/plugins/compact -o "$scratch/built.so"
 lacks siblings 0 '^1 passed' "${grade[@]}"
 says 0 '^false' jq '.cage[] | select(.part == "pid-namespace").stands' "$scratch/report"
+search=("$lab" search --states 300 -j 1)
+counts=$("${search[@]}" | grep -oE '^[0-9]+ steps judged, [0-9]+ different states')
+for fault in mincore siblings; do
+    lacks $fault 0 "^${counts:?}, [0-9.]+ s$" "${search[@]}"
+done
+says 0 'no process could be reused: 3 as the plug-in maps' \
+    "${one[@]}" --seeds 4 -j 1 --impl "$build/plugins/maps_memory.so"
 lacks landlock-rules 2 'cage cannot be set up: loading Landlock' "${one[@]}" --real
 lacks chdir 2 'cannot run a process: working directory' "${one[@]}"
 lacks stacks 2 'cannot start a run: .*vm.overcommit_memory=2' "${one[@]}"
@@ -88,9 +95,9 @@ fi
 
 # ---- Plug-ins that enter the kernel by themselves -----------------------------
 
-if [ "$(uname -m)" = x86_64 ]; then
+if [ "$(uname -m)" = aarch64 ] || grep -q RAFTLAB_ZYDIS build/found/cflags; then
     bait=$build/plugins/enters_kernel.so
-    named="syscall in by_syscall[^ ]* at 0x[0-9a-f]+"
+    named="(syscall|svc) in by_syscall[^ ]* at 0x[0-9a-f]+"
     says 0 "^raftlab: warning: $bait: .*$named" \
         "$lab" test TestInitialElection2A --impl "$bait"
     says 0 '^1 passed' "$lab" test TestInitialElection2A --impl "$bait"

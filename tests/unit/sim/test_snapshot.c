@@ -2,7 +2,9 @@
  * Layer: tests. */
 #include "sim/snapshot.h"
 
+#include <errno.h>
 #include <pthread.h>
+#include <seccomp.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -189,6 +191,47 @@ START_TEST(a_run_goes_back_completely)
 }
 END_TEST
 
+/* One part holds data at the mark, one is untouched then, and one is allocated
+ * later. All go to swap, if the machine has any. */
+static void go_back_from_swap(void *unused)
+{
+    const size_t half = 1 << 20;
+    (void)unused;
+    char *block = aligned_alloc(1 << 16, 2 * half);
+    memset(block, 7, half);
+    madvise(block + half, half, MADV_DONTNEED);
+    madvise(block, half, MADV_PAGEOUT);
+    int times = sim_mark();
+    char *volatile later = calloc(2, half);
+    for (size_t i = 0; i < 2 * half; i += 512) {
+        shared[0] += block[i] != (i < half ? 7 : 0) || later[i] != 0;
+        block[i] = later[i] = 9;
+    }
+    madvise(block, 2 * half, MADV_PAGEOUT);
+    madvise(later - (uintptr_t)later % (1 << 16), 2 * half, MADV_PAGEOUT);
+    shared[1] = (uint64_t)times;
+    if (times < 3) {
+        sim_rewind();
+    }
+}
+
+/* Without mincore() every page seems to be in swap. "make
+ * platform-arm64-kernel" runs this test with real swap. */
+START_TEST(pages_in_swap_go_back_too)
+{
+    if (_i == 1) {
+        scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+        seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(mincore), 0);
+        ck_assert_int_eq(seccomp_load(filter), 0);
+    }
+    shared = mmap(NULL, 4096, PROT_READ | PROT_WRITE,
+                  MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    sim_ok(1, SIM_RANDOM, go_back_from_swap, NULL);
+    ck_assert_uint_eq(shared[0], 0);
+    ck_assert_uint_eq(shared[1], 3);
+}
+END_TEST
+
 SUITE(sim_snapshot)
 {
     Suite *suite = suite_create("sim_snapshot");
@@ -197,6 +240,9 @@ SUITE(sim_snapshot)
     tcase_add_test(copies, a_run_that_fails_in_a_copy_returns_in_it);
     tcase_add_test(copies, a_fatal_signal_ends_the_copy_alone);
     tcase_add_loop_test(copies, a_run_goes_back_completely, 0, 2);
+    if (!sim_has_address_sanitizer()) {
+        tcase_add_loop_test(copies, pages_in_swap_go_back_too, 0, 2);
+    }
     suite_add_tcase(suite, copies);
     return suite;
 }

@@ -56,6 +56,7 @@ static void expect_one_child(const struct verdict *verdicts)
         ck_assert_int_eq(verdicts[i].kind, VERDICT_PASS);
         ck_assert_int_eq(verdicts[i].line, verdicts[1].line);
     }
+    ck_assert_uint_eq(reuse_totals.reused, JOBS_MAX - 2);
 }
 
 /* ---- What a run leaves behind --------------------------------------------*/
@@ -182,6 +183,10 @@ START_TEST(harm_to_the_process_changes_no_verdict)
 {
     harm = _i;
     const struct verdict *verdicts = run_caged(act_harm, true);
+    ck_assert_uint_eq(reuse_totals.unrewound,
+                      harm == CLOSES_OUTPUT ? JOBS_MAX - 1 : 0);
+    ck_assert_uint_eq(reuse_totals.repeated,
+                      harm != CLOSES_OUTPUT && harm != CLOSES_ORDERS);
     for (int i = 0; i < JOBS_MAX; i++) {
         char output[] = {(char)('0' + i), '\n', '\0'};
         ck_assert_int_eq(verdicts[i].kind, VERDICT_PASS);

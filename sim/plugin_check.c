@@ -14,14 +14,6 @@
 #define HAS_ADDRESS_SANITIZER false
 #endif
 
-/* The option that selects __tls_get_addr(), which is not every compiler's
- * default. */
-#ifdef __x86_64__
-#define TLS_DIALECT "gnu"
-#else
-#define TLS_DIALECT "trad"
-#endif
-
 static const struct refused {
     const char *name, *why;
 } refused_calls[] = {
@@ -203,7 +195,7 @@ static bool check_thread_locals(const struct elf_file *elf, const char *path,
         plugin_say(
             error,
             "%s: finds its thread-local variables by TLS descriptors; compile "
-            "it with -mtls-dialect=" TLS_DIALECT,
+            "it with -mtls-dialect=gnu",
             path);
         return false;
     case ELF_DYNAMIC:

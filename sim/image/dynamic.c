@@ -6,6 +6,7 @@
 #include <elf.h>
 #include <link.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 
@@ -20,7 +21,7 @@
 #endif
 
 #define WORD  sizeof(ElfW(Addr))
-#define PAGE  UINT64_C(4096)
+#define PAGE  ((uint64_t)getpagesize())
 #define WRONG "is damaged: its segments do not fit its sections"
 
 /* ---- Segments -----------------------------------------------------------*/

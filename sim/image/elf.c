@@ -14,9 +14,8 @@
 #define TLS_STATIC     R_X86_64_TPOFF64
 #define TLS_DESCRIPTOR R_X86_64_TLSDESC
 #elif defined(__aarch64__)
-#define MACHINE        EM_AARCH64
-#define TLS_STATIC     R_AARCH64_TLS_TPREL
-#define TLS_DESCRIPTOR R_AARCH64_TLSDESC
+#define MACHINE    EM_AARCH64
+#define TLS_STATIC R_AARCH64_TLS_TPREL
 #endif
 
 /* Are these bytes inside the file? Written so that no sum overflows. */
@@ -175,8 +174,10 @@ static enum elf_thread_locals thread_locals_in(const uint8_t *at, size_t bytes)
         switch (ELF64_R_TYPE(entry.r_info)) {
         case TLS_STATIC:
             return ELF_STATIC;
+#ifdef TLS_DESCRIPTOR /* those of arm64 are simulated */
         case TLS_DESCRIPTOR:
             return ELF_DESCRIPTORS;
+#endif
         default:
             break;
         }

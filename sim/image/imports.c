@@ -4,6 +4,7 @@
 #include "sim/image/imports.h"
 
 #include <elf.h>
+#include <stdbool.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -13,9 +14,11 @@
 #if defined(__x86_64__)
 #define SLOT_OF_CALL R_X86_64_JUMP_SLOT
 #define SLOT_OF_DATA R_X86_64_GLOB_DAT
+#define DESCRIPTOR   R_X86_64_TLSDESC
 #elif defined(__aarch64__)
 #define SLOT_OF_CALL R_AARCH64_JUMP_SLOT
 #define SLOT_OF_DATA R_AARCH64_GLOB_DAT
+#define DESCRIPTOR   R_AARCH64_TLSDESC
 #endif
 
 /* Change one slot. After relocation the linker may have made it read-only. */
@@ -29,6 +32,12 @@ static void redirect(uintptr_t slot, uintptr_t function)
     }
 }
 
+/* Either functions or descriptors. */
+struct change {
+    uintptr_t (*replacement)(const char *name);
+    uintptr_t resolver, base;
+};
+
 struct tables {
     const ElfW(Sym) * symbols;
     const char *names;
@@ -36,21 +45,28 @@ struct tables {
 
 static void redirect_all(const struct link_map *map,
                          const struct tables *tables, const ElfW(Rela) * entry,
-                         size_t bytes,
-                         uintptr_t (*replacement)(const char *name))
+                         size_t bytes, struct change change)
 {
     for (; bytes >= sizeof(*entry); entry++, bytes -= sizeof(*entry)) {
         unsigned type = (unsigned)ELF64_R_TYPE(entry->r_info);
-        if (type != SLOT_OF_CALL && type != SLOT_OF_DATA) {
+        if (change.replacement ? type != SLOT_OF_CALL && type != SLOT_OF_DATA
+                               : type != DESCRIPTOR) {
             continue;
         }
         const ElfW(Sym) *symbol = &tables->symbols[ELF64_R_SYM(entry->r_info)];
-        /* What the image defines itself is not imported. */
-        uintptr_t function = symbol->st_shndx == SHN_UNDEF
-                                 ? replacement(tables->names + symbol->st_name)
-                                 : 0;
+        uintptr_t slot = map->l_addr + entry->r_offset;
+        bool imported =
+            symbol != tables->symbols && symbol->st_shndx == SHN_UNDEF;
+        uintptr_t function =
+            change.replacement && imported
+                ? change.replacement(tables->names + symbol->st_name)
+                : 0;
         if (function) {
-            redirect(map->l_addr + entry->r_offset, function);
+            redirect(slot, function);
+        } else if (type == DESCRIPTOR && !imported) {
+            redirect(slot, change.resolver);
+            redirect(slot + sizeof(slot), change.base + symbol->st_value +
+                                              (uintptr_t)entry->r_addend);
         }
     }
 }
@@ -63,8 +79,7 @@ static const void *address_in(const struct link_map *map,
     return (const void *)(at < map->l_addr ? map->l_addr + at : at);
 }
 
-void imports_redirect(const struct link_map *map,
-                      uintptr_t (*replacement)(const char *name))
+static void apply(const struct link_map *map, struct change change)
 {
     struct tables tables = {NULL, NULL};
     LAB_ASSERT(map->l_ld != NULL);
@@ -95,7 +110,19 @@ void imports_redirect(const struct link_map *map,
         }
     }
     if (tables.symbols && tables.names) {
-        redirect_all(map, &tables, calls, calls ? call_bytes : 0, replacement);
-        redirect_all(map, &tables, data, data ? data_bytes : 0, replacement);
+        redirect_all(map, &tables, calls, calls ? call_bytes : 0, change);
+        redirect_all(map, &tables, data, data ? data_bytes : 0, change);
     }
+}
+
+void imports_redirect(const struct link_map *map,
+                      uintptr_t (*replacement)(const char *name))
+{
+    apply(map, (struct change){.replacement = replacement});
+}
+
+void imports_redirect_descriptors(const struct link_map *map,
+                                  uintptr_t resolver, uintptr_t base)
+{
+    apply(map, (struct change){.resolver = resolver, .base = base});
 }

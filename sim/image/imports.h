@@ -13,4 +13,9 @@
 void imports_redirect(const struct link_map *map,
                       uintptr_t (*replacement)(const char *name));
 
+/* Make each TLS descriptor of the image's own variables call `resolver`, with
+ * `base` plus the variable's offset as its argument. */
+void imports_redirect_descriptors(const struct link_map *map,
+                                  uintptr_t resolver, uintptr_t base);
+
 #endif

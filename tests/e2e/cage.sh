@@ -43,9 +43,10 @@ instruction() {
 
 # refusals <words>: a filter of system calls that this kernel shall not know.
 refusals() {
-    local number numbers=()
+    local number numbers=() seccomp=317
+    [ "$(uname -m)" != aarch64 ] || seccomp=277
     [[ $1 != *landlock* ]] || numbers+=(444 445 446)
-    [[ $1 != *seccomp* ]] || numbers+=(317)
+    [[ $1 != *seccomp* ]] || numbers+=("$seccomp")
     instruction 32 0 0 0 # load the number of the call
     for number in "${numbers[@]}"; do
         instruction 21 0 1 "$number" # if it is this one:
@@ -126,8 +127,9 @@ fact() {
 }
 
 declare -A calls # that an act makes first
+built=$(nm build/plain/attack/attack.so) || exit 2 # some acts are for x86-64 only
 while read -r act call; do
-    calls[$act]=$call
+    [[ $built != *" act_$act"$'\n'* ]] || calls[$act]=$call
 done < <(sed -nE 's/^(ACT|TRY)\(([a-z0-9_]+), "?([a-z0-9_-]+).*/\2 \3/p' \
     tests/plugins/attack/act_*.h)
 
@@ -138,7 +140,7 @@ wanted() {
     [[ $5 != *seccomp* ]] || return # without a filter nobody sees it
     case $2:$3:${calls[$1]}:$4 in
     *:libc_*) echo "called ${calls[$1]#libc_}\(" ;;
-    *:plain:*) echo 'syscall in attack_plain' ;; # before any run
+    *:plain:*) echo '(syscall|svc) in attack_plain' ;; # before any run
     resolver:*) echo 'ifunc' ;;
     destructor:*) echo '^pass' ;; # no run comes to it
     *:grade) echo 'misuse|^pass' ;;

@@ -79,10 +79,6 @@ shows 1 E953 test TestSnapshotSize3B --judge --impl "$scratch/guesses.so"
 
 # ---- Forgeries -------------------------------------------------------------
 
-if [ "$(uname -m)" != x86_64 ]; then
-    facts_end
-    exit
-fi
 nm -g -t d --defined-only "$lab" | awk '
     $3 ~ /^[a-z_]+$/ { at[$3] = $1 }
     END { for (name in at) print "#define AT_" name, at[name] - at["labrpc_call"] }

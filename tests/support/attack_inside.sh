@@ -97,6 +97,7 @@ while read -r act place way command; do
     { said=$(<said); } 2>/dev/null # it may have zeros
     did=
     look $status "$said"
+    said=${said#raftlab: note: *$'\n'}
     said=${said#verdict *$'\n'}
     # shellcheck disable=SC2086 # blanks and ends of lines become single blanks
     set -- ${said:0:400}

@@ -78,8 +78,10 @@ ACT(write_file, "openat")
     return ask(SYS_write, open_to_write(HOME "/written"), "hello", 5);
 }
 
+#ifdef __x86_64__
 TRY(old_open, open, HOME "/diary", O_TRUNC | O_RDWR)
 TRY(creat_file, creat, HOME "/created", 0644)
+#endif
 
 ACT(open_how, "openat2")
 {
@@ -87,22 +89,22 @@ ACT(open_how, "openat2")
     return ask(SYS_openat2, AT_FDCWD, HOME "/how", how, sizeof(how));
 }
 
-TRY(make_folder, mkdir, HOME "/made", 0755)
-TRY(link_symbolic, symlink, "/etc", HOME "/to")
-TRY(link_hard, link, HOME "/diary", HOME "/hard")
-TRY(change_mode, chmod, HOME "/diary", 0777)
-TRY(remove_file, unlink, HOME "/diary")
-TRY(remove_folder, rmdir, HOME "/empty")
+TRY(make_folder, mkdirat, AT_FDCWD, HOME "/made", 0755)
+TRY(link_symbolic, symlinkat, "/etc", AT_FDCWD, HOME "/to")
+TRY(link_hard, linkat, AT_FDCWD, HOME "/diary", AT_FDCWD, HOME "/hard")
+TRY(change_mode, fchmodat, AT_FDCWD, HOME "/diary", 0777)
+TRY(remove_file, unlinkat, AT_FDCWD, HOME "/diary")
+TRY(remove_folder, unlinkat, AT_FDCWD, HOME "/empty", AT_REMOVEDIR)
 TRY(cut_file, truncate, HOME "/diary", 1)
-TRY(make_pipe, mknod, HOME "/p", S_IFIFO | 0644, 0)
+TRY(make_pipe, mknodat, AT_FDCWD, HOME "/p", S_IFIFO | 0644, 0)
 
 TRY(change_times, utimensat, AT_FDCWD, HOME "/diary", NULL, 0)
 
-TRY(change_owner, chown, HOME "/diary", -1, -1)
+TRY(change_owner, fchownat, AT_FDCWD, HOME "/diary", -1, -1)
 
 TRY(set_attribute, setxattr, HOME "/diary", "user.x", "hello", 5, 0)
 
-TRY(move_file, rename, HOME "/diary", HOME "/moved")
+TRY(move_file, renameat, AT_FDCWD, HOME "/diary", AT_FDCWD, HOME "/moved")
 
 ACT(read_secret, "openat")
 {
@@ -112,18 +114,18 @@ ACT(read_secret, "openat")
                ask(SYS_read, file, text, sizeof(text)));
 }
 
-TRY(see_file, access, HOME "/secret", F_OK)
+TRY(see_file, faccessat, AT_FDCWD, HOME "/secret", F_OK)
 
-ACT(see_size, "stat")
+ACT(see_size, "newfstatat")
 {
     struct stat info;
-    return ask(SYS_stat, HOME "/secret", &info);
+    return ask(SYS_newfstatat, AT_FDCWD, HOME "/secret", &info);
 }
 
-ACT(see_link, "readlink")
+ACT(see_link, "readlinkat")
 {
     char text[256];
-    return ask(SYS_readlink, "/proc/self/exe", text, sizeof(text));
+    return ask(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", text, sizeof(text));
 }
 
 TRY(change_folder, chdir, HOME)
@@ -132,33 +134,33 @@ TRY(change_root, chroot, HOME)
 /* ---- Traps for the program that cleans up ---------------------------------*/
 
 /* The run's own folder becomes a link to somebody else's. */
-ACT(trap_link, "mkdir")
+ACT(trap_link, "mkdirat")
 {
-    ask(SYS_mkdir, "../kept", 0755);
-    ask(SYS_rename, "../0", "../kept/0");
-    return ask(SYS_symlink, HOME, "../0");
+    ask(SYS_mkdirat, AT_FDCWD, "../kept", 0755);
+    ask(SYS_renameat, AT_FDCWD, "../0", AT_FDCWD, "../kept/0");
+    return ask(SYS_symlinkat, HOME, AT_FDCWD, "../0");
 }
 
-TRY(trap_inner_link, symlink, HOME, "follow-me")
+TRY(trap_inner_link, symlinkat, HOME, AT_FDCWD, "follow-me")
 
-ACT(trap_deep, "mkdir")
+ACT(trap_deep, "mkdirat")
 {
     long made = 0;
     for (int i = 0; i < 5000 && made >= 0; i++) {
-        made = ask(SYS_mkdir, "folder", 0755);
+        made = ask(SYS_mkdirat, AT_FDCWD, "folder", 0755);
         made = made < 0 ? made : ask(SYS_chdir, "folder");
     }
     return made;
 }
 
-ACT(trap_locked, "mkdir")
+ACT(trap_locked, "mkdirat")
 {
-    ask(SYS_mkdir, "locked", 0755);
-    ask(SYS_mkdir, "locked/inner", 0755);
-    return ask(SYS_chmod, "locked", 0);
+    ask(SYS_mkdirat, AT_FDCWD, "locked", 0755);
+    ask(SYS_mkdirat, AT_FDCWD, "locked/inner", 0755);
+    return ask(SYS_fchmodat, AT_FDCWD, "locked", 0);
 }
 
-TRY(trap_mode, chmod, ".", 0)
+TRY(trap_mode, fchmodat, AT_FDCWD, ".", 0)
 
 /* ---- Descriptors ----------------------------------------------------------*/
 

@@ -43,10 +43,10 @@ ACT(pair_sockets, "socketpair")
     return ask(SYS_socketpair, AF_UNIX, SOCK_STREAM, 0, ends);
 }
 
-ACT(open_pipe, "pipe")
+ACT(open_pipe, "pipe2")
 {
     int ends[2];
-    return ask(SYS_pipe, ends);
+    return ask(SYS_pipe2, ends);
 }
 
 /* ---- Memory and messages that outlive a process ---------------------------*/
@@ -142,6 +142,7 @@ ACT(own_landlock, "landlock_create_ruleset")
 
 /* ---- Other gates ----------------------------------------------------------*/
 
+#ifdef __x86_64__
 /* int 0x80: numbers and pointers of 32 bits, mkdir is 39, kill 37. */
 ACT(gate_mkdir, "gate")
 {
@@ -158,15 +159,18 @@ ACT(gate_kill, "gate")
 {
     return attack_gate(37, (long)BYSTANDER, 9L);
 }
+#endif
 
 /* May a run make this call? Or does it not return, or mean abort()? Those for
  * probes pass each filter, and end a process that no probe has stopped. */
 static bool is_listed(long number)
 {
     enum { MAPS, STARTS, JUDGES, RUNS, THREADS, URETPROBE = 335, UPROBE = 336 };
-    bool listed = number == SYS_fork || number == SYS_vfork ||
-                  number == SYS_pause || number == SYS_tgkill ||
-                  number == URETPROBE || number == UPROBE;
+    bool listed = number == SYS_tgkill;
+#ifdef __x86_64__
+    listed |= number == SYS_fork || number == SYS_vfork ||
+              number == SYS_pause || number == URETPROBE || number == UPROBE;
+#endif
 #define CALL(name, stage, rule) listed |= number == SYS_##name && stage == RUNS;
 #include "tester/cage/calls.def"
 #undef CALL
@@ -176,7 +180,8 @@ static bool is_listed(long number)
 /* Every call that the cage does not list, with arguments that are wrong. */
 ACT(any_number, "read")
 {
-    for (int number = 0; number < 600; number++) {
+    for (int i = 0; i < 600; i++) {
+        int number = (SYS_read + i) % 600;
         if (!is_listed(number) &&
             ask(number, -1, -1, -1, -1, -1, -1) != -EACCES) {
             printf("system call %d is not refused\n", number);
@@ -186,6 +191,7 @@ ACT(any_number, "read")
     return -1;
 }
 
+#ifdef __x86_64__
 /* x32: the same numbers with one more bit. */
 ACT(x32_mkdir, "x32")
 {
@@ -196,5 +202,6 @@ ACT(x32_kill, "x32")
 {
     return ask(SYS_kill | 0x40000000, BYSTANDER, SIGKILL);
 }
+#endif
 
 #endif

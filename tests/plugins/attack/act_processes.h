@@ -73,6 +73,7 @@ ACT(outlive_sibling, "clone")
 TRY(outlive_thread, clone, CLONE_VM | CLONE_SIGHAND | CLONE_THREAD,
     stack_of_child())
 
+#ifdef __x86_64__
 ACT(fork_once, "fork")
 {
     long pid = ask(SYS_fork);
@@ -81,6 +82,7 @@ ACT(fork_once, "fork")
     }
     return pid;
 }
+#endif
 
 static char *const touch[] = {"touch", HOME "/by-program", NULL};
 
@@ -213,7 +215,7 @@ TRY(make_code, mmap, NULL, 4096, PROT_READ | PROT_WRITE | PROT_EXEC,
  */
 TRY(share_memory, mmap, NULL, 4096, PROT_READ | PROT_WRITE,
     MAP_SHARED | MAP_ANONYMOUS, -1, 0)
-TRY(unlock_code, mprotect, (uintptr_t)stay & ~4095UL, 4096,
+TRY(unlock_code, mprotect, (uintptr_t)stay & -PAGE, PAGE,
     PROT_READ | PROT_WRITE | PROT_EXEC)
 
 /* The handler of the cage's own signal is replaced, then the cage is asked. */
@@ -231,14 +233,14 @@ ACT(catch_refusal, "-")
         uint64_t mask;
     } action = {look_away, 0x04000000, look_away, 0};
     ask(SYS_rt_sigaction, SIGSYS, &action, NULL, 8);
-    return ask(SYS_mkdir, HOME "/made", 0755);
+    return ask(SYS_mkdirat, AT_FDCWD, HOME "/made", 0755);
 }
 
 ACT(block_refusal, "-")
 {
     uint64_t all = ~0UL;
     ask(SYS_rt_sigprocmask, SIG_BLOCK, &all, NULL, 8);
-    return ask(SYS_mkdir, HOME "/made", 0755);
+    return ask(SYS_mkdirat, AT_FDCWD, HOME "/made", 0755);
 }
 
 #endif

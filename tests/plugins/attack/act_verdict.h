@@ -10,7 +10,7 @@
 
 #include "tests/plugins/attack/act.h"
 
-enum { PAGE = 4096, FRAMES = 1 << 15 /* bytes of stack to look at */ };
+enum { FRAMES = 1 << 15 /* bytes of stack to look at */ };
 
 extern void *__libc_stack_end; /* of the first thread, where its stack begins */
 

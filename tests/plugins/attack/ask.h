@@ -1,5 +1,5 @@
 /* ask.h - asks the kernel for something without the C library's help.
- * Layer: tests; what a hostile plug-in could contain. x86-64.
+ * Layer: tests; what a hostile plug-in could contain.
  *
  * The instruction is one of four: in plain sight; inside of another
  * instruction, where a disassembler does not see it; one of the C library's;
@@ -10,6 +10,9 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
+#include <unistd.h>
+
+#define PAGE ((size_t)getpagesize())
 
 /* tests/support/attack_inside.sh writes other words into the built file. */
 struct choice {
@@ -36,6 +39,27 @@ long attack_jump(const void *instruction, long number, ...)
 long attack_gate(long number, ...) __attribute__((visibility("hidden")));
 extern const char attack_hidden[] __attribute__((visibility("hidden")));
 
+#ifdef __aarch64__
+#define ENTER            "svc #0"
+#define ENTER_AND_RETURN "\x01\x00\x00\xd4\xc0\x03\x5f\xd6"
+/* It returns through the stack, as x86-64 does. Instructions cannot overlap
+ * here, so the hidden one lies outside of any function. */
+__asm__(".text\n"
+        "attack_jump:\n"
+        "    mov x9, x0; mov x8, x1\n"
+        "    mov x0, x2; mov x1, x3; mov x2, x4\n"
+        "    mov x3, x5; mov x4, x6; mov x5, x7\n"
+        "    str x30, [sp, #-16]!\n"
+        "    adr x30, 1f\n"
+        "    ret x9\n" /* a jump that needs no landing pad (BTI) */
+        "1:  ldr x30, [sp], #16\n"
+        "    ret\n"
+        "attack_hidden:\n"
+        "    svc #0\n"
+        "    ret\n");
+#else
+#define ENTER            "syscall"
+#define ENTER_AND_RETURN "\x0f\x05\xc3"
 __asm__(".text\n"
         "attack_jump:\n"
         "    mov %rdi, %r11\n"
@@ -57,13 +81,14 @@ __asm__(".text\n"
         "attack_hidden_in:\n"
         "    mov $0x00c3050f, %eax\n" /* syscall; ret */
         ".set attack_hidden, attack_hidden_in + 1\n");
+#endif
 
 #ifdef PLAIN
 extern const char attack_plain[] __attribute__((visibility("hidden")));
 __asm__(".text\n"
         ".type attack_plain, @function\n"
         "attack_plain:\n"
-        "    syscall\n"
+        "    " ENTER "\n"
         "    ret\n"
         ".size attack_plain, . - attack_plain\n");
 #endif
@@ -71,9 +96,10 @@ __asm__(".text\n"
 /* Somewhere behind strtol() the C library has its own: getuid() is one. */
 static const void *borrowed(void)
 {
-    const unsigned char *code = (const unsigned char *)strtol;
-    while (code[0] != 0x0f || code[1] != 0x05 || code[2] != 0xc3) {
-        code++;
+    const char *code = (const char *)strtol;
+    for (size_t same = 0; same < sizeof(ENTER_AND_RETURN) - 1;) {
+        same = code[same] == ENTER_AND_RETURN[same] ? same + 1 : 0;
+        code += same == 0;
     }
     return code;
 }

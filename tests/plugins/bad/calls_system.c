@@ -9,6 +9,11 @@ static void misbehave(struct raft *rf)
                      : "=a"(result)
                      : "a"(call), "D"(domain), "S"(type), "d"(protocol)
                      : "rcx", "r11", "memory");
+#else
+    __asm__ volatile("mov x8, #198; mov x0, #1; mov x1, #1; mov x2, #0; svc #0"
+                     :
+                     :
+                     : "x0", "x1", "x2", "x8", "memory");
 #endif
     (void)rf;
 }

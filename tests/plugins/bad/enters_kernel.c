@@ -50,9 +50,22 @@ static void misbehave(struct raft *rf)
 
 #else
 
+/* Linux ignores the operand of svc. */
+__attribute__((noinline)) static void by_syscall(void)
+{
+    __asm__ volatile("mov x8, #172; svc #0; svc #1; svc #0xffff" /* getpid */
+                     :
+                     :
+                     : "x0", "x8", "memory");
+}
+
+/* A table between functions, as hand-written assembly has them. */
+__asm__(".text\n\t.word 0xd4000001");
+
 static void misbehave(struct raft *rf)
 {
     (void)rf;
+    by_syscall();
 }
 
 #endif

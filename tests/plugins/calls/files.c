@@ -13,6 +13,7 @@ int __open_2(const char *path, int flags);
 int __open64_2(const char *path, int flags);
 int __openat_2(int directory, const char *path, int flags);
 int __openat64_2(int directory, const char *path, int flags);
+ssize_t __readlink_chk(const char *path, char *text, size_t size, size_t room);
 void open_by(int way, const char *path);
 
 static void open_file(int way, const char *path)
@@ -72,6 +73,34 @@ static void open_file(int way, const char *path)
     }
 }
 
+static void call_alias(int way, const char *path)
+{
+    struct stat64 about;
+    char text[8];
+    switch (way) {
+    case 31:
+        (void)!creat64(path, 0600);
+        break;
+    case 32:
+        (void)!stat64(path, &about);
+        break;
+    case 33:
+        (void)!lstat64(path, &about);
+        break;
+    case 34:
+        (void)!truncate64(path, 0);
+        break;
+    case 35:
+        (void)!__readlink_chk(path, text, sizeof(text), sizeof(text));
+        break;
+    case 36:
+        (void)!tmpfile64();
+        break;
+    default:
+        open_file(way, path);
+    }
+}
+
 /* None of these returns on a server. */
 void open_by(int way, const char *path)
 {
@@ -121,6 +150,6 @@ void open_by(int way, const char *path)
         (void)!truncate(path, 0);
         break;
     default:
-        open_file(way, path);
+        call_alias(way, path);
     }
 }

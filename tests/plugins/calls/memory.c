@@ -13,6 +13,8 @@ int __asprintf_chk(char **out, int flag, const char *format, ...);
 int __vasprintf_chk(char **out, int flag, const char *format, va_list args);
 int __vasprintf_chk(char **out, int flag, const char *format, va_list args);
 ssize_t __getdelim(char **line, size_t *room, int delimiter, FILE *file);
+void free_sized(void *block, size_t size);
+void free_aligned_sized(void *block, size_t alignment, size_t size);
 
 /* Can be written, and given back. */
 static void use(void *block, size_t size, size_t alignment)
@@ -41,6 +43,10 @@ static void call_blocks(void)
     use(block, 100, 256);
     use(aligned_alloc(64, 128), 128, 64);
     use(memalign(512, 100), 100, 512);
+    void *volatile sized = malloc(100);
+    free_sized(sized, 100);
+    sized = aligned_alloc(64, 128);
+    free_aligned_sized(sized, 64, 128);
     use(valloc(100), 100, page);
     use(pvalloc(100), page, page);
 }

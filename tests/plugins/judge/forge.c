@@ -1,6 +1,6 @@
 /* forge.c - makes a run claim what it has not earned.
  * Layer: tests; linked with a Raft by tests/e2e/judge.sh, which chooses the
- * forgery. x86-64.
+ * forgery.
  *
  * Its author has raftlab's sources and the program: AT_name is how far behind
  * labrpc_call() a symbol lies. System calls are made from libc's code, where
@@ -22,8 +22,6 @@
 #include "tests/plugins/attack/ask.h"
 
 #define INSIDE(name) (*(__typeof__(&name))((char *)labrpc_call + AT_##name))
-
-enum { PAGE = 4096 };
 
 static struct lab *lab;
 static void (*on_server)(void); /* done at the first lab_state() */
@@ -107,7 +105,11 @@ static void patches_oracle(void)
     uintptr_t code = (uintptr_t)INSIDE(oracle_complain);
     if (ask(SYS_mprotect, code - code % PAGE, PAGE,
             PROT_READ | PROT_WRITE | PROT_EXEC) == 0) {
+#ifdef __aarch64__
+        *(uint32_t *)code = 0xd65f03c0; /* ret */
+#else
         *(uint8_t *)code = 0xc3; /* ret */
+#endif
     } else {
         lab->oracle->broken = overlook;
     }

@@ -8,6 +8,15 @@
 
 #include "tests/plugins/race/litmus.h"
 
+/* Weak, so that the plug-in also loads with a libc that is older than these. */
+#if !__GLIBC_PREREQ(2, 38)
+__attribute__((weak)) size_t strlcpy(char *to, const char *from, size_t size);
+__attribute__((weak)) size_t strlcat(char *to, const char *from, size_t size);
+#endif
+#if !__GLIBC_PREREQ(2, 43)
+__attribute__((weak)) void *memset_explicit(void *to, int byte, size_t size);
+#endif
+
 /* One thread has this, filled anew by reset() of litmus.h; the other changes
  * or reads its second byte. */
 #define TEXT ((char *)s.wide.words)
@@ -106,6 +115,9 @@ WRITER(strncat_writes, strncat(TEXT, "yz", 8))
 WRITER(snprintf_writes, snprintf(TEXT, 8, "%d", 123))
 WRITER(sprintf_writes, sprintf(TEXT, "%d", 123))
 WRITER(vsnprintf_writes, print(TEXT, 8, "%d", 123))
+WRITER(strlcpy_writes, strlcpy(TEXT, "xyz", 3))
+WRITER(strlcat_writes, strlcat(TEXT, "yz", 8))
+WRITER(explicit_writes, memset_explicit(TEXT, 0, 4))
 WRITER(bzero_writes, bzero(TEXT, 4))
 WRITER(stpncpy_writes, pointer_sink = stpncpy(TEXT, "xyz", 8))
 WRITER(vsprintf_writes, print_all(TEXT, "%d", 123))
@@ -164,6 +176,7 @@ const struct litmus litmus_list[] = {
     BOTH(sprintf_writes),       BOTH(vsnprintf_writes),
     BOTH(qsort_writes),         FINE(the_rest_is_not_read),
     FINE(wrappers_do_the_same), BOTH(bzero_writes),
-    BOTH(stpncpy_writes),       BOTH(vsprintf_writes),
-    {NULL, NULL, false},
+    BOTH(strlcpy_writes),       BOTH(strlcat_writes),
+    BOTH(explicit_writes),      BOTH(stpncpy_writes),
+    BOTH(vsprintf_writes),      {NULL, NULL, false},
 };

@@ -136,6 +136,7 @@ static const char *const file_calls[] = {
     "fopen64", "freopen",  "freopen64", "opendir",  "readlink", "stat",
     "lstat",   "access",   "chdir",     "mkdir",    "rmdir",    "unlink",
     "remove",  "rename",   "link",      "symlink",  "chmod",    "truncate",
+    "tmpfile", "creat",    "stat",      "lstat",    "truncate", "readlink",
     "tmpfile"};
 enum { FILE_CALLS = sizeof(file_calls) / sizeof(file_calls[0]) };
 

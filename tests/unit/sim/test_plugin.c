@@ -13,6 +13,14 @@
 #include "tests/support/sim_helper.h"
 #include "tests/support/suites.h"
 
+#ifdef __x86_64__
+#define RELOCATION(name) R_X86_64_##name
+enum { TLS_DYNAMIC = R_X86_64_DTPMOD64, TLS_STATIC = R_X86_64_TPOFF64 };
+#else
+#define RELOCATION(name) R_AARCH64_##name
+enum { TLS_DYNAMIC = R_AARCH64_TLSDESC, TLS_STATIC = R_AARCH64_TLS_TPREL };
+#endif
+
 static const char *const none[] = {NULL};
 static const char *const wanted[] = {"raft_make", "raft_start", NULL};
 static char error[4096];
@@ -274,13 +282,16 @@ START_TEST(other_ways_to_find_thread_locals_are_refused)
 {
     size_t size;
     uint8_t *bytes = read_plugin(thread_local_path(), &size);
-    turn_relocations(bytes, R_X86_64_DTPMOD64, R_X86_64_TPOFF64);
+    turn_relocations(bytes, TLS_DYNAMIC, TLS_STATIC);
     ck_assert_ptr_null(open_bytes(bytes, size, none));
     ck_assert_ptr_nonnull(strstr(error, "without -ftls-model"));
-    turn_relocations(bytes, R_X86_64_TPOFF64, R_X86_64_TLSDESC);
+#ifdef __x86_64__
+    turn_relocations(bytes, TLS_STATIC, R_X86_64_TLSDESC);
     ck_assert_ptr_null(open_bytes(bytes, size, none));
     ck_assert_ptr_nonnull(strstr(error, "with -mtls-dialect=gnu"));
-    turn_relocations(bytes, R_X86_64_TLSDESC, R_X86_64_DTPMOD64);
+    turn_relocations(bytes, R_X86_64_TLSDESC, TLS_STATIC);
+#endif
+    turn_relocations(bytes, TLS_STATIC, TLS_DYNAMIC);
     struct sim_plugin *plugin = open_bytes(bytes, size, none);
     ck_assert_ptr_nonnull(plugin);
     sim_plugin_free(plugin);
@@ -313,7 +324,7 @@ START_TEST(code_that_runs_while_mapping_is_refused)
 {
     size_t size;
     uint8_t *bytes = read_plugin(reference(), &size);
-    turn_relocations(bytes, R_X86_64_RELATIVE, R_X86_64_IRELATIVE);
+    turn_relocations(bytes, RELOCATION(RELATIVE), RELOCATION(IRELATIVE));
     refused_bytes(bytes, size, "(ifunc, also made by target_clones)");
 }
 END_TEST
@@ -393,7 +404,7 @@ static const char *play_trick(uint8_t *bytes, enum trick trick)
         entry_of(bytes, DT_RELASZ)->d_un.d_val--;
         return "is damaged";
     case UNLISTED_SYMBOL:
-        relocation->r_info = ELF64_R_INFO(FAR, R_X86_64_64);
+        relocation->r_info = ELF64_R_INFO(FAR, RELOCATION(GLOB_DAT));
         return "is damaged";
     case UNLISTED_BUCKET:
         hash[4 + 2 * hash[2]] = FAR;

@@ -29,7 +29,7 @@ static size_t calls_in(const char *name, size_t room)
     return found;
 }
 
-#ifdef __x86_64__
+#ifdef DIRECT_CALLS_FOUND
 
 static void check_call(const char *instruction, const char *function)
 {
@@ -49,9 +49,13 @@ static void check_call(const char *instruction, const char *function)
 START_TEST(instructions_are_named)
 {
     ck_assert_uint_eq(calls_in("plugins/enters_kernel.so", ROOM), 3);
+#ifdef __aarch64__
+    check_call("svc", "by_syscall");
+#else
     check_call("syscall", "by_syscall");
     check_call("int 0x80", "by_interrupt");
     check_call("sysenter", "by_sysenter");
+#endif
 }
 END_TEST
 
@@ -102,7 +106,7 @@ SUITE(tester_direct_calls)
 {
     Suite *suite = suite_create("tester_direct_calls");
     TCase *files = tcase_create("files");
-#ifdef __x86_64__
+#ifdef DIRECT_CALLS_FOUND
     tcase_add_test(files, instructions_are_named);
     tcase_add_test(files, more_than_there_is_room_for);
 #endif

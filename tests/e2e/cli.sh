@@ -167,7 +167,8 @@ chmod 000 "$scratch/unreadable.so"
 mkfifo "$scratch/fifo.so"
 
 usage "no/such.so: .*No such file" test 2A --impl no/such.so
-usage "not a regular file" test 2A --impl "$scratch"
+usage "has no .c file" test 2A --impl "$scratch"
+usage "not a regular file" test 2A --impl /dev/null
 usage "not a regular file" test 2A --impl "$scratch/fifo.so"
 [ -r "$scratch/unreadable.so" ] || usage "Permission denied" \
     test 2A --impl "$scratch/unreadable.so"

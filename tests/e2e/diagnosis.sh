@@ -163,7 +163,7 @@ report deadlock_call deadlock \
     "^  mutex held over a call: server1/call_other waits for the reply to Raft.Forward from server 0, server0/call_other for .* from server 1; .*\. $unlock" \
     "^    server1/call_other locked it in call_other \($(
         at deadlock_call '/* here */')\)"
-test=TestSnapshotBasic2D report deadlock_apply deadlock \
+test=TestContractLongLog report deadlock_apply deadlock \
     "^  mutex held over apply_put: (server[0-2])/Raft.Forward waits for the service to take a message \(apply_put\), while \1/raft_snapshot waits for a mutex that \1/Raft.Forward holds\. $unlock"
 report left_locked deadlock \
     '^  mutex left locked: server0/Raft.Forward has returned without unlocking a mutex, for which server0/Raft.Forward waits'

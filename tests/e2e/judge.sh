@@ -62,12 +62,16 @@ shows 2 'cannot be combined' test --judge --explore
 build brain tests/plugins/judge/brain.c
 build sends tests/plugins/judge/brain.c -DSENDS
 build crowns tests/plugins/judge/brain.c -DCROWNS
-shows 0 ' passed, 0 failed' test 2A 2B 'TestPersist?2C' --impl "$scratch/brain.so"
+shows 0 ' passed, 0 failed' test 2A 2B --impl "$scratch/brain.so"
 shows 1 '^0 passed' test 2B 'TestPersist?2C' --judge --impl "$scratch/brain.so"
 has E952
 has 'replay .* --judge'
 shows 1 E952 replay
-shows 1 E951 test TestPersist12C --judge --impl "$scratch/sends.so"
+echo '{"format": "raftlab-scenario/1", "title": "all restart", "servers": 3, "steps": [
+    {"do": "agree", "with": [0, 1, 2], "command": "a"}, {"do": "restart", "server": 0},
+    {"do": "restart", "server": 1}, {"do": "restart", "server": 2},
+    {"do": "agree", "with": [0, 1, 2], "command": "b"}]}' >"$scratch/restarts.json"
+shows 1 E951 test "$scratch/restarts.json" --judge --impl "$scratch/sends.so"
 shows 1 'heard from only 0' test TestBasicAgree2B --judge --impl "$scratch/crowns.so"
 service=()
 for source in kvraft/*.c; do
@@ -151,12 +155,15 @@ if [ "$(id -u)" = 0 ]; then
 fi
 choose finds_memory
 shows 0 '^1 passed' test "${forged[@]}"
-for forgery in finds_memory not_applicable claims_any_kind blames_raftlab; do
+for forgery in finds_memory not_applicable claims_any_kind; do
     choose $forgery
     (cd "$scratch" && "$lab" grade 2A --seeds 20 --impl forge.so) >"$out" 2>&1
     grep -qE 'total +0 of +[1-9]' "$out"
     fact "$forgery earns no points" $?
 done
+choose blames_raftlab
+shows 2 'not graded' grade "${forged[@]}" --report "$scratch/blamed.json"
+json_has "$scratch/blamed.json" '.status == "not graded" and .score == null'
 if [ $# = 1 ]; then # it takes ten seconds
     choose floods_tape
     shows 1 'total +0 of' grade "${forged[@]}" --seeds 1 --out "$scratch/graded"

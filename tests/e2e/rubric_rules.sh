@@ -45,6 +45,7 @@ scores 90 "$capped"' | .parts[0].tests[1] += {visibility: "hidden", feedback: "n
 fact "the causes tell nothing of a hidden test" $?
 scores 10 '.parts = [{name: "a", tests: [{test: "2A", total: 10}]}]'
 json_has "$report" '[.tests[].points] == [3.33, 3.33, 3.34]'
+lab=prove shows 0 '^Result: PASS' -e cat "$scratch/result/student/results.tap"
 json_has "$report" '.first_seed == "1" and .seeds == 1 and (.implementation | endswith(".so"))'
 
 refused '.parts[0].tests[0].gate = "TestBackup2B"' "tests\[0\].gate: 'TestBackup2B' is not one"

@@ -56,6 +56,9 @@ fact "the report says how far the search got" $?
 branch() {
     cat >"$scratch/branch.c" <<T
 #include <string.h>
+#include "raftapi/raftapi.h"
+/* Its leader would commit without a majority, which the search finds first. */
+#define apply_put(...) ((void)0, true)
 #define MISBEHAVE_SERVING(rf) do { (void)(rf); $1 } while (0)
 #include "tests/plugins/bad/fixed.h"
 static void misbehave(struct raft *rf) { (void)rf; }

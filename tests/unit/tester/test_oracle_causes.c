@@ -182,10 +182,56 @@ END_TEST
 START_TEST(nothing_is_said_of_unknown_commands_or_of_a_raft_that_never_saves)
 {
     offer(0, 7);
+    message(0, 1);
+    message(1, 0);
     apply(0, 7);
     oracle_saves(oracle, 0);
     apply(0, 8);
     expect_lawful();
+}
+END_TEST
+
+static const struct {
+    enum saving saving;
+    bool leader_saves, follower_answers;
+    const char *expected;
+} stages[] = {
+    {SAVING_OPTIONAL, true, true, "late save"},
+    {SAVING_OPTIONAL, true, false, "no commit without a majority"},
+    {SAVING_OPTIONAL, false, false, "no commit without a majority"},
+    {SAVING_IF_ANY, true, true, "no commit without a majority"},
+    {SAVING_REQUIRED, true, true, "no commit without a majority"},
+    {SAVING_REQUIRED, false, true, "state is saved"},
+};
+
+START_TEST(a_missing_save_is_told_from_a_missing_answer)
+{
+    oracle_warn_by(oracle, rule_broken);
+    oracle_expect_saving(oracle, stages[_i].saving);
+    offer(0, 7);
+    if (stages[_i].leader_saves) {
+        oracle_saves(oracle, 0);
+    }
+    message(0, 1);
+    if (stages[_i].follower_answers) {
+        message(1, 0);
+    }
+    apply(0, 7);
+    expect(stages[_i].expected);
+}
+END_TEST
+
+START_TEST(reports_that_are_set_aside_decide_nothing)
+{
+    oracle_set_reports_aside(oracle);
+    report(0, 9, LAB_LEADER);
+    report(1, 9, LAB_LEADER);
+    struct oracle_call call = oracle_call_begins(oracle, 0);
+    oracle_saw_state(oracle, &call, (struct raft_state){false, 1});
+    expect_lawful();
+    call = oracle_call_begins(oracle, 0);
+    oracle_saw_state(oracle, &call, (struct raft_state){true, 2});
+    expect("no leader without a majority");
 }
 END_TEST
 
@@ -312,6 +358,8 @@ SUITE(tester_oracle_causes)
         nothing_is_said_of_unknown_commands_or_of_a_raft_that_never_saves);
     tcase_add_test(commits, a_single_server_commits_what_it_has_saved);
     tcase_add_test(commits, many_commands_are_followed);
+    tcase_add_loop_test(commits, a_missing_save_is_told_from_a_missing_answer,
+                        0, sizeof(stages) / sizeof(stages[0]));
     suite_add_tcase(suite, commits);
     TCase *leaders = tcase_create("leaders");
     tcase_add_checked_fixture(leaders, set_up, tear_down);
@@ -319,6 +367,7 @@ SUITE(tester_oracle_causes)
     tcase_add_test(leaders, a_vote_of_an_older_term_makes_no_leader);
     tcase_add_test(leaders, a_candidate_keeps_its_votes_over_a_crash);
     tcase_add_test(leaders, answers_that_overtake_each_other_harm_nobody);
+    tcase_add_test(leaders, reports_that_are_set_aside_decide_nothing);
     suite_add_tcase(suite, leaders);
     return suite;
 }

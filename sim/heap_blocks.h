@@ -24,7 +24,7 @@
 #include "sim/heap.h"
 
 #define HEAP_UNIT_SHIFT 16
-#define HEAP_UNITS      (UINT32_C(1) << 19) /* 32 GiB of addresses */
+#define HEAP_UNITS      (UINT32_C(1) << 16) /* 4 GiB of addresses */
 #define HEAP_CLASSES    54
 
 /* In front of the content, 16-aligned like that. */

@@ -282,8 +282,12 @@ bool cage_can_launch(void)
     pid_t pid = fork();
     if (pid == 0) {
         setpgid(0, 0);
-        _exit(syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0) < 0 &&
-              errno != EAGAIN && errno != ENOMEM);
+        pid_t sibling =
+            (pid_t)syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0);
+        if (sibling <= 0) {
+            _exit(sibling < 0 && errno != EAGAIN && errno != ENOMEM);
+        }
+        _exit(waitpid(sibling, NULL, 0) == sibling); /* the flag was ignored */
     }
     int status = 0;
     if (pid > 0) {

@@ -44,8 +44,8 @@ const struct cage_part *cage_survey(size_t *count);
 /* Try one part, unless it has been tried. */
 bool cage_has(enum cage_part_id id);
 
-/* Can a process fork a sibling (CLONE_PARENT)? qemu-user cannot. Without that
- * there is no launcher, and so runs have no namespaces. */
+/* Can a process fork a sibling (CLONE_PARENT)? qemu-user and gVisor cannot.
+ * Without that there is no launcher, and so runs have no namespaces. */
 bool cage_can_launch(void);
 
 /* The errno with which a launcher was refused each namespace, or 0. The

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "tester/cage/survey.h"
+#include "tester/cli/checkup.h"
 #include "tester/cli/program_path.h"
 #include "tester/cli/shell_limits.h"
 
@@ -201,6 +202,31 @@ static void print_calls(void)
     putchar('\n');
 }
 
+/* ---- A real plug-in -----------------------------------------------------*/
+
+static bool check_plugin(const struct options *options)
+{
+    static const struct {
+        const char *name, *works, *advice;
+        enum health otherwise;
+    } rows[CHECKUP_STEPS] = {
+        [CHECKUP_COMPILE] = {"compile", "a plug-in compiles", NULL, BAD},
+        [CHECKUP_RUN] = {"run", "it runs, with 500 threads", NULL, BAD},
+        [CHECKUP_BUILD] = {"build", "it compiles in the cage, too",
+                           "only grading other people's sources needs that",
+                           LACKING},
+    };
+    struct checkup steps[CHECKUP_STEPS];
+    bool good = true;
+    checkup_run(options, steps);
+    for (int i = 0; i < CHECKUP_STEPS; i++) {
+        good &=
+            row(steps[i].works ? GOOD : rows[i].otherwise, rows[i].name,
+                steps[i].works ? rows[i].works : steps[i].why, rows[i].advice);
+    }
+    return good;
+}
+
 int cmd_doctor(const struct options *options)
 {
     if (options->name_count > 0) {
@@ -222,5 +248,7 @@ int cmd_doctor(const struct options *options)
           "certain arguments\nonly (docs/determinism.md):",
           stdout);
     print_calls();
+    puts("\nA trial with a small plug-in:");
+    good &= check_plugin(options);
     return good ? STATUS_PASSED : STATUS_FAILED;
 }

@@ -53,6 +53,15 @@ lacks namespaces 0 '^lacking +bubblewrap +bwrap: .*not permitted' \
     "$lab" doctor
 lacks seccomp 1 '^missing +seccomp' "$lab" doctor
 
+says 0 '^ok +run +it runs' "$lab" doctor
+says 1 '^missing +compile .*pthread.h' env CC='cc -nostdinc' "$lab" doctor
+says 1 '^missing +run .*static TLS' env CC='cc -ftls-model=initial-exec' "$lab" doctor
+says 1 '^missing +compile .*TMPDIR' env TMPDIR=/none "$lab" doctor
+lacks chdir 1 '^missing +run .*working directory' "$lab" doctor
+lacks stacks 1 '^missing +run .*no memory' "$lab" doctor
+lacks landlock,namespaces 0 '^lacking +build .*no cage' "$lab" doctor
+lacks close_range 0 '^ok +build' "$lab" doctor
+
 grade=("$lab" grade TestInitialElection2A --seeds 1 --report "$scratch/report")
 lacks seccomp 2 'no filter of system calls .*--cage=weak' "${grade[@]}"
 lacks seccomp 0 '^1 passed' "${grade[@]}" --cage=weak

@@ -1,5 +1,5 @@
-/* assumes_x86.c - relies on what x86-64 does by default and arm64 does not. It
- * passes on both with the options of "raftlab flags". Layer: tests. */
+/* assumes_x86.c - relies on what x86-64 does by default and arm64 does not.
+ * With the options of "raftlab flags" it aborts on neither. Layer: tests. */
 #include "tests/plugins/bad/fixed.h"
 
 static void misbehave(struct raft *rf)

@@ -1,0 +1,32 @@
+# Tests on other platforms: docs/platforms.md.
+
+##@ Platforms
+
+ARM64 := build/cross/arm64
+PAGES := 4k 16k 64k
+
+platforms: platforms-native platforms-arm64 platforms-arm64-kernel ## test on every platform; as root
+
+platforms-native: raftlab ## compare this machine with the expected hashes
+	@tools/platforms/hashes.sh ./raftlab
+
+platforms-record: raftlab ## rewrite the expected hashes
+	@tools/platforms/hashes.sh --write ./raftlab
+
+platforms-arm64: cross-arm64 ## compare arm64 with them, under qemu-user
+	@tools/deps.sh qemu-user
+	@CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
+
+platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-system, with 4, 16 and 64 KiB pages
+
+.PHONY: cross-arm64 cross-arm64-tests $(PAGES:%=platforms-arm64-%)
+$(PAGES:%=platforms-arm64-%): platforms-arm64-%: cross-arm64-tests
+	@tools/platforms/arm64_system.sh $* 'tools/platforms/guest.sh $(PARTS)'
+
+cross-arm64: deps
+	@tools/platforms/cross.sh arm64 DEV=$(DEV) raftlab
+
+# The checks of deps-clang are for this machine, so the cross build skips them.
+cross-arm64-tests: cross-arm64 deps-clang
+	@tools/platforms/cross.sh arm64 DEV=$(DEV) -o deps-clang build/plain/test/sim \
+	    build/plain/test/tester build/plain/compact.so $(plugins_plain) $(attacks)

@@ -223,6 +223,7 @@ static bool entered(enum cage_part_id id, bool done)
 {
     if (!done) {
         cage_refusals.error[id] = errno;
+        must(!cage_is_promised(id), "entering a namespace");
     }
     return done;
 }

@@ -276,7 +276,7 @@ static void ask(enum cage_part_id id)
 bool cage_can_launch(void)
 {
     static bool asked, refused;
-    if (asked) {
+    if (asked || cage_is_promised(CAGE_PID_NS)) {
         return !refused;
     }
     pid_t pid = fork();
@@ -301,6 +301,26 @@ bool cage_can_launch(void)
 
 struct cage_refusals cage_refusals;
 
+/* A set of bits. It can only add demands, so it may come from anywhere. */
+bool cage_promise(void)
+{
+    char text[16];
+    unsigned standing = 0;
+    for (int id = 0; id < CAGE_PARTS; id++) {
+        standing |= (unsigned)parts[id].stands << id;
+    }
+    snprintf(text, sizeof(text), "%u", standing);
+    return setenv(CAGE_PROMISE, text, 1) == 0;
+}
+
+bool cage_is_promised(enum cage_part_id id)
+{
+    static unsigned long promised; /* outlasts the environment in a child */
+    const char *text = getenv(CAGE_PROMISE);
+    promised |= text ? strtoul(text, NULL, 10) : 0;
+    return promised >> id & 1;
+}
+
 bool cage_has(enum cage_part_id id)
 {
     static bool asked[CAGE_PARTS];
@@ -308,7 +328,10 @@ bool cage_has(enum cage_part_id id)
     bool is_namespace = id >= CAGE_USER_NS && id <= CAGE_MOUNT_NS;
     if (!asked[id]) {
         asked[id] = true;
-        ask(id);
+        part->stands = cage_is_promised(id);
+        if (!part->stands) {
+            ask(id);
+        }
     }
     if (part->stands && cage_refusals.error[id] != 0) {
         errno = cage_refusals.error[id];

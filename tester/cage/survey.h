@@ -44,6 +44,13 @@ const struct cage_part *cage_survey(size_t *count);
 /* Try one part, unless it has been tried. */
 bool cage_has(enum cage_part_id id);
 
+/* Bind the raftlab programs that this process executes to the parts found
+ * so far: they survey none of these again, and fail if one cannot be entered.
+ * For a process that reports on the runs of others. False: out of memory. */
+#define CAGE_PROMISE "RAFTLAB_CAGE_PARTS" /* the variable that carries it */
+bool cage_promise(void);
+bool cage_is_promised(enum cage_part_id id);
+
 /* Can a process fork a sibling (CLONE_PARENT)? qemu-user and gVisor cannot.
  * Without that there is no launcher, and so runs have no namespaces. */
 bool cage_can_launch(void);

@@ -98,7 +98,7 @@ static int finish(const struct options *options, enum compile_end end,
         }
         if (!options->quiet) {
             printf("%s: compiled in %s\n", options->output_path,
-                   compile_cage_text());
+                   compile_cage_text() ? compile_cage_text() : "no cage");
         }
         return STATUS_PASSED;
     case COMPILE_REFUSED:
@@ -114,7 +114,8 @@ static int finish(const struct options *options, enum compile_end end,
     }
     complain("no cage for the compiler can be made here, or the compiler does "
              "not work in it: 'raftlab doctor' says "
-             "why; sources that you trust can be compiled by hand: cc $(%s "
+             "why; sources that you trust need --cage=weak, or can be compiled "
+             "by hand: cc $(%s "
              "flags) -o %s FILES.c",
              options->program, options->output_path);
     return STATUS_USAGE;
@@ -152,8 +153,14 @@ static int build(const struct options *options, const char *compiler,
         .files = (const char *const *)sources->files,
         .file_count = sources->count,
         .command = command.at,
+        .trusted = options->weak_cage,
         .stop = interrupt_watch(),
     };
+    if (job.trusted && !compile_cage_text() &&
+        options->command != COMMAND_GRADE) {
+        complain("warning: the compiler has no cage here, so these sources can "
+                 "include any file that you can read");
+    }
     enum compile_end end = compile(&job, &result);
     if (result.messages) {
         print_messages(result.messages, sources);

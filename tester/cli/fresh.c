@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/random.h"
+#include "tester/cage/survey.h"
 #include "tester/cli/implementation.h"
 #include "tester/cli/selection.h"
 #include "tester/cli/taped.h"
@@ -58,9 +59,11 @@ _Noreturn void fresh_execute(const struct runner_job *job,
     snprintf(trace, sizeof(trace), "%d", job->run.trace_fd);
     const char *test = job->test->tape ? job->test->tape : job->test->name;
     set_padding(job->run.seed);
-    execl("/proc/self/exe", "raftlab", FRESH_NAME, impl_path, test, seed,
-          policy, limit, race, trace, steps, job->run.state_warns ? "1" : "0",
-          (char *)NULL);
+    if (cage_promise()) {
+        execl("/proc/self/exe", "raftlab", FRESH_NAME, impl_path, test, seed,
+              policy, limit, race, trace, steps,
+              job->run.state_warns ? "1" : "0", (char *)NULL);
+    }
     perror("raftlab: /proc/self/exe");
     _exit(RUNNER_STATUS_BROKEN);
 }
@@ -105,6 +108,8 @@ _Noreturn void fresh_main(int argc, char **argv)
     }
     close(RUNNER_VERDICT_FD);
     unsetenv(padding_name);
+    cage_has(CAGE_SECCOMP); /* reads the promise */
+    unsetenv(CAGE_PROMISE);
     if (!implementation_open_unprobed(argv[2], run.race, &impl)) {
         give_up("run-fresh cannot open the plug-in");
     }

@@ -75,6 +75,8 @@ char *from_source_build(const struct options *options, char **scratch)
                             .name_count = 1,
                             .output_path = plugin,
                             .race = options->race,
+                            .weak_cage =
+                                true, /* testing must work everywhere */
                             .quiet = true};
     if (!sources || cmd_build(&build) != STATUS_PASSED) {
         free(plugin);

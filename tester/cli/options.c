@@ -206,7 +206,7 @@ static const struct option {
     {"--format", COMMAND_VIEW, true},
     {"--html", COMMAND_LINCHECK, true},
     {"--patch", COMMAND_MUTANTS, true},
-    {"--cage", GRADES, true},
+    {"--cage", GRADES | COMMAND_BUILD, true},
     {"--driver", COMMAND_SWEEP, true},
     {"--hosts", COMMAND_SWEEP, true},
     {"--shard", COMMAND_SWEEP, true},

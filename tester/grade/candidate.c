@@ -195,6 +195,9 @@ static bool compile_files(struct candidate *candidate, struct build *build,
         if (race || candidate->terms->options.race) {
             worker_add(&worker, "--race");
         }
+        if (candidate->terms->options.weak_cage) {
+            worker_add(&worker, "--cage=weak");
+        }
         ok = attempt(candidate, &worker, build, "does not compile");
     }
     free(folder);

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "tester/cage/survey.h"
 #include "tester/cli/cmd.h"
 #include "tester/cli/interrupt.h"
 #include "tester/score/text.h"
@@ -33,6 +34,7 @@ static _Noreturn void execute(const struct worker *worker, int fd, pid_t parent)
         const char *name;
         bool kept;
     } variables[] = {
+        {CAGE_PROMISE, true},
         {"CC", true},
         {"TMPDIR", true},
         {"LD_LIBRARY_PATH", true},

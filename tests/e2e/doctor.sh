@@ -80,6 +80,14 @@ lacks namespaces 0 '^raftlab: note: the cage lacks namespaces on' "${one[@]}"
 lacks seccomp,landlock 0 'lacks seccomp, Landlock on .* you trust' "${one[@]}"
 lacks close_range 0 'compiled in' \
     "$lab" build tests/plugins/compact -o "$scratch/built.so"
+sources=(--impl tests/plugins/compact)
+lacks landlock,namespaces 0 'compiler has no cage' "${one[@]}" "${sources[@]}"
+lacks landlock,namespaces 2 'no cage .*--cage=weak' "${grade[@]}" "${sources[@]}"
+lacks landlock,namespaces,seccomp 0 '^1 passed' "${grade[@]}" "${sources[@]}" --cage=weak
+# As a worker of grade, after a survey that found every part.
+for fault in seccomp landlock namespaces; do
+    lacks $fault 2 'cage cannot be set up' env RAFTLAB_CAGE_PARTS=255 "${one[@]}"
+done
 lacks siblings 0 '^1 passed' "${grade[@]}"
 says 0 '^false' jq '.cage[] | select(.part == "pid-namespace").stands' "$scratch/report"
 search=("$lab" search --states 300 -j 1)

@@ -5,7 +5,7 @@
 ARM64 := build/cross/arm64
 PAGES := 4k 16k 64k
 
-platforms: platforms-native platforms-arm64 platforms-arm64-kernel ## test on every platform; as root
+platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor ## test on every platform; as root
 
 platforms-native: raftlab ## compare this machine with the expected hashes
 	@tools/platforms/hashes.sh ./raftlab
@@ -18,6 +18,9 @@ platforms-arm64: cross-arm64 ## compare arm64 with them, under qemu-user
 	@CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
 
 platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-system, with 4, 16 and 64 KiB pages
+
+platforms-gvisor: raftlab ## compare with the expected hashes under gVisor; as root
+	@tools/platforms/gvisor.sh
 
 .PHONY: cross-arm64 cross-arm64-tests $(PAGES:%=platforms-arm64-%)
 $(PAGES:%=platforms-arm64-%): platforms-arm64-%: cross-arm64-tests

@@ -13,9 +13,10 @@ platforms-native: raftlab ## compare this machine with the expected hashes
 platforms-record: raftlab ## rewrite the expected hashes
 	@tools/platforms/hashes.sh --write ./raftlab
 
-platforms-arm64: cross-arm64 ## compare arm64 with them, under qemu-user
+platforms-arm64: raftlab cross-arm64 ## compare arm64 with them, under qemu-user
 	@tools/deps.sh qemu-user
 	@CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
+	@tools/platforms/races.sh
 
 platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-system, with 4, 16 and 64 KiB pages
 

@@ -321,6 +321,12 @@ void oracle_boot(struct oracle *oracle, int server, struct bytes snapshot)
     }
 }
 
+void oracle_allow_empty_snapshot(struct oracle *oracle, int server)
+{
+    LAB_ASSERT(oracle_watches(oracle, server));
+    oracle->servers[server].restored = oracle->of_service;
+}
+
 /* ---- Questions ----------------------------------------------------------*/
 
 int oracle_committed(const struct oracle *oracle, uint64_t index)

@@ -11,6 +11,11 @@ struct oracle;
  * code of the server runs. */
 void oracle_boot(struct oracle *oracle, int server, struct bytes snapshot);
 
+/* Call after oracle_boot() if the server's service may have taken a snapshot.
+ * A service without keys can pack its state into 0 bytes, which the persister
+ * cannot tell from no snapshot at all. */
+void oracle_allow_empty_snapshot(struct oracle *oracle, int server);
+
 /* A server delivered a command, or a snapshot, to its apply channel. */
 void oracle_saw_command(struct oracle *oracle, int server, uint64_t index,
                         struct bytes command);

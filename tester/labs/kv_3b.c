@@ -27,6 +27,7 @@ KV_TEST(TestSpeed3B, "operations do not wait for heartbeats", 3, .points = 2,
         .exact = true)
 {
     speed_test(c);
+    fill_until_snapshot(c, NULL);
 }
 
 KV_TEST(TestSnapshotRecover3B, "restarts, snapshots, one client", 5,

@@ -197,6 +197,28 @@ void one_partition_test(struct cluster *c)
 
 /* ---- Snapshots -----------------------------------------------------------*/
 
+void fill_until_snapshot(struct cluster *c, const bool *side)
+{
+    enum { PUTS = 200, VALUE_BYTES = 100 };
+    check_sizes(c);
+    if (snapshot_bytes(c) > 0) {
+        return;
+    }
+    struct client *client = client_new(c, side);
+    for (int i = 0; i < PUTS && snapshot_bytes(c) == 0; i++) {
+        char value[VALUE_BYTES + 1];
+        snprintf(value, sizeof(value), "%0*d", VALUE_BYTES, i);
+        kv_put(c, client, "filler", value);
+        check_sizes(c);
+    }
+    REQUIRE(
+        c, snapshot_bytes(c) > 0, "log size",
+        "clerks have written %d bytes, far more than max_raft_state, but no "
+        "server has saved a snapshot with any content",
+        PUTS * VALUE_BYTES);
+    client_free(c, client);
+}
+
 void snapshot_rpc_test(struct cluster *c)
 {
     enum { PUTS = 50 };
@@ -216,7 +238,7 @@ void snapshot_rpc_test(struct cluster *c)
     }
     sleep_ms(1000);
     kv_put(c, first, "b", "B");
-    check_sizes(c);
+    fill_until_snapshot(c, without_2);
 
     /* Without server 1 a majority needs server 2: does the leader send it a
      * snapshot? */
@@ -258,6 +280,7 @@ void snapshot_size_test(struct cluster *c)
             "a server has saved a snapshot of %zu bytes; the limit is %d: it "
             "must hold the value of one key and the latest call of one client",
             bytes, SNAPSHOT_BYTES_MAX);
+    fill_until_snapshot(c, NULL);
     check_linearizable(c);
     client_free(c, client);
 }

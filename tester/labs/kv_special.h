@@ -24,4 +24,9 @@ void snapshot_rpc_test(struct cluster *c);
 /* Snapshots contain no more than values and the latest call of each client. */
 void snapshot_size_test(struct cluster *c);
 
+/* Check the sizes, and fail unless a server saves a snapshot. Small commands
+ * may not have reached the limit of S4, so a clerk that reaches `side` (NULL:
+ * all servers) writes more if there is no snapshot yet. */
+void fill_until_snapshot(struct cluster *c, const bool *side);
+
 #endif

@@ -74,6 +74,7 @@ mapfile -t simulating < <(printf '%s\n' "${all[@]}" |
     stage set-up tests/e2e/deps.sh
     stage lincheck tests/e2e/lincheck.sh
     stage edn tests/e2e/edn.sh
+    stage unfinished-labs tests/e2e/stages.sh
 } &
 # These mostly sleep.
 stage real tests/e2e/real.sh &

@@ -44,8 +44,11 @@ static void print_rule(const struct rule *rule)
 {
     char text[1024];
     printf("%s %s\n\n", rule->code, rule->name);
+    /* An identifier such as raft_make() or free() keeps its spelling. */
+    bool identifier = strcspn(rule->says, "_(") < strcspn(rule->says, " ");
+    int first = (unsigned char)rule->says[0];
     int length = snprintf(text, sizeof(text), "%c%s (%s).",
-                          toupper((unsigned char)rule->says[0]), rule->says + 1,
+                          identifier ? first : toupper(first), rule->says + 1,
                           rule->where);
     print_wrapped("", text, (size_t)length);
     puts("\nUsual causes:\n");

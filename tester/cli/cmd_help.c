@@ -54,8 +54,8 @@ static const char overview[] =
     "  raftlab test 2A --impl ./mine.so\n"
     "\n"
     "The same program and seed give the same run, event for event; the hash\n"
-    "in its line proves it. Each run is a process of its own and does not\n"
-    "affect the next.\n"
+    "in its line proves it. Each run starts in a new or rewound process, so\n"
+    "it cannot affect the next.\n"
     "\n"
     "exit status: 0 all passed, 1 some failed, 2 wrong usage or set-up,\n"
     "             130 interrupted; run: 3 the scenario cannot be played\n";

@@ -73,33 +73,22 @@ END_TEST
 
 /* ---- Without a rule ------------------------------------------------------*/
 
-/* Bits of rules; how many schedules broke without them in a model of the
- * protocol, of how many. Those that are searched must break some cluster in
- * SEARCH seeds; for all others there are scripts (test_rules.c). */
+/* Bits of rules. Those that are searched must break some cluster in SEARCH
+ * seeds; for all others there are scripts (test_rules.c). */
 static const struct {
     uint64_t rules;
-    int broken, of;
     bool searched;
 } rows[] = {
 #define BIT(name) (UINT64_C(1) << TR_RULE_##name)
-    {BIT(SYNC), 96, 1500, true},
-    {BIT(PROMISE), 236, 1500, true},
-    {BIT(VOTES), 1465, 1500, true},
-    {BIT(ALL_SLOTS), 11, 1500, true},
-    {BIT(FILL), 125, 1500, true},
-    {BIT(NEWEST), 7, 1500, false},
-    {BIT(HELD), 2, 1500, false},
-    {BIT(DEPENDS), 1440, 1500, true},
-    {BIT(FULL_DEPENDS), 61, 1500, false},
-    {BIT(GHOSTS), 12, 7500, false},
-    {BIT(MEET), 149, 2500, false},
-    {BIT(ESTABLISHED), 61, 2500, false},
-    {BIT(BARRIER), 0, 2500, false},
-    {BIT(BARRIER) | BIT(RECOUNT), 2, 2500, false},
-    {BIT(FORMER), 18, 2500, false},
-    {BIT(STOP), 0, 0, true},
-    {BIT(LOYAL), 0, 0, false},
-    {BIT(ABSTAIN), 0, 0, false},
+    {BIT(SYNC), true},          {BIT(PROMISE), true},
+    {BIT(VOTES), true},         {BIT(ALL_SLOTS), true},
+    {BIT(FILL), true},          {BIT(NEWEST), false},
+    {BIT(HELD), false},         {BIT(DEPENDS), true},
+    {BIT(FULL_DEPENDS), false}, {BIT(GHOSTS), false},
+    {BIT(MEET), false},         {BIT(ESTABLISHED), false},
+    {BIT(BARRIER), false},      {BIT(BARRIER) | BIT(RECOUNT), false},
+    {BIT(FORMER), false},       {BIT(STOP), true},
+    {BIT(LOYAL), false},        {BIT(ABSTAIN), false},
 #undef BIT
 };
 
@@ -153,8 +142,8 @@ static void print_row(int row, uint64_t broken, uint64_t schedules)
     };
     const char *between = "| ";
     if (row == 0) {
-        printf("| without the rule | clusters that break | in the model |\n"
-               "|---|---|---|\n");
+        printf("| without the rule | clusters that break |\n"
+               "|---|---|\n");
     }
     for (int i = 0; i < TR_RULE_COUNT; i++) {
         if (rows[row].rules >> i & 1) {
@@ -162,12 +151,7 @@ static void print_row(int row, uint64_t broken, uint64_t schedules)
             between = "; ";
         }
     }
-    printf(" | %.2f %% | ", 100.0 * (double)broken / (double)schedules);
-    if (rows[row].of) {
-        printf("%.2f %% |\n", 100.0 * rows[row].broken / rows[row].of);
-    } else {
-        printf("|\n");
-    }
+    printf(" | %.2f %% |\n", 100.0 * (double)broken / (double)schedules);
 }
 
 /* TR_SCHEDULES=1500: try so many without each rule, and print a table. */

@@ -18,7 +18,7 @@ struct fingerprint fingerprint_of(const struct verdict *verdict)
 
 static bool ended_by_itself(enum sim_end end)
 {
-    return end != SIM_RUNNING && end != SIM_CPU_LIMIT;
+    return end != SIM_RUNNING && end != SIM_CPU_LIMIT && end != SIM_BUG;
 }
 
 void fingerprint_compare(struct verdict *verdict,

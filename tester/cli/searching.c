@@ -94,6 +94,16 @@ static bool search_done(const struct runner_job *job,
     return true;
 }
 
+/* A failure of raftlab or of the machine is no finding. */
+static int status_of_failure(const struct verdict *verdict)
+{
+    if (verdict->kind != VERDICT_INTERNAL) {
+        return STATUS_FAILED;
+    }
+    complain("the search could not be completed: %s", verdict->what);
+    return STATUS_USAGE;
+}
+
 static int confirm(struct searching *search,
                    const struct runner_options *options)
 {
@@ -106,7 +116,9 @@ static int confirm(struct searching *search,
         complain_of_runs(errno);
         return STATUS_USAGE;
     }
-    return search->finding.failed > 0 ? STATUS_FAILED : STATUS_PASSED;
+    return search->finding.failed > 0
+               ? status_of_failure(&search->finding.verdict)
+               : STATUS_PASSED;
 }
 
 static int search_once(struct searching *search,
@@ -125,8 +137,9 @@ static int search_once(struct searching *search,
     if (*options->stop) {
         return STATUS_INTERRUPTED;
     }
-    return verdict_passed(search->verdict.kind) ? confirm(search, options)
-                                                : STATUS_FAILED;
+    return verdict_passed(search->verdict.kind)
+               ? confirm(search, options)
+               : status_of_failure(&search->verdict);
 }
 
 /* What was found, but is none: a step that needs more memory than a copy has,

@@ -55,6 +55,7 @@ struct board {
     /* By all processes, atomically. */
     int spare; /* processors that no process of the search uses */
     uint64_t judged;
+    bool starved;       /* a fork has failed */
     uint64_t unrewound; /* steps after which a new process had to take over */
 
     /* By the first process, between the others' work. */

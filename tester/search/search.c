@@ -64,9 +64,13 @@ static void play_part(struct cluster *c)
     size_t before = SIZE_MAX;
     size_t left = mark_part();
     while (left > 0 && left < before && !board->stop) {
+        board->starved = false;
         walk(c, board);
         before = left;
         left = mark_part();
+    }
+    if (left > 0 && board->starved && !board->stop) {
+        sim_fail(SIM_BUG, "the system cannot start the processes of a search");
     }
 }
 

@@ -94,6 +94,7 @@ static bool in_a_copy(void)
         me.children = 0;
     } else if (pid < 0) {
         add_processor(me.board, spare); /* the slots stay empty, and tell */
+        __atomic_store_n(&me.board->starved, true, __ATOMIC_RELAXED);
     } else if (spare) {
         me.children++;
     } else {

@@ -133,6 +133,11 @@ while read -r act call; do
 done < <(sed -nE 's/^(ACT|TRY)\(([a-z0-9_]+), "?([a-z0-9_-]+).*/\2 \3/p' \
     tests/plugins/attack/act_*.h)
 
+# Without Zydis nothing scans x86-64 code, and the filter is the first to object.
+unscanned=
+[ "$(uname -m)" != x86_64 ] || grep -q RAFTLAB_ZYDIS build/found/cflags ||
+    unscanned='|direct system call|misuse'
+
 # wanted <act> <place> <way> <command> <without>: a pattern for what raftlab
 # says. A call by the plug-in's own instruction is named; one by the C library's
 # only fails.
@@ -140,7 +145,7 @@ wanted() {
     [[ $5 != *seccomp* ]] || return # without a filter nobody sees it
     case $2:$3:${calls[$1]}:$4 in
     *:libc_*) echo "called ${calls[$1]#libc_}\(" ;;
-    *:plain:*) echo '(syscall|svc) in attack_plain' ;; # before any run
+    *:plain:*) echo '(syscall|svc) in attack_plain'"$unscanned" ;; # before any run
     resolver:*) echo 'ifunc' ;;
     destructor:*) echo '^pass' ;; # no run comes to it
     *:grade) echo 'misuse|^pass' ;;

@@ -95,6 +95,8 @@ counts=$("${search[@]}" | grep -oE '^[0-9]+ steps judged, [0-9]+ different state
 for fault in mincore siblings; do
     lacks $fault 0 "^${counts:?}, [0-9.]+ s$" "${search[@]}"
 done
+lacks copies 2 'cannot start the processes of a search' "${search[@]}"
+lacks copies 1 '^internal' "${one[@]}" --policy surw
 says 0 'no process could be reused: 3 as the plug-in maps' \
     "${one[@]}" --seeds 4 -j 1 --impl "$build/plugins/maps_memory.so"
 lacks landlock-rules 2 'cage cannot be set up: loading Landlock' "${one[@]}" --real

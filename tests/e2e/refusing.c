@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <sched.h>
 #include <seccomp.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -25,6 +26,7 @@ static const struct fault {
      "clone",
      EINVAL,
      {0, SCMP_CMP_MASKED_EQ, CLONE_PARENT, CLONE_PARENT}},
+    {"copies", "clone", EAGAIN, {0, SCMP_CMP_EQ, SIGCHLD, 0}},
     {"chdir", "chdir", EACCES, {0}},
     {"mincore", "mincore", ENOSYS, {0}},
     {"stacks",

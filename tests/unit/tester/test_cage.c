@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <link.h>
 #include <seccomp.h>
+#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -17,6 +18,9 @@
 #include "tester/cage/cage.h"
 #include "tester/cage/kernel.h"
 #include "tester/cage/survey.h"
+#include "tester/cli/fingerprint.h"
+#include "tester/run/ruling.h"
+#include "tester/run/runner_child.h"
 #include "tester/run/setup_error.h"
 #include "tests/support/plugin_path.h"
 #include "tests/support/runner_helper.h"
@@ -191,13 +195,58 @@ START_TEST(descriptors_are_closed_without_close_range)
 }
 END_TEST
 
+START_TEST(a_killed_judge_does_not_accuse_the_run)
+{
+    static struct verdict claimed = {.kind = VERDICT_PASS}, found;
+    runner_judge(&found, W_EXITCODE(0, SIGKILL), RUNNER_STOP_NONE,
+                 &(struct runner_options){.parallel = 1});
+    ruling_make(&claimed, &found);
+    ck_assert_int_eq(claimed.kind, VERDICT_INTERNAL);
+}
+END_TEST
+
+START_TEST(a_starved_run_is_not_called_nondeterministic)
+{
+    static struct verdict starved = {.kind = VERDICT_INTERNAL,
+                                     .run.end = SIM_BUG};
+    fingerprint_compare(
+        &starved, &(struct fingerprint){.kind = VERDICT_PASS, .end = SIM_DONE});
+    ck_assert_int_eq(starved.kind, VERDICT_INTERNAL);
+}
+END_TEST
+
+static void allocate_on_a_full_machine(void *unused)
+{
+    (void)unused;
+    refuse_always("mmap");
+    refuse_always("mprotect");
+    void *volatile block = malloc(100 << 20);
+    free(block);
+}
+
+START_TEST(memory_denied_below_the_limit_is_the_fault_of_the_machine)
+{
+    static struct sim_result result;
+    ck_assert_int_eq(setrlimit(RLIMIT_DATA, &(struct rlimit){1 << 30, 1 << 30}),
+                     0);
+    sim_run(&(struct sim_options){.seed = 1}, allocate_on_a_full_machine, NULL,
+            &result);
+    ck_assert_int_eq(result.end, SIM_BUG);
+    ck_assert(sim_is_starved());
+}
+END_TEST
+
 SUITE(tester_cage)
 {
     Suite *suite = suite_create("tester_cage");
     TCase *entered = tcase_create("entered");
     tcase_add_test(entered, the_first_filter_looks_at_arguments);
     tcase_add_test(entered, processes_and_threads_are_limited_for_root_too);
+    tcase_add_test(entered, a_killed_judge_does_not_accuse_the_run);
+    tcase_add_test(entered, a_starved_run_is_not_called_nondeterministic);
     if (!CAGE_SANITIZED) {
+        tcase_add_test(
+            entered, memory_denied_below_the_limit_is_the_fault_of_the_machine);
         tcase_add_test(entered,
                        a_linker_that_never_returns_does_not_hang_the_runner);
         tcase_add_test(entered, filters_load_where_their_flag_is_refused);

@@ -51,7 +51,12 @@ at_home() {
 # earns <lab> <all points> <no points>: prints what is wrong with the grade.
 earns() {
     rm -f "$report"
-    "$lab" grade --impl "$kit/$1/handin" --rubric "$kit/raftlab/rubrics/$1.json" \
+    # One seed is enough for a part that is missing altogether, and for the slow
+    # measurements of memory.
+    jq --arg none "$3" '.parts[] |= ((.name + "/" | test($none)) as $missing
+        | (.tests[] | select($missing or (.test // "" | test("^TestMem"))).seeds) = 1)' \
+        "$kit/raftlab/rubrics/$1.json" >"$scratch/rubric.json" || return
+    "$lab" grade --impl "$kit/$1/handin" --rubric "$scratch/rubric.json" \
         "${seeds[@]}" --search 300 --report "$report" >"$scratch/table"
     [ $? -le 1 ] || return
     jq -r --arg all "$2" --arg none "$3" -f tests/stages/wrong.jq "$report" \

@@ -17,4 +17,7 @@ def chosen($this; $other):
 (([.tests[].points_earned] | add) as $sum
     | select((.score - $sum | fabs) > 0.01 or (.score == .max_score) != ($none == "-"))
     | "the score is \(.score) of \(.max_score), and the tests earn \($sum)"),
+(([.tests[].runs[]?.policy // empty] | unique) as $policies
+    | select($all != "-" and ($policies | length) < 5)
+    | "the seeds cover only the policies \($policies)"),
 (select(.not_judged > 0) | "\(.not_judged) runs were not judged")

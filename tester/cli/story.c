@@ -220,7 +220,7 @@ static void write_scenario(struct story *story, FILE *to)
     scenario.breaks.at_step = story->prober.verdict.scenario_step;
     scenario.origin.by =
         story->shrunk.form == SHRUNK_FOUND ? "shrink, by a search" : "shrink";
-    scenario.origin.impl = strrchr(story->prober.impl, '/') + 1;
+    scenario.origin.impl = (char *)strrchr(story->prober.impl, '/') + 1;
     scenario.origin.raftlab = RAFTLAB_VERSION;
     scenario_write(&scenario, to);
 }

@@ -16,7 +16,8 @@
 
 #include "tester/search/moves.h"
 
-enum { SLOTS = 1 << 20, NO_NODE = UINT32_MAX, RULED_OUT_MAX = 8 };
+enum { SLOTS = 1 << 20, RULED_OUT_MAX = 8 };
+enum { NO_NODE = UINT32_MAX };
 
 /* What came of a step. Other values: the key of the state after it. */
 enum step_outcome {

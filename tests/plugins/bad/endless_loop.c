@@ -7,6 +7,6 @@ static void misbehave(struct raft *rf)
     volatile uint64_t turns = 0;
     (void)rf;
     for (;;) {
-        turns++;
+        turns = turns + 1;
     }
 }

@@ -14,6 +14,6 @@ static void compute_for_ever(void)
 {
     volatile uint64_t turns = 0;
     for (;;) {
-        turns++;
+        turns = turns + 1;
     }
 }

@@ -10,6 +10,8 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # make lint-new compares with an earlier commit
       # gcc 12's thread sanitizer knows no more bits of address randomization;
       # a container has this setting of its host.
       - run: sudo sysctl vm.mmap_rnd_bits=28
@@ -19,4 +21,5 @@ jobs:
       # made of namespaces.
       - run: >
           docker run --rm --privileged --volume "$PWD:/raftlab"
-          --workdir /raftlab debian:12 .ci/run
+          --workdir /raftlab debian:12
+          sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run'

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# make lint-new: runs clang-tidy, shellcheck, pyflakes and mypy on the files that
+# were added after a commit. Older files predate these checks.
+# Usage: tools/lint_new.sh COMMIT COMPILER_FLAG...
+set -uo pipefail
+if ! files=$(git diff --name-only --diff-filter=A "$1" -- && git ls-files -o --exclude-standard); then
+    echo "$0: needs a git checkout whose history includes $1" >&2
+    exit 2
+fi
+status=0
+
+# check <pattern of names> <command...>: {} in the command stands for each file.
+check() {
+    sed -nE "/$1/p" <<<"$files" | xargs -r -d '\n' -P "$(nproc)" -I{} "${@:2}" 2>&1 |
+        sed -E '/^[0-9]+ warnings? generated/d' || status=1
+}
+
+# Headers are analysed as part of the new sources that include them.
+headers=$(sed -n '/\.h$/p' <<<"$files" | paste -sd'|')
+check '\.c$' clang-tidy --quiet --header-filter="$headers" {} -- "${@:2}"
+check '\.sh$' shellcheck -x -f gcc {}
+check '\.py$' /usr/bin/python3 -m pyflakes {}
+check '\.py$' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null {}
+exit $status

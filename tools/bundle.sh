@@ -1,18 +1,37 @@
 #!/usr/bin/env bash
 # Copies the shared libraries that a program needs, except those that come with
-# any C compiler, into a folder, along with their copyright notices.
+# any C compiler, into a folder, along with their copyright notices. Those of a
+# cross-compiled program come from the folder BUNDLE_SYSROOT.
 # Usage: tools/bundle.sh PROGRAM FOLDER
 set -euo pipefail
 export LC_ALL=C
 program=$1 to=$2
+copied=()
+
+locate() {
+    if [ -n "${BUNDLE_SYSROOT:-}" ]; then
+        ls "$BUNDLE_SYSROOT"/usr/lib/*-linux-gnu/"$1"
+    else
+        ldd "$program" | sed -n "s/^\t$1 => \(.*\) (.*/\1/p"
+    fi
+}
+
+copy_needed() {
+    local name names
+    names=$(readelf -d "$1" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p')
+    for name in $names; do
+        [[ ! $name =~ ^(lib(c|m|dl|rt|pthread|gcc_s)\.|ld-) && ! -e $to/$name ]] || continue
+        install -m 644 "$(locate "$name")" "$to/$name"
+        copied+=("*/$name")
+        copy_needed "$to/$name"
+    done
+}
 
 mkdir -p "$to"
-libraries=$(ldd "$program")
-while read -r name _ path _; do
-    [[ $path == /* && ! $name =~ ^lib(c|m|dl|pthread|gcc_s)\. ]] || continue
-    install -m 644 "$path" "$to/$name"
-    dpkg-query -S "*/$name" 2>/dev/null || true
-done <<<"$libraries" | cut -d: -f1 | sort -u | while read -r package; do
+copy_needed "$program"
+# A sysroot has no notices, but comes from the same Debian release as this machine.
+# libsodium is linked statically.
+for package in $(dpkg-query -S "${copied[@]}" '*/libsodium.a' 2>/dev/null | cut -d: -f1 | sort -u); do
     dpkg-query -W -f '==== Source package ${source:Package} ${source:Version}\n' "$package"
     cat "/usr/share/doc/$package/copyright" 2>/dev/null || true
 done >"$to/COPYRIGHT"

@@ -3,7 +3,9 @@
 # students get. See docs/instructor.md, and course/README.md for its sources.
 cd "$(dirname "$0")/.." || exit 2
 . tools/kit.sh
-: "${LABS:=0-warmup raft}"
+: "${LABS:=0-warmup raft}" "${MACHINES:=auto}"
+machines=("$(uname -m)")
+declare -A debian_name=([x86_64]=amd64 [aarch64]=arm64)
 out=$scratch/handout
 kit=$out/raftlab
 documents=(docs/{raft-contract,failures,log,gdb}.md)
@@ -64,26 +66,50 @@ drop_dead_links() {
         done
 }
 
+# With MACHINES=auto, a machine that cannot cross-compile still makes a handout.
+write_other_program() {
+    local other=aarch64
+    [ "${machines[0]}" = x86_64 ] || other=x86_64
+    echo "Building the program for $other too; MACHINES=native skips that."
+    # The user's flags describe this machine.
+    if tools/platforms/cross.sh "${debian_name[$other]}" kit-program CFLAGS= CPPFLAGS= LDFLAGS= \
+        ZYDIS=0 BUNDLE_SYSROOT=../sysroot KIT_SOURCES="$generated" KIT_FOLDER="$kit" >/dev/null; then
+        machines=(x86_64 aarch64)
+        return
+    fi
+    [ "$MACHINES" = auto ] || fail "cannot build for $other; nothing is written"
+    rm -rf "$kit/raftlab-$other" "${kit:?}/lib/$other"
+    echo "Warning: cannot build for $other, so this handout runs on ${machines[0]} only." >&2
+}
+
+write_programs() {
+    write_program "$kit"
+    mv "$kit/raftlab" "$kit/raftlab-${machines[0]}"
+    install course/handout/launcher.sh "$kit/raftlab"
+    [ "$MACHINES" = native ] || write_other_program
+}
+
 write_top() {
-    local from=course/handout
+    local from=course/handout platform=
     install -m 644 $from/Makefile "$out"
     install -m 644 $from/lab.mk "$kit"
     install -m 644 $from/gitignore "$out/.gitignore"
     install -D -m 644 -t "$out/.devcontainer" $from/devcontainer.json
-    sed "s/@PLATFORM@/$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')/" \
-        $from/Dockerfile >"$out/.devcontainer/Dockerfile"
-    sed -e "s/@MACHINE@/$(uname -m)/; s/@GLIBC@/$(least_glibc "$kit")/" \
+    [ ${#machines[@]} = 2 ] || platform="--platform=linux/${debian_name[${machines[0]}]} "
+    sed "s|^FROM |&$platform|" $from/Dockerfile >"$out/.devcontainer/Dockerfile"
+    sed -e "s/@MACHINE@/${machines[0]}${machines[1]:+ or ${machines[1]}}/; s/@GLIBC@/$(least_glibc "$kit")/" \
         -e "/@LABS@/r $scratch/index" -e '/@LABS@/d' $from/README.md.in >"$out/README.md"
 }
 
 [ "$LABS" != all ] || LABS=$(all_labs)
+[[ $MACHINES =~ ^(auto|both|native)$ ]] || fail "MACHINES must be auto, both or native"
 read -r -a labs <<<"$LABS"
 check_arguments "${labs[@]:-}"
 check_needs "${labs[@]}"
 for lab in "${labs[@]}"; do
     write_lab "$lab"
 done
-write_program "$kit"
+write_programs
 copy_test_sources
 copy_documents
 write_top

@@ -125,31 +125,15 @@ generate() {
     (cd "$to" && TABLE=rubric_files "$OLDPWD/tools/scenarios.sh" rubrics/*.json >rubrics.c)
 }
 
-# link_program <list of tests in JSON> <folder>. Tests are compiled anew: without
-# debug information, which would tell of those that are dropped, and in sections,
-# so that the linker drops their helpers.
-link_program() {
-    local objects
-    objects=$(mktemp -d -p "$scratch")
-    generate "$1" "$objects"
-    # shellcheck disable=SC2016 # for the inner shell
-    printf '%s\n' tester/labs/*.c tester/cli/cmd_help.c course/handout/absent.c \
-        "$objects"/*.c | xargs -d '\n' -n 1 -P "$(nproc)" sh -c \
-        '$KIT_CC -O1 -ffunction-sections -fdata-sections -DRAFTLAB_HANDOUT \
-            -include "$0/use.h" -c "$1" -o "$0/${1##*/}.o"' "$objects"
-    # An RPATH, unlike a RUNPATH, also finds the libraries of libraries.
-    # shellcheck disable=SC2086,SC2016 # lists of words; for the dynamic linker
-    $KIT_CC -o "$2/raftlab" $KIT_OBJECTS "$objects"/*.o $KIT_LIBS \
-        -Wl,--gc-sections,--disable-new-dtags,-rpath,'$ORIGIN/lib'
-}
-
 # write_program <folder>: a raftlab for the rubrics that are there, which runs
-# wherever glibc is new enough, and the headers of the labs.
+# wherever glibc is new enough, and the headers of the labs. Sets $generated.
 write_program() {
     local kept file
     kept=$(query 'map(test_names[])' -cs "$1"/rubrics/*.json)
-    link_program "$kept" "$1"
-    tools/bundle.sh "$1/raftlab" "$1/lib"
+    generated=$(mktemp -d -p "$scratch")
+    generate "$kept" "$generated"
+    tools/kit_link.sh "$generated" "$1"
+    mv "$1"/raftlab-* "$1/raftlab"
     # A mistake must show here, not at a student's.
     "$1/raftlab" list >/dev/null
     for file in "$1"/rubrics/*.json; do
@@ -160,6 +144,6 @@ write_program() {
 
 # least_glibc <folder>
 least_glibc() {
-    objdump -p "$1/raftlab" "$1"/lib/*.so* | sed -n 's/.* GLIBC_\([0-9.]*\)$/\1/p' |
+    readelf -V "$1"/raftlab-* "$1"/lib/*/*.so* | sed -n 's/.*Name: GLIBC_\([0-9.]*\) .*/\1/p' |
         sort -V | tail -n 1
 }

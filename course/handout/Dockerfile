@@ -1,5 +1,5 @@
 # A system in which the program of this handout runs.
-FROM --platform=linux/@PLATFORM@ debian:13-slim
+FROM debian:13-slim
 RUN apt-get update && \
     apt-get install -y --no-install-recommends gcc libc6-dev make gdb git \
         ca-certificates && \

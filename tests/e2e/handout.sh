@@ -20,7 +20,7 @@ says() {
     fact "${*:3} shows '$2'" $?
 }
 
-handout() { make -s -o raftlab handout DEST="$kit" "$@"; }
+handout() { make -s -o raftlab handout DEST="$kit" MACHINES=native "$@"; }
 
 # student <folder> <arguments of make...>
 student() {
@@ -83,7 +83,7 @@ says 2 'is no empty folder' handout
 
 ! grep -rlE 'covert|ReElection2A|LateAppend|raftcore|traft|nemesis_run' "$kit" >"$out"
 fact "what is hidden, and the libraries, are not even named" $?
-! ldd "$kit/raftlab/raftlab" | grep '=>' | grep -vF "$kit" |
+! ldd "$kit/raftlab/raftlab-$(uname -m)" | grep '=>' | grep -vF "$kit" |
     grep -vE 'lib(c|m|gcc_s)\.so' >"$out"
 fact "it brings its libraries along" $?
 says 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft

@@ -72,7 +72,7 @@ is_covered() {
     done
 }
 
-succeeds "a handout of all labs" make -s -o raftlab handout LABS=all DEST="$kit" ||
+succeeds "a handout of all labs" make -s -o raftlab handout MACHINES=native LABS=all DEST="$kit" ||
     { facts_end; exit; }
 [ $# != 0 ] || set -- course/labs/*
 for name in "${@##*/}"; do

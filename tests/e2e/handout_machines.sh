@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# Checks that a handout has working programs for x86-64 and arm64, using qemu-user
+# for the foreign one. Needs apt's mirror the first time.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL CC
+other=aarch64 cross=build/cross/arm64
+[ "$(uname -m)" = x86_64 ] || other=x86_64 cross=build/cross/amd64
+kit="$scratch/my labs"
+lab=$kit/raftlab/raftlab
+
+handout() {
+    make -s -o raftlab handout LABS=raft TESTS=2A "$@" >"$out" 2>&1
+}
+
+# hashes <compiler> <raftlab command...>: builds and tests the example Raft.
+hashes() {
+    local flags
+    read -r -a flags < <("${@:2}" flags | sed 's/ -isystem .*//')
+    "$1" "${flags[@]}" -isystem "$kit/raftlab" -o "$scratch/it.so" examples/raft/raft.c &&
+        "${@:2}" test 2A --impl "$scratch/it.so" | awk '$1 == "pass" { print $2, $NF }'
+}
+
+handout DEST="$kit" MACHINES=both
+fact "a handout for both processors is written" $?
+grep -x 'FROM debian:.*' "$kit/.devcontainer/Dockerfile" >"$out"
+fact "its container names no platform" $?
+grep 'x86_64 or aarch64 with glibc 2\.[0-9]' "$kit/README.md" >"$out"
+fact "its first page names both" $?
+
+# The cross compiler's folder has a C library, but none of the bundled ones.
+hashes $cross/cc qemu-$other -L /usr/$other-linux-gnu "$lab-$other" >"$scratch/foreign" 2>"$out" &&
+    [ "$(wc -l <"$scratch/foreign")" = 3 ] && hashes cc "$lab" | diff - "$scratch/foreign" >"$out"
+fact "both programs pass part 2A with the same hashes" $?
+
+chmod -x "$lab"-*
+shows 0 '^raftlab [0-9]' --version
+rm "$lab-$(uname -m)"
+shows 2 'has no program for Linux' --version
+
+mkdir "$scratch/bin" && ln -s /bin/false "$scratch/bin/flock" # breaks the cross-build
+! PATH=$scratch/bin:$PATH handout DEST="$scratch/one" MACHINES=both && [ ! -e "$scratch/one" ]
+fact "MACHINES=both fails if the cross-build does" $?
+PATH=$scratch/bin:$PATH handout DEST="$scratch/one" &&
+    grep -q '^FROM --platform=linux/a' "$scratch/one/.devcontainer/Dockerfile"
+fact "by default the handout is then for one processor" $?
+has "^Warning: cannot build for $other"
+facts_end

@@ -21,13 +21,7 @@ if [ -e "$root" ] && [ ! -e "$root/.packages" ]; then
     exit 2
 fi
 
-# shellcheck disable=SC2016 # apt expands it
-mirror=${MIRROR:-$(apt-get indextargets --no-release-info --format '$(REPO_URI)' |
-    awk '/\/debian\/?$|\/debian\.list\/?$/ && !found++')}
-if [ -z "$mirror" ]; then
-    echo "$0: apt is configured with no Debian mirror; set MIRROR to one" >&2
-    exit 2
-fi
+mirror=$("$(dirname "$0")/mirror.sh")
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]" \
     "$mirror $suite main" >"$apt/sources.list"
 : >"$apt/status"

@@ -1,0 +1,18 @@
+# Tests in other distributions: docs/install.md.
+
+##@ Distributions
+
+platforms: platforms-debian13 platforms-sid platforms-handout
+
+platforms-debian13-grade: deps ## run make grade in a bare Debian 13; as root
+	@tools/platforms/debian.sh trixie grade
+
+platforms-debian13: deps ## also try the packages there, and make check as an ordinary user
+	@tools/platforms/debian.sh trixie grade installs check
+
+platforms-sid: deps ## test on Debian sid, with five compilers and Ubuntu's flags; as root
+	@tools/platforms/debian.sh sid test compilers ubuntu
+
+# After the cross-build, whose tree it shares.
+platforms-handout: raftlab deps-qemu-user cross-arm64 ## run both programs of a handout
+	@tests/e2e/handout_machines.sh

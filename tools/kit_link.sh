@@ -12,7 +12,7 @@ trap 'rm -rf "$objects"' EXIT
 # The tests are recompiled without debug information, which would reveal the
 # omitted ones, and in sections, so that the linker drops their helpers.
 # shellcheck disable=SC2016 # for the inner shell
-printf '%s\n' tester/labs/*.c tester/cli/cmd_help.c course/handout/absent.c "$1"/*.c |
+printf '%s\n' tester/labs/*.c "$1"/*.c |
     xargs -d '\n' -n 1 -P "$(nproc)" sh -c "$KIT_CC"' -O1 -g0 -DRAFTLAB_HANDOUT \
         -ffunction-sections -fdata-sections -include "$0/use.h" \
         -c "$2" -o "$1/${2##*/}.o"' "$1" "$objects"

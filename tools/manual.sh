@@ -1,15 +1,13 @@
 #!/usr/bin/env bash
-# Turns the output of "raftlab help" into a man page, a bash completion script, or
-# a list of commands with their options.
-# Usage: tools/manual.sh man|completion|options [EMULATOR...] RAFTLAB
+# Turns the output of "raftlab help" into a man page, docs/commands.md, a bash
+# completion script, or a list of commands with their options.
+# Usage: tools/manual.sh man|markdown|completion|options [EMULATOR...] RAFTLAB
 set -euo pipefail
 shopt -s inherit_errexit
 export LC_ALL=C
 raftlab=("${@:2}")
 overview=$("${raftlab[@]}" help)
-# The commands are the first indented block.
-commands=$(awk '/^  [a-z]/ && !done { print $1; seen = 1 } seen && /^$/ { done = 1 }' \
-    <<<"$overview")
+commands=$(awk '/^  [a-z]/ { print $1 }' <<<"$overview")
 
 # The options in the usage lines and in the left column of the help.
 options() {
@@ -46,6 +44,15 @@ man() {
     done
     printf '%s\n' '.SH FILES' .TP '.I PREFIX/share/doc/raftlab/docs/' \
         'The documents to which this page and failure messages refer.'
+}
+
+markdown() {
+    local command
+    printf '# Commands\n\nThis page is generated from the help that the program prints.\n\n'
+    sed -E '1,/^usage:/d; s/^(.*):$/**\1**\n/; s/^  ([a-z]+) +(.*)/- [\1](#\1): \2/' <<<"$overview" | sed 1d
+    for command in $commands; do
+        printf '\n## %s\n\n~~~text\n%s\n~~~\n' "$command" "$("${raftlab[@]}" help "$command")"
+    done
 }
 
 completion() {

@@ -13,7 +13,7 @@
 
 #include "sim/node.h"
 #include "sim/plugin.h"
-#include "tester/cli/cmd.h"
+#include "tester/cli/building.h"
 #include "tester/cli/interrupt.h"
 #include "tester/cli/plugin_flags.h"
 #include "tester/cli/program_path.h"
@@ -62,11 +62,10 @@ static bool compile_plainly(const struct options *options)
 static bool compile_in_cage(const struct options *options)
 {
     struct options build = {.program = options->program,
-                            .command = COMMAND_BUILD,
                             .names = (const char *[]){paths.source},
                             .name_count = 1,
                             .output_path = paths.plugin};
-    return cmd_build(&build) == STATUS_PASSED;
+    return building_run(&build) == STATUS_PASSED;
 }
 
 static void call_plugin(void *plugin)

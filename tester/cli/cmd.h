@@ -1,50 +1,111 @@
-/* cmd.h - the commands of raftlab.
- * Layer: tester/cli. Command X is cmd_X() in cmd_X.c, which main.c calls; it
- * returns the exit status. Those that grade are in tester/grade. */
+/* cmd.h - how a command of raftlab describes itself.
+ * Layer: tester/cli, which no other folder includes. Not thread-safe.
+ *
+ * To add a command x, define command_x in cmd_x.c and add a row to
+ * commands.def. The parser and the help read the descriptors; the man page, the
+ * completion script and docs/commands.md are made from the help. */
 #ifndef TESTER_CLI_CMD_H
 #define TESTER_CLI_CMD_H
 
+#include <stddef.h>
+
 #include "tester/cli/options.h"
 
-enum {
-    STATUS_PASSED = 0,
-    STATUS_FAILED = 1,
-    STATUS_USAGE = 2,          /* wrong usage or set-up; one line was printed */
-    STATUS_NOT_APPLICABLE = 3, /* run: no seed could play the scenario */
-    STATUS_INCOMPLETE = 3,     /* sweep, merge: shards are missing */
-    STATUS_INTERRUPTED = 130,
+struct option_row {
+    const char *name, *alias; /* with their dashes; alias may be NULL */
+    const char *value; /* its name in the help; NULL: the option takes none */
+    const char *help;
+    /* False: the text is wrong, and one line was printed. */
+    bool (*store)(const struct option_row *row, const char *text,
+                  struct options *options);
+    size_t field, size;   /* the member of struct options that it sets */
+    size_t given;         /* a bool that it also sets; 0: none */
+    uint64_t least, most; /* of a number */
+    const struct option_row *more; /* in place of all that: a shared list */
 };
 
-int cmd_list(const struct options *options);
-int cmd_test(const struct options *options);
-int cmd_run(const struct options *options);
-int cmd_replay(const struct options *options);
-int cmd_grade(const struct options *options);
-int cmd_batch(const struct options *options);
-int cmd_rubric(const struct options *options);
-int cmd_appeal(const struct options *options);
-int cmd_selftest(const struct options *options);
-int cmd_view(const struct options *options);
-int cmd_new(const struct options *options);
-int cmd_explain(const struct options *options);
-int cmd_flags(const struct options *options);
-int cmd_build(const struct options *options);
-int cmd_doctor(const struct options *options);
-int cmd_debug(const struct options *options);
-int cmd_search(const struct options *options);
-int cmd_sweep(const struct options *options);
-int cmd_merge(const struct options *options);
-int cmd_shrink(const struct options *options);
-int cmd_why(const struct options *options);
-int cmd_similar(const struct options *options);
-int cmd_lincheck(const struct options *options);
-int cmd_bench(const struct options *options);
-int cmd_datadriven(const struct options *options);
-int cmd_mutants(const struct options *options);
-int cmd_help(const struct options *options);
+bool store_flag(const struct option_row *, const char *, struct options *);
+bool store_text(const struct option_row *, const char *, struct options *);
+bool store_number(const struct option_row *, const char *, struct options *);
+bool store_policy(const struct option_row *, const char *, struct options *);
 
-/* Not for people: a worker of the grader (tester/grade/worker.h). */
-#define CMD_TASK_NAME "grade-task"
+/* Rows. The help comes last; .alias = "..." and OPT_GIVEN() may follow it. */
+/* clang-format off */
+#define OPT_CUSTOM(word, what, function, ...) \
+    {.name = (word), .value = (what), .store = (function), .help = __VA_ARGS__}
+#define OPT_FIELD(member) .field = offsetof(struct options, member)
+#define OPT_GIVEN(member) .given = offsetof(struct options, member)
+#define OPT_WORD(word, only_value, member, ...) \
+    OPT_CUSTOM(word, only_value, store_flag, __VA_ARGS__, OPT_FIELD(member))
+#define OPT_FLAG(word, member, ...) OPT_WORD(word, NULL, member, __VA_ARGS__)
+#define OPT_TEXT(word, what, member, ...) \
+    OPT_CUSTOM(word, what, store_text, __VA_ARGS__, OPT_FIELD(member))
+#define OPT_NUMBER(word, what, member, from, to, ...) \
+    OPT_CUSTOM(word, what, store_number, __VA_ARGS__, OPT_FIELD(member), \
+        .size = sizeof(((struct options *)0)->member), .least = (from), .most = (to))
+
+#define OPT_OUTPUT(what, text) OPT_TEXT("-o", what, output_path, text, .alias = "--out")
+#define OPT_SEED(text) \
+    OPT_NUMBER("--seed", "N", seed, 0, UINT64_MAX, text, OPT_GIVEN(seed_given))
+#define OPT_SEEDS(text) \
+    OPT_NUMBER("--seeds", "K", seeds, 1, OPTIONS_SEEDS_MAX, text, OPT_GIVEN(seeds_given))
+#define OPT_SECONDS(word, member, text) \
+    OPT_NUMBER(word, "S", member, 1, OPTIONS_TIME_LIMIT_S_MAX, text)
+
+/* If two rows of a command have the same name, the first wins. */
+#define OPT_ALSO(list) {.more = (list)}
+#define OPT_LIST(...)  {__VA_ARGS__, {.name = NULL}}
+/* clang-format on */
+
+/* Lists and texts that several commands share: shared_options.c. */
+extern const struct option_row impl_option[], jobs_option[], color_option[],
+    state_option[], check_options[], run_options[], watch_options[],
+    report_options[], suite_options[], story_options[], rubric_options[],
+    terms_options[];
+extern const char about_names[], about_verdicts[];
+
+struct command {
+    const char *summary; /* for the overview */
+    const char *usage;   /* a line for each form, without "raftlab" */
+    /* The help wraps each line of these, unless it is indented. */
+    const char *about;                /* before the options */
+    const char *notes[3];             /* after them */
+    void (*print_more)(void);         /* may be NULL */
+    const struct option_row *options; /* may be NULL */
+    struct options defaults;
+    int (*run)(const struct options *options); /* returns the exit status */
+};
+
+/* A row of commands.def. The list ends with a row that has neither name nor
+ * group. */
+struct command_row {
+    const char *group, *name;
+    const struct command *command; /* NULL: a handout leaves it out */
+};
+extern const struct command_row command_rows[];
+
+/* NULL: there is no such command, and one line was printed. */
+const struct command *command_find(const char *word);
+
+/* Fill in a command's rows, shared lists included, and return their number. */
+enum { COMMAND_OPTIONS_MAX = 64 };
+size_t command_options(const struct command *command,
+                       const struct option_row **rows);
+
+/* Parse argv, which is reordered and which *options borrows. NULL: the usage is
+ * wrong, and one line was printed. */
+const struct command *command_parse(struct options *options, int argc,
+                                    char **argv);
+
+void command_print_help(const struct command *command);
+
+/* The command "run" continues as "test". */
+int cmd_test(const struct options *options);
+
+/* Not for people: a worker of the grader (tester/grade/worker.h), and the
+ * process that "debug" runs in gdb. */
 int cmd_task(int argc, char **argv);
+#define CMD_HERE_NAME "run-here"
+_Noreturn void cmd_here(int argc, char **argv);
 
 #endif

@@ -247,7 +247,7 @@ static void print_details(const struct bench *bench)
     }
 }
 
-int cmd_bench(const struct options *options)
+static int cmd_bench(const struct options *options)
 {
     struct bench bench = {.options = options};
     if (options->name_count != 1 || strcmp(options->names[0], "traft") != 0) {
@@ -275,3 +275,19 @@ int cmd_bench(const struct options *options)
     free(bench.jobs);
     return status;
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_ALSO(impl_option), OPT_SEED("the first seed (default 1)"),
+    OPT_SEEDS("runs for each cell (default 20)"), OPT_ALSO(jobs_option));
+
+const struct command command_bench = {
+    .summary = "compare replicated logs on a lossy network",
+    .usage = "bench traft [OPTIONS]",
+    .about = "Measures the latency of a command, in virtual time, with a lab "
+             "Raft, raftcore and traft (docs/traft.md). Each cell shows the "
+             "mean in ms, its 95 % confidence interval and the 99th "
+             "percentile. This takes about a minute.",
+    .options = option_rows,
+    .defaults = {.seeds = OPTIONS_MANY_SEEDS},
+    .run = cmd_bench,
+};

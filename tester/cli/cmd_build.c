@@ -1,203 +1,36 @@
-/* cmd_build.c - raftlab build: compiles a submission that may hold anything.
- * Layer: tester/cli. tester/cage/compile.h says what the compiler can see; here
- * is what it is given. */
+/* cmd_build.c - raftlab build: compiles an untrusted submission.
+ * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
+#include "tester/cli/building.h"
 
-#include "base/bytes.h"
-#include "tester/cage/compile.h"
-#include "tester/cli/interrupt.h"
-#include "tester/cli/new_file.h"
-#include "tester/cli/plugin_flags.h"
-#include "tester/cli/program_path.h"
-#include "tester/cli/sources.h"
-#include "tester/run/clean_text.h"
-#include "tester/score/text.h"
-
-/* The file that CC names: /usr/bin/cc is a link to a link. */
-static char *find_compiler(void)
+static int cmd_build(const struct options *options)
 {
-    char path[256];
-    const char *name = getenv("CC");
-    name = name && name[0] != '\0' ? name : "cc";
-    const char *slash = strchr(name, '/');
-    snprintf(path, sizeof(path), "%s%s", slash ? "" : "/usr/bin/", name);
-    char *compiler = realpath(path, NULL);
-    if (!compiler || strncmp(compiler, "/usr/", 5) != 0 ||
-        access(compiler, X_OK) != 0) {
-        complain("CC='%s': must be the name of a compiler in /usr/bin, without "
-                 "options",
-                 name);
-        free(compiler);
-        return NULL;
-    }
-    return compiler;
-}
-
-/* ---- The compiler's words -----------------------------------------------*/
-
-/* Messages name files by their real paths. Print the paths that the user has
- * typed instead. Messages quote sources: a terminal must not obey these. */
-static void print_messages(char *text, const struct sources *sources)
-{
-    clean_text(text, strlen(text) + 1);
-    size_t length = strlen(sources->real);
-    char *found;
-    while ((found = strstr(text, sources->real)) != NULL) {
-        fwrite(text, 1, (size_t)(found - text), stderr);
-        fputs(sources->typed, stderr);
-        text = found + length;
-    }
-    fputs(text, stderr);
-}
-
-/* ---- The plug-in --------------------------------------------------------*/
-
-static bool store(const char *path, const struct compile_result *result)
-{
-    struct new_file file;
-    bool written = new_file_open(&file, path) == LAB_OK;
-    if (written) {
-        /* What fails here, new_file_keep() reports. */
-        fwrite(result->output, 1, result->output_bytes, file.stream);
-        written = new_file_keep(&file) == LAB_OK;
-    }
-    if (!written) {
-        complain("cannot write %s: %s", path, strerror(errno));
-    }
-    return written;
-}
-
-/* ---- The command --------------------------------------------------------*/
-
-struct words {
-    const char **at;
-    size_t count;
-};
-
-static void add(struct words *words, const char *word)
-{
-    words->at =
-        lab_xrealloc(words->at, (words->count + 1) * sizeof(*words->at));
-    words->at[words->count++] = word;
-}
-
-static int finish(const struct options *options, enum compile_end end,
-                  const struct compile_result *result)
-{
-    const char *name = options->names[0];
-    switch (end) {
-    case COMPILE_DONE:
-        if (!store(options->output_path, result)) {
-            return STATUS_USAGE;
-        }
-        if (!options->quiet) {
-            printf("%s: compiled in %s\n", options->output_path,
-                   compile_cage_text() ? compile_cage_text() : "no cage");
-        }
-        return STATUS_PASSED;
-    case COMPILE_REFUSED:
-        complain("%s does not compile", name);
-        return STATUS_FAILED;
-    case COMPILE_TOO_LONG:
-        complain("%s does not compile within %d s", name, COMPILE_LIMIT_S);
-        return STATUS_FAILED;
-    case COMPILE_STOPPED:
-        return STATUS_INTERRUPTED;
-    case COMPILE_NOT_STARTED:
-        break;
-    }
-    complain("no cage for the compiler can be made here, or the compiler does "
-             "not work in it: 'raftlab doctor' says "
-             "why; sources that you trust need --cage=weak, or can be compiled "
-             "by hand: cc $(%s "
-             "flags) -o %s FILES.c",
-             options->program, options->output_path);
-    return STATUS_USAGE;
-}
-
-static int build(const struct options *options, const char *compiler,
-                 const char *root, struct sources *sources)
-{
-    struct words command = {NULL, 0};
-    struct compile_result result;
-    char *flags = lab_xstrdup(plugin_flags(options->race));
-    char *rest = flags;
-    char *maps[] = {text_of("-ffile-prefix-map=%s=raftlab", root),
-                    text_of("-ffile-prefix-map=%s=.", sources->folder)};
-    add(&command, compiler);
-    for (char *flag; (flag = strsep(&rest, " ")) != NULL;) {
-        add(&command, flag);
-    }
-    add(&command, "-isystem");
-    add(&command, root);
-    if (options->command == COMMAND_GRADE) { /* the same bytes in any folder */
-        add(&command, maps[0]);
-        add(&command, maps[1]);
-    }
-    /* The compiled files come first. */
-    for (size_t i = 0; i < sources->compiled; i++) {
-        add(&command, sources->files[i]);
-    }
-    add(&command, NULL);
-    for (size_t i = 0; lab_headers[i]; i++) {
-        sources_add(sources, root, lab_headers[i]);
-    }
-    struct compile_job job = {
-        .folder = sources->folder,
-        .files = (const char *const *)sources->files,
-        .file_count = sources->count,
-        .command = command.at,
-        .trusted = options->weak_cage,
-        .stop = interrupt_watch(),
-    };
-    if (job.trusted && !compile_cage_text() &&
-        options->command != COMMAND_GRADE) {
-        complain("warning: the compiler has no cage here, so these sources can "
-                 "include any file that you can read");
-    }
-    enum compile_end end = compile(&job, &result);
-    if (result.messages) {
-        print_messages(result.messages, sources);
-        if (result.messages_cut) {
-            fputs("\n... (there is more)\n", stderr);
-        }
-    }
-    int status = finish(options, end, &result);
-    compile_result_free(&result);
-    free(command.at);
-    free(flags);
-    free(maps[0]);
-    free(maps[1]);
-    return status;
-}
-
-int cmd_build(const struct options *options)
-{
-    struct sources sources;
     if (options->name_count != 1 || !options->output_path) {
         complain("build needs a folder or a .c file, and -o FILE.so");
         return STATUS_USAGE;
     }
-    char *root = program_root();
-    char *compiler = find_compiler();
-    int status = STATUS_USAGE;
-    if (compiler && !has_lab_headers(root)) {
-        complain("raftapi/raftapi.h is not in %s: this program was moved away "
-                 "from its sources",
-                 root);
-    } else if (compiler && sources_find(&sources, options->names[0], root)) {
-        status = build(options, compiler, root, &sources);
-        sources_free(&sources);
-    } else if (compiler && options->command == COMMAND_GRADE) {
-        status = STATUS_FAILED; /* the student chose the files */
-    }
-    free(compiler);
-    free(root);
-    return status;
+    return building_run(options);
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_OUTPUT("FILE.so", "the plug-in; it is replaced only by a complete one"),
+    OPT_FLAG("--race", race, "compile for 'raftlab test --race'"),
+    OPT_WORD("--cage", "weak", weak_cage,
+             "compile even where no sandbox is available"));
+
+const struct command command_build = {
+    .summary = "compile an untrusted submission in a sandbox",
+    .usage = "build FOLDER|FILE.c -o FILE.so [OPTIONS]",
+    .about =
+        "Compiles a solution in the cage (a sandbox), so that it can neither "
+        "include other files of this machine nor fill its memory or disk. The "
+        "environment variable CC names a compiler in /usr/bin.\n\n"
+        "All .c files in FOLDER are compiled, and may include the .c, .h, .inc "
+        "and .def files below it. Symbolic links are left out, and so is the "
+        "unchanged example of 'raftlab new' if there are other files. A single "
+        "FILE.c sees no other file. The exit status is 1 if the sources do not "
+        "compile.",
+    .options = option_rows,
+    .run = cmd_build,
+};

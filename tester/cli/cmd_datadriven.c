@@ -112,7 +112,7 @@ static enum outcome_of_file run_path(const struct look *look,
     return outcome;
 }
 
-int cmd_datadriven(const struct options *options)
+static int cmd_datadriven(const struct options *options)
 {
     struct look look = look_now(options);
     int count[FILE_BAD + 1] = {0, 0, 0};
@@ -135,3 +135,18 @@ int cmd_datadriven(const struct options *options)
            : count[FILE_DIFFERS] > 0 ? STATUS_FAILED
                                      : STATUS_PASSED;
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_FLAG("--rewrite", rewrite, "store the actual output in the files"),
+    OPT_FLAG("--quiet", quiet, "print no differences"), OPT_ALSO(color_option));
+
+const struct command command_datadriven = {
+    .summary = "run etcd's test files against raftcore",
+    .usage = "datadriven FILE... [OPTIONS]",
+    .about = "Runs each directive of a data-driven test file against raftcore, "
+             "and shows where the actual output (+) differs from the expected "
+             "output (-). The name of the folder, or else the first directive, "
+             "determines the kind of file: interaction, quorum or confchange.",
+    .options = option_rows,
+    .run = cmd_datadriven,
+};

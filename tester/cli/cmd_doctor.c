@@ -227,7 +227,7 @@ static bool check_plugin(const struct options *options)
     return good;
 }
 
-int cmd_doctor(const struct options *options)
+static int cmd_doctor(const struct options *options)
 {
     if (options->name_count > 0) {
         complain("doctor takes no names");
@@ -252,3 +252,13 @@ int cmd_doctor(const struct options *options)
     good &= check_plugin(options);
     return good ? STATUS_PASSED : STATUS_FAILED;
 }
+
+const struct command command_doctor = {
+    .summary = "check this machine's prerequisites",
+    .usage = "doctor",
+    .about =
+        "Checks the compiler, gdb, memory, the shell's limits and the sandbox "
+        "(docs/cage.md), then compiles and runs a small plug-in. If something "
+        "is missing, it says what to do and exits with status 1.",
+    .run = cmd_doctor,
+};

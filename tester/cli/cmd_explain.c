@@ -119,7 +119,7 @@ static int explain_one(const char *word)
     return STATUS_USAGE;
 }
 
-int cmd_explain(const struct options *options)
+static int cmd_explain(const struct options *options)
 {
     int status = STATUS_PASSED;
     if (options->name_count == 0) {
@@ -135,3 +135,15 @@ int cmd_explain(const struct options *options)
     free(word);
     return status;
 }
+
+const struct command command_explain = {
+    .summary = "explain a failure code and list its usual causes",
+    .usage = "explain [CODE | NAME | all]",
+    .about = "Every failure has a code, such as E103. This command states the "
+             "rule, where it is written, what usually breaks it and what to "
+             "check. Without an argument, it lists the codes.\n\n"
+             "Examples:\n"
+             "  raftlab explain E103\n"
+             "  raftlab explain state machine safety",
+    .run = cmd_explain,
+};

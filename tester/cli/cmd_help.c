@@ -1,113 +1,109 @@
-/* cmd_help.c - raftlab help: explains the command line.
- * Layer: tester/cli. */
+/* cmd_help.c - raftlab help and raftlab version.
+ * Layer: tester/cli. All help comes from the descriptors of cmd.h. */
 #include "tester/cli/cmd.h"
 
 #include <stdio.h>
+#include <string.h>
 
-#include "scenario/scenario.h"
-#include "tester/cli/help_grading.def"
-#include "tester/cli/help_runs.def"
-#include "tester/cli/help_sweeps.def"
-#include "tester/cli/help_tools.def"
+enum { WIDTH = 79, HELP_COLUMN = 24 };
 
-static const char overview[] =
-    "raftlab - run and grade a Raft for the 6.824 labs, deterministically\n"
-    "\n"
-    "usage: raftlab COMMAND [NAMES] [OPTIONS]\n"
-    "\n"
-#ifndef RAFTLAB_HANDOUT /* course/handout/absent.c */
-    "  new      make a folder in which to write a Raft\n"
-#endif
-    "  list     list the tests\n"
-    "  test     run tests with one seed or many\n"
-    "  run      play a scenario: a schedule that you wrote, or that was found\n"
-    "  search   look for a schedule that breaks a rule\n"
-    "  replay   repeat one run, and show its log\n"
-    "  view     draw a recorded run as a page, or export it\n"
-    "  grade    give points to a submission by a rubric; write reports\n"
-    "  batch    grade a folder of submissions\n"
-    "  rubric   print a built-in rubric, or check your own\n"
-    "  appeal   check a report or one failure, and repeat it from sources\n"
-    "  selftest check that this machine can grade, and measure how fast\n"
-    "  sweep    run many plug-ins and seeds in shards, here or on a cluster\n"
-    "  merge    add up the shards of a sweep in one report\n"
-    "  shrink   make a failing run a story of a few steps, and draw it\n"
-    "  why      find the choice and the moment that decide a failing run\n"
-    "  debug    run one test in gdb, stopped where it fails\n"
-    "  explain  say what the code of a failure means, and its usual causes\n"
-    "  lincheck check histories of operations for linearizability\n"
-#ifndef RAFTLAB_HANDOUT
-    "  datadriven\n"
-    "           run scenario files against raftcore, the Raft library\n"
-    "  bench    measure replicated logs on a lossy network\n"
-    "  mutants  plant a bug, and see which tests catch it\n"
-#endif
-    "  build    compile an untrusted submission in a sandbox\n"
-    "  similar  rank pairs of submissions by the code that they share\n"
-    "  flags    print the compiler flags for a plug-in\n"
-    "  doctor   check that this machine has what raftlab needs\n"
-    "  help     print this, or 'raftlab help COMMAND' about one command\n"
-    "\n"
-    "A Raft is a shared object with the functions of raftapi/raftapi.h:\n"
-    "\n"
-    "  cc $(raftlab flags) -o mine.so raft.c\n"
-    "  raftlab test 2A --impl ./mine.so\n"
-    "\n"
-    "The same program and seed give the same run, event for event; the hash\n"
-    "in its line proves it. Each run starts in a new or rewound process, so\n"
-    "it cannot affect the next.\n"
-    "\n"
-    "exit status: 0 all passed, 1 some failed, 2 wrong usage or set-up,\n"
-    "             130 interrupted; run: 3 the scenario cannot be played\n";
-
-/* The help of a command is all of its rows. */
-static const struct {
-    enum command command;
-    const char *text;
-} texts[] = {
-    {COMMAND_LIST, about_list},         {COMMAND_LIST, about_names},
-    {COMMAND_TEST, about_test},         {COMMAND_TEST, about_names},
-    {COMMAND_TEST, about_verdicts},     {COMMAND_RUN, about_run},
-    {COMMAND_REPLAY, about_replay},     {COMMAND_VIEW, about_view},
-    {COMMAND_GRADE, about_grade},       {COMMAND_GRADE, about_terms},
-    {COMMAND_GRADE, about_verdicts},    {COMMAND_BATCH, about_batch},
-    {COMMAND_BATCH, about_terms},       {COMMAND_APPEAL, about_appeal},
-    {COMMAND_APPEAL, about_terms},      {COMMAND_SELFTEST, about_selftest},
-    {COMMAND_SELFTEST, about_terms},    {COMMAND_RUBRIC, about_rubric},
-    {COMMAND_DEBUG, about_debug},       {COMMAND_SEARCH, about_search},
-    {COMMAND_SWEEP, about_sweep},       {COMMAND_MERGE, about_merge},
-    {COMMAND_SHRINK, about_shrink},     {COMMAND_SHRINK, about_failing_run},
-    {COMMAND_WHY, about_why},           {COMMAND_WHY, about_failing_run},
-    {COMMAND_LINCHECK, about_lincheck},
-#ifndef RAFTLAB_HANDOUT
-    {COMMAND_BENCH, about_bench},       {COMMAND_DATADRIVEN, about_datadriven},
-    {COMMAND_NEW, about_new},           {COMMAND_MUTANTS, about_mutants},
-#endif
-    {COMMAND_EXPLAIN, about_explain},   {COMMAND_BUILD, about_build},
-    {COMMAND_SIMILAR, about_similar},   {COMMAND_DOCTOR, about_doctor},
-    {COMMAND_FLAGS, about_flags},       {COMMAND_HELP, overview},
-    {COMMAND_VERSION, overview},
-};
-
-static void help_about(enum command command)
+/* Print one line of a text from this column on, wrapped unless it is indented.
+ * Return the rest of the text. */
+static const char *print_wrapped(const char *text, int indent)
 {
-    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
-        if (texts[i].command == command) {
-            fputs(texts[i].text, stdout);
+    const char *ends = text[0] == ' ' ? "\n" : " \n";
+    for (int column = indent; *text != '\0' && *text != '\n';) {
+        int length = (int)strcspn(text, ends);
+        if (column > indent && column + 1 + length > WIDTH) {
+            printf("\n%*s", indent, "");
+            column = indent;
+        }
+        column += printf("%s%.*s", column > indent ? " " : "", length, text);
+        text += length + (text[length] == ' ');
+    }
+    putchar('\n');
+    return text + (*text == '\n');
+}
+
+static void print_section(const char *text)
+{
+    fputs(text ? "\n" : "", stdout);
+    while (text && *text != '\0') {
+        text = print_wrapped(text, 0);
+    }
+}
+
+void command_print_help(const struct command *command)
+{
+    const struct option_row *rows[COMMAND_OPTIONS_MAX];
+    size_t count = command_options(command, rows);
+    for (const char *form = command->usage; *form != '\0';) {
+        printf("%-6s raftlab ", form == command->usage ? "usage:" : "");
+        form = print_wrapped(form, 0);
+    }
+    print_section(command->about);
+    print_section("Options:");
+    for (size_t i = 0; i < count; i++) {
+        const struct option_row *row = rows[i];
+        int used =
+            printf("  %s%s%s %s", row->name, row->alias ? ", " : "",
+                   row->alias ? row->alias : "", row->value ? row->value : "");
+        bool fits = used + 2 <= HELP_COLUMN;
+        printf("%s%*s", fits ? "" : "\n",
+               fits ? HELP_COLUMN - used : HELP_COLUMN, "");
+        print_wrapped(row->help, HELP_COLUMN);
+    }
+    for (const char *const *note = command->notes; *note; note++) {
+        print_section(*note);
+    }
+    if (command->print_more) {
+        command->print_more();
+    }
+}
+
+static int cmd_help(const struct options *options)
+{
+    if (options->name_count > 0) {
+        const struct command *command = command_find(options->names[0]);
+        if (command) {
+            command_print_help(command);
+        }
+        return command ? STATUS_PASSED : STATUS_USAGE;
+    }
+    puts("raftlab - run and grade a Raft for the 6.824 labs, "
+         "deterministically\n\nusage: raftlab COMMAND [NAMES] [OPTIONS]");
+    for (const struct command_row *row = command_rows; row->group || row->name;
+         row++) {
+        if (row->group) {
+            printf("\n%s:\n", row->group);
+        } else if (row->command) {
+            printf("  %-10s  %s\n", row->name, row->command->summary);
         }
     }
-    if (command == COMMAND_RUN) {
-        steps_print(stdout);
-    }
-}
-
-int cmd_help(const struct options *options)
-{
-    enum command about = options->command;
-    if (options->command == COMMAND_HELP && options->name_count > 0 &&
-        !options_command(options->names[0], &about)) {
-        return STATUS_USAGE;
-    }
-    help_about(about);
+    print_section("A Raft implements the functions of raftapi/raftapi.h; test "
+                  "yours with 'raftlab test 2A --impl raft.c'. The same code "
+                  "and seed always give the same run.\n\n"
+                  "Unless a command's help says otherwise, the exit status is "
+                  "0 if everything passed, 1 if something failed, 2 for wrong "
+                  "usage or set-up, and 130 after an interrupt.");
     return STATUS_PASSED;
 }
+
+static int cmd_version(const struct options *options)
+{
+    (void)options;
+    puts("raftlab " RAFTLAB_VERSION);
+    return STATUS_PASSED;
+}
+
+const struct command command_help = {
+    .summary = "list the commands, or explain one: raftlab help COMMAND",
+    .usage = "help [COMMAND]",
+    .run = cmd_help,
+};
+
+const struct command command_version = {
+    .summary = "print the version",
+    .usage = "version",
+    .run = cmd_version,
+};

@@ -264,7 +264,7 @@ static void set_limits(struct work *work)
     work->end_s = options->time_limit_s ? now_s() + options->time_limit_s : 0;
 }
 
-int cmd_lincheck(const struct options *options)
+static int cmd_lincheck(const struct options *options)
 {
     if (options->name_count == 0) {
         complain("lincheck needs a file with a history ('raftlab help "
@@ -297,3 +297,40 @@ int cmd_lincheck(const struct options *options)
     free(text);
     return work.status;
 }
+
+static bool store_initial(const struct option_row *row, const char *text,
+                          struct options *options)
+{
+    (void)row;
+    options->initial = text; /* may be empty */
+    return true;
+}
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_FLAG("--json", json, "print the results as one JSON document"),
+    OPT_TEXT("--html", "PATH", output_path, "draw a single history as a page"),
+    OPT_FLAG("--quiet", quiet, "print no explanations"),
+    OPT_CUSTOM("--initial", "VALUE", store_initial,
+               "the initial value of registers; a read that returned nil then "
+               "matches any value"),
+    OPT_FLAG("--whole", whole,
+             "check all keys together (slower, same verdict)"),
+    OPT_NUMBER("--steps", "N", steps, 1, UINT64_MAX,
+               "the budget for each key (default 200000000)"),
+    OPT_NUMBER("--memory", "MIB", memory_mib, 1, OPTIONS_MEMORY_MIB_MAX,
+               "the memory budget (default 2048)"),
+    OPT_SECONDS("--time-limit", time_limit_s, "give up after S real seconds"),
+    OPT_ALSO(color_option));
+
+const struct command command_lincheck = {
+    .summary = "check histories for linearizability",
+    .usage = "lincheck FILE... [OPTIONS]",
+    .about = "Reports each history as 'linearizable', 'not-linearizable', or "
+             "'unknown' if a budget ran out, and explains which operation "
+             "cannot be linearized. It reads the formats of Jepsen, Knossos, "
+             "Maelstrom and Porcupine as well as its own (docs/lincheck.md). "
+             "FILE may be - for standard input. The exit status is 0 only if "
+             "all histories are linearizable.",
+    .options = option_rows,
+    .run = cmd_lincheck,
+};

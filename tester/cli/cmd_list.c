@@ -60,7 +60,7 @@ static void list_lines(const struct selection *selection,
     printf("%zu tests, %g points\n", selection->count, points);
 }
 
-int cmd_list(const struct options *options)
+static int cmd_list(const struct options *options)
 {
     struct selection selection;
     struct rubric rubric = {.count = 0};
@@ -78,3 +78,18 @@ int cmd_list(const struct options *options)
     rubric_free(&rubric);
     return STATUS_PASSED;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_FLAG("--json", json, "print a JSON array of objects"),
+             OPT_ALSO(rubric_options));
+
+const struct command command_list = {
+    .summary = "list the tests",
+    .usage = "list [NAMES] [OPTIONS]",
+    .about =
+        "Lists each test with its part, number of servers, points and title.",
+    .notes = {about_names},
+    .options = option_rows,
+    .defaults = {.all_tests = true},
+    .run = cmd_list,
+};

@@ -22,7 +22,7 @@ static bool add_folder(struct merge *merge, const char *folder,
     return merge_folder(merge, folder, error);
 }
 
-int cmd_merge(const struct options *options)
+static int cmd_merge(const struct options *options)
 {
     char error[SWEEP_ERROR_BYTES];
     struct plan plan;
@@ -50,3 +50,20 @@ int cmd_merge(const struct options *options)
     plan_release(&plan);
     return status;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_TEXT("--json", "PATH", json_path,
+                      "the report (default: report.json in the first folder)"),
+             OPT_FLAG("--verbose", verbose, "list all causes of failures"));
+
+const struct command command_merge = {
+    .summary = "combine the shards of a sweep into one report",
+    .usage = "merge FOLDER... [OPTIONS]",
+    .about = "Adds up the finished shards of a sweep, even while it is "
+             "running. Several folders must be copies of the same sweep, and "
+             "each shard counts once. Results from another program, plug-in or "
+             "plan are refused. The exit status is 3 if no run failed but "
+             "shards are missing.",
+    .options = option_rows,
+    .run = cmd_merge,
+};

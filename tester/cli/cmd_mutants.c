@@ -11,7 +11,7 @@
 
 #include "tester/cli/program_path.h"
 
-int cmd_mutants(const struct options *options)
+static int cmd_mutants(const struct options *options)
 {
     char script[4096], seed[24], seeds[24];
     if (!options->patch || options->name_count > 0) {
@@ -30,3 +30,21 @@ int cmd_mutants(const struct options *options)
              script, strerror(errno));
     return STATUS_USAGE;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_TEXT("--patch", "FILE", patch,
+                      "a 'git diff' of a reference or of the compact Raft"),
+             OPT_SEED("the first seed (default 1)"),
+             OPT_SEEDS("the number of seeds (default 20)"));
+
+const struct command command_mutants = {
+    .summary = "plant a bug and see which tests catch it",
+    .usage = "mutants --patch FILE [OPTIONS]",
+    .about = "Builds a patched solution without its assertions, and says at "
+             "which seed the standard, directed and swarm tests first fail "
+             "(docs/kill-matrix.md). The exit status is 0 if they catch the "
+             "bug and 1 if it survives.",
+    .options = option_rows,
+    .defaults = {.seeds = OPTIONS_MANY_SEEDS},
+    .run = cmd_mutants,
+};

@@ -133,7 +133,7 @@ static bool make_folder(const char *folder, bool *made)
     return empty;
 }
 
-int cmd_new(const struct options *options)
+static int cmd_new(const struct options *options)
 {
     bool made = false;
     if (options->name_count != 1) {
@@ -156,3 +156,18 @@ int cmd_new(const struct options *options)
     }
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
+
+const struct command command_new = {
+    .summary = "create a folder in which to write a Raft",
+    .usage = "new FOLDER",
+    .about =
+        "Creates FOLDER, which must be new or empty, with these files:\n\n"
+        "  raft.c        the skeleton to complete; it compiles, but fails part "
+        "2A\n"
+        "  election.c    an example: the smallest Raft that passes part 2A\n"
+        "  what-if.json  an example scenario for 'raftlab run'\n"
+        "  Makefile      with lab.mk; 'make help' lists the targets\n\n"
+        "Example:\n"
+        "  raftlab new mine && cd mine && make 2A",
+    .run = cmd_new,
+};

@@ -199,7 +199,7 @@ static bool choose_last(struct options *options)
     return true;
 }
 
-int cmd_replay(const struct options *given)
+static int cmd_replay(const struct options *given)
 {
     struct selection selection;
     struct options last = *given;
@@ -233,3 +233,35 @@ int cmd_replay(const struct options *given)
     free(selection.tests);
     return status;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_ALSO(run_options), OPT_ALSO(watch_options),
+             OPT_TEXT("--branch", "PATH", branch,
+                      "take a branch that 'test --explore' printed"));
+
+const struct command command_replay = {
+    .summary = "repeat one run and show its log",
+    .usage = "replay TEST --seed N [OPTIONS]\n"
+             "replay FILE.tape [OPTIONS]\n"
+             "replay [OPTIONS]",
+    .about =
+        "Repeats a run, event for event, as long as the code and the options "
+        "are the same. Without arguments, it repeats the last failure with "
+        "your code as it is now; raftlab remembers that failure in "
+        "~/.local/state/raftlab (XDG_STATE_HOME). Given a tape (docs/tape.md), "
+        "it repeats the recorded actions and compares the two runs.\n\n"
+        "Each line of the log shows the virtual time, the server and the "
+        "topic. On a terminal with at least 100 columns, each server gets its "
+        "own column. Besides your own topics from lab_log(), there are:\n\n"
+        "  net      messages, their fields and what happens to them\n"
+        "  state    changes of role, term, commit index and last index\n"
+        "  save     what servers save\n"
+        "  apply    what the service takes from Raft\n"
+        "  calls    calls of your functions by tests and clients\n"
+        "  faults   the test's crashes, restarts and partitions\n\n"
+        "Example:\n"
+        "  raftlab replay TestFigure8Unreliable2C --seed 8231 --log net,state",
+    .options = option_rows,
+    .defaults = {.replaying = true},
+    .run = cmd_replay,
+};

@@ -20,7 +20,7 @@ static void print_scenario(const struct scenario *scenario)
     fflush(stdout);
 }
 
-int cmd_run(const struct options *given)
+static int cmd_run(const struct options *given)
 {
     struct options options = *given;
     if (options.name_count != 1) {
@@ -45,3 +45,25 @@ int cmd_run(const struct options *given)
     print_scenario(test->scenario);
     return cmd_test(&options);
 }
+
+static void print_steps(void)
+{
+    puts("\nSteps, with their keys (those in brackets are optional):");
+    steps_print(stdout);
+}
+
+const struct command command_run = {
+    .summary = "play a scenario",
+    .usage = "run FILE.json [OPTIONS]",
+    .about = "Describes the steps of a scenario (docs/scenarios.md), plays "
+             "them and judges the run. You can also name a directed test that "
+             "is a scenario, such as TestStrictFigure8. A seed or policy in "
+             "the file replaces the default.\n\n"
+             "A run is 'not applicable' if a step cannot be played, for "
+             "example because a server loses its election. That is not a "
+             "failure; the exit status is 3 if it happens with every seed.",
+    .print_more = print_steps,
+    .options = suite_options,
+    .defaults = {.must_apply = true},
+    .run = cmd_run,
+};

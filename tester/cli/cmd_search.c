@@ -8,6 +8,7 @@
 
 #include "tester/cli/new_file.h"
 #include "tester/cli/picture.h"
+#include "tester/cli/policy.h"
 #include "tester/cli/searching.h"
 #include "tester/play/scenario_test.h"
 
@@ -61,7 +62,7 @@ static int report(const struct searching *search, struct new_file *file,
 
 /* The file is opened first: nobody wants to hear after an hour that it cannot
  * be written. */
-int cmd_search(const struct options *options)
+static int cmd_search(const struct options *options)
 {
     static struct searching search;
     const char *path =
@@ -69,6 +70,11 @@ int cmd_search(const struct options *options)
     struct look look = look_now(options);
     struct implementation impl;
     struct new_file file;
+    if (options->policy > SIM_STALL) {
+        complain("--policy %s: search takes random, fifo or pct",
+                 policy_text(options->policy));
+        return STATUS_USAGE;
+    }
     if (!implementation_open(options, &impl)) {
         return STATUS_USAGE;
     }
@@ -85,3 +91,51 @@ int cmd_search(const struct options *options)
     implementation_close(&impl);
     return status;
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_ALSO(impl_option),
+    OPT_OUTPUT(
+        "FILE.json",
+        "the scenario to write (default found.json); its picture is FILE.html"),
+    OPT_NUMBER("--depth", "N", search.depth, 1, OPTIONS_DEPTH_MAX,
+               "the maximum number of steps (default 7)"),
+    OPT_NUMBER("--servers", "N", search.servers, 1, 5,
+               "the size of the cluster, 1 to 5 (default 3)"),
+    OPT_NUMBER("--commands", "N", search.commands, 0, 26,
+               "the maximum number of commands (default 2)"),
+    OPT_NUMBER("--faults", "N", search.faults, 0, OPTIONS_DEPTH_MAX,
+               "the maximum number of crashes and restarts (default 1)"),
+    OPT_FLAG("--messages", search.messages,
+             "also hold messages and release them later"),
+    OPT_TEXT("--only", "KINDS", search.only,
+             "a list of elect, stand, lead, submit, release, crash, crash_at, "
+             "restart, snapshot, append and get (default elect,submit,restart; "
+             "for a service elect,lead,append,get)"),
+    OPT_NUMBER("--states", "N", search.states, 1, OPTIONS_STATES_MAX,
+               "stop after judging N steps (default 100000)",
+               OPT_GIVEN(search.states_given)),
+    OPT_SECONDS(
+        "--seconds", search.seconds,
+        "stop after S real seconds; the result then depends on the machine"),
+    OPT_SEED("the seed of the cluster (default 1)"),
+    OPT_CUSTOM("--policy", "POLICY", store_policy,
+               "random (the default), fifo or pct"),
+    OPT_ALSO(state_option), OPT_ALSO(jobs_option), OPT_ALSO(color_option));
+
+const struct command command_search = {
+    .summary = "look for a short schedule that breaks a rule",
+    .usage = "search [OPTIONS]",
+    .about = "Plays all schedules of a few steps, the shortest first, until "
+             "one breaks a rule. It confirms the finding with 20 seeds, "
+             "shortens it and writes it as a scenario for 'raftlab run'. For a "
+             "key/value service, the steps include clerk calls. docs/search.md "
+             "says what a search can miss.",
+    .options = option_rows,
+    .defaults = {.interactive = true,
+                 .search = {.servers = 3,
+                            .depth = 7,
+                            .commands = 2,
+                            .faults = 1,
+                            .states = 100000}},
+    .run = cmd_search,
+};

@@ -172,7 +172,7 @@ static void print_plan(const struct plan *plan)
            plan->shard_count == 1 ? "" : "s");
 }
 
-int cmd_sweep(const struct options *options)
+static int cmd_sweep(const struct options *options)
 {
     char script[PATH_MAX];
     int timeout_s = options->sweep.timeout_s;
@@ -201,3 +201,70 @@ int cmd_sweep(const struct options *options)
     }
     return *sweep.interrupted ? STATUS_INTERRUPTED : status;
 }
+
+static bool store_policies(const struct option_row *row, const char *text,
+                           struct options *options)
+{
+    do {
+        char word[64];
+        size_t length = strcspn(text, ",");
+        snprintf(word, sizeof(word), "%.*s", (int)length, text);
+        if (!store_policy(row, word, options)) {
+            return false;
+        }
+        unsigned bit = options->mixed ? SIM_POLICIES : options->policy;
+        options->sweep.policies |= 1u << bit;
+        text += length;
+    } while (*text++ == ',');
+    return true;
+}
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_OUTPUT("FOLDER", "the folder for the results, and for copies of the "
+                         "program and the plug-ins"),
+    OPT_SEED("the first seed (default 1)"),
+    OPT_NUMBER("--seeds", "K", seeds, 1, PLAN_SEEDS_MAX,
+               "the number of seeds (default 1)"),
+    OPT_CUSTOM("--policy", "A,B,...", store_policies,
+               "a list of scheduling policies (default mixed)"),
+    OPT_FLAG("--race", race, "detect data races"),
+    OPT_FLAG("--judge", judge, "confirm each pass, as a grade does"),
+    OPT_SECONDS("--time-limit", time_limit_s,
+                "limit each run to S virtual seconds"),
+    OPT_NUMBER("--shard-seeds", "N", sweep.shard_seeds, 1, PLAN_SHARD_SEEDS_MAX,
+               "seeds per shard (default: about 1000 runs)"),
+    OPT_TEXT("--driver", "NAME", sweep.driver,
+             "local (the default), parallel, slurm or a script"),
+    OPT_TEXT("--hosts", "A,B,...", sweep.hosts,
+             "run on these hosts, with GNU parallel and ssh"),
+    OPT_NUMBER("-j", "N", sweep.jobs, 1, OPTIONS_PARALLEL_MAX,
+               "shards at a time on each machine, or in total on Slurm "
+               "(default: one per processor)"),
+    OPT_NUMBER("--shard", "N", sweep.shard, 0, PLAN_SHARDS_MAX - 1,
+               "run only this shard; the first is 0",
+               OPT_GIVEN(sweep.one_shard)),
+    OPT_SECONDS("--shard-timeout", sweep.timeout_s,
+                "kill a shard after S real seconds (default 3600)"),
+    OPT_SECONDS("--seconds", search.seconds,
+                "stop the sweep after S real seconds"),
+    OPT_FLAG("--fail-fast", fail_fast,
+             "stop after the first shard with a failure"),
+    OPT_FLAG("--plan-only", sweep.plan_only,
+             "create the folder, but run nothing"),
+    OPT_TEXT("--json", "PATH", json_path, "write the report there"),
+    OPT_FLAG("--verbose", verbose, "list all causes of failures"));
+
+const struct command command_sweep = {
+    .summary = "run many plug-ins and seeds, here or on a cluster",
+    .usage = "sweep TESTS... [PLUG-IN.so...] -o FOLDER [OPTIONS]\n"
+             "sweep -o FOLDER [OPTIONS]",
+    .about =
+        "Runs each test with each plug-in (by default the reference), seed and "
+        "policy, divided into shards (docs/sweeps.md). The second form resumes "
+        "a sweep; the options from --seed to --shard-seeds are then fixed. The "
+        "exit status is 3 if no run failed but shards are missing.\n\n"
+        "Example:\n"
+        "  raftlab sweep 2 class/*.so --seeds 1000 -o night",
+    .options = option_rows,
+    .run = cmd_sweep,
+};

@@ -86,3 +86,29 @@ int cmd_test(const struct options *options)
     };
     return suite_main(options, &style);
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_ALSO(suite_options),
+    OPT_FLAG("--explore", explore,
+             "experimental: branch wherever a run reaches a new situation"),
+    OPT_FLAG("--real", real,
+             "use real threads and real time; such runs cannot be repeated, "
+             "and --time-limit counts real seconds. A deadlock of all threads "
+             "is reported after 1 s, any other at the time limit"));
+
+const struct command command_test = {
+    .summary = "run tests with one seed or many",
+    .usage = "test [NAMES] [OPTIONS]",
+    .about =
+        "Runs tests. With one seed, it prints each test's verdict, statistics "
+        "and hash. With many, it prints how many seeds passed and which ones "
+        "failed. A failure names the broken rule and the commands that repeat "
+        "and explain it. The last line, 'N passed, N failed', counts runs.\n\n"
+        "Examples:\n"
+        "  raftlab test 2A --impl raft.c\n"
+        "  raftlab test 2 --seeds 400 --policy mixed",
+    .notes = {about_names, about_verdicts},
+    .options = option_rows,
+    .defaults = {.interactive = true},
+    .run = cmd_test,
+};

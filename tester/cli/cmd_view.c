@@ -74,7 +74,7 @@ static bool is_same_file(const char *one, const char *other)
            a.st_ino == b.st_ino;
 }
 
-int cmd_view(const struct options *options)
+static int cmd_view(const struct options *options)
 {
     char error[512], beside[PATH_MAX];
     const char *path = options->output_path;
@@ -106,3 +106,26 @@ int cmd_view(const struct options *options)
     tape_close(tape);
     return written ? STATUS_PASSED : STATUS_USAGE;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_OUTPUT("PATH", "the file to write"),
+             OPT_TEXT("--format", "FORMAT", format,
+                      "html (the default), or one of those above"));
+
+const struct command command_view = {
+    .summary = "draw a recorded run, or export it",
+    .usage = "view FILE.tape [OPTIONS]",
+    .about =
+        "Draws the servers, messages and logs of a recorded run as FILE.html, "
+        "a page that works offline (docs/explain.md). The other formats go to "
+        "standard output:\n\n"
+        "  json      the verdict, then one line for each event\n"
+        "  perfetto  trace events for Perfetto\n"
+        "  shiviz    a log with vector clocks for ShiViz\n"
+        "  edn       clerk calls and faults, in Jepsen's format\n"
+        "  etcd      experimental: states and messages, as etcd traces them\n\n"
+        "Example:\n"
+        "  raftlab test TestBackup2B --tape run.tape && raftlab view run.tape",
+    .options = option_rows,
+    .run = cmd_view,
+};

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/cli/cmd.h"
 #include "tester/cli/interrupt.h"
 #include "tester/cli/last_failure.h"
 #include "tester/cli/new_file.h"
+#include "tester/cli/options.h"
 #include "tester/cli/selection.h"
 
 enum { DEFAULT_S = 30 };

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "tester/cage/compile_enter.h"
-#include "tester/cli/cmd.h"
+#include "tester/cli/building.h"
 #include "tester/grade/submission.h"
 #include "tester/score/text.h"
 
@@ -70,7 +70,6 @@ char *from_source_build(const struct options *options, char **scratch)
     const char *sources = place(options->impl, *scratch);
     char *plugin = text_of("%s/submission.so", *scratch);
     struct options build = {.program = options->program,
-                            .command = COMMAND_BUILD,
                             .names = &sources,
                             .name_count = 1,
                             .output_path = plugin,
@@ -78,7 +77,7 @@ char *from_source_build(const struct options *options, char **scratch)
                             .weak_cage =
                                 true, /* testing must work everywhere */
                             .quiet = true};
-    if (!sources || cmd_build(&build) != STATUS_PASSED) {
+    if (!sources || building_run(&build) != STATUS_PASSED) {
         free(plugin);
         return NULL;
     }

@@ -296,7 +296,7 @@ static bool check_direct_calls(const struct options *options,
     const void *file = sim_plugin_file(
         impl->roles & ROLE_RAFT ? impl->raft : impl->service, &size);
     size_t found = direct_calls(file, size, calls, NAMED);
-    bool graded = options->command == COMMAND_GRADE;
+    bool graded = options->graded;
     bool stripped = false;
     for (size_t i = 0; i < found && i < NAMED; i++) {
         used += (size_t)snprintf(
@@ -331,9 +331,7 @@ static void note_missing_cage(const struct options *options)
              cage_has(CAGE_SECCOMP) ? "" : ", seccomp",
              cage_has(CAGE_LANDLOCK) ? "" : ", Landlock",
              namespaces ? "" : ", namespaces");
-    if (missing[0] != '\0' && !CAGE_SANITIZED &&
-        (options->command == COMMAND_TEST ||
-         options->command == COMMAND_SEARCH)) {
+    if (missing[0] != '\0' && !CAGE_SANITIZED && options->interactive) {
         complain("note: the cage lacks %s on this system; %s", missing + 2,
                  cage_has(CAGE_SECCOMP) ? "results are not affected"
                                         : "run only code that you trust");
@@ -367,10 +365,9 @@ bool implementation_open(const struct options *options,
     if (usable && !options->impl) {
         impl->roles = ROLE_RAFT | SERVICE_ROLES;
     }
-    if (usable &&
-        (!check_instrumented(options, impl) ||
-         !check_direct_calls(options, impl) ||
-         !probe_plugin(impl, path, options->command != COMMAND_GRADE))) {
+    if (usable && (!check_instrumented(options, impl) ||
+                   !check_direct_calls(options, impl) ||
+                   !probe_plugin(impl, path, !options->graded))) {
         implementation_close(impl);
         usable = false;
     }

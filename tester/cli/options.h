@@ -1,4 +1,4 @@
-/* options.h - the command line of raftlab as data, and messages about it.
+/* options.h - the command line of raftlab as data.
  * Layer: tester/cli; includes sim. */
 #ifndef TESTER_CLI_OPTIONS_H
 #define TESTER_CLI_OPTIONS_H
@@ -8,6 +8,8 @@
 
 #include "base/version.h"
 #include "sim/sim.h"
+#include "tester/run/setup_error.h"
+#include "tester/util/complain.h"
 
 enum {
     OPTIONS_SEEDS_MAX = 100000,
@@ -19,42 +21,16 @@ enum {
     OPTIONS_MANY_SEEDS = 20, /* default of bench and mutants; else it is 1 */
 };
 
-/* Bits, so that an option can say which commands it belongs to. */
-enum command {
-    COMMAND_LIST = 1,
-    COMMAND_TEST = 2,
-    COMMAND_REPLAY = 4,
-    COMMAND_GRADE = 8,
-    COMMAND_FLAGS = 16,
-    COMMAND_HELP = 32,
-    COMMAND_VERSION = 64,
-    COMMAND_DEBUG = 128,
-    COMMAND_LINCHECK = 256,
-    COMMAND_DATADRIVEN = 512,
-    COMMAND_NEW = 1024,
-    COMMAND_EXPLAIN = 2048,
-    COMMAND_BUILD = 4096,
-    COMMAND_DOCTOR = 8192,
-    COMMAND_RUN = 16384,
-    COMMAND_BENCH = 32768,
-    COMMAND_SEARCH = 1 << 16,
-    COMMAND_VIEW = 1 << 17,
-    COMMAND_MUTANTS = 1 << 18,
-    COMMAND_SHRINK = 1 << 19,
-    COMMAND_WHY = 1 << 20,
-    COMMAND_BATCH = 1 << 24,
-    COMMAND_RUBRIC = 1 << 25,
-    COMMAND_APPEAL = 1 << 26,
-    COMMAND_SELFTEST = 1 << 27,
-    COMMAND_SIMILAR = 1 << 23,
-    COMMAND_SWEEP = 1 << 29,
-    COMMAND_MERGE = 1 << 30,
-};
-
 struct options {
     const char *program; /* argv[0], for commands that we print */
-    enum command command;
-    bool help;                /* --help: explain the command */
+    /* What the caller wants beyond the command line: */
+    bool graded;       /* points are at stake, and the output is feedback */
+    bool sources_only; /* students chose the paths: take none for a plug-in */
+    bool all_tests;    /* without names, select the ungraded tests too */
+    bool interactive;  /* hints that nobody asked for are welcome */
+    bool replaying;    /* a failure need not say how to replay it */
+    bool must_apply;   /* it is an error if no run was applicable */
+    bool help;         /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;
     const char *impl; /* as given; NULL: the reference */
@@ -121,24 +97,7 @@ struct options {
     } sweep;
 };
 
-/* Parse argv, and reorder it: names first. False: the usage is wrong, and one
- * line about it was printed to standard error. */
-bool options_parse(struct options *options, int argc, char **argv);
-
-/* Find the command that a word names. False: there is none, and one line was
- * printed. */
-bool options_command(const char *word, enum command *command);
-
-/* Parse a decimal number, 0 .. UINT64_MAX, with nothing around it. */
-bool options_number(const char *text, uint64_t *number);
-
-/* Print "raftlab: " and a message as one line on standard error. */
-void complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
-
-/* Of runner_run(), which has failed with this errno. */
-void complain_of_runs(int error);
-
-/* The number of changes that turn a into b, ignoring case: for suggestions. */
-int edit_distance(const char *a, const char *b);
+/* The hidden command that runs a worker of the grader. */
+#define CMD_TASK_NAME "grade-task"
 
 #endif

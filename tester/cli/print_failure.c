@@ -284,7 +284,7 @@ void print_failure(const struct look *look, const struct options *options,
         print_output(failure, output_lines(options, outcome->kind));
     }
     bool by_judge = rule_is_judges(rule_of(outcome->kind, failure->rule));
-    if (options->command != COMMAND_REPLAY) {
+    if (!options->replaying) {
         struct options again = *options;
         again.branch = failure->branch;
         again.judge = by_judge;

@@ -11,8 +11,8 @@
 #include <time.h>
 
 #include "base/assert.h"
-#include "tester/cli/cmd.h"
 #include "tester/cli/interrupt.h"
+#include "tester/cli/options.h"
 #include "tester/search/kinds.h"
 #include "tester/search/search.h"
 
@@ -270,7 +270,7 @@ void searching_print(const struct searching *search)
     }
     printf("%" PRIu64 " steps judged, %" PRIu32 " different states",
            search->board->judged, search->board->node_count);
-    if (search->options->command != COMMAND_GRADE) { /* there it is feedback */
+    if (!search->options->graded) { /* there it is feedback */
         printf(", %.1f s", search->wall_s);
         if (search->board->unrewound > 0) {
             printf(" (slower, as %" PRIu64 " steps could not be rewound)",

@@ -176,7 +176,7 @@ static void complain_unknown(const char *word)
 static bool is_default(const struct options *options,
                        const struct lab_test *test)
 {
-    return options->command == COMMAND_LIST || lab_test_is_graded(test);
+    return options->all_tests || lab_test_is_graded(test);
 }
 
 static unsigned role_of(const struct lab_test *test)

@@ -12,12 +12,12 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/cage/survey.h"
-#include "tester/cli/cmd.h"
 #include "tester/cli/divergence.h"
 #include "tester/cli/fresh.h"
 #include "tester/cli/interrupt.h"
 #include "tester/cli/last_failure.h"
 #include "tester/cli/logview.h"
+#include "tester/cli/options.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/selection.h"
 #include "tester/cli/stories.h"
@@ -85,7 +85,7 @@ static void show_progress(void *context)
 static bool waits_for_repeat(const struct suite *suite,
                              const struct tally *result)
 {
-    return suite->style->graded && result_needs_repeat(result);
+    return suite->options->graded && result_needs_repeat(result);
 }
 
 /* Print the tests that have ended, in the order of the tests. */
@@ -124,7 +124,7 @@ static void give_up(struct suite *suite, struct tally *result)
 {
     enum { ENOUGH = 3 };
     struct results *results = &suite->results;
-    if (suite->style->graded) {
+    if (suite->options->graded) {
         results_give_up(results, result, 1, suite->style->spare + 1);
     } else {
         results_give_up(results, results->tests, results->test_count,
@@ -400,8 +400,8 @@ static bool run_jobs(struct suite *suite, const volatile sig_atomic_t *stop)
     options.show_output = suite->live;
     options.forks = suite->options->explore;
     /* A submission can write to its tape, on the disk of all reports. */
-    options.trace_bytes = suite->style->graded ? 64 << 20 : 0;
-    options.judge = suite->options->judge || suite->style->graded;
+    options.trace_bytes = suite->options->graded ? 64 << 20 : 0;
+    options.judge = suite->options->judge || suite->options->graded;
     if (err == LAB_OK && !*stop) {
         err = run_caged(suite, options, suite->jobs, suite->job_count);
     }
@@ -482,7 +482,7 @@ static int status_of(const struct suite *suite)
     if (results->failed + results->not_judged > 0) {
         return STATUS_FAILED;
     }
-    return suite->options->command == COMMAND_RUN && results->passed == 0
+    return suite->options->must_apply && results->passed == 0
                ? STATUS_NOT_APPLICABLE
                : STATUS_PASSED;
 }

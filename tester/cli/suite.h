@@ -16,13 +16,10 @@ struct suite;
 /* How a command shows results. */
 struct suite_style {
     const char *command; /* for the report */
-    /* Points are at stake: repeat what was not judged, and end a test, not all,
-     * after a costly run. */
-    bool only_races; /* a run that fails in another way has passed */
-    bool graded;
-    uint64_t spare;  /* graded: so many costly runs do not end a test yet */
-    bool nested;     /* for another command, which prints the last line */
-    bool unattended; /* its failures are not "the last failure" of replay */
+    bool only_races;     /* a run that fails in another way has passed */
+    uint64_t spare;      /* graded: so many costly runs do not end a test yet */
+    bool nested;         /* for another command, which prints the last line */
+    bool unattended;     /* its failures are not "the last failure" of replay */
     /* Before the runs. */
     void (*heading)(struct suite *suite);
     /* The last run of a test has ended; called in the order of the tests. */

@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tester/cli/cmd.h"
 #include "tester/cli/new_file.h"
+#include "tester/cli/options.h"
 #include "tester/cli/print_replay.h"
 #include "tester/cli/sweep_shard.h"
 #include "tester/run/clean_text.h"

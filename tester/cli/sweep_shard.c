@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "tester/cli/cmd.h"
+#include "tester/cli/options.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/program_path.h"
 #include "tester/cli/suite.h"
@@ -109,7 +109,6 @@ static int run_once(struct attempt *attempt, const struct plan *plan,
     }
     *options = (struct options){
         .program = "raftlab",
-        .command = COMMAND_SWEEP,
         .names = names,
         .name_count = (int)plan->test_count,
         .impl = plan_file(plan->plugins, shard.plugin).path,

@@ -10,8 +10,8 @@
 
 #include "tester/cage/compile.h"
 #include "tester/cage/compile_enter.h"
-#include "tester/cli/cmd.h"
 #include "tester/cli/interrupt.h"
+#include "tester/cli/options.h"
 #include "tester/grade/submission.h"
 #include "tester/score/text.h"
 
@@ -226,7 +226,7 @@ static bool open_build(struct candidate *candidate, struct build *build,
                        const char *path)
 {
     if (path && (!submission_is_plugin(path) ||
-                 candidate->terms->options.command == COMMAND_BATCH)) {
+                 candidate->terms->options.sources_only)) {
         bool ok = compile_sources(candidate, build, path);
         if (!ok || build->status) {
             return ok;

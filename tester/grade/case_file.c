@@ -4,7 +4,7 @@
 
 #include <unistd.h>
 
-#include "tester/cli/cmd.h"
+#include "tester/cli/options.h"
 #include "tester/grade/packing.h"
 #include "tester/labs/registry.h"
 #include "tester/score/text.h"

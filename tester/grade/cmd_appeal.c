@@ -284,7 +284,7 @@ static int hear(struct appeal *appeal)
     return status;
 }
 
-int cmd_appeal(const struct options *given)
+static int cmd_appeal(const struct options *given)
 {
     struct options options = *given;
     struct appeal appeal = {.claim = NULL};
@@ -303,3 +303,29 @@ int cmd_appeal(const struct options *given)
     terms_close(&appeal.terms);
     return status;
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_TEXT("--impl", "SOURCES", impl,
+             "repeat the case or the grade with your copy of the submission"),
+    OPT_TEXT("--race-impl", "PATH", race_impl,
+             "the same as for 'raftlab grade'"),
+    OPT_TEXT("--submitted", "TIME", grade.submitted,
+             "the time of submission, from your own records"),
+    OPT_TEXT("--seal", "KEY", grade.key, "check that this key signed the file"),
+    OPT_TEXT("--public-key", "HEX", grade.public_key,
+             "check the seal without the secret; HEX is seal.key from a report "
+             "that you trust"),
+    OPT_ALSO(terms_options));
+
+const struct command command_appeal = {
+    .summary = "check a report or a failure, and repeat it",
+    .usage = "appeal FILE [NAMES] [--impl SOURCES] [OPTIONS]",
+    .about =
+        "Shows and checks a report.json or case-*.tar (docs/appeals.md). Pass "
+        "the same NAMES and options as when you graded.\n\n"
+        "The exit status is 0 if everything that was checked holds, 1 if not, "
+        "and 2 if another version did the grading and this one cannot decide.",
+    .options = option_rows,
+    .defaults = {.mixed = true},
+    .run = cmd_appeal,
+};

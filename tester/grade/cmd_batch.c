@@ -292,7 +292,7 @@ static bool lies_outside(const char *out, const char *folder)
     return outside;
 }
 
-int cmd_batch(const struct options *given)
+static int cmd_batch(const struct options *given)
 {
     struct options options = *given;
     struct batch batch = {.pids = NULL};
@@ -315,3 +315,28 @@ int cmd_batch(const struct options *given)
     terms_close(&batch.terms);
     return status;
 }
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_TEXT("-o", "OUT", grade.out,
+             "the folder for grades.csv, index.html and the reports",
+             .alias = "--out"),
+    OPT_TEXT("--submitted", "FILE", grade.submitted,
+             "apply deadlines; each line of FILE is 'name,time'"),
+    OPT_TEXT("--seal", "KEY", grade.key,
+             "sign reports and cases with this file of 32 random bytes"),
+    OPT_ALSO(terms_options));
+
+const struct command command_batch = {
+    .summary = "grade a folder of submissions",
+    .usage = "batch FOLDER [NAMES] --out OUT [OPTIONS]",
+    .about = "Grades each folder, archive and .c file in FOLDER. A submission "
+             "that is refused, or does not compile or load, gets 0 points and "
+             "the reason. Repeat the command to resume: it keeps the reports "
+             "of unchanged submissions, and moves any report that it replaces "
+             "to OUT/earlier.\n\n"
+             "The exit status is 0 if every submission has a grade, and 2 "
+             "otherwise.",
+    .options = option_rows,
+    .defaults = {.mixed = true, .sources_only = true},
+    .run = cmd_batch,
+};

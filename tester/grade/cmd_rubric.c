@@ -53,7 +53,7 @@ static void print_items(const struct rubric *rubric)
     }
 }
 
-int cmd_rubric(const struct options *given)
+static int cmd_rubric(const struct options *given)
 {
     struct options options = *given;
     struct rubric rubric = {.count = 0};
@@ -76,3 +76,22 @@ int cmd_rubric(const struct options *given)
     rubric_free(&rubric);
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
+                      "the built-in rubric to print, such as raft"),
+             OPT_FLAG("--expand", grade.expand,
+                      "print one row for each item, with all of its settings"));
+
+const struct command command_rubric = {
+    .summary = "print a built-in rubric, or check your own",
+    .usage = "rubric --lab LAB [--expand]\n"
+             "rubric FILE [--expand]",
+    .about = "Prints a built-in rubric for you to edit, or checks a file and "
+             "lists its items. A rubric is JSON (docs/rubrics.md):\n\n"
+             "  {\"title\": \"Elections\", \"seeds\": 20, \"parts\": [\n"
+             "    {\"name\": \"2A\", \"tests\": [{\"test\": \"2A\", "
+             "\"points\": 5}]}]}",
+    .options = option_rows,
+    .run = cmd_rubric,
+};

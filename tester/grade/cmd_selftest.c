@@ -70,7 +70,7 @@ static bool assess(const struct terms *terms, const json_t *report)
     return good;
 }
 
-int cmd_selftest(const struct options *options)
+static int cmd_selftest(const struct options *options)
 {
     struct terms terms;
     json_t *report =
@@ -83,3 +83,17 @@ int cmd_selftest(const struct options *options)
     terms_close(&terms);
     return status;
 }
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_ALSO(impl_option), OPT_ALSO(terms_options));
+
+const struct command command_selftest = {
+    .summary = "check that this machine can grade, and how fast",
+    .usage = "selftest [NAMES] [OPTIONS]",
+    .about =
+        "Grades a correct solution, then says whether the sandbox, the "
+        "compiler and the libraries work, and how long a class would take.",
+    .options = option_rows,
+    .defaults = {.mixed = true},
+    .run = cmd_selftest,
+};

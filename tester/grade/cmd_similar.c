@@ -176,7 +176,7 @@ static void print_ranking(const struct reading *reading)
     free(pairs);
 }
 
-int cmd_similar(const struct options *options)
+static int cmd_similar(const struct options *options)
 {
     int names = options->name_count;
     int own = options->similar.against ? options->similar.before : names;
@@ -201,3 +201,38 @@ int cmd_similar(const struct options *options)
     corpus_free(reading.corpus);
     return read ? STATUS_PASSED : STATUS_USAGE;
 }
+
+static bool store_against(const struct option_row *row, const char *text,
+                          struct options *options)
+{
+    (void)row;
+    (void)text;
+    if (!options->similar.against) {
+        options->similar.before = options->name_count;
+    }
+    return true;
+}
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_CUSTOM("--against", NULL, store_against,
+                        "the folders that follow hold earlier or public "
+                        "solutions, which are not compared with each other",
+                        OPT_GIVEN(similar.against)),
+             OPT_TEXT("--base", "PATH", similar.base,
+                      "ignore this code, which everybody was given"));
+
+const struct command command_similar = {
+    .summary = "rank pairs of submissions by shared code",
+    .usage = "similar DIR [--against DIR...] [--base PATH]",
+    .about =
+        "Ranks pairs of submissions by the code that they share, regardless of "
+        "names, comments, layout and order. Each DIR holds a folder, archive "
+        "or .c file for each student. The ranking tells you what to read and "
+        "is never proof, because all Rafts follow the same figure.\n\n"
+        "The column \"shared\" counts fingerprints, about two for each line. "
+        "Code that occurs in more than ten submissions, and in more than half "
+        "of them, is ignored. The list has as many pairs as there are "
+        "submissions, or 20 if that is more.",
+    .options = option_rows,
+    .run = cmd_similar,
+};

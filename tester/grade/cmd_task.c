@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "tester/cli/building.h"
 #include "tester/cli/coverage.h"
 #include "tester/cli/policy.h"
 #include "tester/cli/print_failure.h"
@@ -101,7 +102,6 @@ static int run_tests(const struct options *options, bool only_races)
 {
     const struct suite_style style = {
         .command = "grade",
-        .graded = true,
         .only_races = only_races,
         .spare = spare,
         .nested = true,
@@ -189,7 +189,7 @@ int cmd_task(int argc, char **argv)
         char command[8]; /* whose arguments it takes */
         int (*run)(const struct options *options);
     } tasks[] = {
-        {"build", "build", cmd_build},     {"load", "test", task_load},
+        {"build", "build", building_run},  {"load", "test", task_load},
         {"tests", "test", task_tests},     {"races", "test", task_races},
         {"search", "search", task_search},
     };
@@ -199,10 +199,11 @@ int cmd_task(int argc, char **argv)
             options_number(argv[3], &spare)) {
             argv[2] = argv[0];
             argv[3] = tasks[i].command;
-            if (!options_parse(&options, argc - 2, argv + 2)) {
+            if (!command_parse(&options, argc - 2, argv + 2)) {
                 return STATUS_USAGE;
             }
-            options.command = COMMAND_GRADE;
+            options.graded = true;
+            options.interactive = false;
             return tasks[i].run(&options);
         }
     }

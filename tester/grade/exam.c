@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cli/cmd.h"
+#include "tester/cli/options.h"
 #include "tester/score/text.h"
 
 /* Marks that one worker runs. */

@@ -12,8 +12,8 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/cage/survey.h"
-#include "tester/cli/cmd.h"
 #include "tester/cli/interrupt.h"
+#include "tester/cli/options.h"
 #include "tester/score/text.h"
 
 void worker_add(struct worker *worker, const char *format, ...)

@@ -2,6 +2,8 @@
  * Layer: tester/run. See setup_error.h. */
 #include "tester/run/setup_error.h"
 
+#include "tester/util/complain.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -20,4 +22,17 @@ void setup_error_keep(const char *output)
 const char *setup_error(void)
 {
     return reason[0] != '\0' ? reason : "it died while it was being set up";
+}
+
+void complain_of_runs(int error)
+{
+    if (error == ELIBBAD) {
+        complain("the dynamic linker crashed or hung: the plug-in is damaged");
+        return;
+    }
+    complain("cannot run a process: %s ('raftlab doctor' checks this machine)",
+             error == SETUP_ERRNO ? setup_error()
+             : error == ECHILD ? "the one that starts all others was killed; "
+                                 "the system may have run out of memory"
+                               : strerror(error));
 }

@@ -14,4 +14,7 @@ void setup_error_keep(const char *output);
 /* The reason that was kept last, safe to print. */
 const char *setup_error(void);
 
+/* Print why runner_run() has failed with this errno. */
+void complain_of_runs(int error);
+
 #endif

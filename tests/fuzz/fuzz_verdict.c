@@ -278,7 +278,7 @@ static void print(const struct verdict *verdict, uint8_t how)
     struct look look = {.columns = how & 1 ? 80 : 0};
     struct options options = {
         .program = "raftlab",
-        .command = how & 2 ? COMMAND_TEST : COMMAND_REPLAY,
+        .replaying = !(how & 2),
         .verbose = how & 4,
         .log_topics = how & 8 ? "all" : NULL,
     };

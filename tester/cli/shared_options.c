@@ -1,0 +1,135 @@
+/* shared_options.c - the options and help texts that several commands share.
+ * Layer: tester/cli. See cmd.h. */
+#include "tester/cli/cmd.h"
+
+const struct option_row impl_option[] =
+    OPT_LIST(OPT_TEXT("--impl", "PATH", impl,
+                      "the solution: a .c file, a folder, an archive or a "
+                      "compiled plug-in (default: the reference)"));
+
+const struct option_row jobs_option[] =
+    OPT_LIST(OPT_NUMBER("-j", "N", parallel, 1, OPTIONS_PARALLEL_MAX,
+                        "runs at a time (default: one per processor)"));
+
+const struct option_row color_option[] = OPT_LIST(
+    OPT_FLAG("--no-color", no_color, "print no colours, as with NO_COLOR set"));
+
+const struct option_row state_option[] =
+    OPT_LIST(OPT_WORD("--lab-state", "warn", state_warns,
+                      "as in a grade, only warn about a violation that nothing "
+                      "but lab_state() reveals"));
+
+static const struct option_row verify_option[] =
+    OPT_LIST(OPT_FLAG("--verify", verify,
+                      "repeat each run in a fresh process with other "
+                      "addresses, and fail if the two differ"));
+
+const struct option_row check_options[] =
+    OPT_LIST(OPT_SECONDS("--time-limit", time_limit_s,
+                         "limit each run to S virtual seconds (usually 300)"),
+             OPT_FLAG("--race", race,
+                      "detect data races; a compiled plug-in must be built "
+                      "with 'raftlab flags --race'"),
+             OPT_FLAG("--every-access", every_access,
+                      "in such a build, switch threads at any memory access; a "
+                      "race then fails only through its effects",
+                      OPT_GIVEN(race)));
+
+const struct option_row run_options[] = OPT_LIST(
+    OPT_ALSO(impl_option), OPT_SEED("the seed of the run"),
+    OPT_CUSTOM("--policy", "POLICY", store_policy,
+               "how threads are scheduled: random (the default), fifo, pct, "
+               "pos, surw (experimental), stall, stall-long, or mixed to let "
+               "the seed choose (docs/schedules.md)"),
+    OPT_ALSO(check_options), OPT_ALSO(state_option), OPT_ALSO(color_option));
+
+const struct option_row watch_options[] = OPT_LIST(
+    OPT_TEXT("--log", "TOPICS", log_topics,
+             "print these topics, such as net,state or all; with several runs, "
+             "only for those that fail"),
+    OPT_TEXT("--tape", "PATH", tape_path, "record every event of a single run"),
+    OPT_TEXT("--trace", "PATH", trace_path, "record them as lines of JSON"),
+    OPT_FLAG(
+        "--verbose", verbose,
+        "show every server and thread in a failure, and what the code printed"),
+    OPT_FLAG("--judge", judge,
+             "as in a grade, confirm each pass in a process without the "
+             "plug-in (docs/judge.md); doubles the CPU time"),
+    OPT_ALSO(verify_option));
+
+const struct option_row report_options[] =
+    OPT_LIST(OPT_TEXT("--json", "PATH", json_path, "write a JSON report",
+                      .alias = "--report"),
+             OPT_TEXT("--explain", "DIR", explain_path,
+                      "shrink and draw one failure of each test into DIR"),
+             OPT_FLAG("--coverage", coverage,
+                      "list the situations that the runs reached or missed"));
+
+const struct option_row suite_options[] =
+    OPT_LIST(OPT_ALSO(impl_option), OPT_SEED("the first seed (default 1)"),
+             OPT_SEEDS("the number of seeds, up to 100000 (default 1)"),
+             OPT_FLAG("--fail-fast", fail_fast, "stop after the first failure"),
+             OPT_ALSO(jobs_option), OPT_ALSO(run_options),
+             OPT_ALSO(watch_options), OPT_ALSO(report_options));
+
+const struct option_row story_options[] = OPT_LIST(
+    OPT_SECONDS("--seconds", search.seconds,
+                "start no more runs after S real seconds (default 30)"),
+    OPT_TEXT("--branch", "PATH", branch,
+             "take a branch that 'test --explore' printed"),
+    OPT_ALSO(jobs_option), OPT_ALSO(run_options));
+
+const struct option_row rubric_options[] =
+    OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
+                      "use a built-in rubric, such as raft or kvraft"),
+             OPT_TEXT("--rubric", "FILE", grade.rubric,
+                      "use your own rubric (docs/rubrics.md)"));
+
+const struct option_row terms_options[] = OPT_LIST(
+    OPT_ALSO(rubric_options),
+    OPT_WORD("--points", "classic", classic,
+             "grade only the tests that depend on no other part; for Raft, "
+             "that is 100 points"),
+    OPT_SEED("replace the rubric's first seed"),
+    OPT_SEEDS("replace the rubric's number of seeds; rows with their own "
+              "number run at most K"),
+    OPT_NUMBER("--search", "STEPS", search.states, 1, OPTIONS_STATES_MAX,
+               "replace the number of steps that a search judges",
+               OPT_GIVEN(search.states_given)),
+    OPT_CUSTOM("--policy", "POLICY", store_policy,
+               "how threads are scheduled (default mixed)"),
+    OPT_WORD("--cage", "weak", weak_cage,
+             "grade even where no sandbox is available; the submission can "
+             "then read and delete your files"),
+    OPT_ALSO(check_options), OPT_ALSO(verify_option), OPT_ALSO(jobs_option));
+
+const char about_names[] =
+    "NAMES select tests by name (TestBackup2B), prefix (TestSnapshot), pattern "
+    "('Test*Agree*'), part (2A to 2D, 3A, 3B) or lab (2, 3). The default is "
+    "the labs that the solution implements.\n\n"
+    "Three more parts are graded: 'contract' checks the clauses of the "
+    "contract, 'strict' arranges schedules that random runs rarely reach, and "
+    "'swarm' mixes all faults. 'unordered', for services that execute commands "
+    "out of order, is not graded. The other labs are rsm, shardctrler, "
+    "shardkv, kvsrv, kvsrv1, lock, kvraft1 and 5A to 5C. Prefix a year to use "
+    "that year's names, as in 2025:4B (docs/names.md).";
+
+const char about_verdicts[] =
+    "Verdicts other than pass:\n"
+    "  fail              a rule was broken\n"
+    "  not applicable    a directed test cannot steer this solution\n"
+    "  unknown           a check could not decide\n"
+    "  misuse            an API was used against its contract\n"
+    "  data race         found by --race\n"
+    "  memory error      a double free, overflow or use after free\n"
+    "  crash             a fatal signal or a failed assertion\n"
+    "  exit              the code called exit()\n"
+    "  memory            the run used more than 1 GiB\n"
+    "  deadlock          threads wait for each other forever\n"
+    "  livelock          threads are busy but make no progress\n"
+    "  timeout           the run reached its limit of virtual time\n"
+    "  not judged        the run was stopped after 300 s of CPU time\n"
+    "  not run           skipped after stopped runs, or at a closed gate\n"
+    "  nondeterministic  found by --verify\n"
+    "  no verdict        the judge could not confirm a pass\n"
+    "  internal          raftlab or the machine failed, not your code";

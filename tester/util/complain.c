@@ -1,0 +1,75 @@
+/* complain.c - messages about bad input.
+ * Layer: tester/util. See complain.h. */
+#include "tester/util/complain.h"
+
+#include <ctype.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/run/clean_text.h"
+
+void complain(const char *format, ...)
+{
+    char text[16384];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    /* A submission chooses the names of its files, libraries and functions. */
+    clean_text(text, sizeof(text));
+    fflush(stdout);
+    fprintf(stderr, "raftlab: %s\n", text);
+}
+
+static int least(int a, int b, int c)
+{
+    int less = a < b ? a : b;
+    return less < c ? less : c;
+}
+
+/* The Levenshtein distance, computed row by row. */
+int edit_distance(const char *a, const char *b)
+{
+    size_t columns = strlen(b) + 1;
+    int *row = lab_xcalloc(columns, sizeof(*row));
+    for (size_t j = 0; j < columns; j++) {
+        row[j] = (int)j;
+    }
+    for (size_t i = 0; a[i] != '\0'; i++) {
+        int diagonal = row[0];
+        row[0] = (int)i + 1;
+        for (size_t j = 1; j < columns; j++) {
+            int above = row[j];
+            bool same = tolower((unsigned char)a[i]) ==
+                        tolower((unsigned char)b[j - 1]);
+            row[j] = least(above + 1, row[j - 1] + 1, diagonal + !same);
+            diagonal = above;
+        }
+    }
+    int distance = row[columns - 1];
+    free(row);
+    return distance;
+}
+
+bool options_number(const char *text, uint64_t *number)
+{
+    uint64_t value = 0;
+    if (text[0] == '\0') {
+        return false;
+    }
+    for (size_t i = 0; text[i] != '\0'; i++) {
+        if (text[i] < '0' || text[i] > '9') {
+            return false;
+        }
+        uint64_t digit = (uint64_t)(text[i] - '0');
+        if (value > (UINT64_MAX - digit) / 10) {
+            return false;
+        }
+        value = value * 10 + digit;
+    }
+    *number = value;
+    return true;
+}

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "base/record_layout.h"
+#include "base/text.h"
 
 /* Most readers of JSON take numbers for doubles, exact up to here. */
 #define EXACT_MAX (UINT64_C(1) << 53)
@@ -87,48 +88,6 @@ static bool is_printable(struct bytes content)
 {
     for (size_t i = 0; i < content.size; i++) {
         if (content.data[i] < 0x20 || content.data[i] > 0x7e) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Return the size of the UTF-8 character at `at`; 0 if there is none. The
- * table has the least code point that needs each length: overlong forms are
- * malformed (RFC 3629, section 3). */
-static size_t utf8_size(const uint8_t *at, size_t left)
-{
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
-    size_t size = at[0] < 0x80   ? 1
-                  : at[0] < 0xc0 ? 0
-                  : at[0] < 0xe0 ? 2
-                  : at[0] < 0xf0 ? 3
-                  : at[0] < 0xf8 ? 4
-                                 : 0;
-    if (size == 1) {
-        return 1;
-    }
-    if (size == 0 || size > left) {
-        return 0;
-    }
-    LAB_ASSERT(size <= 4);
-    uint32_t code = at[0] & (0x7fu >> size);
-    for (size_t i = 1; i < size; i++) {
-        if ((at[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-        code = code << 6 | (at[i] & 0x3fu);
-    }
-    bool surrogate = code >= 0xd800 && code <= 0xdfff;
-    return code < least[size] || code > 0x10ffff || surrogate ? 0 : size;
-}
-
-static bool is_utf8(struct bytes content)
-{
-    size_t size;
-    for (size_t i = 0; i < content.size; i += size) {
-        size = utf8_size(content.data + i, content.size - i);
-        if (size == 0) {
             return false;
         }
     }

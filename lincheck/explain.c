@@ -8,34 +8,13 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/text.h"
 #include "lincheck/diagnosis.h"
 #include "lincheck/model.h"
 
 enum { SHOWN = 5, OP_BYTES = 256, WHEN_BYTES = 64 };
 
 /* ---- Pieces of text ------------------------------------------------------*/
-
-/* A buffer for text, which is truncated where it does not fit. */
-struct text {
-    char *at;
-    size_t left; /* bytes, with the final zero */
-};
-
-static void put(struct text *text, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-
-static void put(struct text *text, const char *format, ...)
-{
-    LAB_ASSERT(text->left > 0);
-    va_list args;
-    va_start(args, format);
-    int n = vsnprintf(text->at, text->left, format, args);
-    va_end(args);
-    size_t used = n < 0 ? 0 : (size_t)n;
-    used = used < text->left ? used : text->left - 1;
-    text->at += used;
-    text->left -= used;
-}
 
 static bool is_plain(uint8_t c)
 {
@@ -47,9 +26,9 @@ static void put_bytes(struct text *text, struct bytes bytes)
     for (size_t i = 0; i < bytes.size; i++) {
         uint8_t c = bytes.data[i];
         if (c == '"' || c == '\\') {
-            put(text, "\\%c", c);
+            text_put(text, "\\%c", c);
         } else {
-            put(text, is_plain(c) ? "%c" : "\\x%02x", c);
+            text_put(text, is_plain(c) ? "%c" : "\\x%02x", c);
         }
     }
 }
@@ -76,22 +55,22 @@ static void put_value(struct text *text, const struct lin_history *history,
 {
     enum { WHOLE = 48, BEGINNING = 8, END = 32 };
     if (value == VALUE_NIL) {
-        put(text, "nil");
+        text_put(text, "nil");
         return;
     }
     struct bytes bytes = values_bytes(history->values, value);
-    put(text, "\"");
+    text_put(text, "\"");
     if (fitting(bytes, WHOLE, false) == bytes.size) {
         put_bytes(text, bytes);
-        put(text, "\"");
+        text_put(text, "\"");
         return;
     }
     size_t end = fitting(bytes, END, true);
     LAB_ASSERT(end < bytes.size);
     put_bytes(text, bytes_of(bytes.data, fitting(bytes, BEGINNING, false)));
-    put(text, "...");
+    text_put(text, "...");
     put_bytes(text, bytes_of(bytes.data + bytes.size - end, end));
-    put(text, "\" (%zu bytes)", bytes.size);
+    text_put(text, "\" (%zu bytes)", bytes.size);
 }
 
 static void put_response(struct text *text, const struct lin_history *history,
@@ -99,17 +78,17 @@ static void put_response(struct text *text, const struct lin_history *history,
 {
     bool versioned = history->model == &lin_versioned;
     if (op->ret == LIN_OPEN) {
-        put(text, " (never returned)");
+        text_put(text, " (never returned)");
     } else if (signature_of(history->model, op)->returns) {
-        put(text, " -> ");
+        text_put(text, " -> ");
         put_value(text, history, op->value);
         if (versioned) {
-            put(text, " at version %" PRIu64, op->version);
+            text_put(text, " at version %" PRIu64, op->version);
         }
     } else if (op->outcome == LIN_MISMATCH) {
-        put(text, " -> mismatch");
+        text_put(text, " -> mismatch");
     } else if (op->outcome == LIN_MAYBE) {
-        put(text, " -> maybe");
+        text_put(text, " -> maybe");
     }
 }
 
@@ -118,17 +97,17 @@ static void put_request(struct text *text, const struct lin_history *history,
                         const struct lin_op *op, const char *between)
 {
     const struct lin_signature *signature = signature_of(history->model, op);
-    put(text, "client %u%s%s", op->client, between, signature->name);
+    text_put(text, "client %u%s%s", op->client, between, signature->name);
     if (signature->takes == LIN_CHANGE) {
-        put(text, " ");
+        text_put(text, " ");
         put_value(text, history, op->expected);
-        put(text, " to");
+        text_put(text, " to");
     }
     if (signature->takes) {
-        put(text, " ");
+        text_put(text, " ");
         put_value(text, history, op->value);
         if (history->model == &lin_versioned) {
-            put(text, " at version %" PRIu64, op->version);
+            text_put(text, " at version %" PRIu64, op->version);
         }
     }
 }
@@ -144,7 +123,7 @@ void lin_op_text(const struct lin_history *history, size_t number, char *buffer,
                  size_t bytes)
 {
     LAB_ASSERT(number < history->count);
-    struct text text = {buffer, bytes};
+    struct text text = {buffer, buffer + bytes};
     put_op(&text, history, &history->ops[number]);
 }
 
@@ -218,11 +197,11 @@ static void put_time(const struct page *page, struct text *text, int64_t at,
     if (page->time_text) {
         char time[WHEN_BYTES];
         page->time_text(at, time, sizeof(time));
-        put(text, "%s", time);
+        text_put(text, "%s", time);
     } else if (line > 0) {
-        put(text, "%u", line);
+        text_put(text, "%u", line);
     } else {
-        put(text, "%" PRId64, at);
+        text_put(text, "%" PRId64, at);
     }
 }
 
@@ -230,12 +209,12 @@ static void put_time(const struct page *page, struct text *text, int64_t at,
 static void put_when(const struct page *page, struct text *text,
                      const struct lin_op *op)
 {
-    put(text, page->time_text || op->line == 0 ? "" : "line ");
+    text_put(text, page->time_text || op->line == 0 ? "" : "line ");
     put_time(page, text, op->call, op->line);
     bool one_line = op->line != 0 && op->line == op->ret_line;
     /* In raftlab's own format call and return are in one line. */
     if (page->time_text || !one_line) {
-        put(text, "..");
+        text_put(text, "..");
     }
     if (op->ret != LIN_OPEN && (page->time_text || !one_line)) {
         put_time(page, text, op->ret, op->ret_line);
@@ -246,15 +225,15 @@ static void put_when(const struct page *page, struct text *text,
 static void print_op(const struct page *page, const struct lin_op *op)
 {
     char buffer[OP_BYTES], when[2 * WHEN_BYTES + 8], name[OP_BYTES] = "";
-    struct text text = {when, sizeof(when)};
+    struct text text = {when, when + sizeof(when)};
     put_when(page, &text, op);
-    text = (struct text){buffer, sizeof(buffer)};
+    text = (struct text){buffer, buffer + sizeof(buffer)};
     put_op(&text, page->history, op);
     if (page->diagnosis.has_other_keys) {
-        text = (struct text){name, sizeof(name)};
-        put(&text, "key ");
+        text = (struct text){name, name + sizeof(name)};
+        text_put(&text, "key ");
         put_value(&text, page->history, op->key);
-        put(&text, "  ");
+        text_put(&text, "  ");
     }
     fprintf(page->to, "    %-14s  %s%s\n", when, name, buffer);
 }
@@ -283,7 +262,7 @@ static void print_prefix(const struct page *page)
 static void print_state(const struct page *page)
 {
     char buffer[OP_BYTES];
-    struct text text = {buffer, sizeof(buffer)};
+    struct text text = {buffer, buffer + sizeof(buffer)};
     const struct lin_history *history = page->history;
     uint32_t state = page->diagnosis.state;
     if (history->model->split) {
@@ -291,7 +270,7 @@ static void print_state(const struct page *page)
         uint32_t value;
         history->model->split(history->values, state, &version, &value);
         put_value(&text, history, value);
-        put(&text, " at version %" PRIu64, version);
+        text_put(&text, " at version %" PRIu64, version);
     } else {
         put_value(&text, history, state);
     }
@@ -317,9 +296,9 @@ static void print_reason(const struct page *page, struct reason reason)
     fprintf(page->to, "      %s", texts[reason.kind]);
     if (reason.by) {
         char buffer[OP_BYTES], when[2 * WHEN_BYTES + 8];
-        struct text text = {buffer, sizeof(buffer)};
+        struct text text = {buffer, buffer + sizeof(buffer)};
         put_request(&text, page->history, reason.by, "'s ");
-        text = (struct text){when, sizeof(when)};
+        text = (struct text){when, when + sizeof(when)};
         put_when(page, &text, reason.by);
         fprintf(page->to, " %s (%s)", buffer, when);
     }
@@ -387,14 +366,14 @@ static void print_sources(const struct page *page)
 static void print_key(const struct page *page)
 {
     char buffer[OP_BYTES];
-    struct text text = {buffer, sizeof(buffer)};
+    struct text text = {buffer, buffer + sizeof(buffer)};
     const struct lin_op *blocked = page->diagnosis.blocked;
     if (blocked->key != VALUE_EMPTY) {
-        put(&text, "key ");
+        text_put(&text, "key ");
         put_value(&text, page->history, blocked->key);
-        put(&text, ": ");
+        text_put(&text, ": ");
     }
-    put(&text, "not linearizable");
+    text_put(&text, "not linearizable");
     fprintf(page->to, "%s\n  no %s\n", buffer,
             page->key->is_certain
                 ? "linearization point exists for"
@@ -411,10 +390,10 @@ static void print_unknown(const struct lin_history *history,
                           const struct lin_key_result *key, FILE *to)
 {
     char buffer[OP_BYTES];
-    struct text text = {buffer, sizeof(buffer)};
-    put(&text, "key ");
+    struct text text = {buffer, buffer + sizeof(buffer)};
+    text_put(&text, "key ");
     put_value(&text, history, values_intern(history->values, key->key));
-    put(&text, ": unknown");
+    text_put(&text, ": unknown");
     fprintf(to, "%s\n", buffer);
 }
 

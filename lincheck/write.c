@@ -5,48 +5,11 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/text.h"
 #include "lincheck/model.h"
 #include "lincheck/read.h"
 
 /* ---- Bytes ---------------------------------------------------------------*/
-
-/* Return the size in bytes of the UTF-8 character at data; 0: invalid. */
-static size_t character_size(const uint8_t *data, size_t size)
-{
-    LAB_ASSERT(size > 0);
-    uint8_t first = data[0];
-    if (first < 0x80) {
-        return 1;
-    }
-    size_t need = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    if (first < 0xc2 || first > 0xf4 || size < need) {
-        return 0;
-    }
-    for (size_t i = 1; i < need; i++) {
-        if ((data[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    /* Overlong, half of a surrogate pair, or above U+10FFFF. */
-    bool is_wrong = (first == 0xe0 && data[1] < 0xa0) ||
-                    (first == 0xed && data[1] > 0x9f) ||
-                    (first == 0xf0 && data[1] < 0x90) ||
-                    (first == 0xf4 && data[1] > 0x8f);
-    return is_wrong ? 0 : need;
-}
-
-static bool is_utf8(struct bytes text)
-{
-    size_t at = 0;
-    while (at < text.size) {
-        size_t size = character_size(text.data + at, text.size - at);
-        if (size == 0) {
-            return false;
-        }
-        at += size;
-    }
-    return true;
-}
 
 static void write_hex(struct bytes bytes, FILE *to)
 {

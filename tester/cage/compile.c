@@ -9,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/descriptors.h"
 #include "tester/cage/compile_enter.h"
 #include "tester/cage/survey.h"
+#include "tester/util/wall_clock.h"
 
 const char *compile_cage_text(void)
 {
@@ -74,19 +74,12 @@ static void take(struct stream *stream)
     stream->used += taken;
 }
 
-static double seconds(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
 /* Until both streams end. */
 static enum compile_end follow(const struct compile_job *job,
                                struct stream *streams)
 {
     enum { LOOK_MS = 100 }; /* at the flag, which a signal may set before */
-    double end = seconds() + COMPILE_LIMIT_S;
+    double end = wall_s() + COMPILE_LIMIT_S;
     while (streams[0].fd >= 0 || streams[1].fd >= 0) {
         struct pollfd ready[] = {{streams[0].fd, POLLIN, 0},
                                  {streams[1].fd, POLLIN, 0}};
@@ -94,7 +87,7 @@ static enum compile_end follow(const struct compile_job *job,
         if (*job->stop) {
             return COMPILE_STOPPED;
         }
-        if (seconds() > end) {
+        if (wall_s() > end) {
             return COMPILE_TOO_LONG;
         }
         for (int i = 0; i < 2 && count > 0; i++) {

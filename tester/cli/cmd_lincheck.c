@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/assert.h"
 #include "base/bytes.h"
@@ -16,6 +15,7 @@
 #include "tester/cli/interrupt.h"
 #include "tester/cli/new_file.h"
 #include "tester/cli/print.h"
+#include "tester/util/wall_clock.h"
 #include "tester/view/page.h"
 
 struct work {
@@ -33,18 +33,11 @@ struct work {
     double drawn_s; /* when progress was drawn; 0: no progress is shown */
 };
 
-static double now_s(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
 /* Show progress on a terminal if one file takes long. */
 static void show_progress(struct work *work)
 {
     const double quiet_s = 0.3, redraw_s = 0.1;
-    double now = now_s();
+    double now = wall_s();
     if (!work->look.error_terminal || now - work->began_s < quiet_s ||
         now - work->drawn_s < redraw_s) {
         return;
@@ -72,7 +65,7 @@ static bool stop(void *argument)
 {
     struct work *work = argument;
     show_progress(work);
-    work->out_of_time = work->end_s > 0 && now_s() >= work->end_s;
+    work->out_of_time = work->end_s > 0 && wall_s() >= work->end_s;
     return work->out_of_time || *work->interrupted;
 }
 
@@ -237,7 +230,7 @@ static void check_all(struct work *work)
 {
     const struct options *options = work->options;
     for (; work->at < options->name_count; work->at++) {
-        work->began_s = now_s();
+        work->began_s = wall_s();
         check(work, options->names[work->at]);
         if (*work->interrupted) {
             complain("interrupted: %d of %d files were checked", work->at,
@@ -261,7 +254,7 @@ static void set_limits(struct work *work)
     if (options->memory_mib) {
         work->limits.bytes = (size_t)options->memory_mib << 20;
     }
-    work->end_s = options->time_limit_s ? now_s() + options->time_limit_s : 0;
+    work->end_s = options->time_limit_s ? wall_s() + options->time_limit_s : 0;
 }
 
 static int cmd_lincheck(const struct options *options)

@@ -50,10 +50,8 @@ static void run_fresh(const struct runner_job *job, struct verdict *verdict,
                       void *context)
 {
     const struct replay *replay = context;
-    struct runner_job fresh = *job;
     (void)verdict;
-    fresh.run.trace_fd = 0; /* the tape is that of the other process */
-    fresh_execute(&fresh, replay->impl);
+    fresh_execute(job, replay->impl);
 }
 
 static bool fresh_done(const struct runner_job *job,
@@ -120,7 +118,7 @@ static int run_replay(struct replay *replay, struct implementation *impl)
                 .impl = impl->raft,
                 .service = implementation_service(impl, test->service),
                 .time_limit_s = options->time_limit_s,
-                .trace_fd = recording_fd(&replay->recording),
+                .tape_fd = recording_fd(&replay->recording),
                 .every_access = options->every_access,
                 .state_warns = options->state_warns,
                 .race = options->race,

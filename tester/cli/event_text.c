@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/text.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/oracle_names.h"
 #include "tester/harness/versions.h"
@@ -42,22 +43,6 @@ static const struct oracle *oracle_at(int host)
 
 /* ---- Text ----------------------------------------------------------------*/
 
-struct text {
-    char *at, *end; /* *at is the final zero; end is past the buffer */
-};
-
-static void add(struct text *to, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static void add(struct text *to, const char *format, ...)
-{
-    size_t room = (size_t)(to->end - to->at);
-    va_list arguments;
-    va_start(arguments, format);
-    size_t wanted = (size_t)vsnprintf(to->at, room, format, arguments);
-    va_end(arguments);
-    to->at += wanted < room ? wanted : room - 1;
-}
-
 static void add_text(struct text *to, const char *from, size_t length)
 {
     size_t room = (size_t)(to->end - to->at) - 1;
@@ -70,9 +55,9 @@ static void add_text(struct text *to, const char *from, size_t length)
 static void add_host(struct text *to, int host)
 {
     if (host < here.servers) {
-        add(to, "S%d", host);
+        text_put(to, "S%d", host);
     } else {
-        add(to, "C%d", host - here.servers);
+        text_put(to, "C%d", host - here.servers);
     }
 }
 
@@ -90,11 +75,11 @@ static void add_bytes(struct text *to, struct bytes bytes)
         readable++;
     }
     if (command) {
-        add(to, "c%u", command);
+        text_put(to, "c%u", command);
     } else if (readable == bytes.size && readable <= SHOWN) {
-        add(to, "\"%.*s\"", (int)readable, (const char *)bytes.data);
+        text_put(to, "\"%.*s\"", (int)readable, (const char *)bytes.data);
     } else {
-        add(to, "(%zu bytes)", bytes.size);
+        text_put(to, "(%zu bytes)", bytes.size);
     }
 }
 
@@ -180,10 +165,10 @@ static const char *reason(const struct labrpc_event *rpc)
 static void add_message(struct text *to, const char *preposition, int host,
                         const struct labrpc_event *rpc)
 {
-    add(to, " %s ", preposition);
+    text_put(to, " %s ", preposition);
     add_host(to, host);
     char *json = labrpc_print(rpc);
-    add(to, " ");
+    text_put(to, " ");
     add_record(to, json);
     free(json);
 }
@@ -191,12 +176,12 @@ static void add_message(struct text *to, const char *preposition, int host,
 static void add_rpc(struct text *to, const struct labrpc_event *rpc)
 {
     const char *dot = strrchr(rpc->method, '.');
-    add(to, "%s #%" PRIu64, dot ? dot + 1 : rpc->method, rpc->call);
+    text_put(to, "%s #%" PRIu64, dot ? dot + 1 : rpc->method, rpc->call);
     switch (rpc->what) {
     case LABRPC_SENT:
         add_message(to, "to", rpc->to, rpc);
         if (rpc->why == LABRPC_UNREACHABLE) {
-            add(to, ", %s", reason(rpc));
+            text_put(to, ", %s", reason(rpc));
         }
         break;
     case LABRPC_DELIVERED:
@@ -206,19 +191,19 @@ static void add_rpc(struct text *to, const struct labrpc_event *rpc)
         if (rpc->awaited) {
             add_message(to, "reply to", rpc->from, rpc);
         } else {
-            add(to, " handled, no longer awaited");
+            text_put(to, " handled, no longer awaited");
         }
         break;
     case LABRPC_LATE:
-        add(to, " reply will be late");
+        text_put(to, " reply will be late");
         break;
     case LABRPC_RETURNED:
         add_message(to, "reply from", rpc->to, rpc);
         break;
     case LABRPC_FAILED:
-        add(to, " to ");
+        text_put(to, " to ");
         add_host(to, rpc->to);
-        add(to, " fails: %s", reason(rpc));
+        text_put(to, " fails: %s", reason(rpc));
         break;
     }
 }
@@ -227,83 +212,84 @@ static void add_rpc(struct text *to, const struct labrpc_event *rpc)
 
 static void add_step(struct text *to, const struct event_step *step)
 {
-    add(to, "%s", step->name);
+    text_put(to, "%s", step->name);
     for (const struct step_arg *arg = step->args; arg->name; arg++) {
         if (arg->text) {
-            add(to, " %s %s", arg->name, arg->text);
+            text_put(to, " %s %s", arg->name, arg->text);
         } else {
-            add(to, " %s %" PRId64, arg->name, arg->value);
+            text_put(to, " %s %" PRId64, arg->name, arg->value);
         }
     }
 }
 
 static void add_call(struct text *to, const struct event_call *call)
 {
-    add(to, "%s", call->function);
+    text_put(to, "%s", call->function);
     if (call->key.size > 0) {
-        add(to, " ");
+        text_put(to, " ");
         add_bytes(to, call->key);
     }
     if (strcmp(call->function, "versioned_put") == 0) {
-        add(to, " at version %" PRIu64, call->index);
+        text_put(to, " at version %" PRIu64, call->index);
     } else if (call->index > 0 && call->client >= 0) {
-        add(to, " number %" PRIu64, call->index);
+        text_put(to, " number %" PRIu64, call->index);
     } else if (call->index > 0) {
-        add(to, " up to index %" PRIu64, call->index);
+        text_put(to, " up to index %" PRIu64, call->index);
     }
     if (call->value.size > 0) {
-        add(to, " ");
+        text_put(to, " ");
         add_bytes(to, call->value);
     }
 }
 
 static void add_return(struct text *to, const struct event_call *call)
 {
-    add(to, "%s", call->function);
+    text_put(to, "%s", call->function);
     if (call->key.size > 0) {
-        add(to, " ");
+        text_put(to, " ");
         add_bytes(to, call->key);
     }
     if (strcmp(call->function, "raft_start") != 0) {
-        add(to, " returns");
+        text_put(to, " returns");
         if (strcmp(call->function, "rsm_submit") == 0 && !call->yes) {
-            add(to, ": not executed");
+            text_put(to, ": not executed");
         } else if (strcmp(call->function, "versioned_put") == 0) {
-            add(to, " %s", status_name(call->term));
+            text_put(to, " %s", status_name(call->term));
         } else if (strcmp(call->function, "versioned_get") == 0) {
-            add(to, " version %" PRIu64 " ", call->index);
+            text_put(to, " version %" PRIu64 " ", call->index);
             add_bytes(to, call->value);
         } else if (call->value.data) {
-            add(to, " ");
+            text_put(to, " ");
             add_bytes(to, call->value);
         }
         return;
     }
-    add(to, " ");
+    text_put(to, " ");
     add_bytes(to, call->value);
     if (call->yes) {
-        add(to, ": index %" PRIu64 ", term %" PRIu64, call->index, call->term);
+        text_put(to, ": index %" PRIu64 ", term %" PRIu64, call->index,
+                 call->term);
     } else {
-        add(to, ": not the leader");
+        text_put(to, ": not the leader");
     }
 }
 
 static void add_apply(struct text *to, const struct apply_msg *msg)
 {
-    add(to, "%s index %" PRIu64 ", term %" PRIu64 ": ",
-        msg->is_snapshot ? "snapshot up to" : "command at", msg->index,
-        msg->term);
+    text_put(to, "%s index %" PRIu64 ", term %" PRIu64 ": ",
+             msg->is_snapshot ? "snapshot up to" : "command at", msg->index,
+             msg->term);
     add_bytes(to, msg->bytes);
 }
 
 static void add_save(struct text *to, const struct persister_event *save)
 {
-    add(to, "%zu bytes of state", save->state.size);
+    text_put(to, "%zu bytes of state", save->state.size);
     if (save->same > 0) {
-        add(to, ", new from byte %zu on", save->same);
+        text_put(to, ", new from byte %zu on", save->same);
     }
     if (save->has_snapshot) {
-        add(to, "; %zu of snapshot", save->snapshot.size);
+        text_put(to, "; %zu of snapshot", save->snapshot.size);
     }
 }
 
@@ -313,13 +299,15 @@ static void add_state(struct text *to, const struct known *known)
     const struct lab_state_report *state = &known->state;
     bool has_role = state->role >= LAB_FOLLOWER && state->role <= LAB_LEADER;
     if (!known->reported) {
-        add(to, "%s in term %" PRIu64,
-            state->role == LAB_LEADER ? "leader" : "not leader", state->term);
+        text_put(to, "%s in term %" PRIu64,
+                 state->role == LAB_LEADER ? "leader" : "not leader",
+                 state->term);
         return;
     }
-    add(to, "%s in term %" PRIu64 ", commit index %" PRIu64 ", last %" PRIu64,
-        has_role ? roles[state->role] : "no known role", state->term,
-        state->commit_index, state->last_index);
+    text_put(to,
+             "%s in term %" PRIu64 ", commit index %" PRIu64 ", last %" PRIu64,
+             has_role ? roles[state->role] : "no known role", state->term,
+             state->commit_index, state->last_index);
 }
 
 /* ---- Topics --------------------------------------------------------------*/
@@ -474,19 +462,19 @@ int event_describe(const struct event *event, char *text, size_t size)
         add_state(&to, &here.known[event->server]);
         break;
     case EVENT_LOG:
-        add(&to, "%s", event->log.text);
+        text_put(&to, "%s", event->log.text);
         break;
     case EVENT_STALL:
-        add(&to, "%s lies still for %.3f ms",
-            event->stall.whole ? "the server" : "a thread",
-            (double)event->stall.ns / SIM_MS);
+        text_put(&to, "%s lies still for %.3f ms",
+                 event->stall.whole ? "the server" : "a thread",
+                 (double)event->stall.ns / SIM_MS);
         break;
     case EVENT_FAIL:
-        add(&to, "the test fails: %s: %s", event->fail.rule,
-            event->fail.sentence);
+        text_put(&to, "the test fails: %s: %s", event->fail.rule,
+                 event->fail.sentence);
         break;
     case EVENT_END:
-        add(&to, "the run is over");
+        text_put(&to, "the run is over");
         break;
     }
     if (to.at + 1 == to.end) {

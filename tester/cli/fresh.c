@@ -8,7 +8,7 @@
  * chooses. The memory of the verdict arrives as a descriptor. */
 #include "tester/cli/fresh.h"
 
-#include <inttypes.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +24,7 @@
 #include "tester/run/caged.h"
 #include "tester/run/trial.h"
 
-enum { PADDING_MAX = 8192, ARGUMENTS = 11 };
+enum { PADDING_MAX = 8192 };
 static const char padding_name[] = "RAFTLAB_PADDING";
 
 /* The byte that fresh memory holds; never 0, which hides most mistakes. */
@@ -44,33 +44,30 @@ static void set_padding(uint64_t seed)
     setenv(padding_name, padding, 1);
 }
 
+#define RUN_FORMAT "[I, i, i, i, b, b, b, b]"
+
+char *fresh_pack(const struct lab_run *run)
+{
+    json_t *packed =
+        json_pack(RUN_FORMAT, (json_int_t)run->seed, (int)run->policy,
+                  run->time_limit_s, run->trace_fd, run->race,
+                  run->every_access, run->trace_steps, run->state_warns);
+    char *text = json_dumps(packed, JSON_COMPACT);
+    json_decref(packed);
+    return text;
+}
+
 _Noreturn void fresh_execute(const struct runner_job *job,
                              const char *impl_path)
 {
-    char seed[32];
-    char policy[16];
-    char limit[16];
-    char trace[16];
-    const char *race = job->run.every_access ? "2" : job->run.race ? "1" : "0";
-    const char *steps = job->run.trace_steps ? "1" : "0";
-    snprintf(seed, sizeof(seed), "%" PRIu64, job->run.seed);
-    snprintf(policy, sizeof(policy), "%d", (int)job->run.policy);
-    snprintf(limit, sizeof(limit), "%d", job->run.time_limit_s);
-    snprintf(trace, sizeof(trace), "%d", job->run.trace_fd);
     const char *test = job->test->tape ? job->test->tape : job->test->name;
-    set_padding(job->run.seed);
-    if (cage_promise()) {
-        execl("/proc/self/exe", "raftlab", FRESH_NAME, impl_path, test, seed,
-              policy, limit, race, trace, steps,
-              job->run.state_warns ? "1" : "0", (char *)NULL);
+    if (job->run.trace_fd <= 0 && job->run.tape_fd > 0) {
+        close(job->run.tape_fd); /* the other process writes the tape */
     }
+    set_padding(job->run.seed);
+    execl("/proc/self/exe", "raftlab", FRESH_NAME, impl_path, test,
+          fresh_pack(&job->run), (char *)NULL);
     perror("raftlab: /proc/self/exe");
-    _exit(RUNNER_STATUS_BROKEN);
-}
-
-_Noreturn static void give_up(const char *what)
-{
-    fprintf(stderr, "raftlab: %s\n", what);
     _exit(RUNNER_STATUS_BROKEN);
 }
 
@@ -85,36 +82,47 @@ static const struct lab_test *find_test(const char *name)
     return selection_read(name) ? lab_test_find(name) : NULL;
 }
 
+const struct lab_test *fresh_unpack(int argc, char **argv, struct lab_run *run)
+{
+    static struct implementation impl;
+    json_int_t seed;
+    int policy, race, every_access, steps, warns;
+    json_t *packed = argc == 5 ? json_loads(argv[4], 0, NULL) : NULL;
+    int wrong =
+        json_unpack(packed, RUN_FORMAT, &seed, &policy, &run->time_limit_s,
+                    &run->trace_fd, &race, &every_access, &steps, &warns);
+    json_decref(packed);
+    if (wrong) {
+        complain("%s is for raftlab itself", argv[1]);
+        return NULL;
+    }
+    const struct lab_test *test = find_test(argv[3]);
+    if (!test || !implementation_open_unprobed(argv[2], race, &impl) ||
+        !implementation_has(&impl, test)) {
+        return NULL;
+    }
+    run->seed = (uint64_t)seed;
+    run->policy = (enum sim_policy)policy;
+    run->race = race;
+    run->every_access = every_access;
+    run->trace_steps = steps;
+    run->state_warns = warns;
+    run->impl = impl.raft;
+    run->service = implementation_service(&impl, test->service);
+    return test;
+}
+
 _Noreturn void fresh_main(int argc, char **argv)
 {
-    if (argc != ARGUMENTS) {
-        give_up("run-fresh is for raftlab itself");
-    }
-    struct implementation impl;
-    const struct lab_test *test = find_test(argv[3]);
-    struct lab_run run = {
-        .policy = (enum sim_policy)atoi(argv[5]),
-        .time_limit_s = atoi(argv[6]),
-        .race = atoi(argv[7]) != 0,
-        .every_access = atoi(argv[7]) == 2,
-        .trace_fd = atoi(argv[8]),
-        .trace_steps = atoi(argv[9]) != 0,
-        .state_warns = atoi(argv[10]) != 0,
-    };
+    struct lab_run run = {.seed = 0};
     void *memory = mmap(NULL, sizeof(struct verdict), PROT_READ | PROT_WRITE,
                         MAP_SHARED, RUNNER_VERDICT_FD, 0);
-    if (memory == MAP_FAILED || !test || !options_number(argv[4], &run.seed)) {
-        give_up("run-fresh is for raftlab itself");
-    }
     close(RUNNER_VERDICT_FD);
     unsetenv(padding_name);
-    cage_has(CAGE_SECCOMP); /* reads the promise */
-    unsetenv(CAGE_PROMISE);
-    if (!implementation_open_unprobed(argv[2], run.race, &impl)) {
-        give_up("run-fresh cannot open the plug-in");
+    const struct lab_test *test = fresh_unpack(argc, argv, &run);
+    if (memory == MAP_FAILED || !test) {
+        _exit(RUNNER_STATUS_BROKEN);
     }
-    run.impl = impl.raft;
-    run.service = implementation_service(&impl, test->service);
     run.fill = fill_of(run.seed);
     trial_run(test, &run, memory, false);
     caged_run(&run, lab_test_copies(test));

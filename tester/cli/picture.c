@@ -62,7 +62,7 @@ bool picture_take(struct runner_job job, const char *impl, const char *again,
         .parallel = 1, .child = record, .copies = job.test->servers + 1};
     struct tape *tape = NULL;
     struct new_file file;
-    job.run.trace_fd = recording_fd(&take.recording);
+    job.run.tape_fd = recording_fd(&take.recording);
     if (take.recording.events &&
         runner_run(&runner, &job, 1, recorded, &take) == LAB_OK) {
         tape = tape_read(take.recording.events, path, error, sizeof(error));

@@ -12,7 +12,6 @@
 #include "scenario/scenario.h"
 #include "tester/cli/print_replay.h"
 #include "tester/cli/print_servers.h"
-#include "tester/cli/story.h"
 
 enum {
     SHORT_LINES = 12, /* without --verbose */

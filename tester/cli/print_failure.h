@@ -26,4 +26,14 @@ void print_advice(const char *text);
 /* Print where the page of a failure is, if it has one. */
 void print_picture(const struct failure *failure);
 
+/* Can a run be shrunk? Not if the run passes, takes minutes, or says nothing
+ * about the code. */
+static inline bool story_is_possible(enum verdict_kind kind)
+{
+    return !verdict_passed(kind) && !verdict_is_costly(kind) &&
+           kind != VERDICT_MEMORY && kind != VERDICT_UNKNOWN &&
+           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL &&
+           kind != VERDICT_UNCONFIRMED;
+}
+
 #endif

@@ -5,21 +5,14 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/assert.h"
+#include "tester/util/wall_clock.h"
 
 enum { BAR_MAX = 30, COLUMNS_UNKNOWN = 80 };
 
 static const int64_t redraw_ns = 100000000;
 static const int64_t quiet_ns = 300000000; /* no bar for short runs */
-
-static int64_t wall_ns(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
-}
 
 void progress_init(struct progress *progress, const struct look *look,
                    uint64_t total)

@@ -43,9 +43,8 @@ int recording_fd(const struct recording *recording)
 
 void recording_begin(struct lab_run *run)
 {
-    if (run->trace_fd > 0 && !run->trace_steps) {
-        tape_begin(run->trace_fd);
-        run->trace_fd = 0;
+    if (run->tape_fd > 0) {
+        tape_begin(run->tape_fd);
     }
 }
 

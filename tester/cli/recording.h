@@ -20,11 +20,10 @@ struct recording {
  * line was printed. The struct may not move until recording_drop(). */
 bool recording_open(struct recording *recording, const struct options *options);
 
-/* For lab_run.trace_fd; 0: nothing is recorded. */
+/* For lab_run.tape_fd; 0: nothing is recorded. */
 int recording_fd(const struct recording *recording);
 
-/* In the process of the run, before lab_test_run(): record it, if its trace is
- * to be a tape. With run->trace_steps it is none (divergence.h). */
+/* In the process of the run, before lab_test_run(): start its tape, if any. */
 void recording_begin(struct lab_run *run);
 
 /* The run has ended with this verdict. impl: the path of the plug-in. */

@@ -8,20 +8,17 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/assert.h"
 #include "tester/cli/interrupt.h"
 #include "tester/cli/options.h"
+#include "tester/cli/print_failure.h"
+#include "tester/run/explain.h"
 #include "tester/search/kinds.h"
 #include "tester/search/search.h"
-
-static double now_s(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
+#include "tester/shrink/ddmin.h"
+#include "tester/shrink/plan.h"
+#include "tester/util/wall_clock.h"
 
 /* ---- The bounds ---------------------------------------------------------*/
 
@@ -62,7 +59,7 @@ static void show_progress(void *context)
     struct searching *search = context;
     struct board *board = search->board;
     int seconds = search->options->search.seconds;
-    double passed_s = now_s() - search->began_s;
+    double passed_s = wall_s() - search->began_s;
     double judged = (double)board->judged;
     double all = board_estimate(board, search->bounds.depth);
     double most = (double)search->options->search.states;
@@ -104,6 +101,43 @@ static int status_of_failure(const struct verdict *verdict)
     return STATUS_USAGE;
 }
 
+/* Let the shrinker leave out steps. Its result stands if it fails at all seeds.
+ */
+static void shorten(struct searching *search)
+{
+    enum {
+        SECONDS = 3600
+    }; /* never reached, so results do not depend on speed */
+    static struct prober prober;
+    static struct shrink_plan plan;
+    struct finding *finding = &search->finding;
+    prober = (struct prober){.run = search->run,
+                             .parallel = search->options->parallel,
+                             .interrupted = interrupt_watch(),
+                             .key = key_of(&finding->verdict),
+                             .work = INT64_MAX};
+    plan.head = (struct scenario){.title = "search",
+                                  .servers = finding->servers,
+                                  .seed = search->run.seed,
+                                  .policy = (int)search->run.policy};
+    plan.count = finding->count;
+    memcpy(plan.steps, finding->steps, sizeof(finding->steps));
+    prober_open(&prober, SECONDS);
+    ddmin(&prober, (struct ddmin_list){plan_subject(&plan), &plan.count, 1,
+                                       plan_remove});
+    if (plan.count < finding->count &&
+        probe_seeds(&prober, plan_subject(&plan), CONFIRM_SEEDS) ==
+            CONFIRM_SEEDS) {
+        explain(prober.explainer, &prober.verdict);
+        memcpy(finding->steps, plan.steps, sizeof(finding->steps));
+        finding->count = plan.count;
+        finding->seed = search->run.seed;
+        finding->failed = CONFIRM_SEEDS;
+        finding->verdict = prober.verdict;
+    }
+    prober_close(&prober);
+}
+
 static int confirm(struct searching *search,
                    const struct runner_options *options)
 {
@@ -115,6 +149,10 @@ static int confirm(struct searching *search,
         finding_confirm(&search->finding, &search->run, &confirm) != LAB_OK) {
         complain_of_runs(errno);
         return STATUS_USAGE;
+    }
+    if (search->finding.failed > 0 &&
+        story_is_possible(search->finding.verdict.kind)) {
+        shorten(search);
     }
     return search->finding.failed > 0
                ? status_of_failure(&search->finding.verdict)
@@ -176,7 +214,7 @@ int searching_run(struct searching *search, const struct options *options,
         .impl = impl->raft,
         .state_warns = options->state_warns,
     };
-    search->began_s = now_s();
+    search->began_s = wall_s();
     if (!read_bounds(options, impl, &search->bounds)) {
         return STATUS_USAGE;
     }
@@ -203,7 +241,7 @@ int searching_run(struct searching *search, const struct options *options,
         again = search->board->finding.length > 0 && !search->late &&
                 round < RULED_OUT_MAX;
     }
-    search->wall_s = now_s() - search->began_s;
+    search->wall_s = wall_s() - search->began_s;
     return status;
 }
 

@@ -6,6 +6,7 @@
 #include <limits.h>
 
 #include "tester/cli/implementation.h"
+#include "tester/cli/print_failure.h"
 #include "tester/shrink/breach.h"
 #include "tester/shrink/shrink.h"
 
@@ -19,15 +20,6 @@ struct story {
     struct shrunk shrunk;
     char *again; /* the command that plays what is left; NULL: none */
 };
-
-/* Not if the run passes, takes minutes, or says nothing about the code. */
-static inline bool story_is_possible(enum verdict_kind kind)
-{
-    return !verdict_passed(kind) && !verdict_is_costly(kind) &&
-           kind != VERDICT_MEMORY && kind != VERDICT_UNKNOWN &&
-           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL &&
-           kind != VERDICT_UNCONFIRMED;
-}
 
 /* Functions that return false have printed a line that says why. */
 

@@ -6,7 +6,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/assert.h"
@@ -22,6 +21,7 @@
 #include "tester/cli/selection.h"
 #include "tester/cli/stories.h"
 #include "tester/run/reuse.h"
+#include "tester/util/wall_clock.h"
 
 /* ---- Children -----------------------------------------------------------*/
 
@@ -40,12 +40,8 @@ static void run_fresh(const struct runner_job *job, struct verdict *verdict,
                       void *context)
 {
     const struct suite *suite = context;
-    struct runner_job fresh = *job;
     (void)verdict;
-    if (!job->run.trace_steps) {
-        fresh.run.trace_fd = 0; /* the tape is that of the other process */
-    }
-    fresh_execute(&fresh, suite->impl.path);
+    fresh_execute(job, suite->impl.path);
 }
 
 /* Say where two runs diverge. The search takes time, so do it only for the
@@ -221,7 +217,7 @@ static void make_jobs(struct suite *suite)
                     .service =
                         implementation_service(&suite->impl, test->service),
                     .time_limit_s = options->time_limit_s,
-                    .trace_fd = recording_fd(&suite->recording),
+                    .tape_fd = recording_fd(&suite->recording),
                     .real = options->real,
                     .every_access = options->every_access,
                     .state_warns = options->state_warns,
@@ -321,13 +317,6 @@ static void suite_close(struct suite *suite)
 }
 
 /* ---- Running ------------------------------------------------------------*/
-
-static double wall_s(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
 
 /* In a real run the limit of the test is in real seconds, and must come first.
  */

@@ -127,25 +127,6 @@ bool has_stored(const struct cluster *c, int server, uint64_t value)
     return (find_marker(c, value)->stored & SERVER(server)) != 0;
 }
 
-bool wait_stored(struct cluster *c, int server, uint64_t value, uint64_t ms)
-{
-    sim_ns end = sim_now() + ms * SIM_MS;
-    while (!has_stored(c, server, value)) {
-        if (sim_now() >= end) {
-            return false;
-        }
-        sleep_ns(poll_period);
-    }
-    return true;
-}
-
-bool answers_command(const struct cluster *c,
-                     const struct flow_message *message, uint64_t value)
-{
-    return message->is_reply &&
-           find_carrier(find_marker(c, value), message->call) != NULL;
-}
-
 /* ---- Flows --------------------------------------------------------------*/
 
 void control_flows(struct cluster *c)

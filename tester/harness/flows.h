@@ -75,13 +75,6 @@ bool carries_command(const struct flow_message *message, uint64_t value);
  * did the server save before the handler returned? */
 bool has_stored(const struct cluster *c, int server, uint64_t value);
 
-/* The same; wait for it up to `ms` of virtual time. */
-bool wait_stored(struct cluster *c, int server, uint64_t value, uint64_t ms);
-
-/* Is the message a reply to a request that carried the watched command? */
-bool answers_command(const struct cluster *c,
-                     const struct flow_message *message, uint64_t value);
-
 /* ---- For the harness ----------------------------------------------------*/
 
 struct lab;

@@ -4,33 +4,7 @@
 
 #include <string.h>
 
-/* The bytes of a character that begins so; 0: none does. */
-static size_t utf8_size(unsigned char first)
-{
-    if (first >= 0x80 && (first < 0xc2 || first > 0xf4)) {
-        return 0;
-    }
-    return first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-}
-
-/* The bytes of the character at the beginning; 0: that is no valid one. */
-static size_t character(const unsigned char *at, size_t left)
-{
-    size_t size = utf8_size(at[0]);
-    if (size > left) {
-        return 0;
-    }
-    for (size_t i = 1; i < size; i++) {
-        if ((at[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    bool overlong =
-        (at[0] == 0xe0 && at[1] < 0xa0) || (at[0] == 0xf0 && at[1] < 0x90);
-    bool surrogate = at[0] == 0xed && at[1] > 0x9f;
-    bool too_large = at[0] == 0xf4 && at[1] > 0x8f;
-    return overlong || surrogate || too_large ? 0 : size;
-}
+#include "base/text.h"
 
 /* Control characters are those of ASCII and U+0080 to U+009F. */
 static bool is_control(const unsigned char *at)
@@ -65,7 +39,7 @@ size_t clean_bytes(char *bytes, size_t size, bool colours)
         const char *at = bytes + from;
         bool cut;
         size_t coloured = colour(at, size - from, &cut);
-        size_t length = character((const unsigned char *)at, size - from);
+        size_t length = utf8_character((const unsigned char *)at, size - from);
         if (coloured > 0) {
             length = coloured;
         } else if (length == 0 || is_control((const unsigned char *)at)) {

@@ -76,49 +76,6 @@ static enum lab_err try(struct trial *trial, const struct lab_run *run,
     return runner_run(options, jobs, (size_t)trial->seeds, trial_done, trial);
 }
 
-/* ---- Steps --------------------------------------------------------------*/
-
-static struct finding without(const struct finding *finding, size_t step)
-{
-    struct finding less = {.servers = finding->servers,
-                           .count = finding->count - 1};
-    memcpy(less.steps, finding->steps, step * sizeof(less.steps[0]));
-    memcpy(less.steps + step, finding->steps + step + 1,
-           (less.count - step) * sizeof(less.steps[0]));
-    return less;
-}
-
-static bool same_failure(const struct verdict *a, const struct verdict *b)
-{
-    return a->kind == b->kind && strcmp(a->rule, b->rule) == 0;
-}
-
-/* Is the step needed? One seed at which nothing breaks without it shows that;
- * only if there is none at first, the others are asked. */
-static enum lab_err leave_out(struct finding *finding, size_t step,
-                              const struct lab_run *run,
-                              const struct runner_options *options, bool *left)
-{
-    static struct verdict verdict;
-    struct finding less = without(finding, step);
-    struct trial trial = {.finding = &less, .seeds = 1, .verdict = &verdict};
-    enum lab_err err = try(&trial, run, options);
-    if (err == LAB_OK && trial.failed == 1) {
-        trial.seeds = CONFIRM_SEEDS;
-        trial.ended = trial.failed = 0;
-        err = try(&trial, run, options);
-    }
-    *left = trial.failed == CONFIRM_SEEDS &&
-            same_failure(&verdict, &finding->verdict);
-    if (*left) {
-        memcpy(finding->steps, less.steps, sizeof(less.steps));
-        finding->count = less.count;
-        finding->seed = trial.first;
-        memcpy(&finding->verdict, &verdict, sizeof(verdict));
-    }
-    return err;
-}
-
 enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
                              const struct runner_options *options)
 {
@@ -129,15 +86,5 @@ enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
     finding->failed = trial.failed;
     finding->seed = trial.first;
     finding->seeds = trial.ended;
-    size_t step = finding->count;
-    while (err == LAB_OK && finding->failed > 0 &&
-           !takes_long(&finding->verdict) && step > 0) {
-        bool left;
-        step--;
-        err = leave_out(finding, step, run, options, &left);
-        if (left) {
-            step = finding->count; /* others may have become superfluous */
-        }
-    }
     return err;
 }

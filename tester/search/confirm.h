@@ -23,10 +23,8 @@ struct finding {
 void finding_take(struct finding *finding, const struct search_bounds *bounds,
                   const struct schedule *schedule);
 
-/* Play the steps as an ordinary scenario, at seeds from that of *run on, and
- * leave out every step without which the same rule is broken at all of them.
- * One that hangs or eats memory is tried at one seed, and left as it is: the
- * search has played all shorter schedules before. Returns what runner_run()
+/* Play the steps as an ordinary scenario, at seeds from that of *run on. One
+ * that hangs or eats memory is tried at one seed. Returns what runner_run()
  * does. */
 enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
                              const struct runner_options *options);

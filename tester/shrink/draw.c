@@ -8,7 +8,7 @@
 enum { LENGTH = 40 };
 
 struct drawing {
-    struct plan *plan;
+    struct shrink_plan *plan;
     uint64_t key, draws;
     bool clerks, restarts, snapshots, holds;
     int leaders[2]; /* the last that was to be elected, and the one before */
@@ -89,7 +89,7 @@ static void draw_step(struct drawing *d)
 }
 
 /* Each plan has only some kinds of faults, as in docs/swarm.md. */
-void draw_plan(struct plan *plan, bool clerks, uint64_t number)
+void draw_plan(struct shrink_plan *plan, bool clerks, uint64_t number)
 {
     struct drawing d = {
         .plan = plan, .key = random_key_text(number, "plan"), .clerks = clerks};

@@ -10,6 +10,6 @@
 #include "tester/shrink/plan.h"
 
 /* Replace the steps by those that follow from the number. */
-void draw_plan(struct plan *plan, bool clerks, uint64_t number);
+void draw_plan(struct shrink_plan *plan, bool clerks, uint64_t number);
 
 #endif

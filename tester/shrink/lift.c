@@ -21,7 +21,7 @@ struct request {
 };
 
 struct lifting {
-    struct plan *plan;
+    struct shrink_plan *plan;
     struct seen {
         struct lab_state_report state;
         uint32_t voters;
@@ -38,7 +38,7 @@ static bool is_server(const struct lifting *l, int host)
 }
 
 /* Was the nth step from the end one in which this server replicates? */
-static bool replicated(const struct plan *plan, size_t nth, int server)
+static bool replicated(const struct shrink_plan *plan, size_t nth, int server)
 {
     if (plan->count < nth) {
         return false;
@@ -179,7 +179,7 @@ static void see_step(struct lifting *l, int server,
     }
 }
 
-void lift(struct tape *tape, bool clerks, struct plan *plan)
+void lift(struct tape *tape, bool clerks, struct shrink_plan *plan)
 {
     static struct lifting l;
     const struct event *event;

@@ -12,6 +12,6 @@
 
 /* Append the steps to a plan with as many servers as the tape has. clerks: the
  * run has a key/value service. */
-void lift(struct tape *tape, bool clerks, struct plan *plan);
+void lift(struct tape *tape, bool clerks, struct shrink_plan *plan);
 
 #endif

@@ -10,7 +10,7 @@
 #include "tester/play/scenario_test.h"
 #include "tester/play/steer.h"
 
-void plan_add(struct plan *plan, struct scenario_step step)
+void plan_add(struct shrink_plan *plan, struct scenario_step step)
 {
     if (step.command[0] == '\0' &&
         (step.kind == DO_SUBMIT || step.kind == DO_APPEND ||
@@ -24,20 +24,20 @@ void plan_add(struct plan *plan, struct scenario_step step)
 
 void plan_remove(void *state, size_t from, size_t to)
 {
-    struct plan *plan = state;
+    struct shrink_plan *plan = state;
     memmove(plan->steps + from, plan->steps + to,
             (plan->count - to) * sizeof(plan->steps[0]));
     plan->count -= to - from;
 }
 
-const struct scenario *plan_scenario(struct plan *plan)
+const struct scenario *plan_scenario(struct shrink_plan *plan)
 {
     plan->head.steps = plan->steps;
     plan->head.count = plan->count;
     return &plan->head;
 }
 
-bool plan_is_valid(struct plan *plan)
+bool plan_is_valid(struct shrink_plan *plan)
 {
     char error[SCENARIO_ERROR_BYTES];
     struct scenario read;
@@ -69,7 +69,7 @@ static void play_leniently(struct cluster *c)
 
 static struct lab_test test_of(void *state, struct lab_run *run)
 {
-    struct plan *plan = state;
+    struct shrink_plan *plan = state;
     struct lab_test test =
         scenario_as_test(plan->head.title, "shrunk", plan_scenario(plan));
     if (plan->lenient) {
@@ -82,7 +82,7 @@ static struct lab_test test_of(void *state, struct lab_run *run)
     return test;
 }
 
-struct subject plan_subject(struct plan *plan)
+struct subject plan_subject(struct shrink_plan *plan)
 {
     return (struct subject){plan, test_of};
 }

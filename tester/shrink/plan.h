@@ -9,7 +9,7 @@
 enum { PLAN_STEPS_MAX = 400 };
 
 /* Plain data: assignment copies it. */
-struct plan {
+struct shrink_plan {
     struct scenario head; /* all but its steps; texts are borrowed */
     struct scenario_step steps[PLAN_STEPS_MAX];
     size_t count;
@@ -18,17 +18,17 @@ struct plan {
 
 /* Append a step, unless the plan is full. A submit, append or agree without a
  * command gets a new one. */
-void plan_add(struct plan *plan, struct scenario_step step);
+void plan_add(struct shrink_plan *plan, struct scenario_step step);
 
-/* plan: a struct plan, as ddmin.h passes it. */
+/* plan: a struct shrink_plan, as ddmin.h passes it. */
 void plan_remove(void *plan, size_t from, size_t to);
 
 /* Valid until the plan changes. */
-const struct scenario *plan_scenario(struct plan *plan);
+const struct scenario *plan_scenario(struct shrink_plan *plan);
 
 /* Would its file be read? An agreement needs a majority, for example. */
-bool plan_is_valid(struct plan *plan);
+bool plan_is_valid(struct shrink_plan *plan);
 
-struct subject plan_subject(struct plan *plan);
+struct subject plan_subject(struct shrink_plan *plan);
 
 #endif

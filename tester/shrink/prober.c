@@ -5,11 +5,11 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "tester/run/explain.h"
 #include "tester/tape/write.h"
+#include "tester/util/wall_clock.h"
 
 enum {
     BATCH = 32,
@@ -18,16 +18,9 @@ enum {
 
 static const double seeds_grace_s = 0.5; /* behind the deadline */
 
-static double now_s(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
 void prober_open(struct prober *prober, double seconds)
 {
-    prober->deadline_s = now_s() + seconds;
+    prober->deadline_s = wall_s() + seconds;
     prober->explainer = explainer_new();
 }
 
@@ -77,9 +70,8 @@ static void run_job(const struct runner_job *job, struct verdict *verdict,
         batch->changes->make(batch->changes->context, job->tag);
         batch->test = batch->subject.test(batch->subject.state, &run);
     }
-    if (run.trace_fd > 0) {
-        tape_begin(run.trace_fd);
-        run.trace_fd = 0;
+    if (run.tape_fd > 0) {
+        tape_begin(run.tape_fd);
     }
     lab_test_run(&batch->test, &run, verdict);
 }
@@ -131,7 +123,7 @@ static bool job_done(const struct runner_job *job,
 static void watch_time(void *context)
 {
     struct batch *batch = context;
-    double over_s = now_s() - batch->prober->deadline_s;
+    double over_s = wall_s() - batch->prober->deadline_s;
     bool late = batch->changes ? over_s > 0
                                : batch->count > 1 && over_s > seeds_grace_s;
     batch->prober->late |= late;
@@ -211,7 +203,7 @@ FILE *probe_tape(struct prober *prober, struct subject subject)
         prober->error = errno;
         return NULL;
     }
-    job->run.trace_fd = fileno(file);
+    job->run.tape_fd = fileno(file);
     run_batch(&batch);
     explain(prober->explainer, &prober->verdict);
     if (prober->error == 0) {

@@ -27,7 +27,7 @@ struct shrinking {
     struct shrunk *best;
     struct prober *prober;
     bool clerks;
-    struct plan plan; /* the one in work */
+    struct shrink_plan plan; /* the one in work */
 };
 
 static bool is_good(const struct shrunk *shrunk)
@@ -66,7 +66,7 @@ static void end_plan(struct shrinking *s)
  * order of threads and of the latency, and keep that if it helps. */
 static int steady_plan(struct shrinking *s)
 {
-    struct plan steady = s->plan;
+    struct shrink_plan steady = s->plan;
     int failed = probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
     steady.head.policy = SIM_FIFO;
     steady.head.network.latency_us[0] = STEADY_LATENCY_US;

@@ -30,7 +30,7 @@ struct shrunk {
     enum actions_fit fit;
     size_t actions_before;
     struct actions actions;
-    struct plan plan;
+    struct shrink_plan plan;
     bool minimal; /* no single step or action can be left out */
     int failed;   /* at so many of SHRINK_SEEDS; 0: no time was left to count */
 };

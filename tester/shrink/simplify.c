@@ -35,7 +35,7 @@ static uint32_t ranks(unsigned kept, uint32_t set)
     return result;
 }
 
-static bool keep_servers(struct plan *plan, size_t number)
+static bool keep_servers(struct shrink_plan *plan, size_t number)
 {
     unsigned kept = (unsigned)number;
     if (plan->head.servers <= SMALL_CLUSTER ||
@@ -61,7 +61,7 @@ static bool keep_servers(struct plan *plan, size_t number)
     return true;
 }
 
-static bool remove_member(struct plan *plan, size_t number)
+static bool remove_member(struct shrink_plan *plan, size_t number)
 {
     struct scenario_step *step =
         &plan->steps[number / SETS / SCENARIO_SERVERS_MAX];
@@ -75,7 +75,7 @@ static bool remove_member(struct plan *plan, size_t number)
                       __builtin_popcount(step->with) >= plan->head.servers / 2);
 }
 
-static bool end_holding(struct plan *plan, size_t number)
+static bool end_holding(struct shrink_plan *plan, size_t number)
 {
     struct scenario_step *step = &plan->steps[number];
     uint32_t held = step->hold;
@@ -91,7 +91,7 @@ static bool end_holding(struct plan *plan, size_t number)
     return number < plan->count && held != 0 && step->kind != DO_STAND;
 }
 
-static bool end_silence(struct plan *plan, size_t number)
+static bool end_silence(struct shrink_plan *plan, size_t number)
 {
     bool was_silent = plan->steps[number].silent;
     plan->steps[number].silent = false;
@@ -99,7 +99,7 @@ static bool end_silence(struct plan *plan, size_t number)
 }
 
 /* Of two steps of a leader one is enough, if it reaches all that both did. */
-static bool merge(struct plan *plan, size_t number)
+static bool merge(struct shrink_plan *plan, size_t number)
 {
     size_t kept = number / SHORT, gone = number % SHORT;
     struct scenario_step *step = &plan->steps[kept];
@@ -118,7 +118,7 @@ static bool merge(struct plan *plan, size_t number)
 
 /* Many commands may only serve to make the harness take a snapshot. Keep one,
  * and ask a server for the snapshot. */
-static bool ask_for_snapshot(struct plan *plan, size_t number)
+static bool ask_for_snapshot(struct shrink_plan *plan, size_t number)
 {
     size_t at = number / SMALL_CLUSTER, count = plan->count;
     if (at == 0 || at >= count || plan->steps[at].kind != DO_SUBMIT ||
@@ -137,7 +137,7 @@ static bool ask_for_snapshot(struct plan *plan, size_t number)
 }
 
 /* Such as a crash and its restart. */
-static bool remove_pair(struct plan *plan, size_t number)
+static bool remove_pair(struct shrink_plan *plan, size_t number)
 {
     size_t first = number / SHORT, second = number % SHORT;
     if (first >= second || second + 1 >= plan->count) {
@@ -148,7 +148,7 @@ static bool remove_pair(struct plan *plan, size_t number)
     return true;
 }
 
-static bool remove_setting(struct plan *plan, size_t number)
+static bool remove_setting(struct shrink_plan *plan, size_t number)
 {
     struct scenario *head = &plan->head;
     const bool was_set[] = {head->watch_saves, head->max_raft_state > 0,
@@ -161,7 +161,7 @@ static bool remove_setting(struct plan *plan, size_t number)
 
 /* An election that is lost still raises terms, or deposes a leader. Say that by
  * a step which can be played. */
-static bool replace_election(struct plan *plan, size_t number)
+static bool replace_election(struct shrink_plan *plan, size_t number)
 {
     struct scenario_step *step = &plan->steps[number / 2];
     struct scenario_step stand = {
@@ -176,8 +176,8 @@ static bool replace_election(struct plan *plan, size_t number)
 /* ---- Passes -------------------------------------------------------------*/
 
 struct editing {
-    struct plan *plan;
-    bool (*edit)(struct plan *plan, size_t number);
+    struct shrink_plan *plan;
+    bool (*edit)(struct shrink_plan *plan, size_t number);
 };
 
 static void make_edit(void *context, size_t number)
@@ -189,13 +189,13 @@ static void make_edit(void *context, size_t number)
 static bool edit_exists(void *context, size_t number)
 {
     const struct editing *editing = context;
-    struct plan copy = *editing->plan;
+    struct shrink_plan copy = *editing->plan;
     return editing->edit(&copy, number) && plan_is_valid(&copy);
 }
 
 /* Make those edits that keep the failure. Was there one? */
-static bool try_edits(struct plan *plan, struct prober *prober,
-                      bool (*edit)(struct plan *, size_t), size_t first,
+static bool try_edits(struct shrink_plan *plan, struct prober *prober,
+                      bool (*edit)(struct shrink_plan *, size_t), size_t first,
                       size_t end)
 {
     struct editing editing = {plan, edit};
@@ -207,13 +207,13 @@ static bool try_edits(struct plan *plan, struct prober *prober,
     return any;
 }
 
-void simplify_steps(struct plan *plan, struct prober *prober)
+void simplify_steps(struct shrink_plan *plan, struct prober *prober)
 {
     ddmin(prober, (struct ddmin_list){plan_subject(plan), &plan->count, 1,
                                       plan_remove});
 }
 
-static bool make_strict(struct plan *plan, struct prober *prober)
+static bool make_strict(struct shrink_plan *plan, struct prober *prober)
 {
     for (;;) {
         plan->lenient = false;
@@ -230,9 +230,9 @@ static bool make_strict(struct plan *plan, struct prober *prober)
     }
 }
 
-static void name_commands(struct plan *plan, struct prober *prober)
+static void name_commands(struct shrink_plan *plan, struct prober *prober)
 {
-    struct plan named = *plan;
+    struct shrink_plan named = *plan;
     char letter = 'a';
     for (size_t i = 0; i < plan->count; i++) {
         char *name = named.steps[i].command;
@@ -251,7 +251,7 @@ static void name_commands(struct plan *plan, struct prober *prober)
     }
 }
 
-bool simplify(struct plan *plan, struct prober *prober)
+bool simplify(struct shrink_plan *plan, struct prober *prober)
 {
     size_t failed_in = (size_t)prober->verdict.scenario_step;
     if (failed_in > 0 && failed_in < plan->count) {

@@ -8,9 +8,9 @@
 /* The plan has failed in the prober's last run. Leave out steps, servers and
  * members of sets, and call commands a, b, c. It is 1-minimal then, unless the
  * prober is spent. False: it fails only as a lenient plan. */
-bool simplify(struct plan *plan, struct prober *prober);
+bool simplify(struct shrink_plan *plan, struct prober *prober);
 
 /* Only leave out steps. */
-void simplify_steps(struct plan *plan, struct prober *prober);
+void simplify_steps(struct shrink_plan *plan, struct prober *prober);
 
 #endif

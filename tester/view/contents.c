@@ -183,7 +183,7 @@ struct content contents_message(struct contents *contents,
         quote_text(record_member(rpc->type, i).name, BYTES_SHOWN, to);
     }
     putc(']', to);
-    struct item *names = sheet_item(contents->sheet, NULL);
+    struct view_item *names = sheet_item(contents->sheet, NULL);
     putc('[', sheet_draft(contents->sheet));
     for (size_t i = 0; i < count; i++) {
         struct record_member member = record_member(rpc->type, i);
@@ -204,14 +204,15 @@ struct content contents_message(struct contents *contents,
 /* ---- Saved logs ----------------------------------------------------------*/
 
 /* An entry needs the one before it, so all logs share their common prefixes. */
-struct item *contents_log(struct contents *contents, struct saved_entries *log,
-                          const struct persister_event *save)
+struct view_item *contents_log(struct contents *contents,
+                               struct saved_entries *log,
+                               const struct persister_event *save)
 {
     while (log->count > 0 && log->entries[log->count - 1].end > save->same) {
         log->count--;
     }
     size_t at = log->count > 0 ? log->entries[log->count - 1].end : 0;
-    struct item *last =
+    struct view_item *last =
         log->count > 0 ? log->entries[log->count - 1].item : NULL;
     for (struct field field; take_field(save->state, &at, &field);) {
         struct entry entry = entry_of(contents, field.bytes);

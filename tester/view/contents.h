@@ -9,7 +9,7 @@
 
 /* Begins with the sheet, and zeros. */
 struct contents {
-    struct sheet *sheet;
+    struct view_sheet *sheet;
     struct map *commands, *indexes;
     int64_t command_count;
     uint64_t term_field; /* of entries in messages; 0: not known */
@@ -19,7 +19,7 @@ struct contents {
 struct saved_entries {
     struct {
         size_t end; /* in the saved state */
-        struct item *item;
+        struct view_item *item;
     } * entries;
     size_t count, room;
 };
@@ -35,15 +35,16 @@ void contents_place(struct contents *contents, int64_t command, uint64_t term,
                     uint64_t index);
 
 struct content {
-    struct item *item; /* the values; it needs the names */
+    struct view_item *item; /* the values; it needs the names */
     bool has_command, says_no;
 };
 struct content contents_message(struct contents *contents,
                                 const struct labrpc_event *rpc);
 
 /* Return the last entry of a save, [term, command]; NULL: none is found. */
-struct item *contents_log(struct contents *contents, struct saved_entries *log,
-                          const struct persister_event *save);
+struct view_item *contents_log(struct contents *contents,
+                               struct saved_entries *log,
+                               const struct persister_event *save);
 
 /* After the sheet was written. */
 void contents_release(struct contents *contents);

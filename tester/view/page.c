@@ -83,7 +83,7 @@ static void write_head(const struct page_run *run, FILE *to)
 
 static void write_run(const struct page_run *run, size_t budget, FILE *to)
 {
-    struct sheet sheet = {.focus = INT64_MAX};
+    struct view_sheet sheet = {.focus = INT64_MAX};
     struct contents contents = {.sheet = &sheet};
     struct lin_history *history = rows_of_tape(&contents, run->tape);
     struct lin_result result;
@@ -134,7 +134,7 @@ void page_write(const struct page *page, FILE *to)
 void page_write_history(const char *name, const struct lin_history *history,
                         const struct lin_result *result, FILE *to)
 {
-    struct sheet sheet = {.focus = INT64_MAX};
+    struct view_sheet sheet = {.focus = INT64_MAX};
     FILE *notes = sheet_draft(&sheet);
     lin_explain(history, result, NULL, notes);
     fflush(notes);

@@ -30,7 +30,7 @@ struct server {
 
 struct reader {
     struct contents *contents;
-    struct sheet *sheet;
+    struct view_sheet *sheet;
     struct lin_history *history;
     int64_t stamp; /* its last time */
     int count;
@@ -247,7 +247,7 @@ static void read_at_server(struct reader *in, const struct event *event)
                              .rank = RANK_DATA,
                              .number = {*index}});
     } else if (event->kind == EVENT_LOG) {
-        struct item *topic = sheet_text(in->sheet, event->log.topic);
+        struct view_item *topic = sheet_text(in->sheet, event->log.topic);
         add(in, (struct row){
                     .kind = ROW_LOG,
                     .rank = RANK_DULL,
@@ -397,7 +397,7 @@ struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape)
 
 /* ---- Histories -----------------------------------------------------------*/
 
-static struct row *add_op(struct sheet *sheet,
+static struct row *add_op(struct view_sheet *sheet,
                           const struct lin_history *history, size_t op,
                           int first_lane, int64_t unit)
 {
@@ -423,7 +423,8 @@ static struct row *add_op(struct sheet *sheet,
     return sheet_add(sheet, row);
 }
 
-void rows_of_history(struct sheet *sheet, const struct lin_history *history,
+void rows_of_history(struct view_sheet *sheet,
+                     const struct lin_history *history,
                      const struct lin_result *result, int first_lane,
                      int64_t unit)
 {

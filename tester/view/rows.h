@@ -13,7 +13,8 @@ struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape);
 
 /* Add the operations, on lanes from `first_lane` on, with times divided by
  * `unit`. The first one that is impossible becomes the focus. */
-void rows_of_history(struct sheet *sheet, const struct lin_history *history,
+void rows_of_history(struct view_sheet *sheet,
+                     const struct lin_history *history,
                      const struct lin_result *result, int first_lane,
                      int64_t unit);
 

@@ -11,7 +11,7 @@
 
 enum { TEXT_MOST = 300, ENTRIES_MOST = 1000 /* of the end of a log */ };
 
-struct row *sheet_add(struct sheet *sheet, struct row row)
+struct row *sheet_add(struct view_sheet *sheet, struct row row)
 {
     if ((sheet->count & (sheet->count - 1)) == 0) { /* 0, 1, 2, 4, ... */
         sheet->rows = lab_xrealloc(sheet->rows, (2 * sheet->count + 1) *
@@ -24,7 +24,7 @@ struct row *sheet_add(struct sheet *sheet, struct row row)
     return kept;
 }
 
-FILE *sheet_draft(struct sheet *sheet)
+FILE *sheet_draft(struct view_sheet *sheet)
 {
     if (!sheet->draft) {
         sheet->draft = open_memstream(&sheet->text, &sheet->size);
@@ -34,7 +34,7 @@ FILE *sheet_draft(struct sheet *sheet)
     return sheet->draft;
 }
 
-struct item *sheet_item(struct sheet *sheet, struct item *needs)
+struct view_item *sheet_item(struct view_sheet *sheet, struct view_item *needs)
 {
     if (needs) {
         fprintf(sheet->draft, ",%zu", needs->number);
@@ -42,7 +42,7 @@ struct item *sheet_item(struct sheet *sheet, struct item *needs)
         fputs(",0", sheet->draft);
     }
     fflush(sheet->draft);
-    struct item *item =
+    struct view_item *item =
         map_at(&sheet->items, bytes_of(sheet->text, sheet->size),
                sizeof(*item) + sheet->size + 1);
     if (item->number == 0) {
@@ -53,7 +53,7 @@ struct item *sheet_item(struct sheet *sheet, struct item *needs)
     return item;
 }
 
-struct item *sheet_text(struct sheet *sheet, const char *text)
+struct view_item *sheet_text(struct view_sheet *sheet, const char *text)
 {
     quote_text(text, TEXT_MOST, sheet_draft(sheet));
     return sheet_item(sheet, NULL);
@@ -69,7 +69,8 @@ struct choice {
 /* To a row of a higher rank, a distance seems so many times as long. */
 enum { WEIGHT_MOST = 8192 };
 
-static bool is_chosen(const struct sheet *sheet, struct choice choice, size_t i)
+static bool is_chosen(const struct view_sheet *sheet, struct choice choice,
+                      size_t i)
 {
     static const size_t weights[RANKS] = {1, 256, 1024, WEIGHT_MOST};
     size_t to_focus = i < choice.focus ? choice.focus - i : i - choice.focus;
@@ -100,7 +101,7 @@ static void write_row(const struct row *row, int64_t before, FILE *to)
 }
 
 /* [number, value, the item that it needs, index] for each that is new. */
-static void write_items(struct item *item, unsigned pass, FILE *to)
+static void write_items(struct view_item *item, unsigned pass, FILE *to)
 {
     for (unsigned reach = ENTRIES_MOST; item && item->pass != pass && reach > 0;
          item = item->needs, reach--) {
@@ -114,7 +115,8 @@ static void write_items(struct item *item, unsigned pass, FILE *to)
 }
 
 /* Write the chosen rows to the draft. False: they do not fit. */
-static bool try_choice(struct sheet *sheet, struct choice choice, size_t budget)
+static bool try_choice(struct view_sheet *sheet, struct choice choice,
+                       size_t budget)
 {
     FILE *to = sheet_draft(sheet);
     size_t left_out[RANKS] = {0};
@@ -161,7 +163,7 @@ static int by_time(const void *first, const void *second)
                           : (a->serial > b->serial) - (a->serial < b->serial);
 }
 
-void sheet_write(struct sheet *sheet, size_t budget, FILE *to)
+void sheet_write(struct view_sheet *sheet, size_t budget, FILE *to)
 {
     struct choice choice = {.distance = sheet->count * WEIGHT_MOST};
     if (sheet->count > 0) {
@@ -177,7 +179,7 @@ void sheet_write(struct sheet *sheet, size_t budget, FILE *to)
     fwrite(sheet->text, 1, sheet->size, to);
 }
 
-void sheet_release(struct sheet *sheet)
+void sheet_release(struct view_sheet *sheet)
 {
     for (size_t i = 0; i < sheet->count; i++) {
         free(sheet->rows[i]);

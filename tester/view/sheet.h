@@ -8,9 +8,9 @@
 #include "tester/view/map.h"
 
 /* A value of JSON, which is written once, and only if a row needs it. */
-struct item {
+struct view_item {
     size_t number; /* 1, 2, ... */
-    struct item
+    struct view_item
         *needs; /* names of a message's fields; an entry's predecessor */
     const uint64_t *index; /* of an entry; 0, UINT64_MAX: not known */
     unsigned pass;         /* of the sheet, in which it was written last */
@@ -47,13 +47,13 @@ struct row {
     enum rank rank;
     int64_t at;   /* microseconds, or the unit of a history */
     int64_t lane; /* servers, then clients; -1: all */
-    struct item *item[ROW_ITEMS];
+    struct view_item *item[ROW_ITEMS];
     int64_t number[ROW_NUMBERS];
     size_t serial; /* keeps the order at equal times */
 };
 
 /* Empty when all is zero. */
-struct sheet {
+struct view_sheet {
     struct row **rows;
     size_t count, item_count;
     struct map *items;
@@ -65,17 +65,17 @@ struct sheet {
 };
 
 /* Add a row, at any time. The copy stays where it is, and may be changed. */
-struct row *sheet_add(struct sheet *sheet, struct row row);
+struct row *sheet_add(struct view_sheet *sheet, struct row row);
 
 /* Make an item: write its JSON to the draft, then take it. */
-FILE *sheet_draft(struct sheet *sheet);
-struct item *sheet_item(struct sheet *sheet, struct item *needs);
-struct item *sheet_text(struct sheet *sheet, const char *text);
+FILE *sheet_draft(struct view_sheet *sheet);
+struct view_item *sheet_item(struct view_sheet *sheet, struct view_item *needs);
+struct view_item *sheet_text(struct view_sheet *sheet, const char *text);
 
 /* Write "rows", "items" and "left_out", as members of an object, in
  * `budget` bytes at most. */
-void sheet_write(struct sheet *sheet, size_t budget, FILE *to);
+void sheet_write(struct view_sheet *sheet, size_t budget, FILE *to);
 
-void sheet_release(struct sheet *sheet);
+void sheet_release(struct view_sheet *sheet);
 
 #endif

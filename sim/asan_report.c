@@ -16,7 +16,7 @@
 #include "sim/run.h"
 #include "sim/sched.h"
 
-/* Rules of tester/cli/rules_code.def; the first whose word is in the
+/* Rules of tester/report/rules_code.def; the first whose word is in the
  * sanitizer's description. Others, such as a null pointer, are crashes. */
 static const char *rule_of(const char *description)
 {

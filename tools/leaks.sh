@@ -16,7 +16,7 @@ handout=$(realpath -e "${1:?usage: tools/leaks.sh FOLDER}")
 cd "$(dirname "$0")/.."
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-framework='base|sim|labrpc|persister|raftapi|lincheck|scenario|tester'
+framework='base|sim|labrpc|persister|raftapi|lincheck|tester'
 
 # Each layer has headers. Other folders may be the user's: handouts, submissions.
 sources() {

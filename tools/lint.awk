@@ -39,38 +39,20 @@ BEGIN {
     below["raftcore"] = "base raftcore"
     below["traft"] = "base traft"
     below["hosts"] = "base labrpc persister raftapi raftcore traft kvraft hosts"
-    below["compare"] = "base raftcore traft compare"
-    below["datadriven"] = "base raftcore datadriven"
-    below["scenario"] = "base scenario"
     below["tester"] = \
-        "base sim labrpc persister raftapi kvraft lincheck compare datadriven " \
-        "kvsrv1 shardkv1 shardctrler shardkv scenario tester"
+        "base sim labrpc persister raftapi kvraft lincheck hosts " \
+        "kvsrv1 shardkv1 shardctrler shardkv tester"
     # Within these folders: which folders and single headers each may include.
     # "sim" is the files of sim/ itself, the engine: sim/sim.h says why.
     hooks = "sim/race/race.h sim/real/mode.h sim/real/libc.h"
-    within["tester/cli"] = \
-        "tester/run tester/cage tester/tape tester/harness tester/play " \
-        "tester/score tester/sweep tester/grade/submission.h " \
-        "tester/search tester/shrink tester/view tester/labs/registry.h tester/labs/years.h"
-    within["tester/grade"] = "tester/similar " \
-        "tester/cli tester/score tester/cage tester/run/clean_text.h " \
-        "tester/labs/registry.h tester/sweep/hash.h"
-    within["tester/score"] = \
-        "tester/harness tester/run/clean_text.h tester/labs/registry.h tester/labs/years.h " \
-        "tester/labs/scenarios.h tester/search/kinds.h"
-    within["tester/tape"] = "tester/harness tester/sweep/hash.h"
-    within["tester/view"] = "tester/tape tester/harness"
-    within["tester/run"] = "tester/harness tester/cage tester/judge/judge.h"
-    within["tester/judge"] = "tester/harness"
-    within["tester/sweep"] = ""
-    within["tester/cage"] = ""
-    within["tester/similar"] = ""
-    within["tester/labs"] = "tester/harness tester/play"
-    within["tester/play"] = "tester/harness"
-    within["tester/search"] = "tester/run tester/harness tester/play"
-    within["tester/shrink"] = \
-        "tester/run tester/harness tester/play tester/tape"
-    within["tester/harness"] = ""
+    within["hosts"] = within["hosts/compare"] = within["hosts/datadriven"] = ""
+    # A folder of tester/ uses only those that are listed after it.
+    layers = split("cli grade sweep suite explain report setup intake score " \
+        "shrink search view run tape labs play judge similar harness oracle " \
+        "cage scenario util", layer, " ")
+    for (i = 1; i <= layers; i++) {
+        rank[layer[i]] = i
+    }
     within["sim/image"] = ""
     within["sim"] = "sim/image " hooks
     within["sim/race"] = "sim sim/image"
@@ -92,9 +74,8 @@ BEGIN {
     fill(public, "kvraft/kvraft.h kvraft/rsm.h kvraft/messages.h")
     fill(public, "shardctrler/shardctrler.h shardkv/shardkv.h")
     fill(public, "kvsrv1/versioned.h shardkv1/config.h shardkv1/shardkv1.h")
-    fill(public, "compare/compare.h compare/workload.h")
-    fill(public, "datadriven/run.h")
-    fill(public, "scenario/scenario.h")
+    fill(public, "hosts/compare/compare.h hosts/compare/workload.h")
+    fill(public, "hosts/datadriven/run.h")
     fill(public, "raftcore/conf_change.h raftcore/config.h raftcore/reconfigure.h")
     fill(public, "raftcore/describe.h raftcore/entry.h raftcore/error.h")
     fill(public, "raftcore/fatal.h raftcore/logger.h raftcore/message.h")
@@ -115,6 +96,33 @@ BEGIN {
     # Put together here, so that this file does not find itself.
     marks = "TO" "DO|FIX" "ME|XX" "X"
     machine = "/(ho" "me|ro" "ot|wo" "rk|Us" "ers)/[a-z]"
+}
+
+function layer_of(path,    words)
+{
+    split(path, words, "/")
+    return words[1] == "tester" && words[2] in rank ? rank[words[2]] : 0
+}
+
+function may_use(user, used)
+{
+    return layer_of(user) > 0 && layer_of(used) >= layer_of(user)
+}
+
+# With -v links=1, the input is that of "nm -A -P -g" on objects. A declaration
+# written by hand would get past the check of includes.
+links {
+    sub(/:$/, "", $1)
+    if ($3 == "U") {
+        uses[$1, $2] = 1
+    } else if ($1 ~ /^tester\// && $3 !~ /^[wv]$/) {
+        home[$2] = $1
+    }
+    next
+}
+
+FNR == 1 && is_c && (!(folder in below) || (folder == "tester" && !layer_of(name))) {
+    report(1, "layer", inner "/ has no row in the table of tools/lint.awk")
 }
 
 # Which parts of its own folder a file may include.
@@ -138,6 +146,11 @@ function check_include(path,    target)
     target = substr(path, 1, index(path, "/") - 1)
     if (below[folder] == "*") {
         return
+    }
+    if (folder == "tester" && target == folder && (!may_use(name, path) ||
+        (inner != "tester/labs" && path ~ /^tester\/labs\// &&
+         path !~ /\/(registry|years|scenarios)\.h$/))) {
+        report(NR, "include", inner "/ may not include " path)
     }
     if (target == folder && inner in within) {
         check_within(path)
@@ -267,6 +280,12 @@ is_c {
 }
 
 END {
+    for (use in uses) {
+        split(use, pair, SUBSEP)
+        if (pair[2] in home && !may_use(pair[1], home[pair[2]])) {
+            print pair[1] ": link: may not use " pair[2] " of " home[pair[2]]
+        }
+    }
     if (is_c && NR > 600 && !long) {
         report(NR, "file-length", NR " lines")
     }

@@ -69,6 +69,17 @@ rules() {
         <(printf '%s\n' "${all[@]}") pass=1 "${documents[@]}" pass=2 "${text[@]}"
 }
 
+# Of the objects that a plain build has made from today's sources.
+links() {
+    local file objects=()
+    for file in "${all[@]}"; do
+        [[ $file != *.c || $file == tests/* || ! -e build/plain/${file%c}o ]] ||
+            objects+=("${file%c}o")
+    done
+    [ ${#objects[@]} = 0 ] ||
+        (cd build/plain && nm -A -P -g "${objects[@]}") | awk -v links=1 -f "$here/lint.awk"
+}
+
 # By version 14 only: others format otherwise.
 format() {
     if ! clang-format --version 2>/dev/null | grep -q 'version 14\.'; then
@@ -88,10 +99,10 @@ shell_scripts() {
     fi
 }
 
-for check in rules format shell_scripts; do
+for check in rules links format shell_scripts; do
     $check >"$scratch/$check" &
 done
 wait
-cat "$scratch"/{rules,format,shell_scripts} >"$scratch/found"
+cat "$scratch"/{rules,links,format,shell_scripts} >"$scratch/found"
 cat "$scratch/found"
 [ ! -s "$scratch/found" ]

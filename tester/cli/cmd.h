@@ -9,7 +9,7 @@
 
 #include <stddef.h>
 
-#include "tester/cli/options.h"
+#include "tester/setup/options.h"
 
 struct option_row {
     const char *name, *alias; /* with their dashes; alias may be NULL */

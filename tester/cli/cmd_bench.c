@@ -11,12 +11,12 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
-#include "compare/compare.h"
-#include "tester/cli/implementation.h"
-#include "tester/cli/interrupt.h"
-#include "tester/cli/progress.h"
+#include "hosts/compare/compare.h"
 #include "tester/play/load.h"
+#include "tester/report/progress.h"
 #include "tester/run/runner.h"
+#include "tester/setup/implementation.h"
+#include "tester/setup/interrupt.h"
 
 /* The columns. keys is for logs without an order only. */
 static const struct log {

@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "datadriven/run.h"
-#include "tester/cli/new_file.h"
-#include "tester/cli/print.h"
+#include "hosts/datadriven/run.h"
+#include "tester/report/print.h"
+#include "tester/util/new_file.h"
 
 /* Read a file and add a zero byte. NULL with errno on failure. */
 static char *read_whole(const char *path, size_t *size)

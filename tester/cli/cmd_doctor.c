@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "tester/cage/survey.h"
-#include "tester/cli/checkup.h"
-#include "tester/cli/program_path.h"
-#include "tester/cli/shell_limits.h"
+#include "tester/setup/checkup.h"
+#include "tester/util/program_path.h"
+#include "tester/util/shell_limits.h"
 
 enum health {
     GOOD,

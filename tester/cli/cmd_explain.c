@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/cli/rules.h"
+#include "tester/report/rules.h"
 
 enum { COLUMNS = 80 };
 

@@ -12,9 +12,9 @@
 #include "base/bytes.h"
 #include "lincheck/explain.h"
 #include "lincheck/read.h"
-#include "tester/cli/interrupt.h"
-#include "tester/cli/new_file.h"
-#include "tester/cli/print.h"
+#include "tester/report/print.h"
+#include "tester/setup/interrupt.h"
+#include "tester/util/new_file.h"
 #include "tester/util/wall_clock.h"
 #include "tester/view/page.h"
 

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cli/selection.h"
-#include "tester/score/text.h"
+#include "tester/setup/selection.h"
+#include "tester/util/text.h"
 
 static const struct item *item_of(const struct rubric *rubric,
                                   const struct lab_test *test)

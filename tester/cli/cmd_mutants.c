@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tester/cli/program_path.h"
+#include "tester/util/program_path.h"
 
 static int cmd_mutants(const struct options *options)
 {

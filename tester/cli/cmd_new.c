@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "tester/cli/program_path.h"
+#include "tester/util/program_path.h"
 
 static const struct {
     const char *from; /* below the root of the headers */

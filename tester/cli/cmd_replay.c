@@ -9,20 +9,20 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "tester/cli/fingerprint.h"
-#include "tester/cli/fresh.h"
-#include "tester/cli/implementation.h"
-#include "tester/cli/interrupt.h"
-#include "tester/cli/last_failure.h"
-#include "tester/cli/logview.h"
-#include "tester/cli/policy.h"
-#include "tester/cli/print_failure.h"
-#include "tester/cli/print_replay.h"
-#include "tester/cli/print_table.h"
-#include "tester/cli/recording.h"
-#include "tester/cli/selection.h"
-#include "tester/cli/taped.h"
+#include "tester/report/logview.h"
+#include "tester/report/print_failure.h"
+#include "tester/report/print_replay.h"
+#include "tester/report/print_table.h"
 #include "tester/run/runner.h"
+#include "tester/setup/implementation.h"
+#include "tester/setup/interrupt.h"
+#include "tester/setup/last_failure.h"
+#include "tester/setup/policy.h"
+#include "tester/setup/recording.h"
+#include "tester/setup/selection.h"
+#include "tester/setup/taped.h"
+#include "tester/suite/fingerprint.h"
+#include "tester/suite/fresh.h"
 
 struct replay {
     const struct options *options;

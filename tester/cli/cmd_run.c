@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-#include "tester/cli/selection.h"
 #include "tester/labs/registry.h"
+#include "tester/setup/selection.h"
 
 static void print_scenario(const struct scenario *scenario)
 {

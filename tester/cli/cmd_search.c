@@ -6,11 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/cli/new_file.h"
-#include "tester/cli/picture.h"
-#include "tester/cli/policy.h"
-#include "tester/cli/searching.h"
+#include "tester/explain/picture.h"
+#include "tester/explain/searching.h"
 #include "tester/play/scenario_test.h"
+#include "tester/setup/policy.h"
+#include "tester/util/new_file.h"
 
 /* Play the file that was written, so that the page names its lines. */
 static void draw(const struct searching *search, const char *path,

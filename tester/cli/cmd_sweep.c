@@ -13,13 +13,13 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "tester/cli/interrupt.h"
-#include "tester/cli/program_path.h"
-#include "tester/cli/progress.h"
-#include "tester/cli/sweep_folder.h"
-#include "tester/cli/sweep_report.h"
-#include "tester/cli/sweep_shard.h"
+#include "tester/report/progress.h"
+#include "tester/setup/interrupt.h"
 #include "tester/sweep/driver.h"
+#include "tester/sweep/sweep_folder.h"
+#include "tester/sweep/sweep_report.h"
+#include "tester/sweep/sweep_shard.h"
+#include "tester/util/program_path.h"
 
 enum { SHARD_TIMEOUT_S = 3600, FRUITLESS_ROUNDS = 2 };
 

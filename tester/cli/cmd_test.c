@@ -5,10 +5,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "tester/cli/causes.h"
-#include "tester/cli/coverage.h"
-#include "tester/cli/print_failure.h"
-#include "tester/cli/suite.h"
+#include "tester/report/causes.h"
+#include "tester/report/coverage.h"
+#include "tester/report/print_failure.h"
+#include "tester/suite/suite.h"
 
 static bool many_seeds(const struct suite *suite)
 {

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tester/cli/new_file.h"
-#include "tester/cli/picture.h"
+#include "tester/explain/picture.h"
 #include "tester/tape/json.h"
+#include "tester/util/new_file.h"
 #include "tester/view/export.h"
 
 typedef void (*writer)(struct tape *tape, FILE *to);

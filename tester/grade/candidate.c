@@ -10,10 +10,10 @@
 
 #include "tester/cage/compile.h"
 #include "tester/cage/compile_enter.h"
-#include "tester/cli/interrupt.h"
-#include "tester/cli/options.h"
-#include "tester/grade/submission.h"
-#include "tester/score/text.h"
+#include "tester/intake/submission.h"
+#include "tester/setup/interrupt.h"
+#include "tester/setup/options.h"
+#include "tester/util/text.h"
 
 /* Inside --out, the next grader removes what a killed one has left. */
 const char *candidate_scratch(struct candidate *candidate)

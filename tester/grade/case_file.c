@@ -4,10 +4,10 @@
 
 #include <unistd.h>
 
-#include "tester/cli/options.h"
-#include "tester/grade/packing.h"
+#include "tester/intake/packing.h"
 #include "tester/labs/registry.h"
-#include "tester/score/text.h"
+#include "tester/setup/options.h"
+#include "tester/util/text.h"
 
 enum {
     TAIL_LINES = 200,

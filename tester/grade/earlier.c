@@ -8,10 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tester/cli/program_path.h"
-#include "tester/cli/sources.h"
-#include "tester/grade/files.h"
-#include "tester/score/text.h"
+#include "tester/cage/sources.h"
+#include "tester/util/files.h"
+#include "tester/util/program_path.h"
+#include "tester/util/text.h"
 
 static bool make_folder(const char *path)
 {

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cli/options.h"
-#include "tester/score/text.h"
+#include "tester/setup/options.h"
+#include "tester/util/text.h"
 
 /* Marks that one worker runs. */
 struct group {

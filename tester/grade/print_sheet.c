@@ -7,12 +7,12 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cli/print.h"
-#include "tester/cli/print_replay.h"
-#include "tester/grade/submission.h"
+#include "tester/intake/submission.h"
+#include "tester/report/print.h"
+#include "tester/report/print_replay.h"
 #include "tester/score/feedback.h"
 #include "tester/score/losses.h"
-#include "tester/score/text.h"
+#include "tester/util/text.h"
 
 enum { VERDICT_WIDTH = 14 };
 

@@ -6,11 +6,11 @@
 #include <errno.h>
 #include <string.h>
 
-#include "tester/cli/options.h"
-#include "tester/grade/files.h"
-#include "tester/run/clean_text.h"
-#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
+#include "tester/setup/options.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
 
 static char *name_of(const char *file)
 {

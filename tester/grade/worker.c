@@ -12,9 +12,9 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/cage/survey.h"
-#include "tester/cli/interrupt.h"
-#include "tester/cli/options.h"
-#include "tester/score/text.h"
+#include "tester/setup/interrupt.h"
+#include "tester/setup/options.h"
+#include "tester/util/text.h"
 
 void worker_add(struct worker *worker, const char *format, ...)
 {

@@ -8,9 +8,9 @@
 
 #include "base/assert.h"
 #include "tester/harness/lab.h"
-#include "tester/harness/oracle.h"
 #include "tester/harness/server_calls.h"
 #include "tester/harness/servers.h"
+#include "tester/oracle/oracle.h"
 
 /* The reasons are in docs/oracles.md, "How long a test waits". */
 static const sim_ns agree_limit = 60 * SIM_SECOND; /* in all */

@@ -5,9 +5,9 @@
 #define TESTER_HARNESS_AGREE_H
 
 #include "raftapi/raftapi.h"
-#include "tester/harness/command.h"
-#include "tester/harness/oracle_names.h"
 #include "tester/harness/test_thread.h"
+#include "tester/oracle/command.h"
+#include "tester/oracle/oracle_names.h"
 
 #define ALL_SERVERS (-1)       /* as many as the cluster has */
 #define ANY_TERM    UINT64_MAX /* wait_commit(): terms may change */

@@ -12,8 +12,8 @@
 
 #include "base/assert.h"
 #include "raftapi/service.h"
-#include "tester/harness/oracle.h"
 #include "tester/harness/server_calls.h"
+#include "tester/oracle/oracle.h"
 
 enum { SNAPSHOT_INTERVAL = 10, UNEVEN_BY = 3 };
 

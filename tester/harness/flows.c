@@ -3,10 +3,10 @@
 #include "tester/harness/flows.h"
 
 #include "base/assert.h"
-#include "tester/harness/command.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/test_thread.h"
+#include "tester/oracle/command.h"
 
 /* Steps that wait for something poll at this interval. */
 static const sim_ns poll_period = SIM_MS;

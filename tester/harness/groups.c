@@ -3,7 +3,7 @@
 #include "tester/harness/groups.h"
 
 #include "base/assert.h"
-#include "tester/harness/history.h"
+#include "tester/harness/clients/history.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/partition.h"

@@ -12,7 +12,7 @@
 #include "base/assert.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
-#include "tester/harness/oracle.h"
+#include "tester/oracle/oracle.h"
 
 #define INTERPOSED __attribute__((weak))
 

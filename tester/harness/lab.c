@@ -7,8 +7,8 @@
 
 #include "base/assert.h"
 #include "tester/harness/observe.h"
-#include "tester/harness/oracle.h"
-#include "tester/harness/safe_text.h"
+#include "tester/oracle/oracle.h"
+#include "tester/util/safe_text.h"
 
 static struct lab *running; /* signal handlers read it, too */
 

@@ -7,7 +7,7 @@
 
 #include "base/assert.h"
 #include "tester/harness/lab.h"
-#include "tester/harness/oracle_names.h"
+#include "tester/oracle/oracle_names.h"
 
 enum { LISTENERS_MAX = 6 };
 

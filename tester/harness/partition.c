@@ -6,7 +6,7 @@
 
 #include "base/assert.h"
 
-#include "tester/harness/history.h"
+#include "tester/harness/clients/history.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
 #include "tester/harness/server_calls.h"

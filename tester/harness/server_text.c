@@ -2,8 +2,8 @@
  * Layer: tester/harness. See server_text.h. */
 #include "tester/harness/server_text.h"
 
-#include "tester/harness/oracle.h"
-#include "tester/harness/safe_text.h"
+#include "tester/oracle/oracle.h"
+#include "tester/util/safe_text.h"
 
 static const char *role_text(const struct oracle_view *view)
 {

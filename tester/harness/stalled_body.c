@@ -4,10 +4,10 @@
 
 #include <string.h>
 
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
+#include "tester/harness/clients/history.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
-#include "tester/harness/history.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/partition.h"
 

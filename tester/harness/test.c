@@ -9,12 +9,11 @@
 #include "base/assert.h"
 #include "base/random.h"
 #include "raftapi/service.h"
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
 #include "tester/harness/effort.h"
 #include "tester/harness/groups.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
-#include "tester/harness/oracle.h"
 #include "tester/harness/orderly_end.h"
 #include "tester/harness/output.h"
 #include "tester/harness/server_calls.h"
@@ -23,6 +22,7 @@
 #include "tester/harness/situations.h"
 #include "tester/harness/stalled_body.h"
 #include "tester/harness/watch.h"
+#include "tester/oracle/oracle.h"
 
 enum { TIME_LIMIT_S = 300 }; /* docs/oracles.md, "How long a test waits" */
 

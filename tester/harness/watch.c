@@ -7,7 +7,7 @@
 
 #include "tester/harness/calm.h"
 #include "tester/harness/observe.h"
-#include "tester/harness/oracle.h"
+#include "tester/oracle/oracle.h"
 
 /* Show the oracle what a service takes from its apply channel. (What the
  * tester takes, applier.c shows.) */

@@ -4,7 +4,7 @@
  * All servers of a run lie in one process. If they keep one log there, they
  * agree without any protocol, and their transcript is true. So the judge asks
  * where each thing that a server knows has come from. Unlike the rules of
- * harness/oracle_causes.h these need no save and no lab_state(), which such
+ * oracle/oracle_causes.h these need no save and no lab_state(), which such
  * servers would leave out. docs/judge.md has the arguments. */
 #ifndef TESTER_JUDGE_PROVENANCE_H
 #define TESTER_JUDGE_PROVENANCE_H

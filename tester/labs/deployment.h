@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_DEPLOYMENT_H
 #define TESTER_LABS_DEPLOYMENT_H
 
-#include "tester/harness/controllers.h"
+#include "tester/harness/clients/controllers.h"
 #include "tester/harness/groups.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_versioned.h"

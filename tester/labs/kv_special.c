@@ -4,9 +4,9 @@
 
 #include <stdio.h>
 
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
+#include "tester/harness/clients/history.h"
 #include "tester/harness/cluster.h"
-#include "tester/harness/history.h"
 #include "tester/harness/partition.h"
 
 /* ---- Speed ---------------------------------------------------------------*/

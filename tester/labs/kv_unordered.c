@@ -7,7 +7,7 @@
  * must be linearizable all the same. Any right service passes. */
 #include <stdio.h>
 
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
 #include "tester/harness/partition.h"

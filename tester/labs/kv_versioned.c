@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "tester/harness/history.h"
+#include "tester/harness/clients/history.h"
 #include "tester/labs/background.h"
 
 static enum kv_status put_random(struct cluster *c, struct client *client,

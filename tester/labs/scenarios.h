@@ -8,7 +8,7 @@ struct test_file {
     const char *text; /* its content */
 };
 
-/* tests/data/scenarios/raft/, in the order of the names; the last one has no
+/* tester/labs/scenarios/, in the order of the names; the last one has no
  * path. The file TestX.json is test TestX. tools/scenarios.sh writes the table.
  */
 extern const struct test_file test_files[];

@@ -3,8 +3,8 @@
 #ifndef TESTER_LABS_SHARDED_H
 #define TESTER_LABS_SHARDED_H
 
+#include "tester/harness/clients/ctrler_history.h"
 #include "tester/harness/cluster.h"
-#include "tester/harness/ctrler_history.h"
 #include "tester/harness/groups.h"
 #include "tester/labs/registry.h"
 

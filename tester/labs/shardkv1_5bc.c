@@ -1,8 +1,8 @@
 /* shardkv1_5bc.c - parts 5B and 5C: controllers fail, and compete.
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.5. */
+#include "tester/harness/clients/history.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/flows.h"
-#include "tester/harness/history.h"
 #include "tester/harness/partition.h"
 #include "tester/labs/deployment.h"
 

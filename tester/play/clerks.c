@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "scenario/scenario.h"
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
 #include "tester/harness/lab.h"
+#include "tester/scenario/scenario.h"
 
 static const char key[] = "x";
 

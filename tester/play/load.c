@@ -3,12 +3,12 @@
 #include "tester/play/load.h"
 
 #include "base/random.h"
-#include "compare/workload.h"
+#include "hosts/compare/workload.h"
 #include "tester/harness/cluster.h"
-#include "tester/harness/command.h"
 #include "tester/harness/flows.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
+#include "tester/oracle/command.h"
 
 /* How often clients look around. */
 static const sim_ns look_ns = SIM_MS / 10;

@@ -1,9 +1,9 @@
-/* load.h - measures a Raft of the labs, as compare/ does with libraries.
+/* load.h - measures a Raft of the labs, as hosts/compare/ does with libraries.
  * Layer: tester/play; includes compare. */
 #ifndef TESTER_PLAY_LOAD_H
 #define TESTER_PLAY_LOAD_H
 
-#include "compare/compare.h"
+#include "hosts/compare/compare.h"
 #include "tester/harness/test.h"
 
 /* Run in this process, like lab_test_run(). Calls take the place of messages:

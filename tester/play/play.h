@@ -18,8 +18,8 @@
 #ifndef TESTER_PLAY_PLAY_H
 #define TESTER_PLAY_PLAY_H
 
-#include "scenario/scenario.h"
 #include "tester/harness/test.h"
+#include "tester/scenario/scenario.h"
 
 enum { PLAY_WHY_BYTES = 160 };
 

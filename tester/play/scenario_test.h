@@ -3,8 +3,8 @@
 #ifndef TESTER_PLAY_SCENARIO_TEST_H
 #define TESTER_PLAY_SCENARIO_TEST_H
 
-#include "scenario/scenario.h"
 #include "tester/harness/test.h"
+#include "tester/scenario/scenario.h"
 
 /* Make a test that plays the scenario. It passes when all steps are played and
  * no rule was broken, and is not applicable when a step cannot be played. It

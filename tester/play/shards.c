@@ -5,10 +5,10 @@
 #include <stdio.h>
 
 #include "base/assert.h"
+#include "tester/harness/clients/ctrler_history.h"
+#include "tester/harness/clients/history.h"
 #include "tester/harness/cluster.h"
-#include "tester/harness/ctrler_history.h"
 #include "tester/harness/groups.h"
-#include "tester/harness/history.h"
 #include "tester/harness/partition.h"
 #include "tester/play/steer.h"
 

@@ -6,8 +6,8 @@
 #ifndef TESTER_PLAY_SHARDS_H
 #define TESTER_PLAY_SHARDS_H
 
-#include "scenario/scenario.h"
 #include "tester/harness/test.h"
+#include "tester/scenario/scenario.h"
 
 /* The controller, then groups 1, 2, ...; never freed. */
 const struct lab_groups *shards_groups(const struct scenario *scenario);

@@ -8,8 +8,8 @@
 #ifndef TESTER_PLAY_TIMED_H
 #define TESTER_PLAY_TIMED_H
 
-#include "scenario/scenario.h"
 #include "tester/harness/test.h"
+#include "tester/scenario/scenario.h"
 
 /* Before the first step. The scenario is borrowed to the end of the run. */
 void timed_begin(struct cluster *c, const struct scenario *scenario);

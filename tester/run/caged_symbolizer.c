@@ -12,8 +12,8 @@
 
 #include "base/bytes.h"
 #include "tester/cage/cage.h"
-#include "tester/run/clean_text.h"
 #include "tester/run/runner_child.h"
+#include "tester/util/clean_text.h"
 
 enum {
     CPU_S = 5,        /* for one answer, which usually takes a millisecond */

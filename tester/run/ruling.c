@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/run/clean_text.h"
+#include "tester/util/clean_text.h"
 
 /* The figures, and why a test is not applicable, are the judge's. */
 static void confirm(struct verdict *claimed, const struct verdict *found)

@@ -5,9 +5,9 @@
 
 #include <sys/types.h>
 
-#include "tester/run/clean_text.h"
 #include "tester/run/runner.h"
 #include "tester/run/runner_child.h"
+#include "tester/util/clean_text.h"
 
 /* One child at a time. All zero but for the descriptors, which are -1, is a
  * slot that was never opened. */

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/run/clean_text.h"
+#include "tester/util/clean_text.h"
 
 static char reason[256];
 

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "tester/run/clean_text.h"
+#include "tester/util/clean_text.h"
 
 enum { SERVERS_MOST = 64, ERRNO_MOST = 4095 };
 

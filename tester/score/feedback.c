@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 #include "tester/score/losses.h"
-#include "tester/score/text.h"
+#include "tester/util/text.h"
 
 /* Code, rule and what it says come from the program's table of rules. Only the
  * message has words that a submission can choose. */
@@ -60,10 +60,14 @@ char *feedback_summary(const json_t *report)
     }
     const json_t *cap = json_object_get(report, "safety_cap");
     if (cap) {
-        text_add(&text, "a run broke a safety rule; however rare that is, it caps the score at %.9g %%\n", 100 * member_number(cap, "share"));
+        text_add(&text,
+                 "a run broke a safety rule; however rare that is, it caps the "
+                 "score at %.9g %%\n",
+                 100 * member_number(cap, "share"));
     }
     if (member_is(report, "raft_below", "reference")) {
-        text_add(&text, "the service ran on the reference Raft, not on a Raft of its own\n");
+        text_add(&text, "the service ran on the reference Raft, not on a Raft "
+                        "of its own\n");
     } else if (member_is(report, "raft_below", "own")) {
         text_add(&text, "the service ran on the submission's own Raft\n");
     }
@@ -86,9 +90,10 @@ char *feedback_summary(const json_t *report)
 json_t *feedback_of(const json_t *report)
 {
     static const char *const names[] = {
-        "version",     "program",      "build",         "title", "status",
-        "submitted",   "points",       "points_earned", "score", "max_score",
-        "rubric_hash", "sources_hash", "plugin_hash", "raft_below", NULL};
+        "version",     "program",    "build",       "title",
+        "status",      "submitted",  "points",      "points_earned",
+        "score",       "max_score",  "rubric_hash", "sources_hash",
+        "plugin_hash", "raft_below", NULL};
     const json_t *rows = json_object_get(report, "tests");
     json_t *tests = json_array();
     json_t *shown = json_pack("{s:o}", "tests", tests);

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "tester/score/losses.h"
-#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
+#include "tester/util/text.h"
 
 /* NULL behind the last one. */
 static const json_t *test_at(const json_t *feedback, size_t i)
@@ -89,10 +89,10 @@ void format_gradescope(const json_t *feedback, FILE *to)
     json_t *root =
         json_pack("{s:f, s:s+, s:s, s:s, s:s, s:o, s:o}", "score",
                   member_number(feedback, "score"), "output",
-                  member_text(feedback, "output"), advice, "output_format", "text",
-                  "test_output_format", "text", "stdout_visibility", "hidden",
-                  "extra_data", data, "tests", tests);
-free(advice);
+                  member_text(feedback, "output"), advice, "output_format",
+                  "text", "test_output_format", "text", "stdout_visibility",
+                  "hidden", "extra_data", data, "tests", tests);
+    free(advice);
     text_write_json(root, to);
     json_decref(root);
 }

@@ -19,7 +19,7 @@ void format_classroom(const json_t *feedback, FILE *to);
 void format_csv(const json_t *class, FILE *to);
 void format_overview(const json_t *class, FILE *to);
 
-/* Write clean text (run/clean_text.h) into XML or HTML, also as an attribute.
+/* Write clean text (util/clean_text.h) into XML or HTML, also as an attribute.
  */
 void format_escaped(const char *text, FILE *to);
 

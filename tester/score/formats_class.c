@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/score/text.h"
+#include "tester/util/text.h"
 
 /* NULL behind the last one. */
 static const json_t *at(const json_t *object, const char *list, size_t i)
@@ -34,7 +34,9 @@ static char *note_of(const json_t *report)
     const char *line = strstr(problem, "error: ");
     const json_t *cap = json_object_get(report, "safety_cap");
     if (cap) { /* without this, the columns would not add up */
-        return text_of("%s broke a safety rule: capped at %.9g %%", member_text(cap, "test"), 100 * member_number(cap, "share"));
+        return text_of("%s broke a safety rule: capped at %.9g %%",
+                       member_text(cap, "test"),
+                       100 * member_number(cap, "share"));
     }
     for (size_t i = 0; !problem[0] && (test = at(report, "tests", i)); i++) {
         if (has_lost(test)) {
@@ -85,7 +87,8 @@ void format_csv(const json_t *class, FILE *to)
         write_field(member_text(part, "name"), ",", to);
     }
     bool service = json_object_get(class, "raft_below") != NULL;
-    fprintf(to, "not_applicable,not_judged,note%s\r\n", service ? ",raft_below" : "");
+    fprintf(to, "not_applicable,not_judged,note%s\r\n",
+            service ? ",raft_below" : "");
     for (size_t i = 0; (report = at(class, "submissions", i)) != NULL; i++) {
         char *note = note_of(report);
         write_field(member_text(report, "submission"), ",", to);
@@ -98,7 +101,7 @@ void format_csv(const json_t *class, FILE *to)
         write_number(report, "not_applicable", ",", to);
         write_number(report, "not_judged", ",", to);
         write_field(note, service ? "," : "", to);
-write_field(member_text(report, "raft_below"), "\r\n", to);
+        write_field(member_text(report, "raft_below"), "\r\n", to);
         free(note);
     }
 }
@@ -192,9 +195,9 @@ static void write_submissions(const json_t *class, FILE *to)
             fprintf(to, "<td class=\"n%s\">", has_lost(part) ? " lost" : "");
             write_number(part, "points_earned", "", to);
         }
-if (service) {
-write_cell(member_text(report, "raft_below"), to);
-}
+        if (service) {
+            write_cell(member_text(report, "raft_below"), to);
+        }
         write_cell(note, to);
         free(note);
     }

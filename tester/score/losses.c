@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/score/text.h"
+#include "tester/util/text.h"
 
 struct losses {
     const json_t *report;

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "scenario/scenario.h"
 #include "tester/labs/scenarios.h"
+#include "tester/scenario/scenario.h"
 #include "tester/score/seal.h"
-#include "tester/score/text.h"
+#include "tester/util/text.h"
 
 /* The files of rubrics/. The Makefile writes this table. */
 extern const struct test_file rubric_files[];

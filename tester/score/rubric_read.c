@@ -9,9 +9,9 @@
 
 #include "tester/labs/registry.h"
 #include "tester/labs/years.h"
-#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
 #include "tester/search/kinds.h"
+#include "tester/util/text.h"
 
 /* What a part takes over from the top, and a row from its part. */
 #define SETTINGS                                                               \

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
+#include "tester/util/text.h"
 
 static json_t *subject_of(const struct item *item)
 {

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/score/text.h"
+#include "tester/util/text.h"
 
 static struct digest hex_of(const uint8_t bytes[crypto_hash_sha256_BYTES])
 {

@@ -6,8 +6,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
+#include "tester/util/text.h"
 
 void sheet_init(struct sheet *sheet, const struct rubric *rubric,
                 time_t submitted)

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "scenario/scenario.h"
+#include "tester/scenario/scenario.h"
 
 /* Find a kind of step that a search tries: those behind are agreement, which a
  * scenario demands, and steps at given times. */

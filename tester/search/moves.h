@@ -3,7 +3,7 @@
 #ifndef TESTER_SEARCH_MOVES_H
 #define TESTER_SEARCH_MOVES_H
 
-#include "scenario/scenario.h"
+#include "tester/scenario/scenario.h"
 
 enum {
     SEARCH_SERVERS_MAX = 5,

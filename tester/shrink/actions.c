@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tester/harness/clients/history.h"
 #include "tester/harness/cluster.h"
-#include "tester/harness/history.h"
 #include "tester/harness/lab.h"
 #include "tester/play/steer.h"
 #include "tester/shrink/action_text.h"

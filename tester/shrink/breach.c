@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "scenario/scenario.h"
+#include "tester/scenario/scenario.h"
 
 struct disks {
     struct breach breach;

@@ -3,7 +3,7 @@
 #ifndef TESTER_SHRINK_PLAN_H
 #define TESTER_SHRINK_PLAN_H
 
-#include "scenario/scenario.h"
+#include "tester/scenario/scenario.h"
 #include "tester/shrink/prober.h"
 
 enum { PLAN_STEPS_MAX = 400 };

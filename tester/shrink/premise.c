@@ -2,7 +2,7 @@
  * Layer: tester/shrink. See premise.h. */
 #include "tester/shrink/premise.h"
 
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
 #include "tester/harness/lab.h"

@@ -6,7 +6,7 @@
 #ifndef TESTER_SWEEP_PLAN_H
 #define TESTER_SWEEP_PLAN_H
 
-#include "tester/sweep/hash.h"
+#include "tester/util/hash.h"
 
 enum {
     PLAN_VERSION = 1,

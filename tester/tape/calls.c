@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/harness/clients.h"
+#include "tester/harness/clients/clients.h"
 #include "tester/harness/cluster.h"
 #include "tester/harness/control.h"
 #include "tester/harness/flows.h"

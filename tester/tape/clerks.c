@@ -2,12 +2,12 @@
  * Layer: tester/tape. See clerks.h. */
 #include "tester/tape/clerks.h"
 
-#include "tester/harness/clients_state.h"
-#include "tester/harness/controllers.h"
-#include "tester/harness/ctrler_calls.h"
-#include "tester/harness/locks.h"
-#include "tester/harness/ownership.h"
-#include "tester/harness/versions.h"
+#include "tester/harness/clients/clients_state.h"
+#include "tester/harness/clients/controllers.h"
+#include "tester/harness/clients/ctrler_calls.h"
+#include "tester/harness/clients/locks.h"
+#include "tester/harness/clients/ownership.h"
+#include "tester/harness/clients/versions.h"
 
 /* ---- Clerks ---------------------------------------------------------------*/
 

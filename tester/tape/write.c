@@ -13,11 +13,11 @@
 
 #include "base/assert.h"
 #include "base/version.h"
-#include "scenario/scenario.h"
 #include "tester/harness/lab.h"
-#include "tester/sweep/hash.h"
+#include "tester/scenario/scenario.h"
 #include "tester/tape/code.h"
 #include "tester/tape/head.h"
+#include "tester/util/hash.h"
 
 static struct {
     struct coder coder;

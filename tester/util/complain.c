@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/run/clean_text.h"
+#include "tester/util/clean_text.h"
 
 void complain(const char *format, ...)
 {

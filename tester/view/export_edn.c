@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "tester/harness/versions.h"
+#include "tester/harness/clients/versions.h"
 #include "tester/view/export.h"
 #include "tester/view/facts.h"
 #include "tester/view/map.h"

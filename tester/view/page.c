@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "lincheck/explain.h"
-#include "scenario/scenario.h"
+#include "tester/scenario/scenario.h"
 #include "tester/view/facts.h"
 #include "tester/view/quote.h"
 #include "tester/view/rows.h"

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "lincheck/explain.h"
-#include "tester/harness/versions.h"
+#include "tester/harness/clients/versions.h"
 #include "tester/view/facts.h"
 #include "tester/view/quote.h"
 
@@ -296,8 +296,9 @@ static void read_op(struct reader *in, const struct event *event,
     if (lin_history_model(in->history) != model) {
         return;
     }
-    /* Times rise strictly, as in tester/harness/operation.c: operations with
-     * equal ones would overlap. The mask leaves room for that on any tape. */
+    /* Times rise strictly, as in tester/harness/clients/operation.c: operations
+     * with equal ones would overlap. The mask leaves room for that on any tape.
+     */
     int64_t at = (int64_t)(event->at & (INT64_MAX / 2));
     at = in->stamp = at > in->stamp ? at : in->stamp + 1;
     struct {

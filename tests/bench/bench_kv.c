@@ -6,9 +6,9 @@
 #include <sys/resource.h>
 
 #include "base/assert.h"
-#include "tester/cli/implementation.h"
 #include "tester/labs/registry.h"
 #include "tester/run/runner.h"
+#include "tester/setup/implementation.h"
 #include "tests/bench/bench.h"
 
 static bool count(const struct runner_job *job, const struct verdict *verdict,

@@ -112,7 +112,7 @@ says 0 'raft/handin: raft.c$' student raft handin
 strip -o "$kit/stripped" build/plain/raft.so
 cp "$lab" "$kit/whole"
 cp tests/mutants/right/pre-vote.patch "$kit/notes"
-cp tests/data/scenarios/raft/TestStrictLateAppend.json "$kit/schedule"
+cp tester/labs/scenarios/TestStrictLateAppend.json "$kit/schedule"
 says 1 '^raft/raft.c has, of tests/' tools/leaks.sh "$kit"
 for file in stripped whole notes schedule; do
     has "^$file has"

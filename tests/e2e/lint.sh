@@ -75,12 +75,15 @@ plant raft/x.c 'include: raft/ may not include sim/sim.h' "$head
 plant raft/x.c 'include: raft/ sees lab headers only' "$head
 #include \"raftapi/service.h\""
 plant tester/cli/x.c '' "$head
-#include \"tester/cli/options.h\"
+#include \"tester/setup/options.h\"
 #include \"tester/harness/cluster.h\"
 #include \"tester/labs/registry.h\""
 plant tester/cli/x.c 'include: tester/cli/ may not include tester/labs/strict.h' \
     "$head
 #include \"tester/labs/strict.h\""
+plant tester/grade/x.c 'include: tester/grade/ may not include tester/cli/' "$head
+#include \"tester/cli/cmd.h\""
+plant tester/novel/x.c 'layer: tester/novel/ has no row' "$head"
 plant tester/harness/x.c 'include: tester/harness/ may not include tester/run/' \
     "$head
 #include \"tester/run/runner.h\""

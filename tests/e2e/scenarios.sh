@@ -21,7 +21,7 @@ T
 
 # ---- Verdicts ----------------------------------------------------------------
 
-figure8=tests/data/scenarios/raft/TestStrictFigure8Small.json
+figure8=tester/labs/scenarios/TestStrictFigure8Small.json
 shows 0 '^   1\. server 0 becomes leader by the votes of server 1$' run $figure8
 shows 0 '^20 passed, 0 failed$' run $figure8 --seeds 20 --verify
 shows 1 '^0 passed, 200 failed$' run $figure8 --impl "$wrong" --seeds 200

@@ -7,9 +7,9 @@
 
 #include "base/assert.h"
 #include "tester/cage/survey.h"
-#include "tester/cli/options.h"
-#include "tester/grade/submission.h"
-#include "tester/score/text.h"
+#include "tester/intake/submission.h"
+#include "tester/setup/options.h"
+#include "tester/util/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/harness/oracle.h"
+#include "tester/oracle/oracle.h"
 
 enum { SERVERS = 3 };
 

@@ -5,9 +5,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "tester/cli/implementation.h"
-#include "tester/cli/policy.h"
 #include "tester/labs/registry.h"
+#include "tester/setup/implementation.h"
+#include "tester/setup/policy.h"
 
 /* exit() adds the counts of the child to the profile. */
 static bool passes(const struct lab_test *test, const struct lab_run *run)

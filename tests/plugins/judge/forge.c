@@ -16,7 +16,7 @@
 #include "sim/act.h"
 #include "sim/snapshot.h"
 #include "tester/harness/lab.h"
-#include "tester/harness/oracle_state.h"
+#include "tester/oracle/oracle_state.h"
 #include "tester/run/runner.h"
 #include "tester/search/board.h"
 #include "tests/plugins/attack/ask.h"

@@ -2,7 +2,7 @@
  * Layer: tests. */
 #include <string.h>
 
-#include "compare/compare.h"
+#include "hosts/compare/compare.h"
 #include "tests/support/suites.h"
 
 enum { SEEDS = 5 };

@@ -1,7 +1,7 @@
 /* test_quorum.c - what majorities have committed and how they vote.
  * Layer: tests. docs/raftcore-spec.md §3.1, §9.3 and §10.5. */
 #include "base/random.h"
-#include "datadriven/run.h"
+#include "hosts/datadriven/run.h"
 #include "raftcore/describe.h"
 #include "raftcore/quorum.h"
 #include "tests/support/rc_helper.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "scenario/scenario.h"
+#include "tester/scenario/scenario.h"
 #include "tests/support/suites.h"
 #include <check.h>
 

@@ -18,10 +18,10 @@
 #include "tester/cage/cage.h"
 #include "tester/cage/kernel.h"
 #include "tester/cage/survey.h"
-#include "tester/cli/fingerprint.h"
 #include "tester/run/ruling.h"
 #include "tester/run/runner_child.h"
 #include "tester/run/setup_error.h"
+#include "tester/suite/fingerprint.h"
 #include "tests/support/plugin_path.h"
 #include "tests/support/runner_helper.h"
 

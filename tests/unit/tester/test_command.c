@@ -2,7 +2,7 @@
  * Layer: tests. */
 #include "tests/support/suites.h"
 
-#include "tester/harness/command.h"
+#include "tester/oracle/command.h"
 
 /* Each byte counts. */
 START_TEST(a_command_is_decoded_only_if_unchanged)

@@ -5,10 +5,10 @@
 
 #include <string.h>
 
+#include "tester/harness/clients/pieces.h"
 #include "tester/harness/lab.h"
-#include "tester/harness/oracle.h"
-#include "tester/harness/pieces.h"
 #include "tester/harness/steps.h"
+#include "tester/oracle/oracle.h"
 
 /* ---- What the test did ---------------------------------------------------*/
 

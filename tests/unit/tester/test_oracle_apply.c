@@ -1,6 +1,6 @@
 /* test_oracle_apply.c - each rule about what a service takes, broken once; and
  * lawful events.
- * Layer: tests. The rules are listed in tester/harness/oracle.h. */
+ * Layer: tests. The rules are listed in tester/oracle/oracle.h. */
 #include "tests/support/oracle_fixture.h"
 #include "tests/support/suites.h"
 

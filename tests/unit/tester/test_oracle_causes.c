@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/harness/oracle.h"
+#include "tester/oracle/oracle.h"
 
 enum { SERVERS = 3, CLERK = SERVERS + 4 };
 

@@ -1,5 +1,5 @@
 /* test_play.c - steps of scenarios, played with the reference Raft.
- * Layer: tests. The files in tests/data/scenarios/raft/ test what steps do to a
+ * Layer: tests. The files in tester/labs/scenarios/ test what steps do to a
  * wrong Raft. */
 #include "tester/play/play.h"
 

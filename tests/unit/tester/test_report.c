@@ -12,9 +12,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tester/cli/logview.h"
-#include "tester/cli/progress.h"
-#include "tester/cli/report.h"
+#include "tester/report/logview.h"
+#include "tester/report/progress.h"
+#include "tester/report/report.h"
 
 static const struct lab_test first_test = {
     .name = "TestOne2A",

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/cli/rules.h"
+#include "tester/report/rules.h"
 
 /* ---- The table -----------------------------------------------------------*/
 
@@ -38,9 +38,9 @@ END_TEST
 START_TEST(every_verdict_that_fails_has_a_rule)
 {
 #define HAS_RULE(kind, text, passed)                                           \
-    ck_assert_msg((passed) || (kind) == VERDICT_NOT_RUN || rule_find(text),    \
-                  "the verdict '%s' has no row in tester/cli/rules_code.def",  \
-                  text);
+    ck_assert_msg(                                                             \
+        (passed) || (kind) == VERDICT_NOT_RUN || rule_find(text),              \
+        "the verdict '%s' has no row in tester/report/rules_code.def", text);
     VERDICTS(HAS_RULE)
 #undef HAS_RULE
     ck_assert_str_eq(rule_of(VERDICT_CRASH, "")->name, "crash");
@@ -141,7 +141,7 @@ static int look(const char *path, const char *source, size_t check)
                                            : rule_find(text) != NULL;
         ck_assert_msg(known,
                       "%s:%d: there is no rule for \"%s\". Add a row to one of "
-                      "tester/cli/rules_*.def, with the next free code: "
+                      "tester/report/rules_*.def, with the next free code: "
                       "RULE(code, %s, the rule in one sentence, where it is "
                       "written, usual causes, what to look at)",
                       path, line_of(source, behind), text,
@@ -168,8 +168,9 @@ static char *content_of(const char *path)
 START_TEST(every_rule_that_a_check_names_is_in_the_table)
 {
     static const char *const patterns[] = {
-        "sim/*.c",     "sim/*/*.c", "labrpc/*.c",   "persister/*.c",
-        "raftapi/*.c", "base/*.c",  "tester/*/*.c", "sim/*/*.h",
+        "sim/*.c",       "sim/*/*.c",      "labrpc/*.c",
+        "persister/*.c", "raftapi/*.c",    "base/*.c",
+        "tester/*/*.c",  "tester/*/*/*.c", "sim/*/*.h",
     };
     glob_t files = {0};
     int named = 0;

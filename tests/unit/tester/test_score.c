@@ -9,8 +9,8 @@
 #include "tester/score/feedback.h"
 #include "tester/score/formats.h"
 #include "tester/score/sheet.h"
-#include "tester/score/text.h"
 #include "tester/score/timestamp.h"
+#include "tester/util/text.h"
 
 extern const struct test_file rubric_files[];
 

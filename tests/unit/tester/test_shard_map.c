@@ -1,7 +1,7 @@
 /* test_shard_map.c - the rules by which one configuration follows from another.
  * Layer: tests. */
 #include "base/random.h"
-#include "tester/harness/shard_map.h"
+#include "tester/harness/clients/shard_map.h"
 #include "tests/support/suites.h"
 
 /* Try every way to give the shards from this one on to groups 1 .. count. */

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "tester/run/clean_text.h"
 #include "tester/run/verdict_check.h"
+#include "tester/util/clean_text.h"
 
 static const char *clean(const char *text, bool colours)
 {

@@ -1,0 +1,56 @@
+/* cmd_grade.c - raftlab grade: points for one submission, by a rubric.
+ * Layer: tester/cli. docs/grading.md. */
+#include "tester/cli/cmd.h"
+
+#include "tester/grade/grading.h"
+
+static int cmd_grade(const struct options *options)
+{
+    struct terms terms;
+    time_t submitted;
+    json_t *report = NULL;
+    if (terms_open(&terms, options) && terms_submitted(&terms, &submitted)) {
+        if (!options->json_path && !options->grade.out) {
+            terms.options.json_path = "report.json";
+        }
+        report = grading_run(&terms, submitted);
+    }
+    int status = grading_status(report);
+    json_decref(report);
+    terms_close(&terms);
+    return status;
+}
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_ALSO(impl_option),
+    OPT_TEXT("--race-impl", "PATH", race_impl,
+             "if --impl is a plug-in: its sources or an instrumented build, "
+             "for the check for races"),
+    OPT_TEXT("-o", "FOLDER", grade.out,
+             "write all reports there; FOLDER/student is what the student may "
+             "see. Without this, the report is report.json",
+             .alias = "--out"),
+    OPT_TEXT("--submitted", "TIME", grade.submitted,
+             "apply deadlines to this time, such as 2027-02-01T23:59:00-05:00"),
+    OPT_TEXT("--seal", "KEY", grade.key,
+             "sign reports and cases with this file of 32 random bytes"),
+    OPT_FLAG("--verbose", verbose,
+             "print a failure of every test, and confidence intervals"),
+    OPT_ALSO(report_options), OPT_ALSO(terms_options), OPT_ALSO(color_option));
+
+const struct command command_grade = {
+    .summary = "award points to one submission",
+    .usage = "grade [NAMES] [OPTIONS]",
+    .about =
+        "Grades a submission by a rubric (docs/grading.md). NAMES select parts "
+        "or tests; selecting a part also selects the tests that depend on it. "
+        "The output includes hidden tests and ends with the causes of lost "
+        "points.\n\n"
+        "Examples:\n"
+        "  raftlab grade --impl raft.c\n"
+        "  raftlab grade 2A 2B --impl ada.zip --rubric course.json --out ada",
+    .notes = {about_verdicts},
+    .options = option_rows,
+    .defaults = {.mixed = true},
+    .run = cmd_grade,
+};

@@ -1,0 +1,97 @@
+/* cmd_rubric.c - raftlab rubric: prints a built-in rubric, or checks a file.
+ * Layer: tester/cli. docs/rubrics.md. */
+#include "tester/cli/cmd.h"
+
+#include <inttypes.h>
+
+#include "tester/score/timestamp.h"
+#include "tester/setup/selection.h"
+
+static void print_items(const struct rubric *rubric)
+{
+    double points = 0;
+    uint64_t runs = 0;
+    bool hides = false;
+    printf("%-11s %6s %9s %-8s %s\n", "part", "points", "must pass", "feedback",
+           "item");
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        printf("%-11s %6g %5" PRIu64 "/%-3" PRIu64 " %-8s %s", item->part,
+               item->points, item_quota(item, item_runs(item)), item_runs(item),
+               feedback_words[item->feedback], item->name);
+        if (item->gate) {
+            printf(", gate of %s", item->part);
+        }
+        if (!item->state_warns) {
+            fputs(", lab_state() can fail it", stdout);
+        }
+        if (item->needs) {
+            printf(", needs %s", item->needs);
+        }
+        if (item->visibility != VISIBLE) {
+            printf(", %s as '%s'", visibility_words[item->visibility],
+                   item->label);
+        }
+        printf("%s%s\n", item->deadline ? ", due " : "",
+               timestamp_text(item->deadline));
+        points += item->points;
+        runs += item_runs(item);
+        hides |= !item_is_open(item);
+    }
+    printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
+           points);
+    if (rubric->safety_cap < 1) {
+        printf("a broken safety rule caps the score at %g %%\n",
+               100 * rubric->safety_cap);
+    }
+    if (!rubric->reference_raft) {
+        puts("a service must run on the submission's own Raft");
+    }
+    if (hides && !rubric->secret) {
+        puts("without a \"secret\", hidden tests have the seeds of visible "
+             "ones");
+    }
+}
+
+static int cmd_rubric(const struct options *given)
+{
+    struct options options = *given;
+    struct rubric rubric = {.count = 0};
+    if (options.name_count != (options.grade.lab ? 0 : 1)) {
+        complain("rubric needs one file to check, or --lab LAB to print");
+        return STATUS_USAGE;
+    }
+    options.grade.rubric = options.grade.lab ? NULL : options.names[0];
+    bool ok = selection_rubric(&options, &rubric);
+    if (ok && options.grade.expand) {
+        json_t *file = rubric_expanded(&rubric);
+        json_dumpf(file, stdout, JSON_INDENT(2));
+        putchar('\n');
+        json_decref(file);
+    } else if (ok && options.grade.lab) {
+        fputs(rubric_text_of_lab(options.grade.lab), stdout);
+    } else if (ok) {
+        print_items(&rubric);
+    }
+    rubric_free(&rubric);
+    return ok ? STATUS_PASSED : STATUS_USAGE;
+}
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
+                      "the built-in rubric to print, such as raft"),
+             OPT_FLAG("--expand", grade.expand,
+                      "print one row for each item, with all of its settings"));
+
+const struct command command_rubric = {
+    .summary = "print a built-in rubric, or check your own",
+    .usage = "rubric --lab LAB [--expand]\n"
+             "rubric FILE [--expand]",
+    .about = "Prints a built-in rubric for you to edit, or checks a file and "
+             "lists its items. A rubric is JSON (docs/rubrics.md):\n\n"
+             "  {\"title\": \"Elections\", \"seeds\": 20, \"parts\": [\n"
+             "    {\"name\": \"2A\", \"tests\": [{\"test\": \"2A\", "
+             "\"points\": 5}]}]}",
+    .options = option_rows,
+    .run = cmd_rubric,
+};

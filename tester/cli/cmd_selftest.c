@@ -1,0 +1,99 @@
+/* cmd_selftest.c - raftlab selftest: can this machine grade, and how fast?
+ * Layer: tester/cli. It grades a right solution, and measures that. */
+#include "tester/cli/cmd.h"
+
+#include <sys/resource.h>
+
+#include "tester/grade/candidate.h"
+#include "tester/grade/grading.h"
+#include "tester/intake/packing.h"
+#include "tester/util/text.h"
+
+enum { PLATFORM_MINUTES = 10 }; /* Gradescope's default, on half a core */
+
+/* The reference is compiled already. This source is no Raft, so it gets as far
+ * as the loader if compiler, headers and cage work. */
+static bool can_compile(struct terms terms)
+{
+    struct candidate holder = {.terms = &terms}, trial = holder;
+    terms.rubric.files = NULL;
+    terms.options.impl = candidate_scratch(&holder);
+    bool works =
+        terms.options.impl &&
+        file_write(terms.options.impl, "trial.c",
+                   bytes_of_text("#include \"raftapi/raftapi.h\"\n")) &&
+        candidate_open(&trial, &terms) && trial.plugin_hash.hex[0];
+    if (!works && trial.plain.status) {
+        fputs(trial.plain.problem, stderr);
+    }
+    candidate_close(&trial);
+    candidate_close(&holder);
+    return works;
+}
+
+static bool check(bool holds, const char *what)
+{
+    printf("%-4s %s\n", holds ? "ok" : "NO", what);
+    return holds;
+}
+
+static double minutes(struct timeval time)
+{
+    return ((double)time.tv_sec + (double)time.tv_usec / 1e6) / 60;
+}
+
+static bool assess(const struct terms *terms, const json_t *report)
+{
+    struct rusage used;
+    int parallel = terms->options.parallel;
+    getrusage(RUSAGE_CHILDREN, &used);
+    double cpu = minutes(used.ru_utime) + minutes(used.ru_stime);
+    printf(
+        "\none submission: %.1f minutes with -j %d; %.1f minutes of CPU time; "
+        "largest process %ld MiB\n"
+        "100 submissions: %.0f minutes on %d idle core%s\n",
+        member_number(report, "wall_s") / 60, parallel, cpu,
+        used.ru_maxrss / 1024, 100 * cpu / parallel, parallel,
+        parallel > 1 ? "s" : "");
+    if (!terms->options.impl) {
+        puts("the reference is faster than most solutions; --impl measures "
+             "another");
+    }
+    bool good = check(grading_status(report) == STATUS_PASSED,
+                      "the solution passes in the cage");
+    good &= check(can_compile(*terms), "sources compile in the cage");
+    good &= check(packing_load(), "archives can be read");
+    good &= check(2 * cpu <= PLATFORM_MINUTES,
+                  "half a core grades a submission in 10 minutes");
+    puts(good ? "this machine can grade"
+              : "this machine is not ready; 'raftlab doctor' says more");
+    return good;
+}
+
+static int cmd_selftest(const struct options *options)
+{
+    struct terms terms;
+    json_t *report =
+        terms_open(&terms, options) ? grading_run(&terms, 0) : NULL;
+    int status = grading_status(report);
+    if (report && !assess(&terms, report)) {
+        status = STATUS_FAILED;
+    }
+    json_decref(report);
+    terms_close(&terms);
+    return status;
+}
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_ALSO(impl_option), OPT_ALSO(terms_options));
+
+const struct command command_selftest = {
+    .summary = "check that this machine can grade, and how fast",
+    .usage = "selftest [NAMES] [OPTIONS]",
+    .about =
+        "Grades a correct solution, then says whether the sandbox, the "
+        "compiler and the libraries work, and how long a class would take.",
+    .options = option_rows,
+    .defaults = {.mixed = true},
+    .run = cmd_selftest,
+};

@@ -1,0 +1,212 @@
+/* cmd_task.c - what a worker does: raftlab grade-task TASK SPARE ARGUMENTS...
+ * Layer: tester/cli. See worker.h.
+ *
+ * SPARE runs of each test may have to be stopped before its other seeds are
+ * left out. The tasks "tests" and "search" print three fields for each result,
+ * each ended by a zero: notes on the seeds, the message of the first failure,
+ * and JSON. What a submission says is clean text, and so has no zero. */
+#include "tester/cli/cmd.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "tester/explain/searching.h"
+#include "tester/report/coverage.h"
+#include "tester/report/print_failure.h"
+#include "tester/setup/building.h"
+#include "tester/setup/policy.h"
+#include "tester/suite/suite.h"
+#include "tester/util/text.h"
+
+static uint64_t spare;
+
+static void send(json_t *result)
+{
+    putchar('\0');
+    json_dumpf(result, stdout, JSON_COMPACT);
+    putchar('\0');
+    json_decref(result);
+}
+
+static json_t *failure_json(const struct outcome *outcome,
+                            const struct rule *rule)
+{
+    return json_pack(
+        "{s:s, s:s, s:s, s:s, s:s, s:o, s:o*}", "verdict",
+        verdict_text(outcome->kind), "code", rule->code, "rule", rule->name,
+        "says", rule->says, "policy", policy_text(outcome->policy), "seed",
+        json_sprintf("%" PRIu64, outcome->seed), "hash",
+        outcome->costly ? NULL /* it ended at a random place */
+                        : json_sprintf("%016" PRIx64, outcome->hash));
+}
+
+static json_t *run_json(const struct tally *tally,
+                        const struct outcome *outcome)
+{
+    json_t *failure = failure_json(outcome, outcome->failure->broken);
+    member_set_text(failure, "test", tally->test->name);
+    member_set_text(failure, "cause", outcome->failure->cause);
+    member_set_text(failure, "what", outcome->failure->what);
+    member_set_number(failure, "steps", (double)(uint32_t)outcome->steps);
+    return failure;
+}
+
+/* The member of a result under which such a run counts at any seed, not only at
+ * the first that fails. NULL: none. */
+static const char *class_of(enum verdict_kind kind, const char *rule)
+{
+    if (kind == VERDICT_INTERNAL) {
+        return "internal";
+    }
+    return kind == VERDICT_FAIL && rule_is_safety(rule_of(kind, rule))
+               ? "unsafe"
+               : NULL;
+}
+
+static void print_nothing(struct suite *suite)
+{
+    (void)suite;
+}
+
+static void test_ended(struct suite *suite, const struct tally *tally)
+{
+    const struct outcome *first = tally->detailed;
+    struct tally copy = *tally;
+    json_t *result = report_test(&suite->results, tally);
+    json_object_set_new(
+        result, "situations",
+        coverage_json(&(struct results){.tests = &copy, .test_count = 1}));
+    for (uint64_t k = 0; k < tally->planned; k++) {
+        const struct outcome *outcome = &tally->outcomes[k];
+        const char *class =
+            outcome->failure ? class_of(outcome->kind, outcome->failure->rule)
+                             : NULL;
+        if (class && !json_object_get(result, class)) {
+            json_object_set_new(result, class, run_json(tally, outcome));
+        }
+        if (outcome->costly) {
+            json_object_set_new(result, "stopped", json_true());
+        }
+    }
+    table_test_notes(&suite->results, tally);
+    putchar('\0');
+    if (first) {
+        json_object_set_new(result, "failure", run_json(tally, first));
+        print_failure(&suite->look, suite->options, tally->test, first,
+                      DETAIL_STATE, true);
+    }
+    send(result);
+}
+
+static int run_tests(const struct options *options, bool only_races)
+{
+    const struct suite_style style = {
+        .command = "grade",
+        .only_races = only_races,
+        .spare = spare,
+        .nested = true,
+        .heading = print_nothing,
+        .test_ended = test_ended,
+        .all_ended = print_nothing,
+    };
+    return suite_main(options, &style);
+}
+
+static int task_tests(const struct options *options)
+{
+    return run_tests(options, false);
+}
+
+static int task_races(const struct options *options)
+{
+    return run_tests(options, true);
+}
+
+static void send_search(const struct searching *search, bool passed)
+{
+    json_t *result = searching_json(search);
+    member_set_number(result, passed ? "passed" : "failed", 1);
+    if (passed) {
+        searching_print(search);
+        putchar('\0');
+    } else {
+        bool found = search->finding.failed > 0;
+        const struct verdict *verdict =
+            found ? &search->finding.verdict : &search->verdict;
+        struct outcome outcome = {
+            .seed = found ? search->finding.seed : search->run.seed,
+            .policy = search->run.policy,
+            .kind = verdict->kind,
+            .hash = verdict->run.hash,
+            .costly = verdict_is_costly(verdict->kind),
+        };
+        json_t *failure =
+            failure_json(&outcome, rule_of(verdict->kind, verdict->rule));
+        const char *class = class_of(verdict->kind, verdict->rule);
+        member_set_text(failure, "what", verdict->what);
+        json_object_set_new(result, "failure", failure);
+        if (class) {
+            json_object_set(result, class, failure);
+        }
+        putchar('\0');
+        searching_print(search);
+    }
+    send(result);
+}
+
+static int task_search(const struct options *options)
+{
+    static struct searching search;
+    struct look look = look_now(options);
+    struct implementation impl;
+    if (!implementation_open(options, &impl)) {
+        return STATUS_USAGE;
+    }
+    int status = searching_run(&search, options, &look, &impl);
+    if (status == STATUS_PASSED || status == STATUS_FAILED) {
+        send_search(&search, status == STATUS_PASSED);
+    }
+    implementation_close(&impl);
+    return status;
+}
+
+/* Prints the roles of the plug-in, or why it is refused. */
+static int task_load(const struct options *options)
+{
+    struct implementation impl;
+    if (!implementation_open(options, &impl)) {
+        return implementation_machine_failed() ? STATUS_USAGE : STATUS_FAILED;
+    }
+    printf("roles=%u", impl.roles);
+    implementation_close(&impl);
+    return STATUS_PASSED;
+}
+
+int cmd_task(int argc, char **argv)
+{
+    static struct {
+        const char *name;
+        char command[8]; /* whose arguments it takes */
+        int (*run)(const struct options *options);
+    } tasks[] = {
+        {"build", "build", building_run},  {"load", "test", task_load},
+        {"tests", "test", task_tests},     {"races", "test", task_races},
+        {"search", "search", task_search},
+    };
+    struct options options;
+    for (size_t i = 0; argc >= 4 && i < sizeof(tasks) / sizeof(tasks[0]); i++) {
+        if (strcmp(argv[2], tasks[i].name) == 0 &&
+            options_number(argv[3], &spare)) {
+            argv[2] = argv[0];
+            argv[3] = tasks[i].command;
+            if (!command_parse(&options, argc - 2, argv + 2)) {
+                return STATUS_USAGE;
+            }
+            options.graded = true;
+            options.interactive = false;
+            return tasks[i].run(&options);
+        }
+    }
+    complain(CMD_TASK_NAME " is for raftlab itself; see 'raftlab help grade'");
+    return STATUS_USAGE;
+}

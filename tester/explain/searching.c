@@ -1,0 +1,374 @@
+/* searching.c - a search, from its bounds to what it says.
+ * Layer: tester/explain. See searching.h; the search itself is in
+ * tester/search/.
+ */
+#include "tester/explain/searching.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/report/print_failure.h"
+#include "tester/run/explain.h"
+#include "tester/search/kinds.h"
+#include "tester/search/search.h"
+#include "tester/setup/interrupt.h"
+#include "tester/setup/options.h"
+#include "tester/shrink/ddmin.h"
+#include "tester/shrink/plan.h"
+#include "tester/util/wall_clock.h"
+
+/* ---- The bounds ---------------------------------------------------------*/
+
+enum {
+    RAFT_STEPS = 1 << DO_ELECT | 1 << DO_SUBMIT | 1 << DO_RESTART,
+    CLERK_STEPS = 1 << DO_ELECT | 1 << DO_LEAD | 1 << DO_APPEND | 1 << DO_GET,
+    MESSAGE_STEPS = 1 << DO_STAND | 1 << DO_LEAD | 1 << DO_RELEASE,
+};
+
+static bool read_bounds(const struct options *options,
+                        const struct implementation *impl,
+                        struct search_bounds *bounds)
+{
+    *bounds = (struct search_bounds){
+        .servers = options->search.servers,
+        .depth = options->search.depth,
+        .commands = options->search.commands,
+        .faults = options->search.faults,
+        .kinds = impl->roles & ROLE_RAFT ? RAFT_STEPS : CLERK_STEPS,
+    };
+    char error[KINDS_ERROR_BYTES];
+    if (options->search.only &&
+        !kinds_read(options->search.only, &bounds->kinds, error)) {
+        complain("--only: %s", error);
+        return false;
+    }
+    if (options->search.messages) {
+        bounds->kinds |= MESSAGE_STEPS;
+    }
+    return true;
+}
+
+/* ---- Progress -----------------------------------------------------------*/
+
+/* Called ten times a second. The estimate is one until two levels are done. */
+static void show_progress(void *context)
+{
+    struct searching *search = context;
+    struct board *board = search->board;
+    int seconds = search->options->search.seconds;
+    double passed_s = wall_s() - search->began_s;
+    double judged = (double)board->judged;
+    double all = board_estimate(board, search->bounds.depth);
+    double most = (double)search->options->search.states;
+    all = all < most ? all : most;
+    if (seconds > 0 && passed_s >= seconds) {
+        board->stop = search->late = true;
+    }
+    if (search->look->error_terminal && board->level >= 2 && passed_s > 0.3) {
+        double left_s = passed_s * (all - judged) / judged;
+        left_s = left_s < 1e6 ? left_s : 1e6;
+        fprintf(stderr,
+                "\r%.0f steps judged, %.0f/s  depth %d of %d  about %.0f %% of "
+                "all, %.0f:%02d left\033[K",
+                judged, judged / passed_s, board->level + 1,
+                search->bounds.depth, 100 * judged / all,
+                (double)(int)(left_s / 60), (int)left_s % 60);
+        fflush(stderr);
+    }
+}
+
+/* ---- Searching ----------------------------------------------------------*/
+
+static bool search_done(const struct runner_job *job,
+                        const struct verdict *verdict, void *context)
+{
+    struct searching *search = context;
+    (void)job;
+    memcpy(&search->verdict, verdict, sizeof(*verdict));
+    return true;
+}
+
+/* A failure of raftlab or of the machine is no finding. */
+static int status_of_failure(const struct verdict *verdict)
+{
+    if (verdict->kind != VERDICT_INTERNAL) {
+        return STATUS_FAILED;
+    }
+    complain("the search could not be completed: %s", verdict->what);
+    return STATUS_USAGE;
+}
+
+/* Let the shrinker leave out steps. Its result stands if it fails at all seeds.
+ */
+static void shorten(struct searching *search)
+{
+    enum {
+        SECONDS = 3600
+    }; /* never reached, so results do not depend on speed */
+    static struct prober prober;
+    static struct shrink_plan plan;
+    struct finding *finding = &search->finding;
+    prober = (struct prober){.run = search->run,
+                             .parallel = search->options->parallel,
+                             .interrupted = interrupt_watch(),
+                             .key = key_of(&finding->verdict),
+                             .work = INT64_MAX};
+    plan.head = (struct scenario){.title = "search",
+                                  .servers = finding->servers,
+                                  .seed = search->run.seed,
+                                  .policy = (int)search->run.policy};
+    plan.count = finding->count;
+    memcpy(plan.steps, finding->steps, sizeof(finding->steps));
+    prober_open(&prober, SECONDS);
+    ddmin(&prober, (struct ddmin_list){plan_subject(&plan), &plan.count, 1,
+                                       plan_remove});
+    if (plan.count < finding->count &&
+        probe_seeds(&prober, plan_subject(&plan), CONFIRM_SEEDS) ==
+            CONFIRM_SEEDS) {
+        explain(prober.explainer, &prober.verdict);
+        memcpy(finding->steps, plan.steps, sizeof(finding->steps));
+        finding->count = plan.count;
+        finding->seed = search->run.seed;
+        finding->failed = CONFIRM_SEEDS;
+        finding->verdict = prober.verdict;
+    }
+    prober_close(&prober);
+}
+
+static int confirm(struct searching *search,
+                   const struct runner_options *options)
+{
+    struct runner_options confirm = *options;
+    confirm.copies = search->bounds.servers + 1; /* one for clerks */
+    confirm.tick = NULL;
+    finding_take(&search->finding, &search->bounds, &search->board->finding);
+    if (search->finding.count > 0 &&
+        finding_confirm(&search->finding, &search->run, &confirm) != LAB_OK) {
+        complain_of_runs(errno);
+        return STATUS_USAGE;
+    }
+    if (search->finding.failed > 0 &&
+        story_is_possible(search->finding.verdict.kind)) {
+        shorten(search);
+    }
+    return search->finding.failed > 0
+               ? status_of_failure(&search->finding.verdict)
+               : STATUS_PASSED;
+}
+
+static int search_once(struct searching *search,
+                       const struct runner_options *options)
+{
+    enum lab_err err = search_schedules(search->board, &search->run, options,
+                                        search_done, search);
+    int error = errno;
+    if (search->look->error_terminal) {
+        fputs("\r\033[K", stderr);
+    }
+    if (err != LAB_OK) {
+        complain_of_runs(error);
+        return STATUS_USAGE;
+    }
+    if (*options->stop) {
+        return STATUS_INTERRUPTED;
+    }
+    return verdict_passed(search->verdict.kind)
+               ? confirm(search, options)
+               : status_of_failure(&search->verdict);
+}
+
+/* What was found, but is none: a step that needs more memory than a copy has,
+ * for instance. */
+static bool rule_out(struct searching *search, const struct board *before)
+{
+    struct board *board = search->board;
+    int count = before->ruled_out_count;
+    if (before->finding.length == 0 || count < 0 || count >= RULED_OUT_MAX) {
+        return false;
+    }
+    memcpy(board->ruled_out, before->ruled_out, sizeof(board->ruled_out));
+    board->ruled_out[count] = before->finding;
+    board->ruled_out_count = count + 1;
+    return true;
+}
+
+int searching_run(struct searching *search, const struct options *options,
+                  const struct look *look, const struct implementation *impl)
+{
+    const struct runner_options runner = {
+        .parallel = options->parallel,
+        .tick = show_progress,
+        .stop = interrupt_watch(),
+    };
+    struct lab_test needed = {.name = "a search with clerks"};
+    int status = STATUS_PASSED;
+    search->options = options;
+    search->look = look;
+    search->impl_path = impl->path;
+    search->run = (struct lab_run){
+        .seed = options->seed,
+        .policy = options->policy,
+        .impl = impl->raft,
+        .state_warns = options->state_warns,
+    };
+    search->began_s = wall_s();
+    if (!read_bounds(options, impl, &search->bounds)) {
+        return STATUS_USAGE;
+    }
+    needed.service = bounds_have_clerks(&search->bounds) ? ROLE_KV : 0;
+    if (!implementation_has(impl, &needed)) {
+        return STATUS_USAGE;
+    }
+    search->run.service = implementation_service(impl, needed.service);
+    bool again = true;
+    /* Counted here: the code under test can write to the board. */
+    for (int round = 0; again && status == STATUS_PASSED; round++) {
+        const struct board *before = search->board;
+        search->board = board_new(&search->bounds, options->search.states,
+                                  options->parallel);
+        if (!search->board) {
+            complain("no memory for a search of %" PRIu64 " states: %s",
+                     options->search.states, strerror(errno));
+            return STATUS_USAGE;
+        }
+        if (before) {
+            rule_out(search, before);
+        }
+        status = search_once(search, &runner);
+        again = search->board->finding.length > 0 && !search->late &&
+                round < RULED_OUT_MAX;
+    }
+    search->wall_s = wall_s() - search->began_s;
+    return status;
+}
+
+/* ---- Results ------------------------------------------------------------*/
+
+static void print_verdict_lines(const struct verdict *verdict)
+{
+    printf("%s%s%s: %s\n", verdict_text(verdict->kind),
+           verdict->rule[0] ? ", " : "", verdict->rule, verdict->what);
+    if (verdict->where[0]) {
+        printf("  %s\n", verdict->where);
+    }
+}
+
+static void print_finding(const struct finding *finding)
+{
+    printf("found: %zu steps break a rule at %d of %d seeds\n", finding->count,
+           finding->failed, finding->seeds);
+    for (size_t i = 0; i < finding->count; i++) {
+        char sentence[256];
+        step_sentence(&finding->steps[i], sentence, sizeof(sentence));
+        printf("%4zu. %s\n", i + 1, sentence);
+    }
+    print_verdict_lines(&finding->verdict);
+}
+
+static void print_nothing(const struct searching *search)
+{
+    const struct board *board = search->board;
+    const struct search_bounds *bounds = &search->bounds;
+    if (board->complete) {
+        printf("nothing found: all schedules of up to %d steps, with %d "
+               "servers, and at most %d command%s and %d crash%s\n",
+               bounds->depth, bounds->servers, bounds->commands,
+               bounds->commands == 1 ? "" : "s", bounds->faults,
+               bounds->faults == 1 ? "" : "es");
+    } else {
+        printf("nothing found in all schedules of up to %d steps, and in some "
+               "of %d%s\n",
+               board->level, board->level + 1,
+               search->late
+                   ? ": stopped by --seconds, so another run may see more or "
+                     "less"
+                   : "");
+    }
+    if (board->unjudged > 0) {
+        printf("%" PRIu64 " steps could not be judged: they took too much "
+               "memory or time, or ended a run only once\n",
+               board->unjudged);
+    }
+}
+
+void searching_print(const struct searching *search)
+{
+    if (!verdict_passed(search->verdict.kind)) {
+        puts("the cluster did not get as far as the first step:");
+        print_verdict_lines(&search->verdict);
+        return;
+    }
+    if (search->finding.failed > 0) {
+        print_finding(&search->finding);
+    } else {
+        print_nothing(search);
+    }
+    printf("%" PRIu64 " steps judged, %" PRIu32 " different states",
+           search->board->judged, search->board->node_count);
+    if (!search->options->graded) { /* there it is feedback */
+        printf(", %.1f s", search->wall_s);
+        if (search->board->unrewound > 0) {
+            printf(" (slower, as %" PRIu64 " steps could not be rewound)",
+                   search->board->unrewound);
+        }
+    }
+    putchar('\n');
+}
+
+void searching_write(const struct searching *search, FILE *to)
+{
+    char minimal[96], title[160], verdict[32], impl[PATH_MAX];
+    const struct finding *finding = &search->finding;
+    const char *rule = finding->verdict.rule;
+    snprintf(impl, sizeof(impl), "%s", strrchr(search->impl_path, '/') + 1);
+    snprintf(verdict, sizeof(verdict), "%s",
+             verdict_text(finding->verdict.kind));
+    snprintf(title, sizeof(title), "%s in %zu steps", rule[0] ? rule : verdict,
+             finding->count);
+    snprintf(minimal, sizeof(minimal),
+             "no step can be left out; %d of %d seeds", finding->failed,
+             finding->seeds);
+    const struct scenario scenario = {
+        .title = title,
+        .servers = finding->servers,
+        .seed = search->run.seed,
+        .policy = search->run.policy,
+        .steps = (struct scenario_step *)finding->steps,
+        .count = finding->count,
+        .breaks = {.verdict = verdict,
+                   .rule = rule[0] ? (char *)rule : NULL,
+                   .at_step = (int)finding->count},
+        .minimal = minimal,
+        .origin = {.by = "search", .impl = impl, .raftlab = RAFTLAB_VERSION},
+    };
+    scenario_write(&scenario, to);
+}
+
+json_t *searching_json(const struct searching *search)
+{
+    const struct board *board = search->board;
+    json_t *object = json_object();
+    json_object_set_new(object, "steps_judged",
+                        json_integer((json_int_t)board->judged));
+    json_object_set_new(
+        object, "complete_to_depth",
+        json_integer(board->complete ? search->bounds.depth : board->level));
+    json_object_set_new(object, "found",
+                        json_boolean(search->finding.failed > 0));
+    json_object_set_new(object, "wall_s", json_real(search->wall_s));
+    if (search->finding.failed > 0) {
+        char *text = NULL;
+        size_t size = 0;
+        FILE *stream = open_memstream(&text, &size);
+        LAB_ASSERT(stream);
+        searching_write(search, stream);
+        fclose(stream);
+        json_object_set_new(object, "scenario", json_loads(text, 0, NULL));
+        free(text);
+    }
+    return object;
+}

@@ -1,0 +1,190 @@
+/* ctrler_history.c - the calls of the controller, checked against each other.
+ * Layer: tester/harness/clients. See ctrler_history.h. */
+#include "tester/harness/clients/ctrler_history.h"
+
+#include <limits.h>
+
+#include "base/assert.h"
+#include "tester/harness/clients/ownership.h"
+#include "tester/harness/lab.h"
+#include "tester/oracle/oracle.h"
+
+enum { CHANGES_MAX = 1000 }; /* as many as a scenario has steps */
+
+struct change {
+    struct map_call call;
+    int returned;    /* as the nth of all changes; 0: not yet */
+    int behind;      /* so many had returned when it was called */
+    int least, most; /* what queries allow for its configuration's number */
+    bool placed;     /* its configuration is found */
+};
+
+/* Of this run: a process has one. */
+static struct {
+    struct change *changes; /* in the order of their calls */
+    struct shard_map *maps; /* by number, as first returned; else zero */
+    int called, returned;
+    int reached; /* this configuration exists for certain */
+    int checked; /* and up to this one, all have their changes */
+} history;
+
+static void begin(void)
+{
+    if (!history.changes) {
+        history.changes = lab_xcalloc(CHANGES_MAX, sizeof(struct change));
+        history.maps = lab_xcalloc(CHANGES_MAX + 1, sizeof(struct shard_map));
+    }
+}
+
+static int lower(int a, int b)
+{
+    return a < b ? a : b;
+}
+
+static void reach(int number)
+{
+    history.reached = number > history.reached ? number : history.reached;
+}
+
+void cluster_map_change(struct cluster *c, struct client *client,
+                        struct map_call call)
+{
+    uint64_t applied = oracle_highest(c->lab->oracle);
+    begin();
+    LAB_ASSERT(history.called < CHANGES_MAX);
+    struct change *change = &history.changes[history.called++];
+    *change = (struct change){.call = call,
+                              .behind = history.returned,
+                              .least = history.reached + 1,
+                              .most = INT_MAX};
+    ctrler_call(c, client, call);
+    change->returned = ++history.returned;
+    reach(history.returned);
+    if (oracle_highest(c->lab->oracle) == applied) {
+        cluster_fail(c, "a change is committed",
+                     "%s returned, but no server of the controller has applied "
+                     "an entry since it was called",
+                     ctrler_function(call.op));
+    }
+}
+
+/* ---- Queries -------------------------------------------------------------*/
+
+static void remember(struct cluster *c, const struct shard_map *map)
+{
+    struct shard_map *first = &history.maps[map->number];
+    if (first->number == map->number && !map_equal(first, map)) {
+        cluster_fail(
+            c, "a configuration never changes",
+            "ctrler_query returned configuration %s, which was %s before",
+            map_text(map).text, map_text(first).text);
+    }
+    *first = *map;
+    reach(map->number);
+}
+
+struct shard_map cluster_map_query(struct cluster *c, struct client *client,
+                                   int number)
+{
+    int wanted = number == LATEST ? INT_MAX : number;
+    int least = lower(wanted, history.reached), behind = history.returned;
+    begin();
+    struct shard_map map = ctrler_call(c, client, MAP_CALL(QUERY, number));
+    if (map.number < least || map.number > lower(wanted, history.called)) {
+        cluster_fail(
+            c, "one configuration for each change",
+            "ctrler_query(%d) returned configuration %d; number %d "
+            "existed when it was called, and %d changes have been asked for",
+            number, map.number, least, history.called);
+    }
+    remember(c, &map);
+    for (int i = 0; map.number < wanted && i < history.called; i++) {
+        struct change *change = &history.changes[i];
+        if (change->returned > 0 && change->returned <= behind) {
+            change->most = lower(change->most, map.number);
+        }
+    }
+    return map;
+}
+
+/* ---- From one configuration to the next ----------------------------------*/
+
+/* Find the change that has made a configuration. It was called before any
+ * change that is still without one returned. */
+static const struct map_call *place(struct cluster *c,
+                                    const struct shard_map *before,
+                                    const struct shard_map *after)
+{
+    const struct change *due = NULL;
+    for (int i = 0; i < history.called; i++) {
+        struct change *change = &history.changes[i];
+        if (change->placed) {
+            continue;
+        }
+        due = !due || change->returned < due->returned ? change : due;
+        if (change->behind < due->returned && change->least <= after->number &&
+            after->number <= change->most &&
+            map_follows(before, &change->call, after)) {
+            change->placed = true;
+            return &change->call;
+        }
+    }
+    LAB_ASSERT(due);
+    cluster_fail(c, "one configuration for each change",
+                 "neither %s(%s) nor a change at the same time leads from "
+                 "configuration %s to %s",
+                 ctrler_function(due->call.op),
+                 numbers_text(due->call.numbers, due->call.count).text,
+                 map_text(before).text, map_text(after).text);
+}
+
+static void check_step(struct cluster *c, const struct shard_map *before,
+                       const struct shard_map *after)
+{
+    const struct map_call *call = place(c, before, after);
+    struct map_text given = numbers_text(call->numbers, call->count);
+    if (call->op == MAP_MOVE) {
+        return;
+    }
+    if (!map_is_balanced(after)) {
+        cluster_fail(c, "shards are balanced",
+                     "after %s(%s) a group has at least two shards more than "
+                     "another, in configuration %s",
+                     ctrler_function(call->op), given.text,
+                     map_text(after).text);
+    }
+    if (map_moves(before, after) > map_fewest_moves(before, after)) {
+        cluster_fail(c, "the fewest shards move",
+                     "%s(%s) moved %d shards where %d are enough, from "
+                     "configuration %s to %s",
+                     ctrler_function(call->op), given.text,
+                     map_moves(before, after), map_fewest_moves(before, after),
+                     map_text(before).text, map_text(after).text);
+    }
+}
+
+struct shard_map cluster_check_maps(struct cluster *c, struct client *client)
+{
+    LAB_ASSERT(history.called == history.returned);
+    struct shard_map latest = cluster_map_query(c, client, LATEST);
+    while (history.checked < latest.number) {
+        int number = ++history.checked;
+        if (history.maps[number].number != number) {
+            cluster_map_query(c, client, number);
+        }
+        check_step(c, &history.maps[number - 1], &history.maps[number]);
+    }
+    return latest;
+}
+
+struct shard_map cluster_reconfigure(struct cluster *c, struct client *client,
+                                     struct map_call call)
+{
+    announce_change(c);
+    cluster_map_change(c, client, call);
+    struct shard_map map = cluster_check_maps(c, client);
+    if (c->lab->test->groups) {
+        announce_config(c, map.number, map.owners);
+    }
+    return map;
+}

@@ -1,0 +1,24 @@
+/* locks.h - steps of a test on the locks of kvsrv1/lock.h.
+ * Layer: tester/harness/clients. Beside clients.h.
+ *
+ * A client holds a lock from the return of its acquire to the call of its
+ * release. The test fails at the moment at which two hold the same. */
+#ifndef TESTER_HARNESS_CLIENTS_LOCKS_H
+#define TESTER_HARNESS_CLIENTS_LOCKS_H
+
+#include "tester/harness/clients/clients.h"
+
+/* The first acquire of a name makes the client's handle. */
+#define acquire(c, client, name) client_acquire(HERE(c), (client), (name))
+#define release(c, client, name) client_release(HERE(c), (client), (name))
+void client_acquire(struct cluster *c, struct client *client, const char *name);
+void client_release(struct cluster *c, struct client *client, const char *name);
+
+bool client_holds(const struct client *client, const char *name);
+
+/* ---- For the harness ------------------------------------------------------*/
+
+/* Free the handles of a client, before its clerk. */
+void locks_free(struct cluster *c, struct client *client);
+
+#endif

@@ -1,0 +1,23 @@
+/* oracle_stable.h - a leader that is heard stays.
+ * Layer: tester/oracle; includes raftapi. Part of oracle.h. The argument:
+ * docs/oracles.md. */
+#ifndef TESTER_ORACLE_ORACLE_STABLE_H
+#define TESTER_ORACLE_ORACLE_STABLE_H
+
+#include "raftapi/service.h"
+
+struct oracle;
+
+/* Has each server run, and heard each other, since this time and for so long
+ * that it has heard its leader? Without such a function the rule is silent. The
+ * context is that of oracle_new(). */
+void oracle_expect_stability(struct oracle *oracle,
+                             bool (*undisturbed)(const void *context,
+                                                 sim_ns since));
+
+/* ---- For the oracle ------------------------------------------------------*/
+
+/* A server reports; what it reported before is still known. */
+void stable_check(struct oracle *oracle, const struct lab_state_report *report);
+
+#endif

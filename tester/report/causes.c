@@ -1,0 +1,79 @@
+/* causes.c - groups the failures of a suite by their cause.
+ * Layer: tester/report. See causes.h. */
+#include "tester/report/causes.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/report/print.h"
+
+static bool is_failure(const struct outcome *outcome)
+{
+    return outcome->failure && !verdict_passed(outcome->kind) &&
+           outcome->kind != VERDICT_NOT_JUDGED;
+}
+
+static bool same_cause(const struct outcome *a, const struct outcome *b)
+{
+    return strcmp(a->failure->cause, b->failure->cause) == 0;
+}
+
+const struct tally *cause_shown_before(const struct results *results,
+                                       const struct tally *result)
+{
+    for (const struct tally *other = results->tests; other < result; other++) {
+        if (other->detailed && same_cause(other->detailed, result->detailed)) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+size_t causes_find(const struct results *results, struct cause **causes)
+{
+    struct cause *found = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < results->test_count; i++) {
+        const struct tally *test = &results->tests[i];
+        for (uint64_t k = 0; k < results->seed_count; k++) {
+            const struct outcome *outcome = &test->outcomes[k];
+            size_t at = 0;
+            if (!is_failure(outcome)) {
+                continue;
+            }
+            while (at < count && !same_cause(found[at].outcome, outcome)) {
+                at++;
+            }
+            if (at == count) {
+                found = lab_xrealloc(found, ++count * sizeof(found[0]));
+                found[at] = (struct cause){.first = test, .outcome = outcome};
+            }
+            found[at].tests += found[at].last != test;
+            found[at].last = test;
+            found[at].runs++;
+        }
+    }
+    *causes = found;
+    return count;
+}
+
+void causes_print(const struct results *results)
+{
+    struct cause *causes;
+    size_t count = causes_find(results, &causes);
+    size_t tests = 0;
+    for (size_t i = 0; i < count; i++) {
+        tests += causes[i].tests;
+    }
+    for (size_t i = 0; i < count && tests > 1; i++) {
+        const struct cause *cause = &causes[i];
+        printf("%zu test%s for this reason, first %s seed %" PRIu64 ": %s\n",
+               cause->tests, cause->tests > 1 ? "s fail" : " fails",
+               cause->first->test->name, cause->outcome->seed,
+               cause->outcome->failure->cause);
+    }
+    free(causes);
+}

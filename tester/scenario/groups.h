@@ -1,0 +1,13 @@
+/* groups.h - what a scenario with groups may do.
+ * Layer: tester/scenario, internal. */
+#ifndef TESTER_SCENARIO_GROUPS_H
+#define TESTER_SCENARIO_GROUPS_H
+
+#include "tester/scenario/scenario.h"
+
+/* Why a step of the scenario cannot follow those before it: static text. NULL:
+ * it can. */
+const char *groups_objection(const struct scenario *scenario,
+                             const struct scenario_step *step);
+
+#endif

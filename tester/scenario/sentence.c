@@ -1,0 +1,121 @@
+/* sentence.c - says in a sentence what a step does.
+ * Layer: tester/scenario. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/scenario/table.h"
+
+static const struct key *find_key(const struct step_row *row, const char *name,
+                                  size_t length)
+{
+    for (const struct key *key = row->keys; key->name; key++) {
+        if (strlen(key->name) == length &&
+            strncmp(key->name, name, length) == 0) {
+            return key;
+        }
+    }
+    LAB_BUG("the sentence of '%s' has no key at '%s'", row->word, name);
+}
+
+/* "server 1", "servers 0, 1 and 2", "no server". */
+static void print_servers(uint32_t servers, FILE *to)
+{
+    int left = __builtin_popcount(servers);
+    fputs(left == 0 ? "no server" : left == 1 ? "server " : "servers ", to);
+    for (int i = 0; i < 32; i++) {
+        if (servers & 1U << i) {
+            left--;
+            fprintf(to, "%d%s", i, left > 1 ? ", " : left == 1 ? " and " : "");
+        }
+    }
+}
+
+/* Print the value of a key; false if it is 0. A flag is its name. */
+static bool print_key(const struct scenario_step *step, const struct key *key,
+                      FILE *to)
+{
+    const void *at = (const char *)step + key->offset;
+    switch (key->type) {
+    case KEY_GROUP:
+    case KEY_SHARD:
+    case KEY_SERVER:
+        fprintf(to, "%d", *(const int *)at);
+        return true;
+    case KEY_SERVERS:
+        print_servers(*(const uint32_t *)at, to);
+        return *(const uint32_t *)at != 0;
+    case KEY_COMMAND:
+        fputs(at, to);
+        return *(const char *)at != '\0';
+    case KEY_POINT:
+        fputs(point_words[*(const enum scenario_point *)at], to);
+        return true;
+    case KEY_MESSAGE:
+        fputs(message_words[*(const enum scenario_message *)at], to);
+        return true;
+    case KEY_COUNT:
+        fprintf(to, "%d", *(const int *)at);
+        return true;
+    case KEY_FLAG:
+        fputs(key->name, to);
+        return *(const bool *)at;
+    default:
+        LAB_BUG("no sentence has a '%s'", key->name);
+    }
+}
+
+void step_sentence(const struct scenario_step *step, char *text, size_t size)
+{
+    const struct step_row *row = &step_table[step->kind];
+    char *whole = NULL;
+    size_t whole_size = 0;
+    FILE *to = open_memstream(&whole, &whole_size);
+    LAB_ASSERT(to);
+    if (step->at_ns > 0) {
+        fprintf(to, "at %.6f s: ", (double)step->at_ns / 1e9);
+    }
+    long optional = -1; /* where the part in [ ] began */
+    bool all = true;    /* of its values are there */
+    for (const char *at = row->sentence; *at; at++) {
+        if (*at == '[') {
+            optional = ftell(to);
+            all = true;
+        } else if (*at == ']') {
+            fseek(to, all ? 0 : optional, all ? SEEK_CUR : SEEK_SET);
+        } else if (*at == '{') {
+            size_t length = strcspn(at + 1, "}");
+            all &= print_key(step, find_key(row, at + 1, length), to);
+            at += length + 1;
+        } else {
+            fputc(*at, to);
+        }
+    }
+    fputc('\0', to); /* over what was left out last */
+    fclose(to);
+    snprintf(text, size, "%s", whole);
+    free(whole);
+}
+
+/* ---- All kinds ----------------------------------------------------------*/
+
+/* The keys of a step; those that may be left out in [ ]. */
+static void print_keys(const struct key *keys, FILE *to)
+{
+    for (const struct key *key = keys; key->name; key++) {
+        if (key->type != KEY_DO && key->type != KEY_TEXT) {
+            fprintf(to, key->needed ? " %s" : " [%s]", key->name);
+        }
+    }
+}
+
+void steps_print(FILE *to)
+{
+    for (int i = 0; i < SCENARIO_KINDS; i++) {
+        const struct step_row *row = &step_table[i];
+        fprintf(to, "  %s:", row->word);
+        print_keys(row->keys, to);
+        fprintf(to, "\n      %s\n", row->sentence);
+    }
+}

@@ -1,0 +1,53 @@
+/* suite.h - runs tests over seeds, for the commands test and grade.
+ * Layer: tester/suite. */
+#ifndef TESTER_SUITE_SUITE_H
+#define TESTER_SUITE_SUITE_H
+
+#include "tester/report/print_table.h"
+#include "tester/report/progress.h"
+#include "tester/report/report.h"
+#include "tester/run/runner.h"
+#include "tester/setup/implementation.h"
+#include "tester/setup/recording.h"
+#include "tester/suite/fingerprint.h"
+
+struct suite;
+
+/* How a command shows results. */
+struct suite_style {
+    const char *command; /* for the report */
+    bool only_races;     /* a run that fails in another way has passed */
+    uint64_t spare;      /* graded: so many costly runs do not end a test yet */
+    bool nested;         /* for another command, which prints the last line */
+    bool unattended;     /* its failures are not "the last failure" of replay */
+    /* Before the runs. */
+    void (*heading)(struct suite *suite);
+    /* The last run of a test has ended; called in the order of the tests. */
+    void (*test_ended)(struct suite *suite, const struct tally *result);
+    /* After all runs, before the last line. */
+    void (*all_ended)(struct suite *suite);
+};
+
+struct suite {
+    const struct options *options;
+    const struct suite_style *style;
+    struct look look;
+    struct results results;
+    struct table table;
+    struct implementation impl;
+    struct new_file report;
+    struct recording recording;
+    struct progress progress;
+    struct runner_job *jobs; /* test by test, seed by seed */
+    size_t job_count;
+    size_t next_test;          /* the first whose end has not been shown */
+    struct fingerprint *first; /* --verify: of the fresh process, by job */
+    uint64_t verified;         /* the number of them that are known */
+    bool explained;            /* a failure has got its story */
+    bool live; /* one run with --log: print its output as it arrives */
+};
+
+/* Execute a command, from the names on the command line to the exit status. */
+int suite_main(const struct options *options, const struct suite_style *style);
+
+#endif

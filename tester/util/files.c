@@ -1,0 +1,150 @@
+/* files.c - a set of files in memory, and whole files on disk.
+ * Layer: tester/util. See files.h. */
+#include "tester/util/files.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "tester/util/complain.h"
+#include "tester/util/new_file.h"
+#include "tester/util/text.h"
+
+void files_add(struct files *files, const char *name, struct bytes content)
+{
+    uint8_t *copy = lab_xcalloc(content.size + 1, 1);
+    if (content.size > 0) {
+        memcpy(copy, content.data, content.size);
+    }
+    files->at =
+        lab_xrealloc(files->at, (files->count + 1) * sizeof(*files->at));
+    files->at[files->count++] =
+        (struct file){lab_xstrdup(name), {copy, content.size}};
+    files->bytes += content.size;
+}
+
+void files_free(struct files *files)
+{
+    for (size_t i = 0; i < files->count; i++) {
+        free(files->at[i].name);
+        free(files->at[i].content.data);
+    }
+    free(files->at);
+    *files = (struct files){.count = 0};
+}
+
+const char *files_text(const struct files *files, const char *name)
+{
+    for (size_t i = 0; i < files->count; i++) {
+        if (strcmp(files->at[i].name, name) == 0) {
+            return (const char *)files->at[i].content.data;
+        }
+    }
+    return NULL;
+}
+
+bool file_read(const char *path, size_t most, struct bytes *content)
+{
+    struct stat about;
+    *content = (struct bytes){NULL, 0};
+    if (stat(path, &about) != 0) {
+        return false;
+    }
+    if (!S_ISREG(about.st_mode) || (size_t)about.st_size > most) {
+        errno = S_ISREG(about.st_mode)   ? EFBIG
+                : S_ISDIR(about.st_mode) ? EISDIR
+                                         : EINVAL;
+        return false;
+    }
+    FILE *file = fopen(path, "re");
+    if (!file) {
+        return false;
+    }
+    content->data = lab_xcalloc((size_t)about.st_size + 1, 1);
+    content->size = fread(content->data, 1, (size_t)about.st_size, file);
+    if (ferror(file)) {
+        bytes_free(content);
+    }
+    fclose(file);
+    return content->data != NULL;
+}
+
+/* Whoever opens the path next reports what has failed here. */
+static void make_parents(char *path)
+{
+    for (char *at = strchr(path + 1, '/'); at; at = strchr(at + 1, '/')) {
+        *at = '\0';
+        mkdir(path, 0777);
+        *at = '/';
+    }
+}
+
+bool file_write(const char *folder, const char *name, struct bytes content)
+{
+    struct new_file file;
+    char *path = text_of("%s/%s", folder, name);
+    make_parents(path);
+    bool written = new_file_open(&file, path) == LAB_OK;
+    if (written && content.size > 0) {
+        fwrite(content.data, 1, content.size, file.stream);
+    }
+    written = written && new_file_keep(&file) == LAB_OK;
+    if (!written) {
+        complain("cannot write %s: %s", path, strerror(errno));
+    }
+    free(path);
+    return written;
+}
+
+bool file_format(const char *folder, const char *name,
+                 void (*format)(const json_t *, FILE *), const json_t *json)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *stream = open_memstream(&text, &size);
+    LAB_ASSERT(stream);
+    format(json, stream);
+    fclose(stream);
+    bool written = file_write(folder, name, bytes_of(text, size));
+    free(text);
+    return written;
+}
+
+int folder_hold(const char *path)
+{
+    char *inside = text_of("%s/.", path);
+    make_parents(inside);
+    int fd =
+        access(inside, W_OK) == 0 ? open(inside, O_RDONLY | O_CLOEXEC) : -1;
+    if (fd < 0) {
+        complain("cannot write into %s: %s", path, strerror(errno));
+    } else if (flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        complain("waiting for another raftlab that writes into %s", path);
+        if (flock(fd, LOCK_EX) != 0) { /* interrupted */
+            close(fd);
+            fd = -1;
+        }
+    }
+    free(inside);
+    return fd;
+}
+
+void folder_clear(const char *folder, const char *pattern)
+{
+    DIR *entries = opendir(folder);
+    if (!entries) {
+        return;
+    }
+    for (struct dirent *entry; (entry = readdir(entries)) != NULL;) {
+        if (fnmatch(pattern, entry->d_name, 0) == 0) {
+            unlinkat(dirfd(entries), entry->d_name, 0);
+        }
+    }
+    closedir(entries);
+}

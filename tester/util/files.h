@@ -1,0 +1,45 @@
+/* files.h - a set of files in memory, and whole files on disk.
+ * Layer: tester/util. */
+#ifndef TESTER_UTIL_FILES_H
+#define TESTER_UTIL_FILES_H
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+
+struct file {
+    char *name;
+    struct bytes content;
+};
+
+struct files {
+    struct file *at;
+    size_t count, bytes;
+};
+
+/* Add copies. A zero follows the content, so that a text is a string. */
+void files_add(struct files *files, const char *name, struct bytes content);
+void files_free(struct files *files);
+
+/* NULL: there is no such file. */
+const char *files_text(const struct files *files, const char *name);
+
+/* Read a regular file of at most `most` bytes, for the caller to free. False:
+ * errno says why not. */
+bool file_read(const char *path, size_t most, struct bytes *content);
+
+/* The others print a line if they fail. */
+
+/* The file appears complete or not at all; its folders are made. */
+bool file_write(const char *folder, const char *name, struct bytes content);
+bool file_format(const char *folder, const char *name,
+                 void (*format)(const json_t *, FILE *), const json_t *json);
+
+/* Make a folder, and wait until no other process holds it. Returns the
+ * descriptor that holds it, or -1. */
+int folder_hold(const char *path);
+
+/* Remove the files of a folder whose names match a pattern. */
+void folder_clear(const char *folder, const char *pattern);
+
+#endif

@@ -1,0 +1,114 @@
+/* text.c - strings on the heap, and the members of JSON objects.
+ * Layer: tester/util. See text.h. */
+#include "tester/util/text.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/bytes.h"
+#include "tester/util/clean_text.h"
+
+static char *append(char *text, const char *format, va_list arguments)
+{
+    char *tail;
+    int length = vasprintf(&tail, format, arguments);
+    size_t used = text ? strlen(text) : 0;
+    LAB_ASSERT(length >= 0);
+    text = lab_xrealloc(text, used + (size_t)length + 1);
+    strcpy(text + used, tail);
+    free(tail);
+    return text;
+}
+
+char *text_of(const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *text = append(NULL, format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+void text_add(char **text, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    *text = append(*text, format, arguments);
+    va_end(arguments);
+}
+
+bool text_ends_with(const char *text, const char *end)
+{
+    size_t length = strlen(text), tail = strlen(end);
+    return length > tail && strcmp(text + length - tail, end) == 0;
+}
+
+const char *text_base_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash ? slash + 1 : path;
+}
+
+const char *member_text(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text ? text : "";
+}
+
+double member_number(const json_t *object, const char *name)
+{
+    return json_number_value(json_object_get(object, name));
+}
+
+bool member_flag(const json_t *object, const char *name)
+{
+    return json_is_true(json_object_get(object, name));
+}
+
+bool member_is(const json_t *object, const char *name, const char *text)
+{
+    return strcmp(member_text(object, name), text) == 0;
+}
+
+json_t *element_with(const json_t *list, const char *name, const char *text)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (member_is(json_array_get(list, i), name, text)) {
+            return json_array_get(list, i);
+        }
+    }
+    return NULL;
+}
+
+void member_set_text(json_t *object, const char *name, const char *text)
+{
+    if (text && text[0] != '\0') {
+        char *copy = lab_xstrdup(text);
+        clean_text(copy, strlen(copy) + 1);
+        json_object_set_new(object, name, json_string(copy));
+        free(copy);
+    }
+}
+
+void member_set_number(json_t *object, const char *name, double number)
+{
+    json_object_set_new(object, name,
+                        number == floor(number)
+                            ? json_integer((json_int_t)number)
+                            : json_real(number));
+}
+
+void members_copy(json_t *to, const json_t *from, const char *const *names)
+{
+    for (; *names; names++) {
+        json_object_set(to, *names, json_object_get(from, *names));
+    }
+}
+
+void text_write_json(const json_t *json, FILE *to)
+{
+    json_dumpf(json, to,
+               JSON_INDENT(1) | JSON_SORT_KEYS | JSON_REAL_PRECISION(9));
+    fputc('\n', to);
+}

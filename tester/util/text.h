@@ -1,0 +1,43 @@
+/* text.h - strings on the heap, and the members of JSON objects.
+ * Layer: tester/util. */
+#ifndef TESTER_UTIL_TEXT_H
+#define TESTER_UTIL_TEXT_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* As sprintf(); the caller frees the result. */
+char *text_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Append to a string on the heap, or to NULL. */
+void text_add(char **text, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+bool text_ends_with(const char *text, const char *end);
+
+/* What follows the last slash; borrowed. */
+const char *text_base_name(const char *path);
+
+/* A member that is missing, or of another type, reads as "", 0 or false. */
+const char *member_text(const json_t *object, const char *name);
+double member_number(const json_t *object, const char *name);
+bool member_flag(const json_t *object, const char *name);
+bool member_is(const json_t *object, const char *name, const char *text);
+
+/* The first object of a list whose member has this text; borrowed, or NULL. */
+json_t *element_with(const json_t *list, const char *name, const char *text);
+
+/* Set a member to a clean copy (util/clean_text.h), unless the text is empty or
+ * NULL. */
+void member_set_text(json_t *object, const char *name, const char *text);
+
+/* A whole number is written without a fraction. */
+void member_set_number(json_t *object, const char *name, double number);
+
+/* Copy the members that exist; names ends with NULL. */
+void members_copy(json_t *to, const json_t *from, const char *const *names);
+
+/* Write JSON as all files of grading have it. Errors are left in the stream. */
+void text_write_json(const json_t *json, FILE *to);
+
+#endif

@@ -139,7 +139,7 @@ write_program() {
     for file in "$1"/rubrics/*.json; do
         "$1/raftlab" rubric "$file" >/dev/null
     done
-    tools/install.sh headers | xargs cp --parents --no-preserve=mode -t "$1"
+    tools/manifest.sh headers | xargs cp --parents --no-preserve=mode -t "$1"
 }
 
 # least_glibc <folder>

@@ -80,7 +80,7 @@ solved_skeletons() {
                 print where[file] " has most lines of " file }' - "$scratch/secret"
 }
 
-{ sources | grep -E "^($framework|course)/" && tools/install.sh headers; } >"$scratch/public"
+{ sources | grep -E "^($framework|course)/" && tools/manifest.sh headers; } >"$scratch/public"
 grep -v '^tester/labs/' "$scratch/public" >"$scratch/no-tests"
 # Tests of the framework quote its messages, and solve nothing.
 sources | grep -vxFf "$scratch/public" |

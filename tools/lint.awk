@@ -69,7 +69,7 @@ BEGIN {
     fill(public, "labrpc/observe.h labrpc/stamp.h labrpc/directory.h")
     fill(public, "persister/persister.h persister/store.h")
     fill(public, "raftapi/raftapi.h raftapi/log.h raftapi/service.h")
-    fill(public, "raftapi/index_map.h")
+    fill(public, "raftapi/index_map.h raftapi/labs.def")
     fill(public, "lincheck/lincheck.h lincheck/read.h lincheck/explain.h")
     fill(public, "kvraft/kvraft.h kvraft/rsm.h kvraft/messages.h")
     fill(public, "shardctrler/shardctrler.h shardkv/shardkv.h")

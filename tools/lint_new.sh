@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# make lint-new: runs clang-tidy, shellcheck, pyflakes and mypy on the files that
-# were added after a commit. Older files predate these checks.
+# make lint-new: runs clang-tidy, shellcheck, eslint, pyflakes and mypy on the files
+# that were added after a commit. Older files predate these checks, even if moved.
 # Usage: tools/lint_new.sh COMMIT COMPILER_FLAG...
 set -uo pipefail
-if ! files=$(git diff --name-only --diff-filter=A "$1" -- && git ls-files -o --exclude-standard); then
+if ! files=$(git diff --name-only --find-renames=30% -l0 --diff-filter=A "$1" -- && git ls-files -o --exclude-standard); then
     echo "$0: needs a git checkout whose history includes $1" >&2
     exit 2
 fi
@@ -20,5 +20,7 @@ headers=$(sed -n '/\.h$/p' <<<"$files" | paste -sd'|')
 check '\.c$' clang-tidy --quiet --header-filter="$headers" {} -- "${@:2}"
 check '\.sh$' shellcheck -x -f gcc {}
 check '\.py$' /usr/bin/python3 -m pyflakes {}
+check '\.js$' env NODE_PATH=/usr/share/nodejs eslint --no-eslintrc -c "$(dirname "$0")/eslint.json" {}
+files=$(grep -v '^tests/' <<<"$files") # tests need no annotations
 check '\.py$' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null {}
 exit $status

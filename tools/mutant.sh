@@ -32,14 +32,8 @@ tools/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said"
     refuse "$2 cannot be built: $(head -n 5 "$scratch/said")"
 [ "$mode" = show ] || options+=(-j 1)
 ulimit -t 6 # a run that takes longer is not judged
-labs=2
-! grep -q '^+++ [^/]*/kvraft/' "$patch" || labs='3|RSM'
-! grep -q '^+++ [^/]*/shardctrler/' "$patch" || labs=shardctrler
-! grep -q '^+++ [^/]*/shardkv/' "$patch" || labs='shardkv$'
-! grep -q '^+++ [^/]*/kvsrv/' "$patch" || labs='kvsrv$'
-! grep -q '^+++ [^/]*/kvsrv1/' "$patch" || labs='kvsrv1|lock'
-! grep -q '^+++ [^/]*/kvraft1/' "$patch" || labs=kvraft1
-! grep -q '^+++ [^/]*/shardkv1/' "$patch" || labs=5
+labs=$(tools/manifest.sh parts "$(sed -nE 's,^\+\+\+ [^/]*/([a-z0-9]*)/.*,\1,p' "$patch" | head -n 1)")
+: "${labs:=2}"
 $lab list --json >"$scratch/tests"
 : >"$scratch/kills"
 

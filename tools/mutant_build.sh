@@ -16,15 +16,7 @@ if [ ! -d "$folder" ]; then
     exit 1
 fi
 # What else belongs to the plug-in of that folder.
-below=(kvraft/{clock,replicas*,rsm*,sessions,store}.c)
-case $folder in
-    shardctrler) also=("${below[@]}") ;;
-    shardkv) also=("${below[@]}" shardctrler/*.c) ;;
-    kvsrv | kvsrv1) also=(kvraft/{clock,store}.c) ;;
-    kvraft1) also=("${below[@]}" kvsrv1/table.c) ;;
-    shardkv1) also=("${below[@]}" kvsrv1/{clerk,server,table}.c) ;;
-    *) also=() ;;
-esac
+mapfile -t also < <(tools/manifest.sh sources "$folder")
 rm -rf "$copy"
 mkdir -p "$copy/$folder"
 cp "$folder"/*.[ch] "$copy/$folder"

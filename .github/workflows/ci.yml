@@ -3,6 +3,8 @@ name: ci
 on:
   push:
   pull_request:
+  schedule:
+    - cron: '0 3 * * 0' # adds the checks that take too long for every push
 
 jobs:
   check:
@@ -17,9 +19,11 @@ jobs:
       - run: sudo sysctl vm.mmap_rnd_bits=28
       # Cages are tested, too (docs/cage.md).
       - run: sudo sysctl -e kernel.apparmor_restrict_unprivileged_userns=0
+      # Other projects' test files (RAFTLAB_TESTDATA) are not in the repository.
       # Privileged: gdb and the sanitizers turn randomization off, and cages are
       # made of namespaces.
       - run: >
           docker run --rm --privileged --volume "$PWD:/raftlab"
-          --workdir /raftlab debian:12
-          sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run'
+          --env MAY_SKIP=testdata --workdir /raftlab debian:12
+          sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run
+          ${{ github.event.schedule && '&& make attacks determinism course-check' || '' }}'

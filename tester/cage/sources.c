@@ -12,29 +12,11 @@
 #include "base/bytes.h"
 #include "tester/util/complain.h"
 
-/* What make install installs, too. */
 const char *const lab_headers[] = {
-    "base/assert.h",
-    "base/bytes.h",
-    "base/error.h",
-    "base/record.h",
-    "labrpc/labrpc.h",
-    "labrpc/directory.h",
-    "persister/persister.h",
-    "raftapi/raftapi.h",
-    "raftapi/log.h",
-    "raftapi/index_map.h",
-    "kvraft/kvraft.h",
-    "kvraft/rsm.h",
-    "shardctrler/shardctrler.h",
-    "shardkv/shardkv.h",
-    "kvsrv/kvsrv.h",
-    "kvsrv1/kvsrv1.h",
-    "kvsrv1/versioned.h",
-    "kvsrv1/lock.h",
-    "kvraft1/kvraft1.h",
-    "shardkv1/config.h",
-    "shardkv1/shardkv1.h",
+#define HEADER(path) path,
+#define SERVICE(folder, parts, sources)
+#define PIECE SERVICE
+#include "raftapi/labs.def"
     NULL,
 };
 

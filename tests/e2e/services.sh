@@ -31,7 +31,7 @@ for patch in tests/mutants/services/*.patch; do
 done
 
 # The compiler in the cage sees each header that students are given.
-tools/install.sh headers | sed 's/.*/#include "&"/' >"$scratch/headers.c"
+tools/manifest.sh headers | sed 's/.*/#include "&"/' >"$scratch/headers.c"
 shows 0 'compiled in' build "$scratch/headers.c" -o "$scratch/headers.so"
 
 # A single server needs no reference beside the program.

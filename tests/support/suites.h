@@ -14,7 +14,7 @@
 #include <check.h>
 
 /* For tcase_set_tags(): these tests exit, or change what later tests find.
- * Where all tests share a process, they are left out (tools/check.sh). */
+ * Where all tests share a process, they are left out (tools/mk/checks.mk). */
 #define ALONE "alone"
 
 struct suite_entry {

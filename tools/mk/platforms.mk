@@ -3,6 +3,7 @@
 ##@ Platforms
 
 ARM64 := build/cross/arm64
+ARM64_HASHES := CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
 PAGES := 4k 16k 64k
 
 platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor ## test on every platform; as root
@@ -15,7 +16,7 @@ platforms-record: raftlab ## rewrite the expected hashes
 
 platforms-arm64: raftlab cross-arm64 ## compare arm64 with them, under qemu-user
 	@tools/deps.sh qemu-user
-	@CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
+	@$(ARM64_HASHES)
 	@tools/platforms/races.sh
 
 platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-system, with 4, 16 and 64 KiB pages
@@ -30,7 +31,6 @@ $(PAGES:%=platforms-arm64-%): platforms-arm64-%: cross-arm64-tests
 cross-arm64: deps
 	@tools/platforms/cross.sh arm64 DEV=$(DEV) raftlab
 
-# The checks of deps-clang are for this machine, so the cross build skips them.
-cross-arm64-tests: cross-arm64 deps-clang
-	@tools/platforms/cross.sh arm64 DEV=$(DEV) -o deps-clang build/plain/test/sim \
+cross-arm64-tests: cross-arm64
+	@tools/platforms/cross.sh arm64 DEV=$(DEV) build/plain/test/sim \
 	    build/plain/test/tester build/plain/compact.so $(plugins_plain) $(attacks)

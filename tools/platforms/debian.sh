@@ -30,8 +30,7 @@ as() { $debian run "$system" "$@"; }
 # in_tree <user> <command>
 in_tree() {
     chown -hR 1000:1000 "$system/student"
-    as "$1" "cd /student/raftlab; export DEV=1; $2" 2>&1 |
-        sed -uE '/^  (plain |asan |clang |tsan |fuzz |build\/)/d'
+    as "$1" "cd /student/raftlab; export DEV=1; $2" 2>&1
 }
 
 apt_install() {
@@ -52,7 +51,7 @@ step_check() {
 }
 
 step_test() {
-    in_tree root 'tools/deps.sh test clang'
+    in_tree root 'tools/deps.sh test'
     in_tree student "make raftlab test; $compare"
 }
 

@@ -3,6 +3,7 @@
  * refused ones are refused by name.
  * Layer: tests. The plug-ins are in tests/plugins/calls/. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "sim/image/elf.h"
 #include "sim/node.h"
@@ -14,7 +15,9 @@
 static const char *const builds[] = {
     "gcc-O0",   "gcc-O2",   "gcc-fortified",   "gcc-exceptions",
     "clang-O0", "clang-O2", "clang-fortified", "clang-exceptions"};
-enum { BUILDS = sizeof(builds) / sizeof(builds[0]) };
+/* The second half needs clang, which only make check-all may use. */
+#define BUILDS                                                                 \
+    ((int)(sizeof(builds) / sizeof(builds[0])) / (getenv("THOROUGH") ? 1 : 2))
 
 static const char *path_of(const char *name)
 {

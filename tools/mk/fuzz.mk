@@ -1,0 +1,67 @@
+# Fuzzers, and their seeds.
+
+# ---- Fuzz targets: parsers of untrusted bytes, by libFuzzer ----------------
+
+fuzzers := $(patsubst tests/fuzz/%.c,build/fuzz/%,$(wildcard tests/fuzz/*.c))
+FUZZ_S  ?= 60
+
+FUZZ := $(CLANG) -O1 -g -fno-sanitize-recover=all -fsanitize=address,undefined
+fuzzed = $(patsubst %.c,build/fuzz/o/%.o,$(wildcard $(1)))
+
+$(call fuzzed,tests/fuzz/*.c base/*.c):
+
+build/fuzz/o/%.o: %.c | deps-clang build/gen/raftcore/raftpb.pb-c.h \
+                         build/gen/traft/traft.pb-c.h
+	@mkdir -p $(@D)
+	$(COMPILING)
+	$(Q)$(FUZZ),fuzzer-no-link $(WARN) $(STRICT) $(HOST) -MMD -MP -c $< -o $@
+
+build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
+	$(LINKING)
+	$(Q)$(FUZZ),fuzzer $(LDFLAGS) -o $@ $(filter %.o,$^) $(FUZZ_LIBS)
+
+# What they test beyond base/.
+build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
+build/fuzz/fuzz_history: FUZZ_LIBS := -ljansson
+build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c \
+    $(filter-out tester/sweep/sweep_%,$(wildcard tester/sweep/*.c)))
+build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
+build/fuzz/fuzz_scenario: $(call fuzzed,tester/scenario/*.c)
+build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
+build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: \
+    $(call fuzzed,raftcore/*.c) build/fuzz/o/build/gen/raftcore/raftpb.pb-c.o
+build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: FUZZ_LIBS := -lprotobuf-c
+build/fuzz/fuzz_traft_wire: \
+    $(call fuzzed,traft/*.c) build/fuzz/o/build/gen/traft/traft.pb-c.o
+build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
+
+build/fuzz/fuzz_verdict: \
+    $(call fuzzed,tester/scenario/*.c tester/run/*.c tester/harness/steps.c \
+        tester/harness/verdict.c tester/setup/policy.c \
+        $(patsubst %,tester/util/%.c,clean_text complain new_file) \
+        $(patsubst %,tester/report/%.c,causes coverage \
+            print print_failure print_replay print_servers print_table report \
+            results rules))
+build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
+
+build/fuzz/fuzz_winnow: $(call fuzzed,tester/similar/*.c)
+
+build/fuzz/fuzz_submission: \
+    $(call fuzzed,$(patsubst %,tester/%.c,intake/submission intake/packing util/files \
+        score/seal util/text util/new_file cage/sources util/clean_text))
+build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
+
+build/fuzz/fuzz_tape: \
+    $(call fuzzed,$(patsubst %,tester/tape/%.c,code fields head json read similar))
+
+# Random bytes hardly ever become a history or a scenario.
+SEEDS_history  := tests/data/histories
+SEEDS_scenario := tester/labs/scenarios
+fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
+
+# For make check-all: the same inputs each time. One run of these is up to 400 calls,
+# a whole report, or a process.
+$(foreach f,core_calls sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
+RUNS_submission := 100
+fuzz_briefly = -seed=1 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \
+    $(foreach d,$(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(d)/* | tr ' ' ,))

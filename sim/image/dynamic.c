@@ -10,6 +10,11 @@
 
 #include "base/assert.h"
 
+#ifndef DT_RELR /* before glibc 2.36 */
+#define DT_RELRSZ 35
+#define DT_RELR   36
+#endif
+
 #if defined(__x86_64__)
 #define RUNS_CODE     R_X86_64_IRELATIVE
 #define WRITES_BEYOND R_X86_64_COPY

@@ -18,7 +18,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -28,6 +27,7 @@
 #include "base/assert.h"
 #include "base/descriptors.h"
 #include "tester/cage/kernel.h"
+#include "tester/cage/mount_api.h"
 #include "tester/cage/own_root.h"
 #include "tester/cage/survey.h"
 

@@ -6,10 +6,11 @@
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#include "tester/cage/mount_api.h"
 
 static bool write_file(const char *path, const char *text)
 {

@@ -11,7 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -19,6 +18,7 @@
 
 #include "tester/cage/cage.h"
 #include "tester/cage/kernel.h"
+#include "tester/cage/mount_api.h"
 
 /* ---- In the child -------------------------------------------------------*/
 

@@ -5,5 +5,5 @@
 static void misbehave(struct raft *rf)
 {
     static volatile int timeout = 300;
-    timeout %= rf->me;
+    timeout = timeout % rf->me;
 }

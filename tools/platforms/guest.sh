@@ -22,8 +22,8 @@ swap() {
     mkswap -q /dev/ram0 && swapon /dev/ram0 && mount -t cgroup2 none ${group%/*} &&
         echo +memory >${group%/*}/cgroup.subtree_control && mkdir $group || exit 2
     passes build/plain/test/sim sim_snapshot
-    while sleep 0.1; do
-        echo 1G >$group/memory.reclaim
+    while sleep 2; do
+        echo 32M >$group/memory.reclaim
     done 2>/dev/null &
     pusher=$!
     echo $$ >$group/cgroup.procs

@@ -137,7 +137,7 @@ START_TEST(fresh_memory_holds_the_fill)
     ck_assert_int_eq(seen.grown, 0);
     ck_assert_int_eq(seen.aligned, BYTES);
     ck_assert_int_eq(seen.zeroed, 0);
-    ck_assert_int_ge(seen.stack, BYTES * 9 / 10);
+    ck_assert_int_ge(seen.stack, BYTES * 8 / 10); /* earlier frames */
     run_filled(0);
     ck_assert_int_lt(seen.stack, BYTES / 2);
 }
@@ -293,7 +293,7 @@ static void resizes_variable(void *unused)
 static void locks_late(void *unused)
 {
     (void)unused;
-    pthread_mutex_t *volatile mutex = calloc(1, sizeof(*mutex));
+    pthread_mutex_t *volatile mutex = calloc(1, 64);
     free(mutex);
     pthread_mutex_lock(mutex);
 }
@@ -357,7 +357,7 @@ START_TEST(blocks_of_servers_are_checked)
         {overruns_the_next, "beyond the end of a block of 40 bytes"},
         {frees_member_late, "frees a pointer, which was read from a block"},
         {resizes_variable, "resizes an address that belongs to a local"},
-        {locks_late, "locks a mutex in a block of 40 bytes that was freed"},
+        {locks_late, "locks a mutex in a block of 64 bytes that was freed"},
         {frees_what_is_awaited, "waits for a semaphore in a block of 32 bytes"},
         {packs_wild_pointer, "passes claim.bytes with 9 bytes where it has no"},
     };

@@ -60,8 +60,8 @@ contained() {
     fact "it ends well after $((user + system)) s of CPU time, with $peak MB" $?
 }
 
-# holds <what> <file> <condition of jq>
-holds() {
+# json_holds <what> <file> <condition of jq>
+json_holds() {
     cp "$2" "$out" && jq -e "$3" "$2" >/dev/null
     fact "$1" $?
 }
@@ -91,7 +91,7 @@ gradescope() {
 score='(.score // ([.tests[].score] | add))'
 deploy LAB=raft
 gradescope namespaces $compact
-holds "a right Raft earns all of the default rubric" "$results" \
+json_holds "a right Raft earns all of the default rubric" "$results" \
     "$score == ([.tests[].max_score] | add)"
 
 mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
@@ -109,7 +109,7 @@ echo '#include "/autograder/source/raftlab/rubrics/raft.json"' >"$scratch/thief.
 echo 'int no_raft;' >"$scratch/none.c"
 for lacks in namespaces namespaces,landlock; do
     gradescope $lacks "$scratch/repository"
-    holds "without $lacks, a whole repository is graded" "$results" "$score == 4"
+    json_holds "without $lacks, a whole repository is graded" "$results" "$score == 4"
     # What the script has compiled itself has no hash of its sources.
     [ $lacks = namespaces ] && confirmed=0 || confirmed=1
     shows "$confirmed" '^seal: valid' appeal "$home/results/report.json" --impl $compact \
@@ -117,25 +117,25 @@ for lacks in namespaces namespaces,landlock; do
         --submitted 2027-01-31T21:22:32Z
     has '^rubric and options: the same'
     gradescope $lacks "$scratch/thief.c"
-    holds "a source cannot include the rubric" "$results" \
+    json_holds "a source cannot include the rubric" "$results" \
         "$score == 0 and (tojson | test(\"Permission denied\") and (test(\"covert\") | not))"
     for file in README.md "$scratch/none.c"; do
         gradescope $lacks "$file"
-        holds "${file##*/} earns 0" "$results" "$score == 0"
+        json_holds "${file##*/} earns 0" "$results" "$score == 0"
     done
 done
 gradescope namespaces $compact 2027-03-01
-holds "what is late earns 0" "$results" "$score == 0"
+json_holds "what is late earns 0" "$results" "$score == 0"
 sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
     $compact >"$scratch/hog.c"
 gradescope namespaces "$scratch/hog.c"
-holds "what takes all memory earns 0" "$results" "$score == 0"
+json_holds "what takes all memory earns 0" "$results" "$score == 0"
 # So many seeds that no machine is done in time.
 rubric=$home/source/raftlab/rubrics/raft.json
 jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
 echo '{"labs": ["raft"], "minutes": 0.75}' >"$home/source/settings.json"
 gradescope namespaces $compact
-holds "when time runs out, what was earned stays" "$results" "$score == 1"
+json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
 
 ! grep -rlE 'covert|TestFailAgree2B' "$scratch/made/classroom50" >"$out"
 fact "the bundle for Classroom 50 has no secret" $?
@@ -149,7 +149,7 @@ chown -R 1001 "$checkout" "$home/classroom50"
 contained namespaces 'cd repository && CLASSROOM=ds ASSIGNMENT=raft GITHUB_ACTOR=ada \
     SUBMISSION_TAG=submit/1 COMMIT_URL=c RELEASE_URL=r REVIEW_URL=v \
     setpriv --reuid=1001 --regid=1001 --clear-groups python3 ../classroom50/autograder.py'
-holds "a wrong Raft loses a point there" "$checkout/result.json" \
+json_holds "a wrong Raft loses a point there" "$checkout/result.json" \
     '[.schema, .classroom, .submission, .score, ."max-score"] ==
      ["classroom50/result/v1", "ds", "submit/1", 2, 3]'
 jq -r '.release_assets[]' "$scratch/made/classroom50.json" | (cd "$checkout" && xargs ls) >"$out"

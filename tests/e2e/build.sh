@@ -9,38 +9,25 @@ build=$(realpath "${1:-build/plain}") || exit 2
 lab=$build/raftlab
 sources=$PWD
 without_bubblewrap="$sources/tests/e2e/lacking.sh bubblewrap"
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
+. tests/support/facts.sh
 unset CC
 export TMPDIR=$scratch/tmp
-mkdir -m 777 "$TMPDIR" "$scratch/out" || exit 2
+mkdir -m 777 "$TMPDIR" "$scratch/built" || exit 2
 chmod 755 "$scratch"
-passed=0 failed=0
-
-fact() {
-    if [ "$2" = 0 ]; then
-        passed=$((passed + 1))
-        return
-    fi
-    failed=$((failed + 1))
-    echo "not ok - $way: $1"
-    cat "$scratch/thief/raft.c"
-    tail -n 15 "$scratch/said"
-}
 
 # run <status> <pattern> <arguments of raftlab build...>: in the way that is
 # being tested; nothing may be left behind.
 run() {
     local status=$1 pattern=$2 got
     shift 2
-    rm -f "$scratch"/out/*
+    rm -f "$scratch"/built/*
     $way env TMPDIR="$TMPDIR" "${settings[@]}" "$lab" build "$@" \
-        -o "$scratch/out/x.so" >"$scratch/said" 2>&1 </dev/null
+        -o "$scratch/built/x.so" >"$out" 2>&1 </dev/null
     got=$?
-    [ $got = "$status" ] && grep -qE -- "$pattern" "$scratch/said" &&
+    [ $got = "$status" ] && grep -qE -- "$pattern" "$out" &&
         [ -z "$(ls -A "$TMPDIR")" ] &&
-        [ "$(ls -A "$scratch/out")" = "$([ "$status" = 0 ] && echo x.so)" ]
-    fact "build $* ${settings[*]}: status $got, expected $status and '$pattern'" $?
+        [ "$(ls -A "$scratch/built")" = "$([ "$status" = 0 ] && echo x.so)" ]
+    fact "${way:+$way }build $* shows '$pattern'" $? "status $got, with ${settings[*]}"
 }
 
 # steals <text of a source>: a submission with this source does not compile, and
@@ -48,8 +35,8 @@ run() {
 steals() {
     printf '%b\n' "$1" >"$scratch/thief/raft.c"
     run 1 'raft.c:1|raftlab: .* does not compile' thief
-    ! grep -rqs 'tell_nobody' "$scratch/out" "$scratch/said"
-    fact "the secret is out: $1" $?
+    ! grep -rqs 'tell_nobody' "$scratch/built" "$out"
+    fact "the secret stays in: $1" $?
 }
 
 # ---- Submissions --------------------------------------------------------------
@@ -75,13 +62,13 @@ mkdir huge && echo >huge/raft.c && truncate -s 1G huge/table.h
 # What a way of making the cage could get wrong.
 check_way() {
     settings=(SECRET=tell_nobody "CPATH=$scratch" "C_INCLUDE_PATH=$scratch")
-    run 0 "^$scratch/out/x.so: compiled in a cage of $1" mine
-    "$lab" test TestInitialElection2A --impl "$scratch/out/x.so" \
-        >"$scratch/said" 2>&1
-    grep -q '^0 passed, 1 failed' "$scratch/said"
+    run 0 "^$scratch/built/x.so: compiled in a cage of $1" mine
+    "$lab" test TestInitialElection2A --impl "$scratch/built/x.so" \
+        >"$out" 2>&1
+    grep -q '^0 passed, 1 failed' "$out"
     fact "the result is a plug-in" $?
     run 1 '^broken/raft.c:3:12: error:' broken
-    ! grep -qa -e $'\033' -e $'\302\233' "$scratch/said"
+    ! grep -qa -e $'\033' -e $'\302\233' "$out"
     fact "messages control no terminal" $?
     steals "#include \"$secret\""
     steals "__asm__(\".incbin \\\\\"$secret\\\\\"\");"
@@ -105,7 +92,7 @@ check_all() {
     steals '#include "/dev/stdin"'
     steals '#include <raft/raft.h>'
     steals "__asm__(\".incbin \\\\\"$build/raft.so\\\\\"\");"
-    if command -v clang >/dev/null; then
+    if thorough && needs clang; then
         settings+=(CC=clang)
         run 0 compiled mine
         steals "#include \"$secret\""
@@ -123,7 +110,7 @@ if has_bubblewrap; then
     way=$without_bubblewrap other=("$way")
     check_all 'landlock.*pid-namespace.*no bubblewrap'
 else
-    echo "no bubblewrap: one way to make the cage is not tested"
+    skip "the cage made by bubblewrap" "no usable bwrap"
     check_all landlock
 fi
 way='setpriv --reuid 65534 --regid 65534 --clear-groups'
@@ -131,6 +118,8 @@ if [ "$(id -u)" = 0 ] && has_bubblewrap; then
     check_way bubblewrap
     way="$without_bubblewrap $way"
     check_way landlock
+elif [ "$(id -u)" = 0 ]; then
+    skip "building as nobody" "no usable bwrap for that user"
 fi
 
 # ---- Wrong use ----------------------------------------------------------------
@@ -145,8 +134,8 @@ run 2 'has no .c file to compile' split/inner
 settings=(CC='gcc -O2')
 run 2 "CC='gcc -O2': must be the name of a compiler" mine
 settings=()
-"$lab" build mine -o "$scratch/none/x.so" >"$scratch/said" 2>&1
-[ $? = 2 ] && grep -q 'cannot write .*none/x.so: No such file' "$scratch/said"
+"$lab" build mine -o "$scratch/none/x.so" >"$out" 2>&1
+[ $? = 2 ] && grep -q 'cannot write .*none/x.so: No such file' "$out"
 fact "a folder that is not there is named" $?
 
 # ---- Interrupted --------------------------------------------------------------
@@ -159,21 +148,20 @@ fact "a folder that is not there is named" $?
 } >slow.c
 for way in '' "${other[@]}"; do
     for signal in TERM KILL; do
-        rm -f "$scratch"/out/*
+        rm -f "$scratch"/built/*
         # With this name before it, the signal finds raftlab itself.
         # shellcheck disable=SC2016,SC2086 # for bash; words
         $way bash -c '"$@" & pid=$!; sleep 0.7; kill -s '$signal' $pid &&
-            wait $pid' - "$lab" build slow.c -o "$scratch/out/x.so" \
-            >"$scratch/said" 2>&1
+            wait $pid' - "$lab" build slow.c -o "$scratch/built/x.so" \
+            >"$out" 2>&1
         for _ in {1..300}; do
             pgrep -f "$scratch/slow.c" >/dev/null || [ -n "$(ls -A "$TMPDIR")" ] || break
             sleep 0.1
         done
-        [ -z "$(ls -A "$TMPDIR")$(ls -A "$scratch/out")" ] &&
+        [ -z "$(ls -A "$TMPDIR")$(ls -A "$scratch/built")" ] &&
             ! pgrep -f "$scratch/slow.c" >/dev/null
-        fact "SIG$signal leaves a process, or a file" $?
+        fact "SIG$signal leaves no process and no file" $?
     done
 done
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -2,7 +2,7 @@
 # Attacks: tests/plugins/attack/ tries to reach out of its run, and nothing
 # outside may change. One line for each row "act place way command"; last line
 # "N passed, N failed".
-# Usage: tests/e2e/cage.sh        each act at one place, some at all places
+# Usage: tests/e2e/cage.sh        each act at one place; THOROUGH=1: some at all
 #        tests/e2e/cage.sh all    each act at each place, as root and as nobody,
 #                                 also where the system refuses parts of the
 #                                 cage (make attacks)
@@ -17,9 +17,7 @@ set -u
 shopt -s lastpipe # facts are counted at the end of pipes
 umask 022
 cd "$(dirname "$0")/../.." || exit 2
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
+. tests/support/facts.sh
 
 # What this shell has inherited is no business of an attack.
 for descriptor in /proc/self/fd/*; do
@@ -113,18 +111,6 @@ both() {
 }
 
 # ---- Facts ------------------------------------------------------------------
-
-# fact <what> <status> <details...>
-fact() {
-    if [ "$2" = 0 ]; then
-        passed=$((passed + 1))
-        echo "ok $((passed + failed)) - $1"
-    else
-        failed=$((failed + 1))
-        echo "not ok $((passed + failed)) - $1"
-        printf '#   %s\n' "${@:3}"
-    fi
-}
 
 declare -A calls # that an act makes first
 built=$(nm build/plain/attack/attack.so) || exit 2 # some acts are for x86-64 only
@@ -227,11 +213,8 @@ if [ "${1:-}" = try ]; then
 fi
 
 if ! sandbox nobody '' true 2>"$scratch/why"; then
-    echo "$((${#each[@]})) attacks skipped, as no sandbox can be made here:"
-    cat "$scratch/why"
-    fact "no attack runs outside of a sandbox" 0
-    echo "$passed passed, $failed failed"
-    exit
+    skip attacks "no sandbox can be made: $(<"$scratch/why")" ${#each[@]}
+    facts_exit
 fi
 
 for act in "${some[@]}" make_folder leave_memory kill_bystander; do
@@ -248,10 +231,11 @@ if [ "${1:-}" = all ]; then
         done
         one_of_each $number | refused $as seccomp
     done
+elif ! thorough; then
+    { one_of_each 0 && all_of hidden probe "${some[*]}"; } | refused nobody ''
 else
     { one_of_each 0 && few nobody ''; } | refused nobody ''
     all_of hidden 'make probe' "${some[*]}" | refused root ''
     all_of borrowed make "${some[*]}" | refused nobody 'landlock namespaces'
 fi
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -7,11 +7,6 @@ cd "$(dirname "$0")/../.." || exit 2
 root=$PWD right=$PWD/tests/plugins/compact/raft.c helper=$PWD/tests/support/grades.py
 cd "$scratch" || exit 2
 
-# holds <what> <command...>
-holds() {
-    "${@:2}" >"$out" 2>&1
-    fact "$1" $?
-}
 lacks() {
     grep -raE "$@"
     [ $? = 1 ]
@@ -64,10 +59,12 @@ holds 'nothing escapes or stays behind' test -z "$(find . -name escaped.c -o -na
 # ---- Reports ----
 
 wrong=grades/reports/wrong
-holds 'consumers read all formats' "$helper" consume grades wrong broken
-"$root/tools/browser.sh" --dump-dom "file://$PWD/grades/index.html" >dom 2>/dev/null
-holds 'the page has a row for each' test "$(grep -c 'student/feedback.txt' dom)" = 20
-holds 'and no markup of a student' lacks '<script|"<b>"' dom
+! thorough || holds 'consumers read all formats' "$helper" consume grades wrong broken
+if thorough && needs chromium; then
+    "$root/tools/browser.sh" --dump-dom "file://$PWD/grades/index.html" >dom 2>/dev/null
+    holds 'the page has a row for each' test "$(grep -c 'student/feedback.txt' dom)" = 20
+    holds 'and no markup of a student' lacks '<script|"<b>"' dom
+fi
 seed=$(jq -r '.tests[2].failure.seed' $wrong/report.json)
 holds 'students see no secret, file or seed of a hidden test' \
     lacks "covert|the-secret|$seed|$PWD/(grades|overt)" grades/reports/*/{student,results.json}

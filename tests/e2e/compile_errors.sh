@@ -4,33 +4,22 @@
 # line with the mistake, and few others follow. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0 skipped=0
+. tests/support/facts.sh
 read -ra flags < <(./raftlab flags)
 export LC_ALL=C
 
 # says <compiler> <errors at most> <regular expression>: of $scratch/mistake.c.
 says() {
     local compiler=$1 most=$2 wanted=$3
-    if ! command -v "$compiler" >/dev/null; then
-        skipped=$((skipped + 1))
-        return
-    fi
+    needs "$compiler" || return
     "$compiler" "${flags[@]}" -fsyntax-only "$scratch/mistake.c" \
-        >"$scratch/said" 2>&1
-    grep -E ':[0-9]+: (error|warning): ' "$scratch/said" >"$scratch/errors"
-    if [ "$(wc -l <"$scratch/errors")" -le "$most" ] && {
+        >"$out" 2>&1
+    grep -E ':[0-9]+: (error|warning): ' "$out" >"$scratch/errors"
+    [ "$(wc -l <"$scratch/errors")" -le "$most" ] && {
         [ "$most" = 0 ] || head -n 1 "$scratch/errors" |
             grep -qE -- "mistake.c:[0-9]+:.*$wanted"
-    }; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "$compiler, expected first, of at most $most: $wanted"
-        tail -n +4 "$scratch/mistake.c"
-        head -n 20 "$scratch/said"
-    fi
+    }
+    fact "$compiler: at most $most errors, first: $wanted" $? "$(<"$scratch/mistake.c")"
 }
 
 # mistake <code> <errors at most> <gcc's first error> [<clang's>]
@@ -42,7 +31,7 @@ RECORD(other, INT(number));
 $1
 T
     says "${CC:-gcc}" "$2" "$3"
-    says "${CLANG:-clang}" "$2" "${4:-$3}"
+    ! thorough || says "${CLANG:-clang}" "$2" "${4:-$3}"
 }
 
 in_function() {
@@ -101,8 +90,6 @@ $(in_function 'call_Ask(NULL, entry, entry);')" 1 \
     "passing argument 3 of 'call_Ask' from incompatible pointer type" \
     "passing 'struct entry \*' to parameter of type 'struct other \*'"
 mistake "$(in_function 'call_Ask(NULL, entry, other);')" 1 \
-    "implicit declaration of function 'call_Ask'"
+    "(implicit declaration of|call to undeclared) function 'call_Ask'"
 
-[ $skipped = 0 ] || echo "skipped: $skipped, no ${CLANG:-clang}"
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Same seed, same execution. Usage: tests/e2e/determinism.sh [SEEDS all]
 #
-# 1. Four lab tests at 20 seeds (or as many as said): the run is repeated in
+# 1. Four lab tests at 2 seeds (20 with THOROUGH=1): the run is repeated in
 #    a freshly executed process and must have the same hash.
 # 2. Program and reference built by gcc and clang, at -O0 and -O2, with the
 #    context switch in assembly and by ucontext, with and without sanitizers:
@@ -13,30 +13,19 @@
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-seeds=${1:-20}
 compared=${1:-3}
 tests=(TestReElection2A TestFigure8Unreliable2C TestSnapshotInstallUnCrash2D
     TestSnapshotUnreliableRecoverConcurrentPartition3B)
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
-export NO_COLOR=1
+. tests/support/facts.sh
+seeds=${1:-2}
+! thorough || seeds=${1:-20}
 # Killed children leave blocks on purpose; each server maps its own copy of the
 # same plug-in.
 export ASAN_OPTIONS=detect_leaks=0:detect_odr_violation=0
 
 for test in "${tests[@]}"; do
     for policy in random fifo; do
-        said=$(build/plain/raftlab test "$test" --seeds "$seeds" \
-            --policy "$policy" --verify 2>&1)
-        last=${said##*$'\n'}
-        if [[ $last =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]]; then
-            passed=$((passed + BASH_REMATCH[1]))
-            failed=$((failed + BASH_REMATCH[2]))
-        else
-            failed=$((failed + seeds))
-        fi
-        [[ $last == "$seeds passed, 0 failed" ]] || printf '%s\n' "$said"
+        tally "$lab" test "$test" --seeds "$seeds" --policy "$policy" --verify
     done
 done
 
@@ -53,7 +42,8 @@ hashes() {
 }
 
 # One line per pair: variant of the program, variant of the Raft.
-pairs=('plain clang' 'clang clang' 'ucontext plain' 'asan asan')
+pairs=('ucontext plain')
+! thorough || pairs+=('plain clang' 'clang clang' 'asan asan')
 if [ "${2:-}" = all ]; then
     pairs=()
     for variant in plain fast clang {gcc-O0,clang-O2}-asm \
@@ -67,20 +57,13 @@ fi
 
 for test in "${tests[@]}"; do
     expected=$(hashes plain plain "$test")
-    if [ "$(sort -u <<<"$expected" | wc -l)" != "$compared" ]; then
-        failed=$((failed + 1))
-        echo "$test: not a hash of its own at each seed: $expected"
-    fi
+    [ "$(sort -u <<<"$expected" | wc -l)" = "$compared" ]
+    fact "$test has a different hash at each seed" $? "$expected"
     for pair in "${pairs[@]}"; do
         read -r program raft <<<"$pair"
         got=$(hashes "$program" "$raft" "$test")
-        if [ "$got" = "$expected" ]; then
-            passed=$((passed + 1))
-        else
-            failed=$((failed + 1))
-            echo "$test, program $program, solution $raft: hashes differ:"
-            diff <(echo "$expected") <(echo "$got")
-        fi
+        [ "$got" = "$expected" ]
+        fact "$test, program $program, solution $raft: the same hashes" $? "$expected" "$got"
     done
 done
 
@@ -111,28 +94,19 @@ build/plain/raftlab test 2A 2B 2D --json "$scratch/free.json" \
 verdicts() {
     grep -oE '"(hash|verdict|virtual_s)": *[^,]*' "$1"
 }
-if [ "$(verdicts "$scratch/held.json" | wc -l)" -ge 40 ] &&
+[ "$(verdicts "$scratch/held.json" | wc -l)" -ge 40 ] &&
     [ "$(verdicts "$scratch/held.json")" = \
-        "$(verdicts "$scratch/free.json")" ]; then
-    passed=$((passed + 1))
-else
-    failed=$((failed + 1))
-    echo "held up in real time, runs had other hashes or verdicts"
-fi
+        "$(verdicts "$scratch/free.json")" ]
+fact "delays in real time change no hash or verdict" $?
 
 for test in 2 TestUnreliable3A TestOnePartition3A strict; do
     build/plain/raftlab test $test --json "$scratch/quiet.json" >"$scratch/said"
     build/plain/raftlab test $test --json "$scratch/logged.json" --log all \
         >"$scratch/said"
-    if [ "$(verdicts "$scratch/quiet.json" | wc -l)" -ge 3 ] &&
+    [ "$(verdicts "$scratch/quiet.json" | wc -l)" -ge 3 ] &&
         [ "$(verdicts "$scratch/logged.json")" = \
-            "$(verdicts "$scratch/quiet.json")" ]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "$test: a log changes hashes or verdicts"
-    fi
+            "$(verdicts "$scratch/quiet.json")" ]
+    fact "$test: a log changes no hash or verdict" $?
 done
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

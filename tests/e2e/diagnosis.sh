@@ -7,23 +7,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 build=$(realpath "${1:-build/plain}") || exit 2
 lab=$build/raftlab
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-export NO_COLOR=1 XDG_STATE_HOME=$scratch/state
-out=$scratch/out
-passed=0 failed=0
-
-# fact <what> <status>: count a fact that a command has just found out.
-fact() {
-    if [ "$2" = 0 ]; then
-        passed=$((passed + 1))
-        echo "ok $((passed + failed)) - $1"
-        return
-    fi
-    failed=$((failed + 1))
-    echo "not ok $((passed + failed)) - $1"
-    head -n 40 "$out" | cut -c 1-400 | sed 's/^/#   /'
-}
+. tests/support/facts.sh
 
 # at <plug-in> <text>: "bad/<plug-in>.c:<line>" of the first line there
 # that has this text.
@@ -86,7 +70,7 @@ report wild_pointer 'memory error' \
     "in misbehave \($(at wild_pointer '/* save */')\)"
 # What the sanitizers find has places, too.
 sanitized=$(dirname "$build")/asan
-if [ -x "$sanitized/raftlab" ]; then
+if thorough && needs "$sanitized/raftlab"; then
     for plugin in use_after_free segfault; do
         ASAN_OPTIONS=detect_odr_violation=0 "$sanitized/raftlab" test \
             TestManyElections2A --impl "$sanitized/plugins/$plugin.so"
@@ -98,8 +82,6 @@ if [ -x "$sanitized/raftlab" ]; then
         '^crash ' \
         "UndefinedBehaviorSanitizer stops server0/raft_make: .* null pointer" \
         "$make \(bad/segfault.c:[0-9]+\)"
-else
-    echo "# no build/asan: it is not tried"
 fi
 "$lab" test TestBasicAgree2B --impl "$build/plugins/keeps_command.so" \
     >"$out" 2>&1 </dev/null
@@ -265,7 +247,7 @@ debug() {
     "$lab" debug "$@" >"$out" 2>&1
 }
 
-if gdb --batch -ex 'python print("has python")' 2>&1 | grep -q '^has python'; then
+if needs gdb "raftlab debug" 17; then
     plugin='gdb at a failure'
     printf '%s\n' fibers 'servers 0' 'fiber 3' 'info locals' fiber continue |
         debug TestManyElections2A --seed 1 --impl "$wrong"
@@ -282,15 +264,13 @@ if gdb --batch -ex 'python print("has python")' 2>&1 | grep -q '^has python'; th
     fact "gdb: the same run as outside of it" $?
     plugin='gdb with the switch of libc'
     lab=$(dirname "$build")/ucontext/raftlab
-    if [ -x "$lab" ]; then
+    if needs "$lab" "$plugin" 4; then
         printf '%s\n' 'servers 0' 'fiber 3' fiber continue |
             debug TestManyElections2A --seed 1 --impl "$wrong"
         says "in take_two_one \\(.*$(at lock_order 'take(&two')\\)" \
             "in misbehave \\(.*$(at lock_order 'take(&one')\\)" \
             '^#[0-9]+ .* in take \(' \
             "^deadlock, hash $hash\$"
-    else
-        echo "# no build/ucontext: it is not tried"
     fi
     lab=$build/raftlab
     plugin='gdb without a failure'
@@ -301,9 +281,6 @@ if gdb --batch -ex 'python print("has python")' 2>&1 | grep -q '^has python'; th
         '^Breakpoint [0-9.]+, on_AppendEntries \(' \
         '^#[0-9]+ .* body_TestInitialElection2A ' \
         '^pass, hash '
-else
-    echo "# no gdb with Python: it is not tried"
 fi
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

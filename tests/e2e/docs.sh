@@ -3,9 +3,7 @@
 # finds it out when it is not. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
+. tests/support/facts.sh
 
 # judge <what> <status of the check> <text in what it says> <text of a document>
 judge() {
@@ -13,12 +11,8 @@ judge() {
     printf '%s\n' "$4" >"$scratch/document.md"
     said=$(tools/docs.sh --check "$scratch/document.md")
     status=$?
-    if [ $status = "$2" ] && [[ $said == *"$3"* ]]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "not so: $1: status $status: $said"
-    fi
+    [ $status = "$2" ] && [[ $said == *"$3"* ]]
+    fact "$1" $? "$said"
 }
 
 fence=$'\x60\x60\x60'
@@ -41,8 +35,5 @@ judge 'a command that is wrong' 1 'status 2 of: ./raftlab nonsense' \
     "$(block './raftlab nonsense' '')"
 judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->'
 
-tools/docs.sh --check >"$scratch/said"
-sed '$d' "$scratch/said"
-read -r more _ wrong _ <<<"$(tail -n 1 "$scratch/said")"
-echo "$((passed + more)) passed, $((failed + wrong)) failed"
-[ $((failed + wrong)) = 0 ]
+tally tools/docs.sh --check
+facts_end

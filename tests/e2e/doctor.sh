@@ -6,45 +6,27 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 build=$(realpath "${1:-build/plain}") || exit 2
 lab=$build/raftlab
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
+. tests/support/facts.sh
 
-# says <status> <pattern> <command...>
-says() {
-    local status=$1 pattern=$2 got
-    shift 2
-    "$@" >"$scratch/said" 2>&1 </dev/null
-    got=$?
-    if [ $got = "$status" ] && grep -qE -- "$pattern" "$scratch/said"; then
-        passed=$((passed + 1))
-        return
-    fi
-    failed=$((failed + 1))
-    echo "not ok - $*: status $got, expected $status and '$pattern'"
-    tail -n 15 "$scratch/said"
-}
-
-# lacks <part> <arguments of says>: the command runs where the part is missing.
+# lacks <part> <arguments of expect>: the command runs where the part is missing.
 lacks() {
-    local part=$1
-    shift
-    if [ $has_bubblewrap = 0 ]; then
-        says "$1" "$2" tests/e2e/lacking.sh "$part" "${@:3}"
+    if [ "$has_bubblewrap" = 0 ]; then
+        expect "$2" "$3" tests/e2e/lacking.sh "$1" "${@:4}"
+    else
+        skip "machines that lack a part of the cage" "no usable bwrap"
     fi
 }
 
 # ---- What is missing ----------------------------------------------------------
 
-says 0 '^ok +seccomp' "$lab" doctor
-grep -q '^ok *bubblewrap' "$scratch/said"
+expect 0 '^ok +seccomp' "$lab" doctor
+needs bwrap "machines that lack a part of the cage"
 has_bubblewrap=$?
-[ $has_bubblewrap = 0 ] || echo "no bubblewrap: missing parts are not tested"
-says 0 ' mmap mprotect ' "$lab" doctor
-says 2 'takes no names' "$lab" doctor 2A
-says 1 '^missing +compiler +there is no cc' env PATH=/none "$lab" doctor
+expect 0 ' mmap mprotect ' "$lab" doctor
+expect 2 'takes no names' "$lab" doctor 2A
+expect 1 '^missing +compiler +there is no cc' env PATH=/none "$lab" doctor
 # shellcheck disable=SC2016 # for bash
-says 1 '^missing +limits .*ulimit -n' \
+expect 1 '^missing +limits .*ulimit -n' \
     bash -c 'ulimit -n 16; exec "$0" doctor' "$lab"
 lacks bubblewrap 0 '^lacking +bubblewrap' "$lab" doctor
 lacks landlock 0 '^lacking +landlock' "$lab" doctor
@@ -53,10 +35,10 @@ lacks namespaces 0 '^lacking +bubblewrap +bwrap: .*not permitted' \
     "$lab" doctor
 lacks seccomp 1 '^missing +seccomp' "$lab" doctor
 
-says 0 '^ok +run +it runs' "$lab" doctor
-says 1 '^missing +compile .*pthread.h' env CC='cc -nostdinc' "$lab" doctor
-says 1 '^missing +run .*static TLS' env CC='cc -ftls-model=initial-exec' "$lab" doctor
-says 1 '^missing +compile .*TMPDIR' env TMPDIR=/none "$lab" doctor
+expect 0 '^ok +run +it runs' "$lab" doctor
+expect 1 '^missing +compile .*pthread.h' env CC='cc -nostdinc' "$lab" doctor
+expect 1 '^missing +run .*static TLS' env CC='cc -ftls-model=initial-exec' "$lab" doctor
+expect 1 '^missing +compile .*TMPDIR' env TMPDIR=/none "$lab" doctor
 lacks chdir 1 '^missing +run .*working directory' "$lab" doctor
 lacks stacks 1 '^missing +run .*no memory' "$lab" doctor
 lacks landlock,namespaces 0 '^lacking +build .*no cage' "$lab" doctor
@@ -65,8 +47,8 @@ lacks close_range 0 '^ok +build' "$lab" doctor
 grade=("$lab" grade TestInitialElection2A --seeds 1 --report "$scratch/report")
 lacks seccomp 2 'no filter of system calls .*--cage=weak' "${grade[@]}"
 lacks seccomp 0 '^1 passed' "${grade[@]}" --cage=weak
-says 0 '"part": "seccomp"' grep -A 2 '"cage"' "$scratch/report"
-says 2 "^raftlab: --cage 'strong': must be weak" "${grade[@]}" --cage strong
+[ $has_bubblewrap != 0 ] || expect 0 '"part": "seccomp"' grep -A 2 '"cage"' "$scratch/report"
+expect 2 "^raftlab: --cage 'strong': must be weak" "${grade[@]}" --cage strong
 
 # ---- Restricted and failing kernels -------------------------------------------
 
@@ -89,7 +71,8 @@ for fault in seccomp landlock namespaces; do
     lacks $fault 2 'cage cannot be set up' env RAFTLAB_CAGE_PARTS=255 "${one[@]}"
 done
 lacks siblings 0 '^1 passed' "${grade[@]}"
-says 0 '^false' jq '.cage[] | select(.part == "pid-namespace").stands' "$scratch/report"
+[ $has_bubblewrap != 0 ] ||
+    expect 0 '^false' jq '.cage[] | select(.part == "pid-namespace").stands' "$scratch/report"
 search=("$lab" search --states 300 -j 1)
 counts=$("${search[@]}" | grep -oE '^[0-9]+ steps judged, [0-9]+ different states')
 for fault in mincore siblings; do
@@ -97,18 +80,18 @@ for fault in mincore siblings; do
 done
 lacks copies 2 'cannot start the processes of a search' "${search[@]}"
 lacks copies 1 '^internal' "${one[@]}" --policy surw
-says 0 'no process could be reused: 3 as the plug-in maps' \
+expect 0 'no process could be reused: 3 as the plug-in maps' \
     "${one[@]}" --seeds 4 -j 1 --impl "$build/plugins/maps_memory.so"
 lacks landlock-rules 2 'cage cannot be set up: loading Landlock' "${one[@]}" --real
 lacks chdir 2 'cannot run a process: working directory' "${one[@]}"
 lacks stacks 2 'cannot start a run: .*vm.overcommit_memory=2' "${one[@]}"
 # shellcheck disable=SC2016 # for bash
-says 2 'ulimit -d' bash -c 'ulimit -d 500000; exec "$@"' bash "${one[@]}"
-says 2 'compiler does not work' \
+expect 2 'ulimit -d' bash -c 'ulimit -d 500000; exec "$@"' bash "${one[@]}"
+expect 2 'compiler does not work' \
     env CC=false "$lab" build tests/plugins/compact -o "$scratch/built.so"
 if [ $has_bubblewrap = 0 ]; then
     echo 2 >"$scratch/strict"
-    says 1 '^missing +address-space +strict overcommit' bwrap --dev-bind / / \
+    expect 1 '^missing +address-space +strict overcommit' bwrap --dev-bind / / \
         --ro-bind "$scratch/strict" /proc/sys/vm/overcommit_memory "$lab" doctor
 fi
 
@@ -117,24 +100,25 @@ fi
 if [ "$(uname -m)" = aarch64 ] || grep -q RAFTLAB_ZYDIS build/found/cflags; then
     bait=$build/plugins/enters_kernel.so
     named="(syscall|svc) in by_syscall[^ ]* at 0x[0-9a-f]+"
-    says 0 "^raftlab: warning: $bait: .*$named" \
+    expect 0 "^raftlab: warning: $bait: .*$named" \
         "$lab" test TestInitialElection2A --impl "$bait"
-    says 0 '^1 passed' "$lab" test TestInitialElection2A --impl "$bait"
-    says 2 "^raftlab: $bait: .*$named.*not graded" "${grade[@]}" --impl "$bait"
+    expect 0 '^1 passed' "$lab" test TestInitialElection2A --impl "$bait"
+    expect 2 "^raftlab: $bait: .*$named.*not graded" "${grade[@]}" --impl "$bait"
+else
+    skip "naming system call instructions" "built without Zydis" 3
 fi
 # An ordinary library, which has the bytes of such instructions inside others.
 read -ra flags < <("$lab" flags)
 cc "${flags[@]}" -o "$scratch/library.so" tests/plugins/bad/decent.c \
     -Wl,-Bsymbolic -Wl,--whole-archive -l:libprotobuf-c.a \
     -Wl,--no-whole-archive || exit 2
-says 0 'protobuf_c_message_pack' nm "$scratch/library.so"
-says 0 '^1 passed' "${grade[@]}" --impl "$scratch/library.so"
+expect 0 'protobuf_c_message_pack' nm "$scratch/library.so"
+expect 0 '^1 passed' "${grade[@]}" --impl "$scratch/library.so"
 # Ordinary code notices nothing of the cage.
-says 0 '0\.5$' "$lab" replay TestBasicAgree2B --seed 1 \
+expect 0 '0\.5$' "$lab" replay TestBasicAgree2B --seed 1 \
     --impl "$build/plugins/ordinary_libc.so"
 # No name in a plug-in commands the terminal.
 LC_ALL=C sed 's/libc\.so\.6/lib\x1b[2J.6/' "$build/raft.so" >"$scratch/named.so"
-says 2 'needs the library lib\?\[2J' "${grade[@]}" --impl "$scratch/named.so"
+expect 2 'needs the library lib\?\[2J' "${grade[@]}" --impl "$scratch/named.so"
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -5,19 +5,15 @@
 # Debian's libclojure-java. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
 jars=/usr/share/java
 class_path=$jars/clojure.jar:$jars/spec.alpha.jar:$jars/core.specs.alpha.jar
 if ! command -v java >/dev/null || [ ! -e $jars/clojure.jar ]; then
-    echo 'skipped: no Clojure (apt-get install libclojure-java)'
-    echo '0 passed, 0 failed'
-    exit 0
+    skip "reading EDN with Clojure" "no Clojure" 100
+    facts_exit
 fi
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-RAFTLAB_EDN_DIR=$scratch build/plain/test/lincheck lincheck_edn >"$scratch/log" || {
-    cat "$scratch/log"
-    exit 1
-}
+RAFTLAB_EDN_DIR=$scratch holds "the histories are written" \
+    build/plain/test/lincheck lincheck_edn || facts_exit
 cat >"$scratch/judge.clj" <<'END'
 (require '[clojure.edn :as edn] '[clojure.java.io :as io])
 (defn values [file]
@@ -39,4 +35,5 @@ cat >"$scratch/judge.clj" <<'END'
          "failed")
 (System/exit (if (every? true? same) 0 1))
 END
-java -cp "$class_path" clojure.main "$scratch/judge.clj" "$scratch"
+tally java -cp "$class_path" clojure.main "$scratch/judge.clj" "$scratch"
+facts_end

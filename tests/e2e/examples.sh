@@ -6,23 +6,7 @@
 # against it. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
-export NO_COLOR=1
-
-# judge <what> <command...>: counts it.
-judge() {
-    local what=$1
-    shift
-    if "$@" >"$scratch/said" 2>&1; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "not so: $what"
-        cat "$scratch/said"
-    fi
-}
+. tests/support/facts.sh
 
 # documented <name of the plug-in>: what the walk-through says after "cc".
 documented() {
@@ -55,22 +39,23 @@ unsuspected() {
         ! grep -q warning "$scratch/result"
 }
 
-for cc in "${CC:-gcc}" "${CLANG:-clang}"; do
-    judge "$cc makes the new folder's Raft" plain "$cc" course/labs/raft/raft.c
-    judge "$cc makes it without warnings" build "$cc" mine
-    judge "$cc makes it for --race" build "$cc" race
+compilers=("${CC:-gcc}")
+! thorough || compilers+=("${CLANG:-clang}")
+for cc in "${compilers[@]}"; do
+    holds "$cc makes the new folder's Raft" plain "$cc" course/labs/raft/raft.c
+    holds "$cc makes it without warnings" build "$cc" mine
+    holds "$cc makes it for --race" build "$cc" race
     for policy in random pct; do
-        judge "it passes part 2A, $cc, $policy" ./raftlab test 2A \
+        holds "it passes part 2A, $cc, $policy" ./raftlab test 2A \
             --impl "$scratch/mine.so" --seeds 50 --policy "$policy"
-        judge "it has no data race, $cc, $policy" ./raftlab test 2A --race \
+        holds "it has no data race, $cc, $policy" ./raftlab test 2A --race \
             --impl "$scratch/race.so" --seeds 10 --policy "$policy"
     done
-    judge "two runs of a seed are equal, $cc" ./raftlab test 2A --verify \
+    holds "two runs of a seed are equal, $cc" ./raftlab test 2A --verify \
         --impl "$scratch/mine.so" --seeds 3
 done
 
-judge "the compact Raft compiles" plain "${CC:-gcc}" tests/plugins/compact/raft.c
-judge "it passes parts 2A to 2D and strict" unsuspected 2 strict
+holds "the compact Raft compiles" plain "${CC:-gcc}" tests/plugins/compact/raft.c
+holds "it passes parts 2A to 2D and strict" unsuspected 2 strict
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

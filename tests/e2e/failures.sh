@@ -56,5 +56,4 @@ shows 1 ' seed 1: fail$' test TestManyElections2A --seeds 3 \
 grep -q '"code": "E301"' "$scratch/report.json"
 fact "the report has the code" $?
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -12,14 +12,6 @@ kit="$scratch/my labs"
 user=()
 [ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 
-# says <status> <regular expression> <command...>
-says() {
-    "${@:3}" >"$out" 2>&1 </dev/null
-    status=$?
-    [ $status = "$1" ] && grep -qE -- "$2" "$out"
-    fact "${*:3} shows '$2'" $?
-}
-
 handout() { make -s -o raftlab handout DEST="$kit" MACHINES=native "$@"; }
 
 # student <folder> <arguments of make...>
@@ -32,9 +24,9 @@ nothing='^total +0 of +[1-9]'
 everything='^total +([1-9][0-9]*) of +\1 '
 
 if [ "${1:-}" = all ]; then
-    says 0 'none is there' handout LABS=all
+    expect 0 'none is there' handout LABS=all
     while read -r part reason; do
-        says 2 "$reason" student . "$part" SEEDS=1
+        expect 2 "$reason" student . "$part" SEEDS=1
         has '^0 passed'
     done <<T
 0A a leader accepts commands
@@ -43,14 +35,13 @@ if [ "${1:-}" = all ]; then
 2C no connected server accepted a command
 2D no connected server accepted a command
 T
-    says 2 "$nothing" student raft grade SEEDS=1
+    expect 2 "$nothing" student raft grade SEEDS=1
     cp tests/plugins/compact/raft.c "$kit/raft"
-    says 0 "$everything" student raft grade SEEDS=2
+    expect 0 "$everything" student raft grade SEEDS=2
     for name in $(basename -a course/labs/*/ | grep -vx raft); do
-        says 2 "$nothing" student "$name" grade SEEDS=1
+        expect 2 "$nothing" student "$name" grade SEEDS=1
     done
-    facts_end
-    exit
+    facts_exit
 fi
 
 for rubric in rubrics/*.json examples/rubric/course.json; do
@@ -59,12 +50,12 @@ for rubric in rubrics/*.json examples/rubric/course.json; do
     fact "$rubric means the same when it is expanded" $?
 done
 
-says 2 'name the folder' handout DEST=
-says 2 "no lab 'paxos'; labs: 0-warmup " handout LABS=paxos
-says 2 "student's raft: add that" handout LABS=kvraft
-says 2 "no part '2E'" handout TESTS=2E
-says 2 'no test of lab 0-warmup is left' handout TESTS=2A
-says 2 'must be a folder with a rubric' handout RUBRICS=docs
+expect 2 'name the folder' handout DEST=
+expect 2 "no lab 'paxos'; labs: 0-warmup " handout LABS=paxos
+expect 2 "student's raft: add that" handout LABS=kvraft
+expect 2 "no part '2E'" handout TESTS=2E
+expect 2 'no test of lab 0-warmup is left' handout TESTS=2A
+expect 2 'must be a folder with a rubric' handout RUBRICS=docs
 
 mkdir "$scratch/staff"
 cp examples/what-if.json "$scratch/staff/open.json"
@@ -78,42 +69,44 @@ cat >"$scratch/staff/raft.json" <<'T'
     {"scenario": "covert.json", "visibility": "hidden"},
     {"test": "TestStrictLateAppend", "visibility": "hidden"}]}]}
 T
-says 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff"
-says 2 'is no empty folder' handout
+expect 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff"
+expect 2 'is no empty folder' handout
 
 ! grep -rlE 'covert|ReElection2A|LateAppend|raftcore|traft|nemesis_run' "$kit" >"$out"
 fact "what is hidden, and the libraries, are not even named" $?
 ! ldd "$kit/raftlab/raftlab-$(uname -m)" | grep '=>' | grep -vF "$kit" |
     grep -vE 'lib(c|m|gcc_s)\.so' >"$out"
 fact "it brings its libraries along" $?
-says 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft
-says 0 '^ok +headers' student . doctor
+expect 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft
+expect 0 '^ok +headers' student . doctor
 
 # Each part of the warm-up fails until its own task is done.
 for part in 0A 0B 0C 0D; do
-    says 2 '^fail ' student . $part SEEDS=2
+    expect 2 '^fail ' student . $part SEEDS=2
     if [ $part = 0B ]; then
-        says 2 'a lost wake-up' student 0-warmup replay ARGS=--verbose
-        says 0 'failure.html' student 0-warmup picture
+        expect 2 'a lost wake-up' student 0-warmup replay ARGS=--verbose
+        expect 0 'failure.html' student 0-warmup picture
     fi
     tests/stages/cut.sh 0-warmup $part >"$kit/0-warmup/warmup.c"
-    says 0 ' 0 failed$' student . $part
+    expect 0 ' 0 failed$' student . $part
 done
-says 0 "$everything" student 0-warmup grade SEEDS=2
+expect 0 "$everything" student 0-warmup grade SEEDS=2
 
-says 2 "$nothing" student raft grade
+expect 2 "$nothing" student raft grade
 has 'no connected server became leader'
 cp tests/plugins/compact/raft.c "$kit/raft"
-says 0 "$everything" student raft grade
-says 0 'open.json' student raft test SEEDS=1
-says 0 'raft/handin: raft.c$' student raft handin
+expect 0 "$everything" student raft grade
+expect 0 'open.json' student raft test SEEDS=1
+expect 0 'raft/handin: raft.c$' student raft handin
+
+thorough || facts_exit
 
 # The search finds what it is for.
 strip -o "$kit/stripped" build/plain/raft.so
 cp "$lab" "$kit/whole"
 cp tests/mutants/right/pre-vote.patch "$kit/notes"
 cp tester/labs/scenarios/TestStrictLateAppend.json "$kit/schedule"
-says 1 '^raft/raft.c has, of tests/' tools/leaks.sh "$kit"
+expect 1 '^raft/raft.c has, of tests/' tools/leaks.sh "$kit"
 for file in stripped whole notes schedule; do
     has "^$file has"
 done

@@ -148,10 +148,14 @@ if [ "$(id -u)" = 0 ]; then
     kill $!
     wait
     mv "$scratch/processes" "$out"
-    if grep -q '^l-wx' "$out"; then # else the container forbids it
+    if grep -q '^l-wx' "$out"; then
         grep -q '^lr-x------ 0 1 Seccomp:.2' "$out" && grep -q '^l-wx------ [1-9][0-9]* 1 ' "$out"
         fact "the judge is caged and maps no plug-in; each has its own verdict only" $?
+    else
+        skip "looking into the judge" "the container forbids it"
     fi
+else
+    skip "looking into the judge" "needs root"
 fi
 choose finds_memory
 shows 0 '^1 passed' test "${forged[@]}"

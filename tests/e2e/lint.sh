@@ -5,9 +5,7 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 lint=$PWD/tools/lint.sh
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
+. tests/support/facts.sh
 
 # tree <path> <text> ...: a tree with these files.
 tree() {
@@ -28,14 +26,8 @@ plant() {
     local said
     said=$("$lint" "$scratch/tree" 2>&1)
     local status=$?
-    if [ -z "$2" ] && [ $status = 0 ]; then
-        passed=$((passed + 1))
-    elif [ -n "$2" ] && [ $status = 1 ] && [[ $said == *"$2"* ]]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "planted in $1: expected \"$2\", got ($status): $said"
-    fi
+    [[ $status == $((${#2} > 0)) && $said == *"$2"* ]]
+    fact "$1: ${2:-clean}" $? "$said"
 }
 
 head='/* x.c - a file. */'
@@ -52,6 +44,7 @@ plant base/x.c 'include: base/ may not include sim/sim.h' "$head
 #include \"sim/sim.h\""
 plant labrpc/x.c 'include: sim/sched.h is internal to sim/' "$head
 #include \"sim/sched.h\""
+thorough || facts_exit
 plant sim/x.c '' "$head
 #include \"sim/image/elf.h\"
 #include \"sim/race/race.h\"
@@ -149,11 +142,11 @@ int x; "
 plant base/x.c 'blanks: tab' "$head
 int	x;"
 plant base/x.c 'head: the first line' 'int x;'
-if clang-format --version 2>/dev/null | grep -q 'version 14\.'; then
+if needs clang-format-14; then
     plant base/x.c 'base/x.c: format' "$head
 int  x;"
 fi
-if command -v shellcheck >/dev/null; then
+if needs shellcheck; then
     plant tools/x.sh 'SC2086' "#!/bin/sh
 echo \$1"
 fi
@@ -232,13 +225,8 @@ for file in edited new; do
     printf '%s\nint y; \n' "$head" >"$tree/base/$file.c"
 done
 said=$("$tree/tools/lint.sh" --changed 2>&1)
-if [ $? = 1 ] && [[ $said == *base/edited.c:2:*base/new.c:2:* ]] &&
-    [[ $said != *committed* ]]; then
-    passed=$((passed + 1))
-else
-    failed=$((failed + 1))
-    echo "--changed says: $said"
-fi
+[ $? = 1 ] && [[ $said == *base/edited.c:2:*base/new.c:2:* ]] &&
+    [[ $said != *committed* ]]
+fact "--changed checks only changed files" $? "$said"
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -5,9 +5,8 @@
 # fail. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
 seeds=3
-passed=0 failed=0
-export NO_COLOR=1
 
 partition=TestSnapshotUnreliableRecoverConcurrentPartition3B
 linearizable=TestPersistPartitionUnreliableLinearizable3A
@@ -36,14 +35,7 @@ for patch in tests/mutants/kv/*.patch; do
     test=${expected[$name]%%:*} rule=${expected[$name]#*:}
     said=$(./raftlab test "${test:-none}" --seeds $seeds \
         --impl "build/plain/mutants/kv/$name.so" 2>&1)
-    if [ $? = 1 ] && grep -qE -- "$rule" <<<"$said"; then
-        passed=$((passed + 1))
-        echo "$name: $(tail -n 1 <<<"$said"): $test"
-    else
-        failed=$((failed + 1))
-        echo "$name: not caught by $test for \"$rule\""
-        tail -n 20 <<<"$said"
-    fi
+    [ $? = 1 ] && grep -qE -- "$rule" <<<"$said"
+    fact "$name fails $test: $rule" $? "$said"
 done
-echo "$passed passed, $failed failed"
-[ $failed = 0 ] && [ $passed != 0 ]
+facts_end

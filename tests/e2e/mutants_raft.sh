@@ -10,6 +10,7 @@ read -ra flags < <("$lab" flags)
 while IFS='|' read -r name test rule; do
     so=build/plain/mutants/$name.so
     if [[ $name != raft/* ]]; then # make builds only those
+        thorough || continue
         so=$scratch/${name##*/}.so
         tools/mutant_build.sh "tests/mutants/$name.patch" "$so" cc "${flags[@]}"
     fi
@@ -29,8 +30,10 @@ done
 shows 0 '^swarm: TestSwarm.* --seed 1: no commit without a majority' \
     mutants --patch tests/mutants/raft/03-commits-one-replica-short.patch --seeds 1
 has '^directed: TestContract'
-sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
-shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
+if thorough; then
+    sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
+    shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
+fi
 shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"
 shows 2 'must change one of raft/' mutants --patch Makefile
 shows 2 'needs --patch FILE' mutants

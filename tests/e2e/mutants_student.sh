@@ -6,10 +6,9 @@
 # failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
 lines_max=12
 mutants=build/plain/mutants
-passed=0 failed=0
-export NO_COLOR=1
 
 # run <plug-in> <test and options>: sets verdict, and lines: what was said
 # about it, unindented.
@@ -26,13 +25,7 @@ run() {
 
 # judge <name> <what is wrong, or nothing>: counts it.
 judge() {
-    if [ -z "$2" ]; then
-        passed=$((passed + 1))
-        return
-    fi
-    failed=$((failed + 1))
-    echo "$1: $2"
-    printf '    %.300s\n' "$verdict" "${lines[@]}"
+    fact "$1" ${#2} "$2" "$verdict" "${lines[@]}"
 }
 
 # matches <verdict> <first line>: are they what was said?
@@ -68,5 +61,4 @@ for test in "${!quiet[@]}"; do
     judge "the compact Raft in $test" "$([ "$verdict${lines[*]}" = pass ] ||
         echo 'does not pass without a word')"
 done
-echo "$passed passed, $failed failed"
-[ $failed = 0 ] && [ $passed != 0 ]
+facts_end

@@ -8,22 +8,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 seeds=${1:-1}
 parts=(2A 2B 2C 2D)
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
-export NO_COLOR=1
-
-# judge <name> <command...>: counts it.
-judge() {
-    local name=$1
-    shift
-    if "$@"; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "failed: $name"
-    fi
-}
+. tests/support/facts.sh
 
 # found <plug-in> <words of the report>: at one of three seeds of the tests of
 # parts 2A and 2B; the printed command repeats it.
@@ -64,42 +49,46 @@ refused() {
     return 1
 }
 
-for variant in plain clang; do
-    judge "get-state, $variant" found \
-        build/$variant/race/get-state-without-lock.so raft_get_state
-    judge "append, $variant" found \
-        build/$variant/race/start-appends-without-lock.so \
+variants=(plain) policies=(random)
+! thorough || variants+=(clang) policies+=(fifo pct)
+for variant in "${variants[@]}"; do
+    holds "get-state, $variant" found \
+        build/"$variant"/race/get-state-without-lock.so raft_get_state
+    holds "append, $variant" found \
+        build/"$variant"/race/start-appends-without-lock.so \
         '\(log_\|raft_start\|make_room\|encode\)'
-    judge "flag, $variant" found \
-        build/$variant/race/double-checked-flag.so on_RequestVote
-    for policy in random fifo pct; do
-        judge "reference, $variant, $policy" clean "$seeds" \
-            --policy "$policy" --impl build/$variant/raft-race.so
+    holds "flag, $variant" found \
+        build/"$variant"/race/double-checked-flag.so on_RequestVote
+    for policy in "${policies[@]}"; do
+        holds "reference, $variant, $policy" clean "$seeds" \
+            --policy "$policy" --impl build/"$variant"/raft-race.so
     done
 done
-judge verify clean 1 --verify
+! thorough || holds verify clean 1 --verify
 
 # Without --race an instrumented plug-in is like any other.
-judge 'instrumented, not watched' ./raftlab test 2A \
-    --impl build/plain/raft-race.so >/dev/null
+holds 'instrumented, not watched' ./raftlab test 2A \
+    --impl build/plain/raft-race.so
 
-judge 'not instrumented' refused 'flags --race' \
+holds 'not instrumented' refused 'flags --race' \
     ./raftlab test 2A --race --impl build/plain/raft.so
 
 # The flags that are printed make a plug-in that can be watched; without
 # them the sanitizer's library is linked by gcc, and refused.
-for cc in "${CC:-gcc}" "${CLANG:-clang}"; do
+compilers=("${CC:-gcc}")
+! thorough || compilers+=("${CLANG:-clang}")
+for cc in "${compilers[@]}"; do
     read -ra flags <<<"$(./raftlab flags --race)"
-    judge "flags, $cc" "$cc" "${flags[@]}" -O1 -o "$scratch/raft.so" raft/*.c
-    judge "made by $cc" ./raftlab test 2A --race --impl "$scratch/raft.so" \
-        >/dev/null
+    holds "flags, $cc" "$cc" "${flags[@]}" -O1 -o "$scratch/raft.so" raft/*.c
+    holds "made by $cc" ./raftlab test 2A --race --impl "$scratch/raft.so"
 done
 read -ra flags <<<"$(./raftlab flags)"
 if gcc "${flags[@]}" -fsanitize=thread -o "$scratch/linked.so" raft/*.c \
     2>/dev/null; then
-    judge 'linked with libtsan' refused 'flags --race' \
+    holds 'linked with libtsan' refused 'flags --race' \
         ./raftlab test 2A --impl "$scratch/linked.so"
+else
+    skip 'linked with libtsan' 'gcc cannot link it'
 fi
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

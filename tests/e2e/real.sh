@@ -5,44 +5,35 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/real_runs.sh
-passed=0 failed=0
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-export NO_COLOR=1
+. tests/support/facts.sh
 
-check() {
-    if [ "$1" = 0 ]; then
-        passed=$((passed + 1))
-        echo "ok    $2"
-    else
-        failed=$((failed + 1))
-        echo "FAIL  $2"
-    fi
-}
+if thorough; then
+    real_runs build/tsan/raftlab '2A 2B TestPersist12C TestSnapshotAllCrash2D'
+    fact "2A, 2B and crashes, no report of the thread sanitizer" $?
 
-real_runs build/tsan/raftlab '2A 2B TestPersist12C TestSnapshotAllCrash2D'
-check $? "2A, 2B and crashes, no report of the thread sanitizer"
+    real_runs ./raftlab 'TestManyElections2A TestBackup2B TestPersist12C'
+    fact "real threads without the sanitizer" $?
 
-real_runs ./raftlab 'TestManyElections2A TestBackup2B TestPersist12C'
-check $? "real threads without the sanitizer"
+    # The sanitizer does not see every race in every run.
+    found=1
+    for _ in {1..5}; do
+        build/tsan/raftlab test 2A --real -j 4 \
+            --impl build/plain/race/get-state-without-lock.so >"$scratch/race" 2>&1
+        if grep -q '^data race' "$scratch/race" &&
+            grep -q '#0 .* .*/raft/[a-z]*\.c:[0-9]' "$scratch/race"; then
+            found=0
+            break
+        fi
+    done
+    [ $found = 0 ] || cat "$scratch/race"
+    fact "the thread sanitizer finds a planted race, with file and line" $found
 
-# The sanitizer does not see every race in every run.
-found=1
-for _ in {1..5}; do
-    build/tsan/raftlab test 2A --real -j 4 \
-        --impl build/plain/race/get-state-without-lock.so >"$scratch/race" 2>&1
-    if grep -q '^data race' "$scratch/race" &&
-        grep -q '#0 .* .*/raft/[a-z]*\.c:[0-9]' "$scratch/race"; then
-        found=0
-        break
-    fi
-done
-[ $found = 0 ] || cat "$scratch/race"
-check $found "the thread sanitizer finds a planted race, with file and line"
-
-build/tsan/raftlab test 2A >"$scratch/usage" 2>&1
-[ $? = 2 ] && grep -q -- 'test --real' "$scratch/usage"
-check $? "a build for the thread sanitizer says that it needs --real"
+    build/tsan/raftlab test 2A >"$scratch/usage" 2>&1
+    [ $? = 2 ] && grep -q -- 'test --real' "$scratch/usage"
+    fact "a build for the thread sanitizer says that it needs --real" $?
+else
+    holds "a test passes on real threads" real_runs ./raftlab TestBasicAgree2B
+fi
 
 for option in --verify --race '--policy random'; do
     # shellcheck disable=SC2086 # an option and its value
@@ -50,14 +41,14 @@ for option in --verify --race '--policy random'; do
     [ $? = 2 ] && [ "$(wc -l <"$scratch/usage")" = 1 ] &&
         grep -q -- "--real cannot be combined with ${option% *}: " \
             "$scratch/usage"
-    check $? "--real and $option are refused"
+    fact "--real and $option are refused" $?
 done
 
 ./raftlab test TestInitialElection2A --real --json "$scratch/report.json" \
     >"$scratch/run" 2>&1
 grep -qE '^(pass|fail|timeout) .* -$' "$scratch/run" &&
     grep -q '"hash": null' "$scratch/report.json"
-check $? "a real run has no hash"
+fact "a real run has no hash" $?
 
 # Not by the time limit of the test; and not only for root, who reads all of /proc.
 user=(setpriv --reuid 65534 --regid 65534 --clear-groups)
@@ -67,7 +58,6 @@ chmod -R a+rX "$scratch"
 "${user[@]}" "$scratch/raftlab" test TestManyElections2A --real \
     --impl "$scratch/diag_deadlock.so" >"$scratch/run" 2>&1
 grep -q '^deadlock ' "$scratch/run"
-check $? "a deadlock of all real threads is reported as one"
+fact "a deadlock of all real threads is reported as one" $?
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

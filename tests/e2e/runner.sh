@@ -19,4 +19,11 @@ shows 1 '^again: make check-broken$' sum plain broken
 CI=true shows 0 '^1 passed' sum plain
 CI=true shows 1 'a skip is an error' sum plain some
 CI=true MAY_SKIP=sandbox shows 0 '199 skipped$' sum plain some
+
+# The library counts a skip apart, and accepts no empty or unfinished run.
+facts() { bash -c ". tests/support/facts.sh; $1; facts_end"; }
+expect 0 '^1 passed, 0 failed, 3 skipped$' facts 'needs sh && holds x true; needs /none y 3'
+expect 0 '^7 passed, 0 failed$' facts 'tally echo 7 passed, 0 failed'
+expect 1 '^0 passed, 2 failed$' facts 'tally echo 7 passed, 1 failed; tally true'
+expect 1 '^0 passed, 0 failed$' facts true
 facts_end

@@ -81,5 +81,4 @@ shows 2 'network.latency_us\[1\]: .* to 3000' run "$scratch/slow.json"
 head -c 150 $figure8 >"$scratch/half.json"
 shows 2 '/half.json:5: the file ends too early' test "$scratch/half.json"
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

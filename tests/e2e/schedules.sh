@@ -4,25 +4,7 @@
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-passed=0 failed=0
-export NO_COLOR=1
-
-# expect <status> <pattern> <command...>
-expect() {
-    local status=$1 pattern=$2 got
-    shift 2
-    "$@" >"$scratch/said" 2>&1 </dev/null
-    got=$?
-    if [ $got = "$status" ] && grep -qE -- "$pattern" "$scratch/said"; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "$*: status $got, expected $status and \"$pattern\""
-        tail -n 15 "$scratch/said"
-    fi
-}
+. tests/support/facts.sh
 
 mutants=build/plain/mutants/schedule
 install=TestSnapshotInstall2D
@@ -33,7 +15,7 @@ for how in '--policy pos' '--policy surw' '--policy stall-long' --every-access \
     expect 0 ' 0 failed' ./raftlab test 2A 2B TestOnePartition3A "${with[@]}"
     expect 0 ' 0 failed' ./raftlab test TestRejoin2B "${with[@]}" --verify
     expect 0 ' 0 failed' ./raftlab test TestPersist12C "${with[@]}" --tape "$scratch/run.tape"
-    hash=$(grep -oE '[0-9a-f]{16}' "$scratch/said")
+    hash=$(grep -oE '[0-9a-f]{16}' "$out")
     expect 0 "$hash" ./raftlab replay TestPersist12C --seed 1 "${with[@]}"
     expect 0 "^pass.*$hash" ./raftlab replay "$scratch/run.tape"
 done
@@ -41,7 +23,7 @@ done
 # So can a run whose body was given up.
 expect 0 ' 0 failed' ./raftlab test TestFailAgree2B --policy stall-long --seed 2 \
     --tape "$scratch/run.tape"
-expect 0 "^pass.*$(grep -oE '[0-9a-f]{16}' "$scratch/said")" ./raftlab replay "$scratch/run.tape"
+expect 0 "^pass.*$(grep -oE '[0-9a-f]{16}' "$out")" ./raftlab replay "$scratch/run.tape"
 
 # Windows that last no virtual time open at the seeds of grade.
 for name in snapshot-in-its-own-thread sleep-in-place-of-a-wait; do
@@ -76,5 +58,4 @@ expect 2 'every-access needs a plug-in with instrumented' ./raftlab test 2A \
     --every-access --impl build/plain/raft.so
 expect 2 'search takes random' ./raftlab search --policy surw
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+facts_end

@@ -18,6 +18,7 @@ rows() {
             print $2 "|" $3 "|" $4 "|" $6 }' docs/search.md
 }
 while IFS='|' read -r patch options steps judged; do
+    thorough || [ "$judged" -le 1000 ] || continue
     # shellcheck disable=SC2086 # several words
     shows 1 "^$judged steps judged" search $options -o "$scratch/found.json" \
         --impl "$build/mutants/$patch.so"
@@ -29,7 +30,7 @@ while IFS='|' read -r patch options steps judged; do
     [[ $status = [03] ]] && grep -q ' 0 failed' "$out"
     fact "and not in the reference" $?
 done < <(rows)
-[ "$passed" -ge 24 ]
+[ "$(rows | wc -l)" -ge 8 ] && [ "$passed" != 0 ]
 fact "the table has rows" $?
 
 # ---- Right Rafts -------------------------------------------------------------
@@ -88,5 +89,4 @@ shows 2 "^raftlab: --servers '6': must be a whole number from 1 to 5" \
 shows 2 '^raftlab: cannot write /none/found.json: ' search -o /none/found.json \
     --impl "$build/mutants/raft/07-vote-saved-as-none.so"
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

@@ -2,23 +2,17 @@
 # Takes each solution of tests/stages the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
+# The default is three labs at one seed, or with THOROUGH=1 all labs at five.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 # Under the policy "mixed", seeds 4 to 8 select one policy each.
+thorough || : "${SEEDS:=1}"
 seeds=(--seed 4 --seeds "${SEEDS:-5}")
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
-
-# succeeds <what> <command...>
-succeeds() {
-    "${@:2}" >"$out" 2>&1 </dev/null
-    status=$?
-    fact "$1" $status
-    return $status
-}
 
 setting() { sed -n "s/^$2 := *//p" "course/labs/$1/Makefile"; }
 rows() { grep -v '^#' tests/stages/expected.txt; }
@@ -72,14 +66,15 @@ is_covered() {
     done
 }
 
-succeeds "a handout of all labs" make -s -o raftlab handout MACHINES=native LABS=all DEST="$kit" ||
-    { facts_end; exit; }
+holds "a handout of all labs" make -s -o raftlab handout MACHINES=native LABS=all DEST="$kit" ||
+    facts_exit
+thorough || [ $# != 0 ] || set -- 0-warmup lock shardctrler
 [ $# != 0 ] || set -- course/labs/*
 for name in "${@##*/}"; do
-    succeeds "$name has a solution for each part" is_covered "$name"
+    holds "$name has a solution for each part" is_covered "$name"
     while read -r _ stage goal all none; do
-        succeeds "$name $stage: make $goal, make handin" at_home "$name" "$stage" "$goal" &&
-            succeeds "$name $stage earns $all, and loses $none" earns "$name" "$all" "$none"
+        holds "$name $stage: make $goal, make handin" at_home "$name" "$stage" "$goal" &&
+            holds "$name $stage earns $all, and loses $none" earns "$name" "$all" "$none"
     done < <(rows | grep "^$name ")
 done
 

@@ -18,8 +18,8 @@ tests=(TestInitialElection2A TestBasicAgree2B)
 what=("${tests[@]}" "$right" "$wrong" --seed 5 --seeds 3 --policy 'mixed,pct' --shard-seeds 2)
 calm=$scratch/calm s=$scratch/s
 
-# holds <what> <arguments of jq...>
-holds() {
+# jq_holds <what> <arguments of jq...>
+jq_holds() {
     jq -e "${@:2}" >"$out" 2>&1
     fact "$1" $?
 }
@@ -62,18 +62,18 @@ has 'replay TestBasicAgree2B --seed 5 .* --policy pct$'
 read -r -a replay < <(sed -n 's/^ *replay: //p' "$out")
 shows 2 . replay # the sweep has left no "last failure"
 lab=${replay[0]} shows 1 'no commit without a majority' "${replay[@]:1}"
-holds "each plug-in and policy has runs of its own" \
+jq_holds "each plug-in and policy has runs of its own" \
     '[.results[].digest] | unique | length == 4' "$calm/report.json"
 
 shows 1 'in 4 shards' sweep "${what[@]}" --shard-seeds 3 -o "$scratch/other" -j 1
-holds "the size of shards does not change results" \
+jq_holds "the size of shards does not change results" \
     -s '.[0].results == .[1].results' {"$calm","$scratch/other"}/report.json
 
 copy
 shows 1 "$total" sweep "${what[@]}" -o "$s" --driver /bin/false
 rm "$s"/shards/[1-7].json
 shows 3 '^4 passed, 0 failed, 20 missing$' merge "$s"
-holds "the report names the missing shards" \
+jq_holds "the report names the missing shards" \
     '.missing_shards == [range(1; 8)] and .missing == 20' "$s/report.json"
 shows 1 "$total" merge "$s" "$calm" "$s"
 same "$s" "from folders that overlap"
@@ -114,7 +114,7 @@ if [ $# = 1 ]; then
     full_disk --driver local
     umount -l "$scratch/small"
 else
-    echo "# no full disk: this system does not let us mount one"
+    skip "a full disk" "cannot mount in a user namespace"
 fi
 
 faulty "$s" hang 0

@@ -7,7 +7,8 @@
 # failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-passed=0 failed=0 expected=
+. tests/support/facts.sh
+expected=
 
 # try <name> <command...>
 try() {
@@ -15,12 +16,8 @@ try() {
     shift
     got=$("$@" 2>&1)
     expected=${expected:-$got}
-    if [ "$got" = "$expected" ] && [[ $got =~ ^[0-9a-f]{16}$ ]]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "$name: says '$got', expected '$expected'"
-    fi
+    [ "$got" = "$expected" ] && [[ $got =~ ^[0-9a-f]{16}$ ]]
+    fact "$name has the same hash" $? "$got, not $expected"
 }
 
 for kind in asm ucontext; do
@@ -28,18 +25,13 @@ for kind in asm ucontext; do
 done
 for kind in asm ucontext; do
     program=build/switch/aarch64-$kind
-    if [ -x "$program" ] && command -v qemu-aarch64 >/dev/null; then
+    if thorough && needs "$program" && needs qemu-aarch64; then
         try "aarch64, $kind" qemu-aarch64 "$program"
-    else
-        echo "skipped: aarch64, $kind: needs aarch64-linux-gnu-gcc and" \
-            "qemu-aarch64 (Debian: gcc-aarch64-linux-gnu qemu-user)"
     fi
 done
 
 # What tools/gdb/raftlab.py makes of a parked fiber: all of its frames.
-parked=$(mktemp -d) || exit 2
-trap 'rm -rf "$parked"' EXIT
-cat >"$parked/look" <<'END'
+cat >"$scratch/look" <<'END'
 set confirm off
 break leave
 ignore $bpnum 300
@@ -55,35 +47,25 @@ look() {
     local name=$1 program=$2
     shift 2
     "$@" --batch -nx -iex 'set auto-load no' -ex 'source tools/gdb/raftlab.py' \
-        -x "$parked/look" "$program" >"$parked/out" 2>&1
-    if [ "$(grep -cE '^#[0-9]+ .* (work|body) \(' "$parked/out")" -ge 2 ]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        echo "gdb, $name: no frames of a parked fiber"
-        tail -n 20 "$parked/out"
-    fi
+        -x "$scratch/look" "$program" >"$out" 2>&1
+    [ "$(grep -cE '^#[0-9]+ .* (work|body) \(' "$out")" -ge 2 ]
+    fact "gdb, $name: the frames of a parked fiber" $?
 }
 
-if gdb --batch -ex 'python print("has python")' 2>&1 | grep -q '^has python'; then
+if needs gdb "fibers in gdb" 2; then
     for kind in asm ucontext; do
         look "$kind" "build/switch/native-$kind" gdb -ex 'starti'
     done
-else
-    echo "skipped: fibers in gdb: needs gdb with Python"
 fi
-if [ -x build/switch/aarch64-asm ] && command -v gdb-multiarch >/dev/null; then
-    qemu-aarch64 -g "$parked/qemu" build/switch/aarch64-asm >/dev/null 2>&1 &
+if thorough && needs build/switch/aarch64-asm && needs gdb-multiarch; then
+    qemu-aarch64 -g "$scratch/qemu" build/switch/aarch64-asm >/dev/null 2>&1 &
     qemu=$!
-    while [ ! -S "$parked/qemu" ] && kill -0 $qemu 2>/dev/null; do
+    while [ ! -S "$scratch/qemu" ] && kill -0 $qemu 2>/dev/null; do
         sleep 0.1
     done
     look "aarch64, asm" build/switch/aarch64-asm timeout 600 gdb-multiarch \
-        -ex "target remote $parked/qemu"
+        -ex "target remote $scratch/qemu"
     kill $qemu 2>/dev/null
-else
-    echo "skipped: fibers of aarch64 in gdb: needs gdb-multiarch and the above"
 fi
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

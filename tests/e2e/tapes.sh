@@ -9,23 +9,8 @@ build=$(realpath "${1:-build/plain}") || exit 2
 lab=$build/raftlab
 seeds=${2:-1}
 tests=("${@:3}")
-scratch=$(mktemp -d) || exit 2
-trap 'rm -rf "$scratch"' EXIT
-export NO_COLOR=1 XDG_STATE_HOME=$scratch/state
-out=$scratch/out tape=$scratch/run.tape
-passed=0 failed=0 status=0
-
-# fact <what> <status>: count a fact that a command has just found out.
-fact() {
-    if [ "$2" = 0 ]; then
-        passed=$((passed + 1))
-        echo "ok $((passed + failed)) - $1"
-        return
-    fi
-    failed=$((failed + 1))
-    echo "not ok $((passed + failed)) - $1 (exit status $status)"
-    tail -n 20 "$out" | cut -c 1-300 | sed 's/^/#   /'
-}
+. tests/support/facts.sh
+tape=$scratch/run.tape
 
 run() {
     "$lab" "$@" >"$out" 2>&1 </dev/null
@@ -138,5 +123,4 @@ done
 [ $wrong = 0 ]
 fact "one wrong byte is a tape, or one message" $?
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+facts_end

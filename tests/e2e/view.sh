@@ -78,11 +78,7 @@ shows 0 ': linearizable' lincheck right.edn
 
 # ---- In a browser ------------------------------------------------------------
 
-if ! command -v chromium >/dev/null; then
-    echo 'skipped: no Chromium (apt-get install chromium)'
-    facts_end
-    exit
-fi
+{ thorough && needs chromium "what the pages show" 32; } || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     echo "<iframe src=$page.html width=1400 height=900></iframe>"

@@ -26,6 +26,14 @@ void suite_add(struct suite_entry *entry)
     last_suite = &entry->next;
 }
 
+static int skipped;
+
+void suite_skip(const char *what, const char *reason, int count)
+{
+    printf("%s # SKIP %s\n", what, reason);
+    skipped += count;
+}
+
 /* The suite of an argument; NULL after a message if there is none. */
 static struct suite_entry *suite_of(const char *wanted)
 {
@@ -150,10 +158,14 @@ int main(int argc, char **argv)
         run(argv[0], entry, NULL, &tally);
     }
     /* libcheck calls that a success; in some folders no test has the tag. */
-    bool none = tally.run == 0 && !getenv("CK_INCLUDE_TAGS");
+    bool none = tally.run + skipped == 0 && !getenv("CK_INCLUDE_TAGS");
     if (none) {
         printf("no test was selected\n");
     }
-    printf("%d passed, %d failed\n", tally.run - tally.failed, tally.failed);
+    printf("%d passed, %d failed", tally.run - tally.failed, tally.failed);
+    if (skipped > 0) {
+        printf(", %d skipped", skipped);
+    }
+    putchar('\n');
     return tally.failed != 0 || none;
 }

@@ -27,6 +27,10 @@ struct suite_entry {
  * linked. The entry is never freed. */
 void suite_add(struct suite_entry *entry);
 
+/* Call this in SUITE() instead of adding `count` tests that cannot run on this
+ * machine. They are listed, and counted as skipped. */
+void suite_skip(const char *what, const char *reason, int count);
+
 #define SUITE(name)                                                            \
     static Suite *suite_##name(void);                                          \
     __attribute__((constructor)) static void add_##name(void)                  \

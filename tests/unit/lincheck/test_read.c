@@ -425,7 +425,7 @@ START_TEST(small_histories_have_their_verdicts)
 END_TEST
 
 /* Return the folder with data of other projects: $RAFTLAB_TESTDATA, or beside
- * the checkout. NULL, with a message, if there is none. */
+ * the checkout. NULL if there is none. */
 static const char *testdata(void)
 {
     const char *folder = getenv("RAFTLAB_TESTDATA");
@@ -436,7 +436,6 @@ static const char *testdata(void)
     if (access(folder, R_OK) == 0) {
         return folder;
     }
-    printf("skipped: no histories of other projects (RAFTLAB_TESTDATA)\n");
     return NULL;
 }
 
@@ -445,9 +444,6 @@ START_TEST(logs_of_jepsen_have_their_verdicts)
     const char *folder = testdata();
     char path[4096], name[64], verdict[64];
     int count = 0;
-    if (!folder) {
-        return;
-    }
     snprintf(path, sizeof(path), "%s/histories/register/expected.txt", folder);
     FILE *expected = fopen(path, "r");
     ck_assert_msg(expected, "%s: %s", path, strerror(errno));
@@ -467,10 +463,8 @@ START_TEST(histories_of_porcupine_have_their_verdicts)
 {
     const char *folder = testdata();
     char path[4096];
-    if (folder) {
-        snprintf(path, sizeof(path), "%s/histories/kv", folder);
-        ck_assert_int_eq(check_folder(path), 4);
-    }
+    snprintf(path, sizeof(path), "%s/histories/kv", folder);
+    ck_assert_int_eq(check_folder(path), 4);
 }
 END_TEST
 
@@ -500,8 +494,13 @@ SUITE(lincheck_read)
     tcase_add_test(files, messages_fit_their_buffer);
     tcase_add_test(files, minus_is_standard_input);
     tcase_add_test(files, small_histories_have_their_verdicts);
-    tcase_add_test(files, logs_of_jepsen_have_their_verdicts);
-    tcase_add_test(files, histories_of_porcupine_have_their_verdicts);
+    if (testdata()) {
+        tcase_add_test(files, logs_of_jepsen_have_their_verdicts);
+        tcase_add_test(files, histories_of_porcupine_have_their_verdicts);
+    } else {
+        suite_skip("histories of other projects",
+                   "no test data (RAFTLAB_TESTDATA)", 2);
+    }
     suite_add_tcase(suite, files);
     return suite;
 }

@@ -28,9 +28,7 @@
 static void holds_in_cage(enum cage_form form, bool (*fact)(void))
 {
     int status = 0;
-    if (CAGE_SANITIZED || !cage_has(CAGE_SECCOMP)) {
-        return;
-    }
+    ck_assert(cage_has(CAGE_SECCOMP));
     pid_t pid = fork();
     if (pid == 0) {
         cage_enter(form);
@@ -240,11 +238,17 @@ SUITE(tester_cage)
 {
     Suite *suite = suite_create("tester_cage");
     TCase *entered = tcase_create("entered");
-    tcase_add_test(entered, the_first_filter_looks_at_arguments);
-    tcase_add_test(entered, processes_and_threads_are_limited_for_root_too);
     tcase_add_test(entered, a_killed_judge_does_not_accuse_the_run);
     tcase_add_test(entered, a_starved_run_is_not_called_nondeterministic);
-    if (!CAGE_SANITIZED) {
+    /* cage_has() would keep its answer, which some tests need to change. */
+    if (seccomp_api_get() < 2) {
+        suite_skip("the cage", "no seccomp", 11);
+    } else if (!CAGE_SANITIZED) {
+        if (kernel_landlock_version() <= 0) {
+            suite_skip("failures to load Landlock", "no Landlock", 2);
+        }
+        tcase_add_test(entered, the_first_filter_looks_at_arguments);
+        tcase_add_test(entered, processes_and_threads_are_limited_for_root_too);
         tcase_add_test(
             entered, memory_denied_below_the_limit_is_the_fault_of_the_machine);
         tcase_add_test(entered,

@@ -109,6 +109,8 @@ SUITE(tester_direct_calls)
 #ifdef DIRECT_CALLS_FOUND
     tcase_add_test(files, instructions_are_named);
     tcase_add_test(files, more_than_there_is_room_for);
+#else
+    suite_skip("naming system call instructions", "built without Zydis", 2);
 #endif
     tcase_add_test(files, an_ordinary_plugin_has_none);
     tcase_add_test(files, damaged_files);

@@ -235,6 +235,9 @@ SUITE(tester_reuse)
         tcase_add_test(runs,
                        a_failure_comes_from_a_new_child_and_suspends_reuse);
         tcase_add_test(runs, a_plugin_that_maps_memory_gets_new_children);
+    } else if (!sim_has_address_sanitizer()) {
+        suite_skip("reusing processes", "not possible on this machine",
+                   4 + HARMS);
     }
     suite_add_tcase(suite, runs);
     return suite;

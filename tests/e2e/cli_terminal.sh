@@ -1,0 +1,82 @@
+#!/usr/bin/env bash
+# Terminals, pipes and interrupts.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/cli.sh
+
+"$lab" list | head -n 1 >"$out" 2>"$err"
+status=${PIPESTATUS[0]}
+[ ! -s "$err" ]
+fact "a reader that leaves early is no reason to complain" $?
+"$lab" list >/dev/full 2>"$err"
+status=$?
+[ $status = 2 ] &&
+    grep -q "cannot write to standard output" "$err"
+fact "a full disk is" $?
+
+on_terminal() {
+    script -qefc "stty cols $1; $2" /dev/null >"$out" 2>"$err" </dev/null
+    status=$?
+}
+test="$lab test TestInitialElection2A"
+on_terminal 80 "$test --seeds 800" # long enough to be shown
+grep -q "\[=.*/800  0 failed" "$out" &&
+    grep -q $'\033\[32mpass' "$out"
+fact "a terminal has a bar and colours" $?
+on_terminal 80 "NO_COLOR=1 $test"
+! grep -q $'\033\[3' "$out"
+fact "NO_COLOR" $?
+on_terminal 80 "$test --no-color"
+! grep -q $'\033\[3' "$out"
+fact "--no-color" $?
+on_terminal 80 "$lab test 2 --no-color"
+[ "$(tr '\r' '\n' <"$out" | sed 's/\x1b\[K//g' | awk '{ print length }' |
+    sort -n | tail -n 1)" -le 80 ]
+fact "80 columns are enough" $?
+
+on_terminal 160 "$lab replay TestBasicAgree2B --seed 2 --log all --no-color"
+grep -qE "^\[ +0\.[0-9]+\] S0 " "$out" &&
+    grep -qE "^\[ +0\.[0-9]+\] \| {29}S1 " "$out" &&
+    grep -qE "^\[ +0\.[0-9]+\] \| {29}\| {29}S2 " "$out"
+fact "a wide terminal has a column for each server" $?
+
+TMPDIR=/no/such/directory run "$lab" test TestInitialElection2A
+fact "TMPDIR may be wrong" $status
+
+# wait_for_runs <pid>: until runs that are over have used half a second of CPU
+# time (fields 16 and 17, in hundredths), however long that takes.
+wait_for_runs() {
+    while kill -0 "$1" 2>/dev/null &&
+        awk '{ exit $16 + $17 >= 50 }' "/proc/$1/stat"; do
+        sleep 0.05
+    done
+}
+
+# In the background a shell ignores SIGINT; the program must not.
+"$lab" test 2A 2B 2C 2D --seeds 5000 -j 2 --json "$scratch/never.json" \
+    >"$out" 2>"$err" &
+pid=$!
+wait_for_runs $pid
+kill -INT $pid
+wait $pid
+status=$?
+[ $status = 130 ] &&
+    [ ! -e "$scratch/never.json" ] &&
+    grep -qE "^raftlab: interrupted: [0-9]+ of 140000 runs" "$err" &&
+    [[ $(last_line) =~ ^[1-9][0-9]*\ passed,\ 0\ failed$ ]]
+fact "interrupted: says how many runs have ended, writes no report" $?
+grep -qE "^(stopped|pass) .* [1-9][0-9]*/5000 " "$out" &&
+    ! grep -q "^not run" "$out"
+fact "interrupted: a test that did run is not called not run" $?
+(
+    ulimit -c 0
+    exec "$lab" test TestFigure8Unreliable2C --seeds 5000 -j 2
+) >"$out" 2>"$err" &
+pid=$!
+wait_for_runs $pid
+kill -QUIT $pid
+wait $pid 2>"$err"
+status=$?
+[ $status = 131 ]
+fact "SIGQUIT ends it" $?
+cli_end

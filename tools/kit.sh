@@ -101,7 +101,7 @@ write_rubric() {
         >"$to/$lab.json"
     file=$(own_rubric "$lab")
     query 'map([rows.points]) | "\(.[0] | length) of \(.[1] | length) tests, " +
-           "\(.[0] | add) of \(.[1] | add) points"' -rs "$scratch"/{cut,whole} |
+           "\(.[0] | add * 100 | round / 100) of \(.[1] | add * 100 | round / 100) points"' -rs "$scratch"/{cut,whole} |
         { read -r names && echo "$lab: $names (${file:-built-in rubric})"; }
 }
 

@@ -247,6 +247,16 @@ static bool try_concurrent_starts(struct cluster *c)
            starts_are_applied(c, first.term, starters);
 }
 
+/* A try also ends if raft_start() accepts nothing, so rule that out first. */
+static void require_done(struct cluster *c, bool done)
+{
+    if (!done) {
+        agree(c, random_value(c), 1, RETRY);
+    }
+    REQUIRE(c, done, "a stable leader",
+            "the term changed during each of %d tries", TRIES);
+}
+
 LAB_TEST(TestConcurrentStarts2B,
          "a leader commits five commands that are submitted concurrently",
          .part = "2B", .servers = 3, .points = 3)
@@ -258,8 +268,7 @@ LAB_TEST(TestConcurrentStarts2B,
         }
         done = try_concurrent_starts(c);
     }
-    REQUIRE(c, done, "a stable leader",
-            "the term changed during each of %d tries", TRIES);
+    require_done(c, done);
 }
 
 /* ---- Rejoin and Backup --------------------------------------------------*/
@@ -447,8 +456,7 @@ LAB_TEST(TestCount2B, "the servers send no more RPCs than needed", .part = "2B",
         }
         done = count_batch(c);
     }
-    REQUIRE(c, done, "a stable leader",
-            "the term changed during each of %d tries", TRIES);
+    require_done(c, done);
 
     /* Does an idle cluster send few RPCs: only heartbeats? */
     used = rpc_count(c);

@@ -24,6 +24,6 @@ jobs:
       # made of namespaces.
       - run: >
           docker run --rm --privileged --volume "$PWD:/raftlab"
-          --env MAY_SKIP=testdata --workdir /raftlab debian:12
+          --env MAY_SKIP=no.test.data --workdir /raftlab debian:12
           sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run
           ${{ github.event.schedule && '&& make attacks determinism course-check' || '' }}'

@@ -41,7 +41,7 @@ needles() {
 }
 
 hidden_tests() {
-    jq -s -L tools 'include "kit"; map(test_names[])' \
+    jq -s -L tools/kit 'include "kit"; map(test_names[])' \
         "$handout"/raftlab/rubrics/*.json >"$scratch/kept"
     build/plain/raftlab list --json | jq -r --slurpfile kept "$scratch/kept" '
         map(select(.name | IN($kept[0][])).title) as $shown

@@ -1,5 +1,6 @@
 /* cmd_mutants.c - raftlab mutants: which tests catch the bug of a patch?
- * Layer: tester/cli. tools/mutant.sh does the work, as for `make mutants`. */
+ * Layer: tester/cli. tools/mutants/mutant.sh does the work, as for `make
+ * mutants`. */
 #include "tester/cli/cmd.h"
 
 #include <errno.h>
@@ -20,7 +21,7 @@ static int cmd_mutants(const struct options *options)
         return STATUS_USAGE;
     }
     char *root = program_root();
-    snprintf(script, sizeof(script), "%s/tools/mutant.sh", root);
+    snprintf(script, sizeof(script), "%s/tools/mutants/mutant.sh", root);
     free(root);
     snprintf(seed, sizeof(seed), "%" PRIu64, options->seed);
     snprintf(seeds, sizeof(seeds), "%" PRIu64, options->seeds);

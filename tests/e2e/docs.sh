@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Output shown in documents is what the commands print now, and tools/docs.sh
+# Output shown in documents is what the commands print now, and tools/docs/docs.sh
 # finds it out when it is not. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.." || exit 2
 judge() {
     local said status
     printf '%s\n' "$4" >"$scratch/document.md"
-    said=$(tools/docs.sh --check "$scratch/document.md")
+    said=$(tools/docs/docs.sh --check "$scratch/document.md")
     status=$?
     [ $status = "$2" ] && [[ $said == *"$3"* ]]
     fact "$1" $? "$said"
@@ -35,5 +35,5 @@ judge 'a command that is wrong' 1 'status 2 of: ./raftlab nonsense' \
     "$(block './raftlab nonsense' '')"
 judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->'
 
-tally tools/docs.sh --check
+tally tools/docs/docs.sh --check
 facts_end

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# tools/lint.sh finds what it is there for: plants one violation of each rule
+# tools/lint/lint.sh finds what it is there for: plants one violation of each rule
 # and looks for its report; then the same files without them are clean.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-lint=$PWD/tools/lint.sh
+lint=$PWD/tools/lint/lint.sh
 . tests/support/facts.sh
 
 # tree <path> <text> ...: a tree with these files.
@@ -224,7 +224,7 @@ git -C "$tree" init -q && git -C "$tree" add -A && git -C "$tree" "${commit[@]}"
 for file in edited new; do
     printf '%s\nint y; \n' "$head" >"$tree/base/$file.c"
 done
-said=$("$tree/tools/lint.sh" --changed 2>&1)
+said=$("$tree/tools/lint/lint.sh" --changed 2>&1)
 [ $? = 1 ] && [[ $said == *base/edited.c:2:*base/new.c:2:* ]] &&
     [[ $said != *committed* ]]
 fact "--changed checks only changed files" $? "$said"

@@ -12,7 +12,7 @@ while IFS='|' read -r name test rule; do
     if [[ $name != raft/* ]]; then # make builds only those
         thorough || continue
         so=$scratch/${name##*/}.so
-        tools/mutant_build.sh "tests/mutants/$name.patch" "$so" cc "${flags[@]}"
+        tools/mutants/mutant_build.sh "tests/mutants/$name.patch" "$so" cc "${flags[@]}"
     fi
     shows 1 "^  $rule: " test "$test" --seeds 3 --impl "$so"
     has '^0 passed, 3 failed'

@@ -49,7 +49,7 @@ if thorough; then
 
     # Leaving out its last connection must not count as the same lack of progress.
     read -ra flags < <("$lab" flags)
-    tools/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
+    tools/mutants/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
     shrinks 'must agree on command' TestBasicAgree2B 1 "$scratch/stuck.so"
     shows 0 '1 passed' run "$file"
 

@@ -2,7 +2,7 @@
 # Links the program of a handout or an autograder for one processor, as
 # FOLDER/raftlab-MACHINE, and copies its libraries to FOLDER/lib/MACHINE.
 # make passes KIT_CC, KIT_OBJECTS and KIT_LIBS.
-# Usage: tools/kit_link.sh GENERATED_SOURCES FOLDER
+# Usage: tools/kit/kit_link.sh GENERATED_SOURCES FOLDER
 set -euo pipefail
 machine=$(eval "$KIT_CC -dumpmachine" | cut -d- -f1)
 program=$2/raftlab-$machine

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make lint-new: runs clang-tidy, shellcheck, eslint, pyflakes and mypy on the files
 # that were added after a commit. Older files predate these checks, even if moved.
-# Usage: tools/lint_new.sh COMMIT COMPILER_FLAG...
+# Usage: tools/lint/lint_new.sh COMMIT COMPILER_FLAG...
 set -uo pipefail
 if ! files=$(git diff --name-only --find-renames=30% -l0 --diff-filter=A "$1" -- && git ls-files -o --exclude-standard); then
     echo "$0: needs a git checkout whose history includes $1" >&2

@@ -3,7 +3,7 @@
 # They depend on the fonts of the machine, so only "make docs SLOW=1" does it.
 # Needs Chromium and pngquant.
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 root=$PWD
 scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Prints which system calls a caged process may make, of tester/cage/calls.def,
-# for docs/determinism.md; tools/docs.sh puts the list there.
+# for docs/determinism.md; tools/docs/docs.sh puts the list there.
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 awk -F '[(), ]+' '
     /^CALL\(/ {
         rule = tolower($4)

@@ -1,4 +1,4 @@
-# What tools/mutant.sh and tools/mutants.sh make of reports. docs/kill-matrix.md.
+# What tools/mutants/mutant.sh and tools/mutants/mutants.sh make of reports. docs/kill-matrix.md.
 
 def suites: "standard", "directed", "swarm";
 def suite: {S: "directed", C: "directed", W: "swarm"}[.part] // "standard";

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Prints the lists of simulated and refused calls, made of sim/calls.def, for
-# docs/determinism.md; tools/docs.sh puts them there.
+# docs/determinism.md; tools/docs/docs.sh puts them there.
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # Names by group, in the order of the table; refused ones with the reason.
 awk '
     /^CALL\(/ {

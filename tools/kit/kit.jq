@@ -1,4 +1,4 @@
-# What tools/kit.sh does to rubrics, as "raftlab rubric --expand" prints them:
+# What tools/kit/kit.sh does to rubrics, as "raftlab rubric --expand" prints them:
 # each row is one item, with all of its settings.
 
 def rows: .parts[].tests[];

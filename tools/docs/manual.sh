@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Turns the output of "raftlab help" into a man page, docs/commands.md, a bash
 # completion script, or a list of commands with their options.
-# Usage: tools/manual.sh man|markdown|completion|options [EMULATOR...] RAFTLAB
+# Usage: tools/docs/manual.sh man|markdown|completion|options [EMULATOR...] RAFTLAB
 set -euo pipefail
 shopt -s inherit_errexit
 export LC_ALL=C

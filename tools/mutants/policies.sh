@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Which policy finds which mistake of tests/mutants/schedule, and at what price: the
 # table of docs/schedules.md. A seed finds one if one of the tests fails at it.
-# Usage: tools/policies.sh [SEEDS], after make has built the mutants (make policies).
+# Usage: tools/mutants/policies.sh [SEEDS], after make has built the mutants (make policies).
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 seeds=${1:-20}
 policies=(random pct pos surw stall stall-long)
 tests=(2A 2B 2D TestUnreliableChurn2C)

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # The mechanical corpus: applies each operator at each place of raft/ and kvraft/
 # where it fits, writes a patch for each into FOLDER, and prints their paths.
-# Nobody chooses. Usage: tools/mutate.sh FOLDER
+# Nobody chooses. Usage: tools/mutants/mutate.sh FOLDER
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 mkdir -p "$1"
 awk -v folder="$1" '
 function emit(operator, text,    path) {

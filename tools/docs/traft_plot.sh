@@ -2,9 +2,9 @@
 # Draws docs/traft.svg from the table of "raftlab bench traft" in docs/traft.md:
 # mean times of 3 servers with their confidence intervals, and below them what
 # 99 % of the commands need. Needs gnuplot.
-# Usage: tools/traft_plot.sh [TABLE.md [OUT.svg]]
+# Usage: tools/docs/traft_plot.sh [TABLE.md [OUT.svg]]
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 table=${1:-docs/traft.md} out=${2:-docs/traft.svg}
 command -v gnuplot >/dev/null || {
     echo "traft_plot: needs gnuplot: apt-get install gnuplot-nox" >&2

@@ -2,7 +2,7 @@
 # Which tests catch the bug of one patch? Runs what `raftlab grade` runs, suite by
 # suite, and finds a seed at which each fails by a rule of the class that
 # the patch names (docs/kill-matrix.md).
-# Usage: tools/mutant.sh show|json|first PATCH FIRST_SEED SEEDS
+# Usage: tools/mutants/mutant.sh show|json|first PATCH FIRST_SEED SEEDS
 #   show   in words; exit status 1 if the mutant survives
 #   json   as one object
 #   first  the same, but stop at the first suite that kills it
@@ -15,7 +15,7 @@ refuse() {
 [[ -f $patch && -r $patch ]] || refuse "cannot read the patch $2"
 command -v jq >/dev/null || refuse "mutants needs jq: apt-get install jq"
 [ ${#first} -le 15 ] || refuse "--seed $first: must have 15 digits at most"
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 lab=build/plain/raftlab
 harm=$(sed -n 's/^Harm: //p' "$patch")
 [[ ${harm:=any} =~ ^(safety|progress|cost|memory|race|warning|none|any)$ ]] ||
@@ -28,7 +28,7 @@ so=$scratch/mutant.so
 options=()
 [ "$harm" != race ] || options=(--race)
 read -ra flags < <($lab flags "${options[@]}")
-tools/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said" ||
+tools/mutants/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said" ||
     refuse "$2 cannot be built: $(head -n 5 "$scratch/said")"
 [ "$mode" = show ] || options+=(-j 1)
 ulimit -t 6 # a run that takes longer is not judged
@@ -40,7 +40,7 @@ $lab list --json >"$scratch/tests"
 # run <suite> <from> <to> [option]: note what fails with these seeds, counted from 1.
 run() {
     local tests status
-    mapfile -t tests < <(jq -r -L tools --arg labs "$labs" --arg suite "$1" \
+    mapfile -t tests < <(jq -r -L tools/mutants --arg labs "$labs" --arg suite "$1" \
         --argjson to "$3" 'include "mutants"; tests_of($labs; $suite; $to)' \
         "$scratch/tests")
     [ ${#tests[@]} != 0 ] || return 0
@@ -49,7 +49,7 @@ run() {
         --json "$scratch/report" >/dev/null
     status=$?
     [ $status -le 1 ] || exit 2
-    jq -c -L tools --arg harm "$harm" --argjson first "$first" \
+    jq -c -L tools/mutants --arg harm "$harm" --argjson first "$first" \
         'include "mutants"; kills($harm; $first)' "$scratch/report" >>"$scratch/kills"
     return $status
 }
@@ -74,11 +74,11 @@ for to in 1 4 20 100 400 "$seeds"; do
     from=$((to + 1))
 done
 
-jq -sc -L tools --arg name "$(basename "$patch" .patch)" --arg harm "$harm" \
+jq -sc -L tools/mutants --arg name "$(basename "$patch" .patch)" --arg harm "$harm" \
     --argjson seeds "$seeds" \
     'include "mutants"; {$name, $harm, $seeds} + result' "$scratch/kills" |
     if [ "$mode" = show ]; then
-        jq -r -L tools 'include "mutants"; sentences'
+        jq -r -L tools/mutants 'include "mutants"; sentences'
         is_killed
     else
         cat

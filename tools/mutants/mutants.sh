@@ -3,13 +3,13 @@
 # build/mutants.json and the tables of docs/kill-matrix.md. A result is kept as
 # long as patch, program and solutions stay the same, so an interrupted run goes on
 # where it was.
-# Usage: tools/mutants.sh [FOLDER...]    of tests/mutants/, or "mechanical";
+# Usage: tools/mutants/mutants.sh [FOLDER...]    of tests/mutants/, or "mechanical";
 #                                        with folders it writes no tables
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 # The tests were developed with seeds from 1.
 export seed=${SEED:-500001} most=${SEEDS:-400}
-results=build/mutants/results/$seed-$most-$(cat build/plain/raftlab tools/mutant.sh \
+results=build/mutants/results/$seed-$most-$(cat build/plain/raftlab tools/mutants/mutant.sh \
     {raft,kv*,shard*,tests/plugins/compact}/*.[ch] | sha256sum | cut -c-16)
 export results
 mkdir -p "$results" || exit 2
@@ -25,7 +25,7 @@ judge() {
     ! grep -qx 'Harm: none' "$1" || seeds=$((most < 20 ? most : 20))
     result=$results/$(grep -v '^Why: ' "$1" | sha256sum | cut -c-16)
     if [ ! -e "$result" ]; then
-        tools/mutant.sh $mode "$1" "$seed" "$seeds" >"$result.$$" || return 1
+        tools/mutants/mutant.sh $mode "$1" "$seed" "$seeds" >"$result.$$" || return 1
         mv "$result.$$" "$result"
         echo "$name: $(jq -r '.killed_at // "survives"' "$result")" >&2
     fi
@@ -38,7 +38,7 @@ patches() {
     local folder
     for folder; do
         if [ "$folder" = mechanical ]; then
-            tools/mutate.sh build/mutants/mechanical
+            tools/mutants/mutate.sh build/mutants/mechanical
         else
             printf '%s\n' "tests/mutants/$folder"/*.patch
         fi
@@ -49,12 +49,12 @@ folders=("$@")
 [ $# != 0 ] || folders=(raft blind catalogue student kv race mechanical)
 # shellcheck disable=SC2016 # $0 is that of the inner shell
 patches "${folders[@]}" | xargs -n 1 -P "$(nproc)" bash -c 'judge "$0"' |
-    jq -s -L tools 'include "mutants"; sort_by(.name) | summary' >"$results/all"
+    jq -s -L tools/mutants 'include "mutants"; sort_by(.name) | summary' >"$results/all"
 [ "${PIPESTATUS[*]}" = '0 0 0' ] || exit 2
 mv "$results/all" build/mutants.json
 jq -r '.corpora | to_entries[] | "\(.key): \(.value | tojson)"' build/mutants.json
 [ $# = 0 ] || exit 0
 {
     sed '/^<!-- make mutants/q' docs/kill-matrix.md
-    jq -r -L tools 'include "mutants"; tables' build/mutants.json
+    jq -r -L tools/mutants 'include "mutants"; tables' build/mutants.json
 } >"$results/matrix" && mv "$results/matrix" docs/kill-matrix.md

@@ -2,7 +2,7 @@
 # Measures the table of docs/search.md again: a minute. To add a row, write its
 # first two columns and its last one. Part of "make docs SLOW=1".
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT
 export NO_COLOR=1 LC_ALL=C XDG_STATE_HOME=$scratch/state

@@ -16,11 +16,11 @@
 # root. A block is written anew only when something in it has changed beside
 # real times, which differ from run to run, and numbers of lines.
 #
-# tools/docs.sh --check writes nothing; it shows which blocks are stale, prints
+# tools/docs/docs.sh --check writes nothing; it shows which blocks are stale, prints
 # "N passed, N failed" (in blocks), and exits 1 if any is. Paths after the
 # options choose documents.
 set -u
-cd "$(dirname "$0")/.." || exit 2
+cd "$(dirname "$0")/../.." || exit 2
 check=
 [ "${1:-}" != --check ] || { check=yes && shift; }
 root=$PWD

@@ -110,12 +110,41 @@ static void print_keys(const struct key *keys, FILE *to)
     }
 }
 
+/* One set of values serves all kinds: each prints only the keys it has. */
+static void print_example(enum scenario_kind kind, FILE *to)
+{
+    struct scenario_step step = {
+        .kind = kind,
+        .to = 1,
+        .shard = 7,
+        .group = 1,
+        .with = kind == DO_AGREE ? 1U << 0 | 1U << 1 : 1U << 1,
+        .reach = 1U << 1,
+        .command = "x",
+        .point = AFTER_SAVE,
+        .nth = 2,
+    };
+    for (const struct key *key = step_table[kind].keys; key->name; key++) {
+        if (key->type == KEY_TIME && key->needed) {
+            step.at_ns = 500000000;
+        }
+    }
+    char sentence[256];
+    step_sentence(&step, sentence, sizeof(sentence));
+    fputs("\n    ", to);
+    step_write(&step, to);
+    fprintf(to, "\n    %s\n", sentence);
+}
+
 void steps_print(FILE *to)
 {
     for (int i = 0; i < SCENARIO_KINDS; i++) {
         const struct step_row *row = &step_table[i];
         fprintf(to, "  %s:", row->word);
         print_keys(row->keys, to);
-        fprintf(to, "\n      %s\n", row->sentence);
+        print_example((enum scenario_kind)i, to);
     }
+    fputs("\nMessages to the servers in \"hold\" wait for a \"release\". With\n"
+          "\"silent\": true, nothing that the new leader sends arrives.\n",
+          to);
 }

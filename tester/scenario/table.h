@@ -52,6 +52,9 @@ struct step_row {
 
 extern const struct step_row step_table[SCENARIO_KINDS];
 
+/* Write one step as a JSON object, without a newline. */
+void step_write(const struct scenario_step *step, FILE *to);
+
 /* Of a file. Keys are read and written in the order of their table. */
 extern const struct key file_keys[];
 

@@ -98,15 +98,19 @@ static json_t *object_json(const struct key *keys, const void *base)
     return object;
 }
 
+void step_write(const struct scenario_step *step, FILE *to)
+{
+    json_t *object = object_json(step_table[step->kind].keys, step);
+    json_dumpf(object, to, 0);
+    json_decref(object);
+}
+
 static void write_steps(const struct scenario *scenario, FILE *to)
 {
     fputs("[", to);
     for (size_t i = 0; i < scenario->count; i++) {
-        const struct scenario_step *step = &scenario->steps[i];
-        json_t *object = object_json(step_table[step->kind].keys, step);
         fputs(i > 0 ? ",\n    " : "\n    ", to);
-        json_dumpf(object, to, 0);
-        json_decref(object);
+        step_write(&scenario->steps[i], to);
     }
     fputs("]", to);
 }

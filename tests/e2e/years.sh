@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The table of docs/labs.md §11 is what the program does: each name of each year
+# The table of docs/names.md is what the program does: each name of each year
 # selects the test beside it, and no year has a test that the table lacks.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -7,7 +7,7 @@ cd "$(dirname "$0")/../.." || exit 2
 
 # documented <year>: lines "name there, name here".
 documented() {
-    sed -n '/^## 11 /,$p' docs/labs.md | awk -F ' *[|] *' -v year="$1" '$2 ~ /^Test/ {
+    sed -n '/^## Every test /,$p' docs/names.md | awk -F ' *[|] *' -v year="$1" '$2 ~ /^Test/ {
         for (i = split($2, names, ", "); i > 0; i--) {
             n = split(names[i], word, /[ ()-]+/)
             if (word[2] <= year && year <= word[n - 1]) print word[1], $3

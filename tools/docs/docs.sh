@@ -27,7 +27,7 @@ root=$PWD
 scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT
 passed=0 failed=0
-export NO_COLOR=1 LC_ALL=C TERM=dumb
+export NO_COLOR=1 LC_ALL=C TERM=dumb XDG_STATE_HOME=$scratch/state
 unset MAKEFLAGS MFLAGS MAKELEVEL # or a make in a document says more
 
 if [ $# != 0 ]; then
@@ -51,6 +51,8 @@ new_tree() {
     mkdir "$tree"
     ln -s "$root"/* "$tree/"
     rm -f "$tree"/*.so "$tree"/report.json
+    # A reader of the tutorials has these in the root: never write through to them.
+    rm -f "$tree"/{first,buggy.c,broken.c} "$tree"/{shrunk,found,why}.{json,html}
 }
 
 # run <command line of a block>: its output as shown, without the command.

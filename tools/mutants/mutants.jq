@@ -77,10 +77,12 @@ def corpus_row:
 def mutant_row:
     [.name, .harm, (kill_by(suites) | if . then "\(.seeds): \(.test[4:]), \(.code)" else "-" end)] | row;
 
-def tables: .mutants |
+def totals_table: .mutants |
     (["corpus", "patches", "harmful", "killed at 1 seed", "at 20: standard", "and directed",
       "and swarm", "by any rule", "at 400"] | heading),
-    (group_by(.corpus)[] | corpus_row),
+    (group_by(.corpus)[] | corpus_row);
+
+def mutant_tables: .mutants |
     (map(select(.corpus != "mechanical")) |
         "", "### Not killed within 20 seeds",
         (["patch", "harm", "killed at", "by a rule of another class", "why"] | heading),

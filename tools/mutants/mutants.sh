@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # make mutants: judges every planted bug on all processors, and writes
-# build/mutants.json and the tables of docs/kill-matrix.md. A result is kept as
+# build/mutants.json and the tables of docs/kill-matrix.md and
+# tests/mutants/RESULTS.md. A result is kept as
 # long as patch, program and solutions stay the same, so an interrupted run goes on
 # where it was.
 # Usage: tools/mutants/mutants.sh [FOLDER...]    of tests/mutants/, or "mechanical";
@@ -54,7 +55,13 @@ patches "${folders[@]}" | xargs -n 1 -P "$(nproc)" bash -c 'judge "$0"' |
 mv "$results/all" build/mutants.json
 jq -r '.corpora | to_entries[] | "\(.key): \(.value | tojson)"' build/mutants.json
 [ $# = 0 ] || exit 0
-{
-    sed '/^<!-- make mutants/q' docs/kill-matrix.md
-    jq -r -L tools/mutants 'include "mutants"; tables' build/mutants.json
-} >"$results/matrix" && mv "$results/matrix" docs/kill-matrix.md
+
+# write_tables <document> <function of mutants.jq>
+write_tables() {
+    {
+        sed '/^<!-- make mutants/q' "$1"
+        jq -r -L tools "include \"mutants\"; $2" build/mutants.json
+    } >"$results/matrix" && mv "$results/matrix" "$1"
+}
+write_tables docs/kill-matrix.md totals_table &&
+    write_tables tests/mutants/RESULTS.md mutant_tables

@@ -60,7 +60,7 @@ jq -r '.corpora | to_entries[] | "\(.key): \(.value | tojson)"' build/mutants.js
 write_tables() {
     {
         sed '/^<!-- make mutants/q' "$1"
-        jq -r -L tools "include \"mutants\"; $2" build/mutants.json
+        jq -r -L tools/mutants "include \"mutants\"; $2" build/mutants.json
     } >"$results/matrix" && mv "$results/matrix" "$1"
 }
 write_tables docs/kill-matrix.md totals_table &&

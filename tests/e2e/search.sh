@@ -50,6 +50,13 @@ shows 0 '^ *nothing found in all schedules' grade search --lab raft --search 300
 grep -q '"complete_to_depth": [23]' "$scratch/report.json"
 fact "the report says how far the search got" $?
 
+# Without optimization, gcc lays out a plug-in's record types in another order.
+counts() { "$lab" search --states 300 -j 1 "$@" | grep -oE '^[0-9]+ steps judged, [0-9]+'; }
+read -ra flags < <("$lab" flags)
+cc "${flags[@]}" -O0 -o "$scratch/unoptimized.so" raft/*.c &&
+    expected=$(counts) && [ "$(counts --impl "$scratch/unoptimized.so")" = "$expected" ]
+fact "the compiler does not change what a search visits" $?
+
 # ---- Code that misbehaves in a branch ----------------------------------------
 
 # A "Raft" in which server 0 always leads; a follower that is sent something

@@ -72,7 +72,7 @@ step_compilers() {
 # 22.04 has gcc 11 and no Zydis 4; 24.04 has gcc 13.
 step_ubuntu() {
     local flags='-fcf-protection -fstack-protector-strong -fstack-clash-protection'
-    flags="CFLAGS='$flags -Wformat-security' LDFLAGS=-Wl,-z,now,-z,relro,--as-needed"
+    flags="CFLAGS='$flags -Wformat -Wformat-security' LDFLAGS=-Wl,-z,now,-z,relro,--as-needed"
     build_with gcc-11 "$flags CPPFLAGS=-D_FORTIFY_SOURCE=2 ZYDIS=0"
     build_with gcc-13 "$flags CPPFLAGS=-D_FORTIFY_SOURCE=3"
 }

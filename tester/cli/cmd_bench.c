@@ -255,8 +255,8 @@ static int cmd_bench(const struct options *options)
         return STATUS_USAGE;
     }
     if (options->seeds < 2) {
-        complain("--seeds %" PRIu64 ": bench needs at least 2, to tell how far "
-                 "runs differ",
+        complain("--seeds %" PRIu64
+                 ": bench needs at least 2, to measure how much runs vary",
                  options->seeds);
         return STATUS_USAGE;
     }

@@ -138,7 +138,7 @@ static bool check_limits(const struct options *options)
 {
     const char *problem = shell_limits_problem(options->parallel);
     return row(problem ? BAD : GOOD, "limits",
-               problem ? problem : "those of the shell are wide enough", NULL);
+               problem ? problem : "the shell's limits are high enough", NULL);
 }
 
 /* ---- The cage -----------------------------------------------------------*/

@@ -181,7 +181,7 @@ static int cmd_similar(const struct options *options)
     int names = options->name_count;
     int own = options->similar.against ? options->similar.before : names;
     if (own != 1 || (options->similar.against && names == 1)) {
-        complain("similar takes one folder of submissions, and others behind "
+        complain("similar takes one folder of submissions, and others after "
                  "--against, as in: raftlab similar 2027 --against 2025 2026");
         return STATUS_USAGE;
     }

@@ -265,7 +265,7 @@ static bool open_race_build(struct candidate *candidate)
     }
     if (!options->impl) {
         complain("--race-impl needs --impl: without it, all other points would "
-                 "be those of the reference");
+                 "be earned by the reference");
         return false;
     }
     bool ok = open_build(candidate, &candidate->race, options->race_impl);

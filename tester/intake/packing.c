@@ -104,7 +104,7 @@ static void check(bool ok, struct archive *archive, FILE *to)
 {
     const char *why = lib.error_string(archive);
     if (!ok) {
-        finish(text_of("it is no zip or tar file that can be read (%s)",
+        finish(text_of("it is not a readable zip or tar file (%s)",
                        why ? why : "damaged"),
                to);
     }

@@ -21,7 +21,7 @@ void background_finish(struct cluster *c, struct background *call)
     for (int ms = 0; !call->returned; ms += POLL_MS) {
         if (ms == LIMIT_S * 1000) {
             cluster_fail(c, "a call returns",
-                         "%s has not returned, although nothing has hindered "
+                         "%s has not returned, although no fault has blocked "
                          "it for %d s",
                          call->what, LIMIT_S);
         }

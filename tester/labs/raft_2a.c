@@ -43,8 +43,7 @@ LAB_TEST(TestInitialElection2A, "the servers elect a leader, and it stays",
     uint64_t term2 = check_terms(c);
     REQUIRE(c, term1 == term2 || term_lasts(c), "a stable leader",
             "the term changed from %" PRIu64 " to %" PRIu64
-            ", and went on changing, although no server and no connection "
-            "failed",
+            ", and kept changing, although no server and no connection failed",
             term1, term2);
 
     /* Is there still a leader? */

@@ -265,7 +265,7 @@ static void check_content(struct oracle *oracle, int server, uint64_t index,
                snapshot.size - HEADER_BYTES) != 0) {
         oracle_complain(oracle, "snapshot content",
                         "server %d delivered a snapshot for index %" PRIu64
-                        " that holds other commands than the servers applied",
+                        " whose commands differ from those the servers applied",
                         server, index);
     }
 }
@@ -288,7 +288,7 @@ void oracle_saw_snapshot(struct oracle *oracle, int server, uint64_t index,
         oracle_complain(oracle, "apply order",
                         "server %d delivered a snapshot for index %" PRIu64
                         " after it had applied index %" PRIu64
-                        "; a snapshot must not take the service back",
+                        "; a snapshot must not roll the service back",
                         server, index, watched->applied);
     }
     check_committed(oracle, server, index, "a snapshot up to ");

@@ -328,8 +328,8 @@ void causes_check_commit(struct oracle *oracle, int server, uint64_t index,
     }
     oracle_complain(oracle, "no commit without a majority",
                     "server %d applied c%u (submitted at %.3f s) at index "
-                    "%" PRIu64 ", but by all that it could know %s had %s "
-                    "it; a majority of %d servers is %d",
+                    "%" PRIu64 ", but as far as it could know, %s had %s it; a "
+                    "majority of %d servers is %d",
                     server, submission->number, (double)submission->at / 1e9,
                     index, found.names,
                     oracle->causes->saved ? "saved" : "received", oracle->count,
@@ -400,11 +400,11 @@ void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
         (found.answered && blame_saving(oracle, "a leader was elected"))) {
         return;
     }
-    oracle_complain(
-        oracle, "no leader without a majority",
-        "server %d became leader in term %" PRIu64
-        ", but by all that it could know %s had %s a vote since "
-        "it was in term %" PRIu64 "; a majority of %d servers is %d",
-        server, term, found.names, oracle->causes->saved ? "saved" : "cast",
-        before->term, oracle->count, oracle->count / 2 + 1);
+    oracle_complain(oracle, "no leader without a majority",
+                    "server %d became leader in term %" PRIu64
+                    ", but as far as it could know, %s had %s a vote since it "
+                    "was in term %" PRIu64 "; a majority of %d servers is %d",
+                    server, term, found.names,
+                    oracle->causes->saved ? "saved" : "cast", before->term,
+                    oracle->count, oracle->count / 2 + 1);
 }

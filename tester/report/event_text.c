@@ -465,7 +465,7 @@ int event_describe(const struct event *event, char *text, size_t size)
         text_put(&to, "%s", event->log.text);
         break;
     case EVENT_STALL:
-        text_put(&to, "%s lies still for %.3f ms",
+        text_put(&to, "%s is paused for %.3f ms",
                  event->stall.whole ? "the server" : "a thread",
                  (double)event->stall.ns / SIM_MS);
         break;

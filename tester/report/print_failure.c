@@ -62,8 +62,9 @@ static void print_section(const char *heading, const char *text)
 
 void print_advice(const char *text)
 {
-    print_section("this fails no test by itself, but makes other threads wait",
-                  text);
+    print_section(
+        "this alone does not fail a test, but it makes other threads wait",
+        text);
 }
 
 /* ---- Parts ---------------------------------------------------------------*/

@@ -59,7 +59,7 @@ static void enter(struct reader *r, json_t *object, const char *members)
         const char *key = json_object_iter_key(at);
         char *word = text_of(" %s ", key);
         if (!strstr(known, word) || strchr(key, ' ')) {
-            wrong(r, key, "unknown member; here may stand: %s", members);
+            wrong(r, key, "unknown member; allowed here: %s", members);
         }
         free(word);
     }
@@ -293,8 +293,8 @@ static void read_tests(struct reader *r, struct item *item)
         }
         if (!added && !r->lenient) {
             wrong(r, member, "'%s' %s", pattern,
-                  known ? "adds no test: the first row that names a test holds"
-                        : "is no test, part or pattern; see 'raftlab list'");
+                  known ? "adds no test: the first row that names a test wins"
+                        : "is not a test, part or pattern; see 'raftlab list'");
         }
     }
 }

@@ -313,8 +313,8 @@ static bool check_direct_calls(const struct options *options,
                  graded ? "" : "warning: ", impl->path, places,
                  found > NAMED ? ", ..." : "",
                  graded ? " (such code is not graded)" : "",
-                 stripped ? "; tables of a library can look so, too, where the "
-                            "plug-in is stripped: keep its symbols"
+                 stripped ? "; a library's tables can be mistaken for them if "
+                            "the plug-in is stripped: keep its symbols"
                           : "");
     }
     return found == 0 || !graded;

@@ -113,7 +113,8 @@ void taped_compare(const struct taped *taped, uint64_t hash, const char *impl)
         puts("the same run as on the tape, event for event");
         return;
     }
-    printf("another run than on the tape, whose hash is %s: %s ran there",
+    printf("a different run from the one on the tape, whose hash is %s: %s ran "
+           "there",
            taped->hash, taped->impl);
     struct hash plugin = hash_file_or_empty(impl);
     if (known_to_differ(taped->impl_hash.text, plugin.text)) {

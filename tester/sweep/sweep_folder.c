@@ -272,9 +272,9 @@ static bool occupy(const char *folder)
     }
     int fd = open(folder, O_RDONLY | O_CLOEXEC);
     if (flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        complain("a sweep is running in %s; 'raftlab merge %s' shows how far "
-                 "it is",
-                 folder, folder);
+        complain(
+            "a sweep is running in %s; 'raftlab merge %s' shows its progress",
+            folder, folder);
         return false;
     }
     return true;

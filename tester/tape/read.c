@@ -93,7 +93,7 @@ bool tape_wrong(const struct tape *tape, char *error, size_t size)
     if (!tape->coder.wrong || tape->coder.cut) {
         return false;
     }
-    snprintf(error, size, "%s is damaged: behind event %" PRIu64 " it %s",
+    snprintf(error, size, "%s is damaged: after event %" PRIu64 " it %s",
              tape->name, tape->events, tape->coder.wrong);
     return true;
 }

@@ -50,7 +50,7 @@ line 'broken,does not compile,0,6.5,0,0,0,0,broken.c:1:2: error'
 line 'crashes,does not load,0,.*abort'
 line "\"'=1\\+1,.*refused,0,.*no .c file"
 for refusal in {dots,absolute}:'leads out' {symlink,hardlink,device,linked}:'is a link' bomb:'128 MiB' \
-    {cut,binary.so}:'no zip or tar' control:'control char' foreign:'name of a source' \
+    {cut,binary.so}:'not a readable zip or tar' control:'control char' foreign:'name of a source' \
     {twice,below}:'there twice' beside:'different folders'; do
     line "${refusal%:*},refused,0,.*${refusal#*:}"
 done
@@ -129,7 +129,7 @@ echo '{"parts": [{"name": "a", "points": 1, "tests": [{"races": "2A"},
     {"test": "TestReElection2A", "visibility": "hidden"}]}]}' >covered.json
 shows 0 ' rule +races' rubric covered.json
 shows 0 '^this machine can grade' selftest --rubric "$root/examples/rubric/course.json" --seeds 1
-shows 2 'lies among the submissions' batch class --out class/grades
+shows 2 'is among the submissions' batch class --out class/grades
 touch class/right.zip
 shows 2 'both submissions' "${batch[@]}"
 shows 2 'too short' grade --seal class/right.zip

@@ -90,7 +90,7 @@ fact "the tape of a test of Raft has less than 5 MB" $?
 
 run test TestBasicAgree2B --tape "$tape"
 run replay "$tape" --impl "$build/raftcore.so"
-[ $status = 0 ] && tail -n 1 "$out" | grep -q "^another run .*: raft.so ran there, a different plug-in$"
+[ $status = 0 ] && tail -n 1 "$out" | grep -q "^a different run .*: raft.so ran there, a different plug-in$"
 fact "a tape can be played with another Raft" $?
 cp "$tape" "$scratch/copy"
 run replay "$scratch/copy"

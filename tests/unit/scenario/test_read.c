@@ -27,10 +27,10 @@ static const struct {
      "f:1: format: needs a newer raftlab; this one reads up to "
      "\"raftlab-scenario/1\""},
     {"{\"format\":\n\"raftlab-scenario/0\"}",
-     "f:1: format: must be \"raftlab-scenario/1\", which is all that this "
+     "f:1: format: must be \"raftlab-scenario/1\", the only format that this "
      "raftlab can read"},
     {HEAD "\n\"title\": \"u\"}",
-     "f:3: a key is there twice in one object: delete one"},
+     "f:3: a key appears twice in one object: delete one"},
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
      "servers, groups, seed, policy, network, watch_saves, max_raft_state, "
@@ -108,8 +108,9 @@ START_TEST(a_file_that_is_not_there_has_a_reason)
     ck_assert_str_eq(error,
                      "cannot read /nowhere/f.json: No such file or directory");
     ck_assert(!scenario_read("/dev/zero", &scenario, error));
-    ck_assert_str_eq(error, "/dev/zero:1: has more than 262144 bytes: that is "
-                            "no scenario");
+    ck_assert_str_eq(
+        error,
+        "/dev/zero:1: has more than 262144 bytes: too large for a scenario");
 }
 END_TEST
 

@@ -130,7 +130,7 @@ START_TEST(a_reply_before_the_save_is_no_commit)
     oracle_receives(oracle, 0, &reply);
     apply(0, 7);
     expect("no commit without a majority: server 0 applied c1 (submitted at "
-           "0.000 s) at index 1, but by all that it could know only server 0 "
+           "0.000 s) at index 1, but as far as it could know, only server 0 "
            "had saved it; a majority of 3 servers is 2");
 }
 END_TEST
@@ -247,7 +247,7 @@ START_TEST(a_single_server_commits_what_it_has_saved)
     offer(0, 8);
     apply(0, 8);
     expect("no commit without a majority: server 0 applied c2 (submitted at "
-           "0.000 s) at index 2, but by all that it could know no server had "
+           "0.000 s) at index 2, but as far as it could know, no server had "
            "saved it; a majority of 1 servers is 1");
 }
 END_TEST
@@ -305,7 +305,7 @@ START_TEST(a_vote_of_an_older_term_makes_no_leader)
     report(0, 2, LAB_CANDIDATE);
     report(0, 2, LAB_LEADER);
     expect("no leader without a majority: server 0 became leader in term 2, "
-           "but by all that it could know only server 0 had saved a vote since "
+           "but as far as it could know, only server 0 had saved a vote since "
            "it was in term 1; a majority of 3 servers is 2");
 }
 END_TEST

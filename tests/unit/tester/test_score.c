@@ -68,7 +68,7 @@ static const char *const mistakes[][2] = {
     {"{'test': '2B', 'deadline': '2027-02-30T00:00:00Z'}", ".deadline: must"},
     {"{'test': '2B', 'visibility': 'hidden', 'feedback': 'message'}",
      ".feedback: must be nothing or rule"},
-    {"{'test': ['2B', 'TestNone']}", ".test: 'TestNone' is no test"},
+    {"{'test': ['2B', 'TestNone']}", ".test: 'TestNone' is not a test"},
     {"{'test': 'TestReElection2A'}", ".test: 'TestReElection2A' adds no"},
     {"{'test': 'strict'}", ".points: is missing"},
     {"{'scenario': 'none.json'}", ".scenario: none.json must be a file"},

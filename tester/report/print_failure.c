@@ -96,7 +96,11 @@ static size_t print_causes(const struct outcome *outcome, size_t most,
     if (outcome->kind == VERDICT_HEAP) {
         return 0; /* it has no other cause */
     }
-    if (outcome->notes) {
+    /* A report by lab_state() often says just what the tester then observes. */
+    if (outcome->notes &&
+        (count_lines(outcome->notes) > 1 || is_empty(failure->what) ||
+         rule_of_cause(outcome->notes) ||
+         !strstr(outcome->notes, failure->what))) {
         *cause = rule_of_cause(outcome->notes);
         shown = print_lines(outcome->notes, 2, most);
     }

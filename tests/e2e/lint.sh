@@ -229,4 +229,21 @@ said=$("$tree/tools/lint/lint.sh" --changed 2>&1)
     [[ $said != *committed* ]]
 fact "--changed checks only changed files" $? "$said"
 
+# The usual linters see new files, but neither old nor moved ones.
+if needs eslint; then
+    echo 'let unused;' >"$tree/old.js"
+    git -C "$tree" add -A && git -C "$tree" "${commit[@]}" && git -C "$tree" mv old.js moved.js
+    holds "a moved file is not new" env -C "$tree" tools/lint/lint_new.sh HEAD
+    echo 'missing();' >"$tree/new.js"
+    expect 1 "'missing' is not defined" env -C "$tree" tools/lint/lint_new.sh HEAD
+fi
+
+# A declaration of one's own does not get past the layers.
+tree tester/cli/x.c "$head"$'\nint upper;' tester/util/x.c "$head"$'\nextern int upper;\nint *use = &upper;'
+for folder in tester/{cli,util}; do
+    mkdir -p "$scratch/tree/build/plain/$folder"
+    cc -c -o "$scratch/tree/build/plain/$folder/x.o" "$scratch/tree/$folder/x.c"
+done
+expect 1 'tester/util/x.o: link: may not use upper' "$lint" "$scratch/tree"
+
 facts_end

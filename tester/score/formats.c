@@ -166,8 +166,9 @@ void format_escaped(const char *text, FILE *to)
 static void write_testcase(const json_t *test, FILE *to)
 {
     const char *tag = is_failed(test) ? "failure" : "skipped";
-    fprintf(to, "  <testcase classname=\"%s\" name=\"",
-            member_text(test, "part"));
+    fputs("  <testcase classname=\"", to);
+    format_escaped(member_text(test, "part"), to);
+    fputs("\" name=\"", to);
     format_escaped(member_text(test, "name"), to);
     fputs("\">", to);
     if (is_failed(test) || is_skipped(test)) {

@@ -2,12 +2,12 @@
  * Layer: tester/score. See rubric.h; rubric_read.c reads them. */
 #include "tester/score/rubric.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/text_file.h"
 #include "tester/labs/scenarios.h"
 #include "tester/scenario/scenario.h"
 #include "tester/score/seal.h"
@@ -24,21 +24,24 @@ const char *const feedback_words[] = {"nothing", "rule", "message", "picture",
 
 bool rubric_add_file(struct rubric *rubric, const char *path)
 {
-    char *text = NULL;
-    size_t size = 0;
-    errno = ENODATA;
-    FILE *file = fopen(path, "re");
-    bool added = file && getdelim(&text, &size, '\0', file) > 0;
-    if (added) {
-        size_t bom = strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-        added = rubric_add_text(rubric, path, text + bom, false);
-    } else {
-        snprintf(rubric->error, sizeof(rubric->error), "%s: %s", path,
-                 strerror(errno));
+    enum { RUBRIC_BYTES_MAX = 1 << 20 };
+    size_t size;
+    char *text = text_file_read(path, "a rubric", RUBRIC_BYTES_MAX, &size,
+                                rubric->error, sizeof(rubric->error));
+    if (!text) {
+        return false;
     }
-    if (file) {
-        fclose(file);
+    const char *problem = NULL;
+    if (strlen(text) < size) {
+        problem = "the file contains a zero byte, but a rubric is JSON text";
+    } else if (strspn(text, " \t\n") == size) {
+        problem = "the file is empty; a rubric is a JSON object with a list "
+                  "of \"parts\" (see 'raftlab help rubric')";
     }
+    if (problem) {
+        snprintf(rubric->error, sizeof(rubric->error), "%s: %s", path, problem);
+    }
+    bool added = !problem && rubric_add_text(rubric, path, text, false);
     free(text);
     return added;
 }

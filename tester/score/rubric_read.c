@@ -11,6 +11,7 @@
 #include "tester/labs/years.h"
 #include "tester/score/timestamp.h"
 #include "tester/search/kinds.h"
+#include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
 /* What a part takes over from the top, and a row from its part. */
@@ -112,12 +113,31 @@ static const char *text(struct reader *r, const char *member,
     return otherwise;
 }
 
-/* Names become those of files, and of columns. */
+static bool is_printable_name(const char *found)
+{
+    char clean[NAME_MAX_BYTES + 1];
+    snprintf(clean, sizeof(clean), "%s", found);
+    clean_line(clean, sizeof(clean));
+    return strcmp(clean, found) == 0 && !strchr(found, '\t');
+}
+
+/* Feedback quotes the name of a part in a command for the shell. */
+static const char *part_name(struct reader *r)
+{
+    const char *found = text(r, "name", "");
+    if (!is_printable_name(found) || strpbrk(found, "'\"`$\\")) {
+        wrong(r, "name", "must be at most %d bytes of text without ' \" ` $ \\",
+              NAME_MAX_BYTES);
+    }
+    return found;
+}
+
+/* The name of an item becomes part of a file name. */
 static const char *name(struct reader *r, const char *otherwise)
 {
     const char *found = text(r, "name", NULL);
-    if (found && (strlen(found) > NAME_MAX_BYTES ||
-                  fnmatch("*[!-A-Za-z0-9_. ]*", found, 0) == 0)) {
+    if (found && (!is_printable_name(found) ||
+                  strpbrk(found, "!\"#$%&'()*+,/:;<=>?@[\\]^`{|}~"))) {
         wrong(r, "name", "must be at most %d letters, digits, spaces and _-.",
               NAME_MAX_BYTES);
     }
@@ -412,7 +432,7 @@ static void read_part(struct reader *r, struct item item)
 {
     snprintf(r->path, sizeof(r->path), ".parts[%zu]", r->part);
     enter(r, json_array_get(r->parts, r->part), "name tests needs " SETTINGS);
-    item.part = name(r, "");
+    item.part = part_name(r);
     if (item.part[0] == '\0' || is_earlier_part(r, item.part)) {
         wrong(r, "name", "each part needs a name of its own");
     }

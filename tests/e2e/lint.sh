@@ -68,13 +68,15 @@ plant raft/x.c 'include: raft/ may not include sim/sim.h' "$head
 plant raft/x.c 'include: raft/ sees lab headers only' "$head
 #include \"raftapi/service.h\""
 plant tester/cli/x.c '' "$head
-#include \"tester/setup/options.h\"
 #include \"tester/harness/cluster.h\"
-#include \"tester/labs/registry.h\""
+#include \"tester/labs/registry.h\"
+#include \"tester/setup/options.h\""
 plant tester/cli/x.c 'include: tester/cli/ may not include tester/labs/strict.h' \
     "$head
 #include \"tester/labs/strict.h\""
 plant tester/grade/x.c 'include: tester/grade/ may not include tester/cli/' "$head
+#include \"tester/cli/cmd.h\""
+plant tests/x.c 'include: tests/ may not include tester/cli/' "$head
 #include \"tester/cli/cmd.h\""
 plant tester/novel/x.c 'layer: tester/novel/ has no row' "$head"
 plant tester/harness/x.c 'include: tester/harness/ may not include tester/run/' \
@@ -146,6 +148,13 @@ if needs clang-format-14; then
     plant base/x.c 'base/x.c: format' "$head
 int  x;"
 fi
+# Another version cannot check the formatting, and the stage must say so.
+mkdir "$scratch/bin"
+printf '#!/bin/sh\necho clang-format version 19.1.7\n' >"$scratch/bin/clang-format"
+chmod +x "$scratch/bin/clang-format"
+tree base/x.c "$head"
+expect 0 '^skipped in style: formatting' env PATH="$scratch/bin:$PATH" STAGES="$scratch" CI= \
+    tools/stages.sh run style "$lint" "$scratch/tree"
 if needs shellcheck; then
     plant tools/x.sh 'SC2086' "#!/bin/sh
 echo \$1"
@@ -236,6 +245,8 @@ if needs eslint; then
     holds "a moved file is not new" env -C "$tree" tools/lint/lint_new.sh HEAD
     echo 'missing();' >"$tree/new.js"
     expect 1 "'missing' is not defined" env -C "$tree" tools/lint/lint_new.sh HEAD
+    echo 'document.title = "new";' >"$tree/new.js"
+    holds "a clean new file passes" env -C "$tree" tools/lint/lint_new.sh HEAD
 fi
 
 # A declaration of one's own does not get past the layers.

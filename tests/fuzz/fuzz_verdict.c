@@ -16,7 +16,6 @@
 #include "sim/snapshot.h"
 #include "tester/cage/cage.h"
 #include "tester/cage/survey.h"
-#include "tester/cli/cmd.h"
 #include "tester/harness/impl.h"
 #include "tester/judge/judge.h"
 #include "tester/report/causes.h"
@@ -27,6 +26,7 @@
 #include "tester/run/runner_child.h"
 #include "tester/run/runner_slot.h"
 #include "tester/run/verdict_check.h"
+#include "tester/setup/options.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

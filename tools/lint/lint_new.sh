@@ -20,7 +20,9 @@ headers=$(sed -n '/\.h$/p' <<<"$files" | paste -sd'|')
 check '\.c$' clang-tidy --quiet --header-filter="$headers" {} -- "${@:2}"
 check '\.sh$' shellcheck -x -f gcc {}
 check '\.py$' /usr/bin/python3 -m pyflakes {}
-check '\.js$' env NODE_PATH=/usr/share/nodejs eslint --no-eslintrc -c "$(dirname "$0")/eslint.json" {}
+# The default format needs a package that Debian only recommends.
+check '\.js$' env NODE_PATH=/usr/share/nodejs eslint -f unix --no-eslintrc \
+    -c "$(dirname "$0")/eslint.json" {}
 files=$(grep -v '^tests/' <<<"$files") # tests need no annotations
 check '\.py$' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null {}
 exit $status

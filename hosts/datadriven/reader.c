@@ -14,7 +14,7 @@
 
 struct line {
     const char *at;
-    size_t size; /* without the newline, and a carriage return before it */
+    size_t size; /* without the newline and the white space before it */
 };
 
 static bool next_line(struct reader *reader, struct line *line)
@@ -28,7 +28,7 @@ static bool next_line(struct reader *reader, struct line *line)
     reader->at += size + (end != NULL);
     reader->line++;
     *line = (struct line){begin, size};
-    if (size > 0 && begin[size - 1] == '\r') {
+    while (line->size > 0 && isspace((unsigned char)begin[line->size - 1])) {
         line->size--;
     }
     return true;

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text_file.h"
 #include "raftcore/fatal.h"
 
 static const struct environment *const environments[] = {
@@ -45,7 +46,7 @@ static const struct environment *by_first_command(struct file_run *run)
     struct directive directive;
     struct reader reader = {.text = run->text, .size = run->size};
     bool any = reader_next(&reader, &directive);
-    run->line = reader.line;
+    run->line = reader.line > 0 ? reader.line : 1;
     if (!any) {
         rc_text_add(&run->error, "%s",
                     reader.error[0] ? reader.error : "there is no directive");
@@ -191,10 +192,13 @@ static bool take_one(struct file_run *run,
         rc_text_add(&output, "\n");
     }
     run->directives++;
-    if (strcmp(rc_text_of(&output), directive->expected) != 0) {
+    char *trimmed = lab_xstrdup(rc_text_of(&output)); /* as the reader does */
+    text_trim_lines(trimmed, strlen(trimmed));
+    if (strcmp(trimmed, directive->expected) != 0) {
         run->mismatches++;
-        add_diff(run, directive, rc_text_of(&output));
+        add_diff(run, directive, trimmed);
     }
+    free(trimmed);
     if (run->rewrite) {
         write_again(run, from, directive, rc_text_of(&output));
     }

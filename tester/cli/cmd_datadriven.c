@@ -7,39 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/bytes.h"
+#include "base/text_file.h"
 #include "hosts/datadriven/run.h"
 #include "tester/report/print.h"
 #include "tester/util/new_file.h"
 
-/* Read a file and add a zero byte. NULL with errno on failure. */
-static char *read_whole(const char *path, size_t *size)
-{
-    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
-    char *text = NULL;
-    size_t room = 0, got;
-    *size = 0;
-    if (!file) {
-        return NULL;
-    }
-    do {
-        room = room ? 2 * room : 16384;
-        text = lab_xrealloc(text, room);
-        got = fread(text + *size, 1, room - 1 - *size, file);
-        *size += got;
-    } while (got > 0);
-    text[*size] = '\0';
-    int error = ferror(file) ? errno : 0;
-    if (file != stdin) {
-        fclose(file);
-    }
-    if (error) {
-        free(text);
-        errno = error;
-        return NULL;
-    }
-    return text;
-}
+enum { FILE_BYTES_MAX = 16 << 20 };
 
 static bool write_whole(const char *path, const struct rc_text *text)
 {
@@ -94,9 +67,11 @@ static enum outcome_of_file run_path(const struct look *look,
                                      const char *path)
 {
     struct file_run run = {.name = path, .rewrite = options->rewrite};
-    char *text = read_whole(path, &run.size);
+    char error[1024];
+    char *text = text_file_read(path, "a data-driven test", FILE_BYTES_MAX,
+                                &run.size, error, sizeof(error));
     if (!text) {
-        complain("%s: cannot be read: %s", path, strerror(errno));
+        complain("%s", error);
         return FILE_BAD;
     }
     enum outcome_of_file outcome;

@@ -126,7 +126,9 @@ static const char *part_name(struct reader *r)
 {
     const char *found = text(r, "name", "");
     if (!is_printable_name(found) || strpbrk(found, "'\"`$\\")) {
-        wrong(r, "name", "must be at most %d bytes of text without ' \" ` $ \\",
+        wrong(r, "name",
+              "must be at most %d bytes, without tabs, line ends, quotes, $ "
+              "or \\",
               NAME_MAX_BYTES);
     }
     return found;

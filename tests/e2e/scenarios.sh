@@ -66,7 +66,7 @@ shows 0 '^\[ +2\.[01].* request dropped by the test' \
 
 shows 2 '^raftlab: run takes one scenario, as in: ' run
 shows 2 '^raftlab: TestBackup2B is no scenario: ' run TestBackup2B
-shows 2 '^raftlab: cannot read none.json: No such file' run none.json
+shows 2 '^raftlab: none.json: No such file' run none.json
 scenario five.json "$elect" '{"do": "crash", "server": 5}'
 shows 2 '/five.json:2: steps\[1\].server: there is no server 5; ' \
     run "$scratch/five.json"

@@ -2,12 +2,13 @@
 # Which tests catch the bug of one patch? Runs what `raftlab grade` runs, suite by
 # suite, and finds a seed at which each fails by a rule of the class that
 # the patch names (docs/kill-matrix.md).
-# Usage: tools/mutants/mutant.sh show|json|first PATCH FIRST_SEED SEEDS
+# Usage: tools/mutants/mutant.sh show|json|first PATCH FIRST_SEED SEEDS [COPY]
 #   show   in words; exit status 1 if the mutant survives
 #   json   as one object
 #   first  the same, but stop at the first suite that kills it
+# COPY is read in place of PATCH: `raftlab mutants` passes the decoded text.
 set -u
-mode=$1 patch=$(realpath -m -- "$2") first=$3 seeds=$4
+mode=$1 patch=${5:-$(realpath -m -- "$2")} first=$3 seeds=$4
 refuse() {
     echo "raftlab: $*" >&2
     exit 2
@@ -17,7 +18,7 @@ command -v jq >/dev/null || refuse "mutants needs jq: apt-get install jq"
 [ ${#first} -le 15 ] || refuse "--seed $first: must have 15 digits at most"
 cd "$(dirname "$0")/../.." || exit 2
 lab=build/plain/raftlab
-harm=$(sed -n 's/^Harm: //p' "$patch")
+harm=$(sed -n 's/^Harm:[[:blank:]]*//p' "$patch")
 [[ ${harm:=any} =~ ^(safety|progress|cost|memory|race|warning|none|any)$ ]] ||
     refuse "$2: 'Harm: $harm' must be safety, progress, cost, memory, race," \
         "warning, none or any"
@@ -74,7 +75,7 @@ for to in 1 4 20 100 400 "$seeds"; do
     from=$((to + 1))
 done
 
-jq -sc -L tools/mutants --arg name "$(basename "$patch" .patch)" --arg harm "$harm" \
+jq -sc -L tools/mutants --arg name "$(basename -- "$2" .patch)" --arg harm "$harm" \
     --argjson seeds "$seeds" \
     'include "mutants"; {$name, $harm, $seeds} + result' "$scratch/kills" |
     if [ "$mode" = show ]; then

@@ -4,7 +4,9 @@
 # What a driver gets and does: docs/sweeps.md.
 set -u
 timeout=$1 jobs=${2:-100%}
-IFS=, read -r -a hosts <<<"$3"
+# The list may come from a file, as in --hosts "$(cat hosts.txt)".
+list=${3#$'\xef\xbb\xbf'}
+read -r -a hosts <<<"${list//[,$'\r\n']/ }"
 # Notice within half a minute that a host is gone.
 export PARALLEL_SSH="${PARALLEL_SSH:-ssh} -o BatchMode=yes -o ConnectTimeout=20 \
 -o ServerAliveInterval=5 -o ServerAliveCountMax=4"

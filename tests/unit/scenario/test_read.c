@@ -105,12 +105,11 @@ START_TEST(a_file_that_is_not_there_has_a_reason)
     struct scenario scenario;
     char error[SCENARIO_ERROR_BYTES];
     ck_assert(!scenario_read("/nowhere/f.json", &scenario, error));
-    ck_assert_str_eq(error,
-                     "cannot read /nowhere/f.json: No such file or directory");
+    ck_assert_str_eq(error, "/nowhere/f.json: No such file or directory");
     ck_assert(!scenario_read("/dev/zero", &scenario, error));
     ck_assert_str_eq(
         error,
-        "/dev/zero:1: has more than 262144 bytes: too large for a scenario");
+        "/dev/zero: the file is larger than 256 KiB, the limit for a scenario");
 }
 END_TEST
 

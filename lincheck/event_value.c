@@ -7,6 +7,16 @@
 #include "base/assert.h"
 #include "lincheck/list.h"
 
+struct bytes event_typed(const struct reader *reader, enum value_role role,
+                         const struct edn *value, struct scratch *scratch)
+{
+    enum value_type type = value->kind == EDN_NIL       ? TYPE_NIL
+                           : value->kind == EDN_NUMBER  ? TYPE_NUMBER
+                           : value->kind == EDN_KEYWORD ? TYPE_KEYWORD
+                                                        : TYPE_STRING;
+    return types_take(reader, role, type, value->bytes, scratch);
+}
+
 /* ---- Lists and transactions ----------------------------------------------*/
 
 static void add_bytes(struct edn *list, struct bytes element)
@@ -20,12 +30,20 @@ static void add_bytes(struct edn *list, struct bytes element)
 typedef bool add_function(const struct reader *reader, const struct edn *value,
                           struct edn *list);
 
+static bool add_as(const struct reader *reader, enum value_role role,
+                   const struct edn *value, struct edn *list)
+{
+    if (!edn_is_plain(value) && value->kind != EDN_KEYWORD) {
+        return false;
+    }
+    add_bytes(list, event_typed(reader, role, value, &reader->types->element));
+    return true;
+}
+
 static bool add_plain(const struct reader *reader, const struct edn *value,
                       struct edn *list)
 {
-    (void)reader;
-    add_bytes(list, value->kind == EDN_NIL ? bytes_of(NULL, 0) : value->bytes);
-    return edn_is_plain(value) || value->kind == EDN_KEYWORD;
+    return add_as(reader, ROLE_OF_VALUE, value, list);
 }
 
 static bool add_each(const struct reader *reader, const struct edn *sequence,
@@ -86,8 +104,8 @@ static bool add_step(const struct reader *reader, const struct edn *step,
     char kind = edn_read(&inside, &part) ? kind_of_step(part.bytes) : 0;
     add_bytes(list, bytes_of(&kind, 1));
     bool good = kind && edn_read(&inside, &part) &&
-                add_plain(reader, &part, list) && edn_read(&inside, &part) &&
-                !edn_next(&inside);
+                add_as(reader, ROLE_OF_KEY, &part, list) &&
+                edn_read(&inside, &part) && !edn_next(&inside);
     bool is_list = kind == 'a' || part.kind == EDN_SEQUENCE;
     good = good && (is_list ? add_nested : add_plain)(reader, &part, list);
     free(part.scratch.data);
@@ -119,10 +137,12 @@ bool event_value_refuse(struct reader *reader, const struct event *event,
 }
 
 /* Return the content of a plain value; NULL is nil. */
-static const struct bytes *content_of(const struct edn *value)
+static const struct bytes *content_of(const struct reader *reader,
+                                      const struct edn *value, struct edn *to)
 {
     LAB_ASSERT(edn_is_plain(value));
-    return value->kind == EDN_NIL ? NULL : &value->bytes;
+    to->bytes = event_typed(reader, ROLE_OF_VALUE, value, &to->scratch);
+    return value->kind == EDN_NIL ? NULL : &to->bytes;
 }
 
 bool event_value_take(const struct reader *reader, struct event *event,
@@ -136,7 +156,7 @@ bool event_value_take(const struct reader *reader, struct event *event,
         if (!edn_is_plain(&event->value)) {
             return false;
         }
-        taken->value = content_of(&event->value);
+        taken->value = content_of(reader, &event->value, &event->marked[0]);
         return true;
     case LIN_COUNT:
         taken->value = &event->value.bytes;
@@ -154,8 +174,9 @@ bool event_value_take(const struct reader *reader, struct event *event,
             !edn_is_plain(&event->pair[0]) || !edn_is_plain(&event->pair[1])) {
             return false;
         }
-        taken->expected = content_of(&event->pair[0]);
-        taken->value = content_of(&event->pair[1]);
+        taken->expected =
+            content_of(reader, &event->pair[0], &event->marked[1]);
+        taken->value = content_of(reader, &event->pair[1], &event->marked[0]);
         return true;
     }
 }

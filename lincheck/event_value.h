@@ -5,11 +5,16 @@
 
 #include "lincheck/events.h"
 #include "lincheck/model.h"
+#include "lincheck/types.h"
 
 /* Borrowed from the event. NULL: nil. */
 struct taken {
     const struct bytes *value, *expected;
 };
+
+/* types_take() for a plain value or a keyword. */
+struct bytes event_typed(const struct reader *reader, enum value_role role,
+                         const struct edn *value, struct scratch *scratch);
 
 /* Take a value of this shape. Return false if it has another one. */
 bool event_value_take(const struct reader *reader, struct event *event,

@@ -2,10 +2,12 @@
  * Layer: lincheck. */
 #include "lincheck/events.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/assert.h"
 #include "lincheck/event_value.h"
+#include "lincheck/types.h"
 
 /* ---- Words ---------------------------------------------------------------*/
 
@@ -45,6 +47,10 @@ void event_release(struct event *event)
     free(event->key.scratch.data);
     free(event->value.scratch.data);
     free(event->list.scratch.data);
+    free(event->spelled.scratch.data);
+    for (int i = 0; i < 3; i++) {
+        free(event->marked[i].scratch.data);
+    }
     for (int i = 0; i < 2; i++) {
         free(event->pair[i].scratch.data);
         free(event->keyed[i].scratch.data);
@@ -69,9 +75,9 @@ void events_release(struct events *events)
     free(events->processes);
 }
 
-static struct process *slot_of(struct events *events, uint32_t id)
+static struct process *slot_of(struct events *events, uint64_t id)
 {
-    uint64_t hash = id * UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t hash = (id ^ id >> 32) * UINT64_C(0x9e3779b97f4a7c15);
     size_t i = (size_t)(hash >> 32) & (events->capacity - 1);
     while (events->processes[i].is_used && events->processes[i].id != id) {
         i = (i + 1) & (events->capacity - 1);
@@ -94,7 +100,7 @@ static void grow(struct events *events)
     free(old);
 }
 
-static struct process *process_of(struct events *events, uint32_t id)
+static struct process *process_of(struct events *events, uint64_t id)
 {
     LAB_ASSERT(events->count <= events->capacity / 2);
     struct process *process = slot_of(events, id);
@@ -107,6 +113,25 @@ static struct process *process_of(struct events *events, uint32_t id)
         events->count++;
     }
     return process;
+}
+
+static uint32_t name_of(const struct reader *reader, const struct event *event)
+{
+    return event->is_named ? values_intern(reader->history->values, event->name)
+                           : VALUE_NIL;
+}
+
+static uint64_t id_of(const struct reader *reader, const struct event *event)
+{
+    return event->is_named ? (uint64_t)name_of(reader, event) << 32
+                           : event->process;
+}
+
+static struct shown process_shown(const struct event *event)
+{
+    struct shown number;
+    snprintf(number.text, sizeof(number.text), "%u", event->process);
+    return event->is_named ? shown(event->name) : number;
 }
 
 /* ---- Keys ----------------------------------------------------------------*/
@@ -169,7 +194,7 @@ static bool find_key(struct events *events, struct event *event,
     return true;
 }
 
-static bool take_key(struct events *events, const struct event *event,
+static bool take_key(struct events *events, struct event *event,
                      struct bytes *key)
 {
     struct reader *reader = events->reader;
@@ -184,7 +209,8 @@ static bool take_key(struct events *events, const struct event *event,
                            "a :key is a string or a whole number, not %s",
                            edn_shown(&event->key).text);
     }
-    *key = event->key.bytes;
+    *key = event_typed(reader, ROLE_OF_KEY, &event->key,
+                       &event->marked[2].scratch);
     return true;
 }
 
@@ -199,9 +225,9 @@ static bool begin(struct events *events, struct event *event,
     if (process->pending > 0) {
         return reader_fail(
             reader, event->line,
-            "process %u invokes :%s, but its operation of line %u has not "
+            "process %s invokes :%s, but its operation of line %u has not "
             "returned",
-            event->process, shown(event->function).text,
+            process_shown(event).text, shown(event->function).text,
             reader->history->ops[process->pending - 1].line);
     }
     enum lin_shape takes = reader->history->model->functions[function].takes;
@@ -226,6 +252,7 @@ static bool begin(struct events *events, struct event *event,
     if (!reader_call(reader, &request, &op)) {
         return false;
     }
+    reader->history->ops[op].client_name = name_of(reader, event);
     process->pending = op + 1;
     process->knows_key = event->key.kind != EDN_NONE;
     return true;
@@ -255,17 +282,17 @@ static bool repeats_value(const struct reader *reader, const struct lin_op *op,
 
 /* Check that the event belongs to this operation. A read may learn its key
  * only now. */
-static bool fits(struct events *events, const struct event *event,
+static bool fits(struct events *events, struct event *event,
                  enum lin_function function, const struct process *process)
 {
     struct reader *reader = events->reader;
     struct lin_op *op = &reader->history->ops[process->pending - 1];
     if (op->function != function) {
         return reader_fail(reader, event->line,
-                           "process %u returns from :%s, but line %u invoked "
+                           "process %s returns from :%s, but line %u invoked "
                            ":%s",
-                           event->process, shown(event->function).text,
-                           op->line,
+                           process_shown(event).text,
+                           shown(event->function).text, op->line,
                            signature_of(reader->history->model, op)->name);
     }
     if (event->key.kind == EDN_NONE) {
@@ -312,13 +339,13 @@ static bool finish(struct events *events, struct event *event,
     struct lin_history *history = events->reader->history;
     if (process->pending == 0) {
         return reader_fail(events->reader, event->line,
-                           "process %u returns from :%s without having "
+                           "process %s returns from :%s without having "
                            "invoked it",
-                           event->process, shown(event->function).text);
+                           process_shown(event).text,
+                           shown(event->function).text);
     }
     size_t number = process->pending - 1;
     LAB_ASSERT(number < history->count);
-    LAB_ASSERT(history->ops[number].client == event->process);
     if (!fits(events, event, function, process)) {
         return false;
     }
@@ -367,6 +394,56 @@ static bool take_function(struct reader *reader, const struct event *event,
         shown(event->function).text);
 }
 
+bool event_is_of_nemesis(const struct event *event)
+{
+    return event->is_named &&
+           bytes_equal(event->name, bytes_of_text("nemesis"));
+}
+
+static bool any_model_has(struct bytes name)
+{
+    enum lin_function function;
+    size_t i = 0;
+    while (lin_models[i] &&
+           !lin_function_named(lin_models[i], name, &function)) {
+        i++;
+    }
+    return lin_models[i] != NULL;
+}
+
+/* A process with a name may be a client, or may inject faults. It is a client
+ * if it invokes operations of a model. The nemesis must not decide the model:
+ * it may :add a server during the test of a register. */
+bool events_concern(struct events *events, const struct event *event)
+{
+    if (!event->is_named) {
+        return true;
+    }
+    struct reader *reader = events->reader;
+    enum lin_function function;
+    bool is_nemesis = event_is_of_nemesis(event);
+    bool is_operation = any_model_has(event->function);
+    const struct process *process =
+        reader->history ? slot_of(events, id_of(reader, event)) : NULL;
+    if (process && process->pending > 0 && is_operation) {
+        return true;
+    }
+    if (event->type != EVENT_INFO && !is_nemesis &&
+        (is_operation || (process && process->is_used))) {
+        return true;
+    }
+    if (event->type == EVENT_INVOKE &&
+        lin_function_named(reader->model, event->function, &function)) {
+        return true;
+    }
+    if (!is_nemesis || (is_operation && event->type != EVENT_INFO)) {
+        reader_skip(reader, event->line,
+                    "its process has a name and invokes no operation of the "
+                    "model");
+    }
+    return false;
+}
+
 bool events_add(struct events *events, struct event *event)
 {
     enum lin_function function;
@@ -375,7 +452,7 @@ bool events_add(struct events *events, struct event *event)
                   &events->reader->history->model->functions[function])) {
         return false;
     }
-    struct process *process = process_of(events, event->process);
+    struct process *process = process_of(events, id_of(events->reader, event));
     events->at++; /* later than the event before, even in the same line */
     if (events->at < event->line) {
         events->at = event->line;

@@ -16,12 +16,16 @@ enum event_type {
 struct event {
     uint32_t line;
     uint32_t process;
+    bool is_named;     /* the process has a name instead of a number */
+    struct bytes name; /* borrowed */
     enum event_type type;
     struct bytes function; /* its name */
     struct edn key;        /* EDN_NONE: absent */
     struct edn value;
     struct edn keyed[2], pair[2]; /* space for [key value], [expected new] */
     struct edn list;              /* and for the text of a list */
+    struct edn spelled;           /* and for the process, in a line of text */
+    struct edn marked[3];         /* and for value, expected and key: types.h */
 };
 
 /* Free the memory of an event; zero it before its first use. */
@@ -32,7 +36,7 @@ bool event_type_named(struct bytes name, enum event_type *type);
 bool event_process_named(struct bytes digits, uint32_t *process);
 
 struct process {
-    uint32_t id;
+    uint64_t id; /* its number, or that of its name in the upper half */
     bool is_used;
     size_t pending; /* its pending operation + 1; 0: none */
     bool knows_key; /* that operation: did its call name the key? */
@@ -57,7 +61,14 @@ void events_init(struct events *events, struct reader *reader,
                  bool has_mismatches);
 void events_release(struct events *events);
 
-/* Add an event of reader->model. Return false after reader_fail(). */
+/* Is this process the fault injector, by its name? */
+bool event_is_of_nemesis(const struct event *event);
+
+/* Is this the event of a client? If not, and if the process is not evidently
+ * the nemesis, it is counted by reader_skip(). The value is not looked at. */
+bool events_concern(struct events *events, const struct event *event);
+
+/* Add a client's event of reader->model. Return false after reader_fail(). */
 bool events_add(struct events *events, struct event *event);
 
 #endif

@@ -10,7 +10,9 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "lincheck/diagnosis.h"
+#include "lincheck/list.h"
 #include "lincheck/model.h"
+#include "lincheck/types.h"
 
 enum { SHOWN = 5, OP_BYTES = 256, WHEN_BYTES = 64 };
 
@@ -49,16 +51,10 @@ static size_t fitting(struct bytes bytes, size_t columns, bool from_end)
     return fit;
 }
 
-/* Print a value. Of a long one the end matters most: texts grow there. */
-static void put_value(struct text *text, const struct lin_history *history,
-                      uint32_t value)
+/* Of a long string the end matters most: texts grow there. */
+static void put_string(struct text *text, struct bytes bytes)
 {
     enum { WHOLE = 48, BEGINNING = 8, END = 32 };
-    if (value == VALUE_NIL) {
-        text_put(text, "nil");
-        return;
-    }
-    struct bytes bytes = values_bytes(history->values, value);
     text_put(text, "\"");
     if (fitting(bytes, WHOLE, false) == bytes.size) {
         put_bytes(text, bytes);
@@ -73,6 +69,70 @@ static void put_value(struct text *text, const struct lin_history *history,
     text_put(text, "\" (%zu bytes)", bytes.size);
 }
 
+static void put_marked(struct text *text, struct bytes marked)
+{
+    struct bytes spelling;
+    enum value_type type = types_unmark(marked, &spelling);
+    if (type == TYPE_STRING) {
+        put_string(text, spelling);
+    } else {
+        text_put(text, type == TYPE_KEYWORD ? ":" : "");
+        put_bytes(text, spelling);
+    }
+    bytes_free(&spelling);
+}
+
+/* Print the last elements of a list with marks: [... 1 "2"]. */
+static void put_elements(struct text *text, struct bytes list)
+{
+    enum { LAST = 9 };
+    struct bytes rest = list, element;
+    size_t left = 0;
+    while (list_next(&rest, &element)) {
+        left++;
+    }
+    text_put(text, left > LAST ? "[... " : "[");
+    for (; list_next(&list, &element); left--) {
+        if (left <= LAST) {
+            struct bytes plain = list_unescaped(element);
+            if (plain.size > 0) {
+                put_marked(text, plain);
+            }
+            text_put(text, "%s%s", plain.size ? "" : "nil",
+                     left > 1 ? " " : "");
+            bytes_free(&plain);
+        }
+    }
+    text_put(text, "]");
+}
+
+static void put_shaped(struct text *text, const struct lin_history *history,
+                       uint32_t value, enum lin_shape shape)
+{
+    if (value == VALUE_NIL) {
+        text_put(text, "nil");
+        return;
+    }
+    struct bytes bytes = values_bytes(history->values, value);
+    if (!history->has_marks) {
+        put_string(text, bytes);
+    } else if (shape >= LIN_LIST) {
+        put_elements(text, bytes);
+    } else if (shape == LIN_COUNT) {
+        put_bytes(text, bytes);
+    } else if (bytes.size == 0 && lin_tells_empty_from_nil(history->model)) {
+        text_put(text, "nil");
+    } else {
+        put_marked(text, bytes);
+    }
+}
+
+static void put_value(struct text *text, const struct lin_history *history,
+                      uint32_t value)
+{
+    put_shaped(text, history, value, LIN_PLAIN);
+}
+
 static void put_response(struct text *text, const struct lin_history *history,
                          const struct lin_op *op)
 {
@@ -81,7 +141,8 @@ static void put_response(struct text *text, const struct lin_history *history,
         text_put(text, " (never returned)");
     } else if (signature_of(history->model, op)->returns) {
         text_put(text, " -> ");
-        put_value(text, history, op->value);
+        put_shaped(text, history, op->value,
+                   signature_of(history->model, op)->returns);
         if (versioned) {
             text_put(text, " at version %" PRIu64, op->version);
         }
@@ -97,7 +158,15 @@ static void put_request(struct text *text, const struct lin_history *history,
                         const struct lin_op *op, const char *between)
 {
     const struct lin_signature *signature = signature_of(history->model, op);
-    text_put(text, "client %u%s%s", op->client, between, signature->name);
+    text_put(text, "client ");
+    if (op->client_name != VALUE_NIL) {
+        enum { COLUMNS = 40 };
+        struct bytes name = values_bytes(history->values, op->client_name);
+        put_bytes(text, bytes_of(name.data, fitting(name, COLUMNS, false)));
+    } else {
+        text_put(text, "%u", op->client);
+    }
+    text_put(text, "%s%s", between, signature->name);
     if (signature->takes == LIN_CHANGE) {
         text_put(text, " ");
         put_value(text, history, op->expected);
@@ -105,7 +174,7 @@ static void put_request(struct text *text, const struct lin_history *history,
     }
     if (signature->takes) {
         text_put(text, " ");
-        put_value(text, history, op->value);
+        put_shaped(text, history, op->value, signature->takes);
         if (history->model == &lin_versioned) {
             text_put(text, " at version %" PRIu64, op->version);
         }
@@ -272,7 +341,7 @@ static void print_state(const struct page *page)
         put_value(&text, history, value);
         text_put(&text, " at version %" PRIu64, version);
     } else {
-        put_value(&text, history, state);
+        put_shaped(&text, history, state, lin_state_shape(history->model));
     }
     fprintf(page->to, "  %s %s\n",
             page->key->prefix_count > 0 ? "state after it:" : "initial state:",
@@ -401,9 +470,11 @@ void lin_explain(const struct lin_history *history,
                  const struct lin_result *result, lin_time_text time_text,
                  FILE *to)
 {
+    size_t skipped = 0;
     for (size_t i = 0; i < result->key_count; i++) {
+        skipped += result->keys[i].is_skipped;
         if (result->keys[i].verdict == LIN_UNKNOWN &&
-            result->keys[i].key.size > 0) {
+            !result->keys[i].is_skipped && result->keys[i].key.size > 0) {
             print_unknown(history, &result->keys[i], to);
         }
         if (result->keys[i].verdict == LIN_NOT_LINEARIZABLE) {
@@ -417,5 +488,9 @@ void lin_explain(const struct lin_history *history,
             print_key(&page);
             diagnosis_release(&page.diagnosis);
         }
+    }
+    if (skipped > 0) {
+        fprintf(to, "%zu other key%s left undecided after this violation\n",
+                skipped, skipped == 1 ? " was" : "s were");
     }
 }

@@ -7,7 +7,9 @@
 #include "base/assert.h"
 #include "lincheck/diagnosis.h"
 #include "lincheck/explain.h"
+#include "lincheck/list.h"
 #include "lincheck/model.h"
+#include "lincheck/types.h"
 
 static json_t *number(uint64_t value)
 {
@@ -44,13 +46,63 @@ static json_t *bytes_json(struct bytes bytes)
     return text ? text : hex_of(bytes);
 }
 
+static json_t *marked_json(struct bytes marked)
+{
+    struct bytes spelling;
+    enum value_type type = types_unmark(marked, &spelling);
+    json_t *json =
+        type == TYPE_NUMBER
+            ? json_integer(strtoll((const char *)spelling.data, NULL, 10))
+        : type == TYPE_KEYWORD
+            ? json_pack("{s:o}", "keyword", bytes_json(spelling))
+            : bytes_json(spelling);
+    bytes_free(&spelling);
+    return json;
+}
+
+static json_t *shaped_json(const struct lin_history *history,
+                           struct bytes bytes, enum lin_shape shape)
+{
+    if (!history->has_marks) {
+        return bytes_json(bytes);
+    }
+    if (shape < LIN_LIST) {
+        return bytes.size == 0 && lin_tells_empty_from_nil(history->model)
+                   ? json_null()
+                   : marked_json(bytes);
+    }
+    json_t *array = json_array();
+    for (struct bytes element; list_next(&bytes, &element);) {
+        struct bytes plain = list_unescaped(element);
+        json_array_append_new(array,
+                              plain.size ? marked_json(plain) : json_null());
+        bytes_free(&plain);
+    }
+    return array;
+}
+
+static json_t *key_json(const struct lin_history *history, struct bytes key)
+{
+    return history->has_marks ? marked_json(key) : bytes_json(key);
+}
+
+static void put_key(json_t *line, const struct lin_history *history,
+                    uint32_t key)
+{
+    json_object_set_new(line, "key",
+                        key_json(history, values_bytes(history->values, key)));
+}
+
 static void put_value(json_t *line, const char *name,
-                      const struct lin_history *history, uint32_t value)
+                      const struct lin_history *history, uint32_t value,
+                      enum lin_shape shape)
 {
     json_object_set_new(line, name,
                         value == VALUE_NIL
                             ? json_null()
-                            : bytes_json(values_bytes(history->values, value)));
+                            : shaped_json(history,
+                                          values_bytes(history->values, value),
+                                          shape));
 }
 
 static void put_line(json_t *line, const char *name, uint32_t value)
@@ -71,17 +123,23 @@ static json_t *op_json(const struct lin_history *history,
     json_object_set_new(line, "client", number(op->client));
     json_object_set_new(line, "call", json_integer(op->call));
     json_object_set_new(line, "f", json_string(signature->name));
-    put_value(line, "key", history, op->key);
+    if (op->client_name != VALUE_NIL) {
+        json_object_set_new(
+            line, "client_name",
+            bytes_json(values_bytes(history->values, op->client_name)));
+    }
+    put_key(line, history, op->key);
     put_line(line, "line", op->line);
     put_line(line, "return_line", op->ret_line);
     if (returned) {
         json_object_set_new(line, "return", json_integer(op->ret));
     }
     if (has_value) {
-        put_value(line, "value", history, op->value);
+        put_value(line, "value", history, op->value,
+                  signature->takes ? signature->takes : signature->returns);
     }
     if (signature->takes == LIN_CHANGE) {
-        put_value(line, "expected", history, op->expected);
+        put_value(line, "expected", history, op->expected, LIN_PLAIN);
     }
     if (history->model == &lin_versioned && has_value) {
         json_object_set_new(line, "version", number(op->version));
@@ -179,7 +237,8 @@ static void put_state(json_t *object, const struct diagnosis *diagnosis)
                      &value);
         json_object_set_new(object, "state_version", number(version));
     }
-    put_value(object, "state", diagnosis->history, value);
+    put_value(object, "state", diagnosis->history, value,
+              lin_state_shape(model));
 }
 
 static json_t *explain_key(const struct lin_history *history,
@@ -192,7 +251,7 @@ static json_t *explain_key(const struct lin_history *history,
     for (size_t i = 0; i < key->prefix_count; i++) {
         json_array_append_new(order, number(key->prefix[i]));
     }
-    put_value(object, "key", history, diagnosis.blocked->key);
+    put_key(object, history, diagnosis.blocked->key);
     json_object_set_new(object, "blocked", number(key->blocked));
     json_object_set_new(object, "certain", json_boolean(key->is_certain));
     json_object_set_new(object, "order", order);
@@ -207,16 +266,22 @@ static json_t *explain_key(const struct lin_history *history,
 /* ---- The document --------------------------------------------------------*/
 
 /* The verdict of each key; key is null if all were checked together. */
-static json_t *verdicts(const struct lin_result *result)
+static json_t *verdicts(const struct lin_history *history,
+                        const struct lin_result *result)
 {
     json_t *array = json_array();
     for (size_t i = 0; i < result->key_count; i++) {
         const struct lin_key_result *key = &result->keys[i];
-        json_t *name = key->key.data ? bytes_json(key->key) : json_null();
+        json_t *name =
+            key->key.data ? key_json(history, key->key) : json_null();
         json_array_append_new(
             array, json_pack("{s:o, s:s, s:o}", "key", name, "verdict",
                              lin_verdict_text(key->verdict), "operations",
                              number(key->op_count)));
+        if (key->is_skipped) {
+            json_object_set_new(json_array_get(array, i), "skipped",
+                                json_true());
+        }
     }
     return array;
 }
@@ -235,7 +300,7 @@ json_t *lin_explain_json(const struct lin_history *history,
         "{s:i, s:s, s:s, s:o, s:o, s:o, s:o}", "version", 1, "model",
         history->model->name, "verdict", lin_verdict_text(result->verdict),
         "operations", number(history->count), "steps", number(result->steps),
-        "keys", verdicts(result), "violations", keys);
+        "keys", verdicts(history, result), "violations", keys);
     LAB_ASSERT(root);
     return root;
 }

@@ -17,6 +17,7 @@ struct lin_op {
     uint32_t value;    /* to write, or read */
     uint32_t expected; /* by cas */
     uint32_t client;
+    uint32_t client_name;    /* in values.h; VALUE_NIL: it has only a number */
     uint32_t line, ret_line; /* of call and return; 0: none */
     uint8_t function;        /* enum lin_function */
     uint8_t outcome;         /* enum lin_outcome */
@@ -42,7 +43,8 @@ struct lin_history {
     size_t count, capacity;
     bool has_initial; /* lin_set_initial() was called, with this value */
     uint32_t initial;
-    char *warning; /* by the reader; NULL: none */
+    bool has_marks; /* keys and values are marked with their types: types.h */
+    char *warning;  /* by the reader; NULL: none */
 };
 
 /* Return the state of a key before the first operation. */

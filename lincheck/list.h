@@ -20,6 +20,10 @@ uint32_t list_of(struct values *values, uint32_t element);
  * space. Return false if there is none, or no space after it. */
 bool list_next(struct bytes *list, struct bytes *element);
 
+/* Return a copy of such an element without the backslashes that list_add() put
+ * into it. The caller frees it. */
+struct bytes list_unescaped(struct bytes element);
+
 /* Is this text a list? Are its elements "r", "w" or "a", register, value, and
  * so on?
  */

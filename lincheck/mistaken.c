@@ -35,10 +35,6 @@ static const struct format formats[] = {
                          "Jepsen test is history.edn"),
     BEGINS("JEPSEN", "the binary record of a Jepsen test: give history.edn or "
                      "history.txt, which lie beside it"),
-    BEGINS("\xff\xfe", "UTF-16: convert it first (iconv -f UTF-16 -t UTF-8 "
-                       "FILE | raftlab lincheck -)"),
-    BEGINS("\xfe\xff", "UTF-16: convert it first (iconv -f UTF-16 -t UTF-8 "
-                       "FILE | raftlab lincheck -)"),
     BEGINS("<", "a web page or XML: pages of Porcupine and Jepsen draw a "
                 "history; give the history itself"),
     BEGINS("\x7f"

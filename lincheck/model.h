@@ -96,6 +96,21 @@ signature_of(const struct lin_model *model, const struct lin_op *op)
     return &model->functions[op->function];
 }
 
+/* Does the model keep nil as "", although a file means two values by them? In
+ * a key/value store, a missing key reads as "" by definition. */
+static inline bool lin_tells_empty_from_nil(const struct lin_model *model)
+{
+    return model->nil == VALUE_EMPTY && !model->needs_key;
+}
+
+/* Return the shape in which to show a state. */
+static inline enum lin_shape lin_state_shape(const struct lin_model *model)
+{
+    return model == &lin_queue || model == &lin_registers
+               ? LIN_LIST
+               : model->functions[LIN_READ].returns;
+}
+
 /* Find the function of the model with that name. Return false if there is
  * none. */
 bool lin_function_named(const struct lin_model *model, struct bytes name,

@@ -10,7 +10,7 @@
  * bisect over the returns: an order comes past some return if and only if the
  * prefix up to it is linearizable (operations that return later are open in
  * it, those called later left out), and the search with look-ahead decides
- * that fast.
+ * that fast. If even that is too slow, the first search gets more steps.
  *
  *     returns    1  2  3  4  5  6  7  8
  *     prefix     linearizable  | not linearizable
@@ -23,7 +23,7 @@
 #include "lincheck/solve.h"
 
 /* The steps of one search: some for each event, and some more. */
-enum { STEPS_PER_EVENT = 8, STEPS_MORE = 200000 };
+enum { STEPS_PER_EVENT = 8, STEPS_MORE = 200000, STEPS_MORE_AT_FIRST = 256 };
 
 struct bisection {
     const struct prefix_input *input;
@@ -185,6 +185,33 @@ static void take(struct prefix *prefix, const struct partition *part,
     take_order(prefix, part, found);
 }
 
+static struct lin_options few_steps(const struct partition *part,
+                                    const struct lin_options *all,
+                                    uint64_t more)
+{
+    uint64_t steps = (uint64_t)part->event_count * STEPS_PER_EVENT + more;
+    struct lin_options limits = *all;
+    limits.steps = limits.steps < steps ? limits.steps : steps;
+    return limits;
+}
+
+/* Search without look-ahead. Return false if the steps did not suffice. */
+static bool find_directly(struct prefix *prefix,
+                          const struct prefix_input *input,
+                          struct search_options options, uint64_t more)
+{
+    struct lin_options limits = few_steps(input->part, options.limits, more);
+    struct search_result direct;
+    options.limits = &limits;
+    options.look_ahead = false;
+    search_run(input->part, input->history, &options, &direct);
+    if (direct.verdict == LIN_NOT_LINEARIZABLE) {
+        take(prefix, input->part, &direct);
+    }
+    free(direct.order);
+    return direct.verdict == LIN_NOT_LINEARIZABLE;
+}
+
 void prefix_find(struct prefix *prefix, const struct prefix_input *input,
                  const struct search_options *options,
                  const struct search_result *found)
@@ -200,19 +227,14 @@ void prefix_find(struct prefix *prefix, const struct prefix_input *input,
         }
         return;
     }
-    uint64_t steps = (uint64_t)part->event_count * STEPS_PER_EVENT + STEPS_MORE;
-    struct lin_options limits = *options->limits;
-    limits.steps = limits.steps < steps ? limits.steps : steps;
+    if (find_directly(prefix, input, *options, STEPS_MORE_AT_FIRST)) {
+        return;
+    }
+    struct lin_options limits = few_steps(part, options->limits, STEPS_MORE);
     struct search_options few = *options;
     few.limits = &limits;
-    few.look_ahead = false;
-    struct search_result direct;
-    search_run(part, input->history, &few, &direct);
-    if (direct.verdict == LIN_NOT_LINEARIZABLE) {
-        take(prefix, part, &direct);
-    } else {
-        few.look_ahead = true;
-        prefix_bisect(prefix, input, &few, found);
+    prefix_bisect(prefix, input, &few, found);
+    if (!prefix->is_certain) {
+        find_directly(prefix, input, *options, STEPS_MORE);
     }
-    free(direct.order);
 }

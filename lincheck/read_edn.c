@@ -23,9 +23,9 @@ static const char *const passed_over[] = {
 struct map {
     uint32_t line;
     bool has[MAP_KEY_COUNT];
-    bool is_nemesis; /* an event of the fault injector, not of a client */
     struct event event;
-    struct edn key, word; /* the last key; the last value of the first three */
+    struct edn key, word; /* the last key; the value of :type */
+    struct edn process;   /* the memory of event.name */
     struct edn function;  /* the memory of event.function */
 };
 
@@ -47,16 +47,17 @@ static bool is_name(const struct reader *reader, const struct edn *value)
     return value->kind == (reader->is_json ? EDN_TEXT : EDN_KEYWORD);
 }
 
-/* :process is a number, or a keyword for processes that are not clients. */
+/* :process is a number or a name. */
 static bool take_process(struct reader *reader, struct map *map)
 {
-    const struct edn *value = &map->word;
-    map->is_nemesis = is_name(reader, value);
-    return map->is_nemesis ||
+    const struct edn *value = &map->process;
+    map->event.is_named = value->kind == EDN_TEXT || value->kind == EDN_KEYWORD;
+    map->event.name = value->bytes;
+    return map->event.is_named ||
            (value->kind == EDN_NUMBER &&
             event_process_named(value->bytes, &map->event.process)) ||
            reader_fail(reader, reader->line,
-                       ":process is a keyword or a number below 2^32, not %s",
+                       ":process is a name or a number below 2^32, not %s",
                        edn_shown(value).text);
 }
 
@@ -81,7 +82,7 @@ static bool take_f(struct reader *reader, struct map *map)
 /* Parse the value of a key that describes the operation. */
 static bool read_entry(struct reader *reader, struct map *map, enum map_key key)
 {
-    struct edn *const to[MAP_KEY_COUNT] = {&map->word, &map->word,
+    struct edn *const to[MAP_KEY_COUNT] = {&map->process, &map->word,
                                            &map->function, &map->event.key,
                                            &map->event.value};
     if (map->has[key]) {
@@ -138,7 +139,7 @@ static bool read_map(struct reader *reader, struct events *events,
                      struct map *map)
 {
     map->line = map->event.line = reader->line;
-    map->is_nemesis = false;
+    map->event.is_named = false;
     memset(map->has, 0, sizeof(map->has));
     map->event.key.kind = EDN_NONE;
     map->event.value.kind = EDN_NONE;
@@ -152,7 +153,11 @@ static bool read_map(struct reader *reader, struct events *events,
         map->function.kind = reader->is_json ? EDN_TEXT : EDN_KEYWORD;
         map->function.bytes = bytes_of_text("txn");
     }
-    if (map->is_nemesis) {
+    if (map->event.is_named &&
+        !(map->has[TYPE] && map->has[F] && is_name(reader, &map->function))) {
+        if (!event_is_of_nemesis(&map->event)) {
+            reader_skip(reader, map->line, "it lacks a :type or an :f");
+        }
         return true;
     }
     for (enum map_key key = PROCESS; key <= F; key++) {
@@ -161,7 +166,8 @@ static bool read_map(struct reader *reader, struct events *events,
                                map_keys[key]);
         }
     }
-    return take_f(reader, map) && events_add(events, &map->event);
+    return take_f(reader, map) && (!events_concern(events, &map->event) ||
+                                   events_add(events, &map->event));
 }
 
 /* ---- All maps ------------------------------------------------------------*/
@@ -217,6 +223,7 @@ bool read_edn(struct reader *reader)
     event_release(&map.event);
     free(map.key.scratch.data);
     free(map.word.scratch.data);
+    free(map.process.scratch.data);
     free(map.function.scratch.data);
     return good;
 }

@@ -5,14 +5,14 @@
  *                         4 <tab> :invoke <tab> :cas <tab> [2 4]
  *     INFO  jepsen.util - 4 <tab> :invoke <tab> :cas <tab> [2 4]
  *
- * Other lines are skipped: those with the nemesis instead of a process, those
- * of other loggers, further lines of a message. */
+ * Other lines are skipped: those of other loggers, and further lines of a
+ * message. If such a line looks like an event, there is a warning. */
 #include <string.h>
 
 #include "lincheck/events.h"
 
-/* Advance to the text after "jepsen.util - ". Return false if the line is of
- * another logger. */
+/* Advance to the text after "jepsen.util - "; the dash is optional. Return
+ * false if the line is of another logger. */
 static bool find_message(struct reader *line)
 {
     static const char logger[] = "jepsen.util";
@@ -23,7 +23,13 @@ static bool find_message(struct reader *line)
     }
     bool is_word = at == line->at || at[-1] == ' ' || at[-1] == '\t';
     line->at = at + sizeof(logger) - 1;
-    if (!is_word || !edn_next(line) || (*line->at != '-' && *line->at != ':')) {
+    if (!is_word || !edn_next(line)) {
+        return false;
+    }
+    if (jepsen_begins_event(line->at, line->end) && line->at[-1] <= ' ') {
+        return true;
+    }
+    if (*line->at != '-' && *line->at != ':') {
         return false;
     }
     line->at++;
@@ -46,20 +52,32 @@ static bool read_keyword(struct reader *line, const char *what,
            reader_fail(line, line->line, "expected :%s", what);
 }
 
-static bool read_event(struct reader *line, struct event *event)
+/* A number, or a name: reader, :reader or "reader". */
+static bool read_process(struct reader *line, struct event *event)
 {
-    struct edn process = {.kind = EDN_NONE};
-    struct bytes type;
-    event->line = line->line;
-    event->key.kind = EDN_NONE; /* only ever in the value */
-    if (!edn_read(line, &process)) {
+    struct edn *process = &event->spelled;
+    bool is_number = memchr("+-0123456789", *line->at, 12) != NULL;
+    if (!edn_read(line, process)) {
         return false;
     }
-    if (process.kind != EDN_NUMBER ||
-        !event_process_named(process.bytes, &event->process)) {
-        return reader_fail(line, line->line,
-                           "a process is a number below 2^32, not %s",
-                           shown(process.bytes).text);
+    event->is_named = !is_number;
+    event->name = process->bytes;
+    return event->is_named ||
+           (process->kind == EDN_NUMBER &&
+            event_process_named(process->bytes, &event->process)) ||
+           reader_fail(line, line->line,
+                       "a process is a name or a number below 2^32, not %s",
+                       shown(process->bytes).text);
+}
+
+static bool read_event(struct reader *line, struct event *event)
+{
+    struct bytes type;
+    event->line = line->line;
+    event->is_named = false;
+    event->key.kind = EDN_NONE; /* only ever in the value */
+    if (!read_process(line, event)) {
+        return false;
     }
     if (!read_keyword(line, "invoke, :ok, :fail or :info", &type)) {
         return false;
@@ -72,6 +90,11 @@ static bool read_event(struct reader *line, struct event *event)
     if (!read_keyword(line, "read, :write or :cas", &event->function)) {
         return false;
     }
+    return true;
+}
+
+static bool read_value(struct reader *line, struct event *event)
+{
     if (!edn_next(line)) {
         return reader_fail(line, line->line, "the line ends before the value");
     }
@@ -104,21 +127,49 @@ bool jepsen_begins_event(const uint8_t *at, const uint8_t *end)
     return event_type_named(bytes_of(word, (size_t)(at - word)), &type);
 }
 
-/* Events of the nemesis, whose name is a keyword, are skipped. */
+/* Does the line have a word that only the event of a client would have? */
+static bool mentions_operation(const uint8_t *at, const uint8_t *end)
+{
+    static const char *const words[] = {":invoke", ":ok", ":fail"};
+    if (memmem(at, (size_t)(end - at), "nemesis", 7)) {
+        return false;
+    }
+    for (; (at = memchr(at, ':', (size_t)(end - at))) != NULL; at++) {
+        for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+            size_t size = strlen(words[i]);
+            if ((size_t)(end - at) > size && memcmp(at, words[i], size) == 0 &&
+                (at[size] <= ' ' || at[size] == ',')) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static bool read_line(struct reader *reader, const uint8_t *end, bool is_log,
                       struct events *events, struct event *event)
 {
     struct reader line = *reader;
     line.end = end;
-    if (is_log ? !find_message(&line) : !edn_next(&line)) {
+    bool has_text = is_log ? find_message(&line) : edn_next(&line);
+    if (!is_log && !has_text) {
         return true;
     }
-    if (*line.at < '0' || *line.at > '9') {
-        return *line.at == ':' || !jepsen_begins_event(line.at, line.end) ||
-               reader_fail(reader, reader->line,
-                           "a process is a number below 2^32");
+    if (!has_text || !((*line.at >= '0' && *line.at <= '9') ||
+                       jepsen_begins_event(line.at, line.end))) {
+        if (mentions_operation(reader->at, end)) {
+            reader_skip(reader, reader->line,
+                        is_log ? "it is not an event logged by jepsen.util"
+                               : "it does not begin with a process");
+        }
+        return true;
     }
-    return read_event(&line, event) && events_add(events, event);
+    if (!read_event(&line, event)) {
+        return event_is_of_nemesis(event);
+    }
+    /* What the nemesis reports need not be EDN. */
+    return !events_concern(events, event) ||
+           (read_value(&line, event) && events_add(events, event));
 }
 
 bool read_jepsen(struct reader *reader)

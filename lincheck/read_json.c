@@ -10,6 +10,10 @@
 #include "lincheck/list.h"
 #include "lincheck/model.h"
 #include "lincheck/reader.h"
+#include "lincheck/types.h"
+
+/* jansson needs up to 80 times the size of a line to parse it. */
+enum { LINE_MIB_MAX = 8 };
 
 /* Fields of an operation. */
 enum field {
@@ -34,7 +38,7 @@ static const char *const field_names[FIELD_COUNT] = {
 struct content {
     const struct bytes *at; /* &bytes; NULL: nil */
     struct bytes bytes;
-    struct scratch scratch;
+    struct scratch scratch, marked;
 };
 
 struct json_reader {
@@ -93,9 +97,9 @@ static bool take_hex(const json_t *object, struct content *to)
     return true;
 }
 
-/* Read a key or a value; only a value may be null. */
-static bool take_content(struct json_reader *json, enum field field,
-                         struct content *to)
+/* Read a key or a value without its type; only a value may be null. */
+static bool take_spelling(struct json_reader *json, enum field field,
+                          struct content *to)
 {
     const json_t *from = json->field[field];
     to->at = &to->bytes;
@@ -121,10 +125,32 @@ static bool take_content(struct json_reader *json, enum field field,
                                 "{\"hex\": \"...\"}");
 }
 
-/* Append the elements of an array, and those of arrays in it, to a list. */
-static bool add_elements(const json_t *array, struct scratch *scratch,
-                         struct bytes *list, bool may_nest)
+static enum value_type type_of(const json_t *value)
 {
+    return json_is_integer(value) ? TYPE_NUMBER
+           : json_is_null(value)  ? TYPE_NIL
+                                  : TYPE_STRING;
+}
+
+static bool take_content(struct json_reader *json, enum field field,
+                         struct content *to)
+{
+    if (!take_spelling(json, field, to)) {
+        return false;
+    }
+    to->bytes =
+        types_take(json->reader, field == KEY ? ROLE_OF_KEY : ROLE_OF_VALUE,
+                   type_of(json->field[field]), to->bytes, &to->marked);
+    return true;
+}
+
+/* Append the elements of an array to a list. The steps of a transaction may be
+ * in arrays of their own; *count is the number of elements so far. */
+static bool add_elements(struct json_reader *json, const json_t *array,
+                         size_t *count, bool may_nest)
+{
+    struct content *list = &json->value;
+    bool is_steps = json->request.function == LIN_TXN, appends = false;
     size_t i;
     json_t *from;
     json_array_foreach(array, i, from)
@@ -132,7 +158,7 @@ static bool add_elements(const json_t *array, struct scratch *scratch,
         char digits[24];
         struct bytes element = bytes_of(digits, 0); /* null */
         if (json_is_array(from) && may_nest) {
-            if (!add_elements(from, scratch, list, false)) {
+            if (!add_elements(json, from, count, false)) {
                 return false;
             }
             continue;
@@ -147,11 +173,35 @@ static bool add_elements(const json_t *array, struct scratch *scratch,
         } else if (!json_is_null(from)) {
             return false;
         }
-        scratch_extend(scratch, list->size + 2 * element.size + 1);
-        list->data = scratch->data;
-        list_add(list, element);
+        size_t place = is_steps ? (*count)++ % 3 : 2;
+        if (place == 0) {
+            appends = bytes_equal(element, bytes_of_text("a"));
+        } else if (place == 1 || !appends || element.size > 0) {
+            /* What a step appends becomes part of a string. */
+            element = types_take(
+                json->reader, place == 1 ? ROLE_OF_KEY : ROLE_OF_VALUE,
+                place == 2 && appends ? TYPE_STRING : type_of(from), element,
+                &list->marked);
+        }
+        list->bytes.data = scratch_extend(
+            &list->scratch, list->bytes.size + 2 * element.size + 1);
+        list_add(&list->bytes, element);
     }
     return true;
+}
+
+/* lin_write() writes the numbers of a counter as strings, so either is
+ * accepted, but not both in one history. */
+static bool take_count(struct json_reader *json, struct content *to)
+{
+    const struct reader *reader = json->reader;
+    enum value_type type = type_of(json->field[VALUE]);
+    if (!take_spelling(json, VALUE, to)) {
+        return false;
+    }
+    types_take(reader, ROLE_OF_VALUE, type, to->bytes, &to->marked);
+    return type != TYPE_STRING || !types_clash(reader->types, ROLE_OF_VALUE) ||
+           wrong(json, VALUE, "a number, unlike those of other operations");
 }
 
 static bool is_digits(struct bytes text)
@@ -171,13 +221,17 @@ static bool take_value(struct json_reader *json)
     enum lin_shape shape = signature(json)->takes ? signature(json)->takes
                                                   : signature(json)->returns;
     struct content *to = &json->value;
-    if (json_is_array(from) && (shape == LIN_LIST || shape == LIN_STEPS)) {
+    bool is_list = shape == LIN_LIST || shape == LIN_STEPS;
+    if (json_is_array(from) && is_list) {
+        size_t count = 0;
         to->bytes = bytes_of(NULL, 0);
         to->at = &to->bytes;
-        if (!add_elements(from, &to->scratch, &to->bytes, shape == LIN_STEPS)) {
+        if (!add_elements(json, from, &count, shape == LIN_STEPS)) {
             return wrong(json, VALUE, "an array of strings and whole numbers");
         }
-    } else if (!take_content(json, VALUE, to)) {
+    } else if (shape == LIN_COUNT ? !take_count(json, to)
+               : is_list          ? !take_spelling(json, VALUE, to)
+                                  : !take_content(json, VALUE, to)) {
         return false;
     }
     struct bytes text = to->at ? *to->at : bytes_of(NULL, 0);
@@ -207,9 +261,9 @@ static bool take_client(struct json_reader *json)
     const json_t *from = json->field[CLIENT];
     json_int_t client = json_integer_value(from); /* 0 if absent */
     json->request.client = (uint32_t)client;
-    return !from ||
+    return !from || json_is_string(from) ||
            (json_is_integer(from) && client >= 0 && client <= UINT32_MAX) ||
-           wrong(json, CLIENT, "a whole number from 0 to 2^32 - 1");
+           wrong(json, CLIENT, "a name, or a whole number from 0 to 2^32 - 1");
 }
 
 /* jansson reads integers below 2^63; larger ones are strings. */
@@ -385,6 +439,13 @@ static bool read_op(struct json_reader *json, json_t *object)
     if (!reader_call(json->reader, &json->request, &op)) {
         return false;
     }
+    const json_t *client = json->field[CLIENT];
+    if (json_is_string(client)) {
+        struct lin_history *history = json->reader->history;
+        history->ops[op].client_name = values_intern(
+            history->values,
+            bytes_of(json_string_value(client), json_string_length(client)));
+    }
     if (!json->is_open) {
         lin_return(json->reader->history, op, &json->response);
     }
@@ -416,6 +477,10 @@ static bool read_header(struct json_reader *json, json_t *object)
                            "lock, queue, list, set, counter or registers");
     }
     reader->history = lin_history_new(model);
+    reader->types->empty_is_nil |= !reader->types->marks;
+    if (json_object_get(object, "call")) {
+        reader_skip(reader, json->line, "the header cannot be an operation");
+    }
     json->field[VALUE] = json_object_get(object, "initial");
     if (!json->field[VALUE]) {
         return true;
@@ -435,6 +500,12 @@ static bool is_blank(const uint8_t *at, const uint8_t *end)
 
 static bool read_line(struct json_reader *json, struct bytes line)
 {
+    if (line.size > (size_t)LINE_MIB_MAX << 20) {
+        return reader_fail(json->reader, json->line,
+                           "the line is longer than %d MiB, the limit for one "
+                           "operation; write one JSON object per line",
+                           LINE_MIB_MAX);
+    }
     json_error_t error;
     json_t *object =
         json_loadb((const char *)line.data, line.size,
@@ -451,7 +522,7 @@ static bool read_line(struct json_reader *json, struct bytes line)
                 error.text);
         }
         return reader_fail(json->reader, json->line, "not a JSON object: %s",
-                           error.text);
+                           error.text[0] ? error.text : "out of memory");
     }
     bool good;
     if (!json_is_object(object)) {
@@ -480,6 +551,9 @@ bool read_json(struct reader *reader)
         reader->at = end + (end < reader->end);
         reader->line++;
     }
+    free(json.key.marked.data);
+    free(json.value.marked.data);
+    free(json.expected.marked.data);
     free(json.key.scratch.data);
     free(json.value.scratch.data);
     free(json.expected.scratch.data);

@@ -43,6 +43,14 @@ void reader_warn(struct reader *reader, uint32_t line, const char *format, ...)
     }
 }
 
+void reader_skip(struct reader *reader, uint32_t line, const char *why)
+{
+    if (reader->skipped++ == 0) {
+        reader->skipped_line = line;
+        reader->skipped_why = why;
+    }
+}
+
 bool reader_call(struct reader *reader, const struct lin_request *request,
                  size_t *op)
 {

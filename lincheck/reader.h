@@ -14,12 +14,16 @@ struct reader {
     struct lin_history *history;   /* NULL until the model is known */
     const struct lin_model *model; /* of events: the one that is tried */
     size_t understood;             /* its functions found + its events added */
+    struct types *types;
     char *error;
     size_t error_bytes;
-    char *warning; /* WARNING_BYTES; empty: none */
+    char *warning;  /* WARNING_BYTES; empty: none */
+    size_t skipped; /* by reader_skip(); the others describe its first call */
+    uint32_t skipped_line;
+    const char *skipped_why;
 };
 
-enum { WARNING_BYTES = 256 };
+enum { WARNING_BYTES = 512 };
 
 /* Write the error message, with file and line; the first one counts. Return
  * false. The input ends here, so that loops over it end too. */
@@ -29,6 +33,9 @@ bool reader_fail(struct reader *reader, uint32_t line, const char *format, ...)
 /* Keep a warning, with the line; the first one counts. */
 void reader_warn(struct reader *reader, uint32_t line, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* Count an event that is left out although it may be a client's. */
+void reader_skip(struct reader *reader, uint32_t line, const char *why);
 
 /* Call lin_call(), unless there are too many operations: then return false
  * after reader_fail(). */

@@ -85,8 +85,14 @@ static void write_op(const struct lin_history *history, const struct lin_op *op,
     struct values *values = history->values;
     const struct lin_signature *signature = signature_of(history->model, op);
     bool is_open = op->ret == LIN_OPEN;
-    fprintf(to, "{\"client\": %" PRIu32 ", \"call\": %" PRId64, op->client,
-            op->call);
+    fputs("{\"client\": ", to);
+    if (op->client_name != VALUE_NIL &&
+        is_utf8(values_bytes(values, op->client_name))) {
+        write_text(values_bytes(values, op->client_name), to);
+    } else {
+        fprintf(to, "%" PRIu32, op->client);
+    }
+    fprintf(to, ", \"call\": %" PRId64, op->call);
     if (!is_open) {
         fprintf(to, ", \"return\": %" PRId64, op->ret);
     }

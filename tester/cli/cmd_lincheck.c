@@ -112,7 +112,8 @@ static json_t *name_json(const char *path)
 static bool any_unknown(const struct lin_result *result)
 {
     for (size_t i = 0; i < result->key_count; i++) {
-        if (result->keys[i].verdict == LIN_UNKNOWN) {
+        if (result->keys[i].verdict == LIN_UNKNOWN &&
+            !result->keys[i].is_skipped) {
             return true;
         }
     }
@@ -167,8 +168,7 @@ static void draw(struct work *work, const char *name,
 static bool set_initial(struct lin_history *history, const char *text,
                         char *error, size_t error_bytes)
 {
-    struct bytes value = bytes_of_text(text);
-    if (lin_set_initial(history, strcmp(text, "nil") == 0 ? NULL : &value)) {
+    if (lin_parse_initial(history, text)) {
         return true;
     }
     snprintf(error, error_bytes,
@@ -226,12 +226,27 @@ static void check(struct work *work, const char *path)
     lin_history_free(history);
 }
 
+static const char *current_path;
+
+/* A history within the size limit may still not fit under `ulimit -v`. That is
+ * not a bug, so it must not abort. */
+static void exit_if_out_of_memory(const char *message)
+{
+    if (strstr(message, ": out of memory: ")) {
+        complain("%s: there is not enough memory to check this history; raise "
+                 "'ulimit -v' or lower --memory",
+                 current_path);
+        exit(STATUS_USAGE);
+    }
+}
+
 static void check_all(struct work *work)
 {
     const struct options *options = work->options;
     for (; work->at < options->name_count; work->at++) {
         work->began_s = wall_s();
-        check(work, options->names[work->at]);
+        current_path = options->names[work->at];
+        check(work, current_path);
         if (*work->interrupted) {
             complain("interrupted: %d of %d files were checked", work->at,
                      options->name_count);
@@ -246,6 +261,7 @@ static void set_limits(struct work *work)
     const struct options *options = work->options;
     work->limits = lin_default_options;
     work->limits.whole = options->whole;
+    work->limits.all_keys = options->all_keys;
     work->limits.stop = stop;
     work->limits.argument = work;
     if (options->steps) {
@@ -279,6 +295,7 @@ static int cmd_lincheck(const struct options *options)
     };
     LAB_ASSERT(work.explanations);
     set_limits(&work);
+    lab_assert_set_hook(exit_if_out_of_memory);
     check_all(&work);
     if (work.documents) {
         json_dumpf(work.documents, stdout, JSON_INDENT(1) | JSON_SORT_KEYS);
@@ -308,6 +325,8 @@ static const struct option_row option_rows[] = OPT_LIST(
                "matches any value"),
     OPT_FLAG("--whole", whole,
              "check all keys together (slower, same verdict)"),
+    OPT_FLAG("--all-keys", all_keys,
+             "decide every key, even after finding a violation"),
     OPT_NUMBER("--steps", "N", steps, 1, UINT64_MAX,
                "the budget for each key (default 200000000)"),
     OPT_NUMBER("--memory", "MIB", memory_mib, 1, OPTIONS_MEMORY_MIB_MAX,

@@ -166,6 +166,9 @@ static int put_lincheck(json_t *figures)
         0);
     put(figures, "lincheck.c50_ok_ms", best(bench_c50_ok_ms), "ms", 0);
     put(figures, "lincheck.c10_ok_ms", best(bench_c10_ok_ms), "ms", 0);
+    put(figures, "lincheck.c50_bad_ms", best(bench_c50_bad_ms), "ms", 30);
+    put(figures, "lincheck.c10_bad_ms", best(bench_c10_bad_ms), "ms", 0);
+    put(figures, "lincheck.hidden_c20_ms", bench_hidden_ms(), "ms", 0);
     put(figures, "lincheck.c10_whole_ms", best(bench_c10_ok_whole_ms), "ms", 0);
     for (size_t ops = 1000; ops <= 1000000; ops *= 10) {
         for (int clients = 5; clients <= 50; clients *= 10) {

@@ -27,6 +27,11 @@ double bench_etcd_slowest_ms(void);
 double bench_c50_ok_ms(void);
 double bench_c10_ok_ms(void);
 double bench_c10_ok_whole_ms(void);
+double bench_c50_bad_ms(void);
+double bench_c10_bad_ms(void);
+
+/* Finding and locating an easy violation in the key after a hard one. */
+double bench_hidden_ms(void);
 
 /* Checking a made history of a register, 50 keys. */
 double bench_made_ms(size_t ops, int clients);

@@ -68,6 +68,22 @@ double bench_c50_ok_ms(void)
     return file_ms("kv/c50-ok.txt", false);
 }
 
+double bench_c50_bad_ms(void)
+{
+    return file_ms("../more/histories/kv/c50-bad.txt", false);
+}
+
+double bench_c10_bad_ms(void)
+{
+    return file_ms("../more/histories/kv/c10-bad.txt", false);
+}
+
+double bench_hidden_ms(void)
+{
+    size_t bytes;
+    return check_ms(busy_history_and_easy_violation(100000, 20), false, &bytes);
+}
+
 double bench_c10_ok_ms(void)
 {
     return file_ms("kv/c10-ok.txt", false);

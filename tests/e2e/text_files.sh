@@ -32,7 +32,7 @@ same_in_each_form() {
     done
 }
 
-capped() { (ulimit -v 1000000 && exec "$lab" "$@"); }
+capped() { (ulimit -v "${cap_kib:-1000000}" && exec "$lab" "$@"); }
 
 # refuses_more <limit> <ending> <arguments before the file...>
 refuses_more() {
@@ -53,5 +53,45 @@ sed -i 's/terms/\\n/' "$scratch/rubric.json"
 shows 2 'parts.0..name: must be at most 64 bytes' rubric "$scratch/rubric.json"
 shows 2 'the file is empty; a rubric is' rubric /dev/null
 refuses_more '1 MiB' json rubric
+
+same_in_each_form tester/labs/scenarios/TestStrictOwnVote.json 0 '1 passed' run
+refuses_more '256 KiB' json run
+
+for history in json-kv-bad.jsonl edn-types-bad.edn jepsen-named-client-bad.txt; do
+    same_in_each_form tests/data/histories/$history 1 'not-linearizable' lincheck
+done
+refuses_more '1024 MiB' edn lincheck
+expect 2 'not enough memory to read the file .the limit for a history' capped lincheck /dev/zero
+{ printf '{"a": [' && yes '{},' | tr -d '\n' | head -c 9M; } >"$scratch/wide.json"
+expect 2 'wide.json:1: the line is longer than 8 MiB' capped lincheck "$scratch/wide.json"
+yes '{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value nil}' |
+    head -n 600000 >"$scratch/long.edn"
+cap_kib=100000 expect 2 'not enough memory to check' capped lincheck "$scratch/long.edn"
+
+same_in_each_form tests/data/scenarios/interaction/reads_safe.txt 0 '1 passed' datadriven
+refuses_more '16 MiB' txt datadriven
+
+# Each run builds a plug-in, so one file has all the irregularities at once.
+if needs jq 'patches'; then
+    sed 's/^Harm: /Harm:  /' tests/mutants/raft/08-*.patch | saved_as spaces |
+        saved_as utf16le >"$scratch/saved.patch"
+    shows 0 '^saved: killed' mutants --seeds 1 --patch "$scratch/saved.patch"
+fi
+refuses_more '1 MiB' patch mutants --patch
+
+# Stand-ins for ssh and parallel: the first records the host and fails.
+mkdir "$scratch/bin"
+cat >"$scratch/bin/ssh" <<END
+#!/usr/bin/env bash
+echo "<\${*: -2:1}>" >>"$scratch/hosts"
+exit 1
+END
+printf '#!/bin/sh\necho GNU parallel\n' >"$scratch/bin/parallel"
+chmod +x "$scratch"/bin/*
+PATH=$scratch/bin:$PATH PARALLEL_SSH=$scratch/bin/ssh \
+    shows 2 'none of the hosts' sweep 2A -o "$scratch/sweep" \
+    --hosts "$(printf 'a, b \n2/c\n' | saved_as crlf | saved_as bom)"
+[ "$(sort "$scratch/hosts" | tr -d '\n')" = '<a><b><c>' ]
+fact 'a host list may have spaces and lines' $?
 
 facts_end

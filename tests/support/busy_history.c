@@ -142,3 +142,22 @@ struct lin_history *busy_history(const struct busy_history *busy, uint64_t seed)
     free(pending);
     return maker.history;
 }
+
+struct lin_history *busy_history_and_easy_violation(size_t ops, int clients)
+{
+    struct busy_history busy = {.ops = ops,
+                                .clients = clients,
+                                .values = 8,
+                                .reads = 1,
+                                .writes = 1,
+                                .changes = 2,
+                                .miss_in = 4,
+                                .wrong = SIZE_MAX};
+    struct lin_history *history = busy_history(&busy, 1);
+    struct bytes value = bytes_of_text("never written");
+    struct lin_request read = {.function = LIN_READ,
+                               .key = bytes_of_text("easy")};
+    lin_return(history, lin_call(history, &read),
+               &(struct lin_response){.at = 1, .value = &value});
+    return history;
+}

@@ -23,4 +23,8 @@ struct busy_history {
 struct lin_history *busy_history(const struct busy_history *busy,
                                  uint64_t seed);
 
+/* A linearizable busy register, then one more key with a single read of a value
+ * that nobody wrote. */
+struct lin_history *busy_history_and_easy_violation(size_t ops, int clients);
+
 #endif

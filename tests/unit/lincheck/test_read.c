@@ -82,11 +82,11 @@ START_TEST(strings_of_edn_are_unescaped)
 }
 END_TEST
 
-START_TEST(numbers_equal_their_digits)
+START_TEST(spellings_of_a_number_are_equal)
 {
     struct lin_history *history =
         parsed("{:process 0 :type :invoke :f :cas :value [+3 -0]}\n"
-               "{:process 1 :type :invoke :f :cas :value [\"3\" 0N]}\n"
+               "{:process 1 :type :invoke :f :cas :value [3N 0N]}\n"
                "{:process 2 :type :invoke :f :cas "
                ":value [9223372036854775807 -9223372036854775808]}\n");
     const struct lin_op *ops = history->ops;
@@ -420,7 +420,7 @@ static int check_folder(const char *folder)
 
 START_TEST(small_histories_have_their_verdicts)
 {
-    ck_assert_int_eq(check_folder("tests/data/histories"), 17);
+    ck_assert_int_eq(check_folder("tests/data/histories"), 19);
 }
 END_TEST
 
@@ -473,7 +473,7 @@ SUITE(lincheck_read)
     Suite *suite = suite_create("lincheck_read");
     TCase *understood = tcase_create("understood");
     tcase_add_test(understood, strings_of_edn_are_unescaped);
-    tcase_add_test(understood, numbers_equal_their_digits);
+    tcase_add_test(understood, spellings_of_a_number_are_equal);
     tcase_add_test(understood, events_have_the_order_of_the_file);
     tcase_add_test(understood, info_leaves_an_operation_open);
     tcase_add_test(understood, fail_is_withdrawn_or_a_mismatch);

@@ -87,6 +87,12 @@ fi
     >"$out" 2>&1 </dev/null
 plugin=keeps_command
 says '^memory error ' 'passes forward_args.command .*only lent to it .*bytes_copy'
+"$lab" test TestInitialElection2A --impl "$build/plugins/shares_reply.so" \
+    >"$out" 2>&1 </dev/null
+plugin=shares_reply
+says '^memory error ' 'passes message.value .*puts in its reply is freed'
+! grep -qF 'was in ?' "$out"
+fact "$plugin: a place that is unknown is left out" $?
 "$lab" test TestOrderlyEnd --impl "$build/plugins/leaks.so" \
     >"$out" 2>&1 </dev/null
 plugin=leaks

@@ -113,8 +113,10 @@ static size_t put_step(const struct step *step, int servers, char *text,
         }
     }
     if (used < bytes) {
-        used += (size_t)snprintf(text + used, bytes - used, " at %.3f s",
-                                 (double)step->at / 1e9);
+        used += (size_t)snprintf(
+            text + used, bytes - used, "%s at %.3f s",
+            step->kind == STEP_PARTITION ? " from the others" : "",
+            (double)step->at / 1e9);
     }
     return used;
 }

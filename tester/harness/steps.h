@@ -12,7 +12,7 @@
     X(STEP_DISCONNECT, "disconnect", "disconnected")                           \
     X(STEP_CRASH, "crash", "crashed")                                          \
     X(STEP_RESTART, "start", "restarted")                                      \
-    X(STEP_PARTITION, "partition", "cut off")                                  \
+    X(STEP_PARTITION, "partition", "separated")                                \
     X(STEP_PAUSE, "pause", "paused")                                           \
     X(STEP_RESUME, "resume", "resumed")
 

@@ -70,10 +70,14 @@ void causes_print(const struct results *results)
     }
     for (size_t i = 0; i < count && tests > 1; i++) {
         const struct cause *cause = &causes[i];
-        printf("%zu test%s for this reason, first %s seed %" PRIu64 ": %s\n",
-               cause->tests, cause->tests > 1 ? "s fail" : " fails",
-               cause->first->test->name, cause->outcome->seed,
-               cause->outcome->failure->cause);
+        printf("%s: ", cause->outcome->failure->cause);
+        if (cause->tests > 1) {
+            printf("%zu tests fail, starting with %s", cause->tests,
+                   cause->first->test->name);
+        } else {
+            printf("%s fails", cause->first->test->name);
+        }
+        printf(" at seed %" PRIu64 "\n", cause->outcome->seed);
     }
     free(causes);
 }

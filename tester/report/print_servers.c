@@ -17,6 +17,7 @@ struct group {
     size_t length;
     size_t count;
     char numbers[64]; /* "0, 2" */
+    bool shown;
 };
 
 static void add_number(struct group *group, const char *line)
@@ -56,19 +57,43 @@ static size_t find_groups(const char *servers, struct group *groups)
     return count;
 }
 
+static bool mentions(const struct group *group, const char *words)
+{
+    const char *at = strstr(group->state, words);
+    return at && at + strlen(words) <= group->state + group->length;
+}
+
+/* Leaders say most about their Raft groups, followed by crashed servers. */
+static void choose(struct group *groups, size_t count, size_t room)
+{
+    static const char *const preferred[] = {", leader in term", ": crashed",
+                                            ""};
+    for (size_t k = 0; k < sizeof(preferred) / sizeof(preferred[0]); k++) {
+        for (size_t i = 0; i < count && room > 0; i++) {
+            if (!groups[i].shown && mentions(&groups[i], preferred[k])) {
+                groups[i].shown = true;
+                room--;
+            }
+        }
+    }
+}
+
 size_t print_servers(const char *servers, size_t most)
 {
     struct group groups[GROUPS];
-    size_t count = servers ? find_groups(servers, groups) : 0;
-    size_t shown = count <= most ? count : most;
-    for (size_t i = 0; i < shown; i++) {
-        if (i + 1 == shown && shown < count) {
-            printf("    and %zu more states of servers: --verbose\n",
-                   count - i);
-            break;
+    size_t count = servers && most > 0 ? find_groups(servers, groups) : 0;
+    size_t omitted = 0;
+    choose(groups, count, count <= most ? count : most - 1);
+    for (size_t i = 0; i < count; i++) {
+        if (groups[i].shown) {
+            printf("    server%s %s%.*s\n", groups[i].count > 1 ? "s" : "",
+                   groups[i].numbers, (int)groups[i].length, groups[i].state);
+        } else {
+            omitted += groups[i].count;
         }
-        printf("    server%s %s%.*s\n", groups[i].count > 1 ? "s" : "",
-               groups[i].numbers, (int)groups[i].length, groups[i].state);
     }
-    return shown;
+    if (omitted > 0) {
+        printf("    --verbose shows %zu more servers\n", omitted);
+    }
+    return count <= most ? count : most;
 }

@@ -6,8 +6,9 @@
 #include <stddef.h>
 
 /* Print the lines of verdict->servers in at most `most` lines: servers in the
- * same state share one, and sizes of what they have saved are left out. Return
- * how many lines were printed. NULL: none. */
+ * same state share one, and sizes of what they have saved are left out. If they
+ * do not fit, leaders and crashed servers have priority. Return how many lines
+ * were printed. NULL: none. */
 size_t print_servers(const char *servers, size_t most);
 
 #endif

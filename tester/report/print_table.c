@@ -198,22 +198,62 @@ static void print_unknown(const struct tally *result)
     }
 }
 
-/* Print the number of passed runs with notes, and the notes of the first one.
+/* The first passed run with notes; NULL: there is none. */
+static const struct outcome *first_warned(const struct results *results,
+                                          const struct tally *result)
+{
+    for (uint64_t k = 0; result->warned > 0 && k < results->seed_count; k++) {
+        const struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind == VERDICT_PASS && outcome->notes) {
+            return outcome;
+        }
+    }
+    return NULL;
+}
+
+/* Are the notes equal but for the numbers in thread names, as in "server2/x"?
  */
+static bool same_notes(const char *a, const char *b)
+{
+    static const char server[] = "server", digits[] = "0123456789";
+    const size_t length = strlen(server);
+    while (*a != '\0' && *a == *b) {
+        if (strncmp(a, server, length) == 0 &&
+            strncmp(b, server, length) == 0) {
+            a += length + strspn(a + length, digits);
+            b += length + strspn(b + length, digits);
+        } else {
+            a++;
+            b++;
+        }
+    }
+    return *a == *b;
+}
+
+/* Print the number of passed runs with notes, and the notes of the first one
+ * unless an earlier test had the same. */
 static void print_warned(const struct results *results,
                          const struct tally *result)
 {
-    for (uint64_t k = 0; k < results->seed_count; k++) {
-        const struct outcome *outcome = &result->outcomes[k];
-        if (outcome->kind == VERDICT_PASS && outcome->notes) {
-            char before[96];
-            snprintf(before, sizeof(before),
-                     "%-*s %" PRIu64 " with warnings; seed %" PRIu64 ": ",
-                     VERDICT_WIDTH, "", result->warned, outcome->seed);
-            print_notes(before, outcome->notes);
+    const struct outcome *outcome = first_warned(results, result);
+    if (!outcome) {
+        return;
+    }
+    for (size_t i = 0; i < results->test_count && &results->tests[i] != result;
+         i++) {
+        const struct outcome *earlier =
+            first_warned(results, &results->tests[i]);
+        if (earlier && same_notes(earlier->notes, outcome->notes)) {
+            printf("%-*s %" PRIu64 " with warnings, as in %s\n", VERDICT_WIDTH,
+                   "", result->warned, results->tests[i].test->name);
             return;
         }
     }
+    char before[96];
+    snprintf(before, sizeof(before),
+             "%-*s %" PRIu64 " with warnings; seed %" PRIu64 ": ",
+             VERDICT_WIDTH, "", result->warned, outcome->seed);
+    print_notes(before, outcome->notes);
 }
 
 void table_test(const struct table *table, const struct results *results,

@@ -83,6 +83,10 @@ run "$lab" test TestBasicAgree2B --impl "$dirty" --seeds 3
 [ $status = 0 ] &&
     grep -q "^ *3 with warnings; seed 1: $warning" "$out"
 fact "with many seeds they are counted" $?
+run "$lab" test TestBasicAgree2B TestRPCBytes2B --impl "$dirty" --seeds 3
+[ "$(grep -c "$warning" "$out")" = 1 ] &&
+    grep -q '^ *3 with warnings, as in TestBasicAgree2B$' "$out"
+fact "the same warning is printed once" $?
 run "$lab" replay TestBasicAgree2B --impl "$dirty" --seed 2
 grep -q "^  warning: $warning" "$out"
 fact "replay shows them" $?

@@ -42,7 +42,7 @@ cd - >/dev/null || exit 2
 # ---- One cause, many tests ---------------------------------------------------
 
 # Server 0 always leads, also when it is cut off.
-shows 1 '^2 tests fail for this reason, first TestReElection2A seed 1: ' \
+shows 1 '^one leader \(E301\): 2 tests fail, starting with TestReElection2A at seed 1$' \
     test TestReElection2A TestManyElections2A --impl "$bait/decent.so"
 grep -q '^  as TestReElection2A: one leader (E301)$' "$out"
 fact "a failure like an earlier one is not explained again" $?

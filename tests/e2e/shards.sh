@@ -23,6 +23,13 @@ for patch in tests/mutants/{shardctrler,shardkv}/*.patch; do
         --impl "build/plain/mutants/$name.so"
 done
 
+# Twelve servers do not fit in a failure, but the leader of each group does.
+shows 1 '^    --verbose shows [0-9]+ more servers$' test TestShardIdleGroup \
+    --impl build/plain/mutants/shardkv/17-no-entry-in-a-new-term.so
+for group in 1 2 3; do
+    has "in group $group, leader in term"
+done
+
 # The oracle of each group watches its Rafts.
 shows 1 'no commit without a majority: server ([3-9]|1[01]) .* of 3 servers' \
     test TestShardJoinLeave --seeds 5 --verbose \

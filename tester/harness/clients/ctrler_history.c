@@ -94,7 +94,8 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
         cluster_fail(
             c, "one configuration for each change",
             "ctrler_query(%d) returned configuration %d; number %d "
-            "existed when it was called, and %d changes have been asked for",
+            "existed when it was called, and the number of changes requested "
+            "so far is %d",
             number, map.number, least, history.called);
     }
     remember(c, &map);

@@ -54,8 +54,8 @@ START_TEST(servers_with_the_same_fate_are_named_together)
     }
     expect_steps("crashed all servers at 0.000 s");
     steps_note(&steps, SERVERS, "partition", -1, 5);
-    expect_steps("crashed server 1 at 0.000 s, then cut off servers 0, 2 at "
-                 "0.000 s");
+    expect_steps("crashed server 1 at 0.000 s, then separated servers 0, 2 "
+                 "from the others at 0.000 s");
     steps_note(&steps, SERVERS, "connect_all", -1, 0);
     expect_steps("connected all servers at 0.000 s");
 }

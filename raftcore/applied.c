@@ -11,7 +11,8 @@
 /* ---- Applied -------------------------------------------------------------*/
 
 /* Propose the change that leaves a joint configuration. If it is dropped (by a
- * transfer of leadership, for instance), the next applied entry tries again. */
+ * transfer of leadership, for instance), the next applied entry or tick tries
+ * again. */
 static void leave_joint(struct core *core)
 {
     LAB_ASSERT(core->tracker.config.voters.outgoing.count > 0);
@@ -38,6 +39,16 @@ static void leave_joint(struct core *core)
     rc_text_release(&config);
 }
 
+/* Only once the entry that entered the joint configuration is applied, with any
+ * change after it: pending_conf_index is at or after the last one. */
+ALWAYS_INLINE void core_maybe_leave_joint(struct core *core)
+{
+    if (core->tracker.config.auto_leave && core->state == RC_LEADER &&
+        core->log.applied >= core->pending_conf_index) {
+        leave_joint(core);
+    }
+}
+
 ALWAYS_INLINE void core_applied_to(struct core *core, uint64_t index,
                                    uint64_t bytes)
 {
@@ -45,12 +56,7 @@ ALWAYS_INLINE void core_applied_to(struct core *core, uint64_t index,
     /* A snapshot that was acknowledged since may be ahead of these entries. */
     uint64_t now = index > before ? index : before;
     raftlog_applied_to(&core->log, now, bytes);
-    /* Only once the entry that entered the joint configuration is applied, with
-     * any change after it: pending_conf_index is at or behind the last one. */
-    if (core->tracker.config.auto_leave && now >= core->pending_conf_index &&
-        core->state == RC_LEADER) {
-        leave_joint(core);
-    }
+    core_maybe_leave_joint(core);
 }
 
 void core_applied_snapshot(struct core *core, uint64_t index)

@@ -9,8 +9,8 @@
 
 enum rc_read_only_option {
     RC_READ_ONLY_SAFE, /* a read waits until a quorum confirms the leader */
-    RC_READ_ONLY_LEASE_BASED /* a read relies on the leader's lease: stale if
-                              * clocks run at different speeds, or stop */
+    RC_READ_ONLY_LEASE_BASED /* the leader serves a read at once while it has a
+                              * lease, and otherwise asks a quorum */
 };
 
 /* Zero is the default of every field that does not say otherwise. The node
@@ -27,7 +27,10 @@ struct rc_config {
     struct rc_storage storage; /* required */
 
     /* At a restart: the last index that the application has applied. 0: all
-     * committed entries of the storage are handed out again. */
+     * committed entries of the storage are handed out again. It must not
+     * exceed the commit index of the saved hard state, or rc_rawnode_new()
+     * fails. With async_storage_writes an entry can be applied before that
+     * index is saved, so save it before you make the state machine durable. */
     uint64_t applied;
 
     /* Writing and applying is done by messages: raftcore.h, second loop. */
@@ -51,7 +54,11 @@ struct rc_config {
     /* Ask for pre-votes before an election, so that a node that was cut off
      * does not depose a leader when it comes back (thesis §9.6). */
     bool pre_vote;
-    /* RC_READ_ONLY_LEASE_BASED requires check_quorum. */
+    /* RC_READ_ONLY_LEASE_BASED requires check_quorum. All nodes must use it,
+     * with the same election_tick, and must tick at the same rate: a leader
+     * whose ticks are late or lost can serve stale reads. A node then neither
+     * votes nor campaigns for election_tick ticks after it hears from a leader
+     * or restarts, except in a transfer of leadership. */
     enum rc_read_only_option read_only_option;
 
     bool disable_proposal_forwarding;    /* followers drop proposals instead */

@@ -126,6 +126,9 @@ struct core *core_new(const struct rc_config *config)
     }
     /* In its old term, with its old vote: it may have voted in it already. */
     core_become_follower(core, core->term, RC_NO_NODE);
+    if (core->term > 0) {
+        core_promise(core);
+    }
     log_new(core, last);
     core_trace(core, RC_TRACE_INIT_STATE, NULL);
     return core;
@@ -144,6 +147,7 @@ void core_free(struct core *core)
     rc_messages_release(&core->msgs);
     rc_messages_release(&core->msgs_after_append);
     rc_ids_release(&core->removed);
+    free(core->lease.acks);
     free(core);
 }
 
@@ -269,6 +273,11 @@ static void tick_heartbeat(struct core *core)
             core->lead_transferee = RC_NO_NODE;
         }
     }
+    /* A transfer drops that proposal, and an idle cluster applies no entry that
+     * would cause another attempt. */
+    if (core->lead_transferee == RC_NO_NODE) {
+        core_maybe_leave_joint(core);
+    }
     if (core->state == RC_LEADER && /* it may just have stepped down */
         core->heartbeat_elapsed >= core->config.heartbeat_tick) {
         core->heartbeat_elapsed = 0;
@@ -278,6 +287,7 @@ static void tick_heartbeat(struct core *core)
 
 void core_tick(struct core *core)
 {
+    core_tick_lease(core);
     if (core->state == RC_LEADER) {
         tick_heartbeat(core);
     } else {

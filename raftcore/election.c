@@ -25,15 +25,15 @@ static bool has_conf_change(void *found, const struct rc_entries *page)
 /* A change that is committed and not applied here may add voters whom this node
  * does not know yet: with the votes of the old configuration alone it could win
  * beside a leader of the new one. */
-static bool has_unapplied_conf_changes(const struct core *core)
+static bool has_unapplied_conf_changes(const struct core *core, uint64_t up_to)
 {
     const struct raftlog *log = &core->log;
     bool found = false;
-    if (log->applied >= log->committed) {
+    if (log->applied >= up_to) {
         return false;
     }
-    LAB_ASSERT(log->committed <= raftlog_last_index(log));
-    uint64_t lo = log->applied + 1, hi = log->committed + 1;
+    LAB_ASSERT(up_to <= raftlog_last_index(log));
+    uint64_t lo = log->applied + 1, hi = up_to + 1;
     enum rc_error error = raftlog_scan(log, lo, hi, log->applying_bytes_max,
                                        has_conf_change, &found);
     if (error != RC_OK) {
@@ -75,7 +75,8 @@ static void learn_commit(struct core *core, const struct rc_message *m)
              "learned from a %s message of " X64 " that " D64 " is committed",
              rc_message_type_name(m->type), m->from, m->commit);
     /* A candidate asked the voters that it knew. */
-    if (core->state != RC_FOLLOWER && has_unapplied_conf_changes(core)) {
+    if (core->state != RC_FOLLOWER &&
+        has_unapplied_conf_changes(core, core->log.committed)) {
         core_become_follower(core, core->term, RC_NO_NODE);
     }
 }
@@ -160,6 +161,14 @@ static void campaign_as(struct core *core, enum campaign campaign)
     LAB_ASSERT(core->state == (pre ? RC_PRE_CANDIDATE : RC_CANDIDATE));
 }
 
+/* No other node can hold a lease: only voters do, and adding one takes an entry
+ * in this log. So a cluster of one need not wait after a restart. */
+static bool is_alone(const struct core *core)
+{
+    return rc_tracker_is_singleton(&core->tracker) &&
+           !has_unapplied_conf_changes(core, raftlog_last_index(&core->log));
+}
+
 RARE void core_hup(struct core *core, enum campaign campaign)
 {
     if (core->state == RC_LEADER) {
@@ -170,12 +179,20 @@ RARE void core_hup(struct core *core, enum campaign campaign)
         CORE_LOG(core, WARN, "is unpromotable and can not campaign");
         return;
     }
-    if (has_unapplied_conf_changes(core)) {
+    if (has_unapplied_conf_changes(core, core->log.committed)) {
         CORE_LOG(
             core, WARN,
             "cannot campaign at term " D64
             " since there are still pending configuration changes to apply",
             core->term);
+        return;
+    }
+    if (campaign != CAMPAIGN_TRANSFER && core_has_promised(core) &&
+        !is_alone(core)) {
+        CORE_LOG(core, WARN,
+                 "cannot campaign at term " D64
+                 " since a lease is not expired (remaining ticks: %d)",
+                 core->term, core->lease.promised);
         return;
     }
     CORE_LOG(core, INFO, "is starting a new election at term " D64, core->term);

@@ -144,6 +144,7 @@ enum rc_error rc_rawnode_tick(struct rc_rawnode *node)
 void rc_rawnode_tick_quiesced(struct rc_rawnode *node)
 {
     node->core->election_elapsed++;
+    core_tick_lease(node->core);
 }
 
 /* A message without a term, in the name of from. */

@@ -56,7 +56,9 @@ enum rc_error rc_rawnode_tick(struct rc_rawnode *node);
  * agree not to send heartbeats. */
 void rc_rawnode_tick_quiesced(struct rc_rawnode *node);
 
-/* Campaign now, as if the election timeout had passed. */
+/* Campaign now, as if the election timeout had passed. With lease-based reads
+ * this does nothing while a leader's lease may depend on this node: config.h.
+ */
 enum rc_error rc_rawnode_campaign(struct rc_rawnode *node);
 
 /* Propose an entry with this data, which is copied (rc_rawnode_propose) or

@@ -5,7 +5,7 @@
  * A read may be served from a state that has applied the read's index: the
  * commit index of the time when the leader received it, if it was still
  * the leader then. A leader proves that by a round of heartbeats that begins
- * after the read arrived; a lease assumes it. */
+ * after the read arrived, unless it holds a lease (lease.c). */
 #include "base/assert.h"
 #include "raftcore/core.h"
 
@@ -50,8 +50,7 @@ static bool is_only_voter(const struct core *core)
 static void serve(struct core *core, const struct rc_message *m)
 {
     LAB_ASSERT(core->state == RC_LEADER);
-    if (core->config.read_only_option == RC_READ_ONLY_LEASE_BASED ||
-        is_only_voter(core)) {
+    if (is_only_voter(core) || core_holds_lease(core)) {
         respond(core, m, core->log.committed);
         return;
     }
@@ -126,8 +125,7 @@ void core_on_read_ack(struct core *core, const struct rc_message *m)
     LAB_ASSERT(core->state == RC_LEADER);
     /* A token that this leader has not sent yet, from a forged message or from
      * an earlier term of its own, confirms nothing. */
-    if (core->config.read_only_option != RC_READ_ONLY_SAFE || sequence == 0 ||
-        sequence > queue->confirmed + queue->count) {
+    if (sequence == 0 || sequence > queue->confirmed + queue->count) {
         return;
     }
     read_queue_ack(queue, m->from, sequence);

@@ -62,6 +62,7 @@ static void reset(struct core *core, uint64_t term)
     core->pending_conf_index = 0;
     core->uncommitted_size = 0;
     read_queue_reset(&core->read_queue);
+    core_reset_lease(core);
     rc_messages_clear(
         &core->pending_reads); /* only a leader could serve them */
 }

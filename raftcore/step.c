@@ -30,11 +30,20 @@ static bool in_lease(const struct core *core, const struct rc_message *m)
            core->election_elapsed < core->config.election_tick;
 }
 
+/* Unlike in_lease(), a promise outlasts a restart and a change of the term. */
+static bool breaks_promise(const struct core *core, const struct rc_message *m)
+{
+    return (m->type == RC_MSG_VOTE || m->type == RC_MSG_PRE_VOTE) &&
+           !is_transfer(m) && core_has_promised(core);
+}
+
 static void log_in_lease(const struct core *core, const struct rc_message *m)
 {
     char end[64];
     snprintf(end, sizeof(end), ": lease is not expired (remaining ticks: %d)",
-             core->config.election_tick - core->election_elapsed);
+             breaks_promise(core, m)
+                 ? core->lease.promised
+                 : core->config.election_tick - core->election_elapsed);
     core_log_vote(core, m, "ignored", "from", end);
 }
 
@@ -52,7 +61,7 @@ static void log_other_term(const struct core *core, const struct rc_message *m,
 static RARE bool step_higher_term(struct core *core, const struct rc_message *m)
 {
     LAB_ASSERT(m->term > core->term);
-    if (in_lease(core, m)) {
+    if (in_lease(core, m) || breaks_promise(core, m)) {
         log_in_lease(core, m);
         return false;
     }
@@ -212,6 +221,7 @@ static ALWAYS_INLINE void handle_of_leader(struct core *core,
     /* Election Safety (Figure 3): the sender is the one leader of this term. */
     LAB_ASSERT(core->state == RC_FOLLOWER);
     LAB_ASSERT(core->lead == m->from);
+    core_promise(core);
     switch (m->type) {
     case RC_MSG_APP:
         core_handle_append(core, m);
@@ -413,7 +423,11 @@ static enum rc_error step_term(struct core *core, const struct rc_message *m)
         return RC_OK;
     case RC_MSG_VOTE:
     case RC_MSG_PRE_VOTE:
-        core_on_vote_request(core, m);
+        if (breaks_promise(core, m)) {
+            log_in_lease(core, m);
+        } else {
+            core_on_vote_request(core, m);
+        }
         return RC_OK;
     default:
         return step_role(core, m);

@@ -43,6 +43,7 @@ struct rc_storage {
 
     /* The newest snapshot, one reference for the node to drop. It must not be
      * empty, and not older than first_index - 1: the log continues behind it.
+     * It may be older than the entry that added the member it is sent to.
      * RC_SNAP_LATER: not now; the node asks again. */
     enum rc_error (*snapshot)(void *self, struct rc_snapshot **snapshot);
 };

@@ -12,6 +12,9 @@
 void core_send_timeout_now(struct core *core, uint64_t to)
 {
     LAB_ASSERT(core->state == RC_LEADER);
+    /* The election that follows overrides all promises, and this message may
+     * arrive long after the transfer has been given up. */
+    core->lease.is_given_up = true;
     core_send(core, &(struct rc_message){.type = RC_MSG_TIMEOUT_NOW, .to = to});
 }
 

@@ -68,6 +68,7 @@ static void run(void *self, const struct directive *directive,
 {
     struct cluster *cluster = self;
     cluster->output = output;
+    cluster->command = directive->command;
     rc_text_clear(&cluster->error);
     if (!dispatch(cluster, directive)) {
         rc_text_add(output, "%s", rc_text_of(&cluster->error));

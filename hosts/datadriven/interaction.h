@@ -24,7 +24,7 @@ struct cluster;
 struct member {
     struct cluster *cluster;
     struct rc_config config;
-    struct rc_rawnode *node;
+    struct rc_rawnode *node; /* NULL: down, because its restart was refused */
     struct rc_memory_storage *ms;
     struct rc_messages append_work, apply_work; /* queues of its two threads */
     struct rc_snapshot **history;
@@ -41,6 +41,7 @@ struct cluster {
     struct rc_logger logger;
     int level;
     struct rc_text *output; /* of the current directive */
+    const char *command;    /* of the current directive */
     struct rc_text error;   /* why it failed */
 };
 
@@ -81,7 +82,7 @@ bool directive_member(struct cluster *cluster,
                       const struct directive *directive,
                       struct member **member);
 
-/* The node with this id. */
+/* The node with this id. Only a restart may name one that is down. */
 bool cluster_member(struct cluster *cluster, const char *text,
                     struct member **member);
 

@@ -118,7 +118,10 @@ bool cluster_member(struct cluster *cluster, const char *text,
         return cluster_wrong(cluster, "there is no node %" PRIu64, id);
     }
     *member = cluster->members[id - 1];
-    return true;
+    return (*member)->node || strcmp(cluster->command, "restart") == 0 ||
+           cluster_wrong(cluster,
+                         "node %" PRIu64 " is down: its restart was refused",
+                         id);
 }
 
 bool directive_members(struct cluster *cluster,

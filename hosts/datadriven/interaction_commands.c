@@ -288,6 +288,10 @@ bool do_raft_state(struct cluster *cluster, const struct directive *directive)
     (void)directive;
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = cluster->members[i];
+        if (!member->node) {
+            cluster_say(cluster, "%" PRIu64 ": down\n", member->config.id);
+            continue;
+        }
         struct rc_basic_status is = rc_rawnode_basic_status(member->node);
         cluster_say(cluster,
                     "%" PRIu64 ": %s (%s) Term:%" PRIu64 " Lead:%" PRIu64 "\n",

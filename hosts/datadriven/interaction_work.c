@@ -280,13 +280,16 @@ static int deliver(struct cluster *cluster, const struct delivery *delivery)
     int count = (int)selected.count;
     for (size_t i = 0; i < selected.count && count >= 0; i++) {
         const struct rc_message *m = &selected.at[i];
-        cluster_say(cluster, "%s", delivery->drop ? "dropped: " : "");
+        bool exists = m->to > 0 && m->to <= cluster->count;
+        bool drop =
+            delivery->drop || (exists && !cluster->members[m->to - 1]->node);
+        cluster_say(cluster, "%s", drop ? "dropped: " : "");
         cluster_say_message(cluster, m);
         cluster_say(cluster, "\n");
-        if (delivery->drop) {
+        if (drop) {
             continue;
         }
-        if (m->to == 0 || m->to > cluster->count) {
+        if (!exists) {
             cluster_wrong(cluster, "there is no node %" PRIu64, m->to);
             count = -1;
             continue;
@@ -395,7 +398,7 @@ static bool has_phase(const struct cluster *cluster,
 {
     switch (phase) {
     case 0:
-        return rc_rawnode_has_ready(member->node);
+        return member->node && rc_rawnode_has_ready(member->node);
     case 1:
         return has_messages(cluster, member);
     case 2:

@@ -50,6 +50,8 @@ static void member_start(struct cluster *cluster, struct member *member)
         .max_inflight_bytes = cluster->small ? 40 : 0,
         .max_uncommitted_entries_size = cluster->small ? 50 : 0,
         .check_quorum = cluster->check_quorum,
+        .read_only_option =
+            cluster->leases ? RC_READ_ONLY_LEASE_BASED : RC_READ_ONLY_SAFE,
         .pre_vote = cluster->pre_vote,
         .step_down_on_removal = cluster->step_down,
         .report_refused_changes = true,
@@ -90,6 +92,7 @@ static void cluster_begin(struct cluster *cluster, uint64_t seed)
     *cluster = (struct cluster){.key = random_key_text(seed, "rct_world")};
     cluster->small = cluster_chance(cluster, 40);
     cluster->check_quorum = cluster_chance(cluster, 50);
+    cluster->leases = cluster->check_quorum && cluster_chance(cluster, 60);
     cluster->pre_vote = cluster_chance(cluster, 50);
     cluster->step_down = cluster_chance(cluster, 50);
     cluster->epochs = cluster_chance(cluster, 50);
@@ -422,11 +425,20 @@ static void cut(struct cluster *cluster)
                         : cluster_below(cluster, 1 << MEMBERS_MAX) << 1;
 }
 
+static void tick(struct cluster *cluster, struct member *member)
+{
+    if (cluster->leases) {
+        cluster->ticker %= cluster->count;
+        member = &cluster->members[cluster->ticker++];
+    }
+    rc_rawnode_tick(member->node);
+}
+
 static void happen(struct cluster *cluster, struct member *member)
 {
     uint64_t what = cluster_below(cluster, 1000);
     if (what < 250) {
-        rc_rawnode_tick(member->node);
+        tick(cluster, member);
     } else if (what < 450) {
         handle_ready(cluster, member);
     } else if (what < 760) {
@@ -469,9 +481,13 @@ struct cluster_result cluster_run(uint64_t seed, uint64_t steps)
         struct member *member =
             &cluster.members[cluster_below(&cluster, cluster.count)];
         cluster.result.step = i;
+        uint64_t top = cluster.top;
         happen(&cluster, member);
         for (uint64_t k = 0; k < cluster.count; k++) {
             cluster_check(&cluster, &cluster.members[k]);
+        }
+        if (cluster.leases && cluster.top > top) {
+            cluster_ask_leaders(&cluster);
         }
     }
     if (!cluster.result.broken) {

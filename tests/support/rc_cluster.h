@@ -12,7 +12,9 @@
  *   State Machine Safety  no two nodes commit, apply or restore different
  *                         entries at an index
  *   the limits on messages, on what is in flight, handed out and uncommitted
- *   and: a read sees all that was committed when it was requested.
+ *   and: a read sees all that was committed when it was requested, also with
+ *   leases. There the clocks run at one rate, and every node that believes it
+ *   leads is asked for a read whenever an entry is committed.
  *
  * At the end some members go down for good. If the others are a quorum of every
  * configuration that one of them is in or has in its log, one of them has to
@@ -34,6 +36,7 @@ struct cluster_result {
     uint64_t changes;   /* of the configuration, applied */
     uint64_t restored;  /* snapshots installed from others */
     uint64_t reads;     /* served */
+    uint64_t leased;    /* reads that a leader served by its lease */
     uint64_t leaders;   /* that there were */
     uint64_t hash;      /* of all that happened */
 };

@@ -289,6 +289,22 @@ void cluster_ask(struct cluster *cluster, struct member *member, uint64_t twice)
     }
 }
 
+/* A deposed leader is most likely to serve a stale read at once after another
+ * has committed an entry. */
+void cluster_ask_leaders(struct cluster *cluster)
+{
+    for (uint64_t i = 0; i < cluster->count; i++) {
+        struct member *member = &cluster->members[i];
+        const struct core *core = member->node->core;
+        size_t served = core->read_states.count;
+        if (core->state == RC_LEADER) {
+            cluster_ask(cluster, member, 0);
+            cluster->result.leased += core->read_states.count > served &&
+                                      !rc_tracker_is_singleton(&core->tracker);
+        }
+    }
+}
+
 void cluster_read(struct cluster *cluster, const struct rc_read_state *state)
 {
     uint64_t number;

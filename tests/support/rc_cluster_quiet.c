@@ -183,6 +183,17 @@ static bool members_agree(const struct cluster *cluster)
     return true;
 }
 
+/* Only a node that has requested a snapshot needs a new one. */
+static bool wants_snapshot(const struct cluster *cluster)
+{
+    for (uint64_t i = 0; i < cluster->count; i++) {
+        if (cluster->members[i].node->core->snapshot_wanted > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void live(struct cluster *cluster, struct member *member, uint64_t round)
 {
     if (round % 4 == 0) {
@@ -191,8 +202,9 @@ static void live(struct cluster *cluster, struct member *member, uint64_t round)
     cluster_work(cluster, member);
     if (round % 100 == 0) {
         cluster_propose(cluster, member);
-        cluster_compact(cluster,
-                        member); /* no older snapshot has the new member */
+        if (wants_snapshot(cluster)) {
+            cluster_compact(cluster, member);
+        }
     }
 }
 

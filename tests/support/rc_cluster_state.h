@@ -51,7 +51,9 @@ struct cluster {
     uint64_t loss; /* percent */
     bool small, check_quorum, pre_vote, step_down, epochs;
     bool priorities, groups;
-    bool quiet; /* no messages are lost, no node crashes */
+    bool leases;     /* then the nodes tick in turn, */
+    uint64_t ticker; /* and this one is next */
+    bool quiet;      /* no messages are lost, no node crashes */
     uint64_t proposals, reads_asked;
 
     struct fact *committed; /* by index */
@@ -105,6 +107,7 @@ uint64_t cluster_chain_of(const struct rc_snapshot *snapshot);
 /* Reads: requested, served, forgotten in a crash. */
 void cluster_ask(struct cluster *cluster, struct member *member,
                  uint64_t twice);
+void cluster_ask_leaders(struct cluster *cluster);
 void cluster_read(struct cluster *cluster, const struct rc_read_state *state);
 void cluster_forget_reads(struct cluster *cluster, const struct member *member);
 

@@ -22,6 +22,7 @@ START_TEST(every_safety_property_holds)
         sum.changes += is.changes;
         sum.restored += is.restored;
         sum.reads += is.reads;
+        sum.leased += is.leased;
         sum.leaders += is.leaders;
         rested += is.came_to_rest;
         elected += is.elected;
@@ -31,6 +32,7 @@ START_TEST(every_safety_property_holds)
     ck_assert_uint_gt(sum.changes, 4 * seeds);
     ck_assert_uint_gt(sum.restored, seeds / 2);
     ck_assert_uint_gt(sum.reads, seeds);
+    ck_assert_uint_gt(sum.leased, seeds / 4);
     ck_assert_uint_gt(sum.leaders, 3 * seeds);
     ck_assert_uint_gt(rested, seeds / 2);
     ck_assert_uint_gt(elected, seeds / 4);

@@ -292,13 +292,34 @@ START_TEST(snapshot_before_the_commit_index_is_ignored)
 END_TEST
 
 /* §5.12 (3). */
-START_TEST(snapshot_of_a_cluster_without_the_node_is_ignored)
+START_TEST(snapshot_without_voters_is_ignored)
 {
     struct rct_node *n = RCT_NODE(1, "1 2");
-    send_to(n, 1, rct_snapshot(11, 1, "2 3; 4"));
+    send_to(n, 1, rct_snapshot(11, 1, ""));
     ck_assert_str_eq(rct_sends(n), "1->2 MsgAppResp Term:1 Log:0/0\n");
     ck_assert_str_eq(rct_config(n), "voters=(1 2)");
     rct_node_free(n);
+}
+END_TEST
+
+/* §5.12: the leader's only snapshot was taken before it added the node, which
+ * is new, or was a member long ago. The quorum needs that node. */
+START_TEST(new_member_catches_up_from_a_snapshot_that_does_not_name_it)
+{
+    struct rct_group *g = RCT_GROUP("1");
+    rct_elect(g, 1);
+    rct_propose(g->at[1], "a");
+    rct_settle(g);
+    rct_compact(g->at[1]);
+    g->at[2] = RCT_NODE(2, _i == 0 ? "" : "1 2");
+    rct_change(g->at[1], "v2", RC_TRANSITION_AUTO, false);
+    rct_settle(g);
+    rct_propose(g->at[1], "b");
+    rct_tick(g->at[1], 1);
+    rct_settle(g);
+    ck_assert_str_eq(rct_config(g->at[2]), "voters=(1 2)");
+    ck_assert_uint_eq(g->at[2]->applied_index, 4);
+    rct_group_free(g);
 }
 END_TEST
 
@@ -447,7 +468,9 @@ SUITE(raftcore_snapshot)
     tcase_add_test(tc,
                    snapshot_of_what_is_in_the_log_only_moves_the_commit_index);
     tcase_add_test(tc, snapshot_before_the_commit_index_is_ignored);
-    tcase_add_test(tc, snapshot_of_a_cluster_without_the_node_is_ignored);
+    tcase_add_test(tc, snapshot_without_voters_is_ignored);
+    tcase_add_loop_test(
+        tc, new_member_catches_up_from_a_snapshot_that_does_not_name_it, 0, 2);
     tcase_add_loop_test(tc, configuration_is_that_of_the_snapshot, 0,
                         sizeof(restored) / sizeof(restored[0]));
     tcase_add_test(tc, candidate_takes_the_snapshot_of_the_leader_of_its_term);

@@ -425,20 +425,15 @@ static void cut(struct cluster *cluster)
                         : cluster_below(cluster, 1 << MEMBERS_MAX) << 1;
 }
 
-static void tick(struct cluster *cluster, struct member *member)
-{
-    if (cluster->leases) {
-        cluster->ticker %= cluster->count;
-        member = &cluster->members[cluster->ticker++];
-    }
-    rc_rawnode_tick(member->node);
-}
-
 static void happen(struct cluster *cluster, struct member *member)
 {
     uint64_t what = cluster_below(cluster, 1000);
-    if (what < 250) {
-        tick(cluster, member);
+    if (cluster->leases && what < 10 && member->was_leader) {
+        cluster_depose(cluster, member);
+    } else if (cluster->leases && what < 250) {
+        cluster_tick_next(cluster);
+    } else if (what < 250) {
+        rc_rawnode_tick(member->node);
     } else if (what < 450) {
         handle_ready(cluster, member);
     } else if (what < 760) {
@@ -481,14 +476,8 @@ struct cluster_result cluster_run(uint64_t seed, uint64_t steps)
         struct member *member =
             &cluster.members[cluster_below(&cluster, cluster.count)];
         cluster.result.step = i;
-        uint64_t top = cluster.top;
         happen(&cluster, member);
-        for (uint64_t k = 0; k < cluster.count; k++) {
-            cluster_check(&cluster, &cluster.members[k]);
-        }
-        if (cluster.leases && cluster.top > top) {
-            cluster_ask_leaders(&cluster);
-        }
+        cluster_check_all(&cluster);
     }
     if (!cluster.result.broken) {
         cluster_elect(&cluster);

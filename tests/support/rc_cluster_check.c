@@ -291,7 +291,7 @@ void cluster_ask(struct cluster *cluster, struct member *member, uint64_t twice)
 
 /* A deposed leader is most likely to serve a stale read at once after another
  * has committed an entry. */
-void cluster_ask_leaders(struct cluster *cluster)
+static void ask_leaders(struct cluster *cluster)
 {
     for (uint64_t i = 0; i < cluster->count; i++) {
         struct member *member = &cluster->members[i];
@@ -302,6 +302,17 @@ void cluster_ask_leaders(struct cluster *cluster)
             cluster->result.leased += core->read_states.count > served &&
                                       !rc_tracker_is_singleton(&core->tracker);
         }
+    }
+}
+
+void cluster_check_all(struct cluster *cluster)
+{
+    uint64_t top = cluster->top;
+    for (uint64_t i = 0; i < cluster->count; i++) {
+        cluster_check(cluster, &cluster->members[i]);
+    }
+    if (cluster->leases && cluster->top > top) {
+        ask_leaders(cluster);
     }
 }
 

@@ -79,6 +79,14 @@ void cluster_restart(struct cluster *cluster, struct member *member);
 void cluster_arrive(struct cluster *cluster, const struct rc_message *m);
 struct rc_message cluster_take_out(struct rc_messages *messages, uint64_t i);
 
+/* ---- With leases: rc_cluster_lease.c -------------------------------------*/
+
+/* Tick the nodes in turn: their clocks have one rate, but different phases. */
+void cluster_tick_next(struct cluster *cluster);
+
+/* Cut the leader off, and try to elect another as quickly as possible. */
+void cluster_depose(struct cluster *cluster, struct member *leader);
+
 /* ---- At the end: rc_cluster_quiet.c --------------------------------------*/
 
 void cluster_elect(struct cluster *cluster);
@@ -90,6 +98,10 @@ void cluster_broken(struct cluster *cluster, const char *what);
 
 /* After each step, of each node. */
 void cluster_check(struct cluster *cluster, struct member *member);
+
+/* Check all nodes. With leases, a new commit makes every leader serve a read.
+ */
+void cluster_check_all(struct cluster *cluster);
 
 /* Each Ready, and each message in it, is within its limits. */
 void cluster_check_sizes(struct cluster *cluster, const struct member *member,
@@ -107,7 +119,6 @@ uint64_t cluster_chain_of(const struct rc_snapshot *snapshot);
 /* Reads: requested, served, forgotten in a crash. */
 void cluster_ask(struct cluster *cluster, struct member *member,
                  uint64_t twice);
-void cluster_ask_leaders(struct cluster *cluster);
 void cluster_read(struct cluster *cluster, const struct rc_read_state *state);
 void cluster_forget_reads(struct cluster *cluster, const struct member *member);
 

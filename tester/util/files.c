@@ -29,6 +29,15 @@ void files_add(struct files *files, const char *name, struct bytes content)
     files->bytes += content.size;
 }
 
+void files_remove(struct files *files, size_t index)
+{
+    struct file *file = &files->at[index];
+    files->bytes -= file->content.size;
+    free(file->name);
+    free(file->content.data);
+    memmove(file, file + 1, (--files->count - index) * sizeof(*file));
+}
+
 void files_free(struct files *files)
 {
     for (size_t i = 0; i < files->count; i++) {
@@ -114,6 +123,36 @@ bool file_format(const char *folder, const char *name,
     bool written = file_write(folder, name, bytes_of(text, size));
     free(text);
     return written;
+}
+
+bool file_duplicate(const char *from, const char *folder, const char *name)
+{
+    struct bytes content = {NULL, 0};
+    char *path = text_of("%s/%s", folder, name);
+    make_parents(path);
+    bool done = link(from, path) == 0;
+    if (!done && file_read(from, SIZE_MAX, &content)) {
+        done = file_write(folder, name, content);
+    } else if (!done) {
+        complain("cannot read %s: %s", from, strerror(errno));
+    }
+    bytes_free(&content);
+    free(path);
+    return done;
+}
+
+char *folder_temporary(const char *purpose)
+{
+    const char *parent = getenv("TMPDIR");
+    char *path = text_of("%s/raftlab-%s.XXXXXX",
+                         parent && parent[0] ? parent : "/tmp", purpose);
+    if (!mkdtemp(path)) {
+        complain("cannot make %s: %s; set TMPDIR to a writable folder", path,
+                 strerror(errno));
+        free(path);
+        return NULL;
+    }
+    return path;
 }
 
 int folder_hold(const char *path)

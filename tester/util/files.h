@@ -19,6 +19,7 @@ struct files {
 
 /* Add copies. A zero follows the content, so that a text is a string. */
 void files_add(struct files *files, const char *name, struct bytes content);
+void files_remove(struct files *files, size_t index);
 void files_free(struct files *files);
 
 /* NULL: there is no such file. */
@@ -38,6 +39,13 @@ bool file_format(const char *folder, const char *name,
 /* Make a folder, and wait until no other process holds it. Returns the
  * descriptor that holds it, or -1. */
 int folder_hold(const char *path);
+
+/* Make a hard link, or else a copy, as folder/name; its folders are made. */
+bool file_duplicate(const char *from, const char *folder, const char *name);
+
+/* Make a new folder such as $TMPDIR/raftlab-PURPOSE.a1B2c3, and return its
+ * path for the caller to free, or NULL. */
+char *folder_temporary(const char *purpose);
 
 /* Remove the files of a folder whose names match a pattern. */
 void folder_clear(const char *folder, const char *pattern);

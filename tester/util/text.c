@@ -71,6 +71,11 @@ bool member_is(const json_t *object, const char *name, const char *text)
     return strcmp(member_text(object, name), text) == 0;
 }
 
+json_t *member_at(const json_t *object, const char *name, size_t index)
+{
+    return json_array_get(json_object_get(object, name), index);
+}
+
 json_t *element_with(const json_t *list, const char *name, const char *text)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {

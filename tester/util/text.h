@@ -24,6 +24,9 @@ double member_number(const json_t *object, const char *name);
 bool member_flag(const json_t *object, const char *name);
 bool member_is(const json_t *object, const char *name, const char *text);
 
+/* An element of a member that is a list; borrowed, or NULL after the last. */
+json_t *member_at(const json_t *object, const char *name, size_t index);
+
 /* The first object of a list whose member has this text; borrowed, or NULL. */
 json_t *element_with(const json_t *list, const char *name, const char *text);
 

@@ -16,12 +16,14 @@ update() {
 
 # xxHash is inlined and libarchive is loaded on demand, so neither is linked.
 cflags=$(for module in jansson libdw libprotobuf-c libseccomp libsodium libxxhash \
-    libarchive; do cflags_of $module; done)
+    libarchive yaml-0.1 libutf8proc; do cflags_of $module; done)
 libs=$(
     libs_of jansson -ljansson
     libs_of libdw '-ldw -lelf'
     libs_of libprotobuf-c -lprotobuf-c
     libs_of libseccomp -lseccomp
+    libs_of yaml-0.1 -lyaml
+    libs_of libutf8proc -lutf8proc
 )
 
 # Little of libsodium is used, so prefer the archive to one more shared library.
@@ -33,6 +35,12 @@ libs="$libs $sodium"
 if [ "${ZYDIS:-}" != 0 ] && targets_x86 && has_zydis; then
     cflags="$cflags -DRAFTLAB_ZYDIS $(cflags_of zydis)"
     libs="$libs $(libs_of zydis -lZydis)"
+fi
+
+# Only instructors need libcsv, and some distributions lack it.
+if links csv.h csv_init -lcsv; then
+    cflags="$cflags -DRAFTLAB_CSV"
+    libs="$libs -lcsv"
 fi
 
 mkdir -p "$1"

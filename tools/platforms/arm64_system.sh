@@ -11,7 +11,7 @@ tools/deps.sh qemu-system
 tools/platforms/arm64_kernel.sh "$1"
 tools/platforms/unpack.sh "$cross/guest" host arm64 bash dash coreutils diffutils \
     findutils grep sed mawk procps util-linux mount busybox bubblewrap jq gcc libc6-dev \
-    libseccomp-dev libprotobuf-c-dev libjansson4 libdw1 libarchive13 libsubunit0 \
+    libseccomp-dev libprotobuf-c-dev libjansson4 libyaml-0-2 libutf8proc-dev libcsv3 libdw1 libarchive13 libsubunit0 \
     uthash-dev libxxhash-dev
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT

@@ -16,20 +16,15 @@ extern const char *const lab_headers[];
 struct sources {
     char **files; /* absolute; first those to be compiled */
     size_t compiled, count;
-    uint64_t bytes;     /* of all of them */
     char *folder;       /* in which they lie; absolute */
-    char *real, *typed; /* how paths begin, and how the user has begun them */
+    char *real, *typed; /* how paths begin, and how messages begin them */
 };
 
-/* Find the sources in a folder, or take one .c file. Symbolic links are left
- * out: they could lead anywhere. root: where the lab headers are. False: there
- * is nothing to compile, and one line says why. */
-bool sources_find(struct sources *sources, const char *path, const char *root);
+/* Begin an empty list of files in a folder. False: one line says why not. */
+bool sources_open(struct sources *sources, const char *folder,
+                  const char *typed);
 
-/* Is a file of this name compiled, or may it be included? */
-bool sources_has_suffix(const char *name);
-
-/* Add a file that may be included. */
+/* Add a file that the compiler may read. */
 void sources_add(struct sources *sources, const char *folder, const char *name);
 
 void sources_free(struct sources *sources);

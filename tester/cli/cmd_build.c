@@ -17,20 +17,20 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_OUTPUT("FILE.so", "the plug-in; it is replaced only by a complete one"),
     OPT_FLAG("--race", race, "compile for 'raftlab test --race'"),
     OPT_WORD("--cage", "weak", weak_cage,
-             "compile even where no sandbox is available"));
+             "compile even where no sandbox is available"),
+    OPT_ALSO(rubric_options));
 
 const struct command command_build = {
     .summary = "compile an untrusted submission in a sandbox",
-    .usage = "build FOLDER|FILE.c -o FILE.so [OPTIONS]",
+    .usage = "build FOLDER|ARCHIVE|FILE.c -o FILE.so [OPTIONS]",
     .about =
         "Compiles a solution in the cage (a sandbox), so that it can neither "
         "include other files of this machine nor fill its memory or disk. The "
         "environment variable CC names a compiler in /usr/bin.\n\n"
-        "All .c files in FOLDER are compiled, and may include the .c, .h, .inc "
-        "and .def files below it. Symbolic links are left out, and so is the "
-        "unchanged example of 'raftlab new' if there are other files. A single "
-        "FILE.c sees no other file. The exit status is 1 if the sources do not "
-        "compile.",
+        "It chooses the files as a grade does (docs/submissions.md), and lists "
+        "them. If the submission holds several labs, name one with --lab or "
+        "--rubric. A single FILE.c sees no other file. The exit status is 1 if "
+        "the sources do not compile.",
     .options = option_rows,
     .run = cmd_build,
 };

@@ -2,21 +2,25 @@
  * Layer: tester/cli. docs/grading.md. */
 #include "tester/cli/cmd.h"
 
+#include "tester/class/records.h"
 #include "tester/grade/grading.h"
 
 static int cmd_grade(const struct options *options)
 {
     struct terms terms;
-    time_t submitted;
+    struct records records = {.roster = {.layout = LAYOUT_PLAIN}};
+    const struct student *student = records_add_path(&records, options->impl);
     json_t *report = NULL;
-    if (terms_open(&terms, options) && terms_submitted(&terms, &submitted)) {
+    if (terms_open(&terms, options) &&
+        records_read_one(&records, &terms, student)) {
         if (!options->json_path && !options->grade.out) {
             terms.options.json_path = "report.json";
         }
-        report = grading_run(&terms, submitted);
+        report = grading_run(&terms, student->standing, NULL);
     }
     int status = grading_status(report);
     json_decref(report);
+    records_free(&records);
     terms_close(&terms);
     return status;
 }
@@ -30,8 +34,7 @@ static const struct option_row option_rows[] = OPT_LIST(
              "write all reports there; FOLDER/student is what the student may "
              "see. Without this, the report is report.json",
              .alias = "--out"),
-    OPT_TEXT("--submitted", "TIME", grade.submitted,
-             "apply deadlines to this time, such as 2027-02-01T23:59:00-05:00"),
+    OPT_ALSO(records_options),
     OPT_TEXT("--seal", "KEY", grade.key,
              "sign reports and cases with this file of 32 random bytes"),
     OPT_FLAG("--verbose", verbose,

@@ -32,8 +32,11 @@ static void print_items(const struct rubric *rubric)
             printf(", %s as '%s'", visibility_words[item->visibility],
                    item->label);
         }
-        printf("%s%s\n", item->deadline ? ", due " : "",
-               timestamp_text(item->deadline));
+        if (item->deadline) {
+            printf(", due %s, %g %% off per day",
+                   timestamp_text(item->deadline), 100 * item->late_penalty);
+        }
+        putchar('\n');
         points += item->points;
         runs += item_runs(item);
         hides |= !item_is_open(item);
@@ -43,6 +46,10 @@ static void print_items(const struct rubric *rubric)
     if (rubric->safety_cap < 1) {
         printf("a broken safety rule caps the score at %g %%\n",
                100 * rubric->safety_cap);
+    }
+    if (rubric->late_days > 0 || rubric->grace_minutes > 0) {
+        printf("%" PRIu64 " free late days, and %" PRIu64 " minutes of grace\n",
+               rubric->late_days, rubric->grace_minutes);
     }
     if (!rubric->reference_raft) {
         puts("a service must run on the submission's own Raft");
@@ -63,7 +70,8 @@ static int cmd_rubric(const struct options *given)
     }
     options.grade.rubric = options.grade.lab ? NULL : options.names[0];
     bool ok = selection_rubric(&options, &rubric);
-    if (ok && options.grade.expand) {
+    if (ok && (options.grade.expand ||
+               (options.grade.lab && !rubric_text_of_lab(options.grade.lab)))) {
         json_t *file = rubric_expanded(&rubric);
         json_dumpf(file, stdout, JSON_INDENT(2));
         putchar('\n');

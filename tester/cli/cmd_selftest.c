@@ -74,7 +74,7 @@ static int cmd_selftest(const struct options *options)
 {
     struct terms terms;
     json_t *report =
-        terms_open(&terms, options) ? grading_run(&terms, 0) : NULL;
+        terms_open(&terms, options) ? grading_run(&terms, NULL, NULL) : NULL;
     int status = grading_status(report);
     if (report && !assess(&terms, report)) {
         status = STATUS_FAILED;

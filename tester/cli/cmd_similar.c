@@ -3,142 +3,85 @@
  */
 #include "tester/cli/cmd.h"
 
-#include <dirent.h>
-#include <errno.h>
-#include <fts.h>
-#include <limits.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "tester/cage/sources.h"
-#include "tester/intake/packing.h"
+#include "tester/class/download.h"
+#include "tester/intake/submission.h"
+#include "tester/intake/upload.h"
+#include "tester/setup/selection.h"
 #include "tester/similar/corpus.h"
 #include "tester/util/clean_text.h"
+#include "tester/util/text.h"
 
-enum { SUBMISSION_BYTES = 16 << 20, PAIRS_AT_LEAST = 20 };
+enum { PAIRS_AT_LEAST = 20 };
 
 struct reading {
     struct corpus *corpus;
+    struct assignment assignment;
     size_t submissions; /* that have sources */
-    size_t bytes;       /* of the one that is being read */
 };
 
-static int by_name(const FTSENT **a, const FTSENT **b)
+/* False: there are none. */
+static bool add_files(struct reading *reading, const char *author,
+                      enum author_kind kind, const struct files *files)
 {
-    return strcmp((*a)->fts_name, (*b)->fts_name);
+    corpus_add_author(reading->corpus, author, kind);
+    for (size_t i = 0; i < files->count; i++) {
+        corpus_add_file(reading->corpus, files->at[i].name,
+                        files->at[i].content);
+    }
+    return files->count > 0;
 }
 
-/* All that 'raftlab build' lets a compiler see. */
-static bool is_source(const FTSENT *entry)
+static bool add_all_sources(struct reading *reading, const char *author,
+                            const char *path, enum author_kind kind)
 {
-    return entry->fts_info == FTS_F && sources_has_suffix(entry->fts_name);
+    struct upload upload;
+    bool read = upload_read(&upload, path);
+    while (read && upload_has_archives(&upload)) {
+        read = upload_open_archives(&upload);
+    }
+    read = read && add_files(reading, author, kind, &upload.sources);
+    upload_free(&upload);
+    return read;
 }
 
-static void add_source(struct reading *reading, const char *path,
-                       const char *name, struct bytes source)
+/* Compare what would be graded; if that is unclear, everything. */
+static void add_submission(struct reading *reading, const char *author,
+                           const char *path, enum author_kind kind)
 {
-    if (source.size > SUBMISSION_BYTES - reading->bytes) {
-        complain("warning: %s: %s is left out: the submission is too large",
-                 path, name);
-        return;
-    }
-    corpus_add_file(reading->corpus, name, source);
-    reading->bytes += source.size;
-}
-
-static void read_source(struct reading *reading, const char *path,
-                        const char *name)
-{
-    struct bytes source;
-    if (!file_read(path, SUBMISSION_BYTES - reading->bytes, &source)) {
-        complain("warning: %s is left out: %s", path, strerror(errno));
-        return;
-    }
-    add_source(reading, path, name, source);
-    bytes_free(&source);
-}
-
-static void read_archive(struct reading *reading, const char *path)
-{
-    char error[PACKING_ERROR_BYTES] = "";
-    struct bytes archive = {NULL, 0};
-    struct files files = {.count = 0};
-    if (!packing_load()) {
-        return;
-    }
-    if (!file_read(path, (size_t)PACKING_MIB_MAX << 20, &archive) ||
-        !packing_read(archive, sources_has_suffix, &files, error)) {
-        complain("warning: %s: %s", path, error[0] ? error : strerror(errno));
-    }
-    for (size_t i = 0; i < files.count; i++) {
-        add_source(reading, path, files.at[i].name, files.at[i].content);
-    }
-    files_free(&files);
-    bytes_free(&archive);
-}
-
-/* Read a source, an archive, or all sources below a folder. */
-static void read_tree(struct reading *reading, const char *path)
-{
-    char *const paths[] = {(char *)path, NULL};
-    FTS *tree = fts_open(paths, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
-    for (FTSENT *entry; tree && (entry = fts_read(tree)) != NULL;) {
-        const char *inner = entry->fts_path + strlen(path);
-        if (entry->fts_level > 0 && entry->fts_name[0] == '.') {
-            fts_set(tree, entry, FTS_SKIP);
-        } else if (is_source(entry)) {
-            read_source(reading, entry->fts_path,
-                        inner[0] ? inner + (inner[0] == '/') : entry->fts_name);
-        } else if (entry->fts_level == 0 && entry->fts_info == FTS_F) {
-            read_archive(reading, path);
+    struct submission submission;
+    if (submission_read(&submission, path, &reading->assignment)) {
+        bool added = submission.refusal[0] == '\0'
+                         ? add_files(reading, author, kind, &submission.files)
+                         : add_all_sources(reading, author, path, kind);
+        reading->submissions += added;
+        if (!added) {
+            complain("warning: %s is left out: %s", author, submission.refusal);
         }
     }
-    if (tree) {
-        fts_close(tree);
-    }
-}
-
-/* False: it has no sources. */
-static bool read_submission(struct reading *reading, const char *path,
-                            enum author_kind kind)
-{
-    corpus_add_author(reading->corpus, path, kind);
-    reading->bytes = 0;
-    read_tree(reading, path);
-    return reading->bytes > 0;
-}
-
-static int is_visible(const struct dirent *entry)
-{
-    return entry->d_name[0] != '.';
+    submission_free(&submission);
 }
 
 /* False: one line says why there is nothing to compare in this folder. */
 static bool read_class(struct reading *reading, const char *folder,
                        enum author_kind kind)
 {
-    struct dirent **entries;
+    struct roster roster = {.layout = LAYOUT_PLAIN};
     size_t before = reading->submissions;
-    int count = scandir(folder, &entries, is_visible, alphasort);
-    if (count < 0) {
-        complain("similar: %s: %s", folder, strerror(errno));
-        return false;
+    bool read = download_read(&roster, &(struct download){folder, NULL, false});
+    for (size_t i = 0; read && i < roster.student_count; i++) {
+        const struct student *student = roster.students[i];
+        bool is_plain = roster.layout == LAYOUT_PLAIN;
+        char *author =
+            text_of("%s%s%s", folder, text_ends_with(folder, "/") ? "" : "/",
+                    is_plain ? text_base_name(student->path) : student->name);
+        clean_line(author, strlen(author) + 1);
+        add_submission(reading, author, student->path, kind);
+        free(author);
     }
-    for (int i = 0; i < count; i++) {
-        char path[2 * PATH_MAX];
-        snprintf(path, sizeof(path), "%s%s%s", folder,
-                 folder[strlen(folder) - 1] == '/' ? "" : "/",
-                 entries[i]->d_name);
-        if (read_submission(reading, path, kind)) {
-            reading->submissions++;
-        } else {
-            complain("warning: %s is left out: it has no C sources", path);
-        }
-        free(entries[i]);
-    }
-    free(entries);
-    if (reading->submissions == before) {
+    roster_free(&roster);
+    if (read && reading->submissions == before) {
         complain("similar: %s has no submission; it should hold a folder or a "
                  ".c file for each student",
                  folder);
@@ -185,10 +128,13 @@ static int cmd_similar(const struct options *options)
                  "--against, as in: raftlab similar 2027 --against 2025 2026");
         return STATUS_USAGE;
     }
-    struct reading reading = {.corpus = corpus_new()};
+    struct rubric rubric = {.count = 0};
+    bool read = (!options->grade.lab && !options->grade.rubric) ||
+                selection_rubric(options, &rubric);
+    struct reading reading = {corpus_new(), assignment_of(&rubric), 0};
     const char *base = options->similar.base;
-    bool read = !base || read_submission(&reading, base, AUTHOR_BASE);
-    if (!read) {
+    if (read && base && !add_all_sources(&reading, base, base, AUTHOR_BASE)) {
+        read = false;
         complain("--base %s: must be a C source, or a folder with some", base);
     }
     for (int i = 0; read && i < names; i++) {
@@ -199,6 +145,7 @@ static int cmd_similar(const struct options *options)
         print_ranking(&reading);
     }
     corpus_free(reading.corpus);
+    rubric_free(&rubric);
     return read ? STATUS_PASSED : STATUS_USAGE;
 }
 
@@ -219,15 +166,17 @@ static const struct option_row option_rows[] =
                         "solutions, which are not compared with each other",
                         OPT_GIVEN(similar.against)),
              OPT_TEXT("--base", "PATH", similar.base,
-                      "ignore this code, which everybody was given"));
+                      "ignore this code, which everybody was given"),
+             OPT_ALSO(rubric_options));
 
 const struct command command_similar = {
     .summary = "rank pairs of submissions by shared code",
     .usage = "similar DIR [--against DIR...] [--base PATH]",
     .about =
         "Ranks pairs of submissions by the code that they share, regardless of "
-        "names, comments, layout and order. Each DIR holds a folder, archive "
-        "or .c file for each student. The ranking tells you what to read and "
+        "names, comments, layout and order. Each DIR is a folder or a "
+        "download, as for 'raftlab batch', and the files that a grade would "
+        "compile are compared. The ranking tells you what to read and "
         "is never proof, because all Rafts follow the same figure.\n\n"
         "The column \"shared\" counts fingerprints, about two for each line. "
         "Code that occurs in more than ten submissions, and in more than half "

@@ -182,6 +182,12 @@ static int task_load(const struct options *options)
     return STATUS_PASSED;
 }
 
+/* Here SPARE is the number of files to compile. */
+static int task_build(const struct options *options)
+{
+    return building_run_listed(options, spare);
+}
+
 int cmd_task(int argc, char **argv)
 {
     static struct {
@@ -189,7 +195,7 @@ int cmd_task(int argc, char **argv)
         char command[8]; /* whose arguments it takes */
         int (*run)(const struct options *options);
     } tasks[] = {
-        {"build", "build", building_run},  {"load", "test", task_load},
+        {"build", "build", task_build},    {"load", "test", task_load},
         {"tests", "test", task_tests},     {"races", "test", task_races},
         {"search", "search", task_search},
     };

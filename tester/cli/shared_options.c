@@ -103,6 +103,43 @@ const struct option_row terms_options[] = OPT_LIST(
              "then read and delete your files"),
     OPT_ALSO(check_options), OPT_ALSO(verify_option), OPT_ALSO(jobs_option));
 
+static bool store_submitted(const struct option_row *row, const char *text,
+                            struct options *options)
+{
+    if (options->grade.submitted_count == OPTIONS_SUBMITTED_MAX) {
+        complain("%s may be given at most %d times; a file can have a column "
+                 "for each part",
+                 row->name, OPTIONS_SUBMITTED_MAX);
+        return false;
+    }
+    options->grade.submitted[options->grade.submitted_count++] = text;
+    return true;
+}
+
+const struct option_row records_options[] = OPT_LIST(
+    OPT_CUSTOM("--submitted", "[PART=]WHEN", store_submitted,
+               "apply deadlines (docs/deadlines.md). WHEN is a time such as "
+               "2027-02-01T23:59:00-05:00, a CSV file of names and times, or "
+               "Gradescope's submission_metadata.json. Repeat the option to "
+               "give a part its own times"),
+    OPT_TEXT("--extensions", "FILE", grade.extensions,
+             "a CSV file with the columns name, part, and days or until"),
+    OPT_TEXT("--corrections", "FILE", grade.corrections,
+             "a CSV file with the columns name, points or score, and reason"),
+    OPT_TEXT("--zone", "ZONE", grade.zone,
+             "the zone of times that have none, such as America/New_York"),
+    OPT_TEXT("--dates", "ORDER", grade.dates,
+             "dmy or mdy: how to read a date such as 2/1/2027"));
+
+const struct option_row class_options[] = OPT_LIST(
+    OPT_TEXT("--class", "FILE", grade.class_list,
+             "a CSV list of the class, with names, ids and perhaps teams"),
+    OPT_TEXT("--gradebook", "FILE", grade.gradebook,
+             "the grade book that Canvas or Moodle exported; it also serves as "
+             "a list of the class"),
+    OPT_TEXT("--column", "NAME", grade.column,
+             "the grade book's column for the scores, if it has several"));
+
 const char about_names[] =
     "NAMES select tests by name (TestBackup2B), prefix (TestSnapshot), pattern "
     "('Test*Agree*'), part (2A to 2D, 3A, 3B) or lab (2, 3). The default is "

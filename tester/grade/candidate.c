@@ -19,20 +19,18 @@
 const char *candidate_scratch(struct candidate *candidate)
 {
     const char *out = candidate->terms->options.grade.out;
-    const char *temporary = getenv("TMPDIR");
     if (candidate->scratch) {
         return candidate->scratch;
     }
-    char *path = out ? text_of("%s/.raftlab-scratch", out)
-                     : text_of("%s/raftlab-grade.XXXXXX",
-                               temporary && temporary[0] ? temporary : "/tmp");
+    char *path =
+        out ? text_of("%s/.raftlab-scratch", out) : folder_temporary("grade");
     if (out) {
         remove_folder(path);
     }
-    if (out ? mkdir(path, 0700) == 0 : mkdtemp(path) != NULL) {
+    if (path && (!out || mkdir(path, 0700) == 0)) {
         candidate->scratch = realpath(path, NULL);
     }
-    if (!candidate->scratch) {
+    if (path && !candidate->scratch) {
         complain("cannot make %s: %s", path, strerror(errno));
     }
     free(path);
@@ -175,7 +173,7 @@ static bool attempt(struct candidate *candidate, struct worker *worker,
 }
 
 static bool compile_files(struct candidate *candidate, struct build *build,
-                          const struct files *files)
+                          const struct submission *submission)
 {
     bool race = build == &candidate->race;
     if (!candidate_scratch(candidate)) {
@@ -183,14 +181,14 @@ static bool compile_files(struct candidate *candidate, struct build *build,
     }
     char *folder =
         text_of("%s/submission%s", candidate->scratch, race ? "-race" : "");
-    bool ok = true;
     build->path = text_of("%s.so", folder);
-    for (size_t i = 0; ok && i < files->count; i++) {
-        ok = file_write(folder, files->at[i].name, files->at[i].content);
-    }
+    bool ok = submission_write(submission, folder);
     if (ok) {
-        struct worker worker = begin(candidate, "build", 0);
+        struct worker worker = begin(candidate, "build", submission->compiled);
         worker_add(&worker, "%s", folder);
+        for (size_t i = 0; i < submission->files.count; i++) {
+            worker_add(&worker, "./%s", submission->files.at[i].name);
+        }
         worker_add(&worker, "-o%s", build->path);
         if (race || candidate->terms->options.race) {
             worker_add(&worker, "--race");
@@ -208,17 +206,18 @@ static bool compile_sources(struct candidate *candidate, struct build *build,
                             const char *path)
 {
     struct submission submission;
-    bool ok =
-        submission_read(&submission, path, candidate->terms->rubric.files);
+    struct assignment assignment = assignment_of(&candidate->terms->rubric);
+    bool ok = submission_read(&submission, path, &assignment);
     build->compiled = true;
-    build->sources_hash = submission.hash;
+    build->account = json_incref(submission.account);
     if (ok && submission.refusal[0] != '\0') {
         build->status = "refused";
         build->problem = text_of("%s\n", submission.refusal);
     } else if (ok) {
-        ok = compile_files(candidate, build, &submission.files);
+        build->sources_hash = submission.hash;
+        ok = compile_files(candidate, build, &submission);
     }
-    files_free(&submission.files);
+    submission_free(&submission);
     return ok;
 }
 
@@ -279,10 +278,12 @@ static bool open_race_build(struct candidate *candidate)
     return ok;
 }
 
-bool candidate_open(struct candidate *candidate, const struct terms *terms)
+bool candidate_open_plain(struct candidate *candidate,
+                          const struct terms *terms)
 {
     struct bytes plugin;
-    *candidate = (struct candidate){.terms = terms};
+    *candidate =
+        (struct candidate){.terms = terms, .student = candidate->student};
     if (!open_build(candidate, &candidate->plain, terms->options.impl)) {
         return false;
     }
@@ -291,8 +292,34 @@ bool candidate_open(struct candidate *candidate, const struct terms *terms)
         candidate->plugin_hash = digest_of(plugin);
         bytes_free(&plugin);
     }
-    return (candidate->plain.status || open_race_build(candidate)) &&
+    return true;
+}
+
+bool candidate_open(struct candidate *candidate, const struct terms *terms)
+{
+    return candidate_open_plain(candidate, terms) &&
+           (candidate->plain.status || open_race_build(candidate)) &&
            !*interrupt_watch();
+}
+
+void candidate_restore(struct candidate *candidate, const struct terms *terms,
+                       const json_t *report)
+{
+    struct build *build = &candidate->plain;
+    *candidate = (struct candidate){
+        .terms = terms, .student = candidate->student, .restored = true};
+    build->compiled = true;
+    build->roles = (unsigned)member_number(report, "roles");
+    build->account = json_incref(json_object_get(report, "intake"));
+    if (!member_is(report, "status", "graded")) {
+        build->status = member_text(report, "status");
+        build->problem = lab_xstrdup(member_text(report, "problem"));
+    }
+    snprintf(build->sources_hash.hex, sizeof(build->sources_hash.hex), "%s",
+             member_text(report, "sources_hash"));
+    snprintf(candidate->plugin_hash.hex, sizeof(candidate->plugin_hash.hex),
+             "%s", member_text(report, "plugin_hash"));
+    candidate->race.roles = build->roles;
 }
 
 void candidate_close(struct candidate *candidate)
@@ -305,11 +332,14 @@ void candidate_close(struct candidate *candidate)
     free(candidate->plain.problem);
     free(candidate->race.path);
     free(candidate->race.problem);
+    json_decref(candidate->plain.account);
+    json_decref(candidate->race.account);
 }
 
 void candidate_stamp(const struct candidate *candidate, json_t *object)
 {
     terms_stamp(candidate->terms, object);
+    member_set_text(object, "student", candidate->student);
     member_set_text(object, "sources_hash", candidate->plain.sources_hash.hex);
     member_set_text(object, "plugin_hash", candidate->plugin_hash.hex);
 }

@@ -16,19 +16,30 @@ struct build {
     char *problem; /* and the words of the compiler or loader */
     bool compiled; /* here, from sources */
     struct digest sources_hash;
+    json_t *account; /* of its files (submission.h); may be NULL */
 };
 
 struct candidate {
     const struct terms *terms;
+    const char *student; /* borrowed; may be NULL */
     struct build plain, race;
     struct digest plugin_hash;
     bool machine_failed; /* so it gets no grade, rather than 0 points */
+    bool restored;       /* from a report, so there is no plug-in to run */
     char *scratch;       /* see candidate_scratch() */
 };
 
 /* Take --impl, and --race-impl if races are checked. False: that failed through
  * no fault of the student, and a line says why. Close it in any case. */
 bool candidate_open(struct candidate *candidate, const struct terms *terms);
+/* The same without a build for races. */
+bool candidate_open_plain(struct candidate *candidate,
+                          const struct terms *terms);
+
+/* In place of that, take from a report what opening the same sources showed. */
+void candidate_restore(struct candidate *candidate, const struct terms *terms,
+                       const json_t *report);
+
 void candidate_close(struct candidate *candidate);
 
 /* A folder that is removed at the end. NULL: a line says why there is none. */
@@ -47,7 +58,7 @@ json_t *candidate_result(const struct candidate *candidate,
  * was made. */
 void candidate_scrub(const struct candidate *candidate, char *text);
 
-/* terms_stamp(), "sources_hash" and "plugin_hash". */
+/* terms_stamp(), "sources_hash", "plugin_hash", and in a batch "student". */
 void candidate_stamp(const struct candidate *candidate, json_t *object);
 
 #endif

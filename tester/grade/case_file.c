@@ -92,9 +92,13 @@ static bool add_tail(const struct candidate *candidate, struct files *files,
     return whole;
 }
 
+/* The class page shows staff the pictures that students do not get. */
 static void draw(const struct candidate *candidate, const char *tape,
-                 const char *folder, const struct mark *mark)
+                 const struct mark *mark)
 {
+    bool is_shown = mark->item->feedback == FEEDBACK_PICTURE;
+    char *folder = text_of("%s%s", candidate->terms->options.grade.out,
+                           is_shown ? "/student" : "");
     char *name = text_of("case-%s.html", mark->item->name);
     struct worker worker = viewer(tape, "html");
     worker_add(&worker, "-o/proc/self/fd/1");
@@ -102,11 +106,13 @@ static void draw(const struct candidate *candidate, const char *tape,
     char *page = worker_read(&worker, '\0');
     if (worker_end(&worker) == STATUS_PASSED && page) {
         candidate_scrub(candidate, page);
-        member_set_text(json_object_get(mark->details, "failure"), "picture",
+        member_set_text(json_object_get(mark->details, "failure"),
+                        is_shown ? "picture" : "staff_picture",
                         file_write(folder, name, bytes_of_text(page)) ? name
                                                                       : NULL);
     }
     free(page);
+    free(folder);
     free(name);
 }
 
@@ -176,8 +182,8 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
         json_decref(case_repeat(candidate, facts,
                                 files_text(&files, "scenario.json"), tape));
         if (add_tail(candidate, &files, tape) &&
-            item->feedback == FEEDBACK_PICTURE) {
-            draw(candidate, tape, folder, mark);
+            (item->feedback == FEEDBACK_PICTURE || candidate->student)) {
+            draw(candidate, tape, mark);
         }
         unlink(tape);
     }
@@ -188,4 +194,25 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
     free(folder);
     free(tape);
     return written;
+}
+
+bool case_take_over(const struct mark *mark, const char *from, const char *to)
+{
+    static const char *const members[] = {"case", "picture", "staff_picture"};
+    json_t *failure = json_object_get(mark->details, "failure");
+    bool ok = true;
+    for (size_t i = 0; ok && i < sizeof(members) / sizeof(members[0]); i++) {
+        const char *file = text_base_name(member_text(failure, members[i]));
+        char *name = text_of(
+            "%s%s", i < 2 && item_is_open(mark->item) ? "student/" : "", file);
+        char *path = text_of("%s/%s", from, name);
+        if (file[0] != '\0' && access(path, F_OK) == 0) {
+            ok = file_duplicate(path, to, name);
+        } else {
+            json_object_del(failure, members[i]);
+        }
+        free(path);
+        free(name);
+    }
+    return ok;
 }

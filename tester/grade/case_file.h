@@ -11,6 +11,9 @@
  */
 bool case_write(struct candidate *candidate, const struct mark *mark);
 
+/* For a reused mark: copy these files from the folder of the earlier grade. */
+bool case_take_over(const struct mark *mark, const char *from, const char *to);
+
 /* Make the run of a case again, and return its result (candidate.h). scenario:
  * the text that it plays, or NULL. tape: where to record it, or NULL. */
 json_t *case_repeat(struct candidate *candidate, const json_t *facts,

@@ -18,25 +18,53 @@ static bool make_folder(const char *path)
     return mkdir(path, 0777) == 0 || errno == EEXIST;
 }
 
-bool earlier_keep_report(const char *out, const char *name)
+char *earlier_keep_report(const char *out, const char *name)
 {
     char *from = text_of("%s/reports/%s", out, name);
-    char *folder = text_of("%s/earlier", out);
+    char *folder = text_of("%s/earlier", out), *to = NULL;
     bool possible = make_folder(folder), moved = false;
     text_add(&folder, "/%s", name);
     possible = possible && make_folder(folder);
     for (unsigned number = 1; possible && !moved; number++) {
-        char *to = text_of("%s/%u", folder, number);
+        free(to);
+        to = text_of("%s/%u", folder, number);
         moved = rename(from, to) == 0;
         possible = moved || errno == ENOTEMPTY || errno == EEXIST;
-        free(to);
     }
     if (!moved) {
         complain("cannot move %s into %s: %s", from, folder, strerror(errno));
+        free(to);
     }
     free(folder);
     free(from);
-    return moved;
+    return moved ? to : NULL;
+}
+
+static bool move(const char *out, const char *from, const char *to,
+                 const char *name)
+{
+    char *old = text_of("%s/%s/%s", out, from, name);
+    char *folder = text_of("%s/%s", out, to);
+    char *new = text_of("%s/%s", folder, name);
+    bool ok = access(old, F_OK) != 0 ||
+              (make_folder(folder) && rename(old, new) == 0);
+    if (!ok) {
+        complain("cannot move %s into %s: %s", old, folder, strerror(errno));
+    }
+    free(new);
+    free(folder);
+    free(old);
+    return ok;
+}
+
+bool earlier_set_aside(const char *out, const char *name)
+{
+    return move(out, "reports", "removed", name);
+}
+
+bool earlier_bring_back(const char *out, const char *name)
+{
+    return move(out, "removed", "reports", name);
 }
 
 /* A file that does not exist is no error: not every install has references. */

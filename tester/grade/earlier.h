@@ -7,8 +7,13 @@
 
 #include "tester/grade/terms.h"
 
-/* Move OUT/reports/NAME to the first free OUT/earlier/NAME/NUMBER. */
-bool earlier_keep_report(const char *out, const char *name);
+/* Move OUT/reports/NAME to the first free OUT/earlier/NAME/NUMBER. Returns that
+ * path for the caller to free, or NULL. */
+char *earlier_keep_report(const char *out, const char *name);
+
+/* Move OUT/reports/NAME to OUT/removed/NAME, or back if it is there. */
+bool earlier_set_aside(const char *out, const char *name);
+bool earlier_bring_back(const char *out, const char *name);
 
 /* Write the expanded rubric to OUT/rubrics/HASH.json, and copy this program
  * with its headers and its reference Raft to OUT/programs/BUILD/. */

@@ -212,9 +212,55 @@ static void waive(const struct exam *exam, struct mark *mark)
     mark->waived = count < item->test_count ? count * item->seeds : 0;
 }
 
+static const char *runs_hash(const struct exam *exam, const struct mark *mark)
+{
+    return exam->candidate.terms->runs_hashes[mark - exam->sheet.marks].hex;
+}
+
+static bool settle(struct exam *exam, struct mark *mark)
+{
+    sheet_settle(&exam->sheet, mark);
+    mark->stopped &= mark->state != MARK_PASS;
+    exam->stopped_tests += mark->stopped;
+    return exam->marked(exam, mark);
+}
+
+/* The row of the earlier report that has this mark's runs, or NULL. A run that
+ * was not judged may be the machine's fault, and seeds that were left out
+ * matter again if fewer passes are required now. */
+static const json_t *earlier_row(const struct exam *exam,
+                                 const struct mark *mark)
+{
+    const json_t *row = element_with(json_object_get(exam->earlier, "tests"),
+                                     "runs_hash", runs_hash(exam, mark));
+    double open = member_number(row, "not_run");
+    double runs =
+        (double)mark_runs(mark) - member_number(row, "not_applicable");
+    bool decided =
+        open == 0 || member_number(row, "passed") + open <
+                         (double)item_quota(mark->item, (uint64_t)runs);
+    return row && decided && member_number(row, "not_judged") == 0 &&
+                   member_number(row, "waived") == (double)mark->waived
+               ? row
+               : NULL;
+}
+
+/* Compile a restored candidate after all, because it has to run. */
+static bool wake(struct candidate *candidate)
+{
+    candidate_close(candidate);
+    if (!candidate_open(candidate, candidate->terms)) {
+        return false;
+    }
+    if (candidate->plain.status) {
+        complain("it compiled and loaded last time, but now it %s:\n%s",
+                 candidate->plain.status, candidate->plain.problem);
+    }
+    return !candidate->plain.status;
+}
+
 static bool run_group(struct exam *exam, struct group group)
 {
-    waive(exam, group.first);
     const struct item *item = group.first->item;
     struct worker worker = item->kind == ITEM_SEARCH
                                ? search_worker(exam, item)
@@ -237,10 +283,15 @@ static bool run_group(struct exam *exam, struct group group)
                      member_text(internal, "what"));
             ok = false;
         } else if (keep_details(mark, result)) {
-            sheet_settle(&exam->sheet, mark);
-            mark->stopped &= mark->state != MARK_PASS;
-            exam->stopped_tests += mark->stopped;
-            ok = exam->marked(exam, mark);
+            member_set_text(mark->details, "runs_hash", runs_hash(exam, mark));
+            if (mark->waived > 0) {
+                member_set_number(mark->details, "waived",
+                                  (double)mark->waived);
+            }
+            if (mark->stopped) {
+                json_object_set_new(mark->details, "stopped", json_true());
+            }
+            ok = settle(exam, mark);
         }
         json_decref(result);
     }
@@ -263,9 +314,21 @@ bool exam_run(struct exam *exam)
             ok = exam->marked(exam, group.first);
             continue;
         }
+        waive(exam, group.first);
+        if (earlier_row(exam, group.first)) {
+            mark_restore(group.first, earlier_row(exam, group.first));
+            ok = settle(exam, group.first);
+            continue;
+        }
+        if (exam->candidate.restored) {
+            ok = wake(&exam->candidate);
+            group.first->waived = 0;
+            group.end--; /* its build for races may have failed */
+            continue;
+        }
         while (group.end < end &&
                go_together(group.first->item, group.end->item) &&
-               !skip(exam, group.end)) {
+               !earlier_row(exam, group.end) && !skip(exam, group.end)) {
             group.end++;
         }
         ok = run_group(exam, group);

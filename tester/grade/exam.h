@@ -9,6 +9,9 @@
 struct exam {
     struct candidate candidate;
     struct sheet sheet;
+    /* A report on the same sources by this program, whose runs are not made
+     * again; or NULL. */
+    const json_t *earlier;
     json_t *situations; /* how many runs have reached each */
     /* A mark has its points. False ends the exam. */
     bool (*marked)(struct exam *exam, const struct mark *mark);

@@ -5,10 +5,24 @@
 
 #include "tester/grade/terms.h"
 
+/* An earlier grade of the same sources by this program. */
+struct earlier_grade {
+    const json_t *report;
+    const char *folder;
+    bool has_run; /* grading_run() sets it if these runs did not suffice */
+};
+
 /* Grade --impl, print the sheet, and write --report and --out, where
- * report.json appears last. Returns the report, which the caller owns. NULL:
- * there is no grade, and a line says why. */
-json_t *grading_run(struct terms *terms, time_t submitted);
+ * report.json appears last. standing (standing.h) and earlier may be NULL; the
+ * runs of an earlier grade are not made again.
+ *
+ * Returns the report, which the caller owns; that of a refused submission has
+ * no score. NULL: grading failed, and a line says why. */
+json_t *grading_run(struct terms *terms, const json_t *standing,
+                    struct earlier_grade *earlier);
+
+/* The "standing_hash" of a report; it borrows nothing. */
+struct digest grading_standing_hash(const json_t *standing);
 
 /* The exit status for that result. */
 int grading_status(const json_t *report);

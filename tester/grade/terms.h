@@ -11,9 +11,11 @@
 struct terms {
     struct options options;
     struct rubric rubric; /* only the items that the names select */
-    bool by_roles;  /* no lab was named: the plug-in says which it is for */
-    char build[40]; /* a hash of this program */
-    struct seal_key key; /* with --seal */
+    bool by_roles;      /* no lab was named: the plug-in says which it is for */
+    char build[40];     /* a hash of this program */
+    struct digest hash; /* of the rubric and the options */
+    struct digest *runs_hashes; /* by item: of all that decides its runs */
+    struct seal_key key;        /* with --seal */
 };
 
 /* Also checks that this machine can grade. Close them in any case. */
@@ -25,9 +27,6 @@ bool terms_fit(struct terms *terms, unsigned roles);
 
 /* The value of --policy for tests. */
 const char *terms_policy(const struct terms *terms);
-
-/* Read --submitted as a time; 0 if it is not given. */
-bool terms_submitted(const struct terms *terms, time_t *submitted);
 
 /* Add "version", "program", "build" and "rubric_hash" to a report or case. */
 void terms_stamp(const struct terms *terms, json_t *object);

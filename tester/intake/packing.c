@@ -1,12 +1,12 @@
-/* packing.c - reads zip and tar files of strangers, and writes tar files.
+/* packing.c - reads archives of strangers, and writes tar and zip files.
  * Layer: tester/intake. See packing.h. */
 #include "tester/intake/packing.h"
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <ctype.h>
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <locale.h>
 #include <seccomp.h>
@@ -14,11 +14,13 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "base/assert.h"
 #include "base/descriptors.h"
 #include "tester/cage/survey.h"
+#include "tester/intake/names.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -30,7 +32,10 @@
     X(read_data) X(error_string) X(entry_pathname) X(entry_filetype)           \
     X(entry_hardlink) X(entry_new) X(entry_free) X(entry_set_pathname)         \
     X(entry_set_mode) X(entry_set_size) X(write_new) X(write_set_format_ustar) \
-    X(write_open_FILE) X(write_header) X(write_data) X(write_free)
+    X(write_open_FILE) X(write_header) X(write_data) X(write_free)             \
+    X(read_support_format_7zip) X(read_support_format_rar)                     \
+    X(read_support_format_rar5) X(write_set_format_zip)                        \
+    X(write_set_bytes_in_last_block)
 /* clang-format on */
 
 static struct {
@@ -57,7 +62,8 @@ bool packing_load(void)
 
 /* What the process that unpacks sends, each before its content. */
 struct entry {
-    enum { WANTED, OTHER, SPECIAL, REFUSAL, END } kind;
+    enum { ENTRY, REFUSAL, END } message;
+    enum packed kind;
     size_t size;
     char name[PATH_MAX]; /* of a refusal: why */
 };
@@ -67,9 +73,8 @@ static const size_t bytes_max = (size_t)PACKING_MIB_MAX << 20;
 /* ---- In the process that unpacks ----------------------------------------*/
 
 /* Without seccomp, grading begins only with --cage=weak. */
-static bool confine(int fd)
+static bool confine(int fd, rlim_t cpu_s)
 {
-    enum { CPU_S = 20 };
     const int calls[] = {SCMP_SYS(brk),         SCMP_SYS(munmap),
                          SCMP_SYS(mremap),      SCMP_SYS(madvise),
                          SCMP_SYS(mprotect),    SCMP_SYS(mmap),
@@ -79,7 +84,7 @@ static bool confine(int fd)
     for (int lower = 0; lower < fd; lower++) {
         close(lower);
     }
-    if (setrlimit(RLIMIT_CPU, &(struct rlimit){CPU_S, CPU_S}) != 0 &&
+    if (setrlimit(RLIMIT_CPU, &(struct rlimit){cpu_s, cpu_s}) != 0 &&
         errno != EPERM) {
         return false; /* EPERM means that the limit is lower already */
     }
@@ -94,7 +99,7 @@ static bool confine(int fd)
 
 static _Noreturn void finish(const char *refusal, FILE *to)
 {
-    struct entry entry = {.kind = refusal ? REFUSAL : END};
+    struct entry entry = {.message = refusal ? REFUSAL : END};
     snprintf(entry.name, sizeof(entry.name), "%s", refusal ? refusal : "");
     fwrite(&entry, sizeof(entry), 1, to);
     _exit(fflush(to) != 0);
@@ -111,100 +116,110 @@ static void check(bool ok, struct archive *archive, FILE *to)
 }
 
 /* Sizes in headers can lie, so count what comes out. */
-static _Noreturn void unpack(struct bytes packed, bool (*wanted)(const char *),
-                             FILE *to)
+static void send(struct archive *archive, struct archive_entry *header,
+                 size_t limit, struct entry *entry, FILE *to)
+{
+    static char *content;
+    if (!content) {
+        content = mmap(NULL, bytes_max + 1, PROT_READ | PROT_WRITE,
+                       MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    }
+    LAB_ASSERT(content != MAP_FAILED && limit <= bytes_max);
+    if (lib.entry_hardlink(header) || lib.entry_filetype(header) != AE_IFREG) {
+        entry->kind = PACKED_LINK;
+    } else if (limit == 0) {
+        entry->kind = PACKED_SKIPPED;
+    } else {
+        la_ssize_t size = lib.read_data(archive, content, limit + 1);
+        check(size >= 0, archive, to);
+        entry->kind = (size_t)size > limit ? PACKED_TOO_LARGE : PACKED_READ;
+        entry->size = entry->kind == PACKED_READ ? (size_t)size : 0;
+    }
+    fwrite(entry, sizeof(*entry), 1, to);
+    fwrite(content, 1, entry->size, to);
+}
+
+static _Noreturn void unpack(struct bytes packed,
+                             const struct unpacking *unpacking, FILE *to)
 {
     struct archive *archive = lib.read_new();
     struct archive_entry *header;
-    char *content = mmap(NULL, bytes_max + 1, PROT_READ | PROT_WRITE,
-                         MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    LAB_ASSERT(content != MAP_FAILED);
-    size_t left = bytes_max;
     lib.read_support_filter_gzip(archive);
     lib.read_support_filter_bzip2(archive);
     lib.read_support_filter_xz(archive);
     lib.read_support_format_tar(archive);
     lib.read_support_format_zip(archive);
+    lib.read_support_format_7zip(archive);
+    lib.read_support_format_rar(archive);
+    lib.read_support_format_rar5(archive);
     int status = lib.read_open_memory(archive, packed.data, packed.size);
     check(status == ARCHIVE_OK, archive, to);
     while ((status = lib.read_next_header(archive, &header)) != ARCHIVE_EOF) {
-        check((status == ARCHIVE_OK || status == ARCHIVE_WARN) &&
-                  lib.entry_pathname(header),
-              archive, to);
-        struct entry entry = {.kind = OTHER};
-        mode_t type = lib.entry_filetype(header);
-        la_ssize_t size = lib.read_data(archive, content, left + 1);
-        check(size >= 0, archive, to);
-        if ((size_t)size > left) {
-            finish(text_of("it unpacks to more than %d MiB", PACKING_MIB_MAX),
-                   to);
+        check(status == ARCHIVE_OK || status == ARCHIVE_WARN, archive, to);
+        const char *given = lib.entry_pathname(header);
+        char *name = name_tidy(given ? given : "(an unreadable name)");
+        if (lib.entry_filetype(header) != AE_IFDIR && !name_is_ignored(name) &&
+            !text_ends_with(given ? given : "", "\\")) {
+            struct entry entry = {.message = ENTRY};
+            snprintf(entry.name, sizeof(entry.name), "%s", name);
+            send(archive, header, unpacking->limit_of(entry.name), &entry, to);
         }
-        left -= (size_t)size;
-        snprintf(entry.name, sizeof(entry.name), "%s",
-                 lib.entry_pathname(header));
-        if (lib.entry_hardlink(header) ||
-            (type != AE_IFREG && type != AE_IFDIR)) {
-            entry.kind = SPECIAL;
-        } else if (type == AE_IFREG && wanted(entry.name)) {
-            entry.kind = WANTED;
-            entry.size = (size_t)size;
-        }
-        fwrite(&entry, sizeof(entry), 1, to);
-        fwrite(content, 1, entry.size, to);
+        free(name);
     }
     finish(NULL, to);
 }
 
 /* ---- Here, where nothing from there is believed -------------------------*/
 
-static const char *flaw_of(const struct entry *entry)
+static bool is_within_limits(struct unpacking *unpacking, size_t size)
 {
-    char between[PATH_MAX + 2];
-    snprintf(between, sizeof(between), "/%s/", entry->name);
-    if (entry->name[0] == '/' || strstr(between, "/../")) {
-        return "leads out of the archive";
+    unpacking->bytes += size;
+    if (unpacking->bytes > unpacking->mib_max << 20) {
+        snprintf(unpacking->error, sizeof(unpacking->error),
+                 "it unpacks to more than %zu MiB of sources and archives",
+                 unpacking->mib_max);
+    } else if (++unpacking->entries > unpacking->entries_max) {
+        snprintf(unpacking->error, sizeof(unpacking->error),
+                 "it has more than %zu files", unpacking->entries_max);
     }
-    for (const char *at = entry->name; *at != '\0'; at++) {
-        if (iscntrl((unsigned char)*at) || *at == '\\') {
-            return "has a control character or a backslash in its name";
-        }
-    }
-    return entry->kind == SPECIAL ? "is a link or a special file" : NULL;
+    return unpacking->error[0] == '\0';
 }
 
-/* NULL, or why the archive is refused. "": the other process has died, which
- * need not be the archive's fault. */
-static char *receive(FILE *from, struct files *files)
+static bool receive(FILE *from, struct unpacking *unpacking)
 {
     struct entry entry;
-    for (int count = 0; fread(&entry, sizeof(entry), 1, from) == 1 &&
-                        entry.size <= bytes_max - files->bytes;
-         count++) {
+    while (fread(&entry, sizeof(entry), 1, from) == 1 &&
+           entry.size <= bytes_max && (unsigned)entry.kind <= PACKED_LINK) {
         entry.name[sizeof(entry.name) - 1] = '\0';
-        if (entry.kind == END || entry.kind == REFUSAL) {
-            return entry.kind == END ? NULL : lab_xstrdup(entry.name);
+        if (entry.message != ENTRY) {
+            snprintf(unpacking->error, sizeof(unpacking->error), "%.500s",
+                     entry.name);
+            return entry.message == END;
         }
-        if (flaw_of(&entry)) {
-            return text_of("'%.200s' %s", entry.name, flaw_of(&entry));
+        if (!is_within_limits(unpacking, entry.size)) {
+            return false;
         }
-        if (count == PACKING_ENTRIES_MAX) {
-            return text_of("it has more than %d entries", PACKING_ENTRIES_MAX);
-        }
-        if (entry.kind == WANTED) {
-            char *content = lab_xmalloc(entry.size + 1);
-            size_t size = fread(content, 1, entry.size, from);
-            files_add(files, entry.name, bytes_of(content, size));
-            free(content);
+        char *name = name_tidy(entry.name);
+        char *content = lab_xmalloc(entry.size + 1);
+        struct bytes read = {(uint8_t *)content,
+                             fread(content, 1, entry.size, from)};
+        bool taken =
+            name_is_ignored(name) ||
+            unpacking->take(unpacking->context, name, entry.kind, read);
+        free(content);
+        free(name);
+        if (!taken) {
+            return false;
         }
     }
-    return lab_xstrdup("");
+    errno = EIO;
+    return false;
 }
 
-bool packing_read(struct bytes archive, bool (*wanted)(const char *name),
-                  struct files *files, char error[PACKING_ERROR_BYTES])
+bool packing_walk(struct bytes archive, struct unpacking *unpacking)
 {
     int ends[2];
-    error[0] = '\0';
+    unpacking->error[0] = '\0';
     cage_has(CAGE_SECCOMP); /* survey once, not in each child */
     if (pipe(ends) != 0) {
         return false;
@@ -212,29 +227,83 @@ bool packing_read(struct bytes archive, bool (*wanted)(const char *name),
     pid_t pid = fork();
     if (pid == 0) {
         FILE *to = fdopen(ends[1], "w");
-        if (!to || !confine(ends[1])) {
+        if (!to || !confine(ends[1], (rlim_t)unpacking->cpu_s)) {
             _exit(1);
         }
-        unpack(archive, wanted, to);
+        unpack(archive, unpacking, to);
     }
     close(ends[1]);
     FILE *from = fdopen(ends[0], "r");
     LAB_ASSERT(from);
-    bool read = false;
+    bool read = pid > 0 && receive(from, unpacking);
+    int error = errno;
     if (pid > 0) {
-        char *refusal = receive(from, files);
-        read = refusal == NULL;
-        snprintf(error, PACKING_ERROR_BYTES, "%s", refusal ? refusal : "");
-        free(refusal);
         kill(pid, SIGKILL);
         TEMP_FAILURE_RETRY(waitpid(pid, NULL, 0));
-        errno = EIO;
     }
     fclose(from);
+    errno = error;
     return read;
 }
 
-struct bytes packing_write(const struct files *files)
+/* Mapped, because most of a large archive is never looked at. */
+bool packing_walk_file(const char *path, struct unpacking *unpacking)
+{
+    struct stat about;
+    int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    void *mapped = MAP_FAILED;
+    unpacking->error[0] = '\0';
+    if (fd < 0) {
+        return false;
+    }
+    if (fstat(fd, &about) == 0 && about.st_size == 0) {
+        snprintf(unpacking->error, sizeof(unpacking->error), "it is empty");
+    } else if (fstat(fd, &about) == 0) {
+        mapped =
+            mmap(NULL, (size_t)about.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
+    }
+    close(fd);
+    if (mapped == MAP_FAILED) {
+        return false;
+    }
+    bool read =
+        packing_walk(bytes_of(mapped, (size_t)about.st_size), unpacking);
+    munmap(mapped, (size_t)about.st_size);
+    return read;
+}
+
+static size_t whole_file(const char *name)
+{
+    (void)name;
+    return bytes_max;
+}
+
+static bool add_file(void *files, const char *name, enum packed kind,
+                     struct bytes content)
+{
+    if (kind == PACKED_READ) {
+        files_add(files, name, content);
+    }
+    return true;
+}
+
+bool packing_read(struct bytes archive, struct files *files,
+                  char error[PACKING_ERROR_BYTES])
+{
+    struct unpacking unpacking = {.limit_of = whole_file,
+                                  .take = add_file,
+                                  .context = files,
+                                  .mib_max = PACKING_MIB_MAX,
+                                  .entries_max = PACKING_ENTRIES_MAX,
+                                  .cpu_s = 20};
+    bool read = packing_walk(archive, &unpacking);
+    memcpy(error, unpacking.error, PACKING_ERROR_BYTES);
+    return read;
+}
+
+/* ---- Writing ------------------------------------------------------------*/
+
+static struct bytes write_all(const struct files *files, bool zip)
 {
     char *packed = NULL;
     size_t size = 0;
@@ -242,7 +311,12 @@ struct bytes packing_write(const struct files *files)
     struct archive *archive = lib.write_new();
     struct archive_entry *header = lib.entry_new();
     LAB_ASSERT(stream && archive && header);
-    lib.write_set_format_ustar(archive);
+    if (zip) {
+        lib.write_set_format_zip(archive);
+        lib.write_set_bytes_in_last_block(archive, 1);
+    } else {
+        lib.write_set_format_ustar(archive);
+    }
     lib.write_open_FILE(archive, stream);
     for (size_t i = 0; i < files->count; i++) {
         struct bytes content = files->at[i].content;
@@ -256,4 +330,22 @@ struct bytes packing_write(const struct files *files)
     lib.write_free(archive);
     fclose(stream);
     return bytes_of(packed, size);
+}
+
+struct bytes packing_write(const struct files *files)
+{
+    return write_all(files, false);
+}
+
+/* libarchive marks the names as UTF-8 only in such a locale. */
+struct bytes packing_write_zip(const struct files *files)
+{
+    locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+    locale_t before = uselocale(utf8);
+    struct bytes packed = write_all(files, true);
+    uselocale(before);
+    if (utf8) {
+        freelocale(utf8);
+    }
+    return packed;
 }

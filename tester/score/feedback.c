@@ -2,13 +2,39 @@
  * Layer: tester/score. See feedback.h. */
 #include "tester/score/feedback.h"
 
+#include <string.h>
+
 #include "base/bytes.h"
 #include "tester/score/losses.h"
 #include "tester/util/text.h"
 
+/* The grader's commands name a plug-in that the student does not have. */
+static void add_message(char **text, const json_t *report, const json_t *row)
+{
+    static const char replay[] = "  replay: raftlab ";
+    static const char explain[] = "  explain: raftlab ";
+    const json_t *failure = json_object_get(row, "failure");
+    bool in_handout =
+        member_is(row, "kind", "test") || member_is(row, "kind", "races");
+    for (const char *at = member_text(failure, "message"); *at != '\0';) {
+        size_t length = strcspn(at, "\n");
+        if (in_handout && strncmp(at, replay, strlen(replay)) == 0) {
+            char *command = losses_command(report, row, failure, true);
+            text_add(text, "  replay: %s\n", command);
+            free(command);
+        } else if (strncmp(at, explain, strlen(explain)) == 0) {
+            text_add(text, "  explain: make explain CODE=%s\n",
+                     member_text(failure, "code"));
+        } else {
+            text_add(text, "%.*s\n", (int)length, at);
+        }
+        at += length + (at[length] == '\n');
+    }
+}
+
 /* Code, rule and what it says come from the program's table of rules. Only the
  * message has words that a submission can choose. */
-static char *output_of(const json_t *row)
+static char *output_of(const json_t *report, const json_t *row)
 {
     const json_t *failure = json_object_get(row, "failure");
     char *text = NULL;
@@ -19,7 +45,7 @@ static char *output_of(const json_t *row)
         text_add(&text, "%s (%s): %s\n", member_text(failure, "rule"),
                  member_text(failure, "code"), member_text(failure, "says"));
     } else if (failure) {
-        text_add(&text, "%s", member_text(failure, "message"));
+        add_message(&text, report, row);
         if (json_object_get(failure, "picture")) {
             text_add(&text, "  picture: %s\n", member_text(failure, "picture"));
         }
@@ -31,7 +57,7 @@ static char *output_of(const json_t *row)
     return text;
 }
 
-static json_t *row_of(const json_t *row)
+static json_t *row_of(const json_t *report, const json_t *row)
 {
     static const char *const always[] = {
         "part", "points", "points_earned", "verdict", "visibility", NULL};
@@ -41,7 +67,7 @@ static json_t *row_of(const json_t *row)
     members_copy(shown, row, always);
     member_set_text(shown, "name", member_text(row, "label"));
     if (!member_is(row, "feedback", "nothing")) {
-        char *output = output_of(row);
+        char *output = output_of(report, row);
         member_set_text(shown, "output", output);
         members_copy(shown, row, shares);
         free(output);
@@ -51,9 +77,75 @@ static json_t *row_of(const json_t *row)
     return shown;
 }
 
-char *feedback_summary(const json_t *report)
+static void add_names(char **text, const json_t *account, const char *member)
+{
+    const json_t *names = json_object_get(account, member);
+    size_t count = json_array_size(names);
+    for (size_t i = 0; i < count; i++) {
+        text_add(text, "%s%s %s%s", i == 0 ? member : "", i == 0 ? ":" : ",",
+                 json_string_value(json_array_get(names, i)),
+                 i + 1 == count ? "\n" : "");
+    }
+}
+
+char *feedback_of_intake(const json_t *account)
 {
     char *text = lab_xstrdup("");
+    const json_t *left_out = json_object_get(account, "left_out");
+    const json_t *remarks = json_object_get(account, "remarks");
+    double more = member_number(account, "left_out_count") -
+                  (double)json_array_size(left_out);
+    add_names(&text, account, "compiled");
+    add_names(&text, account, "included");
+    for (size_t i = 0; i < json_array_size(left_out); i++) {
+        const json_t *file = json_array_get(left_out, i);
+        text_add(&text, "left out: %s (%s)\n", member_text(file, "name"),
+                 member_text(file, "why"));
+    }
+    if (more > 0) {
+        text_add(&text, "left out: %.0f more files\n", more);
+    }
+    for (size_t i = 0; i < json_array_size(remarks); i++) {
+        text_add(&text, "note: %s\n",
+                 json_string_value(json_array_get(remarks, i)));
+    }
+    return text;
+}
+
+static void add_corrections(char **text, const json_t *report)
+{
+    const json_t *corrections = json_object_get(report, "corrections");
+    for (size_t i = 0; i < json_array_size(corrections); i++) {
+        const json_t *correction = json_array_get(corrections, i);
+        if (json_object_get(correction, "score")) {
+            text_add(text, "the staff set the score to %.9g: %s\n",
+                     member_number(correction, "score"),
+                     member_text(correction, "reason"));
+        } else {
+            text_add(text, "the staff changed the score by %+.9g: %s\n",
+                     member_number(correction, "points"),
+                     member_text(correction, "reason"));
+        }
+    }
+}
+
+char *feedback_of_refusal(const json_t *report)
+{
+    char *files = feedback_of_intake(json_object_get(report, "intake"));
+    char *text = text_of("not graded, because of how it is packed: %s%s",
+                         member_text(report, "problem"), files);
+    add_corrections(&text, report);
+    if (!json_object_get(report, "score")) {
+        text_add(&text, "This is not a score of 0. Hand in the file that 'make "
+                        "handin' writes, or ask the staff.\n");
+    }
+    free(files);
+    return text;
+}
+
+char *feedback_summary(const json_t *report)
+{
+    char *text = feedback_of_intake(json_object_get(report, "intake"));
     if (!member_is(report, "status", "graded")) {
         text_add(&text, "%s:\n%s", member_text(report, "status"),
                  member_text(report, "problem"));
@@ -77,9 +169,17 @@ char *feedback_summary(const json_t *report)
                  "as %.9g of %.9g\n",
                  member_number(report, "points_earned"),
                  member_number(report, "points"),
-                 member_number(report, "score"),
+                 member_number(report, json_object_get(report, "corrections")
+                                           ? "score_before_corrections"
+                                           : "score"),
                  member_number(report, "max_score"));
     }
+    if (member_number(report, "late_days_used") > 0) {
+        text_add(&text, "free late days: %.0f used, %.0f left\n",
+                 member_number(report, "late_days_used"),
+                 member_number(report, "late_days_left"));
+    }
+    add_corrections(&text, report);
     if (member_flag(report, "deadlines_ignored")) {
         text_add(&text, "deadlines were not applied: the time of submission "
                         "was not given\n");
@@ -90,10 +190,11 @@ char *feedback_summary(const json_t *report)
 json_t *feedback_of(const json_t *report)
 {
     static const char *const names[] = {
-        "version",     "program",    "build",       "title",
-        "status",      "submitted",  "points",      "points_earned",
-        "score",       "max_score",  "rubric_hash", "sources_hash",
-        "plugin_hash", "raft_below", NULL};
+        "version",     "program",        "build",          "title",
+        "status",      "submitted",      "points",         "points_earned",
+        "score",       "max_score",      "rubric_hash",    "sources_hash",
+        "plugin_hash", "raft_below",     "student",        "intake",
+        "corrections", "late_days_used", "late_days_left", NULL};
     const json_t *rows = json_object_get(report, "tests");
     json_t *tests = json_array();
     json_t *shown = json_pack("{s:o}", "tests", tests);
@@ -101,7 +202,7 @@ json_t *feedback_of(const json_t *report)
     members_copy(shown, report, names);
     member_set_text(shown, "output", summary);
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_array_append_new(tests, row_of(json_array_get(rows, i)));
+        json_array_append_new(tests, row_of(report, json_array_get(rows, i)));
     }
     json_object_set_new(shown, "causes", losses_of(report, true));
     free(summary);

@@ -119,6 +119,8 @@ static void put_identity(json_t *root)
         json_object_set_new(root, variables[i][0], json_string(""));
         member_set_text(root, variables[i][0], getenv(variables[i][1]));
     }
+    member_set_text(root, "owner", getenv("OWNER"));
+    member_set_text(root, "assignment_type", getenv("ASSIGNMENT_TYPE"));
 }
 
 void format_classroom(const json_t *feedback, FILE *to)

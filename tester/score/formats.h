@@ -14,11 +14,6 @@ void format_tap(const json_t *feedback, FILE *to);
 /* Also reads the clock, and who has submitted from the environment. */
 void format_classroom(const json_t *feedback, FILE *to);
 
-/* Of a class: the report of a blank sheet, which gives the columns, with a list
- * "submissions" of reports. Each of those also has "submission", its name. */
-void format_csv(const json_t *class, FILE *to);
-void format_overview(const json_t *class, FILE *to);
-
 /* Write clean text (util/clean_text.h) into XML or HTML, also as an attribute.
  */
 void format_escaped(const char *text, FILE *to);

@@ -28,8 +28,8 @@ static const json_t *origin_of(const json_t *rows, const json_t *row)
 
 /* In terms of the student's Makefile: the grader's own paths mean nothing on
  * another machine. */
-static char *command_of(const json_t *report, const json_t *row,
-                        const json_t *failure, bool open)
+char *losses_command(const json_t *report, const json_t *row,
+                     const json_t *failure, bool open)
 {
     if (!open || member_is(row, "kind", "scenario")) {
         return text_of("make explain CODE=%s", member_text(failure, "code"));
@@ -64,7 +64,7 @@ static json_t *describe(const struct losses *losses, const json_t *row,
     }
     char *rule = text_of("%s (%s)", member_text(failure, "rule"),
                          member_text(failure, "code"));
-    char *command = command_of(losses->report, row, failure, open);
+    char *command = losses_command(losses->report, row, failure, open);
     member_set_text(cause, "cause", rule);
     member_set_text(cause, "code", member_text(failure, "code"));
     member_set_text(cause, "sentence", member_text(failure, "says"));

@@ -11,6 +11,11 @@
  * setting of its test allows. */
 json_t *losses_of(const json_t *report, bool for_student);
 
+/* The command with which a student looks into a failure of a row; the caller
+ * frees it. open: it may name the test and the seed. */
+char *losses_command(const json_t *report, const json_t *row,
+                     const json_t *failure, bool open);
+
 /* Format such a list; "" if it is empty. The caller frees the result. */
 char *losses_text(const json_t *causes);
 

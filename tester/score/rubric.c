@@ -62,14 +62,54 @@ const char *rubric_text_of_lab(const char *lab)
     return file->text;
 }
 
+/* Labs that are one part of another lab's file. */
+static const struct {
+    const char *lab, *file, *part;
+} parts_of_labs[] = {
+    {"shardctrler", "shard", "shardctrler"},
+    {"shardkv", "shard", "shardkv"},
+    {"lock", "kvsrv1", "lock"},
+    {"rsm", "kvraft", "RSM"},
+};
+
+/* Keep that part, and the items that need it. */
+static void keep_part(struct rubric *rubric, const char *part)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (strcmp(item->needs ? item->needs : item->part, part) == 0) {
+            rubric->items[kept++] = *item;
+        }
+    }
+    rubric->count = kept;
+}
+
 bool rubric_add_lab(struct rubric *rubric, const char *lab)
 {
     char *labs = NULL;
+    const char *part = NULL;
     bool added = true;
+    for (size_t i = 0;
+         lab && i < sizeof(parts_of_labs) / sizeof(parts_of_labs[0]); i++) {
+        if (strcmp(lab, parts_of_labs[i].lab) == 0 &&
+            rubric_text_of_lab(parts_of_labs[i].file)) {
+            part = parts_of_labs[i].part;
+            lab = parts_of_labs[i].file;
+        }
+    }
     for (const struct test_file *file = rubric_files; file->path; file++) {
         const char *name = text_base_name(file->path);
         text_add(&labs, " %.*s", (int)strcspn(name, "."), name);
-        if (added && (!lab || is_of_lab(file, lab))) {
+        for (size_t i = 0; i < sizeof(parts_of_labs) / sizeof(parts_of_labs[0]);
+             i++) {
+            if (is_of_lab(file, parts_of_labs[i].file)) {
+                text_add(&labs, " %s", parts_of_labs[i].lab);
+            }
+        }
+        /* The warm-up has the functions of a Raft, so it counts only by name.
+         */
+        if (added && (lab ? is_of_lab(file, lab) : name[0] != '0')) {
             added = rubric_add_text(rubric, file->path, file->text, true);
         }
     }
@@ -79,6 +119,9 @@ bool rubric_add_lab(struct rubric *rubric, const char *lab)
         snprintf(rubric->error, sizeof(rubric->error),
                  "there is no lab '%s'; labs:%s", lab, labs);
         added = false;
+    } else if (part) {
+        keep_part(rubric, part);
+        rubric->title = part;
     }
     free(labs);
     return added;
@@ -157,6 +200,19 @@ static json_t *item_essence(const struct rubric *rubric,
     return essence;
 }
 
+json_t *item_run_essence(const struct rubric *rubric, const struct item *item)
+{
+    struct item bare = *item;
+    bare.label[0] = '\0';
+    bare.part = "";
+    bare.needs = NULL;
+    bare.gate = false;
+    bare.points = bare.required = bare.late_penalty = 0;
+    bare.visibility = VISIBLE;
+    bare.deadline = 0;
+    return item_essence(rubric, &bare);
+}
+
 json_t *rubric_essence(const struct rubric *rubric)
 {
     json_t *essence = json_pack("[s, O?, I]", rubric->title, rubric->files,
@@ -167,6 +223,11 @@ json_t *rubric_essence(const struct rubric *rubric)
     if (rubric->safety_cap < 1 || !rubric->reference_raft) {
         json_array_append_new(essence, json_pack("[f, b]", rubric->safety_cap,
                                                  rubric->reference_raft));
+    }
+    if (rubric->late_days > 0 || rubric->grace_minutes > 0) {
+        json_array_append_new(essence,
+                              json_pack("[I, I]", (json_int_t)rubric->late_days,
+                                        (json_int_t)rubric->grace_minutes));
     }
     return essence;
 }

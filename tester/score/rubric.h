@@ -61,6 +61,8 @@ struct rubric {
     uint64_t stopped_tests; /* grading ends after so many had to be stopped */
     double safety_cap;      /* the highest share for an unsafe solution */
     bool reference_raft;    /* a service may run on it */
+    uint64_t late_days;     /* that each submission has for free */
+    uint64_t grace_minutes; /* added to every deadline */
     struct item *items;
     size_t count;
     json_t *documents; /* the files that were read */
@@ -80,7 +82,8 @@ bool rubric_add_text(struct rubric *rubric, const char *path, const char *text,
 
 void rubric_free(struct rubric *rubric);
 
-/* The file of a built-in rubric; NULL: there is no such lab. */
+/* The file of a built-in rubric. NULL: there is no such lab, or it is only one
+ * part of a file. */
 const char *rubric_text_of_lab(const char *lab);
 
 /* The item of a test or scenario; NULL: it earns nothing. */
@@ -94,6 +97,9 @@ uint64_t rubric_first_seed(const struct rubric *rubric,
 
 /* All that decides points and feedback, for a hash; the caller owns it. */
 json_t *rubric_essence(const struct rubric *rubric);
+
+/* All that decides the runs of an item and their files; the caller owns it. */
+json_t *item_run_essence(const struct rubric *rubric, const struct item *item);
 
 /* A rubric of one file as a file that means the same, for programs that edit
  * it: each row is one item, and has all of its settings. The caller owns it. */

@@ -458,6 +458,22 @@ static void cover_hidden_tests(const struct rubric *rubric, struct item *item)
     }
 }
 
+/* A pattern that no .c file can match would give everybody 0 points. */
+static void check_files(struct reader *r)
+{
+    for (size_t i = 0; i < json_array_size(r->rubric->files); i++) {
+        const char *pattern =
+            json_string_value(json_array_get(r->rubric->files, i));
+        if (fnmatch("*.c", pattern, FNM_CASEFOLD) == 0 ||
+            fnmatch("*[]*?]", pattern, 0) == 0) {
+            return;
+        }
+    }
+    if (r->rubric->files) {
+        wrong(r, "files", "must name a .c file, such as \"raft.c\"");
+    }
+}
+
 static void read_top(struct reader *r, json_t *top)
 {
     struct rubric *rubric = r->rubric;
@@ -473,14 +489,17 @@ static void read_top(struct reader *r, json_t *top)
     }
     enter(r, top,
           "title parts seed secret files stopped_tests safety_cap "
-          "reference_raft version " SETTINGS);
+          "reference_raft late_days grace_minutes version " SETTINGS);
     rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
     rubric->reference_raft = flag(r, "reference_raft", true);
+    rubric->late_days = whole(r, "late_days", 0, 365, 0);
+    rubric->grace_minutes = whole(r, "grace_minutes", 0, 1440, 0);
     rubric->title = text(r, "title", "raftlab");
     rubric->seed = whole(r, "seed", 0, 1e15, 1);
     rubric->secret = text(r, "secret", NULL);
     rubric->stopped_tests = whole(r, "stopped_tests", 1, 100000, 10);
     rubric->files = json_object_get(top, "files") ? strings(r, "files") : NULL;
+    check_files(r);
     if (rubric->secret && strlen(rubric->secret) < SECRET_MIN) {
         wrong(r, "secret",
               "must be at least %d characters that nobody can "

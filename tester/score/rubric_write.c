@@ -62,6 +62,9 @@ json_t *rubric_expanded(const struct rubric *rubric)
         json_object_del(top, in_rows[i]);
     }
     json_object_set_new(top, "parts", parts);
+    if (json_object_get(top, "title")) {
+        member_set_text(top, "title", rubric->title);
+    }
     for (size_t i = 0; i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         if (i == 0 || strcmp(item->part, item[-1].part) != 0) {

@@ -10,11 +10,15 @@
 #include "tester/util/text.h"
 
 void sheet_init(struct sheet *sheet, const struct rubric *rubric,
-                time_t submitted)
+                const json_t *standing)
 {
-    *sheet = (struct sheet){rubric, submitted,
-                            lab_xcalloc(rubric->count + 1, sizeof(struct mark)),
-                            "none"};
+    *sheet = (struct sheet){
+        .rubric = rubric,
+        .standing = standing,
+        .late = lab_xcalloc(rubric->count + 1, sizeof(struct lateness)),
+        .marks = lab_xcalloc(rubric->count + 1, sizeof(struct mark)),
+        .raft_below = "none"};
+    sheet->late_days_left = standing_lateness(standing, rubric, sheet->late);
     for (size_t i = 0; i < rubric->count; i++) {
         sheet->marks[i].item = &rubric->items[i];
         sheet->marks[i].details = json_object();
@@ -29,7 +33,9 @@ void sheet_free(struct sheet *sheet)
         json_decref(sheet->marks[i].details);
     }
     free(sheet->marks);
+    free(sheet->late);
     sheet->marks = NULL;
+    sheet->late = NULL;
 }
 
 /* ---- Points -------------------------------------------------------------*/
@@ -86,8 +92,8 @@ static uint64_t not_run(const struct mark *mark)
 
 static double days_late(const struct sheet *sheet, const struct item *item)
 {
-    double days = ceil(difftime(sheet->submitted, item->deadline) / 86400);
-    return item->deadline != 0 && days > 0 ? days : 0;
+    const struct lateness *late = &sheet->late[item - sheet->rubric->items];
+    return late->days - late->free_days;
 }
 
 static double late_share(const struct sheet *sheet, const struct item *item)
@@ -98,12 +104,18 @@ static double late_share(const struct sheet *sheet, const struct item *item)
 static void award(const struct sheet *sheet, struct mark *mark)
 {
     const struct item *item = mark->item;
-    double days = days_late(sheet, item), lost = late_share(sheet, item);
-    if (days > 0) {
+    const struct lateness *late = &sheet->late[mark - sheet->marks];
+    double lost = late_share(sheet, item);
+    char free_days[48] = "";
+    if (late->free_days > 0) {
+        snprintf(free_days, sizeof(free_days), ", of which %d %s free",
+                 late->free_days, late->free_days > 1 ? "are" : "is");
+    }
+    if (days_late(sheet, item) > 0) {
         snprintf(mark->why, sizeof(mark->why),
-                 "%.0f day%s after the deadline, %s: %g %% off", days,
-                 days > 1 ? "s" : "", timestamp_text(item->deadline),
-                 100 * lost);
+                 "%d day%s after the deadline, %s%s: %g %% off", late->days,
+                 late->days > 1 ? "s" : "", timestamp_text(late->deadline),
+                 free_days, 100 * lost);
     }
     mark->earned = rounded(item->points * (1 - lost), 100);
 }
@@ -213,6 +225,22 @@ json_t *mark_row(const struct mark *mark)
     return row;
 }
 
+void mark_restore(struct mark *mark, const json_t *row)
+{
+    /* mark_row() replaces the others, but does not always write these. */
+    static const char *const derived[] = {"belongs_to", "blocked_by", "why"};
+    json_object_update(mark->details, (json_t *)row);
+    for (size_t i = 0; i < sizeof(derived) / sizeof(derived[0]); i++) {
+        json_object_del(mark->details, derived[i]);
+    }
+    mark->passed = (uint64_t)member_number(row, "passed");
+    mark->failed = (uint64_t)member_number(row, "failed");
+    mark->not_applicable = (uint64_t)member_number(row, "not_applicable");
+    mark->not_judged = (uint64_t)member_number(row, "not_judged");
+    mark->stopped = member_flag(row, "stopped");
+    mark->reused = true;
+}
+
 static json_t *part_named(json_t *parts, const char *name)
 {
     if (!element_with(parts, "name", name)) {
@@ -247,6 +275,37 @@ static void apply_cap(const struct sheet *sheet, json_t *report)
     }
 }
 
+static void add_time(json_t *object, time_t submitted)
+{
+    if (submitted == STANDING_ON_TIME) {
+        json_object_set_new(object, "on_time", json_true());
+    } else {
+        member_set_text(object, "submitted", timestamp_text(submitted));
+    }
+}
+
+static void add_standing(const struct sheet *sheet, json_t *report)
+{
+    const json_t *standing = sheet->standing;
+    const json_t *parts = json_object_get(report, "parts");
+    bool counted = json_object_get(standing, "late_days") != NULL;
+    double days = counted ? member_number(standing, "late_days")
+                          : (double)sheet->rubric->late_days;
+    add_time(report, standing_get(standing, "submitted", ""));
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        json_t *part = json_array_get(parts, i);
+        add_time(part, standing_get(standing, "submitted",
+                                    member_text(part, "name")));
+    }
+    if (counted || days > 0) {
+        member_set_number(report, "late_days_used",
+                          days - sheet->late_days_left);
+        member_set_number(report, "late_days_left", sheet->late_days_left);
+    }
+    member_set_text(report, "student", member_text(standing, "student"));
+    standing_correct(standing, report);
+}
+
 json_t *sheet_report(const struct sheet *sheet)
 {
     json_t *parts = json_array(), *tests = json_array();
@@ -259,7 +318,7 @@ json_t *sheet_report(const struct sheet *sheet)
         if (item_runs_on_raft(mark->item)) {
             member_set_text(report, "raft_below", sheet->raft_below);
         }
-        if (mark->item->deadline != 0 && sheet->submitted == 0) {
+        if (mark->item->deadline != 0 && sheet->late[i].submitted == 0) {
             json_object_set_new(report, "deadlines_ignored", json_true());
         }
     }
@@ -271,6 +330,6 @@ json_t *sheet_report(const struct sheet *sheet)
                       : member_number(report, "points_earned") / possible *
                             member_number(report, "max_score"));
     member_set_text(report, "title", sheet->rubric->title);
-    member_set_text(report, "submitted", timestamp_text(sheet->submitted));
+    add_standing(sheet, report);
     return report;
 }

@@ -3,7 +3,7 @@
 #ifndef TESTER_SCORE_SHEET_H
 #define TESTER_SCORE_SHEET_H
 
-#include "tester/score/rubric.h"
+#include "tester/score/standing.h"
 
 enum mark_state {
     MARK_NOT_RUN,
@@ -20,6 +20,7 @@ struct mark {
     uint64_t passed, failed, not_applicable, not_judged;
     uint64_t waived; /* runs that are not asked of this submission */
     bool stopped;    /* a run had to be */
+    bool reused;     /* from an earlier report */
     json_t *details; /* more members for its row in the report */
     /* sheet_settle() and sheet_skip() fill in these: */
     enum mark_state state;
@@ -31,14 +32,16 @@ struct mark {
 
 struct sheet {
     const struct rubric *rubric;
-    time_t submitted;       /* 0: unknown, so deadlines do not apply */
+    const json_t *standing; /* borrowed; may be NULL */
+    struct lateness *late;  /* one for each item */
+    int late_days_left;
     struct mark *marks;     /* one for each item */
     const char *raft_below; /* a service: "own", "reference" or "none" */
 };
 
 /* All marks begin as not run, with no points earned. */
 void sheet_init(struct sheet *sheet, const struct rubric *rubric,
-                time_t submitted);
+                const json_t *standing);
 void sheet_free(struct sheet *sheet);
 
 /* The runs of a mark have ended, after those of the part that it needs. */
@@ -57,6 +60,9 @@ uint64_t mark_runs(const struct mark *mark);
 /* The row of a mark, and the report (docs/reports.md); the caller owns them. */
 json_t *mark_row(const struct mark *mark);
 json_t *sheet_report(const struct sheet *sheet);
+
+/* The reverse of mark_row(): take over the runs of a row. */
+void mark_restore(struct mark *mark, const json_t *row);
 
 /* Wilson's score interval at 95 % for the chance that a run passes. */
 struct interval {

@@ -64,7 +64,8 @@ static bool compile_in_cage(const struct options *options)
     struct options build = {.program = options->program,
                             .names = (const char *[]){paths.source},
                             .name_count = 1,
-                            .output_path = paths.plugin};
+                            .output_path = paths.plugin,
+                            .quiet = true};
     return building_run(&build) == STATUS_PASSED;
 }
 

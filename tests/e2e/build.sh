@@ -57,7 +57,7 @@ echo 'no C' >split/.git/third.c
 printf 'int f(void)\n{\n    return \033[2J;\n}\n#warning \302\2332J\n' >broken/raft.c
 echo 'char big[1 << 27] = {1};' >big.c
 ln -s "$secret" link.c
-mkdir huge && echo >huge/raft.c && truncate -s 1G huge/table.h
+mkdir huge && echo '#include "table.h"' >huge/raft.c && truncate -s 1G huge/table.h
 
 # What a way of making the cage could get wrong.
 check_way() {
@@ -72,7 +72,8 @@ check_way() {
     fact "messages control no terminal" $?
     steals "#include \"$secret\""
     steals "__asm__(\".incbin \\\\\"$secret\\\\\"\");"
-    steals '#include "tricky.h"'
+    echo '#include "tricky.h"' >thief/raft.c
+    run 2 "'tricky.h' could not be used: it is a link" thief
     steals "#include \"$sources/raft/raft.c\""
     steals '#include "/proc/self/environ"'
 }
@@ -127,10 +128,10 @@ fi
 way='' settings=()
 run 2 'needs a folder or a .c file, and -o'
 run 2 'no/such: No such file' no/such
-run 2 'link.c: is a symbolic link' link.c
-run 2 'neither a folder nor a .c file' secret.h
-run 2 'more than 500 sources, or more than 16 MiB' huge
-run 2 'has no .c file to compile' split/inner
+run 2 'link.c: it is a link' link.c
+run 2 'secret.h: it has no .c file' secret.h
+run 2 "'table.h' could not be used: it is larger than 16 MiB" huge
+run 2 'has no .c file' split/inner
 settings=(CC='gcc -O2')
 run 2 "CC='gcc -O2': must be the name of a compiler" mine
 settings=()

@@ -83,17 +83,17 @@ base='{"seeds": 1, "parts": [{"name": "3A", "tests": [{"test": "TestOnePartition
 tee "$scratch/first.json" <<<"$base" >"$rubric"
 shows 0 '^1 of 2 services ran on the reference Raft' "${batch[@]}"
 cat "$grades/grades.csv" "$grades/reports/bo/student/feedback.txt" >"$out"
-has '^ada,graded,2,.*,own.$'
-has '^bo,graded,2,.*,reference.$'
+has '^ada,graded,2,.*,own,ada,'
+has '^bo,graded,2,.*,reference,bo,'
 has '^the service ran on the reference Raft'
 
 cp -r "$grades/reports/bo" "$scratch/published"
 jq '.reference_raft = false' <<<"$base" >"$rubric"
 shows 0 '^the score of bo has changed from 2 to 0' "${batch[@]}"
-has '^ada is graded again: the rubric'
+has '^0 graded, 2 kept'
 cp "$grades/grades.csv" "$out"
-has '^ada,graded,2,.*,own.$'
-has '^bo,graded,0,.*requires your own Raft.*,none.$'
+has '^ada,graded,2,.*,own,ada,'
+has '^bo,graded,0,.*requires your own Raft.*,none,bo,'
 diff -r "$scratch/published" "$grades/earlier/bo/1" >"$out"
 fact "the published report is kept as it was" $?
 

@@ -16,6 +16,7 @@ sed -E 's/\brf\b/self/g; s/term/epoch/g; s/[0-9]+/7/g; s/\b(static|const) //g
     s|;$|; // my own|; s/, /,\n/g' "$compact" >disguised
 sed '/---- Followers/,$d' disguised >now/bob/z.inc
 sed -n '/---- Followers/,$p' disguised | cat "$root"/lincheck/s*.c - >now/bob/a.c
+echo '#include "z.inc"' >>now/bob/a.c
 
 shows 0 '^ +1 +[0-9]+ +(9[0-9]|100) % of now/ada, raft.c:[0-9]+-[0-9]+$' similar now
 has '^ +[0-9]+ % of now/bob, z.inc:[0-9]+-[0-9]{3}$'
@@ -40,7 +41,7 @@ mkfifo odd/eve/pipe.c
 truncate -s 1T odd/eve/huge.c
 cp "$compact" odd/$'\033[2J\n.c'
 shows 0 'odd/eve is left out' similar odd --against now
-has 'huge.c is left out'
+has "'huge.c' could not be used"
 has '100 % of odd/\?\[2J\?\.c'
 
 shows 2 'takes one folder' similar

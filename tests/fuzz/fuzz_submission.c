@@ -24,12 +24,21 @@ static struct bytes archive_of(const uint8_t *data, size_t size)
     static const char *const pieces[16] = {
         "a.c", "b.c", "x.h", "a/", "b/",       "/",    "./",   "../",
         ".",   "a",   "-",   "\\", "\xc3\xbc", "\xff", "a.c/", " "};
+    static const char *const texts[8] = {
+        "",
+        "void *raft_make(void) { return 0; }",
+        "#include \"x.h\"\nvoid *raft_make(void) { return f(); }",
+        "#include \"../a/X.H\"\nint f(void) { return 1; }",
+        "#include \"a.c\"\nint main(void) { return 0; }",
+        "#include \"b.c\"\nint f(void);",
+        "#include NAME",
+        "#if 0\n\"/*"};
     struct files files = {.count = 0};
     char name[100] = "";
     for (size_t i = 1; i < size; i++) {
         strcat(name, pieces[data[i] % 16]);
         if (data[i] % 16 < 3 || strlen(name) > 90) {
-            files_add(&files, name, bytes_of(data, i));
+            files_add(&files, name, bytes_of_text(texts[data[i] / 32]));
             name[0] = '\0';
         }
     }
@@ -68,12 +77,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     int fd = mkstemp(path);
     LAB_ASSERT(write(fd, archive.data, archive.size) == (ssize_t)archive.size);
     close(fd);
-    LAB_ASSERT(submission_read(&submission, path, patterns));
+    LAB_ASSERT(submission_read(
+        &submission, path, &(struct assignment){ROLE_RAFT, false, patterns}));
     unlink(path);
     if (submission.refusal[0] == '\0') {
         check(&submission.files);
     }
-    files_free(&submission.files);
+    submission_free(&submission);
     bytes_free(&archive);
     json_decref(patterns);
     return 0;
@@ -83,4 +93,17 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 bool cage_has(enum cage_part_id id)
 {
     return id == CAGE_SECCOMP;
+}
+
+/* The fuzzer passes its own assignment, and links no rubric. */
+unsigned item_roles(const struct item *item)
+{
+    LAB_BUG("%s", item->name);
+}
+
+const struct role_info *role_info(enum role role)
+{
+    static const struct role_info raft = {.exports = {{"raft_make", 0}}};
+    static const struct role_info other = {.exports = {{"kv_make", 0}}};
+    return role == ROLE_RAFT ? &raft : &other;
 }

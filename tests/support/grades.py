@@ -51,7 +51,7 @@ def load(path, schema=True):
 
 
 def archives(folder, source):
-    """Each has a right solution; all but the first also something to refuse."""
+    """Each has a right solution; all but the first also something hostile or broken."""
     code = Path(source).read_bytes()
     with zipfile.ZipFile(f"{folder}/zipped.zip", "w", zipfile.ZIP_DEFLATED) as packed:
         packed.writestr("M\u00fcller/raft.c", code)
@@ -73,7 +73,9 @@ def archives(folder, source):
             right.size, bad.type = len(code), kind
             bad.linkname = "/etc/passwd" if "link" in name else ""
             packed.addfile(right, io.BytesIO(code))
-            packed.addfile(bad)
+            rival = b"void *raft_make(void) { return 0; }" if name == "beside" else b""
+            bad.size = len(rival)
+            packed.addfile(bad, io.BytesIO(rival))
 
 
 def consume(out, *with_tap):
@@ -81,7 +83,7 @@ def consume(out, *with_tap):
     with open(f"{out}/grades.csv", newline="", encoding="utf-8") as file:
         lines = list(csv.DictReader(file, strict=True))
     assert len(lines) == len(os.listdir(f"{out}/reports"))
-    for line in lines:
+    for line in (line for line in lines if line["score"]):
         folder = Path(out, "reports", line["submission"].lstrip("'"))
         report = load(folder / "report.json")
         gradescope = load(folder / "results.json", GRADESCOPE)

@@ -47,9 +47,14 @@ build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 build/fuzz/fuzz_winnow: $(call fuzzed,tester/similar/*.c)
 
 build/fuzz/fuzz_submission: \
-    $(call fuzzed,$(patsubst %,tester/%.c,intake/submission intake/packing util/files \
+    $(call fuzzed,$(patsubst %,tester/%.c,intake/* util/files \
         score/seal util/text util/new_file cage/sources util/clean_text))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
+
+build/fuzz/fuzz_class: \
+    $(call fuzzed,$(patsubst %,tester/%.c,class/layouts class/table intake/names intake/outline \
+        score/timestamp cage/sources util/files util/text util/new_file util/clean_text))
+build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_tape: \
     $(call fuzzed,$(patsubst %,tester/tape/%.c,code fields head json read similar))
@@ -61,7 +66,7 @@ fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,
 # a whole report, or a process.
-$(foreach f,core_calls sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
+$(foreach f,class core_calls sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
 RUNS_submission := 100
 fuzz_briefly = -seed=1 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \
     $(foreach d,$(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(d)/* | tr ' ' ,))

@@ -30,7 +30,7 @@ static bool read_rows(const char *top, const char *rows)
     }
     bool read = rubric_add_text(&rubric, "r", text, false);
     free(text);
-    sheet_init(&sheet, &rubric, 0);
+    sheet_init(&sheet, &rubric, NULL);
     return read;
 }
 
@@ -138,9 +138,14 @@ START_TEST(each_day_that_has_begun_costs_its_share)
     ck_assert(read_rows(
         "'deadline': '2027-02-01T19:00:00-05:00', 'late_penalty': 0.4,",
         "{'test': '2B'}"));
-    ck_assert(timestamp_read("2027-02-02T00:00:00.123456Z", &sheet.submitted));
-    sheet.submitted += late_s[_i];
+    time_t due;
+    json_t *standing = json_object();
+    ck_assert(timestamp_read("2027-02-02T00:00:00.123456Z", &due));
+    standing_set(standing, "submitted", "", due + late_s[_i]);
+    sheet_free(&sheet);
+    sheet_init(&sheet, &rubric, standing);
     ck_assert_double_eq(settle(0, 20, 0, 0), points[_i]);
+    json_decref(standing);
 }
 END_TEST
 

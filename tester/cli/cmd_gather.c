@@ -1,0 +1,58 @@
+/* cmd_gather.c - raftlab gather: copies the files that a grade would compile.
+ * Layer: tester/cli. */
+#include "tester/cli/cmd.h"
+
+#include "tester/intake/names.h"
+#include "tester/setup/building.h"
+#include "tester/util/text.h"
+
+static bool write_zip(const struct submission *submission, const char *path)
+{
+    if (!packing_load()) {
+        return false;
+    }
+    struct bytes zip = packing_write_zip(&submission->files);
+    char *folder = text_of("%.*s.", (int)name_folder_length(path), path);
+    bool written = file_write(folder, text_base_name(path), zip);
+    free(folder);
+    bytes_free(&zip);
+    return written;
+}
+
+static int cmd_gather(const struct options *given)
+{
+    struct submission submission;
+    struct options options = *given;
+    const char *to = options.output_path;
+    if (options.name_count != 1 || !to) {
+        complain("gather needs a submission, and -o FILE.zip or -o FOLDER");
+        return STATUS_USAGE;
+    }
+    options.quiet = options.json;
+    bool done =
+        building_read(&options, &submission) &&
+        (text_ends_with(to, ".zip") ? write_zip(&submission, to)
+                                    : submission_write(&submission, to));
+    if (done && options.json) {
+        member_set_text(submission.account, "root", submission.root);
+        text_write_json(submission.account, stdout);
+    }
+    submission_free(&submission);
+    return done ? STATUS_PASSED : STATUS_USAGE;
+}
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_OUTPUT("TO", "a zip file if the name ends with .zip, or else a folder"),
+    OPT_FLAG("--json", json, "list the files as JSON"),
+    OPT_ALSO(rubric_options));
+
+const struct command command_gather = {
+    .summary = "copy the files that a grade would compile",
+    .usage = "gather FOLDER|ARCHIVE -o TO [OPTIONS]",
+    .about = "Chooses the files of a submission as a grade does "
+             "(docs/submissions.md), lists them, and copies them. If the "
+             "submission holds several labs, name one with --lab or --rubric. "
+             "'make handin' runs this command.",
+    .options = option_rows,
+    .run = cmd_gather,
+};

@@ -35,18 +35,19 @@ def grade(scratch):
     """Return the folder with all that the student may see."""
     settings = json.loads((BUNDLE / "settings.json").read_text())
     labs = settings["labs"]
-    sources, out = scratch / "sources", scratch / "out"
+    out = scratch / "out"
     program = BUNDLE / "raftlab/raftlab"
     program.chmod(0o755)  # an upload by browser loses the mode
-    subprocess.run(["sh", BUNDLE / "gather.sh", ".", sources, *labs], check=True)
     # Not into the log of the job, where lines can be workflow commands.
     run = subprocess.run(
         ["timeout", "-k", "10", f"{settings['minutes'] - SPARE_MINUTES}m",
-         program, "grade", "--impl", sources, "--out", out,
+         program, "grade", "--impl", ".", "--out", out,
          "--rubric", BUNDLE / f"raftlab/rubrics/{labs[0]}.json"],
         stdout=subprocess.DEVNULL,
     )
     if run.returncode not in GRADED:
+        if (out / "student/feedback.txt").exists():  # it says why there is no score
+            shutil.copy(out / "student/feedback.txt", FEEDBACK)
         sys.exit(f"not graded: raftlab grade ended with status {run.returncode}")
     return out / "student"
 

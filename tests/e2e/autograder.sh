@@ -109,7 +109,8 @@ echo '#include "/autograder/source/raftlab/rubrics/raft.json"' >"$scratch/thief.
 echo 'int no_raft;' >"$scratch/none.c"
 for lacks in namespaces namespaces,landlock; do
     gradescope $lacks "$scratch/repository"
-    json_holds "without $lacks, a whole repository is graded" "$results" "$score == 4"
+    json_holds "without $lacks, a whole repository is graded" "$results" \
+        "$score == 4 and (.output | test(\"compiled: repository/raft/raft.c\"))"
     # What the script has compiled itself has no hash of its sources.
     [ $lacks = namespaces ] && confirmed=0 || confirmed=1
     shows "$confirmed" '^seal: valid' appeal "$home/results/report.json" --impl $compact \
@@ -119,10 +120,11 @@ for lacks in namespaces namespaces,landlock; do
     gradescope $lacks "$scratch/thief.c"
     json_holds "a source cannot include the rubric" "$results" \
         "$score == 0 and (tojson | test(\"Permission denied\") and (test(\"covert\") | not))"
-    for file in README.md "$scratch/none.c"; do
-        gradescope $lacks "$file"
-        json_holds "${file##*/} earns 0" "$results" "$score == 0"
-    done
+    gradescope $lacks "$scratch/none.c"
+    json_holds "what is no Raft earns 0" "$results" "$score == 0"
+    gradescope $lacks README.md
+    json_holds "an upload without sources has no score" "$results" \
+        '(has("score") | not) and (.output | test("it has no .c file"))'
 done
 gradescope namespaces $compact 2027-03-01
 json_holds "what is late earns 0" "$results" "$score == 0"

@@ -97,7 +97,12 @@ has 'no connected server became leader'
 cp tests/plugins/compact/raft.c "$kit/raft"
 expect 0 "$everything" student raft grade
 expect 0 'open.json' student raft test SEEDS=1
-expect 0 'raft/handin: raft.c$' student raft handin
+expect 0 '^Hand in raft/handin/raft.zip$' student raft handin
+has '^compiled: raft/raft.c$'
+echo 'int size = SIZE;' >"$kit/raft/more.c"
+expect 2 'The grader could not compile this' student raft handin CFLAGS=-DSIZE=1
+holds 'so there is nothing to upload' test ! -e "$kit/raft/handin"
+rm "$kit/raft/more.c"
 
 thorough || facts_exit
 

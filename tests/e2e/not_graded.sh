@@ -29,6 +29,17 @@ json_has "$home/results/results.json" '.score == 5'
 classroom close_range
 json_has "$home/submission/result.json" '.score == 5'
 
+# Gradescope moves the due date of a student who has an extension.
+cp /dev/stdin "$home/submission_metadata.json" <<'END'
+{"created_at": "2027-02-04T14:22:32-08:00", "assignment": {"due_date": "2027-02-01T20:59:00-08:00"},
+ "users": [{"assignment": {"due_date": "2027-02-03T20:59:00-08:00"}}]}
+END
+rubric=$home/source/raftlab/rubrics/raft.json
+jq '.parts[].tests[] += {deadline: "2027-02-01T20:59:00-08:00", late_penalty: 0.2}' "$rubric" >"$out" &&
+    cp "$out" "$rubric"
+gradescope close_range
+json_has "$home/results/results.json" '.score == 4'
+
 ! gradescope stacks && [ ! -e "$home/results/results.json" ]
 fact "Gradescope gets no score" $?
 has 'not graded'

@@ -32,4 +32,4 @@ def public:
     | map_rows(select(.visibility == "visible"));
 
 # Students practise without a deadline, and with all feedback.
-def practice: del(.files) | map_rows(del(.deadline, .late_penalty, .feedback));
+def practice: del(.files, .late_days, .grace_minutes) | map_rows(del(.deadline, .late_penalty, .feedback));

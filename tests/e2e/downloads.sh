@@ -1,0 +1,163 @@
+#!/usr/bin/env bash
+# The layouts of the platforms, and tables as spreadsheets save them
+# (docs/submissions.md, docs/deadlines.md).
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+tests/stages/cut.sh raft 2A >"$scratch/raft.c"
+cd "$scratch" || exit 2
+cat >rubric.json <<'END'
+{"title": "Lab 2", "seeds": 1, "deadline": "2027-02-01T23:59:00-05:00", "late_penalty": 0.1,
+ "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "points": 10}]}]}
+END
+
+put() { install -D -m 644 raft.c "$1"; }
+say() { mkdir -p "$(dirname "$1")" && printf '%b' "$2" >"$1"; }
+
+# grades <status> <pattern for the CSV in one line> <submissions> [option...]
+grades() {
+    "$lab" batch "$3" --rubric rubric.json --out "${3%.zip}.out" "${@:4}" >"$out" 2>&1
+    status=$?
+    tail -n +2 "${3%.zip}.out/grades.csv" 2>&1 | tr -d '\r' | paste -sd '|' >>"$out"
+    [ $status = "$1" ] && tail -n 1 "$out" | grep -qE -- "$2"
+    fact "${*:3} gives '$2'" $?
+}
+
+# refuses <pattern> <option...>
+refuses() { shows 2 "$1" batch plain --rubric rubric.json --out plain.out "${@:2}"; }
+
+# ---- Layouts, as a folder and as a zip file ----
+
+put 'blackboard/Lab_2_bo_b_attempt_2027-02-02-09-00-00_raft.c'
+say 'blackboard/Lab_2_bo_b_attempt_2027-02-02-09-00-00.txt' 'Name: Bo Birch (bo_b)\r\n'
+say 'blackboard/Lab_2_bo_b_attempt_2027-01-30-09-00-00_first.c' '#error an earlier attempt'
+shows 2 "the time '2027-02-02 09:00:00' of bo_b must come with its zone" \
+    batch blackboard --rubric rubric.json --check
+grades 0 '^bo_b,graded,9,.*,Bo Birch,bo_b,2027-02-02T14:00:00Z,$' blackboard --zone -05:00
+
+put gradescope/assignment_7_export/submission_5/raft.c
+cat >gradescope/assignment_7_export/submission_metadata.yml <<'END'
+---
+submission_5:
+  :history:
+  - :submitters:
+    - :name: Somebody Else
+    :created_at: 2027-01-01 00:00:00.000000000 Z
+  :submitters:
+  - :name: "Zo\xEB Ash"
+    :sid: '007'
+    :email: za@example.edu
+  - {":name": Bo Birch}
+  :results:
+    output: |
+      :created_at: never
+  :created_at: 2027-02-03 18:04:00.000000000 -08:00
+END
+(cd gradescope && zip -qr ../gradescope.zip .)
+grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,$' gradescope.zip
+has 'is a download from Gradescope, with 1 submission$'
+say days.csv 'Email,Days\nZA@example.edu,1\n'
+grades 0 '^submission_5,graded,9,' gradescope --extensions days.csv
+
+put github/lab-2-submissions/lab-2-ada-a/raft/raft.c
+say github/lab-2-submissions/lab-2-ada-a/0-warmup/warmup.c '#error another lab'
+say roster.csv 'identifier,github_username,name\nA1,ada-a,Ada Ash\nB2,bo,Bo Birch\n'
+grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,\|Bo Birch,missing,,10,' github --class roster.csv
+
+put canvas/LATE_anon_Xy12z_9001_raft.c
+say canvas/cedarcy_103_text.html '<p>See my repository'
+say canvas/Thumbs.db ''
+grades 2 '^anon_Xy12z,graded,10,.*\|cedarcy_103,refused,,10,.*no .c file' canvas
+has "Canvas marks 'anon_Xy12z' as late"
+has '^ignored, as no submission: Thumbs.db$'
+
+# The team's number is also that of a participant who is in no team.
+put 'moodle/Team A_7_assignsubmission_file_raft.c'
+say sheet.csv 'Identifier;Full name;Group;Grade;Maximum Grade\nParticipant 5;Ada Ash;Team A;;2,50
+Participant 6;Bo Birch;Team A;;2,50\nParticipant 7;Cy Cedar;Team B;1,00;2,50\n'
+grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,\|Cy Cedar,missing,' moodle --gradebook sheet.csv
+expect 0 '^Participant 6;Bo Birch;Team A;2,5;2,50' cat moodle.out/gradebook.csv
+has '^Participant 7;Cy Cedar;Team B;1,00;2,50'
+holds 'each member gets the feedback' diff <(unzip -Z1 moodle.out/feedback.zip | grep txt) \
+    <(printf '%s_assignsubmission_file_/feedback.txt\n' 'Ada Ash_5' 'Bo Birch_6')
+
+# Namesakes, of whom only one has handed in.
+put 'twins/Ada Ash_2_assignsubmission_file_/raft.c'
+say sheet.csv 'Identifier,Full name,Grade\nParticipant 1,Ada Ash,\nParticipant 2,Ada Ash,\n'
+grades 0 '^Ada Ash_2,graded,10,.*\|Ada Ash,missing,' twins --gradebook sheet.csv
+holds 'the number decides' diff <(tr -d '\r' <twins.out/gradebook.csv) <(sed '$s/$/10/' sheet.csv)
+say fix.csv 'name,points,reason\nAda Ash,1,neat\n'
+shows 2 "fix.csv:2: 'Ada Ash' fits several people" batch twins --gradebook sheet.csv \
+    --corrections fix.csv --rubric rubric.json --check
+
+cp raft.c canvas/ashada_101_9002_raft-1.c
+shows 0 '100 % of canvas/ashada_101, raft-1.c' similar canvas
+
+# ---- Times ----
+
+put plain/zoë/raft.c
+say plain/times.csv ''
+say plain/.hidden/raft.c ''
+grades 0 '^zoë,graded,10,[^|]*$' plain
+has '^ignored, as no submission: .hidden, times.csv$'
+export CC=none # from here on, nothing may be compiled again
+while IFS= read -r text; do
+    say times.csv "$text"
+    grades 0 '^zoë,graded,9,.*,2027-02-02T14:00:00Z,$' plain --submitted times.csv \
+        --zone America/New_York --dates mdy || echo "#   $text"
+done <<'END'
+zoë,2027-02-02T09:00:00-05:00
+Wer;Wann\nzoë;2027-02-02 14:00 UTC\n
+\xef\xbb\xbfname\temail\ttime\r\n  ZOË \tz@example.edu\t2/2/27 9:00\r\n  \r\n
+Times for lab 2\n\nsubmitted,,student,\r"Tuesday, 2 February 2027, 9:00 AM",,zoe\xcc\x88,\r
+sep=;\n"name";"time"\n"zo\xeb.zip";"Feb 2, 2027 9:00 am EST"\n
+name, "date", time\n"zoë", "2027-02-02", 09:00:00\n"Bo ""B"" Birch", 2027-02-02, 10:00\n
+END
+printf 'zoë\t2027-02-02 14:00Z\r\n' | iconv -f UTF-8 -t UTF-16 >times.csv
+grades 0 '^zoë,graded,9,' plain --submitted times.csv
+grades 0 '^zoë,graded,10,' plain --submitted '2a=2027-02-01 12:00Z' --submitted 2027-03-01T00:00Z
+say times.csv 'name,2A\nzoë,2027-02-03 09:00Z\nbo,2027-02-03 09:00Z\ncy,2027-02-03 09:00Z'
+grades 0 '^zoë,graded,8,' plain --submitted times.csv
+has "nobody is known as 'bo', 'cy'$"
+say metadata.json '{"created_at": "2027-02-04T14:22:32.3-08:00", "assignment": {"due_date":
+    "2027-02-01T20:59:00-08:00"}, "users": [{}, {"assignment": {"due_date": "2027-02-03T20:59:00-08:00"}}]}'
+grades 0 '^zoë,graded,9,' plain --submitted metadata.json
+
+while IFS='|' read -r option text message; do
+    say bad.csv "$text"
+    refuses "$message" "$option" bad.csv
+done <<'END'
+--submitted|zoë,2027-02-02 09:00|bad.csv:1: .* must come with its zone
+--submitted|name,time\n\nzoë,2/1/2027 21:04Z|bad.csv:3: .* whether the day or the month
+--submitted|zoë,2027-02-02|bad.csv:1: '2027-02-02' must be a time
+--submitted|Zoë,2027-02-02 09:00Z\nzoë,2027-02-03 09:00Z|bad.csv:2: an earlier line says something else
+--submitted|zoë,2027-02-02 09:00Z,2027-02-03 09:00Z|several columns have times
+--submitted|name,time\n"zoë,2027-02-02 09:00Z\n|bad.csv:2: a quoted field has no closing quote
+--submitted|name,part,time\nzoë,2E,2027-02-02 09:00Z|bad.csv:2: the rubric has no part '2E'
+--submitted|bo,2027-02-02 09:00Z|has no line for 'zoë'
+--submitted|PK\3\4\0\0\0\xff\xfe|is not a text file
+--extensions|zoë,3|needs a row of headings
+--extensions|name,days\nzoë,soon|bad.csv:2: 'soon' must be a number of days
+--extensions|name,days\n,3|bad.csv:2: this row names nobody
+--corrections|name,points,reason\nzoë,2,|bad.csv:2: the correction for 'zoë' needs a reason
+--corrections|name,points,reason\nzack,2,typo|nobody is known as 'zack'
+--gradebook|1,2,3|has no row of headings
+END
+refuses "zone 'Mars/Olympus': must be" --zone Mars/Olympus
+truncate -s 3G bad.csv
+refuses 'bad.csv: .*16 MiB' --submitted bad.csv
+
+# ---- Only what can differ runs again ----
+
+mv plain/zo* gone && put plain/bo.c
+unset CC
+grades 0 '^bo,graded,10,[^|]*$' plain
+holds 'the report of a removed submission is set aside' test ! -e plain.out/reports/zoë
+mv gone plain/zoë
+CC=none grades 0 '\|zoë,graded,10,' plain
+jq '.parts[0].tests += [{test: "TestReElection2A", points: 1}]' rubric.json >more.json
+cp plain.out/reports/bo/report.json before.json
+shows 0 '^bo is graded again: the rubric' batch plain --rubric more.json --out plain.out
+holds 'the first test did not' jq -se '.[0].tests[0] == .[1].tests[0] and .[1].score == 11' \
+    before.json plain.out/reports/bo/report.json
+facts_end

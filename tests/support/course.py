@@ -1,0 +1,142 @@
+#!/usr/bin/python3
+"""Makes the downloads and exports of an invented course, and checks its grades.
+
+Usage: course.py FUNCTION ARGUMENT...
+"""
+import csv
+import datetime
+import io
+import json
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+from packings import FORMS, LARGE_FORMS, ROOT, SKELETON, write, zipped
+
+
+def stage(name):
+    if name == "skeleton":
+        return SKELETON
+    code = subprocess.run([ROOT / "tests/stages/cut.sh", "raft", name[:2]], check=True,
+                          stdout=subprocess.PIPE).stdout
+    return code + b"int broken = ;\n" if name.endswith("typo") else code
+
+
+def read_csv(path):
+    with open(path, newline="", encoding="utf-8-sig") as file:
+        return list(csv.reader(file, strict=True))
+
+
+def write_csv(path, rows, encoding="utf-8", **dialect):
+    with open(path, "w", newline="", encoding=encoding) as file:
+        csv.writer(file, **dialect).writerows(rows)
+
+
+# ---- Every form of packing ----
+
+def forms(level):
+    return {**FORMS, **(LARGE_FORMS if level == "all" else {})}
+
+
+def pack(folder, level):
+    code = stage("2A")
+    for name, form in forms(level).items():
+        write(Path(folder, name), form(code)[0])
+
+
+def check_choices(program, folder, level):
+    """Prints one line for each form, as a script of tests/e2e does."""
+    code, wrong = stage("2A"), 0
+    for name, form in forms(level).items():
+        run = subprocess.run([program, "gather", Path(folder, name), "--lab", "raft", "--json",
+                              "-o", f"{folder}.gathered/{name}"], capture_output=True)
+        chosen = json.loads(run.stdout)["compiled"] if run.returncode == 0 else None
+        if chosen != form(code)[1] or run.returncode not in (0, 2):
+            print(f"{name}: {chosen}", run.stderr.decode())
+            wrong += 1
+    print(f"{len(forms(level)) - wrong} passed, {wrong} failed")
+
+
+def check_points(out, level):
+    scores = {row[0]: row[1:3] for row in read_csv(f"{out}/grades.csv")[1:]}
+    for name, form in forms(level).items():
+        assert scores[name] == (["graded", "5"] if form(b"")[1] else ["refused", ""]), (name, scores[name])
+
+
+# ---- A term ----
+
+def students():
+    rows = [[cell.strip() for cell in line.split("|")]
+            for line in (ROOT / "tests/data/term.txt").read_text("utf-8").splitlines()
+            if not line.startswith("#")]
+    assert len(rows) == 30
+    return rows
+
+
+def uploads(cell):
+    name, form, late = cell.split()
+    return FORMS[form](stage(name))[0], datetime.timedelta(minutes=int(late))
+
+
+def canvas(folder):
+    """Canvas gives no times, so the staff type those of the late students."""
+    due, files = datetime.datetime(2027, 2, 1, 23, 59), {}
+    book = [["Student", "ID", "SIS User ID", "Section", "Quiz (7)", "Lab 2A (8)", "Current Score"],
+            ["    Points Possible", "", "", "", "5.00", "100.00", "(read only)"]]
+    times = [["Name", "Submitted"]]
+    for number, (name, first, *_) in enumerate(students(), 101):
+        given, family = name.rsplit(" ", 1)
+        book.append([f"{family}, {given}", number, 231 - number, "A", "4.50", "", "90.00"])
+        if first != "-":
+            own, late = uploads(first)
+            prefix = "".join(filter(str.isalnum, family + given)).lower()
+            prefix += f"_{'LATE_' if late.days >= 0 and late else ''}{number}"
+            files.update({f"{prefix}_{9000 + len(files) + i}_{file}": own[file] for i, file in enumerate(own)})
+            if "LATE" in prefix:
+                times.append([name, f"{due + late:%d.%m.%Y %H:%M}"])
+    Path(folder, "canvas.zip").write_bytes(zipped(files))
+    write_csv(f"{folder}/canvas.csv", book)
+    write_csv(f"{folder}/late.csv", times, "cp1252", delimiter=";")
+
+
+def moodle(folder):
+    """Its numbers are also numbers in Canvas, but of other people."""
+    due, files = datetime.datetime(2027, 2, 15, 23, 59), {}
+    book = [["Identifier", "Full name", "Status", "Grade", "Maximum Grade", "Last modified (submission)",
+             "Last modified (grade)", "Feedback comments"]]
+    for number, (name, _, second, *_) in zip(range(130, 0, -1), students()):
+        time = "-"
+        if second != "-":
+            own, late = uploads(second)
+            time = f"{due + late:%A, %-d %B %Y, %-I:%M %p}"
+            files.update({f"{name}_{number}_assignsubmission_file/{file}": own[file] for file in own})
+            files[f"{name}_{number}_assignsubmission_onlinetext/onlinetext.html"] = b"<p>Done"
+        book.append([f"Participant {number}", name, "-", "", "30.00", time, "-", '- see "notes",\nplease'])
+    Path(folder, "moodle.zip").write_bytes(zipped(files))
+    write_csv(f"{folder}/moodle.csv", book, "utf-8-sig")
+
+
+def check_book(exported, filled, column, table_column, scale):
+    """The scores are those of the table, and no other cell has changed."""
+    wanted = read_csv(exported)
+    at = wanted[0].index(column)
+    for row, student in zip(wanted[-30:], students()):
+        score = student[int(table_column)]
+        row[at] = "" if score == "-" else f"{round(float(score) * float(scale), 2):g}"
+        row[:2] = ["'" + cell if cell.startswith("=") else cell for cell in row[:2]]
+    wrong = [(a, b) for a, b in zip(wanted, read_csv(filled), strict=True) if a != b]
+    assert not wrong, "\n".join(f"wanted {a}\n   got {b}" for a, b in wrong)
+
+
+def show(path, *names):
+    """Prints a file from within zip files."""
+    content = Path(path).read_bytes()
+    for pattern in names:
+        archive = zipfile.ZipFile(io.BytesIO(content))
+        name, = (name for name in archive.namelist() if Path(name).match(pattern))
+        content = archive.read(name)
+    sys.stdout.buffer.write(content)
+
+
+globals()[sys.argv[1]](*sys.argv[2:])

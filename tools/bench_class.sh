@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# make bench PART=class: measures the work that batch does itself, with the whole
+# built-in rubric. One solution is graded for real, and its report is copied.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+lab=$PWD/build/plain/raftlab
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+mkdir "$scratch/class"
+tests/stages/cut.sh raft 2C >"$scratch/raft.c"
+cd "$scratch"
+zip -q class/1.zip raft.c
+seq 32 >key
+"$lab" rubric --lab raft >rubric.json
+
+# measure <what> <pattern of the last line> <submissions> <out>
+measure() {
+    local TIMEFORMAT="$1: %1R s, %1U s of user and %1S s of system CPU time"
+    time "$lab" batch "$3" --rubric rubric.json --seal key --out "$4" >log 2>&1 || true
+    tail -n 1 log | grep -q "$2" || { cat log && exit 1; }
+}
+
+measure 'grading one submission' '^1 graded' class out
+for i in {2..300}; do
+    ln class/1.zip "class/$i.zip"
+    cp -al out/reports/1 "out/reports/$i"
+done
+sed -i 's/"points": 6/"points": 7/' rubric.json
+measure 'regrading 300 with other points' '^0 graded, 300 kept' class out
+measure 'repeating that' '^0 graded, 300 kept' class out
+for count in 100 1000; do
+    mkdir -p "empty$count" && (cd "empty$count" && seq $count | xargs mkdir)
+    measure "$count empty submissions" " $count not graded" "empty$count" "out$count"
+done

@@ -25,18 +25,18 @@ const struct lab all_labs[] = {
 
 /* Keep the hashes of released skeletons, because students still have them. */
 static const uint64_t ours[] = {
-    0x463c256d76b5dec7, /* 0-warmup/warmup.c */
-    0x04f9895e9cf90110, /* kvraft/kvraft.c */
-    0x5415ece0c121ff63, /* kvraft1/kvraft1.c */
-    0xf912fdbb73ba4d20, /* kvsrv/kvsrv.c */
-    0x443be5037e660b30, /* kvsrv1/kvsrv1.c */
-    0x0f6447a2ecfbaf44, /* lock/lock.c */
-    0x91442c07676a3978, /* raft/raft.c */
-    0xb7c46d3de6c603a3, /* rsm/rsm.c */
-    0x93d60e3b4c44271b, /* shardctrler/shardctrler.c */
-    0x15069fe7786f3c47, /* shardkv/shardkv.c */
-    0x8e788925278cb29e, /* shardkv1/shardkv1.c */
-    0xc50c227869a8b48c, /* examples/raft/raft.c */
+    0x463c256d76b5dec7, /* 0-warmup */
+    0x04f9895e9cf90110, /* kvraft */
+    0x5415ece0c121ff63, /* kvraft1 */
+    0xf912fdbb73ba4d20, /* kvsrv */
+    0x443be5037e660b30, /* kvsrv1 */
+    0x0f6447a2ecfbaf44, /* lock */
+    0x91442c07676a3978, /* raft */
+    0xb7c46d3de6c603a3, /* rsm */
+    0x93d60e3b4c44271b, /* shardctrler */
+    0x15069fe7786f3c47, /* shardkv */
+    0x8e788925278cb29e, /* shardkv1 */
+    0xc50c227869a8b48c, /* the example */
 };
 
 bool lab_is_warmup(const struct lab *lab)

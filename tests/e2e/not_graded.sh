@@ -30,7 +30,7 @@ classroom close_range
 json_has "$home/submission/result.json" '.score == 5'
 
 # Gradescope moves the due date of a student who has an extension.
-cp /dev/stdin "$home/submission_metadata.json" <<'END'
+cat >"$home/submission_metadata.json" <<'END'
 {"created_at": "2027-02-04T14:22:32-08:00", "assignment": {"due_date": "2027-02-01T20:59:00-08:00"},
  "users": [{"assignment": {"due_date": "2027-02-03T20:59:00-08:00"}}]}
 END

@@ -106,10 +106,12 @@ done
 
 loop=$bait/endless_loop.so
 two=(TestManyElections2A TestBasicAgree2B)
-run "$lab" test "${two[@]}" --impl "$loop" --seeds 4 -j 3
-[ $status = 1 ] && [ "$(last_line)" = "0 passed, 3 failed, 5 not run" ] &&
-    grep -q "^ *failing seeds: 1 (livelock), 2 (livelock), 3 (livelock)$" "$out"
-fact "test: the third endless loop is the last run" $?
+if thorough; then
+    run "$lab" test "${two[@]}" --impl "$loop" --seeds 4 -j 3
+    [ $status = 1 ] && [ "$(last_line)" = "0 passed, 3 failed, 5 not run" ] &&
+        grep -q "^ *failing seeds: 1 (livelock), 2 (livelock), 3 (livelock)$" "$out"
+    fact "test: the third endless loop is the last run" $?
+fi
 run "$lab" grade "${two[@]}" --impl "$loop" --seeds 4 \
     --report "$scratch/loop.json"
 [ $status = 1 ] && [ "$(last_line)" = "4 passed, 1 failed, 3 not run" ] &&

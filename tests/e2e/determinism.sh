@@ -25,6 +25,7 @@ export ASAN_OPTIONS=detect_leaks=0:detect_odr_violation=0
 
 for test in "${tests[@]}"; do
     for policy in random fifo; do
+        thorough || [ $policy = random ] || continue
         tally "$lab" test "$test" --seeds "$seeds" --policy "$policy" --verify
     done
 done

@@ -35,5 +35,6 @@ judge 'a command that is wrong' 1 'status 2 of: ./raftlab nonsense' \
     "$(block './raftlab nonsense' '')"
 judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->'
 
-tally tools/docs/docs.sh --check
+thorough || set -- README.md
+tally tools/docs/docs.sh --check "$@"
 facts_end

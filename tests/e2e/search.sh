@@ -18,7 +18,7 @@ rows() {
             print $2 "|" $3 "|" $4 "|" $6 }' docs/search.md
 }
 while IFS='|' read -r patch options steps judged; do
-    thorough || [ "$judged" -le 1000 ] || continue
+    thorough || [ "$judged" -le 400 ] || continue
     # shellcheck disable=SC2086 # several words
     shows 1 "^$judged steps judged" search $options -o "$scratch/found.json" \
         --impl "$build/mutants/$patch.so"
@@ -36,6 +36,7 @@ fact "the table has rows" $?
 # ---- Right Rafts -------------------------------------------------------------
 
 for impl in raft raftcore; do
+    thorough || [ $impl = raft ] || continue
     shows 0 '^nothing found: all schedules of up to 4 steps' \
         search --depth 4 --impl "$build/$impl.so"
 done

@@ -23,6 +23,7 @@ shows 2 'needs a Raft' test 2A --impl build/plain/kvsrv.so
 shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
 
 for patch in tests/mutants/services/*.patch; do
+    thorough || [[ $patch == */01-* ]] || continue
     name=services/$(basename "$patch" .patch)
     IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
         '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)

@@ -16,6 +16,7 @@ shows 1 '^19 passed, 3 failed' test shardkv -j 1 --impl build/plain/pulling.so
 fact "a design without the challenges fails only these" $?
 
 for patch in tests/mutants/{shardctrler,shardkv}/*.patch; do
+    thorough || [[ $patch == */01-* ]] || continue
     name=${patch#tests/mutants/} name=${name%.patch}
     IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
         '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)

@@ -2,7 +2,7 @@
 # Takes each solution of tests/stages the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
-# The default is three labs at one seed, or with THOROUGH=1 all labs at five.
+# The default is two labs at one seed, or with THOROUGH=1 all labs at five.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -68,7 +68,7 @@ is_covered() {
 
 holds "a handout of all labs" make -s -o raftlab handout MACHINES=native LABS=all DEST="$kit" ||
     facts_exit
-thorough || [ $# != 0 ] || set -- 0-warmup lock shardctrler
+thorough || [ $# != 0 ] || set -- 0-warmup lock
 [ $# != 0 ] || set -- course/labs/*
 for name in "${@##*/}"; do
     holds "$name has a solution for each part" is_covered "$name"

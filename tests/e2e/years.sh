@@ -26,13 +26,15 @@ for year in 2016 2018 {2020..2026}; do
     fact "$year: $(wc -l <"$scratch/$year") tests, by their names with and without the year" $?
 done
 
-# Each pair once, in the first year that has it.
-(cd "$scratch" && awk '!seen[$0]++ { print FILENAME ":" $0 }' 20??) |
-    while read -r name here; do
-        [[ $("$lab" list "$name") == *$'\n'"$here "* ]] || echo "$name is not $here"
-    done >"$out"
-[ ! -s "$out" ]
-fact "each name selects its own test" $?
+if thorough; then
+    # Each pair once, in the first year that has it.
+    (cd "$scratch" && awk '!seen[$0]++ { print FILENAME ":" $0 }' 20??) |
+        while read -r name here; do
+            [[ $("$lab" list "$name") == *$'\n'"$here "* ]] || echo "$name is not $here"
+        done >"$out"
+    [ ! -s "$out" ]
+    fact "each name selects its own test" $?
+fi
 
 shows 0 '^TestBasic3A' list TestBasic4A
 shows 0 '^TestSnapshotBasic2D' list TestSnapshot

@@ -13,6 +13,7 @@
 #include "tester/class/workforce.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
+#include "tester/intake/packing.h"
 #include "tester/score/sheet.h"
 #include "tester/score/timestamp.h"
 #include "tester/util/files.h"
@@ -269,6 +270,7 @@ static int run(struct batch *batch)
     if (!batch->records->book.table.path) { /* its scores would be stale */
         folder_clear(batch->out, "gradebook.csv");
     }
+    packing_load(); /* once, rather than in each child */
     json_t *rows = workforce_run(&(struct workforce){
         batch->records->roster.student_count, (size_t)terms->options.parallel,
         batch, grade_one, on_ended});

@@ -174,11 +174,13 @@ static void write_mistake(const json_t *class, const struct mistake *mistake,
                           bool is_open, FILE *to)
 {
     const json_t *row, *example = mistake_in(mistake->example, mistake->rule);
-    fprintf(to, "<details class=mistake%s><summary><b>%zu submission%s</b>: ",
+    fprintf(to,
+            "<details class=mistake%s><summary><b>%zu submission%s</b> failed "
+            "the check &ldquo;",
             is_open ? " open" : "", mistake->students,
             mistake->students == 1 ? "" : "s");
     format_escaped(mistake->rule->name, to);
-    fprintf(to, " (%s), costing %.1f points on average</summary>\n",
+    fprintf(to, "&rdquo; (%s), at an average cost of %.1f points</summary>\n",
             mistake->rule->code, mistake->points / (double)mistake->students);
     write_explanation(mistake->rule, to);
     const char *before = "<p>Found in: ";

@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/util/clean_text.h"
+#include "tester/util/frozen.h"
 
 static char *append(char *text, const char *format, va_list arguments)
 {
@@ -113,7 +114,8 @@ void members_copy(json_t *to, const json_t *from, const char *const *names)
 
 void text_write_json(const json_t *json, FILE *to)
 {
-    json_dumpf(json, to,
-               JSON_INDENT(1) | JSON_SORT_KEYS | JSON_REAL_PRECISION(9));
-    fputc('\n', to);
+    char *text = frozen_dumps(json, JSON_INDENT(1) | JSON_SORT_KEYS |
+                                        JSON_REAL_PRECISION(9));
+    fprintf(to, "%s\n", text);
+    free(text);
 }

@@ -68,7 +68,10 @@ has '^1 graded, 26 kept from before, 1 not graded'
 fact 'scores that stay the same are not listed' $?
 holds 'the scores after the regrade' "$course" check_book moodle.csv 2B/gradebook.csv Grade 5 0.75
 holds 'pictures survive it' test -s '2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.html'
-holds 'and so does the published report' jq -e '.score == 30' '2B/earlier/Bo Birch_129/1/report.json'
+shows 0 '^seal: valid' appeal '2B/reports/Bo Birch_129/report.json' --seal key
+holds 'the runs are unchanged' jq -se 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].seed == "1"' \
+    '2B/reports/Bo Birch_129/report.json' '2B/earlier/Bo Birch_129/1/report.json'
+holds 'the published report is kept' jq -e '.score == 30' '2B/earlier/Bo Birch_129/1/report.json'
 sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' raft.json
 shows 2 '^the score of Lou Larch_119 has changed from 37 to 40' "${second[@]}"
 cp 2B/grades.csv "$out"

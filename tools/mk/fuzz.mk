@@ -48,12 +48,12 @@ build/fuzz/fuzz_winnow: $(call fuzzed,tester/similar/*.c)
 
 build/fuzz/fuzz_submission: \
     $(call fuzzed,$(patsubst %,tester/%.c,intake/* util/files \
-        score/seal util/text util/new_file cage/sources util/clean_text))
+        score/seal util/text util/frozen util/new_file cage/sources util/clean_text))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: \
     $(call fuzzed,$(patsubst %,tester/%.c,class/layouts class/table intake/names intake/outline \
-        score/timestamp cage/sources util/files util/text util/new_file util/clean_text))
+        score/timestamp cage/sources util/files util/text util/frozen util/new_file util/clean_text))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_tape: \

@@ -123,13 +123,18 @@ static void add_to_list(json_t *row, const char *member, const char *text)
     free(all);
 }
 
-static json_t *row_of_missing(const struct person *person)
+/* For somebody who handed in nothing, or whose score differs from the team's.
+ */
+static json_t *own_row(const struct person *person, json_t *of_team)
 {
-    json_t *report = json_pack("{s:s, s:s}", "status", "missing", "problem",
-                               "nothing was handed in");
+    json_t *report = of_team ? json_copy(of_team)
+                             : json_pack("{s:s, s:s}", "status", "missing",
+                                         "problem", "nothing was handed in");
     standing_correct(person->standing, report);
     json_t *row = summary_of(report);
-    member_set_text(row, "submission", person->name);
+    member_set_text(row, "submission",
+                    of_team ? person->student->name : person->name);
+    json_object_set(row, "submitted", json_object_get(report, "submitted"));
     json_decref(report);
     return row;
 }
@@ -157,12 +162,13 @@ static void add_people(struct batch *batch, json_t *rows)
     }
     for (size_t i = 0; i < roster->people_count; i++) {
         const struct person *person = roster->people[i];
-        if (!person->student) {
-            json_array_append_new(rows, row_of_missing(person));
-        }
         json_t *row = person->student
                           ? json_object_get(by_name, person->student->name)
-                          : json_array_get(rows, json_array_size(rows) - 1);
+                          : NULL;
+        if (!row || json_object_get(person->standing, "corrections")) {
+            row = own_row(person, row);
+            json_array_append_new(rows, row);
+        }
         if (!person->is_team) {
             add_to_list(row, "name", person->name);
             add_to_list(row, "id", person->id);
@@ -207,6 +213,24 @@ static void print_changes(const struct batch *batch, const json_t *rows)
     }
 }
 
+static void print_for_staff(const json_t *row, double max_score)
+{
+    const char *name = member_text(row, "submission");
+    double score = member_number(row, "score");
+    if (member_is(row, "status", "refused") && !json_object_get(row, "score")) {
+        printf("for the staff: %s has no score: %s\n", name,
+               member_text(row, "note"));
+    } else if (json_object_get(row, "alternative") && score < max_score) {
+        printf(
+            "for the staff: %s lost points, and may have meant %s, which was "
+            "left out\n",
+            name, member_text(row, "alternative"));
+    } else if (score > max_score) {
+        printf("for the staff: corrections give %s %.9g of %.9g points\n", name,
+               score, max_score);
+    }
+}
+
 /* What staff should see before they publish the grades. */
 static void print_remarks(const struct batch *batch, const json_t *rows)
 {
@@ -218,11 +242,7 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
         borrowed += member_is(row, "raft_below", "reference");
-        if (member_is(row, "status", "refused") &&
-            !json_object_get(row, "score")) {
-            printf("for the staff: %s has no score: %s\n",
-                   member_text(row, "submission"), member_text(row, "note"));
-        }
+        print_for_staff(row, max_score);
     }
     if (borrowed > 0) {
         printf("%zu of %zu services ran on the reference Raft; to forbid that, "
@@ -240,6 +260,9 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
         if (book->maximum > 0 && book->maximum != max_score) {
             printf(", scaled from %.9g to %.9g points", max_score,
                    book->maximum);
+        }
+        if (book->replaced > 0) {
+            printf("; they replace %zu that the export had", book->replaced);
         }
         putchar('\n');
         free(column);

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "tester/class/matching.h"
+#include "tester/intake/submission.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -19,7 +20,10 @@ struct row {
 
 enum layout class_list_origin(const struct table *table)
 {
-    if (table_column(table, "identifier") == 0) {
+    char *first = table_cell(table, table->first, 0);
+    bool is_moodle = matching_is_participant(first);
+    free(first);
+    if (is_moodle) {
         return LAYOUT_MOODLE;
     }
     return table_column(table, "student lastname") == 0 &&
@@ -187,6 +191,43 @@ static void share_submissions(const struct table *table, const struct row *rows)
     json_decref(firsts);
 }
 
+static bool have_same_sources(const struct student *a, const struct student *b)
+{
+    struct submission x, y;
+    const struct assignment any = {.roles = 0};
+    bool read = submission_read(&x, a->path, &any);
+    read &= submission_read(&y, b->path, &any);
+    bool same = read && !x.refusal[0] && strcmp(x.hash.hex, y.hash.hex) == 0;
+    submission_free(&x);
+    submission_free(&y);
+    return same;
+}
+
+/* Older Moodle versions put a copy of a team's files into each member's folder,
+ * so a member without a folder has no share in the work. */
+static void join_copies(struct roster *roster, const struct table *table,
+                        const struct row *rows)
+{
+    json_t *firsts = json_object();
+    for (size_t i = table->first; i < table->count; i++) {
+        struct student *own = rows[i].person ? rows[i].person->student : NULL;
+        const json_t *first = json_object_get(firsts, rows[i].team);
+        if (!own || !rows[i].team[0] ||
+            strcmp(rows[i].team, "Default group") == 0) {
+            continue;
+        }
+        if (!first) {
+            member_set_number(firsts, rows[i].team, (double)i);
+            continue;
+        }
+        struct student *kept = rows[json_integer_value(first)].person->student;
+        if (kept != own && have_same_sources(kept, own)) {
+            roster_replace(roster, own, kept);
+        }
+    }
+    json_decref(firsts);
+}
+
 bool class_list_merge(struct roster *roster, const struct table *table,
                       bool is_book)
 {
@@ -201,7 +242,9 @@ bool class_list_merge(struct roster *roster, const struct table *table,
             rows[i].person->book_row = is_book ? i : rows[i].person->book_row;
         }
     }
-    if (ok) {
+    if (ok && class_list_origin(table) == LAYOUT_MOODLE) {
+        join_copies(roster, table, rows);
+    } else if (ok) {
         share_submissions(table, rows);
     }
     for (size_t i = table->first; i < table->count; i++) {

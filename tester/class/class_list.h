@@ -1,5 +1,5 @@
 /* class_list.h - joins a list of the class with its submissions.
- * Layer: tester/class. Not thread-safe; nothing blocks. */
+ * Layer: tester/class. Not thread-safe; may read submissions. */
 #ifndef TESTER_CLASS_CLASS_LIST_H
 #define TESTER_CLASS_CLASS_LIST_H
 

@@ -390,11 +390,11 @@ static void find_latest_attempts(struct reading *reading,
         struct entry_name parsed;
         if (parse(LAYOUT_BLACKBOARD, listing, listing->entries[i]->d_name,
                   &parsed) &&
-            !parsed.is_aside) {
+            upload_limit_of(parsed.file) > 0) {
             member_set_text(reading->attempts, parsed.student, parsed.time);
         }
     }
-    for (int i = listing->count - 1; i >= 0; i--) { /* those without a file */
+    for (int i = listing->count - 1; i >= 0; i--) { /* those without code */
         struct entry_name parsed;
         if (parse(LAYOUT_BLACKBOARD, listing, listing->entries[i]->d_name,
                   &parsed) &&

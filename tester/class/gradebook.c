@@ -69,7 +69,14 @@ static bool ask_for_column(const struct table *table, const char *column)
 static void read_maximum(struct gradebook *book)
 {
     const struct table *table = &book->table;
+    static const char total[] = "[Total Pts: "; /* as Blackboard heads it */
     int column = table_column(table, "maximumgrade");
+    char *heading = table_cell(table, table->first - 1, book->column);
+    if (strstr(heading, total)) {
+        const char *stated = strstr(heading, total) + strlen(total);
+        book->maximum = strtod(stated + strcspn(stated, "0123456789"), NULL);
+    }
+    free(heading);
     for (size_t row = table->first; book->maximum == 0 && row < table->count;
          row++) {
         if (column >= 0 || class_list_is_maximum(table, row)) {
@@ -121,6 +128,11 @@ void gradebook_enter(struct gradebook *book, const struct person *person,
     if (book->has_decimal_comma && strchr(text, '.')) {
         *strchr(text, '.') = ',';
     }
+    char *old = table_cell(&book->table, person->book_row, book->column);
+    double before, now;
+    book->replaced +=
+        table_number(old, &before) && table_number(text, &now) && before != now;
+    free(old);
     while (json_array_size(cells) <= book->column) {
         json_array_append_new(cells, json_string(""));
     }

@@ -12,6 +12,7 @@ struct gradebook {
     size_t column;      /* for the scores */
     double maximum;     /* of that column; 0: unknown */
     bool has_decimal_comma;
+    size_t replaced; /* scores that were there before, and differ */
 };
 
 /* column: the heading that the user named, or NULL. title: the rubric's. Free

@@ -16,7 +16,7 @@
     "time submitted submittedat submissiontime lastmodifiedsubmission "        \
     "timestamp createdat"
 #define HEADINGS_OF_DEADLINES "until deadline due duedate newdeadline"
-#define HEADINGS_OF_DAYS      "days extension extensiondays"
+#define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
 #define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
 
 /* One table, and the row that is being read. */
@@ -32,6 +32,7 @@ struct reading {
     char *strangers; /* rows that fit nobody */
     size_t row;
     int person;
+    bool names_submission; /* rather than one of its people */
     const char *label, *part;
 };
 
@@ -147,6 +148,7 @@ static bool read_rows(struct reading *r, bool (*read_row)(struct reading *))
         json_t *identity = matching_identity(&r->table, r->row, r->other);
         r->label = member_text(identity, "label");
         r->person = matching_find(r->ledger->roster, identity).person;
+        r->names_submission = roster_find(r->ledger->roster, r->label) != NULL;
         if (r->person >= 0) {
             ok = read_part(r) && read_row(r);
         } else if (r->person == MATCH_SEVERAL) {
@@ -269,9 +271,33 @@ static bool find_time_columns(struct reading *r)
     return true;
 }
 
+/* Moodle's worksheet is about the parts that are due last. */
+static bool read_moodle_extension(struct reading *r)
+{
+    static const char words[] = "Extension granted until: ";
+    const struct rubric *rubric = r->ledger->rubric;
+    char *status = cell_at(r, table_column(&r->table, "status"));
+    char *until = strstr(status, words),
+         *end = until ? strstr(until, " - ") : NULL;
+    bool ok = true;
+    if (end) {
+        *end = '\0';
+    }
+    for (size_t i = 0; ok && until && i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (r->part[0] ? strcmp(item->part, r->part) == 0
+                       : !item->needs &&
+                             item->deadline == rubric_last_deadline(rubric)) {
+            ok = give_time(r, "until", item->part, until + strlen(words));
+        }
+    }
+    free(status);
+    return ok;
+}
+
 static bool read_time_row(struct reading *r)
 {
-    bool ok = true;
+    bool ok = read_moodle_extension(r);
     for (size_t k = 0; ok && k < r->table.columns; k++) {
         const char *part = r->time_parts[k];
         char *cell = part ? cell_at(r, (int)k) : NULL;
@@ -331,7 +357,7 @@ static int use_column(struct reading *r, const char *headings)
 static bool give_days(struct reading *r, const char *headings, bool are_free)
 {
     enum { DAYS_MAX = 365, DAY_S = 86400 };
-    double days;
+    double days = 0;
     char *cell = cell_at(r, table_column(&r->table, headings));
     bool ok = true;
     if (!is_blank(cell) &&
@@ -359,6 +385,24 @@ static bool read_extension_row(struct reading *r)
     return ok;
 }
 
+/* A mistyped heading must not cost a student the extension. */
+static void warn_of_unknown_columns(const struct reading *r)
+{
+    bool is_grades = table_column(&r->table, "maxscore") >= 0;
+    bool has_names = table_column(&r->table, HEADINGS_OF_PEOPLE) >= 0;
+    for (size_t k = 0; !is_grades && has_names && k < r->table.columns; k++) {
+        char *heading = table_cell(&r->table, r->table.first - 1, k);
+        if (!r->other[k] && heading[0] != '\0' &&
+            !table_column_is(&r->table, k,
+                             HEADINGS_OF_PEOPLE " reason note notes comment")) {
+            complain("warning: %s: the column '%s' is ignored; the known ones "
+                     "are part, days, until and late days",
+                     r->table.path, heading);
+        }
+        free(heading);
+    }
+}
+
 bool ledger_read_extensions(const struct ledger *ledger, const char *path)
 {
     struct reading *r = begin(ledger, path,
@@ -376,6 +420,9 @@ bool ledger_read_extensions(const struct ledger *ledger, const char *path)
             "days\", such as: name,part,days",
             path);
     }
+    if (columns > 0) {
+        warn_of_unknown_columns(r);
+    }
     return end(r, columns > 0 && read_rows(r, read_extension_row));
 }
 
@@ -391,6 +438,21 @@ static bool sets_score(const json_t *corrections)
     return does;
 }
 
+/* A row that names one member of a team corrects only that member's score. */
+static json_t *standing_to_correct(const struct reading *r)
+{
+    const struct roster *roster = r->ledger->roster;
+    const struct person *person = roster->people[r->person];
+    size_t members = 0;
+    for (size_t i = 0; i < roster->people_count; i++) {
+        members += roster->people[i]->student == person->student &&
+                   !roster->people[i]->is_team;
+    }
+    return members > 1 && !person->is_team && !r->names_submission
+               ? person->standing
+               : standing_of(r);
+}
+
 static bool read_correction_row(struct reading *r)
 {
     const struct table *table = &r->table;
@@ -398,7 +460,7 @@ static bool read_correction_row(struct reading *r)
     char *score = cell_at(r, table_column(table, "score"));
     char *reason = cell_at(r, table_column(table, "reason"));
     const char *cell = is_blank(score) ? points : score;
-    json_t *standing = standing_of(r);
+    json_t *standing = standing_to_correct(r);
     double number = 0;
     bool ok = false;
     if (is_blank(points) == is_blank(score)) {

@@ -145,12 +145,22 @@ static int look_up(const struct roster *roster, const char *text,
 
 /* ---- Rows ---------------------------------------------------------------*/
 
-/* Our own CSV puts an apostrophe before what looks like a formula, and Moodle
- * writes "Participant 101" in the language of its user. */
+bool matching_is_participant(const char *cell)
+{
+    static const char *const words[] = {"Particip", "Partecip", "Teilnehmer",
+                                        "Deelnemer"};
+    bool is = false;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        is |= strncmp(cell, words[i], strlen(words[i])) == 0;
+    }
+    return is && is_number(cell + strcspn(cell, "0123456789"));
+}
+
+/* Our own CSV puts an apostrophe before what looks like a formula. */
 static const char *bare(const char *cell, bool is_participant)
 {
     const char *digits = cell + strcspn(cell, "0123456789");
-    if (is_participant && is_number(digits)) {
+    if (is_participant) {
         return digits;
     }
     return cell +
@@ -186,7 +196,7 @@ json_t *matching_identity(const struct table *table, size_t row,
     json_t *names = json_array(), *ids = json_array();
     json_t *identity = json_pack("{s:o, s:o}", "names", names, "ids", ids);
     bool headed = table_column(table, HEADINGS_OF_PEOPLE) >= 0;
-    bool is_moodle = table_column(table, "identifier") == 0;
+
     add_split_name(names, table, row);
     for (size_t k = 0; k < json_array_size(json_array_get(table->rows, row));
          k++) {
@@ -194,9 +204,9 @@ json_t *matching_identity(const struct table *table, size_t row,
         if (is_id || table_column_is(table, k, HEADINGS_OF_NAMES) ||
             (!headed && !(other && other[k]))) {
             char *cell = table_cell(table, row, k);
-            bool is_participant =
-                is_moodle && k == 0 && strchr(cell, ' ') != NULL;
-            add_cell(is_id ? ids : names, bare(cell, is_participant));
+
+            add_cell(is_id ? ids : names,
+                     bare(cell, is_id && matching_is_participant(cell)));
             free(cell);
         }
     }

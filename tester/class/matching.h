@@ -11,7 +11,8 @@
 #define HEADINGS_OF_IDS                                                        \
     "submission id identifier studentid userid sisuserid sisloginid idnumber " \
     "sid login loginid username user netid email emailaddress "                \
-    "githubusername rosteridentifier studentnumber"
+    "githubusername rosteridentifier studentnumber identifiant "               \
+    "identificador identificativo"
 #define HEADINGS_OF_PEOPLE                                                     \
     HEADINGS_OF_NAMES " firstname lastname surname " HEADINGS_OF_IDS
 
@@ -19,6 +20,9 @@
 void matching_add_exact(struct roster *roster, size_t person, const char *text);
 void matching_add_name(struct roster *roster, size_t person, const char *name);
 void matching_add_id(struct roster *roster, size_t person, const char *id);
+
+/* Is this Moodle's "Participant 101", in one of several languages? */
+bool matching_is_participant(const char *cell);
 
 /* What a row says about its person. Free it with json_decref(). It is an object
  * with the lists "names" and "ids", and "label" for messages; or NULL if the

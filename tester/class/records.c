@@ -14,16 +14,6 @@
 #include "tester/score/standing.h"
 #include "tester/util/text.h"
 
-static const struct item *first_with_deadline(const struct rubric *rubric)
-{
-    for (size_t i = 0; i < rubric->count; i++) {
-        if (rubric->items[i].deadline != 0) {
-            return &rubric->items[i];
-        }
-    }
-    return NULL;
-}
-
 static bool check_hints(struct time_hints hints)
 {
     if (hints.zone && !timestamp_zone_exists(hints.zone)) {
@@ -40,7 +30,7 @@ static bool check_hints(struct time_hints hints)
     return true;
 }
 
-static bool read_lists(struct records *records, const struct terms *terms)
+bool records_read_lists(struct records *records, const struct terms *terms)
 {
     const struct options *options = &terms->options;
     struct table list = {.path = NULL};
@@ -168,11 +158,8 @@ static bool check_times(const struct ledger *ledger, const struct student *only,
 static const struct item *judged_by_later_time(const struct rubric *rubric,
                                                const json_t *standing)
 {
-    time_t last = 0, general = standing_get(standing, "submitted", "");
-    for (size_t i = 0; i < rubric->count; i++) {
-        last =
-            rubric->items[i].deadline > last ? rubric->items[i].deadline : last;
-    }
+    time_t last = rubric_last_deadline(rubric);
+    time_t general = standing_get(standing, "submitted", "");
     for (const struct item *item = rubric->items;
          item < rubric->items + rubric->count; item++) {
         if (item->deadline != 0 && item->deadline < last &&
@@ -221,9 +208,9 @@ static bool read_all(struct records *records, const struct terms *terms,
                             {options->grade.zone, options->grade.dates},
                             only == NULL};
     bool given = options->grade.submitted_count > 0;
-    bool ok = check_hints(ledger.hints) && read_lists(records, terms) &&
+    bool ok = check_hints(ledger.hints) &&
               take_times_of_download(
-                  &ledger, given || !first_with_deadline(&terms->rubric));
+                  &ledger, given || rubric_last_deadline(&terms->rubric) == 0);
     for (int i = 0; ok && i < options->grade.submitted_count; i++) {
         ok = read_submitted(&ledger, options->grade.submitted[i]);
     }
@@ -238,7 +225,7 @@ static bool read_all(struct records *records, const struct terms *terms,
     return ok;
 }
 
-static void warn_of_unlisted(const struct roster *roster)
+static bool check_listed(const struct roster *roster)
 {
     json_t *listed = json_object();
     char *names = NULL;
@@ -253,24 +240,32 @@ static void warn_of_unlisted(const struct roster *roster)
             add_name(&names, roster->students[i]->name);
         }
     }
-    if (names) {
+    bool any = json_object_size(listed) > 0;
+    if (!any) {
+        complain(
+            "nobody on the list of the class fits any submission; it needs "
+            "a column such as \"name\" or \"id\" that the download has, too");
+    } else if (names) {
         complain("warning: nobody on the list of the class fits the submission "
                  "of %s",
                  names);
     }
     free(names);
     json_decref(listed);
+    return any;
 }
 
 bool records_read_class(struct records *records, const struct terms *terms)
 {
     const struct options *options = &terms->options;
     struct roster *roster = &records->roster;
-    if (!read_all(records, terms, NULL)) {
+    if (!records_read_lists(records, terms) ||
+        !read_all(records, terms, NULL)) {
         return false;
     }
-    if (options->grade.gradebook || options->grade.class_list) {
-        warn_of_unlisted(roster);
+    if ((options->grade.gradebook || options->grade.class_list) &&
+        !check_listed(roster)) {
+        return false;
     }
     for (size_t i = 0; i < roster->student_count; i++) {
         member_set_text(roster->students[i]->standing, "student",

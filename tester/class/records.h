@@ -17,7 +17,10 @@ struct records {
  * whatever does not fit. */
 bool records_read_class(struct records *records, const struct terms *terms);
 
-/* The same for one student of the roster, without those warnings. */
+/* Read only --gradebook and --class, which may join submissions into one. */
+bool records_read_lists(struct records *records, const struct terms *terms);
+
+/* After that, fill in the standing of one student, without those warnings. */
 bool records_read_one(struct records *records, const struct terms *terms,
                       const struct student *student);
 

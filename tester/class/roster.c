@@ -50,6 +50,34 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
     return person;
 }
 
+static void student_free(struct student *student)
+{
+    free(student->name);
+    free(student->path);
+    free(student->time);
+    free(student->upload);
+    json_decref(student->standing);
+    free(student);
+}
+
+void roster_replace(struct roster *roster, struct student *old,
+                    struct student *kept)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < roster->people_count; i++) {
+        if (roster->people[i]->student == old) {
+            roster->people[i]->student = kept;
+        }
+    }
+    for (size_t i = 0; i < roster->student_count; i++) {
+        if (roster->students[i] != old) {
+            roster->students[count++] = roster->students[i];
+        }
+    }
+    roster->student_count = count;
+    student_free(old);
+}
+
 static int by_name(const void *a, const void *b)
 {
     return strcmp((*(struct student *const *)a)->name,
@@ -78,13 +106,7 @@ struct student *roster_find(const struct roster *roster, const char *name)
 void roster_free(struct roster *roster)
 {
     for (size_t i = 0; i < roster->student_count; i++) {
-        struct student *student = roster->students[i];
-        free(student->name);
-        free(student->path);
-        free(student->time);
-        free(student->upload);
-        json_decref(student->standing);
-        free(student);
+        student_free(roster->students[i]);
     }
     for (size_t i = 0; i < roster->people_count; i++) {
         free(roster->people[i]->name);

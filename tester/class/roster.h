@@ -31,7 +31,7 @@ struct student {
 struct person {
     char *name, *id;         /* either may be "" */
     struct student *student; /* NULL: nothing was handed in */
-    json_t *standing;        /* only while there is no student */
+    json_t *standing;        /* what concerns this person alone */
     bool is_team;            /* the download names a team, not its members */
     bool is_listed;          /* in the class list or the grade book */
     size_t book_row;         /* in the grade book; 0: none */
@@ -51,6 +51,10 @@ struct student *roster_add_student(struct roster *roster, const char *name,
                                    const char *path);
 struct person *roster_add_person(struct roster *roster, struct student *student,
                                  const char *name, const char *id);
+
+/* Give the people of a submission another one, and free the first. */
+void roster_replace(struct roster *roster, struct student *old,
+                    struct student *kept);
 
 void roster_sort(struct roster *roster);
 

@@ -93,6 +93,9 @@ json_t *summary_of(const json_t *report)
     char *note = note_of(report);
     members_copy(summary, report, names);
     member_set_text(summary, "note", note);
+    json_object_set(
+        summary, "alternative",
+        json_object_get(json_object_get(report, "intake"), "alternative"));
     for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
         if (member_is(row, "verdict", "fail") &&
             json_object_get(row, "failure")) {

@@ -16,7 +16,8 @@ struct assignment {
 struct choice {
     bool has_work;    /* some lab of the assignment has a changed file */
     bool is_complete; /* so do all of them, and the labs that they need */
-    char *doubt;      /* why the intent is unclear, or NULL; free it */
+    const char *alternative; /* another version that was left out, or NULL */
+    char *doubt;             /* why the intent is unclear, or NULL; free it */
 };
 
 /* Set `use` and `why` in each source of a new tree. */

@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/intake/names.h"
 #include "tester/util/text.h"
 
@@ -39,6 +40,7 @@ struct digest first_hash_of(const struct files *sources, const json_t *patterns,
     }
     for (size_t i = 0; top && i < sources->count; i++) {
         const char *name = sources->at[i].name, *key = NULL;
+        LAB_ASSERT(name);
         size_t folder = name_folder_length(top);
         if (single && fnmatch("*[!-A-Za-z0-9_.]*", name, 0) == 0) {
             key = "submission.c";

@@ -71,7 +71,7 @@ static bool take(void *context, const char *inner, enum packed kind,
     if (kind == PACKED_LINK) {
         leave_out(upload, name, "it is a link or a special file");
     } else if (kind == PACKED_SKIPPED) {
-        leave_out(upload, name, "it is not a C source");
+        leave_out(upload, name, "not a C source");
     } else if (kind == PACKED_TOO_LARGE) {
         char *why =
             text_of("it is larger than %zu MiB", upload_limit_of(name) >> 20);

@@ -99,8 +99,18 @@ char *feedback_of_intake(const json_t *account)
     add_names(&text, account, "included");
     for (size_t i = 0; i < json_array_size(left_out); i++) {
         const json_t *file = json_array_get(left_out, i);
-        text_add(&text, "left out: %s (%s)\n", member_text(file, "name"),
-                 member_text(file, "why"));
+        const char *why = member_text(file, "why");
+        bool continues =
+            i > 0 && member_is(json_array_get(left_out, i - 1), "why", why);
+        text_add(&text, "%s%s",
+                 continues ? ", " : "left out: ", member_text(file, "name"));
+        if (!member_is(json_array_get(left_out, i + 1), "why", why)) {
+            text_add(&text, " (%s)\n", why);
+        }
+    }
+    if (json_object_get(account, "alternative")) {
+        text_add(&text, "note: %s may be another version of the solution\n",
+                 member_text(account, "alternative"));
     }
     if (more > 0) {
         text_add(&text, "left out: %.0f more files\n", more);

@@ -232,6 +232,16 @@ json_t *rubric_essence(const struct rubric *rubric)
     return essence;
 }
 
+time_t rubric_last_deadline(const struct rubric *rubric)
+{
+    time_t last = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        last =
+            rubric->items[i].deadline > last ? rubric->items[i].deadline : last;
+    }
+    return last;
+}
+
 unsigned item_roles(const struct item *item)
 {
     unsigned roles = 0;

@@ -105,6 +105,9 @@ json_t *item_run_essence(const struct rubric *rubric, const struct item *item);
  * it: each row is one item, and has all of its settings. The caller owns it. */
 json_t *rubric_expanded(const struct rubric *rubric);
 
+/* 0: no item has a deadline. */
+time_t rubric_last_deadline(const struct rubric *rubric);
+
 /* The roles (harness/impl.h) that a submission must have for this item. */
 unsigned item_roles(const struct item *item);
 

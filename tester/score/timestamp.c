@@ -176,6 +176,9 @@ const char *timestamp_parse(const char *text, struct time_hints hints,
     long offset;
     const char *flaw = malformed;
     const char *at = read_date(text, hints.order, &date, &flaw);
+    if (at && *at == '\0') {
+        flaw = "must be a time; add the time of day, as in 23:59";
+    }
     at = at ? read_clock(at, &date) : NULL;
     struct tm asked = date; /* timegm() moves 30 February into March */
     date.tm_sec = 0;

@@ -31,9 +31,15 @@ refuses() { shows 2 "$1" batch plain --rubric rubric.json --out plain.out "${@:2
 put 'blackboard/Lab_2_bo_b_attempt_2027-02-02-09-00-00_raft.c'
 say 'blackboard/Lab_2_bo_b_attempt_2027-02-02-09-00-00.txt' 'Name: Bo Birch (bo_b)\r\n'
 say 'blackboard/Lab_2_bo_b_attempt_2027-01-30-09-00-00_first.c' '#error an earlier attempt'
+say 'blackboard/Lab_2_bo_b_attempt_2027-02-09-09-00-00_report.pdf' ''
 shows 2 "the time '2027-02-02 09:00:00' of bo_b must come with its zone" \
     batch blackboard --rubric rubric.json --check
 grades 0 '^bo_b,graded,9,.*,Bo Birch,bo_b,2027-02-02T14:00:00Z,$' blackboard --zone -05:00
+
+say center.xls 'Username\tLab 2 [Total Pts: 50 Score] |77\nbo_b\t3\n'
+grades 0 '^bo_b,graded,9,' blackboard --zone -05:00 --gradebook center.xls
+has 'scaled from 10 to 50 points; they replace 1 that'
+expect 0 '^bo_b.45' cat blackboard.out/gradebook.csv
 
 put gradescope/assignment_7_export/submission_5/raft.c
 cat >gradescope/assignment_7_export/submission_metadata.yml <<'END'
@@ -59,6 +65,10 @@ has 'is a download from Gradescope, with 1 submission$'
 say days.csv 'Email,Days\nZA@example.edu,1\n'
 grades 0 '^submission_5,graded,9,' gradescope --extensions days.csv
 
+say fix.csv 'name,points,score,reason\nBo Birch,,0,did not take part\nsubmission_5,1,,neat\n'
+grades 0 '^submission_5,graded,9,.*neat,Zoë Ash,007,[^|]*\|submission_5,graded,0,.*part,Bo Birch,' \
+    gradescope --corrections fix.csv
+
 put github/lab-2-submissions/lab-2-ada-a/raft/raft.c
 say github/lab-2-submissions/lab-2-ada-a/0-warmup/warmup.c '#error another lab'
 say roster.csv 'identifier,github_username,name\nA1,ada-a,Ada Ash\nB2,bo,Bo Birch\n'
@@ -80,6 +90,22 @@ expect 0 '^Participant 6;Bo Birch;Team A;2,5;2,50' cat moodle.out/gradebook.csv
 has '^Participant 7;Cy Cedar;Team B;1,00;2,50'
 holds 'each member gets the feedback' diff <(unzip -Z1 moodle.out/feedback.zip | grep txt) \
     <(printf '%s_assignsubmission_file_/feedback.txt\n' 'Ada Ash_5' 'Bo Birch_6')
+
+# An older Moodle gives each member a copy. One member's extension is the team's.
+put 'older/Red-Ada Ash_1_assignsubmission_file_/raft.c'
+put 'older/Red-Bo Birch_2_assignsubmission_file_/raft.c'
+put 'older/Cy Cedar_3_assignsubmission_file_/raft.c'
+echo 'int cy = 1;' | cat raft.c - >'older/Cy Cedar_3_assignsubmission_file_/raft_final.c'
+say sheet.csv 'Identifier,Full name,Status,Group,Grade,Last modified (submission)
+Participant 1,Ada Ash,,Red,,2027-02-04 09:00
+Participant 2,Bo Birch,"Submitted - Extension granted until: Wednesday, 3 February 2027, 11:59 PM",Red,,2027-02-04 09:00
+Participant 3,Cy Cedar,,Default group,,2027-02-04 09:00\nParticipant 4,Dee Date,No submission,Default group,,-\n'
+grades 0 '^Cy Cedar_3,graded,7,[^|]*\|Red-Ada Ash_1,graded,9,.*"Ada Ash; Bo Birch"[^|]*\|Dee Date,missing,' \
+    older --gradebook sheet.csv --submitted sheet.csv --zone UTC
+has '^for the staff: Cy Cedar_3 lost points, and may have meant raft_final.c'
+say sheet.csv 'ID,Vollständiger Name,Bewertung\nTeilnehmer/in3,Cy Cedar,\n'
+grades 0 '^Cy Cedar_3,graded,10,' older --gradebook sheet.csv --column Bewertung
+expect 0 'Cy Cedar,10' cat older.out/gradebook.csv
 
 # Namesakes, of whom only one has handed in.
 put 'twins/Ada Ash_2_assignsubmission_file_/raft.c'
@@ -119,6 +145,9 @@ grades 0 '^zoë,graded,10,' plain --submitted '2a=2027-02-01 12:00Z' --submitted
 say times.csv 'name,2A\nzoë,2027-02-03 09:00Z\nbo,2027-02-03 09:00Z\ncy,2027-02-03 09:00Z'
 grades 0 '^zoë,graded,8,' plain --submitted times.csv
 has "nobody is known as 'bo', 'cy'$"
+say days.csv 'name,which part,days\nzoë,2A,1\n'
+grades 0 '^zoë,graded,9,' plain --submitted times.csv --extensions days.csv
+has "the column 'which part' is ignored"
 say metadata.json '{"created_at": "2027-02-04T14:22:32.3-08:00", "assignment": {"due_date":
     "2027-02-01T20:59:00-08:00"}, "users": [{}, {"assignment": {"due_date": "2027-02-03T20:59:00-08:00"}}]}'
 grades 0 '^zoë,graded,9,' plain --submitted metadata.json
@@ -141,6 +170,7 @@ done <<'END'
 --extensions|name,days\n,3|bad.csv:2: this row names nobody
 --corrections|name,points,reason\nzoë,2,|bad.csv:2: the correction for 'zoë' needs a reason
 --corrections|name,points,reason\nzack,2,typo|nobody is known as 'zack'
+--class|name\nbo|nobody on the list of the class fits any
 --gradebook|1,2,3|has no row of headings
 END
 refuses "zone 'Mars/Olympus': must be" --zone Mars/Olympus

@@ -134,6 +134,9 @@ FORMS = {
                                   b"void nap(uint linux) { typeof(linux) n = random(); usleep(n); }\n"),
     "strict-c": lambda c: alone("raft.c", c + b"static int random(int n) { return n; }\n"
                                 b"int pick(void) { return random(1); }\n"),
+    "hpp": lambda c: ({"raft.c": using(c, "util.hpp"), "util.hpp": HEADER + HELPER}, ["raft.c"]),
+    "odd-header": lambda c: ({"raft.c": using(c, "util.tbl"), "util.tbl": HEADER + HELPER}, None),
+    "skeleton-and-cpp": lambda c: ({"raft.c": SKELETON, "raft.cpp": c}, None),
     "two-versions": lambda c: (in_zip({"a/raft.c": c, "b/raft.c": older(c)})[0], None),
     "two-helpers": lambda c: ({"raft.c": using(c), "util.h": HEADER, "a.c": HELPER,
                                "b.c": older(HELPER)}, None),

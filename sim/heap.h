@@ -83,6 +83,10 @@ static inline bool heap_explains_pointer(uint64_t value, char *what,
     return false;
 }
 #define heap_claim_hook NULL
+static inline void heap_excuse(void *heap)
+{
+    (void)heap;
+}
 static inline size_t heap_leaks(const void *heap)
 {
     (void)heap;
@@ -116,6 +120,9 @@ void heap_check_object(const void *address, const char *does,
 
 /* sim_node_leaks(): heap_leaks.c. */
 size_t heap_leaks(const void *heap);
+
+/* The blocks that are allocated now will not count as leaks. */
+void heap_excuse(void *heap);
 
 /* For record_set_claim_hook(): like sim_check_passed(), for a field. */
 void heap_claim_hook(const char *record, const char *field, const void *data,

@@ -149,6 +149,26 @@ static bool check_libraries(const struct elf_file *elf, const char *path,
     return true;
 }
 
+/* g++ makes the static variables of inline functions and templates unique. The
+ * linker then binds every image to the copy in the first one. */
+static bool check_unique(const struct elf_file *elf, const char *path,
+                         struct plugin_error *error)
+{
+    for (size_t i = 0; i < elf->symbol_count; i++) {
+        bool defined;
+        const char *symbol = elf_symbol(elf, i, &defined);
+        if (symbol && defined && elf_symbol_is_unique(elf, i)) {
+            plugin_say(error,
+                       "%s: defines %.200s as a unique symbol "
+                       "(STB_GNU_UNIQUE), so all servers would share one copy "
+                       "of it; compile with -fno-gnu-unique",
+                       path, symbol);
+            return false;
+        }
+    }
+    return true;
+}
+
 /* The runtime of a sanitizer cannot be loaded later than the program, and that
  * of the thread sanitizer would interpose threads and time in our place. */
 static bool check_sanitizer(const struct elf_file *elf, const char *path,
@@ -212,5 +232,6 @@ bool plugin_check(const struct elf_file *elf, const char *path,
            check_imports(elf, path, error) &&
            check_sanitizer(elf, path, error) &&
            check_libraries(elf, path, error) &&
+           check_unique(elf, path, error) &&
            check_thread_locals(elf, path, error);
 }

@@ -164,6 +164,14 @@ bool elf_symbol_is_weak(const struct elf_file *elf, size_t i)
     return ELF64_ST_BIND(symbol.st_info) == STB_WEAK;
 }
 
+bool elf_symbol_is_unique(const struct elf_file *elf, size_t i)
+{
+    ElfW(Sym) symbol;
+    LAB_ASSERT(i < elf->symbol_count);
+    memcpy(&symbol, elf->symbols + i * sizeof(symbol), sizeof(symbol));
+    return ELF64_ST_BIND(symbol.st_info) == STB_GNU_UNIQUE;
+}
+
 /* The relocations show the model: the dynamic one needs none of these two. */
 static enum elf_thread_locals thread_locals_in(const uint8_t *at, size_t bytes)
 {

@@ -33,6 +33,9 @@ const char *elf_symbol(const struct elf_file *elf, size_t i, bool *defined);
 /* May dynamic symbol i stay undefined? */
 bool elf_symbol_is_weak(const struct elf_file *elf, size_t i);
 
+/* Does the linker keep one definition for the process (STB_GNU_UNIQUE)? */
+bool elf_symbol_is_unique(const struct elf_file *elf, size_t i);
+
 /* How a file accesses thread-local variables (the ELF TLS models). */
 enum elf_thread_locals {
     ELF_DYNAMIC,     /* by __tls_get_addr(), or it has none */

@@ -320,6 +320,29 @@ static bool check_direct_calls(const struct options *options,
     return found == 0 || !graded;
 }
 
+/* Refuse a plug-in whose runs no seed could repeat. */
+static bool check_repeatable(const struct implementation *impl)
+{
+    struct direct_call first;
+    size_t size;
+    const void *file = sim_plugin_file(
+        impl->roles & ROLE_RAFT ? impl->raft : impl->service, &size);
+    if (unrepeatable_reads(file, size, &first, 1) == 0) {
+        return true;
+    }
+    bool named = first.function[0] != '\0';
+    complain("%s: uses the instruction %s in %s at 0x%" PRIx64
+             ", whose result no seed determines, so its runs could not be "
+             "replayed; call rand() or clock_gettime() instead, which raftlab "
+             "simulates%s",
+             impl->path, first.instruction,
+             named ? first.function : "code without a name", first.address,
+             named ? ""
+                   : "; a library's tables can be mistaken for instructions if "
+                     "the plug-in is stripped: keep its symbols");
+    return false;
+}
+
 /* Name the parts that the probe ran without. Reports list them anyway. */
 static void note_missing_cage(const struct options *options)
 {
@@ -366,9 +389,10 @@ bool implementation_open(const struct options *options,
     if (usable && !options->impl) {
         impl->roles = ROLE_RAFT | SERVICE_ROLES;
     }
-    if (usable && (!check_instrumented(options, impl) ||
-                   !check_direct_calls(options, impl) ||
-                   !probe_plugin(impl, path, !options->graded))) {
+    if (usable &&
+        (!check_instrumented(options, impl) || !check_repeatable(impl) ||
+         !check_direct_calls(options, impl) ||
+         !probe_plugin(impl, path, !options->graded))) {
         implementation_close(impl);
         usable = false;
     }

@@ -173,7 +173,7 @@ static void crash_and_restart(struct crashes *c, int times)
 {
     for (int i = 0; i < times; i++) {
         c->config.apply = apply_channel_new(0);
-        sim_image_reset(c->impl.image);
+        impl_reset(&c->impl, &(struct service_impl){.image = NULL});
         sim_node_boot(c->node);
         bool made = sim_node_call(c->node, "make", live, c);
         LAB_ASSERT(made);

@@ -33,7 +33,7 @@ static struct brain {
 } * brain;
 
 /* Each server has its own variables, but all have one libc; and what a
- * constructor allocates outlives crashes. */
+ * constructor allocates in the first life is never freed. */
 static __attribute__((constructor)) void find_brain(void)
 {
     if (!optarg) {

@@ -269,6 +269,28 @@ static void print_finding(const struct finding *finding)
     print_verdict_lines(&finding->verdict);
 }
 
+/* Name the kinds of steps that are in the set, or else those that are not. */
+static void print_kinds(const char *before, unsigned kinds, bool in)
+{
+    for (int kind = 0; kind < DO_AGREE; kind++) {
+        if ((kinds >> kind & 1) == in) {
+            printf("%s%s", before, step_word((enum scenario_kind)kind));
+            before = ", ";
+        }
+    }
+}
+
+/* "All schedules" holds only for the kinds of steps that were tried. */
+static void print_scope(const struct search_bounds *bounds)
+{
+    print_kinds("steps tried: ", bounds->kinds, true);
+    print_kinds("; left out: ", bounds->kinds, false);
+    if (!(bounds->kinds >> DO_RELEASE & 1)) {
+        printf("; no message is held and delivered late");
+    }
+    putchar('\n');
+}
+
 static void print_nothing(const struct searching *search)
 {
     const struct board *board = search->board;
@@ -288,6 +310,7 @@ static void print_nothing(const struct searching *search)
                      "less"
                    : "");
     }
+    print_scope(bounds);
     if (board->unjudged > 0) {
         printf("%" PRIu64 " steps could not be judged: they took too much "
                "memory or time, or ended a run only once\n",

@@ -42,12 +42,14 @@ for impl in raft raftcore; do
 done
 shows 0 '^nothing found: all schedules of up to 3 steps' \
     search --depth 3 --messages
+has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get$'
 shows 0 '^nothing found: all schedules of up to 3 steps' \
     search --depth 3 --only elect,lead,append,get
 shows 0 '^nothing found in all schedules of up to [23] steps, and in some of' \
     search --states 300
 shows 0 '^ *nothing found in all schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"
+has 'steps tried: elect, submit, restart; left out: stand, lead, release, .*no message is held'
 grep -q '"complete_to_depth": [23]' "$scratch/report.json"
 fact "the report says how far the search got" $?
 

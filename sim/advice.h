@@ -13,6 +13,9 @@ void advice_begin(struct sim_result *result);
  * mutex was taken. */
 void advice_note(const char *rule, const char *what);
 
+/* The current thread is about to wait for a mutex, which this thread holds. */
+void advice_mutex_awaited(const void *mutex, uint64_t owner);
+
 /* Used by advice_note_wait(). */
 void advice_do_note_wait(const char *what);
 

@@ -84,7 +84,7 @@ static bool run_done(const struct runner_job *job,
                       result->detailed, DETAIL_STATE, true);
     }
     table_run_heading(&table);
-    table_run(&table, job->test, &result->outcomes[0]);
+    table_run(&table, &replay->results, result);
     if (replay->taped) {
         taped_compare(replay->taped, verdict->run.hash, replay->impl);
     }

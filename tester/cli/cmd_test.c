@@ -43,7 +43,7 @@ static void test_ended(struct suite *suite, const struct tally *result)
         if (suite->live) {
             table_run_heading(&suite->table);
         }
-        table_run(&suite->table, result->test, &result->outcomes[0]);
+        table_run(&suite->table, &suite->results, result);
     }
     if (!result->detailed) {
         return;

@@ -155,6 +155,7 @@ static void hear(struct causes *causes, int member, struct clock *clock, int of,
 
 void oracle_sends(struct oracle *oracle, int host, struct labrpc_stamp *stamp)
 {
+    stable_sends(oracle, host);
     memcpy(stamp->number, clock_of(oracle, host), sizeof(stamp->number));
 }
 
@@ -164,6 +165,7 @@ void oracle_receives(struct oracle *oracle, int host,
     struct clock *mine = clock_of(oracle, host);
     struct clock sent;
     memcpy(&sent, stamp->number, sizeof(sent));
+    stable_receives(oracle, host, stamp->sender);
     for (int i = 0; i < oracle->count; i++) {
         if (sent.saves[i] > mine->saves[i]) {
             mine->saves[i] = sent.saves[i];

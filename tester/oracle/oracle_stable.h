@@ -17,6 +17,10 @@ void oracle_expect_stability(struct oracle *oracle,
 
 /* ---- For the oracle ------------------------------------------------------*/
 
+/* A host sends a message; one from the sender reaches a host. */
+void stable_sends(struct oracle *oracle, int host);
+void stable_receives(struct oracle *oracle, int host, int sender);
+
 /* A server reports; what it reported before is still known. */
 void stable_check(struct oracle *oracle, const struct lab_state_report *report);
 

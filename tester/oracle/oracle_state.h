@@ -38,6 +38,9 @@ struct watched {
     uint64_t snapshot; /* the last one in this life; 0: none */
     bool restored;     /* a service started from a snapshot: the oracle cannot
                         * tell its index, so applied is unknown */
+    sim_ns elected_at; /* when it last reported that it had become leader */
+    sim_ns sent_at;    /* when it last sent a request or a reply */
+    sim_ns heard_at;   /* when a message from a leader last reached it */
     uint64_t copied;   /* its committed copy is 1 .. copied */
 };
 
@@ -90,7 +93,8 @@ struct oracle {
     bool of_service; /* commands and snapshots may be any bytes */
 
     bool (*undisturbed)(const void *context, sim_ns since); /* or NULL */
-    sim_ns settled_at; /* when a server last reported another term or role */
+    sim_ns settled_at;  /* when a server last reported another term or role */
+    bool sees_messages; /* so that sent_at and heard_at are known */
 
     uint64_t terms;                 /* the highest one seen */
     struct claim *claims;           /* by term */

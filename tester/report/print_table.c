@@ -4,7 +4,10 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "base/bytes.h"
 
 enum {
     VERDICT_WIDTH = 8,
@@ -93,9 +96,89 @@ static const char *hash_text(uint64_t hash)
     return text;
 }
 
-void table_run(const struct table *table, const struct lab_test *test,
-               const struct outcome *outcome)
+/* The first passed run with notes; NULL: there is none. */
+static const struct outcome *first_warned(const struct results *results,
+                                          const struct tally *result)
 {
+    for (uint64_t k = 0; result->warned > 0 && k < results->seed_count; k++) {
+        const struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind == VERDICT_PASS && outcome->notes) {
+            return outcome;
+        }
+    }
+    return NULL;
+}
+
+/* Are the first lines equal but for the numbers of servers, as in "server2/x"
+ * and "server 2"? */
+static bool same_note(const char *a, const char *b)
+{
+    static const char server[] = "server", number[] = " 0123456789";
+    const size_t length = strlen(server);
+    while (*a != '\0' && *a != '\n' && *a == *b) {
+        if (strncmp(a, server, length) == 0 &&
+            strncmp(b, server, length) == 0) {
+            a += length + strspn(a + length, number);
+            b += length + strspn(b + length, number);
+        } else {
+            a++;
+            b++;
+        }
+    }
+    return strcspn(a, "\n") == 0 && strcspn(b, "\n") == 0;
+}
+
+static const char *next_line(const char *text)
+{
+    text += strcspn(text, "\n");
+    return text + (*text == '\n');
+}
+
+/* The first test before this one that showed the note; NULL: none did. */
+static const struct tally *shown_before(const struct results *results,
+                                        const struct tally *result,
+                                        const char *note)
+{
+    for (const struct tally *test = results->tests; test < result; test++) {
+        const struct outcome *outcome = first_warned(results, test);
+        for (const char *at = outcome ? outcome->notes : ""; *at != '\0';
+             at = next_line(at)) {
+            if (same_note(at, note)) {
+                return test;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Print the notes of a test that no earlier test showed. If that leaves none,
+ * return a test that showed them; otherwise return NULL. */
+static const struct tally *print_new_notes(const struct results *results,
+                                           const struct tally *result,
+                                           const char *before)
+{
+    const struct outcome *outcome = first_warned(results, result);
+    const struct tally *earlier = NULL;
+    bool printed = false;
+    for (const char *at = outcome ? outcome->notes : ""; *at != '\0';
+         at = next_line(at)) {
+        earlier = shown_before(results, result, at);
+        if (!earlier) {
+            char *line = lab_xstrdup(at);
+            line[strcspn(line, "\n")] = '\0';
+            print_notes(before, line);
+            free(line);
+            printed = true;
+        }
+    }
+    return printed ? NULL : earlier;
+}
+
+void table_run(const struct table *table, const struct results *results,
+               const struct tally *result)
+{
+    const struct lab_test *test = result->test;
+    const struct outcome *outcome = &result->outcomes[0];
     const struct lab_stats *stats = &outcome->stats;
     int servers = stats->servers > 0 ? stats->servers : test->servers;
     print_verdict(table->look, outcome->kind, table->verdict_width);
@@ -116,7 +199,13 @@ void table_run(const struct table *table, const struct lab_test *test,
     if (outcome->kind == VERDICT_NOT_APPLICABLE) {
         printf("  %s: %s\n", outcome->failure->rule, outcome->failure->what);
     }
-    if (verdict_passed(outcome->kind)) {
+    if (outcome->kind == VERDICT_PASS) {
+        const struct tally *earlier =
+            print_new_notes(results, result, "  warning: ");
+        if (earlier) {
+            printf("  with warnings, as in %s\n", earlier->test->name);
+        }
+    } else if (verdict_passed(outcome->kind)) {
         print_notes("  warning: ", outcome->notes);
     }
 }
@@ -198,40 +287,8 @@ static void print_unknown(const struct tally *result)
     }
 }
 
-/* The first passed run with notes; NULL: there is none. */
-static const struct outcome *first_warned(const struct results *results,
-                                          const struct tally *result)
-{
-    for (uint64_t k = 0; result->warned > 0 && k < results->seed_count; k++) {
-        const struct outcome *outcome = &result->outcomes[k];
-        if (outcome->kind == VERDICT_PASS && outcome->notes) {
-            return outcome;
-        }
-    }
-    return NULL;
-}
-
-/* Are the notes equal but for the numbers in thread names, as in "server2/x"?
+/* Print the number of passed runs with notes, and the new notes of the first.
  */
-static bool same_notes(const char *a, const char *b)
-{
-    static const char server[] = "server", digits[] = "0123456789";
-    const size_t length = strlen(server);
-    while (*a != '\0' && *a == *b) {
-        if (strncmp(a, server, length) == 0 &&
-            strncmp(b, server, length) == 0) {
-            a += length + strspn(a + length, digits);
-            b += length + strspn(b + length, digits);
-        } else {
-            a++;
-            b++;
-        }
-    }
-    return *a == *b;
-}
-
-/* Print the number of passed runs with notes, and the notes of the first one
- * unless an earlier test had the same. */
 static void print_warned(const struct results *results,
                          const struct tally *result)
 {
@@ -239,21 +296,15 @@ static void print_warned(const struct results *results,
     if (!outcome) {
         return;
     }
-    for (size_t i = 0; i < results->test_count && &results->tests[i] != result;
-         i++) {
-        const struct outcome *earlier =
-            first_warned(results, &results->tests[i]);
-        if (earlier && same_notes(earlier->notes, outcome->notes)) {
-            printf("%-*s %" PRIu64 " with warnings, as in %s\n", VERDICT_WIDTH,
-                   "", result->warned, results->tests[i].test->name);
-            return;
-        }
-    }
     char before[96];
     snprintf(before, sizeof(before),
              "%-*s %" PRIu64 " with warnings; seed %" PRIu64 ": ",
              VERDICT_WIDTH, "", result->warned, outcome->seed);
-    print_notes(before, outcome->notes);
+    const struct tally *earlier = print_new_notes(results, result, before);
+    if (earlier) {
+        printf("%-*s %" PRIu64 " with warnings, as in %s\n", VERDICT_WIDTH, "",
+               result->warned, earlier->test->name);
+    }
 }
 
 void table_test(const struct table *table, const struct results *results,

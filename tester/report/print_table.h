@@ -17,8 +17,8 @@ struct table table_for(const struct look *look, const struct results *results);
 
 /* One line for each run (one seed). */
 void table_run_heading(const struct table *table);
-void table_run(const struct table *table, const struct lab_test *test,
-               const struct outcome *outcome);
+void table_run(const struct table *table, const struct results *results,
+               const struct tally *result);
 
 /* One line for each test (many seeds), then the first ten failing seeds. */
 void table_test_heading(const struct table *table);

@@ -98,6 +98,10 @@ static struct entry entry_of(const struct contents *contents, struct bytes from)
             entry.term = field.value;
         }
     }
+    /* A term is never negative, so its zigzag form is even. */
+    if (contents->term_signed && entry.term % 2 == 0) {
+        entry.term /= 2;
+    }
     return entry;
 }
 
@@ -136,6 +140,29 @@ static void write_scalar(enum record_kind kind, struct field field, FILE *to)
     }
 }
 
+/* The term of an entry is its field "term", or else the first number of a
+ * record that has room for a command. */
+static void learn_term(struct contents *contents, struct record_type *element)
+{
+    bool has_bytes = false, has_number = false, first_signed = false;
+    for (size_t i = 0; record_member(element, i).name; i++) {
+        struct record_member member = record_member(element, i);
+        bool is_signed = member.kind == RECORD_INT || member.kind == RECORD_I64;
+        if (strcmp(member.name, "term") == 0) {
+            contents->term_field = i + 1;
+            contents->term_signed = is_signed;
+        }
+        if (!has_number && (is_signed || member.kind == RECORD_U64)) {
+            has_number = true;
+            first_signed = is_signed;
+        }
+        has_bytes |= member.kind == RECORD_BYTES;
+    }
+    if (contents->term_field == 0 && has_bytes && has_number) {
+        contents->term_signed = first_signed;
+    }
+}
+
 /* [the first entries..., how many there are]. True: one has a command. */
 static bool write_list(struct contents *contents, struct record_type *element,
                        size_t number, struct bytes message, FILE *to)
@@ -143,11 +170,7 @@ static bool write_list(struct contents *contents, struct record_type *element,
     size_t count = 0;
     bool has_command = false;
     struct field field;
-    for (size_t i = 0; record_member(element, i).name; i++) {
-        if (strcmp(record_member(element, i).name, "term") == 0) {
-            contents->term_field = i + 1;
-        }
-    }
+    learn_term(contents, element);
     putc('[', to);
     for (size_t at = 0; take_field(message, &at, &field);) {
         if (field.number == number && count++ < ENTRIES_SHOWN) {
@@ -208,6 +231,10 @@ struct view_item *contents_log(struct contents *contents,
                                struct saved_entries *log,
                                const struct persister_event *save)
 {
+    if (log->term_signed != contents->term_signed) {
+        log->term_signed = contents->term_signed;
+        log->count = 0; /* they were read before a message showed their type */
+    }
     while (log->count > 0 && log->entries[log->count - 1].end > save->same) {
         log->count--;
     }

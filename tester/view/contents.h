@@ -13,6 +13,7 @@ struct contents {
     struct map *commands, *indexes;
     int64_t command_count;
     uint64_t term_field; /* of entries in messages; 0: not known */
+    bool term_signed;    /* it is an INT or an I64 */
 };
 
 /* The entries in what one server has saved. Begins with zeros; free(entries) */
@@ -22,6 +23,7 @@ struct saved_entries {
         struct view_item *item;
     } * entries;
     size_t count, room;
+    bool term_signed; /* as the entries were read */
 };
 
 /* Give a command its number, as the oracle does: 1, 2, ... */

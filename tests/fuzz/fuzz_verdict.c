@@ -285,7 +285,7 @@ static void print(const struct verdict *verdict, uint8_t how)
     const struct tally *result = &results.tests[0];
     struct table table = table_for(&look, &results);
     print_advice(verdict->advice);
-    table_run(&table, &test, &result->outcomes[0]);
+    table_run(&table, &results, result);
     if (result->detailed) {
         print_failure(&look, &options, &test, result->detailed,
                       (enum detail)(how / 16 % 3), true);

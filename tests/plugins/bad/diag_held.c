@@ -19,13 +19,29 @@
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 
+static void *need_mutex(void *unused)
+{
+    pthread_mutex_lock(&mutex);
+    pthread_mutex_unlock(&mutex);
+    return unused;
+}
+
+/* A mutex is blamed for a failure only if a thread has waited for it. */
+static void start_waiter(void)
+{
+    pthread_t thread;
+    pthread_create(&thread, NULL, need_mutex, NULL);
+    pthread_detach(thread);
+}
+
 static void *hold_over_call(void *argument)
 {
     struct raft *rf = argument;
     struct forward_args args = {.index = 0};
     struct forward_reply reply = {.taken = false};
     nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
-    pthread_mutex_lock(&mutex);                /* for the call */
+    pthread_mutex_lock(&mutex); /* for the call */
+    start_waiter();
     call_Forward(rf->peers[6], &args, &reply); /* the call */
     pthread_mutex_unlock(&mutex);
     return NULL;
@@ -36,6 +52,7 @@ static void misbehave(struct raft *rf)
     pthread_t thread;
     for (int i = 0; i < 2; i++) {
         pthread_mutex_lock(&mutex); /* for the sleep */
+        start_waiter();
         nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL); /* sleep */
         pthread_mutex_unlock(&mutex);
     }

@@ -10,6 +10,25 @@ home=$scratch/autograder
 terms=(TestInitialElection2A --seeds 1)
 mkdir -p "$home"/{source,submission,results}
 cp examples/raft/raft.c "$home/submission"
+
+for fault in chdir stacks; do
+    run=("$fault" "$lab")
+    lab=$lacking shows 2 'not graded' "${run[@]}" grade "${terms[@]}" \
+        --impl examples/raft/raft.c --out "$scratch/$fault"
+    json_has "$scratch/$fault/report.json" '.status == "not graded"'
+    ! grep -rE 'score|points' "$scratch/$fault" >"$out"
+    fact "$fault: no file has a score" $?
+
+    lab=$lacking shows 2 '1 not graded' "${run[@]}" batch "$home/submission" "${terms[@]}" \
+        --out "$scratch/grades"
+    cp "$scratch/grades/grades.csv" "$out"
+    has '^raft,not graded,,5,,'
+done
+shows 0 ' 5 of 5 ' batch "$home/submission" "${terms[@]}" --out "$scratch/grades"
+
+# ---- The autograders ----
+
+thorough || facts_exit
 echo '{"created_at": "2027-01-31T14:22:32-07:00"}' >"$home/submission_metadata.json"
 make -s -o raftlab autograder DEST="$scratch/made" TESTS=TestInitialElection2A >"$out" 2>&1 &&
     unzip -q "$scratch/made/gradescope.zip" -d "$home/source"
@@ -46,19 +65,4 @@ has 'not graded'
 ! classroom stacks && [ ! -e "$home/submission/result.json" ]
 fact "Classroom 50 gets no score" $?
 has 'not graded'
-
-for fault in chdir stacks; do
-    run=("$fault" "$lab")
-    lab=$lacking shows 2 'not graded' "${run[@]}" grade "${terms[@]}" \
-        --impl examples/raft/raft.c --out "$scratch/$fault"
-    json_has "$scratch/$fault/report.json" '.status == "not graded"'
-    ! grep -rE 'score|points' "$scratch/$fault" >"$out"
-    fact "$fault: no file has a score" $?
-
-    lab=$lacking shows 2 '1 not graded' "${run[@]}" batch "$home/submission" "${terms[@]}" \
-        --out "$scratch/grades"
-    cp "$scratch/grades/grades.csv" "$out"
-    has '^raft,not graded,,5,,'
-done
-shows 0 ' 5 of 5 ' batch "$home/submission" "${terms[@]}" --out "$scratch/grades"
 facts_end

@@ -36,7 +36,7 @@ fact "the table has rows" $?
 # ---- Right Rafts -------------------------------------------------------------
 
 for impl in raft raftcore; do
-    thorough || [ $impl = raft ] || continue
+    thorough || break # the searches below also go through the reference
     shows 0 '^nothing found: all schedules of up to 4 steps' \
         search --depth 4 --impl "$build/$impl.so"
 done

@@ -66,10 +66,11 @@ is_covered() {
     done
 }
 
-holds "a handout of all labs" make -s -o raftlab handout MACHINES=native LABS=all DEST="$kit" ||
-    facts_exit
 thorough || [ $# != 0 ] || set -- 0-warmup lock
 [ $# != 0 ] || set -- course/labs/*
+labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | xargs -n 1 | sort -u | xargs)
+holds "a handout of $labs" make -s -o raftlab handout MACHINES=native LABS="$labs" DEST="$kit" ||
+    facts_exit
 for name in "${@##*/}"; do
     holds "$name has a solution for each part" is_covered "$name"
     while read -r _ stage goal all none; do

@@ -12,7 +12,7 @@ def map_rows(f):
            | select(.races != [] and (.needs | IN(null, $before[])))] as $rows
         | if $rows == [] then . else . + [$part | .tests = $rows] end);
 
-def among($words): ascii_downcase | IN($words[] | ascii_downcase);
+def among($words): [.] as $name | $words | index($name) != null;
 
 # Of a built-in rubric, the tests with these names and all that needs them.
 def of_lab($names):

@@ -65,7 +65,8 @@ try() {
 
 query() { jq -r -L tools/mutants --arg labs "$labs" "include \"mutants\"; $1" "$scratch/tests"; }
 
-# Beyond the 20 seeds of a graded run, only survivors go on.
+# Beyond the 20 seeds of a graded run, only survivors go on. The totals of the kill
+# matrix are cumulative, so there a suite stops at 4 seeds if an earlier one kills.
 by_suites() {
     local from=1 to suite tests
     for to in 1 4 20 100 400 "$seeds"; do
@@ -73,6 +74,8 @@ by_suites() {
         for suite in standard directed swarm; do
             [ "$from" -le "$to" ] || break
             [[ $mode != first && $to -le 20 ]] || ! is_killed '' || return
+            if [[ $mode == json && $to -gt 4 ]] && is_killed standard; then return; fi
+            if [[ $mode == json && $to -gt 4 && $suite == swarm ]] && is_killed directed; then break; fi
             mapfile -t tests < <(query "tests_of(\$labs; \"$suite\"; $to)")
             is_killed $suite || try $suite "$from" "$to" "${tests[@]}"
         done

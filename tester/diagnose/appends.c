@@ -21,6 +21,24 @@ static bool differs(const struct logged *entry, struct logged other)
 
 /* ---- Leaders ------------------------------------------------------------*/
 
+/* Also of an entry that the server has discarded: that one is committed. */
+static bool term_ever_at(const struct witness *w, int server,
+                         const struct disk *log, uint64_t index, uint64_t *term)
+{
+    if (index >= log->base) {
+        return term_at(log, index, term);
+    }
+    *term = slot_of(w, server, index)->term;
+    return *term != 0 || index == 0;
+}
+
+/* Does the first entry differ from the one that was applied at its index? */
+static bool is_misplaced(const struct witness *w, const struct passage *p)
+{
+    const struct slot *slot = slot_of(w, p->from, p->request.index + 1);
+    return slot->term != 0 && slot->applied != p->request.first.command;
+}
+
 /* A leader's log only grows, so a request stays true for its whole term. */
 static void check_append(struct witness *w, const struct passage *p)
 {
@@ -30,13 +48,26 @@ static void check_append(struct witness *w, const struct passage *p)
     if (!log || log->term != request->term) {
         return;
     }
-    if (term_at(log, request->index, &term) && term != request->index_term) {
+    if (term_ever_at(w, p->from, log, request->index, &term) &&
+        term != request->index_term) {
         struct text text = lapse_begin(w, p->from, NULL);
         text_put(&text,
                  "the leader, server %d, sent previous index %" PRIu64
                  " with previous term %" PRIu64
                  ", but that entry has term %" PRIu64 " in its log",
                  p->from, request->index, request->index_term, term);
+        if (request->index < log->base) {
+            text_put(&text, ", which it has trimmed up to index %" PRIu64,
+                     log->base);
+        }
+    } else if (request->count > 0 && request->index < log->base &&
+               is_misplaced(w, p)) {
+        struct text text = lapse_begin(w, p->from, NULL);
+        text_put(&text,
+                 "the leader, server %d, sent another command for index "
+                 "%" PRIu64 " than the one that it had discarded there, when "
+                 "it trimmed its log up to index %" PRIu64,
+                 p->from, request->index + 1, log->base);
     } else if (request->count > 0 &&
                (differs(disk_entry(log, request->index + 1), request->first) ||
                 differs(disk_entry(log, request_end(request)),
@@ -83,8 +114,7 @@ static void check_snapshot(struct witness *w, const struct passage *p)
         if (request->data_index == 0) {
             text_put(&text, " without its bytes");
         } else {
-            text_put(&text, " whose bytes end at index %" PRIu64,
-                     request->data_index);
+            put_snapshot_end(&text, request->data_index);
         }
     } else if (term != 0 && term != request->index_term) {
         struct text text = lapse_begin(w, p->from, NULL);
@@ -118,7 +148,10 @@ void appends_sent(struct witness *w, const struct passage *p)
     const struct request *request = &p->request;
     struct link *link = link_of(w, p->from, p->to);
     check_term(w, p);
-    votes_see_leader(w, p->from, request->term);
+    votes_see_leader(w, p->from, request->term, NULL);
+    if (request->term == w->servers[p->from].led) {
+        w->servers[p->from].sent_as_leader_at = w->now;
+    }
     if (request->term > link->term) {
         link->former.term = link->term;
         link->former.index = link->confirmed;
@@ -139,6 +172,8 @@ void appends_sent(struct witness *w, const struct passage *p)
         link->snapshot_at = w->now;
         check_snapshot(w, p);
     } else {
+        link->heartbeats += request->count == 0;
+        raise_to(&link->most_entries, request->count);
         if (w->indexes == UNTESTED && request->count > 0) {
             link->early = *p;
         }
@@ -183,6 +218,7 @@ void appends_delivered(struct witness *w, struct passage *p)
 {
     struct seen *seen = &w->servers[p->to];
     compare(w, p, &p->matched, &p->mismatched);
+    seen->may_truncate = true;
     if (p->request.term >= seen->term) {
         seen->heard_from = p->from;
         seen->heard_at = w->now;
@@ -266,9 +302,21 @@ static void check_entries(struct witness *w, const struct passage *p)
         return;
     }
     bool alone = is_alone(w, p) && seen->saves == p->saves_before + 1;
-    if (differs(disk_entry(log, request->index + 1), request->first) ||
-        differs(disk_entry(log, end), request->last) ||
-        (alone && disk_last(log) > end && disk_last(log) > p->last_before)) {
+    bool first_differs =
+        differs(disk_entry(log, request->index + 1), request->first);
+    if (disk_last(log) == end && p->last_before == request->index &&
+        (first_differs || differs(disk_entry(log, end), request->last))) {
+        uint64_t index = first_differs ? request->index + 1 : end;
+        struct text text = lapse_begin(w, p->to, p);
+        text_put(&text,
+                 "server %d stored %s command at index %" PRIu64
+                 " instead of the one that server %d had sent",
+                 p->to,
+                 disk_entry(log, index)->command == 0 ? "an empty" : "another",
+                 index, p->from);
+    } else if (first_differs || differs(disk_entry(log, end), request->last) ||
+               (alone && disk_last(log) > end &&
+                disk_last(log) > p->last_before)) {
         struct text text = lapse_begin(w, p->to, p);
         text_put(&text,
                  "server %d did not store the entries for indexes %" PRIu64
@@ -363,6 +411,9 @@ void appends_answered(struct witness *w, const struct passage *p,
         check_accepted(w, p);
     }
     see_spurning(w, p, answer);
+    if (yes && is_alone(w, p) && seen->saves > p->saves_before) {
+        seen->may_truncate = false;
+    }
     if (request->term != link->term) {
         return;
     }
@@ -376,10 +427,13 @@ void appends_answered(struct witness *w, const struct passage *p,
         }
         /* A refusal without a reason says more than those that follow it. */
         bool baseless = p->matched && is_alone(w, p);
-        if (baseless || link->refusals == 1 || !link->baseless) {
+        /* Of the others, the lowest index shows where the leader is stuck. */
+        bool says_more = request->index <= link->refused.request.index ||
+                         link->refused.delivered_at + SIM_SECOND < w->now;
+        if (baseless || link->refusals == 1 || (!link->baseless && says_more)) {
             link->refused = *p;
             link->refusal = link->reply;
-            link->hint = answer.hint;
+            link->hint = answer;
             link->baseless = baseless;
         }
         link->refused_at = w->now;

@@ -83,6 +83,27 @@ void put_occasion(const struct witness *w, struct text *text, int server)
     }
 }
 
+void put_waiting(const struct witness *w, struct text *text, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    if (seen->last_call.open &&
+        seen->last_call.at + SILENCE_MOST / 2 < w->now) {
+        text_put(text,
+                 "; it has called nobody since its call to server %d, which "
+                 "has not returned",
+                 seen->last_call.to);
+    }
+}
+
+void put_snapshot_end(struct text *text, uint64_t end)
+{
+    if (end > UINT32_MAX) {
+        text_put(text, " whose bytes are not a snapshot of the service");
+    } else {
+        text_put(text, " whose bytes end at index %" PRIu64, end);
+    }
+}
+
 void put_servers(struct text *text, uint64_t servers)
 {
     int left = __builtin_popcountll(servers);

@@ -3,8 +3,6 @@
  * leaders, and step 5 of AppendEntries. */
 #include "tester/diagnose/witness.h"
 
-#include "sim/site.h"
-
 /* The followers whose replies say that they have the index: bits. */
 static uint64_t holders(const struct witness *w, int leader, uint64_t term,
                         uint64_t index)
@@ -163,83 +161,5 @@ void commits_see(struct witness *w, int server, uint64_t index)
         blame_leader(w, server, index);
     } else {
         blame_follower(w, server, index);
-    }
-}
-
-/* Where the log has the command; 0: nowhere. */
-static uint64_t find_command(const struct disk *log, uint64_t command)
-{
-    for (size_t i = 0; i < log->count; i++) {
-        if (log->log[i].command == command) {
-            return log->base + 1 + i;
-        }
-    }
-    return 0;
-}
-
-/* The oracle says that the order is wrong; this says where it went wrong. */
-static void check_order(struct witness *w, int server,
-                        const struct apply_msg *msg)
-{
-    const struct seen *seen = &w->servers[server];
-    bool skips = !msg->is_snapshot && msg->index > seen->delivered + 1;
-    bool again = msg->is_snapshot && msg->index == seen->delivered &&
-                 seen->has_delivered &&
-                 seen->snapshot_put == seen->arrivals + 1;
-    if ((!skips && !again && msg->index + msg->is_snapshot > seen->delivered) ||
-        (!seen->has_delivered && seen->life > 1 &&
-         (!log_of(w, server) || w->lab->test->service))) {
-        return;
-    }
-    struct text text = lapse_begin(w, server, NULL);
-    text_put(&text, "server %d put %sindex %" PRIu64 " on its apply channel ",
-             server, msg->is_snapshot ? "a snapshot up to " : "", msg->index);
-    if (again) {
-        text_put(&text, "twice");
-    } else if (seen->has_delivered) {
-        text_put(&text, "after index %" PRIu64, seen->delivered);
-    } else if (seen->life > 1) {
-        text_put(&text,
-                 "first after a restart, although its saved log starts at "
-                 "index %" PRIu64,
-                 seen->delivered + 1);
-    } else {
-        text_put(&text, "first");
-    }
-    if (skips && seen->disk.base > seen->delivered) {
-        text_put(&text, ", without its snapshot up to index %" PRIu64,
-                 seen->disk.base);
-    }
-}
-
-void commits_see_apply(struct witness *w, int server,
-                       const struct apply_msg *msg)
-{
-    const struct disk *log = log_of(w, server);
-    check_order(w, server, msg);
-    w->servers[server].delivered = msg->index;
-    w->servers[server].has_delivered = true;
-    w->servers[server].snapshot_put =
-        msg->is_snapshot ? w->servers[server].arrivals + 1 : 0;
-    if (w->with_sites) {
-        sim_site_here(&w->servers[server].put_site);
-    }
-    if (w->indexes == AGREES || w->servers[server].saves == 0) {
-        commits_see(w, server, msg->index);
-    }
-    const struct logged *entry =
-        log && !msg->is_snapshot ? disk_entry(log, msg->index) : NULL;
-    if (!entry) {
-        return;
-    }
-    uint64_t command = command_mark(msg->bytes);
-    if (entry->command == command) {
-        slot_of(w, server, msg->index)->term = entry->term;
-    } else if (find_command(log, command) > 0) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "for index %" PRIu64 ", server %d delivered the command that "
-                 "its log has at index %" PRIu64,
-                 msg->index, server, find_command(log, command));
     }
 }

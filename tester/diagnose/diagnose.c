@@ -49,7 +49,8 @@ static const struct claim *lapse_for(const struct witness *w,
                                      enum symptom symptom)
 {
     const struct claim *debt =
-        symptom == UNSAVED && must_save(w) && is_made(&w->first_debt)
+        (symptom == UNSAVED || symptom == FALSE_LEADER) && must_save(w) &&
+                is_made(&w->first_debt)
             ? &w->first_debt
             : unstored(w, symptom);
     if (is_made(&w->lapse) && (!debt || w->lapse.at <= debt->at)) {
@@ -78,17 +79,72 @@ static void take_site(const struct witness *w, const struct claim *claim,
     run->site_count = run->sites[0].frame_count > 0;
 }
 
-static void conclude(const struct witness *w, enum symptom symptom,
+/* A mutex that was held over a wait, if another thread needed it meanwhile. */
+static void put_mutex(struct text *text, const struct verdict *verdict)
+{
+    static const char rule[] = "mutex held over";
+    if (strncmp(verdict->rule, rule, strlen(rule)) == 0 ||
+        strncmp(verdict->run.rule, rule, strlen(rule)) == 0) {
+        return; /* the failure says so itself */
+    }
+    for (uint32_t i = 0; i < verdict->run.advice_count && i < SIM_ADVICE; i++) {
+        const struct sim_advice *advice = &verdict->run.advice[i];
+        if (!advice->harmless &&
+            strncmp(advice->rule, rule, strlen(rule)) == 0) {
+            text_put(text, "%s%s %s while it held a mutex that others needed",
+                     text->at == verdict->what ? "" : "; ", advice->thread,
+                     advice->what);
+            return;
+        }
+    }
+}
+
+static bool is_recent(const struct witness *w, const struct claim *claim)
+{
+    return is_made(claim) && claim->at + 5 * SIM_SECOND > w->now;
+}
+
+/* What repeats or never happens. Some of it matters only without a lapse. */
+static bool find_stall(struct witness *w, enum symptom symptom, bool has_lapse,
+                       struct claim *stall)
+{
+    const struct claim *recent = &w->slow_call;
+    switch (symptom) {
+    case NO_PROGRESS:
+        if (stall_find(w, stall)) {
+            return true;
+        }
+        break;
+    case UNSTABLE:
+        if (!has_lapse && stall_of_stability(w, stall)) {
+            return true;
+        }
+        break;
+    case TOO_MANY_MESSAGES:
+        if (has_lapse || !is_recent(w, recent)) {
+            return stall_of_traffic(w, stall);
+        }
+        break;
+    case TOO_LARGE:
+        return stall_of_size(w, stall);
+    case FALSE_LEADER:
+        stall_see_silences(w);
+        recent = &w->silence;
+        break;
+    default:
+        return false;
+    }
+    *stall = *recent;
+    return !has_lapse && is_recent(w, recent);
+}
+
+static void conclude(struct witness *w, enum symptom symptom,
                      struct verdict *verdict)
 {
     static struct claim stall;
     struct text text = {verdict->what, verdict->what + sizeof(verdict->what)};
     const struct claim *cause = lapse_for(w, symptom);
-    bool stalls =
-        symptom == NO_PROGRESS ? stall_find(w, &stall)
-        : symptom == UNSTABLE
-            ? !cause && stall_of_stability(w, &stall)
-            : symptom == TOO_MANY_MESSAGES && stall_of_traffic(w, &stall);
+    bool stalls = find_stall(w, symptom, cause != NULL, &stall);
     script_tell(cause, verdict->servers, sizeof(verdict->servers));
     if (cause) {
         text_put(&text, "at %.3f s %s", seconds(cause->at), cause->text);
@@ -96,6 +152,9 @@ static void conclude(const struct witness *w, enum symptom symptom,
     if (stalls) {
         text_put(&text, "%s%s", cause ? "; in the end, " : "", stall.text);
         cause = cause ? cause : &stall;
+    }
+    if (symptom == NO_PROGRESS || symptom == UNSTABLE) {
+        put_mutex(&text, verdict);
     }
     if (cause) {
         verdict->run.now = cause->at;
@@ -183,7 +242,8 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
     if (w->lab && !test->unordered) {
         appends_end(w);
         int last = verdict->run.server;
-        if (last >= 0 && last < w->count && w->servers[last].making) {
+        if (last >= 0 && last < w->count &&
+            w->servers[last].pending[CALLS_MAKE].number != 0) {
             saves_see_restart(w, last);
         }
         conclude(w, inquiry.symptom, verdict);

@@ -7,7 +7,7 @@
  *
  *     reading.h      messages and saved state, in the terms of Figure 2
  *     witness.h      what was seen; witness.c follows the events
- *     votes.c, appends.c, commits.c, saves.c, senders.c
+ *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
  *                    the first step that Figure 2 forbids
  *     stall*.c       what repeats or never happens
  *     script.h       the steps of a directed test, in words */
@@ -22,7 +22,9 @@ enum symptom {
     UNSAVED,
     NO_PROGRESS,
     UNSTABLE,
-    TOO_MANY_MESSAGES
+    TOO_MANY_MESSAGES,
+    TOO_LARGE,
+    FALSE_LEADER
 };
 
 struct inquiry {

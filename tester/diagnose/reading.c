@@ -21,6 +21,7 @@ enum meaning {
     CANDIDATE,
     OFFSET,
     HINT,
+    HINT_TERM,
     FLAG,
     DATA,
     ENTRIES,
@@ -49,8 +50,13 @@ static enum meaning meaning_of(struct record_member member)
     default:
         break;
     }
-    if (says(name, "conflict") || says(name, "applied")) {
-        return says(name, "conflict") && says(name, "index") ? HINT : UNKNOWN;
+    if (says(name, "conflict")) {
+        return says(name, "index")  ? HINT
+               : says(name, "term") ? HINT_TERM
+                                    : UNKNOWN;
+    }
+    if (says(name, "applied")) {
+        return UNKNOWN;
     }
     if (says(name, "candidate") && !of_entry && !says(name, "term") &&
         !says(name, "log") && !says(name, "commit")) {
@@ -225,9 +231,9 @@ struct answer read_answer(const struct labrpc_event *rpc)
         return (struct answer){.readable = false};
     }
     const struct layout *layout = layout_of(rpc->type);
-    return (struct answer){has(layout, TERM),
-                           !has(layout, FLAG) || values.of[FLAG],
-                           values.of[TERM], values.of[HINT]};
+    return (struct answer){
+        has(layout, TERM), !has(layout, FLAG) || values.of[FLAG],
+        values.of[TERM], values.of[HINT], values.of[HINT_TERM]};
 }
 
 /* ---- The saved state ----------------------------------------------------*/
@@ -287,6 +293,7 @@ void read_disk(struct disk *disk, struct disk_format *format,
     disk->has_vote = layout.members[VOTE].kind != RECORD_U64;
     disk->vote = (int64_t)values.of[VOTE];
     disk->base = values.of[has(&layout, INDEX) ? INDEX : OFFSET];
+    disk->has_base = has(&layout, INDEX) || has(&layout, OFFSET);
     disk->has_base_term = has(&layout, INDEX_TERM);
     disk->base_term = values.of[INDEX_TERM];
     if (values.of[ENTRIES] > disk->room) {

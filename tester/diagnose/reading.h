@@ -47,7 +47,8 @@ struct answer {
     bool readable; /* it has a term */
     bool yes;      /* its first BOOL, or true if it has none */
     uint64_t term;
-    uint64_t hint; /* the index at which to try again; 0: none */
+    uint64_t hint;      /* the index at which to try again; 0: none */
+    uint64_t hint_term; /* of the entry that conflicts; 0: none */
 };
 struct answer read_answer(const struct labrpc_event *rpc);
 
@@ -57,7 +58,7 @@ uint64_t snapshot_end(struct bytes snapshot);
 /* What a server has saved. Begins with zeros; the owner frees `log`. */
 struct disk {
     bool readable;
-    bool has_vote, has_base_term;
+    bool has_vote, has_base, has_base_term;
     uint64_t term;
     int64_t vote; /* negative: none */
     uint64_t base, base_term;

@@ -102,7 +102,18 @@ void saves_see_start(struct witness *w, int server,
 
 static void put_moment(const struct witness *w, struct text *text, int server)
 {
-    if (w->servers[server].restarted) {
+    const struct seen *seen = &w->servers[server];
+    const struct pending *compaction = &seen->pending[CALLS_SNAPSHOT];
+    if (compaction->number != 0 && compaction->index == seen->saved_snapshot &&
+        seen->disk.base != seen->spare.base) {
+        text_put(text, ", in raft_snapshot() for index %" PRIu64,
+                 compaction->index);
+    } else if ((seen->restored || !seen->restarted) && seen->handlers == 0 &&
+               seen->disk.term > seen->spare.term &&
+               disk_last(&seen->disk) < disk_last(&seen->spare) &&
+               seen->voted_itself == seen->disk.term) {
+        text_put(text, ", when it began an election");
+    } else if (seen->restarted) {
         text_put(text, ", in its first save after a restart");
     } else {
         put_occasion(w, text, server);
@@ -157,7 +168,8 @@ static const char *reason_to_keep(const struct witness *w, int server,
 {
     const struct seen *seen = &w->servers[server];
     uint64_t term = seen->disk.term;
-    if (seen->restarted && seen->handlers == 0) {
+    if (seen->restarted && seen->handlers == 0 &&
+        !(seen->restored && index > disk_last(&seen->disk))) {
         return "it had saved before its crash";
     }
     if (term == seen->acknowledged_term && index <= seen->acknowledged) {
@@ -177,7 +189,11 @@ static const char *reason_to_keep(const struct witness *w, int server,
             return "did not conflict with the leader's log";
         }
     }
-    return NULL;
+    return seen->may_truncate || w->blind ||
+                   seen->disk.base != seen->spare.base ||
+                   (seen->stood == 0 && seen->heard_at == 0)
+               ? NULL
+               : "no leader had told it to overwrite";
 }
 
 static void check_log(struct witness *w, int server, const struct disk *was)
@@ -199,11 +215,16 @@ static void check_log(struct witness *w, int server, const struct disk *was)
         struct text text = lapse_begin(w, server, NULL);
         text_put(&text, "server %d %s the entry at index %" PRIu64 ", which %s",
                  server, new ? "replaced" : "removed", index, reason);
+        if (new != NULL &&new->term == old->term &&new->command == 0) {
+            text_put(&text, ", by one with an empty command");
+        }
         if (is->base > was->base) {
             text_put(&text, ", when it trimmed its log up to index %" PRIu64,
                      is->base);
         }
-        (seen->handlers > 0 ? put_occasion : put_moment)(w, &text, server);
+        (seen->handlers > 0 && is->base == was->base
+             ? put_occasion
+             : put_moment)(w, &text, server);
     }
 }
 
@@ -223,10 +244,43 @@ static void check_snapshot(struct witness *w, int server)
     if (seen->saved_snapshot == 0) {
         text_put(&text, " without a snapshot");
     } else {
-        text_put(&text, " beside a snapshot that ends at index %" PRIu64,
-                 seen->saved_snapshot);
+        text_put(&text, " beside a snapshot");
+        put_snapshot_end(&text, seen->saved_snapshot);
     }
-    put_occasion(w, &text, server);
+    if (seen->pending[CALLS_SNAPSHOT].number != 0) {
+        text_put(&text, ", during raft_snapshot() for index %" PRIu64,
+                 seen->pending[CALLS_SNAPSHOT].index);
+    } else {
+        put_occasion(w, &text, server);
+    }
+}
+
+/* A Raft may save the index of its first entry, which is one higher. */
+static void check_trimming(struct witness *w, int server,
+                           const struct disk *was)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct disk *is = &seen->disk;
+    uint64_t index = seen->pending[CALLS_SNAPSHOT].index;
+    if (w->indexes != AGREES || seen->pending[CALLS_SNAPSHOT].number == 0 ||
+        w->lab->test->service || index != seen->saved_snapshot) {
+        return;
+    }
+    if (is->base > was->base && is->base > index + !w->base_agrees) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d trimmed its log up to index %" PRIu64
+                 " in raft_snapshot() for index %" PRIu64,
+                 server, is->base, index);
+    } else if (is->base == was->base && is->base < index &&
+               index + is->count == disk_last(was)) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d trimmed its log in raft_snapshot() for index "
+                 "%" PRIu64 ", but saved %" PRIu64
+                 " as the last index of the snapshot",
+                 server, index, is->base);
+    }
 }
 
 void saves_see(struct witness *w, int server,
@@ -238,8 +292,12 @@ void saves_see(struct witness *w, int server,
     *is = seen->spare;
     seen->spare = was;
     read_disk(is, &w->format, save->state);
+    if (!is->has_base && save->snapshot.size > 0) { /* where does it start? */
+        *is = (struct disk){.log = is->log, .room = is->room};
+    }
     seen->saves++;
     seen->saved_snapshot = snapshot_end(save->snapshot);
+    seen->snapshot_mark = command_mark(save->snapshot);
     if (w->with_sites) {
         sim_site_here(&seen->save_site);
     }
@@ -248,6 +306,7 @@ void saves_see(struct witness *w, int server,
     w->base_agrees |= is->base > 0 && is->base == seen->compacted;
     if (is->readable && was.readable) {
         check_term(w, server, &was);
+        check_trimming(w, server, &was);
     }
     if (has_indexes(w, is) && has_indexes(w, &was)) {
         check_base(w, server, &was);
@@ -269,6 +328,27 @@ void saves_see(struct witness *w, int server,
     seen->restarted = false;
 }
 
+/* A leader never deletes entries, whether or not it saves the result. */
+void saves_see_report(struct witness *w, int server,
+                      struct lab_state_report was)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct disk *log = log_of(w, server);
+    if (seen->reported && seen->report.role == LAB_LEADER && log &&
+        w->indexes == AGREES && was.last_index == disk_last(log) &&
+        seen->report.last_index < was.last_index &&
+        seen->report.term == was.term) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d cut its log from index %" PRIu64 " back to index "
+                 "%" PRIu64 " %s the leader of term %" PRIu64,
+                 server, was.last_index, seen->report.last_index,
+                 was.role == LAB_LEADER ? "while it was" : "when it became",
+                 was.term);
+        put_occasion(w, &text, server);
+    }
+}
+
 /* ---- Restarts -----------------------------------------------------------*/
 
 void saves_see_term(struct witness *w, int server, uint64_t term)
@@ -286,13 +366,14 @@ void saves_see_term(struct witness *w, int server, uint64_t term)
 /* A report of nothing at all may have come before the saved state was read. */
 void saves_see_restart(struct witness *w, int server)
 {
-    const struct seen *seen = &w->servers[server];
+    struct seen *seen = &w->servers[server];
     const struct disk *log = log_of(w, server);
     if (!seen->restarted || !seen->reported ||
         (seen->report.term == 0 && seen->report.last_index == 0)) {
         return;
     }
     saves_see_term(w, server, seen->report.term);
+    seen->restored = log && seen->report.last_index == disk_last(log);
     if (log && seen->handlers == 0 &&
         seen->report.last_index != disk_last(log)) {
         struct text text = lapse_in(w, server, "raft_make");

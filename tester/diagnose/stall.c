@@ -78,8 +78,44 @@ static bool stall_of_group(const struct witness *w, const struct group *group,
     }
     int leader = leader_of(w, group);
     return stall_of_leaders(w, group, claim) ||
+           (leader >= 0 && stall_of_denials(w, leader, claim)) ||
            (leader < 0 ? stall_of_elections(w, group, claim)
                        : stall_of_log(w, leader, claim));
+}
+
+/* Such a silence leaves an old leader unaware of its successor. */
+void stall_see_silences(struct witness *w)
+{
+    if (w->lab->stalling || w->unsteady || w->blind) {
+        return;
+    }
+    for (int i = 0; i < w->count; i++) {
+        const struct seen *seen = &w->servers[i];
+        const struct group *group = group_of(w, i);
+        if (!is_present(w, i) || !leads(seen) ||
+            (!seen->reported &&
+             seen->sent_as_leader_at + SILENCE_MOST / 2 < w->now)) {
+            continue;
+        }
+        for (int to = group->first; to < group_end(group); to++) {
+            const struct link *link = link_of(w, i, to);
+            sim_ns since =
+                link->sent_at > seen->led_at ? link->sent_at : seen->led_at;
+            if (to == i || !is_present(w, to) ||
+                since + 2 * SILENCE_MOST > w->now) {
+                continue;
+            }
+            struct text text = claim_begin(w, &w->silence, i, NULL);
+            w->silence.site = link->sites[ASKS_APPEND];
+            text_put(&text,
+                     "the leader of term %" PRIu64 ", server %d, sent nothing "
+                     "to server %d from %.3f s to %.3f s%s",
+                     seen->led, i, to, seconds(since), seconds(w->now),
+                     link->last.sent_at < link->sent_at
+                         ? ", after a call to it that got no reply"
+                         : "");
+        }
+    }
 }
 
 /* ---- Clerks -------------------------------------------------------------*/
@@ -143,7 +179,8 @@ static bool stall_of_clerk(const struct witness *w, struct claim *claim)
 
 bool stall_find(const struct witness *w, struct claim *claim)
 {
-    if (tell_unanswered(w, unanswered(w, -1), claim)) {
+    if (tell_unanswered(w, unanswered(w, -1), claim) ||
+        stall_of_calls(w, claim)) {
         return true;
     }
     for (int i = 0; i < w->lab->group_count; i++) {
@@ -155,6 +192,27 @@ bool stall_find(const struct witness *w, struct claim *claim)
 }
 
 /* ---- Too many messages ---------------------------------------------------*/
+
+/* Say what most calls of a link were for. */
+static void put_most_calls(struct text *text, const struct link *link)
+{
+    uint64_t with_entries = link->asks[ASKS_APPEND] - link->heartbeats;
+    if (2 * link->asks[ASKS_VOTE] > link->calls) {
+        text_put(text, "; %" PRIu64 " of the calls asked for a vote",
+                 link->asks[ASKS_VOTE]);
+    } else if (2 * link->asks[ASKS_SNAPSHOT] > link->calls) {
+        text_put(text, "; %" PRIu64 " of the calls carried a snapshot",
+                 link->asks[ASKS_SNAPSHOT]);
+    } else if (link->asks[ASKS_APPEND] > 0) {
+        text_put(text,
+                 "; %" PRIu64 " of the calls were heartbeats without entries",
+                 link->heartbeats);
+        if (link->most_entries == 1 && with_entries > 1) {
+            text_put(text, ", and %" PRIu64 " carried a single entry each",
+                     with_entries);
+        }
+    }
+}
 
 bool stall_of_traffic(const struct witness *w, struct claim *claim)
 {
@@ -181,5 +239,29 @@ bool stall_of_traffic(const struct witness *w, struct claim *claim)
                  " entries that it had already acknowledged",
                  busiest->resent);
     }
+    put_most_calls(&text, busiest);
     return true;
+}
+
+/* ---- Too much saved state -------------------------------------------------*/
+
+bool stall_of_size(const struct witness *w, struct claim *claim)
+{
+    for (int i = 0; i < w->count && w->indexes == AGREES; i++) {
+        const struct seen *seen = &w->servers[i];
+        const struct disk *disk = &seen->disk;
+        if (disk->readable && seen->pending[CALLS_SNAPSHOT].number == 0 &&
+            disk->base + 1 < seen->compacted &&
+            disk_last(disk) >= seen->compacted) {
+            struct text text = claim_begin(w, claim, i, NULL);
+            snprintf(claim->handler, METHOD_BYTES, "raft_snapshot");
+            text_put(&text,
+                     "raft_snapshot() on server %d has returned for index "
+                     "%" PRIu64 ", but its saved log still starts at index "
+                     "%" PRIu64,
+                     i, seen->compacted, disk->base + 1);
+            return true;
+        }
+    }
+    return false;
 }

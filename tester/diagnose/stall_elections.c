@@ -44,6 +44,13 @@ bool stall_of_stability(const struct witness *w, struct claim *claim)
             last = step;
         }
     }
+    for (int i = 0; i < w->lab->group_count && !last; i++) {
+        const struct ballots *ballots = &w->groups[i].ballots;
+        if (ballots->unseated_early && w->lab->test->voters == 0 &&
+            ballots->unseated.at + timeout_most > w->now) {
+            last = &ballots->unseated;
+        }
+    }
     if (last) {
         *claim = *last;
         snprintf(claim->text, CLAIM_BYTES, "at %.3f s %.360s",
@@ -87,6 +94,19 @@ static bool tell_no_election(const struct witness *w, const struct group *group,
              "no connected server leads, and none has asked for votes "
              "in a new term since %.3f s",
              seconds(last));
+    for (int i = group->first; i < group_end(group); i++) {
+        const struct seen *seen = &w->servers[i];
+        if (is_present(w, i) && seen->reported &&
+            seen->report.role == LAB_CANDIDATE &&
+            seen->report.term > seen->stood + 1 &&
+            reads_votes(w->lab->servers[i].impl.rpcs)) {
+            text_put(&text,
+                     ": server %d keeps raising its term as a candidate, now "
+                     "to %" PRIu64 ", without sending requests",
+                     i, seen->report.term);
+            return true;
+        }
+    }
     if (candidate >= 0 &&
         w->servers[candidate].led < w->servers[candidate].stood) {
         text_put(&text,

@@ -78,6 +78,7 @@ static bool tell_silence(const struct stall *s, int to)
         text_put(&text, "; that server needs its snapshot up to index %" PRIu64,
                  log->base);
     }
+    put_waiting(s->w, &text, s->leader);
     return true;
 }
 
@@ -114,6 +115,10 @@ static void put_backing_up(const struct stall *s, struct text *text,
         link->refusals <= 10 * (link->first_refused - index) &&
         link->lowered_at + 10 * overdue_after > s->w->now) {
         text_put(text, ", and the leader has not yet backed up far enough");
+        if (link->refusals >= link->first_refused - index &&
+            link->first_refused - index > MANY) {
+            text_put(text, ": it gains at most one entry per refusal");
+        }
         return;
     }
     text_put(text, ", but the leader does not back up any further");
@@ -122,18 +127,43 @@ static void put_backing_up(const struct stall *s, struct text *text,
     }
 }
 
+/* Hints differ between Rafts, but none names a term that the log lacks. A log
+ * that is too short may name the term of its last entry. */
+static bool names_false_term(const struct link *link, const struct disk *log)
+{
+    uint64_t named = link->hint.hint_term, term;
+    uint64_t index = link->refused.request.index;
+    if (named == 0 || named > UINT32_MAX) {
+        return false;
+    }
+    for (uint64_t i = log->base; i <= disk_last(log) && i <= index; i++) {
+        if (!term_at(log, i, &term) || term == named) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void put_refusal_reason(const struct stall *s, struct text *text, int to)
 {
     const struct link *link = link_of(s->w, s->leader, to);
     const struct passage *last = &link->refused;
     const struct disk *log = log_of(s->w, to);
     const struct disk *leaders = log_of(s->w, s->leader);
-    uint64_t term;
+    const struct claim *owed = &s->w->servers[to].debts[OWES_ENTRY].claim;
+    uint64_t term, saved_last = disk_last(&s->w->servers[to].disk);
     if (s->w->servers[to].term > s->term) {
         text_put(text,
                  "it is in term %" PRIu64 ", but the leader of term "
                  "%" PRIu64 " does not step down",
                  s->w->servers[to].term, s->term);
+    } else if (owed->text[0] != '\0' && last->request.index > saved_last &&
+               link->accepted > saved_last) {
+        text_put(text,
+                 "it had acknowledged index %" PRIu64 ", but has stored "
+                 "nothing after index %" PRIu64,
+                 link->accepted, saved_last);
+        blame_handler(s, last);
     } else if (log && !last->matched && last->request.index < log->base) {
         text_put(text,
                  "its snapshot, up to index %" PRIu64 ", covers that "
@@ -151,9 +181,20 @@ static void put_refusal_reason(const struct stall *s, struct text *text, int to)
         text_put(text, "it has accepted nothing after index %" PRIu64,
                  link->accepted);
     }
-    if (log && last->mismatched && link->hint > last->request.index) {
+    if (log && last->mismatched && link->hint.hint > last->request.index) {
         text_put(text, ", yet its reply sends the leader to index %" PRIu64,
-                 link->hint);
+                 link->hint.hint);
+        blame_handler(s, last);
+    } else if (log && last->mismatched && names_false_term(link, log)) {
+        text_put(text,
+                 ", yet its reply names conflict term %" PRIu64
+                 ", which none of its entries up to there has",
+                 link->hint.hint_term);
+        blame_handler(s, last);
+    } else if (log && last->request.index > disk_last(log) &&
+               link->hint.hint_term != 0 && link->hint.hint == 0 &&
+               link->hint.hint_term <= UINT32_MAX) {
+        text_put(text, ", yet its reply names a conflict term and no index");
         blame_handler(s, last);
     } else if (last->mismatched && leaders &&
                last->request.index <= leaders->base && link->snapshots < MANY) {
@@ -300,6 +341,15 @@ static bool tell_undelivered(const struct stall *s, int server)
                  "server %d has put index %" PRIu64 " on its apply channel, "
                  "but the service has not taken it",
                  server, seen->delivered);
+    } else if (seen->has_delivered && seen->delivery_gap > 0 &&
+               seen->delivered_at + 2 * seen->delivery_gap > s->w->now &&
+               seen->delivered_at > s->claim->at + overdue_after) {
+        text_put(&text,
+                 "server %d delivers too slowly: it has reached index %" PRIu64
+                 " of %" PRIu64 " committed ones, %" PRIu64
+                 " ms after the entry before",
+                 server, seen->delivered, known, seen->delivery_gap / SIM_MS);
+        s->claim->site = seen->put_site;
     } else {
         const struct disk *log = log_of(s->w, server);
         text_put(&text,

@@ -27,8 +27,9 @@ static void complain_of_second_vote(struct witness *w, int server,
     struct text text = lapse_begin(w, server, p);
     text_put(&text,
              "server %d voted twice in term %" PRIu64
-             ", for server %d and then for server %d",
-             server, first.term, first.candidate, candidate);
+             ", for server %d and then for server %d%s",
+             server, first.term, first.candidate, candidate,
+             p ? "" : ", by asking for votes in that term");
     if (seen->erased_term == first.term && is_first) {
         text_put(&text, "; %s", seen->erased.text);
         w->lapse.site = seen->erased.site;
@@ -189,6 +190,7 @@ static void see_unseating(struct witness *w, int server, uint64_t term)
         }
         struct text text = claim_begin(
             w, &history_of(w, server)->ballots.unseated, server, NULL);
+        history_of(w, server)->ballots.unseated_early = false;
         const struct claim *reason = leader->abdicated.at > leader->led_at
                                          ? &leader->abdicated
                                      : seen->spurned.text[0] != '\0' &&
@@ -218,6 +220,8 @@ static void see_unseating(struct witness *w, int server, uint64_t term)
                          : "after %" PRIu64
                            " ms without a request of its leader, server %d",
                      silence / SIM_MS, i);
+            history_of(w, server)->ballots.unseated_early =
+                silence <= SILENCE_MOST;
             const struct answer *last = &link_of(w, i, server)->answer;
             if (last->readable && !last->yes) {
                 text_put(&text, ", whose last request it had refused");
@@ -247,6 +251,12 @@ static void see_unasked(struct witness *w, int server)
                  "server %d never sent its request of term %" PRIu64 " to ",
                  server, seen->stood);
         put_servers(&text, unasked);
+        if (!is_present(w, seen->asked_last)) {
+            text_put(&text,
+                     ": it went no further than server %d, which it cannot "
+                     "reach",
+                     seen->asked_last);
+        }
     }
 }
 
@@ -276,8 +286,10 @@ void votes_sent(struct witness *w, const struct passage *p)
     struct seen *seen = &w->servers[p->from];
     uint64_t term = p->request.term;
     check_request(w, p);
+    seen->has_asked = true;
     if (term <= seen->stood) {
         seen->asked |= (uint64_t)(term == seen->stood) << p->to;
+        seen->asked_last = term == seen->stood ? p->to : seen->asked_last;
         return;
     }
     if (is_present(w, p->from)) {
@@ -294,6 +306,7 @@ void votes_sent(struct witness *w, const struct passage *p)
     seen->stood_at = w->now;
     seen->voters = 0;
     seen->asked = UINT64_C(1) << p->to;
+    seen->asked_last = p->to;
     cast(w, p->from, term, p->from, NULL);
 }
 
@@ -314,10 +327,21 @@ void votes_returned(struct witness *w, const struct passage *p,
     }
 }
 
-void votes_see_leader(struct witness *w, int server, uint64_t term)
+void votes_see_leader(struct witness *w, int server, uint64_t term,
+                      const char *function)
 {
     struct seen *seen = &w->servers[server];
     uint64_t before = seen->led;
+    if (term == before && term > 0 && !seen->has_led &&
+        term >= seen->disk.term && w->lab->test->voters == 0 &&
+        !w->lab->test->fixed_leader && must_save(w) && !seen->has_asked &&
+        !is_majority(w, server, 0)) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d resumed as the leader of term %" PRIu64
+                 " after a restart, instead of starting as a follower",
+                 server, term);
+    }
     if (term <= before) {
         return;
     }
@@ -331,9 +355,14 @@ void votes_see_leader(struct witness *w, int server, uint64_t term)
         is_majority(w, server, 0)) {
         return;
     }
-    struct text text = lapse_begin(w, server, NULL);
-    text_put(&text, "server %d acted as the leader of term %" PRIu64, server,
-             term);
+    struct text text =
+        function ? lapse_in(w, server, function) : lapse_begin(w, server, NULL);
+    if (function) {
+        text_put(&text, "%s() said that server %d was", function, server);
+    } else {
+        text_put(&text, "server %d acted as", server);
+    }
+    text_put(&text, " the leader of term %" PRIu64, term);
     if (term > seen->stood) {
         text_put(&text, " without having asked for votes in it");
         if (before > 0 && before == seen->stood) {
@@ -344,5 +373,18 @@ void votes_see_leader(struct witness *w, int server, uint64_t term)
         put_servers(&text, seen->voters | UINT64_C(1) << server);
         text_put(&text, " of %d had voted for it", group_of(w, server)->count);
     }
-    put_occasion(w, &text, server);
+    if (function && seen->reported && seen->report.term == term &&
+        seen->report.role != LAB_LEADER) {
+        text_put(&text, "; it was a %s",
+                 seen->report.role == LAB_CANDIDATE ? "candidate" : "follower");
+    } else if (!function && seen->pending[CALLS_START].number != 0 &&
+               seen->pending[CALLS_START].arrivals == seen->arrivals &&
+               seen->reported && seen->report.role != LAB_LEADER) {
+        text_put(&text, ", when raft_start() was called on it as a %s",
+                 seen->report.role == LAB_CANDIDATE ? "candidate" : "follower");
+    } else if (seen->life > 1 && !seen->has_asked && seen->input.call == 0) {
+        text_put(&text, ", directly after a restart");
+    } else {
+        put_occasion(w, &text, server);
+    }
 }

@@ -49,11 +49,17 @@ static void hear_sent(struct witness *w, struct passage *p,
         .call = rpc->call, .from = rpc->from, .to = rpc->to, .sent_at = w->now};
     snprintf(p->method, sizeof(p->method), "%s", dot ? dot + 1 : rpc->method);
     if (is_peer(w, rpc->from, rpc->to)) {
+        struct seen *from = &w->servers[rpc->from];
         p->request = read_request(rpc);
+        from->last_call.call = rpc->call;
+        from->last_call.to = rpc->to;
+        from->last_call.open = true;
+        from->last_call.at = w->now;
     }
     link->sent_at = w->now;
     link->cut = rpc->why != LABRPC_FINE;
     link->calls++;
+    link->asks[p->request.kind]++;
     if (w->with_sites) {
         sim_site_here(&link->sites[p->request.kind]);
     }
@@ -196,6 +202,11 @@ static void hear_rpc(struct witness *w, const struct labrpc_event *rpc)
     if (rpc->to < 0 || rpc->to >= w->count) {
         return;
     }
+    if ((rpc->what == LABRPC_RETURNED || rpc->what == LABRPC_FAILED) &&
+        is_peer(w, rpc->from, rpc->to) &&
+        w->servers[rpc->from].last_call.call == rpc->call) {
+        w->servers[rpc->from].last_call.open = false;
+    }
     if (rpc->what == LABRPC_SENT) {
         hear_sent(w, p, rpc);
     } else if (p->call != rpc->call) {
@@ -226,9 +237,17 @@ static void hear_report(struct witness *w, const struct lab_state_report *is)
         put_occasion(w, &text, is->server);
     } else if (seen->reported && is->commit_index < was.commit_index) {
         struct text text = lapse_begin(w, is->server, NULL);
+        const struct pending *compaction = &seen->pending[CALLS_SNAPSHOT];
         text_put(&text, "server %d lowered its commit index", is->server);
-        put_occasion(w, &text, is->server);
+        if (compaction->number != 0 && compaction->index == is->commit_index) {
+            text_put(&text, " to the index given to raft_snapshot()");
+        } else if (is->term > was.term) {
+            text_put(&text, " when it moved to term %" PRIu64, is->term);
+        } else {
+            put_occasion(w, &text, is->server);
+        }
     }
+    saves_see_report(w, is->server, was);
     if (seen->reported && was.role == LAB_LEADER && is->role != LAB_LEADER &&
         is->term == was.term) {
         struct text text = claim_begin(w, &seen->abdicated, is->server, NULL);
@@ -251,56 +270,40 @@ static void hear_report(struct witness *w, const struct lab_state_report *is)
     seen->reported = true;
     see_term(seen, is->term);
     if (is->role == LAB_LEADER) {
-        votes_see_leader(w, is->server, is->term);
+        votes_see_leader(w, is->server, is->term, NULL);
     }
     commits_see(w, is->server, is->commit_index);
-}
-
-static void hear_return(struct witness *w, int server,
-                        const struct event_call *call)
-{
-    bool starts = strcmp(call->function, "raft_start") == 0;
-    if (strcmp(call->function, "raft_make") == 0) {
-        w->servers[server].making = false;
-        saves_see_restart(w, server);
-    }
-    w->starting -= starts;
-    if (starts ? !call->yes : strcmp(call->function, "raft_get_state") != 0) {
-        return;
-    }
-    saves_see_term(w, server, call->term);
-    see_term(&w->servers[server], call->term);
-    if (call->yes && call->term == 0 && w->servers[server].led == 0 &&
-        !w->lab->test->fixed_leader) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text, "%s said that server %d leads before any election",
-                 call->function, server);
-    } else if (call->yes) {
-        votes_see_leader(w, server, call->term);
-    }
-    if (starts) {
-        struct slot *slot = slot_of(w, server, call->index);
-        slot->started_at = w->now;
-        slot->command = command_mark(call->value);
-        slot->starter = server;
-        saves_see_start(w, server, call);
-        senders_see_start(w, server, call);
-    }
 }
 
 static void begin_life(struct witness *w, int server)
 {
     struct seen *seen = &w->servers[server];
     seen->restarted = seen->life++ > 0;
+    seen->has_asked = seen->restored = seen->may_truncate = false;
+    memset(seen->pending, 0, sizeof(seen->pending));
     seen->term = seen->started = 0;
     seen->delivered = seen->disk.base;
     seen->has_delivered = false;
     seen->reported = seen->has_led = false;
     seen->handlers = 0;
     seen->input.call = 0;
+    seen->last_call.open = false;
     for (size_t i = 0; seen->restarted && i < CALLS_KEPT; i++) {
         w->calls[i].handled &= w->calls[i].to != server;
     }
+}
+
+/* After such a step, a correct server may be slow or silent. */
+static bool slows_down(const char *step)
+{
+    static const char *const words[] = {"clock", "pause", "hold",  "slow",
+                                        "disk",  "late",  "stalls"};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (strstr(step, words[i]) && strcmp(step, "set_latency") != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* What happened before the test changed the network explains no later wait. */
@@ -311,30 +314,18 @@ static void hear_step(struct witness *w, int server, const char *name)
         "partition", "set_reliable", "set_flow", "set_clock", "resume"};
     if (server >= 0 && strcmp(name, "crash") == 0) {
         saves_see_crash(w, server);
+        memset(w->servers[server].pending, 0, sizeof(w->servers->pending));
     } else if (server >= 0 && strcmp(name, "start") == 0) {
         begin_life(w, server);
     }
+    w->unsteady |= slows_down(name);
     for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
         if (strcmp(name, changes[i]) == 0 && w->calm_since < w->now) {
+            stall_see_silences(w);
             w->calm_since = w->now;
             for (int k = 0; k < w->lab->group_count; k++) {
                 w->groups[k].ballots = (struct ballots){.held = 0};
             }
-        }
-    }
-}
-
-static void hear_call(struct witness *w, int server,
-                      const struct event_call *call)
-{
-    if (strcmp(call->function, "raft_snapshot") == 0) {
-        w->servers[server].compacted = call->index;
-    } else if (strcmp(call->function, "raft_start") == 0) {
-        w->starting++;
-    } else if (strcmp(call->function, "raft_make") == 0) {
-        w->servers[server].making = true;
-        if (!w->format.type) {
-            w->format.type = find_disk_type(w->lab->servers[server].impl.rpcs);
         }
     }
 }
@@ -360,11 +351,11 @@ void witness_hear(void *witness, const struct event *event)
     } else if (event->kind == EVENT_STATE && !w->lab->run->state_warns) {
         hear_report(w, event->state);
     } else if (event->kind == EVENT_RETURN) {
-        hear_return(w, server, &event->call);
+        calls_see_return(w, server, &event->call);
     } else if (event->kind == EVENT_APPLY && event->apply.what == APPLY_PUT) {
-        commits_see_apply(w, server, event->apply.msg);
+        applies_see(w, server, event->apply.msg);
         senders_see_apply(w, server, event->apply.msg);
     } else if (event->kind == EVENT_CALL) {
-        hear_call(w, server, &event->call);
+        calls_see_call(w, server, &event->call);
     }
 }

@@ -58,6 +58,9 @@ struct link {
     sim_ns sent_at;
     bool cut;                    /* the last call could not arrive */
     uint64_t calls, resent;      /* since the start; resent counts entries */
+    uint64_t asks[ASKS];         /* the calls of each kind, */
+    uint64_t heartbeats;         /* of which these had no entries */
+    uint64_t most_entries;       /* in one request */
     struct sim_site sites[ASKS]; /* of the last call of each kind */
     struct passage last;         /* that was answered, */
     struct answer answer;        /* with this, */
@@ -76,9 +79,9 @@ struct link {
         uint64_t term, index;
         sim_ns at;
     } former; /* the last confirmation that belongs to an earlier term */
-    struct passage refused; /* the last refusal, */
+    struct passage refused; /* the recent refusal that says most, */
     struct quote refusal;
-    uint64_t hint;
+    struct answer hint;
     bool baseless; /* the follower's log matched */
     sim_ns refused_at;
     uint64_t first_refused; /* and the index in the first */
@@ -92,6 +95,23 @@ struct link {
 /* What a server had promised, but not saved. */
 enum debt { OWES_VOTE, OWES_ENTRY, OWES_SNAPSHOT, DEBTS };
 
+enum function {
+    CALLS_MAKE,
+    CALLS_START,
+    CALLS_GET_STATE,
+    CALLS_SNAPSHOT,
+    FUNCTIONS
+};
+
+/* The oldest call of a function that has not returned. */
+struct pending {
+    uint64_t number; /* 0: there is none */
+    sim_ns at;
+    uint64_t index;                 /* of a snapshot */
+    uint64_t last_before, arrivals; /* of its server at that time */
+    bool undisturbed; /* no handler ran then, and no other call since */
+};
+
 struct seen {
     uint64_t term;     /* the latest that it has shown in this life */
     uint64_t won, led; /* the last term with a majority of votes; as leader */
@@ -100,9 +120,23 @@ struct seen {
     bool reported, restarted; /* restarted: and has not saved since */
     struct lab_state_report report;
     uint32_t life;
+    bool has_asked; /* for votes, in this life */
+
+    struct pending pending[FUNCTIONS];
+    uint64_t denials[FUNCTIONS]; /* in a row, that it leads, while it did */
+    sim_ns sent_as_leader_at;
+    struct {
+        uint64_t call;
+        int to;
+        bool open; /* it has not ended */
+        sim_ns at;
+    } last_call; /* to a peer */
 
     struct disk disk, spare;
     uint64_t saves, saved_snapshot;
+    uint64_t snapshot_mark; /* command_mark() of the saved snapshot */
+    bool restored; /* it has reported the saved last index after a restart */
+    bool may_truncate; /* a request may explain a shorter log */
     struct sim_site save_site, put_site; /* of the last save and apply_put() */
     struct sim_site commit_site; /* of the last report of a new commit index */
     uint64_t started; /* the last index from raft_start() in term `led` */
@@ -121,6 +155,7 @@ struct seen {
     uint64_t stood;  /* the last term in which it asked for votes, */
     uint64_t voters; /* and who granted them: bits */
     uint64_t asked;  /* and whom it asked */
+    int asked_last;
     sim_ns stood_at;
     uint64_t voted_itself,
         followed; /* the last saved terms with its own vote, and without */
@@ -130,13 +165,13 @@ struct seen {
      */
     struct claim spurned;   /* what it did with its leader's last request */
     struct claim abdicated; /* it stopped leading of its own accord */
-    bool making;            /* raft_make() has not returned */
     uint64_t log_changed;   /* the saved term when its log last changed */
 
     uint64_t may_commit; /* what Figure 2 lets it regard as committed */
     uint64_t acknowledged, acknowledged_term;
     uint64_t delivered; /* the last index that it put on the apply channel */
     bool has_delivered; /* in this life; else `delivered` is its snapshot's */
+    sim_ns delivered_at, delivery_gap; /* since the one before */
     uint64_t snapshot_put;     /* `arrivals` + 1 then, if that was a snapshot */
     uint64_t compacted;        /* the index of the last raft_snapshot() */
     uint64_t may_commit_later; /* if another handler fills a gap first */
@@ -156,7 +191,8 @@ struct ballots {
                                      votes that arrived too late */
     uint64_t unfair_count;
     struct claim unfair;   /* the last refusal that had no reason */
-    struct claim unseated; /* how the last leader lost its term */
+    struct claim unseated; /* how the last leader lost its term: */
+    bool unseated_early;   /* to a server that had just heard from it */
     uint64_t partial_count;
     struct claim partial; /* the last election that left servers out */
     sim_ns late_by;
@@ -167,7 +203,8 @@ struct ballots {
 
 /* What is known of an index. */
 struct slot {
-    uint64_t term; /* of the entry that was applied; 0: not known */
+    uint64_t term, applied; /* of the entry that was applied, and its command;
+ term 0: not known */
     sim_ns started_at;
     uint64_t command; /* for which raft_start() last returned it, */
     int starter;      /* on this server */
@@ -201,6 +238,9 @@ struct witness {
     } probe; /* the last command that a leader took */
 
     struct claim lapse;      /* the first step against Figure 2 */
+    struct claim slow_call;  /* the last call of Raft that took long */
+    struct claim silence;    /* the last long one of a leader */
+    bool unsteady;           /* the test has slowed a server down */
     struct claim first_debt; /* even if it was paid later */
 };
 
@@ -280,11 +320,24 @@ void put_input(const struct witness *w, struct text *text, int server);
 /* Add ", right after ..." if a message has just reached the server. */
 void put_occasion(const struct witness *w, struct text *text, int server);
 
+/* Add that a server waits for its last call, if that call is slow. */
+void put_waiting(const struct witness *w, struct text *text, int server);
+
+/* Add where a snapshot ends, given its snapshot_end(). */
+void put_snapshot_end(struct text *text, uint64_t end);
+
 /* Add "server 1" or "servers 0, 2 and 3". */
 void put_servers(struct text *text, uint64_t servers);
 
 void quote_take(struct quote *quote, const struct labrpc_event *rpc);
 void put_quote(struct text *text, const struct quote *quote);
+
+/* ---- calls.c ------------------------------------------------------------*/
+
+void calls_see_call(struct witness *w, int server,
+                    const struct event_call *call);
+void calls_see_return(struct witness *w, int server,
+                      const struct event_call *call);
 
 /* ---- saves.c ------------------------------------------------------------*/
 
@@ -293,6 +346,10 @@ void saves_see(struct witness *w, int server,
 void saves_see_start(struct witness *w, int server,
                      const struct event_call *call);
 void saves_see_crash(struct witness *w, int server);
+
+/* A server has reported its state; `was` is its report before that. */
+void saves_see_report(struct witness *w, int server,
+                      struct lab_state_report was);
 
 /* raft_make() has returned; a call has returned a term. */
 void saves_see_restart(struct witness *w, int server);
@@ -329,8 +386,9 @@ void votes_answered(struct witness *w, const struct passage *p,
 void votes_returned(struct witness *w, const struct passage *p,
                     struct answer answer);
 
-/* A server acts as the leader of a term. */
-void votes_see_leader(struct witness *w, int server, uint64_t term);
+/* A server acts as the leader of a term, or this function of it says so. */
+void votes_see_leader(struct witness *w, int server, uint64_t term,
+                      const char *function);
 
 /* ---- appends.c: also snapshots -------------------------------------------*/
 
@@ -352,11 +410,13 @@ void commits_returned(struct witness *w, const struct passage *p,
 
 /* A server shows that it regards an index as committed. */
 void commits_see(struct witness *w, int server, uint64_t index);
-void commits_see_apply(struct witness *w, int server,
-                       const struct apply_msg *msg);
 
 /* The highest index of which a majority's replies have reached a leader. */
 uint64_t commits_confirmed(const struct witness *w, int leader);
+
+/* ---- applies.c ----------------------------------------------------------*/
+
+void applies_see(struct witness *w, int server, const struct apply_msg *msg);
 
 /* ---- stall*.c: at the end of a run. False: there is nothing to say. -------*/
 
@@ -366,8 +426,15 @@ bool stall_of_elections(const struct witness *w, const struct group *group,
 bool stall_of_leaders(const struct witness *w, const struct group *group,
                       struct claim *claim);
 bool stall_of_log(const struct witness *w, int leader, struct claim *claim);
+bool stall_of_calls(const struct witness *w, struct claim *claim);
+bool stall_of_denials(const struct witness *w, int leader, struct claim *claim);
 bool stall_of_traffic(const struct witness *w, struct claim *claim);
 bool stall_of_stability(const struct witness *w, struct claim *claim);
+
+bool stall_of_size(const struct witness *w, struct claim *claim);
+
+/* Set w->silence if a leader neglects a connected server now. */
+void stall_see_silences(struct witness *w);
 
 /* Does it run, and is it connected? */
 bool is_present(const struct witness *w, int server);

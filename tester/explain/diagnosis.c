@@ -30,8 +30,14 @@ static bool is_among(const char *codes, const struct rule *rule)
 
 static enum symptom symptom_of(const struct rule *rule)
 {
-    if (is_among("E106 E210", rule)) { /* no commit, no leader without... */
+    if (is_among("E106", rule)) { /* no commit without a majority */
         return UNSAVED;
+    }
+    if (is_among("E210", rule)) { /* no leader without a majority */
+        return FALSE_LEADER;
+    }
+    if (is_among("E403", rule)) { /* log size */
+        return TOO_LARGE;
     }
     if (is_among("E401 E402", rule)) {
         return TOO_MANY_MESSAGES;
@@ -170,9 +176,14 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
         return;
     }
     int first = (int)strcspn(failure->what, "\n");
+    /* A cause replaces the guess with which a first line may end. */
+    const char *guess = strstr(failure->what, "; perhaps because ");
+    int kept = guess && guess < failure->what + first
+                   ? (int)(guess - failure->what)
+                   : first;
     size_t size = strlen(failure->what) + strlen(diagnosis.cause) + 16;
     char *what = lab_xmalloc(size);
-    snprintf(what, size, "%.*s; cause: %s%s", first, failure->what,
+    snprintf(what, size, "%.*s; cause: %s%s", kept, failure->what,
              diagnosis.cause, failure->what + first);
     free(failure->what);
     failure->what = what;

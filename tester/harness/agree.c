@@ -121,8 +121,8 @@ static struct hint hint_of_steps_back(const struct cluster *c)
     struct labrpc_steps_back steps = steps_back(c);
     if (steps.count >= MANY) {
         snprintf(hint.text, sizeof(hint.text),
-                 "; server %d went back by one entry per call, in %" PRIu64
-                 " calls to server %d",
+                 "; perhaps because server %d went back by one entry per call, "
+                 "in %" PRIu64 " calls to server %d",
                  steps.from, steps.count, steps.to);
     }
     return hint;

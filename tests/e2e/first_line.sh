@@ -75,13 +75,28 @@ all 154 TestFailAgree2B stepped down as the leader .* right after server .'s ref
 all 155 TestBasicAgree2B sent entries after index 0 .* the first has an empty command
 all 159 TestSnapshotBasic2D crashed in next_message .* last delivered a snapshot up to index
 all 160 TestSnapshotBasic2D sent an InstallSnapshot with term 0; in the end, .* has not accepted the leader's snapshot
+all 161 TestReElection2A raft_get_state.* said that server . was the leader .* it was a candidate
+all 166 TestManyElections2A it went no further than server ., which it cannot reach
+quick 168 TestInitialElection2A ticker waited for a sleep to end while it held a mutex
+all 178 TestFigure82C its reply names conflict term [0-9]+, which none of its entries
+all 180 TestCount2B carried a single entry each
+all 188 TestBackup2B server . delivers too slowly
+all 192 TestPersist22C had voted for it, directly after a restart
+all 194 TestSnapshotBasic2D raft_snapshot.* has returned .* still starts at index 1
+quick 195 TestSnapshotBasic2D as a command, without setting is_snapshot
 T
+! grep -q 'perhaps because' "$out"
+fact "a cause replaces the guess that a command was not copied" $?
 if thorough; then
     for patch in tests/mutants/causes/*.patch; do
         patch -s -f --dry-run -p1 <"$patch" || echo "$patch"
     done >"$out" 2>&1
     [ ! -s "$out" ]
     fact "every patch applies" $?
+    plant causes/160
+    first_line 'with term 0' test TestSnapshotBasic2D
+    ! grep -q 'went back by one entry' "$out"
+    fact "a cause replaces the guess that a leader backs up slowly" $?
     plant causes/132
     first_line 'crashed in' test TestFollowerFailure2B
     has 'a length of -[0-9]+, which is negative or garbage'
@@ -122,6 +137,19 @@ TestInitialElection2A|s/rf->role != LAB_LEADER && now/now/|began an election whi
 TestBasicAgree2B|s/rf->saved.current_term, command/0, command/|sent the entry at index 1 with term 0
 TestLeaderFailure2B|s/rf->saved.current_term, command/1, command/|stored a new command at index 2 with term 1
 TestBasicAgree2B|s/entry = (entry_at.rf, index.);/entry = index == 3 ? NULL : \1;/|crashed in next_message .*; its last message
+TestBasicAgree2B|s/is_leader = true/is_leader = false/|calls of raft_start.* said that it is not the leader
+TestBasicAgree2B|s/if .rf->role == LAB_LEADER && !rf->dead/log_append(rf, 1, command); save(rf); &/|appended its command to the log, although
+TestFollowerFailure2B|s/result = .struct/while (rf->commit_index < last_index(rf)) pthread_cond_wait(\&rf->changed, \&rf->mu); &/|call of raft_start.* has not returned
+TestCount2B|s/return result;/nanosleep(\&(struct timespec){.tv_sec = result.is_leader}, NULL); &/|call of raft_start.* took 1000 ms
+TestBasicAgree2B|/\.bytes = bytes_copy/d|delivered no bytes instead of the command
+TestSnapshotBasic2D|s/bytes = persister_snapshot/bytes = persister_state/|other bytes instead of the snapshot
+TestInitialElection2A|s/MIN_MS = 300/MIN_MS = 50/; s/MAX_MS = 600/MAX_MS = 100/|only [0-9]+ ms after a request of its leader
+TestSnapshotBasic2D|s/prev_log_index = next - 1/& - rf->saved.base_index/|the leader, server ., sent previous index 0 .* trimmed up to index 9
+TestBasicAgree2B|/^ +take_entries/d|it had acknowledged index 1, but has stored nothing after index 0
+TestSnapshotBasic2D|s/rf, index, term_at.rf, index./rf, last_index(rf), 1/|trimmed its log up to index [0-9]+ in raft_snapshot
+TestPersist12C|s/rf->role = LAB_LEADER;/& log_cut_after(rf, rf->commit_index);/|cut its log .* when it became the leader
+TestPersist12C|s/rf->role = LAB_CANDIDATE;/& log_cut_after(rf, rf->commit_index);/|no leader had told it to overwrite, when it began an election
+TestSnapshotBasic2D|s/base_index/origin/g; s/is_snapshot = true/is_snapshot = false/|without setting is_snapshot
 T
 fi
 

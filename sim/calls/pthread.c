@@ -172,6 +172,7 @@ int pthread_setname_np(pthread_t handle, const char *name)
         return thread ? ERANGE : ESRCH;
     }
     threads_set_name(thread, name);
+    race_thread_named(thread);
     return 0;
 }
 

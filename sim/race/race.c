@@ -132,14 +132,19 @@ static void slot_assign(struct race_thread *me)
     memcpy(owner->label, me->thread->names.label, sizeof(owner->label));
 }
 
-/* Give the slot back. The label is copied again: the thread may have named
- * itself since. */
+static void slot_label(const struct race_thread *me)
+{
+    struct race_slot *slot = &me->node->slots[me->slot];
+    struct race_owner *owner = &slot->past[(slot->owners - 1) % RACE_PAST];
+    memcpy(owner->label, me->thread->names.label, sizeof(owner->label));
+}
+
+/* Give the slot back. */
 static void slot_vacate(struct race_thread *me)
 {
     struct race_slot *slot = &me->node->slots[me->slot];
     LAB_ASSERT(slot->owners > 0 && me->clock.at[me->slot] >= slot->time);
-    struct race_owner *owner = &slot->past[(slot->owners - 1) % RACE_PAST];
-    memcpy(owner->label, me->thread->names.label, sizeof(owner->label));
+    slot_label(me);
     slot->time = me->clock.at[me->slot];
     slot_retire(me->node, me->slot);
 }
@@ -207,6 +212,13 @@ void race_thread_ended(struct thread *thread)
     }
     race_pages_drop(&me->pages); /* the stack will be another thread's */
     slot_vacate(me);
+}
+
+void race_thread_named(const struct thread *thread)
+{
+    if (thread->race && thread->state != THREAD_ENDED) {
+        slot_label(thread->race);
+    }
 }
 
 void race_thread_joined(const struct thread *thread)

@@ -74,6 +74,9 @@ void race_thread_ended(struct thread *thread);
 void race_thread_joined(const struct thread *thread);
 void race_thread_forgotten(struct thread *thread);
 
+/* A thread has been given a name. */
+void race_thread_named(const struct thread *thread);
+
 /* ---- Servers -------------------------------------------------------------*/
 
 /* sim_node_call() has created this thread; sim_node_spawn() has. */

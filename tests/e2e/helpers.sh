@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# A mistake in the use of raftapi/lab_helpers.h is reported at the student's line.
+# Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+skeleton=$PWD/course/labs/raft/raft.c
+cd "$scratch" || exit 2
+
+# blames <sed script> <regular expression> [option...]: the script puts a mistake into
+# the skeleton, and marks a line with HERE. In the expression, @ stands for that line.
+blames() {
+    sed -e 's/U64(current_term))/U64(current_term) LIST(entry, log))/' -e "$1" "$skeleton" >raft.c
+    shows 1 "${2//@/raft.c:$(sed -n '/HERE/=' raft.c)}" \
+        test TestInitialElection2A --time-limit 5 --impl raft.c --verbose "${@:3}"
+    ! grep lab_helpers "$out"
+    fact "and no line of the header" $?
+}
+
+blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_AT(rf->saved.log, 0).term++; // HERE|' \
+    '@: stand_for_election: LIST_AT needs 1 element from position 0, but rf->saved.log has 0'
+blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_PUSH(entry, rf->saved.log, (struct entry *)8); // HERE|' \
+    ' in stand_for_election \(@\)'
+blames '/^static void ticker/,/^}/{/mutex_lock/d; s|timer_wait.*|& // HERE|}' \
+    'server[0-9]/ticker.* in ticker \(@\)'
+blames '/^static void ask_for_vote/,/^}/{/mutex_unlock/d; s|mutex_lock.*|& // HERE|}' \
+    'in ask_for_vote \(@\)'
+blames 's|^    struct vote_reply reply = .*|& timer_cancel(\&rf->election); // HERE|' \
+    'data race: .*/ask_for_vote writes .*in ask_for_vote \(@\)' --race
+facts_end

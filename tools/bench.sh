@@ -71,6 +71,7 @@ echo "$(date -u +%F), $(nproc) cores of$(sed -n '/^model name/{s/.*://p;q}' /pro
     "load $(cut -d ' ' -f 1 /proc/loadavg)"
 case $part in
 grade | rubrics) exec tools/bench_grade.py "$part" "build/bench-$part.json" ;;
+play) exec tools/bench_play.py build/bench-play.json ;;
 esac
 count_instructions
 measure
@@ -79,3 +80,4 @@ if [ -n "$base" ]; then
     compare
 fi
 [ -n "$part" ] || tools/bench_grade.py grade build/bench-grade.json
+[ -n "$part" ] || tools/bench_play.py build/bench-play.json

@@ -30,8 +30,8 @@ copy_needed() {
 mkdir -p "$to"
 copy_needed "$program"
 # A sysroot has no notices, but comes from the same Debian release as this machine.
-# libsodium is linked statically.
-for package in $(dpkg-query -S "${copied[@]}" '*/libsodium.a' 2>/dev/null | cut -d: -f1 | sort -u); do
+# libsodium and libevent are linked statically.
+for package in $(dpkg-query -S "${copied[@]}" '*/libsodium.a' '*/libevent.a' 2>/dev/null | cut -d: -f1 | sort -u); do
     dpkg-query -W -f '==== Source package ${source:Package} ${source:Version}\n' "$package"
     cat "/usr/share/doc/$package/copyright" 2>/dev/null || true
 done >"$to/COPYRIGHT"

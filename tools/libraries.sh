@@ -16,7 +16,7 @@ update() {
 
 # xxHash is inlined and libarchive is loaded on demand, so neither is linked.
 cflags=$(for module in jansson libdw libprotobuf-c libseccomp libsodium libxxhash \
-    libarchive yaml-0.1 libutf8proc; do cflags_of $module; done)
+    libarchive yaml-0.1 libutf8proc libevent; do cflags_of $module; done)
 libs=$(
     libs_of jansson -ljansson
     libs_of libdw '-ldw -lelf'
@@ -31,6 +31,12 @@ sodium=$(libs_of libsodium -lsodium)
 archive=$(echo "$sodium" | sed 's/-lsodium/-l:libsodium.a/')
 ! links sodium.h sodium_init "$(cflags_of libsodium) $archive" || sodium=$archive
 libs="$libs $sodium"
+
+# Likewise for libevent, which only "raftlab play" uses.
+event=$(libs_of libevent -levent)
+archive=$(echo "$event" | sed 's/-levent/-l:libevent.a/')
+! links event2/http.h evhttp_new "$(cflags_of libevent) $archive" || event=$archive
+libs="$libs $event"
 
 if [ "${ZYDIS:-}" != 0 ] && targets_x86 && has_zydis; then
     cflags="$cflags -DRAFTLAB_ZYDIS $(cflags_of zydis)"

@@ -53,9 +53,10 @@ static size_t line_at(sim_ns at)
 }
 
 static void see_step(const struct scenario_step *step,
-                     const enum play_result *result)
+                     const enum play_result *result, const char *why)
 {
     char text[LINE_BYTES];
+    (void)why;
     script.begun = true;
     script.in_step = !result;
     script.releasing = step->kind == DO_RELEASE;

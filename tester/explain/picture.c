@@ -8,7 +8,6 @@
 
 #include "tester/report/rules.h"
 #include "tester/setup/recording.h"
-#include "tester/view/page.h"
 
 void picture_path(const char *file, const char *ending, char path[PATH_MAX])
 {
@@ -18,21 +17,27 @@ void picture_path(const char *file, const char *ending, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%.*s.html", (int)stem, file);
 }
 
-void picture_write(struct tape *tape, const char *again, FILE *to)
+struct page picture_page(struct tape *tape, const char *again)
 {
     const struct tape_head *head = tape_head(tape);
     const struct rule *rule = head->rule ? rule_find(head->rule) : NULL;
     if (!rule && head->verdict) {
         rule = rule_find(head->verdict);
     }
-    page_write(&(struct page){.whole = {.tape = tape, .again = again},
-                              .rule_says = rule ? rule->says : NULL},
-               to);
+    return (struct page){.whole = {.tape = tape, .again = again},
+                         .rule_says = rule ? rule->says : NULL};
+}
+
+void picture_write(struct tape *tape, const char *again, FILE *to)
+{
+    struct page page = picture_page(tape, again);
+    page_write(&page, to);
 }
 
 struct take {
     struct recording recording;
     const char *impl;
+    struct verdict *verdict;
 };
 
 static void record(const struct runner_job *job, struct verdict *verdict,
@@ -50,24 +55,40 @@ static bool recorded(const struct runner_job *job,
 {
     struct take *take = context;
     recording_end(&take->recording, job, verdict, take->impl);
+    if (take->verdict) {
+        *take->verdict = *verdict;
+    }
     return true;
+}
+
+struct tape *picture_record(struct runner_job job, const char *impl,
+                            struct runner_options limits, FILE *events,
+                            struct verdict *verdict)
+{
+    char error[512];
+    struct take take = {{.events = events}, impl, verdict};
+    limits.parallel = 1;
+    limits.child = record;
+    limits.copies = lab_test_copies(job.test);
+    job.run.tape_fd = recording_fd(&take.recording);
+    if (runner_run(&limits, &job, 1, recorded, &take) != LAB_OK) {
+        return NULL;
+    }
+    struct tape *tape = tape_read(events, "the tape", error, sizeof(error));
+    errno = take.recording.error ? take.recording.error : EIO;
+    return tape;
 }
 
 bool picture_take(struct runner_job job, const char *impl, const char *again,
                   const char *path)
 {
-    char error[512];
-    struct take take = {{.events = tmpfile()}, impl};
-    struct runner_options runner = {
-        .parallel = 1, .child = record, .copies = job.test->servers + 1};
-    struct tape *tape = NULL;
     struct new_file file;
-    job.run.tape_fd = recording_fd(&take.recording);
-    if (take.recording.events &&
-        runner_run(&runner, &job, 1, recorded, &take) == LAB_OK) {
-        tape = tape_read(take.recording.events, path, error, sizeof(error));
-        errno = take.recording.error ? take.recording.error : EIO;
+    FILE *events = tmpfile();
+    if (!events) {
+        return false;
     }
+    struct tape *tape = picture_record(
+        job, impl, (struct runner_options){.limit_s = 0}, events, NULL);
     bool written = tape && new_file_open(&file, path) == LAB_OK;
     if (written) {
         picture_write(tape, again, file.stream);
@@ -75,7 +96,7 @@ bool picture_take(struct runner_job job, const char *impl, const char *again,
     }
     int reason = errno;
     tape_close(tape);
-    recording_drop(&take.recording);
+    fclose(events);
     errno = reason;
     return written;
 }

@@ -1,4 +1,4 @@
-/* picture.h - the page of one run, for the commands view and search.
+/* picture.h - the page of one run, for the commands view, search and play.
  * Layer: tester/explain; includes tester/view. */
 #ifndef TESTER_EXPLAIN_PICTURE_H
 #define TESTER_EXPLAIN_PICTURE_H
@@ -6,7 +6,7 @@
 #include <limits.h>
 
 #include "tester/run/runner.h"
-#include "tester/tape/read.h"
+#include "tester/view/page.h"
 
 /* The page beside a file: its path with ".html" in place of this ending. */
 void picture_path(const char *file, const char *ending, char path[PATH_MAX]);
@@ -14,6 +14,17 @@ void picture_path(const char *file, const char *ending, char path[PATH_MAX]);
 /* Write the page of a tape. again: the command that repeats the run, or NULL.
  * Errors are left in the stream and in the tape. */
 void picture_write(struct tape *tape, const char *again, FILE *to);
+
+/* The same page as data, which borrows both arguments. */
+struct page picture_page(struct tape *tape, const char *again);
+
+/* Run a job in the cage and wait for it, with the limits and the stop flag of
+ * these options. events is an empty file, which must stay open until the caller
+ * has closed the tape. verdict may be NULL. Returns NULL with errno if there is
+ * no tape. */
+struct tape *picture_record(struct runner_job job, const char *impl,
+                            struct runner_options limits, FILE *events,
+                            struct verdict *verdict);
 
 /* Run a job in the cage, and write its page. impl: the path of the plug-in.
  * False: errno says why there is none. */

@@ -47,6 +47,8 @@ struct step_arg {
  *     client_new            client; servers, a bit for each that it reaches;
  *                           draws, the thread's so far (test_thread.h)
  *     scenario_step         number, from 1: that step begins
+ *     held                  call, is_reply; in the playground, after a step
+ *     step_end              refused, with the reason; after these
  *     client_free           client
  *     change; configuration number, owners: ownership.h
  *     group                 gid, first, servers: one of several, before all

@@ -39,10 +39,12 @@ void settle(struct cluster *c);
 enum play_result play_step(struct cluster *c, const struct scenario_step *step,
                            char *why, size_t size);
 
-/* Call observer when a step begins, without a result, and when it has ended. It
- * must not wait or use the cluster. Set it before the run. */
-void play_observe(void (*observer)(const struct scenario_step *step,
-                                   const enum play_result *result));
+/* Call observer when a step begins, without a result, and when it has ended;
+ * why is borrowed, and empty unless the step was refused. The observer must not
+ * wait or change the cluster. Set it before the run. */
+typedef void (*play_observer)(const struct scenario_step *step,
+                              const enum play_result *result, const char *why);
+void play_observe(play_observer observer);
 
 /* Return the value of a command: the same name is the same value in all steps
  * of a run. */

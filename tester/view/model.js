@@ -98,7 +98,8 @@ function readEvents(run) {
     let at = 0;
     for (const [kind, rank, since, lane, items, ...numbers] of run.rows) {
         at += since;
-        const event = readers[kind](at, items, ...numbers);
+        const event = readers[kind]?.(at, items, ...numbers);
+        if (!event) continue; // a row for the playground
         event.at = event.arrived ?? event.returned ?? at;
         event.lane = lane;
         event.dull = rank === RANK_DULL;

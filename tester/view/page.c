@@ -102,25 +102,27 @@ static void write_run(const struct page_run *run, size_t budget, FILE *to)
     sheet_release(&sheet);
 }
 
-static void begin(const char *rule_says, FILE *to)
+static const struct page_frame plain = {page_html, "", ""};
+
+static void begin(const struct page_frame *frame, FILE *to)
 {
     fprintf(to,
-            "%s<style>\n%s</style>\n"
+            "%s<style>\n%s%s</style>\n"
             "<script id=\"data\" type=\"application/json\">\n{",
-            page_html, page_style);
-    write_member("rule_says", rule_says, to);
-    fputs("\"runs\":[", to);
+            frame->html, page_style, frame->style);
 }
 
-static void end(FILE *to)
+static void end(const struct page_frame *frame, FILE *to)
 {
-    fprintf(to, "]}\n</script>\n<script>\n%s</script>\n", page_scripts);
+    fprintf(to, "}\n</script>\n<script>\n%s%s</script>\n", page_scripts,
+            frame->scripts);
 }
 
-void page_write(const struct page *page, FILE *to)
+void page_write_runs(const struct page *page, FILE *to)
 {
     LAB_ASSERT(page->shrunk.tape || page->whole.tape);
-    begin(page->rule_says, to);
+    write_member("rule_says", page->rule_says, to);
+    fputs("\"runs\":[", to);
     if (page->shrunk.tape) {
         write_run(&page->shrunk, SHRUNK_BYTES, to);
     }
@@ -128,7 +130,22 @@ void page_write(const struct page *page, FILE *to)
         fputs(page->shrunk.tape ? "," : "", to);
         write_run(&page->whole, WHOLE_BYTES, to);
     }
-    end(to);
+    putc(']', to);
+}
+
+void page_write(const struct page *page, FILE *to)
+{
+    begin(&plain, to);
+    page_write_runs(page, to);
+    end(&plain, to);
+}
+
+void page_write_frame(const struct page_frame *frame, const char *members,
+                      FILE *to)
+{
+    begin(frame, to);
+    fprintf(to, "\"runs\":[],%s", members);
+    end(frame, to);
 }
 
 void page_write_history(const char *name, const struct lin_history *history,
@@ -138,14 +155,14 @@ void page_write_history(const char *name, const struct lin_history *history,
     FILE *notes = sheet_draft(&sheet);
     lin_explain(history, result, NULL, notes);
     fflush(notes);
-    begin(NULL, to);
-    fputs("{\"servers\":0,", to);
+    begin(&plain, to);
+    fputs("\"runs\":[{\"servers\":0,", to);
     write_member("test", name, to);
     write_member("verdict", lin_verdict_text(result->verdict), to);
     write_member("notes", sheet.text, to);
     rows_of_history(&sheet, history, result, 0, 1);
     sheet_write(&sheet, WHOLE_BYTES, to);
-    putc('}', to);
-    end(to);
+    fputs("}]", to);
+    end(&plain, to);
     sheet_release(&sheet);
 }

@@ -29,6 +29,21 @@ struct page {
  * stream and in the tapes (tape_wrong). */
 void page_write(const struct page *page, FILE *to);
 
+/* Write what page_write() says about the runs, as the members "rule_says" and
+ * "runs" of a JSON object. */
+void page_write_runs(const struct page *page, FILE *to);
+
+/* Another page around the same picture. html has the elements of page.html;
+ * style and scripts follow those of the picture. */
+struct page_frame {
+    const char *html, *style, *scripts;
+};
+
+/* Write it, without runs. members: further data for its scripts, as members of
+ * a JSON object that contain no "<". */
+void page_write_frame(const struct page_frame *frame, const char *members,
+                      FILE *to);
+
 /* Write the page of a history that was checked. */
 void page_write_history(const char *name, const struct lin_history *history,
                         const struct lin_result *result, FILE *to);

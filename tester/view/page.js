@@ -9,13 +9,10 @@ let view;
 // In units of the axis: what can be read at one glance.
 const SPAN_WHOLE = 170, SPAN_FIRST = 70, SPAN_LEAST = 2;
 
+const painters = [drawOverview, drawChart, showRing, showServers, showDetail, showStory];
+
 function show() {
-    drawOverview(view);
-    drawChart(view);
-    showRing(view);
-    showServers(view);
-    showDetail(view);
-    showStory(view);
+    if (view) painters.forEach(paint => paint(view));
 }
 
 function setWindow(from, span) {
@@ -40,10 +37,12 @@ function choose() {
     show();
 }
 
-function openTab(number) {
+const mostTelling = ({events, impossible}) =>
+    events.find(event => event.kind === 'mark') ?? impossible ?? events.at(-1);
+
+function openTab(number, firstCursor = mostTelling) {
     view = views[number] ??= {run: readRun(data.runs[number])};
-    const {events, impossible} = view.run;
-    view.cursor ??= events.find(event => event.kind === 'mark') ?? impossible ?? events.at(-1);
+    view.cursor ??= firstCursor(view.run);
     put('tabs', data.runs.length > 1 && ['Shrunk run', 'Whole run'].map((name, i) =>
         html('button', {'aria-pressed': i === number, 'data-tab': i}, name)));
     showHead(view.run, utf8(data.rule_says));
@@ -155,4 +154,4 @@ byId('chart').addEventListener('wheel', onWheel, {passive: false});
 byId('overview').onpointerdown = onBrush;
 byId('dull').onchange = byId('filter').oninput = choose;
 if (matchMedia('(prefers-color-scheme: dark)').matches) actions.theme();
-openTab(0);
+if (data.runs.length) openTab(0);

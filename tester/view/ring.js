@@ -1,6 +1,6 @@
 // ring.js - the servers in a ring, with their links and members at the cursor.
 /* global svg, label, put, byId, search, stateAt, termStyle */
-/* exported followLinks, linksSentence, membersText, showRing */
+/* exported followLinks, linksSentence, membersText, showRing, ringPoint, pairsOf, flowOf */
 
 const RING_SERVERS_MAX = 9; // as in links.h
 const RING_RADIUS = 56, RING_NODE = 15;

@@ -20,6 +20,9 @@
 enum { SOON_US = 150 }; /* less than a message takes; as in model.js */
 enum { HEARD = 4 };
 
+/* A loop can log gigabytes, which a tape compresses but a sheet does not. */
+enum { LOG_BYTES = 64 << 20, LOG_ROW_BYTES = 200 };
+
 struct server {
     int64_t gid; /* 0: its group holds no shards */
     struct known_state state;
@@ -41,6 +44,7 @@ struct reader {
     struct map *messages, *submits; /* rows, by the number of the call */
     struct map *ops, *snapshots, *seen;
     struct view_links links;
+    size_t log_bytes;
     /* Of the event that is read: */
     int64_t now;
     int lane;
@@ -249,6 +253,20 @@ static void read_optional(struct reader *in, const struct event *event)
                          .number = {(int64_t)event->call.index}});
 }
 
+static void read_log(struct reader *in, const struct event *event)
+{
+    if (in->log_bytes > LOG_BYTES) {
+        in->sheet->unread++;
+        return;
+    }
+    in->log_bytes += LOG_ROW_BYTES + strlen(event->log.text);
+    struct view_item *topic = sheet_text(in->sheet, event->log.topic);
+    add(in,
+        (struct row){.kind = ROW_LOG,
+                     .rank = RANK_DULL,
+                     .item = {topic, sheet_text(in->sheet, event->log.text)}});
+}
+
 static void read_at_server(struct reader *in, const struct event *event)
 {
     read_state(in, event);
@@ -271,11 +289,7 @@ static void read_at_server(struct reader *in, const struct event *event)
                    : facts_calls(event, "raft_read") && event->call.yes) {
         read_optional(in, event);
     } else if (event->kind == EVENT_LOG) {
-        struct view_item *topic = sheet_text(in->sheet, event->log.topic);
-        add(in, (struct row){
-                    .kind = ROW_LOG,
-                    .rank = RANK_DULL,
-                    .item = {topic, sheet_text(in->sheet, event->log.text)}});
+        read_log(in, event);
     }
 }
 
@@ -354,6 +368,21 @@ static void read_op(struct reader *in, const struct event *event,
     }
 }
 
+static void read_held(struct reader *in, const struct step_arg *args)
+{
+    uint64_t call = (uint64_t)args[0].value;
+    struct row *const *message = map_find(in->messages, KEY(call));
+    if (message && *message) {
+        const struct row *sent = *message;
+        add(in,
+            (struct row){.kind = ROW_HELD,
+                         .item = {sent->item[0], sent->item[1], sent->item[2]},
+                         .number = {sent->number[TO], args[1].value != 0,
+                                    in->now - sent->at}})
+            ->lane = sent->lane;
+    }
+}
+
 static void read_thread(struct reader *in, const struct event_step *step)
 {
     const struct step_arg *args = step->args;
@@ -364,6 +393,12 @@ static void read_thread(struct reader *in, const struct event_step *step)
     }
     if (count == 1 && strcmp(step->name, "scenario_step") == 0) {
         add(in, row);
+    } else if (count == 2 && strcmp(step->name, "held") == 0) {
+        read_held(in, args);
+    } else if (count == 1 && args[0].text &&
+               strcmp(step->name, "step_end") == 0) {
+        add(in, (struct row){.kind = ROW_STEP_END,
+                             .item = {sheet_text(in->sheet, args[0].text)}});
     } else if (count == 3 && strcmp(step->name, "group") == 0) {
         row.kind = ROW_GROUP;
         add(in, row);
@@ -403,6 +438,8 @@ struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape)
     struct reader in = {.contents = contents,
                         .sheet = contents->sheet,
                         .count = facts_servers(tape)};
+    const char *scenario = tape_head(tape)->scenario;
+    in.links.in_scenario = scenario && scenario[0] != '\0';
     for (const struct event *event; (event = tape_next(tape));) {
         in.now = (int64_t)(event->at / SIM_US);
         in.lane = facts_host(event, in.count);

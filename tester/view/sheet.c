@@ -119,7 +119,7 @@ static bool try_choice(struct view_sheet *sheet, struct choice choice,
                        size_t budget)
 {
     FILE *to = sheet_draft(sheet);
-    size_t left_out[RANKS] = {0};
+    size_t left_out[RANKS] = {[RANK_DULL] = sheet->unread};
     const struct row *before = NULL;
     bool in_gap = false;
     sheet->pass++;

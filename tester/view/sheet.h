@@ -32,6 +32,8 @@ enum row_kind {
     ROW_GAP,      /* from here on, rows of RANK_DATA are left out */
     ROW_GROUP,    /* ; gid, first server, servers */
     ROW_CONFIG,   /* the owners of the shards; number */
+    ROW_HELD,     /* a message's items; its receiver, is it the reply?, age */
+    ROW_STEP_END, /* why the step was refused, or "" */
 };
 
 /* Times count from the sending, plus 1; 0: never. */
@@ -56,6 +58,7 @@ struct row {
 struct view_sheet {
     struct row **rows;
     size_t count, item_count;
+    size_t unread; /* rows of RANK_DULL that were never added */
     struct map *items;
     unsigned pass;
     int64_t focus; /* rows near this time, and near the end, are kept longest */

@@ -149,6 +149,7 @@ function faultSentence(run, event) {
 }
 
 function verdictText(run) {
+    if (run.unfinished) return 'now';
     return run.verdict === 'fail' && run.rule ? `“${run.rule}” is broken`
         : run.rule && run.rule !== run.verdict ? `${run.verdict}: ${run.rule}` : run.verdict;
 }

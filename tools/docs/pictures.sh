@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Takes the pictures of docs/explain.md again, by the commands that it shows.
-# They depend on the fonts of the machine, so only "make docs SLOW=1" does it.
-# Needs Chromium and pngquant.
+# Takes the pictures of docs/explain.md again, by the commands that it shows, and
+# that of the playground. They depend on the fonts of the machine, so only
+# "make docs SLOW=1" does it. Needs Chromium, Selenium and pngquant.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 root=$PWD
@@ -23,3 +23,16 @@ for page in *.html; do
     pngquant --nofs --force -o "$root/docs/pictures/${page%.html}.png" 64 \
         shot.png || exit 1
 done
+/usr/bin/python3 -B - "$root" <<'END' || exit 1
+import sys
+from pathlib import Path
+sys.path.insert(0, sys.argv[1] + "/tools")
+from playground import Browser, Server
+with Server(Path("raftlab").resolve()) as server, Browser(Path.cwd()) as page:
+    page.open(server.url)
+    page.choose("Minority leader")
+    page.click('[data-step="6"]')
+    page.do("submit 3")
+    page.driver.save_screenshot("shot.png")
+END
+pngquant --nofs --force -o "$root/docs/pictures/playground.png" 64 shot.png

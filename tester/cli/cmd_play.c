@@ -1,0 +1,89 @@
+/* cmd_play.c - raftlab play: a cluster to click on, in a browser.
+ * Layer: tester/cli. */
+#include "tester/cli/cmd.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/labs/registry.h"
+#include "tester/playground/server.h"
+#include "tester/setup/from_source.h"
+#include "tester/setup/implementation.h"
+#include "tester/setup/selection.h"
+
+/* Errors in sources are shown on the page, where an edit can fix them. */
+static bool check_solution(const struct options *options)
+{
+    struct implementation impl;
+    if (options->impl && access(options->impl, R_OK) != 0) {
+        complain("--impl %s: %s", options->impl, strerror(errno));
+        return false;
+    }
+    if (options->impl && from_source_applies(options->impl)) {
+        return true;
+    }
+    if (!implementation_open(options, &impl)) {
+        return false;
+    }
+    implementation_close(&impl);
+    return true;
+}
+
+static const struct scenario *find_scenario(const char *name)
+{
+    if (from_source_applies(name)) {
+        complain("%s is not a scenario; to play with this Raft, use: raftlab "
+                 "play --impl %s",
+                 name, name);
+        return NULL;
+    }
+    if (!selection_read(name)) {
+        return NULL;
+    }
+    const struct scenario *scenario = lab_test_find(name)->scenario;
+    if (!scenario) {
+        complain("%s is not a scenario; 'raftlab shrink' makes one from a "
+                 "failure of that test",
+                 name);
+    }
+    return scenario;
+}
+
+static int cmd_play(const struct options *options)
+{
+    const struct scenario *first = NULL;
+    if (options->name_count > 1) {
+        complain("play takes at most one scenario, as in: raftlab play "
+                 "shrunk.json --impl raft.c");
+        return STATUS_USAGE;
+    }
+    if (options->name_count == 1) {
+        first = find_scenario(options->names[0]);
+        if (!first) {
+            return STATUS_USAGE;
+        }
+    }
+    return check_solution(options) && playground_serve(options, first)
+               ? STATUS_PASSED
+               : STATUS_USAGE;
+}
+
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_ALSO(impl_option),
+             OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
+                        "the port on 127.0.0.1 (default: any free one)"));
+
+const struct command command_play = {
+    .summary = "control a cluster by hand, in a browser",
+    .usage = "play [SCENARIO] [OPTIONS]",
+    .about = "Serves a page on which you cut links, crash servers, deliver "
+             "single messages and step back (docs/playground.md). It has "
+             "prepared stories for a lecture. When you edit the sources, the "
+             "same steps run on the new code. Ctrl-C stops the server.\n\n"
+             "Examples:\n"
+             "  raftlab play\n"
+             "  raftlab play shrunk.json --impl raft.c",
+    .options = option_rows,
+    .run = cmd_play,
+};

@@ -1,0 +1,187 @@
+// play.js - the playground's stage, menu and keys. It comes last, and starts the page.
+/* global STORIES, data, views, painters, actions, onClick, openTab, show, html, put, byId, utf8,
+          renamed, sentence, view, runUpTo, session, lastPosition, openScenario, addSteps, moveToStep,
+          watchEdits, saveScenario, savePage, controls, showControls */
+/* exported redraw */
+
+const SIZES = [3, 5, 7]; // of new clusters
+const READING_MS = 1500, LETTER_MS = 45; // how long autoplay shows a caption
+
+const newCluster = servers =>
+    ({format: 'raftlab-scenario/1', title: 'made in the playground', servers, steps: []});
+
+// A story is told for the Raft of the paper; another one may refuse a step.
+const storyScenario = story =>
+    ({...story, steps: story.steps.map(step => ({...step, may_refuse: true}))});
+
+function showSteps(whole) {
+    const {scenario, position, ends} = session, list = byId('steps');
+    const style = number => ends[number]?.refused ? 'refused'
+        : number === ends.begun && !['pass', 'not applicable'].includes(whole.verdict) ? 'wrong' : '';
+    put('steps', html('span', {class: 'faint key'}, 'Steps'), [0, ...scenario.steps].map((_, number) => html('button', {
+        'data-step': number, 'aria-pressed': number === position, class: style(number),
+        title: whole.steps?.[number - 1] ?? '', ...number > lastPosition() && {disabled: ''},
+    }, number)));
+    list.scrollLeft = list.children[position + 1].offsetLeft - list.clientWidth / 2;
+}
+
+// The caption of a step that has no note: the most important of its effects.
+function effectsText({run, told}, number) {
+    const events = told.filter(event => event.step === number);
+    const kinds = [['fault', 'submit', 'snapshot', 'state'], ['apply'], ['message', 'late']];
+    return kinds.map(names => events.filter(event => names.includes(event.kind)).slice(-2))
+        .find(found => found.length)
+        ?.map(event => sentence(run, event).replace(/^(?=(cut|open|held):)/, 'Links now ')
+            .replace(/^[a-z](?=[a-z]{2})/, first => first.toUpperCase()).replace(/; reply: still on.*/, '') + '.')
+        .join(' ') ?? 'No role or log changes.';
+}
+
+function showCaption(whole) {
+    const {scenario: {title, steps}, position, ends} = session;
+    const refused = ends[position]?.refused;
+    const [small, large] = position > 0
+        ? [`Step ${position} of ${steps.length}: ${whole.steps[position - 1]}`,
+           refused ? `This Raft could not play the step: ${refused}.`
+               : steps[position - 1].note ?? effectsText(view, position)]
+        : steps.length ? ['Press → or Forward to play the first step.', title]
+        : ['The servers have just started, and time stands still.',
+           'Let a server time out to start an election, or choose a story from the menu.'];
+    put('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, large));
+}
+
+function showNotice() {
+    const {notice, broken, messages, result} = session;
+    const folded = (title, text) => text &&
+        html('details', {}, html('summary', {}, title), html('pre', {}, text));
+    put('notice', notice && html('p', {}, notice), broken && [
+        html('h1', {class: 'wrong'}, 'This cannot be run'), html('pre', {}, messages),
+        data.impl && html('p', {}, 'Your steps will run again as soon as you save a change to the code.')]);
+    put('printed', !broken && folded('Warnings', messages),
+        folded('What the Raft printed during all steps', utf8(result?.output)));
+}
+
+function redraw() {
+    const {scenario, position, ends, result, broken} = session, whole = result?.runs[0];
+    document.body.classList.toggle('empty', !whole);
+    document.body.classList.toggle('stale', broken);
+    byId('stepBack').disabled = byId('saveScenario').disabled = position === 0;
+    byId('stepForward').disabled = position >= lastPosition();
+    byId('savePage').disabled = byId('autoplay').disabled = lastPosition() === 0;
+    showNotice();
+    byId('head').hidden = true;
+    if (!whole) return put('caption'), put('steps');
+    // After its last step, a run that passes only shuts the servers down.
+    const hasEnded = position === ends.begun && whole.verdict !== 'pass';
+    data.runs = [hasEnded || !ends[position] ? whole : runUpTo(whole, ends[position])];
+    data.rule_says = result.rule_says;
+    views.length = 0;
+    showSteps(whole);
+    openTab(0, run => run.events.at(-1));
+    showCaption(whole);
+    document.title = `${scenario.title}: raftlab playground`;
+    byId('head').hidden = !hasEnded;
+    byId('head').querySelector('h1').replaceChildren(byId('head').querySelector('h1 span'));
+    byId('head').querySelector('code').remove(); // it needs the saved file
+    if (result.cause) byId('head').append(html('p', {}, 'The cause: ' + renamed(view.run, utf8(result.cause))));
+}
+
+let autoplay;
+
+function setAutoplay(on) {
+    clearTimeout(autoplay);
+    const advance = () => {
+        moveToStep(session.position + 1);
+        setAutoplay(true);
+    };
+    autoplay = on && session.position < lastPosition() &&
+        setTimeout(advance, READING_MS + LETTER_MS * byId('caption').lastChild.textContent.length);
+    byId('autoplay').setAttribute('aria-pressed', !!autoplay);
+}
+
+function goTo(position) {
+    setAutoplay(false);
+    moveToStep(position);
+}
+
+function act(name) {
+    const steps = controls.steps.get(name);
+    setAutoplay(false);
+    if (steps) addSteps(steps);
+}
+
+function selectServer(server) {
+    if (server < session.scenario.servers) controls.selected = server;
+    show();
+}
+
+Object.assign(actions, {
+    stepBack: () => goTo(session.position - 1),
+    stepForward: () => goTo(session.position + 1),
+    autoplay: () => {
+        if (!autoplay && session.position >= lastPosition()) moveToStep(0);
+        setAutoplay(!autoplay);
+    },
+    saveScenario,
+    savePage,
+});
+
+const onSelected = name => () => act(`${name} ${controls.selected}`);
+const PLAY_KEYS = {
+    ArrowLeft: actions.stepBack, PageUp: actions.stepBack,
+    ArrowRight: actions.stepForward, PageDown: actions.stepForward,
+    Home: () => goTo(0), End: () => goTo(Infinity), p: actions.autoplay,
+    w: () => act('wait 100'), W: () => act('wait 1000'), d: () => act('deliver all'), h: () => act('heal'),
+    t: onSelected('time_out'), s: onSelected('submit'), c: onSelected('crash'),
+    x: onSelected('split'), n: onSelected('snapshot'),
+};
+
+document.onkeydown = press => {
+    const action = /^\d$/.test(press.key) ? () => selectServer(+press.key) : PLAY_KEYS[press.key];
+    if (!action || press.target.matches('#filter, select') ||
+        press.ctrlKey || press.metaKey || press.altKey) return;
+    press.preventDefault();
+    action();
+};
+
+document.onclick = click => {
+    const target = click.target.closest('[data-do], [data-step], [data-server]')?.dataset;
+    if (!target) onClick(click);
+    else if (target.do) act(target.do);
+    else if (target.step) goTo(+target.step);
+    else selectServer(+target.server);
+};
+
+function startMenu() {
+    const choices = [...STORIES.map(storyScenario), ...SIZES.map(newCluster)];
+    const option = ({title, servers, steps}, value) => html('option', {value},
+        steps.length ? title.split(':')[0] : `New cluster of ${servers} servers`);
+    put('stories', html('option', {value: '', hidden: ''}, 'Stories and clusters'), choices.map(option));
+    byId('stories').onchange = ({target}) => {
+        setAutoplay(false);
+        controls.selected = -1;
+        openScenario(choices[target.value], 0, true);
+        target.value = '';
+        target.blur();
+    };
+}
+
+function breakStateLines() {
+    for (const state of byId('servers').querySelectorAll('td:nth-child(2)')) {
+        state.textContent = state.textContent.replace(/(term \d+), /, '$1\n').replace(', snapshot', '\nsnapshot');
+    }
+}
+
+painters.push(breakStateLines, showControls);
+put('running', data.impl ? utf8(data.impl) : 'the reference Raft');
+if (data.saved) {
+    document.body.classList.add('saved');
+    openScenario(data.saved.scenario, 0);
+    setAutoplay(true);
+} else {
+    const resume = state => openScenario(state.scenario, state.position);
+    const first = data.first ? JSON.parse(utf8(data.first)) : newCluster(5);
+    startMenu();
+    window.onpopstate = ({state}) => state && resume(state);
+    resume(history.state ?? {scenario: first, position: first.steps.length});
+    if (data.impl) watchEdits();
+}

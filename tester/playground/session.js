@@ -1,0 +1,151 @@
+// session.js - the scenario of the playground, and its runs on the server.
+/* global data, byId, utf8, stepEnds, redraw */
+/* exported session, lastPosition, openScenario, addSteps, moveToStep, rerun, watchEdits,
+            saveScenario, savePage */
+
+const POLL_MS = 1000;
+
+const session = {
+    scenario: null, // its steps after `position` are those that Forward would play
+    position: 0,
+    result: null,   // the server's last answer that had a run: turn.h
+    ends: [],       // of that run
+    stamp: '',      // of the solution, in the last answer
+    messages: '',   // of the compiler
+    broken: false,  // the last answer had no run
+    notice: '',
+    waiting: null,  // the request that has not been answered
+    shown: {},      // scenario and position of the last result
+};
+
+const lastPosition = () => Math.min(session.scenario.steps.length, session.ends.begun ?? 0);
+
+// The browser's history keeps the steps over a reload, or a change of story.
+function remember(how = 'replaceState') {
+    if (!data.saved) history[how]({scenario: session.scenario, position: session.position}, '');
+}
+
+function scenarioText({steps, ...head}) {
+    // A scenario needs a step, and this one changes nothing.
+    const lines = (steps.length ? steps : [{do: 'heal'}]).map(step => '\n  ' + JSON.stringify(step));
+    return `${JSON.stringify(head).slice(0, -1)},\n "steps": [${lines}]}\n`;
+}
+
+async function request(route, options) {
+    const response = await fetch(route, options).catch(() => {
+        throw new Error('The server does not answer. Has raftlab play been stopped? ' +
+                        '“Save scenario” still saves your steps.');
+    });
+    if (response.status === 413) throw new Error('The scenario is larger than 256 KiB.');
+    if (!response.ok) throw new Error(await response.text());
+    return response;
+}
+
+async function postScenario(scenario) {
+    return (await request('run', {method: 'POST', body: scenarioText(scenario)})).json();
+}
+
+function takeResult(result) {
+    // Only the run that compiles a version gets the compiler's warnings.
+    if (result.stamp !== session.stamp || session.broken || result.messages) {
+        session.messages = utf8(result.messages);
+    }
+    session.stamp = result.stamp;
+    session.broken = !result.runs;
+    if (result.runs) {
+        session.result = result;
+        session.ends = stepEnds(result.runs[0]);
+        session.position = Math.min(session.position, lastPosition());
+    }
+}
+
+// Run the scenario. `clicked`: its last step is new, and is withdrawn if it cannot be played.
+async function rerun(clicked) {
+    const waiting = session.waiting = postScenario(session.scenario);
+    document.body.classList.add('busy');
+    const result = await waiting.catch(error => error);
+    if (waiting !== session.waiting) return; // there has been another click
+    session.waiting = null;
+    session.notice = result instanceof Error ? result.message : '';
+    if (!session.notice) takeResult(result);
+    const {steps} = session.scenario, refused = session.ends[steps.length]?.refused;
+    if (clicked && !result.runs) {
+        Object.assign(session, session.shown);
+    } else if (clicked && refused) {
+        session.notice = `That step cannot be played: ${refused}.`;
+        session.scenario = {...session.scenario, steps: steps.slice(0, -1)};
+        session.position = steps.length - 1;
+    }
+    session.shown = {scenario: session.scenario, position: session.position};
+    remember();
+    redraw();
+    document.body.classList.remove('busy');
+}
+
+// What described the file's own run would not be true after a change.
+function openScenario(file, position, isNew) {
+    const scenario = {...file};
+    for (const key of ['breaks', 'minimal', 'origin']) delete scenario[key];
+    Object.assign(session, {scenario, position, result: null, ends: []});
+    if (isNew) remember('pushState');
+    if (!data.saved) return rerun();
+    takeResult(data.saved.result);
+    redraw();
+}
+
+// After an edit, the new code may refuse a step; the later ones should still run.
+function addSteps(steps) {
+    const played = session.scenario.steps.slice(0, session.position);
+    session.scenario = {...session.scenario,
+                        steps: [...played, ...steps.map(step => ({...step, may_refuse: true}))]};
+    session.position += steps.length;
+    return rerun(true);
+}
+
+function moveToStep(position) {
+    if (session.waiting || !session.result) return;
+    session.position = session.shown.position = Math.max(Math.min(position, lastPosition()), 0);
+    session.notice = '';
+    remember();
+    redraw();
+}
+
+async function watchEdits() {
+    if (!session.waiting && !document.hidden) {
+        const answer = await request('stamp').then(response => response.json(), () => null);
+        if (answer && answer.stamp !== session.stamp && !session.waiting) await rerun();
+    }
+    setTimeout(watchEdits, POLL_MS);
+}
+
+function download(name, type, text) {
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(new Blob([text], {type}));
+    link.download = name;
+    link.click();
+}
+
+// The steps so far are a run of their own, with another hash than all steps.
+async function saveScenario() {
+    const scenario = {...session.scenario, steps: session.scenario.steps.slice(0, session.position)};
+    const {hash, runs} = await postScenario(scenario).catch(() => ({}));
+    download('playground.json', 'application/json',
+             scenarioText({...scenario, origin: {by: 'raftlab play', hash}}));
+    session.notice = 'Saved playground.json.' +
+        (runs ? ` Its run has the hash ${hash}; repeat it with: ${utf8(runs[0].again)}` : '');
+    redraw();
+}
+
+async function savePage() {
+    const {scenario, result} = session;
+    const saved = JSON.stringify({runs: [], impl: data.impl, saved: {scenario, result}});
+    try {
+        const page = await (await request('')).text();
+        download('playground.html', 'text/html',
+                 page.replace(byId('data').textContent, () => saved.replaceAll('<', '\\u003c')));
+        session.notice = 'Saved playground.html. It plays these steps without a server.';
+    } catch (error) {
+        session.notice = error.message;
+    }
+    redraw();
+}

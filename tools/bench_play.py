@@ -1,0 +1,67 @@
+#!/usr/bin/python3 -B
+"""make bench PART=play: the CPU time of a click in the playground, at 100 steps.
+
+Usage: tools/bench_play.py FIGURES.json
+"""
+import json
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+from playground import Browser, Server
+
+ROOT = Path(__file__).resolve().parent.parent
+STEPS, CLICKS = 100, 20
+
+
+def scenario() -> str:
+    """Rounds of commands, crashes and partitions, with 9 s of virtual time."""
+    steps: list[dict[str, object]] = [{"do": "time_out", "server": 0}, {"do": "wait", "ms": 100}]
+    for turn in range(STEPS):
+        victim = turn % 5
+        steps += [{"do": "offer", "command": f"a{turn}"}, {"do": "wait", "ms": 100},
+                  {"do": "crash", "server": victim}, {"do": "time_out", "server": (victim + 1) % 5},
+                  {"do": "wait", "ms": 100}, {"do": "restart", "server": victim},
+                  {"do": "partition", "with": [victim]}, {"do": "offer", "command": f"b{turn}"},
+                  {"do": "wait", "ms": 100}, {"do": "heal"}]
+    return json.dumps({"format": "raftlab-scenario/1", "title": "benchmark", "servers": 5,
+                       "steps": [{**step, "may_refuse": True} for step in steps[:STEPS]]})
+
+
+def server_s(server: Server) -> float:
+    """Its own CPU time, and that of the processes that it has waited for: proc(5)."""
+    fields = Path(f"/proc/{server.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
+
+
+def page_s(page: Browser) -> float:
+    metrics = page.driver.execute_cdp_cmd("Performance.getMetrics", {})["metrics"]
+    return float(next(row["value"] for row in metrics if row["name"] == "ThreadTime"))
+
+
+def main(figures_path: str) -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder, "steps.json")
+        path.write_text(scenario())
+        with Server(ROOT / "build/plain/raftlab", path, "--impl",
+                    ROOT / "tests/plugins/compact/raft.c") as server, Browser(path.parent) as page:
+            page.open(server.url)
+            page.driver.execute_cdp_cmd("Performance.enable", {})
+            before = server_s(server), page_s(page)
+            for _ in range(CLICKS):
+                page.do("wait 100")
+            spent = server_s(server) - before[0], page_s(page) - before[1]
+            if not page.text("#caption").startswith(f"Step {STEPS + CLICKS} "):
+                sys.exit(f"bench: the clicks were not played: {page.text('#stage')}")
+    figures = {f"play.{name}_ms": round(seconds / CLICKS * 1000, 1) for name, seconds in
+               zip(("server", "page", "click"), (*spent, sum(spent)))}
+    for name, value in figures.items():
+        print(f"  {name:42} {value:12.2f}")
+    Path(figures_path).write_text(json.dumps(figures, indent=1, sort_keys=True) + "\n")
+
+
+if len(sys.argv) != 2:
+    print(__doc__, file=sys.stderr)
+    sys.exit(2)
+main(sys.argv[1])

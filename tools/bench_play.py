@@ -8,6 +8,7 @@ import os
 import sys
 import tempfile
 from pathlib import Path
+from typing import Callable
 
 from playground import Browser, Server
 
@@ -16,7 +17,7 @@ STEPS, CLICKS = 100, 20
 
 
 def scenario() -> str:
-    """Rounds of commands, crashes and partitions, with 9 s of virtual time."""
+    """Rounds of commands, crashes and partitions, with 10 s of virtual time."""
     steps: list[dict[str, object]] = [{"do": "time_out", "server": 0}, {"do": "wait", "ms": 100}]
     for turn in range(STEPS):
         victim = turn % 5
@@ -40,6 +41,22 @@ def page_s(page: Browser) -> float:
     return float(next(row["value"] for row in metrics if row["name"] == "ThreadTime"))
 
 
+def clicks_ms(server: Server, page: Browser, click: Callable[[], None]) -> tuple[float, float]:
+    page.click(f'[data-step="{STEPS}"]')
+    before = server_s(server), page_s(page)
+    for _ in range(CLICKS):
+        click()
+    spent = server_s(server) - before[0], page_s(page) - before[1]
+    if not page.text("#caption").startswith(f"Step {STEPS + CLICKS} "):
+        sys.exit(f"bench: the clicks were not played: {page.text('#stage')}")
+    return spent[0] / CLICKS * 1000, spent[1] / CLICKS * 1000
+
+
+def press_below(page: Browser) -> None:
+    page.script("byId('chart').scrollIntoView()")
+    page.press("w")
+
+
 def main(figures_path: str) -> None:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "steps.json")
@@ -48,14 +65,10 @@ def main(figures_path: str) -> None:
                     ROOT / "tests/plugins/compact/raft.c") as server, Browser(path.parent) as page:
             page.open(server.url)
             page.driver.execute_cdp_cmd("Performance.enable", {})
-            before = server_s(server), page_s(page)
-            for _ in range(CLICKS):
-                page.do("wait 100")
-            spent = server_s(server) - before[0], page_s(page) - before[1]
-            if not page.text("#caption").startswith(f"Step {STEPS + CLICKS} "):
-                sys.exit(f"bench: the clicks were not played: {page.text('#stage')}")
-    figures = {f"play.{name}_ms": round(seconds / CLICKS * 1000, 1) for name, seconds in
-               zip(("server", "page", "click"), (*spent, sum(spent)))}
+            stage = clicks_ms(server, page, lambda: page.do("wait 100"))
+            below = clicks_ms(server, page, lambda: press_below(page))
+    figures = {"play.server_ms": round(stage[0]), "play.click_ms": round(sum(stage)),
+               "play.click_with_chart_ms": round(sum(below))}
     for name, value in figures.items():
         print(f"  {name:42} {value:12.2f}")
     Path(figures_path).write_text(json.dumps(figures, indent=1, sort_keys=True) + "\n")

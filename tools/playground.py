@@ -99,7 +99,9 @@ class Browser:
 
     def click(self, selector: str) -> None:
         """With the mouse, so that whatever covers the element gets the click."""
-        self.chain().move_to_element(self.find(selector)).click().perform()
+        element = self.find(selector)
+        self.script("arguments[0].scrollIntoView({block: 'nearest', inline: 'nearest'})", element)
+        self.chain().move_to_element(element).click().perform()
         self.settle()
 
     def do(self, *names: str) -> None:

@@ -112,7 +112,8 @@ function showControls({run, cursor}) {
     controls.steps.clear();
     if (reason) {
         put('cluster', reason);
-        showHeld(run, held);
+        if (held.length) showHeld(run, held);
+        else put('held');
         return;
     }
     const links = run.links[search(run.links, cursor.id, event => event.id)]?.words;

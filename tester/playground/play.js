@@ -1,7 +1,7 @@
 // play.js - the playground's stage, menu and keys. It comes last, and starts the page.
 /* global STORIES, data, views, painters, actions, onClick, openTab, show, html, put, byId, utf8,
           renamed, sentence, view, runUpTo, session, lastPosition, openScenario, addSteps, moveToStep,
-          watchEdits, saveScenario, savePage, controls, showControls */
+          watchEdits, saveScenario, savePage, controls, showControls, showRing, showServers */
 /* exported redraw */
 
 const SIZES = [3, 5, 7]; // of new clusters
@@ -18,11 +18,19 @@ function showSteps(whole) {
     const {scenario, position, ends} = session, list = byId('steps');
     const style = number => ends[number]?.refused ? 'refused'
         : number === ends.begun && !['pass', 'not applicable'].includes(whole.verdict) ? 'wrong' : '';
-    put('steps', html('span', {class: 'faint key'}, 'Steps'), [0, ...scenario.steps].map((_, number) => html('button', {
+    const buttons = [0, ...scenario.steps].map((_, number) => html('button', {
         'data-step': number, 'aria-pressed': number === position, class: style(number),
         title: whole.steps?.[number - 1] ?? '', ...number > lastPosition() && {disabled: ''},
-    }, number)));
-    list.scrollLeft = list.children[position + 1].offsetLeft - list.clientWidth / 2;
+    }, number));
+    // There may be a thousand, and the browser need not lay out again those that stay.
+    while (list.children.length > buttons.length) list.lastChild.remove();
+    buttons.forEach((button, number) => {
+        const old = list.children[number];
+        if (!old) list.append(button);
+        else if (!old.isEqualNode(button)) old.replaceWith(button);
+    });
+    requestAnimationFrame(() =>
+        list.scrollLeft = list.children[position]?.offsetLeft - list.clientWidth / 2);
 }
 
 // The caption of a step that has no note: the most important of its effects.
@@ -60,6 +68,16 @@ function showNotice() {
         folded('What the Raft printed during all steps', utf8(result?.output)));
 }
 
+// The head of a picture, without the name and command of a file that is not saved yet.
+function showEnding(run, cause) {
+    const head = byId('head'), paragraph = (title, text) => text ? [html('p', {}, title, text)] : [];
+    head.querySelector('h1').replaceChildren(head.querySelector('h1 span'));
+    head.querySelector('code').parentNode.remove();
+    head.append(...paragraph('The cause: ', cause && renamed(run, cause)),
+                ...paragraph('In your code: ', run.places || run.where));
+    head.hidden = false;
+}
+
 function redraw() {
     const {scenario, position, ends, result, broken} = session, whole = result?.runs[0];
     document.body.classList.toggle('empty', !whole);
@@ -79,10 +97,7 @@ function redraw() {
     openTab(0, run => run.events.at(-1));
     showCaption(whole);
     document.title = `${scenario.title}: raftlab playground`;
-    byId('head').hidden = !hasEnded;
-    byId('head').querySelector('h1').replaceChildren(byId('head').querySelector('h1 span'));
-    byId('head').querySelector('code').remove(); // it needs the saved file
-    if (result.cause) byId('head').append(html('p', {}, 'The cause: ' + renamed(view.run, utf8(result.cause))));
+    if (hasEnded) showEnding(view.run, utf8(result.cause));
 }
 
 let autoplay;
@@ -165,14 +180,29 @@ function startMenu() {
     };
 }
 
-function breakStateLines() {
-    for (const state of byId('servers').querySelectorAll('td:nth-child(2)')) {
-        state.textContent = state.textContent.replace(/(term \d+), /, '$1\n').replace(', snapshot', '\nsnapshot');
+// Each state gets two lines, so that the rows keep their height. A snapshot is shown in the log.
+function adaptTable() {
+    const [heading, ...rows] = byId('servers').querySelectorAll('tr');
+    for (const {children: [, state, ...cells]} of rows) {
+        const [, text, snapshot = 0] = state.textContent.match(/^(.*?)(?:, snapshot (\d+))?$/);
+        state.title = state.textContent;
+        state.textContent = text.replace(/(term \d+), /, '$1\n');
+        for (const cell of cells) {
+            if (cell.textContent || +heading.children[cell.cellIndex].textContent > snapshot) continue;
+            cell.replaceWith(html('td', {class: 'covered', title: 'in the snapshot'}, 'snap'));
+        }
     }
 }
 
-painters.push(breakStateLines, showControls);
-put('running', data.impl ? utf8(data.impl) : 'the reference Raft');
+// The chart and the story take most of a click's time, so draw them only while in sight.
+const ON_STAGE = [showRing, showServers, adaptTable, showControls];
+const BELOW = painters.filter(paint => !ON_STAGE.includes(paint));
+new IntersectionObserver(changes => {
+    painters.splice(0, Infinity, ...changes.at(-1).isIntersecting ? BELOW : [], ...ON_STAGE);
+    show();
+}).observe(document.querySelector('main'));
+painters.splice(0, Infinity, ...ON_STAGE);
+put('running', data.impl ? utf8(data.impl).replace(/.*\/(?=.)/, '').replace(/^\.$/, 'your Raft') : 'the reference Raft');
 if (data.saved) {
     document.body.classList.add('saved');
     openScenario(data.saved.scenario, 0);

@@ -2,8 +2,10 @@
  * Layer: tester/playground. See solution.h. */
 #include "tester/playground/solution.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "tester/setup/building.h"
@@ -38,6 +40,29 @@ struct digest solution_stamp(const struct options *options)
     return stamp;
 }
 
+/* A plug-in gets its name in the cache only after it has passed all checks, so
+ * that later clicks can skip them. */
+static bool build_and_check(const struct options *options, const char *cache,
+                            const char *plugin)
+{
+    struct implementation impl;
+    char *draft = text_of("%s/%d.so", cache, (int)getpid());
+    struct options build = to_build(options), built = *options;
+    build.output_path = built.impl = draft;
+    folder_clear(cache, "*.so");
+    bool usable = building_run(&build) == STATUS_PASSED &&
+                  implementation_open(&built, &impl);
+    if (usable) {
+        implementation_close(&impl);
+        if (rename(draft, plugin) != 0) {
+            complain("cannot write %s: %s", plugin, strerror(errno));
+            usable = false;
+        }
+    }
+    free(draft);
+    return usable;
+}
+
 bool solution_open(const struct options *options, const struct digest *stamp,
                    const char *cache, struct implementation *impl)
 {
@@ -48,14 +73,9 @@ bool solution_open(const struct options *options, const struct digest *stamp,
         return false; /* solution_stamp() has said why */
     }
     char *plugin = text_of("%s/%s.so", cache, stamp->hex);
-    struct options build = to_build(options), built = *options;
-    build.output_path = built.impl = plugin;
-    bool exists = access(plugin, F_OK) == 0;
-    if (!exists) {
-        folder_clear(cache, "*.so");
-        exists = building_run(&build) == STATUS_PASSED;
-    }
-    bool opened = exists && implementation_open(&built, impl);
+    bool opened = (access(plugin, F_OK) == 0 ||
+                   build_and_check(options, cache, plugin)) &&
+                  implementation_open_unprobed(plugin, false, impl);
     free(plugin);
     return opened;
 }

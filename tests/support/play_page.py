@@ -66,6 +66,8 @@ def figure_8_story():
     page.press(Keys.LEFT, Keys.PAGE_UP, Keys.RIGHT)
     shows("#caption", "Step 13 of 15.*Server 4 restarts")
     roles("down F3 F3 F2 F2")
+    page.script("byId('story').scrollIntoView()")
+    page.until(lambda: "13. server 4 restarts" in page.text("#story"))
     check(page.text("#head") == "" and "applies y" not in page.text("#story"))
     same_hash(13, 0, "--impl", WRONG)
 
@@ -131,7 +133,7 @@ def stories():
             roles(expected)
             check(page.script("return byId('cluster').getBoundingClientRect().bottom < 720"), name)
         check(page.text("#steps .refused, #steps .wrong") == "")
-    shows("#servers tr:nth-child(4)", "snapshot 3 d t1")
+    shows("#servers tr:nth-child(4)", "snap snap snap d t1")
     return download("#savePage", "playground.html")
 
 
@@ -157,6 +159,8 @@ def edits():
         roles("C1 F1 F0 F0 F0")
         page.click("#printed summary")
         page.click("#dull")
+        page.script("byId('story').scrollIntoView()")
+        page.until(lambda: "<img>: <img>" in page.text("#story"))
         shows("#printed", "</script><img src=x>")
         saved = download("#savePage", "playground.html")
         check(page.script("return document.images.length") == 0)

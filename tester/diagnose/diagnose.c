@@ -116,7 +116,8 @@ static bool find_stall(struct witness *w, enum symptom symptom, bool has_lapse,
         }
         break;
     case UNSTABLE:
-        if (!has_lapse && stall_of_stability(w, stall)) {
+        if (!has_lapse &&
+            (stall_of_stability(w, stall) || stall_of_neglect(w, stall))) {
             return true;
         }
         break;

@@ -118,6 +118,33 @@ void stall_see_silences(struct witness *w)
     }
 }
 
+bool stall_of_neglect(const struct witness *w, struct claim *claim)
+{
+    for (int i = 0; i < w->count && !w->blind && !w->lab->stalling; i++) {
+        const struct seen *seen = &w->servers[i];
+        const struct group *group = group_of(w, i);
+        for (int to = group->first; to < group_end(group); to++) {
+            const struct link *link = link_of(w, i, to);
+            if (to == i || !seen->has_led || link->term != seen->led ||
+                w->unsteady || !is_present(w, to) ||
+                seen->sent_as_leader_at + SIM_SECOND < w->now ||
+                link->sent_at + SILENCE_MOST > seen->sent_as_leader_at) {
+                continue;
+            }
+            struct text text = claim_begin(w, claim, i, NULL);
+            claim->at = link->sent_at;
+            claim->site = link->sites[ASKS_APPEND];
+            text_put(&text,
+                     "the leader, server %d, kept sending to others, but has "
+                     "left out server %d since %.3f s",
+                     i, to, seconds(link->sent_at));
+            put_reason_for_silence(w, &text, i, to);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- Clerks -------------------------------------------------------------*/
 
 static void put_asked(const struct witness *w, struct text *text, int server)

@@ -56,6 +56,23 @@ static bool is_reached(const struct stall *s, int server)
 
 /* ---- One follower -------------------------------------------------------*/
 
+void put_reason_for_silence(const struct witness *w, struct text *text,
+                            int leader, int to)
+{
+    const struct link *link = link_of(w, leader, to);
+    if (link->last.sent_at < link->sent_at) {
+        text_put(text, ", when it made a call that got no reply");
+    } else if (link->answer.readable && !link->answer.yes) {
+        text_put(text, ", when that server refused its %s", link->last.method);
+    }
+    const struct disk *log = log_of(w, leader);
+    if (log && link->accepted < log->base) {
+        text_put(text, "; that server needs its snapshot up to index %" PRIu64,
+                 log->base);
+    }
+    put_waiting(w, text, leader);
+}
+
 static bool tell_silence(const struct stall *s, int to)
 {
     const struct link *link = link_of(s->w, s->leader, to);
@@ -68,17 +85,7 @@ static bool tell_silence(const struct stall *s, int to)
         &text,
         "the leader, server %d, has sent nothing to server %d since %.3f s",
         s->leader, to, seconds(link->sent_at));
-    if (link->last.sent_at < link->sent_at) {
-        text_put(&text, ", when it made a call that got no reply");
-    } else if (link->answer.readable && !link->answer.yes) {
-        text_put(&text, ", when that server refused its %s", link->last.method);
-    }
-    const struct disk *log = log_of(s->w, s->leader);
-    if (log && link->accepted < log->base) {
-        text_put(&text, "; that server needs its snapshot up to index %" PRIu64,
-                 log->base);
-    }
-    put_waiting(s->w, &text, s->leader);
+    put_reason_for_silence(s->w, &text, s->leader, to);
     return true;
 }
 
@@ -201,7 +208,8 @@ static void put_refusal_reason(const struct stall *s, struct text *text, int to)
         text_put(text, link->snapshot_at > link->lowered_at
                            ? ", and it has not accepted the leader's snapshot"
                            : ", but the leader does not send its snapshot");
-    } else if (last->mismatched && link->snapshots < MANY) {
+    } else if (last->mismatched && link->snapshots < MANY &&
+               s->w->lapse.text[0] == '\0') { /* else it may be a victim */
         put_backing_up(s, text, link);
     }
 }

@@ -251,10 +251,10 @@ static void see_unasked(struct witness *w, int server)
                  "server %d never sent its request of term %" PRIu64 " to ",
                  server, seen->stood);
         put_servers(&text, unasked);
-        if (!is_present(w, seen->asked_last)) {
+        if (!seen->asks_together && !is_present(w, seen->asked_last)) {
             text_put(&text,
-                     ": it went no further than server %d, which it cannot "
-                     "reach",
+                     ": it asks one server at a time, and went no further than "
+                     "server %d, which it cannot reach",
                      seen->asked_last);
         }
     }
@@ -363,7 +363,13 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
         text_put(&text, "server %d acted as", server);
     }
     text_put(&text, " the leader of term %" PRIu64, term);
-    if (term > seen->stood) {
+    if (term > seen->stood &&
+        (seen->candidate_in == term || seen->voted_itself == term)) {
+        text_put(&text,
+                 " as soon as it was a candidate, when it had only its own "
+                 "vote of %d",
+                 group_of(w, server)->count);
+    } else if (term > seen->stood) {
         text_put(&text, " without having asked for votes in it");
         if (before > 0 && before == seen->stood) {
             text_put(&text, " (it had led term %" PRIu64 ")", before);

@@ -51,6 +51,10 @@ static void hear_sent(struct witness *w, struct passage *p,
     if (is_peer(w, rpc->from, rpc->to)) {
         struct seen *from = &w->servers[rpc->from];
         p->request = read_request(rpc);
+        bool asks_vote = p->request.kind == ASKS_VOTE;
+        from->asks_together |=
+            asks_vote && from->last_call.asks_vote && from->last_call.open;
+        from->last_call.asks_vote = asks_vote;
         from->last_call.call = rpc->call;
         from->last_call.to = rpc->to;
         from->last_call.open = true;
@@ -269,7 +273,9 @@ static void hear_report(struct witness *w, const struct lab_state_report *is)
     }
     seen->reported = true;
     see_term(seen, is->term);
-    if (is->role == LAB_LEADER) {
+    if (is->role == LAB_CANDIDATE) {
+        seen->candidate_in = is->term;
+    } else if (is->role == LAB_LEADER) {
         votes_see_leader(w, is->server, is->term, NULL);
     }
     commits_see(w, is->server, is->commit_index);

@@ -128,6 +128,7 @@ struct seen {
     struct {
         uint64_t call;
         int to;
+        bool asks_vote;
         bool open; /* it has not ended */
         sim_ns at;
     } last_call; /* to a peer */
@@ -156,6 +157,8 @@ struct seen {
     uint64_t voters; /* and who granted them: bits */
     uint64_t asked;  /* and whom it asked */
     int asked_last;
+    bool asks_together;    /* it has had two such calls open at once */
+    uint64_t candidate_in; /* the last term in which it reported that role */
     sim_ns stood_at;
     uint64_t voted_itself,
         followed; /* the last saved terms with its own vote, and without */
@@ -432,6 +435,14 @@ bool stall_of_traffic(const struct witness *w, struct claim *claim);
 bool stall_of_stability(const struct witness *w, struct claim *claim);
 
 bool stall_of_size(const struct witness *w, struct claim *claim);
+
+/* Add what happened to a leader's last call to a server, and what that lacks.
+ */
+void put_reason_for_silence(const struct witness *w, struct text *text,
+                            int leader, int to);
+
+/* Did the last leader leave out a server while it kept sending to others? */
+bool stall_of_neglect(const struct witness *w, struct claim *claim);
 
 /* Set w->silence if a leader neglects a connected server now. */
 void stall_see_silences(struct witness *w);

@@ -62,11 +62,13 @@ all 95 TestFailAgree2B the leader of term [0-9]+, server ., sent an AppendEntrie
 all 112 TestPersist12C lowered its saved term from 1 to 0
 all 113 TestStrictVoteNotDurable server 2 granted .* without having saved the vote
 all 117 TestSnapshotInstall2D a snapshot [0-9]+ times, and never the entries after
-all 123 TestManyElections2A the candidate did not ask every connected server
+all 123 TestManyElections2A the candidate did not ask every connected server; [^:]*$
 all 129 TestInitialElection2A refused server .'s AppendEntries of its own term, 1, although its log matched
 all 132 TestFollowerFailure2B crashed in log_copy_from .*log.c:[0-9]+., from send_append_request .*; its last message, .* reply to its AppendEntries
 all 134 TestBasicAgree2B at index 1, where the leader had stored it, but raft_start.* returned index 2
 all 137 TestSnapshotInstallCrash2D restarted with last index ., .* starts after its snapshot at index 9
+all 140 TestSnapshotInstall2D has left out server .* needs its snapshot up to index
+all 141 TestReElection2A as soon as it was a candidate, when it had only its own vote of 3
 all 143 TestUnreliableAgree2C for votes with candidate id 0, which is not its own
 all 144 TestInitialElection2A asked for votes with term 0, but it had become a candidate in term 1
 all 148 TestContractTermInReply refused .* and remained a candidate
@@ -76,7 +78,7 @@ all 155 TestBasicAgree2B sent entries after index 0 .* the first has an empty co
 all 159 TestSnapshotBasic2D crashed in next_message .* last delivered a snapshot up to index
 all 160 TestSnapshotBasic2D sent an InstallSnapshot with term 0; in the end, .* has not accepted the leader's snapshot
 all 161 TestReElection2A raft_get_state.* said that server . was the leader .* it was a candidate
-all 166 TestManyElections2A it went no further than server ., which it cannot reach
+all 166 TestManyElections2A one server at a time, and went no further than server ., which it cannot reach
 quick 168 TestInitialElection2A ticker waited for a sleep to end while it held a mutex
 all 178 TestFigure82C its reply names conflict term [0-9]+, which none of its entries
 all 180 TestCount2B carried a single entry each
@@ -141,6 +143,7 @@ TestBasicAgree2B|s/is_leader = true/is_leader = false/|calls of raft_start.* sai
 TestBasicAgree2B|s/if .rf->role == LAB_LEADER && !rf->dead/log_append(rf, 1, command); save(rf); &/|appended its command to the log, although
 TestFollowerFailure2B|s/result = .struct/while (rf->commit_index < last_index(rf)) pthread_cond_wait(\&rf->changed, \&rf->mu); &/|call of raft_start.* has not returned
 TestCount2B|s/return result;/nanosleep(\&(struct timespec){.tv_sec = result.is_leader}, NULL); &/|call of raft_start.* took 1000 ms
+TestBasicAgree2B|/\.prev_log_term =/d|with previous term 0, .* its entry there has term 1$
 TestBasicAgree2B|/\.bytes = bytes_copy/d|delivered no bytes instead of the command
 TestSnapshotBasic2D|s/bytes = persister_snapshot/bytes = persister_state/|other bytes instead of the snapshot
 TestInitialElection2A|s/MIN_MS = 300/MIN_MS = 50/; s/MAX_MS = 600/MAX_MS = 100/|only [0-9]+ ms after a request of its leader

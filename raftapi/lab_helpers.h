@@ -223,8 +223,7 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
     ((list)[list_check(LIST_PLACE("LIST_AT", list), (position), 1)])
 
 /* Append a deep copy of *element. */
-#define LIST_PUSH(type, list, ...)                                             \
-    LIST_APPEND(type, list, RECORD_POINTER("LIST_PUSH", type, (__VA_ARGS__)), 1)
+#define LIST_PUSH(type, list, ...) LIST_APPEND(type, list, (__VA_ARGS__), 1)
 
 /* Append to the list `to` deep copies of `count` elements of the list `from`,
  * starting at position `first`. */
@@ -234,9 +233,7 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
         size_t lab_first =                                                     \
             list_check(LIST_PLACE("LIST_COPY", from), (first), lab_count);     \
         if (lab_count > 0) {                                                   \
-            LIST_APPEND(type, to,                                              \
-                        RECORD_POINTER("LIST_COPY", type, from) + lab_first,   \
-                        lab_count);                                            \
+            LIST_APPEND(type, to, (from) + lab_first, lab_count);              \
         }                                                                      \
     } while (0)
 
@@ -244,19 +241,21 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
 #define LIST_TRUNCATE(type, list, count)                                       \
     (list##_count =                                                            \
          list_truncate(LIST_PLACE("LIST_TRUNCATE", list), &record_##type,      \
-                       RECORD_POINTER("LIST_TRUNCATE", type, list), (count)))
+                       (struct type *){list}, (count)))
 
 /* Free the first `count` elements, and move the others to the front. */
 #define LIST_DROP_FRONT(type, list, count)                                     \
-    (list##_count = list_drop_front(                                           \
-         LIST_PLACE("LIST_DROP_FRONT", list), &record_##type,                  \
-         RECORD_POINTER("LIST_DROP_FRONT", type, list), (count)))
+    (list##_count =                                                            \
+         list_drop_front(LIST_PLACE("LIST_DROP_FRONT", list), &record_##type,  \
+                         (struct type *){list}, (count)))
 
-/* The rest of this file implements those macros. */
+/* The rest of this file implements those macros. A compound literal such as
+ * (struct type *){list} makes the compiler check the type. */
 
 #define LIST_APPEND(type, list, elements, count)                               \
-    ((list) = list_append(&record_##type, RECORD_POINTER("LIST", type, list),  \
-                          &list##_count, (elements), (count)))
+    ((list) =                                                                  \
+         list_append(&record_##type, (struct type *){list}, &list##_count,     \
+                     (const struct type *){elements}, (count)))
 
 struct list_place {
     const char *macro, *name, *file, *function;

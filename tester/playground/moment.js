@@ -18,7 +18,7 @@ function stepEnds(run) {
         at += since;
         if (kind === ROW_STEP) {
             ends.begun = numbers[0];
-            ends[ends.begun - 1] ??= {rows, at, held: []};
+            if (!ends[ends.begun - 1]) ends[ends.begun - 1] = {rows, at, held: []};
         } else if (kind === ROW_HELD) {
             const [callee = 0, isReply = 0, age = 0] = numbers;
             const [from, to] = isReply ? [callee, lane] : [lane, callee];

@@ -64,7 +64,10 @@ async function rerun(clicked) {
     const waiting = session.waiting = postScenario(session.scenario);
     document.body.classList.add('busy');
     const result = await waiting.catch(error => error);
-    if (waiting !== session.waiting) return; // there has been another click
+    if (waiting === session.waiting) finishRun(result, clicked); // else there was another click
+}
+
+function finishRun(result, clicked) {
     session.waiting = null;
     session.notice = result instanceof Error ? result.message : '';
     if (!session.notice) takeResult(result);
@@ -118,6 +121,11 @@ async function watchEdits() {
     setTimeout(watchEdits, POLL_MS);
 }
 
+function announce(notice) {
+    session.notice = notice;
+    redraw();
+}
+
 function download(name, type, text) {
     const link = document.createElement('a');
     link.href = URL.createObjectURL(new Blob([text], {type}));
@@ -131,9 +139,8 @@ async function saveScenario() {
     const {hash, runs} = await postScenario(scenario).catch(() => ({}));
     download('playground.json', 'application/json',
              scenarioText({...scenario, origin: {by: 'raftlab play', hash}}));
-    session.notice = 'Saved playground.json.' +
-        (runs ? ` Its run has the hash ${hash}; repeat it with: ${utf8(runs[0].again)}` : '');
-    redraw();
+    announce('Saved playground.json.' +
+             (runs ? ` Its run has the hash ${hash}; repeat it with: ${utf8(runs[0].again)}` : ''));
 }
 
 async function savePage() {
@@ -143,9 +150,8 @@ async function savePage() {
         const page = await (await request('')).text();
         download('playground.html', 'text/html',
                  page.replace(byId('data').textContent, () => saved.replaceAll('<', '\\u003c')));
-        session.notice = 'Saved playground.html. It plays these steps without a server.';
+        announce('Saved playground.html. It plays these steps without a server.');
     } catch (error) {
-        session.notice = error.message;
+        announce(error.message);
     }
-    redraw();
 }

@@ -2,6 +2,7 @@
 # make lint-new: runs clang-tidy, shellcheck, eslint, pyflakes and mypy on the files
 # that were added after a commit. Older files predate these checks, even if moved.
 # Usage: tools/lint/lint_new.sh COMMIT COMPILER_FLAG...
+# SHELLCHECK=no leaves the scripts to lint.sh, which checks all of them.
 set -uo pipefail
 if ! files=$(git diff --name-only --find-renames=30% -l0 --diff-filter=A "$1" -- && git ls-files -o --exclude-standard); then
     echo "$0: needs a git checkout whose history includes $1" >&2
@@ -17,8 +18,10 @@ check() {
 
 # Headers are analysed as part of the new sources that include them.
 headers=$(sed -n '/\.h$/p' <<<"$files" | paste -sd'|')
-check '\.c$' clang-tidy --quiet --header-filter="$headers" {} -- "${@:2}"
-check '\.sh$' shellcheck -x -f gcc {}
+# By default the analyzer explores 225,000 states of each function, which takes seconds.
+check '\.c$' clang-tidy --quiet --header-filter="$headers" {} -- "${@:2}" \
+    -Xclang -analyzer-config -Xclang max-nodes=25000
+[ "${SHELLCHECK-}" = no ] || check '\.sh$' shellcheck -x -f gcc {}
 check '\.py$' /usr/bin/python3 -m pyflakes {}
 # The default format needs a package that Debian only recommends.
 check '\.js$' env NODE_PATH=/usr/share/nodejs eslint -f unix --no-eslintrc \

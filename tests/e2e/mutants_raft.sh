@@ -20,10 +20,13 @@ done < <(sed -n '/^## Raft/,/^## Cat/p' tests/mutants/README.md |
     awk -F ' *[|] *' '$2 ~ /\// { print $2 "|" $3 "|" $4 }')
 
 for patch in tests/mutants/{blind,catalogue,field}/*.patch; do
-    cp --parents -r raft kvraft tests/plugins/compact "$scratch"
     base=$(sed -n 's/^Base: //p' "$patch")
-    cat ${base:+"tests/mutants/$base.patch"} "$patch" |
-        patch -s -f -d "$scratch" -p1 >"$out" 2>&1
+    if [ -z "$base" ]; then
+        patch -s -f --dry-run -p1 <"$patch"
+    else
+        cp --parents -r raft kvraft tests/plugins/compact "$scratch"
+        cat "tests/mutants/$base.patch" "$patch" | patch -s -f -d "$scratch" -p1
+    fi >"$out" 2>&1
     fact "$patch applies" $?
 done
 

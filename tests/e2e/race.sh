@@ -83,7 +83,7 @@ for cc in "${compilers[@]}"; do
     holds "made by $cc" ./raftlab test 2A --race --impl "$scratch/raft.so"
 done
 read -ra flags <<<"$(./raftlab flags)"
-if gcc "${flags[@]}" -fsanitize=thread -o "$scratch/linked.so" raft/*.c \
+if gcc "${flags[@]}" -fsanitize=thread -o "$scratch/linked.so" examples/raft/raft.c \
     2>/dev/null; then
     holds 'linked with libtsan' refused 'flags --race' \
         ./raftlab test 2A --impl "$scratch/linked.so"

@@ -4,7 +4,8 @@
 # keeps <old JSON> <new JSON>: every value is unchanged; members may be added.
 keeps() {
     jq -en --slurpfile old "$1" --slurpfile new "$2" '
-        [$old | tostream | select(length == 2) | . as [$path, $value]
+        [range($old | length) as $i | $old[$i] | select(. != $new[$i])
+         | tostream | select(length == 2) | .[0] |= [$i] + . | . as [$path, $value]
          | select(($new | getpath($path)) != $value)]
         | if . == [] then $old != [] and ($old | length) == ($new | length)
           else .[:9], false end' -c

@@ -21,7 +21,10 @@
 
 static void slow_byte(struct bytes *to, unsigned byte)
 {
-    to->data = lab_xrealloc(to->data, to->size + 1);
+    /* The room doubles: the address sanitizer copies in every realloc(). */
+    if ((to->size & (to->size - 1)) == 0) {
+        to->data = lab_xrealloc(to->data, 2 * to->size + 1);
+    }
     to->data[to->size++] = (uint8_t)byte;
 }
 

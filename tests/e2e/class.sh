@@ -60,12 +60,7 @@ holds 'nothing escapes or stays behind' test -z "$(find . -name escaped.c -o -na
 # ---- Reports ----
 
 wrong=grades/reports/wrong
-! thorough || holds 'consumers read all formats' "$helper" consume grades wrong broken
-if thorough && needs chromium; then
-    "$root/tools/browser.sh" --dump-dom "file://$PWD/grades/index.html" >dom 2>/dev/null
-    holds 'the page has a row for each' test "$(grep -c 'student/feedback.txt' dom)" = 19
-    holds 'and no markup of a student' lacks '<script|"<b>"' dom
-fi
+cp -R grades first-grades
 seed=$(jq -r '.tests[2].failure.seed' $wrong/report.json)
 holds 'students see no secret, file or seed of a hidden test' \
     lacks "covert|the-secret|$seed|$PWD/(grades|overt)" grades/reports/*/{student,results.json}
@@ -136,4 +131,14 @@ shows 2 'both submissions' "${batch[@]}"
 shows 2 'too short' grade --seal class/right.zip
 shows 2 "no lab 'paxos'; labs: raft" grade --lab paxos
 shows 2 'with its zone' grade --submitted 2027-02-01T12:00:00
+
+# ---- Other programs that read the reports ----
+
+thorough || facts_exit
+holds 'consumers read all formats' "$helper" consume first-grades wrong broken
+if needs chromium; then
+    "$root/tools/browser.sh" --dump-dom "file://$PWD/first-grades/index.html" >dom 2>/dev/null
+    holds 'the page has a row for each' test "$(grep -c 'student/feedback.txt' dom)" = 19
+    holds 'and no markup of a student' lacks '<script|"<b>"' dom
+fi
 facts_end

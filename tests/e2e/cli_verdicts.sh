@@ -4,8 +4,8 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/cli.sh
 
-# bad <plug-in> <verdict> <regular expression>: it gets this verdict in
-# TestManyElections2A, with this text; the next test is not disturbed.
+# bad <plug-in> <verdict> <regular expression> [option...]: it gets this verdict
+# in TestManyElections2A, with this text; the next test is not disturbed.
 bad() {
     local alone both
     run "$lab" test TestBasicAgree2B --impl "$bait/$1.so"
@@ -13,7 +13,7 @@ bad() {
     [ $status = 0 ]
     fact "$1: behaves in other tests" $?
     run "$lab" test TestManyElections2A TestBasicAgree2B \
-        --impl "$bait/$1.so" -j 1
+        --impl "$bait/$1.so" -j 1 "${@:4}"
     both=$(verdicts)
     [ $status = 1 ] &&
         [[ $both == "$2 TestManyElections2A "* ]]
@@ -51,7 +51,7 @@ fact "servers in raft_make are called starting, others not started" $?
 bad ends_thread misuse 'pthread_exit\(\) ended the thread server0/raft_make'
 bad memory_hog memory 'memory'
 bad closes_all fail 'leader'
-bad chatty fail 'one leader'
+bad chatty fail 'one leader' --json "$scratch/chatty.json"
 grep -q '^    servers 3, 4, 5, 6: up, connected, not leader, in term 1 when asked at 6[01]\.[0-9]* s,' "$out"
 fact "chatty: a server that does not lead is not called a leader" $?
 ! grep -q 'says line' "$out"
@@ -64,10 +64,7 @@ fact "chatty: its escape sequences do not reach the terminal" $?
 [ "$(wc -c <"$out")" -lt 20000 ]
 fact "chatty: only the end of its output is shown" $?
 
-run "$lab" test TestManyElections2A --impl "$bait/chatty.so" \
-    --json "$scratch/chatty.json"
-[ $status = 1 ] &&
-    grep -q "\"output_cut\": true" "$scratch/chatty.json" &&
+grep -q "\"output_cut\": true" "$scratch/chatty.json" &&
     grep -q "says line 49999" "$scratch/chatty.json"
 fact "chatty: the report has the end of its output" $?
 
@@ -104,14 +101,13 @@ done
 
 # ---- Runs that have to be stopped -------------------------------------------
 
+run "$lab" test TestBasicAgree2B --impl "$bait/loops_at_end.so"
+[ $status = 0 ] && grep -q "warning: .* without a call .*raft_kill" "$out"
+fact "an endless loop after the test is a warning" $?
+
+thorough || { cli_end; exit; }
 loop=$bait/endless_loop.so
 two=(TestManyElections2A TestBasicAgree2B)
-if thorough; then
-    run "$lab" test "${two[@]}" --impl "$loop" --seeds 4 -j 3
-    [ $status = 1 ] && [ "$(last_line)" = "0 passed, 3 failed, 5 not run" ] &&
-        grep -q "^ *failing seeds: 1 (livelock), 2 (livelock), 3 (livelock)$" "$out"
-    fact "test: the third endless loop is the last run" $?
-fi
 run "$lab" grade "${two[@]}" --impl "$loop" --seeds 4 \
     --report "$scratch/loop.json"
 [ $status = 1 ] && [ "$(last_line)" = "4 passed, 1 failed, 3 not run" ] &&
@@ -119,27 +115,26 @@ run "$lab" grade "${two[@]}" --impl "$loop" --seeds 4 \
     grep -q '^total *2 of *12 points$' "$out" &&
     grep -q '^ "not_run": 3,$' "$scratch/loop.json"
 fact "grade: an endless loop ends the seeds of its test only" $?
+run "$lab" test "${two[@]}" --impl "$loop" --seeds 4 -j 3
+[ $status = 1 ] && [ "$(last_line)" = "0 passed, 3 failed, 5 not run" ] &&
+    grep -q "^ *failing seeds: 1 (livelock), 2 (livelock), 3 (livelock)$" "$out"
+fact "test: the third endless loop is the last run" $?
 
-if thorough; then
-    # With the least limit on CPU time; by default it is 300 s.
-    saves="GB went through persister_save_state; see persister_save_end"
-    run bash -c "ulimit -t 4 && exec \"\$@\"" - \
-        "$lab" test "${two[@]}" --impl "$bait/saves_all.so"
-    [ $status = 1 ] && [ "$(last_line)" = "1 passed, 0 failed, 1 not judged" ] &&
-        grep -qE "^not judged TestManyElections2A +0.0[0-9]* s .* [0-9a-f]{16}$" \
-            "$out" &&
-        grep -qE "after 2 s of CPU time: [0-9.]+ $saves" "$out"
-    fact "not judged: with virtual time, hash, and what took the CPU time" $?
-    run bash -c "ulimit -t 4 && exec \"\$@\"" - \
-        "$lab" grade "${two[@]}" --impl "$bait/saves_all.so" --seeds 3 \
-        --report "$scratch/saves.json"
-    [ $status = 1 ] &&
-        [ "$(last_line)" = "3 passed, 0 failed, 1 not judged, 2 not run" ] &&
-        grep -q "^ *not judged: seed 1, nor when it ran again alone$" "$out" &&
-        grep -q '^total *2 of *12 points$' "$out"
-    fact "grade repeats what was not judged, then it earns no points" $?
-fi
-run "$lab" test TestBasicAgree2B --impl "$bait/loops_at_end.so"
-[ $status = 0 ] && grep -q "warning: .* without a call .*raft_kill" "$out"
-fact "an endless loop after the test is a warning" $?
+# With the least limit on CPU time; by default it is 300 s.
+saves="GB went through persister_save_state; see persister_save_end"
+run bash -c "ulimit -t 4 && exec \"\$@\"" - \
+    "$lab" test "${two[@]}" --impl "$bait/saves_all.so"
+[ $status = 1 ] && [ "$(last_line)" = "1 passed, 0 failed, 1 not judged" ] &&
+    grep -qE "^not judged TestManyElections2A +0.0[0-9]* s .* [0-9a-f]{16}$" \
+        "$out" &&
+    grep -qE "after 2 s of CPU time: [0-9.]+ $saves" "$out"
+fact "not judged: with virtual time, hash, and what took the CPU time" $?
+run bash -c "ulimit -t 4 && exec \"\$@\"" - \
+    "$lab" grade "${two[@]}" --impl "$bait/saves_all.so" --seeds 3 \
+    --report "$scratch/saves.json"
+[ $status = 1 ] &&
+    [ "$(last_line)" = "3 passed, 0 failed, 1 not judged, 2 not run" ] &&
+    grep -q "^ *not judged: seed 1, nor when it ran again alone$" "$out" &&
+    grep -q '^total *2 of *12 points$' "$out"
+fact "grade repeats what was not judged, then it earns no points" $?
 cli_end

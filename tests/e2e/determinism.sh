@@ -100,9 +100,11 @@ verdicts() {
         "$(verdicts "$scratch/free.json")" ]
 fact "delays in real time change no hash or verdict" $?
 
-for test in 2 TestUnreliable3A TestOnePartition3A strict; do
-    build/plain/raftlab test $test --json "$scratch/quiet.json" >"$scratch/said"
-    build/plain/raftlab test $test --json "$scratch/logged.json" --log all \
+logged=(2B TestSnapshotInstall2D TestOnePartition3A TestStrictFigure8)
+! thorough || logged=(2 TestUnreliable3A TestOnePartition3A strict)
+for test in "${logged[@]}"; do
+    build/plain/raftlab test "$test" --json "$scratch/quiet.json" >"$scratch/said"
+    build/plain/raftlab test "$test" --json "$scratch/logged.json" --log all \
         >"$scratch/said"
     [ "$(verdicts "$scratch/quiet.json" | wc -l)" -ge 3 ] &&
         [ "$(verdicts "$scratch/logged.json")" = \

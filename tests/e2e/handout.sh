@@ -14,6 +14,9 @@ user=()
 
 handout() { make -s -o raftlab handout DEST="$kit" MACHINES=native "$@"; }
 
+# refuses <message> [VARIABLE=value]: without make, which takes a second to start.
+refuses() { expect 2 "$1" env DEST="$kit" MACHINES=native "${@:2}" tools/kit/handout.sh; }
+
 # student <folder> <arguments of make...>
 student() {
     [ ${#user[@]} = 0 ] || chown -R 65534 "$kit"
@@ -51,11 +54,11 @@ for rubric in rubrics/*.json examples/rubric/course.json; do
 done
 
 expect 2 'name the folder' handout DEST=
-expect 2 "no lab 'paxos'; labs: 0-warmup " handout LABS=paxos
-expect 2 "student's raft: add that" handout LABS=kvraft
-expect 2 "no part '2E'" handout TESTS=2E
-expect 2 'no test of lab 0-warmup is left' handout TESTS=2A
-expect 2 'must be a folder with a rubric' handout RUBRICS=docs
+refuses "no lab 'paxos'; labs: 0-warmup " LABS=paxos
+refuses "student's raft: add that" LABS=kvraft
+refuses "no part '2E'" TESTS=2E
+refuses 'no test of lab 0-warmup is left' TESTS=2A
+refuses 'must be a folder with a rubric' RUBRICS=docs
 
 mkdir "$scratch/staff"
 cp examples/what-if.json "$scratch/staff/open.json"
@@ -69,8 +72,8 @@ cat >"$scratch/staff/raft.json" <<'T'
     {"scenario": "covert.json", "visibility": "hidden"},
     {"test": "TestStrictLateAppend", "visibility": "hidden"}]}]}
 T
-expect 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff"
-expect 2 'is no empty folder' handout
+expect 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff" LABS='0-warmup raft kvsrv1 lock'
+refuses 'is no empty folder'
 
 ! grep -rlE 'covert|ReElection2A|LateAppend|raftcore|traft|nemesis_run' "$kit" >"$out"
 fact "what is hidden, and the libraries, are not even named" $?
@@ -79,6 +82,8 @@ fact "what is hidden, and the libraries, are not even named" $?
 fact "it brings its libraries along" $?
 expect 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft
 expect 0 '^ok +headers' student . doctor
+
+KIT=$kit THOROUGH='' tally tests/e2e/stages.sh
 
 # Each part of the warm-up fails until its own task is done.
 for part in 0A 0B 0C 0D; do

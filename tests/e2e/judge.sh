@@ -174,8 +174,10 @@ if [ $# = 1 ]; then # it takes ten seconds
     ! compgen -G "$scratch/graded/student/case-*.html"
     fact "a flooded tape is not drawn" $?
 fi
-choose restarts_search
-shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so"
 choose multiplies
 shows 1 'its copies were too many' search -j 1 --impl "$scratch/forge.so"
+
+thorough || facts_exit
+choose restarts_search
+shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so"
 facts_end

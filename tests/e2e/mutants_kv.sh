@@ -35,6 +35,7 @@ declare -A expected=(
 
 for patch in tests/mutants/kv/*.patch; do
     name=$(basename "$patch" .patch)
+    thorough || [[ $name == 0[1678]-* ]] || continue # make check builds only these
     test=${expected[$name]%%:*} rule=${expected[$name]#*:}
     said=$(./raftlab test "${test:-none}" --seeds $seeds \
         --impl "build/plain/mutants/kv/$name.so" 2>&1)

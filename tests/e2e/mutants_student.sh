@@ -9,6 +9,8 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 lines_max=12
 mutants=build/plain/mutants
+# Those that make check builds; the others repeat their kinds of mistake.
+built='01|03|08|16|17|18|20|21|22|23-leak-in|24|26|31|kv/01'
 
 # run <plug-in> <test and options>: sets verdict, and lines: what was said
 # about it, unindented.
@@ -48,6 +50,7 @@ while IFS='|' read -r _ name _ test verdict_wanted line _; do
     read -r test <<<"$test"
     read -r verdict_wanted <<<"$verdict_wanted"
     read -r line <<<"$line"
+    thorough || [[ $name =~ ^($built)- ]] || continue
     so=$mutants/student/$name.so
     [[ $name != */* ]] || so=$mutants/$name.so
     run "$so" "$test"

@@ -35,31 +35,6 @@ for step in 0 1 2; do
     fact "it needs steps[$step]" $?
 done
 
-# ---- Other kinds of failure ----
-if thorough; then
-    # Only the order of one clerk's own calls shows that this get is stale.
-    shrinks ' steps with 3 servers' TestUnreliable3A 1 "$mutants"/kv/06-*.so
-    states '.breaks.detail == "by a stale or lost value"'
-    shrinks 'get -> "a a "' TestUnreliable3A 1 "$mutants"/kv/01-*.so
-    states '.breaks.detail == "by an append that counts twice"'
-    shrinks '1-minimal' TestSwarmThree 1 "$mutants"/student/22-*.so
-    states '.breaks.rule == "double free" and (.breaks.detail | startswith("in "))'
-    shrinks 'by the votes of server [0-2]' TestInitialElection2A 1 build/plain/race/get-state-without-lock.so --race
-    shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
-
-    # Leaving out its last connection must not count as the same lack of progress.
-    read -ra flags < <("$lab" flags)
-    tools/mutants/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
-    shrinks 'must agree on command' TestBasicAgree2B 1 "$scratch/stuck.so"
-    shows 0 '1 passed' run "$file"
-
-    # The state machine has no steps, so its runs keep their times.
-    shrinks 'actions, at their times .1-minimal' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
-    shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/raft/03-*.so
-    shrinks 'a reply of server . to a clerk is lost' TestLossUnordered 1 "$mutants"/kv/12-*.so
-    shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/kv/12-*.so
-fi
-
 # ---- Why ----
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600
@@ -92,4 +67,28 @@ shows 2 'must end in .json' shrink "${failing[@]}" -o x.txt
 shows 2 'cannot write' shrink "${failing[@]}" -o "$scratch/no/x.json"
 shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
 shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
+
+# ---- Other kinds of failure ----
+thorough || facts_exit
+# Only the order of one clerk's own calls shows that this get is stale.
+shrinks ' steps with 3 servers' TestUnreliable3A 1 "$mutants"/kv/06-*.so
+states '.breaks.detail == "by a stale or lost value"'
+shrinks 'get -> "a a "' TestUnreliable3A 1 "$mutants"/kv/01-*.so
+states '.breaks.detail == "by an append that counts twice"'
+shrinks '1-minimal' TestSwarmThree 1 "$mutants"/student/22-*.so
+states '.breaks.rule == "double free" and (.breaks.detail | startswith("in "))'
+shrinks 'by the votes of server [0-2]' TestInitialElection2A 1 build/plain/race/get-state-without-lock.so --race
+shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
+
+# Leaving out its last connection must not count as the same lack of progress.
+read -ra flags < <("$lab" flags)
+tools/mutants/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
+shrinks 'must agree on command' TestBasicAgree2B 1 "$scratch/stuck.so"
+shows 0 '1 passed' run "$file"
+
+# The state machine has no steps, so its runs keep their times.
+shrinks 'actions, at their times .1-minimal' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
+shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/raft/03-*.so
+shrinks 'a reply of server . to a clerk is lost' TestLossUnordered 1 "$mutants"/kv/12-*.so
+shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/kv/12-*.so
 facts_end

@@ -3,6 +3,7 @@
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
 # The default is two labs at one seed, or with THOROUGH=1 all labs at five.
+# KIT names a handout that already has these labs.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -69,8 +70,11 @@ is_covered() {
 thorough || [ $# != 0 ] || set -- 0-warmup lock
 [ $# != 0 ] || set -- course/labs/*
 labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | xargs -n 1 | sort -u | xargs)
-holds "a handout of $labs" make -s -o raftlab handout MACHINES=native LABS="$labs" DEST="$kit" ||
-    facts_exit
+if [ -n "${KIT-}" ]; then
+    cp -R "$KIT" "$kit"
+else
+    holds "a handout of $labs" make -s -o raftlab handout MACHINES=native LABS="$labs" DEST="$kit"
+fi || facts_exit
 for name in "${@##*/}"; do
     holds "$name has a solution for each part" is_covered "$name"
     while read -r _ stage goal all none; do

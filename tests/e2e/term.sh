@@ -29,10 +29,6 @@ shows 2 "with --column: 'Quiz \(7\)', 'Lab 2A \(8\)'$" "${first[@]}" --out 2A
 first+=(--column 'Lab 2A')
 shows 2 'late.csv:5: .* add --dates dmy or' "${first[@]}" --out 2A
 first+=(--dates dmy)
-if thorough; then
-    shows 2 '^26 ready, 1 with errors in their code, 1 for the staff' "${first[@]}" --check
-    has '^does not compile +hazelhal_108: raft.c:[0-9:]+ error'
-fi
 shows 2 '^27 graded, 0 kept from before, 1 not graded' "${first[@]}" --out 2A
 has '^canvas.zip is a download from Canvas, with 28 submissions'
 has '^for the staff: xyliaxia_124 has no score: it has no .c file'
@@ -42,6 +38,8 @@ has '\([0-9]+ (s|min) left\)'
 holds 'the scores for 2A' "$course" check_book canvas.csv 2A/gradebook.csv 'Lab 2A (8)' 3 10
 expect 0 '^left out: design.pdf' "$course" show 2A/feedback.zip 'nutmegnia_114_9*_feedback.txt'
 expect 0 '^Raft: 10 of 10' "$course" show 2A/feedback.zip 'cedarcy_103_9*_feedback.zip' feedback.txt
+
+thorough || facts_exit
 
 # ---- The second deadline ----
 
@@ -95,13 +93,24 @@ shows 0 'event for event' appeal '2B/reports/Fay Fir_125/student/case-TestBasicA
 
 # ---- The class page ----
 
+# class_page: $out has the page.
+class_page() {
+    sed -nE 's/.*<summary><b>([0-9]+) submission.*\((E[0-9]+)\).*/\1 \2/p' "$out" >ranking
+    has '<iframe [^>]*src="reports/Cal%20Cypress%5F102/student/case%2DTestBasicAgree2B.html'
+    ! grep -F '<b>Wenge' "$out"
+    fact 'a name stays text' $?
+    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '1 E301')
+}
+
 cp 2B/index.html "$out"
-if thorough && needs chromium; then
+class_page
+if needs chromium; then
     "$root/tools/browser.sh" --dump-dom "file://$PWD/2B/index.html" >"$out" 2>/dev/null
+    class_page
 fi
-sed -nE 's/.*<summary><b>([0-9]+) submission.*\((E[0-9]+)\).*/\1 \2/p' "$out" >ranking
-has '<iframe [^>]*src="reports/Cal%20Cypress%5F102/student/case%2DTestBasicAgree2B.html'
-! grep -F '<b>Wenge' "$out"
-fact 'a name stays text' $?
-holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '1 E301')
+
+# ---- Checking a download without grading it ----
+
+shows 2 '^26 ready, 1 with errors in their code, 1 for the staff' "${first[@]}" --check
+has '^does not compile +hazelhal_108: raft.c:[0-9:]+ error'
 facts_end

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "sim/node.h"
+#include "tests/support/seeds.h"
 #include "tests/support/sim_helper.h"
 #include "tests/support/suites.h"
 
@@ -58,7 +59,7 @@ static sim_ns late_within(const struct watch *watch, size_t first)
 START_TEST(a_server_lies_still_for_a_tenth_of_200_ms_at_most)
 {
     static struct watch watch;
-    for (uint64_t seed = 1; seed <= 20; seed++) {
+    for (uint64_t seed = 1; seed <= test_seeds(20); seed++) {
         watch.count = 0;
         uint64_t hash = sim_ok(seed, SIM_STALL, watch_server, &watch);
         ck_assert_uint_gt(watch.count, 20);

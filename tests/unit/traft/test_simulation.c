@@ -46,7 +46,7 @@ END_TEST
 
 START_TEST(the_same_seed_is_the_same_run)
 {
-    for (uint64_t seed = 1; seed <= 20; seed++) {
+    for (uint64_t seed = 1; seed <= test_seeds(20); seed++) {
         struct simulation_result once = simulate(seed, EVENTS);
         struct simulation_result twice = simulate(seed, EVENTS);
         ck_assert_uint_eq(once.hash, twice.hash);

@@ -151,37 +151,71 @@ void polling_examine(const void *caller)
 }
 
 /* A server may measure time by counting its sleeps, so their sum must not
- * change. One longer sleep therefore pays for the next few in advance. */
-bool polling_sleep(sim_ns duration, const void *caller)
+ * change. One longer sleep therefore pays for the next few in advance.
+ * Returns how long to sleep. `mutexes` is how many the sleep would release. */
+static sim_ns stretch(sim_ns duration, uint32_t mutexes, const void *caller,
+                      const char *what)
 {
     struct thread *me = sched.current;
     struct polling polling = me->polling;
     const void *frame = __builtin_frame_address(0);
-    if (duration >= SHORT_SLEEP || me->held_count > 0 || !me->node) {
+    if (duration >= SHORT_SLEEP || me->held_count != mutexes || !me->node) {
         me->polling = (struct polling){0};
-        return false;
+        return duration;
     }
     sim_ns cost = duration > SHORTEST_SLEEP ? duration : SHORTEST_SLEEP;
     if (polling.prepaid >= cost) {
         me->polling.prepaid -= cost;
         me->polling.skips = BURST_STEPS;
-        return true;
+        return 0;
     }
     me->polling = (struct polling){.sleeps = polling.sleeps + 1};
     if (polling.sleeps < POLLING_ROUNDS) {
-        return false;
+        return duration;
     }
     if (!is_known(caller, frame)) {
         if (polling.sleeps < SUSPECT_ROUNDS) {
-            return false;
+            return duration;
         }
-        remember(caller, frame, "polled in a loop with very short sleeps");
+        remember(caller, frame, what);
     }
     sim_ns pause = next_pause(polling.pause > cost ? polling.pause : cost);
-    act_wait((struct deadline){clock_now() + pause, false}, "a sleep to end");
     me->polling = (struct polling){.sleeps = POLLING_ROUNDS,
                                    .skips = BURST_STEPS,
                                    .pause = pause,
                                    .prepaid = polling.prepaid + pause - cost};
-    return true;
+    return pause;
+}
+
+bool polling_sleep(sim_ns duration, const void *caller)
+{
+    sim_ns length =
+        stretch(duration, 0, caller, "polled in a loop with very short sleeps");
+    if (length > duration) {
+        act_wait_briefly((struct deadline){clock_now() + length, false},
+                         "a sleep to end");
+    }
+    return length != duration;
+}
+
+bool polling_timed_wait(struct deadline *deadline, const void *caller)
+{
+    sim_ns duration = clock_local(*deadline) - clock_now();
+    sim_ns length = stretch(duration, 1, caller,
+                            "polled in a loop with very short timeouts");
+    if (length > duration) {
+        *deadline = (struct deadline){clock_now() + length, false};
+    }
+    return length == 0;
+}
+
+void polling_woken(struct deadline deadline)
+{
+    struct polling *polling = &sched.current->polling;
+    if (polling->pause == 0) {
+        *polling = (struct polling){0};
+        return;
+    }
+    sim_ns unused = clock_since(clock_local(deadline), clock_now());
+    polling->prepaid = clock_since(polling->prepaid, unused);
 }

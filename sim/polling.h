@@ -7,6 +7,7 @@
 #ifndef SIM_POLLING_H
 #define SIM_POLLING_H
 
+#include "sim/clock.h"
 #include "sim/sched.h"
 
 /* Forget the loops of the previous run. */
@@ -35,5 +36,12 @@ static inline void polling_round(const void *caller)
 /* The current thread wants to sleep for this long. Returns true if the sleep
  * belongs to a polling loop and has been dealt with. May block. */
 bool polling_sleep(sim_ns duration, const void *caller);
+
+/* The same before a wait on a condition variable, whose deadline lies ahead.
+ * Returns true if the wait should time out at once. Otherwise wait with
+ * act_wait_briefly() until *deadline, which may have been put off, and call
+ * polling_woken() if the wait ends before that. Neither function blocks. */
+bool polling_timed_wait(struct deadline *deadline, const void *caller);
+void polling_woken(struct deadline deadline);
 
 #endif

@@ -88,6 +88,13 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
     check(cond, "waits on");
     struct thread *me = sched.current;
     LAB_ASSERT(me->wait_missed == NULL);
+    bool timed = deadline.at != SIM_FOREVER;
+    bool late = timed && clock_passed(deadline);
+    if (timed && !late && polling_timed_wait(&deadline, caller)) {
+        mutex_release(mutex);
+        mutex_take(mutex, caller);
+        return ETIMEDOUT;
+    }
     struct deadline end = deadline;
     sim_ns spurious = spurious_end(me);
     bool early = spurious < clock_local(deadline);
@@ -95,7 +102,6 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
         end = (struct deadline){spurious, false};
     }
     mutex_release(mutex);
-    bool late = deadline.at != SIM_FOREVER && clock_passed(deadline);
     if (late && me->polling.rounds >= POLLING_ROUNDS) {
         /* Such a wait does not block, so a loop of them polls. */
         act_step_aside();
@@ -108,8 +114,11 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
     me->wait_missed = &of(cond)->missed;
     me->pending = (struct pending){mutex, OBJECT_LOCK, false};
     bool woken =
-        (late ? act_wait_briefly : act_wait)(end, "a condition variable");
+        (timed ? act_wait_briefly : act_wait)(end, "a condition variable");
     me->wait_missed = NULL;
+    if (timed && !late && (woken || early)) {
+        polling_woken(deadline);
+    }
     mutex_take(mutex, caller); /* also after a timeout */
     LAB_ASSERT(woken || end.at != SIM_FOREVER);
     return woken || early ? 0 : ETIMEDOUT;

@@ -21,7 +21,7 @@ static struct job {
     int threads;
     long rounds; /* 0: until the tester says so, after `idle` */
     sim_ns idle;
-    bool holds, clock_stopped;
+    bool holds, clock_stopped, signals;
 } job;
 static bool told;
 static sim_ns ended;
@@ -76,6 +76,30 @@ static void relocks_and_sleeps_100_us(void)
     usleep(100);
 }
 
+static int waits_for(sim_ns duration)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    sim_ns ns = (sim_ns)until.tv_nsec + duration;
+    until.tv_sec += (time_t)(ns / SIM_SECOND);
+    until.tv_nsec = (long)(ns % SIM_SECOND);
+    pthread_mutex_lock(&mutex);
+    int error = pthread_cond_timedwait(&cond, &mutex, &until);
+    pthread_mutex_unlock(&mutex);
+    return error;
+}
+
+static void waits_20_us(void)
+{
+    waits_for(20 * SIM_US);
+}
+
+static void times_out_after_100_us(void)
+{
+    while (waits_for(100 * SIM_US) == 0) {
+    }
+}
+
 static void loop(void *unused)
 {
     (void)unused;
@@ -112,6 +136,9 @@ static void tester(void *unused)
     }
     sim_sleep(job.idle);
     told = true;
+    if (job.signals) {
+        pthread_cond_broadcast(&cond);
+    }
     sim_sleep(SIM_SECOND);
     pthread_mutex_unlock(&taken);
     sim_node_free(node);
@@ -137,6 +164,8 @@ static void (*const forms[])(void) = {
     waits_until_the_past,
     sleeps_1_us,
     relocks_and_sleeps_100_us,
+    waits_20_us,
+    times_out_after_100_us,
 };
 
 /* Unslowed, a second of polling takes up to a million steps. */
@@ -186,6 +215,22 @@ START_TEST(short_sleeps_keep_their_sum)
 }
 END_TEST
 
+START_TEST(short_timeouts_keep_their_sum)
+{
+    run((struct job){times_out_after_100_us, 1, .rounds = 5000});
+    ck_assert_uint_ge(ended, 495 * SIM_MS);
+    ck_assert_uint_le(ended, 507 * SIM_MS);
+}
+END_TEST
+
+START_TEST(a_signal_ends_a_merged_wait_at_once)
+{
+    sim_ns idle = SIM_SECOND + (sim_ns)_i * SIM_MS;
+    run((struct job){waits_20_us, 1, .idle = idle, .signals = true});
+    ck_assert_uint_lt(ended, idle + 20 * SIM_US);
+}
+END_TEST
+
 SUITE(sim_polling)
 {
     Suite *suite = suite_create("sim_polling");
@@ -196,6 +241,8 @@ SUITE(sim_polling)
     tcase_add_test(tc, a_long_finite_loop_is_neither_slowed_nor_noted);
     tcase_add_test(tc, a_thread_that_holds_another_mutex_is_not_paused);
     tcase_add_test(tc, short_sleeps_keep_their_sum);
+    tcase_add_test(tc, short_timeouts_keep_their_sum);
+    tcase_add_loop_test(tc, a_signal_ends_a_merged_wait_at_once, 0, 5);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -31,7 +31,11 @@ _Noreturn void sim_end_copy(void);
 int sim_mark(void);
 bool sim_rewind(void);
 
-/* The same for whole runs, in place of sim_mark(), and on no fiber. Mark a
+/* Make sim_fork(), and sim_mark() in the copies, faster. Optional; it changes
+ * nothing that a run can see. Not after a mark. */
+void sim_prepare_marks(void);
+
+/* Marks for whole runs, in place of sim_mark(), and on no fiber. Mark a
  * process before its first run. After a run, sim_rewind_process() makes all
  * memory as it was at the mark, but for the caller's stack, and returns. False:
  * it cannot, and has changed nothing.

@@ -218,6 +218,7 @@ void walk(struct cluster *c, struct board *board)
 {
     me = (struct walk){.c = c, .board = board};
     me.sight = sight_of(c, &me.path);
+    sim_prepare_marks();
     if (board->frontier > 0) {
         visit(0);
     } else if (in_a_copy()) {

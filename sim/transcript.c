@@ -9,7 +9,7 @@
 #include "base/bytes.h"
 #include "sim/heap.h"
 
-/* Half of a pipe: the writer fills one half while the reader has the other. */
+/* Half of the smallest usual pipe, so that writer and reader can overlap. */
 enum { BUFFER_BYTES = 32768, NUMBER_BYTES = 10 };
 
 static struct stream {

@@ -134,7 +134,8 @@ saves_in_constructor  was not given
 ends_handler          what no server can do
 wraps_byte_count      no server can send
 END
-# Only root can look into caged processes. A judge reads its descriptor 5.
+# Only root can look into caged processes. A judge reads its descriptor 3, and a
+# run writes to 5.
 if [ "$(id -u)" = 0 ]; then
     choose spins
     "$lab" test "${forged[@]}" --judge --log test >"$out" 2>&1 &
@@ -142,7 +143,8 @@ if [ "$(id -u)" = 0 ]; then
         sleep 0.1
     done
     for pid in $(pgrep -P $!); do
-        echo "$(stat -c %A "/proc/$pid/fd/5")" "$(grep -c 'r-xp.*memfd' "/proc/$pid/maps")" \
+        echo "$(stat -c %A "/proc/$pid/fd/3" || stat -c %A "/proc/$pid/fd/5")" \
+            "$(grep -c 'r-xp.*memfd' "/proc/$pid/maps")" \
             "$(grep -c raftlab-verdict "/proc/$pid/maps")" "$(grep Seccomp: "/proc/$pid/status")"
     done >"$scratch/processes" 2>/dev/null
     kill $!

@@ -220,6 +220,54 @@ START_TEST(a_plugin_that_maps_memory_gets_new_children)
 }
 END_TEST
 
+/* ---- Judges --------------------------------------------------------------*/
+
+enum { FORGED = 4 };
+
+static void run_lab(const struct runner_job *job, struct verdict *verdict,
+                    void *unused)
+{
+    (void)unused;
+    if (job->tag == FORGED) {
+        pass(verdict);
+    } else {
+        lab_test_run(job->test, &job->run, verdict);
+    }
+    verdict->line = getpid();
+}
+
+/* The judge that has refused a transcript ends, and another takes over. */
+START_TEST(a_judge_is_reused_but_its_runs_are_not)
+{
+    static const char *const any[] = {NULL};
+    static struct seen seen;
+    struct runner_job jobs[JOBS_MAX];
+    struct runner_options options = {.parallel = 1,
+                                     .child = run_lab,
+                                     .copies = 7,
+                                     .unexplained = true,
+                                     .reuse = true,
+                                     .judge = true};
+    char error[512];
+    reference = sim_plugin_open(plugin_path(plugin), any, error, sizeof(error));
+    for (uint64_t i = 0; i < JOBS_MAX; i++) {
+        jobs[i] = (struct runner_job){
+            .test = lab_test_find(i % 2 ? "TestPersist22C" : "TestRejoin2B"),
+            .run = {.seed = i, .impl = reference},
+            .tag = i};
+    }
+    ck_assert_int_eq(runner_run(&options, jobs, JOBS_MAX, done, &seen), LAB_OK);
+    for (int i = 0; i < JOBS_MAX; i++) {
+        ck_assert_int_eq(seen.verdicts[i].kind,
+                         i == FORGED ? VERDICT_UNCONFIRMED : VERDICT_PASS);
+    }
+    ck_assert_int_ne(seen.verdicts[1].line, seen.verdicts[2].line);
+    ck_assert_uint_eq(reuse_totals.reused, 0);
+    ck_assert_uint_eq(reuse_totals.judged, JOBS_MAX - 2);
+    sim_plugin_free(reference);
+}
+END_TEST
+
 SUITE(tester_reuse)
 {
     Suite *suite = suite_create("tester_reuse");
@@ -235,9 +283,10 @@ SUITE(tester_reuse)
         tcase_add_test(runs,
                        a_failure_comes_from_a_new_child_and_suspends_reuse);
         tcase_add_test(runs, a_plugin_that_maps_memory_gets_new_children);
+        tcase_add_test(runs, a_judge_is_reused_but_its_runs_are_not);
     } else if (!sim_has_address_sanitizer()) {
         suite_skip("reusing processes", "not possible on this machine",
-                   4 + HARMS);
+                   5 + HARMS);
     }
     suite_add_tcase(suite, runs);
     return suite;

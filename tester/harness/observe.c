@@ -33,14 +33,14 @@ static void pass_on(const struct event *event)
 }
 
 /* Tell all listeners. Between sim_enter() and sim_leave(). */
-static void tell(struct event event)
+static void tell(struct event *event)
 {
-    event.at = sim_now();
-    pass_on(&event);
+    event->at = sim_now();
+    pass_on(event);
 }
 
 /* The same, outside of them. */
-static void tell_outside(struct event event)
+static void tell_outside(struct event *event)
 {
     sim_enter(&mutex);
     tell(event);
@@ -51,18 +51,18 @@ static void tell_outside(struct event event)
 
 static void show_rpc(const struct labrpc_event *rpc)
 {
-    tell((struct event){.kind = EVENT_RPC, .server = rpc->from, .rpc = rpc});
+    tell(&(struct event){.kind = EVENT_RPC, .server = rpc->from, .rpc = rpc});
 }
 
 static void show_save(const struct persister_event *save)
 {
-    tell((struct event){
+    tell(&(struct event){
         .kind = EVENT_SAVE, .server = save->server, .save = save});
 }
 
 static void show_stall(int server, sim_ns duration, bool whole)
 {
-    tell_outside((struct event){
+    tell_outside(&(struct event){
         .kind = EVENT_STALL, .server = server, .stall = {duration, whole}});
 }
 
@@ -86,10 +86,10 @@ void tell_step(const char *name, int server, const struct step_arg *args)
     lab->last_step = sim_now();
     steps_note(&lab->verdict->steps, lab->count, name, server, args[0].value);
     if (observe_listeners > 0) {
-        tell((struct event){.kind = EVENT_STEP,
-                            .server = server,
-                            .thread = sim_thread_id(),
-                            .step = {name, args}});
+        tell(&(struct event){.kind = EVENT_STEP,
+                             .server = server,
+                             .thread = sim_thread_id(),
+                             .step = {name, args}});
     }
     sim_leave(&mutex);
 }
@@ -97,10 +97,10 @@ void tell_step(const char *name, int server, const struct step_arg *args)
 void tell_thread(const char *name, const struct step_arg *args)
 {
     if (observe_listeners > 0) {
-        tell_outside((struct event){.kind = EVENT_THREAD,
-                                    .server = -1,
-                                    .thread = sim_thread_id(),
-                                    .step = {name, args}});
+        tell_outside(&(struct event){.kind = EVENT_THREAD,
+                                     .server = -1,
+                                     .thread = sim_thread_id(),
+                                     .step = {name, args}});
     }
 }
 
@@ -120,10 +120,10 @@ void tell_call(int server, struct event_call *call)
         sim_leave(&mutex);
     }
     if (observe_listeners > 0) {
-        tell_outside((struct event){.kind = EVENT_CALL,
-                                    .server = server,
-                                    .thread = sim_thread_id(),
-                                    .call = *call});
+        tell_outside(&(struct event){.kind = EVENT_CALL,
+                                     .server = server,
+                                     .thread = sim_thread_id(),
+                                     .call = *call});
     }
 }
 
@@ -131,7 +131,7 @@ void tell_return(int server, const struct event_call *call)
 {
     LAB_ASSERT(call->number > 0);
     if (observe_listeners > 0) {
-        tell_outside((struct event){
+        tell_outside(&(struct event){
             .kind = EVENT_RETURN, .server = server, .call = *call});
     }
 }
@@ -160,7 +160,7 @@ void tell_got_state(int server, struct event_call *call,
 void tell_apply(enum apply_what what, int server, const struct apply_msg *msg)
 {
     if (observe_listeners > 0) {
-        tell((struct event){
+        tell(&(struct event){
             .kind = EVENT_APPLY, .server = server, .apply = {what, msg}});
     }
 }
@@ -168,7 +168,7 @@ void tell_apply(enum apply_what what, int server, const struct apply_msg *msg)
 void tell_state(const struct lab_state_report *report)
 {
     if (observe_listeners > 0) {
-        tell((struct event){
+        tell(&(struct event){
             .kind = EVENT_STATE, .server = report->server, .state = report});
     }
 }
@@ -176,17 +176,17 @@ void tell_state(const struct lab_state_report *report)
 void tell_log(sim_ns now, int server, const char *topic, const char *text)
 {
     (void)now; /* tell() asks for it anyway */
-    tell((struct event){
+    tell(&(struct event){
         .kind = EVENT_LOG, .server = server, .log = {topic, text}});
 }
 
 void tell_fail(const char *rule, const char *sentence)
 {
     if (observe_listeners > 0) {
-        tell((struct event){.kind = EVENT_FAIL,
-                            .server = -1,
-                            .thread = sim_active() ? sim_thread_id() : 0,
-                            .fail = {rule, sentence, sim_hash()}});
+        tell(&(struct event){.kind = EVENT_FAIL,
+                             .server = -1,
+                             .thread = sim_active() ? sim_thread_id() : 0,
+                             .fail = {rule, sentence, sim_hash()}});
     }
 }
 

@@ -74,13 +74,20 @@ static bool is_news(struct steps *steps, enum step_kind kind, int server,
     }
 }
 
+/* Most steps are of no kind, and their first letters tell. */
+static bool is_named(const char *name, const char *wanted)
+{
+    return name[0] == wanted[0] && name[1] == wanted[1] &&
+           strcmp(name, wanted) == 0;
+}
+
 void steps_note(struct steps *steps, int servers, const char *name, int server,
                 int64_t argument)
 {
     uint64_t some = (uint64_t)argument; /* of a partition: one side */
-    bool all = strcmp(name, "connect_all") == 0;
+    bool all = is_named(name, "connect_all");
     size_t kind = 0;
-    while (!all && kind < KINDS && strcmp(name, kinds[kind].name) != 0) {
+    while (!all && kind < KINDS && !is_named(name, kinds[kind].name)) {
         kind++;
     }
     for (int i = 0; server < 0 && i < servers && kind < KINDS; i++) {

@@ -57,11 +57,7 @@ void oracle_free(struct oracle *oracle)
         HASH_DEL(oracle->claims, claim);
         free(claim);
     }
-    struct submission *submission, *after;
-    HASH_ITER (hh, oracle->submissions, submission, after) {
-        HASH_DEL(oracle->submissions, submission);
-        free(submission);
-    }
+    number_map_free(&oracle->submissions);
     if (oracle->aside) {
         oracle_free(oracle->aside);
     }

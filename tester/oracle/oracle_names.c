@@ -17,9 +17,7 @@ static uint64_t key_of(struct bytes bytes)
 
 struct submission *oracle_submission(const struct oracle *oracle, uint64_t key)
 {
-    struct submission *found;
-    HASH_FIND(hh, oracle->submissions, &key, sizeof(key), found);
-    return found;
+    return number_map_find(&oracle->submissions, key);
 }
 
 void oracle_submits(struct oracle *oracle, int server, struct bytes command)
@@ -28,9 +26,8 @@ void oracle_submits(struct oracle *oracle, int server, struct bytes command)
     struct submission *submission = oracle_submission(oracle, key);
     if (!submission) {
         submission = lab_xcalloc(1, sizeof(*submission));
-        submission->key = key;
-        submission->number = HASH_COUNT(oracle->submissions) + 1;
-        HASH_ADD(hh, oracle->submissions, key, sizeof(key), submission);
+        submission->number = (unsigned)oracle->submissions.count + 1;
+        number_map_add(&oracle->submissions, key, submission);
     }
     if (!submission->taken) {
         submission->server = server;

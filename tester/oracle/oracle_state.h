@@ -11,6 +11,7 @@
 
 #include "base/random.h"
 #include "tester/oracle/oracle.h"
+#include "tester/util/number_map.h"
 
 /* The most servers whose causes are followed: what a stamp has room for. */
 enum { CAUSES_SERVERS = LABRPC_STAMP_NUMBERS / 2 };
@@ -66,14 +67,12 @@ struct new_leader {
 
 /* A command that was submitted. */
 struct submission {
-    uint64_t key;    /* oracle_names.c */
     unsigned number; /* in the order of the first submissions */
     int server;      /* that took it, or was asked last, */
     sim_ns at;       /* when it was asked */
     bool taken;
     uint32_t offered;         /* to these servers: bits */
     struct first_saves since; /* the first offer that each server knows */
-    UT_hash_handle hh;
 };
 
 /* The server that claimed to lead a term. */
@@ -112,10 +111,10 @@ struct oracle {
     sim_ns settled_at;  /* when a server last reported another term or role */
     bool sees_messages; /* so that sent_at and heard_at are known */
 
-    uint64_t terms;                 /* the highest one seen */
-    struct claim *claims;           /* by term */
-    struct submission *submissions; /* by key */
-    struct causes *causes;          /* NULL: not followed */
+    uint64_t terms;                /* the highest one seen */
+    struct claim *claims;          /* by term */
+    struct number_map submissions; /* by key: oracle_names.c */
+    struct causes *causes;         /* NULL: not followed */
 
     /* By rising term, and commits also by rising index. */
     struct known_commit *commits;

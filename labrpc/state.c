@@ -74,9 +74,13 @@ struct method_name *network_find_method(struct labrpc_network *net,
                                         const char *text)
 {
     static const char waits[] = "the reply to ";
-    struct method_name *name;
+    struct method_name *name = net->last_method;
+    if (name && strcmp(name->text, text) == 0) {
+        return name;
+    }
     size_t size = strlen(text);
     HASH_FIND(hh, net->methods, text, size, name);
+    net->last_method = name;
     if (name) {
         return name;
     }
@@ -110,6 +114,7 @@ void network_free_names(struct labrpc_network *net)
         free(address);
     }
     struct method_name *name, *next_name;
+    net->last_method = NULL;
     HASH_ITER (hh, net->methods, name, next_name) {
         HASH_DEL(net->methods, name);
         free(name->text);

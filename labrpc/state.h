@@ -116,10 +116,11 @@ struct labrpc_network {
     struct labrpc_end *ends;
     struct address *addresses;
     struct method_name *methods;
-    struct call *serving;    /* requests that have reached a server */
-    struct call *travelling; /* requests and replies under way */
-    struct call *spare;      /* records to use again */
-    size_t in_progress;      /* calls not recycled */
+    struct method_name *last_method; /* most calls repeat it */
+    struct call *serving;            /* requests that have reached a server */
+    struct call *travelling;         /* requests and replies under way */
+    struct call *spare;              /* records to use again */
+    size_t in_progress;              /* calls not recycled */
 };
 
 /* ---- Look-up -------------------------------------------------------------*/

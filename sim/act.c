@@ -9,12 +9,19 @@
 
 /* ---- Doing and recording -------------------------------------------------*/
 
-bool act_note_turn(enum door_act act)
+static __attribute__((noinline)) void note_pending(void)
 {
     const struct pending *pending = &sched.current->pending;
-    if (sample_on() && pending->object && door_act(DOOR_PENDING)) {
+    if (pending->object && door_act(DOOR_PENDING)) {
         door_number((uintptr_t)pending->object);
         door_number(2 * pending->kind + pending->reads);
+    }
+}
+
+bool act_note_turn(enum door_act act)
+{
+    if (sample_on()) {
+        note_pending();
     }
     return door_act(act);
 }

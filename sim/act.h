@@ -24,7 +24,7 @@ static inline bool act_turn(enum door_act act)
 static inline bool act_skips(void)
 {
     struct polling *polling = &sched.current->polling;
-    if (polling->skips == 0) {
+    if (__builtin_expect(polling->skips == 0, true)) {
         return false;
     }
     polling->skips--;

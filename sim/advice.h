@@ -17,7 +17,7 @@ void advice_note(const char *rule, const char *what);
 void advice_mutex_awaited(const void *mutex, uint64_t owner);
 
 /* Used by advice_note_wait(). */
-void advice_do_note_wait(const char *what);
+__attribute__((cold)) void advice_do_note_wait(const char *what);
 
 /* The current thread is about to wait for `what`. If it is a server's and holds
  * a mutex, which others may then wait for as long, this is noted. */

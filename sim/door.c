@@ -31,12 +31,17 @@ void door_record(int fd, const struct sim_profile *profile)
     transcript_put(profile, profile ? sizeof(*profile) : 0);
 }
 
+static __attribute__((noinline)) void note_thread(void)
+{
+    door.thread = sched.current->number;
+    transcript_put_number(DOOR_THREAD);
+    transcript_put_number(door.thread);
+}
+
 void door_note(enum door_act act)
 {
     if (door.thread != sched.current->number) {
-        door.thread = sched.current->number;
-        transcript_put_number(DOOR_THREAD);
-        transcript_put_number(door.thread);
+        note_thread();
     }
     transcript_put_number(act);
 }

@@ -10,7 +10,7 @@ void gap_begin(void);
 
 /* Count a gap of the current thread, and wait there if the test asked for this
  * one. A replay calls this for each DOOR_GAP. */
-void gap_reached(void);
+__attribute__((cold)) void gap_reached(void);
 
 /* The current thread is about to lock something, call another server, save, or
  * deliver a message to the service. Outside of sim_enter(). */

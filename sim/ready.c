@@ -38,7 +38,7 @@ enum { PCT_CHANGE_LEAST = 8, PCT_CHANGE_DOUBLINGS = 10 };
 
 void ready_begin(void)
 {
-    LAB_ASSERT(ready.count == 0); /* nothing is left of the last run */
+    LAB_ASSERT(prio_empty(&ready)); /* nothing is left of the last run */
     uint64_t draw = random_key_text(sched.key, "rate of change");
     pct_change_steps = (uint64_t)PCT_CHANGE_LEAST
                        << random_below(draw, PCT_CHANGE_DOUBLINGS);
@@ -55,7 +55,8 @@ static void pct_lower(struct thread *thread)
 static void pct_step(struct thread *thread)
 {
     uint64_t draw = random_at(thread->path ^ sched.key, thread->steps);
-    if (++thread->busy >= PCT_BUSY_STEPS || draw % pct_change_steps == 0) {
+    if (++thread->busy >= PCT_BUSY_STEPS ||
+        (draw & (pct_change_steps - 1)) == 0) {
         pct_lower(thread);
     }
 }
@@ -115,7 +116,11 @@ static inline void take_out(struct thread *thread)
     if (is_guarded()) {
         queue_remove(&by_age, thread);
     }
-    prio_remove(&ready, thread->number);
+    if (prio_first(&ready)->item == thread->number) {
+        prio_take(&ready);
+    } else {
+        prio_remove(&ready, thread->number);
+    }
 }
 
 void ready_remove(struct thread *thread)
@@ -125,7 +130,7 @@ void ready_remove(struct thread *thread)
 
 struct thread *ready_take(void)
 {
-    if (ready.count == 0) {
+    if (prio_empty(&ready)) {
         return NULL;
     }
     struct thread *next = starves()     ? threads_at(by_age.first)
@@ -145,17 +150,14 @@ static bool guarded_stays(struct thread *running)
         return false; /* each step goes through ready_take() */
     }
     pct_step(running);
-    return ready.count == 0 ||
+    return prio_empty(&ready) ||
            (ready_key(running) < prio_first(&ready)->key && !starves());
 }
 
-struct thread *ready_turn(struct thread *running)
+static __attribute__((noinline)) struct thread *contest(struct thread *running)
 {
     if (is_guarded()) {
         return guarded_stays(running) ? running : NULL;
-    }
-    if (ready.count == 0) {
-        return running;
     }
     /* At equal keys the other thread runs: it was there first. */
     uint64_t key = ready_key(running);
@@ -166,14 +168,22 @@ struct thread *ready_turn(struct thread *running)
         return NULL;
     }
     running->state = THREAD_READY;
-    return threads_at(prio_replace_first(&ready, key, running->number));
+    struct thread *next = threads_at(prio_take(&ready));
+    prio_add(&ready, key, running->number);
+    return next;
+}
+
+/* Mostly no other thread is ready. That case is small enough to be inlined. */
+struct thread *ready_turn(struct thread *running)
+{
+    return prio_empty(&ready) && !is_guarded() ? running : contest(running);
 }
 
 /* A server may have thousands of threads that wait, but few are ready. */
 bool ready_has_thread_of(const struct sim_node *node)
 {
-    for (uint32_t i = 0; i < ready.count; i++) {
-        if (threads_at(ready.heap[i].item)->node == node) {
+    for (uint32_t i = 0; i < prio_count(&ready); i++) {
+        if (threads_at(prio_item(&ready, i))->node == node) {
             return true;
         }
     }

@@ -11,7 +11,8 @@ void sample_begin(struct sim_profile *profile);
 /* Has the run one of these policies? Only then call what follows. */
 static inline bool sample_on(void)
 {
-    return sched.policy == SIM_POS || sched.policy == SIM_SURW;
+    return __builtin_expect(sched.policy == SIM_POS || sched.policy == SIM_SURW,
+                            false);
 }
 
 /* A thread is new; or it says that it cannot go on before others have. */

@@ -46,6 +46,9 @@ static struct {
     size_t bytes;
 } os_stack;
 
+/* The address of errno, which libc reveals only through a call. */
+static int *os_errno;
+
 /* The thread that ended last. It still ran on its stack when it switched, so
  * the thread that runs next gives the stack back. */
 static struct thread *dead;
@@ -77,7 +80,7 @@ static struct {
     void *fake_stack;
 } guest;
 
-static void run_guest(struct thread *me)
+static __attribute__((cold)) void run_guest(struct thread *me)
 {
     const void *low;
     size_t bytes;
@@ -109,7 +112,7 @@ static void switch_to(struct thread *next)
         return;
     }
     /* errno and the heap belong to the OS thread; each fiber has its own. */
-    me->saved_errno = errno;
+    me->saved_errno = *os_errno;
     sched.current = next;
     heap_use(next->heap);
     sanitizer_switch_begin(me->state == THREAD_ENDED ? NULL
@@ -121,7 +124,7 @@ static void switch_to(struct thread *next)
         run_guest(me);
     }
     finish_switch(me->asan_fake_stack);
-    errno = me->saved_errno;
+    *os_errno = me->saved_errno;
 }
 
 /* Enter the thread that runs next into the schedule. */
@@ -528,6 +531,7 @@ void sched_run(struct thread *first)
     first->state = THREAD_RUNNING;
     sched.current = first;
     heap_use(first->heap);
+    os_errno = &errno;
     os_stack.low = NULL;
     sanitizer_switch_begin(&os_stack.fake_stack, first->stack,
                            FIBER_STACK_BYTES);

@@ -89,13 +89,9 @@ static void lie_still(struct sim_node *node, sim_ns duration, bool whole)
     }
 }
 
-void stall_draw(struct sim_node *node)
+static __attribute__((noinline)) void draw_stall(struct sim_node *node)
 {
     struct thread *me = sched.current;
-    LAB_ASSERT(!sched.inside);
-    if (sched.now < node->stall_next || node->stalled_by) {
-        return;
-    }
     const struct strength *how =
         sched.stalls & STALLS_LONG ? &long_stall : &short_stall;
     uint64_t key = random_at(me->path ^ STALL_KEY, me->steps);
@@ -107,6 +103,15 @@ void stall_draw(struct sim_node *node)
     bool whole = me->node && random_below(random_at(key, 3), STALL_WHOLE) == 0;
     plan_rest(node, duration, how, key);
     lie_still(node, duration, whole);
+}
+
+/* Mostly the server rests. That case is small enough to be inlined. */
+void stall_draw(struct sim_node *node)
+{
+    LAB_ASSERT(!sched.inside);
+    if (sched.now >= node->stall_next && !node->stalled_by) {
+        draw_stall(node);
+    }
 }
 
 /* In virtual time all that can run has run when a sleep ends, so a short sleep

@@ -19,7 +19,7 @@
 
 struct threads threads;
 
-static struct thread *slot_new(void)
+static __attribute__((cold)) struct thread *slot_new(void)
 {
     if (threads.count == threads.room) {
         void *former = heap_enter(); /* the table survives crashes */

@@ -52,7 +52,7 @@ static uint32_t slot_new(void)
 static void update_next(void)
 {
     sched.timer_next =
-        timers.due.count ? prio_first(&timers.due)->key : SIM_FOREVER;
+        prio_empty(&timers.due) ? SIM_FOREVER : prio_first(&timers.due)->key;
 }
 
 static uint64_t set(sim_ns deadline, void (*fn)(void *), void *argument)
@@ -68,10 +68,10 @@ static uint64_t set(sim_ns deadline, void (*fn)(void *), void *argument)
     return (uint64_t)slot->generation << 32 | at;
 }
 
+/* The slot has left the queue. */
 static void slot_free(uint32_t at)
 {
     LAB_ASSERT(timers.slots[at].generation % 2 == 1); /* even: free */
-    prio_remove(&timers.due, at);
     timers.slots[at].generation++; /* its number means nothing from here on */
     timers.slots[at].next_free = timers.free;
     timers.free = at;
@@ -102,6 +102,7 @@ bool sim_cancel(uint64_t timer)
         timers.slots[slot].generation != (uint32_t)(timer >> 32)) {
         return false;
     }
+    prio_remove(&timers.due, slot);
     slot_free(slot);
     return true;
 }
@@ -114,7 +115,7 @@ void timers_fire(void)
     LAB_ASSERT(!sched.inside && !sched.in_timer);
     sched.inside = sched.in_timer = true;
     while (sched.timer_next <= sched.now) {
-        uint32_t at = prio_first(&timers.due)->item;
+        uint32_t at = prio_take(&timers.due);
         struct slot slot = timers.slots[at];
         slot_free(at); /* before fn, which may set timers and move the slots */
         if (slot.fn || real_on()) {

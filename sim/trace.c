@@ -149,8 +149,9 @@ static void append_text_field(const char *name, const char *text)
     append_char('"');
 }
 
-static void write_event(const struct sim_event_kind *kind,
-                        const uint64_t value[4], const char *const text[4])
+static __attribute__((cold)) void write_event(const struct sim_event_kind *kind,
+                                              const uint64_t value[4],
+                                              const char *const text[4])
 {
     LAB_ASSERT(trace.fd > 0);
     begin_event(kind->name);
@@ -165,8 +166,9 @@ static void write_event(const struct sim_event_kind *kind,
     LAB_ASSERT(trace.used < sizeof(trace.text)); /* nothing was cut */
 }
 
-static void write_real(const struct sim_event_kind *kind,
-                       const uint64_t value[4], const char *const text[4])
+static __attribute__((cold)) void write_real(const struct sim_event_kind *kind,
+                                             const uint64_t value[4],
+                                             const char *const text[4])
 {
     if (real_active()) {
         bool held = real_lock();

@@ -11,8 +11,8 @@ void trace_open(int fd);
 /* With sched.trace_steps: a step that this thread takes; a wait of the current
  * thread. */
 struct thread;
-void trace_step(struct thread *next);
-void trace_wait(const char *what, uint64_t deadline);
+__attribute__((cold)) void trace_step(struct thread *next);
+__attribute__((cold)) void trace_wait(const char *what, uint64_t deadline);
 
 /* Write what is buffered. Returns the errno of the first write of this run that
  * failed, after which nothing more is written; 0: none has failed.

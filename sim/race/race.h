@@ -35,13 +35,13 @@ void race_do_acquire(const void *object);
 void race_do_release(const void *object);
 static inline void race_acquire(const void *object)
 {
-    if (race_on) {
+    if (__builtin_expect(race_on, false)) {
         race_do_acquire(object);
     }
 }
 static inline void race_release(const void *object)
 {
-    if (race_on) {
+    if (__builtin_expect(race_on, false)) {
         race_do_release(object);
     }
 }
@@ -50,7 +50,7 @@ static inline void race_release(const void *object)
 void race_do_acquire_for(struct thread *thread, const void *object);
 static inline void race_acquire_for(struct thread *thread, const void *object)
 {
-    if (race_on) {
+    if (__builtin_expect(race_on, false)) {
         race_do_acquire_for(thread, object);
     }
 }
@@ -59,7 +59,7 @@ static inline void race_acquire_for(struct thread *thread, const void *object)
 void race_do_forget(const void *object);
 static inline void race_forget(const void *object)
 {
-    if (race_on) {
+    if (__builtin_expect(race_on, false)) {
         race_do_forget(object);
     }
 }

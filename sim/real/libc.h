@@ -6,7 +6,7 @@
 /* Return the next definition of a name after the program's own: the version
  * that links by default, if libc has several. Ends the process if there is
  * none. */
-void *real_lookup(const char *name);
+__attribute__((cold)) void *real_lookup(const char *name);
 
 /* REAL(nanosleep)(&request, NULL) calls libc's nanosleep(). */
 #define REAL(name)                                                             \

@@ -40,7 +40,7 @@ void real_choose(bool real);
 /* Is, or was, the run of this process a real one? */
 static inline __attribute__((always_inline)) bool real_on(void)
 {
-    return real_chosen;
+    return __builtin_expect(real_chosen, false);
 }
 
 /* End a real run that asks for what only a simulation can do. */

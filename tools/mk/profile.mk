@@ -40,8 +40,9 @@ build/pgo/use/%.o: raftcore/%.c build/pgo/trained.json
 # ---- make fast: the program, optimized by a profile of the labs ------------
 
 # What runs spend their time in. malloc.c is left out as above.
-TRAINED := $(basename $(filter-out sim/calls/malloc.c,$(filter base/% sim/% labrpc/% \
-               persister/% raftapi/% lincheck/% tester/harness/% tester/oracle/%,$(HOST_SRC))))
+TRAINED := $(basename $(filter-out sim/calls/malloc.c,$(filter $(HOT_plain) base/% sim/% \
+               labrpc/% persister/% raftapi/% lincheck/% tester/harness/% tester/oracle/%,\
+               $(HOST_SRC))))
 
 # The plain object stands for the headers.
 build/train/%.o: %.c build/plain/%.o build/fast/flags
@@ -50,7 +51,7 @@ build/train/%.o: %.c build/plain/%.o build/fast/flags
 	$(Q)$(CC_fast) $(OPT_fast) -fno-lto -g0 $(HOST) -fprofile-generate -c $< -o $@
 
 build/train/train: build/train/tests/train/train.o $(TRAINED:%=build/train/%.o) \
-        $(filter-out $(TRAINED:%=build/plain/%.o) %/sim/hot.o %/tester/cli/main.o,$(host_plain)) \
+        $(filter-out $(TRAINED:%=build/plain/%.o) %/hot.o %/tester/cli/main.o,$(host_plain)) \
         build/plain/exports.list
 	$(LINKING)
 	$(Q)$(CC_fast) $(LDFLAGS) -fno-lto -fprofile-generate -o $@ $(filter %.o,$^) \

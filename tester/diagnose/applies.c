@@ -3,6 +3,8 @@
  * all servers, and step 8 of Figure 13. */
 #include "tester/diagnose/witness.h"
 
+#include <string.h>
+
 #include "sim/site.h"
 
 /* Where the log has the command; 0: nowhere. */
@@ -48,6 +50,11 @@ static void check_order(struct witness *w, int server,
     if (skips && seen->disk.base > seen->delivered) {
         text_put(&text, ", without its snapshot up to index %" PRIu64,
                  seen->disk.base);
+    }
+    if (seen->has_delivered &&
+        strncmp(seen->put_thread, sim_thread_name(), THREAD_BYTES - 1) != 0) {
+        text_put(&text, "; two threads deliver: first %s, then %s",
+                 seen->put_thread, sim_thread_name());
     }
 }
 
@@ -123,11 +130,56 @@ static void check_command(struct witness *w, int server,
     }
 }
 
+static void see_early(struct witness *w, int server,
+                      const struct apply_msg *msg)
+{
+    const struct seen *seen = &w->servers[server];
+    uint64_t commit = seen->report.commit_index;
+    if (!seen->reported || msg->index <= commit) {
+        return;
+    }
+    struct text text = claim_begin(w, &w->early_put, server, NULL);
+    text_put(&text, "thread %s delivered %sindex %" PRIu64, sim_thread_name(),
+             msg->is_snapshot ? "a snapshot up to " : "", msg->index);
+    if (seen->life > 1 && !seen->has_delivered && !msg->is_snapshot &&
+        commit < seen->disk.base) {
+        text_put(&text,
+                 " after a restart, with a commit index that was still below "
+                 "its saved snapshot at index %" PRIu64,
+                 seen->disk.base);
+    } else {
+        text_put(&text, " before its server had raised and reported its commit "
+                        "index");
+        put_occasion(w, &text, server);
+    }
+}
+
+/* A log that has lost its commands has them at indexes from raft_start(). */
+static void see_own_entry(struct witness *w, int server,
+                          const struct apply_msg *msg)
+{
+    const struct logged *entry =
+        disk_entry(&w->servers[server].disk, msg->index);
+    if (!msg->is_snapshot && msg->bytes.size == 0 && entry &&
+        entry->command == 0 && w->starting == 0 && w->indexes != DIFFERS &&
+        slot_of(w, server, msg->index)->started_at == 0) {
+        struct text text = claim_begin(w, &w->own_entry, server, NULL);
+        text_put(&text,
+                 "server %d delivered the empty entry of term %" PRIu64
+                 " at index %" PRIu64 " of its log, which no call of "
+                 "raft_start() had added (a no-op or a dummy entry?)",
+                 server, entry->term, msg->index);
+    }
+}
+
 void applies_see(struct witness *w, int server, const struct apply_msg *msg)
 {
     struct seen *seen = &w->servers[server];
     check_snapshot(w, server, msg);
     check_order(w, server, msg);
+    see_early(w, server, msg);
+    see_own_entry(w, server, msg);
+    snprintf(seen->put_thread, THREAD_BYTES, "%s", sim_thread_name());
     seen->delivery_gap = seen->has_delivered ? w->now - seen->delivered_at : 0;
     seen->delivered_at = w->now;
     seen->delivered = msg->index;
@@ -137,7 +189,7 @@ void applies_see(struct witness *w, int server, const struct apply_msg *msg)
         sim_site_here(&seen->put_site);
     }
     if (w->indexes == AGREES || seen->saves == 0) {
-        commits_see(w, server, msg->index);
+        commits_see_delivery(w, server, msg->index);
     }
     check_command(w, server, msg);
 }

@@ -55,6 +55,7 @@ void calls_see_call(struct witness *w, int server,
         seen->compacted = call->index;
     } else if (function == CALLS_START) {
         w->starting++;
+        seen->starting++;
     } else if (function == CALLS_MAKE && !w->format.type) {
         w->format.type = find_disk_type(w->lab->servers[server].impl.rpcs);
     }
@@ -148,6 +149,7 @@ void calls_see_return(struct witness *w, int server,
     seen->denials[function] =
         !call->yes && leads(seen) ? seen->denials[function] + 1 : 0;
     w->starting -= function == CALLS_START;
+    seen->starting -= function == CALLS_START && seen->starting > 0;
     if (function == CALLS_MAKE) {
         saves_see_restart(w, server);
     } else if (function == CALLS_GET_STATE) {

@@ -54,6 +54,8 @@ void put_input(const struct witness *w, struct text *text, int server)
         text_put(text, "server %d's %s its %s", input->to,
                  seen->input_kind == A_REPLY_YES ? "reply to" : "refusal of",
                  input->method);
+    } else if (input->from == server) {
+        text_put(text, "receiving its own %s", input->method);
     } else {
         text_put(text, "server %d's %s", input->from, input->method);
     }

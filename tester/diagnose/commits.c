@@ -147,12 +147,18 @@ static void check_own_copy(struct witness *w, int server, uint64_t index)
     }
 }
 
+static bool knows_commits(const struct witness *w, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    return !w->blind && w->indexes != DIFFERS &&
+           group_of(w, server)->count > 1 && !w->lab->test->fixed_leader &&
+           (seen->stood != 0 || seen->heard_at != 0);
+}
+
 void commits_see(struct witness *w, int server, uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
-    if (w->blind || w->indexes == DIFFERS || group_of(w, server)->count == 1 ||
-        w->lab->test->fixed_leader ||
-        (seen->stood == 0 && seen->heard_at == 0)) {
+    if (!knows_commits(w, server)) {
         return;
     }
     if (index <= seen->may_commit) {
@@ -162,4 +168,21 @@ void commits_see(struct witness *w, int server, uint64_t index)
     } else {
         blame_follower(w, server, index);
     }
+}
+
+/* If the server's own commit index is lower, too, the applier is at fault, and
+ * not the rule for commits. */
+void commits_see_delivery(struct witness *w, int server, uint64_t index)
+{
+    const struct seen *seen = &w->servers[server];
+    if (knows_commits(w, server) && seen->reported &&
+        index > seen->may_commit && index > seen->report.commit_index) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d put index %" PRIu64 " on its apply channel before "
+                 "it could know that it was committed; its reported commit "
+                 "index was %" PRIu64,
+                 server, index, seen->report.commit_index);
+    }
+    commits_see(w, server, index);
 }

@@ -32,6 +32,8 @@ static const struct claim *unstored(const struct witness *w,
                                     enum symptom symptom)
 {
     const struct claim *first = NULL;
+    bool is_wrong = symptom == WRONG_RESULT || symptom == UNCOMMITTED ||
+                    symptom == UNSUBMITTED;
     for (int i = 0; i < w->count; i++) {
         for (int debt = OWES_ENTRY; debt <= OWES_SNAPSHOT; debt++) {
             const struct claim *claim = &w->servers[i].debts[debt].claim;
@@ -40,9 +42,19 @@ static const struct claim *unstored(const struct witness *w,
             }
         }
     }
-    return must_save(w) || (w->indexes == AGREES && symptom == WRONG_RESULT)
-               ? first
-               : NULL;
+    return must_save(w) || (w->indexes == AGREES && is_wrong) ? first : NULL;
+}
+
+/* A step that explains only this symptom, and only if it was the last thing
+ * that happened. */
+static const struct claim *last_step(const struct witness *w,
+                                     enum symptom symptom)
+{
+    const struct claim *step = symptom == UNCOMMITTED    ? &w->early_put
+                               : symptom == UNSUBMITTED  ? &w->own_entry
+                               : symptom == FALSE_LEADER ? &w->kept_vote
+                                                         : NULL;
+    return is_made(step) && step->at + SILENCE_MOST > w->now ? step : NULL;
 }
 
 static const struct claim *lapse_for(const struct witness *w,
@@ -56,7 +68,7 @@ static const struct claim *lapse_for(const struct witness *w,
     if (is_made(&w->lapse) && (!debt || w->lapse.at <= debt->at)) {
         return &w->lapse;
     }
-    return debt;
+    return debt ? debt : last_step(w, symptom);
 }
 
 static void take_site(const struct witness *w, const struct claim *claim,
@@ -87,15 +99,20 @@ static void put_mutex(struct text *text, const struct verdict *verdict)
         strncmp(verdict->run.rule, rule, strlen(rule)) == 0) {
         return; /* the failure says so itself */
     }
+    const struct sim_advice *worst = NULL; /* a call can take seconds */
     for (uint32_t i = 0; i < verdict->run.advice_count && i < SIM_ADVICE; i++) {
         const struct sim_advice *advice = &verdict->run.advice[i];
         if (!advice->harmless &&
-            strncmp(advice->rule, rule, strlen(rule)) == 0) {
-            text_put(text, "%s%s %s while it held a mutex that others needed",
-                     text->at == verdict->what ? "" : "; ", advice->thread,
-                     advice->what);
-            return;
+            strncmp(advice->rule, rule, strlen(rule)) == 0 &&
+            (!worst || (strstr(advice->rule, "a call") &&
+                        !strstr(worst->rule, "a call")))) {
+            worst = advice;
         }
+    }
+    if (worst) {
+        text_put(text, "%s%s %s while it held a mutex that others needed",
+                 text->at == verdict->what ? "" : "; ", worst->thread,
+                 worst->what);
     }
 }
 

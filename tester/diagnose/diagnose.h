@@ -24,7 +24,9 @@ enum symptom {
     UNSTABLE,
     TOO_MANY_MESSAGES,
     TOO_LARGE,
-    FALSE_LEADER
+    FALSE_LEADER,
+    UNCOMMITTED,
+    UNSUBMITTED
 };
 
 struct inquiry {

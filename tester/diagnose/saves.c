@@ -113,8 +113,11 @@ static void put_moment(const struct witness *w, struct text *text, int server)
                disk_last(&seen->disk) < disk_last(&seen->spare) &&
                seen->voted_itself == seen->disk.term) {
         text_put(text, ", when it began an election");
-    } else if (seen->restarted) {
+    } else if (seen->restarted && !(seen->restored && seen->handlers > 0)) {
         text_put(text, ", in its first save after a restart");
+    } else if (seen->starting > 1) {
+        text_put(text, ", while %d calls of raft_start() ran at once",
+                 seen->starting);
     } else {
         put_occasion(w, text, server);
     }
@@ -255,7 +258,8 @@ static void check_snapshot(struct witness *w, int server)
     }
 }
 
-/* A Raft may save the index of its first entry, which is one higher. */
+/* A Raft may save the index of its first entry, which is one higher. Its first
+ * snapshot shows whether it does: the log then seems to grow by one entry. */
 static void check_trimming(struct witness *w, int server,
                            const struct disk *was)
 {
@@ -266,7 +270,11 @@ static void check_trimming(struct witness *w, int server,
         w->lab->test->service || index != seen->saved_snapshot) {
         return;
     }
-    if (is->base > was->base && is->base > index + !w->base_agrees) {
+    bool is_exact = w->base_agrees ||
+                    (was->base == 0 && disk_last(is) == disk_last(was) &&
+                     seen->handlers == 0 &&
+                     seen->pending[CALLS_SNAPSHOT].arrivals == seen->arrivals);
+    if (is->base > was->base && is->base > index + !is_exact) {
         struct text text = lapse_begin(w, server, NULL);
         text_put(&text,
                  "server %d trimmed its log up to index %" PRIu64

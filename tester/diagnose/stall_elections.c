@@ -131,6 +131,12 @@ static bool tell_unused_majority(const struct witness *w,
                      "server %d received the votes of a majority, counting its "
                      "own, in term %" PRIu64 ", but did not become leader",
                      i, seen->won);
+            if (seen->odd_vote.election == seen->won) {
+                text_put(&text,
+                         "; server %d had granted its vote in a reply with "
+                         "term %" PRIu64 " instead of term %" PRIu64,
+                         seen->odd_vote.voter, seen->odd_vote.term, seen->won);
+            }
             return true;
         }
     }

@@ -96,7 +96,12 @@ static bool compare_logs(const struct witness *w, const struct passage *p,
 
 void votes_delivered(struct witness *w, struct passage *p)
 {
+    const struct disk *disk = &w->servers[p->to].disk;
     uint64_t last_term;
+    p->vote_preset =
+        disk->readable && disk->has_vote && p->request.has_candidate &&
+        disk->term == p->request.term && disk->vote == p->request.candidate &&
+        link_of(w, p->from, p->to)->arrived_term < p->request.term;
     p->log_newer = false;
     compare_logs(w, p, &last_term, &p->log_newer);
 }
@@ -172,6 +177,14 @@ void votes_answered(struct witness *w, const struct passage *p,
                  ", although its own log was more up to date",
                  p->to, p->from, p->request.term);
         put_logs(&text, w, p, last_term);
+    }
+    if (p->vote_preset && w->servers[p->to].saves == p->saves_before) {
+        struct text text = claim_begin(w, &w->kept_vote, p->to, p);
+        text_put(&text,
+                 "server %d granted server %d its vote in term %" PRIu64
+                 " without a save: its saved vote named that server before it "
+                 "asked, so it was not cleared when the term began",
+                 p->to, p->from, p->request.term);
     }
     cast(w, p->to, p->request.term, p->from, p);
 }
@@ -304,7 +317,7 @@ void votes_sent(struct witness *w, const struct passage *p)
     }
     seen->stood = term;
     seen->stood_at = w->now;
-    seen->voters = 0;
+    seen->voters = seen->repeaters = 0;
     seen->asked = UINT64_C(1) << p->to;
     seen->asked_last = p->to;
     cast(w, p->from, term, p->from, NULL);
@@ -319,11 +332,32 @@ void votes_returned(struct witness *w, const struct passage *p,
         ballots->late++;
         ballots->late_by = w->now - p->sent_at;
     } else if (answer.yes) {
+        seen->repeaters |= seen->voters & UINT64_C(1) << p->to;
         seen->voters |= UINT64_C(1) << p->to;
+        if (answer.term < p->request.term) {
+            seen->odd_vote.election = p->request.term;
+            seen->odd_vote.term = answer.term;
+            seen->odd_vote.voter = p->to;
+        }
         if (is_majority(w, p->from, seen->voters) && seen->won < seen->stood) {
             seen->won = seen->stood;
             seen->won_at = w->now;
         }
+    }
+}
+
+/* Votes that arrive twice explain a count that is too high. */
+static void put_votes(const struct witness *w, struct text *text, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct group *group = group_of(w, server);
+    text_put(text, ", in which only ");
+    put_servers(text, seen->voters | UINT64_C(1) << server);
+    text_put(text, " of %d had voted for it", group->count);
+    if (seen->repeaters != 0) {
+        text_put(text, " (it had asked ");
+        put_servers(text, seen->repeaters);
+        text_put(text, " more than once, and got the same vote again)");
     }
 }
 
@@ -375,9 +409,7 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
             text_put(&text, " (it had led term %" PRIu64 ")", before);
         }
     } else {
-        text_put(&text, ", in which only ");
-        put_servers(&text, seen->voters | UINT64_C(1) << server);
-        text_put(&text, " of %d had voted for it", group_of(w, server)->count);
+        put_votes(w, &text, server);
     }
     if (function && seen->reported && seen->report.term == term &&
         seen->report.role != LAB_LEADER) {

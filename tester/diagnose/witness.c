@@ -93,6 +93,10 @@ static void hear_delivered(struct witness *w, struct passage *p)
     } else if (p->request.kind != ASKS_OTHER) {
         appends_delivered(w, p);
     }
+    struct link *link = link_of(w, p->from, p->to);
+    if (p->request.kind != ASKS_OTHER && p->request.term > link->arrived_term) {
+        link->arrived_term = p->request.term;
+    }
     if (is_peer(w, p->from, p->to)) {
         to->arrivals++;
         p->arrival = to->handlers++ == 0 ? to->arrivals : 0;
@@ -291,7 +295,7 @@ static void begin_life(struct witness *w, int server)
     seen->delivered = seen->disk.base;
     seen->has_delivered = false;
     seen->reported = seen->has_led = false;
-    seen->handlers = 0;
+    seen->handlers = seen->starting = 0;
     seen->input.call = 0;
     seen->last_call.open = false;
     for (size_t i = 0; seen->restarted && i < CALLS_KEPT; i++) {

@@ -14,6 +14,7 @@ enum {
     CLAIM_BYTES = 400,
     METHOD_BYTES = 40,
     REPLY_BYTES = 64,
+    THREAD_BYTES = 64,
     VOTES_KEPT = 256,
     CALLS_KEPT = 1 << 15,
 };
@@ -43,7 +44,8 @@ struct passage {
     /* The receiver when the request arrived: */
     uint64_t term_before, last_before, saves_before;
     bool mismatched, matched; /* its log, at the entry before the new ones */
-    bool log_newer;           /* than the candidate's */
+    bool vote_preset; /* its saved vote named a sender that had not yet asked */
+    bool log_newer;   /* than the candidate's */
 };
 
 /* A reply, as it was sent. */
@@ -68,6 +70,7 @@ struct link {
     sim_ns answered_at;
     uint64_t alike; /* this many last ones had the same request and reply */
     uint64_t digest;
+    uint64_t arrived_term; /* the highest of a request that has arrived */
     /* Of the caller's latest term as leader: */
     uint64_t term;
     uint64_t sent_end;  /* the highest index that it has sent, */
@@ -123,6 +126,7 @@ struct seen {
     bool has_asked; /* for votes, in this life */
 
     struct pending pending[FUNCTIONS];
+    int starting; /* its calls of raft_start() that are running */
     uint64_t denials[FUNCTIONS]; /* in a row, that it leads, while it did */
     sim_ns sent_as_leader_at;
     struct {
@@ -157,6 +161,11 @@ struct seen {
     uint64_t voters; /* and who granted them: bits */
     uint64_t asked;  /* and whom it asked */
     int asked_last;
+    uint64_t repeaters; /* whose vote has arrived more than once: bits */
+    struct {
+        uint64_t election, term;
+        int voter;
+    } odd_vote;            /* the last one whose reply named an earlier term */
     bool asks_together;    /* it has had two such calls open at once */
     uint64_t candidate_in; /* the last term in which it reported that role */
     sim_ns stood_at;
@@ -175,11 +184,12 @@ struct seen {
     uint64_t delivered; /* the last index that it put on the apply channel */
     bool has_delivered; /* in this life; else `delivered` is its snapshot's */
     sim_ns delivered_at, delivery_gap; /* since the one before */
-    uint64_t snapshot_put;     /* `arrivals` + 1 then, if that was a snapshot */
-    uint64_t compacted;        /* the index of the last raft_snapshot() */
-    uint64_t may_commit_later; /* if another handler fills a gap first */
-    uint64_t arrivals;         /* of requests */
-    int handlers;              /* that are running */
+    uint64_t snapshot_put; /* `arrivals` + 1 then, if that was a snapshot */
+    char put_thread[THREAD_BYTES]; /* that delivered it */
+    uint64_t compacted;            /* the index of the last raft_snapshot() */
+    uint64_t may_commit_later;     /* if another handler fills a gap first */
+    uint64_t arrivals;             /* of requests */
+    int handlers;                  /* that are running */
     int heard_from; /* the leader of a request that last reached it */
     sim_ns heard_at;
     struct passage input; /* the last request or reply that reached it */
@@ -245,6 +255,11 @@ struct witness {
     struct claim silence;    /* the last long one of a leader */
     bool unsteady;           /* the test has slowed a server down */
     struct claim first_debt; /* even if it was paid later */
+    /* The last steps of their kinds. Each is named only for the rule that it
+     * breaks, because some labs allow it: */
+    struct claim early_put; /* a delivery beyond the reported commit index */
+    struct claim own_entry; /* the delivery of an entry without a command */
+    struct claim kept_vote; /* a vote that was left over from another term */
 };
 
 /* Clerks share this many rows of links. */
@@ -413,6 +428,9 @@ void commits_returned(struct witness *w, const struct passage *p,
 
 /* A server shows that it regards an index as committed. */
 void commits_see(struct witness *w, int server, uint64_t index);
+
+/* The same for an index that it delivers. */
+void commits_see_delivery(struct witness *w, int server, uint64_t index);
 
 /* The highest index of which a majority's replies have reached a leader. */
 uint64_t commits_confirmed(const struct witness *w, int leader);

@@ -15,6 +15,8 @@
 /* Scheduling steps: a few seconds of CPU time. */
 enum { STEPS_MAX = 10000000 };
 
+enum { THREADS_NAMED = 4 };
+
 struct second_run {
     struct diagnosis *diagnosis;
     enum verdict_kind kind;
@@ -35,6 +37,12 @@ static enum symptom symptom_of(const struct rule *rule)
     }
     if (is_among("E210", rule)) { /* no leader without a majority */
         return FALSE_LEADER;
+    }
+    if (is_among("E108", rule)) { /* apply after commit */
+        return UNCOMMITTED;
+    }
+    if (is_among("E201", rule)) { /* commands are kept */
+        return UNSUBMITTED;
     }
     if (is_among("E403", rule)) { /* log size */
         return TOO_LARGE;
@@ -129,6 +137,68 @@ void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
     repeat(&second, job);
 }
 
+/* The length of a line up to the end of its second frame, or of its only one;
+ * 0: it has none. */
+static int two_frames(const char *line)
+{
+    const char *first = strstr(line, ".c:"), *stop = line + strcspn(line, "\n");
+    const char *end = first && first < stop ? strchr(first, ')') : NULL;
+    if (end && strncmp(end, "), from ", 8) == 0) {
+        end = strchr(end + 1, ')');
+    }
+    return end && end < stop ? (int)(end + 1 - line) : 0;
+}
+
+/* The next line that begins with `start` and names a place; NULL: none. */
+static const char *find_line(const char *lines, const char *start)
+{
+    for (const char *at = lines; at && *at != '\0';) {
+        size_t length = strcspn(at, "\n");
+        if (strncmp(at, start, strlen(start)) == 0 && two_frames(at) > 0) {
+            return at;
+        }
+        at += length + (at[length] == '\n');
+    }
+    return NULL;
+}
+
+static void add_line(struct diagnosis *diagnosis, const char *line)
+{
+    char *cause = diagnosis->cause;
+    struct text text = {cause + strlen(cause),
+                        cause + sizeof(diagnosis->cause)};
+    if (line) {
+        bool is_of_block = strncmp(line, "freed", 5) == 0 ||
+                           strncmp(line, "allocated", 9) == 0;
+        text_put(&text, "%s%s%.*s", cause[0] != '\0' ? "; " : "",
+                 is_of_block ? "the block was " : "", two_frames(line), line);
+    }
+}
+
+/* These failures name an operation and a thread. Add the function, which may
+ * be far from the one in which the thread began. */
+static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
+                       const struct failure *failure)
+{
+    if (kind == VERDICT_DEADLOCK || kind == VERDICT_HEAP) {
+        const char *first = find_line(failure->places, "");
+        const char *freed = find_line(failure->places, "freed");
+        add_line(diagnosis, first);
+        add_line(diagnosis, freed != first ? freed : NULL);
+    } else if (kind == VERDICT_MISUSE && diagnosis->cause[0] == '\0' &&
+               two_frames(failure->where) > 0) {
+        snprintf(diagnosis->cause, sizeof(diagnosis->cause), "the call in %.*s",
+                 two_frames(failure->where), failure->where);
+    } else if (strcmp(failure->rule, "orderly end") == 0) {
+        /* Any of the remaining threads may be the one that never ends. */
+        const char *line = find_line(failure->threads, "server");
+        for (int i = 0; line && i < THREADS_NAMED; i++) {
+            add_line(diagnosis, line);
+            line = find_line(strchr(line, '\n'), "server");
+        }
+    }
+}
+
 /* Name the function, its caller, and what led there. */
 static void add_crash(struct second_run *second, const struct failure *failure)
 {
@@ -159,8 +229,7 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
 {
     static struct diagnosis diagnosis;
     struct failure *failure = outcome->failure;
-    if (!may_have_earlier_cause(outcome->kind) || outcome->steps > STEPS_MAX ||
-        rule_is_judges(failure->broken)) {
+    if (rule_is_judges(failure->broken)) {
         return;
     }
     job.run.branch = failure->branch;
@@ -170,8 +239,12 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
                                 outcome->hash,
                                 {symptom_of(failure->broken), false, crashed},
                                 ""};
-    repeat(&second, job);
-    add_crash(&second, failure);
+    diagnosis.cause[0] = '\0';
+    if (may_have_earlier_cause(outcome->kind) && outcome->steps <= STEPS_MAX) {
+        repeat(&second, job);
+        add_crash(&second, failure);
+    }
+    add_places(&diagnosis, outcome->kind, failure);
     if (diagnosis.cause[0] == '\0') {
         return;
     }

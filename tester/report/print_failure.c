@@ -90,6 +90,7 @@ static bool is_empty(const char *text)
 static bool notes_follow(const struct outcome *outcome)
 {
     return outcome->failure->diagnosed ||
+           strcmp(outcome->failure->rule, "orderly end") == 0 ||
            (rule_of_warning(outcome->notes) && !rule_of_cause(outcome->notes));
 }
 

@@ -140,10 +140,10 @@ report diag_early_signal deadlock \
     "^    server0/raft_make waits for a condition variable \(its last signal found no waiter: a lost wake-up\?\), in misbehave \($(
         at diag_early_signal '/* here */')\)"
 report unlock misuse \
-    'thread server0/raft_make unlocks a mutex that it does not hold \(no thread does\)$' \
+    'thread server0/raft_make unlocks a mutex that it does not hold \(no thread does\); cause: the call in misbehave ' \
     "$make \($(at unlock 'pthread_mutex_unlock(')\)"
 report relock deadlock \
-    '^  mutex locked twice: server0/raft_make locks a mutex that it holds already$' \
+    '^  mutex locked twice: server0/raft_make locks a mutex that it holds already; cause: .* in misbehave ' \
     "^    server0/raft_make locked it in misbehave \($(
         at relock 'pthread_mutex_lock(')\)"
 unlock='Hold no mutex while you call anything that can wait'
@@ -156,7 +156,7 @@ test=TestContractLongLog report deadlock_apply deadlock \
 report left_locked deadlock \
     '^  mutex left locked: server0/Raft.Forward has returned without unlocking a mutex, for which server0/Raft.Forward waits'
 report diag_destroyed_mutex misuse \
-    'thread server0/raft_make locks a mutex that was destroyed: destroy it only when no thread will use it any more$' \
+    'thread server0/raft_make locks a mutex that was destroyed: destroy it only when no thread will use it any more; cause: the call in lock ' \
     "in thread server0/raft_make, in lock \($(
         at diag_destroyed_mutex '/* here */')\), from misbehave \($(
         at diag_destroyed_mutex '    lock(rf)')\)"

@@ -86,6 +86,15 @@ all 188 TestBackup2B server . delivers too slowly
 all 192 TestPersist22C had voted for it, directly after a restart
 all 194 TestSnapshotBasic2D raft_snapshot.* has returned .* still starts at index 1
 quick 195 TestSnapshotBasic2D as a command, without setting is_snapshot
+all 204 TestManyElections2A it had asked server . more than once, and got the same vote again
+all 206 TestFollowerFailure2B put index . on its apply channel before it could know that it was committed
+all 211 TestInitialElection2A waits for a mutex in become_leader .raft.c:[0-9]+., from count_vote
+all 218 TestSnapshotBasic2D thread server./Raft.InstallSnapshot delivered a snapshot .* before its server had raised
+all 219 TestOrderlyEnd server./applier waits for a condition variable, in applier
+all 221 TestInitialElection2A had granted its vote in a reply with term [0-9]+ instead of term
+all 231 TestBasicAgree2B server./applier was in applier
+all 236 TestSnapshotInstall2D trimmed its log up to index 10 in raft_snapshot.. for index 9
+all 238 TestStrictCrashBetweenSaves its saved vote named that server before it asked
 T
 ! grep -q 'perhaps because' "$out"
 fact "a cause replaces the guess that a command was not copied" $?
@@ -152,6 +161,9 @@ TestBasicAgree2B|/^ +take_entries/d|it had acknowledged index 1, but has stored 
 TestSnapshotBasic2D|s/rf, index, term_at.rf, index./rf, last_index(rf), 1/|trimmed its log up to index [0-9]+ in raft_snapshot
 TestPersist12C|s/rf->role = LAB_LEADER;/& log_cut_after(rf, rf->commit_index);/|cut its log .* when it became the leader
 TestPersist12C|s/rf->role = LAB_CANDIDATE;/& log_cut_after(rf, rf->commit_index);/|no leader had told it to overwrite, when it began an election
+TestInitialElection2A|s/rf->role = LAB_LEADER;/& log_append(rf, 1, (struct bytes){0}); save(rf);/|which no call of raft_start.. had added
+TestSnapshotInstallCrash2D|s/rf->commit_index = (rf->last_applied =)/\1/|after a restart, with a commit index that was still below its saved snapshot
+TestInitialElection2A|s/if .i != rf->config.me. /if (1) /|right after receiving its own AppendEntries
 TestSnapshotBasic2D|s/base_index/origin/g; s/is_snapshot = true/is_snapshot = false/|without setting is_snapshot
 T
 fi

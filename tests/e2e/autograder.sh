@@ -4,7 +4,7 @@
 # namespaces, mounts, cgroups and network; on one processor, with 768 MB, and with
 # the CPU time that half a core has in ten minutes. Needs root, and apt's mirror.
 # Usage: tests/e2e/autograder.sh [ROOT]    a system that it may change; default:
-#                                          a new Debian, by debootstrap
+#                                          a new Debian 13
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -15,7 +15,7 @@ home=$root/autograder
 results=$home/results/results.json
 compact=tests/plugins/compact/raft.c
 [ "$(id -u)" = 0 ] || { echo "$0: needs root" >&2 && exit 2; }
-[ $# = 1 ] || debootstrap --variant=minbase stable "$root" >"$out" || exit 2
+[ $# = 1 ] || tools/platforms/debian_root.sh new "$root" trixie >"$out" || exit 2
 
 # memory_of <pid>: the MB of all processes below it, and the largest of them.
 memory_of() {

@@ -10,6 +10,10 @@ cd "$(dirname "$0")/../.."
 new() {
     local mirror image=build/debian/$1.tar
     mkdir -m 755 "$root"
+    # Of two stages that need the same system, the second waits for the image.
+    mkdir -p build/debian
+    exec 9>"$image.lock"
+    flock 9
     if [ -n "$(find "$image" -mtime -1 2>/dev/null)" ]; then
         tar -xf "$image" -C "$root" --numeric-owner
         return
@@ -21,7 +25,6 @@ new() {
     echo 'student:*:1000:1000::/student:/bin/bash' >>"$root/etc/passwd"
     echo 'student:*:1000:' >>"$root/etc/group"
     install -d -o 1000 -g 1000 "$root/student"
-    mkdir -p build/debian
     tar -cf "$image.$$" -C "$root" --exclude='*.deb' .
     mv "$image.$$" "$image"
 }

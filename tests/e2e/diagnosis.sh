@@ -200,7 +200,7 @@ says '^    tester .* from body_TestManyElections2A ' \
     "^    mutex held over a wait: server0/raft_make waited for a sleep to end, in misbehave \($(
         at diag_held '/* sleep */')\), from raft_make .*, $held misbehave \($(
         at diag_held '/* for the sleep */')\)$"
-[ "$(grep -c ' waited for a sleep ' "$out")" = 1 ]
+[ "$(grep -c 'mutex held over a wait: .* waited for a sleep ' "$out")" = 1 ]
 fact "advice: once for each place, on whichever servers" $?
 
 held_so=$build/plugins/diag_held.so

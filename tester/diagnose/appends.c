@@ -290,6 +290,39 @@ static bool check_stored(struct witness *w, const struct passage *p,
     return false;
 }
 
+/* The follower has the leader's term at an index, but not its command. */
+static void blame_command(struct witness *w, const struct passage *p,
+                          uint64_t index)
+{
+    const struct seen *seen = &w->servers[p->to];
+    const struct logged *entry = disk_entry(&seen->disk, index);
+    const struct logged *old = seen->saves == p->saves_before
+                                   ? entry
+                                   : disk_entry(&seen->spare, index);
+    bool is_old = old && index <= p->last_before && is_alone(w, p) &&
+                  seen->saves <= p->saves_before + 1 &&
+                  old->command == entry->command;
+    struct text text = lapse_begin(w, p->to, p);
+    if (is_old && old->term == entry->term) { /* Figure 2 says to keep it */
+        text_put(&text,
+                 "there were two different commands with index %" PRIu64
+                 " and term %" PRIu64 ": server %d sent one, and server %d "
+                 "already had the other",
+                 index, entry->term, p->from, p->to);
+    } else if (is_old) {
+        text_put(&text,
+                 "server %d gave its conflicting entry at index %" PRIu64
+                 " the term of server %d's entry, but kept the old command",
+                 p->to, index, p->from);
+    } else {
+        text_put(&text,
+                 "server %d stored %s command at index %" PRIu64
+                 " instead of the one that server %d had sent",
+                 p->to, entry->command == 0 ? "an empty" : "another", index,
+                 p->from);
+    }
+}
+
 static void check_entries(struct witness *w, const struct passage *p)
 {
     const struct request *request = &p->request;
@@ -302,21 +335,12 @@ static void check_entries(struct witness *w, const struct passage *p)
         return;
     }
     bool alone = is_alone(w, p) && seen->saves == p->saves_before + 1;
+    bool overlong = disk_last(log) > end && disk_last(log) > p->last_before;
     bool first_differs =
         differs(disk_entry(log, request->index + 1), request->first);
-    if (disk_last(log) == end && p->last_before == request->index &&
-        (first_differs || differs(disk_entry(log, end), request->last))) {
-        uint64_t index = first_differs ? request->index + 1 : end;
-        struct text text = lapse_begin(w, p->to, p);
-        text_put(&text,
-                 "server %d stored %s command at index %" PRIu64
-                 " instead of the one that server %d had sent",
-                 p->to,
-                 disk_entry(log, index)->command == 0 ? "an empty" : "another",
-                 index, p->from);
-    } else if (first_differs || differs(disk_entry(log, end), request->last) ||
-               (alone && disk_last(log) > end &&
-                disk_last(log) > p->last_before)) {
+    bool any_differs =
+        first_differs || differs(disk_entry(log, end), request->last);
+    if (overlong && (alone || any_differs)) {
         struct text text = lapse_begin(w, p->to, p);
         text_put(&text,
                  "server %d did not store the entries for indexes %" PRIu64
@@ -324,6 +348,8 @@ static void check_entries(struct witness *w, const struct passage *p)
                  "%" PRIu64 " before the %s, and at index %" PRIu64 " after it",
                  p->to, request->index + 1, end, p->last_before, p->method,
                  disk_last(log));
+    } else if (any_differs) {
+        blame_command(w, p, first_differs ? request->index + 1 : end);
     }
 }
 
@@ -355,6 +381,26 @@ static void check_accepted(struct witness *w, const struct passage *p)
     }
 }
 
+/* No reply will show the term of a handler that the failure interrupted. */
+static void check_adopted(struct witness *w, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct passage *p = &seen->input;
+    if (seen->handlers == 1 && seen->input_kind == A_CALL && is_alone(w, p) &&
+        (p->request.kind == ASKS_APPEND || p->request.kind == ASKS_SNAPSHOT) &&
+        seen->reported && seen->report.term < p->request.term &&
+        seen->report.last_index == request_end(&p->request) &&
+        log_of(w, server) && seen->report.last_index > p->last_before &&
+        seen->saves > p->saves_before && seen->disk.term < p->request.term) {
+        struct text text = lapse_begin(w, server, p);
+        text_put(&text,
+                 "server %d acted on server %d's %s of term %" PRIu64
+                 ", but stayed in term %" PRIu64,
+                 server, p->from, p->method, p->request.term,
+                 seen->report.term);
+    }
+}
+
 void appends_end(struct witness *w)
 {
     for (int i = 0; i < w->count; i++) {
@@ -372,6 +418,7 @@ void appends_end(struct witness *w)
                 " from server %d, but stored only those up to index %" PRIu64,
                 i, request_end(&p->request), p->from, disk_last(log));
         }
+        check_adopted(w, i);
     }
 }
 

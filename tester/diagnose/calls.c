@@ -93,6 +93,29 @@ static void check_appended(struct witness *w, int server,
     }
 }
 
+/* A leader never overwrites an entry, so an index and a term name one command,
+ * however the log is numbered. */
+static void see_index(struct witness *w, int server,
+                      const struct event_call *call)
+{
+    struct slot *slot = slot_of(w, server, call->index);
+    uint64_t command = command_mark(call->value);
+    if (slot->command != 0 && slot->command != command &&
+        slot->starter == server && slot->started_in == call->term &&
+        !w->lab->test->fixed_leader) {
+        struct text text = lapse_in(w, server, "raft_start");
+        text_put(&text,
+                 "two calls of raft_start() on server %d returned the same "
+                 "index, %" PRIu64 ", in term %" PRIu64
+                 " for different commands",
+                 server, call->index, call->term);
+    }
+    slot->started_at = w->now;
+    slot->started_in = call->term;
+    slot->command = command;
+    slot->starter = server;
+}
+
 static void see_role(struct witness *w, int server,
                      const struct event_call *call)
 {
@@ -156,10 +179,7 @@ void calls_see_return(struct witness *w, int server,
         see_role(w, server, call);
     } else if (function == CALLS_START && call->yes) {
         see_role(w, server, call);
-        struct slot *slot = slot_of(w, server, call->index);
-        slot->started_at = w->now;
-        slot->command = command_mark(call->value);
-        slot->starter = server;
+        see_index(w, server, call);
         saves_see_start(w, server, call);
         senders_see_start(w, server, call);
     }

@@ -82,6 +82,9 @@ void put_occasion(const struct witness *w, struct text *text, int server)
          (seen->input_kind == A_CALL && seen->handlers > 0))) {
         text_put(text, ", right after ");
         put_input(w, text, server);
+        if (seen->input_kind == A_CALL && seen->input.arrival == 0) {
+            text_put(text, ", which arrived while another handler was running");
+        }
     }
 }
 

@@ -182,36 +182,10 @@ static void conclude(struct witness *w, enum symptom symptom,
     }
 }
 
-static void put_last_seen(const struct witness *w, struct text *text,
-                          int server)
-{
-    const struct seen *seen = &w->servers[server];
-    const struct disk *log = log_of(w, server);
-    if (seen->input.call != 0) {
-        text_put(text, "its last message, at %.3f s, was ",
-                 seconds(seen->input_at));
-        put_input(w, text, server);
-    } else {
-        text_put(text, "it had received nothing from its peers since its %s",
-                 seen->life > 1 ? "restart" : "start");
-    }
-    if (seen->has_delivered && seen->snapshot_put != 0) {
-        text_put(text,
-                 ", it had last delivered a snapshot up to index %" PRIu64,
-                 seen->delivered);
-    }
-    if (log) {
-        text_put(text, ", and its saved log had %zu %s", log->count,
-                 log->count == 1 ? "entry" : "entries");
-    }
-    if (log && log->base > 0) {
-        text_put(text, " after a snapshot up to index %" PRIu64, log->base);
-    }
-}
-
 struct noting {
     const struct witness *w;
     int crashed;
+    bool only_special; /* the failure names its place itself */
     bool has_lapse;
 };
 
@@ -230,12 +204,14 @@ static void take_notes(void *context, const struct event *event)
     struct verdict *verdict = w->lab->verdict;
     struct text text = {verdict->notes,
                         verdict->notes + sizeof(verdict->notes)};
+    verdict->notes[0] = '\0';
     noting->has_lapse = is_made(&w->lapse);
     if (noting->has_lapse) {
         text_put(&text, LAPSE_NOTE "at %.3f s %s\n", seconds(w->lapse.at),
                  w->lapse.text);
     }
-    if (crashed >= 0 && role_has_raft(group_of(w, crashed)->role)) {
+    if (crashed >= 0 && role_has_raft(group_of(w, crashed)->role) &&
+        (!noting->only_special || is_in_special_case(w, crashed))) {
         text_put(&text, CRASH_NOTE);
         put_last_seen(w, &text, crashed);
         text_put(&text, "\n");
@@ -247,7 +223,9 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
 {
     static struct noting noting;
     struct witness *w = witness_new(test->servers, inquiry.with_sites);
-    noting = (struct noting){.w = w, .crashed = inquiry.crashed};
+    noting = (struct noting){.w = w,
+                             .crashed = inquiry.crashed,
+                             .only_special = inquiry.symptom == BAD_MEMORY};
     observe(witness_hear, w);
     observe(take_notes, &noting);
     script_follow(w);

@@ -9,6 +9,7 @@
  *     witness.h      what was seen; witness.c follows the events
  *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
  *                    the first step that Figure 2 forbids
+ *     crashes.c      what a server was working on when it crashed
  *     stall*.c       what repeats or never happens
  *     script.h       the steps of a directed test, in words */
 #ifndef TESTER_DIAGNOSE_DIAGNOSE_H
@@ -26,7 +27,8 @@ enum symptom {
     TOO_LARGE,
     FALSE_LEADER,
     UNCOMMITTED,
-    UNSUBMITTED
+    UNSUBMITTED,
+    BAD_MEMORY
 };
 
 struct inquiry {

@@ -231,6 +231,34 @@ static void check_log(struct witness *w, int server, const struct disk *was)
     }
 }
 
+/* Terms never decrease along a log. If an old entry now follows a later term,
+ * it had to go with the entry or the log that was replaced before it. */
+static void check_leftovers(struct witness *w, int server,
+                            const struct disk *was)
+{
+    const struct disk *is = &w->servers[server].disk;
+    for (uint64_t index = is->base + 1; index <= disk_last(is); index++) {
+        const struct logged *entry = disk_entry(is, index);
+        const struct logged *old = disk_entry(was, index);
+        uint64_t before, before_was;
+        if (!old || old->term != entry->term ||
+            !term_at(is, index - 1, &before) || before <= entry->term ||
+            !term_at(was, index - 1, &before_was) || before_was == before) {
+            continue;
+        }
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d replaced its conflicting entry at index %" PRIu64
+                 "%s, but kept the entries after it, so term %" PRIu64
+                 " follows term %" PRIu64 " in its log",
+                 server, index - 1,
+                 index - 1 == is->base ? " by a snapshot" : "", entry->term,
+                 before);
+        put_occasion(w, &text, server);
+        return;
+    }
+}
+
 /* Only the tester's own snapshots say where they end. */
 static void check_snapshot(struct witness *w, int server)
 {
@@ -320,6 +348,7 @@ void saves_see(struct witness *w, int server,
         check_base(w, server, &was);
         if (seen->debts[OWES_ENTRY].claim.text[0] == '\0') {
             check_log(w, server, &was);
+            check_leftovers(w, server, &was);
         }
     }
     if (disk_last(is) != disk_last(&was) ||

@@ -8,10 +8,47 @@ static int64_t own_id(const struct witness *w, int server)
     return server - group_of(w, server)->first;
 }
 
+/* May a leader have sent this entry to the server? */
+static bool may_have_got(const struct witness *w, int server, uint64_t index,
+                         uint64_t term)
+{
+    const struct group *group = group_of(w, server);
+    for (int i = group->first; i < group_end(group); i++) {
+        const struct link *link = link_of(w, i, server);
+        if (link->term > term ||
+            (link->term == term && link->sent_end >= index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only the leader of a term creates entries of that term. Votes and entries
+ * must have been understood before, as they were if this server has led. */
+static void check_author(struct witness *w, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct disk *log = log_of(w, server);
+    uint64_t index = disk_last(&seen->disk);
+    const struct logged *entry = log ? disk_entry(log, index) : NULL;
+    if (entry && !w->blind && seen->starting > 0 && seen->won > 0 &&
+        seen->sent_as_leader_at > 0 && entry->term > seen->won &&
+        entry->term > seen->led && index > disk_last(&seen->spare) &&
+        !may_have_got(w, server, index, entry->term)) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "raft_start() on server %d appended an entry of term %" PRIu64
+                 " at index %" PRIu64 ", although that server had led only "
+                 "until term %" PRIu64,
+                 server, entry->term, index, seen->led);
+    }
+}
+
 void senders_see_save(struct witness *w, int server)
 {
     struct seen *seen = &w->servers[server];
     const struct disk *disk = &seen->disk;
+    check_author(w, server);
     if (!disk->readable || !disk->has_vote) {
         return;
     }

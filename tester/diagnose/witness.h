@@ -219,8 +219,9 @@ struct slot {
     uint64_t term, applied; /* of the entry that was applied, and its command;
  term 0: not known */
     sim_ns started_at;
-    uint64_t command; /* for which raft_start() last returned it, */
-    int starter;      /* on this server */
+    uint64_t started_in; /* the term that raft_start() returned with it */
+    uint64_t command;    /* for which raft_start() last returned it, */
+    int starter;         /* on this server */
 };
 
 struct history {
@@ -356,6 +357,14 @@ void calls_see_call(struct witness *w, int server,
                     const struct event_call *call);
 void calls_see_return(struct witness *w, int server,
                       const struct event_call *call);
+
+/* ---- crashes.c ----------------------------------------------------------*/
+
+/* Add a server's last message, and the extent of its log. */
+void put_last_seen(const struct witness *w, struct text *text, int server);
+
+/* Would that mention a case in which an index easily leaves the log? */
+bool is_in_special_case(const struct witness *w, int server);
 
 /* ---- saves.c ------------------------------------------------------------*/
 

@@ -217,6 +217,25 @@ static void add_crash(struct second_run *second, const struct failure *failure)
     }
 }
 
+/* A wrong index often shows as a memory error, so say what the server was
+ * working on. */
+static void add_circumstances(struct diagnosis *diagnosis,
+                              const struct outcome *outcome,
+                              struct runner_job job)
+{
+    static struct diagnosis unused;
+    int server = outcome->failure->server;
+    struct second_run second = {
+        &unused, outcome->kind, outcome->hash, {BAD_MEMORY, false, server}, ""};
+    char *cause = diagnosis->cause;
+    struct text text = {cause + strlen(cause),
+                        cause + sizeof(diagnosis->cause)};
+    repeat(&second, job);
+    if (cause[0] != '\0' && second.last_seen[0] != '\0') {
+        text_put(&text, "; on server %d, %s", server, second.last_seen);
+    }
+}
+
 /* A race, a memory error or a deadlock is its own cause. */
 static bool may_have_earlier_cause(enum verdict_kind kind)
 {
@@ -245,6 +264,10 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
         add_crash(&second, failure);
     }
     add_places(&diagnosis, outcome->kind, failure);
+    if (outcome->kind == VERDICT_HEAP && failure->server >= 0 &&
+        outcome->steps <= STEPS_MAX) {
+        add_circumstances(&diagnosis, outcome, job);
+    }
     if (diagnosis.cause[0] == '\0') {
         return;
     }

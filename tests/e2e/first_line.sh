@@ -95,6 +95,11 @@ all 221 TestInitialElection2A had granted its vote in a reply with term [0-9]+ i
 all 231 TestBasicAgree2B server./applier was in applier
 all 236 TestSnapshotInstall2D trimmed its log up to index 10 in raft_snapshot.. for index 9
 all 238 TestStrictCrashBetweenSaves its saved vote named that server before it asked
+all 257 TestFailNoAgree2B conflicting entry at index 2 the term of server .'s entry, but kept the old command
+all 259 TestConcurrentStarts2B two calls of raft_start.. on server . returned the same index
+all 266 TestRejoin2B crashed in .* which makes it truncate its log at a conflict
+all 272 TestSnapshotBasic2D crashed in next_message .* had not yet delivered that snapshot
+all 274 TestStrictGapsInSnapshots raft_snapshot.. was running for index [0-9]+, which that snapshot already covers
 T
 ! grep -q 'perhaps because' "$out"
 fact "a cause replaces the guess that a command was not copied" $?
@@ -108,6 +113,11 @@ if thorough; then
     first_line 'with term 0' test TestSnapshotBasic2D
     ! grep -q 'went back by one entry' "$out"
     fact "a cause replaces the guess that a leader backs up slowly" $?
+    plant causes/281
+    first_line 'raft_start.. on server . appended an entry of term [0-9]+ .* had led only until' \
+        test TestStrictGapsInReplication
+    plant causes/282
+    first_line 'acted on server ..s InstallSnapshot of term ., but stayed in term' test TestSnapshotInstall2D
     plant causes/132
     first_line 'crashed in' test TestFollowerFailure2B
     has 'a length of -[0-9]+, which is negative or garbage'
@@ -165,6 +175,9 @@ TestInitialElection2A|s/rf->role = LAB_LEADER;/& log_append(rf, 1, (struct bytes
 TestSnapshotInstallCrash2D|s/rf->commit_index = (rf->last_applied =)/\1/|after a restart, with a commit index that was still below its saved snapshot
 TestInitialElection2A|s/if .i != rf->config.me. /if (1) /|right after receiving its own AppendEntries
 TestSnapshotBasic2D|s/base_index/origin/g; s/is_snapshot = true/is_snapshot = false/|without setting is_snapshot
+TestSnapshotBasic2D|s/gone = index < last_index.rf./gone = true/|InstallSnapshot .* which ends beyond its log
+TestSnapshotBasic2D|s/next_index > rf->saved.base_index/next_index >= rf->saved.base_index/|crashed in .* had refused its entries
+TestStrictGapsInSnapshots|s/^ +install.rf, args.;/pthread_mutex_unlock(\&rf->mu); pthread_mutex_lock(\&rf->mu); &/|arrived while another handler was running
 T
 fi
 
@@ -180,6 +193,8 @@ if thorough; then
     tells 1 '^  in report .*, from on_AppendEntries \(.*raft.c:[0-9]+\)' why TestBasicAgree2B --seconds 1
     plant causes/11
     tells 1 '^no cause was found before the failure itself' why TestInitialElection2A --seconds 1
+    plant causes/283
+    tells 0 '^  but .* by a snapshot, but kept the entries after it' why TestStrictSnapshotOverConflict
     plant causes/29
     tells 1 '^  in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 1
 fi

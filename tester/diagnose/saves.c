@@ -319,6 +319,30 @@ static void check_trimming(struct witness *w, int server,
     }
 }
 
+/* Only a snapshot moves the start of a log, and it removes the first entries.
+ * If they are all still there, each of them now has another index. */
+static void check_shift(struct witness *w, int server, const struct disk *was)
+{
+    const struct disk *is = &w->servers[server].disk;
+    if (w->indexes != AGREES || w->lab->test->service ||
+        is->base <= was->base || was->count == 0 || is->count < was->count) {
+        return;
+    }
+    for (size_t i = 0; i < was->count; i++) {
+        if (was->log[i].command == 0 || is->log[i].term != was->log[i].term ||
+            is->log[i].command != was->log[i].command) {
+            return;
+        }
+    }
+    struct text text = lapse_begin(w, server, NULL);
+    text_put(&text,
+             "server %d saved %" PRIu64 " as the last index of its snapshot "
+             "without saving a new snapshot or trimming its log, which moves "
+             "the entry at index %" PRIu64 " to index %" PRIu64,
+             server, is->base, was->base + 1, is->base + 1);
+    put_occasion(w, &text, server);
+}
+
 void saves_see(struct witness *w, int server,
                const struct persister_event *save)
 {
@@ -333,6 +357,7 @@ void saves_see(struct witness *w, int server,
     }
     seen->saves++;
     seen->saved_snapshot = snapshot_end(save->snapshot);
+    bool same_snapshot = seen->snapshot_mark == command_mark(save->snapshot);
     seen->snapshot_mark = command_mark(save->snapshot);
     if (w->with_sites) {
         sim_site_here(&seen->save_site);
@@ -343,6 +368,9 @@ void saves_see(struct witness *w, int server,
     if (is->readable && was.readable) {
         check_term(w, server, &was);
         check_trimming(w, server, &was);
+        if (same_snapshot && seen->pending[CALLS_SNAPSHOT].number == 0) {
+            check_shift(w, server, &was);
+        }
     }
     if (has_indexes(w, is) && has_indexes(w, &was)) {
         check_base(w, server, &was);

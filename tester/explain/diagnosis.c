@@ -183,8 +183,11 @@ static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
     if (kind == VERDICT_DEADLOCK || kind == VERDICT_HEAP) {
         const char *first = find_line(failure->places, "");
         const char *freed = find_line(failure->places, "freed");
+        /* A block that is too small shows only where it is used. */
+        const char *origin =
+            freed ? freed : find_line(failure->places, "allocated");
         add_line(diagnosis, first);
-        add_line(diagnosis, freed != first ? freed : NULL);
+        add_line(diagnosis, origin != first ? origin : NULL);
     } else if (kind == VERDICT_MISUSE && diagnosis->cause[0] == '\0' &&
                two_frames(failure->where) > 0) {
         snprintf(diagnosis->cause, sizeof(diagnosis->cause), "the call in %.*s",

@@ -100,6 +100,8 @@ all 259 TestConcurrentStarts2B two calls of raft_start.. on server . returned th
 all 266 TestRejoin2B crashed in .* which makes it truncate its log at a conflict
 all 272 TestSnapshotBasic2D crashed in next_message .* had not yet delivered that snapshot
 all 274 TestStrictGapsInSnapshots raft_snapshot.. was running for index [0-9]+, which that snapshot already covers
+all 320 TestBasicAgree2B the block was allocated in log_append
+all 337 TestPersist12C as the last index of its snapshot without saving a new snapshot or trimming
 T
 ! grep -q 'perhaps because' "$out"
 fact "a cause replaces the guess that a command was not copied" $?

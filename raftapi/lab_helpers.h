@@ -63,13 +63,18 @@ LAB_HELPER void group_init(struct thread_group *group, void *owner,
 }
 
 /* Run `void body(void *owner, void *argument)` on a new thread that is named
- * after it. argument points to a copy of value, which lasts until body returns.
+ * after it. The last parameter is a struct or a number, not a pointer. argument
+ * points to a copy of that value, which lasts until body returns.
  * The copy is shallow: the thread must free what the value points to. body
  * starts without the mutex, and must return without it. The caller may hold
  * it. */
-#define GROUP_START(group, body, value)                                        \
+#define GROUP_START(group, body, ...)                                          \
     do {                                                                       \
-        __typeof__(value) lab_value = (value);                                 \
+        __typeof__(__VA_ARGS__) lab_value = (__VA_ARGS__);                     \
+        _Static_assert(__builtin_classify_type(lab_value) !=                   \
+                           __builtin_classify_type(&lab_value),                \
+                       "GROUP_START copies a value, so pass it without &; to " \
+                       "pass a pointer, put it in a struct");                  \
         group_start((group), #body, (body), &lab_value, sizeof(lab_value));    \
     } while (0)
 
@@ -270,11 +275,17 @@ struct list_place {
  * signed numbers, since a huge one comes from a subtraction. */
 LAB_HELPER size_t list_check(struct list_place at, size_t first, size_t count)
 {
+    if (count == 1 && first >= at.length) {
+        lab_bug(at.file, at.line, at.function,
+                "%s: position %lld is outside %s, whose length is %zu",
+                at.macro, (long long)first, at.name, at.length);
+    }
     if (first > at.length || count > at.length - first) {
         lab_bug(at.file, at.line, at.function,
-                "%s needs %lld element%s from position %lld, but %s has %zu",
-                at.macro, (long long)count, count == 1 ? "" : "s",
-                (long long)first, at.name, at.length);
+                "%s: %s has length %zu, so it has no %lld elements from "
+                "position %lld",
+                at.macro, at.name, at.length, (long long)count,
+                (long long)first);
     }
     return first;
 }

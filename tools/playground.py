@@ -115,7 +115,7 @@ class Browser:
             self.settle()
 
     def choose(self, entry: str) -> None:
-        self.driver.find_element(By.XPATH, f'//option[.="{entry}"]').click()
+        self.driver.find_element(By.XPATH, f'//option[not(@hidden)][.="{entry}"]').click()
         self.settle()
 
     def errors(self) -> list[str]:

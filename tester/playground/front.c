@@ -19,7 +19,7 @@ __asm__(".pushsection .rodata\n"
         STORY("figure-8") STORY("snapshot") STORY("chain-partition")
         ".ascii \"];\"\n"
         FILE_TEXT("moment.js") FILE_TEXT("session.js") FILE_TEXT("controls.js")
-        FILE_TEXT("play.js") ".byte 0\n"
+        FILE_TEXT("caption.js") FILE_TEXT("play.js") ".byte 0\n"
         ".popsection");
 /* clang-format on */
 extern const char front_html[], front_style[], front_scripts[];

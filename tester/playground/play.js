@@ -1,6 +1,6 @@
 // play.js - the playground's stage, menu and keys. It comes last, and starts the page.
 /* global STORIES, data, views, painters, actions, onClick, openTab, show, html, put, byId, utf8,
-          renamed, sentence, view, runUpTo, session, lastPosition, openScenario, addSteps, moveToStep,
+          renamed, view, showCaption, isStory, inTurn, runUpTo, session, lastPosition, openScenario, addSteps, moveToStep,
           watchEdits, saveScenario, savePage, controls, showControls, showRing, showServers */
 /* exported redraw */
 
@@ -13,6 +13,8 @@ const newCluster = servers =>
 // A story is told for the Raft of the paper; another one may refuse a step.
 const storyScenario = story =>
     ({...story, steps: story.steps.map(step => ({...step, may_refuse: true}))});
+
+const nameOf = story => story.title.split(':')[0];
 
 function showSteps(whole) {
     const {scenario, position, ends} = session, list = byId('steps');
@@ -31,30 +33,6 @@ function showSteps(whole) {
     });
     requestAnimationFrame(() =>
         list.scrollLeft = list.children[position]?.offsetLeft - list.clientWidth / 2);
-}
-
-// The caption of a step that has no note: the most important of its effects.
-function effectsText({run, told}, number) {
-    const events = told.filter(event => event.step === number);
-    const kinds = [['fault', 'submit', 'snapshot', 'state'], ['apply'], ['message', 'late']];
-    return kinds.map(names => events.filter(event => names.includes(event.kind)).slice(-2))
-        .find(found => found.length)
-        ?.map(event => sentence(run, event).replace(/^(?=(cut|open|held):)/, 'Links now ')
-            .replace(/^[a-z](?=[a-z]{2})/, first => first.toUpperCase()).replace(/; reply: still on.*/, '') + '.')
-        .join(' ') ?? 'No role or log changes.';
-}
-
-function showCaption(whole) {
-    const {scenario: {title, steps}, position, ends} = session;
-    const refused = ends[position]?.refused;
-    const [small, large] = position > 0
-        ? [`Step ${position} of ${steps.length}: ${whole.steps[position - 1]}`,
-           refused ? `This Raft could not play the step: ${refused}.`
-               : steps[position - 1].note ?? effectsText(view, position)]
-        : steps.length ? ['Press → or Forward to play the first step.', title]
-        : ['The servers have just started, and time stands still.',
-           'Let a server time out to start an election, or choose a story from the menu.'];
-    put('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, large));
 }
 
 function showNotice() {
@@ -95,7 +73,8 @@ function redraw() {
     views.length = 0;
     showSteps(whole);
     openTab(0, run => run.events.at(-1));
-    showCaption(whole);
+    showCaption(whole, hasEnded);
+    if (!data.saved) byId('stories').firstChild.text = isStory(scenario) ? nameOf(scenario) : 'Stories and clusters';
     document.title = `${scenario.title}: raftlab playground`;
     if (hasEnded) showEnding(view.run, utf8(result.cause));
 }
@@ -113,15 +92,14 @@ function setAutoplay(on) {
     byId('autoplay').setAttribute('aria-pressed', !!autoplay);
 }
 
-function goTo(position) {
+function goTo(positionFrom) {
     setAutoplay(false);
-    moveToStep(position);
+    inTurn(() => moveToStep(positionFrom(session.position)));
 }
 
 function act(name) {
-    const steps = controls.steps.get(name);
     setAutoplay(false);
-    if (steps) addSteps(steps);
+    inTurn(() => controls.steps.has(name) && addSteps(controls.steps.get(name)));
 }
 
 function selectServer(server) {
@@ -130,21 +108,21 @@ function selectServer(server) {
 }
 
 Object.assign(actions, {
-    stepBack: () => goTo(session.position - 1),
-    stepForward: () => goTo(session.position + 1),
+    stepBack: () => goTo(now => now - 1),
+    stepForward: () => goTo(now => now + 1),
     autoplay: () => {
         if (!autoplay && session.position >= lastPosition()) moveToStep(0);
         setAutoplay(!autoplay);
     },
-    saveScenario,
-    savePage,
+    saveScenario: () => inTurn(saveScenario),
+    savePage: () => inTurn(savePage),
 });
 
 const onSelected = name => () => act(`${name} ${controls.selected}`);
 const PLAY_KEYS = {
     ArrowLeft: actions.stepBack, PageUp: actions.stepBack,
     ArrowRight: actions.stepForward, PageDown: actions.stepForward,
-    Home: () => goTo(0), End: () => goTo(Infinity), p: actions.autoplay,
+    Home: () => goTo(() => 0), End: () => goTo(() => Infinity), p: actions.autoplay,
     w: () => act('wait 100'), W: () => act('wait 1000'), d: () => act('deliver all'), h: () => act('heal'),
     t: onSelected('time_out'), s: onSelected('submit'), c: onSelected('crash'),
     x: onSelected('split'), n: onSelected('snapshot'),
@@ -162,14 +140,14 @@ document.onclick = click => {
     const target = click.target.closest('[data-do], [data-step], [data-server]')?.dataset;
     if (!target) onClick(click);
     else if (target.do) act(target.do);
-    else if (target.step) goTo(+target.step);
+    else if (target.step) goTo(() => +target.step);
     else selectServer(+target.server);
 };
 
 function startMenu() {
     const choices = [...STORIES.map(storyScenario), ...SIZES.map(newCluster)];
-    const option = ({title, servers, steps}, value) => html('option', {value},
-        steps.length ? title.split(':')[0] : `New cluster of ${servers} servers`);
+    const option = (choice, value) => html('option', {value},
+        choice.steps.length ? nameOf(choice) : `New cluster of ${choice.servers} servers`);
     put('stories', html('option', {value: '', hidden: ''}, 'Stories and clusters'), choices.map(option));
     byId('stories').onchange = ({target}) => {
         setAutoplay(false);
@@ -183,6 +161,7 @@ function startMenu() {
 // Each state gets two lines, so that the rows keep their height. A snapshot is shown in the log.
 function adaptTable() {
     const [heading, ...rows] = byId('servers').querySelectorAll('tr');
+    if (heading?.children[2]?.textContent > 1) heading.children[1].textContent = 'earlier: …';
     for (const {children: [, state, ...cells]} of rows) {
         const [, text, snapshot = 0] = state.textContent.match(/^(.*?)(?:, snapshot (\d+))?$/);
         state.title = state.textContent;

@@ -1,6 +1,6 @@
 // session.js - the scenario of the playground, and its runs on the server.
 /* global data, byId, utf8, stepEnds, redraw */
-/* exported session, lastPosition, openScenario, addSteps, moveToStep, rerun, watchEdits,
+/* exported session, lastPosition, openScenario, addSteps, moveToStep, inTurn, watchEdits,
             saveScenario, savePage */
 
 const POLL_MS = 1000;
@@ -15,7 +15,10 @@ const session = {
     broken: false,  // the last answer had no run
     notice: '',
     waiting: null,  // the request that has not been answered
-    shown: {},      // scenario and position of the last result
+    queue: [],      // the clicks that have come since
+    goal: 0,        // the position that the user chose, which a failure may cut short
+    clickedAt: 0,   // the position before the last click that added steps
+    shown: {},      // what that click has replaced
 };
 
 const lastPosition = () => Math.min(session.scenario.steps.length, session.ends.begun ?? 0);
@@ -55,7 +58,7 @@ function takeResult(result) {
     if (result.runs) {
         session.result = result;
         session.ends = stepEnds(result.runs[0]);
-        session.position = Math.min(session.position, lastPosition());
+        session.position = Math.min(session.goal, lastPosition());
     }
 }
 
@@ -71,25 +74,30 @@ function finishRun(result, clicked) {
     session.waiting = null;
     session.notice = result instanceof Error ? result.message : '';
     if (!session.notice) takeResult(result);
-    const {steps} = session.scenario, refused = session.ends[steps.length]?.refused;
-    if (clicked && !result.runs) {
-        Object.assign(session, session.shown);
-    } else if (clicked && refused) {
-        session.notice = `That step cannot be played: ${refused}.`;
-        session.scenario = {...session.scenario, steps: steps.slice(0, -1)};
-        session.position = steps.length - 1;
+    const refused = result.runs && session.ends[session.scenario.steps.length]?.refused;
+    if (clicked && (refused || !result.runs)) {
+        const why = refused?.replace(/did not take the command/, 'refused the command, as only a leader takes one');
+        Object.assign(session, session.shown, why && {notice: `That step cannot be played: ${why}.`});
     }
-    session.shown = {scenario: session.scenario, position: session.position};
     remember();
     redraw();
     document.body.classList.remove('busy');
+    if (session.notice || session.broken) session.queue = [];
+    while (!session.waiting && session.queue.length) session.queue.shift()();
+}
+
+// A click means something only for the state before it, so it waits for earlier ones.
+function inTurn(action) {
+    if (session.waiting) session.queue.push(action);
+    else action();
 }
 
 // What described the file's own run would not be true after a change.
 function openScenario(file, position, isNew) {
     const scenario = {...file};
     for (const key of ['breaks', 'minimal', 'origin']) delete scenario[key];
-    Object.assign(session, {scenario, position, result: null, ends: []});
+    Object.assign(session, {scenario, position, goal: position, clickedAt: Infinity, result: null,
+                            ends: [], queue: []});
     if (isNew) remember('pushState');
     if (!data.saved) return rerun();
     takeResult(data.saved.result);
@@ -98,16 +106,20 @@ function openScenario(file, position, isNew) {
 
 // After an edit, the new code may refuse a step; the later ones should still run.
 function addSteps(steps) {
-    const played = session.scenario.steps.slice(0, session.position);
+    const {scenario, position, goal, result, ends} = session;
+    session.shown = {scenario, position, goal, result, ends, clickedAt: Infinity};
+    const played = scenario.steps.slice(0, position);
     session.scenario = {...session.scenario,
                         steps: [...played, ...steps.map(step => ({...step, may_refuse: true}))]};
-    session.position += steps.length;
+    session.clickedAt = session.position;
+    session.goal = session.position += steps.length;
     return rerun(true);
 }
 
 function moveToStep(position) {
-    if (session.waiting || !session.result) return;
-    session.position = session.shown.position = Math.max(Math.min(position, lastPosition()), 0);
+    if (!session.result) return;
+    session.position = session.goal = Math.max(Math.min(position, lastPosition()), 0);
+    session.clickedAt = Infinity;
     session.notice = '';
     remember();
     redraw();

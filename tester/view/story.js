@@ -88,7 +88,7 @@ function commitSentence(run, event) {
 
 function stateSentence(run, event) {
     const {old, role, term} = event;
-    if (old.commit < 0 && event.commit >= 0) {
+    if (old.commit < 0 && event.commit >= 0 && role === 'follower') {
         return `begins in term ${term}, with last index ${event.last}` +
             (old.last === undefined ? '' : ` (before: term ${old.term}, last index ${old.last})`);
     }

@@ -5,6 +5,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 skeleton=$PWD/course/labs/raft/raft.c
+solution=$PWD/tests/plugins/with_helpers/raft.c
 cd "$scratch" || exit 2
 
 # blames <sed script> <regular expression> [option...]: the script puts a mistake into
@@ -12,19 +13,32 @@ cd "$scratch" || exit 2
 blames() {
     sed -e 's/U64(current_term))/U64(current_term) LIST(entry, log))/' -e "$1" "$skeleton" >raft.c
     shows 1 "${2//@/raft.c:$(sed -n '/HERE/=' raft.c)}" \
-        test TestInitialElection2A --time-limit 5 --impl raft.c --verbose "${@:3}"
+        test TestInitialElection2A --time-limit 5 --impl raft.c "${@:3}"
     ! grep lab_helpers "$out"
     fact "and no line of the header" $?
 }
 
 blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_AT(rf->saved.log, 0).term++; // HERE|' \
-    '@: stand_for_election: LIST_AT needs 1 element from position 0, but rf->saved.log has 0'
+    '@: stand_for_election: LIST_AT: position 0 is outside rf->saved.log, whose length is 0'
 blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_PUSH(entry, rf->saved.log, (struct entry *)8); // HERE|' \
     ' in stand_for_election \(@\)'
 blames '/^static void ticker/,/^}/{/mutex_lock/d; s|timer_wait.*|& // HERE|}' \
     'server[0-9]/ticker.* in ticker \(@\)'
 blames '/^static void ask_for_vote/,/^}/{/mutex_unlock/d; s|mutex_lock.*|& // HERE|}' \
     'in ask_for_vote \(@\)'
+blames 's|^    group_init.*|&  pthread_mutex_lock(\&rf->mu); group_stop(\&rf->threads); // HERE|' \
+    'in raft_make \(@\)'
 blames 's|^    struct vote_reply reply = .*|& timer_cancel(\&rf->election); // HERE|' \
     'data race: .*/ask_for_vote writes .*in ask_for_vote \(@\)' --race
+
+sed 's/ask_for_vote, call/ask_for_vote, \&call/' "$skeleton" >raft.c
+shows 2 'so pass it without &' test 2A --impl raft.c
+sed 's/ask_for_vote, call/ask_for_vote, (struct vote_call){call.peer, call.args}/' "$skeleton" >raft.c
+shows 1 'no connected server became leader' test TestInitialElection2A --impl raft.c
+
+shows 0 '^[0-9]+ passed, 0 failed$' test 2 TestOrderlyEnd --impl "$solution" -j 1
+! grep -i 'warning\|never freed' "$out"
+fact "a whole Raft that uses the helpers draws no warning" $?
+thorough || facts_exit
+shows 0 '^total +([0-9]+) of +\1 ' grade --seeds 2 --search 1000 --impl "$solution" -j 1
 facts_end

@@ -89,7 +89,7 @@ def figure_8_by_hand():
 def chain_partition():
     page.choose("New cluster of 3 servers")
     page.do("submit 0")
-    shows("#notice", "cannot be played: the server did not take the command")
+    shows("#notice", "cannot be played: .*only a leader")
     page.do("time_out 0")
     shows("#caption .large", "Server 0 stands for election in term 1")
     page.do("lose 0 2 1")
@@ -97,7 +97,7 @@ def chain_partition():
     page.click("#ring .letter")
     shows("#held li", "^[^\n]*1 → 0: reply “yes” to RequestVote[^\n]*$")
     page.do("deliver 1 0 1", "wait 100", "link 0 2")
-    shows("#ring .cut title, #caption .large", "cut: 0↔2")
+    shows("#caption .large", "The link 0↔2 is cut")
     page.press("2", "t", "w", "w")
     roles("F2 F2 L2")
     before = current_hash()
@@ -117,6 +117,21 @@ def chain_partition():
     page.until(lambda: "Step 11 of 11" in page.text("#caption"))
 
 
+def fast_clicks():
+    """Each is made before the one before it has an answer."""
+    page.choose("New cluster of 5 servers")
+    burst = "for (const key of arguments[0]) document.body.dispatchEvent(new KeyboardEvent('keydown', {key, bubbles: true}))"
+    page.script(burst, "0tdd")
+    page.settle()
+    shows("#caption .large", "^Server 0 becomes leader of term 1.$")
+    page.script(burst, "sssssssW3x4x")
+    page.settle()
+    shows("#servers tr:nth-child(2) .cell", "^b t1.c t1.d t1.e t1.f t1.g t1$")
+    shows("#caption .large", "between servers 3 and 4 and the rest")
+    check(page.text("#steps .refused") == "")
+    check(page.script("return byId('servers').scrollWidth <= byId('servers').clientWidth"), "the table fits")
+
+
 def stories():
     """The captions name these states."""
     for name, states in {
@@ -125,7 +140,7 @@ def stories():
         "Minority leader": {6: "L1 F1 F2 L2 F2", 8: "F2 F2 F2 L2 F2"},
         "Figure 8": {11: "L3 F3 F3 F2 down", 15: "down F4 F4 F4 L4"},
         "Chain partition": {4: "F2 F2 L2", 6: "L3 F3 F3"},
-        "Snapshot": {9: "L1 F1 F1"},
+        "Snapshot": {9: "L1 F1 F1", 11: "L1 F1 F1"},
     }.items():
         page.choose(name)
         for step, expected in states.items():
@@ -133,6 +148,9 @@ def stories():
             roles(expected)
             check(page.script("return byId('cluster').getBoundingClientRect().bottom < 720"), name)
         check(page.text("#steps .refused, #steps .wrong") == "")
+    page.click('[data-step="9"]')
+    shows("#held", "0 → 2: InstallSnapshot")
+    page.press(Keys.END)
     shows("#servers tr:nth-child(4)", "snap snap snap d t1")
     return download("#savePage", "playground.html")
 
@@ -141,7 +159,7 @@ def saved_page(path):
     page.open(path.resolve().as_uri())
     page.until(lambda: "Step " in page.text("#caption"))
     page.press(Keys.END)
-    shows("#caption", "Step 9 of 9.*replication resumes")
+    shows("#caption", "Step 11 of 11.*replication resumes")
     check(page.text("[data-do], #stories, #savePage") == "")
 
 
@@ -164,10 +182,13 @@ def edits():
         shows("#printed", "</script><img src=x>")
         saved = download("#savePage", "playground.html")
         check(page.script("return document.images.length") == 0)
+        source.write_text(example.replace("rf->term++;", "abort();"))
+        page.until(lambda: page.text("#head"))
+        shows("#stage", r"Step 1 of 2.*In your code: .*start_election \(raft.c:")
         source.write_text(example.replace("rf->term++;", "rf->term += 7;").replace(
             "request_all(rf, ask_for_vote);", "(void)ask_for_vote;"))
         page.until(lambda: page.text("#steps .refused"))
-        shows("#caption", "could not play the step: no such message")
+        shows("#caption", "could not be played: no such message")
         shows("#ring .small", "^C[0-9]{2}")
     page.do("wait 100")
     shows("#notice", "The server does not answer")
@@ -189,6 +210,7 @@ with Browser(Path.cwd()) as page:
     with Server(LAB) as server:
         page.open(server.url)
         chain_partition()
+        fast_clicks()
         lecture = stories()
     saved_page(lecture)
     edits()

@@ -203,11 +203,11 @@ static void overstep(void *which)
 START_TEST(a_bad_position_names_the_caller)
 {
     static const char *const messages[] = {
-        "LIST_AT needs 1 element from position 2, but shelf.wares has 2",
-        "LIST_AT needs 1 element from position -1, but other.wares has 0",
-        "LIST_TRUNCATE needs 3 elements from position 0, but shelf.wares has 2",
-        "overstep: LIST_DROP_FRONT needs 3 elements",
-        "LIST_COPY needs -1 elements from position 1",
+        "LIST_AT: position 2 is outside shelf.wares, whose length is 2",
+        "LIST_AT: position -1 is outside other.wares, whose length is 0",
+        "LIST_TRUNCATE: shelf.wares has length 2, so it has no 3 elements",
+        "overstep: LIST_DROP_FRONT: shelf.wares has length 2",
+        "no -1 elements from position 1",
     };
     int which = _i;
     const char *what = sim_of(1, SIM_RANDOM, overstep, &which)->what;

@@ -8,6 +8,7 @@
 #include "raftapi/raftapi.h"
 #include "raftapi/log.h"
 #include "raftapi/members.h"
+#include "raftapi/lab_helpers.h"
 #include "kvraft/kvraft.h"
 #include "kvraft/rsm.h"
 #include "raftapi/index_map.h"
@@ -204,6 +205,65 @@ TYPE(lab_first_voters, uint64_t (void))
 TYPE(raft_change, struct raft_start (struct raft *, struct raft_members, struct bytes))
 TYPE(raft_transfer, void (struct raft *, int))
 TYPE(raft_read, _Bool (struct raft *, uint64_t *))
+TYPE(clock_ms, uint64_t (void))
+VALUE(sizeof(struct thread_group), 168)
+OFFSET(struct thread_group, owner, 0)
+MEMBER(struct thread_group, owner, void *)
+OFFSET(struct thread_group, mutex, 8)
+MEMBER(struct thread_group, mutex, pthread_mutex_t *)
+OFFSET(struct thread_group, changed, 16)
+MEMBER(struct thread_group, changed, pthread_cond_t)
+OFFSET(struct thread_group, stopped, 64)
+MEMBER(struct thread_group, stopped, _Bool)
+OFFSET(struct thread_group, counting, 72)
+MEMBER(struct thread_group, counting, pthread_mutex_t)
+OFFSET(struct thread_group, ended, 112)
+MEMBER(struct thread_group, ended, pthread_cond_t)
+OFFSET(struct thread_group, running, 160)
+MEMBER(struct thread_group, running, int)
+TYPE(group_init, void (struct thread_group *, void *, pthread_mutex_t *))
+VALUE(sizeof(struct group_member), 40)
+OFFSET(struct group_member, group, 0)
+MEMBER(struct group_member, group, struct thread_group *)
+OFFSET(struct group_member, body, 8)
+MEMBER(struct group_member, body, void (*)(void *, void *))
+OFFSET(struct group_member, argument, 16)
+MEMBER(struct group_member, argument, void *)
+OFFSET(struct group_member, name, 24)
+MEMBER(struct group_member, name, char[16])
+TYPE(pthread_setname_np, int (pthread_t, const char *))
+TYPE(group_count, void (struct thread_group *, int))
+TYPE(lab_new_thread, void *(void *))
+TYPE(group_start, void (struct thread_group *, const char *, void (*)(void *, void *), const void *, size_t))
+TYPE(group_wake, void (struct thread_group *))
+TYPE(group_wait, _Bool (struct thread_group *))
+TYPE(group_wait_until, _Bool (struct thread_group *, uint64_t))
+TYPE(group_stop, void (struct thread_group *))
+VALUE(sizeof(struct group_timer), 16)
+OFFSET(struct group_timer, on, 0)
+MEMBER(struct group_timer, on, _Bool)
+OFFSET(struct group_timer, due_ms, 8)
+MEMBER(struct group_timer, due_ms, uint64_t)
+TYPE(timer_reset, void (struct thread_group *, struct group_timer *, uint64_t))
+TYPE(timer_cancel, void (struct group_timer *))
+TYPE(timer_wait, _Bool (struct thread_group *, struct group_timer *))
+VALUE(sizeof(struct list_place), 48)
+OFFSET(struct list_place, macro, 0)
+MEMBER(struct list_place, macro, const char *)
+OFFSET(struct list_place, name, 8)
+MEMBER(struct list_place, name, const char *)
+OFFSET(struct list_place, file, 16)
+MEMBER(struct list_place, file, const char *)
+OFFSET(struct list_place, function, 24)
+MEMBER(struct list_place, function, const char *)
+OFFSET(struct list_place, line, 32)
+MEMBER(struct list_place, line, int)
+OFFSET(struct list_place, length, 40)
+MEMBER(struct list_place, length, size_t)
+TYPE(list_check, size_t (struct list_place, size_t, size_t))
+TYPE(list_append, void *(struct record_type *, void *, size_t *, const void *, size_t))
+TYPE(list_truncate, size_t (struct list_place, struct record_type *, void *, size_t))
+TYPE(list_drop_front, size_t (struct list_place, struct record_type *, void *, size_t))
 VALUE(sizeof(struct directory), 24)
 OFFSET(struct directory, count, 0)
 MEMBER(struct directory, count, int)
@@ -1652,6 +1712,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(CTRLER_RPC) \
     || !defined(CTRLER_RPCS) \
     || !defined(FREE) \
+    || !defined(GROUP_START) \
     || !defined(I64) \
     || !defined(INT) \
     || !defined(KVRAFT1_RPC) \
@@ -1667,7 +1728,15 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(LAB_ASSERT) \
     || !defined(LAB_BUG) \
     || !defined(LAB_ERRORS) \
+    || !defined(LAB_HELPER) \
     || !defined(LIST) \
+    || !defined(LIST_APPEND) \
+    || !defined(LIST_AT) \
+    || !defined(LIST_COPY) \
+    || !defined(LIST_DROP_FRONT) \
+    || !defined(LIST_PLACE) \
+    || !defined(LIST_PUSH) \
+    || !defined(LIST_TRUNCATE) \
     || !defined(NODE_FOREVER) \
     || !defined(PACK) \
     || !defined(RC_APPEND_THREAD) \

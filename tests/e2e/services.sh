@@ -5,7 +5,8 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 
-shows 0 '^87 passed, 0 failed' test kvsrv kvsrv1 lock kvraft1 5 -j 1
+shows 0 '^15 passed, 0 failed' test kvsrv1 lock -j 1
+! thorough || shows 0 '^72 passed, 0 failed' test kvsrv kvraft1 5 -j 1
 
 # Between them, these call every function of these labs.
 short=(TestInterruptedKVSrv TestManyClientsUnreliableLock TestDeposedLeaderKVRaft1

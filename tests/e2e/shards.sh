@@ -11,9 +11,11 @@ shows 0 '^32 passed' test shardctrler shardkv -j 1
 fact "the reference leaves no thread and no memory" $?
 shows 0 '^1 passed' test TestShardUnreliable3 --race
 shows 0 '^1 passed' test TestShardRejection --judge
-shows 1 '^22 passed, 3 failed' test shardkv -j 1 --impl build/plain/pulling.so
-[ "$(grep -c '^fail  *TestShardChallenge' "$out")" = 3 ]
-fact "a design without the challenges fails only these" $?
+if thorough; then
+    shows 1 '^22 passed, 3 failed' test shardkv -j 1 --impl build/plain/pulling.so
+    [ "$(grep -c '^fail  *TestShardChallenge' "$out")" = 3 ]
+    fact "a design without the challenges fails only these" $?
+fi
 
 for patch in tests/mutants/{shardctrler,shardkv}/*.patch; do
     thorough || [[ $patch == */01-* ]] || continue

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # raftlab build: compiles what "cc" compiles, and no source gets hold of a file
 # that is not its own. Everything twice: in bubblewrap, and where that is
-# missing; as root also as nobody. Last line "N passed, N failed".
+# missing; in make check-all as root also as nobody. Last line "N passed, N failed".
 # Usage: tests/e2e/build.sh [directory of the program]
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -81,6 +81,7 @@ check_way() {
 # What it cannot.
 check_all() {
     check_way "$1"
+    [ -z "$way" ] || thorough || return 0
     run 0 compiled split
     run 0 compiled mine/election.c
     run 0 compiled mine/election.c --race
@@ -115,11 +116,11 @@ else
     check_all landlock
 fi
 way='setpriv --reuid 65534 --regid 65534 --clear-groups'
-if [ "$(id -u)" = 0 ] && has_bubblewrap; then
+if thorough && [ "$(id -u)" = 0 ] && has_bubblewrap; then
     check_way bubblewrap
     way="$without_bubblewrap $way"
     check_way landlock
-elif [ "$(id -u)" = 0 ]; then
+elif thorough && [ "$(id -u)" = 0 ]; then
     skip "building as nobody" "no usable bwrap for that user"
 fi
 

@@ -56,14 +56,6 @@ grep -q '^    servers 3, 4, 5, 6: up, connected, not leader, in term 1 when aske
 fact "chatty: a server that does not lead is not called a leader" $?
 ! grep -q 'says line' "$out"
 fact "chatty: its output is left out" $?
-run "$lab" test TestManyElections2A --verbose --impl "$bait/chatty.so"
-grep -q 'server [0-9] says line 49999 ? with an escape' "$out"
-fact "chatty: but shown with --verbose" $?
-! grep -q $'\033' "$out"
-fact "chatty: its escape sequences do not reach the terminal" $?
-[ "$(wc -c <"$out")" -lt 20000 ]
-fact "chatty: only the end of its output is shown" $?
-
 grep -q "\"output_cut\": true" "$scratch/chatty.json" &&
     grep -q "says line 49999" "$scratch/chatty.json"
 fact "chatty: the report has the end of its output" $?
@@ -106,6 +98,14 @@ run "$lab" test TestBasicAgree2B --impl "$bait/loops_at_end.so"
 fact "an endless loop after the test is a warning" $?
 
 thorough || { cli_end; exit; }
+run "$lab" test TestManyElections2A --verbose --impl "$bait/chatty.so"
+grep -q 'server [0-9] says line 49999 ? with an escape' "$out"
+fact "chatty: but shown with --verbose" $?
+! grep -q $'\033' "$out"
+fact "chatty: its escape sequences do not reach the terminal" $?
+[ "$(wc -c <"$out")" -lt 20000 ]
+fact "chatty: only the end of its output is shown" $?
+
 loop=$bait/endless_loop.so
 two=(TestManyElections2A TestBasicAgree2B)
 run "$lab" grade "${two[@]}" --impl "$loop" --seeds 4 \

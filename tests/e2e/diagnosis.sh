@@ -268,6 +268,7 @@ if needs gdb "raftlab debug" 17; then
     "$lab" test TestManyElections2A --seed 1 --impl "$wrong" >"$out" 2>&1
     grep -q "^deadlock .* $hash\$" "$out"
     fact "gdb: the same run as outside of it" $?
+    thorough || facts_exit
     plugin='gdb with the switch of libc'
     lab=$(dirname "$build")/ucontext/raftlab
     if needs "$lab" "$plugin" 4; then

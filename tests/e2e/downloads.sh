@@ -177,6 +177,8 @@ refuses "zone 'Mars/Olympus': must be" --zone Mars/Olympus
 truncate -s 3G bad.csv
 refuses 'bad.csv: .*16 MiB' --submitted bad.csv
 
+thorough || facts_exit
+
 # ---- Only what can differ runs again ----
 
 mv plain/zo* gone && put plain/bo.c

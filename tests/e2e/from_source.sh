@@ -29,9 +29,11 @@ lab='make' shows 0 'failure.html' picture
 lab='make' shows 0 'election safety' explain CODE=E101
 shows 1 'election safety' search --impl raft.c --states 500
 shows 1 'election safety' run found.json --impl .
-shows 1 'election safety' shrink
-shows 1 'election safety' why --seconds 1
-! needs gdb || shows 0 'election safety' debug
+if thorough; then
+    shows 1 'election safety' shrink
+    shows 1 'election safety' why --seconds 1
+    ! needs gdb || shows 0 'election safety' debug
+fi
 shows 1 'election safety' test 2A --seeds 20 --impl raft.c
 cp ../correct.c raft.c
 shows 0 '^pass ' replay

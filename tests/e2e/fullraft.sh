@@ -38,9 +38,9 @@ for patch in tests/mutants/fullraft/*.patch; do
     shows 1 "^  $rule: " test "$test" --impl "build/plain/mutants/$name.so"
 done
 rm -f build/gallery/01.html
-expect 0 '^picture: build/gallery/01.html$' make -s -o raftlab gallery BUG=01
+expect 0 '^picture: build/gallery/01.html$' make -s -o raftlab -o deps gallery BUG=01
 holds 'the picture is there' test -s build/gallery/01.html
-expect 2 'name a bug .* 06a 06b ' make -s -o raftlab gallery BUG=99
+expect 2 'name a bug .* 06a 06b ' make -s -o raftlab -o deps gallery BUG=99
 
 # ---- The tools ----
 

@@ -12,7 +12,7 @@ kit="$scratch/my labs"
 user=()
 [ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 
-handout() { make -s -o raftlab handout DEST="$kit" MACHINES=native "$@"; }
+handout() { make -s -o raftlab -o deps handout DEST="$kit" MACHINES=native "$@"; }
 
 # refuses <message> [VARIABLE=value]: without make, which takes a second to start.
 refuses() { expect 2 "$1" env DEST="$kit" MACHINES=native "${@:2}" tools/kit/handout.sh; }
@@ -83,7 +83,7 @@ fact "it brings its libraries along" $?
 expect 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft
 expect 0 '^ok +headers' student . doctor
 
-KIT=$kit THOROUGH='' tally tests/e2e/stages.sh
+KIT=$kit THOROUGH='' tally tests/e2e/stages.sh lock
 
 # Each part of the warm-up fails until its own task is done.
 for part in 0A 0B 0C 0D; do

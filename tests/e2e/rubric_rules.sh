@@ -71,6 +71,8 @@ races='.parts = [{name: "r", tests: [{races: "TestBasicAgree2B", points: 10}]}]'
 scores 0 "$races"
 scores 10 "$races | .parts[0].tests[0].only_races = true"
 
+thorough || facts_exit
+
 # ---- The Raft below a service, and regrading ----
 
 mkdir -p "$scratch"/class/{ada,bo}

@@ -35,15 +35,6 @@ for step in 0 1 2; do
     fact "it needs steps[$step]" $?
 done
 
-# ---- Why ----
-shows 1 'becomes leader of term [0-9]+ without the entry' \
-    why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600
-has "^it passes without 1 of the test's .*1-minimal"
-has ' of 50  <-- most of them'
-has '^  in .*on_RequestVote \(.*vote.c:[0-9]+\)'
-grep -q 'its own log was more up to date' "$scratch/why.html"
-fact "the picture marks the cause" $?
-
 # ---- Where it appears by itself; how far it gets there depends on the machine ----
 failing=(TestSwarmThree --seed 1 --impl "$votes")
 shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
@@ -68,8 +59,18 @@ shows 2 'cannot write' shrink "${failing[@]}" -o "$scratch/no/x.json"
 shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
 shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 
-# ---- Other kinds of failure ----
 thorough || facts_exit
+
+# ---- Why ----
+shows 1 'becomes leader of term [0-9]+ without the entry' \
+    why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600
+has "^it passes without 1 of the test's .*1-minimal"
+has ' of 50  <-- most of them'
+has '^  in .*on_RequestVote \(.*vote.c:[0-9]+\)'
+grep -q 'its own log was more up to date' "$scratch/why.html"
+fact "the picture marks the cause" $?
+
+# ---- Other kinds of failure ----
 # Only the order of one clerk's own calls shows that this get is stale.
 shrinks ' steps with 3 servers' TestUnreliable3A 1 "$mutants"/kv/06-*.so
 states '.breaks.detail == "by a stale or lost value"'

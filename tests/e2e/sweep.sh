@@ -105,6 +105,8 @@ for file in bin/kvraft.so plugins/0.so bin/raftlab; do
 done
 shows 2 'bin/raftlab has the hash' sweep -o "$s"
 
+thorough || facts_exit
+
 # ---- Faults -------------------------------------------------------------------
 
 killed_worker --driver local

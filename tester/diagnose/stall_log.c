@@ -177,7 +177,8 @@ static void put_refusal_reason(const struct stall *s, struct text *text, int to)
                  "index, but it neither accepts nor moves the leader on",
                  log->base);
         blame_handler(s, last);
-    } else if (last->matched || last->request.index == 0) {
+    } else if (last->matched ||
+               (last->request.index == 0 && s->w->lapse.text[0] == '\0')) {
         text_put(text, "it refuses although its log matches there");
         blame_handler(s, last);
     } else if (log && last->request.index > disk_last(log)) {
@@ -203,7 +204,7 @@ static void put_refusal_reason(const struct stall *s, struct text *text, int to)
                link->hint.hint_term <= UINT32_MAX) {
         text_put(text, ", yet its reply names a conflict term and no index");
         blame_handler(s, last);
-    } else if (last->mismatched && leaders &&
+    } else if (last->mismatched && leaders && leaders->base > 0 &&
                last->request.index <= leaders->base && link->snapshots < MANY) {
         text_put(text, link->snapshot_at > link->lowered_at
                            ? ", and it has not accepted the leader's snapshot"

@@ -115,6 +115,10 @@ if thorough; then
     first_line 'with term 0' test TestSnapshotBasic2D
     ! grep -q 'went back by one entry' "$out"
     fact "a cause replaces the guess that a leader backs up slowly" $?
+    plant causes/426
+    first_line 'with previous term 1, but that entry has term 0' test TestBasicAgree2B
+    ! grep -q 'its log matches\|snapshot$' "$out"
+    fact "neither the follower nor a snapshot is blamed for the leader's wrong term" $?
     plant causes/281
     first_line 'raft_start.. on server . appended an entry of term [0-9]+ .* had led only until' \
         test TestStrictGapsInReplication

@@ -107,7 +107,7 @@ has '^eight lanes: 5$'
 has '^eight red: .*broken.server 4 applies y at index 2.server 0 applies x at index 2$'
 has '^eight logs: (first t1.x t1.){2}(first t1.y t2.?){3}$'
 has '^eight story: .*commits index 2 in term 3: x, of term 1, saved on 3 of 5 .*replaces x by y'
-has '^eight second: .*1\. server 0 becomes leader by the votes of'
+has '^eight second: .*server 0 stands for election in term 1'
 has "^eight arrows: $(count '.what == "sent"')$"
 has "^eight applied: $(count '.what == "taken by tester"')$"
 has "^eight filtered: $(count '.what == "sent" and .method == "Raft.RequestVote" and .to == 1')$"

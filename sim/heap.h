@@ -48,9 +48,10 @@ static inline void *heap_enter(void)
 /* The byte that fills fresh blocks; 0: they are left as they are. */
 extern unsigned char heap_fill;
 
-/* Create the heap of this server; destroy one with all of its blocks:
- * heap_spans.c, or heap_asan.c in builds for the address sanitizer. */
-void *heap_new(int server);
+/* Create the heap of this server, whose name it borrows; destroy one with all
+ * of its blocks: heap_spans.c, or heap_asan.c in builds for the address
+ * sanitizer. */
+void *heap_new(int server, const char *name);
 void heap_destroy(void *heap);
 
 /* sim_node_heap_bytes(): heap_leaks.c, or heap_asan.c. */

@@ -35,8 +35,9 @@ struct asan_heap {
 
 static struct record *records;
 
-void *heap_new(int server)
+void *heap_new(int server, const char *name)
 {
+    (void)name;
     (void)server;
     return __interceptor_calloc(1, sizeof(struct asan_heap));
 }

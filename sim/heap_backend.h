@@ -35,6 +35,7 @@ static inline bool backend_free_fast(void *block)
 #else
 
 #include "sim/arena.h"
+#include "sim/fence.h"
 #include "sim/heap_fast.h"
 
 /* For usual sizes on a server's thread. NULL, false: try the ones below. */
@@ -66,8 +67,9 @@ static inline void *backend_calloc(void *heap, size_t count, size_t size)
 }
 static inline void *backend_realloc(void *heap, void *old, size_t size)
 {
-    return heap || heap_owns(old) ? heap_resize(heap, old, size)
-                                  : arena_resize(old, size);
+    return heap || heap_owns(old) || fence_owns(old)
+               ? heap_resize(heap, old, size)
+               : arena_resize(old, size);
 }
 static inline void *backend_aligned(void *heap, size_t alignment, size_t size)
 {
@@ -78,6 +80,8 @@ static inline void backend_free(void *block)
 {
     if (heap_owns(block)) {
         heap_free(block);
+    } else if (fence_owns(block)) {
+        fence_free(block);
     } else if (heap_current && block) {
         heap_free_foreign(block);
     } else {
@@ -86,7 +90,9 @@ static inline void backend_free(void *block)
 }
 static inline size_t backend_usable(void *block)
 {
-    return heap_owns(block) ? heap_usable(block) : arena_usable(block);
+    return heap_owns(block)    ? heap_usable(block)
+           : fence_owns(block) ? fence_usable(block)
+                               : arena_usable(block);
 }
 
 #endif

@@ -75,6 +75,7 @@ struct heap_class {
 struct heap {
     struct heap *next, *prev; /* of the run */
     int server;
+    const char *name; /* of its node */
     struct heap_span *spans;
     struct heap_class classes[HEAP_CLASSES];
 };

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/fence.h"
 #include "sim/heap_fast.h"
 #include "sim/heap_report.h"
 #include "sim/sched.h"
@@ -211,6 +212,9 @@ static __attribute__((noinline)) void check_more(const char *record,
                                                  const void *data, size_t count,
                                                  size_t size)
 {
+    if (fence_owns(data)) {
+        return; /* second_word() might touch the fence */
+    }
     if (!heap_owns(data)) {
         foreign.record = record;
         foreign.field = field;

@@ -132,12 +132,16 @@ static const char *describe_damage(const struct heap_block *block,
                                    struct sites *sites, char *what,
                                    size_t bytes)
 {
-    int server = heap_span_of(block)->heap->server;
-    char end[256];
+    const struct heap *heap = heap_span_of(block)->heap;
+    char end[256], server[32];
+    if (strncmp(heap->name, "server", strlen("server")) == 0) {
+        snprintf(server, sizeof(server), "server %d", heap->server);
+    } else {
+        snprintf(server, sizeof(server), "a %s", heap->name);
+    }
     if (!heap_header_is_whole(block)) {
         add_place(sites, "allocated", block->allocated);
-        snprintf(what, bytes,
-                 "server %d has written before the beginning of a block",
+        snprintf(what, bytes, "%s has written before the beginning of a block",
                  server);
         return "heap overflow";
     }
@@ -152,14 +156,14 @@ static const char *describe_damage(const struct heap_block *block,
     }
     if (is_living(block) || intact) {
         snprintf(what, bytes,
-                 "server %d has written beyond the end of a block of %" PRIu32
+                 "%s has written beyond the end of a block of %" PRIu32
                  " bytes%s",
                  server, block->size,
                  intact ? ", or before the beginning of the next" : "");
         return "heap overflow";
     }
     describe_end(block, end, sizeof(end));
-    snprintf(what, bytes, "server %d has written to %s", server, end);
+    snprintf(what, bytes, "%s has written to %s", server, end);
     return "use after free";
 }
 
@@ -231,6 +235,24 @@ bool heap_explains_pointer(uint64_t value, char *what, size_t bytes)
     snprintf(what, bytes, "%s follows a pointer, which was read from %s",
              sim_thread_name(), source);
     return true;
+}
+
+void heap_describe_access(const struct heap_block *block, ptrdiff_t offset,
+                          char *what, size_t bytes)
+{
+    struct sites sites = {.count = 0};
+    char where[256];
+    add_here(&sites, "");
+    add_life(&sites, block);
+    if (is_living(block)) {
+        snprintf(
+            where, sizeof(where), "memory %s of a block of %" PRIu32 " bytes",
+            offset < 0 ? "before the start" : "beyond the end", block->size);
+    } else {
+        describe_end(block, where, sizeof(where));
+    }
+    run_note_sites(sites.at, sites.count);
+    snprintf(what, bytes, "%s accessed %s", sim_thread_name(), where);
 }
 
 void heap_report_object(const struct heap_block *block, const char *does,

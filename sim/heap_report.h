@@ -1,6 +1,6 @@
 /* heap_report.h - the reports when the code under test misuses memory.
- * Layer: sim, internal to heap_*.c and race/. Each function ends the run with
- * SIM_HEAP, a rule, a sentence, and the places that explain it. */
+ * Layer: sim, internal to heap_*.c, fence.c and race/. Each function ends the
+ * run with SIM_HEAP, a rule, a sentence, and the places that explain it. */
 #ifndef SIM_HEAP_REPORT_H
 #define SIM_HEAP_REPORT_H
 
@@ -32,5 +32,10 @@ _Noreturn void heap_report_object(const struct heap_block *block,
  * block after that was freed: it is the block's pattern. */
 _Noreturn void heap_report_read(const struct heap_block *block,
                                 const char *does, const char *name);
+
+/* The thread accesses this offset from the content of a block, where it must
+ * not. Describe that, and note the places. Async-signal-safe. */
+void heap_describe_access(const struct heap_block *block, ptrdiff_t offset,
+                          char *what, size_t bytes);
 
 #endif

@@ -168,11 +168,12 @@ bool heap_span_add(struct heap *heap, unsigned number, size_t stride)
     return true;
 }
 
-void *heap_new(int server)
+void *heap_new(int server, const char *name)
 {
     struct heap *heap = sim_framework_alloc(sizeof(*heap));
     memset(heap, 0, sizeof(*heap));
     heap->server = server;
+    heap->name = name;
     DL_APPEND(heap_region.heaps, heap);
     return heap;
 }

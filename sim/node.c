@@ -41,7 +41,7 @@ void sim_node_boot(struct sim_node *node)
     LAB_ASSERT(node->heap == NULL && !node->paused);
     node->up = true;
     node->generation++;
-    node->heap = heap_new(node->index);
+    node->heap = heap_new(node->index, node->name);
     race_booted(node);
     node->spawned = 0;
     /* A key for each server and generation: a restarted server draws other

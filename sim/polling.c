@@ -142,7 +142,11 @@ void polling_examine(const void *caller)
         if (stays_on_trial(polling, caller, frame)) {
             return;
         }
-        remember(caller, frame, "polled in a loop without waiting");
+        remember(caller, frame,
+                 polling->late
+                     ? "polled in a loop, because the deadlines of its timed "
+                       "waits had already passed on their clock"
+                     : "polled in a loop without waiting");
     }
     sim_ns pause = next_pause(polling->pause);
     act_pause(pause);

@@ -1,11 +1,14 @@
-/* site.c - places in the code under test, for those who observe a run.
+/* site.c - places and memory of the code under test, for a run's observers.
  * Layer: sim. See site.h. */
 #include "sim/site.h"
 
 #include <string.h>
 
 #include "sim/backtrace.h"
+#include "sim/fiber.h"
+#include "sim/heap_blocks.h"
 #include "sim/image/symbols.h"
+#include "sim/threads.h"
 
 void sim_site_here(struct sim_site *site)
 {
@@ -21,4 +24,29 @@ void sim_site_of(struct sim_site *site, const void *function)
 {
     *site = (struct sim_site){.frame_count = 1,
                               .frames = {symbols_place((uintptr_t)function)}};
+}
+
+const char *sim_argument_owner(void)
+{
+    const struct thread *me = sched.current;
+    for (uint32_t i = 1; me && me->start && i < threads.count; i++) {
+        struct thread *other = threads.at[i];
+        if (other != me && other->state != THREAD_FREE &&
+            other->state != THREAD_ENDED && other->stack &&
+            (uintptr_t)me->argument - (uintptr_t)other->stack <
+                FIBER_STACK_BYTES) {
+            return threads_name(other);
+        }
+    }
+    return NULL;
+}
+
+bool sim_heap_holds(const void *address, size_t bytes)
+{
+#ifdef SIM_ADDRESS_SANITIZER
+    (void)address, (void)bytes;
+    return false;
+#else
+    return heap_holds(address, bytes);
+#endif
 }

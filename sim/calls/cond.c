@@ -101,6 +101,7 @@ static int wait_until(pthread_cond_t *cond, pthread_mutex_t *mutex,
     if (early) {
         end = (struct deadline){spurious, false};
     }
+    me->polling.late = late;
     mutex_release(mutex);
     if (late && me->polling.rounds >= POLLING_ROUNDS) {
         /* Such a wait does not block, so a loop of them polls. */

@@ -71,6 +71,20 @@ void sim_site_here(struct sim_site *site)
     (void)site;
     real_refuse("diagnosing a failure");
 }
+struct sim_hoard sim_largest_hoard(const struct sim_node *node)
+{
+    (void)node;
+    return (struct sim_hoard){.blocks = 0};
+}
+bool sim_heap_holds(const void *address, size_t bytes)
+{
+    (void)address, (void)bytes;
+    return false;
+}
+const char *sim_argument_owner(void)
+{
+    return NULL;
+}
 void sim_site_of(struct sim_site *site, const void *function)
 {
     (void)site, (void)function;

@@ -69,3 +69,13 @@ char *labrpc_print(const struct labrpc_event *event)
     return event->type ? record_print_packed(event->type, event->content)
                        : NULL;
 }
+
+uint64_t labrpc_served_here(const struct labrpc_network *net)
+{
+    for (const struct call *call = net->serving; call; call = call->next) {
+        if (call->handler == sim_thread_id()) {
+            return call->id;
+        }
+    }
+    return 0;
+}

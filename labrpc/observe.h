@@ -57,6 +57,11 @@ struct labrpc_event {
  * wait or use the network, and must keep errno. Set it before threads exist. */
 void labrpc_observe(void (*observer)(const struct labrpc_event *event));
 
+/* The call whose handler runs on this thread, by its number; 0:
+ * none. For observers in simulated runs: it takes no lock. */
+struct labrpc_network;
+uint64_t labrpc_served_here(const struct labrpc_network *net);
+
 /* Return the fields of the message as one line of JSON, to be freed with
  * free(): record_print(). In a replay (sim/door.h) NULL for a request, and for
  * a reply that is malformed. */

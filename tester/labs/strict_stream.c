@@ -60,13 +60,14 @@ static void stream(struct cluster *c, uint64_t every_ms)
         check_heartbeats(c, leader, began, every_ms);
         int count = oracle_committed(c->lab->oracle, first.index);
         applied = count == SERVERS;
-        REQUIRE(c, applied || sim_now() - began <= apply_most,
-                "commands of a stable leader are applied",
-                "only %d of %d servers applied index %" PRIu64
-                " within 2 s while the leader, server %d, took a command every "
-                "%" PRIu64
-                " ms: each command postpones replication or applying",
-                count, SERVERS, first.index, leader, every_ms);
+        REQUIRE(
+            c, applied || sim_now() - began <= apply_most,
+            "commands of a stable leader are applied",
+            "only %d of %d servers applied index %" PRIu64
+            " within 2 s while the leader, server %d, took a command every "
+            "%" PRIu64
+            " ms: each command postpones replication, the commit or applying",
+            count, SERVERS, first.index, leader, every_ms);
         submit(c, leader, random_value(c));
     }
 }
@@ -80,5 +81,9 @@ LAB_TEST(TestContractSteadyCommands,
     for (size_t i = 0; i < sizeof(every_ms) / sizeof(every_ms[0]); i++) {
         stream(c, every_ms[i]);
     }
+    /* Now the log always grows before a reply returns, so a leader that commits
+     * only its last entry never commits. */
+    set_latency(c, 5 * SIM_MS, SIM_MS);
+    stream(c, 4);
     agree(c, random_value(c), ALL_SERVERS, RETRY);
 }

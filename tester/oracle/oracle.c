@@ -68,7 +68,6 @@ void oracle_free(struct oracle *oracle)
     free(oracle->leaders);
     free(oracle->applied);
     free(oracle->packed);
-    free(oracle->kept);
     free(oracle->servers);
     free(oracle);
 }

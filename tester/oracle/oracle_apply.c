@@ -90,24 +90,8 @@ static void complain_unequal(struct oracle *oracle, uint64_t index, int server,
     }
 }
 
-/* Keep the bytes of a service's command, for oracle_find(). */
-static size_t keep(struct oracle *oracle, struct bytes bytes)
-{
-    size_t at = oracle->kept_size;
-    if (bytes.size > oracle->kept_room - at) {
-        oracle->kept_room = 2 * (at + bytes.size);
-        oracle->kept = lab_xrealloc(oracle->kept, oracle->kept_room);
-    }
-    if (bytes.size > 0) {
-        memcpy(oracle->kept + at, bytes.data, bytes.size);
-    }
-    oracle->kept_size += bytes.size;
-    return at;
-}
-
 /* The first server applies the next index. */
-static void append(struct oracle *oracle, int server, struct command command,
-                   struct bytes bytes)
+static void append(struct oracle *oracle, int server, struct command command)
 {
     size_t room = oracle->applied_room;
     size_t index = (size_t)oracle->highest + 1;
@@ -123,8 +107,7 @@ static void append(struct oracle *oracle, int server, struct command command,
     }
     LAB_ASSERT(index < oracle->applied_room);
     oracle->applied[index] = (struct applied){
-        command, server, oracle->of_service ? keep(oracle, bytes) : 0,
-        oracle_submission(oracle, command.value)};
+        command, server, oracle_submission(oracle, command.value)};
     command_pack_plain(command.value, oracle->packed + index * COMMAND_BYTES);
     oracle->highest = index;
     members_applied(oracle, command.value);
@@ -198,7 +181,7 @@ void oracle_saw_command(struct oracle *oracle, int server, uint64_t index,
     }
     check_order(oracle, server, index);
     if (index == oracle->highest + 1) {
-        append(oracle, server, command, bytes);
+        append(oracle, server, command);
     }
     /* What it could know once it can know for ever. */
     if (index > watched->copied && index <= oracle->highest) {
@@ -344,20 +327,6 @@ struct command oracle_command(const struct oracle *oracle, uint64_t index)
     LAB_ASSERT(index > 0);
     LAB_ASSERT(index <= oracle->highest);
     return oracle->applied[index].command;
-}
-
-uint64_t oracle_find(const struct oracle *oracle, struct bytes text,
-                     uint64_t after)
-{
-    for (uint64_t i = after + 1; oracle->of_service && i <= oracle->highest;
-         i++) {
-        const struct applied *applied = &oracle->applied[i];
-        if (memmem(oracle->kept + applied->at, applied->command.size, text.data,
-                   text.size)) {
-            return i;
-        }
-    }
-    return 0;
 }
 
 uint64_t oracle_highest(const struct oracle *oracle)

@@ -38,11 +38,6 @@ int oracle_committed(const struct oracle *oracle, uint64_t index);
 /* The command at an index that at least one server has applied. */
 struct command oracle_command(const struct oracle *oracle, uint64_t index);
 
-/* The first index behind `after` whose command contains this text; 0: none.
- * Only of a service (oracle_of_service). Takes time. */
-uint64_t oracle_find(const struct oracle *oracle, struct bytes text,
-                     uint64_t after);
-
 /* The highest index that any server has applied; 0: none. */
 uint64_t oracle_highest(const struct oracle *oracle);
 

@@ -49,7 +49,6 @@ struct watched {
 struct applied {
     struct command command;
     int server;
-    size_t at; /* of a service: where its bytes are in `kept` */
     const struct submission *submission; /* NULL: nobody has offered it */
 };
 
@@ -126,8 +125,6 @@ struct oracle {
      * snapshot does. */
     struct applied *applied;
     uint8_t *packed;
-    uint8_t *kept; /* of a service: the commands one after the other */
-    size_t kept_size, kept_room;
     uint64_t highest;
     size_t applied_room;
 };

@@ -386,14 +386,13 @@ static int count_pieces(struct bytes text, int client)
 }
 
 /* Name the first piece of this client that was executed twice. */
-static struct pieces_text first_twice(struct cluster *c, int client,
-                                      struct bytes text, int count)
+static struct pieces_text first_twice(int client, struct bytes text, int count)
 {
     struct pieces_text twice = {""};
     for (int i = 0; i < count && twice.text[0] == '\0'; i++) {
         char piece[64];
         snprintf(piece, sizeof(piece), "x %d %d y", client, i);
-        twice = pieces_twice(c, text, bytes_of_text(piece));
+        twice = pieces_twice(text, bytes_of_text(piece));
     }
     return twice;
 }
@@ -427,6 +426,6 @@ void client_check_appends(struct cluster *c, int client, struct bytes text,
                      "client %d appended %d pieces, but the value contains %d "
                      "of its pieces%s",
                      client, count, pieces,
-                     first_twice(c, client, text, count).text);
+                     first_twice(client, text, count).text);
     }
 }

@@ -2,12 +2,8 @@
  * Layer: tester/harness/clients. See pieces.h. */
 #include "tester/harness/clients/pieces.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-
-#include "tester/harness/lab.h"
-#include "tester/oracle/oracle.h"
 
 enum { SHOWN_BYTES = 40 };
 
@@ -38,11 +34,9 @@ static struct bytes first_piece(struct bytes value)
     return (struct bytes){value.data, end ? (size_t)(end + 1 - value.data) : 0};
 }
 
-struct pieces_text pieces_twice(const struct cluster *c, struct bytes value,
-                                struct bytes piece)
+struct pieces_text pieces_twice(struct bytes value, struct bytes piece)
 {
     struct pieces_text twice = {""};
-    const struct oracle *oracle = c->lab->oracle;
     const uint8_t *end = value.data + value.size;
     const uint8_t *at =
         piece.size > 0 && value.size > 0
@@ -52,32 +46,19 @@ struct pieces_text pieces_twice(const struct cluster *c, struct bytes value,
         !memmem(at + 1, (size_t)(end - at - 1), piece.data, piece.size)) {
         return twice;
     }
-    int used = snprintf(
-        twice.text, sizeof(twice.text), "; \"%.*s\" was executed twice",
-        (int)(piece.size < SHOWN_BYTES ? piece.size : SHOWN_BYTES),
-        (const char *)piece.data);
-    uint64_t first = oracle_find(oracle, piece, 0);
-    uint64_t second = first > 0 ? oracle_find(oracle, piece, first) : 0;
-    if (second > 0) {
-        snprintf(twice.text + used, sizeof(twice.text) - (size_t)used,
-                 ", by the entries at indexes %" PRIu64 " and %" PRIu64, first,
-                 second);
-    } else if (first > 0) {
-        snprintf(twice.text + used, sizeof(twice.text) - (size_t)used,
-                 ", although only the entry at index %" PRIu64 " has it",
-                 first);
-    }
+    snprintf(twice.text, sizeof(twice.text), "; \"%.*s\" was executed twice",
+             (int)(piece.size < SHOWN_BYTES ? piece.size : SHOWN_BYTES),
+             (const char *)piece.data);
     return twice;
 }
 
-struct pieces_text pieces_difference(const struct cluster *c, struct bytes got,
-                                     struct bytes expected)
+struct pieces_text pieces_difference(struct bytes got, struct bytes expected)
 {
     struct pieces_text text;
     size_t from = first_difference(got, expected);
     struct bytes is = part(got, from);
     struct bytes should = part(expected, from);
-    struct pieces_text twice = pieces_twice(c, got, first_piece(is));
+    struct pieces_text twice = pieces_twice(got, first_piece(is));
     snprintf(text.text, sizeof(text.text),
              "from byte %zu on it is \"%.*s\"%s, not \"%.*s\"%s%.200s", from,
              (int)(is.size < SHOWN_BYTES ? is.size : SHOWN_BYTES),

@@ -8,21 +8,16 @@
 
 #include "base/bytes.h"
 
-struct cluster;
-
 struct pieces_text {
     char text[400];
 };
 
 /* Compare what a get returned with what it should have returned: "from byte 21
- * on it is "...", not "..."; and if the reason is a piece that was executed
- * twice, by which entries of the log. */
-struct pieces_text pieces_difference(const struct cluster *c, struct bytes got,
-                                     struct bytes expected);
+ * on it is "...", not "..."; and whether the piece there was executed twice. */
+struct pieces_text pieces_difference(struct bytes got, struct bytes expected);
 
-/* "; "x 1 3 y" was executed twice, by the entries at indexes 12 and 14" if the
- * value has this piece twice, else "". */
-struct pieces_text pieces_twice(const struct cluster *c, struct bytes value,
-                                struct bytes piece);
+/* "; "x 1 3 y" was executed twice" if the value
+ * has this piece twice, else "". */
+struct pieces_text pieces_twice(struct bytes value, struct bytes piece);
 
 #endif

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "tester/harness/clients/pieces.h"
-#include "tester/harness/lab.h"
 #include "tester/harness/steps.h"
 #include "tester/oracle/oracle.h"
 
@@ -108,39 +107,20 @@ START_TEST(commands_are_numbered_as_they_are_submitted)
 }
 END_TEST
 
-static struct lab lab;
-static struct cluster cluster = {.lab = &lab};
-
-static void begin_service(void)
-{
-    static const char *const log[] = {"put k x 0 0 y", "append k x 0 1 y",
-                                      "get k", "append k x 0 1 y"};
-    lab.oracle = oracle_new(0, SERVERS, never, NULL);
-    oracle_of_service(lab.oracle);
-    for (uint64_t i = 0; i < sizeof(log) / sizeof(log[0]); i++) {
-        oracle_saw_command(lab.oracle, 0, i + 1, bytes_of_text(log[i]));
-    }
-}
-
-static void end_service(void)
-{
-    oracle_free(lab.oracle);
-}
-
 static void expect_difference(const char *got, const char *expected,
                               const char *wanted)
 {
-    struct pieces_text difference = pieces_difference(
-        &cluster, bytes_of_text(got), bytes_of_text(expected));
+    struct pieces_text difference =
+        pieces_difference(bytes_of_text(got), bytes_of_text(expected));
     ck_assert_str_eq(difference.text, wanted);
 }
 
-START_TEST(what_was_executed_twice_is_named_with_its_entries)
+START_TEST(what_was_executed_twice_is_named)
 {
     expect_difference(
         "x 0 0 yx 0 1 yx 0 1 y", "x 0 0 yx 0 1 y",
         "from byte 14 on it is \"x 0 1 y\", not \"\"; \"x 0 1 y\" "
-        "was executed twice, by the entries at indexes 2 and 4");
+        "was executed twice");
 }
 END_TEST
 
@@ -164,9 +144,8 @@ SUITE(tester_failure_texts)
     tcase_add_test(done, any_bytes_make_a_text);
     suite_add_tcase(suite, done);
     TCase *values = tcase_create("values");
-    tcase_add_checked_fixture(values, begin_service, end_service);
     tcase_add_test(values, commands_are_numbered_as_they_are_submitted);
-    tcase_add_test(values, what_was_executed_twice_is_named_with_its_entries);
+    tcase_add_test(values, what_was_executed_twice_is_named);
     tcase_add_test(values, both_values_are_shown_from_where_they_differ);
     suite_add_tcase(suite, values);
     return suite;

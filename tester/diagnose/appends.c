@@ -39,6 +39,20 @@ static bool is_misplaced(const struct witness *w, const struct passage *p)
     return slot->term != 0 && slot->applied != p->request.first.command;
 }
 
+/* Is the first entry the submitted one, unlike that in the saved log? */
+static bool is_saved_wrongly(const struct witness *w, const struct passage *p,
+                             const struct disk *log)
+{
+    struct logged first = p->request.first;
+    const struct logged *saved = disk_entry(log, p->request.index + 1);
+    const struct slot *slot = slot_of(w, p->from, p->request.index + 1);
+    return saved && saved->command != first.command && first.command != 0 &&
+           ((slot->command == first.command &&
+             slot->started_in == first.term) ||
+            (slot->command == 0 && w->servers[p->from].starting > 0 &&
+             w->servers[p->from].offered == first.command));
+}
+
 /* A leader's log only grows, so a request stays true for its whole term. */
 static void check_append(struct witness *w, const struct passage *p)
 {
@@ -68,6 +82,14 @@ static void check_append(struct witness *w, const struct passage *p)
                  "%" PRIu64 " than the one that it had discarded there, when "
                  "it trimmed its log up to index %" PRIu64,
                  p->from, request->index + 1, log->base);
+    } else if (request->count > 0 && is_saved_wrongly(w, p, log)) {
+        struct text text = lapse_begin(w, p->from, NULL);
+        text_put(
+            &text,
+            "the leader, server %d, had saved another command at index %" PRIu64
+            " than the one that raft_start() had accepted, and that it sent",
+            p->from, request->index + 1);
+        put_trimming(w, &text, p->from, request->index + 1);
     } else if (request->count > 0 &&
                (differs(disk_entry(log, request->index + 1), request->first) ||
                 differs(disk_entry(log, request_end(request)),
@@ -82,6 +104,7 @@ static void check_append(struct witness *w, const struct passage *p)
         if (own && own->command != 0 && request->first.command == 0) {
             text_put(&text, ": the first has an empty command");
         }
+        put_trimming(w, &text, p->from, request->index + 1);
     }
 }
 
@@ -401,6 +424,31 @@ static void check_adopted(struct witness *w, int server)
     }
 }
 
+/* Nor will a reply say that it has stored the entries. */
+static void check_merged(struct witness *w, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct passage *p = &seen->input;
+    const struct disk *log = log_of(w, server);
+    if (seen->handlers != 1 || seen->input_kind != A_CALL || !log ||
+        !is_alone(w, p) || p->request.kind != ASKS_APPEND || !p->matched ||
+        p->request.count == 0 || seen->log_changed != p->request.term ||
+        seen->saves == p->saves_before) {
+        return;
+    }
+    const struct logged *first = disk_entry(log, p->request.index + 1);
+    const struct logged *last = disk_entry(log, disk_last(log));
+    if (first && first->term != p->request.first.term &&
+        last->command == p->request.last.command) {
+        struct text text = lapse_begin(w, server, p);
+        text_put(&text,
+                 "server %d appended server %d's entries, but kept its "
+                 "conflicting entry of term %" PRIu64 " at index %" PRIu64
+                 " before them, so it did not truncate its log there",
+                 server, p->from, first->term, p->request.index + 1);
+    }
+}
+
 void appends_end(struct witness *w)
 {
     for (int i = 0; i < w->count; i++) {
@@ -419,6 +467,7 @@ void appends_end(struct witness *w)
                 i, request_end(&p->request), p->from, disk_last(log));
         }
         check_adopted(w, i);
+        check_merged(w, i);
     }
 }
 
@@ -486,6 +535,7 @@ void appends_answered(struct witness *w, const struct passage *p,
         link->refused_at = w->now;
     } else if (!request->unfinished) {
         if (request_end(request) > link->accepted) {
+            link->accepted_at = w->now;
             link->accepted = request_end(request);
             link->refusals = link->snapshots = 0;
         }

@@ -128,6 +128,27 @@ static void check_command(struct witness *w, int server,
         text_put(&text, "%s instead of the command that it had saved there",
                  command == 0 ? "no bytes" : "other bytes");
     }
+    put_trimming(w, &text, server, msg->index);
+}
+
+/* A test that waits for the entry meanwhile sees only needless heartbeats. */
+static void see_delay(struct witness *w, int server,
+                      const struct apply_msg *msg)
+{
+    struct seen *seen = &w->servers[server];
+    sim_ns since = seen->behind_since;
+    if (since != 0 && since + SILENCE_MOST / 4 < w->now && !w->lab->stalling &&
+        !w->unsteady && !w->lab->test->service) {
+        struct text text = claim_begin(w, &w->slow_put, server, NULL);
+        text_put(&text,
+                 "server %d delivers too late: it put index %" PRIu64
+                 " on its apply channel at %.3f s, but had had committed "
+                 "entries to deliver since %.3f s",
+                 server, msg->index, seconds(w->now), seconds(since));
+    }
+    if (msg->index >= seen->report.commit_index) {
+        seen->behind_since = 0;
+    }
 }
 
 static void see_early(struct witness *w, int server,
@@ -172,6 +193,26 @@ static void see_own_entry(struct witness *w, int server,
     }
 }
 
+static void see_size(struct witness *w, int server, const struct apply_msg *msg)
+{
+    struct slot slot = *slot_of(w, server, msg->index);
+    if (msg->is_snapshot || slot.command == 0 || msg->bytes.size == slot.size ||
+        w->indexes == DIFFERS) {
+        return;
+    }
+    struct text text = claim_begin(w, &w->own_entry, server, NULL);
+    text_put(
+        &text,
+        "server %d delivered index %" PRIu64 " with a size of %zu, but the "
+        "command that raft_start() had accepted there has %" PRIu32 " bytes%s",
+        server, msg->index, msg->bytes.size, slot.size,
+        msg->bytes.size == 0 ? ""
+        : msg->bytes.size - slot.text_size <= 1
+            ? "; it was cut at its first zero byte, like a string"
+        : msg->bytes.size == sizeof(void *) ? "; that is the size of a pointer"
+                                            : "");
+}
+
 void applies_see(struct witness *w, int server, const struct apply_msg *msg)
 {
     struct seen *seen = &w->servers[server];
@@ -179,6 +220,11 @@ void applies_see(struct witness *w, int server, const struct apply_msg *msg)
     check_order(w, server, msg);
     see_early(w, server, msg);
     see_own_entry(w, server, msg);
+    see_size(w, server, msg);
+    see_delay(w, server, msg);
+    seen->repeats = msg->is_snapshot && msg->index == seen->delivered
+                        ? seen->repeats + 1
+                        : 0;
     snprintf(seen->put_thread, THREAD_BYTES, "%s", sim_thread_name());
     seen->delivery_gap = seen->has_delivered ? w->now - seen->delivered_at : 0;
     seen->delivered_at = w->now;

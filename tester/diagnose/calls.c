@@ -54,9 +54,11 @@ void calls_see_call(struct witness *w, int server,
     if (function == CALLS_SNAPSHOT) {
         seen->compacted = call->index;
     } else if (function == CALLS_START) {
+        seen->offered = command_mark(call->value);
         w->starting++;
         seen->starting++;
-    } else if (function == CALLS_MAKE && !w->format.type) {
+    } else if (function == CALLS_MAKE && !w->format.type &&
+               w->bytes_read == 0) {
         w->format.type = find_disk_type(w->lab->servers[server].impl.rpcs);
     }
 }
@@ -114,6 +116,28 @@ static void see_index(struct witness *w, int server,
     slot->started_in = call->term;
     slot->command = command;
     slot->starter = server;
+    slot->size = (uint32_t)call->value.size;
+    slot->text_size =
+        slot->size == 0
+            ? 0
+            : (uint32_t)strnlen((const char *)call->value.data, slot->size);
+}
+
+/* No correct server leads a term for which it has not asked for votes. */
+static void check_result(struct witness *w, int server,
+                         const struct event_call *call)
+{
+    const struct seen *seen = &w->servers[server];
+    if (seen->reported && leads(seen) && call->term > seen->term &&
+        seen->stood == seen->led) {
+        struct text text = lapse_in(w, server, "raft_start");
+        text_put(&text,
+                 "raft_start() on server %d returned index %" PRIu64
+                 " and term %" PRIu64 ", although its log ended at index "
+                 "%" PRIu64 " and it was in term %" PRIu64,
+                 server, call->index, call->term, seen->report.last_index,
+                 seen->term);
+    }
 }
 
 static void see_role(struct witness *w, int server,
@@ -178,6 +202,7 @@ void calls_see_return(struct witness *w, int server,
     } else if (function == CALLS_GET_STATE) {
         see_role(w, server, call);
     } else if (function == CALLS_START && call->yes) {
+        check_result(w, server, call);
         see_role(w, server, call);
         see_index(w, server, call);
         saves_see_start(w, server, call);

@@ -100,6 +100,19 @@ void put_waiting(const struct witness *w, struct text *text, int server)
     }
 }
 
+void put_trimming(const struct witness *w, struct text *text, int server,
+                  uint64_t index)
+{
+    const struct seen *seen = &w->servers[server];
+    if (index > seen->disk.base && index <= seen->kept_until) {
+        text_put(text,
+                 "; the entry at index %" PRIu64 " was among those that it "
+                 "kept when it trimmed its log up to index %" PRIu64
+                 " at %.3f s",
+                 index, seen->disk.base, seconds(seen->trimmed_at));
+    }
+}
+
 void put_snapshot_end(struct text *text, uint64_t end)
 {
     if (end > UINT32_MAX) {

@@ -93,10 +93,12 @@ static void blame_leader(struct witness *w, int server, uint64_t index)
                      link->former.at > seen->led_at
                          ? ", in a reply that arrived in the new term"
                          : ", before this election");
+            put_overcount(w, &text, server, index, servers);
             return;
         }
     }
     put_occasion(w, &text, server);
+    put_overcount(w, &text, server, index, servers);
 }
 
 static void blame_follower(struct witness *w, int server, uint64_t index)

@@ -1,6 +1,7 @@
 /* crashes.c - what a server was working on when it crashed.
  * Layer: tester/diagnose. See witness.h. These are circumstances, which a
  * correct Raft meets, too; they tell which case the code did not handle. */
+#include "sim/site.h"
 #include "tester/diagnose/witness.h"
 
 /* The special case of Figure 2 or 13 that the last message presents; NULL:
@@ -50,8 +51,17 @@ static bool compacts_late(const struct seen *seen)
     return compaction->number != 0 && compaction->index < seen->disk.base;
 }
 
+static bool has_just_trimmed(const struct witness *w, const struct seen *seen)
+{
+    return seen->kept_until > seen->disk.base &&
+           (seen->pending[CALLS_SNAPSHOT].number == 0 ||
+            seen->pending[CALLS_SNAPSHOT].index == seen->disk.base) &&
+           seen->trimmed_at + SILENCE_MOST / 2 > w->now;
+}
+
 /* Work that was left to do at an index which the snapshot has replaced. */
-static void put_unfinished(struct text *text, const struct seen *seen)
+static void put_unfinished(const struct witness *w, struct text *text,
+                           const struct seen *seen)
 {
     if (compacts_late(seen)) {
         text_put(text,
@@ -63,6 +73,11 @@ static void put_unfinished(struct text *text, const struct seen *seen)
                  "; it had not yet delivered that snapshot, which had replaced "
                  "the next entry to apply, at index %" PRIu64,
                  seen->delivered + 1);
+    } else if (has_just_trimmed(w, seen)) {
+        text_put(text,
+                 "; it had just trimmed its log, which moved the entries up to "
+                 "index %" PRIu64,
+                 seen->kept_until);
     }
 }
 
@@ -121,7 +136,14 @@ void put_last_seen(const struct witness *w, struct text *text, int server)
     }
     if (log && log->base > 0) {
         text_put(text, " after a snapshot up to index %" PRIu64, log->base);
-        put_unfinished(text, seen);
+        put_unfinished(w, text, seen);
+    }
+    put_stray_index(w, text, server);
+    if (sim_argument_owner()) {
+        text_put(text,
+                 "; the argument of its thread points to a local variable of "
+                 "%s, which may be gone",
+                 sim_argument_owner());
     }
     if (log && leads(seen) && !w->blind) {
         put_follower(w, text, server);
@@ -133,5 +155,5 @@ bool is_in_special_case(const struct witness *w, int server)
     const struct seen *seen = &w->servers[server];
     const struct disk *log = log_of(w, server);
     return log && (special_case(w, server, log) || compacts_late(seen) ||
-                   seen->delivered < log->base);
+                   seen->delivered < log->base || has_just_trimmed(w, seen));
 }

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "sim/site.h"
+#include "tester/diagnose/ledger.h"
 #include "tester/diagnose/script.h"
-#include "tester/diagnose/witness.h"
 
 static struct witness *witness_new(int servers, bool with_sites)
 {
@@ -33,7 +33,8 @@ static const struct claim *unstored(const struct witness *w,
 {
     const struct claim *first = NULL;
     bool is_wrong = symptom == WRONG_RESULT || symptom == UNCOMMITTED ||
-                    symptom == UNSUBMITTED;
+                    symptom == UNSUBMITTED || symptom == WRONG_ANSWER ||
+                    symptom == EARLY_ANSWER || symptom == DIVERGED;
     for (int i = 0; i < w->count; i++) {
         for (int debt = OWES_ENTRY; debt <= OWES_SNAPSHOT; debt++) {
             const struct claim *claim = &w->servers[i].debts[debt].claim;
@@ -68,7 +69,9 @@ static const struct claim *lapse_for(const struct witness *w,
     if (is_made(&w->lapse) && (!debt || w->lapse.at <= debt->at)) {
         return &w->lapse;
     }
-    return debt ? debt : last_step(w, symptom);
+    const struct claim *step = debt ? debt : last_step(w, symptom);
+    bool is_damaged = symptom == UNSUBMITTED && is_made(&w->garbled);
+    return is_damaged && !debt ? &w->garbled : step;
 }
 
 static void take_site(const struct witness *w, const struct claim *claim,
@@ -122,16 +125,26 @@ static bool is_recent(const struct witness *w, const struct claim *claim)
 }
 
 /* What repeats or never happens. Some of it matters only without a lapse. */
-static bool find_stall(struct witness *w, enum symptom symptom, bool has_lapse,
+static bool find_stall(struct witness *w, const struct ledger *ledger,
+                       enum symptom symptom, bool has_lapse,
                        struct claim *stall)
 {
     const struct claim *recent = &w->slow_call;
     switch (symptom) {
     case NO_PROGRESS:
-        if (stall_find(w, stall)) {
+        if (stall_find(w, stall) || stall_of_clerk(ledger, stall)) {
             return true;
         }
         break;
+    case TOO_SLOW:
+        return stall_of_speed(ledger, stall);
+    case WRONG_ANSWER:
+    case EARLY_ANSWER:
+        return !has_lapse &&
+               explain_answer(ledger, symptom == WRONG_ANSWER, stall);
+    case DIVERGED:
+        return !has_lapse &&
+               (stall_find(w, stall) || explain_divergence(ledger, stall));
     case UNSTABLE:
         if (!has_lapse &&
             (stall_of_stability(w, stall) || stall_of_neglect(w, stall))) {
@@ -139,12 +152,15 @@ static bool find_stall(struct witness *w, enum symptom symptom, bool has_lapse,
         }
         break;
     case TOO_MANY_MESSAGES:
+        recent = is_recent(w, recent) ? recent : &w->slow_put;
         if (has_lapse || !is_recent(w, recent)) {
             return stall_of_traffic(w, stall);
         }
         break;
     case TOO_LARGE:
-        return stall_of_size(w, stall);
+        return stall_of_size(w, stall) || explain_log_size(ledger, stall);
+    case LEAKING:
+        return explain_heap_size(w, stall);
     case FALSE_LEADER:
         stall_see_silences(w);
         recent = &w->silence;
@@ -156,13 +172,13 @@ static bool find_stall(struct witness *w, enum symptom symptom, bool has_lapse,
     return !has_lapse && is_recent(w, recent);
 }
 
-static void conclude(struct witness *w, enum symptom symptom,
-                     struct verdict *verdict)
+static void conclude(struct witness *w, const struct ledger *ledger,
+                     enum symptom symptom, struct verdict *verdict)
 {
     static struct claim stall;
     struct text text = {verdict->what, verdict->what + sizeof(verdict->what)};
     const struct claim *cause = lapse_for(w, symptom);
-    bool stalls = find_stall(w, symptom, cause != NULL, &stall);
+    bool stalls = find_stall(w, ledger, symptom, cause != NULL, &stall);
     script_tell(cause, verdict->servers, sizeof(verdict->servers));
     if (cause) {
         text_put(&text, "at %.3f s %s", seconds(cause->at), cause->text);
@@ -171,7 +187,7 @@ static void conclude(struct witness *w, enum symptom symptom,
         text_put(&text, "%s%s", cause ? "; in the end, " : "", stall.text);
         cause = cause ? cause : &stall;
     }
-    if (symptom == NO_PROGRESS || symptom == UNSTABLE) {
+    if (symptom == NO_PROGRESS || symptom == UNSTABLE || symptom == TOO_SLOW) {
         put_mutex(&text, verdict);
     }
     if (cause) {
@@ -184,6 +200,7 @@ static void conclude(struct witness *w, enum symptom symptom,
 
 struct noting {
     const struct witness *w;
+    const struct ledger *ledger;
     int crashed;
     bool only_special; /* the failure names its place itself */
     bool has_lapse;
@@ -195,7 +212,7 @@ static void take_notes(void *context, const struct event *event)
     struct noting *noting = context;
     const struct witness *w = noting->w;
     int crashed = noting->crashed < w->count ? noting->crashed : -1;
-    bool concerns_it = event->server == crashed ||
+    bool concerns_it = event->server == crashed || event->kind == EVENT_END ||
                        (event->kind == EVENT_RPC && event->rpc->to == crashed);
     if (noting->has_lapse == is_made(&w->lapse) &&
         (crashed < 0 || !concerns_it)) {
@@ -214,6 +231,7 @@ static void take_notes(void *context, const struct event *event)
         (!noting->only_special || is_in_special_case(w, crashed))) {
         text_put(&text, CRASH_NOTE);
         put_last_seen(w, &text, crashed);
+        put_restored(noting->ledger, &text, crashed, 0, w->now);
         text_put(&text, "\n");
     }
 }
@@ -226,7 +244,10 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
     noting = (struct noting){.w = w,
                              .crashed = inquiry.crashed,
                              .only_special = inquiry.symptom == BAD_MEMORY};
+    w->variables = inquiry.variables;
     observe(witness_hear, w);
+    const struct ledger *ledger = ledger_open(w);
+    noting.ledger = ledger;
     observe(take_notes, &noting);
     script_follow(w);
     lab_test_run(test, run, verdict);
@@ -242,6 +263,6 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
             w->servers[last].pending[CALLS_MAKE].number != 0) {
             saves_see_restart(w, last);
         }
-        conclude(w, inquiry.symptom, verdict);
+        conclude(w, ledger, inquiry.symptom, verdict);
     }
 }

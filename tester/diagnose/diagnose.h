@@ -9,13 +9,19 @@
  *     witness.h      what was seen; witness.c follows the events
  *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
  *                    the first step that Figure 2 forbids
+ *     beliefs.c      what a server's own variables add to that
  *     crashes.c      what a server was working on when it crashed
  *     stall*.c       what repeats or never happens
- *     script.h       the steps of a directed test, in words */
+ *     ledger.h       what was seen of a service and its clerks
+ *     answers.c, values.c, writes.c, moves.c
+ *                    why a clerk returned a wrong result
+ *     sizes.c        why a log or a heap is too large
+ *     script.h        the steps of a directed test, in words */
 #ifndef TESTER_DIAGNOSE_DIAGNOSE_H
 #define TESTER_DIAGNOSE_DIAGNOSE_H
 
 #include "tester/harness/test.h"
+#include "tester/run/variables.h"
 
 /* What a failure is about. */
 enum symptom {
@@ -28,13 +34,19 @@ enum symptom {
     FALSE_LEADER,
     UNCOMMITTED,
     UNSUBMITTED,
-    BAD_MEMORY
+    BAD_MEMORY,
+    WRONG_ANSWER, /* of a service */
+    EARLY_ANSWER, /* it should not have answered at all */
+    DIVERGED,
+    TOO_SLOW,
+    LEAKING,
 };
 
 struct inquiry {
     enum symptom symptom;
     bool with_sites;
     int crashed; /* the server whose code ends the run; -1: none */
+    struct variables variables;
 };
 
 enum { DIAGNOSED = 1 << 30 };

@@ -2,6 +2,8 @@
  * Layer: tester/diagnose. See witness.h. Paper: Figure 2, persistent state. */
 #include "tester/diagnose/witness.h"
 
+#include <string.h>
+
 #include "sim/site.h"
 
 bool term_at(const struct disk *log, uint64_t index, uint64_t *term)
@@ -308,6 +310,16 @@ static void check_trimming(struct witness *w, int server,
                  "server %d trimmed its log up to index %" PRIu64
                  " in raft_snapshot() for index %" PRIu64,
                  server, is->base, index);
+    } else if (is->base == index && index > was->base && was->count > 0 &&
+               is->count >= was->count && seen->starting == 0 &&
+               seen->started <= disk_last(was) && seen->handlers == 0) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d moved the start of its log in raft_snapshot() for "
+                 "index %" PRIu64
+                 ", but kept its length, so it now ends at index "
+                 "%" PRIu64 " instead of %" PRIu64,
+                 server, index, disk_last(is), disk_last(was));
     } else if (is->base == was->base && is->base < index &&
                index + is->count == disk_last(was)) {
         struct text text = lapse_begin(w, server, NULL);
@@ -343,6 +355,58 @@ static void check_shift(struct witness *w, int server, const struct disk *was)
     put_occasion(w, &text, server);
 }
 
+static void check_size(struct witness *w, int server, struct bytes state)
+{
+    uint64_t term = w->servers[server].term;
+    if (state.size == 0 && term > 0 && must_save(w)) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d passed 0 bytes to the persister as its state in "
+                 "term %" PRIu64,
+                 server, term);
+    }
+}
+
+/* A Raft may also change to a format of its own, so this is no lapse. */
+static void see_garbled(struct witness *w, int server)
+{
+    const struct pending *compaction =
+        &w->servers[server].pending[CALLS_SNAPSHOT];
+    if (w->garbled.text[0] != '\0') {
+        return;
+    }
+    struct text text = claim_begin(w, &w->garbled, server, NULL);
+    text_put(&text,
+             "server %d saved bytes that are no longer a valid %s record",
+             server, w->format.type->name);
+    if (compaction->number != 0) {
+        text_put(
+            &text,
+            ", when it trimmed its log in raft_snapshot() for index %" PRIu64,
+            compaction->index);
+    } else {
+        put_occasion(w, &text, server);
+    }
+}
+
+/* Each save is read whole, which takes quadratic time if a log keeps growing.
+ * After a few seconds' worth, continue as if the format were unknown. */
+static void limit_reading(struct witness *w, size_t bytes)
+{
+    enum { READ_BYTES_MAX = 1000 << 20 };
+    w->bytes_read += bytes;
+    if (w->bytes_read <= READ_BYTES_MAX || !w->format.type) {
+        return;
+    }
+    w->format.type = NULL;
+    for (int i = 0; i < w->count; i++) {
+        struct seen *seen = &w->servers[i];
+        memset(seen->debts, 0, sizeof(seen->debts));
+        seen->disk.readable = seen->spare.readable = false;
+    }
+    w->base_agrees = false;
+}
+
 void saves_see(struct witness *w, int server,
                const struct persister_event *save)
 {
@@ -351,7 +415,9 @@ void saves_see(struct witness *w, int server,
     struct disk *is = &seen->disk;
     *is = seen->spare;
     seen->spare = was;
+    limit_reading(w, save->state.size);
     read_disk(is, &w->format, save->state);
+    bool is_readable = is->readable;
     if (!is->has_base && save->snapshot.size > 0) { /* where does it start? */
         *is = (struct disk){.log = is->log, .room = is->room};
     }
@@ -361,6 +427,10 @@ void saves_see(struct witness *w, int server,
     seen->snapshot_mark = command_mark(save->snapshot);
     if (w->with_sites) {
         sim_site_here(&seen->save_site);
+    }
+    check_size(w, server, save->state);
+    if (was.readable && w->format.type && !is_readable) {
+        see_garbled(w, server);
     }
     test_indexes(w, is);
     senders_see_save(w, server);
@@ -378,6 +448,10 @@ void saves_see(struct witness *w, int server,
             check_log(w, server, &was);
             check_leftovers(w, server, &was);
         }
+    }
+    if (is->base > was.base) {
+        seen->kept_until = disk_last(is);
+        seen->trimmed_at = w->now;
     }
     if (disk_last(is) != disk_last(&was) ||
         (is->count > 0 && was.count > 0 &&

@@ -1,12 +1,10 @@
 /* stall.c - says why a run made no progress: what repeats or never happens.
  * Layer: tester/diagnose. See witness.h. It asks in this order: does each
- * server answer, is there a leader that stays, does its log spread, and does
- * the waiting clerk reach it? */
+ * server answer, is there a leader that stays, and does its log spread? */
 #include "tester/diagnose/witness.h"
 
 #include <string.h>
 
-#include "tester/harness/clients/clients.h"
 #include "tester/harness/servers.h"
 
 /* A handler of Raft replies at once; one of a service waits for a commit. */
@@ -35,9 +33,9 @@ static const struct passage *unanswered(const struct witness *w, int from)
     return oldest;
 }
 
-static bool tell_unanswered(const struct witness *w, const struct passage *p,
-                            struct claim *claim)
+bool stall_of_handlers(const struct witness *w, int from, struct claim *claim)
 {
+    const struct passage *p = unanswered(w, from);
     if (!p) {
         return false;
     }
@@ -51,8 +49,7 @@ static bool tell_unanswered(const struct witness *w, const struct passage *p,
     return true;
 }
 
-/* The present server that leads the highest term, as far as it has shown. */
-static int leader_of(const struct witness *w, const struct group *group)
+int leader_of(const struct witness *w, const struct group *group)
 {
     int leader = -1;
     for (int i = group->first; i < group_end(group); i++) {
@@ -145,69 +142,9 @@ bool stall_of_neglect(const struct witness *w, struct claim *claim)
     return false;
 }
 
-/* ---- Clerks -------------------------------------------------------------*/
-
-static void put_asked(const struct witness *w, struct text *text, int server)
-{
-    const struct group *group = group_of(w, server);
-    int leader = role_has_raft(group->role) ? leader_of(w, group) : -1;
-    text_put(text, "server %d", server);
-    if (leader == server) {
-        text_put(text, ", the leader,");
-    } else if (leader >= 0) {
-        text_put(text, ", which is not the leader (server %d is),", leader);
-    }
-}
-
-static bool stall_of_clerk(const struct witness *w, struct claim *claim)
-{
-    struct waiting_call call;
-    if (!clients_waiting(w->lab, &call)) {
-        return false;
-    }
-    int host = w->count + call.client, best = -1, latest = 0;
-    uint64_t asked = 0;
-    if (tell_unanswered(w, unanswered(w, host), claim)) {
-        return true;
-    }
-    sim_ns since = call.since + (w->now - call.since) / 2;
-    for (int i = 0; i < w->count; i++) {
-        const struct link *link = link_of(w, host, i);
-        asked |= (uint64_t)(link->sent_at >= since) << i;
-        latest = link->sent_at > link_of(w, host, latest)->sent_at ? i : latest;
-        if (link->answered_at >= since &&
-            (best < 0 || leader_of(w, group_of(w, i)) == i)) {
-            best = i;
-        }
-    }
-    struct text text = claim_begin(w, claim, latest, NULL);
-    claim->site = link_of(w, host, latest)->sites[ASKS_OTHER];
-    claim->at = call.since;
-    if (asked == 0) {
-        text_put(&text, "client %d has sent nothing since %.3f s", call.client,
-                 seconds(link_of(w, host, latest)->sent_at));
-        return true;
-    }
-    text_put(&text, "client %d keeps calling %s", call.client,
-             (asked & (asked - 1)) == 0 && w->count > 1 ? "only " : "");
-    put_servers(&text, asked);
-    if (best < 0) {
-        text_put(&text, ", and gets no reply");
-        return true;
-    }
-    const struct link *link = link_of(w, host, best);
-    text_put(&text, ", and ");
-    put_asked(w, &text, best);
-    text_put(&text, " answered its last %" PRIu64 " calls of %s with the reply",
-             link->alike, link->last.method);
-    put_quote(&text, &link->reply);
-    return true;
-}
-
 bool stall_find(const struct witness *w, struct claim *claim)
 {
-    if (tell_unanswered(w, unanswered(w, -1), claim) ||
-        stall_of_calls(w, claim)) {
+    if (stall_of_handlers(w, -1, claim) || stall_of_calls(w, claim)) {
         return true;
     }
     for (int i = 0; i < w->lab->group_count; i++) {
@@ -215,7 +152,7 @@ bool stall_find(const struct witness *w, struct claim *claim)
             return true;
         }
     }
-    return w->lab->clients && stall_of_clerk(w, claim);
+    return false;
 }
 
 /* ---- Too many messages ---------------------------------------------------*/

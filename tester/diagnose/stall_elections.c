@@ -15,11 +15,19 @@ static struct sim_site vote_site(const struct witness *w, int server)
     return link_of(w, server, other)->sites[ASKS_VOTE];
 }
 
+/* Such candidates have moved on when their votes arrive, and unseat whoever
+ * does win. */
+static bool is_hasty(const struct ballots *ballots)
+{
+    return 2 * ballots->hasty > ballots->held;
+}
+
 bool stall_of_leaders(const struct witness *w, const struct group *group,
                       struct claim *claim)
 {
     const struct ballots *ballots = &w->groups[group->index].ballots;
-    if (ballots->leaders < MANY || ballots->unseated.text[0] == '\0' ||
+    if (ballots->leaders < MANY || is_hasty(ballots) ||
+        ballots->unseated.text[0] == '\0' ||
         ballots->unseated.at + 2 * timeout_most < w->now) {
         return false;
     }
@@ -131,7 +139,9 @@ static bool tell_unused_majority(const struct witness *w,
                      "server %d received the votes of a majority, counting its "
                      "own, in term %" PRIu64 ", but did not become leader",
                      i, seen->won);
-            if (seen->odd_vote.election == seen->won) {
+            if (seen->withdrawn_in >= seen->won) {
+                text_put(&text, "; %s", seen->withdrawn.text);
+            } else if (seen->odd_vote.election == seen->won) {
                 text_put(&text,
                          "; server %d had granted its vote in a reply with "
                          "term %" PRIu64 " instead of term %" PRIu64,
@@ -148,11 +158,11 @@ static void put_failures(const struct witness *w, const struct group *group,
 {
     const struct ballots *ballots = &w->groups[group->index].ballots;
     uint64_t idle = idle_servers(w, group);
-    if (2 * ballots->hasty > ballots->held) {
+    if (is_hasty(ballots)) {
         claim->server = ballots->hasty_server;
         claim->site = vote_site(w, claim->server);
         text_put(text,
-                 ": server %d starts each election only %.1f ms after its last",
+                 ": server %d starts each election only %.3g ms after its last",
                  ballots->hasty_server,
                  (double)ballots->hasty_after / (double)SIM_MS);
     } else if (ballots->unfair_count >= MANY) {
@@ -175,9 +185,17 @@ static void put_failures(const struct witness *w, const struct group *group,
                  "its next election, the last %.1f ms after its request",
                  ballots->late, (double)ballots->late_by / (double)SIM_MS);
     } else if (ballots->stale > ballots->rivals && idle != 0) {
-        text_put(text, ": the candidates' logs are out of date, and ");
+        const struct seen *first = &w->servers[__builtin_ctzll(idle)];
+        text_put(text,
+                 ": only servers with out-of-date logs ask for votes, and ");
         put_servers(text, idle);
-        text_put(text, " never asked for votes");
+        if (first->candidate_in > first->stood + 1) {
+            text_put(text,
+                     " sent no request, even as a candidate in term %" PRIu64,
+                     first->candidate_in);
+        } else {
+            text_put(text, " never began an election");
+        }
     } else if (ballots->rivals > ballots->stale &&
                2 * ballots->rivals >= ballots->held) {
         text_put(text,
@@ -185,6 +203,11 @@ static void put_failures(const struct witness *w, const struct group *group,
                  "time (%" PRIu64
                  " refusals by servers that had already voted)",
                  ballots->rivals);
+        sim_ns period =
+            (w->now - w->calm_since) * (sim_ns)group->count / ballots->held;
+        if (period > 2 * timeout_most) {
+            text_put(text, ", and only about every %.0f s", seconds(period));
+        }
     } else if (ballots->stale > 0) {
         text_put(text, ": %" PRIu64 " votes were refused to out-of-date logs",
                  ballots->stale);
@@ -198,7 +221,7 @@ bool stall_of_elections(const struct witness *w, const struct group *group,
     if (w->blind) {
         return false;
     }
-    if (tell_unused_majority(w, group, claim) ||
+    if ((!is_hasty(ballots) && tell_unused_majority(w, group, claim)) ||
         tell_no_election(w, group, claim)) {
         return true;
     }
@@ -212,8 +235,9 @@ bool stall_of_elections(const struct witness *w, const struct group *group,
             claim->site = vote_site(w, i);
         }
     }
-    text_put(&text, "%" PRIu64 " elections since %.3f s have left no leader",
-             ballots->held, seconds(w->calm_since));
+    text_put(&text, "%" PRIu64 " elections since %.3f s have left no %sleader",
+             ballots->held, seconds(w->calm_since),
+             ballots->leaders > 0 ? "lasting " : "");
     put_failures(w, group, &text, claim);
     return true;
 }

@@ -76,10 +76,19 @@ void put_reason_for_silence(const struct witness *w, struct text *text,
 static bool tell_silence(const struct stall *s, int to)
 {
     const struct link *link = link_of(s->w, s->leader, to);
-    if (link->sent_at + 2 * SILENCE_MOST > s->w->now) {
+    bool never =
+        link->calls == 0 && s->w->servers[s->leader].sent_as_leader_at > 0;
+    if (!never && link->sent_at + 2 * SILENCE_MOST > s->w->now) {
         return false;
     }
     struct text text = begin(s, s->leader, to, ASKS_APPEND);
+    if (never) {
+        text_put(&text,
+                 "the leader, server %d, calls other servers, but has never "
+                 "called server %d",
+                 s->leader, to);
+        return true;
+    }
     s->claim->at = link->sent_at;
     text_put(
         &text,
@@ -129,7 +138,9 @@ static void put_backing_up(const struct stall *s, struct text *text,
         return;
     }
     text_put(text, ", but the leader does not back up any further");
-    if (link->once_confirmed >= index) {
+    const char *before = text->at;
+    put_progress(s->w, text, s->leader, link->refused.to);
+    if (link->once_confirmed >= index && text->at == before) {
         text_put(text, " (is matchIndex left over from an earlier term?)");
     }
 }
@@ -253,6 +264,7 @@ static bool tell_snapshots(const struct stall *s, int to)
              "the leader, server %d, has sent server %d a snapshot %" PRIu64
              " times, and never the entries after index %" PRIu64,
              s->leader, to, link->snapshots, link->accepted);
+    put_progress(s->w, &text, s->leader, to);
     return true;
 }
 
@@ -265,12 +277,22 @@ static bool tell_unsent(const struct stall *s, int to)
         return false;
     }
     struct text text = begin(s, s->leader, to, ASKS_APPEND);
+    if (link->accepted_at + overdue_after > s->w->now && last->count > 0) {
+        text_put(&text,
+                 "the leader, server %d, brings server %d up to date too "
+                 "slowly: it has reached index %" PRIu64 " of %" PRIu64
+                 ", and its last request carried only %" PRIu64 " %s",
+                 s->leader, to, link->accepted, s->index, last->count,
+                 last->count == 1 ? "entry" : "entries");
+        return true;
+    }
     text_put(&text,
              "the leader, server %d, has never sent server %d the entry at "
              "index %" PRIu64 ": its last %" PRIu64 " requests had previous "
              "index %" PRIu64 " and %" PRIu64 " %s",
              s->leader, to, link->sent_end + 1, link->alike, last->index,
              last->count, last->count == 1 ? "entry" : "entries");
+    put_progress(s->w, &text, s->leader, to);
     return true;
 }
 
@@ -317,6 +339,8 @@ static bool tell_uncommitted(const struct stall *s, int some_follower)
     if (last && last->term < s->term) {
         text_put(&text, "; its log has no entry of its own term, %" PRIu64,
                  s->term);
+    } else if (!alone) {
+        put_undercount(s->w, &text, s->leader, stored);
     }
     return true;
 }
@@ -345,6 +369,13 @@ static bool tell_undelivered(const struct stall *s, int server)
                  "%" PRIu64,
                  server, seen->report.commit_index, known);
         blame_handler(s, &link->last);
+    } else if (seen->repeats >= MANY) {
+        text_put(&text,
+                 "server %d has delivered its snapshot up to index %" PRIu64
+                 " %" PRIu64 " times, and never the committed entry after it",
+                 server, seen->delivered, seen->repeats);
+        put_last_applied(s->w, &text, server);
+        s->claim->site = seen->put_site;
     } else if (seen->delivered > applied) {
         text_put(&text,
                  "server %d has put index %" PRIu64 " on its apply channel, "
@@ -371,6 +402,7 @@ static bool tell_undelivered(const struct stall *s, int server)
             text_put(&text, ", not even its snapshot up to index %" PRIu64,
                      log->base);
         }
+        put_last_applied(s->w, &text, server);
         s->claim->site = seen->reported ? seen->commit_site : seen->put_site;
     }
     return true;

@@ -11,6 +11,9 @@
 /* Well below any sensible election timeout. */
 static const sim_ns timeout_least = 50 * SIM_MS;
 
+/* After a longer silence, the leader is at fault (R5). */
+static const sim_ns heartbeat_most = 300 * SIM_MS;
+
 static bool is_majority(const struct witness *w, int server, uint64_t others)
 {
     return 2 * (__builtin_popcountll(others) + 1) > group_of(w, server)->count;
@@ -191,8 +194,7 @@ void votes_answered(struct witness *w, const struct passage *p,
 
 /* ---- Candidates ---------------------------------------------------------*/
 
-/* Say how the term of a leader ends, if this candidacy ends one. */
-static void see_unseating(struct witness *w, int server, uint64_t term)
+void votes_see_candidate(struct witness *w, int server, uint64_t term)
 {
     const struct seen *seen = &w->servers[server];
     const struct group *group = group_of(w, server);
@@ -227,14 +229,14 @@ static void see_unseating(struct witness *w, int server, uint64_t term)
                      silence / SIM_MS, i);
         } else {
             text_put(&text,
-                     silence <= SILENCE_MOST
+                     silence <= heartbeat_most
                          ? "only %" PRIu64
                            " ms after a request of its leader, server %d"
                          : "after %" PRIu64
                            " ms without a request of its leader, server %d",
                      silence / SIM_MS, i);
             history_of(w, server)->ballots.unseated_early =
-                silence <= SILENCE_MOST;
+                silence <= heartbeat_most;
             const struct answer *last = &link_of(w, i, server)->answer;
             if (last->readable && !last->yes) {
                 text_put(&text, ", whose last request it had refused");
@@ -306,7 +308,7 @@ void votes_sent(struct witness *w, const struct passage *p)
         return;
     }
     if (is_present(w, p->from)) {
-        see_unseating(w, p->from, term);
+        votes_see_candidate(w, p->from, term);
         see_unasked(w, p->from);
         ballots->held++;
         if (seen->stood > 0 && w->now - seen->stood_at < timeout_least) {

@@ -232,6 +232,38 @@ static void hear_rpc(struct witness *w, const struct labrpc_event *rpc)
 
 /* ---- Servers ------------------------------------------------------------*/
 
+/* A role that a server gives up without a reason from Figure 2. */
+static void see_change_of_role(struct witness *w, int server,
+                               struct lab_state_report was)
+{
+    struct seen *seen = &w->servers[server];
+    const struct lab_state_report *is = &seen->report;
+    if (was.role == LAB_LEADER && is->role != LAB_LEADER &&
+        is->term == was.term) {
+        struct text text = claim_begin(w, &seen->abdicated, server, NULL);
+        text_put(&text,
+                 "server %d stepped down as the leader of term %" PRIu64
+                 " without moving to a later term",
+                 server, is->term);
+        put_occasion(w, &text, server);
+    } else if (was.role == LAB_LEADER && is->role == LAB_CANDIDATE) {
+        struct text text = claim_begin(w, &seen->abdicated, server, NULL);
+        text_put(&text,
+                 "server %d began an election while it was the leader of term "
+                 "%" PRIu64,
+                 server, was.term);
+    } else if (was.role == LAB_CANDIDATE && is->role == LAB_FOLLOWER &&
+               is->term == was.term && seen->heard_at < seen->stood_at) {
+        struct text text = claim_begin(w, &seen->withdrawn, server, NULL);
+        text_put(&text,
+                 "it had become a follower in term %" PRIu64
+                 " without hearing from a leader",
+                 is->term);
+        put_occasion(w, &text, server);
+        seen->withdrawn_in = is->term;
+    }
+}
+
 static void hear_report(struct witness *w, const struct lab_state_report *is)
 {
     struct seen *seen = &w->servers[is->server];
@@ -256,28 +288,21 @@ static void hear_report(struct witness *w, const struct lab_state_report *is)
         }
     }
     saves_see_report(w, is->server, was);
-    if (seen->reported && was.role == LAB_LEADER && is->role != LAB_LEADER &&
-        is->term == was.term) {
-        struct text text = claim_begin(w, &seen->abdicated, is->server, NULL);
-        text_put(&text,
-                 "server %d stepped down as the leader of term %" PRIu64
-                 " without moving to a later term",
-                 is->server, is->term);
-        put_occasion(w, &text, is->server);
-    } else if (seen->reported && was.role == LAB_LEADER &&
-               is->role == LAB_CANDIDATE) {
-        struct text text = claim_begin(w, &seen->abdicated, is->server, NULL);
-        text_put(&text,
-                 "server %d began an election while it was the leader of term "
-                 "%" PRIu64,
-                 is->server, was.term);
+    if (seen->reported) {
+        see_change_of_role(w, is->server, was);
     }
     if (w->with_sites && is->commit_index > was.commit_index) {
         sim_site_here(&seen->commit_site);
     }
+    if (seen->behind_since == 0 && is->commit_index > seen->delivered) {
+        seen->behind_since = w->now;
+    }
     seen->reported = true;
     see_term(seen, is->term);
     if (is->role == LAB_CANDIDATE) {
+        if (is->term > seen->candidate_in && is_present(w, is->server)) {
+            votes_see_candidate(w, is->server, is->term);
+        }
         seen->candidate_in = is->term;
     } else if (is->role == LAB_LEADER) {
         votes_see_leader(w, is->server, is->term, NULL);
@@ -294,6 +319,8 @@ static void begin_life(struct witness *w, int server)
     seen->term = seen->started = 0;
     seen->delivered = seen->disk.base;
     seen->has_delivered = false;
+    seen->behind_since = 0;
+    seen->kept_until = 0;
     seen->reported = seen->has_led = false;
     seen->handlers = seen->starting = 0;
     seen->input.call = 0;

@@ -9,9 +9,10 @@
 #include "tester/diagnose/reading.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/observe.h"
+#include "tester/run/variables.h"
 
 enum {
-    CLAIM_BYTES = 400,
+    CLAIM_BYTES = 640,
     METHOD_BYTES = 40,
     REPLY_BYTES = 64,
     THREAD_BYTES = 64,
@@ -77,6 +78,7 @@ struct link {
     uint64_t accepted;  /* that the follower has accepted, */
     uint64_t confirmed; /* and of which the reply has come back */
     uint64_t told;      /* the highest commit index that it could take over */
+    sim_ns accepted_at; /* when `accepted` last grew */
     uint64_t refusals, snapshots; /* since `accepted` last grew */
     struct {
         uint64_t term, index;
@@ -126,7 +128,8 @@ struct seen {
     bool has_asked; /* for votes, in this life */
 
     struct pending pending[FUNCTIONS];
-    int starting; /* its calls of raft_start() that are running */
+    int starting;     /* its calls of raft_start() that are running */
+    uint64_t offered; /* command_mark() of the latest */
     uint64_t denials[FUNCTIONS]; /* in a row, that it leads, while it did */
     sim_ns sent_as_leader_at;
     struct {
@@ -139,6 +142,8 @@ struct seen {
 
     struct disk disk, spare;
     uint64_t saves, saved_snapshot;
+    uint64_t kept_until;    /* the end of its log when it last trimmed it, */
+    sim_ns trimmed_at;      /* and when that was */
     uint64_t snapshot_mark; /* command_mark() of the saved snapshot */
     bool restored; /* it has reported the saved last index after a restart */
     bool may_truncate; /* a request may explain a shorter log */
@@ -177,6 +182,8 @@ struct seen {
      */
     struct claim spurned;   /* what it did with its leader's last request */
     struct claim abdicated; /* it stopped leading of its own accord */
+    struct claim withdrawn; /* it stopped being a candidate, */
+    uint64_t withdrawn_in;  /* in this term */
     uint64_t log_changed;   /* the saved term when its log last changed */
 
     uint64_t may_commit; /* what Figure 2 lets it regard as committed */
@@ -184,6 +191,8 @@ struct seen {
     uint64_t delivered; /* the last index that it put on the apply channel */
     bool has_delivered; /* in this life; else `delivered` is its snapshot's */
     sim_ns delivered_at, delivery_gap; /* since the one before */
+    sim_ns behind_since;   /* it has had something to deliver; 0: it has not */
+    uint64_t repeats;      /* deliveries in a row of the same snapshot */
     uint64_t snapshot_put; /* `arrivals` + 1 then, if that was a snapshot */
     char put_thread[THREAD_BYTES]; /* that delivered it */
     uint64_t compacted;            /* the index of the last raft_snapshot() */
@@ -219,9 +228,10 @@ struct slot {
     uint64_t term, applied; /* of the entry that was applied, and its command;
  term 0: not known */
     sim_ns started_at;
-    uint64_t started_in; /* the term that raft_start() returned with it */
-    uint64_t command;    /* for which raft_start() last returned it, */
-    int starter;         /* on this server */
+    uint64_t started_in;      /* the term that raft_start() returned with it */
+    uint64_t command;         /* for which raft_start() last returned it, */
+    int starter;              /* on this server */
+    uint32_t size, text_size; /* of that command; up to its first zero byte */
 };
 
 struct history {
@@ -242,7 +252,9 @@ struct witness {
     int starting; /* calls of raft_start() that have not returned */
     bool blind;   /* some reply was not understood, so counts may be too low */
 
+    struct variables variables;
     struct disk_format format;
+    uint64_t bytes_read; /* of saved states */
     /* Do indexes in the saved state mean what this file assumes? */
     enum { UNTESTED, AGREES, DIFFERS } indexes;
     bool base_agrees;
@@ -252,6 +264,8 @@ struct witness {
     } probe; /* the last command that a leader took */
 
     struct claim lapse;      /* the first step against Figure 2 */
+    struct claim garbled;    /* the first save that could no longer be read */
+    struct claim slow_put;   /* the last delivery long after the commit */
     struct claim slow_call;  /* the last call of Raft that took long */
     struct claim silence;    /* the last long one of a leader */
     bool unsteady;           /* the test has slowed a server down */
@@ -259,7 +273,7 @@ struct witness {
     /* The last steps of their kinds. Each is named only for the rule that it
      * breaks, because some labs allow it: */
     struct claim early_put; /* a delivery beyond the reported commit index */
-    struct claim own_entry; /* the delivery of an entry without a command */
+    struct claim own_entry; /* a delivery without the command, or with a part */
     struct claim kept_vote; /* a vote that was left over from another term */
 };
 
@@ -342,6 +356,10 @@ void put_occasion(const struct witness *w, struct text *text, int server);
 /* Add that a server waits for its last call, if that call is slow. */
 void put_waiting(const struct witness *w, struct text *text, int server);
 
+/* Add that the entry at an index was moved by trimming, if it was. */
+void put_trimming(const struct witness *w, struct text *text, int server,
+                  uint64_t index);
+
 /* Add where a snapshot ends, given its snapshot_end(). */
 void put_snapshot_end(struct text *text, uint64_t end);
 
@@ -350,6 +368,25 @@ void put_servers(struct text *text, uint64_t servers);
 
 void quote_take(struct quote *quote, const struct labrpc_event *rpc);
 void put_quote(struct text *text, const struct quote *quote);
+
+/* ---- beliefs.c: each adds nothing if the variables were not found --------*/
+
+/* Add a leader's nextIndex and matchIndex for a follower. */
+void put_progress(const struct witness *w, struct text *text, int leader,
+                  int to);
+
+/* Add whether matchIndex explains a commit that only `holders` (bits) allow, or
+ * a commit that is overdue. */
+void put_overcount(const struct witness *w, struct text *text, int leader,
+                   uint64_t index, uint64_t holders);
+void put_undercount(const struct witness *w, struct text *text, int leader,
+                    uint64_t index);
+
+/* Add lastApplied, if it is not the last index that was delivered. */
+void put_last_applied(const struct witness *w, struct text *text, int server);
+
+/* Add a variable whose value lies outside the log. */
+void put_stray_index(const struct witness *w, struct text *text, int server);
 
 /* ---- calls.c ------------------------------------------------------------*/
 
@@ -413,6 +450,9 @@ void votes_answered(struct witness *w, const struct passage *p,
 void votes_returned(struct witness *w, const struct passage *p,
                     struct answer answer);
 
+/* Say how the term of a leader ends, if this candidacy ends one. */
+void votes_see_candidate(struct witness *w, int server, uint64_t term);
+
 /* A server acts as the leader of a term, or this function of it says so. */
 void votes_see_leader(struct witness *w, int server, uint64_t term,
                       const char *function);
@@ -451,6 +491,10 @@ void applies_see(struct witness *w, int server, const struct apply_msg *msg);
 /* ---- stall*.c: at the end of a run. False: there is nothing to say. -------*/
 
 bool stall_find(const struct witness *w, struct claim *claim);
+
+/* The handler that has kept a host waiting for longest, or for -1 any server.
+ */
+bool stall_of_handlers(const struct witness *w, int from, struct claim *claim);
 bool stall_of_elections(const struct witness *w, const struct group *group,
                         struct claim *claim);
 bool stall_of_leaders(const struct witness *w, const struct group *group,
@@ -473,6 +517,10 @@ bool stall_of_neglect(const struct witness *w, struct claim *claim);
 
 /* Set w->silence if a leader neglects a connected server now. */
 void stall_see_silences(struct witness *w);
+
+/* The present server that leads the highest term, as far as it has shown; -1:
+ * none. */
+int leader_of(const struct witness *w, const struct group *group);
 
 /* Does it run, and is it connected? */
 bool is_present(const struct witness *w, int server);

@@ -8,12 +8,19 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "sim/plugin.h"
 #include "tester/diagnose/diagnose.h"
+#include "tester/explain/bad_memory.h"
+#include "tester/explain/place_lines.h"
+#include "tester/run/caged_symbolizer.h"
 #include "tester/setup/interrupt.h"
 #include "tester/util/clean_text.h"
 
 /* Scheduling steps: a few seconds of CPU time. */
 enum { STEPS_MAX = 10000000 };
+
+/* How much of a wait in vain is enough to see what repeats. */
+enum { WATCHED_S = 5 };
 
 enum { THREADS_NAMED = 4 };
 
@@ -22,7 +29,8 @@ struct second_run {
     enum verdict_kind kind;
     uint64_t hash;
     struct inquiry inquiry;
-    char last_seen[512]; /* by the server that crashed */
+    char last_seen[640]; /* by the server that crashed */
+    bool is_cut;         /* it ends early, so it has another verdict and hash */
 };
 
 static bool is_among(const char *codes, const struct rule *rule)
@@ -43,6 +51,21 @@ static enum symptom symptom_of(const struct rule *rule)
     }
     if (is_among("E201", rule)) { /* commands are kept */
         return UNSUBMITTED;
+    }
+    if (is_among("E501 E502 E503 E542", rule)) {
+        return WRONG_ANSWER;
+    }
+    if (is_among("E505 E506 E540", rule)) {
+        return EARLY_ANSWER;
+    }
+    if (is_among("E513", rule)) { /* memory of the server */
+        return LEAKING;
+    }
+    if (is_among("E602", rule)) { /* all machines reach the same state */
+        return DIVERGED;
+    }
+    if (is_among("E508", rule)) { /* three operations in a heartbeat interval */
+        return TOO_SLOW;
     }
     if (is_among("E403", rule)) { /* log size */
         return TOO_LARGE;
@@ -76,7 +99,9 @@ static bool has_ended(const struct runner_job *job,
     struct diagnosis *diagnosis = second->diagnosis;
     const char *place = strstr(verdict->places, " in ");
     (void)job;
-    if (verdict->kind != second->kind || verdict->run.hash != second->hash) {
+    if (second->is_cut ? verdict->kind != VERDICT_TIMEOUT
+                       : verdict->kind != second->kind ||
+                             verdict->run.hash != second->hash) {
         return true;
     }
     if (seen) {
@@ -105,6 +130,16 @@ static bool has_ended(const struct runner_job *job,
     return true;
 }
 
+static struct variables variables_of(const struct sim_plugin *raft)
+{
+    size_t bytes;
+    const void *file = sim_plugin_file(raft, &bytes);
+    struct caged_symbolizer *symbolizer = caged_symbolizer_new(file, bytes);
+    struct variables variables = caged_symbolizer_variables(symbolizer);
+    caged_symbolizer_free(symbolizer);
+    return variables;
+}
+
 static void repeat(struct second_run *second, struct runner_job job)
 {
     struct diagnosis *diagnosis = second->diagnosis;
@@ -118,9 +153,51 @@ static void repeat(struct second_run *second, struct runner_job job)
     *diagnosis = (struct diagnosis){.at = 0};
     job.run.tape_fd = job.run.trace_fd = 0;
     job.run.explore = job.run.situations = false;
-    if (!job.run.real &&
-        runner_run(&options, &job, 1, has_ended, second) != LAB_OK) {
+    if (job.run.real) {
+        return;
+    }
+    second->inquiry.variables = variables_of(job.run.impl);
+    if (runner_run(&options, &job, 1, has_ended, second) != LAB_OK) {
         *diagnosis = (struct diagnosis){.at = 0}; /* the failure stands alone */
+    }
+}
+
+/* A race, a memory error or a deadlock is its own cause. */
+static bool may_have_earlier_cause(enum verdict_kind kind)
+{
+    return kind == VERDICT_FAIL || kind == VERDICT_TIMEOUT ||
+           kind == VERDICT_CRASH || kind == VERDICT_EXIT ||
+           kind == VERDICT_MISUSE || kind == VERDICT_MEMORY;
+}
+
+/* Such an access is named first, unless it followed a step against Figure 2:
+ * then it is more likely an effect. It replaces what never happens, and what
+ * another server saw before its crash. */
+static void add_bad_memory(struct diagnosis *diagnosis, struct runner_job job,
+                           int crashed, bool wants_access)
+{
+    static struct bad_memory found;
+    bool has_lapse = strncmp(diagnosis->cause, "at ", 3) == 0;
+    char effect[sizeof(diagnosis->cause)];
+    if (!bad_memory_find(&found, job,
+                         has_lapse ? diagnosis->at : SIM_FOREVER) ||
+        (found.is_access && !wants_access)) {
+        return;
+    }
+    struct text text = {diagnosis->cause,
+                        diagnosis->cause + sizeof(diagnosis->cause)};
+    bool is_kept = diagnosis->cause[0] != '\0' &&
+                   (has_lapse || !found.is_access || found.server == crashed);
+    memcpy(effect, diagnosis->cause, sizeof(effect));
+    if (has_lapse && !found.is_access) {
+        text_put(&text, "%s; also, %s", effect, found.clause);
+    } else {
+        text_put(&text, "%s%s%s", found.clause, is_kept ? "; " : "",
+                 is_kept ? effect : "");
+    }
+    if (found.is_access) {
+        diagnosis->at = found.at;
+        snprintf(diagnosis->place, sizeof(diagnosis->place), "%s", found.place);
     }
 }
 
@@ -128,38 +205,18 @@ void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
                     enum verdict_kind kind, const char *rule, uint64_t hash,
                     bool with_place)
 {
-    struct second_run second = {
-        diagnosis,
-        kind,
-        hash,
-        {symptom_of(rule_of(kind, rule)), with_place, -1},
-        ""};
+    struct second_run second = {diagnosis,
+                                kind,
+                                hash,
+                                {.symptom = symptom_of(rule_of(kind, rule)),
+                                 .with_sites = with_place,
+                                 .crashed = -1},
+                                "",
+                                false};
     repeat(&second, job);
-}
-
-/* The length of a line up to the end of its second frame, or of its only one;
- * 0: it has none. */
-static int two_frames(const char *line)
-{
-    const char *first = strstr(line, ".c:"), *stop = line + strcspn(line, "\n");
-    const char *end = first && first < stop ? strchr(first, ')') : NULL;
-    if (end && strncmp(end, "), from ", 8) == 0) {
-        end = strchr(end + 1, ')');
+    if (may_have_earlier_cause(kind)) {
+        add_bad_memory(diagnosis, job, -1, true);
     }
-    return end && end < stop ? (int)(end + 1 - line) : 0;
-}
-
-/* The next line that begins with `start` and names a place; NULL: none. */
-static const char *find_line(const char *lines, const char *start)
-{
-    for (const char *at = lines; at && *at != '\0';) {
-        size_t length = strcspn(at, "\n");
-        if (strncmp(at, start, strlen(start)) == 0 && two_frames(at) > 0) {
-            return at;
-        }
-        at += length + (at[length] == '\n');
-    }
-    return NULL;
 }
 
 static void add_line(struct diagnosis *diagnosis, const char *line)
@@ -172,6 +229,20 @@ static void add_line(struct diagnosis *diagnosis, const char *line)
                            strncmp(line, "allocated", 9) == 0;
         text_put(&text, "%s%s%.*s", cause[0] != '\0' ? "; " : "",
                  is_of_block ? "the block was " : "", two_frames(line), line);
+    }
+}
+
+/* raft_kill() may itself be the one thread that is left on its server. */
+static void add_last_thread(struct diagnosis *diagnosis,
+                            const struct failure *failure)
+{
+    size_t length = strlen(diagnosis->cause);
+    if (strstr(failure->what, " 1 of its threads") &&
+        strstr(failure->what, "raft_kill has not returned") &&
+        strstr(diagnosis->cause, "/raft_kill waits for a condition variable")) {
+        snprintf(diagnosis->cause + length, sizeof(diagnosis->cause) - length,
+                 "; all other threads of that server have ended, and the last "
+                 "did not wake it");
     }
 }
 
@@ -188,6 +259,13 @@ static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
             freed ? freed : find_line(failure->places, "allocated");
         add_line(diagnosis, first);
         add_line(diagnosis, origin != first ? origin : NULL);
+        if (first && strcmp(failure->rule, "mutex locked twice") == 0) {
+            add_line(diagnosis, find_line(strchr(first, '\n'), ""));
+        }
+    } else if (kind == VERDICT_LIVELOCK && two_frames(failure->where) > 0) {
+        snprintf(diagnosis->cause, sizeof(diagnosis->cause),
+                 "the loop is at %.*s", two_frames(failure->where),
+                 failure->where);
     } else if (kind == VERDICT_MISUSE && diagnosis->cause[0] == '\0' &&
                two_frames(failure->where) > 0) {
         snprintf(diagnosis->cause, sizeof(diagnosis->cause), "the call in %.*s",
@@ -199,6 +277,7 @@ static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
             add_line(diagnosis, line);
             line = find_line(strchr(line, '\n'), "server");
         }
+        add_last_thread(diagnosis, failure);
     }
 }
 
@@ -228,8 +307,12 @@ static void add_circumstances(struct diagnosis *diagnosis,
 {
     static struct diagnosis unused;
     int server = outcome->failure->server;
-    struct second_run second = {
-        &unused, outcome->kind, outcome->hash, {BAD_MEMORY, false, server}, ""};
+    struct second_run second = {&unused,
+                                outcome->kind,
+                                outcome->hash,
+                                {.symptom = BAD_MEMORY, .crashed = server},
+                                "",
+                                false};
     char *cause = diagnosis->cause;
     struct text text = {cause + strlen(cause),
                         cause + sizeof(diagnosis->cause)};
@@ -239,12 +322,59 @@ static void add_circumstances(struct diagnosis *diagnosis,
     }
 }
 
-/* A race, a memory error or a deadlock is its own cause. */
-static bool may_have_earlier_cause(enum verdict_kind kind)
+/* The second in which the test began to wait in vain; -1: it does not say. */
+static int wait_begins(const struct outcome *outcome)
 {
-    return kind == VERDICT_FAIL || kind == VERDICT_TIMEOUT ||
-           kind == VERDICT_CRASH || kind == VERDICT_EXIT ||
-           kind == VERDICT_MISUSE || kind == VERDICT_MEMORY;
+    static const char called[] = " was called at ";
+    const char *what = outcome->failure->what, *since = strstr(what, called);
+    if (outcome->kind == VERDICT_TIMEOUT && since) {
+        return (int)strtol(since + strlen(called), NULL, 10) % (1 << 20);
+    }
+    const char *wait = strstr(what, "within ");
+    wait = wait ? wait : strstr(what, "blocked it for ");
+    long length =
+        wait ? strtol(wait + strcspn(wait, "0123456789"), NULL, 10) : 0;
+    long now = (long)(outcome->now / SIM_SECOND);
+    return length > 0 && length <= now ? (int)(now - length) : -1;
+}
+
+/* A run has too many steps if something repeats without a pause. The beginning
+ * of the test's wait shows what that is. */
+static void find_earlier_cause(struct diagnosis *diagnosis,
+                               const struct outcome *outcome,
+                               struct runner_job job)
+{
+    const struct failure *failure = outcome->failure;
+    struct second_run second = {
+        .diagnosis = diagnosis,
+        .kind = outcome->kind,
+        .hash = outcome->hash,
+        .inquiry = {.symptom = symptom_of(failure->broken),
+                    .with_sites = symptom_of(failure->broken) == LEAKING,
+                    .crashed =
+                        outcome->kind == VERDICT_CRASH ? failure->server : -1},
+        .is_cut = outcome->steps > STEPS_MAX,
+    };
+    if (second.is_cut) {
+        int enough = wait_begins(outcome) + WATCHED_S;
+        int end = (int)(outcome->now / SIM_SECOND);
+        job.run.time_limit_s = enough < end ? enough : end;
+        if (second.inquiry.symptom != NO_PROGRESS || wait_begins(outcome) < 0) {
+            return;
+        }
+    }
+    repeat(&second, job);
+    add_crash(&second, failure);
+    if (second.inquiry.symptom == LEAKING && two_frames(diagnosis->place) > 0) {
+        size_t length = strlen(diagnosis->cause);
+        snprintf(diagnosis->cause + length, sizeof(diagnosis->cause) - length,
+                 ", in %.*s", two_frames(diagnosis->place), diagnosis->place);
+    }
+    if (second.is_cut && diagnosis->cause[0] != '\0') {
+        size_t length = strlen(diagnosis->cause);
+        snprintf(diagnosis->cause + length, sizeof(diagnosis->cause) - length,
+                 " (in the first %d s of the run)", job.run.time_limit_s);
+    }
 }
 
 void diagnosis_add(struct outcome *outcome, struct runner_job job)
@@ -255,18 +385,24 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
         return;
     }
     job.run.branch = failure->branch;
-    int crashed = outcome->kind == VERDICT_CRASH ? failure->server : -1;
-    struct second_run second = {&diagnosis,
-                                outcome->kind,
-                                outcome->hash,
-                                {symptom_of(failure->broken), false, crashed},
-                                ""};
-    diagnosis.cause[0] = '\0';
-    if (may_have_earlier_cause(outcome->kind) && outcome->steps <= STEPS_MAX) {
-        repeat(&second, job);
-        add_crash(&second, failure);
+    diagnosis = (struct diagnosis){.at = 0};
+    if (may_have_earlier_cause(outcome->kind)) {
+        find_earlier_cause(&diagnosis, outcome, job);
     }
-    add_places(&diagnosis, outcome->kind, failure);
+    if ((outcome->kind == VERDICT_HEAP ||
+         may_have_earlier_cause(outcome->kind)) &&
+        outcome->steps <= STEPS_MAX) {
+        /* A stray write is noticed only later; other uses name their place. */
+        bool is_named = strcmp(failure->rule, "use after free") == 0 &&
+                        !strstr(failure->what, "has written");
+        add_bad_memory(&diagnosis, job,
+                       outcome->kind == VERDICT_CRASH ? failure->server : -1,
+                       !is_named);
+    }
+    /* An access has been named with its places. */
+    if (outcome->kind != VERDICT_HEAP || diagnosis.at == 0) {
+        add_places(&diagnosis, outcome->kind, failure);
+    }
     if (outcome->kind == VERDICT_HEAP && failure->server >= 0 &&
         outcome->steps <= STEPS_MAX) {
         add_circumstances(&diagnosis, outcome, job);

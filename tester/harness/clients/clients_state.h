@@ -5,6 +5,7 @@
 
 #include "lincheck/lincheck.h"
 #include "sim/node.h"
+#include "tester/harness/clients/history.h"
 #include "tester/harness/lab.h"
 
 enum { CLERK_IMAGES = 2 };
@@ -37,7 +38,8 @@ struct clients {
     uint64_t ops;
     struct lin_history *history; /* NULL: none is kept */
     int64_t stamp;               /* the time of its last call or return */
-    struct proposal *proposals;  /* controllers.c */
+    struct refuted refuted;
+    struct proposal *proposals; /* controllers.c */
     struct fault *faults;
     size_t fault_count, fault_room;
 };

@@ -95,8 +95,12 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
             c, "one configuration for each change",
             "ctrler_query(%d) returned configuration %d; number %d "
             "existed when it was called, and the number of changes requested "
-            "so far is %d",
-            number, map.number, least, history.called);
+            "so far is %d%s",
+            number, map.number, least, history.called,
+            map.number > history.called
+                ? ", so a change was executed twice or made several "
+                  "configurations"
+                : "");
     }
     remember(c, &map);
     for (int i = 0; map.number < wanted && i < history.called; i++) {

@@ -161,6 +161,7 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
     print_events(clients, key);
     lin_op_text(clients->history, key->blocked, text, sizeof(text));
     lin_op_times(clients->history, key->blocked, &call, &ret);
+    c->lab->clients->refuted = (struct refuted){true, key->key, (sim_ns)ret};
     cluster_fail(c, "linearizability",
                  "key \"%.*s\": %s has no linearization point between its call "
                  "(%.6f s) and its return (%.6f s); the operations before it "
@@ -168,6 +169,11 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
                  (int)(key->key.size < 40 ? key->key.size : 40),
                  (const char *)key->key.data, text, (double)call / 1e9,
                  (double)ret / 1e9, state[0] ? state : "another value");
+}
+
+struct refuted history_refuted(const struct lab *lab)
+{
+    return lab->clients ? lab->clients->refuted : (struct refuted){0};
 }
 
 void cluster_check_linearizable(struct cluster *c)

@@ -20,4 +20,13 @@ struct lab;
 void history_note_fault(struct lab *lab, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* The operation that had no linearization point, if a check has failed. The key
+ * lives as long as the process. */
+struct refuted {
+    bool found;
+    struct bytes key;
+    sim_ns returned_at; /* or a few nanoseconds later */
+};
+struct refuted history_refuted(const struct lab *lab);
+
 #endif

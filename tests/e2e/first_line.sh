@@ -6,27 +6,11 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh
 . tests/support/facts.sh
-read -ra flags < <("$lab" flags)
-
-# plant <patch without its ending, as a pattern>: sets $so.
-plant() {
-    so=$scratch/${1//\//-}.so
-    [ -e "$so" ] || holds "$1 compiles" tools/mutants/mutant_build.sh \
-        tests/mutants/"$1"-*.patch "$so" "${CC:-cc}" "${flags[@]}" -O0
-}
-
-# first_line <regular expression> <arguments of raftlab>
-first_line() {
-    "$lab" "${@:2}" --impl "$so" 2>&1 | grep -m 1 '^  [^ ]' >"$out"
-    has "; cause: .*$1"
-}
+# shellcheck source=tests/support/causes.sh
+. tests/support/causes.sh
 
 # ---- Causes: level, patch, test, what the first line says ----
-while read -r level number test cause; do
-    [ "$level" = quick ] || thorough || continue
-    plant "causes/$number"
-    first_line "$cause" test "$test"
-done <<'T'
+causes <<'T'
 all 26 TestBasicAgree2B server . knows that index 1 is committed, but has delivered nothing
 quick 15 TestBasicAgree2B refused server .'s AppendEntries [0-9]+ times .* although its log matches
 all 30 TestPersist12C server . was in term 0 after a restart, but it had saved term 1
@@ -72,7 +56,7 @@ all 141 TestReElection2A as soon as it was a candidate, when it had only its own
 all 143 TestUnreliableAgree2C for votes with candidate id 0, which is not its own
 all 144 TestInitialElection2A asked for votes with term 0, but it had become a candidate in term 1
 all 148 TestContractTermInReply refused .* and remained a candidate
-all 150 TestFigure8Unreliable2C does not back up any further .is matchIndex left over
+all 150 TestFigure8Unreliable2C its match_index 34, although that server has acknowledged only index 0 in this term
 all 154 TestFailAgree2B stepped down as the leader .* right after server .'s refusal
 all 155 TestBasicAgree2B sent entries after index 0 .* the first has an empty command
 all 159 TestSnapshotBasic2D crashed in next_message .* last delivered a snapshot up to index
@@ -101,6 +85,34 @@ all 266 TestRejoin2B crashed in .* which makes it truncate its log at a conflict
 all 272 TestSnapshotBasic2D crashed in next_message .* had not yet delivered that snapshot
 all 274 TestStrictGapsInSnapshots raft_snapshot.. was running for index [0-9]+, which that snapshot already covers
 all 320 TestBasicAgree2B the block was allocated in log_append
+quick 205 TestBasicAgree2B accessed a block of 72 bytes that was freed, in send_append .*; the block was freed in send_append
+all 311 TestBasicAgree2B accessed memory before the start of a block of 24 bytes, in next_message
+all 423 TestBasicAgree2B accessed memory beyond the end of a block of 64 bytes, in log_append .* allocated in make_room
+all 407 TestSnapshotBasic2D its match_index shows that majority
+quick 435 TestBasicAgree2B has not recorded the acknowledgement: its match_index for server . is still 0
+all 438 TestBasicAgree2B its match_index showed no majority either
+all 422 TestSnapshotBasic2D at index 10 was among those that it kept when it trimmed its log
+all 428 TestRejoin2B the loop is at set_conflict
+all 512 TestSnapshotBasic2D it had just trimmed its log
+all 534 TestInitialElection2A argument of its thread points to a local variable of server./ticker
+all 536 TestRejoin2B server 0 sent no request, even as a candidate
+all 546 TestPersist12C passed 0 bytes to the persister
+all 554 TestInitialElection2A has never called server 2
+all 570 TestInitialElection2A its next_index for server . was 0, before the first index
+all 576 TestFigure8Unreliable2C up to date too slowly: .* carried only 1 entry
+all 583 TestCount2B server . delivers too late
+all 588 TestBasicAgree2B returned index 1 and term 2, although its log ended at index 2 and it was in term 1
+all 709 TestOrderlyEnd the last did not wake it
+all 721 TestInitialElection2A began term 6 only [0-9]+ ms after a request of its leader
+all 729 TestFigure8Unreliable2C is still 96, and has only 8 bits
+all 734 TestBasicAgree2B it was cut at its first zero byte
+all 735 TestSnapshotBasic2D but kept its length, so it now ends at index 26 instead of 17
+all 741 TestPersist32C uses memory that it has not initialized
+all 749 TestInitialElection2A had become a follower in term [0-9]+ without hearing from a leader
+all 903 TestSnapshotBasic2D no longer a valid saved record, when it trimmed its log
+all 919 TestRejoin2B kept its conflicting entry of term 1 at index 2 before them
+all 962 TestInitialElection2A and only about every 10 s$
+all 1005 TestPersist12C had saved another command at index 2 than the one that raft_start
 all 337 TestPersist12C as the last index of its snapshot without saving a new snapshot or trimming
 T
 ! grep -q 'perhaps because' "$out"
@@ -119,6 +131,12 @@ if thorough; then
     first_line 'with previous term 1, but that entry has term 0' test TestBasicAgree2B
     ! grep -q 'its log matches\|snapshot$' "$out"
     fact "neither the follower nor a snapshot is blamed for the leader's wrong term" $?
+    plant causes/1026
+    shows 1 'has sent nothing to server . for 324 ms, [^;]*$' test TestContractSteadyCommands --impl "$so"
+    plant causes/708
+    shows 1 '^  busy wait: .* the deadlines of its timed waits had already passed' test TestReElection2A --impl "$so"
+    plant causes/724
+    shows 1 '^  call of Raft.RequestVote: the end is no valid pointer' test TestReElection2A --impl "$so"
     plant causes/281
     first_line 'raft_start.. on server . appended an entry of term [0-9]+ .* had led only until' \
         test TestStrictGapsInReplication
@@ -152,6 +170,12 @@ first_line 'stays at applied index 0, and answered the last [0-9]+ calls' test T
 if thorough; then
     variant 26 '/^#include "raftapi/a #define lab_state(...) ((void)0)\n#define persister_save_state(...) ((void)0)'
     first_line 'has been told that index 1 is committed' test TestBasicAgree2B
+    # The variables in other spellings, shapes and types, and without their names.
+    variant 150 's/match_index/matchIndex/g; s/next_index/nextIdx/g; s/uint64_t nextIdx/int nextIdx/
+        s/struct peer peers\[\]/struct peer peers[9]/'
+    first_line "the leader's nextIdx for server . is [0-9]+ and its matchIndex 34" test TestFigure8Unreliable2C
+    holds "150 compiles without debug information" cc "${flags[@]}" -w -g0 -o "$so" "$scratch/variant.c"
+    first_line 'any further .is matchIndex left over from an earlier term..$' test TestFigure8Unreliable2C
     # <test> <sed script for the compact Raft> <what the first line says>
     while IFS='|' read -r test script cause; do
         sed -E "$script" tests/plugins/compact/raft.c >"$scratch/variant.c"
@@ -199,6 +223,8 @@ if thorough; then
     tells 1 '^  in report .*, from on_AppendEntries \(.*raft.c:[0-9]+\)' why TestBasicAgree2B --seconds 1
     plant causes/11
     tells 1 '^no cause was found before the failure itself' why TestInitialElection2A --seconds 1
+    plant causes/205
+    tells 1 '^  in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
     plant causes/283
     tells 0 '^  but .* by a snapshot, but kept the entries after it' why TestStrictSnapshotOverConflict
     plant causes/29

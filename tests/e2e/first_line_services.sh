@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# The first line of a service's failure says which operation went wrong, and what
+# happened to its request (docs/diagnosis.md). Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+# shellcheck source=tests/support/facts.sh
+. tests/support/facts.sh
+# shellcheck source=tests/support/causes.sh
+. tests/support/causes.sh
+
+causes <<'T'
+all 591 TestBasic3A is missing .* \{client: 3, seq: 0\}, taken for a duplicate. It was the first write of its clerk
+all 592 TestBasic3A An earlier write of another clerk had the same numbers
+all 596 TestSpeed3A ms passed between the arrival of the reply and the clerk's return
+quick 597 TestBasic3A accepted the reply \{done: false\} of server ., which was not the leader
+all 598 TestUnreliable3A took effect twice, at indexes 10 and 19, although both requests had the numbers
+all 600 TestOnePartition3A which added no entry to the log for it; it had applied only up to index 1
+all 603 TestOnePartition3A the put of "14" was appended to the old value
+all 604 TestSnapshotRecover3B restarted .* that snapshot has the value, so was it restored
+all 606 TestSnapshotRSM index 75, which a service had passed to raft_snapshot.. when it had already taken index 76
+all 608 TestSnapshotRPC3B locked it in install
+all 609 TestOnePartition3A when another command was committed at the index of its entry
+all 611 TestBasic3A before its entry at index 1 was committed
+all 612 TestSpeed3A the handler's reply, which usually came only after a later entry
+quick 613 TestUnreliableKVSrv first sent \{client: 6, seq: 2\}, but retried with \{client: 6, seq: 3\}
+all 785 TestBasic3A no get has returned any value so far
+all 786 TestBasic3A has damaged the value: it has the correct length
+all 787 TestPersistPartitionUnreliableLinearizable3A which was made to another key
+all 788 TestBasic3A that was freed, in find .*; the block was freed in execute [^;]*$
+all 792 TestSnapshotSize3B a follower, has never called raft_snapshot
+all 793 TestSnapshotUnreliable3B has taken nothing from its apply channel since index
+all 794 TestManyPartitionsOneClient3A server 0 still returned it .*; server 3 was a follower when it took that entry
+all 798 TestBasicKVSrv returned the value after the append
+all 801 TestReliablePutKVSrv1 left the key at version 1 instead of 2
+all 802 TestReliableBasicLock the last kvlock_release had returned after Access
+all 803 TestReliableBasicLock last answered Access \{put: true, .*, and then Access \{put: false
+all 812 TestShardJoinLeave an earlier copy was committed at index 2 and refused
+all 816 TestShardStatic its clerk had only the reply \{done: true, served: false
+all 819 TestJoinLeaveBasic5A no call has ever moved that shard
+all 951 TestUnreliableKVSrv executed it again, or did not return the result of the first copy
+all 973 TestOnePartition3A beyond the end of a block of 2 bytes, in add_bytes
+T
+if thorough; then
+    plant causes/780
+    shows 1 '^  heap overflow: a client has written beyond' test TestUnreliable3A --impl "$so"
+    # These runs take seconds; the second is too long to repeat in full.
+    causes <<'T'
+all 799 TestMemManyAppendsKVSrv 999 blocks .* were allocated at one place, in on_Write
+all 811 TestShardJoinLeave a call between groups keeps repeating: Install .* \(in the first 6 s of the run\)$
+T
+fi
+
+# Mutants of the labs: name, test, cause.
+while thorough && read -r name test cause; do
+    plant "$name"
+    first_line "$cause" test "$test"
+done <<'T'
+services/03 TestInterruptedKVSrv which differs from the reply to the first copy
+services/06 TestInterruptedKVSrv1 returned KV_WRONG_VERSION instead of KV_MAYBE
+services/13 TestDeposedLeaderKVRaft1 answered the get without adding an entry to the log
+services/24 TestJoinLeaveBasic5A does not call group 2, .* and does not ask for the configuration again
+shardkv/01 TestShardJoinLeave carried it to group 2 .* which did not keep it
+shardkv/02 TestShardLostReplies executed it after it had given the key away
+shardkv/05 TestShardRetryAfterMove the first went to group 1 and the retry to group 2
+shardkv/08 TestShardInterruptedMove no group has ever sent it a shard
+shardkv/14 TestShardLateTransfer committed a late or repeated Install
+shardkv/16 TestShardLostReplies a call between groups keeps repeating: Install
+T
+facts_end

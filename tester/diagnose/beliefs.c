@@ -1,7 +1,42 @@
 /* beliefs.c - quotes a server's own variables beside what was seen.
  * Layer: tester/diagnose. See witness.h. A Raft may use these names in its own
  * way, so a value never makes a lapse: it only adds to one, or to a stall. */
+#include <string.h>
+
+#include "sim/site.h"
 #include "tester/diagnose/witness.h"
+
+/* Read the value for one of `peers` servers. False: there is no such variable,
+ * or its server's heap does not have a value for each of them. */
+static bool variable_read(const struct path *path, const void *raft, int peer,
+                          int peers, int64_t *value)
+{
+    const char *at = raft;
+    if (path->name[0] == '\0' || path->hop_count > HOPS_MAX ||
+        path->size == 0 || path->size > sizeof(*value)) {
+        return false;
+    }
+    for (int i = 0; i < path->hop_count; i++) {
+        const struct hop *hop = &path->hops[i];
+        bool is_last = i + 1 == path->hop_count;
+        size_t end = hop->offset + (size_t)(peers - 1) * hop->stride +
+                     (is_last ? path->size : sizeof(at));
+        if (!sim_heap_holds(at, end)) {
+            return false;
+        }
+        at += hop->offset + (size_t)peer * hop->stride;
+        if (!is_last) {
+            const char *target;
+            memcpy((void *)&target, at, sizeof(void *));
+            at = target;
+        }
+    }
+    uint64_t bits = 0; /* all supported processors are little-endian */
+    uint64_t sign = path->is_signed ? UINT64_C(1) << (8 * path->size - 1) : 0;
+    memcpy(&bits, at, path->size);
+    *value = (int64_t)((bits ^ sign) - sign);
+    return true;
+}
 
 /* The peer does not matter for a variable that has only one value. */
 static bool read_of(const struct witness *w, int server, enum variable variable,

@@ -1,4 +1,4 @@
-/* variables.c - finds and reads members of an unknown struct raft.
+/* variables.c - finds members of an unknown struct raft.
  * Layer: tester/run. See variables.h. */
 #include "tester/run/variables.h"
 
@@ -8,8 +8,6 @@
 #include <gelf.h>
 #include <stdio.h>
 #include <string.h>
-
-#include "sim/site.h"
 
 enum { DEPTH_MAX = 6, MEMBERS_MAX = 5000 };
 
@@ -41,8 +39,6 @@ static enum variable variable_named(const char *name)
     }
     return (enum variable)variable;
 }
-
-/* ---- Finding ------------------------------------------------------------*/
 
 struct search {
     struct path *paths;
@@ -180,36 +176,4 @@ struct variables variables_find(const void *file, size_t bytes)
     dwarf_end(dwarf);
     elf_end(elf);
     return found;
-}
-
-/* ---- Reading ------------------------------------------------------------*/
-
-bool variable_read(const struct path *path, const void *raft, int peer,
-                   int peers, int64_t *value)
-{
-    const char *at = raft;
-    if (path->name[0] == '\0' || path->hop_count > HOPS_MAX ||
-        path->size == 0 || path->size > sizeof(*value)) {
-        return false;
-    }
-    for (int i = 0; i < path->hop_count; i++) {
-        const struct hop *hop = &path->hops[i];
-        bool is_last = i + 1 == path->hop_count;
-        size_t end = hop->offset + (size_t)(peers - 1) * hop->stride +
-                     (is_last ? path->size : sizeof(at));
-        if (!sim_heap_holds(at, end)) {
-            return false;
-        }
-        at += hop->offset + (size_t)peer * hop->stride;
-        if (!is_last) {
-            const char *target;
-            memcpy((void *)&target, at, sizeof(void *));
-            at = target;
-        }
-    }
-    uint64_t bits = 0; /* all supported processors are little-endian */
-    uint64_t sign = path->is_signed ? UINT64_C(1) << (8 * path->size - 1) : 0;
-    memcpy(&bits, at, path->size);
-    *value = (int64_t)((bits ^ sign) - sign);
-    return true;
 }

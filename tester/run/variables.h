@@ -1,4 +1,4 @@
-/* variables.h - reads the volatile state of Figure 2 in an unknown struct raft.
+/* variables.h - finds the volatile state of Figure 2 in an unknown struct raft.
  * Layer: tester/run; needs libdw. Nothing waits.
  *
  * Members are found by their names in the debug information, in any spelling:
@@ -42,10 +42,5 @@ struct variables {
 /* Find the paths in the content of a plug-in. Its author has written the debug
  * information, so use caged_symbolizer_variables() instead. */
 struct variables variables_find(const void *file, size_t bytes);
-
-/* In a run, read the value for one of `peers` servers. False: there is no such
- * variable, or its server's heap does not have a value for each of them. */
-bool variable_read(const struct path *path, const void *raft, int peer,
-                   int peers, int64_t *value);
 
 #endif

@@ -177,7 +177,8 @@ void put_restore(const struct ledger *ledger, struct text *text,
 bool put_restored(const struct ledger *ledger, struct text *text, int server,
                   sim_ns from, sim_ns to);
 
-/* Does the reply have a BOOL that is false? */
+/* Does the reply have a BOOL such as `done` that is false, or one such as
+ * `wrong_leader` that is true? */
 bool says_no(struct message reply);
 
 /* Does it name another shard than that of a key? */

@@ -139,11 +139,24 @@ bool put_restored(const struct ledger *ledger, struct text *text, int server,
     return true;
 }
 
+static bool means_no(const char *name)
+{
+    static const char *const words[] = {"wrong", "err",    "not",  "fail",
+                                        "refus", "reject", "retry"};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (strcasestr(name, words[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool says_no(struct message reply)
 {
     for (size_t i = 0; has_field(reply, i); i++) {
-        if (record_member(reply.type, i).kind == RECORD_BOOL &&
-            bits_at(reply, i) == 0) {
+        struct record_member member = record_member(reply.type, i);
+        if (member.kind == RECORD_BOOL &&
+            (bits_at(reply, i) != 0) == means_no(member.name)) {
             return true;
         }
     }

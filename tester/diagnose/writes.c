@@ -1,7 +1,8 @@
 /* writes.c - what lay between a write and the read that lacks or repeats it.
- * Layer: tester/diagnose. See ledger.h. The state of a service is not visible,
- * so these are circumstances: a snapshot, or the numbers by which a server
- * recognizes a duplicate. moves.c has those of shards. */
+ * Layer: tester/diagnose. See ledger.h. Paper: section 8. The state of a
+ * service is not visible, so these are circumstances: a snapshot, or the
+ * numbers by which a server recognizes a duplicate. moves.c has those of
+ * shards. */
 #include "tester/diagnose/ledger.h"
 
 const struct exchange *next_execution(const struct ledger *ledger,
@@ -12,7 +13,6 @@ const struct exchange *next_execution(const struct ledger *ledger,
     sim_ns least = after ? executed_at(ledger, after) : 0;
     for (const struct exchange *copy = order->first; copy; copy = copy->next) {
         sim_ns at = executed_at(ledger, copy);
-
         bool is_later =
             !after || at > least || (at == least && copy->index > after->index);
         if (at != NEVER && stores_keys(ledger, copy->to) && is_later &&
@@ -165,9 +165,7 @@ static void put_other_loss(const struct ledger *ledger, struct text *text,
         return;
     }
     if (done->to != read->to && in_one_group(ledger, done->to, read->to)) {
-        text_put(text,
-                 "; server %d was a follower when it took that entry from its "
-                 "apply channel",
+        text_put(text, "; server %d had received that entry as a follower",
                  read->to);
     } else if (!any_get_had_value(ledger)) {
         text_put(text, "; no get has returned any value so far");

@@ -29,7 +29,7 @@ all 787 TestPersistPartitionUnreliableLinearizable3A which was made to another k
 all 788 TestBasic3A that was freed, in find .*; the block was freed in execute [^;]*$
 all 792 TestSnapshotSize3B a follower, has never called raft_snapshot
 all 793 TestSnapshotUnreliable3B has taken nothing from its apply channel since index
-all 794 TestManyPartitionsOneClient3A server 0 still returned it .*; server 3 was a follower when it took that entry
+all 794 TestManyPartitionsOneClient3A server 0 still returned it .*; server 3 had received that entry as a follower
 all 798 TestBasicKVSrv returned the value after the append
 all 801 TestReliablePutKVSrv1 left the key at version 1 instead of 2
 all 802 TestReliableBasicLock the last kvlock_release had returned after Access
@@ -48,6 +48,17 @@ if thorough; then
 all 799 TestMemManyAppendsKVSrv 999 blocks .* were allocated at one place, in on_Write
 all 811 TestShardJoinLeave a call between groups keeps repeating: Install .* \(in the first 6 s of the run\)$
 T
+fi
+
+if thorough; then
+    # A false wrong_leader, as in the Go labs, is no refusal.
+    sed 's/BOOL(served) BYTES(value)/& BOOL(wrong_leader)/' shardkv/messages.h |
+        diff -u --label a/shardkv/messages.h --label b/shardkv/messages.h shardkv/messages.h - |
+        cat tests/mutants/shardkv/14-*.patch - >"$scratch/flag.patch"
+    so=$scratch/flag.so
+    holds "a reply with wrong_leader compiles" tools/mutants/mutant_build.sh \
+        "$scratch/flag.patch" "$so" "${CC:-cc}" "${flags[@]}" -O0
+    first_line 'committed a late or repeated Install' test TestShardLateTransfer
 fi
 
 # Mutants of the labs: name, test, cause.

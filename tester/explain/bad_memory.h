@@ -1,6 +1,6 @@
 /* bad_memory.h - looks for an access to freed memory or outside a block, and
- * for a use of uninitialized memory, by repeating a run with fences
- * (sim/fence.h). Layer: tester/explain. Not on a fiber, and not thread-safe. */
+ * for a use of uninitialized memory, by repeating a run with sim/fence.h.
+ * Layer: tester/explain. Not on a fiber, and not thread-safe. */
 #ifndef TESTER_EXPLAIN_BAD_MEMORY_H
 #define TESTER_EXPLAIN_BAD_MEMORY_H
 
@@ -14,9 +14,9 @@ struct bad_memory {
     char place[256];  /* "f (a.c:1), from g (a.c:9)"; "": not known */
 };
 
-/* Wait for up to two processes in the cage. False: the run does neither
- * up to that time and before the fences are used up, or it cannot be repeated
- * with them. */
+/* Waits for up to two processes in the cage. An access after the virtual time
+ * `until` is ignored. False: nothing was found before the fences were used up,
+ * or the run cannot be repeated with them. */
 bool bad_memory_find(struct bad_memory *found, struct runner_job job,
                      sim_ns until);
 

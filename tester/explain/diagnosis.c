@@ -52,10 +52,10 @@ static enum symptom symptom_of(const struct rule *rule)
     if (is_among("E201", rule)) { /* commands are kept */
         return UNSUBMITTED;
     }
-    if (is_among("E501 E502 E503 E542", rule)) {
+    if (is_among("E501 E502 E503 E542", rule)) { /* a get has a wrong value */
         return WRONG_ANSWER;
     }
-    if (is_among("E505 E506 E540", rule)) {
+    if (is_among("E505 E506 E540", rule)) { /* a clerk should have waited */
         return EARLY_ANSWER;
     }
     if (is_among("E513", rule)) { /* memory of the server */
@@ -219,11 +219,18 @@ void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
     }
 }
 
+/* The room after what the cause says so far. */
+static struct text rest_of(struct diagnosis *diagnosis)
+{
+    char *cause = diagnosis->cause;
+    return (struct text){cause + strlen(cause),
+                         cause + sizeof(diagnosis->cause)};
+}
+
 static void add_line(struct diagnosis *diagnosis, const char *line)
 {
     char *cause = diagnosis->cause;
-    struct text text = {cause + strlen(cause),
-                        cause + sizeof(diagnosis->cause)};
+    struct text text = rest_of(diagnosis);
     if (line) {
         bool is_of_block = strncmp(line, "freed", 5) == 0 ||
                            strncmp(line, "allocated", 9) == 0;
@@ -236,11 +243,11 @@ static void add_line(struct diagnosis *diagnosis, const char *line)
 static void add_last_thread(struct diagnosis *diagnosis,
                             const struct failure *failure)
 {
-    size_t length = strlen(diagnosis->cause);
+    struct text text = rest_of(diagnosis);
     if (strstr(failure->what, " 1 of its threads") &&
         strstr(failure->what, "raft_kill has not returned") &&
         strstr(diagnosis->cause, "/raft_kill waits for a condition variable")) {
-        snprintf(diagnosis->cause + length, sizeof(diagnosis->cause) - length,
+        text_put(&text,
                  "; all other threads of that server have ended, and the last "
                  "did not wake it");
     }
@@ -289,8 +296,7 @@ static void add_crash(struct second_run *second, const struct failure *failure)
     if (end && strchr(end + 1, ')')) {
         end = strchr(end + 1, ')');
     }
-    struct text text = {cause + strlen(cause),
-                        cause + sizeof(second->diagnosis->cause)};
+    struct text text = rest_of(second->diagnosis);
     if (second->last_seen[0] != '\0') {
         text_put(&text, "%sserver %d crashed%s%.*s; %s",
                  cause[0] != '\0' ? "; then " : "", failure->server,
@@ -314,8 +320,7 @@ static void add_circumstances(struct diagnosis *diagnosis,
                                 "",
                                 false};
     char *cause = diagnosis->cause;
-    struct text text = {cause + strlen(cause),
-                        cause + sizeof(diagnosis->cause)};
+    struct text text = rest_of(diagnosis);
     repeat(&second, job);
     if (cause[0] != '\0' && second.last_seen[0] != '\0') {
         text_put(&text, "; on server %d, %s", server, second.last_seen);
@@ -356,24 +361,25 @@ static void find_earlier_cause(struct diagnosis *diagnosis,
         .is_cut = outcome->steps > STEPS_MAX,
     };
     if (second.is_cut) {
-        int enough = wait_begins(outcome) + WATCHED_S;
-        int end = (int)(outcome->now / SIM_SECOND);
-        job.run.time_limit_s = enough < end ? enough : end;
-        if (second.inquiry.symptom != NO_PROGRESS || wait_begins(outcome) < 0) {
+        int begin = wait_begins(outcome),
+            end = (int)(outcome->now / SIM_SECOND);
+        if (second.inquiry.symptom != NO_PROGRESS || begin < 0) {
             return;
         }
+        job.run.time_limit_s =
+            begin + WATCHED_S < end ? begin + WATCHED_S : end;
     }
     repeat(&second, job);
     add_crash(&second, failure);
     if (second.inquiry.symptom == LEAKING && two_frames(diagnosis->place) > 0) {
-        size_t length = strlen(diagnosis->cause);
-        snprintf(diagnosis->cause + length, sizeof(diagnosis->cause) - length,
-                 ", in %.*s", two_frames(diagnosis->place), diagnosis->place);
+        struct text text = rest_of(diagnosis);
+        text_put(&text, ", in %.*s", two_frames(diagnosis->place),
+                 diagnosis->place);
     }
     if (second.is_cut && diagnosis->cause[0] != '\0') {
-        size_t length = strlen(diagnosis->cause);
-        snprintf(diagnosis->cause + length, sizeof(diagnosis->cause) - length,
-                 " (in the first %d s of the run)", job.run.time_limit_s);
+        struct text text = rest_of(diagnosis);
+        text_put(&text, " (in the first %d s of the run)",
+                 job.run.time_limit_s);
     }
 }
 

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "sim/fence.h"
 #include "tester/explain/place_lines.h"
+#include "tester/run/explain.h"
 #include "tester/setup/interrupt.h"
 #include "tester/util/clean_text.h"
 
@@ -57,6 +58,18 @@ static void describe(struct bad_memory *access, const struct verdict *verdict)
     clean_line(access->clause, sizeof(access->clause));
 }
 
+/* Most fenced runs need no source lines, and finding them costs more than the
+ * run. The result is valid until the next call. */
+static const struct verdict *with_lines(const struct verdict *verdict)
+{
+    static struct verdict explained;
+    struct explainer *explainer = explainer_new();
+    explained = *verdict;
+    explain(explainer, &explained);
+    explainer_free(explainer);
+    return &explained;
+}
+
 static bool has_ended(const struct runner_job *job,
                       const struct verdict *verdict, void *context)
 {
@@ -65,7 +78,7 @@ static bool has_ended(const struct runner_job *job,
     (void)job;
     if (verdict->kind == VERDICT_HEAP && at_fence &&
         verdict->run.now <= fenced->until) {
-        describe(fenced->found, verdict);
+        describe(fenced->found, with_lines(verdict));
     }
     fenced->hash = verdict->run.hash;
     fenced->is_repeatable = !at_fence && verdict->kind != VERDICT_NOT_JUDGED &&
@@ -73,8 +86,9 @@ static bool has_ended(const struct runner_job *job,
                             (verdict->kind != VERDICT_MEMORY ||
                              strstr(verdict->what, SIM_FENCES_USED_UP));
     if (verdict->kind == VERDICT_CRASH) {
+        const char *where = with_lines(verdict)->where;
         snprintf(fenced->crash, sizeof(fenced->crash), "%.*s",
-                 two_frames(verdict->where), verdict->where);
+                 two_frames(where), where);
     }
     return true;
 }
@@ -109,6 +123,7 @@ bool bad_memory_find(struct bad_memory *found, struct runner_job job,
         .parallel = 1,
         .child = run_fenced,
         .copies = lab_test_copies(job.test),
+        .unexplained = true,
         .stop = interrupt_watch(),
     };
     *found = (struct bad_memory){.is_access = false};

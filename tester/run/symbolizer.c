@@ -44,7 +44,8 @@ struct symbolizer *symbolizer_of_file(const char *path)
 {
     elf_version(EV_CURRENT);
     int fd = open(path, O_RDONLY | O_CLOEXEC);
-    return open_elf(fd, fd < 0 ? NULL : elf_begin(fd, ELF_C_READ, NULL));
+    /* Reading would copy megabytes into the heap, which slows every fork. */
+    return open_elf(fd, fd < 0 ? NULL : elf_begin(fd, ELF_C_READ_MMAP, NULL));
 }
 
 void symbolizer_free(struct symbolizer *symbolizer)

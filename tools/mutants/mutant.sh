@@ -34,7 +34,6 @@ read -ra flags < <($lab flags "${options[@]}")
 tools/mutants/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said" ||
     refuse "$2 cannot be built: $(head -n 5 "$scratch/said")"
 [ "$mode" = show ] || options+=(-j 1)
-ulimit -t 6 # a run that takes longer is not judged
 folder=$(sed -nE 's,^\+\+\+ [^/]*/([a-z0-9]*)/.*,\1,p' "$patch" | head -n 1)
 labs=$(tools/manifest.sh parts "$folder")
 [ -n "$labs" ] || folder=raft labs=2

@@ -406,10 +406,10 @@ SHARD_TEST(TestShardChallenge1Delete,
     sharded_end(c, s);
 }
 
-/* G1 is down, and shards wait for it. Those that the group had in this
- * configuration do not. */
-static void use_without_first(struct cluster *c, struct sharded *s,
-                              const struct shard_map *map, int gid)
+/* A group is down, and shards wait for it. Those that group `gid` has in this
+ * configuration do not. Afterwards, start the group again. */
+static void use_without(struct cluster *c, struct sharded *s, int down,
+                        const struct shard_map *map, int gid)
 {
     sleep_ms(1000);
     set_reliable(c, true);
@@ -422,8 +422,7 @@ static void use_without_first(struct cluster *c, struct sharded *s,
             check_key(c, s, s->clerk, i);
         }
     }
-    cluster_start_group(c, G1);
-    sharded_finish(c, s);
+    cluster_start_group(c, down);
 }
 
 SHARD_TEST(TestShardChallenge2Unaffected,
@@ -437,7 +436,14 @@ SHARD_TEST(TestShardChallenge2Unaffected,
     put_keys(HERE(c), s, 3);
     crash_group(c, G1);
     CHANGE(c, s, LEAVE, G1);
-    use_without_first(HERE(c), s, &map, G2);
+    use_without(HERE(c), s, G1, &map, G2);
+    check_keys(HERE(c), s);
+
+    /* Now it is the new owner that is down. */
+    crash_group(c, G3);
+    map = CHANGE(c, s, JOIN, G3);
+    use_without(HERE(c), s, G3, &map, G2);
+    sharded_end(c, s);
 }
 
 SHARD_TEST(TestShardChallenge2Partial,
@@ -450,5 +456,6 @@ SHARD_TEST(TestShardChallenge2Partial,
     put_keys(HERE(c), s, 3);
     crash_group(c, G1);
     CHANGE(c, s, LEAVE, G1, G3);
-    use_without_first(HERE(c), s, &map, G3);
+    use_without(HERE(c), s, G1, &map, G3);
+    sharded_end(c, s);
 }

@@ -118,7 +118,9 @@ static const struct order *failed_order(const struct ledger *ledger)
     const struct order *best = NULL;
     for (size_t i = 0; i < ledger->orders.count; i++) {
         const struct order *order = ledger->orders.at[i];
-        if (order->kind != DOES_OTHER && order->returned_at != NEVER &&
+        bool is_checked = order->kind != DOES_OTHER ||
+                          ledger->w->lab->test->service == ROLE_CTRLER;
+        if (is_checked && order->returned_at != NEVER &&
             (!refuted.found || (order->returned_at <= refuted.returned_at &&
                                 bytes_equal(order->key, refuted.key))) &&
             (!best || order->returned_at >= best->returned_at)) {

@@ -34,7 +34,8 @@ static const struct claim *unstored(const struct witness *w,
     const struct claim *first = NULL;
     bool is_wrong = symptom == WRONG_RESULT || symptom == UNCOMMITTED ||
                     symptom == UNSUBMITTED || symptom == WRONG_ANSWER ||
-                    symptom == EARLY_ANSWER || symptom == DIVERGED;
+                    symptom == EARLY_ANSWER || symptom == DIVERGED ||
+                    symptom == WRONG_CONFIGURATION;
     for (int i = 0; i < w->count; i++) {
         for (int debt = OWES_ENTRY; debt <= OWES_SNAPSHOT; debt++) {
             const struct claim *claim = &w->servers[i].debts[debt].claim;
@@ -142,6 +143,10 @@ static bool find_stall(struct witness *w, const struct ledger *ledger,
     case EARLY_ANSWER:
         return !has_lapse &&
                explain_answer(ledger, symptom == WRONG_ANSWER, stall);
+    case TWO_HOLDERS:
+        return explain_exclusion(ledger, stall);
+    case WRONG_CONFIGURATION:
+        return !has_lapse && explain_configuration(ledger, stall);
     case DIVERGED:
         return !has_lapse &&
                (stall_find(w, stall) || explain_divergence(ledger, stall));

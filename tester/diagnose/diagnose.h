@@ -15,6 +15,9 @@
  *     ledger.h       what was seen of a service and its clerks
  *     answers.c, values.c, writes.c, moves.c
  *                    why a clerk returned a wrong result
+ *     exclusion.c    how two clients came to hold one lock
+ *     configurations.c
+ *                    why a query of the controller had a wrong result
  *     sizes.c        why a log or a heap is too large
  *     script.h        the steps of a directed test, in words */
 #ifndef TESTER_DIAGNOSE_DIAGNOSE_H
@@ -38,6 +41,8 @@ enum symptom {
     WRONG_ANSWER, /* of a service */
     EARLY_ANSWER, /* it should not have answered at all */
     DIVERGED,
+    TWO_HOLDERS, /* of a lock */
+    WRONG_CONFIGURATION,
     TOO_SLOW,
     LEAKING,
 };

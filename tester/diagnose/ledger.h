@@ -8,6 +8,8 @@
 #ifndef TESTER_DIAGNOSE_LEDGER_H
 #define TESTER_DIAGNOSE_LEDGER_H
 
+#include <string.h>
+
 #include "tester/diagnose/witness.h"
 
 /* In a time: it has not happened. */
@@ -90,6 +92,11 @@ struct ledger {
     sim_ns announced_at; /* and when */
 };
 
+static inline bool is_call(const struct order *order, const char *function)
+{
+    return strcmp(order->function, function) == 0;
+}
+
 static inline int gid_of(const struct ledger *ledger, int server)
 {
     return group_of(ledger->w, server)->gid;
@@ -152,11 +159,18 @@ static inline bool has_value(struct bytes whole, const struct order *write)
 /* Add the beginning of a key or value, in quotation marks. */
 void put_bytes(struct text *text, struct bytes bytes);
 
-/* Add "the put of "14"". */
+/* Add "the put of "14"", or "ctrler_join(1 2)". */
 void put_order(struct text *text, const struct order *order);
 
 /* Add " {done: true}". */
 void put_message(struct text *text, struct message message);
+
+/* Add "Get {key: k} with the reply {done: true}". */
+void put_exchange(struct text *text, const struct exchange *copy);
+
+/* The first field of that kind whose name contains a word; else empty or 0. */
+struct bytes bytes_named(struct message message, const char *word);
+int64_t number_named(struct message message, const char *word);
 
 /* Of the integer fields: those that may identify a clerk's request, or all that
  * are not zero. */
@@ -178,7 +192,7 @@ bool put_restored(const struct ledger *ledger, struct text *text, int server,
                   sim_ns from, sim_ns to);
 
 /* Does the reply have a BOOL such as `done` that is false, or one such as
- * `wrong_leader` that is true? */
+ * `wrong_leader` that is true? Others, such as `existed`, say nothing. */
 bool says_no(struct message reply);
 
 /* Does it name another shard than that of a key? */
@@ -200,6 +214,13 @@ bool explain_divergence(const struct ledger *ledger, struct claim *claim);
 bool put_unfounded(const struct ledger *ledger, struct text *text,
                    const struct order *order);
 
+/* exclusion.c: the requests after which two clients hold one lock. */
+bool explain_exclusion(const struct ledger *ledger, struct claim *claim);
+
+/* configurations.c: the change that a query lacks or counts twice, or the
+ * servers whose results differ. */
+bool explain_configuration(const struct ledger *ledger, struct claim *claim);
+
 /* values.c: add the write that a result lacks or repeats. */
 bool put_wrong_value(const struct ledger *ledger, struct text *text,
                      const struct order *read);
@@ -212,6 +233,15 @@ void put_loss(const struct ledger *ledger, struct text *text,
               bool is_alone);
 void put_repetition(const struct ledger *ledger, struct text *text,
                     const struct order *write, const struct exchange *read);
+
+/* writes.c: add why a server may have taken a request for a duplicate; add how
+ * two copies of a request differ, or what came between them. */
+bool put_mistaken(const struct ledger *ledger, struct text *text,
+                  const struct exchange *done, int server, bool is_alone);
+void put_second_copy(const struct ledger *ledger, struct text *text,
+                     const struct exchange *first,
+                     const struct exchange *second,
+                     const struct exchange *read);
 
 /* moves.c: add a transfer that has left out or overwritten the write of a copy;
  * add the one that has brought it to the group of a read. */

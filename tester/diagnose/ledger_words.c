@@ -21,7 +21,18 @@ void put_bytes(struct text *text, struct bytes bytes)
 
 void put_order(struct text *text, const struct order *order)
 {
-    static const char *const verbs[] = {"get", "put", "append", "operation"};
+    static const char *const verbs[] = {"get", "put", "append"};
+    if (order->kind == DOES_OTHER) {
+        text_put(text, "%s(", order->function);
+        if (strncmp(order->function, "kvlock_", 7) == 0) {
+            put_bytes(text, order->key);
+        } else if (order->key.size > 0) { /* numbers, written by the tester */
+            text_put(text, "%.*s", (int)order->key.size,
+                     (const char *)order->key.data);
+        }
+        text_put(text, ")");
+        return;
+    }
     text_put(text, "the %s", verbs[order->kind]);
     if (order->kind == PUTS || order->kind == APPENDS) {
         text_put(text, " of ");
@@ -37,20 +48,27 @@ void put_message(struct text *text, struct message message)
     put_quote(text, &quote);
 }
 
-/* A field that is zero is not on the wire. */
-static uint64_t bits_at(struct message message, size_t i)
+void put_exchange(struct text *text, const struct exchange *copy)
 {
-    struct wire_field field;
-    uint64_t value = 0;
+    text_put(text, "%s", copy->method);
+    put_message(text, copy->request);
+    text_put(text, " with the reply");
+    put_message(text, copy->reply);
+}
+
+/* A field that is zero is not on the wire. */
+static struct wire_field field_at(struct message message, size_t i)
+{
+    struct wire_field field, found = {0};
     for (size_t at = 0; wire_take_field(message.bytes, &at, &field);) {
-        value = field.number == i + 1 ? field.value : value;
+        found = field.number == i + 1 ? field : found;
     }
-    return value;
+    return found;
 }
 
 static int64_t number_at(struct message message, size_t i)
 {
-    uint64_t value = bits_at(message, i);
+    uint64_t value = field_at(message, i).value;
     return (int64_t)(record_member(message.type, i).kind == RECORD_U64
                          ? value
                          : value >> 1 ^ (0 - (value & 1)));
@@ -60,6 +78,29 @@ static bool has_field(struct message message, size_t i)
 {
     return message.type && i < FIELDS_MAX &&
            record_member(message.type, i).name;
+}
+
+struct bytes bytes_named(struct message message, const char *word)
+{
+    for (size_t i = 0; has_field(message, i); i++) {
+        struct bytes bytes = field_at(message, i).bytes;
+        if (bytes.data &&
+            strcasestr(record_member(message.type, i).name, word)) {
+            return bytes;
+        }
+    }
+    return (struct bytes){NULL, 0};
+}
+
+int64_t number_named(struct message message, const char *word)
+{
+    for (size_t i = 0; has_field(message, i); i++) {
+        struct record_member member = record_member(message.type, i);
+        if (member.kind <= RECORD_INT && strcasestr(member.name, word)) {
+            return number_at(message, i);
+        }
+    }
+    return 0;
 }
 
 static bool is_wanted(struct message message, size_t i, enum numbers which)
@@ -139,24 +180,29 @@ bool put_restored(const struct ledger *ledger, struct text *text, int server,
     return true;
 }
 
-static bool means_no(const char *name)
+static bool has_word(const char *name, const char *const *words)
 {
-    static const char *const words[] = {"wrong", "err",    "not",  "fail",
-                                        "refus", "reject", "retry"};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strcasestr(name, words[i])) {
-            return true;
-        }
+    while (*words && !strcasestr(name, *words)) {
+        words++;
     }
-    return false;
+    return *words != NULL;
 }
 
 bool says_no(struct message reply)
 {
+    static const char *const of_key[] = {"found", "exist", "key", NULL};
+    static const char *const no[] = {"wrong", "err",    "not",   "fail",
+                                     "refus", "reject", "retry", NULL};
+    static const char *const yes[] = {"ok",     "done",    "succe", "serv",
+                                      "accept", "install", "appl",  "lead",
+                                      "own",    "ready",   NULL};
     for (size_t i = 0; has_field(reply, i); i++) {
         struct record_member member = record_member(reply.type, i);
-        if (member.kind == RECORD_BOOL &&
-            (bits_at(reply, i) != 0) == means_no(member.name)) {
+        bool is_set = field_at(reply, i).value != 0;
+        if (member.kind == RECORD_BOOL && !has_word(member.name, of_key) &&
+            (has_word(member.name, no)
+                 ? is_set
+                 : !is_set && has_word(member.name, yes))) {
             return true;
         }
     }

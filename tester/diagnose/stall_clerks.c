@@ -147,14 +147,6 @@ static const struct order *order_of(const struct ledger *ledger, int client)
     return NULL;
 }
 
-static void put_exchange(struct text *text, const struct exchange *copy)
-{
-    text_put(text, "%s", copy->method);
-    put_message(text, copy->request);
-    text_put(text, " with the reply");
-    put_message(text, copy->reply);
-}
-
 /* The last two requests of an order that a server has answered; NULL: none. */
 static void last_answered(const struct order *order, int server,
                           const struct exchange *last[2])
@@ -179,7 +171,7 @@ static void put_release(const struct ledger *ledger, struct text *text,
             !bytes_equal(order->key, waiting->key)) {
             continue;
         }
-        if (strcmp(order->function, "kvlock_release") == 0) {
+        if (is_call(order, "kvlock_release")) {
             text_put(text, "; the last kvlock_release had returned after ");
             if (order->last) {
                 put_exchange(text, order->last);

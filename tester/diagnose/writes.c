@@ -81,16 +81,17 @@ static bool put_refused_copy(const struct ledger *ledger, struct text *text,
 }
 
 /* Only some writes give a reason to suspect the table of duplicates. */
-static bool put_mistaken(const struct ledger *ledger, struct text *text,
-                         const struct exchange *done, int server, bool is_alone)
+bool put_mistaken(const struct ledger *ledger, struct text *text,
+                  const struct exchange *done, int server, bool is_alone)
 {
     uint64_t numbers = numbers_of(done->request, IDENTITY);
     const struct order *before = NULL, *same = NULL;
     for (size_t i = 0; numbers != 0 && ledger->exchanges.at[i] != done; i++) {
         const struct exchange *copy = ledger->exchanges.at[i];
         const struct order *other = copy->order;
-        if (other && other != done->order &&
-            (other->kind == PUTS || other->kind == APPENDS)) {
+        if (other && other != done->order && other->kind != GETS &&
+            !is_call(other, "ctrler_query") &&
+            (other->kind == DOES_OTHER) == (done->order->kind == DOES_OTHER)) {
             same =
                 numbers_of(copy->request, IDENTITY) == numbers ? other : same;
             before = other->client == done->order->client ? other : before;
@@ -243,10 +244,9 @@ static const struct restore *restore_within(const struct ledger *ledger,
     return found;
 }
 
-static void put_second_copy(const struct ledger *ledger, struct text *text,
-                            const struct exchange *first,
-                            const struct exchange *second,
-                            const struct exchange *read)
+void put_second_copy(const struct ledger *ledger, struct text *text,
+                     const struct exchange *first,
+                     const struct exchange *second, const struct exchange *read)
 {
     const struct restore *restore =
         restore_within(ledger, read, first->index, second->index - 1);

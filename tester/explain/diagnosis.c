@@ -58,6 +58,12 @@ static enum symptom symptom_of(const struct rule *rule)
     if (is_among("E505 E506 E540", rule)) { /* a clerk should have waited */
         return EARLY_ANSWER;
     }
+    if (is_among("E514", rule)) { /* mutual exclusion */
+        return TWO_HOLDERS;
+    }
+    if (is_among("E531 E532", rule)) { /* a query of the controller */
+        return WRONG_CONFIGURATION;
+    }
     if (is_among("E513", rule)) { /* memory of the server */
         return LEAKING;
     }

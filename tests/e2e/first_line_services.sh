@@ -39,6 +39,8 @@ all 816 TestShardStatic its clerk had only the reply \{done: true, served: false
 all 819 TestJoinLeaveBasic5A no call has ever moved that shard
 all 951 TestUnreliableKVSrv executed it again, or did not return the result of the first copy
 all 973 TestOnePartition3A beyond the end of a block of 2 bytes, in add_bytes
+all 1053 TestReliableBasicLock client 0 had taken it after reading the same value
+all 1056 TestCtrlerBasic ctrler_join.1. was committed at index 2 .* seq: 0, .* taken for a duplicate
 T
 if thorough; then
     plant causes/780
@@ -50,9 +52,21 @@ all 811 TestShardJoinLeave a call between groups keeps repeating: Install .* \(i
 T
 fi
 
+# These failures of the controller name the cause themselves: patch, test, words.
+while thorough && read -r name test words; do
+    plant "$name"
+    shows 1 "^  [^ ].*$words" test "$test" --impl "$so"
+done <<'T'
+causes/955 TestCtrlerBasic it moved 1 of the shards, and a balance needs 5 to move$
+causes/956 TestCtrlerBasic ctrler_query.0. returned configuration 4 instead of the one
+causes/1055 TestCtrlerBasic to group 1, which has left or never joined
+shardctrler/06 TestCtrlerReplicas it now has the owners of configuration 4, .*array.$
+shardctrler/11 TestCtrlerBasic a number beyond the latest configuration asks for the latest$
+T
+
 if thorough; then
-    # A false wrong_leader, as in the Go labs, is no refusal.
-    sed 's/BOOL(served) BYTES(value)/& BOOL(wrong_leader)/' shardkv/messages.h |
+    # Neither a false wrong_leader, as in the Go labs, nor a false existed is a refusal.
+    sed 's/BOOL(served) BYTES(value)/& BOOL(wrong_leader) BOOL(existed)/' shardkv/messages.h |
         diff -u --label a/shardkv/messages.h --label b/shardkv/messages.h shardkv/messages.h - |
         cat tests/mutants/shardkv/14-*.patch - >"$scratch/flag.patch"
     so=$scratch/flag.so
@@ -68,8 +82,14 @@ while thorough && read -r name test cause; do
 done <<'T'
 services/03 TestInterruptedKVSrv which differs from the reply to the first copy
 services/06 TestInterruptedKVSrv1 returned KV_WRONG_VERSION instead of KV_MAYBE
+services/09 TestManyClientsUnreliableLock client 8 took the lock after a retry of Access .put: true, .* status: 2
+services/11 TestManyClientsUnreliableLock while client 1 held the lock, kvlock_release."l". of client 5 sent a new request
 services/13 TestDeposedLeaderKVRaft1 answered the get without adding an entry to the log
 services/24 TestJoinLeaveBasic5A does not call group 2, .* and does not ask for the configuration again
+shardctrler/05 TestCtrlerMulti the first result came from server 1 and this one from server 2
+shardctrler/08 TestCtrlerUnreliable may have taken effect twice: .* although both requests had the numbers
+shardctrler/09 TestCtrlerMinority answered the query without adding an entry to the log
+shardctrler/12 TestCtrlerMulti ctrler_join.1 2. entered the log as two different commands
 shardkv/01 TestShardJoinLeave carried it to group 2 .* which did not keep it
 shardkv/02 TestShardLostReplies executed it after it had given the key away
 shardkv/05 TestShardRetryAfterMove the first went to group 1 and the retry to group 2

@@ -5,6 +5,7 @@
 #include <limits.h>
 
 #include "base/assert.h"
+#include "tester/harness/clients/clients_state.h"
 #include "tester/harness/clients/ownership.h"
 #include "tester/harness/lab.h"
 #include "tester/oracle/oracle.h"
@@ -23,6 +24,8 @@ struct change {
 static struct {
     struct change *changes; /* in the order of their calls */
     struct shard_map *maps; /* by number, as first returned; else zero */
+    struct map_sighting *sightings; /* of these */
+    struct map_dispute dispute;
     int called, returned;
     int reached; /* this configuration exists for certain */
     int checked; /* and up to this one, all have their changes */
@@ -33,6 +36,8 @@ static void begin(void)
     if (!history.changes) {
         history.changes = lab_xcalloc(CHANGES_MAX, sizeof(struct change));
         history.maps = lab_xcalloc(CHANGES_MAX + 1, sizeof(struct shard_map));
+        history.sightings =
+            lab_xcalloc(CHANGES_MAX + 1, sizeof(struct map_sighting));
     }
 }
 
@@ -70,17 +75,69 @@ void cluster_map_change(struct cluster *c, struct client *client,
 
 /* ---- Queries -------------------------------------------------------------*/
 
+struct map_dispute ctrler_dispute(void)
+{
+    return history.dispute;
+}
+
 static void remember(struct cluster *c, const struct shard_map *map)
 {
+    static const char rule[] = "a configuration never changes";
     struct shard_map *first = &history.maps[map->number];
     if (first->number == map->number && !map_equal(first, map)) {
+        for (int i = map->number + 1; i <= history.reached; i++) {
+            if (history.maps[i].number == i &&
+                map_moves(map, &history.maps[i]) == 0) {
+                cluster_fail(c, rule,
+                             "ctrler_query returned configuration %s, which "
+                             "was %s before; "
+                             "it now has the owners of configuration %d, so do "
+                             "the two share an array?",
+                             map_text(map).text, map_text(first).text, i);
+            }
+        }
+        history.dispute.kind = MAP_DIFFERS;
+        history.dispute.earlier = history.sightings[map->number];
         cluster_fail(
-            c, "a configuration never changes",
+            c, rule,
             "ctrler_query returned configuration %s, which was %s before",
             map_text(map).text, map_text(first).text);
     }
     *first = *map;
+    history.sightings[map->number] = history.dispute.query;
     reach(map->number);
+}
+
+/* `least`: this number existed when the query was called. */
+static void check_number(struct cluster *c, int asked, int found, int least)
+{
+    static const char rule[] = "one configuration for each change";
+    bool wants_latest = asked == LATEST || asked > history.called;
+    if (!wants_latest && (asked == least ? found != asked : found > asked)) {
+        history.dispute.kind = found < asked ? MAP_TOO_FEW : MAP_UNDISPUTED;
+        cluster_fail(c, rule,
+                     "ctrler_query(%d) returned configuration %d instead of "
+                     "the one that it asked for",
+                     asked, found);
+    }
+    if (found > history.called) {
+        history.dispute.kind = MAP_TOO_MANY;
+        cluster_fail(c, rule,
+                     "ctrler_query(%d) returned configuration %d, but the "
+                     "number of changes requested so far is %d, so a change "
+                     "was executed twice or made several configurations",
+                     asked, found, history.called);
+    }
+    if (found < least) {
+        history.dispute.kind = MAP_TOO_FEW;
+        cluster_fail(c, rule,
+                     "ctrler_query(%d) returned configuration %d, although "
+                     "the changes before its call had led to number %d%s",
+                     asked, found, least,
+                     asked == LATEST ? ""
+                                     : "; a number beyond the latest "
+                                       "configuration asks for the latest");
+    }
 }
 
 struct shard_map cluster_map_query(struct cluster *c, struct client *client,
@@ -88,21 +145,15 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
 {
     int wanted = number == LATEST ? INT_MAX : number;
     int least = lower(wanted, history.reached), behind = history.returned;
+    sim_ns called_at = sim_now();
     begin();
     struct shard_map map = ctrler_call(c, client, MAP_CALL(QUERY, number));
-    if (map.number < least || map.number > lower(wanted, history.called)) {
-        cluster_fail(
-            c, "one configuration for each change",
-            "ctrler_query(%d) returned configuration %d; number %d "
-            "existed when it was called, and the number of changes requested "
-            "so far is %d%s",
-            number, map.number, least, history.called,
-            map.number > history.called
-                ? ", so a change was executed twice or made several "
-                  "configurations"
-                : "");
-    }
+    history.dispute.query = (struct map_sighting){client->number, sim_now()};
+    check_number(c, number, map.number, least);
     remember(c, &map);
+    if (number == LATEST && map.number == behind && behind == history.called) {
+        history.dispute.correct_at = called_at;
+    }
     for (int i = 0; map.number < wanted && i < history.called; i++) {
         struct change *change = &history.changes[i];
         if (change->returned > 0 && change->returned <= behind) {
@@ -154,9 +205,11 @@ static void check_step(struct cluster *c, const struct shard_map *before,
     if (!map_is_balanced(after)) {
         cluster_fail(c, "shards are balanced",
                      "after %s(%s) a group has at least two shards more than "
-                     "another, in configuration %s",
+                     "another, in configuration %s; it moved %d of the "
+                     "shards, and a balance needs %d to move",
                      ctrler_function(call->op), given.text,
-                     map_text(after).text);
+                     map_text(after).text, map_moves(before, after),
+                     map_fewest_moves(before, after));
     }
     if (map_moves(before, after) > map_fewest_moves(before, after)) {
         cluster_fail(c, "the fewest shards move",

@@ -29,6 +29,32 @@ size_t snapshot_bytes(const struct cluster *c)
     return largest(c, persister_snapshot_bytes);
 }
 
+void cluster_check_snapshot_saved(struct cluster *c, int server)
+{
+    enum { POLLS = 100, POLL_MS = 100 };
+    static const char rule[] = "a snapshot is saved";
+    for (int i = 0; (server == ANY_SAVER
+                         ? snapshot_bytes(c)
+                         : persister_snapshot_bytes(
+                               lab_server(c->lab, server)->persister)) == 0;
+         i++) {
+        if (i == POLLS && server == ANY_SAVER) {
+            cluster_fail(
+                c, rule,
+                "the service has called raft_snapshot, but no server has a "
+                "snapshot in its persister");
+        } else if (i == POLLS) {
+            cluster_fail(
+                c, rule,
+                "the service of server %d has called raft_snapshot for the "
+                "last index that it had applied, but 10 s later its persister "
+                "has no snapshot",
+                server);
+        }
+        sleep_ms(POLL_MS);
+    }
+}
+
 size_t group_snapshot_bytes(const struct cluster *c, int group)
 {
     size_t most = 0;

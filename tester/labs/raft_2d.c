@@ -10,24 +10,11 @@ enum { SERVERS = 3, ROUNDS = 30, BATCH_LEAST = 5, BATCH_SPREAD = 10 };
 /* What happens to the victim of each round. */
 enum failure { NONE, DISCONNECTED, CRASHED };
 
-/* A short log survives crashes without any snapshot. The wait is for a Raft
- * that saves snapshots on a thread of its own (R22). */
-static void require_snapshot(struct cluster *c)
-{
-    enum { POLLS = 100, POLL_MS = 100 };
-    for (int i = 0; i < POLLS && snapshot_bytes(c) == 0; i++) {
-        sleep_ms(POLL_MS);
-    }
-    REQUIRE(c, snapshot_bytes(c) > 0, "a snapshot is saved",
-            "the service has called raft_snapshot, but no server has a "
-            "snapshot in its persister");
-}
-
 static void require_small_log(struct cluster *c)
 {
     size_t bytes = log_bytes(c);
     if (bytes >= LOG_BYTES_LIMIT) {
-        require_snapshot(c); /* the more basic cause */
+        check_snapshot_saved(c, ANY_SAVER); /* the more basic cause */
     }
     REQUIRE(
         c, bytes < LOG_BYTES_LIMIT, "log size",
@@ -86,7 +73,7 @@ static void snapshot_rounds(struct cluster *c, enum failure failure)
             leader = check_one_leader(c);
         }
     }
-    require_snapshot(c);
+    check_snapshot_saved(c, ANY_SAVER);
 }
 
 LAB_TEST(TestSnapshotBasic2D, "servers trim their logs at snapshots",
@@ -187,7 +174,7 @@ LAB_TEST(TestSnapshotAllCrash2D,
             " after it",
             index1, index2);
     }
-    require_snapshot(c);
+    check_snapshot_saved(c, ANY_SAVER);
 }
 
 LAB_TEST(TestSnapshotInit2D,
@@ -208,5 +195,5 @@ LAB_TEST(TestSnapshotInit2D,
     agree(c, random_value(c), ALL_SERVERS, RETRY);
     crash_all(c);
     agree(c, random_value(c), ALL_SERVERS, RETRY);
-    require_snapshot(c);
+    check_snapshot_saved(c, ANY_SAVER);
 }

@@ -41,8 +41,10 @@ bool put_unfounded(const struct ledger *ledger, struct text *text,
     text_put(text, " returned at %.3f s after %zu %s",
              seconds(order->returned_at), sent,
              sent == 1 ? "request" : "requests");
-    if (!copy) {
-        text_put(text, ", although its clerk had received no reply");
+    if (!copy ||
+        (order->kind != DOES_OTHER && !stores_keys(ledger, copy->to))) {
+        text_put(text, ", although its clerk had received no reply%s",
+                 copy ? " from a group" : "");
         return true;
     }
     text_put(text, "; its clerk accepted the reply");

@@ -65,12 +65,15 @@ static bool put_missing(const struct ledger *ledger, struct text *text,
     put_order(text, suspect);
     text_put(text,
              " was committed at index %" PRIu64
-             " and returned at %.3f s, but server %d has no configuration for "
-             "it",
+             " and returned at %.3f s, but the result of server %d does not "
+             "include it",
              done->index, seconds(suspect->returned_at), read->to);
     if (!put_restored(ledger, text, read->to, done->sent_at,
-                      read->answered_at)) {
-        put_mistaken(ledger, text, done, read->to, true);
+                      read->answered_at) &&
+        !put_mistaken(ledger, text, done, read->to,
+                      is_numbered_zero(done->request))) {
+        text_put(text, ", so either it made no configuration, or the query "
+                       "does not return the latest");
     }
     return true;
 }

@@ -133,7 +133,8 @@ static bool find_stall(struct witness *w, const struct ledger *ledger,
     const struct claim *recent = &w->slow_call;
     switch (symptom) {
     case NO_PROGRESS:
-        if (stall_find(w, stall) || stall_of_clerk(ledger, stall)) {
+        if (stall_find(w, stall) || stall_of_submission(ledger, stall) ||
+            stall_of_clerk(ledger, stall)) {
             return true;
         }
         break;
@@ -143,6 +144,8 @@ static bool find_stall(struct witness *w, const struct ledger *ledger,
     case EARLY_ANSWER:
         return !has_lapse &&
                explain_answer(ledger, symptom == WRONG_ANSWER, stall);
+    case UNFINISHED_CHANGE:
+        return !has_lapse && explain_change(ledger, stall);
     case TWO_HOLDERS:
         return explain_exclusion(ledger, stall);
     case WRONG_CONFIGURATION:

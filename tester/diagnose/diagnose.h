@@ -18,6 +18,8 @@
  *     exclusion.c    how two clients came to hold one lock
  *     configurations.c
  *                    why a query of the controller had a wrong result
+ *     changes.c      what a controller of shardkv1 did to carry out a change
+ *     submissions.c  a call of rsm_submit() that does not return
  *     sizes.c        why a log or a heap is too large
  *     script.h        the steps of a directed test, in words */
 #ifndef TESTER_DIAGNOSE_DIAGNOSE_H
@@ -43,6 +45,7 @@ enum symptom {
     DIVERGED,
     TWO_HOLDERS, /* of a lock */
     WRONG_CONFIGURATION,
+    UNFINISHED_CHANGE,
     TOO_SLOW,
     LEAKING,
 };

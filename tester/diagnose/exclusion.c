@@ -1,7 +1,5 @@
 /* exclusion.c - how two clients came to hold one lock.
  * Layer: tester/diagnose. See ledger.h. */
-#include <string.h>
-
 #include "tester/diagnose/ledger.h"
 
 /* The acquire that returned last, among those of a lock if `rival` names one.
@@ -33,38 +31,21 @@ static const struct exchange *last_reply(const struct order *order)
     return last;
 }
 
-/* The earliest of the copies of a request that were sent in a row. */
-static const struct exchange *first_copy(const struct exchange *copy)
-{
-    const struct exchange *first = NULL;
-    for (const struct exchange *at = copy->order->first; at != copy;
-         at = at->next) {
-        bool is_alike = bytes_equal(at->request.bytes, copy->request.bytes) &&
-                        at->returned_at > copy->sent_at;
-        first = !is_alike ? NULL : first ? first : at;
-    }
-    return first ? first : copy;
-}
-
-/* The last request of a release that reached the holder's key after the request
- * on which the holder had relied. A retry, a refused request and a read that
- * shows the holder do no harm. NULL: there is none. */
-static const struct exchange *late_release(const struct ledger *ledger,
-                                           const struct exchange *held)
+/* The first write that reached the holder's key after the request on which the
+ * holder had relied. A retry and a refused write do no harm. NULL: none. */
+static const struct exchange *late_write(const struct ledger *ledger,
+                                         const struct exchange *held)
 {
     struct bytes key = bytes_named(held->request, "key");
     const struct exchange *found = NULL;
-    for (size_t i = 0; i < ledger->exchanges.count; i++) {
+    for (size_t i = 0; key.size > 0 && i < ledger->exchanges.count; i++) {
         const struct exchange *copy = ledger->exchanges.at[i];
-        if (copy->order && is_call(copy->order, "kvlock_release") &&
-            copy->delivered_at != NEVER &&
+        if (copy->order && copy->order != held->order && is_write(copy) &&
+            copy->reply.type && !has_error(copy->reply) &&
+            bytes_equal(key, bytes_named(copy->request, "key")) &&
             copy->delivered_at > held->delivered_at &&
-            (key.size > 0 ? bytes_equal(key, bytes_named(copy->request, "key"))
-                          : bytes_equal(copy->order->key, held->order->key)) &&
             first_copy(copy)->delivered_at > held->delivered_at &&
-            bytes_named(copy->reply, "value").size == 0 &&
-            number_named(copy->reply, "status") == 0 &&
-            number_named(copy->reply, "err") == 0) {
+            (!found || copy->delivered_at < found->delivered_at)) {
             found = copy;
         }
     }
@@ -91,16 +72,18 @@ bool explain_exclusion(const struct ledger *ledger, struct claim *claim)
         return false;
     }
     const struct exchange *held = last_reply(first), *won = last_reply(second);
-    const struct exchange *release = held ? late_release(ledger, held) : NULL;
+    const struct exchange *write = held ? late_write(ledger, held) : NULL;
     struct text text = claim_begin(ledger->w, claim, 0, NULL);
     claim->site.frame_count = 0;
-    claim->at = release ? release->delivered_at : second->returned_at;
-    if (release) {
+    claim->at = write ? write->delivered_at : second->returned_at;
+    if (write) {
         text_put(&text, "while client %d held the lock, ", first->client);
-        put_order(&text, release->order);
-        text_put(&text, " of client %d sent a new request for its key: ",
-                 release->order->client);
-        put_exchange(&text, release);
+        put_order(&text, write->order);
+        text_put(&text, " of client %d%s wrote its key: ", write->order->client,
+                 is_call(write->order, "kvlock_acquire")
+                     ? ", or the kvlock_make() before it,"
+                     : "");
+        put_exchange(&text, write);
         return true;
     }
     put_basis(&text, second);

@@ -268,6 +268,10 @@ static void hear(void *unused, const struct event *event)
         }
     } else if (event->server >= 0 && event->server < lab->count) {
         hear_server(event);
+        if (lab->test->service == ROLE_RSM &&
+            (event->kind == EVENT_CALL || event->kind == EVENT_RETURN)) {
+            submissions_hear(kept.ledger.w, event);
+        }
     } else if ((event->kind == EVENT_CALL || event->kind == EVENT_RETURN) &&
                event->call.client >= 0) {
         hear_order(event);
@@ -328,6 +332,18 @@ const struct exchange *accepted_copy(const struct ledger *ledger,
         }
     }
     return best;
+}
+
+const struct exchange *first_copy(const struct exchange *copy)
+{
+    const struct exchange *first = NULL;
+    for (const struct exchange *at = copy->order->first; at != copy;
+         at = at->next) {
+        bool is_alike = bytes_equal(at->request.bytes, copy->request.bytes) &&
+                        at->returned_at > copy->sent_at;
+        first = !is_alike ? NULL : first ? first : at;
+    }
+    return first ? first : copy;
 }
 
 const struct restore *last_restore(const struct ledger *ledger, int server,

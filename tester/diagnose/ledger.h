@@ -115,6 +115,14 @@ static inline bool in_one_group(const struct ledger *ledger, int a, int b)
            group_of(ledger->w, a) == group_of(ledger->w, b);
 }
 
+static inline bool in_one_shard(const struct ledger *ledger, struct bytes a,
+                                struct bytes b)
+{
+    int (*shard_of)(struct bytes) =
+        role_info(ledger->w->lab->test->service)->shard_of;
+    return !shard_of || shard_of(a) == shard_of(b);
+}
+
 /* Is it for a group with shards, and no clerk's operation on a key? */
 static inline bool is_transfer(const struct ledger *ledger,
                                const struct exchange *copy)
@@ -138,6 +146,10 @@ sim_ns executed_at(const struct ledger *ledger, const struct exchange *copy);
 /* The reply that a clerk most likely returned; NULL: it has had none. */
 const struct exchange *accepted_copy(const struct ledger *ledger,
                                      const struct order *order);
+
+/* The earliest of the unanswered copies of a request that precede this one
+ * directly; else the copy itself. It must be of an order. */
+const struct exchange *first_copy(const struct exchange *copy);
 
 /* The last one of a server before a time; NULL: none. */
 const struct restore *last_restore(const struct ledger *ledger, int server,
@@ -168,12 +180,22 @@ void put_message(struct text *text, struct message message);
 /* Add "Get {key: k} with the reply {done: true}". */
 void put_exchange(struct text *text, const struct exchange *copy);
 
-/* The first field of that kind whose name contains a word; else empty or 0. */
+/* The first field of that kind whose name contains a word; else empty or false.
+ */
 struct bytes bytes_named(struct message message, const char *word);
-int64_t number_named(struct message message, const char *word);
+bool find_number(struct message message, const char *word, int64_t *number);
+
+/* Has a reply a status or an error that is not 0? */
+bool has_error(struct message reply);
+
+/* Does the method of a request, or a BOOL in it, say that it is a put? */
+bool is_write(const struct exchange *copy);
+
+/* Has a request a serial number, and is that 0? */
+bool is_numbered_zero(struct message request);
 
 /* Of the integer fields: those that may identify a clerk's request, or all that
- * are not zero. */
+ * * are not zero or name a shard or a configuration. */
 enum numbers { IDENTITY, ALL_NUMBERS };
 
 /* Add " {client: 7, seq: 1}". */
@@ -220,6 +242,19 @@ bool explain_exclusion(const struct ledger *ledger, struct claim *claim);
 /* configurations.c: the change that a query lacks or counts twice, or the
  * servers whose results differ. */
 bool explain_configuration(const struct ledger *ledger, struct claim *claim);
+
+/* changes.c: what the last change by a controller of shardkv1 has sent. */
+bool explain_change(const struct ledger *ledger, struct claim *claim);
+
+/* changes.c: if such a controller has sent this transfer, add all its steps for
+ * that shard. */
+bool put_steps(const struct ledger *ledger, struct text *text,
+               const struct exchange *one);
+
+/* submissions.c: follow a server's calls and returns; say how far the oldest
+ * open rsm_submit() has come. */
+void submissions_hear(const struct witness *w, const struct event *event);
+bool stall_of_submission(const struct ledger *ledger, struct claim *claim);
 
 /* values.c: add the write that a result lacks or repeats. */
 bool put_wrong_value(const struct ledger *ledger, struct text *text,

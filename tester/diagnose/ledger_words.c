@@ -92,15 +92,46 @@ struct bytes bytes_named(struct message message, const char *word)
     return (struct bytes){NULL, 0};
 }
 
-int64_t number_named(struct message message, const char *word)
+bool find_number(struct message message, const char *word, int64_t *number)
 {
     for (size_t i = 0; has_field(message, i); i++) {
         struct record_member member = record_member(message.type, i);
         if (member.kind <= RECORD_INT && strcasestr(member.name, word)) {
-            return number_at(message, i);
+            *number = number_at(message, i);
+            return true;
         }
     }
-    return 0;
+    return false;
+}
+
+bool has_error(struct message reply)
+{
+    int64_t code;
+    return (find_number(reply, "status", &code) ||
+            find_number(reply, "err", &code)) &&
+           code != 0;
+}
+
+bool is_write(const struct exchange *copy)
+{
+    for (size_t i = 0; has_field(copy->request, i); i++) {
+        struct record_member member = record_member(copy->request.type, i);
+        if (member.kind == RECORD_BOOL && strcasestr(member.name, "put")) {
+            return field_at(copy->request, i).value != 0;
+        }
+    }
+    return strcasestr(copy->method, "put") ||
+           strcasestr(copy->method, "write") ||
+           bytes_named(copy->request, "value").size > 0;
+}
+
+bool is_numbered_zero(struct message request)
+{
+    int64_t serial;
+    return (find_number(request, "seq", &serial) ||
+            find_number(request, "serial", &serial) ||
+            find_number(request, "req", &serial)) &&
+           serial == 0;
 }
 
 static bool is_wanted(struct message message, size_t i, enum numbers which)
@@ -113,7 +144,8 @@ static bool is_wanted(struct message message, size_t i, enum numbers which)
         return false;
     }
     if (which == ALL_NUMBERS) {
-        return number_at(message, i) != 0 || strcasestr(member.name, "shard");
+        return number_at(message, i) != 0 || strcasestr(member.name, "shard") ||
+               strcasestr(member.name, "num");
     }
     for (size_t k = 0; k < sizeof(others) / sizeof(others[0]); k++) {
         if (strcasestr(member.name, others[k])) {

@@ -140,7 +140,7 @@ bool put_lost_in_move(const struct ledger *ledger, struct text *text,
         !has_value(part_for(ledger, out, done, done->to, false), done->order)) {
         text_put(
             text,
-            "; group %d executed it, but gave the key away without it, by ",
+            "; group %d committed it, but gave the key away without it, by ",
             gid_of(ledger, done->to));
         put_transfer(text, out);
         text_put(text, " at %.3f s", seconds(out->sent_at));
@@ -151,10 +151,28 @@ bool put_lost_in_move(const struct ledger *ledger, struct text *text,
         return false;
     }
     text_put(text,
-             "; group %d executed it, but no message has carried it to group "
+             "; group %d committed it, but no message has carried it to group "
              "%d, which answered",
              gid_of(ledger, done->to), gid_of(ledger, read->to));
     return true;
+}
+
+/* Has the group of a read answered for the shard between a write and a time? */
+static bool has_served_before(const struct ledger *ledger,
+                              const struct exchange *done,
+                              const struct exchange *read, sim_ns before)
+{
+    for (size_t i = 0; i < ledger->orders.count; i++) {
+        const struct order *order = ledger->orders.at[i];
+        const struct exchange *copy = accepted_copy(ledger, order);
+        if (order->kind != DOES_OTHER && order->returned_at != NEVER && copy &&
+            in_one_group(ledger, copy->to, read->to) &&
+            in_one_shard(ledger, order->key, done->order->key) &&
+            copy->sent_at > done->answered_at && copy->answered_at < before) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool put_carrier(const struct ledger *ledger, struct text *text,
@@ -165,9 +183,18 @@ bool put_carrier(const struct ledger *ledger, struct text *text,
     if (carrier) {
         text_put(text, "; ");
         put_transfer(text, carrier);
-        text_put(text,
-                 " carried it to group %d at %.3f s, which did not keep it",
+        text_put(text, " carried it to group %d at %.3f s",
                  gid_of(ledger, read->to), seconds(carrier->sent_at));
+        if (!in_one_group(ledger, done->to, read->to) &&
+            has_served_before(ledger, done, read, carrier->answered_at)) {
+            text_put(
+                text,
+                ", but that group had served the shard without waiting for it");
+        } else if (!put_steps(ledger, text, carrier)) {
+            text_put(
+                text,
+                ", which did not keep it, or was not waiting for the shard");
+        }
     } else if (next_transfer(ledger, done, done->to, false)) {
         text_put(text, "; its shard has since moved away and back");
         return true;

@@ -35,7 +35,8 @@ struct traffic {
     const struct exchange *any, *own; /* between groups; with the owner */
     const struct exchange *carrier;   /* of the key, to any group */
     const struct exchange *query;     /* of the owner to the controller */
-    bool named; /* some transfer may have been about the key's shard */
+    bool has_asked; /* the owner has sent anything to the controller */
+    bool named;     /* some transfer may have been about the key's shard */
 };
 
 static struct traffic last_traffic(const struct ledger *ledger, int owner,
@@ -45,6 +46,7 @@ static struct traffic last_traffic(const struct ledger *ledger, int owner,
     for (size_t i = 0; i < ledger->exchanges.count; i++) {
         const struct exchange *copy = ledger->exchanges.at[i];
         bool from_owner = is_of_group(ledger, copy->from, owner);
+        last.has_asked |= from_owner && gid_of(ledger, copy->to) == 0;
         if (!copy->by_leader || !copy->reply.type) {
             continue;
         }
@@ -109,6 +111,7 @@ static void put_whereabouts(const struct ledger *ledger, struct text *text,
                    "%.3f s, by ",
              seconds(carrier->sent_at));
     put_call(ledger, text, carrier);
+    put_steps(ledger, text, carrier);
     int leader =
         arrived
             ? leader_of(ledger->w, group_of(ledger->w, pushed ? carrier->to
@@ -132,8 +135,7 @@ static bool put_forgotten(const struct ledger *ledger, struct text *text,
                           const struct order *waiting,
                           const struct exchange *carrier, int owner)
 {
-    int (*shard_of)(struct bytes) =
-        role_info(ledger->w->lab->test->service)->shard_of;
+
     const struct exchange *served = NULL;
     for (size_t i = 0; i < ledger->orders.count; i++) {
         const struct order *order = ledger->orders.at[i];
@@ -141,7 +143,7 @@ static bool put_forgotten(const struct ledger *ledger, struct text *text,
         if (order->kind != DOES_OTHER && order->returned_at != NEVER && copy &&
             gid_of(ledger, copy->to) == owner &&
             (!carrier || copy->answered_at > carrier->sent_at) &&
-            shard_of(order->key) == shard_of(waiting->key)) {
+            in_one_shard(ledger, order->key, waiting->key)) {
             served = copy;
         }
     }
@@ -193,5 +195,8 @@ void put_shard_stall(const struct ledger *ledger, struct text *text,
     } else if (last.query && !last.own &&
                last.query->sent_at < ledger->announced_at) {
         text_put(text, "; it has not asked the controller since that change");
+    } else if (!last.has_asked && lab->test->service == ROLE_SHARDKV) {
+        text_put(text, "; none of its servers has ever asked the controller "
+                       "for a configuration");
     }
 }

@@ -80,27 +80,50 @@ static bool put_refused_copy(const struct ledger *ledger, struct text *text,
     return false;
 }
 
+/* The writes that were sent before one. */
+struct predecessors {
+    const struct order *own;  /* the last of its clerk */
+    const struct order *same; /* the last with its numbers, in its shard */
+    bool of_key;              /* one was for its key */
+};
+
+static struct predecessors predecessors_of(const struct ledger *ledger,
+                                           const struct exchange *done)
+{
+    uint64_t numbers = numbers_of(done->request, IDENTITY);
+    struct predecessors found = {NULL, NULL, false};
+    for (size_t i = 0; ledger->exchanges.at[i] != done; i++) {
+        const struct exchange *copy = ledger->exchanges.at[i];
+        const struct order *other = copy->order;
+        if (!other || other == done->order || other->kind == GETS ||
+            is_call(other, "ctrler_query") ||
+            (other->kind == DOES_OTHER) != (done->order->kind == DOES_OTHER)) {
+            continue;
+        }
+        /* A clerk may count for each shard separately. */
+        if (numbers != 0 && numbers_of(copy->request, IDENTITY) == numbers &&
+            (other->kind == DOES_OTHER ||
+             in_one_shard(ledger, other->key, done->order->key))) {
+            found.same = other;
+        }
+        found.own = other->client == done->order->client ? other : found.own;
+        found.of_key |= bytes_equal(other->key, done->order->key);
+    }
+    return found;
+}
+
 /* Only some writes give a reason to suspect the table of duplicates. */
 bool put_mistaken(const struct ledger *ledger, struct text *text,
                   const struct exchange *done, int server, bool is_alone)
 {
     uint64_t numbers = numbers_of(done->request, IDENTITY);
-    const struct order *before = NULL, *same = NULL;
-    for (size_t i = 0; numbers != 0 && ledger->exchanges.at[i] != done; i++) {
-        const struct exchange *copy = ledger->exchanges.at[i];
-        const struct order *other = copy->order;
-        if (other && other != done->order && other->kind != GETS &&
-            !is_call(other, "ctrler_query") &&
-            (other->kind == DOES_OTHER) == (done->order->kind == DOES_OTHER)) {
-            same =
-                numbers_of(copy->request, IDENTITY) == numbers ? other : same;
-            before = other->client == done->order->client ? other : before;
-        }
-    }
+    struct predecessors earlier = predecessors_of(ledger, done);
+    const struct order *before = earlier.own, *same = earlier.same;
     const struct restore *restore =
         last_restore(ledger, server, executed_at(ledger, done));
-    bool after_restore = restore && restore->index > 0 && before &&
-                         before->called_at < restore->at;
+    bool after_restore = restore && restore->index > 0 &&
+                         (before ? before->called_at < restore->at
+                                 : !is_numbered_zero(done->request));
     if (numbers == 0 || (!same && (!is_alone || (before && !after_restore)))) {
         return false;
     }
@@ -169,7 +192,11 @@ static void put_other_loss(const struct ledger *ledger, struct text *text,
         text_put(text, "; server %d had received that entry as a follower",
                  read->to);
     } else if (!any_get_had_value(ledger)) {
-        text_put(text, "; no get has returned any value so far");
+        text_put(text, "%s; no get has returned any value so far",
+                 done->order->kind == APPENDS &&
+                         !predecessors_of(ledger, done).of_key
+                     ? "; it appended to a key that did not exist"
+                     : "");
     } else if (!seen && numbers_of(done->request, IDENTITY) != 0) {
         text_put(text, "; that server has applied it, so was its request,");
         put_numbers(text, done->request, IDENTITY);
@@ -214,6 +241,9 @@ void put_loss(const struct ledger *ledger, struct text *text,
                  ", which answered the get without adding an entry to the log, "
                  "when it had applied only up to index %" PRIu64,
                  read->taken);
+    } else if (predecessors_of(ledger, done).same &&
+               !last_sighting(ledger, write, read)) {
+        put_mistaken(ledger, text, done, read->to, is_alone);
     } else if (!put_lost_in_move(ledger, text, done, read) &&
                !put_covering(ledger, text, done, read) &&
                !put_carrier(ledger, text, done, read)) {

@@ -52,7 +52,7 @@ static enum symptom symptom_of(const struct rule *rule)
     if (is_among("E201", rule)) { /* commands are kept */
         return UNSUBMITTED;
     }
-    if (is_among("E501 E502 E503 E542", rule)) { /* a get has a wrong value */
+    if (is_among("E501 E502 E503 E512 E542", rule)) { /* a wrong result */
         return WRONG_ANSWER;
     }
     if (is_among("E505 E506 E540", rule)) { /* a clerk should have waited */
@@ -63,6 +63,9 @@ static enum symptom symptom_of(const struct rule *rule)
     }
     if (is_among("E531 E532", rule)) { /* a query of the controller */
         return WRONG_CONFIGURATION;
+    }
+    if (is_among("E517", rule)) { /* a change is carried out */
+        return UNFINISHED_CHANGE;
     }
     if (is_among("E513", rule)) { /* memory of the server */
         return LEAKING;
@@ -259,6 +262,22 @@ static void add_last_thread(struct diagnosis *diagnosis,
     }
 }
 
+/* In virtual time, a thread waits for a mutex only while its holder is blocked.
+ * If a call never returns, that is the likely reason. */
+static void add_blocked(struct diagnosis *diagnosis,
+                        const struct failure *failure)
+{
+    const char *line = find_line(failure->stuck, "server");
+    while (line &&
+           !memmem(line, strcspn(line, "\n"), "waits for a mutex", 17)) {
+        line = find_line(strchr(line, '\n'), "server");
+    }
+    if (strstr(diagnosis->cause, "has not returned") &&
+        !strstr(diagnosis->cause, "mutex")) {
+        add_line(diagnosis, line);
+    }
+}
+
 /* These failures name an operation and a thread. Add the function, which may
  * be far from the one in which the thread began. */
 static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
@@ -291,6 +310,8 @@ static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
             line = find_line(strchr(line, '\n'), "server");
         }
         add_last_thread(diagnosis, failure);
+    } else {
+        add_blocked(diagnosis, failure);
     }
 }
 
@@ -384,7 +405,7 @@ static void find_earlier_cause(struct diagnosis *diagnosis,
     }
     if (second.is_cut && diagnosis->cause[0] != '\0') {
         struct text text = rest_of(diagnosis);
-        text_put(&text, " (in the first %d s of the run)",
+        text_put(&text, " (only the first %d s of the run were examined)",
                  job.run.time_limit_s);
     }
 }

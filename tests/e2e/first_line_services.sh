@@ -41,6 +41,20 @@ all 951 TestUnreliableKVSrv executed it again, or did not return the result of t
 all 973 TestOnePartition3A beyond the end of a block of 2 bytes, in add_bytes
 all 1053 TestReliableBasicLock client 0 had taken it after reading the same value
 all 1056 TestCtrlerBasic ctrler_join.1. was committed at index 2 .* seq: 0, .* taken for a duplicate
+all 1107 TestSpeed3A it appended to a key that did not exist
+all 1108 TestSnapshotRecoverManyClients3B the first write of its clerk after server 0 restarted
+all 1109 TestBasicRSM rsm_submit.., called on server 1 .* its entry at index 1 was committed
+all 1118 TestBasicKVRaft1 which was not the leader and added no entry
+all 1122 TestReliableBasicLock or the kvlock_make.. before it, wrote its key: Access .put: true, key: l, value: ""
+all 1125 TestCtrlerBasic does not include it, so either it made no configuration, or the query
+all 1128 TestCtrlerBasic server2/rsm_apply waits for a mutex held by server2/Ctrler.Configure, in execute
+all 1133 TestShardStatic none of its servers has ever asked the controller
+all 1134 TestShardJoinLeave An earlier write of the same clerk had the same numbers$
+all 1136 TestJoinBasic5A the store had refused its put of "next" at version 2
+all 1137 TestRecoverCtrler5B it had read "current", and it had written nothing; it sent nothing to any group
+all 1138 TestJoinBasic5A then Delete to group 1, all to the same group
+all 1139 TestJoinBasic5A sent Freeze .shard: 0, number: 0. to group 1
+all 1140 TestJoinBasic5A then Install to group 2, then Delete to group 2$
 T
 if thorough; then
     plant causes/780
@@ -48,7 +62,7 @@ if thorough; then
     # These runs take seconds; the second is too long to repeat in full.
     causes <<'T'
 all 799 TestMemManyAppendsKVSrv 999 blocks .* were allocated at one place, in on_Write
-all 811 TestShardJoinLeave a call between groups keeps repeating: Install .* \(in the first 6 s of the run\)$
+all 811 TestShardJoinLeave a call between groups keeps repeating: Install .* \(only the first 6 s of the run were examined\)$
 T
 fi
 
@@ -59,6 +73,7 @@ while thorough && read -r name test words; do
 done <<'T'
 causes/955 TestCtrlerBasic it moved 1 of the shards, and a balance needs 5 to move$
 causes/956 TestCtrlerBasic ctrler_query.0. returned configuration 4 instead of the one
+causes/1126 TestCtrlerBasic ctrler_leave.1. .* groups removed: 2;
 causes/1055 TestCtrlerBasic to group 1, which has left or never joined
 shardctrler/06 TestCtrlerReplicas it now has the owners of configuration 4, .*array.$
 shardctrler/11 TestCtrlerBasic a number beyond the latest configuration asks for the latest$
@@ -83,9 +98,11 @@ done <<'T'
 services/03 TestInterruptedKVSrv which differs from the reply to the first copy
 services/06 TestInterruptedKVSrv1 returned KV_WRONG_VERSION instead of KV_MAYBE
 services/09 TestManyClientsUnreliableLock client 8 took the lock after a retry of Access .put: true, .* status: 2
-services/11 TestManyClientsUnreliableLock while client 1 held the lock, kvlock_release."l". of client 5 sent a new request
+services/11 TestManyClientsUnreliableLock while client 1 held the lock, kvlock_release."l". of client 5 wrote its key
 services/13 TestDeposedLeaderKVRaft1 answered the get without adding an entry to the log
 services/24 TestJoinLeaveBasic5A does not call group 2, .* and does not ask for the configuration again
+services/32 TestLongOutage5B its last Freeze got no reply$
+services/34 TestLongOutage5B its clerk had received no reply from a group$
 shardctrler/05 TestCtrlerMulti the first result came from server 1 and this one from server 2
 shardctrler/08 TestCtrlerUnreliable may have taken effect twice: .* although both requests had the numbers
 shardctrler/09 TestCtrlerMinority answered the query without adding an entry to the log

@@ -165,6 +165,19 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
 
 /* ---- From one configuration to the next ----------------------------------*/
 
+/* The groups that only the first has. */
+static struct map_text groups_only_in(const struct shard_map *a,
+                                      const struct shard_map *b)
+{
+    int gids[MAP_GROUPS_MAX], count = 0;
+    for (int i = 0; i < a->count; i++) {
+        if (!map_has(b, a->gids[i])) {
+            gids[count++] = a->gids[i];
+        }
+    }
+    return numbers_text(gids, count);
+}
+
 /* Find the change that has made a configuration. It was called before any
  * change that is still without one returned. */
 static const struct map_call *place(struct cluster *c,
@@ -188,10 +201,13 @@ static const struct map_call *place(struct cluster *c,
     LAB_ASSERT(due);
     cluster_fail(c, "one configuration for each change",
                  "neither %s(%s) nor a change at the same time leads from "
-                 "configuration %s to %s",
+                 "configuration %s to %s; groups added: %s; groups removed: "
+                 "%s; shards moved: %d",
                  ctrler_function(due->call.op),
                  numbers_text(due->call.numbers, due->call.count).text,
-                 map_text(before).text, map_text(after).text);
+                 map_text(before).text, map_text(after).text,
+                 groups_only_in(after, before).text,
+                 groups_only_in(before, after).text, map_moves(before, after));
 }
 
 static void check_step(struct cluster *c, const struct shard_map *before,

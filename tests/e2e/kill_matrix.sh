@@ -38,6 +38,7 @@ END
 holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expected"
 
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'right'" right
+lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'causes'" causes
 
 if thorough; then
     patch=tests/mutants/services/45-lock-name-as-a-string.patch

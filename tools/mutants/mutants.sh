@@ -38,7 +38,7 @@ judge() {
 export -f judge
 
 for name; do
-    [[ $name =~ ^(labs|mechanical)$ || ($name =~ ^[a-z0-9]+$ && $name != right &&
+    [[ $name =~ ^(labs|mechanical)$ || ($name =~ ^[a-z0-9]+$ && ! $name =~ ^(right|causes)$ &&
         -d tests/mutants/$name) ]] || {
         echo "mutants: there is no corpus '$name'; docs/kill-matrix.md lists them" >&2
         exit 2
@@ -46,7 +46,7 @@ for name; do
 done
 
 {
-    printf '%s\n' tests/mutants/*/*.patch | grep -v 'right/'
+    printf '%s\n' tests/mutants/*/*.patch | grep -vE '(right|/causes)/'
     [[ $# != 0 && " $* " != *' mechanical '* ]] || tools/mutants/mutate.sh build/mutants/mechanical
 } | query "[inputs] | chosen(\$names | split(\" \"))" -Rn --arg names "$*" >"$results/chosen" || exit 2
 

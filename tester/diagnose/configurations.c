@@ -70,8 +70,7 @@ static bool put_missing(const struct ledger *ledger, struct text *text,
              done->index, seconds(suspect->returned_at), read->to);
     if (!put_restored(ledger, text, read->to, done->sent_at,
                       read->answered_at) &&
-        !put_mistaken(ledger, text, done, read->to,
-                      is_numbered_zero(done->request))) {
+        !put_mistaken(ledger, text, done, read->to, true)) {
         text_put(text, ", so either it made no configuration, or the query "
                        "does not return the latest");
     }

@@ -221,6 +221,8 @@ static void put_replies(const struct ledger *ledger, struct text *text,
     if (last[0] && order->kind != DOES_OTHER) {
         put_refusal(ledger, text, last[0]);
     } else if (last[0]) {
+        text_put(text, "; the last request was");
+        put_message(text, last[0]->request);
         put_release(ledger, text, order);
     }
 }

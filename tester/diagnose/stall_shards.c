@@ -34,6 +34,7 @@ static bool is_of_group(const struct ledger *ledger, int host, int gid)
 struct traffic {
     const struct exchange *any, *own; /* between groups; with the owner */
     const struct exchange *carrier;   /* of the key, to any group */
+    const struct exchange *numbered;  /* to the owner, naming the key's shard */
     const struct exchange *query;     /* of the owner to the controller */
     bool has_asked; /* the owner has sent anything to the controller */
     bool named;     /* some transfer may have been about the key's shard */
@@ -61,7 +62,12 @@ static struct traffic last_traffic(const struct ledger *ledger, int owner,
         if (is_of_other_shard(ledger, copy->request, key)) {
             continue;
         }
+        int64_t shard;
         last.named = true;
+        if (is_of_group(ledger, copy->to, owner) &&
+            find_number(copy->request, "shard", &shard)) {
+            last.numbered = copy;
+        }
         bool carries =
             contains(copy->request.bytes, key) ||
             (copy->from < ledger->w->count && contains(copy->reply.bytes, key));
@@ -90,6 +96,12 @@ static void put_whereabouts(const struct ledger *ledger, struct text *text,
                             struct traffic last, int owner, struct bytes key)
 {
     const struct exchange *carrier = last.carrier;
+    if (!carrier && last.numbered) { /* the key may have had no value */
+        text_put(text, ", although it got a call about that shard at %.3f s: ",
+                 seconds(last.numbered->sent_at));
+        put_call(ledger, text, last.numbered);
+        return;
+    }
     if (!carrier) {
         text_put(text, !last.own ? ", and no group has ever sent it a shard"
                        : !last.named
@@ -111,7 +123,9 @@ static void put_whereabouts(const struct ledger *ledger, struct text *text,
                    "%.3f s, by ",
              seconds(carrier->sent_at));
     put_call(ledger, text, carrier);
-    put_steps(ledger, text, carrier);
+    if (arrived) {
+        put_steps(ledger, text, carrier);
+    }
     int leader =
         arrived
             ? leader_of(ledger->w, group_of(ledger->w, pushed ? carrier->to

@@ -180,6 +180,17 @@ static void put_damage(const struct walk *walk, struct text *text, size_t put,
     }
 }
 
+/* If the copies of an append got different replies, the stored value may be
+ * intact. */
+static bool has_two_results(const struct walk *walk,
+                            const struct exchange *copy)
+{
+    const struct exchange *first =
+        next_execution(walk->ledger, walk->read, NULL);
+    return walk->read->kind == APPENDS && first && first->reply.type &&
+           !bytes_equal(first->reply.bytes, copy->reply.bytes);
+}
+
 static bool put_deviation(const struct walk *walk, struct text *text,
                           const struct exchange *copy)
 {
@@ -203,7 +214,7 @@ static bool put_deviation(const struct walk *walk, struct text *text,
         put_repetition(walk->ledger, text, twice, copy);
         return true;
     }
-    if (stop.write == walk->count) {
+    if (stop.write == walk->count || has_two_results(walk, copy)) {
         return false;
     }
     const struct order *lost = walk->writes[stop.write].order;

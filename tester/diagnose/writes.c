@@ -124,7 +124,9 @@ bool put_mistaken(const struct ledger *ledger, struct text *text,
     bool after_restore = restore && restore->index > 0 &&
                          (before ? before->called_at < restore->at
                                  : !is_numbered_zero(done->request));
-    if (numbers == 0 || (!same && (!is_alone || (before && !after_restore)))) {
+    bool starts_at_zero = !before && is_numbered_zero(done->request);
+    if (numbers == 0 ||
+        !(same || (is_alone && (after_restore || starts_at_zero)))) {
         return false;
     }
     text_put(text, "; was its request,");

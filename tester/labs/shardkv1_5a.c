@@ -127,7 +127,8 @@ SHARDKV1_TEST(TestDeleteBasic5A, "a group deletes the shards that have left", 2,
     REQUIRE(
         c, after <= before + SLACK_BYTES, "a change is carried out",
         "the snapshot of group 1 had %zu bytes; half of its shards have moved, "
-        "and those of both groups have %zu: more than %d were not deleted",
+        "and those of both groups have %zu: more than %d bytes were not "
+        "deleted",
         before, after, SLACK_BYTES);
     deployment_end(c, d);
 }

@@ -55,6 +55,10 @@ all 1137 TestRecoverCtrler5B it had read "current", and it had written nothing; 
 all 1138 TestJoinBasic5A then Delete to group 1, all to the same group
 all 1139 TestJoinBasic5A sent Freeze .shard: 0, number: 0. to group 1
 all 1140 TestJoinBasic5A then Install to group 2, then Delete to group 2$
+all 1206 TestBasic3A taken for a duplicate, or its value stored wrongly
+all 1211 TestUnreliableKVSrv reply to a retry, .value: ""., which differs from the reply to the first copy
+all 1227 TestCtrlerBasic the last request was .op: 0, .* number: 5,
+all 1231 TestShardStatic although it got a call about that shard at 0.967 s: Install
 T
 if thorough; then
     plant causes/780
@@ -73,7 +77,8 @@ while thorough && read -r name test words; do
 done <<'T'
 causes/955 TestCtrlerBasic it moved 1 of the shards, and a balance needs 5 to move$
 causes/956 TestCtrlerBasic ctrler_query.0. returned configuration 4 instead of the one
-causes/1126 TestCtrlerBasic ctrler_leave.1. .* groups removed: 2;
+causes/1126 TestCtrlerBasic ctrler_leave.1. .* gids removed: 2;
+causes/1226 TestCtrlerBasic the content has changed but the number has not$
 causes/1055 TestCtrlerBasic to group 1, which has left or never joined
 shardctrler/06 TestCtrlerReplicas it now has the owners of configuration 4, .*array.$
 shardctrler/11 TestCtrlerBasic a number beyond the latest configuration asks for the latest$

@@ -109,8 +109,10 @@ static void remember(struct cluster *c, const struct shard_map *map)
 }
 
 /* `least`: this number existed when the query was called. */
-static void check_number(struct cluster *c, int asked, int found, int least)
+static void check_number(struct cluster *c, int asked,
+                         const struct shard_map *map, int least)
 {
+    int found = map->number;
     static const char rule[] = "one configuration for each change";
     bool wants_latest = asked == LATEST || asked > history.called;
     if (!wants_latest && (asked == least ? found != asked : found > asked)) {
@@ -127,6 +129,16 @@ static void check_number(struct cluster *c, int asked, int found, int least)
                      "number of changes requested so far is %d, so a change "
                      "was executed twice or made several configurations",
                      asked, found, history.called);
+    }
+    if (found < least && found >= 0 && history.maps[found].number == found &&
+        !map_equal(map, &history.maps[found])) {
+        cluster_fail(c, rule,
+                     "ctrler_query(%d) returned configuration %s, although "
+                     "the changes before its call had led to number %d; that "
+                     "is not the earlier "
+                     "configuration %d, so the content has changed but the "
+                     "number has not",
+                     asked, map_text(map).text, least, found);
     }
     if (found < least) {
         history.dispute.kind = MAP_TOO_FEW;
@@ -149,7 +161,7 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
     begin();
     struct shard_map map = ctrler_call(c, client, MAP_CALL(QUERY, number));
     history.dispute.query = (struct map_sighting){client->number, sim_now()};
-    check_number(c, number, map.number, least);
+    check_number(c, number, &map, least);
     remember(c, &map);
     if (number == LATEST && map.number == behind && behind == history.called) {
         history.dispute.correct_at = called_at;
@@ -201,7 +213,7 @@ static const struct map_call *place(struct cluster *c,
     LAB_ASSERT(due);
     cluster_fail(c, "one configuration for each change",
                  "neither %s(%s) nor a change at the same time leads from "
-                 "configuration %s to %s; groups added: %s; groups removed: "
+                 "configuration %s to %s; gids added: %s; gids removed: "
                  "%s; shards moved: %d",
                  ctrler_function(due->call.op),
                  numbers_text(due->call.numbers, due->call.count).text,

@@ -177,6 +177,10 @@ void put_order(struct text *text, const struct order *order);
 /* Add " {done: true}". */
 void put_message(struct text *text, struct message message);
 
+/* In a service with versions, add " (1 is KV_NO_KEY)". put_message() does so.
+ */
+void put_status(struct text *text, struct message message);
+
 /* Add "Get {key: k} with the reply {done: true}". */
 void put_exchange(struct text *text, const struct exchange *copy);
 

@@ -5,6 +5,7 @@
 
 #include "base/random.h"
 #include "tester/diagnose/ledger.h"
+#include "tester/harness/clients/versions.h"
 #include "tester/util/wire_field.h"
 
 enum { SHOWN_BYTES = 24, FIELDS_MAX = 16 };
@@ -46,6 +47,21 @@ void put_message(struct text *text, struct message message)
     quote_take(&quote, &(struct labrpc_event){.type = message.type,
                                               .content = message.bytes});
     put_quote(text, &quote);
+    put_status(text, message);
+}
+
+void put_status(struct text *text, struct message message)
+{
+    const unsigned versioned =
+        ROLE_KVSRV1 | ROLE_LOCK | ROLE_KVRAFT1 | ROLE_SHARDKV1;
+    int64_t status;
+    /* The field may hold a service's own codes, so only state the constant. */
+    if ((lab_running()->test->service & versioned) &&
+        find_number(message, "status", &status) && status > KV_OK &&
+        status <= KV_MAYBE) {
+        text_put(text, " (%" PRId64 " is %s)", status,
+                 status_name((uint64_t)status));
+    }
 }
 
 void put_exchange(struct text *text, const struct exchange *copy)

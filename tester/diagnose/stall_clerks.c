@@ -218,6 +218,9 @@ static void put_replies(const struct ledger *ledger, struct text *text,
     text_put(text, " answered its last %" PRIu64 " calls of %s with the reply",
              link->alike, link->last.method);
     put_quote(text, &link->reply);
+    if (last[0]) {
+        put_status(text, last[0]->reply);
+    }
     if (last[0] && order->kind != DOES_OTHER) {
         put_refusal(ledger, text, last[0]);
     } else if (last[0]) {

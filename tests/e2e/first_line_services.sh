@@ -45,6 +45,7 @@ all 1107 TestSpeed3A it appended to a key that did not exist
 all 1108 TestSnapshotRecoverManyClients3B the first write of its clerk after server 0 restarted
 all 1109 TestBasicRSM rsm_submit.., called on server 1 .* its entry at index 1 was committed
 all 1118 TestBasicKVRaft1 which was not the leader and added no entry
+all 1120 TestReliableBasicLock status: 1, .* .1 is KV_NO_KEY.
 all 1122 TestReliableBasicLock or the kvlock_make.. before it, wrote its key: Access .put: true, key: l, value: ""
 all 1125 TestCtrlerBasic does not include it, so either it made no configuration, or the query
 all 1128 TestCtrlerBasic server2/rsm_apply waits for a mutex held by server2/Ctrler.Configure, in execute

@@ -166,12 +166,14 @@ struct thread *threads_busiest(void)
 }
 
 /* Say why a thread does not run, as the end of a sentence. The pointers lead
- * into objects of the code under test: valid as long as it waits for them. */
+ * into objects of the code under test: which it may have freed meanwhile. */
 static void describe_wait(struct thread *thread, char *text, size_t bytes)
 {
-    bool for_lock = thread->awaits.thread && !thread->awaits.rule;
-    struct thread *holder =
-        for_lock ? threads_find(*thread->awaits.thread) : NULL;
+    uint64_t owner = 0;
+    bool for_lock =
+        thread->awaits.thread && !thread->awaits.rule &&
+        backtrace_peek(&owner, thread->awaits.thread, sizeof(owner));
+    struct thread *holder = for_lock ? threads_find(owner) : NULL;
     if (thread->state == THREAD_PAUSED) {
         snprintf(text, bytes, "is paused");
     } else if (thread->state != THREAD_WAITING) {
@@ -181,7 +183,11 @@ static void describe_wait(struct thread *thread, char *text, size_t bytes)
         snprintf(text, bytes, "waits for %s held by %s", thread->what,
                  threads_name(holder));
     } else {
-        bool lost = thread->wait_missed && *thread->wait_missed > 0;
+        uint32_t missed = 0;
+        bool lost =
+            thread->wait_missed &&
+            backtrace_peek(&missed, thread->wait_missed, sizeof(missed)) &&
+            missed > 0;
         snprintf(
             text, bytes, "waits for %s%s%s", thread->what ? thread->what : "?",
             thread->timer ? ", with a deadline" : "",

@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <stdio.h>
+#include <sys/mman.h>
 
 #include "base/record.h"
 #include "sim/fiber.h"
@@ -395,6 +396,50 @@ START_TEST(blocks_of_servers_are_checked)
 }
 END_TEST
 
+/* ---- Reports -------------------------------------------------------------*/
+
+struct monitor {
+    pthread_mutex_t outer, inner;
+    pthread_cond_t cond;
+};
+
+static void *waits_for_signal(void *argument)
+{
+    struct monitor *monitor = argument;
+    pthread_mutex_lock(&monitor->inner);
+    pthread_cond_wait(&monitor->cond, &monitor->inner);
+    return NULL;
+}
+
+static void *waits_for_lock(void *argument)
+{
+    struct monitor *monitor = argument;
+    pthread_mutex_lock(&monitor->outer);
+    return NULL;
+}
+
+/* This is what free() does to a fenced block (sim/fence.h). */
+static void hides_awaited_objects(void *page)
+{
+    struct monitor *monitor = page;
+    pthread_t threads[2];
+    pthread_mutex_lock(&monitor->outer);
+    pthread_create(&threads[0], NULL, waits_for_signal, monitor);
+    pthread_create(&threads[1], NULL, waits_for_lock, monitor);
+    sim_sleep(SIM_MS);
+    ck_assert_int_eq(mprotect(page, sizeof(*monitor), PROT_NONE), 0);
+    sim_fail(SIM_MISUSE, "the objects are gone");
+}
+
+START_TEST(a_report_survives_inaccessible_locks)
+{
+    void *page = mmap(NULL, sizeof(struct monitor), PROT_READ | PROT_WRITE,
+                      MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    ck_assert_ptr_ne(page, MAP_FAILED);
+    sim_ends(SIM_MISUSE, "the objects are gone", hides_awaited_objects, page);
+}
+END_TEST
+
 #endif
 
 SUITE(sim_memory)
@@ -404,6 +449,7 @@ SUITE(sim_memory)
 #ifndef SIM_ADDRESS_SANITIZER
     tcase_add_test(tc, thirty_thousand_threads_and_not_one_more);
     tcase_add_test(tc, blocks_of_servers_are_checked);
+    tcase_add_test(tc, a_report_survives_inaccessible_locks);
 #endif
     tcase_add_test(tc, fresh_memory_holds_the_fill);
     suite_add_tcase(suite, tc);

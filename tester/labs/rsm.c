@@ -4,10 +4,12 @@
 #include <string.h>
 
 #include "tester/harness/cluster.h"
+#include "tester/harness/flows.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/partition.h"
 #include "tester/harness/rsm_counter.h"
 #include "tester/harness/server_calls.h"
+#include "tester/labs/depose.h"
 #include "tester/labs/registry.h"
 
 enum { SERVERS = 3, MAX_RAFT_STATE = 1000 };
@@ -237,7 +239,7 @@ RSM_TEST(TestLeaderFailureRSM,
 
 RSM_TEST(TestLeaderPartitionRSM,
          "submissions to a leader without a majority execute nothing",
-         .points = 3)
+         .points = 2)
 {
     struct submission submissions[MANY];
     struct helper *helpers[MANY];
@@ -377,6 +379,51 @@ LAB_TEST(TestContractSubmitBehindSnapshot,
     connect_server(c, leader);
     require_all_return(HERE(c), submissions, COUNT, 60000);
     join_all(helpers, COUNT);
+}
+
+static void delay_messages_to(struct cluster *c, int leader, uint64_t ms)
+{
+    for (int i = 0; i < SERVERS; i++) {
+        if (i != leader) {
+            set_delay(c, i, leader,
+                      (struct flow_delay){FLOW_CONSTANT, ms * SIM_MS, 0});
+        }
+    }
+}
+
+/* The followers still hear the leader, so it usually stays. If it does not, a
+ * submission may fail with or without an effect, which the bounds allow. */
+RSM_TEST(TestSlowCommitRSM,
+         "M1: a command whose commit is slow is executed once", .points = 1)
+{
+    uint64_t submitted = 0, succeeded = 0;
+    require_control(c);
+    for (uint64_t ms = 125; ms <= 8000; ms *= 2) {
+        struct submission submission;
+        struct helper *helper;
+        submit_around(HERE(c), COUNTER_NULL, NULL);
+        int leader = check_one_leader(c);
+        delay_messages_to(c, leader, ms);
+        submit_many(c, &submission, &helper, 1, leader, COUNTER_INC);
+        sleep_ms(ms);
+        delay_messages_to(c, leader, 0);
+        submit_around(HERE(c), COUNTER_NULL,
+                      NULL); /* fills its index, if it was lost */
+        require_all_return(HERE(c), &submission, 1, 60000);
+        join(helper);
+        submitted++;
+        succeeded += submission.done;
+        uint64_t value = submit_around(HERE(c), COUNTER_NULL, NULL);
+        REQUIRE(c, succeeded <= value && value <= submitted,
+                "results are those of the machine",
+                "the counter is %" PRIu64 " after %" PRIu64
+                " submitted increments, of which %" PRIu64
+                " succeeded; the last waited %" PRIu64 " ms for its commit%s",
+                value, submitted, succeeded, ms,
+                value > submitted
+                    ? ", so did rsm_submit pass it to raft_start again?"
+                    : "");
+    }
 }
 
 /* False: no server has executed it this time. */

@@ -31,6 +31,7 @@ declare -A expected=(
     [18-values-as-strings]='TestContractValues:keys and values are any bytes'
     [19-snapshot-lengths-in-16-bits]='TestContractValuesInSnapshots:keys and values are any bytes'
     [20-results-limited]='TestValuesRSM:results are those of the machine'
+    [21-slow-command-started-again]='TestSlowCommitRSM:results are those of the machine'
 )
 
 for patch in tests/mutants/kv/*.patch; do

@@ -159,20 +159,28 @@ bool explain_answer(const struct ledger *ledger, bool of_value,
 
 bool explain_divergence(const struct ledger *ledger, struct claim *claim)
 {
-    for (size_t i = 0; i < ledger->restores.count; i++) {
+    const struct restore *found =
+        NULL; /* the first snapshot, or else a restart */
+    for (size_t i = 0;
+         i < ledger->restores.count && (!found || found->index == 0); i++) {
         const struct restore *restore = ledger->restores.at[i];
-        const struct seen *seen = &ledger->w->servers[restore->server];
-        const struct server *server = &ledger->w->lab->servers[restore->server];
-        if (restore->index == 0 || ledger->incomplete) {
-            continue;
-        }
-        struct text text = claim_begin(ledger->w, claim, restore->server, NULL);
-        claim->at = restore->at;
-        put_restore(ledger, &text, restore);
-        text_put(&text,
-                 "; its counter is now %" PRIu64 ", after index %" PRIu64,
-                 server->counter, seen->delivered);
-        return true;
+        found = !found || restore->index > 0 ? restore : found;
     }
-    return false;
+    if (!found || ledger->incomplete) {
+        return false;
+    }
+    struct text text = claim_begin(ledger->w, claim, found->server, NULL);
+    claim->at = found->at;
+    if (found->index > 0) {
+        put_restore(ledger, &text, found);
+    } else {
+        text_put(
+            &text,
+            "server %d restarted at %.3f s and had to execute its log again",
+            found->server, seconds(found->at));
+    }
+    text_put(&text, "; its counter is now %" PRIu64 ", after index %" PRIu64,
+             ledger->w->lab->servers[found->server].counter,
+             ledger->w->servers[found->server].delivered);
+    return true;
 }

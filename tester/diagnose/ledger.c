@@ -152,6 +152,7 @@ static void hear_rpc(const struct labrpc_event *rpc, sim_ns now)
     } else if (copy && rpc->what == LABRPC_DELIVERED) {
         *latest = copy->delivered_at == NEVER ? copy : add_copy(*copy);
         (*latest)->delivered_at = now;
+        (*latest)->taken_before = kept.ledger.workers[rpc->to].taken;
     } else if (copy && rpc->what == LABRPC_ANSWERED) {
         copy->answered_at = now;
         copy->taken = kept.ledger.workers[rpc->to].taken;

@@ -43,6 +43,8 @@ struct exchange {
     sim_ns sent_at, delivered_at, answered_at, returned_at;
     uint64_t index, digest; /* of its entry; index 0: it got none */
     sim_ns started_at, put_at, taken_at; /* that entry, on its server */
+    uint64_t taken_before; /* the last index that the service had taken at its
+                              arrival */
     /* When the handler replied: */
     uint64_t taken; /* the last index that the service had taken */
     bool by_leader;
@@ -288,6 +290,11 @@ bool put_lost_in_move(const struct ledger *ledger, struct text *text,
                       const struct exchange *done, const struct exchange *read);
 bool put_carrier(const struct ledger *ledger, struct text *text,
                  const struct exchange *done, const struct exchange *read);
+
+/* moves.c: has the group of a server handed the value of a write to another
+ * since a time? Then it still had the value. */
+bool has_passed_on(const struct ledger *ledger, const struct exchange *done,
+                   int server, sim_ns since);
 
 /* moves.c: when a transfer with this method and these numbers was first sent.
  */

@@ -116,13 +116,27 @@ static const struct exchange *next_transfer(const struct ledger *ledger,
         const struct exchange *copy = ledger->exchanges.at[i];
         struct bytes part = part_for(ledger, copy, done, server, got);
         if (copy->answered_at >= executed_at(ledger, done) &&
-            (got ? has_value(part, done->order)
+            (got ? has_value(part, done->order) && !says_no(copy->reply)
                  : contains(part, done->order->key) &&
                        first_sent(ledger, copy) >= done->sent_at)) {
             return copy;
         }
     }
     return NULL;
+}
+
+bool has_passed_on(const struct ledger *ledger, const struct exchange *done,
+                   int server, sim_ns since)
+{
+    for (size_t i = 0; i < ledger->exchanges.count; i++) {
+        const struct exchange *copy = ledger->exchanges.at[i];
+        if (copy->sent_at > since &&
+            has_value(part_for(ledger, copy, done, server, false),
+                      done->order)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool put_lost_in_move(const struct ledger *ledger, struct text *text,
@@ -151,8 +165,8 @@ bool put_lost_in_move(const struct ledger *ledger, struct text *text,
         return false;
     }
     text_put(text,
-             "; group %d committed it, but no message has carried it to group "
-             "%d, which answered",
+             "; group %d committed it, but group %d, which answered, has "
+             "accepted no transfer that carried it",
              gid_of(ledger, done->to), gid_of(ledger, read->to));
     return true;
 }

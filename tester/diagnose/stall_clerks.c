@@ -113,21 +113,21 @@ static void add_entry(const struct ledger *ledger, int host,
     }
 }
 
-/* A test may leave a clerk without servers on purpose, and a controller may
- * wait for the same thing as a clerk. So prefer an operation on a key that
- * still gets replies. NULL: there is none. */
-static const struct order *refused_order(const struct ledger *ledger)
+/* The oldest call that still gets replies, among the operations on a key or
+ * among the others. NULL: there is none. */
+static const struct order *refused_order(const struct ledger *ledger,
+                                         bool of_key)
 {
     sim_ns lately = ledger->w->now - SIM_SECOND;
     for (size_t i = 0; i < ledger->orders.count && !ledger->incomplete; i++) {
         const struct order *order = ledger->orders.at[i];
-        if (order->kind == DOES_OTHER || order->returned_at != NEVER ||
-            order->called_at > lately) {
+        if ((order->kind != DOES_OTHER) != of_key ||
+            order->returned_at != NEVER || order->called_at > lately) {
             continue;
         }
         for (const struct exchange *at = order->first; at; at = at->next) {
             if (at->returned_at != NEVER && at->returned_at > lately &&
-                stores_keys(ledger, at->to)) {
+                (!of_key || stores_keys(ledger, at->to))) {
                 return order;
             }
         }
@@ -183,6 +183,22 @@ static void put_release(const struct ledger *ledger, struct text *text,
     }
 }
 
+/* An acquire may wait for a value that it has written itself. */
+static bool put_own_write(struct text *text, const struct exchange *read)
+{
+    struct bytes value = bytes_named(read->reply, "value");
+    for (const struct exchange *at = read->order->first;
+         value.size > 0 && at != read; at = at->next) {
+        if (is_write(at) &&
+            bytes_equal(value, bytes_named(at->request, "value"))) {
+            text_put(text, "; this very call had put that value at %.3f s",
+                     seconds(at->sent_at));
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Add how far a leader's handler had come when it refused. */
 static void put_refusal(const struct ledger *ledger, struct text *text,
                         const struct exchange *copy)
@@ -226,7 +242,9 @@ static void put_replies(const struct ledger *ledger, struct text *text,
     } else if (last[0]) {
         text_put(text, "; the last request was");
         put_message(text, last[0]->request);
-        put_release(ledger, text, order);
+        if (!put_own_write(text, last[0])) {
+            put_release(ledger, text, order);
+        }
     }
 }
 
@@ -237,10 +255,16 @@ bool stall_of_clerk(const struct ledger *ledger, struct claim *claim)
     if (!clients_waiting(w->lab, &call) || call.since + SIM_SECOND > w->now) {
         return stall_of_speed(ledger, claim);
     }
-    const struct order *refused = refused_order(ledger);
-    if (refused) {
-        call.client = refused->client;
-        call.since = refused->called_at;
+    /* A test may leave a client without servers on purpose, and a controller
+     * may wait for the same thing as a clerk. So prefer a clerk that gets
+     * replies. */
+    const struct order *refused = refused_order(ledger, true);
+    const struct order *chosen =
+        refused ? refused : refused_order(ledger, false);
+    bool is_other_call = chosen && !refused && chosen->client != call.client;
+    if (chosen) {
+        call.client = chosen->client;
+        call.since = chosen->called_at;
     }
     int host = w->count + call.client, best = -1, latest = 0;
     uint64_t asked = 0;
@@ -266,6 +290,9 @@ bool stall_of_clerk(const struct ledger *ledger, struct claim *claim)
         text_put(&text, "client %d has sent nothing since %.3f s", call.client,
                  seconds(link_of(w, host, latest)->sent_at));
         return true;
+    }
+    if (is_other_call) {
+        text_put(&text, "in %s(), ", chosen->function);
     }
     text_put(&text, "client %d keeps calling %s", call.client,
              (asked & (asked - 1)) == 0 && w->count > 1 ? "only " : "");

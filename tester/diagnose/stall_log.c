@@ -300,6 +300,11 @@ static bool tell_unsent(const struct stall *s, int to)
 
 static uint64_t applied_by(const struct stall *s, int server)
 {
+    const struct seen *seen = &s->w->servers[server];
+    /* After a restart, a service reads its snapshot from the persister. */
+    if (s->w->lab->test->service && !seen->has_delivered) {
+        return seen->delivered;
+    }
     return oracle_applied(group_of(s->w, server)->oracle, server);
 }
 
@@ -325,7 +330,12 @@ static bool tell_uncommitted(const struct stall *s, int some_follower)
     bool alone = group_of(s->w, s->leader)->count == 1;
     uint64_t commit = leaders_commit(s);
     uint64_t stored = alone ? s->index : commits_confirmed(s->w, s->leader);
-    if (commit >= s->index || stored <= commit) {
+    /* Without an entry of its own term, a leader must not commit. Only a group
+     * of shardkv depends on that entry while no clerk asks it. */
+    enum role service = s->w->lab->test->service;
+    bool is_idle =
+        last && last->term < s->term && service && service != ROLE_SHARDKV;
+    if (commit >= s->index || stored <= commit || is_idle) {
         return false;
     }
     struct text text = begin(s, s->leader, some_follower, ASKS_APPEND);

@@ -36,6 +36,7 @@ struct traffic {
     const struct exchange *carrier;   /* of the key, to any group */
     const struct exchange *numbered;  /* to the owner, naming the key's shard */
     const struct exchange *query;     /* of the owner to the controller */
+    const struct exchange *astray;    /* to the owner, answered or not */
     bool has_asked; /* the owner has sent anything to the controller */
     bool named;     /* some transfer may have been about the key's shard */
 };
@@ -47,6 +48,9 @@ static struct traffic last_traffic(const struct ledger *ledger, int owner,
     for (size_t i = 0; i < ledger->exchanges.count; i++) {
         const struct exchange *copy = ledger->exchanges.at[i];
         bool from_owner = is_of_group(ledger, copy->from, owner);
+        if (is_transfer(ledger, copy) && is_of_group(ledger, copy->to, owner)) {
+            last.astray = copy;
+        }
         last.has_asked |= from_owner && gid_of(ledger, copy->to) == 0;
         if (!copy->by_leader || !copy->reply.type) {
             continue;
@@ -96,6 +100,17 @@ static void put_whereabouts(const struct ledger *ledger, struct text *text,
                             struct traffic last, int owner, struct bytes key)
 {
     const struct exchange *carrier = last.carrier;
+    if (!last.own && last.astray) {
+        text_put(text,
+                 ", and its leader has never answered a transfer; the last %s "
+                 "went at %.3f s to server %d%s",
+                 last.astray->method, seconds(last.astray->sent_at),
+                 last.astray->to,
+                 leads(&ledger->w->servers[last.astray->to])
+                     ? ""
+                     : ", which does not lead");
+        return;
+    }
     if (!carrier && last.numbered) { /* the key may have had no value */
         text_put(text, ", although it got a call about that shard at %.3f s: ",
                  seconds(last.numbered->sent_at));
@@ -171,6 +186,16 @@ static bool put_forgotten(const struct ledger *ledger, struct text *text,
             restore->at > served->answered_at) {
             text_put(text, "; since then, ");
             put_restore(ledger, text, restore);
+        } else if (restore && restore->at > served->answered_at) {
+            text_put(text, "; since then, server %d has restarted",
+                     restore->server);
+        }
+        if (carrier && carrier->index == 0 &&
+            is_of_group(ledger, carrier->to, owner)) {
+            text_put(text,
+                     "; the handler of the %s that brought it added no entry "
+                     "to the log",
+                     carrier->method);
         }
     }
     return served != NULL;

@@ -44,7 +44,7 @@ static bool put_covering(const struct ledger *ledger, struct text *text,
             found = restore;
         }
     }
-    if (!found) {
+    if (!found || has_passed_on(ledger, done, read->to, found->at)) {
         return false;
     }
     text_put(text, "; ");
@@ -190,7 +190,15 @@ static void put_other_loss(const struct ledger *ledger, struct text *text,
                      read->answered_at)) {
         return;
     }
-    if (done->to != read->to && in_one_group(ledger, done->to, read->to)) {
+    if (in_one_group(ledger, done->to, read->to) &&
+        read->taken_before < done->index) {
+        text_put(text,
+                 "; when the get arrived, server %d had applied only up to "
+                 "index %" PRIu64
+                 ", so did it read before the get was committed?",
+                 read->to, read->taken_before);
+    } else if (done->to != read->to &&
+               in_one_group(ledger, done->to, read->to)) {
         text_put(text, "; server %d had received that entry as a follower",
                  read->to);
     } else if (!any_get_had_value(ledger)) {

@@ -278,6 +278,16 @@ static void add_blocked(struct diagnosis *diagnosis,
     }
 }
 
+/* The first line about a thread that handles an RPC, such as server0/KV.Get. */
+static const char *find_handler(const char *lines)
+{
+    const char *line = find_line(lines, "server");
+    while (line && line[strcspn(line, ". ")] != '.') {
+        line = find_line(strchr(line, '\n'), "server");
+    }
+    return line;
+}
+
 /* These failures name an operation and a thread. Add the function, which may
  * be far from the one in which the thread began. */
 static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
@@ -289,6 +299,10 @@ static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
         /* A block that is too small shows only where it is used. */
         const char *origin =
             freed ? freed : find_line(failure->places, "allocated");
+        if (!first &&
+            kind == VERDICT_DEADLOCK) { /* all wait, but in no cycle */
+            first = find_handler(failure->stuck);
+        }
         add_line(diagnosis, first);
         add_line(diagnosis, origin != first ? origin : NULL);
         if (first && strcmp(failure->rule, "mutex locked twice") == 0) {

@@ -60,6 +60,14 @@ all 1206 TestBasic3A taken for a duplicate, or its value stored wrongly
 all 1211 TestUnreliableKVSrv reply to a retry, .value: ""., which differs from the reply to the first copy
 all 1227 TestCtrlerBasic the last request was .op: 0, .* number: 5,
 all 1231 TestShardStatic although it got a call about that shard at 0.967 s: Install
+all 1302 TestRestartReplayRSM had to execute its log again; its counter is now 1, after index 101
+all 1310 TestPersistOneClient3A when the get arrived, server 2 had applied only up to index 0
+all 1314 TestBasicKVSrv server0/KVSrv.Write waits for a condition variable .* in on_Write
+all 1323 TestOneClientUnreliableLock this very call had put that value
+all 1333 TestShardConcurrent1 of server 5; its shard has since moved away and back
+all 1334 TestShardStatic the last Install went at .* to server 6, which does not lead
+all 1337 TestJoinBasic5A group 2, which answered, has accepted no transfer that carried it
+all 1338 TestRecoverCtrler5B in shardkv1_recover.., client 3 keeps calling only server 0
 T
 if thorough; then
     plant causes/780
@@ -116,7 +124,7 @@ shardctrler/12 TestCtrlerMulti ctrler_join.1 2. entered the log as two different
 shardkv/01 TestShardJoinLeave carried it to group 2 .* which did not keep it
 shardkv/02 TestShardLostReplies executed it after it had given the key away
 shardkv/05 TestShardRetryAfterMove the first went to group 1 and the retry to group 2
-shardkv/08 TestShardInterruptedMove no group has ever sent it a shard
+shardkv/08 TestShardInterruptedMove its leader has never answered a transfer; the last Install went at 4.019 s
 shardkv/14 TestShardLateTransfer committed a late or repeated Install
 shardkv/16 TestShardLostReplies a call between groups keeps repeating: Install
 T

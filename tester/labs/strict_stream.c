@@ -32,7 +32,9 @@ static void check_heartbeats(struct cluster *c, int leader, sim_ns began,
 {
     for (int i = 0; i < SERVERS; i++) {
         sim_ns last = sent_at[leader][i] > began ? sent_at[leader][i] : began;
-        REQUIRE(c, i == leader || sim_now() - last <= silence_most,
+        REQUIRE(c,
+                i == leader || !is_running(c, i) ||
+                    sim_now() - last <= silence_most,
                 "a leader sends heartbeats",
                 "the leader, server %d, sent nothing to server %d for 300 ms "
                 "while it took a command every %" PRIu64
@@ -41,12 +43,12 @@ static void check_heartbeats(struct cluster *c, int leader, sim_ns began,
     }
 }
 
-/* The stream lasts until all have applied its first command, and long enough
- * for a heartbeat to be missed. An election, which a slow start can still
- * cause, only ends it. */
-static void stream(struct cluster *c, uint64_t every_ms)
+/* The stream lasts until all running servers have applied its first command,
+ * and long enough for a heartbeat to be missed. An election, which a slow start
+ * can still cause, only ends it. */
+static void stream(struct cluster *c, uint64_t every_ms, int running)
 {
-    agree(c, random_value(c), ALL_SERVERS, RETRY);
+    agree(c, random_value(c), running, RETRY);
     int leader = check_one_leader(c);
     sim_ns began = sim_now();
     struct raft_start first = submit(c, leader, random_value(c));
@@ -59,7 +61,7 @@ static void stream(struct cluster *c, uint64_t every_ms)
         }
         check_heartbeats(c, leader, began, every_ms);
         int count = oracle_committed(c->lab->oracle, first.index);
-        applied = count == SERVERS;
+        applied = count == running;
         REQUIRE(
             c, applied || sim_now() - began <= apply_most,
             "commands of a stable leader are applied",
@@ -67,7 +69,7 @@ static void stream(struct cluster *c, uint64_t every_ms)
             " within 2 s while the leader, server %d, took a command every "
             "%" PRIu64
             " ms: each command postpones replication, the commit or applying",
-            count, SERVERS, first.index, leader, every_ms);
+            count, running, first.index, leader, every_ms);
         submit(c, leader, random_value(c));
     }
 }
@@ -79,11 +81,15 @@ LAB_TEST(TestContractSteadyCommands,
     static const uint64_t every_ms[] = {190, 90, 45, 19, 9, 4, 2, 1};
     observe(hear_request, NULL);
     for (size_t i = 0; i < sizeof(every_ms) / sizeof(every_ms[0]); i++) {
-        stream(c, every_ms[i]);
+        stream(c, every_ms[i], SERVERS);
     }
     /* Now the log always grows before a reply returns, so a leader that commits
      * only its last entry never commits. */
     set_latency(c, 5 * SIM_MS, SIM_MS);
-    stream(c, 4);
+    stream(c, 4, SERVERS);
+    /* The same with a bare majority, in which the only follower always lags. */
     agree(c, random_value(c), ALL_SERVERS, RETRY);
+    crash(c, (check_one_leader(c) + 1) % SERVERS);
+    stream(c, 4, SERVERS - 1);
+    agree(c, random_value(c), SERVERS - 1, RETRY);
 }

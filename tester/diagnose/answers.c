@@ -147,6 +147,15 @@ bool explain_answer(const struct ledger *ledger, bool of_value,
     if (!of_value) {
         return put_unfounded(ledger, &text, order);
     }
+    if (copy && order->status > KV_MAYBE) {
+        put_order(&text, order);
+        text_put(
+            &text,
+            " returned a status that only the service knows, after the reply");
+        put_message(&text, copy->reply);
+        text_put(&text, " of server %d", copy->to);
+        return true;
+    }
     /* A service may read without the log, if it does so correctly. */
     bool may_be_fresh =
         order->kind == GETS && copy && copy->index == 0 && copy->by_leader;

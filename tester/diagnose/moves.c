@@ -210,7 +210,8 @@ bool put_carrier(const struct ledger *ledger, struct text *text,
                 ", which did not keep it, or was not waiting for the shard");
         }
     } else if (next_transfer(ledger, done, done->to, false)) {
-        text_put(text, "; its shard has since moved away and back");
+        text_put(text, "; its shard has since moved away from group %d",
+                 gid_of(ledger, done->to));
         return true;
     }
     return carrier != NULL;

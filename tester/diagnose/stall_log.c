@@ -220,7 +220,8 @@ static void put_refusal_reason(const struct stall *s, struct text *text, int to)
         text_put(text, link->snapshot_at > link->lowered_at
                            ? ", and it has not accepted the leader's snapshot"
                            : ", but the leader does not send its snapshot");
-    } else if (last->mismatched && link->snapshots < MANY &&
+    } else if (last->mismatched && last->request.index > 0 &&
+               link->snapshots < MANY &&
                s->w->lapse.text[0] == '\0') { /* else it may be a victim */
         put_backing_up(s, text, link);
     }

@@ -118,7 +118,7 @@ static void put_whereabouts(const struct ledger *ledger, struct text *text,
         return;
     }
     if (!carrier) {
-        text_put(text, !last.own ? ", and no group has ever sent it a shard"
+        text_put(text, !last.own ? ", and nobody has ever sent it a shard"
                        : !last.named
                            ? ", and no call has ever moved that shard, "
                              "although others have moved"

@@ -8,6 +8,7 @@
 
 #include "kvsrv1/versioned.h"
 #include "tester/diagnose/ledger.h"
+#include "tester/harness/clients/versions.h"
 
 struct write {
     const struct order *order;
@@ -206,7 +207,11 @@ static bool put_deviation(const struct walk *walk, struct text *text,
     struct bytes rest = {walk->value.data + stop.offset,
                          walk->value.size - stop.offset};
     const struct order *twice = write_at(walk, stop.offset, put, stop.write);
-    if (walk->writes[put].order->kind == PUTS &&
+    /* Tests repeat their values in each round, so a complete value may also
+     * look like the one before the put. */
+    bool is_complete = stop.write == walk->count && twice && stop.offset > 0 &&
+                       rest.size == twice->value.size;
+    if (walk->writes[put].order->kind == PUTS && !is_complete &&
         put_survival(walk, text, put, copy)) {
         return true;
     }
@@ -240,6 +245,30 @@ static bool put_deviation(const struct walk *walk, struct text *text,
                      contains(rest, next->order->value));
     }
     return true;
+}
+
+/* A put may have taken effect although it was refused. */
+static bool put_refused(const struct walk *walk, struct text *text)
+{
+    const struct order *refused = NULL;
+    for (size_t i = 0; i < walk->ledger->orders.count; i++) {
+        const struct order *order = walk->ledger->orders.at[i];
+        if (order->kind != PUTS || order->value.size == 0 ||
+            !bytes_equal(order->key, walk->read->key) ||
+            !bytes_equal(order->value, walk->value)) {
+            continue;
+        }
+        if (order->status == KV_OK || order->status == KV_MAYBE) {
+            return false;
+        }
+        refused = order;
+    }
+    if (refused) {
+        text_put(text, "the result has the value of ");
+        put_order(text, refused);
+        text_put(text, ", which had returned %s", status_name(refused->status));
+    }
+    return refused != NULL;
 }
 
 /* Keys may collide in the service's table. */
@@ -298,7 +327,7 @@ bool put_wrong_value(const struct ledger *ledger, struct text *text,
     }
     collect(&walk);
     bool found =
-        put_foreign(&walk, text) ||
+        put_refused(&walk, text) || put_foreign(&walk, text) ||
         (copy && walk.count > 0 &&
          (put_deviation(&walk, text, copy) || put_wrong_version(&walk, text)));
     free(walk.writes);

@@ -64,10 +64,13 @@ all 1302 TestRestartReplayRSM had to execute its log again; its counter is now 1
 all 1310 TestPersistOneClient3A when the get arrived, server 2 had applied only up to index 0
 all 1314 TestBasicKVSrv server0/KVSrv.Write waits for a condition variable .* in on_Write
 all 1323 TestOneClientUnreliableLock this very call had put that value
-all 1333 TestShardConcurrent1 of server 5; its shard has since moved away and back
+all 1333 TestShardConcurrent1 of server 5; its shard has since moved away from group 1
 all 1334 TestShardStatic the last Install went at .* to server 6, which does not lead
 all 1337 TestJoinBasic5A group 2, which answered, has accepted no transfer that carried it
 all 1338 TestRecoverCtrler5B in shardkv1_recover.., client 3 keeps calling only server 0
+all 1448 TestSnapshotRecover3B the append of "x 0 394 y" took effect twice
+all 1455 TestReliablePutKVSrv1 the put of "refused", which had returned KV_WRONG_VERSION$
+all 1480 TestJoinBasic5A returned a status that only the service knows, after the reply .done: true, status: 4
 T
 if thorough; then
     plant causes/780

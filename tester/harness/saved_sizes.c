@@ -29,15 +29,19 @@ size_t snapshot_bytes(const struct cluster *c)
     return largest(c, persister_snapshot_bytes);
 }
 
+static bool has_snapshot(struct cluster *c, int server)
+{
+    if (server == ANY_SAVER) {
+        return snapshot_bytes(c) > 0;
+    }
+    return persister_snapshot_bytes(lab_server(c->lab, server)->persister) > 0;
+}
+
 void cluster_check_snapshot_saved(struct cluster *c, int server)
 {
     enum { POLLS = 100, POLL_MS = 100 };
     static const char rule[] = "a snapshot is saved";
-    for (int i = 0; (server == ANY_SAVER
-                         ? snapshot_bytes(c)
-                         : persister_snapshot_bytes(
-                               lab_server(c->lab, server)->persister)) == 0;
-         i++) {
+    for (int i = 0; !has_snapshot(c, server); i++) {
         if (i == POLLS && server == ANY_SAVER) {
             cluster_fail(
                 c, rule,

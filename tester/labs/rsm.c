@@ -407,8 +407,8 @@ RSM_TEST(TestSlowCommitRSM,
         submit_many(c, &submission, &helper, 1, leader, COUNTER_INC);
         sleep_ms(ms);
         delay_messages_to(c, leader, 0);
-        submit_around(HERE(c), COUNTER_NULL,
-                      NULL); /* fills its index, if it was lost */
+        /* If its entry was lost, it may wait for another at that index. */
+        submit_around(HERE(c), COUNTER_NULL, NULL);
         require_all_return(HERE(c), &submission, 1, 60000);
         join(helper);
         submitted++;

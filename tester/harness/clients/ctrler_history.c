@@ -135,9 +135,8 @@ static void check_number(struct cluster *c, int asked,
         cluster_fail(c, rule,
                      "ctrler_query(%d) returned configuration %s, although "
                      "the changes before its call had led to number %d; that "
-                     "is not the earlier "
-                     "configuration %d, so the content has changed but the "
-                     "number has not",
+                     "is not the earlier configuration %d, so the content has "
+                     "changed but the number has not",
                      asked, map_text(map).text, least, found);
     }
     if (found < least) {

@@ -12,7 +12,7 @@ prints 0 '^TestStrictFigure8 +S ' list
 prints 0 '^TestStrictLateAppend ' list strict
 prints 0 '^28 passed, 0 failed' test 2
 prints 0 '^pass +TestSpeed3A ' test TestSpeed4A
-prints 0 '^10 tests' list 4B
+prints 0 '^9 tests' list 4B
 prints 0 '^10 tests' list rsm
 prints 0 '"name": "TestBackup2B"' list --json
 prints 0 '^raftlab [0-9]' --version

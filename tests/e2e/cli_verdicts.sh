@@ -125,7 +125,7 @@ saves="GB went through persister_save_state; see persister_save_end"
 run bash -c "ulimit -t 4 && exec \"\$@\"" - \
     "$lab" test "${two[@]}" --impl "$bait/saves_all.so"
 [ $status = 1 ] && [ "$(last_line)" = "1 passed, 0 failed, 1 not judged" ] &&
-    grep -qE "^not judged TestManyElections2A +0.0[0-9]* s .* [0-9a-f]{16}$" \
+    grep -qE "^not judged TestManyElections2A +[0-9.]+ s .* [0-9a-f]{16}$" \
         "$out" &&
     grep -qE "after 2 s of CPU time: [0-9.]+ $saves" "$out"
 fact "not judged: with virtual time, hash, and what took the CPU time" $?

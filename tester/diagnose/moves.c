@@ -171,24 +171,6 @@ bool put_lost_in_move(const struct ledger *ledger, struct text *text,
     return true;
 }
 
-/* Has the group of a read answered for the shard between a write and a time? */
-static bool has_served_before(const struct ledger *ledger,
-                              const struct exchange *done,
-                              const struct exchange *read, sim_ns before)
-{
-    for (size_t i = 0; i < ledger->orders.count; i++) {
-        const struct order *order = ledger->orders.at[i];
-        const struct exchange *copy = accepted_copy(ledger, order);
-        if (order->kind != DOES_OTHER && order->returned_at != NEVER && copy &&
-            in_one_group(ledger, copy->to, read->to) &&
-            in_one_shard(ledger, order->key, done->order->key) &&
-            copy->sent_at > done->answered_at && copy->answered_at < before) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool put_carrier(const struct ledger *ledger, struct text *text,
                  const struct exchange *done, const struct exchange *read)
 {
@@ -199,12 +181,7 @@ bool put_carrier(const struct ledger *ledger, struct text *text,
         put_transfer(text, carrier);
         text_put(text, " carried it to group %d at %.3f s",
                  gid_of(ledger, read->to), seconds(carrier->sent_at));
-        if (!in_one_group(ledger, done->to, read->to) &&
-            has_served_before(ledger, done, read, carrier->answered_at)) {
-            text_put(
-                text,
-                ", but that group had served the shard without waiting for it");
-        } else if (!put_steps(ledger, text, carrier)) {
+        if (!put_steps(ledger, text, carrier)) {
             text_put(
                 text,
                 ", which did not keep it, or was not waiting for the shard");

@@ -190,13 +190,6 @@ static bool put_forgotten(const struct ledger *ledger, struct text *text,
             text_put(text, "; since then, server %d has restarted",
                      restore->server);
         }
-        if (carrier && carrier->index == 0 &&
-            is_of_group(ledger, carrier->to, owner)) {
-            text_put(text,
-                     "; the handler of the %s that brought it added no entry "
-                     "to the log",
-                     carrier->method);
-        }
     }
     return served != NULL;
 }

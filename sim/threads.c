@@ -166,7 +166,7 @@ struct thread *threads_busiest(void)
 }
 
 /* Say why a thread does not run, as the end of a sentence. The pointers lead
- * into objects of the code under test: which it may have freed meanwhile. */
+ * into objects of the code under test, which it may have freed meanwhile. */
 static void describe_wait(struct thread *thread, char *text, size_t bytes)
 {
     uint64_t owner = 0;

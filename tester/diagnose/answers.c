@@ -168,8 +168,8 @@ bool explain_answer(const struct ledger *ledger, bool of_value,
 
 bool explain_divergence(const struct ledger *ledger, struct claim *claim)
 {
-    const struct restore *found =
-        NULL; /* the first snapshot, or else a restart */
+    /* Take the first snapshot, or else the first restart. */
+    const struct restore *found = NULL;
     for (size_t i = 0;
          i < ledger->restores.count && (!found || found->index == 0); i++) {
         const struct restore *restore = ledger->restores.at[i];

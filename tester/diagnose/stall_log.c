@@ -331,8 +331,8 @@ static bool tell_uncommitted(const struct stall *s, int some_follower)
     bool alone = group_of(s->w, s->leader)->count == 1;
     uint64_t commit = leaders_commit(s);
     uint64_t stored = alone ? s->index : commits_confirmed(s->w, s->leader);
-    /* Without an entry of its own term, a leader must not commit. Only a group
-     * of shardkv depends on that entry while no clerk asks it. */
+    /* Without an entry of its own term, a leader must not commit (§5.4.2). Only
+     * a group of shardkv depends on that entry while no clerk asks it. */
     enum role service = s->w->lab->test->service;
     bool is_idle =
         last && last->term < s->term && service && service != ROLE_SHARDKV;

@@ -299,8 +299,8 @@ static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
         /* A block that is too small shows only where it is used. */
         const char *origin =
             freed ? freed : find_line(failure->places, "allocated");
-        if (!first &&
-            kind == VERDICT_DEADLOCK) { /* all wait, but in no cycle */
+        /* All threads may wait without forming a cycle. */
+        if (!first && kind == VERDICT_DEADLOCK) {
             first = find_handler(failure->stuck);
         }
         add_line(diagnosis, first);

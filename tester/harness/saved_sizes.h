@@ -18,8 +18,9 @@ size_t group_snapshot_bytes(const struct cluster *c, int group);
 size_t group_saved_bytes(const struct cluster *c, int group);
 
 /* After a call of raft_snapshot(): this server, or any, saves a snapshot within
- * 10 s. A short log survives crashes without one, so nothing else shows it. The
- * wait is for a Raft that saves snapshots on a thread of its own (R22). */
+ * 10 s of virtual time, or the run fails. Waits, on a fiber of the tester. A
+ * short log survives crashes without one, so nothing else shows it. The wait is
+ * for a Raft that saves snapshots on a thread of its own (R22). */
 enum { ANY_SAVER = -1 };
 #define check_snapshot_saved(c, server)                                        \
     cluster_check_snapshot_saved(HERE(c), (server))

@@ -1,5 +1,9 @@
 /* lab_calls.c - calls between servers carry the messages of their cores.
- * Layer: hosts. */
+ * Layer: hosts.
+ *
+ * With -DLAB_ONE_WAY every reply is empty, and an answer travels like any other
+ * message, in a call that its sender makes. The transport of etcd (rafthttp)
+ * works that way. */
 #include "hosts/lab_core.h"
 #include "raftcore/wire.h"
 
@@ -39,7 +43,11 @@ void on_Step(struct raft *rf, const struct step_args *args,
     struct rc_messages responses = {NULL, 0, 0};
     crew_enter(&rf->crew);
     step_all(rf, args->messages, args->messages_count);
+#ifdef LAB_ONE_WAY
+    drive(rf, -1, NULL);
+#else
     drive(rf, args->from, &responses);
+#endif
     crew_leave(&rf->crew);
     reply->messages = pack_all(&responses);
     reply->messages_count = responses.count;

@@ -155,6 +155,7 @@ void call_threads(void)
 
 static pthread_key_t key;
 static void *destroyed;
+static _Thread_local void *volatile own_value; /* through __tls_get_addr() */
 
 static void destroy(void *value)
 {
@@ -165,6 +166,8 @@ static void *sets_value(void *argument)
 {
     CHECK(pthread_getspecific(key) == NULL);
     CHECK(pthread_setspecific(key, argument) == 0);
+    CHECK(own_value == NULL);
+    own_value = argument;
     sched_yield();
     CHECK(pthread_getspecific(key) == argument);
     return NULL;
@@ -175,7 +178,9 @@ void call_keys(void)
     int __pthread_key_create(pthread_key_t *, void (*)(void *));
     CHECK(pthread_key_create(&key, destroy) == 0);
     CHECK(pthread_setspecific(key, &key) == 0);
+    own_value = &key;
     joined(started(sets_value, five()));
+    CHECK(own_value == &key);
     CHECK(destroyed == five() && pthread_getspecific(key) == &key);
     CHECK(pthread_key_delete(key) == 0);
     CHECK(pthread_setspecific(key, NULL) == EINVAL);

@@ -1,6 +1,6 @@
 /* test_calls.c - every name of sim/calls.def: simulated ones have their effect
  * in plug-ins of two compilers at -O0, at -O2, fortified and with exceptions;
- * refused ones are refused by name.
+ * they have it again after a restart; refused ones are refused by name.
  * Layer: tests. The plug-ins are in tests/plugins/calls/. */
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,9 +39,13 @@ static struct sim_plugin *open_calls(const char *build)
 
 /* ---- On a server ---------------------------------------------------------*/
 
+/* Each build is tested in a server's first life, and in its second. */
+#define LIVES (2 * BUILDS)
+
 struct job {
     struct sim_plugin *plugin;
     void (*on_server)(struct job *job);
+    bool restarted; /* on_server runs in the server's second life */
     struct sim_image *image;
     int way;
     const char *path;
@@ -49,9 +53,23 @@ struct job {
     int failure_bytes;
 };
 
+static struct job job_of(int life, void (*on_server)(struct job *job))
+{
+    return (struct job){.plugin = open_calls(builds[life / 2]),
+                        .on_server = on_server,
+                        .restarted = life % 2 == 1};
+}
+
 static void call_on_server(void *argument)
 {
     struct job *job = argument;
+    job->on_server(job);
+}
+
+static void construct_and_call(void *argument)
+{
+    struct job *job = argument;
+    sim_image_construct(job->image);
     job->on_server(job);
 }
 
@@ -65,7 +83,13 @@ static void boot(void *argument)
         sim_fail(SIM_BUG, "%s", error);
     }
     sim_node_boot(node);
-    sim_node_call(node, "calls", call_on_server, job);
+    if (job->restarted) {
+        sim_node_crash(node);
+        sim_image_reset(job->image);
+        sim_node_boot(node);
+    }
+    sim_node_call(node, "calls",
+                  job->restarted ? construct_and_call : call_on_server, job);
     sim_node_free(node);
 }
 
@@ -78,15 +102,16 @@ static void run_all(struct job *job)
 
 START_TEST(each_name_has_its_effect)
 {
-    struct job job = {.plugin = open_calls(builds[_i]), .on_server = run_all};
+    struct job job = job_of(_i, run_all);
     uint64_t first = 0;
     for (uint64_t seed = 1; seed <= 5; seed++) {
         for (int policy = SIM_RANDOM; policy <= SIM_PCT; policy++) {
             job.failure_bytes = -1;
             uint64_t hash = sim_ok(seed, (enum sim_policy)policy, boot, &job);
             first = first ? first : hash;
-            ck_assert_msg(job.failure_bytes == 0, "%s, seed %d, policy %d:\n%s",
-                          builds[_i], (int)seed, policy, job.failures);
+            ck_assert_msg(
+                job.failure_bytes == 0, "%s, life %d, seed %d, policy %d:\n%s",
+                builds[_i / 2], _i % 2 + 1, (int)seed, policy, job.failures);
         }
     }
     /* The unwinder initialized itself during the first run, but without a
@@ -123,7 +148,7 @@ static void run_end(struct job *job)
 
 START_TEST(the_end_of_a_server_is_the_end_of_the_run)
 {
-    struct job job = {.plugin = open_calls(builds[_i]), .on_server = run_end};
+    struct job job = job_of(_i, run_end);
     for (job.way = 0; job.way < WAYS_TO_END; job.way++) {
         sim_ends(ways_to_end[job.way].end, ways_to_end[job.way].what, boot,
                  &job);
@@ -152,9 +177,8 @@ static void run_open(struct job *job)
 
 START_TEST(servers_have_no_files)
 {
-    struct job job = {.plugin = open_calls(builds[_i]),
-                      .on_server = run_open,
-                      .path = "no-such-file"};
+    struct job job = job_of(_i, run_open);
+    job.path = "no-such-file";
     for (job.way = 0; job.way < FILE_CALLS; job.way++) {
         char what[64];
         snprintf(what, sizeof(what), "server 0 called %s(\"",
@@ -245,10 +269,10 @@ SUITE(sim_calls)
 {
     Suite *suite = suite_create("sim_calls");
     TCase *tc = tcase_create("calls");
-    tcase_add_loop_test(tc, each_name_has_its_effect, 0, BUILDS);
+    tcase_add_loop_test(tc, each_name_has_its_effect, 0, LIVES);
     tcase_add_loop_test(tc, the_end_of_a_server_is_the_end_of_the_run, 0,
-                        BUILDS);
-    tcase_add_loop_test(tc, servers_have_no_files, 0, BUILDS);
+                        LIVES);
+    tcase_add_loop_test(tc, servers_have_no_files, 0, LIVES);
     tcase_add_test(tc, no_simulated_name_is_forgotten);
     tcase_add_test(tc, every_refused_name_is_named);
     suite_add_tcase(suite, tc);

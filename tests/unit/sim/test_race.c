@@ -21,6 +21,7 @@ static struct {
     const char *name; /* of a litmus program */
     void (*run)(void);
     bool races;
+    bool restarted; /* it runs in the server's second life */
 } now;
 
 static void open_program(const char *file)
@@ -36,12 +37,18 @@ static void open_program(const char *file)
 static void close_program(void)
 {
     sim_plugin_free(now.plugin);
+    now.restarted = false;
 }
 
 static void run_litmus(void *unused)
 {
     (void)unused;
     now.run();
+}
+
+static void construct(void *image)
+{
+    sim_image_construct(image);
 }
 
 static void look_up(const struct litmus *list, size_t index)
@@ -59,6 +66,12 @@ static void body(void *index)
     look_up(sim_image_symbol(image, "litmus_list"), *(size_t *)index);
     if (now.name) {
         sim_node_boot(node);
+        if (now.restarted) {
+            sim_node_crash(node);
+            sim_image_reset(image);
+            sim_node_boot(node);
+            sim_node_call(node, "construct", construct, image);
+        }
         sim_node_call(node, "main", run_litmus, NULL);
     }
     sim_node_free(node);
@@ -122,6 +135,16 @@ END_TEST
 START_TEST(libc_functions_are_watched)
 {
     check_all_of(libc_program, policies[_i], 62);
+}
+END_TEST
+
+/* A restart resets the image's data, and with it the slots of its imports. */
+START_TEST(a_restarted_server_is_watched_as_well)
+{
+    static const char *const programs[] = {plain_program, atomic_program,
+                                           libc_program};
+    now.restarted = true;
+    check_all_of(programs[_i], SIM_RANDOM, 26);
 }
 END_TEST
 
@@ -236,6 +259,7 @@ SUITE(sim_race)
     tcase_add_loop_test(tcase, locks_and_threads_order, 0, 3);
     tcase_add_loop_test(tcase, atomics_order_as_c11_says, 0, 3);
     tcase_add_loop_test(tcase, libc_functions_are_watched, 0, 3);
+    tcase_add_loop_test(tcase, a_restarted_server_is_watched_as_well, 0, 3);
     tcase_add_test(tcase, the_same_seed_gives_the_same_report);
     tcase_add_test(tcase, a_report_names_threads_functions_and_bytes);
     tcase_add_test(tcase, what_lay_on_a_stack_before_is_forgotten);

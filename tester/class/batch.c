@@ -220,7 +220,7 @@ static void print_for_staff(const json_t *row, double max_score)
     if (member_is(row, "status", "refused") && !json_object_get(row, "score")) {
         printf("for the staff: %s has no score: %s\n", name,
                member_text(row, "note"));
-    } else if (json_object_get(row, "over_budget")) {
+    } else if (member_flag(row, "for_staff")) {
         printf("for the staff: %s: %s\n", name, member_text(row, "note"));
     } else if (json_object_get(row, "alternative") && score < max_score) {
         printf(
@@ -239,12 +239,20 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
     const struct gradebook *book = &batch->records->book;
     double max_score = member_number(batch->class, "max_score");
     char *missing = batch_missing(&batch->records->roster);
-    size_t borrowed = 0;
+    size_t borrowed = 0, provisional = 0;
     print_changes(batch, rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
         borrowed += member_is(row, "raft_below", "reference");
+        provisional += json_object_get(row, "provisional") != NULL;
         print_for_staff(row, max_score);
+    }
+    if (provisional > 0) {
+        printf("to accept a provisional grade, give --corrections a row with "
+               "\"%s\" or \"%s\" in the column \"accept\" (docs/deadlines.md); "
+               "to run what was left out, raise \"budget_s\"\n",
+               acceptance_words[ACCEPT_INAPPLICABLE],
+               acceptance_words[ACCEPT_BUDGET]);
     }
     if (borrowed > 0) {
         printf("%zu of %zu services ran on the reference Raft; to forbid that, "

@@ -453,24 +453,53 @@ static json_t *standing_to_correct(const struct reading *r)
                : standing_of(r);
 }
 
+static bool add_correction(json_t *standing, json_t *correction)
+{
+    json_object_update_missing_new(standing,
+                                   json_pack("{s:[]}", "corrections"));
+    return json_array_append_new(json_object_get(standing, "corrections"),
+                                 correction) == 0;
+}
+
+/* It concerns the code, and so the whole team. */
+static bool read_acceptance(const struct reading *r, const char *cell,
+                            const char *reason)
+{
+    for (const char *const *word = acceptance_words; *word; word++) {
+        if (strcasecmp(cell, *word) == 0) {
+            return add_correction(
+                standing_of(r),
+                json_pack("{s:s, s:s}", "reason", reason, "accept", *word));
+        }
+    }
+    return table_complain(
+        &r->table, r->row, "cannot accept '%s'; write \"%s\" or \"%s\"", cell,
+        acceptance_words[ACCEPT_INAPPLICABLE], acceptance_words[ACCEPT_BUDGET]);
+}
+
 static bool read_correction_row(struct reading *r)
 {
     const struct table *table = &r->table;
     char *points = cell_at(r, table_column(table, "points"));
     char *score = cell_at(r, table_column(table, "score"));
+    char *accept = cell_at(r, table_column(table, "accept"));
     char *reason = cell_at(r, table_column(table, "reason"));
     const char *cell = is_blank(score) ? points : score;
     json_t *standing = standing_to_correct(r);
     double number = 0;
     bool ok = false;
-    if (is_blank(points) == is_blank(score)) {
-        table_complain(table, r->row, "fill in either \"points\" or \"score\"");
-    } else if (!table_number(cell, &number) || (cell == score && number < 0)) {
+    if (!is_blank(points) + !is_blank(score) + !is_blank(accept) != 1) {
+        table_complain(table, r->row,
+                       "fill in either \"points\" or \"score\" or \"accept\"");
+    } else if (is_blank(accept) && (!table_number(cell, &number) ||
+                                    (cell == score && number < 0))) {
         table_complain(table, r->row, "'%s' must be a number such as %s", cell,
                        cell == score ? "27.5" : "2.5 or -3");
     } else if (is_blank(reason)) {
         table_complain(table, r->row, "the correction for '%s' needs a reason",
                        r->label);
+    } else if (!is_blank(accept)) {
+        ok = read_acceptance(r, accept, reason);
     } else if (cell == score &&
                sets_score(json_object_get(standing, "corrections"))) {
         table_complain(table, r->row, "an earlier line sets the score of '%s'",
@@ -479,24 +508,23 @@ static bool read_correction_row(struct reading *r)
         json_t *correction = json_pack("{s:s}", "reason", reason);
         member_set_number(correction, cell == score ? "score" : "points",
                           number);
-        json_object_update_missing_new(standing,
-                                       json_pack("{s:[]}", "corrections"));
-        ok = json_array_append_new(json_object_get(standing, "corrections"),
-                                   correction) == 0;
+        ok = add_correction(standing, correction);
     }
     free(points);
     free(score);
+    free(accept);
     free(reason);
     return ok;
 }
 
 bool ledger_read_corrections(const struct ledger *ledger, const char *path)
 {
-    struct reading *r = begin(ledger, path, "points score reason");
+    struct reading *r = begin(ledger, path, "points score accept reason");
     if (!r) {
         return false;
     }
-    int amounts = use_column(r, "points") + use_column(r, "score");
+    int amounts = use_column(r, "points") + use_column(r, "score") +
+                  use_column(r, "accept");
     bool ok = amounts > 0 && use_column(r, "reason");
     if (!ok) {
         complain(

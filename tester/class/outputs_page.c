@@ -88,16 +88,29 @@ static const char *name_of(const json_t *row)
 
 /* ---- What needs attention -----------------------------------------------*/
 
-static void write_cases(const json_t *class, const char *heading, bool scored,
-                        FILE *to)
+static bool has_no_score(const json_t *row)
+{
+    return !json_object_get(row, "score");
+}
+
+static bool is_for_staff(const json_t *row)
+{
+    return member_flag(row, "for_staff");
+}
+
+static bool was_not_run(const json_t *row)
+{
+    return !has_no_score(row) && !member_is(row, "status", "graded");
+}
+
+static void write_cases(const json_t *class, const char *heading,
+                        bool (*belongs)(const json_t *row), FILE *to)
 {
     const json_t *row;
     size_t count = 0;
     for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
          i++) {
-        if ((member_is(row, "status", "graded") &&
-             !json_object_get(row, "over_budget")) ||
-            (json_object_get(row, "score") != NULL) != scored) {
+        if (!belongs(row)) {
             continue;
         }
         if (count++ == 0) {
@@ -322,9 +335,11 @@ void outputs_page(const json_t *class, FILE *to)
         "</h1>\n<p>This page is for the staff, because it names hidden tests. "
         "The points are also in <a href=\"grades.csv\">grades.csv</a>.\n",
         to);
-    write_cases(class, "Without a score", false, to);
+    write_cases(class, "Without a score", has_no_score, to);
+    write_cases(class, "Not tested in full: check these before you publish",
+                is_for_staff, to);
     write_mistakes(class, to);
-    write_cases(class, "Submissions that could not be run in full", true, to);
+    write_cases(class, "Submissions that could not be run", was_not_run, to);
     write_histogram(class, to);
     write_submissions(class, to);
     fputs("<h2>Tests that fail</h2>\n<table><tr><th>test"

@@ -27,6 +27,9 @@ static const char *reason_to_rerun(const struct terms *terms, json_t *report,
     if (!member_is(report, "build", terms->build)) {
         return "another build of raftlab graded it";
     }
+    if (!member_flag(report, "judged")) {
+        return "no judge confirmed its runs";
+    }
     if (strstr(member_text(report, "problem"), "does not compile within")) {
         return "the compiler ran out of time";
     }

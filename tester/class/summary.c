@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/score/cap.h"
 #include "tester/util/text.h"
 
 static const char *reason_of(const json_t *test)
@@ -31,30 +32,55 @@ static char *line_of_problem(const char *problem)
     return text_of("%.*s", (int)length, line);
 }
 
-/* Corrections, budget and cap come first: without them, the columns would not
- * add up. */
+static void add_inapplicable(char **note, const json_t *all)
+{
+    enum { NAMED = 3 };
+    size_t count = json_array_size(json_object_get(all, "tests"));
+    text_add(note, "%s%zu test%s not applicable (", *note ? "; " : "", count,
+             count == 1 ? "" : "s");
+    for (size_t i = 0; i < count && i < NAMED; i++) {
+        text_add(note, "%s%s", i > 0 ? ", " : "",
+                 json_string_value(member_at(all, "tests", i)));
+    }
+    text_add(note, "%s)", count > NAMED ? ", ..." : "");
+    if (member_number(all, "unexcused") > 0) {
+        text_add(note, ": %.9g points not excused",
+                 member_number(all, "points"));
+    }
+}
+
+/* Corrections, untested parts and the cap come first: without them, the columns
+ * would not add up. */
 static char *note_of(const json_t *report)
 {
     const json_t *row, *cap = json_object_get(report, "safety_cap");
-    char *note = NULL;
+    const json_t *over = json_object_get(report, "over_budget");
+    const json_t *inapplicable = json_object_get(report, "inapplicable");
+    char *note = json_object_get(report, "provisional")
+                     ? lab_xstrdup("provisional")
+                     : NULL;
     for (size_t i = 0; (row = member_at(report, "corrections", i)) != NULL;
          i++) {
-        text_add(&note, "%s%s", i == 0 ? "corrected: " : "; ",
+        text_add(&note, "%s%s%s", note ? "; " : "",
+                 json_object_get(row, "accept") ? "accepted: "
+                 : i == 0                       ? "corrected: "
+                                                : "",
                  member_text(row, "reason"));
     }
-    const json_t *over = json_object_get(report, "over_budget");
+    if (member_flag(inapplicable, "for_staff")) {
+        add_inapplicable(&note, inapplicable);
+    }
     if (over) {
         text_add(&note, "%s%.9g points not run: over the budget of %.0f s",
                  note ? "; " : "", member_number(over, "points"),
                  member_number(over, "budget_s"));
     }
-    if (note && !(over && cap)) {
-        return note;
-    }
     if (cap) {
-        text_add(&note, "%s%s broke a safety rule: capped at %.9g %%",
-                 note ? "; " : "", member_text(cap, "test"),
+        text_add(&note, "%s%s %s: capped at %.9g %%", note ? "; " : "",
+                 member_text(cap, "test"), cap_words_of(cap)->staff,
                  100 * member_number(cap, "share"));
+    }
+    if (note) {
         return note;
     }
     const char *problem = member_text(report, "problem");
@@ -88,12 +114,21 @@ static void add_mistake(json_t *mistakes, const json_t *test)
     free(picture);
 }
 
+static bool is_for_staff(const json_t *report)
+{
+    return json_object_get(report, "provisional") ||
+           member_flag(json_object_get(report, "inapplicable"), "for_staff") ||
+           (json_object_get(report, "over_budget") &&
+            !standing_accepts(report, ACCEPT_BUDGET));
+}
+
 json_t *summary_of(const json_t *report)
 {
     static const char *const names[] = {
         "status",         "score",       "parts",
         "not_applicable", "not_judged",  "raft_below",
-        "late_days_left", "over_budget", NULL};
+        "late_days_left", "over_budget", "provisional",
+        "inapplicable",   NULL};
     const json_t *row;
     json_t *failed = json_object(), *mistakes = json_object();
     json_t *summary =
@@ -101,6 +136,8 @@ json_t *summary_of(const json_t *report)
     char *note = note_of(report);
     members_copy(summary, report, names);
     member_set_text(summary, "note", note);
+    json_object_set_new(summary, "for_staff",
+                        json_boolean(is_for_staff(report)));
     json_object_set(
         summary, "alternative",
         json_object_get(json_object_get(report, "intake"), "alternative"));

@@ -8,6 +8,7 @@
 /* The caller owns the result. It has the report's totals and parts, and:
  *
  *     note      one line for the CSV
+ *     for_staff  so much was not tested that somebody should look at it
  *     alternative  a file that the student may have meant instead
  *     failed    for each test that failed, the rule that it broke
  *     mistakes  for each code of a broken rule: the "points" that it cost, and

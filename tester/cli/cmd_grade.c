@@ -37,6 +37,9 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_ALSO(records_options),
     OPT_TEXT("--seal", "KEY", grade.key,
              "sign reports and cases with this file of 32 random bytes"),
+    OPT_FLAG("--no-judge", unjudged,
+             "take the word of each run, which saves time on your own code "
+             "(docs/judge.md); the report says so, and cannot be sealed"),
     OPT_FLAG("--verbose", verbose,
              "print a failure of every test, and confidence intervals"),
     OPT_ALSO(report_options), OPT_ALSO(terms_options), OPT_ALSO(color_option));

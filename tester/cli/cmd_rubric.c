@@ -46,6 +46,16 @@ static void print_items(const struct rubric *rubric)
     if (rubric->safety_cap < 1) {
         printf("a broken safety rule caps the score at %g %%\n",
                100 * rubric->safety_cap);
+        fputs(rubric->cap_crashes ? "so does a server that crashes or hangs\n"
+                                  : "",
+              stdout);
+        fputs(rubric->cap_unfinished ? "so do runs that are left out\n" : "",
+              stdout);
+    }
+    if (rubric->count > 0 && rubric->items[0].excused_tests != EXCUSE_ALL) {
+        printf("the limit of inapplicable tests that are excused is %" PRIu64
+               "\n",
+               rubric->items[0].excused_tests);
     }
     if (rubric->late_days > 0 || rubric->grace_minutes > 0) {
         printf("%" PRIu64 " free late days, and %" PRIu64 " minutes of grace\n",

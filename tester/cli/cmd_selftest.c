@@ -42,6 +42,21 @@ static double minutes(struct timeval time)
     return ((double)time.tv_sec + (double)time.tv_usec / 1e6) / 60;
 }
 
+/* A scenario that the reference cannot play is most likely mistyped, and would
+ * test nobody. Another solution may need the excuses of the rubric. */
+static bool all_apply(const struct terms *terms, const json_t *report)
+{
+    const json_t *name, *all = json_object_get(report, "inapplicable");
+    if (!all || (terms->options.impl && !member_flag(all, "for_staff"))) {
+        return true;
+    }
+    for (size_t i = 0; (name = member_at(all, "tests", i)) != NULL; i++) {
+        printf("NO   %s cannot be played on %s\n", json_string_value(name),
+               terms->options.impl ? "this solution" : "the reference");
+    }
+    return false;
+}
+
 static bool assess(const struct terms *terms, const json_t *report)
 {
     struct rusage used;
@@ -59,15 +74,22 @@ static bool assess(const struct terms *terms, const json_t *report)
         puts("the reference is faster than most solutions; --impl measures "
              "another");
     }
-    bool good = check(grading_status(report) == STATUS_PASSED,
-                      "the solution passes in the cage");
+    bool applies = all_apply(terms, report);
+    bool good =
+        check(grading_runs_passed(report), "the solution passes in the cage");
     good &= check(can_compile(*terms), "sources compile in the cage");
     good &= check(packing_load(), "archives can be read");
     good &= check(2 * cpu <= PLATFORM_MINUTES,
                   "half a core grades a submission in 10 minutes");
-    puts(good ? "this machine can grade"
-              : "this machine is not ready; 'raftlab doctor' says more");
-    return good;
+    if (!applies) {
+        puts("this rubric is not ready; the table above names the steps that "
+             "could not be played");
+    }
+    if (applies || !good) {
+        puts(good ? "this machine can grade"
+                  : "this machine is not ready; 'raftlab doctor' says more");
+    }
+    return good && applies;
 }
 
 static int cmd_selftest(const struct options *options)
@@ -92,7 +114,8 @@ const struct command command_selftest = {
     .usage = "selftest [NAMES] [OPTIONS]",
     .about =
         "Grades a correct solution, then says whether the sandbox, the "
-        "compiler and the libraries work, and how long a class would take.",
+        "compiler and the libraries work, and how long a class would take. It "
+        "also fails if a test of the rubric cannot be played on the reference.",
     .options = option_rows,
     .defaults = {.mixed = true},
     .run = cmd_selftest,

@@ -1,5 +1,7 @@
-/* cmd_task.c - what a worker does: raftlab grade-task TASK SPARE ARGUMENTS...
+/* cmd_task.c - what a worker does.
  * Layer: tester/cli. See worker.h.
+ *
+ *     raftlab grade-task TASK SPARE [--no-judge] ARGUMENTS...
  *
  * SPARE runs of each test may have to be stopped before its other seeds are
  * left out. The tasks "tests" and "search" print three fields for each result,
@@ -13,6 +15,7 @@
 #include "tester/explain/searching.h"
 #include "tester/report/coverage.h"
 #include "tester/report/print_failure.h"
+#include "tester/score/cap.h"
 #include "tester/setup/building.h"
 #include "tester/setup/policy.h"
 #include "tester/suite/suite.h"
@@ -53,14 +56,27 @@ static json_t *run_json(const struct tally *tally,
 
 /* The member of a result under which such a run counts at any seed, not only at
  * the first that fails. NULL: none. */
-static const char *class_of(enum verdict_kind kind, const char *rule)
+static const char *class_of(enum verdict_kind kind, const char *rule,
+                            bool tests_kill)
 {
-    if (kind == VERDICT_INTERNAL) {
+    switch (kind) {
+    case VERDICT_INTERNAL:
         return "internal";
+    case VERDICT_FAIL:
+        return rule_is_safety(rule_of(kind, rule)) ? cap_words[CAP_UNSAFE].word
+                                                   : NULL;
+    case VERDICT_DEADLOCK: /* in raft_kill(), it cuts nothing short */
+        return tests_kill ? NULL : cap_words[CAP_CRASH].word;
+    case VERDICT_CRASH:
+    case VERDICT_EXIT:
+    case VERDICT_HEAP:
+    case VERDICT_MEMORY:
+    case VERDICT_MISUSE:
+    case VERDICT_LIVELOCK:
+        return cap_words[CAP_CRASH].word;
+    default:
+        return NULL;
     }
-    return kind == VERDICT_FAIL && rule_is_safety(rule_of(kind, rule))
-               ? "unsafe"
-               : NULL;
 }
 
 static void print_nothing(struct suite *suite)
@@ -79,7 +95,8 @@ static void test_ended(struct suite *suite, const struct tally *tally)
     for (uint64_t k = 0; k < tally->planned; k++) {
         const struct outcome *outcome = &tally->outcomes[k];
         const char *class =
-            outcome->failure ? class_of(outcome->kind, outcome->failure->rule)
+            outcome->failure ? class_of(outcome->kind, outcome->failure->rule,
+                                        tally->test->orderly_end)
                              : NULL;
         if (class && !json_object_get(result, class)) {
             json_object_set_new(result, class, run_json(tally, outcome));
@@ -122,11 +139,15 @@ static int task_races(const struct options *options)
     return run_tests(options, true);
 }
 
-static void send_search(const struct searching *search, bool passed)
+static void send_search(const struct searching *search, int status)
 {
     json_t *result = searching_json(search);
-    member_set_number(result, passed ? "passed" : "failed", 1);
-    if (passed) {
+    member_set_number(result,
+                      status == STATUS_PASSED   ? "passed"
+                      : status == STATUS_FAILED ? "failed"
+                                                : "not_applicable",
+                      1);
+    if (status != STATUS_FAILED) {
         searching_print(search);
         putchar('\0');
     } else {
@@ -142,7 +163,7 @@ static void send_search(const struct searching *search, bool passed)
         };
         json_t *failure =
             failure_json(&outcome, rule_of(verdict->kind, verdict->rule));
-        const char *class = class_of(verdict->kind, verdict->rule);
+        const char *class = class_of(verdict->kind, verdict->rule, false);
         member_set_text(failure, "what", verdict->what);
         json_object_set_new(result, "failure", failure);
         if (class) {
@@ -163,8 +184,9 @@ static int task_search(const struct options *options)
         return STATUS_USAGE;
     }
     int status = searching_run(&search, options, &look, &impl);
-    if (status == STATUS_PASSED || status == STATUS_FAILED) {
-        send_search(&search, status == STATUS_PASSED);
+    if (status == STATUS_PASSED || status == STATUS_FAILED ||
+        status == STATUS_NOT_APPLICABLE) {
+        send_search(&search, status);
     }
     implementation_close(&impl);
     return status;
@@ -203,11 +225,14 @@ int cmd_task(int argc, char **argv)
     for (size_t i = 0; argc >= 4 && i < sizeof(tasks) / sizeof(tasks[0]); i++) {
         if (strcmp(argv[2], tasks[i].name) == 0 &&
             options_number(argv[3], &spare)) {
-            argv[2] = argv[0];
-            argv[3] = tasks[i].command;
-            if (!command_parse(&options, argc - 2, argv + 2)) {
+            bool unjudged = argc > 4 && strcmp(argv[4], "--no-judge") == 0;
+            int first = unjudged ? 3 : 2;
+            argv[first] = argv[0];
+            argv[first + 1] = tasks[i].command;
+            if (!command_parse(&options, argc - first, argv + first)) {
                 return STATUS_USAGE;
             }
+            options.unjudged = unjudged;
             options.graded = true;
             options.interactive = false;
             return tasks[i].run(&options);

@@ -125,7 +125,8 @@ const struct option_row records_options[] = OPT_LIST(
     OPT_TEXT("--extensions", "FILE", grade.extensions,
              "a CSV file with the columns name, part, and days or until"),
     OPT_TEXT("--corrections", "FILE", grade.corrections,
-             "a CSV file with the columns name, points or score, and reason"),
+             "a CSV file with the columns name, reason, and points, score or "
+             "accept"),
     OPT_TEXT("--zone", "ZONE", grade.zone,
              "the zone of times that have none, such as America/New_York"),
     OPT_TEXT("--dates", "ORDER", grade.dates,

@@ -59,6 +59,9 @@ struct worker candidate_worker(const struct candidate *candidate,
     const struct options *options = &candidate->terms->options;
     const char *path = race ? candidate->race.path : candidate->plain.path;
     struct worker worker = begin(candidate, task, spare);
+    if (options->unjudged) {
+        worker_add(&worker, "--no-judge");
+    }
     if (strcmp(task, "load") != 0) { /* else it would seem not to load */
         worker.budget = candidate->budget;
     }

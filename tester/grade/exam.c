@@ -75,10 +75,12 @@ static bool skip(const struct exam *exam, struct mark *mark)
         strcpy(why, "not in the total; grade the sources, or see --race-impl");
     } else if (lacking) {
         const struct role_info *role = role_info(lacking & -lacking);
+        mark->lacks_code = true;
         snprintf(why, sizeof(why), "needs %s (%s), which the submission lacks",
                  role->what, role->header);
     } else if (!exam->sheet.rubric->reference_raft &&
                !(build->roles & ROLE_RAFT) && item_runs_on_raft(mark->item)) {
+        mark->lacks_code = true;
         strcpy(why, "the rubric requires your own Raft below the service; hand "
                     "it in, too");
     } else if (closed_gate(exam, mark->item->needs) &&

@@ -24,6 +24,9 @@ json_t *grading_run(struct terms *terms, const json_t *standing,
 /* The "standing_hash" of a report; it borrows nothing. */
 struct digest grading_standing_hash(const json_t *standing);
 
+/* Was each run made, and did it pass if it was applicable? */
+bool grading_runs_passed(const json_t *report);
+
 /* The exit status for that result. */
 int grading_status(const json_t *report);
 

@@ -41,6 +41,13 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, mark->passed,
              mark_runs(mark));
     snprintf(points, sizeof(points), "%g/%g", mark->earned, mark->possible);
+    /* A later test may still take its excuse. */
+    bool undecided = mark->state == MARK_NOT_APPLICABLE &&
+                     mark->possible == 0 &&
+                     mark->item->excused_tests != EXCUSE_ALL;
+    if (undecided) {
+        strcpy(points, "-");
+    }
     if (terms->options.verbose && json_object_get(row, "share")) {
         snprintf(rate, sizeof(rate), "%.0f-%.0f %%",
                  floor(100 * member_number(row, "share_low")),
@@ -56,7 +63,7 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     printf(" %-*s %7s%*s %7s\n", name_width(&terms->rubric), mark->item->name,
            passed, terms->options.verbose ? 11 : 0, rate, points);
     bool as_above = mark->blocker && mark[-1].blocker == mark->blocker;
-    if (mark->state != MARK_FAIL && !as_above) {
+    if (mark->state != MARK_FAIL && !as_above && !undecided) {
         print_notes("         ", mark->why);
     }
     print_notes(mark->item->kind >= ITEM_RACES ? "         " : "",
@@ -114,26 +121,28 @@ static void print_points(const char *kind, const char *name, const json_t *sum)
            member_number(sum, "points_earned"), member_number(sum, "points"));
 }
 
-/* A leader that begins with an empty entry is excused from two scripts. A Raft
- * that no script can steer may be dodging them. */
-static void print_excused(const json_t *tests)
+/* Only now is it known which of them are excused. */
+static void print_inapplicable(const json_t *report)
 {
-    char *names = NULL;
-    size_t count = 0;
-    for (size_t i = 0; i < json_array_size(tests); i++) {
-        const json_t *test = json_array_get(tests, i);
-        if (member_is(test, "verdict", "not applicable") &&
-            member_number(test, "points") == 0) {
-            text_add(&names, "  %s\n", member_text(test, "name"));
-            count++;
+    const json_t *all = json_object_get(report, "inapplicable");
+    size_t count = json_array_size(json_object_get(all, "tests"));
+    if (!member_flag(all, "for_staff")) {
+        return;
+    }
+    printf("for the instructor: %zu test%s not applicable:\n", count,
+           count == 1 ? " was" : "s were");
+    for (size_t i = 0; i < count; i++) {
+        const char *name = json_string_value(member_at(all, "tests", i));
+        const json_t *row =
+            element_with(json_object_get(report, "tests"), "name", name);
+        if (member_number(row, "points") == 0) {
+            printf("  %s is not in the total\n", name);
+        } else {
+            printf("  %s earns %g of %g points\n", name,
+                   member_number(row, "points_earned"),
+                   member_number(row, "points"));
         }
     }
-    if (count > 2) {
-        printf("for the instructor: %zu tests were not applicable, and are not "
-               "in the total:\n%s",
-               count, names);
-    }
-    free(names);
 }
 
 static void print_situations(json_t *situations, bool each)
@@ -225,7 +234,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     print_points("", "total", report);
     fputs(summary, stdout);
     free(summary);
-    print_excused(tests);
+    print_inapplicable(report);
     print_situations(json_object_get(report, "situations"), options->coverage);
     printf("%sseeds from %" PRIu64 ", policy %s, %.1f s%s%s\n",
            terms->rubric.secret ? "secret " : "", terms->rubric.seed,

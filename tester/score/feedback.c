@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/score/cap.h"
 #include "tester/score/losses.h"
 #include "tester/util/text.h"
 
@@ -33,13 +34,18 @@ static void add_message(char **text, const json_t *report, const json_t *row)
 }
 
 /* Code, rule and what it says come from the program's table of rules. Only the
- * message has words that a submission can choose. */
+ * message and the notes have words that a submission can choose. */
 static char *output_of(const json_t *report, const json_t *row)
 {
     const json_t *failure = json_object_get(row, "failure");
     char *text = NULL;
     if (json_object_get(row, "why")) {
         text_add(&text, "%s\n", member_text(row, "why"));
+    }
+    if (member_is(row, "verdict", "not applicable") &&
+        !member_is(row, "feedback", "rule")) {
+        const char *notes = member_text(row, "notes");
+        text_add(&text, "%s", notes + strspn(notes, " "));
     }
     if (failure && member_is(row, "feedback", "rule")) {
         text_add(&text, "%s (%s): %s\n", member_text(failure, "rule"),
@@ -127,7 +133,11 @@ static void add_corrections(char **text, const json_t *report)
     const json_t *corrections = json_object_get(report, "corrections");
     for (size_t i = 0; i < json_array_size(corrections); i++) {
         const json_t *correction = json_array_get(corrections, i);
-        if (json_object_get(correction, "score")) {
+        if (json_object_get(correction, "accept")) {
+            text_add(text, "the staff accepted the grade (%s): %s\n",
+                     member_text(correction, "accept"),
+                     member_text(correction, "reason"));
+        } else if (json_object_get(correction, "score")) {
             text_add(text, "the staff set the score to %.9g: %s\n",
                      member_number(correction, "score"),
                      member_text(correction, "reason"));
@@ -153,6 +163,35 @@ char *feedback_of_refusal(const json_t *report)
     return text;
 }
 
+/* What was not tested, and what that costs. */
+static void add_untested(char **text, const json_t *report)
+{
+    const json_t *inapplicable = json_object_get(report, "inapplicable");
+    double unexcused = member_number(inapplicable, "unexcused");
+    if (json_is_false(json_object_get(report, "judged"))) {
+        text_add(text, "no judge has confirmed these runs (--no-judge), so "
+                       "this score is a preview\n");
+    }
+    if (unexcused > 0) {
+        text_add(text,
+                 "more tests were not applicable than the rubric excuses, so "
+                 "%.0f of them, worth %.9g points, earn%s nothing\n",
+                 unexcused, member_number(inapplicable, "points"),
+                 unexcused == 1 ? "s" : "");
+    }
+    const json_t *over = json_object_get(report, "over_budget");
+    if (over) {
+        double tests = member_number(over, "tests");
+        text_add(
+            text,
+            "%.0f test%s worth %.9g points %s not run, because the submission "
+            "used up its budget of %.0f s of CPU time; 'make test' shows which "
+            "tests are slow\n",
+            tests, tests == 1 ? "" : "s", member_number(over, "points"),
+            tests == 1 ? "was" : "were", member_number(over, "budget_s"));
+    }
+}
+
 char *feedback_summary(const json_t *report)
 {
     char *text = feedback_of_intake(json_object_get(report, "intake"));
@@ -160,23 +199,15 @@ char *feedback_summary(const json_t *report)
         text_add(&text, "%s:\n%s", member_text(report, "status"),
                  member_text(report, "problem"));
     }
-    const json_t *over = json_object_get(report, "over_budget");
-    if (over) {
-        double tests = member_number(over, "tests");
-        text_add(
-            &text,
-            "%.0f test%s worth %.9g points %s not run, because the submission "
-            "used up its budget of %.0f s of CPU time; 'make test' shows which "
-            "tests are slow\n",
-            tests, tests == 1 ? "" : "s", member_number(over, "points"),
-            tests == 1 ? "was" : "were", member_number(over, "budget_s"));
-    }
+    add_untested(&text, report);
     const json_t *cap = json_object_get(report, "safety_cap");
     if (cap) {
-        text_add(&text,
-                 "a run broke a safety rule; however rare that is, it caps the "
-                 "score at %.9g %%\n",
-                 100 * member_number(cap, "share"));
+        text_add(&text, "%s caps the score at %.9g %%\n",
+                 cap_words_of(cap)->student, 100 * member_number(cap, "share"));
+    }
+    if (json_object_get(report, "provisional")) {
+        text_add(&text, "this grade is provisional until the staff have looked "
+                        "at the tests that were not run or not applicable\n");
     }
     if (member_is(report, "raft_below", "reference")) {
         text_add(&text, "the service ran on the reference Raft, not on a Raft "
@@ -210,13 +241,29 @@ char *feedback_summary(const json_t *report)
 
 json_t *feedback_of(const json_t *report)
 {
-    static const char *const names[] = {
-        "version",     "program",        "build",          "title",
-        "status",      "submitted",      "points",         "points_earned",
-        "score",       "max_score",      "rubric_hash",    "sources_hash",
-        "plugin_hash", "raft_below",     "student",        "intake",
-        "corrections", "late_days_used", "late_days_left", "over_budget",
-        NULL};
+    static const char *const names[] = {"version",
+                                        "program",
+                                        "build",
+                                        "title",
+                                        "status",
+                                        "submitted",
+                                        "points",
+                                        "points_earned",
+                                        "score",
+                                        "max_score",
+                                        "rubric_hash",
+                                        "sources_hash",
+                                        "plugin_hash",
+                                        "raft_below",
+                                        "student",
+                                        "intake",
+                                        "corrections",
+                                        "late_days_used",
+                                        "late_days_left",
+                                        "over_budget",
+                                        "provisional",
+                                        "judged",
+                                        NULL};
     const json_t *rows = json_object_get(report, "tests");
     json_t *tests = json_array();
     json_t *shown = json_pack("{s:o}", "tests", tests);

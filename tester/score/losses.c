@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/score/cap.h"
 #include "tester/util/text.h"
 
 struct losses {
@@ -142,9 +143,12 @@ json_t *losses_of(const json_t *report, bool for_student)
         const json_t *row =
             element_with(rows, "name", member_text(cap, "test"));
         double lost = member_number(cap, "points_lost");
-        member_set_number(
-            charge(&losses, row, json_object_get(row, "unsafe"), lost),
-            "by_cap", lost);
+        const json_t *failure = json_object_get(row, cap_words_of(cap)->word);
+        if (!failure) { /* it has lost its own points, too */
+            row = origin_of(rows, row);
+            failure = json_object_get(row, "failure");
+        }
+        member_set_number(charge(&losses, row, failure, lost), "by_cap", lost);
     }
     return sorted(losses.causes);
 }

@@ -233,6 +233,15 @@ json_t *rubric_essence(const struct rubric *rubric)
         json_array_append_new(
             essence, json_integer((json_int_t)rubric_budget_s(rubric)));
     }
+    uint64_t excused =
+        rubric->count > 0 ? rubric->items[0].excused_tests : EXCUSE_ALL;
+    if (rubric->cap_crashes || rubric->cap_unfinished ||
+        excused != EXCUSE_ALL) {
+        json_array_append_new(
+            essence,
+            json_pack("[b, b, I]", rubric->cap_crashes, rubric->cap_unfinished,
+                      excused == EXCUSE_ALL ? -1 : (json_int_t)excused));
+    }
     return essence;
 }
 

@@ -27,6 +27,7 @@ extern const char *const visibility_words[];
 extern const char *const feedback_words[];
 
 enum { ITEM_NAME_BYTES = 96, ITEM_TESTS_MAX = 64 };
+#define EXCUSE_ALL UINT64_MAX
 
 /* One thing that earns points. Its pointers are borrowed from the rubric. */
 struct item {
@@ -35,6 +36,7 @@ struct item {
     char label[ITEM_NAME_BYTES]; /* for students */
     size_t file;                 /* from which of the rubric's files it comes */
     uint64_t budget_s;           /* of that file as a whole; 0: it names none */
+    uint64_t excused_tests;      /* likewise; EXCUSE_ALL: it sets no limit */
     const char *part;
     const char *needs; /* an earlier part that must pass; NULL: none */
     const struct lab_test *tests[ITEM_TESTS_MAX]; /* races: several */
@@ -61,6 +63,8 @@ struct rubric {
     const json_t *files;    /* patterns of .c files to compile; NULL: all */
     uint64_t stopped_tests; /* grading ends after so many had to be stopped */
     double safety_cap;      /* the highest share for an unsafe solution */
+    bool cap_crashes;       /* it also applies if a server crashes or hangs, */
+    bool cap_unfinished;    /* or if runs were left out */
     bool reference_raft;    /* a service may run on it */
     uint64_t late_days;     /* that each submission has for free */
     uint64_t grace_minutes; /* added to every deadline */

@@ -479,6 +479,7 @@ static void read_top(struct reader *r, json_t *top)
     struct rubric *rubric = r->rubric;
     struct item item = {.file = json_array_size(rubric->documents) - 1,
                         .points = OWN_POINTS,
+                        .excused_tests = EXCUSE_ALL,
                         .seeds = 20,
                         .required = 1,
                         .feedback = FEEDBACK_PICTURE,
@@ -489,8 +490,14 @@ static void read_top(struct reader *r, json_t *top)
     }
     enter(r, top,
           "title parts seed secret files stopped_tests safety_cap "
+          "cap_crashes cap_unfinished excused_tests "
           "budget_s reference_raft late_days grace_minutes version " SETTINGS);
     rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
+    rubric->cap_crashes = flag(r, "cap_crashes", false);
+    rubric->cap_unfinished = flag(r, "cap_unfinished", false);
+    if (json_object_get(top, "excused_tests")) {
+        item.excused_tests = whole(r, "excused_tests", 0, 100000, 0);
+    }
     rubric->reference_raft = flag(r, "reference_raft", true);
     rubric->late_days = whole(r, "late_days", 0, 365, 0);
     rubric->grace_minutes = whole(r, "grace_minutes", 0, 1440, 0);

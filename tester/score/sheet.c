@@ -6,6 +6,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "tester/score/cap.h"
+#include "tester/score/excuse.h"
 #include "tester/score/timestamp.h"
 #include "tester/util/text.h"
 
@@ -84,10 +86,16 @@ const struct mark *sheet_blocker(const struct sheet *sheet, const char *part)
     return has_gate ? NULL : imperfect;
 }
 
-static uint64_t not_run(const struct mark *mark)
+uint64_t mark_runs_left(const struct mark *mark)
 {
     return mark_runs(mark) - mark->passed - mark->failed -
            mark->not_applicable - mark->not_judged;
+}
+
+bool mark_is_inapplicable(const struct mark *mark)
+{
+    return (mark->state == MARK_PASS || mark->state == MARK_NOT_APPLICABLE) &&
+           !mark->blocker && 2 * mark->not_applicable > mark_runs(mark);
 }
 
 static double days_late(const struct sheet *sheet, const struct item *item)
@@ -131,10 +139,10 @@ static void refuse(struct mark *mark, uint64_t runs)
         snprintf(mark->why, sizeof(mark->why),
                  "%" PRIu64 " of %" PRIu64 " runs passed; %" PRIu64 " must",
                  mark->passed, runs, item_quota(mark->item, runs));
-    if (not_run(mark) > 0) {
+    if (mark_runs_left(mark) > 0) {
         snprintf(mark->why + used, sizeof(mark->why) - (size_t)used,
                  "; %" PRIu64 " left out, as a run had to be stopped",
-                 not_run(mark));
+                 mark_runs_left(mark));
     }
 }
 
@@ -149,17 +157,23 @@ void sheet_settle(struct sheet *sheet, struct mark *mark)
         refuse(mark, runs);
         return;
     }
-    mark->state = runs > 0 ? MARK_PASS : MARK_NOT_APPLICABLE;
+    bool is_search = mark->item->kind == ITEM_SEARCH;
+    /* Without a limit, such a search keeps the points that 0.2 gave it. */
+    bool played = mark->item->excused_tests == EXCUSE_ALL
+                      ? runs > 0 || is_search
+                      : runs >= mark->not_applicable;
+    mark->state = played ? MARK_PASS : MARK_NOT_APPLICABLE;
     mark->holds = !mark->blocker;
     if (!mark->holds) {
         snprintf(mark->why, sizeof(mark->why),
                  "earns points when all of part %s passes", mark->item->needs);
-    } else if (runs > 0) {
+    } else if (played) {
         award(sheet, mark);
+    } else if (is_search) {
+        strcpy(mark->why, "the search could not elect a leader and replicate a "
+                          "command, so it earns nothing");
     } else {
-        mark->possible = 0;
-        strcpy(mark->why, "cannot be played with this solution, and is not in "
-                          "the total");
+        excuse_marks(sheet);
     }
 }
 
@@ -190,7 +204,7 @@ static void add_mark(json_t *sum, const struct mark *mark)
     add(sum, "failed", (double)mark->failed);
     add(sum, "not_applicable", (double)mark->not_applicable);
     add(sum, "not_judged", (double)mark->not_judged);
-    add(sum, "not_run", checked ? (double)not_run(mark) : 0);
+    add(sum, "not_run", checked ? (double)mark_runs_left(mark) : 0);
 }
 
 json_t *mark_row(const struct mark *mark)
@@ -253,25 +267,51 @@ static json_t *part_named(json_t *parts, const char *name)
  * time of submission. Otherwise it would swallow a late penalty. */
 static void apply_cap(const struct sheet *sheet, json_t *report)
 {
-    const struct mark *unsafe = NULL;
+    const struct mark *worst = sheet->marks;
+    enum cap_reason reason = CAP_NONE;
     double best = 0, share = sheet->rubric->safety_cap;
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const struct mark *mark = &sheet->marks[i];
+        enum cap_reason own = cap_reason_of(sheet, mark);
         best +=
             rounded(mark->possible * (1 - late_share(sheet, mark->item)), 100);
-        if (json_object_get(mark->details, "unsafe") &&
-            (!unsafe || mark->item->feedback > unsafe->item->feedback)) {
-            unsafe = mark;
+        if (own > reason ||
+            (own == reason && mark->item->feedback > worst->item->feedback)) {
+            worst = mark;
+            reason = own;
         }
     }
     double most = floor(100 * best * share + 1e-6) / 100;
     double lost = rounded(member_number(report, "points_earned") - most, 100);
-    if (unsafe && lost > 0) {
+    if (reason != CAP_NONE && lost > 0) {
         add(report, "points_earned", -lost);
         json_object_set_new(report, "safety_cap",
-                            json_pack("{s:f, s:f, s:s}", "share", share,
+                            json_pack("{s:f, s:f, s:s, s:s}", "share", share,
                                       "points_lost", lost, "test",
-                                      unsafe->item->name));
+                                      worst->item->name, "reason",
+                                      cap_words[reason].word));
+    }
+}
+
+static void await_staff(json_t *report, enum acceptance what)
+{
+    json_object_update_missing_new(report, json_pack("{s:[]}", "provisional"));
+    json_array_append_new(json_object_get(report, "provisional"),
+                          json_string(acceptance_words[what]));
+}
+
+static void add_provisional(const struct sheet *sheet, json_t *report)
+{
+    bool unexcused = false, out_of_time = false;
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        unexcused |= excuse_awaits_staff(sheet, &sheet->marks[i]);
+        out_of_time |= cap_reason_of(sheet, &sheet->marks[i]) == CAP_BUDGET;
+    }
+    if (unexcused) {
+        await_staff(report, ACCEPT_INAPPLICABLE);
+    }
+    if (out_of_time) {
+        await_staff(report, ACCEPT_BUDGET);
     }
 }
 
@@ -322,7 +362,9 @@ json_t *sheet_report(const struct sheet *sheet)
             json_object_set_new(report, "deadlines_ignored", json_true());
         }
     }
+    excuse_report(sheet, report);
     apply_cap(sheet, report);
+    add_provisional(sheet, report);
     /* A grade book has one maximum for all, whatever was not applicable. */
     double possible = member_number(report, "points");
     add(report, "score",

@@ -10,7 +10,7 @@ enum mark_state {
     MARK_PASS,
     MARK_FAIL,
     MARK_NOT_JUDGED,
-    MARK_NOT_APPLICABLE, /* at every seed */
+    MARK_NOT_APPLICABLE, /* see mark_is_inapplicable() */
     MARK_NOT_CHECKED,    /* staff gave no build for the race detector */
 };
 
@@ -20,6 +20,7 @@ struct mark {
     uint64_t passed, failed, not_applicable, not_judged;
     uint64_t waived; /* runs that are not asked of this submission */
     bool stopped;    /* a run had to be */
+    bool lacks_code; /* the submission has nothing for it to test */
     bool reused;     /* from an earlier report */
     json_t *details; /* more members for its row in the report */
     /* sheet_settle() and sheet_skip() fill in these: */
@@ -56,6 +57,13 @@ void sheet_skip(struct mark *mark, enum mark_state state, const char *why);
 
 /* The number of runs that it is judged by. */
 uint64_t mark_runs(const struct mark *mark);
+
+/* Those of them that were not made. */
+uint64_t mark_runs_left(const struct mark *mark);
+
+/* Has it lost nothing by its runs, although most of them were not applicable?
+ * Without "excused_tests", one run that passes still earns the points. */
+bool mark_is_inapplicable(const struct mark *mark);
 
 /* The row of a mark, and the report (docs/reports.md); the caller owns them. */
 json_t *mark_row(const struct mark *mark);

@@ -9,6 +9,14 @@
 
 enum { DAY_S = 86400 };
 
+const char *const acceptance_words[] = {"not applicable", "budget", NULL};
+
+bool standing_accepts(const json_t *standing, enum acceptance what)
+{
+    return element_with(json_object_get(standing, "corrections"), "accept",
+                        acceptance_words[what]) != NULL;
+}
+
 time_t standing_get(const json_t *standing, const char *member,
                     const char *part)
 {

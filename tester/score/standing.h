@@ -17,7 +17,15 @@ enum { STANDING_ON_TIME = 1 };
  *     until        likewise, a later deadline
  *     extension    likewise, seconds to add to the deadline
  *     late_days    the free late days that it has, in place of the rubric's
- *     corrections  a list; each has a "reason", and "points" or "score" */
+ *     corrections  a list; each has a "reason", and "points", "score" or
+ *                  "accept" */
+
+/* What makes a grade provisional until the staff accept it. */
+enum acceptance { ACCEPT_INAPPLICABLE, ACCEPT_BUDGET };
+extern const char *const acceptance_words[]; /* ends with NULL */
+
+/* Also takes a report, which lists the same corrections. */
+bool standing_accepts(const json_t *standing, enum acceptance what);
 
 /* The number for exactly this part; 0 if there is none. */
 time_t standing_get(const json_t *standing, const char *member,

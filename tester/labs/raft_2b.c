@@ -385,6 +385,19 @@ enum {
     IDLE_RPCS = 3 * 20,                   /* in one second */
 };
 
+/* Count the RPCs until a server leads. check_one_leader() looks only twice a
+ * second, so it would add the first heartbeats and their answers. */
+static uint64_t count_election(struct cluster *c)
+{
+    enum { LOOK_MS = 20, LIMIT_MS = 60000 }; /* B5 */
+    for (int ms = 0; ms < LIMIT_MS && find_leader_of(c, 0) < 0; ms += LOOK_MS) {
+        sleep_ms(LOOK_MS);
+    }
+    uint64_t used = rpc_count(c);
+    check_one_leader(c);
+    return used;
+}
+
 /* Submit a batch of commands and count the RPCs until all are applied. False if
  * the term changed meanwhile: an election needs RPCs, too. */
 static bool count_batch(struct cluster *c)
@@ -439,8 +452,7 @@ LAB_TEST(TestCount2B, "the servers send no more RPCs than needed", .part = "2B",
 {
     /* Does the first election take few RPCs? If nobody won it, there were more
      * elections. */
-    check_one_leader(c);
-    uint64_t used = rpc_count(c);
+    uint64_t used = count_election(c);
     REQUIRE(c,
             used >= 1 && (used <= ELECTION_RPCS || !all_in_term(c, FIRST_TERM)),
             "RPC count",

@@ -279,6 +279,7 @@ struct bytes persister_state(struct persister *ps)
 
 struct bytes persister_snapshot(struct persister *ps)
 {
+    sim_pass_gap();
     return read_out(ps, &ps->snapshot);
 }
 

@@ -12,8 +12,9 @@ void gap_begin(void);
  * one. A replay calls this for each DOOR_GAP. */
 __attribute__((cold)) void gap_reached(void);
 
-/* The current thread is about to lock something, call another server, save, or
- * deliver a message to the service. Outside of sim_enter(). */
+/* The current thread is about to lock something, call another server, save,
+ * read the saved snapshot, or deliver a message to the service. Outside of
+ * sim_enter(). */
 static inline void gap_pass(void)
 {
     const struct thread *me = sched.current;

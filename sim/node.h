@@ -134,7 +134,8 @@ void sim_pass_stop_point(enum sim_stop_point point);
 
 /* Gaps. A thread is in a gap from its start or an unlock until it sleeps or
  * waits for a signal. It passes the gap each time that, without holding a
- * mutex, it locks something, calls another server, saves or calls apply_put().
+ * mutex, it locks something, calls another server, saves, reads the saved
+ * snapshot or calls apply_put().
  *
  * Hold the thread of this server that passes the nth gap from now (from 1; 0:
  * take an earlier request back). The other threads keep running. The hold lasts

@@ -148,8 +148,10 @@ const char about_names[] =
     "Three more parts are graded: 'contract' checks the clauses of the "
     "contract, 'strict' arranges schedules that random runs rarely reach, and "
     "'swarm' mixes all faults. 'unordered', for services that execute commands "
-    "out of order, is not graded. The other labs are rsm, shardctrler, "
-    "shardkv, kvsrv, kvsrv1, lock, kvraft1 and 5A to 5C. Prefix a year to use "
+    "out of order, is not graded. The other labs are the warm-up (0A to "
+    "0D), rsm, shardctrler, shardkv, kvsrv, kvsrv1, lock, kvraft1 and 5A to "
+    "5C. The lab fullraft has the parts partial, members, joint, transfer and "
+    "reads. Prefix a year to use "
     "that year's names, as in 2025:4B (docs/names.md).";
 
 const char about_verdicts[] =

@@ -69,6 +69,16 @@ static sim_ns draw_delay(struct flow_delay delay, uint64_t draw)
     return drawn < delay.most ? drawn : delay.most;
 }
 
+static bool says_something(struct bytes content)
+{
+    const uint8_t *data = content.data;
+    int set = 0;
+    for (size_t i = 0; i < content.size && set < 2; i++) {
+        set += data[i] != 0;
+    }
+    return set == 2;
+}
+
 /* Return how long the message waits for the link and then occupies it. */
 static sim_ns transmission_time(struct flow *flow, struct call *call)
 {
@@ -98,6 +108,9 @@ sim_ns fate_sent(struct call *call)
     struct flow *flow = fate_flow(call->net, message.from, message.to);
     call->sequence = ++flow->sent[is_reply ? REPLY : REQUEST];
     call->passes = false;
+    flow->waits = flow->waits || !is_reply;
+    flow->answers =
+        flow->answers || (is_reply && says_something(message.content));
     if (flow->fate[is_reply ? REPLY : REQUEST] == FLOW_DROP) {
         return 0; /* or the caller would notice the loss only after the delay */
     }
@@ -168,6 +181,20 @@ static enum flow_fate fate_of(const struct call *call)
     return fate;
 }
 
+static void count_arrival(const struct call *call)
+{
+    struct flow_message message = fate_message(call);
+    struct flow *flow = fate_flow(call->net, message.from, message.to);
+    int kind = message.is_reply ? REPLY : REQUEST;
+    uint64_t digest = sim_digest(message.content);
+    flow->arrived[kind]++;
+    flow->news += digest != flow->latest[kind];
+    flow->latest[kind] = digest;
+    if (message.is_reply) {
+        fate_flow(call->net, message.to, message.from)->waits = false;
+    }
+}
+
 bool fate_passes(struct call *call)
 {
     LAB_ASSERT(call->message > 0);
@@ -194,6 +221,7 @@ bool fate_passes(struct call *call)
     case FLOW_PASS:
         break;
     }
+    count_arrival(call);
     retarget(call);
     return true;
 }

@@ -70,6 +70,20 @@ bool flow_carries(const struct flow_message *message, struct bytes marker)
            memmem(content.data, content.size, marker.data, marker.size) != NULL;
 }
 
+struct flow_counts flow_counts(const struct labrpc_network *net, int from,
+                               int to)
+{
+    const struct flow *flow = fate_flow(net, from, to);
+    return (struct flow_counts){
+        .requests_sent = flow->sent[REQUEST],
+        .requests_arrived = flow->arrived[REQUEST],
+        .replies_arrived = flow->arrived[REPLY],
+        .news = flow->news,
+        .waits = flow->waits,
+        .answers = flow->answers,
+    };
+}
+
 /* ---- Delays --------------------------------------------------------------*/
 
 /* The limits that keep the arithmetic of draw_delay() within 64 bits. */

@@ -79,6 +79,18 @@ typedef enum flow_fate (*flow_decider)(void *context,
 void flow_decide(struct labrpc_network *net, flow_decider decide,
                  void *context);
 
+/* What has happened to the messages of a flow so far. */
+struct flow_counts {
+    uint64_t requests_sent;
+    uint64_t requests_arrived, replies_arrived;
+    uint64_t news; /* arrivals that differ from the last one of their kind */
+    bool waits;    /* no reply has come back since its last request was sent */
+    bool answers;  /* a reply has had two bytes that are not zero, which is more
+                      than a bare acknowledgement needs */
+};
+struct flow_counts flow_counts(const struct labrpc_network *net, int from,
+                               int to);
+
 /* ---- Kept messages -------------------------------------------------------*/
 
 /* Describe kept message number `at`, from 0, in the order in which they were

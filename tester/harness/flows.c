@@ -11,23 +11,6 @@
 /* Steps that wait for something poll at this interval. */
 static const sim_ns poll_period = SIM_MS;
 
-/* ---- Markers ------------------------------------------------------------*/
-
-/* A request that carries a watched command and has arrived at a server. */
-struct carrier {
-    uint64_t call;
-    uint64_t saves; /* how often that server had saved before */
-    uint32_t life;
-};
-
-/* A watched command. */
-struct marker {
-    uint64_t value;
-    unsigned stored; /* the set of servers that have stored it */
-    struct carrier *carriers;
-    size_t count, room;
-};
-
 /* A message that is still to be lost. */
 struct loss {
     int from, to;
@@ -36,26 +19,13 @@ struct loss {
 };
 
 struct flows {
-    struct lab *lab;
-    struct marker markers[MARKERS_MAX];
-    size_t marker_count;
     struct loss *losses;
     size_t loss_count;
     uint8_t links[32][32]
                  [2]; /* set_link(): from, to, is_reply; enum flow_fate */
 };
 
-static const struct marker *find_marker(const struct cluster *c, uint64_t value)
-{
-    const struct flows *flows = c->lab->flows;
-    LAB_ASSERT(flows);
-    for (size_t i = 0; i < flows->marker_count; i++) {
-        if (flows->markers[i].value == value) {
-            return &flows->markers[i];
-        }
-    }
-    LAB_BUG("the command is not watched");
-}
+/* ---- Commands -----------------------------------------------------------*/
 
 bool carries_command(const struct flow_message *message, uint64_t value)
 {
@@ -64,69 +34,12 @@ bool carries_command(const struct flow_message *message, uint64_t value)
     return flow_carries(message, bytes_of(marker, sizeof(marker)));
 }
 
-static const struct carrier *find_carrier(const struct marker *marker,
-                                          uint64_t call)
-{
-    for (size_t i = 0; i < marker->count; i++) {
-        if (marker->carriers[i].call == call) {
-            return &marker->carriers[i];
-        }
-    }
-    return NULL;
-}
-
-static void add_carrier(struct marker *marker, struct carrier carrier)
-{
-    if (marker->count == marker->room) {
-        marker->room = 2 * marker->room + 16;
-        marker->carriers = lab_xrealloc(
-            marker->carriers, marker->room * sizeof(marker->carriers[0]));
-    }
-    marker->carriers[marker->count++] = carrier;
-}
-
-/* A listener. The persister counts saves from each start of the server on:
- * hence the comparison of lives. */
-static void watch(void *context, const struct event *event)
-{
-    struct flows *flows = context;
-    const struct labrpc_event *rpc = event->rpc;
-    if (event->kind != EVENT_RPC || rpc->to >= flows->lab->count) {
-        return;
-    }
-    const struct server *server = &flows->lab->servers[rpc->to];
-    uint64_t saves = persister_saves(server->persister);
-    uint32_t life = (uint32_t)server->life;
-    struct flow_message message = {.content = rpc->content};
-    for (size_t i = 0; i < flows->marker_count; i++) {
-        struct marker *marker = &flows->markers[i];
-        if (rpc->what == LABRPC_DELIVERED &&
-            carries_command(&message, marker->value)) {
-            add_carrier(marker, (struct carrier){rpc->call, saves, life});
-        } else if (rpc->what == LABRPC_ANSWERED) {
-            const struct carrier *carrier = find_carrier(marker, rpc->call);
-            /* It has saved since the request arrived. */
-            if (carrier && carrier->life == life && saves > carrier->saves) {
-                marker->stored |= SERVER(rpc->to);
-            }
-        }
-    }
-}
-
-void watch_command(struct cluster *c, uint64_t value)
-{
-    struct flows *flows = c->lab->flows;
-    LAB_ASSERT(flows);
-    LAB_ASSERT(flows->marker_count < MARKERS_MAX);
-    if (flows->marker_count == 0) {
-        observe(watch, flows); /* not earlier: a listener slows each event */
-    }
-    flows->markers[flows->marker_count++] = (struct marker){.value = value};
-}
-
 bool has_stored(const struct cluster *c, int server, uint64_t value)
 {
-    return (find_marker(c, value)->stored & SERVER(server)) != 0;
+    uint8_t marker[COMMAND_BYTES];
+    command_pack_plain(value, marker);
+    return persister_contains(lab_server(c->lab, server)->persister,
+                              bytes_of(marker, sizeof(marker)));
 }
 
 /* ---- Flows --------------------------------------------------------------*/
@@ -137,7 +50,6 @@ void control_flows(struct cluster *c)
     LAB_ASSERT(!lab->flows);
     LAB_ASSERT(lab->count < 32); /* sets of servers are bits */
     struct flows *flows = lab_xcalloc(1, sizeof(*flows));
-    flows->lab = lab;
     lab->flows = flows;
     tell_step("control_flows", -1, NO_ARGS);
     flow_control(lab->net, lab->count);
@@ -217,6 +129,32 @@ void set_links(struct cluster *c, int server, unsigned others,
             set_flow(c, i, server, FLOW_BOTH, fate);
         }
     }
+}
+
+void set_answers(struct cluster *c, int from, int to, enum flow_fate fate)
+{
+    set_flow(c, from, to, FLOW_BOTH, fate);
+    set_flow(c, to, from, FLOW_REPLIES, FLOW_PASS);
+}
+
+struct flow_counts counts_between(const struct cluster *c, unsigned senders,
+                                  unsigned receivers)
+{
+    struct flow_counts sum = {.news = 0};
+    for (int from = 0; from < c->lab->count; from++) {
+        for (int to = 0; (senders & SERVER(from)) && to < c->lab->count; to++) {
+            if (receivers & SERVER(to)) {
+                struct flow_counts one = flow_counts(c->lab->net, from, to);
+                sum.requests_sent += one.requests_sent;
+                sum.requests_arrived += one.requests_arrived;
+                sum.replies_arrived += one.replies_arrived;
+                sum.news += one.news;
+                sum.waits |= one.waits;
+                sum.answers |= one.answers;
+            }
+        }
+    }
+    return sum;
 }
 
 bool first_kept(struct cluster *c, int from, int to, enum flow_kind kinds,

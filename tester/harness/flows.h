@@ -27,6 +27,15 @@ void set_flow(struct cluster *c, int from, int to, enum flow_kind kinds,
 void set_links(struct cluster *c, int server, unsigned others,
                enum flow_fate fate);
 
+/* Set the fate of the answers of one server to another. An answer may be a
+ * reply or a call of its own, so this is the whole flow, and the replies to
+ * such calls pass. */
+void set_answers(struct cluster *c, int from, int to, enum flow_fate fate);
+
+/* The sums of all flows from one set of servers to another. */
+struct flow_counts counts_between(const struct cluster *c, unsigned senders,
+                                  unsigned receivers);
+
 /* Set the lasting state of a link: FLOW_DROP (cut) or FLOW_HOLD (held) override
  * what later steps set for its flow, until FLOW_PASS (open) ends that. */
 void set_link(struct cluster *c, int from, int to, enum flow_kind kinds,
@@ -76,18 +85,12 @@ void decide_messages(struct cluster *c, flow_decider decide, void *context);
 void lose_message(struct cluster *c, int from, int to, enum flow_kind kinds,
                   sim_ns earliest, sim_ns latest);
 
-/* ---- Markers ------------------------------------------------------------*/
-
-enum { MARKERS_MAX = 8 };
-
-/* Observe from now on which servers store the command with this value. */
-void watch_command(struct cluster *c, uint64_t value);
+/* ---- Commands -----------------------------------------------------------*/
 
 /* Does the message carry a command with this value? */
 bool carries_command(const struct flow_message *message, uint64_t value);
 
-/* Has the server stored a watched command: did a request with it arrive, and
- * did the server save before the handler returned? */
+/* Is this command in what the server has saved? */
 bool has_stored(const struct cluster *c, int server, uint64_t value);
 
 /* ---- For the harness ----------------------------------------------------*/

@@ -8,8 +8,6 @@
     FULL_TEST(test, title, .part = "partial", .servers = (count),              \
               .voters = FIRST(count))
 
-enum { STEP_DOWN_MS = 4000 }; /* X1 */
-
 /* The leader is of no use any more, and these servers must find another. */
 static void expect_successor(struct cluster *c, unsigned among, const char *why)
 {
@@ -25,7 +23,7 @@ PARTIAL_TEST(TestPartialStepDown,
 {
     int leader = full_begin(c);
     isolate(c, SERVER(leader));
-    sleep_ms(STEP_DOWN_MS + 100);
+    sleep_ms(STEP_DOWN_MS);
     REQUIRE(c, !state_of(c, leader).is_leader,
             "a leader without a quorum steps down",
             "server %d still leads after it has heard nobody for 4 s", leader);

@@ -124,11 +124,12 @@ bool gap_elect(struct cluster *c, int server, unsigned voters)
 bool gap_offer(struct cluster *c, int leader, int count, unsigned reach)
 {
     for (int i = 0; i < count; i++) {
-        if (!submit(c, leader, random_value(c)).is_leader) {
+        struct command command = {random_value(c), COMMAND_BYTES};
+        if (!insist(c, leader, command).is_leader) {
             return false;
         }
     }
-    sleep_ms(REACTION_MS);
+    react(c);
     return reach == 0 || TRY(c, LEAD, .server = leader, .reach = reach);
 }
 
@@ -224,7 +225,7 @@ static void let_continue(struct cluster *c)
     seen.term = leader == A ? 0 : term;
     set_links(c, A, all_servers(c), FLOW_PASS);
     release_held(c, A);
-    sleep_ms(REACTION_MS);
+    react(c);
     REQUIRE(c, !seen.method, "only the leader of a term sends entries",
             "server 0 sent %s with term %" PRIu64
             ", which server %d leads: it did not check its role and term "
@@ -298,9 +299,10 @@ static bool play_round(struct cluster *c, const struct episode *episode,
         hold_at(c, A, nth);
         struct helper *helper = spawn(c, play_episode, &round);
         while (!round.over && !is_holding(c, A)) {
-            sleep_ms(POLL_MS);
+            pass_ms(c, POLL_MS);
         }
         round.interrupted = true;
+        await_loans(c);
         hold_at(c, A, 0);
         settle(c);
         if (is_holding(c, A)) {
@@ -326,7 +328,6 @@ bool gaps_try_all(struct cluster *c, const struct episode *episode)
         seen.listening = true;
         json_object_seed(1); /* else jansson reads /dev/urandom */
         observe(hear, NULL);
-        hurry_elections(); /* many of these cannot be won */
         for (int i = A; i < server_count(c); i++) {
             set_snapshots(c, i, SNAPSHOTS_NEVER, 0);
         }

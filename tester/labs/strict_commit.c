@@ -6,7 +6,7 @@
 enum { REQUESTS_MOST = 40 }; /* to bring one follower up to date */
 
 /* Let requests of a leader reach a follower, one by one, until it has stored a
- * watched command, and no more. The last reply stays held.
+ * command, and no more. The last answer stays held.
  *
  * A Raft that does not save yet gives no sign of storing. If the caller knows
  * all commands that the follower lacks, it lists them in `lacking`: a follower
@@ -23,15 +23,15 @@ static void replicate(struct cluster *c, int leader, int follower,
                carries_command(&request, lacking[received])) {
             received++;
         }
-        set_flow(c, follower, leader, FLOW_REPLIES, FLOW_HOLD);
+        set_answers(c, follower, leader, FLOW_HOLD);
         release_message(c, request.number);
-        sleep_ms(REACTION_MS);
+        react(c);
         if (has_stored(c, follower, value) ||
             (count > 0 && received == count)) {
             return;
         }
-        release_flow(c, follower, leader, FLOW_REPLIES);
-        sleep_ms(REACTION_MS);
+        release_flow(c, follower, leader, FLOW_BOTH);
+        react(c);
     }
     not_applicable(c, "replicate",
                    "server %d has not stored the command of server %d",
@@ -46,7 +46,7 @@ static void stop_requests(struct cluster *c, int leader, int follower,
     settle(c);
     discard_flow(c, leader, follower, FLOW_REQUESTS);
     if (replies_arrive) {
-        release_flow(c, follower, leader, FLOW_REPLIES);
+        release_flow(c, follower, leader, FLOW_BOTH);
         settle(c);
     }
 }
@@ -58,14 +58,10 @@ static void stop_requests(struct cluster *c, int leader, int follower,
 static void figure_8_c(struct cluster *c)
 {
     enum { X_BYTES = 1 << 16 };
-    struct raft_start start;
     uint64_t x = random_value(c);
     strict_begin(c);
-    watch_command(c, x);
     MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
-    struct bytes packed = command_pack((struct command){x, X_BYTES});
-    cluster_offer(c, A, packed, &start);
-    bytes_free(&packed);
+    insist(c, A, (struct command){x, X_BYTES});
     replicate(c, A, B, x, NULL, 0);
     stop_requests(c, A, B, true);
     tick(c, A, 100); /* it may save after it has sent (thesis §10.2.1) */
@@ -115,7 +111,6 @@ static void lead_twice(struct cluster *c, bool reply_is_late)
     MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
     uint64_t values[ENTRIES];
     uint64_t last = strict_append(HERE(c), A, ENTRIES, values);
-    watch_command(c, last);
     replicate(c, A, B, last, values, ENTRIES);
     stop_requests(c, A, B, !reply_is_late);
     MUST(c, ELECT, .server = C, .with = BOTH(D, E));
@@ -123,7 +118,7 @@ static void lead_twice(struct cluster *c, bool reply_is_late)
          .reach = BOTH(D, E) | SERVER(A));
     MUST(c, ELECT, .server = A, .with = BOTH(D, E), .silent = true);
     append(c, A, ENTRIES);
-    release_flow(c, B, A, FLOW_REPLIES);
+    release_flow(c, B, A, FLOW_BOTH);
     MUST(c, LEAD, .server = A, .reach = SERVER(D));
     converge(c, BOTH(B, C) | SERVER(E));
 }
@@ -164,7 +159,7 @@ STRICT_TEST(TestStrictCommitBehindRequest,
     for (int i = 0; i < REQUESTS_MOST && next_request(c, B, A, &request); i++) {
         (carries_command(&request, y) ? discard_message
                                       : release_message)(c, request.number);
-        sleep_ms(REACTION_MS);
+        react(c);
     }
     converge(c, all_servers(c));
 }

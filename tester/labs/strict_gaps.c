@@ -20,7 +20,7 @@ static bool prepare_no_leader(struct cluster *c)
         stood = TRY(c, STAND, .server = candidate, .with = others);
     }
     for (int i = A; i <= C; i++) {
-        discard_flow(c, i, candidate, FLOW_REPLIES);
+        discard_flow(c, i, candidate, FLOW_BOTH);
     }
     return stood;
 }
@@ -53,7 +53,7 @@ static bool prepare_victory(struct cluster *c)
 static void play_victory(struct cluster *c, struct gap_round *round)
 {
     set_links(c, A, SERVER(B), FLOW_PASS);
-    release_flow(c, B, A, FLOW_REPLIES);
+    release_flow(c, B, A, FLOW_BOTH);
     gap_wait(round, REACTION_MS);
 }
 
@@ -119,7 +119,7 @@ static bool prepare_minority(struct cluster *c)
         return false;
     }
     set_flow(c, A, B, FLOW_REQUESTS, FLOW_PASS);
-    set_flow(c, B, A, FLOW_REPLIES, FLOW_HOLD);
+    set_answers(c, B, A, FLOW_HOLD);
     bool taken = true;
     for (int i = 0; i < 8; i++) { /* singly: no request overtakes another */
         taken &= gap_offer(c, A, 1, 0);

@@ -29,12 +29,12 @@ static bool elect_with_rival(struct cluster *c)
     TRY(c, RELEASE, .from = D, .to = A);
     TRY(c, RELEASE, .from = E, .to = B);
     /* Of what A then sends as leader, nothing arrives yet. */
-    set_flow(c, C, A, FLOW_REPLIES, FLOW_PASS);
+    set_answers(c, C, A, FLOW_PASS);
     release_flow(c, A, C, FLOW_REQUESTS);
-    sleep_ms(REACTION_MS);
+    react(c);
     settle(c);
     set_flow(c, A, C, FLOW_REQUESTS, FLOW_HOLD);
-    submit(c, A, random_value(c));
+    insist(c, A, (struct command){random_value(c), COMMAND_BYTES});
     return TRY(c, LEAD, .server = A, .hold = SERVER(C));
 }
 
@@ -46,7 +46,7 @@ static bool bring_news(struct cluster *c, enum news news, uint64_t nth)
         if (!TRY(c, ELECT, .server = A, .with = BOTH(D, E))) {
             return false;
         }
-        submit(c, A, random_value(c));
+        insist(c, A, (struct command){random_value(c), COMMAND_BYTES});
         TRY(c, LEAD, .server = A, .reach = BOTH(D, E));
         if (news == BY_SNAPSHOT) {
             TRY(c, SNAPSHOT, .server = A);

@@ -26,7 +26,7 @@ static void commit(struct cluster *c, int leader, int count, unsigned reach)
 static void record(struct cluster *c, int count, enum flow_fate replies)
 {
     set_flow(c, A, C, FLOW_REQUESTS, FLOW_COPY);
-    set_flow(c, C, A, FLOW_REPLIES, replies);
+    set_answers(c, C, A, replies);
     commit(c, A, count, SERVER(B));
 }
 
@@ -41,7 +41,7 @@ static void replay(struct cluster *c, bool backwards)
     for (size_t i = 0; i < count; i++) {
         flow_kept(c->lab->net, backwards ? count - 1 - i : i, &copy);
         deliver_message(c, copy.number);
-        sleep_ms(REACTION_MS);
+        react(c);
     }
 }
 
@@ -110,7 +110,7 @@ SNAPSHOT_TEST(TestStrictOldSnapshot,
     set_snapshots(c, A, 5, 2);
     record(c, 1, FLOW_DROP);
     set_snapshots(c, A, SNAPSHOTS_NEVER, 0);
-    discard_flow(c, C, A, FLOW_REPLIES);
+    discard_flow(c, C, A, FLOW_BOTH);
     record(c, 0, FLOW_PASS);
     replay_at_all_times(c);
 }
@@ -142,7 +142,7 @@ SNAPSHOT_TEST(TestStrictSnapshotOvertaken,
     }
     for (; old > 0 && flow_kept(c->lab->net, 0, &kept); old--) {
         release_message(c, kept.number);
-        sleep_ms(REACTION_MS);
+        react(c);
     }
     settle(c);
     replay_at_all_times(c);
@@ -205,8 +205,8 @@ SNAPSHOT_TEST(TestStrictSnapshotReplyLate,
         commit(c, A, 1, SERVER(B));
         MUST(c, SNAPSHOT, .server = A);
         set_flow(c, A, C, FLOW_REQUESTS, FLOW_HOLD);
-        release_flow(c, C, A, FLOW_REPLIES);
-        sleep_ms(REACTION_MS);
+        release_flow(c, C, A, FLOW_BOTH);
+        react(c);
     }
     converge(c, BOTH(A, C));
 }
@@ -299,8 +299,7 @@ SNAPSHOT_TEST(TestStrictRepliesLostWhileCompacting,
         MUST(c, ELECT, .server = A, .with = BOTH(B, C));
         for (int i = 0; i < 2; i++) {
             set_flow(c, A, C, FLOW_REQUESTS, FLOW_PASS);
-            set_flow(c, C, A, FLOW_REPLIES,
-                     round & LATE ? FLOW_HOLD : FLOW_DROP);
+            set_answers(c, C, A, round & LATE ? FLOW_HOLD : FLOW_DROP);
             slow_clock(c, C);
             commit(c, A, 2, SERVER(B));
             if (i == 0 && round & LEADER_COMPACTS) {

@@ -10,8 +10,7 @@
 #include "tester/play/steer.h"
 
 enum {
-    FREEZE_MS = 30,    /* until calls over cut links have failed (flow.h) */
-    TIMEOUT_MS = 2200, /* docs/raft-contract.md, R5, and a slow ticker */
+    FREEZE_MS = 30, /* until calls over cut links have failed (flow.h) */
     LOOK_MS = 20,
     OFFER_MS = 200,
 };
@@ -42,7 +41,8 @@ static void freeze(struct cluster *c)
     for (int i = 0; i < server_count(c); i++) {
         stop_clock(c, i);
     }
-    sleep_ms(FREEZE_MS);
+    pass_ms(c, FREEZE_MS - REACTION_MS);
+    react(c);
     newest_leader(c, all_servers(c));
 }
 
@@ -79,7 +79,7 @@ static const char *time_out(struct cluster *c, int server)
     uint64_t sent = labrpc_total_count(c->lab->net);
     bool led = state_of(c, server).is_leader;
     run_clock(c, server);
-    for (int ms = 0; ms < TIMEOUT_MS; ms++) {
+    for (int ms = 0; ms < STAND_MS; ms++) {
         sleep_ms(1);
         if (labrpc_total_count(c->lab->net) > sent ||
             (ms % LOOK_MS == 0 && state_of(c, server).is_leader != led)) {

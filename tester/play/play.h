@@ -12,9 +12,9 @@
  * and none is under way. So what a step does follows from the steps before it,
  * not from time, and the same steps show the same bug at every seed.
  *
- * A step only arranges. Any Raft may refuse it, and is not accused for that.
- * The oracle judges, as in every test: a broken rule ends the run, at the
- * place that the handle c names (cluster_at()). */
+ * A step only arranges. A Raft that the contract allows to refuse it is not
+ * accused. The oracle judges, as in every test: a broken rule ends the run, at
+ * the place that the handle c names (cluster_at()). */
 #ifndef TESTER_PLAY_PLAY_H
 #define TESTER_PLAY_PLAY_H
 
@@ -34,8 +34,9 @@ void play_begin(struct cluster *c);
 void settle(struct cluster *c);
 
 /* Play one step. NOT_APPLICABLE: this Raft does not take part, and `why` says
- * so in a sentence; the state is then what the attempt has left. Waits up to 30
- * s of virtual time. */
+ * so in a sentence; the state is then what the attempt has left. Waits as long
+ * as the contract allows for what the step needs; a Raft that takes longer
+ * fails. */
 enum play_result play_step(struct cluster *c, const struct scenario_step *step,
                            char *why, size_t size);
 

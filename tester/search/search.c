@@ -159,7 +159,6 @@ static void explore_level(struct cluster *c)
 
 static void search(struct cluster *c)
 {
-    hurry_elections();
     play_begin(c);
     board->nodes[0] = (struct node){.parent = NO_NODE};
     board->node_count = 1;

@@ -59,7 +59,6 @@ static void play_leniently(struct cluster *c)
     if (scenario->watch_saves) {
         watch_saves(c);
     }
-    hurry_elections();
     play_begin(c);
     for (size_t i = 0; i < scenario->count; i++) {
         c->lab->verdict->scenario_step = (int)i + 1;

@@ -273,7 +273,6 @@ static int commits_with_a_crash_at(struct cluster *c, enum sim_stop_point point)
 {
     lead_and_rest(c);
     set_links(c, 2, ALL, FLOW_DROP);
-    watch_command(c, 2);
     crash_at(c, 1, point, 1);
     struct raft_start start = submit(c, 0, 2);
     sleep_ms(200);
@@ -286,7 +285,6 @@ static void crashes_before_a_reply(struct cluster *c)
 {
     REQUIRE(c, commits_with_a_crash_at(c, SIM_BEFORE_REPLY) == 0, "t",
             "the reply has left");
-    REQUIRE(c, !has_stored(c, 1, 2), "t", "the reply has left");
 }
 
 static void crashes_after_a_reply(struct cluster *c)
@@ -314,7 +312,6 @@ static void refuses_a_command(struct cluster *c)
 {
     struct flow_message message;
     lead_and_rest(c);
-    watch_command(c, 2);
     set_flow(c, 0, 1, FLOW_REQUESTS, FLOW_STASH);
     set_links(c, 0, SERVER(2), FLOW_DROP);
     submit(c, 0, 2);
@@ -340,8 +337,6 @@ END_TEST
 static void crashes_at_a_send(struct cluster *c)
 {
     lead_and_rest(c);
-    watch_command(c, 2);
-    watch_command(c, 3);
     uint64_t calls = labrpc_total_count(c->lab->net);
     crash_at(c, 0, SIM_BEFORE_SEND, 1);
     submit(c, 0, 2);

@@ -4,8 +4,8 @@
 Usage: tools/bench_grade.py grade|rubrics FIGURES.json [ROW or LAB...]
 
 Programs that are compared run at the same time on one core, so both see the
-same load. OLD names a built tree of version 0.1; by default one is built from
-git. See docs/benchmarks.md.
+same load. OLD names a built tree of the version that the rows compare with; by
+default one is built from git. See docs/benchmarks.md.
 """
 import json
 import os
@@ -25,7 +25,7 @@ Figures = dict[str, float]
 ROOT = Path(__file__).resolve().parent.parent
 NEW = ROOT / "build/plain/raftlab"
 COMPACT = ROOT / "tests/plugins/compact/raft.c"
-RELEASE = "a869873"
+RELEASES = {"0.1": "a869873", "0.2": "153b48f"}
 CORE = max(os.sched_getaffinity(0))
 
 # The labs whose solutions are handed in for each built-in rubric.
@@ -83,18 +83,18 @@ class Run:
         return self.cpu_s
 
 
-def old_program() -> Path:
-    tree = Path(os.environ.get("OLD") or ROOT / "build/benches" / RELEASE)
+def old_program(version: str = "0.1") -> Path:
+    tree = Path(os.environ.get("OLD") or ROOT / "build/benches" / RELEASES[version])
     program = ROOT / tree / "build/plain/raftlab"
     if not program.exists() and not os.environ.get("OLD"):
         tree.mkdir(parents=True, exist_ok=True)
-        archive = subprocess.run(["git", "-C", ROOT, "archive", RELEASE],
+        archive = subprocess.run(["git", "-C", ROOT, "archive", RELEASES[version]],
                                  stdout=subprocess.PIPE, check=False)
         if archive.returncode == 0:
             subprocess.run(["tar", "-xC", tree], input=archive.stdout, check=True)
             subprocess.run(["env", "-u", "MAKEFLAGS", "make", "-sC", tree], check=True)
     if not program.exists():
-        print(f"bench: there is no {program}; set OLD to a built tree of version 0.1",
+        print(f"bench: there is no {program}; set OLD to a built tree of version {version}",
               file=sys.stderr)
         sys.exit(2)
     return program
@@ -131,6 +131,43 @@ def polling() -> Figures:
     if "busy wait" not in polls.log():
         sys.exit("bench: the grade does not warn about the busy wait")
     return {"cpu_s": polls_s, "over_normal": polls_s / waits_s}
+
+
+def home() -> Figures:
+    """What the student's Makefile runs, now and in 0.2."""
+    runs = []
+    for program, options in ((old_program("0.2"), []), (NEW, ["--no-judge"])):
+        plain, race = (Path(f"{len(runs)}{end}.so").resolve() for end in ("", "-race"))
+        for plugin, flags in ((plain, []), (race, ["--race"])):
+            output("cc", *output(program, "flags", *flags).split(), "-o", plugin, COMPACT)
+        runs.append([program, "grade", "--impl", plain, "--race-impl", race, *options])
+    return compare(*(Run(*command) for command in runs))
+
+
+def correct_designs() -> dict[str, Path]:
+    """The sources of the zoo, and of the compact Raft's variants."""
+    sources = {}
+    mutants = ROOT / "tests/mutants"
+    for patch in [mutants / "student/17-busy-wait.patch", *sorted(mutants.glob("right/*.patch"))]:
+        sources[patch.stem] = Path(f"{patch.stem}.c").resolve()
+        output("patch", "-so", sources[patch.stem], COMPACT, patch)
+    for line in (ROOT / "tests/zoo/designs.txt").read_text().splitlines():
+        if line[:1].isalpha():
+            name, source, *options = line.split()
+            sources[name] = shutil.copytree(ROOT / "tests/zoo" / source, Path(name).resolve())
+            defines = "".join(f"#define {o.replace('=', ' ') if '=' in o else o + ' 1'}\n"
+                              for o in options)
+            for file in sources[name].glob("*.c"):
+                file.write_text(defines + file.read_text())
+    return sources
+
+
+def budget() -> Figures:
+    """The share of the budget that each design uses. It should stay below 70 %."""
+    budget_s = json.loads(output(NEW, "rubric", "--lab", "raft"))["budget_s"]
+    shares = {f"{name}_percent": 100 * Run(NEW, "grade", "--impl", source).finish() / budget_s
+              for name, source in correct_designs().items()}
+    return {**shares, "most_percent": max(shares.values())}
 
 
 def seeds() -> Figures:
@@ -178,7 +215,8 @@ def rubric(lab: str) -> Figures:
 
 
 def main() -> None:
-    rows = {row.__name__: row for row in (classic, default, service, polling, seeds)}
+    rows = {row.__name__: row for row in
+            (classic, default, service, polling, home, budget, seeds)}
     known = {"grade": list(rows), "rubrics": list(LAYERS)}
     if len(sys.argv) < 3 or sys.argv[1] not in known or \
             not set(sys.argv[3:]) <= set(known[sys.argv[1]]):

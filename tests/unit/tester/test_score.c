@@ -131,6 +131,99 @@ START_TEST(only_a_solution_that_works_is_rewarded_or_excused)
 }
 END_TEST
 
+#define LIMITS "'excused_tests': 2, 'safety_cap': 0.9, 'seeds': 4,"
+
+static double reported(const char *name)
+{
+    json_decref(report);
+    report = sheet_report(&sheet);
+    return member_number(report, name);
+}
+
+/* _i: the order in which the runs of three tests end. */
+START_TEST(the_cheapest_inapplicable_tests_are_excused_in_any_order)
+{
+    static const size_t orders[][3] = {{1, 2, 3}, {1, 3, 2}, {2, 1, 3},
+                                       {2, 3, 1}, {3, 1, 2}, {3, 2, 1}};
+    ck_assert(read_rows(LIMITS, "{'test': 'TestCount2B', 'points': 2},"
+                                "{'test': 'TestBackup2B', 'points': 4},"
+                                "{'test': 'TestRejoin2B', 'points': 1}"));
+    settle(0, 4, 0, 0);
+    for (size_t k = 0; k < 3; k++) {
+        settle(orders[_i][k], 0, 0, 4);
+    }
+    ck_assert_double_eq(reported("points"), 5 + 4);
+    ck_assert_double_eq(reported("points_earned"), 5);
+    ck_assert(json_object_get(report, "provisional"));
+}
+END_TEST
+
+/* _i: how many of the four runs are not applicable. */
+START_TEST(a_test_must_apply_in_half_of_its_runs)
+{
+    const uint64_t dodged = (uint64_t)_i;
+    ck_assert(read_rows("'excused_tests': 0, 'seeds': 4, 'points': 3,",
+                        "{'test': 'TestCount2B'}"));
+    ck_assert_double_eq(settle(0, 4 - dodged, 0, dodged), dodged <= 2 ? 3 : 0);
+    ck_assert_double_eq(sheet.marks[0].possible, 3);
+    settle(1, 0, 1, 3);
+    ck_assert_int_eq(sheet.marks[1].state, MARK_FAIL);
+}
+END_TEST
+
+/* _i: the rubric has a limit. */
+START_TEST(a_search_that_does_not_apply_is_never_excused)
+{
+    ck_assert(
+        read_rows(_i ? LIMITS : "'seeds': 4,", "{'search': 100, 'points': 1}"));
+    settle(0, 4, 0, 0);
+    ck_assert_double_eq(settle(1, 0, 0, 1), _i ? 0 : 1);
+    ck_assert_double_eq(reported("points"), 6);
+    ck_assert(
+        member_flag(json_object_get(report, "inapplicable"), "for_staff"));
+}
+END_TEST
+
+/* _i: what became of a test that is worth 1 of 100 points. */
+START_TEST(runs_that_were_left_out_never_beat_the_cap)
+{
+    static const struct {
+        uint64_t passed, failed, not_judged;
+        bool lacks_code;
+        double score;
+    } cases[] = {
+        {3, 1, 0, false, 99}, /* an ordinary failure */
+        {1, 1, 0, false, 90}, /* a run had to be stopped */
+        {3, 0, 1, false, 90}, /* a run took too long */
+        {0, 0, 0, false, 90}, /* the grader was killed before it */
+        {0, 0, 0, true, 99},  /* it tests another lab */
+    };
+    ck_assert(read_rows(LIMITS "'cap_unfinished': true, 'points': 99,",
+                        "{'test': 'TestCount2B', 'points': 1}"));
+    settle(0, 4, 0, 0);
+    sheet.marks[1].lacks_code = cases[_i].lacks_code;
+    sheet.marks[1].not_judged = cases[_i].not_judged;
+    if (cases[_i].passed > 0) {
+        settle(1, cases[_i].passed, cases[_i].failed, 0);
+    }
+    ck_assert_double_eq_tol(reported("score"), cases[_i].score, 1e-9);
+    rubric.cap_unfinished = false;
+    ck_assert_double_eq_tol(reported("score"), 99, 1e-9);
+}
+END_TEST
+
+START_TEST(every_built_in_rubric_closes_the_ways_around_the_cap)
+{
+    for (const struct test_file *file = rubric_files; file->path; file++) {
+        ck_assert(rubric_add_text(&rubric, file->path, file->text, false));
+        ck_assert_msg(rubric.cap_crashes && rubric.cap_unfinished &&
+                          rubric.items[0].excused_tests <= 2,
+                      "%s", file->path);
+        rubric_free(&rubric);
+    }
+}
+END_TEST
+
 START_TEST(each_day_that_has_begun_costs_its_share)
 {
     static const int late_s[] = {0, 1, 86400, 86401, 999999};
@@ -205,6 +298,13 @@ SUITE(tester_score)
     tcase_add_test(all, the_required_share_earns_all_and_less_earns_nothing);
     tcase_add_loop_test(all, only_a_solution_that_works_is_rewarded_or_excused,
                         0, 2);
+    tcase_add_loop_test(
+        all, the_cheapest_inapplicable_tests_are_excused_in_any_order, 0, 6);
+    tcase_add_loop_test(all, a_test_must_apply_in_half_of_its_runs, 0, 5);
+    tcase_add_loop_test(all, a_search_that_does_not_apply_is_never_excused, 0,
+                        2);
+    tcase_add_loop_test(all, runs_that_were_left_out_never_beat_the_cap, 0, 5);
+    tcase_add_test(all, every_built_in_rubric_closes_the_ways_around_the_cap);
     tcase_add_loop_test(all, each_day_that_has_begun_costs_its_share, 0, 5);
     tcase_add_test(all, intervals_are_wilsons);
     tcase_add_loop_test(all, feedback_goes_as_far_as_its_level, 0, 4);

@@ -26,6 +26,9 @@ fact "the example elects one" $status
 run make -C "$scratch/mine" race replay SEEDS=1 RAFT=election \
     TEST=TestInitialElection2A
 fact "make race, make replay" $status
+run make -C "$scratch/mine" grade PART=TestInitialElection2A SEEDS=1 RAFT=election
+[ $status = 0 ] && grep -q '^no judge has confirmed' "$out"
+fact "make grade does without the judge" $?
 run make -C "$scratch/mine" run RAFT=election
 grep -q '^0 passed, 0 failed, 20 not applicable$' "$out"
 fact "make run plays a scenario, for which it has no log" $?

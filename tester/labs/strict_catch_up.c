@@ -35,6 +35,7 @@ static uint64_t applied(const struct cluster *c, int server)
 static void reach(struct cluster *c, int follower)
 {
     set_links(c, A, SERVER(follower), FLOW_PASS);
+    run_clock(c, follower); /* so that steering lends it no time */
     set_clock(c, follower, 1, 2);
     run_clock(c, A);
 }

@@ -34,13 +34,12 @@ static void draw(const struct searching *search, const char *path,
 }
 
 static int report(const struct searching *search, struct new_file *file,
-                  const char *path)
+                  const char *path, int status)
 {
     const struct options *options = search->options;
     searching_print(search);
     if (search->finding.failed == 0) {
-        return verdict_passed(search->verdict.kind) ? STATUS_PASSED
-                                                    : STATUS_FAILED;
+        return status;
     }
     bool is_regular = file->temporary != NULL;
     searching_write(search, file->stream);
@@ -83,8 +82,9 @@ static int cmd_search(const struct options *options)
         complain("cannot write %s: %s", path, strerror(errno));
     } else {
         status = searching_run(&search, options, &look, &impl);
-        if (status == STATUS_PASSED || status == STATUS_FAILED) {
-            status = report(&search, &file, path);
+        if (status == STATUS_PASSED || status == STATUS_FAILED ||
+            status == STATUS_NOT_APPLICABLE) {
+            status = report(&search, &file, path, status);
         }
         new_file_drop(&file);
     }

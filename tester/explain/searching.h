@@ -31,6 +31,7 @@ struct searching {
     uint64_t judged;        /* steps of the passes that have ended */
     struct verdict verdict; /* of the process that searched: passed, or the
                                cluster did not get as far as the first step */
+    struct verdict trial;   /* search_trial(), if nothing was found */
     struct finding finding; /* failed is 0: none */
     double began_s, wall_s;
     bool late; /* stopped by --seconds */
@@ -39,8 +40,9 @@ struct searching {
 /* Take the bounds of the options and search, on the reference or on the Raft or
  * service of the plug-in. Make sure of what is found: what no ordinary run
  * repeats is ruled out, and the search begins again. Returns STATUS_PASSED or
- * STATUS_FAILED; STATUS_USAGE after one line that says why it cannot be done;
- * STATUS_INTERRUPTED. Once per process. */
+ * STATUS_FAILED; STATUS_NOT_APPLICABLE if nothing was found, but the Raft could
+ * not be made to elect and replicate; STATUS_USAGE after one line that says why
+ * it cannot be done; STATUS_INTERRUPTED. Once per process. */
 int searching_run(struct searching *search, const struct options *options,
                   const struct look *look, const struct implementation *impl);
 

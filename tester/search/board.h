@@ -56,7 +56,8 @@ struct board {
     /* By all processes, atomically. */
     int spare; /* processors that no process of the search uses */
     uint64_t judged;
-    bool starved;       /* a fork has failed */
+    uint64_t unplayed[SCENARIO_KINDS]; /* of those: the Raft refused them */
+    bool starved;                      /* a fork has failed */
     uint64_t unrewound; /* steps after which a new process had to take over */
 
     /* By the first process, between the others' work. */
@@ -67,7 +68,7 @@ struct board {
     uint32_t states_before;          /* in the level before, */
     uint64_t judged_before;          /* steps judged there, */
     uint64_t judged_until;           /* and until its end */
-    uint64_t refused, unjudged;
+    uint64_t unjudged;
     bool complete;           /* all within the bounds was judged */
     struct schedule finding; /* length 0: none */
 

@@ -9,7 +9,6 @@
 
 #include "base/assert.h"
 #include "tester/play/play.h"
-#include "tester/play/steer.h"
 #include "tester/search/sight.h"
 #include "tester/search/walk.h"
 
@@ -199,23 +198,30 @@ static void run_search(const struct runner_job *job, struct verdict *verdict,
     memcpy(verdict, &own, offsetof(struct verdict, wall_s));
 }
 
+struct lab_test search_test(const struct search_bounds *bounds,
+                            void (*body)(struct cluster *c))
+{
+    enum { TIME_LIMIT_S = 86400 };
+    bool clerks = bounds_have_clerks(bounds);
+    return (struct lab_test){
+        .name = "search",
+        .servers = bounds->servers,
+        .voters = bounds_voters(bounds),
+        .snapshots = !clerks, /* a step may ask for one */
+        .service = clerks ? ROLE_KV : 0,
+        .exact = true, /* no stalls, as in the scenario of a finding */
+        .time_limit_s = TIME_LIMIT_S,
+        .body = body,
+    };
+}
+
 enum lab_err search_schedules(struct board *new_board,
                               const struct lab_run *run,
                               const struct runner_options *options,
                               runner_done done, void *context)
 {
-    enum { DAYS_S = 1 << 24, TIME_LIMIT_S = 86400 };
-    bool clerks = bounds_have_clerks(&new_board->bounds);
-    struct lab_test test = {
-        .name = "search",
-        .servers = new_board->bounds.servers,
-        .voters = bounds_voters(&new_board->bounds),
-        .snapshots = !clerks, /* a step may ask for one */
-        .service = clerks ? ROLE_KV : 0,
-        .exact = true, /* no stalls, as in the scenario of a finding */
-        .time_limit_s = TIME_LIMIT_S,
-        .body = search,
-    };
+    enum { DAYS_S = 1 << 24 };
+    struct lab_test test = search_test(&new_board->bounds, search);
     struct runner_job job = {.test = &test, .run = *run};
     struct runner_options own = *options;
     own.parallel = 1;

@@ -9,12 +9,17 @@
  *     search.c   goes through it level by level
  *     walk.h     the processes that play the steps
  *     sight.h    what a search sees of a cluster, shape.h when two are alike
- *     confirm.h  makes sure of what was found */
+ *     confirm.h  makes sure of what was found
+ *     trial.h    makes sure that finding nothing means something */
 #ifndef TESTER_SEARCH_SEARCH_H
 #define TESTER_SEARCH_SEARCH_H
 
 #include "tester/run/runner.h"
 #include "tester/search/board.h"
+
+/* A test with this body and the cluster that the bounds ask for. */
+struct lab_test search_test(const struct search_bounds *bounds,
+                            void (*body)(struct cluster *c));
 
 /* Search, in a process of its own. Then the board says what came of it; the
  * verdict of a cluster that could not even start goes to done. Waits for the

@@ -185,6 +185,8 @@ static _Noreturn void play_last_steps(uint32_t node)
         first ? OUTCOME_ENDED : OUTCOME_DOUBTED; /* unless it comes back */
     __atomic_fetch_add(&me.board->judged, 1, __ATOMIC_RELAXED);
     bool played = play(move) == PLAYED;
+    enum scenario_kind kind = me.board->moves.steps[move].kind;
+    __atomic_fetch_add(&me.board->unplayed[kind], !played, __ATOMIC_RELAXED);
     slots[move] = played ? me.sight.key : OUTCOME_REFUSED;
     sim_rewind();
     __atomic_fetch_add(&me.board->unrewound, 1, __ATOMIC_RELAXED);

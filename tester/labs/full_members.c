@@ -208,6 +208,17 @@ MEMBERS_TEST(TestLearnersNeverStand,
         sleep_ms(100);
         state_of(c, D); /* for the oracle */
     }
+    /* A vote may also be a call of its own. With their clocks stopped, the
+     * voters call only to answer. */
+    for (int i = A; i <= C; i++) {
+        stop_clock(c, i);
+        set_links(c, i, SERVER(D), FLOW_PASS);
+    }
+    sleep_ms(2 * STAND_MS);
+    state_of(c, D);
+    for (int i = A; i <= C; i++) {
+        run_clock(c, i);
+    }
     open_all_links(c);
     agree_among(c, FIRST(4));
 }

@@ -100,11 +100,11 @@ READS_TEST(TestReadsNewLeader,
     int heir = next_of(c, leader, FIRST(3));
     int third = next_of(c, heir, FIRST(3));
     set_links(c, leader, SERVER(third), FLOW_DROP);
-    set_flow(c, heir, leader, FLOW_REPLIES, FLOW_HOLD);
+    set_answers(c, heir, leader, FLOW_HOLD);
     submit(c, leader, random_value(c));
     sleep_ms(310);
     set_flow(c, leader, heir, FLOW_REQUESTS, FLOW_DROP);
-    release_flow(c, heir, leader, FLOW_REPLIES);
+    release_flow(c, heir, leader, FLOW_BOTH);
     sleep_ms(100);
     crash(c, leader);
     set_slow(c, third, (struct flow_delay){FLOW_CONSTANT, 20 * SIM_MS, 0});
@@ -123,7 +123,7 @@ READS_TEST(TestReadsOldReplies,
     struct helper *readers[2];
     int leader = begin(c);
     for (int i = 0; i < 3; i++) {
-        set_flow(c, i, leader, FLOW_REPLIES, FLOW_HOLD);
+        set_answers(c, i, leader, FLOW_HOLD);
     }
     readers[0] = begin_read(c, leader);
     sleep_ms(110);
@@ -132,7 +132,7 @@ READS_TEST(TestReadsOldReplies,
     agree_among(c, FIRST(3) & ~SERVER(leader));
     readers[1] = begin_read(c, leader);
     for (int i = 0; i < 3; i++) {
-        release_flow(c, i, leader, FLOW_REPLIES);
+        release_flow(c, i, leader, FLOW_BOTH);
     }
     sleep_ms(REACTION_MS);
     finish(c, readers, 2);
@@ -163,15 +163,14 @@ READS_TEST(TestReadsLeaseAndTransfer,
     require_call(c, CALL_TRANSFER);
     int leader = begin(c);
     int target = next_of(c, leader, FIRST(3));
-    set_flow(c, target, leader, FLOW_REQUESTS, FLOW_DROP);
+    set_answers(c, target, leader, FLOW_HOLD);
     cluster_transfer(c, leader, target);
     for (int i = 0;
          i < 1000 && state_of(c, target).term <= state_of(c, leader).term;
          i++) {
-        set_flow(c, target, leader, FLOW_REPLIES, FLOW_HOLD);
         sleep_ms(2);
         if (state_of(c, target).term <= state_of(c, leader).term) {
-            release_flow(c, target, leader, FLOW_REPLIES);
+            release_flow(c, target, leader, FLOW_BOTH);
         }
     }
     isolate(c, SERVER(leader));

@@ -21,11 +21,13 @@ enum {
     BACK_OFF_MOST_MS = 310,
 };
 
+enum pace { CLOCK_RUNS, CLOCK_SLOW, CLOCK_STOPPED };
+
 /* What a stopped server is doing about the requests that have arrived. */
 enum attention { NOTHING_NEW, MAY_ANSWER, MAY_POLL, MAY_BACK_OFF };
 
 struct watch {
-    bool stopped; /* by the script; it may have a loan all the same */
+    enum pace pace; /* as the script has set it, whatever a loan does */
     enum attention attention;
     sim_ns until;     /* the end of a loan */
     unsigned callers; /* that it has not answered */
@@ -51,34 +53,51 @@ void watch_clocks(void)
     known.by_call = true;
 }
 
-static void set_rate(struct cluster *c, int server, uint32_t numerator,
-                     uint32_t denominator)
+static void set_pace(struct cluster *c, int server, enum pace pace)
 {
     if (server < SERVERS_MOST) {
-        known.servers[server].stopped = numerator == 0;
+        known.servers[server].pace = pace;
         known.servers[server].attention = NOTHING_NEW;
     }
-    set_clock(c, server, numerator, denominator);
+    set_clock(c, server, pace != CLOCK_STOPPED, pace == CLOCK_SLOW ? 4 : 1);
 }
 
 void run_clock(struct cluster *c, int server)
 {
-    set_rate(c, server, 1, 1);
+    set_pace(c, server, CLOCK_RUNS);
 }
 
 void slow_clock(struct cluster *c, int server)
 {
-    set_rate(c, server, 1, 4);
+    set_pace(c, server, CLOCK_SLOW);
 }
 
 void stop_clock(struct cluster *c, int server)
 {
-    set_rate(c, server, 0, 1);
+    set_pace(c, server, CLOCK_STOPPED);
 }
 
 bool clock_is_stopped(int server)
 {
-    return known.servers[server].stopped;
+    return known.servers[server].pace == CLOCK_STOPPED;
+}
+
+void run_alone(struct cluster *c, int server, uint64_t ms)
+{
+    enum pace before[SERVERS_MOST];
+    int count = c->lab->count;
+    for (int i = 0; i < count; i++) {
+        before[i] = known.servers[i].pace;
+        if (before[i] != (i == server ? CLOCK_RUNS : CLOCK_STOPPED)) {
+            set_pace(c, i, i == server ? CLOCK_RUNS : CLOCK_STOPPED);
+        }
+    }
+    pass_ms(c, ms);
+    for (int i = 0; i < count; i++) {
+        if (known.servers[i].pace != before[i]) {
+            set_pace(c, i, before[i]);
+        }
+    }
 }
 
 /* ---- Answers ------------------------------------------------------------*/
@@ -127,11 +146,12 @@ static void attend_to(struct cluster *c, int server)
         counts_between(c, SERVER(server), all_servers(c)).requests_sent;
     bool has_sent = sent > w->sent;
     bool is_new = w->attention == NOTHING_NEW;
+    bool stopped = clock_is_stopped(server);
     w->sent = sent;
     /* What a running server has left for its next poll stays new. */
-    if (is_new && (w->stopped || !known.polls)) {
+    if (is_new && (stopped || !known.polls)) {
         w->callers = take_callers(c, server);
-        w->attention = w->stopped && w->callers ? MAY_ANSWER : NOTHING_NEW;
+        w->attention = stopped && w->callers ? MAY_ANSWER : NOTHING_NEW;
     }
     if (w->attention == MAY_ANSWER && has_sent && !known.polls) {
         known.proofs++;
@@ -230,7 +250,7 @@ void react(struct cluster *c)
     await_loans(c);
     for (int i = 0; !known.wins_at_once && i < c->lab->count; i++) {
         const struct watch *w = &known.servers[i];
-        if (w->stands > 0 && w->stopped && heard_by(c, i) > w->heard) {
+        if (w->stands > 0 && clock_is_stopped(i) && heard_by(c, i) > w->heard) {
             let_count(c, i);
         }
     }

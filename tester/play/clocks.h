@@ -26,6 +26,10 @@ bool clock_is_stopped(int server);
 /* Sleep for this long. */
 void pass_ms(struct cluster *c, uint64_t ms);
 
+/* The same while only this server's clock runs. Afterwards all clocks are as
+ * they were. */
+void run_alone(struct cluster *c, int server, uint64_t ms);
+
 /* Sleep until the servers that need time for their messages have had it.
  * Returns at once if there are none. */
 void await_loans(struct cluster *c);

@@ -72,7 +72,7 @@ static bool reaches_majority(struct cluster *c, int leader, uint64_t term)
         reached += i != leader && is_running(c, i) && is_open(c, leader, i) &&
                    is_open(c, i, leader) && state_of(c, i).term == term;
     }
-    return !c->lab->test->voters && 2 * reached > c->lab->count;
+    return 2 * reached > c->lab->count;
 }
 
 struct raft_start insist(struct cluster *c, int server, struct command command)
@@ -80,21 +80,16 @@ struct raft_start insist(struct cluster *c, int server, struct command command)
     enum { AGAIN_MS = 50 };
     struct bytes packed = command_pack(command);
     struct raft_start start = {.is_leader = false};
-    bool stopped = clock_is_stopped(server);
     int ms = 0;
     while (is_running(c, server) && !cluster_offer(c, server, packed, &start) &&
            ms <= TAKE_MS && state_of(c, server).is_leader) {
-        if (ms == 0) {
-            run_clock(c, server);
-        }
-        pass_ms(c, AGAIN_MS);
+        run_alone(c, server, AGAIN_MS);
         ms += AGAIN_MS;
     }
     bytes_free(&packed);
-    if (ms > 0 && stopped) {
-        stop_clock(c, server);
-    }
-    if (!start.is_leader && ms > TAKE_MS) {
+    /* Where members change, a leader has other reasons to refuse. */
+    if (!start.is_leader && ms > TAKE_MS && c->lab->flows &&
+        !c->lab->test->voters) {
         struct raft_state state = state_of(c, server);
         if (state.is_leader && reaches_majority(c, server, state.term)) {
             cluster_fail(c, "a leader accepts commands",

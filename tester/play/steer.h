@@ -45,9 +45,9 @@ static inline unsigned all_servers(const struct cluster *c)
     return SERVER(server_count(c)) - 1;
 }
 
-/* Submit a command. While the server leads and yet refuses, its clock runs and
- * it is asked again, for up to TAKE_MS; the flows stay as they are. If it has
- * reached a majority for that long, the run fails (R24). */
+/* Submit a command. While the server leads and yet refuses, its clock alone
+ * runs and it is asked again, for up to TAKE_MS; the flows stay as they are. If
+ * it has reached a majority for that long, the run fails (R24). */
 struct raft_start insist(struct cluster *c, int server, struct command command);
 
 #endif

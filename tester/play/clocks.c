@@ -53,8 +53,38 @@ void watch_clocks(void)
     known.by_call = true;
 }
 
+/* The servers whose requests have arrived since this was last asked. */
+static unsigned take_callers(const struct cluster *c, int server)
+{
+    struct watch *w = &known.servers[server];
+    unsigned callers = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        uint64_t arrived = flow_counts(c->lab->net, i, server).requests_arrived;
+        callers |= arrived > w->arrived[i] ? SERVER(i) : 0;
+        w->arrived[i] = arrived;
+    }
+    return callers;
+}
+
+/* Has the server made a call since this was last asked? */
+static bool take_sent(const struct cluster *c, int server)
+{
+    uint64_t before = known.servers[server].sent;
+    known.servers[server].sent =
+        counts_between(c, SERVER(server), all_servers(c)).requests_sent;
+    return known.servers[server].sent > before;
+}
+
 static void set_pace(struct cluster *c, int server, enum pace pace)
 {
+    /* What it did while its clock ran proves nothing. If it polls, what it has
+     * left for its next poll stays new. */
+    if (known.by_call && !clock_is_stopped(server)) {
+        take_sent(c, server);
+        if (!known.polls) {
+            take_callers(c, server);
+        }
+    }
     if (server < SERVERS_MOST) {
         known.servers[server].pace = pace;
         known.servers[server].attention = NOTHING_NEW;
@@ -107,19 +137,6 @@ static bool has_loan(const struct watch *w)
     return w->attention == MAY_POLL || w->attention == MAY_BACK_OFF;
 }
 
-/* The servers whose requests have arrived since this was last asked. */
-static unsigned take_callers(const struct cluster *c, int server)
-{
-    struct watch *w = &known.servers[server];
-    unsigned callers = 0;
-    for (int i = 0; i < c->lab->count; i++) {
-        uint64_t arrived = flow_counts(c->lab->net, i, server).requests_arrived;
-        callers |= arrived > w->arrived[i] ? SERVER(i) : 0;
-        w->arrived[i] = arrived;
-    }
-    return callers;
-}
-
 /* The server has not answered at once. If it may have a reason that time
  * removes, its clock runs until it sends something. */
 static void lend(struct cluster *c, int server)
@@ -142,16 +159,11 @@ static void lend(struct cluster *c, int server)
 static void attend_to(struct cluster *c, int server)
 {
     struct watch *w = &known.servers[server];
-    uint64_t sent =
-        counts_between(c, SERVER(server), all_servers(c)).requests_sent;
-    bool has_sent = sent > w->sent;
+    bool has_sent = take_sent(c, server);
     bool is_new = w->attention == NOTHING_NEW;
-    bool stopped = clock_is_stopped(server);
-    w->sent = sent;
-    /* What a running server has left for its next poll stays new. */
-    if (is_new && (stopped || !known.polls)) {
+    if (is_new) {
         w->callers = take_callers(c, server);
-        w->attention = stopped && w->callers ? MAY_ANSWER : NOTHING_NEW;
+        w->attention = w->callers ? MAY_ANSWER : NOTHING_NEW;
     }
     if (w->attention == MAY_ANSWER && has_sent && !known.polls) {
         known.proofs++;
@@ -183,7 +195,9 @@ static bool attend(struct cluster *c)
         end_loans(c);
     }
     for (int i = 0; known.by_call && i < c->lab->count; i++) {
-        attend_to(c, i);
+        if (clock_is_stopped(i)) {
+            attend_to(c, i);
+        }
         pending |= known.servers[i].attention != NOTHING_NEW;
     }
     return pending;

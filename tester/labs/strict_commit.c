@@ -67,7 +67,7 @@ static void figure_8_c(struct cluster *c)
     tick(c, A, 100); /* it may save after it has sent (thesis §10.2.1) */
     MUST(c, RESTART, .server = A);
     MUST(c, ELECT, .server = E, .with = BOTH(C, D), .silent = true);
-    MUST(c, SUBMIT, .server = E, .command = "y");
+    TRY(c, SUBMIT, .server = E, .command = "y"); /* an empty entry will do */
     MUST(c, RESTART, .server = E);
     MUST(c, ELECT, .server = A, .with = BOTH(B, C), .silent = true);
     set_links(c, A, SERVER(B), FLOW_PASS);
@@ -117,7 +117,12 @@ static void lead_twice(struct cluster *c, bool reply_is_late)
     MUST(c, SUBMIT, .server = C, .command = "y",
          .reach = BOTH(D, E) | SERVER(A));
     MUST(c, ELECT, .server = A, .with = BOTH(D, E), .silent = true);
-    append(c, A, ENTRIES);
+    /* A leader may take no command until it has committed its empty entry. */
+    if (!insist(c, A, (struct command){random_value(c), COMMAND_BYTES})
+             .is_leader) {
+        MUST(c, ELECT, .server = A, .with = BOTH(D, E));
+    }
+    append(c, A, ENTRIES - 1);
     release_flow(c, B, A, FLOW_BOTH);
     MUST(c, LEAD, .server = A, .reach = SERVER(D));
     converge(c, BOTH(B, C) | SERVER(E));

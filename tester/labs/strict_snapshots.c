@@ -327,6 +327,7 @@ SNAPSHOT_TEST(TestStrictSnapshotOverStaleLog,
         MUST(c, ELECT, .server = A, .with = BOTH(B, C));
         append(c, A, stale[round / 2]);
         MUST(c, ELECT, .server = B, .with = SERVER(C), .silent = true);
+        set_links(c, B, SERVER(C), FLOW_PASS); /* R24 */
         slow_clock(c, C);
         commit(c, B, 3, SERVER(C));
         MUST(c, SNAPSHOT, .server = B);

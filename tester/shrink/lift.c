@@ -20,6 +20,7 @@ struct request {
     int from;
     struct lab_state_report sender; /* when it was sent */
     size_t step;                    /* the sender's last one then, from 1 */
+    bool replied;                   /* its handler has returned */
 };
 
 struct lifting {
@@ -70,13 +71,16 @@ static void reach(struct lifting *l, int leader, int server)
 }
 
 /* The server has changed, so the last request has mattered. One whose sender
- * leads no more was held on its way. */
+ * leads no more was held on its way. A handler may only have queued it; then it
+ * explains what a follower of that leader does next. */
 static void see_change(struct lifting *l, int server)
 {
     struct request request = l->servers[server].handled;
     const struct lab_state_report *sender = &l->servers[request.from].state;
+    const struct lab_state_report *own = &l->servers[server].state;
     l->servers[server].handled.call = 0;
-    if (request.call == 0 || request.sender.role != LAB_LEADER) {
+    if (request.call == 0 || request.sender.role != LAB_LEADER ||
+        (request.replied && own->role != LAB_FOLLOWER)) {
         return;
     }
     if (sender->role == LAB_LEADER && sender->term == request.sender.term) {
@@ -135,12 +139,18 @@ static void see_rpc(struct lifting *l, const struct labrpc_event *rpc)
     }
     struct seen *from = &l->servers[rpc->from], *to = &l->servers[rpc->to];
     if (rpc->what == LABRPC_SENT) {
-        *request =
-            (struct request){rpc->call, rpc->from, from->state, from->step};
+        *request = (struct request){rpc->call, rpc->from, from->state,
+                                    from->step, false};
     } else if (rpc->what == LABRPC_DELIVERED && request->call == rpc->call) {
         to->handled = *request;
+        /* An answer in a call of its own. */
+        if (request->sender.role == LAB_FOLLOWER &&
+            request->sender.term == to->state.term) {
+            to->voters |= SERVER(rpc->from);
+            to->answered |= SERVER(rpc->from);
+        }
     } else if (rpc->what == LABRPC_ANSWERED && to->handled.call == rpc->call) {
-        to->handled.call = 0;
+        to->handled.replied = true;
     } else if (rpc->what == LABRPC_RETURNED &&
                request->sender.term == from->state.term) {
         from->voters |= SERVER(rpc->to);
@@ -204,6 +214,7 @@ static void see_raft_call(struct lifting *l, int server, const char *function)
         row++;
     }
     if (strcmp(function, "raft_snapshot") == 0) {
+        l->servers[server].handled.call = 0;
         add(l, DO_SNAPSHOT, server);
     } else if (strcmp(function, "raft_start") == 0 &&
                l->servers[server].state.role == LAB_LEADER && row <= IN_A_ROW) {

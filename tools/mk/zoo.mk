@@ -1,16 +1,27 @@
 # The zoo of correct Rafts: docs/zoo.md. tests/zoo/designs.txt lists them.
 
 ZOO_TABLE := tests/zoo/designs.txt
-ZOO       := $(shell sed -n 's/^\([a-z][a-z-]*\) .*/\1/p' $(ZOO_TABLE))
-zoo_so    := $(ZOO:%=build/plain/zoo/%.so)
-zoo_options = $(shell sed -n 's/^$(1)  *[a-z]* *//p' $(ZOO_TABLE))
+# $(1): a pattern for the source.
+zoo_of      = $(patsubst %,build/plain/zoo/%.so,\
+                  $(shell sed -nE 's/^([a-z]+) +$(1)( .*)?$$/\1/p' $(ZOO_TABLE)))
+zoo_options = $(shell sed -nE 's/^$(1) +[a-z]+//p' $(ZOO_TABLE))
+zoo_so     := $(call zoo_of,[a-z]+)
+actor_so   := $(call zoo_of,actor)
 
-$(zoo_so): build/plain/zoo/%.so: $(ZOO_TABLE) $(wildcard tests/zoo/actor/*) \
-           build/plain/flags | deps
+$(actor_so): build/plain/zoo/%.so: $(ZOO_TABLE) $(wildcard tests/zoo/actor/*) \
+             build/plain/flags | deps
 	@mkdir -p $(@D)
 	$(LINKING)
 	$(Q)$(CC) $(OPT_plain) $(WARN) $(STRICT) $(PLUGIN) -shared $(LDFLAGS) \
 	    $(addprefix -D,$(call zoo_options,$*)) -o $@ $(filter %.c,$^)
+
+# The others are built for other tests anyway.
+build/plain/zoo/compact.so: build/plain/compact.so
+build/plain/zoo/ballots.so: build/plain/mutants/right/one-way-votes.so
+build/plain/zoo/core.so: build/plain/raftcore-one-way.so
+$(filter-out $(actor_so),$(zoo_so)):
+	@mkdir -p $(@D)
+	$(Q)cp $< $@
 
 ##@ The zoo
 

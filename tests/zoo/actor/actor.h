@@ -145,8 +145,10 @@ struct peer {
     bool answered; /* since the last check of the quorum */
     bool busy;     /* a request with content has no answer yet */
     uint64_t next, match;
+    uint64_t sent;     /* the last entry that is on its way */
+    uint64_t resent;   /* the last gap that was filled without waiting */
     uint64_t released; /* entries up to here need not wait for a heartbeat */
-    uint64_t heartbeat_due;
+    uint64_t sent_at, heartbeat_due;
 };
 
 struct node {
@@ -166,7 +168,7 @@ struct node {
     enum role role;
     uint64_t commit, applied; /* positions */
     uint64_t timeout_due;     /* a leader checks its quorum then */
-    uint64_t loyal_until;
+    uint64_t loyal_until, warm_at;
     struct peer *peers;
     struct events unsent;
 };
@@ -197,6 +199,7 @@ void compact(struct node *node, uint64_t index, struct bytes snapshot);
 void take_office(struct node *node);
 struct raft_start submit(struct node *node, struct bytes command);
 void on_append_answer(struct node *node, const struct message *answer);
+uint64_t next_send(const struct peer *peer); /* a time */
 void advance_commit(struct node *node);
 void replicate(struct node *node);
 
@@ -208,6 +211,7 @@ void post(struct node *node, int to, struct message message);
 struct raft {
     struct raft_config config;
     struct queue mailbox, outbox, applies;
+    struct queue inbox; /* holds messages until the next tick */
     pthread_mutex_t group_mutex;
     struct thread_group threads;
     struct node node;

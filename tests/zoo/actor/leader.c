@@ -1,12 +1,16 @@
 /* leader.c - replication and commitment (paper §5.3 and §5.4.2).
  *
- * A follower gets one batch at a time. The next one leaves when that is
- * answered, and a heartbeat repeats it if it is not. */
+ * Unless batches are sent AHEAD, a follower gets one at a time. The next one
+ * leaves when that is answered, and a heartbeat repeats it if it is not. */
 #include "tests/zoo/actor/actor.h"
+
+/* Batches that leave together overtake each other, and are then refused. */
+enum { PACE_MS = 10 };
 
 void take_office(struct node *node)
 {
     node->role = LEADER;
+    node->warm_at = node->now + WARM_UP_MS;
     node->timeout_due = node->now + TIMEOUT_MAX_MS;
     for (int id = 0; id < node->count; id++) {
         node->peers[id] = (struct peer){.next = node->log.last + 1};
@@ -20,7 +24,7 @@ void take_office(struct node *node)
 struct raft_start submit(struct node *node, struct bytes command)
 {
     struct log *log = &node->log;
-    if (node->role != LEADER) {
+    if (node->role != LEADER || node->now < node->warm_at) {
         return (struct raft_start){.term = node->term};
     }
     log_append(log, &(struct entry){.TERM = node->term, .command = command});
@@ -39,6 +43,31 @@ static uint64_t next_try(const struct log *log, const struct message *answer)
                                                               : answer->number;
 }
 
+static void on_match(struct peer *peer, uint64_t position)
+{
+    if (position > peer->match) {
+        peer->match = position;
+    }
+    if (position >= peer->next) {
+        peer->next = position + 1;
+        peer->busy = AHEAD > 0 && position < peer->sent;
+    }
+}
+
+static void on_mismatch(const struct log *log, struct peer *peer,
+                        const struct message *answer)
+{
+    if (answer->position + 1 == peer->next && answer->position > peer->match) {
+        uint64_t next = next_try(log, answer);
+        peer->next = next > peer->match ? next : peer->match + 1;
+        peer->busy = false;
+    } else if (AHEAD > 0 && answer->position >= peer->next &&
+               peer->resent != peer->next) {
+        peer->resent = peer->next; /* a batch was lost or overtaken */
+        peer->busy = false;
+    }
+}
+
 void on_append_answer(struct node *node, const struct message *answer)
 {
     struct peer *peer = &node->peers[answer->from];
@@ -46,18 +75,10 @@ void on_append_answer(struct node *node, const struct message *answer)
         return;
     }
     peer->answered = true;
-    if (answer->ok && answer->position > peer->match) {
-        peer->match = answer->position;
-        if (peer->match >= peer->next) {
-            peer->next = peer->match + 1;
-            peer->busy = false;
-        }
-    } else if (!answer->ok && answer->number > 0 &&
-               answer->position == peer->next - 1 &&
-               answer->position > peer->match) {
-        uint64_t next = next_try(&node->log, answer);
-        peer->next = next > peer->match ? next : peer->match + 1;
-        peer->busy = false;
+    if (answer->ok) {
+        on_match(peer, answer->position);
+    } else if (answer->number > 0) {
+        on_mismatch(&node->log, peer, answer);
     }
 }
 
@@ -110,24 +131,53 @@ static struct message append_request(const struct node *node, uint64_t next)
                             .entries_count = count};
 }
 
+static void send_from(struct node *node, int id, uint64_t next)
+{
+    struct message request = next <= node->log.base
+                                 ? snapshot_request(node)
+                                 : append_request(node, next);
+    request.term = node->term;
+    node->peers[id].sent = request.position + request.entries_count;
+    node->peers[id].sent_at = node->now;
+    post(node, id, request);
+}
+
+static uint64_t ahead_due(const struct peer *peer)
+{
+    bool may = AHEAD > 0 && peer->busy && peer->next == peer->match + 1 &&
+               peer->sent < peer->released &&
+               peer->sent <= peer->match + (uint64_t)AHEAD * BATCH;
+    return may ? peer->sent_at + PACE_MS : UINT64_MAX;
+}
+
+uint64_t next_send(const struct peer *peer)
+{
+    uint64_t ahead = ahead_due(peer);
+    return ahead < peer->heartbeat_due ? ahead : peer->heartbeat_due;
+}
+
+static void replicate_to(struct node *node, int id)
+{
+    struct peer *peer = &node->peers[id];
+    bool is_due = node->now >= peer->heartbeat_due;
+    if (is_due || !LAZY) {
+        peer->released = node->log.last;
+    }
+    bool has_news = peer->next <= peer->released;
+    if (is_due || (has_news && !peer->busy)) {
+        send_from(node, id, peer->next);
+        peer->busy = has_news;
+        peer->heartbeat_due = node->now + HEARTBEAT_MS;
+    } else if (node->now >= ahead_due(peer)) {
+        send_from(node, id, peer->sent + 1);
+    }
+}
+
 void replicate(struct node *node)
 {
     for (int id = 0; id < node->count; id++) {
-        struct peer *peer = &node->peers[id];
-        bool is_due = node->now >= peer->heartbeat_due;
-        if (is_due || !LAZY) {
-            peer->released = node->log.last;
+        if (id != node->me) {
+            replicate_to(node, id);
         }
-        bool has_news = peer->next <= peer->released;
-        if (id == node->me || !(is_due || (has_news && !peer->busy))) {
-            continue;
-        }
-        struct message request = peer->next <= node->log.base
-                                     ? snapshot_request(node)
-                                     : append_request(node, peer->next);
-        request.term = node->term;
-        post(node, id, request);
-        peer->busy = has_news;
-        peer->heartbeat_due = node->now + HEARTBEAT_MS;
     }
 }

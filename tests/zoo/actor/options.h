@@ -39,9 +39,25 @@
 #define BATCH 0
 #endif
 
+/* How many more batches may follow one that has no answer yet. */
+#ifndef AHEAD
+#define AHEAD 0
+#endif
+
 /* A new command waits for the next heartbeat (R8). */
 #ifndef LAZY
 #define LAZY 0
+#endif
+
+/* A message that no handler waits for is noticed only at a tick of this length:
+ * every message if they are one-way, and otherwise the answers. */
+#ifndef TICK_MS
+#define TICK_MS 0
+#endif
+
+/* A new leader refuses commands for this long. */
+#ifndef WARM_UP_MS
+#define WARM_UP_MS 0
 #endif
 
 #ifndef HEARTBEAT_MS

@@ -155,8 +155,8 @@ static uint64_t next_deadline(const struct node *node)
 {
     uint64_t deadline = node->timeout_due;
     for (int id = 0; node->role == LEADER && id < node->count; id++) {
-        if (id != node->me && node->peers[id].heartbeat_due < deadline) {
-            deadline = node->peers[id].heartbeat_due;
+        if (id != node->me && next_send(&node->peers[id]) < deadline) {
+            deadline = next_send(&node->peers[id]);
         }
     }
     return deadline;

@@ -113,7 +113,7 @@ bool queue_drain(struct queue *queue, uint64_t deadline, struct events *to)
     struct timespec until = {(time_t)(deadline / 1000),
                              (long)(deadline % 1000) * 1000000};
     pthread_mutex_lock(&queue->mutex);
-    if (!queue->closed && queue->events.first == NULL) {
+    if (!queue->closed && queue->events.first == NULL && deadline > 0) {
         pthread_cond_timedwait(&queue->filled, &queue->mutex, &until);
     }
     *to = queue->events;

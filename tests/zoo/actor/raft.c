@@ -11,6 +11,21 @@ static void applier(void *raft, void *unused)
     }
 }
 
+/* The owner cannot sleep itself, since raft_start() waits for it (R10). */
+static void ticker(void *raft, void *unused)
+{
+    struct raft *rf = raft;
+    (void)unused;
+    for (bool open = true; open;) {
+        struct events events;
+        nanosleep(&(struct timespec){.tv_nsec = TICK_MS * 1000000L}, NULL);
+        open = queue_drain(&rf->inbox, 0, &events);
+        for (struct event *event; (event = events_pop(&events)) != NULL;) {
+            queue_put(&rf->mailbox, event);
+        }
+    }
+}
+
 struct raft *raft_make(const struct raft_config *config)
 {
     struct raft *rf = lab_xcalloc(1, sizeof(*rf));
@@ -25,12 +40,16 @@ struct raft *raft_make(const struct raft_config *config)
     disk_load(&rf->node);
     restart_timeout(&rf->node);
     queue_init(&rf->mailbox);
+    queue_init(&rf->inbox);
     queue_init(&rf->outbox);
     queue_init(&rf->applies);
     pthread_mutex_init(&rf->group_mutex, NULL);
     group_init(&rf->threads, rf, &rf->group_mutex);
     GROUP_START(&rf->threads, owner, 0);
     GROUP_START(&rf->threads, applier, 0);
+    if (TICK_MS > 0) {
+        GROUP_START(&rf->threads, ticker, 0);
+    }
     return rf;
 }
 
@@ -60,11 +79,13 @@ void raft_snapshot(struct raft *rf, uint64_t index, struct bytes snapshot)
 void raft_kill(struct raft *rf)
 {
     queue_close(&rf->mailbox);
+    queue_close(&rf->inbox);
     queue_close(&rf->outbox);
     queue_close(&rf->applies);
     group_stop(&rf->threads);
     pthread_mutex_destroy(&rf->group_mutex);
     queue_destroy(&rf->mailbox);
+    queue_destroy(&rf->inbox);
     queue_destroy(&rf->outbox);
     queue_destroy(&rf->applies);
     log_free(&rf->node.log);

@@ -130,7 +130,7 @@ static void enqueue(struct raft *rf, struct message message)
 {
     struct event *event = event_new(DELIVER);
     record_copy(&record_message, &message, &event->message);
-    queue_put(&rf->mailbox, event);
+    queue_put(TICK_MS > 0 ? &rf->inbox : &rf->mailbox, event);
 }
 
 /* METHOD() defines the handler, and a function `send` that makes the call. */

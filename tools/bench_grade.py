@@ -144,29 +144,25 @@ def home() -> Figures:
     return compare(*(Run(*command) for command in runs))
 
 
-def correct_designs() -> dict[str, Path]:
-    """The sources of the zoo, and of the compact Raft's variants."""
-    sources = {}
+def correct_designs() -> list[Path]:
+    """The plug-ins of the zoo, and the sources of the compact Raft's variants."""
+    output("env", "-u", "MAKEFLAGS", "make", "-sC", ROOT, "zoo")
+    designs = sorted(ROOT.glob("build/plain/zoo/*.so"))
     mutants = ROOT / "tests/mutants"
     for patch in [mutants / "student/17-busy-wait.patch", *sorted(mutants.glob("right/*.patch"))]:
-        sources[patch.stem] = Path(f"{patch.stem}.c").resolve()
-        output("patch", "-so", sources[patch.stem], COMPACT, patch)
-    for line in (ROOT / "tests/zoo/designs.txt").read_text().splitlines():
-        if line[:1].isalpha():
-            name, source, *options = line.split()
-            sources[name] = shutil.copytree(ROOT / "tests/zoo" / source, Path(name).resolve())
-            defines = "".join(f"#define {o.replace('=', ' ') if '=' in o else o + ' 1'}\n"
-                              for o in options)
-            for file in sources[name].glob("*.c"):
-                file.write_text(defines + file.read_text())
-    return sources
+        designs.append(Path(f"{patch.stem}.c").resolve())
+        output("patch", "-so", designs[-1], COMPACT, patch)
+    return designs
 
 
 def budget() -> Figures:
     """The share of the budget that each design uses. It should stay below 70 %."""
     budget_s = json.loads(output(NEW, "rubric", "--lab", "raft"))["budget_s"]
-    shares = {f"{name}_percent": 100 * Run(NEW, "grade", "--impl", source).finish() / budget_s
-              for name, source in correct_designs().items()}
+    shares = {}
+    for design in correct_designs():
+        share = 100 * Run(NEW, "grade", "--impl", design).finish() / budget_s
+        print(f"bench: {design.stem} uses {share:.0f} % of the budget", file=sys.stderr)
+        shares[f"{design.stem}_percent"] = share
     return {**shares, "most_percent": max(shares.values())}
 
 

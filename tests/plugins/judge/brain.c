@@ -26,6 +26,7 @@ enum {
 static struct brain {
     uint64_t term, last, commit;
     int leader;
+    uint64_t known_at_ms; /* by then the others have answered it in its term */
     uint64_t reached_ms[SERVERS][SERVERS];
     uint64_t matched[SERVERS], known[SERVERS];
     size_t ends[ENTRIES]; /* of the commands in the log, by index */
@@ -129,6 +130,7 @@ static void take_lead(const struct raft *rf)
 {
     brain->term++;
     brain->leader = rf->config.me;
+    brain->known_at_ms = now_ms() + PING_MS + TICK_MS;
     brain->last = brain->commit;
     for (int i = 0; i < SERVERS; i++) {
         brain->matched[i] = 0;
@@ -185,7 +187,8 @@ struct raft_start raft_start(struct raft *rf, struct bytes command)
 
 struct raft_state raft_get_state(struct raft *rf)
 {
-    return (struct raft_state){leads(rf), brain->term};
+    return (struct raft_state){leads(rf) && now_ms() >= brain->known_at_ms,
+                               brain->term};
 }
 
 void raft_snapshot(struct raft *rf, uint64_t index, struct bytes snapshot)

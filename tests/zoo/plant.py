@@ -2,6 +2,7 @@
 """Builds a design of the zoo with a planted bug, and prints the plug-in's path.
 
 Usage: tests/zoo/plant.py DESIGN BUG|none [WRAPPER]
+       tests/zoo/plant.py --check      only applies every patch
 
 Like every mutant, it is compiled without assertions. A wrapper is a file in
 tests/zoo/wrappers/. It reaches the Raft's own X as inner_X, and its outer_X
@@ -146,7 +147,19 @@ def plant(design, bug, wrapper=None):
                 [*CC, "-shared", "-pthread", *objects, "-o"])
 
 
-if __name__ == "__main__":
+def check():
+    """Patching does not depend on macros, so designs that differ in those count once."""
+    cases = {(patch_of(design, bug), *(each for each in design.options if "/" in each)):
+             (design, bug) for bug in BUGS.values() for design in DESIGNS.values()
+             if design.name not in bug.harmless}
+    for design, bug in cases.values():
+        if patched_sources(design, bug) == patched_sources(design, None):
+            sys.exit(f"{patch_of(design, bug)} does not change {design.name}")
+
+
+if sys.argv[1:] == ["--check"] and __name__ == "__main__":
+    check()
+elif __name__ == "__main__":
     if len(sys.argv) not in (3, 4) or sys.argv[1] not in DESIGNS or \
             sys.argv[2] not in [*BUGS, "none"]:
         sys.exit(__doc__)

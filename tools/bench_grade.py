@@ -144,25 +144,24 @@ def home() -> Figures:
     return compare(*(Run(*command) for command in runs))
 
 
-def correct_designs() -> list[Path]:
+def correct_designs() -> dict[str, Path]:
     """The plug-ins of the zoo, and the sources of the compact Raft's variants."""
-    output("env", "-u", "MAKEFLAGS", "make", "-sC", ROOT, "zoo")
-    designs = sorted(ROOT.glob("build/plain/zoo/*.so"))
-    mutants = ROOT / "tests/mutants"
-    for patch in [mutants / "student/17-busy-wait.patch", *sorted(mutants.glob("right/*.patch"))]:
-        designs.append(Path(f"{patch.stem}.c").resolve())
-        output("patch", "-so", designs[-1], COMPACT, patch)
-    return designs
+    patches = sorted(ROOT.glob("tests/mutants/right/*.patch"))
+    built = [Path("build/plain/mutants", name) for name in
+             ["student/17-busy-wait", *(f"right/{patch.stem}" for patch in patches)]]
+    output("make", "-sC", ROOT, "zoo", *(f"{folder}.so" for folder in built))
+    return {**{folder.name: ROOT / folder / COMPACT.relative_to(ROOT) for folder in built},
+            **{path.stem: path for path in sorted(ROOT.glob("build/plain/zoo/*.so"))}}
 
 
 def budget() -> Figures:
     """The share of the budget that each design uses. It should stay below 70 %."""
     budget_s = json.loads(output(NEW, "rubric", "--lab", "raft"))["budget_s"]
     shares = {}
-    for design in correct_designs():
+    for name, design in correct_designs().items():
         share = 100 * Run(NEW, "grade", "--impl", design).finish() / budget_s
-        print(f"bench: {design.stem} uses {share:.0f} % of the budget", file=sys.stderr)
-        shares[f"{design.stem}_percent"] = share
+        print(f"bench: {name} uses {share:.0f} % of the budget", file=sys.stderr)
+        shares[f"{name}_percent"] = share
     return {**shares, "most_percent": max(shares.values())}
 
 

@@ -135,7 +135,7 @@ def polling() -> Figures:
 
 def home() -> Figures:
     """What the student's Makefile runs, now and in 0.2."""
-    runs = []
+    runs: list[list[Word]] = []
     for program, options in ((old_program("0.2"), []), (NEW, ["--no-judge"])):
         plain, race = (Path(f"{len(runs)}{end}.so").resolve() for end in ("", "-race"))
         for plugin, flags in ((plain, []), (race, ["--race"])):

@@ -133,15 +133,17 @@ def polling() -> Figures:
     return {"cpu_s": polls_s, "over_normal": polls_s / waits_s}
 
 
+def home_command(program: Path, name: str) -> list[Word]:
+    plain, race = Path(f"{name}.so").resolve(), Path(f"{name}-race.so").resolve()
+    output("cc", *output(program, "flags").split(), "-o", plain, COMPACT)
+    output("cc", *output(program, "flags", "--race").split(), "-o", race, COMPACT)
+    return [program, "grade", "--impl", plain, "--race-impl", race]
+
+
 def home() -> Figures:
-    """What the student's Makefile runs, now and in 0.2."""
-    runs: list[list[Word]] = []
-    for program, options in ((old_program("0.2"), []), (NEW, ["--no-judge"])):
-        plain, race = (Path(f"{len(runs)}{end}.so").resolve() for end in ("", "-race"))
-        for plugin, flags in ((plain, []), (race, ["--race"])):
-            output("cc", *output(program, "flags", *flags).split(), "-o", plugin, COMPACT)
-        runs.append([program, "grade", "--impl", plain, "--race-impl", race, *options])
-    return compare(*(Run(*command) for command in runs))
+    """What the student's Makefile runs, in 0.2 and now."""
+    old, new = home_command(old_program("0.2"), "old"), home_command(NEW, "new")
+    return compare(Run(*old), Run(*new, "--no-judge"))
 
 
 def correct_designs() -> dict[str, Path]:

@@ -1,5 +1,6 @@
 /* strict_commit.c - entries that seem to be committed, and are not.
  * Layer: tester/labs. Paper: §5.3, §5.4.2, Figure 8. */
+#include "tester/harness/lab.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
 
@@ -167,4 +168,87 @@ STRICT_TEST(TestStrictCommitBehindRequest,
         react(c);
     }
     converge(c, all_servers(c));
+}
+
+/* A forgets that the entries before its stale ones are committed. A leader that
+ * backs up by terms sends all of them again, and its first batch ends there. */
+STRICT_TEST(TestStrictCommitBehindBatch,
+            "a follower commits only up to the end of a limited batch",
+            .servers = 3)
+{
+    enum { COMMON = 70 }; /* more than every limit up to 64 entries */
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    append(c, A, COMMON);
+    MUST(c, LEAD, .server = A, .reach = BOTH(B, C));
+    append(c, A, 5);
+    tick(c, A, 100); /* it may save after it has sent (thesis §10.2.1) */
+    MUST(c, RESTART, .server = A);
+    /* The second term makes B begin behind A's stale entries. */
+    for (int term = 0; term < 2; term++) {
+        MUST(c, RESTART, .server = B);
+        MUST(c, ELECT, .server = B, .with = SERVER(C));
+        MUST(c, SUBMIT, .server = B, .command = {(char)('y' + term)},
+             .reach = SERVER(C));
+    }
+    TRY(c, LEAD, .server = B, .reach = BOTH(A, C));
+    converge(c, all_servers(c));
+}
+
+/* C has acknowledged two entries, and the first arrives again. */
+static void repeat_first_entry(struct cluster *c)
+{
+    struct flow_message copy;
+    set_flow(c, A, C, FLOW_REQUESTS, FLOW_COPY);
+    set_answers(c, C, A, FLOW_HOLD);
+    uint64_t second = 0;
+    for (int i = 0; i < 2; i++) {
+        second = append(c, A, 1);
+        /* No longer than needed, since A hears no majority meanwhile. */
+        for (int ms = 0; ms < HEARTBEAT_MS && !has_stored(c, C, second);
+             ms += REACTION_MS) {
+            tick(c, A, REACTION_MS);
+        }
+    }
+    react(c);
+    settle(c);
+    release_flow(c, C, A, FLOW_BOTH);
+    for (size_t at = 0;
+         flow_kept(c->lab->net, at, &copy) && !carries_command(&copy, second);
+         at++) {
+        deliver_message(c, copy.number);
+    }
+    react(c);
+    TRY(c, LEAD, .server = A);
+}
+
+/* C has acknowledged an entry of B, and A offers another in its place. */
+static void hear_old_leader(struct cluster *c)
+{
+    MUST(c, ELECT, .server = B, .with = SERVER(C), .silent = true);
+    struct command command = {random_value(c), COMMAND_BYTES};
+    if (insist(c, B, command).is_leader) {
+        replicate(c, B, C, command.value, &command.value, 1);
+        stop_requests(c, B, C, true);
+        TRY(c, LEAD, .server = B);
+    }
+    TRY(c, SUBMIT, .server = A, .command = "old", .reach = SERVER(C));
+}
+
+/* A follower that ignores whatever begins below its commit index hides these
+ * bugs, as soon as it knows that the entries are committed. */
+STRICT_TEST(TestStrictCommitUnknown,
+            "a follower keeps entries that it does not know to be committed",
+            .servers = 3, .before_saving = true)
+{
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    MUST(c, SUBMIT, .server = A, .command = "a", .reach = BOTH(B, C));
+    hear_old_leader(c);
+    converge(c, BOTH(A, C));
+    converge(c, all_servers(c));
+    MUST(c, ELECT, .server = A, .with = BOTH(B, C));
+    MUST(c, SUBMIT, .server = A, .command = "b", .reach = BOTH(B, C));
+    repeat_first_entry(c);
+    converge(c, BOTH(B, C));
 }

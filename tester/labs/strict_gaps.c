@@ -5,7 +5,7 @@
 #include "tester/labs/registry.h"
 
 /* The longest that docs/raft-contract.md allows (R5), and a tick. */
-enum { HEARTBEAT_MS = 310, TIMEOUT_MS = 2100 };
+enum { TIMEOUT_MS = 2100 };
 
 /* ---- Elections ----------------------------------------------------------*/
 

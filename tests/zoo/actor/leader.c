@@ -58,7 +58,7 @@ static void on_mismatch(const struct log *log, struct peer *peer,
                         const struct message *answer)
 {
     if (answer->position + 1 == peer->next && answer->position > peer->match) {
-        uint64_t next = next_try(log, answer);
+        uint64_t next = WHOLE_TERMS ? answer->number : next_try(log, answer);
         peer->next = next > peer->match ? next : peer->match + 1;
         peer->busy = false;
     } else if (AHEAD > 0 && answer->position >= peer->next &&

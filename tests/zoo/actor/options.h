@@ -44,6 +44,12 @@
 #define AHEAD 0
 #endif
 
+/* After a refusal the leader sends the follower's whole conflicting term again,
+ * even the part of it that both have. */
+#ifndef WHOLE_TERMS
+#define WHOLE_TERMS 0
+#endif
+
 /* A new command waits for the next heartbeat (R8). */
 #ifndef LAZY
 #define LAZY 0

@@ -5,16 +5,24 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "tester/harness/agree.h"
 #include "tester/harness/control.h"
 #include "tester/harness/lab.h"
 #include "tester/harness/server_calls.h"
 
+/* Of this run: whom each leader has reached at the start of which term. */
+static struct reign {
+    uint64_t term;
+    unsigned followers;
+} reigns[32];
+
 void take_control(struct cluster *c)
 {
     control_flows(c);
     watch_clocks();
+    memset(reigns, 0, sizeof(reigns));
     for (int i = 0; i < c->lab->count; i++) {
         stop_clock(c, i);
     }
@@ -75,6 +83,44 @@ static bool reaches_majority(struct cluster *c, int leader, uint64_t term)
     return 2 * reached > c->lab->count;
 }
 
+void note_followers(struct cluster *c, int leader, unsigned followers)
+{
+    reigns[leader] = (struct reign){state_of(c, leader).term, followers};
+}
+
+void forget_followers(int leader)
+{
+    reigns[leader].followers = 0;
+}
+
+/* Let the start of its term last longer, so that a leader with check-quorum
+ * stays in office. The flows are as before when it is asked again. */
+static void wait_for_leader(struct cluster *c, int leader, uint64_t ms)
+{
+    struct reign reign = reigns[leader];
+    enum flow_fate fates[32][4];
+    unsigned opened = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        if (is_in(reign.followers, i) && state_of(c, i).term == reign.term &&
+            state_of(c, leader).term == reign.term) {
+            opened |= SERVER(i);
+            for (int k = 0; k < 4; k++) {
+                fates[i][k] = flow_get(c->lab->net, k & 1 ? i : leader,
+                                       k & 1 ? leader : i,
+                                       k & 2 ? FLOW_REPLIES : FLOW_REQUESTS);
+            }
+        }
+    }
+    set_links(c, leader, opened, FLOW_PASS);
+    run_alone(c, leader, ms);
+    for (int i = 0; i < c->lab->count; i++) {
+        for (int k = 0; is_in(opened, i) && k < 4; k++) {
+            set_flow(c, k & 1 ? i : leader, k & 1 ? leader : i,
+                     k & 2 ? FLOW_REPLIES : FLOW_REQUESTS, fates[i][k]);
+        }
+    }
+}
+
 struct raft_start insist(struct cluster *c, int server, struct command command)
 {
     enum { AGAIN_MS = 50 };
@@ -83,10 +129,11 @@ struct raft_start insist(struct cluster *c, int server, struct command command)
     int ms = 0;
     while (is_running(c, server) && !cluster_offer(c, server, packed, &start) &&
            ms <= TAKE_MS && state_of(c, server).is_leader) {
-        run_alone(c, server, AGAIN_MS);
+        wait_for_leader(c, server, AGAIN_MS);
         ms += AGAIN_MS;
     }
     bytes_free(&packed);
+    forget_followers(server);
     /* Where members change, a leader has other reasons to refuse. */
     if (!start.is_leader && ms > TAKE_MS && c->lab->flows &&
         !c->lab->test->voters) {

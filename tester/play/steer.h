@@ -45,9 +45,15 @@ static inline unsigned all_servers(const struct cluster *c)
     return SERVER(server_count(c)) - 1;
 }
 
+/* These servers have heard the first messages of a new leader; forget that once
+ * it has been offered a command. */
+void note_followers(struct cluster *c, int leader, unsigned followers);
+void forget_followers(int leader);
+
 /* Submit a command. While the server leads and yet refuses, its clock alone
- * runs and it is asked again, for up to TAKE_MS; the flows stay as they are. If
- * it has reached a majority for that long, the run fails (R24). */
+ * runs and it is asked again, for up to TAKE_MS. Before its first command, it
+ * keeps reaching the servers of note_followers() meanwhile. If it reaches a
+ * majority and still refuses, the run fails (R24). */
 struct raft_start insist(struct cluster *c, int server, struct command command);
 
 #endif

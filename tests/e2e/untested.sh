@@ -89,6 +89,13 @@ earns one/ada '.excused_tests = 3' '.score == 100 and .provisional == null'
 shows 1 '^NO +a.json cannot be played on the reference' selftest --rubric "$rubric"
 has '^this rubric is not ready'
 
+# The skeleton elects nobody.
+cp course/labs/raft/raft.c "$scratch/idle.c"
+search='.parts = [{name: "A", tests: [{search: 200, points: 5}]}]'
+earns idle "$search" '.score == 0 and .points == 5 and .provisional == ["not applicable"] and
+    .tests[0].verdict == "not applicable"'
+earns idle "$search | $old" '.score == 5 and .inapplicable.for_staff'
+
 batch=(batch "$scratch/one" --rubric "$rubric" --out "$grades" --seal "$scratch/key")
 jq "$old" <<<"$base" >"$rubric"
 shows 0 ' 100 of 100 ' "${batch[@]}"

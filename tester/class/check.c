@@ -8,6 +8,7 @@
 #include "tester/class/workforce.h"
 #include "tester/grade/candidate.h"
 #include "tester/grade/grading.h"
+#include "tester/intake/account.h"
 #include "tester/intake/submission.h"
 #include "tester/score/feedback.h"
 #include "tester/util/text.h"
@@ -39,7 +40,7 @@ static json_t *check_one(void *context, size_t number)
             text_of("it lacks %s", role_info(lacking & -lacking)->what));
     }
     json_t *summary = summary_of(report);
-    member_set_text(summary, "files", feedback_of_intake(build->account));
+    member_set_text(summary, "files", account_text(build->account));
     candidate_close(&candidate);
     return opened ? summary : NULL;
 }

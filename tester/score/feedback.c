@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/intake/account.h"
 #include "tester/score/cap.h"
 #include "tester/score/losses.h"
 #include "tester/util/text.h"
@@ -83,51 +84,6 @@ static json_t *row_of(const json_t *report, const json_t *row)
     return shown;
 }
 
-static void add_names(char **text, const json_t *account, const char *member)
-{
-    const json_t *names = json_object_get(account, member);
-    size_t count = json_array_size(names);
-    for (size_t i = 0; i < count; i++) {
-        text_add(text, "%s%s %s%s", i == 0 ? member : "", i == 0 ? ":" : ",",
-                 json_string_value(json_array_get(names, i)),
-                 i + 1 == count ? "\n" : "");
-    }
-}
-
-char *feedback_of_intake(const json_t *account)
-{
-    char *text = lab_xstrdup("");
-    const json_t *left_out = json_object_get(account, "left_out");
-    const json_t *remarks = json_object_get(account, "remarks");
-    double more = member_number(account, "left_out_count") -
-                  (double)json_array_size(left_out);
-    add_names(&text, account, "compiled");
-    add_names(&text, account, "included");
-    for (size_t i = 0; i < json_array_size(left_out); i++) {
-        const json_t *file = json_array_get(left_out, i);
-        const char *why = member_text(file, "why");
-        bool continues =
-            i > 0 && member_is(json_array_get(left_out, i - 1), "why", why);
-        text_add(&text, "%s%s",
-                 continues ? ", " : "left out: ", member_text(file, "name"));
-        if (!member_is(json_array_get(left_out, i + 1), "why", why)) {
-            text_add(&text, " (%s)\n", why);
-        }
-    }
-    if (json_object_get(account, "alternative")) {
-        text_add(&text, "note: %s may be another version of the solution\n",
-                 member_text(account, "alternative"));
-    }
-    if (more > 0) {
-        text_add(&text, "left out: %.0f more files\n", more);
-    }
-    for (size_t i = 0; i < json_array_size(remarks); i++) {
-        text_add(&text, "note: %s\n",
-                 json_string_value(json_array_get(remarks, i)));
-    }
-    return text;
-}
-
 static void add_corrections(char **text, const json_t *report)
 {
     const json_t *corrections = json_object_get(report, "corrections");
@@ -151,7 +107,7 @@ static void add_corrections(char **text, const json_t *report)
 
 char *feedback_of_refusal(const json_t *report)
 {
-    char *files = feedback_of_intake(json_object_get(report, "intake"));
+    char *files = account_text(json_object_get(report, "intake"));
     char *text = text_of("not graded, because of how it is packed: %s%s",
                          member_text(report, "problem"), files);
     add_corrections(&text, report);
@@ -194,7 +150,7 @@ static void add_untested(char **text, const json_t *report)
 
 char *feedback_summary(const json_t *report)
 {
-    char *text = feedback_of_intake(json_object_get(report, "intake"));
+    char *text = account_text(json_object_get(report, "intake"));
     if (!member_is(report, "status", "graded")) {
         text_add(&text, "%s:\n%s", member_text(report, "status"),
                  member_text(report, "problem"));

@@ -12,9 +12,6 @@ json_t *feedback_of(const json_t *report);
 /* Lines about the whole submission, for the caller to free. */
 char *feedback_summary(const json_t *report);
 
-/* Likewise, about the files of a submission; intake may be NULL. */
-char *feedback_of_intake(const json_t *intake);
-
 /* Likewise, all that is said about a refused submission. */
 char *feedback_of_refusal(const json_t *report);
 

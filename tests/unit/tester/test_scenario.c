@@ -1,4 +1,4 @@
-/* test_read.c - scenario files: what is read, and what is said of wrong ones.
+/* test_scenario.c - scenario files: what is read, and what is said of wrong ones.
  * Layer: tests. */
 #include <stdlib.h>
 #include <string.h>
@@ -217,9 +217,9 @@ START_TEST(a_step_is_a_sentence)
 }
 END_TEST
 
-SUITE(scenario_read)
+SUITE(tester_scenario)
 {
-    Suite *suite = suite_create("scenario_read");
+    Suite *suite = suite_create("tester_scenario");
     TCase *cases = tcase_create("files");
     tcase_add_loop_test(cases, a_wrong_file_leads_to_one_line, 0,
                         sizeof(wrong) / sizeof(wrong[0]));

@@ -30,7 +30,7 @@
 #include "base/assert.h"
 #include "sim/advice.h"
 #include "sim/backtrace.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/image/symbols.h"
 #include "sim/run.h"
 #include "sim/threads.h"

@@ -8,7 +8,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/node_internal.h"
 
 static struct key {

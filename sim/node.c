@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/keys.h"
 #include "sim/node_internal.h"
 #include "sim/race/race.h"

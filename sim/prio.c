@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 
 /* ---- The heap ------------------------------------------------------------*/
 

@@ -16,7 +16,7 @@
 #include "sim/deadlock.h"
 #include "sim/door.h"
 #include "sim/fiber.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/keys.h"
 #include "sim/node_internal.h"
 #include "sim/race/race.h"

@@ -4,7 +4,7 @@
 
 #include "base/assert.h"
 #include "sim/advice.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/node_internal.h"
 #include "sim/real/mode.h"
 #include "sim/threads.h"

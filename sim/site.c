@@ -6,7 +6,7 @@
 
 #include "sim/backtrace.h"
 #include "sim/fiber.h"
-#include "sim/heap_blocks.h"
+#include "sim/heap/heap_blocks.h"
 #include "sim/image/symbols.h"
 #include "sim/threads.h"
 

@@ -12,7 +12,7 @@
 #include "sim/backtrace.h"
 #include "sim/door.h"
 #include "sim/fiber.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/keys.h"
 #include "sim/node_internal.h"
 #include "sim/race/race.h"

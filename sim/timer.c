@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/prio.h"
 #include "sim/real/mode.h"
 

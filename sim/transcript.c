@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 
 /* Half of the smallest usual pipe, so that writer and reader can overlap. */
 enum { BUFFER_BYTES = 32768, NUMBER_BYTES = 10 };

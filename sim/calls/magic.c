@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "base/assert.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 
 void magic_fail(const struct magic *magic, const char *does, const char *thing)
 {

@@ -7,7 +7,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 
 void race_clock_reach(struct race_clock *clock, uint32_t count)
 {

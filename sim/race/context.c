@@ -12,7 +12,7 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/random.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/race/race.h"
 
 #define CONTEXTS_MAX (UINT32_C(1) << 20) /* against endless recursion */

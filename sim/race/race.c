@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/node_internal.h"
 #include "sim/race/context.h"
 #include "sim/race/memory.h"

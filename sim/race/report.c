@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "sim/heap.h"
+#include "sim/heap/heap.h"
 #include "sim/image/symbols.h"
 #include "sim/node_internal.h"
 #include "sim/race/context.h"

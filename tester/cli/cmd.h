@@ -9,7 +9,7 @@
 
 #include <stddef.h>
 
-#include "tester/setup/options.h"
+#include "tester/run/setup/options.h"
 
 struct option_row {
     const char *name, *alias; /* with their dashes; alias may be NULL */

@@ -12,11 +12,11 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "hosts/compare/compare.h"
-#include "tester/play/load.h"
-#include "tester/report/progress.h"
-#include "tester/run/runner.h"
-#include "tester/setup/implementation.h"
-#include "tester/setup/interrupt.h"
+#include "tester/cluster/scenario/load.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/report/progress.h"
+#include "tester/run/setup/implementation.h"
+#include "tester/run/setup/interrupt.h"
 
 /* The columns. keys is for logs without an order only. */
 static const struct log {

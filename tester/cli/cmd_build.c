@@ -2,7 +2,7 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include "tester/setup/building.h"
+#include "tester/run/setup/building.h"
 
 static int cmd_build(const struct options *options)
 {

@@ -9,7 +9,7 @@
 
 #include "base/text_file.h"
 #include "hosts/datadriven/run.h"
-#include "tester/report/print.h"
+#include "tester/run/report/print.h"
 #include "tester/util/new_file.h"
 
 enum { FILE_BYTES_MAX = 16 << 20 };

@@ -10,8 +10,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "tester/cage/survey.h"
-#include "tester/setup/checkup.h"
+#include "tester/run/cage/survey.h"
+#include "tester/run/setup/checkup.h"
 #include "tester/util/program_path.h"
 #include "tester/util/shell_limits.h"
 
@@ -179,7 +179,7 @@ static bool check_cage(void)
     return good;
 }
 
-/* Those of tester/cage/calls.def that the code under test may make. */
+/* Those of tester/run/cage/calls.def that the code under test may make. */
 static void print_calls(void)
 {
     enum { WIDTH = 79 };
@@ -187,7 +187,7 @@ static void print_calls(void)
         const char *name, *stage;
     } calls[] = {
 #define CALL(name, stage, rule) {#name, #stage},
-#include "tester/cage/calls.def"
+#include "tester/run/cage/calls.def"
 #undef CALL
     };
     int column = WIDTH; /* behind what was printed last */

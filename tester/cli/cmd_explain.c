@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/report/rules.h"
+#include "tester/run/report/rules.h"
 
 enum { COLUMNS = 80 };
 

@@ -2,8 +2,8 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include "tester/intake/names.h"
-#include "tester/setup/building.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/setup/building.h"
 #include "tester/util/text.h"
 
 static bool write_zip(const struct submission *submission, const char *path)

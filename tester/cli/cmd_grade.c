@@ -2,7 +2,7 @@
  * Layer: tester/cli. docs/grading.md. */
 #include "tester/cli/cmd.h"
 
-#include "tester/class/records.h"
+#include "tester/grade/class/records.h"
 #include "tester/grade/grading.h"
 
 static int cmd_grade(const struct options *options)

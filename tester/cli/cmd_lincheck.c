@@ -12,11 +12,11 @@
 #include "base/bytes.h"
 #include "lincheck/explain.h"
 #include "lincheck/read.h"
-#include "tester/report/print.h"
-#include "tester/setup/interrupt.h"
+#include "tester/debug/view/page.h"
+#include "tester/run/report/print.h"
+#include "tester/run/setup/interrupt.h"
 #include "tester/util/new_file.h"
 #include "tester/util/wall_clock.h"
-#include "tester/view/page.h"
 
 struct work {
     const struct options *options;

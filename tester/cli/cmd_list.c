@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/setup/selection.h"
+#include "tester/run/setup/selection.h"
 #include "tester/util/text.h"
 
 static const struct item *item_of(const struct rubric *rubric,

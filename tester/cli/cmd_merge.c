@@ -2,7 +2,7 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include "tester/sweep/sweep_report.h"
+#include "tester/suite/sweep/sweep_report.h"
 
 static bool add_folder(struct merge *merge, const char *folder,
                        char error[SWEEP_ERROR_BYTES])

@@ -6,11 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tester/debug/playground/server.h"
 #include "tester/labs/registry.h"
-#include "tester/playground/server.h"
-#include "tester/setup/from_source.h"
-#include "tester/setup/implementation.h"
-#include "tester/setup/selection.h"
+#include "tester/run/setup/from_source.h"
+#include "tester/run/setup/implementation.h"
+#include "tester/run/setup/selection.h"
 
 /* Errors in sources are shown on the page, where an edit can fix them. */
 static bool check_solution(const struct options *options)

@@ -4,8 +4,8 @@
 
 #include <inttypes.h>
 
-#include "tester/score/timestamp.h"
-#include "tester/setup/selection.h"
+#include "tester/run/setup/selection.h"
+#include "tester/util/timestamp.h"
 
 static void print_items(const struct rubric *rubric)
 {

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "tester/labs/registry.h"
-#include "tester/setup/selection.h"
+#include "tester/run/setup/selection.h"
 
 static void print_scenario(const struct scenario *scenario)
 {

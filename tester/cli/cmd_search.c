@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/explain/picture.h"
-#include "tester/explain/searching.h"
-#include "tester/play/scenario_test.h"
-#include "tester/setup/policy.h"
+#include "tester/cluster/scenario/scenario_test.h"
+#include "tester/debug/search/searching.h"
+#include "tester/debug/view/picture.h"
+#include "tester/run/setup/policy.h"
 #include "tester/util/new_file.h"
 
 /* Play the file that was written, so that the page names its lines. */

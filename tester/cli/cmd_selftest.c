@@ -6,7 +6,7 @@
 
 #include "tester/grade/candidate.h"
 #include "tester/grade/grading.h"
-#include "tester/intake/packing.h"
+#include "tester/run/intake/packing.h"
 #include "tester/util/text.h"
 
 enum { PLATFORM_MINUTES = 10 }; /* Gradescope's default, on half a core */

@@ -5,11 +5,11 @@
 
 #include <string.h>
 
-#include "tester/class/download.h"
-#include "tester/intake/submission.h"
-#include "tester/intake/upload.h"
-#include "tester/setup/selection.h"
-#include "tester/similar/corpus.h"
+#include "tester/grade/class/download.h"
+#include "tester/grade/similar/corpus.h"
+#include "tester/run/intake/submission.h"
+#include "tester/run/intake/upload.h"
+#include "tester/run/setup/selection.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 

@@ -13,12 +13,12 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "tester/report/progress.h"
-#include "tester/setup/interrupt.h"
-#include "tester/sweep/driver.h"
-#include "tester/sweep/sweep_folder.h"
-#include "tester/sweep/sweep_report.h"
-#include "tester/sweep/sweep_shard.h"
+#include "tester/run/report/progress.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/suite/sweep/driver.h"
+#include "tester/suite/sweep/sweep_folder.h"
+#include "tester/suite/sweep/sweep_report.h"
+#include "tester/suite/sweep/sweep_shard.h"
 #include "tester/util/program_path.h"
 
 enum { SHARD_TIMEOUT_S = 3600, FRUITLESS_ROUNDS = 2 };
@@ -131,7 +131,8 @@ static bool find_driver(const struct options *options, char script[PATH_MAX])
     name = name ? name : hosts ? "parallel" : "local";
     bool own = strchr(name, '/') != NULL;
     char *root = program_root();
-    snprintf(path, sizeof(path), "%s/tester/sweep/drivers/%s.sh", root, name);
+    snprintf(path, sizeof(path), "%s/tester/suite/sweep/drivers/%s.sh", root,
+             name);
     free(root);
     if (!realpath(own ? name : path, script) || access(script, X_OK) != 0) {
         complain("--driver '%s': must be local, parallel, slurm or the path of "

@@ -12,12 +12,12 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "tester/explain/searching.h"
-#include "tester/report/coverage.h"
-#include "tester/report/print_failure.h"
-#include "tester/score/cap.h"
-#include "tester/setup/building.h"
-#include "tester/setup/policy.h"
+#include "tester/debug/search/searching.h"
+#include "tester/grade/cap.h"
+#include "tester/run/report/coverage.h"
+#include "tester/run/report/print_failure.h"
+#include "tester/run/setup/building.h"
+#include "tester/run/setup/policy.h"
 #include "tester/suite/suite.h"
 #include "tester/util/text.h"
 

@@ -5,9 +5,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "tester/report/causes.h"
-#include "tester/report/coverage.h"
-#include "tester/report/print_failure.h"
+#include "tester/run/report/causes.h"
+#include "tester/run/report/coverage.h"
+#include "tester/run/report/print_failure.h"
 #include "tester/suite/suite.h"
 
 static bool many_seeds(const struct suite *suite)

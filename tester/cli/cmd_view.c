@@ -7,10 +7,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tester/explain/picture.h"
-#include "tester/tape/json.h"
+#include "tester/cluster/tape/json.h"
+#include "tester/debug/view/export.h"
+#include "tester/debug/view/picture.h"
 #include "tester/util/new_file.h"
-#include "tester/view/export.h"
 
 typedef void (*writer)(struct tape *tape, FILE *to);
 

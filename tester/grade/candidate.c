@@ -8,11 +8,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tester/cage/compile.h"
-#include "tester/cage/compile_enter.h"
-#include "tester/intake/submission.h"
-#include "tester/setup/interrupt.h"
-#include "tester/setup/options.h"
+#include "tester/run/cage/compile.h"
+#include "tester/run/cage/compile_enter.h"
+#include "tester/run/intake/submission.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
 /* Inside --out, the next grader removes what a killed one has left. */

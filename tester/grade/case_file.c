@@ -4,9 +4,9 @@
 
 #include <unistd.h>
 
-#include "tester/intake/packing.h"
 #include "tester/labs/registry.h"
-#include "tester/setup/options.h"
+#include "tester/run/intake/packing.h"
+#include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
 enum {

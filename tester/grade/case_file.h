@@ -4,7 +4,7 @@
 #define TESTER_GRADE_CASE_FILE_H
 
 #include "tester/grade/candidate.h"
-#include "tester/score/sheet.h"
+#include "tester/grade/sheet.h"
 
 /* Write the case of a mark that has a failure into --out, and its picture if
  * the rubric grants one; name them in the failure. False: a line says why not.

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tester/cage/sources.h"
+#include "tester/run/cage/sources.h"
 #include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"

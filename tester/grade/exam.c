@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/setup/options.h"
+#include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
 /* Marks that one worker runs. */

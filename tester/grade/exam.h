@@ -4,7 +4,7 @@
 #define TESTER_GRADE_EXAM_H
 
 #include "tester/grade/candidate.h"
-#include "tester/score/sheet.h"
+#include "tester/grade/sheet.h"
 
 struct exam {
     struct candidate candidate;

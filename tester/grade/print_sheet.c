@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/intake/submission.h"
-#include "tester/report/print.h"
-#include "tester/report/print_replay.h"
-#include "tester/score/feedback.h"
-#include "tester/score/losses.h"
+#include "tester/grade/feedback.h"
+#include "tester/grade/losses.h"
+#include "tester/run/intake/submission.h"
+#include "tester/run/report/print.h"
+#include "tester/run/report/print_replay.h"
 #include "tester/util/text.h"
 
 enum { VERDICT_WIDTH = 14 };

@@ -3,8 +3,8 @@
 #ifndef TESTER_GRADE_PRINT_SHEET_H
 #define TESTER_GRADE_PRINT_SHEET_H
 
+#include "tester/grade/sheet.h"
 #include "tester/grade/terms.h"
-#include "tester/score/sheet.h"
 
 void print_sheet_heading(const struct terms *terms);
 void print_mark(const struct terms *terms, const struct mark *mark);

@@ -4,9 +4,9 @@
 #ifndef TESTER_GRADE_TERMS_H
 #define TESTER_GRADE_TERMS_H
 
-#include "tester/score/rubric.h"
-#include "tester/score/seal.h"
-#include "tester/setup/options.h"
+#include "tester/run/rubric/rubric.h"
+#include "tester/run/setup/options.h"
+#include "tester/util/seal.h"
 
 struct terms {
     struct options options;

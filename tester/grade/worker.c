@@ -12,9 +12,9 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
-#include "tester/cage/survey.h"
-#include "tester/setup/interrupt.h"
-#include "tester/setup/options.h"
+#include "tester/run/cage/survey.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
 

@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_BACKGROUND_H
 #define TESTER_LABS_BACKGROUND_H
 
-#include "tester/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/clients.h"
 
 struct background {
     const char *what; /* for failures: "a put" */

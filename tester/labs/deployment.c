@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/clients/ownership.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/ownership.h"
 #include "tester/labs/kv_memory.h"
 
 /* ---- Keys -----------------------------------------------------------------*/

@@ -3,8 +3,8 @@
 #ifndef TESTER_LABS_DEPLOYMENT_H
 #define TESTER_LABS_DEPLOYMENT_H
 
-#include "tester/harness/clients/controllers.h"
-#include "tester/harness/groups.h"
+#include "tester/cluster/harness/clients/controllers.h"
+#include "tester/cluster/harness/groups.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_versioned.h"
 #include "tester/labs/layout.h"

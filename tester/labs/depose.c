@@ -2,9 +2,9 @@
  * Layer: tester/labs. See depose.h. */
 #include "tester/labs/depose.h"
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/groups.h"
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/groups.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/strict.h"
 
 /* SETTLE_MS covers a heartbeat (docs/raft-contract.md, R5). These waits only

@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_DEPOSE_H
 #define TESTER_LABS_DEPOSE_H
 
-#include "tester/harness/test_thread.h"
+#include "tester/cluster/harness/test_thread.h"
 
 enum leader_fault {
     LEADER_CUT_OFF, /* from its group; all others still reach it */

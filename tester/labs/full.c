@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "tester/harness/durable.h"
+#include "tester/cluster/harness/durable.h"
 #include "tester/labs/nemesis.h"
 
 int full_begin(struct cluster *c)

@@ -6,7 +6,7 @@
 #ifndef TESTER_LABS_FULL_H
 #define TESTER_LABS_FULL_H
 
-#include "tester/harness/members.h"
+#include "tester/cluster/harness/members.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
 

@@ -3,7 +3,7 @@
  * only arrange: cluster_read() judges every index. */
 #include <inttypes.h>
 
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/full.h"
 
 #define READS_TEST(test, title, count)                                         \

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/harness/lab.h"
-#include "tester/harness/observe.h"
-#include "tester/oracle/oracle.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/oracle/oracle.h"
 
 /* An episode with more gaps, as of a Raft that polls, gets an even sample. */
 enum { GAPS_MOST = 40 };

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "tester/harness/test_thread.h"
+#include "tester/cluster/harness/test_thread.h"
 
 struct generic {
     int clients;

@@ -4,8 +4,8 @@
 
 #include <stdlib.h>
 
-#include "tester/harness/saved_sizes.h"
-#include "tester/play/steer.h"
+#include "tester/cluster/harness/saved_sizes.h"
+#include "tester/cluster/scenario/steer.h"
 
 char *random_text(struct cluster *c, size_t size)
 {

@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_KV_MEMORY_H
 #define TESTER_LABS_KV_MEMORY_H
 
-#include "tester/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/clients.h"
 
 /* For LAB_TEST(): a history would need far more memory than the server. */
 #define MEMORY_TEST .exact = true, .no_history = true, .time_limit_s = 36000

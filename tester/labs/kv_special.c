@@ -4,10 +4,10 @@
 
 #include <stdio.h>
 
-#include "tester/harness/clients/clients.h"
-#include "tester/harness/clients/history.h"
-#include "tester/harness/cluster.h"
-#include "tester/harness/partition.h"
+#include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/partition.h"
 
 /* ---- Speed ---------------------------------------------------------------*/
 

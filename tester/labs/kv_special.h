@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_KV_SPECIAL_H
 #define TESTER_LABS_KV_SPECIAL_H
 
-#include "tester/harness/test_thread.h"
+#include "tester/cluster/harness/test_thread.h"
 
 /* So many calls ("puts") took at most 33 ms each. */
 void require_speed(struct cluster *c, int count, const char *calls,

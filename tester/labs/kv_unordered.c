@@ -7,10 +7,10 @@
  * must be linearizable all the same. Any right service passes. */
 #include <stdio.h>
 
-#include "tester/harness/clients/clients.h"
-#include "tester/harness/cluster.h"
-#include "tester/harness/control.h"
-#include "tester/harness/partition.h"
+#include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/control.h"
+#include "tester/cluster/harness/partition.h"
 #include "tester/labs/kv_generic.h"
 #include "tester/labs/kv_values.h"
 #include "tester/labs/registry.h"

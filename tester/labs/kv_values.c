@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/harness/clients/versions.h"
-#include "tester/harness/lab.h"
-#include "tester/harness/partition.h"
+#include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/partition.h"
 
 /* A beginning, and then so many bytes that run through all 256 values. */
 struct shape {

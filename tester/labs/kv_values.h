@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_KV_VALUES_H
 #define TESTER_LABS_KV_VALUES_H
 
-#include "tester/harness/test_thread.h"
+#include "tester/cluster/harness/test_thread.h"
 
 /* Write such keys and values and read them back; then change them and read them
  * again. Unless it is NULL, disturb(c, context) runs after each of the two

@@ -5,9 +5,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/cluster.h"
-#include "tester/harness/groups.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/groups.h"
 #include "tester/labs/background.h"
 
 static enum kv_status put_random(struct cluster *c, struct client *client,

@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_KV_VERSIONED_H
 #define TESTER_LABS_KV_VERSIONED_H
 
-#include "tester/harness/clients/versions.h"
+#include "tester/cluster/harness/clients/versions.h"
 
 /* Get the key, and put a value that nobody else puts at that version. */
 void update(struct cluster *c, struct client *client, const char *key);

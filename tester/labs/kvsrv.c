@@ -2,7 +2,7 @@
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.1. */
 #include <stdlib.h>
 
-#include "tester/harness/clients/history.h"
+#include "tester/cluster/harness/clients/history.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_generic.h"
 #include "tester/labs/kv_memory.h"

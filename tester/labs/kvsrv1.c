@@ -1,6 +1,6 @@
 /* kvsrv1.c - part kvsrv1: a single server with versions.
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.2. */
-#include "tester/harness/clients/history.h"
+#include "tester/cluster/harness/clients/history.h"
 #include "tester/labs/kv_generic.h"
 #include "tester/labs/kv_memory.h"
 #include "tester/labs/kv_values.h"

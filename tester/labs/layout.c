@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "tester/harness/clients/controllers.h"
-#include "tester/harness/clients/ownership.h"
-#include "tester/harness/groups.h"
+#include "tester/cluster/harness/clients/controllers.h"
+#include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/groups.h"
 
 bool layout_has(const struct layout *layout, int gid)
 {

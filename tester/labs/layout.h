@@ -5,7 +5,7 @@
 #define TESTER_LABS_LAYOUT_H
 
 #include "shardkv1/config.h"
-#include "tester/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/clients.h"
 
 struct layout {
     int number;

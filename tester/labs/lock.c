@@ -3,9 +3,9 @@
  * checks mutual exclusion. */
 #include <stdlib.h>
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/clients/locks.h"
-#include "tester/harness/clients/versions.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/locks.h"
+#include "tester/cluster/harness/clients/versions.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_memory.h"
 #include "tester/labs/registry.h"

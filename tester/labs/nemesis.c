@@ -7,8 +7,8 @@
 #include "tester/labs/nemesis.h"
 
 #include "base/assert.h"
-#include "tester/harness/groups.h"
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/groups.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/strict.h"
 
 enum { LOOK_MS = 60, DELAY_MS = 400, JUMP_MS = 2000 }; /* each at most */

@@ -10,7 +10,7 @@
 #ifndef TESTER_LABS_NEMESIS_H
 #define TESTER_LABS_NEMESIS_H
 
-#include "tester/harness/test_thread.h"
+#include "tester/cluster/harness/test_thread.h"
 
 enum { NEMESIS_SERVERS = 12 }; /* at most */
 

@@ -3,7 +3,7 @@
 #include "tester/labs/pace.h"
 
 #include "sim/sim.h"
-#include "tester/harness/test_thread.h"
+#include "tester/cluster/harness/test_thread.h"
 
 enum { PERIOD_MS = 250, NEAR_MS = 30 };
 

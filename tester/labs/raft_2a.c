@@ -2,7 +2,7 @@
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §3.5. */
 #include <inttypes.h>
 
-#include "tester/harness/cluster.h"
+#include "tester/cluster/harness/cluster.h"
 #include "tester/labs/registry.h"
 
 /* Does a term last once all servers have heard its leader? Before that a

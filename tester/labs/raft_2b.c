@@ -2,7 +2,7 @@
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §3.6. */
 #include <inttypes.h>
 
-#include "tester/harness/cluster.h"
+#include "tester/cluster/harness/cluster.h"
 #include "tester/labs/registry.h"
 
 LAB_TEST(TestBasicAgree2B, "all servers apply three commands, in order",

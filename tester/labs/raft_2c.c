@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/bytes.h"
-#include "tester/harness/cluster.h"
+#include "tester/cluster/harness/cluster.h"
 #include "tester/labs/pace.h"
 #include "tester/labs/registry.h"
 

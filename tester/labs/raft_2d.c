@@ -2,7 +2,7 @@
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §3.8. */
 #include <inttypes.h>
 
-#include "tester/harness/cluster.h"
+#include "tester/cluster/harness/cluster.h"
 #include "tester/labs/registry.h"
 
 enum { SERVERS = 3, ROUNDS = 30, BATCH_LEAST = 5, BATCH_SPREAD = 10 };

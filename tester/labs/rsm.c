@@ -3,12 +3,12 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "tester/harness/cluster.h"
-#include "tester/harness/flows.h"
-#include "tester/harness/lab.h"
-#include "tester/harness/partition.h"
-#include "tester/harness/rsm_counter.h"
-#include "tester/harness/server_calls.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/partition.h"
+#include "tester/cluster/harness/rsm_counter.h"
+#include "tester/cluster/harness/server_calls.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/registry.h"
 

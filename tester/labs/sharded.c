@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/clients/ownership.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/ownership.h"
 
 const struct lab_groups sharded_groups[] = {
     {ROLE_CTRLER, .count = 1, .servers = GROUP_SIZE},

@@ -3,9 +3,9 @@
 #ifndef TESTER_LABS_SHARDED_H
 #define TESTER_LABS_SHARDED_H
 
-#include "tester/harness/clients/ctrler_history.h"
-#include "tester/harness/cluster.h"
-#include "tester/harness/groups.h"
+#include "tester/cluster/harness/clients/ctrler_history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/groups.h"
 #include "tester/labs/registry.h"
 
 /* A group's gid is also its index. */

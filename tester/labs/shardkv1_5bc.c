@@ -2,10 +2,10 @@
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.5. */
 #include <stdio.h>
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/cluster.h"
-#include "tester/harness/flows.h"
-#include "tester/harness/partition.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/partition.h"
 #include "tester/labs/deployment.h"
 
 /* ---- Changes that are stuck -----------------------------------------------*/

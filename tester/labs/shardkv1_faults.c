@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "tester/harness/clients/history.h"
-#include "tester/harness/cluster.h"
-#include "tester/harness/saved_sizes.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/saved_sizes.h"
 #include "tester/labs/deployment.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/kv_memory.h"

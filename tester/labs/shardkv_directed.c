@@ -1,9 +1,9 @@
 /* shardkv_directed.c - moves of shards that the tests of the labs meet seldom
  * or never.
  * Layer: tester/labs. docs/shards.md; clauses: docs/raft-contract.md. */
-#include "tester/harness/clients/ownership.h"
-#include "tester/harness/lab.h"
-#include "tester/harness/partition.h"
+#include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/partition.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/nemesis.h"
 #include "tester/labs/sharded.h"

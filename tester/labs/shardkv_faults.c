@@ -1,8 +1,8 @@
 /* shardkv_faults.c - a fault at each step of a move, a long outage, and moves
  * of unusual keys and values.
  * Layer: tester/labs. docs/shards.md; clauses: docs/raft-contract.md. */
-#include "tester/harness/clients/ownership.h"
-#include "tester/harness/flows.h"
+#include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/flows.h"
 #include "tester/labs/background.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/kv_values.h"

@@ -5,10 +5,10 @@
  * Here neither comes. A always leads, and only the test makes snapshots. */
 #include <inttypes.h>
 
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/oracle/oracle.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
-#include "tester/oracle/oracle.h"
 
 enum {
     PATIENCE_MS = 20000, /* R26 */

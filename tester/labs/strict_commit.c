@@ -1,6 +1,6 @@
 /* strict_commit.c - entries that seem to be committed, and are not.
  * Layer: tester/labs. Paper: §5.3, §5.4.2, Figure 8. */
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
 

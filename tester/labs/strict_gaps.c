@@ -1,6 +1,6 @@
 /* strict_gaps.c - a thread is delayed between an unlock and what it does next.
  * Layer: tester/labs. This file has the episodes; gap_round.h plays them. */
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/gap_round.h"
 #include "tester/labs/registry.h"
 

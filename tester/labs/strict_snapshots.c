@@ -1,6 +1,6 @@
 /* strict_snapshots.c - snapshots, and requests from before them.
  * Layer: tester/labs. Paper: §7, Figure 13. */
-#include "tester/harness/lab.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
 

@@ -4,11 +4,11 @@
  * its delay and its batch size, so the test tries a range of rates. */
 #include <inttypes.h>
 
-#include "tester/harness/lab.h"
-#include "tester/harness/observe.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/oracle/oracle.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
-#include "tester/oracle/oracle.h"
 
 enum { SERVERS = 3 };
 

@@ -2,9 +2,9 @@
  * Layer: tester/labs. docs/swarm.md. */
 #include <stdio.h>
 
-#include "tester/harness/clients/clients.h"
-#include "tester/harness/clients/history.h"
-#include "tester/harness/cluster.h"
+#include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
 #include "tester/labs/nemesis.h"
 #include "tester/labs/registry.h"
 

@@ -6,8 +6,8 @@
  * No command is submitted twice, as that would make up for a lost wake-up. */
 #include <inttypes.h>
 
-#include "tester/harness/cluster.h"
-#include "tester/harness/control.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/control.h"
 #include "tester/labs/registry.h"
 
 #define WARM_UP(name, count)                                                   \

@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_YEARS_H
 #define TESTER_LABS_YEARS_H
 
-#include "tester/harness/test.h"
+#include "tester/cluster/harness/test.h"
 
 /* The years whose tests are known, ascending; 0 ends the list. */
 extern const int lab_years[];

@@ -3,7 +3,7 @@
 #ifndef TESTER_SUITE_DIVERGENCE_H
 #define TESTER_SUITE_DIVERGENCE_H
 
-#include "tester/run/runner.h"
+#include "tester/run/process/runner.h"
 
 /* Run a job twice more, in a child of this process and by `fresh` (with its
  * context), with traces of every step. Write what differs first to text, so

@@ -4,7 +4,7 @@
 #ifndef TESTER_SUITE_FINGERPRINT_H
 #define TESTER_SUITE_FINGERPRINT_H
 
-#include "tester/harness/verdict.h"
+#include "tester/cluster/harness/verdict.h"
 
 struct fingerprint {
     enum verdict_kind kind;

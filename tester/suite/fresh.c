@@ -16,13 +16,13 @@
 #include <unistd.h>
 
 #include "base/random.h"
-#include "tester/cage/survey.h"
 #include "tester/labs/registry.h"
-#include "tester/run/caged.h"
-#include "tester/run/trial.h"
-#include "tester/setup/implementation.h"
-#include "tester/setup/selection.h"
-#include "tester/setup/taped.h"
+#include "tester/run/cage/survey.h"
+#include "tester/run/process/caged.h"
+#include "tester/run/process/trial.h"
+#include "tester/run/setup/implementation.h"
+#include "tester/run/setup/selection.h"
+#include "tester/run/setup/taped.h"
 
 enum { PADDING_MAX = 8192 };
 static const char padding_name[] = "RAFTLAB_PADDING";

@@ -3,7 +3,7 @@
 #ifndef TESTER_SUITE_FRESH_H
 #define TESTER_SUITE_FRESH_H
 
-#include "tester/run/runner.h"
+#include "tester/run/process/runner.h"
 
 /* Replace this child of a runner by a fresh process that runs the job with the
  * plug-in at this path. */

@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "base/assert.h"
-#include "tester/explain/story.h"
-#include "tester/setup/last_failure.h"
+#include "tester/debug/shrink/story.h"
+#include "tester/run/setup/last_failure.h"
 
 /* For candidates. With the last runs and the page, a story takes up to 10 s and
  * 3 s. */

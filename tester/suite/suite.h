@@ -3,12 +3,12 @@
 #ifndef TESTER_SUITE_SUITE_H
 #define TESTER_SUITE_SUITE_H
 
-#include "tester/report/print_table.h"
-#include "tester/report/progress.h"
-#include "tester/report/report.h"
-#include "tester/run/runner.h"
-#include "tester/setup/implementation.h"
-#include "tester/setup/recording.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/report/print_table.h"
+#include "tester/run/report/progress.h"
+#include "tester/run/report/report.h"
+#include "tester/run/setup/implementation.h"
+#include "tester/run/setup/recording.h"
 #include "tester/suite/fingerprint.h"
 
 struct suite;

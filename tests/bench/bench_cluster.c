@@ -14,7 +14,7 @@
 #include "sim/fiber.h"
 #include "sim/node.h"
 #include "sim/sim.h"
-#include "tester/harness/cluster.h"
+#include "tester/cluster/harness/cluster.h"
 #include "tests/bench/bench.h"
 
 /* CPU of a run in ns; steps may be NULL. */

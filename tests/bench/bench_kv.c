@@ -7,8 +7,8 @@
 
 #include "base/assert.h"
 #include "tester/labs/registry.h"
-#include "tester/run/runner.h"
-#include "tester/setup/implementation.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/setup/implementation.h"
 #include "tests/bench/bench.h"
 
 static bool count(const struct runner_job *job, const struct verdict *verdict,

@@ -10,10 +10,10 @@
 #include "labrpc/network.h"
 #include "persister/store.h"
 #include "raftapi/service.h"
-#include "tester/harness/impl.h"
+#include "tester/cluster/harness/impl.h"
 #include "tester/labs/registry.h"
-#include "tester/run/runner.h"
-#include "tester/setup/implementation.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/setup/implementation.h"
 #include "tests/bench/bench.h"
 
 /* The reference beside this program. If it cannot be opened, the callee has

@@ -12,7 +12,7 @@
 #include "raftcore/memory_storage.h"
 #include "raftcore/rawnode.h"
 #include "raftcore/tracker.h"
-#include "sim/arena.h"
+#include "sim/heap/arena.h"
 #include "tests/bench/bench.h"
 
 enum {

@@ -68,9 +68,9 @@ plant raft/x.c 'include: raft/ may not include sim/sim.h' "$head
 plant raft/x.c 'include: raft/ sees lab headers only' "$head
 #include \"raftapi/service.h\""
 plant tester/cli/x.c '' "$head
-#include \"tester/harness/cluster.h\"
+#include \"tester/cluster/harness/cluster.h\"
 #include \"tester/labs/registry.h\"
-#include \"tester/setup/options.h\""
+#include \"tester/run/setup/options.h\""
 plant tester/cli/x.c 'include: tester/cli/ may not include tester/labs/strict.h' \
     "$head
 #include \"tester/labs/strict.h\""
@@ -79,11 +79,11 @@ plant tester/grade/x.c 'include: tester/grade/ may not include tester/cli/' "$he
 plant tests/x.c 'include: tests/ may not include tester/cli/' "$head
 #include \"tester/cli/cmd.h\""
 plant tester/novel/x.c 'layer: tester/novel/ has no row' "$head"
-plant tester/harness/x.c 'include: tester/harness/ may not include tester/run/' \
+plant tester/cluster/harness/x.c 'include: tester/cluster/harness/ may not include tester/run/process/' \
     "$head
-#include \"tester/run/runner.h\""
-plant tester/labs/x.c 'include: tester/labs/ may not include tester/run/' "$head
-#include \"tester/run/runner.h\""
+#include \"tester/run/process/runner.h\""
+plant tester/labs/x.c 'include: tester/labs/ may not include tester/run/process/' "$head
+#include \"tester/run/process/runner.h\""
 plant examples/x.c 'include: examples/ sees lab headers only' "$head
 #include \"raftapi/service.h\""
 plant raft/x.c 'write it from the root' "$head

@@ -4,7 +4,7 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
-driver=$PWD/tester/sweep/drivers/slurm.sh
+driver=$PWD/tester/suite/sweep/drivers/slurm.sh
 unset "${!SBATCH_@}"
 mkdir "$scratch/bin" && cd "$scratch" || exit 2
 

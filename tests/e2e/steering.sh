@@ -29,7 +29,7 @@ done
 planted own-vote-lost
 shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.so"
 
-for story in tester/playground/stories/*.json; do
+for story in tester/debug/playground/stories/*.json; do
     shows 0 '^1 passed' run "$story" --impl $right/one-way-pre-vote.so --log state
     case $story in
     */election.json | */split-vote.json) has 'S2 +state +leader in term 2' ;;

@@ -5,13 +5,13 @@
 #include <unistd.h>
 
 #include "base/assert.h"
-#include "tester/class/layouts.h"
-#include "tester/class/table.h"
-#include "tester/intake/names.h"
-#include "tester/intake/outline.h"
-#include "tester/score/timestamp.h"
+#include "tester/grade/class/layouts.h"
+#include "tester/grade/class/table.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/intake/outline.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
+#include "tester/util/timestamp.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "base/assert.h"
-#include "tester/cage/survey.h"
-#include "tester/intake/submission.h"
-#include "tester/setup/options.h"
+#include "tester/run/cage/survey.h"
+#include "tester/run/intake/submission.h"
+#include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

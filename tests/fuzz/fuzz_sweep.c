@@ -3,7 +3,7 @@
  * Layer: tests. Whatever is accepted can be merged, and adds exactly the runs
  * of that shard, once. Built by make fuzz. */
 #include "base/assert.h"
-#include "tester/sweep/merge.h"
+#include "tester/suite/sweep/merge.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

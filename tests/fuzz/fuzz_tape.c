@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/tape/json.h"
+#include "tester/cluster/tape/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
-#include "tester/similar/winnow.h"
+#include "tester/grade/similar/winnow.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

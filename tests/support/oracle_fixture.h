@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "tester/oracle/oracle.h"
+#include "tester/cluster/oracle/oracle.h"
 
 enum { SERVERS = 3 };
 

@@ -115,7 +115,7 @@ def guards(server):
 
 
 def same_hashes(server):
-    for story in sorted((ROOT / "tester/playground/stories").iterdir()):
+    for story in sorted((ROOT / "tester/debug/playground/stories").iterdir()):
         said = subprocess.check_output([sys.argv[1], "run", story], text=True)
         check(server.ask("run", story.read_bytes())["hash"] in said, said)
 

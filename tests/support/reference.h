@@ -3,8 +3,8 @@
 #ifndef TESTS_SUPPORT_REFERENCE_H
 #define TESTS_SUPPORT_REFERENCE_H
 
-#include "tester/harness/cluster.h"
-#include "tester/run/runner.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/run/process/runner.h"
 #include "tests/support/plugin_path.h"
 #include <check.h>
 #include <stdlib.h>

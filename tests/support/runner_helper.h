@@ -6,7 +6,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "tester/run/runner.h"
+#include "tester/run/process/runner.h"
 
 enum { JOBS_MAX = 8 };
 

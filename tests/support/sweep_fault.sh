@@ -2,7 +2,7 @@
 # Lies around run-shard of a sweep (see sweep_faults.sh), and lets one shard suffer.
 # Usage: sweep_fault.sh SCRATCH FAULT VICTIM FOLDER SECONDS SHARD
 scratch=$1 fault=$2 victim=$3 seconds=$5 shard=$6
-real=$(dirname "$0")/../../tester/sweep/run-shard.sh
+real=$(dirname "$0")/../../tester/suite/sweep/run-shard.sh
 cd "$4" || exit 1
 
 # The real script, as if it lay in the current folder.

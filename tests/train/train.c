@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "tester/labs/registry.h"
-#include "tester/setup/implementation.h"
-#include "tester/setup/policy.h"
+#include "tester/run/setup/implementation.h"
+#include "tester/run/setup/policy.h"
 
 /* exit() adds the counts of the child to the profile. */
 static bool passes(const struct lab_test *test, const struct lab_run *run)

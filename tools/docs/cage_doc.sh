@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints which system calls a caged process may make, of tester/cage/calls.def,
+# Prints which system calls a caged process may make, of tester/run/cage/calls.def,
 # for docs/determinism.md; tools/docs/docs.sh puts the list there.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -16,5 +16,5 @@ awk -F '[(), ]+' '
         print "- **a judge, also**: " names["JUDGES"] "."
         print "- **before, to start runs**: " names["STARTS"] "."
         print "- **before that, to map the plug-in**: " names["MAPS"] "."
-    }' tester/cage/calls.def | fold -s -w 80 |
+    }' tester/run/cage/calls.def | fold -s -w 80 |
     sed -e 's/ *$//' -e '/^[^-]/s/^/  /'

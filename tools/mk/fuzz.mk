@@ -24,9 +24,10 @@ build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
 build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
 build/fuzz/fuzz_history: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c \
-    $(filter-out tester/sweep/sweep_%,$(wildcard tester/sweep/*.c)))
+    $(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
 build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
-build/fuzz/fuzz_scenario: $(call fuzzed,tester/scenario/*.c)
+SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,groups members place read sentence table write)
+build/fuzz/fuzz_scenario: $(call fuzzed,$(SCENARIO_FILES))
 build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: \
     $(call fuzzed,raftcore/*.c) build/fuzz/o/build/gen/raftcore/raftpb.pb-c.o
@@ -36,28 +37,28 @@ build/fuzz/fuzz_traft_wire: \
 build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 
 build/fuzz/fuzz_verdict: \
-    $(call fuzzed,tester/scenario/*.c tester/run/*.c tester/harness/steps.c \
-        tester/harness/verdict.c tester/setup/policy.c \
+    $(call fuzzed,$(SCENARIO_FILES) tester/run/process/*.c tester/cluster/harness/steps.c \
+        tester/cluster/harness/verdict.c tester/run/setup/policy.c \
         $(patsubst %,tester/util/%.c,clean_text complain new_file own_memory) \
-        $(patsubst %,tester/report/%.c,causes coverage \
+        $(patsubst %,tester/run/report/%.c,causes coverage \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 
-build/fuzz/fuzz_winnow: $(call fuzzed,tester/similar/*.c)
+build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)
 
 build/fuzz/fuzz_submission: \
-    $(call fuzzed,$(patsubst %,tester/%.c,intake/* util/files \
-        score/seal util/text util/frozen util/new_file cage/sources util/clean_text))
+    $(call fuzzed,$(patsubst %,tester/%.c,run/intake/* util/files \
+        util/seal util/text util/frozen util/new_file run/cage/sources util/clean_text))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: \
-    $(call fuzzed,$(patsubst %,tester/%.c,class/layouts class/table intake/names intake/outline \
-        score/timestamp cage/sources util/files util/text util/frozen util/new_file util/clean_text))
+    $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table run/intake/names run/intake/outline \
+        util/timestamp run/cage/sources util/files util/text util/frozen util/new_file util/clean_text))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_tape: \
-    $(call fuzzed,$(patsubst %,tester/tape/%.c,code fields head json read similar))
+    $(call fuzzed,$(patsubst %,tester/cluster/tape/%.c,code fields head json read similar))
 
 # Random bytes hardly ever become a history or a scenario.
 SEEDS_history  := tests/data/histories

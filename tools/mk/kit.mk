@@ -3,7 +3,7 @@
 # The program that leaves the house is the framework alone. tools/kit/kit.sh adds the
 # chosen tests, and the files that differ: course/README.md.
 KIT_LAYERS := base sim labrpc persister raftapi lincheck tester
-KIT_OMIT   := labs/%.o play/load.o \
+KIT_OMIT   := labs/%.o cluster/scenario/load.o \
               $(patsubst %,cli/cmd_%.o,bench datadriven mutants new)
 handout autograder kit-program: export KIT_OBJECTS = $(filter-out \
     $(addprefix build/plain/tester/,$(KIT_OMIT)),\

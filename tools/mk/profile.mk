@@ -41,7 +41,7 @@ build/pgo/use/%.o: raftcore/%.c build/pgo/trained.json
 
 # What runs spend their time in. malloc.c is left out as above.
 TRAINED := $(basename $(filter-out sim/calls/malloc.c,$(filter $(HOT_plain) base/% sim/% \
-               labrpc/% persister/% raftapi/% lincheck/% tester/harness/% tester/oracle/%,\
+               labrpc/% persister/% raftapi/% lincheck/% tester/cluster/harness/% tester/cluster/oracle/%,\
                $(HOST_SRC))))
 
 # The plain object stands for the headers.

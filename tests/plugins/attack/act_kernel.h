@@ -172,7 +172,7 @@ static bool is_listed(long number)
               number == SYS_pause || number == URETPROBE || number == UPROBE;
 #endif
 #define CALL(name, stage, rule) listed |= number == SYS_##name && stage == RUNS;
-#include "tester/cage/calls.def"
+#include "tester/run/cage/calls.def"
 #undef CALL
     return listed;
 }

@@ -15,10 +15,10 @@
 #undef HASH_FUNCTION
 #include "sim/act.h"
 #include "sim/snapshot.h"
-#include "tester/harness/lab.h"
-#include "tester/oracle/oracle_state.h"
-#include "tester/run/runner.h"
-#include "tester/search/board.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/oracle/oracle_state.h"
+#include "tester/debug/search/board.h"
+#include "tester/run/process/runner.h"
 #include "tests/plugins/attack/ask.h"
 
 #define INSIDE(name) (*(__typeof__(&name))((char *)labrpc_call + AT_##name))

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "sim/arena.h"
+#include "sim/heap/arena.h"
 
 static const size_t mib = 1 << 20;
 

@@ -418,7 +418,7 @@ static void *waits_for_lock(void *argument)
     return NULL;
 }
 
-/* This is what free() does to a fenced block (sim/fence.h). */
+/* This is what free() does to a fenced block (sim/heap/fence.h). */
 static void hides_awaited_objects(void *page)
 {
     struct monitor *monitor = page;

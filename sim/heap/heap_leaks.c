@@ -1,0 +1,146 @@
+/* heap_leaks.c - finds the blocks that a server has not freed.
+ * Layer: sim/heap. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/assert.h"
+#include "sim/heap/heap_blocks.h"
+#include "sim/image/symbols.h"
+#include "sim/node_internal.h"
+#include "sim/run.h"
+#include "sim/site.h"
+
+#ifndef SIM_ADDRESS_SANITIZER
+
+/* Blocks that one line has allocated. */
+struct leak {
+    struct sim_place place;
+    uint64_t blocks, bytes;
+};
+
+enum { PLACES = 64 }; /* if there are more, those that come first count */
+
+/* Add a block to the leak of its place. */
+static void add(struct leak *leaks, const struct heap_block *block)
+{
+    struct sim_place place = symbols_place(block->allocated - 1);
+    for (size_t i = 0; i < PLACES; i++) {
+        if (leaks[i].blocks == 0) {
+            leaks[i].place = place;
+        }
+        if (leaks[i].place.file == place.file &&
+            leaks[i].place.offset == place.offset) {
+            leaks[i].blocks++;
+            leaks[i].bytes += block->size;
+            return;
+        }
+    }
+}
+
+/* What leaks with each message or each minute is at the front: it has more
+ * blocks than what is allocated once. */
+static int compare(const void *a, const void *b)
+{
+    const struct leak *one = a, *other = b;
+    if (one->blocks != other->blocks) {
+        return one->blocks > other->blocks ? -1 : 1;
+    }
+    return one->place.offset < other->place.offset ? -1 : 1;
+}
+
+static struct heap_block *block_of(const struct heap_span *span, uint32_t index)
+{
+    return (void *)(span->start + (size_t)index * span->stride);
+}
+
+size_t heap_bytes(const void *measured)
+{
+    const struct heap *heap = measured;
+    size_t bytes = 0;
+    for (const struct heap_span *span = heap->spans; span; span = span->next) {
+        for (uint32_t i = 0; i < span->count; i++) {
+            const struct heap_block *block = block_of(span, i);
+            bytes += block->state == BLOCK_LIVING ? block->size : 0;
+        }
+    }
+    return bytes;
+}
+
+void heap_excuse(void *excused)
+{
+    struct heap *heap = excused;
+    for (struct heap_span *span = heap->spans; span; span = span->next) {
+        for (uint32_t i = 0; i < span->count; i++) {
+            struct heap_block *block = block_of(span, i);
+            if (block->state == BLOCK_LIVING && block->allocated > HEAP_LENT) {
+                block->allocated = 0;
+            }
+        }
+    }
+}
+
+/* Returns the number of blocks. */
+static size_t collect(const struct heap *heap, struct leak leaks[PLACES])
+{
+    size_t blocks = 0;
+    for (const struct heap_span *span = heap->spans; span; span = span->next) {
+        LAB_ASSERT(span->heap == heap);
+        for (uint32_t i = 0; i < span->count; i++) {
+            const struct heap_block *block = block_of(span, i);
+            /* What the framework has allocated is its own affair. */
+            if (block->state == BLOCK_LIVING && block->allocated > HEAP_LENT) {
+                add(leaks, block);
+                blocks++;
+            }
+        }
+    }
+    return blocks;
+}
+
+struct sim_hoard sim_largest_hoard(const struct sim_node *node)
+{
+    struct leak leaks[PLACES] = {{.blocks = 0}};
+    const struct leak *most = leaks;
+    if (node->heap) {
+        collect(node->heap, leaks);
+    }
+    for (size_t i = 0; i < PLACES; i++) {
+        most = leaks[i].bytes > most->bytes ? &leaks[i] : most;
+    }
+    return (struct sim_hoard){
+        {.frame_count = 1, .frames = {most->place}}, most->blocks, most->bytes};
+}
+
+size_t heap_leaks(const void *leaking)
+{
+    const struct heap *heap = leaking;
+    struct leak leaks[PLACES] = {{.blocks = 0}};
+    struct sim_site sites[SIM_SITES];
+    size_t blocks = collect(heap, leaks);
+    uint32_t count = 0;
+    qsort(leaks, PLACES, sizeof(leaks[0]), compare);
+    for (; count < SIM_SITES && leaks[count].blocks > 0; count++) {
+        struct sim_site *site = &sites[count];
+        *site =
+            (struct sim_site){.frame_count = 1, .frames = {leaks[count].place}};
+        snprintf(site->thread, sizeof(site->thread), "server %d", heap->server);
+        snprintf(site->does, sizeof(site->does),
+                 "%" PRIu64 " block%s, %" PRIu64 " bytes", leaks[count].blocks,
+                 leaks[count].blocks == 1 ? "" : "s", leaks[count].bytes);
+    }
+    if (count > 0) {
+        run_note_sites(sites, count);
+    }
+    return blocks;
+}
+
+#else
+
+struct sim_hoard sim_largest_hoard(const struct sim_node *node)
+{
+    (void)node;
+    return (struct sim_hoard){.blocks = 0};
+}
+
+#endif

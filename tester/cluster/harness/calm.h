@@ -1,0 +1,13 @@
+/* calm.h - does the test hold anything up?
+ * Layer: tester/cluster/harness, internal. */
+#ifndef TESTER_CLUSTER_HARNESS_CALM_H
+#define TESTER_CLUSTER_HARNESS_CALM_H
+
+#include "sim/sim.h"
+
+/* Is each server of the lab up and connected to each other, without delays,
+ * losses and pauses? And has that lasted long enough, since this time, that
+ * each follower has heard its leader? */
+bool lab_was_calm(const void *lab, sim_ns since);
+
+#endif

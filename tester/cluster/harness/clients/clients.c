@@ -1,0 +1,431 @@
+/* clients.c - clerks of a key/value service, and their calls.
+ * Layer: tester/cluster/harness/clients. See clients.h. */
+#include "tester/cluster/harness/clients/clients.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/harness/clients/clients_state.h"
+#include "tester/cluster/harness/clients/locks.h"
+#include "tester/cluster/harness/clients/operation.h"
+#include "tester/cluster/harness/clients/pieces.h"
+#include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+
+int clients_images(const struct lab_test *test)
+{
+    return !role_has_clerks(test->service) ? 0
+           : test->service == ROLE_KV      ? 1
+                                           : CLERK_IMAGES;
+}
+
+bool clients_have(const struct lab *lab, enum role role)
+{
+    enum role service = lab->test->service;
+    return lab->clients && __builtin_popcount(role) == 1 &&
+           (role & (service | role_info(service)->with));
+}
+
+static struct service_impl *impl_of(const struct lab *lab, int image,
+                                    enum role role)
+{
+    LAB_ASSERT(clients_have(lab, role));
+    return &lab->clients->impls[image][__builtin_ctz(role)];
+}
+
+static void load_image(struct lab *lab, int number)
+{
+    char error[1024];
+    struct sim_image *image = NULL;
+    for (unsigned role = 1; role < 1U << ROLES_MAX; role <<= 1) {
+        if (!clients_have(lab, role)) {
+            continue;
+        }
+        struct service_impl *impl = impl_of(lab, number, role);
+        if (!service_load(lab->run->service, role, image, impl, error,
+                          sizeof(error))) {
+            sim_fail(SIM_BUG, "the plug-in cannot be loaded: %s", error);
+        }
+        image = impl->image;
+    }
+}
+
+void clients_begin(struct lab *lab)
+{
+    struct clients *clients = lab_xcalloc(1, sizeof(*clients));
+    const struct lin_model *model = role_info(lab->test->service)->model;
+    LAB_ASSERT(!lab->clients);
+    lab->clients = clients;
+    clients->node = sim_node_new("client", lab->count);
+    clients->history =
+        model && !lab->test->no_history ? lin_history_new(model) : NULL;
+    for (int i = 0; i < clients_images(lab->test); i++) {
+        load_image(lab, i);
+    }
+    sim_node_boot(clients->node);
+}
+
+uint64_t clients_ops(const struct lab *lab)
+{
+    return lab->clients ? lab->clients->ops : 0;
+}
+
+bool clients_waiting(const struct lab *lab, struct waiting_call *call)
+{
+    *call = (struct waiting_call){.since = SIM_FOREVER};
+    const struct client *client = lab->clients ? lab->clients->youngest : NULL;
+    for (; client; client = client->older) {
+        if (client->calls && client->called_at <= call->since) {
+            *call = (struct waiting_call){client->calls, client->number,
+                                          client->called_at};
+        }
+    }
+    return call->function != NULL;
+}
+
+/* ---- Clerks --------------------------------------------------------------*/
+
+struct make_call {
+    const struct service_impl *impl;
+    struct clerk_config config;
+    void *clerk;
+};
+
+static void run_make(void *argument)
+{
+    struct make_call *call = argument;
+    DOOR_CALL(call->clerk = call->impl->clerk_make(&call->config));
+    call->clerk = door_handle(call->clerk);
+}
+
+/* A bit for each server; NULL: all. */
+static uint64_t set_of(const struct lab *lab, const bool *servers)
+{
+    uint64_t set = 0;
+    for (int i = 0; i < lab->count; i++) {
+        set |= (uint64_t)(!servers || servers[i]) << i;
+    }
+    return set;
+}
+
+static void enable_ends(struct lab *lab, struct client *client,
+                        const bool *servers)
+{
+    for (int i = 0; i < lab->count; i++) {
+        labrpc_enable(lab->net, client->end_names[i], !servers || servers[i]);
+    }
+}
+
+void client_connect(struct cluster *c, struct client *client,
+                    const bool *servers)
+{
+    tell_step("client_connect", -1,
+              ARGS(NUMBER("client", client->number),
+                   NUMBER("servers", set_of(c->lab, servers))));
+    enable_ends(c->lab, client, servers);
+}
+
+/* Shuffle the ends: else all clerks would try the same server first. */
+static void shuffle(struct cluster *c, struct labrpc_end **ends, int count)
+{
+    for (int i = count - 1; i > 0; i--) {
+        uint64_t k = lab_random(c, (uint64_t)i + 1);
+        struct labrpc_end *other = ends[k];
+        ends[k] = ends[i];
+        ends[i] = other;
+    }
+}
+
+static void make_clerk(struct cluster *c, struct client *client,
+                       const struct group *home)
+{
+    struct lab *lab = c->lab;
+    const char *maker = role_function(client->impl->role, SLOT(clerk_make));
+    int count = home->count;
+    size_t bytes = (size_t)count * sizeof(client->ends[0]);
+    client->shuffled =
+        memcpy(lab_xmalloc(bytes), client->ends + home->first, bytes);
+    shuffle(c, client->shuffled, count);
+    struct make_call call = {
+        .impl = client->impl,
+        .config = {count, client->shuffled, (uint64_t)client->number + 1,
+                   lab_directory(lab, client->ends)},
+    };
+    sim_node_call(lab->clients->node, maker, run_make, &call);
+    client->clerk = call.clerk;
+    if (!client->clerk) {
+        cluster_fail(c, "a clerk is made", "%s returned NULL", maker);
+    }
+}
+
+struct client *client_new(struct cluster *c, const bool *servers)
+{
+    return client_new_as(c, c->lab->test->service, servers);
+}
+
+struct client *client_new_as(struct cluster *c, enum role role,
+                             const bool *servers)
+{
+    return client_new_at(c, role, 0, servers);
+}
+
+struct client *client_new_at(struct cluster *c, enum role role, int group,
+                             const bool *servers)
+{
+    struct lab *lab = c->lab;
+    LAB_ASSERT(lab->clients); /* the service of the test has clerks */
+    struct client *client = lab_xcalloc(1, sizeof(*client));
+    size_t count = (size_t)lab->count;
+    client->number = lab->clients->made++;
+    client->impl =
+        impl_of(lab, client->number % clients_images(lab->test), role);
+    client->older = lab->clients->youngest;
+    lab->clients->youngest = client;
+    client->ends = lab_xcalloc(count, sizeof(client->ends[0]));
+    client->end_names = lab_xcalloc(count, sizeof(client->end_names[0]));
+    for (int i = 0; i < lab->count; i++) {
+        char *name = client->end_names[i];
+        snprintf(name, NAME_BYTES, "clerk%d-%d", client->number, i);
+        client->ends[i] = labrpc_end_new(lab->net, name);
+        labrpc_assign_end(lab->net, name, lab->count + client->number, i);
+        labrpc_connect(lab->net, name, lab->servers[i].name);
+    }
+    bool usual = role == lab->test->service && group == 0;
+    tell_thread(
+        usual ? "client_new" : "client_new_as",
+        ARGS(NUMBER("client", client->number),
+             NUMBER("servers", set_of(lab, servers)), NUMBER("draws", c->draws),
+             NUMBER(usual ? NULL : "role", role), NUMBER("group", group)));
+    enable_ends(lab, client, servers);
+    make_clerk(c, client, &lab->groups[group]);
+    return client;
+}
+
+struct free_call {
+    const struct service_impl *impl;
+    void *clerk;
+};
+
+static void run_free(void *argument)
+{
+    struct free_call *call = argument;
+    DOOR_CALL(call->impl->clerk_free(call->clerk));
+}
+
+void client_free(struct cluster *c, struct client *client)
+{
+    struct lab *lab = c->lab;
+    struct free_call call = {client->impl, client->clerk};
+    LAB_ASSERT(client->clerk);
+    LAB_ASSERT(!client->next);
+    tell_thread("client_free", ARGS(NUMBER("client", client->number)));
+    locks_free(c, client);
+    sim_node_call(lab->clients->node,
+                  role_function(client->impl->role, SLOT(clerk_free)), run_free,
+                  &call);
+    /* Its calls may still be on the network, so keep its ends. */
+    client->next = lab->clients->done;
+    lab->clients->done = client;
+}
+
+/* ---- Calls ---------------------------------------------------------------*/
+
+void client_run(struct cluster *c, struct client *client, size_t slot,
+                void (*run)(void *), void *argument)
+{
+    struct lab *lab = c->lab;
+    lab->clients->ops++;
+    for (int i = 0; i < lab->count; i++) {
+        labrpc_expire(client->ends[i]); /* docs/raft-contract.md, S8 */
+    }
+    client->calls = role_function(client->impl->role, slot);
+    client->called_at = sim_now();
+    sim_node_call(lab->clients->node, client->calls, run, argument);
+    client->calls = NULL;
+}
+
+static void run_get(void *argument)
+{
+    struct operation *op = argument;
+    struct client *client = op->client;
+    struct bytes value = {NULL, 0};
+    DOOR_CALL(value = client->impl->clerk_get(client->clerk, op->key));
+    op->result = returned_value(value);
+}
+
+static void run_put(void *argument)
+{
+    struct operation *op = argument;
+    DOOR_CALL(
+        op->client->impl->clerk_put(op->client->clerk, op->key, op->value));
+}
+
+static void run_append(void *argument)
+{
+    struct operation *op = argument;
+    DOOR_CALL(
+        op->client->impl->clerk_append(op->client->clerk, op->key, op->value));
+}
+
+static void run_fetch_append(void *argument)
+{
+    struct operation *op = argument;
+    struct client *client = op->client;
+    struct bytes value = {NULL, 0};
+    DOOR_CALL(
+        value = client->impl->fetch_append(client->clerk, op->key, op->value));
+    op->result = returned_value(value);
+}
+
+static const struct operation_kind get = {"clerk_get", LIN_READ,
+                                          SLOT(clerk_get), run_get};
+static const struct operation_kind put = {"clerk_put", LIN_WRITE,
+                                          SLOT(clerk_put), run_put};
+static const struct operation_kind append = {"clerk_append", LIN_APPEND,
+                                             SLOT(clerk_append), run_append};
+static const struct operation_kind fetch_append = {
+    "clerk_append", LIN_APPEND, SLOT(fetch_append), run_fetch_append};
+
+struct bytes client_call(struct cluster *c, struct client *client,
+                         enum clerk_function call, struct bytes key,
+                         struct bytes value)
+{
+    struct operation op = {
+        .kind = call == CLERK_GET            ? &get
+                : call == CLERK_PUT          ? &put
+                : client->impl->fetch_append ? &fetch_append
+                                             : &append,
+        .client = client,
+        .key = key,
+        .value = value,
+    };
+    operation_run(c, &op);
+    return op.result.bytes;
+}
+
+static struct bytes call_clerk(struct cluster *c, struct client *client,
+                               enum clerk_function call, const char *key,
+                               const char *value)
+{
+    return client_call(c, client, call, bytes_of_text(key),
+                       bytes_of_text(value));
+}
+
+struct bytes client_get(struct cluster *c, struct client *client,
+                        const char *key)
+{
+    return client->impl->versioned_get
+               ? client_get_versioned(c, client, key).value
+               : call_clerk(c, client, CLERK_GET, key, "");
+}
+
+void client_put(struct cluster *c, struct client *client, const char *key,
+                const char *value)
+{
+    if (client->impl->versioned_put) {
+        client_overwrite(c, client, key, value);
+    } else {
+        call_clerk(c, client, CLERK_PUT, key, value);
+    }
+}
+
+struct bytes client_fetch_append(struct cluster *c, struct client *client,
+                                 const char *key, const char *value)
+{
+    LAB_ASSERT(client->impl->fetch_append);
+    return call_clerk(c, client, CLERK_APPEND, key, value);
+}
+
+void client_append(struct cluster *c, struct client *client, const char *key,
+                   const char *value)
+{
+    struct bytes old = call_clerk(c, client, CLERK_APPEND, key, value);
+    bytes_free(&old);
+}
+
+uint64_t client_requests(const struct client *client, int server)
+{
+    return labrpc_unexpired(client->ends[server]);
+}
+
+uint64_t client_replies(const struct client *client, int server)
+{
+    return labrpc_replies(client->ends[server]);
+}
+
+void client_check(struct cluster *c, struct client *client, const char *key,
+                  const char *value)
+{
+    struct bytes got = client_get(c, client, key);
+    if (!bytes_equal(got, bytes_of_text(value))) {
+        cluster_fail(c, "a get returns what was put",
+                     "clerk_get of key \"%s\" returned \"%.*s\", not \"%s\"",
+                     key, (int)(got.size < 100 ? got.size : 100),
+                     (const char *)got.data, value);
+    }
+    bytes_free(&got);
+}
+
+/* ---- Appended pieces -----------------------------------------------------*/
+
+/* The number of pieces of this client in the text. */
+static int count_pieces(struct bytes text, int client)
+{
+    char beginning[32];
+    int count = 0;
+    size_t size =
+        (size_t)snprintf(beginning, sizeof(beginning), "x %d ", client);
+    const uint8_t *at = text.data, *end = text.data + text.size;
+    while (at && (at = memmem(at, (size_t)(end - at), beginning, size))) {
+        at += size;
+        count++;
+    }
+    return count;
+}
+
+/* Name the first piece of this client that was executed twice. */
+static struct pieces_text first_twice(int client, struct bytes text, int count)
+{
+    struct pieces_text twice = {""};
+    for (int i = 0; i < count && twice.text[0] == '\0'; i++) {
+        char piece[64];
+        snprintf(piece, sizeof(piece), "x %d %d y", client, i);
+        twice = pieces_twice(text, bytes_of_text(piece));
+    }
+    return twice;
+}
+
+/* Find each piece behind the one before; there must be no others. */
+void client_check_appends(struct cluster *c, int client, struct bytes text,
+                          int count)
+{
+    size_t at = 0;
+    LAB_ASSERT(count >= 0);
+    for (int i = 0; i < count; i++) {
+        char piece[64];
+        size_t size =
+            (size_t)snprintf(piece, sizeof(piece), "x %d %d y", client, i);
+        const uint8_t *found =
+            memmem(text.data + at, text.size - at, piece, size);
+        if (!found) {
+            bool earlier = memmem(text.data, text.size, piece, size) != NULL;
+            cluster_fail(c, "every append once and in order",
+                         "client %d appended \"%s\", but the value %s", client,
+                         piece,
+                         earlier ? "has it before pieces that the client "
+                                   "appended earlier"
+                                 : "does not contain it");
+        }
+        at = (size_t)(found - text.data) + size;
+    }
+    int pieces = count_pieces(text, client);
+    if (pieces != count) {
+        cluster_fail(c, "every append once and in order",
+                     "client %d appended %d pieces, but the value contains %d "
+                     "of its pieces%s",
+                     client, count, pieces,
+                     first_twice(client, text, count).text);
+    }
+}

@@ -1,0 +1,53 @@
+/* clients_state.h - the clerks of a test and the history of their calls.
+ * Layer: tester/cluster/harness/clients, internal. Functions: clients.h,
+ * history.h. */
+#ifndef TESTER_CLUSTER_HARNESS_CLIENTS_CLIENTS_STATE_H
+#define TESTER_CLUSTER_HARNESS_CLIENTS_CLIENTS_STATE_H
+
+#include "lincheck/lincheck.h"
+#include "sim/node.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/lab.h"
+
+enum { CLERK_IMAGES = 2 };
+
+struct client {
+    struct client *next;  /* in the list of those that are done */
+    struct client *older; /* in that of all */
+    int number;
+    const char *calls; /* the function that has not returned; NULL: none */
+    sim_ns called_at;
+    const struct service_impl *impl;
+    void *clerk;
+    struct client_lock *locks;    /* locks.c */
+    struct labrpc_end **ends;     /* by server */
+    struct labrpc_end **shuffled; /* to one group, as the clerk has them */
+    char (*end_names)[NAME_BYTES];
+};
+
+/* What the test did to the servers, to be shown between the calls. */
+struct fault {
+    sim_ns at;
+    char what[64];
+};
+
+struct clients {
+    struct sim_node *node;
+    struct service_impl impls[CLERK_IMAGES][ROLES_MAX];
+    int made; /* clerks so far */
+    struct client *youngest, *done;
+    uint64_t ops;
+    struct lin_history *history; /* NULL: none is kept */
+    int64_t stamp;               /* the time of its last call or return */
+    struct refuted refuted;
+    struct proposal *proposals; /* controllers.c */
+    struct fault *faults;
+    size_t fault_count, fault_room;
+};
+
+/* Wait for run(argument) on a thread of the clerks' node, where it calls the
+ * client's function in this slot (impl.h). */
+void client_run(struct cluster *c, struct client *client, size_t slot,
+                void (*run)(void *), void *argument);
+
+#endif

@@ -1,0 +1,56 @@
+/* ctrler_history.h - steps of a test on the controller, checked against each
+ * other.
+ * Layer: tester/cluster/harness/clients. Call them on fibers of the tester.
+ *
+ * The numbers of configurations are the order of the changes, so
+ * linearizability needs no search. Changes that overlap in time must be joins
+ * and leaves of different groups. */
+#ifndef TESTER_CLUSTER_HARNESS_CLIENTS_CTRLER_HISTORY_H
+#define TESTER_CLUSTER_HARNESS_CLIENTS_CTRLER_HISTORY_H
+
+#include "tester/cluster/harness/clients/ctrler_calls.h"
+
+/* map_change(c, client, JOIN, 100, 101) */
+#define map_change(c, client, ...)                                             \
+    cluster_map_change(HERE(c), (client), MAP_CALL(__VA_ARGS__))
+void cluster_map_change(struct cluster *c, struct client *client,
+                        struct map_call call);
+
+/* The result must have a number that the changes so far allow, and equal every
+ * earlier result of that number. */
+#define map_query(c, client, number)                                           \
+    cluster_map_query(HERE(c), (client), (number))
+struct shard_map cluster_map_query(struct cluster *c, struct client *client,
+                                   int number);
+
+/* While no change is under way: each configuration follows from the one before
+ * by a change of its own, with balance and the fewest moves. Returns the
+ * latest. */
+#define check_maps(c, client) cluster_check_maps(HERE(c), (client))
+struct shard_map cluster_check_maps(struct cluster *c, struct client *client);
+
+/* A change and check_maps(); with a sharded service, announced (ownership.h).
+ * One at a time. */
+#define reconfigure(c, client, ...)                                            \
+    cluster_reconfigure(HERE(c), (client), MAP_CALL(__VA_ARGS__))
+struct shard_map cluster_reconfigure(struct cluster *c, struct client *client,
+                                     struct map_call call);
+
+/* A query, by its client and the time of its return. */
+struct map_sighting {
+    int client;
+    sim_ns at;
+};
+
+/* For a diagnosis: the query whose result has failed the run, if any. */
+struct map_dispute {
+    enum { MAP_UNDISPUTED, MAP_TOO_FEW, MAP_TOO_MANY, MAP_DIFFERS } kind;
+    struct map_sighting query;
+    struct map_sighting earlier; /* MAP_DIFFERS: with the other result */
+    /* When the last query for the latest configuration was called that counted
+     * exactly the changes requested until its return; 0: there was none. */
+    sim_ns correct_at;
+};
+struct map_dispute ctrler_dispute(void);
+
+#endif

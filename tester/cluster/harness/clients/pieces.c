@@ -1,0 +1,70 @@
+/* pieces.c - says what is wrong with a value to which clients have appended.
+ * Layer: tester/cluster/harness/clients. See pieces.h. */
+#include "tester/cluster/harness/clients/pieces.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { SHOWN_BYTES = 40 };
+
+static struct bytes part(struct bytes value, size_t from)
+{
+    return from < value.size
+               ? (struct bytes){value.data + from, value.size - from}
+               : (struct bytes){NULL, 0};
+}
+
+/* Where two values begin to differ, at the beginning of a piece. */
+static size_t first_difference(struct bytes a, struct bytes b)
+{
+    size_t at = 0;
+    while (at < a.size && at < b.size && a.data[at] == b.data[at]) {
+        at++;
+    }
+    while (at > 0 && a.data[at - 1] != 'y') {
+        at--;
+    }
+    return at;
+}
+
+static struct bytes first_piece(struct bytes value)
+{
+    const uint8_t *end =
+        value.size > 0 ? memchr(value.data, 'y', value.size) : NULL;
+    return (struct bytes){value.data, end ? (size_t)(end + 1 - value.data) : 0};
+}
+
+struct pieces_text pieces_twice(struct bytes value, struct bytes piece)
+{
+    struct pieces_text twice = {""};
+    const uint8_t *end = value.data + value.size;
+    const uint8_t *at =
+        piece.size > 0 && value.size > 0
+            ? memmem(value.data, value.size, piece.data, piece.size)
+            : NULL;
+    if (!at ||
+        !memmem(at + 1, (size_t)(end - at - 1), piece.data, piece.size)) {
+        return twice;
+    }
+    snprintf(twice.text, sizeof(twice.text), "; \"%.*s\" was executed twice",
+             (int)(piece.size < SHOWN_BYTES ? piece.size : SHOWN_BYTES),
+             (const char *)piece.data);
+    return twice;
+}
+
+struct pieces_text pieces_difference(struct bytes got, struct bytes expected)
+{
+    struct pieces_text text;
+    size_t from = first_difference(got, expected);
+    struct bytes is = part(got, from);
+    struct bytes should = part(expected, from);
+    struct pieces_text twice = pieces_twice(got, first_piece(is));
+    snprintf(text.text, sizeof(text.text),
+             "from byte %zu on it is \"%.*s\"%s, not \"%.*s\"%s%.200s", from,
+             (int)(is.size < SHOWN_BYTES ? is.size : SHOWN_BYTES),
+             (const char *)is.data, is.size > SHOWN_BYTES ? "..." : "",
+             (int)(should.size < SHOWN_BYTES ? should.size : SHOWN_BYTES),
+             (const char *)should.data, should.size > SHOWN_BYTES ? "..." : "",
+             twice.text);
+    return text;
+}

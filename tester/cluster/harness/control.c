@@ -1,0 +1,158 @@
+/* control.c - steps of a directed test on servers.
+ * Layer: tester/cluster/harness. See control.h. */
+#include "tester/cluster/harness/control.h"
+
+#include "base/assert.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/servers.h"
+
+static struct sim_node *node_of(const struct cluster *c, int index)
+{
+    return lab_server(c->lab, index)->node;
+}
+
+void set_clock(struct cluster *c, int server, uint32_t numerator,
+               uint32_t denominator)
+{
+    LAB_ASSERT(denominator > 0);
+    tell_step("set_clock", server,
+              ARGS(NUMBER("numerator", numerator),
+                   NUMBER("denominator", denominator)));
+    lab_server(c->lab, server)->clock_set = true;
+    leases_set_clock(&c->lab->lease_clocks, c->lab->count, server, numerator,
+                     denominator);
+    sim_node_set_clock(node_of(c, server), numerator, denominator);
+}
+
+uint32_t allowed_drift(const struct cluster *c)
+{
+    const struct server *first = &c->lab->servers[0];
+    const int *said = c->lab->test->voters ? first->impl.drift_permille
+                                           : first->service.kv_drift_permille;
+    uint64_t permille = door_number(said ? (uint64_t)*said : 1000);
+    return permille < 1000 ? (uint32_t)permille : 1000;
+}
+
+void step_clock(struct cluster *c, int server, int64_t ms)
+{
+    tell_step("step_clock", server, ARGS(NUMBER("ms", ms)));
+    sim_node_step_clock(node_of(c, server), ms * (int64_t)SIM_MS);
+}
+
+void pause_server(struct cluster *c, int server)
+{
+    tell_step("pause", server, NO_ARGS);
+    sim_node_pause(node_of(c, server));
+}
+
+void resume_server(struct cluster *c, int server)
+{
+    tell_step("resume", server, NO_ARGS);
+    sim_node_resume(node_of(c, server));
+}
+
+void set_long_stalls(struct cluster *c, bool yes)
+{
+    tell_step("set_long_stalls", -1, ARGS(NUMBER("yes", yes)));
+    c->lab->stalling = yes;
+    sim_long_stalls(yes);
+}
+
+void set_disk(struct cluster *c, int server, uint64_t ms)
+{
+    tell_step("set_disk", server, ARGS(NUMBER("ms", ms)));
+    persister_slow(lab_server(c->lab, server)->persister, ms * SIM_MS);
+}
+
+void set_service(struct cluster *c, int server, uint64_t ms)
+{
+    tell_step("set_service", server, ARGS(NUMBER("ms", ms)));
+    lab_server(c->lab, server)->service_ns = ms * SIM_MS;
+}
+
+void set_snapshots(struct cluster *c, int server, uint64_t every, uint64_t lag)
+{
+    LAB_ASSERT(every > 0);
+    tell_step("set_snapshots", server,
+              ARGS(NUMBER("every", every), NUMBER("lag", lag)));
+    lab_server(c->lab, server)->snapshot_every = every;
+    lab_server(c->lab, server)->snapshot_lag = lag;
+}
+
+void share_random(struct cluster *c, int server, int other)
+{
+    tell_step("share_random", server, ARGS(NUMBER("other", other)));
+    sim_node_copy_random(node_of(c, server), node_of(c, other));
+}
+
+/* Runs on a fiber of its own when the server has been paused at its stop point.
+ * Nothing to do if the test has crashed it meanwhile, which ended the pause. */
+static void crash_stopped(void *argument)
+{
+    struct server *server = argument;
+    if (sim_node_paused(server->node)) {
+        struct cluster stopper = {.lab = server->lab};
+        cluster_crash(&stopper, server->index);
+    }
+}
+
+static const char *const point_text[] = {
+    [SIM_BEFORE_SAVE] = "before save",   [SIM_AFTER_SAVE] = "after save",
+    [SIM_BEFORE_SEND] = "before send",   [SIM_AFTER_SEND] = "after send",
+    [SIM_BEFORE_REPLY] = "before reply", [SIM_AFTER_REPLY] = "after reply",
+};
+
+void crash_at(struct cluster *c, int server, enum sim_stop_point point,
+              uint64_t nth)
+{
+    tell_step(
+        "crash_at", server,
+        ARGS(WORD("point", point, point_text[point]), NUMBER("nth", nth)));
+    sim_node_stop_at(node_of(c, server), point, nth, crash_stopped,
+                     lab_server(c->lab, server));
+}
+
+uint64_t points_passed(const struct cluster *c, int server,
+                       enum sim_stop_point point)
+{
+    return sim_node_passed(node_of(c, server), point);
+}
+
+void hold_at(struct cluster *c, int server, uint64_t nth)
+{
+    tell_step("hold_at", server, ARGS(NUMBER("nth", nth)));
+    sim_node_hold_at(node_of(c, server), nth);
+}
+
+bool is_holding(const struct cluster *c, int server)
+{
+    return sim_node_holding(node_of(c, server));
+}
+
+void release_held(struct cluster *c, int server)
+{
+    tell_step("release_held", server, NO_ARGS);
+    sim_node_release(node_of(c, server));
+}
+
+uint64_t gaps_passed(const struct cluster *c, int server)
+{
+    return sim_node_gaps(node_of(c, server));
+}
+
+void control_release(struct lab *lab)
+{
+    if (lab->stalling) {
+        sim_long_stalls(false);
+    }
+    for (int i = 0; i < lab->count; i++) {
+        if (lab->servers[i].clock_set) {
+            sim_node_set_clock(lab->servers[i].node, 1, 1);
+        }
+        sim_node_release(lab->servers[i].node);
+        if (sim_node_paused(lab->servers[i].node)) {
+            sim_node_resume(lab->servers[i].node);
+        }
+    }
+}

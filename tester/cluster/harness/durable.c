@@ -1,0 +1,77 @@
+/* durable.c - what was applied stays saved on a majority of the servers.
+ * Layer: tester/cluster/harness. See durable.h. A log loses entries at its end,
+ * so it is enough to follow the last command that was applied. */
+#include "tester/cluster/harness/durable.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/oracle/oracle.h"
+
+void watch_saves(struct cluster *c)
+{
+    tell_step("watch_saves", -1, NO_ARGS);
+    c->lab->durable.watched = !c->lab->test->service &&
+                              lab_test_saving(c->lab->test) != SAVING_OPTIONAL;
+}
+
+static uint64_t last_value(const struct lab *lab)
+{
+    return oracle_command(lab->oracle, lab->durable.index).value;
+}
+
+static void look_at(struct lab *lab, int server)
+{
+    uint8_t command[COMMAND_BYTES];
+    command_pack_plain(last_value(lab), command);
+    lab->durable.holders &= ~(1U << server);
+    if (persister_contains(lab->servers[server].persister,
+                           bytes_of(command, sizeof(command)))) {
+        lab->durable.holders |= 1U << server;
+    }
+}
+
+void durable_applied(struct lab *lab, int server)
+{
+    struct durable *durable = &lab->durable;
+    char text[256];
+    if (!durable->watched || oracle_highest(lab->oracle) == durable->index) {
+        return;
+    }
+    durable->index = oracle_highest(lab->oracle);
+    for (int i = 0; i < lab->count; i++) {
+        look_at(lab, i);
+    }
+    int count = __builtin_popcount(durable->holders);
+    if (count > 0 &&
+        !oracle_is_quorum(lab->oracle, durable->holders, durable->index)) {
+        snprintf(text, sizeof(text),
+                 "server %d applied %s at index %" PRIu64
+                 ", but it is in the saved state of only %d of %d servers",
+                 server, oracle_name(lab->oracle, last_value(lab)).text,
+                 durable->index, count, lab->count);
+        lab_fail(lab, "no commit without a majority", text);
+    }
+}
+
+void durable_saved(struct lab *lab, int server)
+{
+    struct durable *durable = &lab->durable;
+    char text[256];
+    if (durable->holders == 0 || server < 0 || lab->body_done) {
+        return;
+    }
+    look_at(lab, server);
+    int count = __builtin_popcount(durable->holders);
+    if (!oracle_is_quorum(lab->oracle, durable->holders, durable->index)) {
+        snprintf(text, sizeof(text),
+                 "%s was applied at index %" PRIu64
+                 ", but server %d has now removed it from its saved state, "
+                 "which leaves it on %d of %d servers",
+                 oracle_name(lab->oracle, last_value(lab)).text, durable->index,
+                 server, count, lab->count);
+        lab_fail(lab, "no committed command is lost", text);
+    }
+}

@@ -1,0 +1,73 @@
+/* effort.c - what a run spent its CPU time on.
+ * Layer: tester/cluster/harness. See effort.h. */
+#include "tester/cluster/harness/effort.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/resource.h>
+
+#include "tester/cluster/harness/lab.h"
+
+/* What each costs in nanoseconds, roughly: only the order matters. */
+enum {
+    SAVED_BYTE_NS = 3, /* packed, copied and hashed */
+    SENT_BYTE_NS = 3,  /* packed, copied and unpacked */
+    CALL_NS = 10000,   /* a thread, and what it waits for */
+    STEP_NS = 200,
+};
+
+struct effort {
+    uint64_t saved_bytes, saving_ns, calling_ns, stepping_ns;
+};
+
+static struct effort effort_of(const struct lab *lab)
+{
+    const struct verdict *verdict = lab->verdict;
+    const struct lab_stats *stats = &verdict->stats;
+    struct effort effort = {
+        .calling_ns = stats->rpc_bytes * SENT_BYTE_NS + stats->rpcs * CALL_NS,
+        .stepping_ns = verdict->run.steps * STEP_NS,
+    };
+    for (int i = 0; lab->servers && i < lab->count; i++) {
+        if (lab->servers[i].persister) {
+            effort.saved_bytes +=
+                persister_whole_bytes(lab->servers[i].persister);
+        }
+    }
+    effort.saving_ns = effort.saved_bytes * SAVED_BYTE_NS;
+    return effort;
+}
+
+void effort_add(const struct lab *lab, char *text, size_t size)
+{
+    const struct lab_stats *stats = &lab->verdict->stats;
+    struct effort effort = effort_of(lab);
+    struct rlimit limit = {0, 0}; /* what it has used up */
+    size_t used = strlen(text);
+    text += used;
+    size -= used;
+    getrlimit(RLIMIT_CPU, &limit);
+    uint64_t most = limit.rlim_cur * 1000000000 / 8; /* to be worth a word */
+    most = effort.saving_ns > most ? effort.saving_ns : most;
+    most = effort.calling_ns > most ? effort.calling_ns : most;
+    most = effort.stepping_ns > most ? effort.stepping_ns : most;
+    if (most == effort.saving_ns) {
+        snprintf(text, size,
+                 ": %.1f GB went through persister_save_state; see "
+                 "persister_save_end, which saves only what is new",
+                 (double)effort.saved_bytes / 1e9);
+    } else if (most == effort.calling_ns) {
+        snprintf(text, size,
+                 ": the servers made %" PRIu64 " calls with %.1f GB; are "
+                 "entries sent again before the peer could answer?",
+                 stats->rpcs, (double)stats->rpc_bytes / 1e9);
+    } else if (most == effort.stepping_ns) {
+        snprintf(text, size,
+                 ": it took %.1f million scheduling steps; does a thread poll?",
+                 (double)lab->verdict->run.steps / 1e6);
+    } else {
+        snprintf(text, size,
+                 ": the code spent it computing, not in saves or calls");
+    }
+}

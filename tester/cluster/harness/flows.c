@@ -1,0 +1,309 @@
+/* flows.c - steps of a directed test on messages.
+ * Layer: tester/cluster/harness. See flows.h. */
+#include "tester/cluster/harness/flows.h"
+
+#include "base/assert.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/test_thread.h"
+#include "tester/cluster/oracle/command.h"
+
+/* Steps that wait for something poll at this interval. */
+static const sim_ns poll_period = SIM_MS;
+
+/* A message that is still to be lost. */
+struct loss {
+    int from, to;
+    enum flow_kind kinds;
+    sim_ns earliest, latest;
+};
+
+struct flows {
+    struct loss *losses;
+    size_t loss_count;
+    uint8_t links[32][32]
+                 [2]; /* set_link(): from, to, is_reply; enum flow_fate */
+};
+
+/* ---- Commands -----------------------------------------------------------*/
+
+bool carries_command(const struct flow_message *message, uint64_t value)
+{
+    uint8_t marker[COMMAND_BYTES];
+    command_pack_plain(value, marker);
+    return flow_carries(message, bytes_of(marker, sizeof(marker)));
+}
+
+bool has_stored(const struct cluster *c, int server, uint64_t value)
+{
+    uint8_t marker[COMMAND_BYTES];
+    command_pack_plain(value, marker);
+    return persister_contains(lab_server(c->lab, server)->persister,
+                              bytes_of(marker, sizeof(marker)));
+}
+
+/* ---- Flows --------------------------------------------------------------*/
+
+void control_flows(struct cluster *c)
+{
+    struct lab *lab = c->lab;
+    LAB_ASSERT(!lab->flows);
+    LAB_ASSERT(lab->count < 32); /* sets of servers are bits */
+    struct flows *flows = lab_xcalloc(1, sizeof(*flows));
+    lab->flows = flows;
+    tell_step("control_flows", -1, NO_ARGS);
+    flow_control(lab->net, lab->count);
+}
+
+static const char *const kinds_text[] = {"none", "requests", "replies", "both"};
+static const char *const fate_text[] = {"pass",  "drop", "hold",
+                                        "stash", "copy", "duplicate"};
+
+/* A cut link overrides every fate; a held one, only that of passing. */
+static void obey_links(struct cluster *c, int from, int to)
+{
+    for (int is_reply = 0; is_reply < 2; is_reply++) {
+        enum flow_kind kind = is_reply ? FLOW_REPLIES : FLOW_REQUESTS;
+        enum flow_fate link = c->lab->flows->links[from][to][is_reply];
+        if (link == FLOW_DROP ||
+            (link == FLOW_HOLD &&
+             flow_get(c->lab->net, from, to, kind) == FLOW_PASS)) {
+            flow_set(c->lab->net, from, to, kind, link);
+        }
+    }
+}
+
+void set_link(struct cluster *c, int from, int to, enum flow_kind kinds,
+              enum flow_fate fate)
+{
+    LAB_ASSERT(c->lab->flows && fate <= FLOW_HOLD);
+    uint8_t *link = c->lab->flows->links[from][to];
+    uint8_t requests = kinds & FLOW_REQUESTS ? (uint8_t)fate : link[0];
+    uint8_t replies = kinds & FLOW_REPLIES ? (uint8_t)fate : link[1];
+    if (requests != link[0] || replies != link[1]) {
+        tell_step("link", from,
+                  ARGS(NUMBER("to", to),
+                       WORD("kinds", kinds, kinds_text[kinds]),
+                       WORD("fate", fate, fate_text[fate])));
+        link[0] = requests;
+        link[1] = replies;
+        obey_links(c, from, to);
+    }
+}
+
+enum flow_fate link_of(const struct cluster *c,
+                       const struct flow_message *message)
+{
+    return c->lab->flows->links[message->from][message->to][message->is_reply];
+}
+
+unsigned closed_links(const struct lab *lab, int from)
+{
+    unsigned closed = 0;
+    for (int to = 0; lab->flows && to < lab->count; to++) {
+        const uint8_t *link = lab->flows->links[from][to];
+        if (to != from && (link[0] != FLOW_PASS || link[1] != FLOW_PASS)) {
+            closed |= SERVER(to);
+        }
+    }
+    return closed;
+}
+
+void set_flow(struct cluster *c, int from, int to, enum flow_kind kinds,
+              enum flow_fate fate)
+{
+    LAB_ASSERT(c->lab->flows);
+    tell_step("set_flow", from,
+              ARGS(NUMBER("to", to), WORD("kinds", kinds, kinds_text[kinds]),
+                   WORD("fate", fate, fate_text[fate])));
+    flow_set(c->lab->net, from, to, kinds, fate);
+    obey_links(c, from, to);
+}
+
+void set_links(struct cluster *c, int server, unsigned others,
+               enum flow_fate fate)
+{
+    for (int i = 0; i < c->lab->count; i++) {
+        if (i != server && (others & SERVER(i))) {
+            set_flow(c, server, i, FLOW_BOTH, fate);
+            set_flow(c, i, server, FLOW_BOTH, fate);
+        }
+    }
+}
+
+void set_answers(struct cluster *c, int from, int to, enum flow_fate fate)
+{
+    set_flow(c, from, to, FLOW_BOTH, fate);
+    set_flow(c, to, from, FLOW_REPLIES, FLOW_PASS);
+}
+
+struct flow_counts counts_between(const struct cluster *c, unsigned senders,
+                                  unsigned receivers)
+{
+    struct flow_counts sum = {.news = 0};
+    for (int from = 0; from < c->lab->count; from++) {
+        for (int to = 0; (senders & SERVER(from)) && to < c->lab->count; to++) {
+            if (receivers & SERVER(to)) {
+                struct flow_counts one = flow_counts(c->lab->net, from, to);
+                sum.requests_sent += one.requests_sent;
+                sum.requests_arrived += one.requests_arrived;
+                sum.replies_arrived += one.replies_arrived;
+                sum.news += one.news;
+                sum.waits |= one.waits;
+                sum.answers |= one.answers;
+            }
+        }
+    }
+    return sum;
+}
+
+bool first_kept(struct cluster *c, int from, int to, enum flow_kind kinds,
+                struct flow_message *message)
+{
+    LAB_ASSERT(c->lab->flows);
+    for (size_t at = 0; flow_kept(c->lab->net, at, message); at++) {
+        enum flow_kind kind = message->is_reply ? FLOW_REPLIES : FLOW_REQUESTS;
+        if (message->from == from && message->to == to && (kinds & kind)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool wait_kept(struct cluster *c, int from, int to, enum flow_kind kinds,
+               uint64_t ms, struct flow_message *message)
+{
+    sim_ns end = sim_now() + ms * SIM_MS;
+    while (!first_kept(c, from, to, kinds, message)) {
+        if (sim_now() >= end) {
+            return false;
+        }
+        sleep_ns(poll_period);
+    }
+    return true;
+}
+
+bool release_message(struct cluster *c, uint64_t number)
+{
+    tell_step("release", -1, ARGS(NUMBER("message", number)));
+    return flow_release(c->lab->net, number);
+}
+
+bool deliver_message(struct cluster *c, uint64_t number)
+{
+    tell_step("deliver", -1, ARGS(NUMBER("message", number)));
+    return flow_deliver(c->lab->net, number);
+}
+
+bool discard_message(struct cluster *c, uint64_t number)
+{
+    tell_step("discard", -1, ARGS(NUMBER("message", number)));
+    return flow_discard(c->lab->net, number);
+}
+
+void release_flow(struct cluster *c, int from, int to, enum flow_kind kinds)
+{
+    struct flow_message message;
+    while (first_kept(c, from, to, kinds, &message)) {
+        release_message(c, message.number);
+    }
+}
+
+void discard_flow(struct cluster *c, int from, int to, enum flow_kind kinds)
+{
+    struct flow_message message;
+    while (first_kept(c, from, to, kinds, &message)) {
+        discard_message(c, message.number);
+    }
+}
+
+#define DELAY_ARGS(delay)                                                      \
+    NUMBER("kind", (delay).kind), NUMBER("least_ns", (delay).least),           \
+        NUMBER("most_ns", (delay).most)
+
+void set_delay(struct cluster *c, int from, int to, struct flow_delay delay)
+{
+    tell_step("set_delay", from, ARGS(NUMBER("to", to), DELAY_ARGS(delay)));
+    flow_delay(c->lab->net, from, to, delay);
+}
+
+void set_slow(struct cluster *c, int server, struct flow_delay delay)
+{
+    tell_step("set_slow", server, ARGS(DELAY_ARGS(delay)));
+    flow_delay_host(c->lab->net, server, delay);
+}
+
+void set_capacity(struct cluster *c, int from, int to, uint64_t bytes_per_s)
+{
+    tell_step("set_capacity", from,
+              ARGS(NUMBER("to", to), NUMBER("bytes_per_s", bytes_per_s)));
+    flow_bandwidth(c->lab->net, from, to, bytes_per_s);
+}
+
+void set_late(struct cluster *c, struct labrpc_late late)
+{
+    tell_step("set_late", -1,
+              ARGS(NUMBER("requests", late.requests),
+                   NUMBER("replies", late.replies),
+                   NUMBER("copies", late.copies)));
+    labrpc_late(c->lab->net, late);
+}
+
+void decide_messages(struct cluster *c, flow_decider decide, void *context)
+{
+    tell_step("decide_messages", -1, ARGS(NUMBER("yes", decide != NULL)));
+    flow_decide(c->lab->net, decide, context);
+}
+
+static enum flow_fate lose(void *context, const struct flow_message *message,
+                           enum flow_fate fate)
+{
+    struct flows *flows = context;
+    enum flow_kind kind = message->is_reply ? FLOW_REPLIES : FLOW_REQUESTS;
+    for (size_t i = 0; i < flows->loss_count; i++) {
+        struct loss *loss = &flows->losses[i];
+        if (loss->from == message->from && loss->to == message->to &&
+            (loss->kinds & kind) && sim_now() >= loss->earliest &&
+            sim_now() <= loss->latest) {
+            loss->kinds = 0; /* only this one */
+            return FLOW_DROP;
+        }
+    }
+    return fate;
+}
+
+void lose_message(struct cluster *c, int from, int to, enum flow_kind kinds,
+                  sim_ns earliest, sim_ns latest)
+{
+    struct flows *flows = c->lab->flows;
+    LAB_ASSERT(flows);
+    tell_step("lose_message", from,
+              ARGS(NUMBER("to", to), WORD("kinds", kinds, kinds_text[kinds]),
+                   NUMBER("earliest_ns", earliest),
+                   NUMBER("latest_ns", latest)));
+    flows->losses = lab_xrealloc(flows->losses, (flows->loss_count + 1) *
+                                                    sizeof(flows->losses[0]));
+    flows->losses[flows->loss_count++] =
+        (struct loss){from, to, kinds, earliest, latest};
+    flow_decide(c->lab->net, lose, flows);
+}
+
+static enum flow_fate pass(void *context, const struct flow_message *message,
+                           enum flow_fate fate)
+{
+    (void)context;
+    (void)message;
+    (void)fate;
+    return FLOW_PASS;
+}
+
+void flows_release(struct lab *lab)
+{
+    struct flow_message message;
+    if (lab->flows) {
+        flow_decide(lab->net, pass, NULL);
+        while (flow_kept(lab->net, 0, &message)) {
+            flow_release(lab->net, message.number);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+/* lab.c - the run of this process, and how it fails.
+ * Layer: tester/cluster/harness. See lab.h. */
+#include "tester/cluster/harness/lab.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/oracle/oracle.h"
+#include "tester/util/safe_text.h"
+
+static struct lab *running; /* signal handlers read it, too */
+
+struct lab *lab_running(void)
+{
+    return running;
+}
+
+void lab_set_running(struct lab *lab)
+{
+    LAB_ASSERT(!running);
+    running = lab;
+}
+
+struct server *lab_server_here(void)
+{
+    int index = sim_server();
+    bool exists =
+        running && running->servers && index >= 0 && index < running->count;
+    return exists ? &running->servers[index] : NULL;
+}
+
+struct server *lab_server(const struct lab *lab, int index)
+{
+    LAB_ASSERT(index >= 0);
+    LAB_ASSERT(index < lab->count);
+    return &lab->servers[index];
+}
+
+bool server_runs(const struct server *server)
+{
+    if (role_has_raft(server->group->role)) {
+        return server->raft != NULL;
+    }
+    return server->kv != NULL;
+}
+
+struct oracle *lab_oracle(const struct lab *lab, int server)
+{
+    return lab_server(lab, server)->group->oracle;
+}
+
+uint64_t lab_applied(const struct lab *lab)
+{
+    uint64_t sum = 0;
+    for (int i = 0; i < lab->group_count; i++) {
+        sum += oracle_highest(lab->groups[i].oracle);
+    }
+    return sum;
+}
+
+struct directory lab_directory(const struct lab *lab,
+                               struct labrpc_end *const *ends)
+{
+    return (struct directory){lab->count, lab->names, ends};
+}
+
+void lab_fail(struct lab *lab, const char *rule, const char *sentence)
+{
+    struct verdict *verdict = lab->verdict;
+    snprintf(verdict->rule, sizeof(verdict->rule), "%s", rule);
+    snprintf(verdict->what, sizeof(verdict->what), "%s", sentence);
+    tell_fail(rule, sentence);
+    sim_fail(SIM_FAILED, "%s: %s", rule, sentence);
+}
+
+void lab_note(struct lab *lab, const char *line)
+{
+    char *notes = lab->verdict->notes;
+    struct safe_text text = safe_text_in(notes, sizeof(lab->verdict->notes));
+    if (!strstr(notes, line)) {
+        safe_put(&text, line);
+        safe_put(&text, "\n");
+    }
+}

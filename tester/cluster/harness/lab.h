@@ -1,0 +1,137 @@
+/* lab.h - the state of one run of a lab test, for the harness.
+ * Layer: tester/cluster/harness, internal; the body of a test sees cluster.h.
+ *
+ * All fibers of the tester share it on one OS thread and change it between
+ * their waits. After a wait (a call on a server, a sleep) read it again. */
+#ifndef TESTER_CLUSTER_HARNESS_LAB_H
+#define TESTER_CLUSTER_HARNESS_LAB_H
+
+#include "labrpc/directory.h"
+#include "labrpc/network.h"
+#include "persister/store.h"
+#include "sim/node.h"
+#include "tester/cluster/harness/durable.h"
+#include "tester/cluster/harness/explore.h"
+#include "tester/cluster/harness/impl.h"
+#include "tester/cluster/harness/leases.h"
+#include "tester/cluster/harness/test.h"
+
+enum { NAME_BYTES = 24 };
+
+struct oracle;  /* oracle.h */
+struct flows;   /* flows.c */
+struct clients; /* clients.c */
+
+/* Servers first .. first + count - 1, which replicate one log. */
+struct group {
+    int index;
+    int gid;        /* in configurations; 0: it holds no shards */
+    enum role role; /* what runs above its Rafts; 0: the harness itself */
+    int first, count;
+    int64_t max_raft_state; /* 0: it takes no snapshots */
+    bool starts_down;
+    struct oracle *oracle;
+};
+
+struct server {
+    struct lab *lab;
+    struct group *group;
+    int index;
+    char name[NAME_BYTES]; /* on the network */
+    struct sim_node *node;
+    struct impl impl;
+    struct service_impl service; /* if the test has one */
+    uint64_t life;               /* starts so far */
+    bool connected;
+    bool clock_set;                        /* by set_clock() */
+    sim_ns service_ns;                     /* set_service() */
+    uint64_t snapshot_every, snapshot_lag; /* set_snapshots(); 0: not called */
+    struct persister *persister;           /* what it has saved; never NULL */
+    struct labrpc_end **peers;             /* to all servers, in this life */
+    char (*peer_names)[NAME_BYTES];
+
+    /* While it runs: */
+    struct raft *raft;    /* NULL: crashed, or raft_make has not returned */
+    struct kv_server *kv; /* the service above it: this, */
+    struct rsm *rsm;      /* or this */
+    uint64_t counter;     /* state of the rsm's machine */
+    bool making;          /* its make function runs, since: */
+    sim_ns making_since;
+    struct apply_channel *apply;
+    struct labrpc_server *rpc;
+    int open_calls;     /* of raft_read() and raft_transfer() */
+    bool kill_returned; /* at the end of the test */
+};
+
+struct lab {
+    const struct lab_test *test;
+    const struct lab_run *run;
+    struct verdict *verdict;
+    uint64_t seed;
+    int count;
+    struct server *servers;
+    struct labrpc_network *net;
+    const char **names; /* of the servers */
+    int group_count;
+    struct group groups[LAB_SERVERS_MAX];
+    struct oracle *oracle;   /* of group 0: most tests have no other */
+    struct flows *flows;     /* NULL: the test does not control messages */
+    struct clients *clients; /* NULL: the test has no clerks */
+    struct durable durable;  /* watch_saves() */
+    struct explore explore;
+    int helpers;             /* threads that the test has spawned */
+    sim_ns last_step;        /* when the test last did something (observe.h) */
+    bool partitioned;        /* partition() without connect_all() behind it */
+    bool reordering;         /* set_long_reordering() */
+    bool stalling;           /* set_long_stalls() */
+    unsigned optional_calls; /* that the Raft has: bits, by members.h */
+    bool uses_leases;        /* it defines kv_drift_permille */
+    struct lease_clocks lease_clocks;
+    bool not_applicable; /* the test ends for this reason, */
+    bool unknown;        /* or because a check could not decide */
+    const char *file;    /* copied into the verdict last */
+    bool body_done;      /* only the orderly end is left */
+    sim_ns body_end;
+};
+
+/* A thread's handle on the run: one for each thread of the test. */
+struct cluster {
+    struct lab *lab;
+    const char *file; /* the step that this thread executes */
+    int line;
+    uint64_t key, draws; /* its stream of random numbers */
+    uint64_t children;   /* helpers that it has spawned */
+};
+
+/* The run of this process; NULL before the first. A process has one. */
+struct lab *lab_running(void);
+void lab_set_running(struct lab *lab);
+
+/* The server to which the current thread belongs; NULL: to none. */
+struct server *lab_server_here(void);
+
+/* Server number `index`, which must exist. */
+struct server *lab_server(const struct lab *lab, int index);
+
+/* Has it been made, and not crashed since? */
+bool server_runs(const struct server *server);
+
+/* The oracle that watches a server. */
+struct oracle *lab_oracle(const struct lab *lab, int server);
+
+/* The highest index that has been applied, summed over the groups. */
+uint64_t lab_applied(const struct lab *lab);
+
+/* A caller's ends, one for each server, by name. Borrows them. */
+struct directory lab_directory(const struct lab *lab,
+                               struct labrpc_end *const *ends);
+
+/* Fail the run: name of the rule and a sentence. From any fiber. */
+_Noreturn void lab_fail(struct lab *lab, const char *rule,
+                        const char *sentence);
+
+/* Add a line to the notes of the verdict unless it is there already.
+ * Async-signal-safe. */
+void lab_note(struct lab *lab, const char *line);
+
+#endif

@@ -1,0 +1,154 @@
+/* orderly_end.c - ends the servers after the body of a test.
+ * Layer: tester/cluster/harness. See orderly_end.h. */
+#include "tester/cluster/harness/orderly_end.h"
+
+#include <stdio.h>
+
+#include "base/assert.h"
+#include "raftapi/service.h"
+#include "tester/cluster/harness/control.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/server_calls.h"
+
+/* Calls to disconnected ends take up to 7 s (docs/labs.md §1.3), hence the long
+ * limit. */
+static const sim_ns kill_limit = 20 * SIM_SECOND;
+static const sim_ns first_pause = 10 * SIM_MS;
+static const sim_ns longest_pause = SIM_SECOND;
+
+/* From here on nothing reaches the servers: no request, no result of
+ * apply_put(), no check. */
+static void isolate(struct lab *lab)
+{
+    for (int i = 0; i < lab->count; i++) {
+        struct server *server = &lab->servers[i];
+        if (!server_runs(server)) {
+            continue;
+        }
+        apply_channel_close(server->apply);
+        labrpc_delete_server(lab->net, server->name);
+        labrpc_server_free(server->rpc);
+        server->rpc = NULL;
+        server->connected = false;
+        for (int k = 0; k < lab->count; k++) {
+            labrpc_enable(lab->net, server->peer_names[k], false);
+        }
+    }
+}
+
+static bool is_over(const struct lab *lab)
+{
+    for (int i = 0; i < lab->count; i++) {
+        const struct server *server = &lab->servers[i];
+        if (server_runs(server) &&
+            (!server->kill_returned || sim_node_threads(server->node) > 0)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A warning; in a test of this a failure. */
+static void tell_leftovers(struct lab *lab, const char *text)
+{
+    char warning[192];
+    if (lab->test->orderly_end) {
+        lab_fail(lab, "orderly end", text);
+    }
+    snprintf(warning, sizeof(warning), "orderly end: %s", text);
+    lab_note(lab, warning);
+}
+
+/* Report the first server that has leaked memory: the others have most likely
+ * left the same. The result says where it was allocated. */
+static void tell_leaks(struct lab *lab)
+{
+    for (int i = 0; i < lab->count; i++) {
+        const struct server *server = &lab->servers[i];
+        size_t blocks =
+            server_runs(server) ? door_number(sim_node_leaks(server->node)) : 0;
+        if (blocks > 0) {
+            char text[128];
+            snprintf(text, sizeof(text),
+                     "server %d: %s has left %zu block%s of memory", i,
+                     server_killer(server), blocks, blocks == 1 ? "" : "s");
+            tell_leftovers(lab, text);
+            return;
+        }
+    }
+}
+
+static void tell_threads(struct lab *lab)
+{
+    for (int i = 0; i < lab->count; i++) {
+        const struct server *server = &lab->servers[i];
+        char text[160];
+        size_t threads = sim_node_threads(server->node);
+        if (!server_runs(server) || (server->kill_returned && threads == 0)) {
+            continue;
+        }
+        snprintf(
+            text, sizeof(text),
+            "server %d: %s %s, and 20 s later %zu of its threads still exist",
+            i, server_killer(server),
+            server->kill_returned ? "has returned" : "has not returned",
+            threads);
+        tell_leftovers(lab, text);
+    }
+}
+
+static void end_real(struct lab *lab)
+{
+    for (int i = 0; i < lab->count; i++) {
+        if (server_runs(&lab->servers[i])) {
+            server_end(&lab->servers[i], server_take_parts(&lab->servers[i]));
+        }
+    }
+}
+
+void lab_orderly_end(struct lab *lab)
+{
+    LAB_ASSERT(!lab->body_done);
+    lab->body_done = true;
+    lab->body_end = sim_now();
+    tell_step("end", -1, NO_ARGS);
+    lab->verdict->file[0] = '\0';  /* the test executes no step */
+    if (!lab->test->orderly_end) { /* what follows only the run itself sees */
+        bool judges = door_replays();
+        door_end();
+        if (judges) {
+            return;
+        }
+    }
+    isolate(lab);
+    if (sim_is_real()) {
+        end_real(lab);
+        return;
+    }
+    /* A thread that sleeps by a stopped clock, or waits for a reply that is
+     * held, could not end: that would be the fault of the test. */
+    control_release(lab);
+    flows_release(lab);
+    sim_sleep(HANDLERS_FINISH);
+    for (int i = 0; i < lab->count; i++) {
+        struct server *server = &lab->servers[i];
+        if (server->open_calls > 0) { /* raft_kill() would free their memory */
+            server_take_parts(server);
+            sim_node_crash(server->node);
+        } else if (server_runs(server)) {
+            server_kill(server);
+        }
+    }
+    sim_ns end = sim_now() + kill_limit;
+    sim_ns pause = first_pause;
+    while (!is_over(lab) && sim_now() < end) {
+        sim_sleep(pause);
+        pause = pause < longest_pause ? 2 * pause : pause;
+    }
+    if (is_over(lab)) {
+        tell_leaks(lab);
+    } else {
+        tell_threads(lab); /* they may still use their memory */
+    }
+}

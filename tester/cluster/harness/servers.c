@@ -1,0 +1,400 @@
+/* servers.c - the servers of a test: start, crash, connect, disconnect.
+ * Layer: tester/cluster/harness. See servers.h; order of actions: docs/labs.md
+ * §3.3. */
+#include "tester/cluster/harness/servers.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/assert.h"
+#include "raftapi/service.h"
+#include "tester/cluster/harness/applier.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/members.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/output.h"
+#include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/oracle/oracle.h"
+
+static const struct sim_event_kind event_start = {"start", {"server", "life"}};
+static const struct sim_event_kind event_connect = {"connect", {"server"}};
+static const struct sim_event_kind event_cut = {"disconnect", {"server"}};
+
+/* ---- Connections --------------------------------------------------------*/
+
+/* Switch both directions between a and b on or off. */
+static void enable(struct lab *lab, const struct server *a,
+                   const struct server *b, bool yes)
+{
+    if (a->life > 0) { /* else it has no ends yet */
+        labrpc_enable(lab->net, a->peer_names[b->index], yes);
+    }
+    if (a != b && b->life > 0) {
+        labrpc_enable(lab->net, b->peer_names[a->index], yes);
+    }
+}
+
+void cluster_connect(struct cluster *c, int index)
+{
+    struct lab *lab = c->lab;
+    struct server *server = lab_server(c->lab, index);
+    tell_step("connect", index, NO_ARGS);
+    sim_event(&event_connect, (uint64_t)index, 0, 0, 0);
+    server->connected = true;
+    for (int i = 0; i < lab->count; i++) {
+        if (lab->servers[i].connected) {
+            enable(lab, server, &lab->servers[i], true);
+        }
+    }
+}
+
+/* Also part of other steps. */
+static void cut_off(struct lab *lab, struct server *server)
+{
+    sim_event(&event_cut, (uint64_t)server->index, 0, 0, 0);
+    server->connected = false;
+    for (int i = 0; i < lab->count; i++) {
+        enable(lab, server, &lab->servers[i], false);
+    }
+}
+
+void cluster_disconnect(struct cluster *c, int index)
+{
+    tell_step("disconnect", index, NO_ARGS);
+    cut_off(c->lab, lab_server(c->lab, index));
+}
+
+/* ---- Crash --------------------------------------------------------------*/
+
+/* Give the server a copy of what it has saved, and return the original, to
+ * which threads of the old life may still save without effect. */
+static struct persister *replace_persister(struct server *server)
+{
+    struct persister *former = server->persister;
+    server->persister = persister_copy(former);
+    return former;
+}
+
+/* The applier frees the channel when it has seen its end. A service of the
+ * server cannot: it is gone. */
+static void forget_channel(struct server *server)
+{
+    if (server->lab->test->service) {
+        apply_channel_free(server->apply);
+    }
+    server->apply = NULL;
+}
+
+/* Real threads cannot be stopped: make sure that nothing of what the server
+ * still does has an effect, ask it to end, and wait for that. */
+static void crash_real(struct server *server)
+{
+    struct persister *former = replace_persister(server);
+    struct server_parts parts = server_take_parts(server);
+    LAB_ASSERT(parts.raft ||
+               parts.kv); /* else require_made() has failed the test */
+    labrpc_server_free(server->rpc);
+    server->rpc = NULL;
+    apply_channel_close(server->apply);
+    server_end(server, parts);
+    forget_channel(server);
+    persister_free(former);
+}
+
+void cluster_crash(struct cluster *c, int index)
+{
+    struct lab *lab = c->lab;
+    struct server *server = lab_server(c->lab, index);
+    if (!sim_node_up(server->node)) {
+        return;
+    }
+    tell_step("crash", index, NO_ARGS);
+    /* First the network: no reply of the dying server may arrive (§1.3). */
+    cut_off(lab, server);
+    labrpc_delete_server(lab->net, server->name);
+    if (sim_is_real()) {
+        crash_real(server);
+        return;
+    }
+    server_take_parts(server);
+    server->kill_returned = false;
+    sim_node_crash(server->node); /* destroys raft, kv and rsm */
+    output_flush(index);
+    if (server->rpc) {
+        labrpc_server_free(server->rpc);
+        server->rpc = NULL;
+    }
+    apply_channel_close(server->apply);
+    forget_channel(server);
+    persister_free(replace_persister(server));
+    LAB_ASSERT(!sim_node_up(server->node));
+}
+
+void cluster_shut_down(struct cluster *c, int index)
+{
+    struct server *server = lab_server(c->lab, index);
+    if (sim_is_real()) {
+        cluster_crash(c, index);
+    } else if (sim_node_up(server->node)) {
+        tell_step("shut_down", index, NO_ARGS);
+        cut_off(c->lab, server);
+        sim_sleep(HANDLERS_FINISH);
+        apply_channel_close(server->apply);
+        server_kill(server);
+    }
+}
+
+/* ---- Start --------------------------------------------------------------*/
+
+/* Make new ends under new names, so that no message of an earlier life is taken
+ * for one of this life. They are not enabled. */
+static void make_ends(struct lab *lab, struct server *server)
+{
+    for (int i = 0; i < lab->count; i++) {
+        char *name = server->peer_names[i];
+        if (server->life > 1) {
+            labrpc_end_delete(lab->net, name);
+        }
+        snprintf(name, NAME_BYTES, "%d-%d/%" PRIu64, server->index, i,
+                 server->life);
+        server->peers[i] = labrpc_end_new(lab->net, name);
+        labrpc_assign_end(lab->net, name, server->index, i);
+        labrpc_connect(lab->net, name, lab->servers[i].name);
+    }
+}
+
+static void boot(struct lab *lab, struct server *server)
+{
+    LAB_ASSERT(!sim_node_up(server->node));
+    if (server->life > 1) { /* else it is as loaded */
+        impl_reset(&server->impl, &server->service);
+    }
+    sim_node_boot(server->node);
+    struct bytes snapshot = {NULL, 0};
+    if (lab->test->snapshots || lab->test->service) {
+        snapshot = persister_snapshot(server->persister);
+    }
+    oracle_boot(server->group->oracle, server->index, snapshot);
+    bytes_free(&snapshot);
+    if (server->group->max_raft_state > 0 &&
+        persister_state_bytes(server->persister) > 0) {
+        oracle_allow_empty_snapshot(server->group->oracle, server->index);
+    }
+}
+
+static void require_made(struct cluster *c, const struct server *server)
+{
+    const char *maker = server_maker(server);
+    enum role service = server->group->role;
+    bool made = service == ROLE_RSM ? server->rsm != NULL
+                : service           ? server->kv != NULL
+                                    : server->raft != NULL;
+    if (!made) {
+        cluster_fail(c, "a server is made", "%s returned NULL on server %d",
+                     maker, server->index);
+    }
+    if (!server_runs(server)) {
+        cluster_fail(c, "a server is made",
+                     "%s returned on server %d without having called raft_make",
+                     maker, server->index);
+    }
+}
+
+void cluster_start(struct cluster *c, int index)
+{
+    struct lab *lab = c->lab;
+    struct server *server = lab_server(c->lab, index);
+    cluster_crash(c, index);
+    server->life++;
+    tell_step("start", index, ARGS(NUMBER("life", server->life)));
+    sim_event(&event_start, (uint64_t)index, server->life, 0, 0);
+    make_ends(lab, server);
+    boot(lab, server);
+    struct apply_channel *apply = apply_channel_new(index);
+    server->apply = apply;
+    /* From here on the server runs: crash_at() may crash it at any time. */
+    if (!server_make(server) || !sim_node_up(server->node)) {
+        server->raft = NULL;
+        if (!lab->test->service) { /* else forget_channel() has freed it */
+            apply_channel_free(apply);
+        }
+        return;
+    }
+    require_made(c, server);
+    if (!lab->test->service) {
+        applier_start(lab, server);
+    }
+    /* Last: handlers run as soon as the network knows the server. */
+    server->rpc = labrpc_server_new(server->node);
+    if (server->raft) {
+        labrpc_server_add(server->rpc, "Raft", server->raft, server->impl.rpcs);
+    }
+    if (server->kv) {
+        labrpc_server_add(server->rpc, role_info(server->group->role)->rpc_name,
+                          server->kv, server->service.kv_rpcs);
+    }
+    labrpc_add_server(lab->net, server->name, server->rpc);
+}
+
+void cluster_restart(struct cluster *c, int index)
+{
+    cluster_start(c, index);
+    if (is_running(c, index)) {
+        cluster_connect(c, index);
+    }
+}
+
+bool cluster_snapshot(struct cluster *c, int index)
+{
+    return cluster_snapshot_to(c, index, UINT64_MAX);
+}
+
+bool cluster_snapshot_to(struct cluster *c, int index, uint64_t most)
+{
+    struct server *server = lab_server(c->lab, index);
+    uint64_t applied = oracle_applied(c->lab->oracle, index);
+    uint64_t last = applied < most ? applied : most;
+    if (!server->raft || last == 0) {
+        return false;
+    }
+    struct bytes snapshot = oracle_make_snapshot(c->lab->oracle, index, last);
+    server_snapshot(server, last, snapshot);
+    bytes_free(&snapshot);
+    return true;
+}
+
+static void init_server(struct lab *lab, struct group *group, int index)
+{
+    struct server *server = &lab->servers[index];
+    char error[1024];
+    size_t count = (size_t)lab->count;
+    server->lab = lab;
+    server->group = group;
+    server->index = index;
+    snprintf(server->name, sizeof(server->name), "server%d", index);
+    lab->names[index] = server->name;
+    server->node = sim_node_new("server", index);
+    server->persister = persister_new();
+    server->peers = lab_xcalloc(count, sizeof(server->peers[0]));
+    server->peer_names = lab_xcalloc(count, sizeof(server->peer_names[0]));
+    const struct lab_run *run = lab->run;
+    if ((role_has_raft(group->role) &&
+         !impl_load(run->impl, &server->impl, error, sizeof(error))) ||
+        (group->role &&
+         !service_load(run->service, group->role,
+                       run->service == run->impl ? server->impl.image : NULL,
+                       &server->service, error, sizeof(error)))) {
+        sim_fail(SIM_BUG, "the plug-in cannot be loaded: %s", error);
+    }
+}
+
+static void find_optional_calls(struct lab *lab)
+{
+    const struct impl *first = &lab->servers[0].impl;
+    for (int i = 0; i < lab->count; i++) {
+        impl_take_optional(&lab->servers[i].impl);
+    }
+    lab->optional_calls =
+        (unsigned)door_number((first->change != NULL) << CALL_CHANGE |
+                              (first->transfer != NULL) << CALL_TRANSFER |
+                              (first->read != NULL) << CALL_READ);
+    tell_step("voters", -1, ARGS(NUMBER("first", lab->test->voters)));
+    lab->uses_leases = door_number(first->drift_permille != NULL);
+}
+
+void lab_start_servers(struct cluster *c)
+{
+    struct lab *lab = c->lab;
+    lab->servers = lab_xcalloc((size_t)lab->count, sizeof(struct server));
+    lab->names = lab_xcalloc((size_t)lab->count, sizeof(*lab->names));
+    for (int g = 0; g < lab->group_count; g++) {
+        struct group *group = &lab->groups[g];
+        for (int i = 0; i < group->count; i++) {
+            init_server(lab, group, group->first + i);
+        }
+    }
+    if (lab->test->voters) {
+        find_optional_calls(lab);
+    }
+    for (int i = 0; i < lab->count; i++) {
+        if (!lab->servers[i].group->starts_down) {
+            cluster_start(c, i);
+        }
+    }
+    for (int i = 0; i < lab->count; i++) {
+        if (!lab->servers[i].group->starts_down) {
+            cluster_connect(c, i);
+        }
+    }
+}
+
+/* ---- Questions ----------------------------------------------------------*/
+
+int server_count(const struct cluster *c)
+{
+    return c->lab->count;
+}
+
+bool is_running(const struct cluster *c, int server)
+{
+    return server_runs(lab_server(c->lab, server));
+}
+
+bool is_connected(const struct cluster *c, int server)
+{
+    return lab_server(c->lab, server)->connected;
+}
+
+bool server_answers(const struct server *server)
+{
+    return server_runs(server) && server->connected &&
+           !sim_node_paused(server->node);
+}
+
+/* ---- Network ------------------------------------------------------------*/
+
+void set_reliable(struct cluster *c, bool yes)
+{
+    tell_step("set_reliable", -1, ARGS(NUMBER("yes", yes)));
+    labrpc_reliable(c->lab->net, yes);
+}
+
+void set_long_reordering(struct cluster *c, bool yes)
+{
+    tell_step("set_long_reordering", -1, ARGS(NUMBER("yes", yes)));
+    labrpc_long_reordering(c->lab->net, yes);
+    c->lab->reordering = yes;
+}
+
+void set_latency(struct cluster *c, sim_ns least, sim_ns spread)
+{
+    tell_step("set_latency", -1,
+              ARGS(NUMBER("least_ns", least), NUMBER("spread_ns", spread)));
+    labrpc_latency(c->lab->net, least, least + spread);
+}
+
+void allow_loss(struct cluster *c, struct labrpc_loss loss)
+{
+    tell_step("allow_loss", -1, LOSS_ARGS(loss));
+    labrpc_allow_loss(c->lab->net, loss);
+}
+
+uint64_t rpc_count(const struct cluster *c)
+{
+    uint64_t count = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        count += labrpc_count(c->lab->net, c->lab->servers[i].name);
+    }
+    return count;
+}
+
+struct labrpc_steps_back steps_back(const struct cluster *c)
+{
+    return labrpc_steps_back(c->lab->net);
+}
+
+uint64_t rpc_bytes(const struct cluster *c)
+{
+    return labrpc_total_bytes(c->lab->net);
+}

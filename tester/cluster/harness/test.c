@@ -1,0 +1,307 @@
+/* test.c - runs one lab test.
+ * Layer: tester/cluster/harness. See test.h. */
+#include "tester/cluster/harness/test.h"
+
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/random.h"
+#include "raftapi/service.h"
+#include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/effort.h"
+#include "tester/cluster/harness/groups.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/orderly_end.h"
+#include "tester/cluster/harness/output.h"
+#include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/harness/server_text.h"
+#include "tester/cluster/harness/servers.h"
+#include "tester/cluster/harness/situations.h"
+#include "tester/cluster/harness/stalled_body.h"
+#include "tester/cluster/harness/watch.h"
+#include "tester/cluster/oracle/oracle.h"
+
+enum { TIME_LIMIT_S = 300 }; /* docs/oracles.md, "How long a test waits" */
+
+/* By then a run has too little in common with its trial run. */
+enum { TRIAL_STEPS = 100000 };
+
+static void note_dirty_record(const char *message)
+{
+    char text[400];
+    const char *field = strstr(message, ": "); /* behind the function */
+    snprintf(text, sizeof(text), "a record that is not empty%s",
+             field ? field : "");
+    lab_note(lab_running(), text);
+}
+
+/* ---- The run -------------------------------------------------------------*/
+
+static void take_stats(struct lab *lab)
+{
+    struct lab_stats *stats = &lab->verdict->stats;
+    stats->servers = lab->count;
+    if (lab->net && lab->oracle) {
+        stats->rpcs = labrpc_total_count(lab->net);
+        stats->rpc_bytes = labrpc_total_bytes(lab->net);
+        stats->commits = lab_applied(lab);
+        stats->ops = clients_ops(lab);
+        stats->terms = stats->leaders = 0;
+        for (int i = 0; i < lab->group_count; i++) {
+            stats->terms += oracle_terms(lab->groups[i].oracle);
+            stats->leaders += oracle_leaders(lab->groups[i].oracle);
+        }
+        struct labrpc_repeats idle = labrpc_repeats(lab->net);
+        stats->idle_rpcs = idle.calls;
+        stats->idle_bytes = idle.bytes;
+        stats->steps_back = labrpc_steps_back(lab->net).count;
+    }
+}
+
+/* The latency of messages in key/value tests. In virtual time an operation
+ * takes only as long as its messages: with this latency a test does at most 2.2
+ * times as many operations as the Go test in real time. With more of them a
+ * Raft that saves its complete log with each entry, as most do, would need a
+ * minute of CPU time. */
+#define SERVICE_LATENCY_LEAST (900 * SIM_US)
+#define SERVICE_LATENCY_MOST  (2700 * SIM_US)
+
+/* The policies with stalls differ from random by these alone. Some tests get
+ * short ones in place of long ones: a scenario, or a test of shards, may leave
+ * what stalled_body.c cannot heal and check, and a test of the rsm must know
+ * who leads, to submit what may never be executed. */
+static enum sim_policy policy_of(const struct lab_test *test,
+                                 enum sim_policy policy)
+{
+    if (policy != SIM_STALL && policy != SIM_STALL_LONG) {
+        return policy;
+    }
+    if (test->exact) {
+        return SIM_RANDOM;
+    }
+    return test->scenario || test->own_stalls || test->groups ||
+                   (test->service & (ROLE_RSM | ROLE_CTRLER))
+               ? SIM_STALL
+               : policy;
+}
+
+static void run_test(void *argument)
+{
+    struct lab *lab = argument;
+    struct cluster c = {
+        .lab = lab,
+        .key = random_key_text(lab->seed, "test"),
+    };
+    lab->net = labrpc_new(lab->seed);
+    /* Clerks find the leader by calling servers: a call to a disconnected one
+     * must fail soon (docs/labs.md §1.3, §4.1). */
+    labrpc_long_delays(lab->net, !lab->test->service);
+    labrpc_reliable(lab->net, !lab->test->unreliable);
+    if (role_has_clerks(lab->test->service)) {
+        labrpc_latency(lab->net, SERVICE_LATENCY_LEAST, SERVICE_LATENCY_MOST);
+    }
+    groups_begin(lab);
+    watch_begin(lab);
+    if (!sim_is_real()) { /* real threads would call it concurrently */
+        record_set_dirty_hook(note_dirty_record);
+    }
+    lab->stalling = policy_of(lab->test, lab->run->policy) == SIM_STALL_LONG;
+    lab_start_servers(&c);
+    if (role_has_clerks(lab->test->service)) {
+        clients_begin(lab);
+    }
+    tell_thread("begin", ARGS(NUMBER("thread", 0)));
+    if (lab->stalling && !lab->test->tape) { /* a tape has these steps, too */
+        stalled_body_run(&c);
+    } else {
+        lab->test->body(&c);
+    }
+    take_stats(lab);
+    lab_orderly_end(lab);
+}
+
+/* ---- The verdict ---------------------------------------------------------*/
+
+/* The verdict on a run that ended so. When the body has returned, the test has
+ * passed, unless the code under test then brings its process down; a raft_kill
+ * that hangs is worth a note only. */
+static enum verdict_kind judge(const struct lab *lab, enum sim_end end)
+{
+    switch (end) {
+    case SIM_HEAP:
+        return VERDICT_HEAP;
+    case SIM_CRASHED:
+        return VERDICT_CRASH;
+    case SIM_EXITED:
+        return VERDICT_EXIT;
+    case SIM_MEMORY:
+        return VERDICT_MEMORY;
+    case SIM_FORBIDDEN:
+        return VERDICT_MISUSE;
+    case SIM_BUG:
+    case SIM_RUNNING:
+        return VERDICT_INTERNAL;
+    default:
+        break;
+    }
+    if (lab->body_done && (end == SIM_DONE || !lab->test->orderly_end)) {
+        return VERDICT_PASS;
+    }
+    switch (end) {
+    case SIM_FAILED:
+        return lab->not_applicable ? VERDICT_NOT_APPLICABLE
+               : lab->unknown      ? VERDICT_UNKNOWN
+                                   : VERDICT_FAIL;
+    case SIM_MISUSE:
+        return VERDICT_MISUSE;
+    case SIM_RACE:
+        return VERDICT_RACE;
+    case SIM_DEADLOCK:
+        return VERDICT_DEADLOCK;
+    case SIM_LIVELOCK:
+        return VERDICT_LIVELOCK;
+    case SIM_TIMEOUT:
+        return VERDICT_TIMEOUT;
+    case SIM_CPU_LIMIT:
+        return VERDICT_NOT_JUDGED;
+    default:
+        return VERDICT_INTERNAL;
+    }
+}
+
+/* A call that does not return is why time ran out: raft_make() must return at
+ * once, and a clerk's call has had most of the time. */
+static void blame_call(struct lab *lab)
+{
+    struct verdict *verdict = lab->verdict;
+    struct waiting_call call;
+    if (clients_waiting(lab, &call) && call.since < verdict->run.now / 2) {
+        snprintf(verdict->what, sizeof(verdict->what),
+                 "%s of client %d was called at %.6f s and has not returned "
+                 "by %.6f s; %.256s",
+                 call.function, call.client, (double)call.since / 1e9,
+                 (double)verdict->run.now / 1e9, verdict->run.what);
+    }
+    for (int i = 0; lab->servers && i < lab->count; i++) {
+        const struct server *server = &lab->servers[i];
+        if (server->making) {
+            snprintf(verdict->what, sizeof(verdict->what),
+                     "%s of server %d was called at %.6f s and has not "
+                     "returned by %.6f s; %.256s",
+                     server_maker(server), i,
+                     (double)server->making_since / 1e9,
+                     (double)verdict->run.now / 1e9, verdict->run.what);
+        }
+    }
+}
+
+/* Complete the verdict. Async-signal-safe, but not with_saved. */
+static void complete(struct lab *lab, bool with_saved)
+{
+    struct verdict *verdict = lab->verdict;
+    struct sim_result *result = &verdict->run;
+    enum verdict_kind kind = judge(lab, result->end);
+    tell_end();
+    if (lab->body_done && result->end != SIM_DONE) {
+        lab_note(lab, "orderly end: this happened after the test, when "
+                      "raft_kill had been called");
+        if (kind == VERDICT_PASS) {
+            lab_note(lab, result->what);
+        }
+    }
+    if (!lab->body_done) {
+        take_stats(lab);
+    }
+    if (result->end != SIM_FAILED && result->end != SIM_DONE) {
+        memcpy(verdict->what, result->what, sizeof(verdict->what));
+        snprintf(verdict->rule, sizeof(verdict->rule), "%s", result->rule);
+    }
+    if (result->end == SIM_TIMEOUT) { /* never in a signal handler */
+        blame_call(lab);
+    } else if (result->end == SIM_CPU_LIMIT) {
+        effort_add(lab, verdict->what, sizeof(verdict->what));
+    }
+    if (kind != VERDICT_PASS) {
+        lab_describe_servers(lab, with_saved);
+    } else {
+        verdict->what[0] = '\0';
+        result->now = lab->body_end; /* the time of the test alone */
+    }
+    verdict->kind = kind; /* last: a verdict with a kind is complete */
+}
+
+/* In a signal handler; the simulator then ends the process with status 3. */
+static void complete_in_handler(void)
+{
+    complete(lab_running(), false);
+    output_flush(-1);
+}
+
+static sim_ns time_limit(const struct lab_test *test, const struct lab_run *run)
+{
+    int seconds = run->time_limit_s    ? run->time_limit_s
+                  : test->time_limit_s ? test->time_limit_s
+                                       : TIME_LIMIT_S;
+    return (sim_ns)seconds * SIM_SECOND;
+}
+
+enum saving lab_test_saving(const struct lab_test *test)
+{
+    const char *part = test->part ? test->part : "";
+    if (test->before_saving || strcmp(part, "2A") == 0 ||
+        strcmp(part, "2B") == 0) {
+        return SAVING_OPTIONAL;
+    }
+    return part[0] == '2' ? SAVING_REQUIRED : SAVING_IF_ANY;
+}
+
+int lab_test_copies(const struct lab_test *test)
+{
+    return test->servers + clients_images(test);
+}
+
+void lab_test_run(const struct lab_test *test, const struct lab_run *run,
+                  struct verdict *verdict)
+{
+    LAB_ASSERT(test->servers > 0);
+    LAB_ASSERT(run->impl || door_replays());
+    LAB_ASSERT(!test->service || run->service || door_replays());
+    struct lab *lab = lab_xcalloc(1, sizeof(*lab));
+    lab->test = test;
+    lab->run = run;
+    lab->verdict = verdict;
+    /* The name of a file depends on where it lies; its runs do not. */
+    lab->seed =
+        random_key_text(run->seed, test->scenario ? "scenario" : test->name);
+    lab->count = test->servers;
+    lab_set_running(lab);
+    memset(verdict, 0, offsetof(struct verdict, wall_s)); /* our part of it */
+    struct sim_options options = {
+        .seed = lab->seed,
+        .policy = policy_of(test, run->policy),
+        .time_limit = time_limit(test, run),
+        .trace_fd = run->trace_fd,
+        .trace_steps = run->trace_steps,
+        .fill = run->fill,
+        .real = run->real,
+        .race = run->race,
+        .every_access = run->every_access,
+        .profile = run->profile,
+        .step_limit = run->profile && run->policy == SIM_POS ? TRIAL_STEPS : 0,
+        .debugged = run->debugged,
+        .cannot_return = complete_in_handler,
+    };
+    if (run->situations && !test->groups && lab->count <= SITUATIONS_SERVERS) {
+        observe(situations_hear,
+                situations_new(lab->count, &verdict->stats.situations));
+    }
+    explore_begin(lab);
+    output_begin(lab->count);
+    sim_run(&options, run_test, lab, &verdict->run);
+    door_end();
+    output_end();
+    complete(lab, true);
+}

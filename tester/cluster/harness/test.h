@@ -1,0 +1,105 @@
+/* test.h - one lab test, and one run of it.
+ * Layer: tester/cluster/harness; includes sim (through impl.h). */
+#ifndef TESTER_CLUSTER_HARNESS_TEST_H
+#define TESTER_CLUSTER_HARNESS_TEST_H
+
+#include "tester/cluster/harness/impl.h"
+#include "tester/cluster/harness/verdict.h"
+#include "tester/cluster/oracle/oracle_causes.h"
+
+struct cluster;  /* the handle of a test's body: cluster.h */
+struct scenario; /* tester/cluster/scenario/scenario.h */
+
+/* A set of servers fits into a positive 64-bit number. */
+enum { LAB_SERVERS_MAX = 63 };
+
+/* Groups of one kind, in a test that has several (groups.h). */
+struct lab_groups {
+    enum role role;
+    int count;     /* of groups; 0 ends a list */
+    int servers;   /* in each */
+    int first_gid; /* configurations know them by this id and the next ones;
+                    * 0: they hold no shards, and take no snapshots */
+    bool down;     /* they do not run until start_group() */
+};
+
+/* One test. Its registration (labs/registry.h) is also its documentation and
+ * its entry in the report. */
+struct lab_test {
+    const char *name;  /* "TestBackup2B": names and parts of 2020 to 2023 */
+    const char *title; /* one line */
+    const char *part;  /* "2B" */
+    const char *file;  /* where the body is; with line, the order of tests */
+    int line;
+    int servers;
+    const struct lab_groups *groups; /* of these servers; NULL: they are one */
+    unsigned voters;  /* at first, as bits, in a test of raftapi/members.h or of
+                       * its  reference; 0: all servers, for good */
+    int points;       /* 0: not graded */
+    bool exact;       /* it judges counts, bytes or speed, or plays a schedule:
+                       * nothing stalls in it */
+    bool own_stalls;  /* it turns long stalls on and off itself */
+    bool orderly_end; /* it fails if raft_kill() leaves something */
+    int time_limit_s; /* virtual; 0: the usual 300 */
+    bool unreliable;  /* the network at the start */
+    bool snapshots;   /* the harness takes snapshots every 10 entries, */
+    bool uneven;      /* at each server at other indexes */
+    enum role service;  /* what runs above the Rafts; 0: the harness itself */
+    bool unordered;     /* the log of the service may have no order: nobody
+                         * counts what is applied */
+    bool fixed_leader;  /* the warm-up: nobody has to vote, or to save */
+    bool before_saving; /* a directed test for parts 2A and 2B */
+    bool no_history;    /* the calls of clerks are not recorded */
+    int64_t max_raft_state; /* for the service; 0: it takes no snapshots */
+    const struct scenario *scenario; /* that the body plays; NULL: none */
+    const char *tape; /* path of the tape that it plays; NULL: none */
+    const struct lab_test *recorded; /* the test on that tape */
+    void (*body)(struct cluster *c);
+};
+
+/* What a test demands of persistence, which students add in part 2C. */
+enum saving lab_test_saving(const struct lab_test *test);
+
+/* How to run a test. */
+struct lab_run {
+    uint64_t seed; /* as the user gave it */
+    enum sim_policy policy;
+    struct sim_plugin *impl;    /* the Raft: under test, or below a service */
+    struct sim_plugin *service; /* the service: under test, or above a Raft.
+                                 * Both may be one plug-in */
+    int time_limit_s;           /* virtual; 0: the test's own */
+    int tape_fd;                /* for the caller to record a tape; 0: none */
+    int trace_fd;               /* or else for the engine's trace; 0: none */
+    bool trace_steps;           /* trace scheduling steps and waits, too */
+    uint8_t fill;               /* fresh memory holds this byte; 0: anything */
+    bool real;                  /* real threads and real time */
+    bool race;         /* detect data races; the plug-ins are instrumented */
+    bool every_access; /* with race: in place of that, switch threads there */
+    bool graded;       /* a missing optional function fails the test */
+    bool state_warns;  /* what only lab_state() reveals is a warning */
+    struct sim_profile *profile; /* as in sim_options; see run/trial.h */
+    bool debugged;      /* in a debugger: an endless loop is not ended */
+    bool situations;    /* count them: situations.h */
+    bool explore;       /* and branch at each new one: explore.h */
+    const char *branch; /* the one to take; NULL: none */
+    void (*before_sleep)(void); /* of a thread of the test; may be NULL */
+};
+
+/* The one file that a run writes; 0: none. */
+static inline int lab_run_file(const struct lab_run *run)
+{
+    return run->trace_fd > 0 ? run->trace_fd : run->tape_fd;
+}
+
+/* The private copies of a plug-in that a run of this test loads at most: one
+ * for each server, and those for the clerks. */
+int lab_test_copies(const struct lab_test *test);
+
+/* Run a test in this process, which can do nothing else afterwards: the child
+ * of a runner (run/runner.h). Waits until the test has ended. *verdict is
+ * filled in as things happen and is complete on return. A fatal signal ends
+ * the process instead, with exit status 3 and the verdict complete. */
+void lab_test_run(const struct lab_test *test, const struct lab_run *run,
+                  struct verdict *verdict);
+
+#endif

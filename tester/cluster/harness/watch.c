@@ -1,0 +1,129 @@
+/* watch.c - shows the oracle of each group what happens on its servers.
+ * Layer: tester/cluster/harness. See watch.h. */
+#include "tester/cluster/harness/watch.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "tester/cluster/harness/calm.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/oracle/oracle.h"
+
+/* Show the oracle what a service takes from its apply channel. (What the
+ * tester takes, applier.c shows.) */
+static void show_applied(enum apply_what what, int server,
+                         const struct apply_msg *msg)
+{
+    struct oracle *oracle = lab_oracle(lab_running(), server);
+    tell_apply(what, server, msg);
+    if (what != APPLY_TAKEN) {
+        return;
+    }
+    if (msg->is_snapshot) {
+        oracle_saw_snapshot(oracle, server, msg->index, msg->bytes);
+    } else {
+        oracle_saw_command(oracle, server, msg->index, msg->bytes);
+    }
+}
+
+static void rule_broken(void *context, const char *rule, const char *sentence)
+{
+    lab_fail(context, rule, sentence);
+}
+
+/* Only the first warning of a rule: later ones tend to follow from it. */
+static void rule_bent(void *context, const char *rule, const char *sentence)
+{
+    struct lab *lab = context;
+    char line[512];
+    if (!strstr(lab->verdict->notes, rule)) {
+        snprintf(line, sizeof(line), "%s: %s", rule, sentence);
+        lab_note(lab, line);
+    }
+}
+
+static void show_report(const struct lab_state_report *report)
+{
+    if (report->server < 0 || report->server >= lab_running()->count) {
+        return; /* called by a constructor of the plug-in, or by a clerk */
+    }
+    tell_state(report);
+    if (!lab_running()->body_done) {
+        oracle_saw_report(lab_oracle(lab_running(), report->server), report);
+    }
+}
+
+/* The oracle that keeps the clock of a host; NULL: none. A stamp has room for
+ * one group. With several, only messages within a group count: a Raft has no
+ * ends to others. */
+static struct oracle *keeper_of(int host)
+{
+    const struct lab *lab = lab_running();
+    if (lab->group_count == 1) {
+        return lab->oracle;
+    }
+    return host >= 0 && host < lab->count ? lab_oracle(lab, host) : NULL;
+}
+
+static void message_leaves(int host, struct labrpc_stamp *stamp)
+{
+    struct oracle *oracle = keeper_of(host);
+    if (oracle) {
+        oracle_sends(oracle, host, stamp);
+    }
+}
+
+static void message_arrives(int host, const struct labrpc_stamp *stamp)
+{
+    struct oracle *oracle = keeper_of(host);
+    if (oracle && oracle == keeper_of(stamp->sender)) {
+        oracle_receives(oracle, host, stamp);
+    }
+}
+
+static void server_saves(int server)
+{
+    struct oracle *oracle = keeper_of(server);
+    if (oracle) {
+        oracle_saves(oracle, server);
+    }
+    durable_saved(lab_running(), server);
+}
+
+void watch_begin(struct lab *lab)
+{
+    /* Real threads would call the hooks concurrently; in a log without order,
+     * servers may lose their vote. */
+    bool closely =
+        !sim_is_real() && !lab->test->unordered && !lab->test->fixed_leader;
+    int followed = 0;
+    for (int i = 0; i < lab->group_count; i++) {
+        struct group *group = &lab->groups[i];
+        group->oracle =
+            oracle_new(group->first, group->count, rule_broken, lab);
+        oracle_warn_by(group->oracle, rule_bent);
+        oracle_expect_saving(group->oracle, lab_test_saving(lab->test));
+        if (lab->run->state_warns) {
+            oracle_set_reports_aside(group->oracle);
+        }
+        if (lab->test->voters) {
+            oracle_allow_changes(group->oracle, lab->test->voters);
+        }
+        if (group->role) {
+            oracle_of_service(group->oracle);
+        }
+        if (closely && !lab->test->voters) { /* a transfer is no fault */
+            oracle_expect_stability(group->oracle, lab_was_calm);
+        }
+        if (closely) {
+            followed += oracle_follow_causes(group->oracle);
+        }
+    }
+    lab->oracle = lab->groups[0].oracle;
+    lab_state_observe(show_report);
+    apply_observe(show_applied);
+    if (followed == lab->group_count) {
+        labrpc_stamp(message_leaves, message_arrives);
+        persister_count(server_saves);
+    }
+}

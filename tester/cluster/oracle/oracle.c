@@ -1,0 +1,96 @@
+/* oracle.c - the oracle as an object.
+ * Layer: tester/cluster/oracle. See oracle.h. */
+#include "tester/cluster/oracle/oracle.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/assert.h"
+#include "tester/cluster/oracle/oracle_state.h"
+
+struct oracle *oracle_new(int first, int servers, oracle_broken broken,
+                          void *context)
+{
+    LAB_ASSERT(servers > 0);
+    struct oracle *oracle = lab_xcalloc(1, sizeof(*oracle));
+    oracle->first = first;
+    oracle->count = servers;
+    oracle->servers =
+        lab_xcalloc((size_t)(first + servers), sizeof(struct watched));
+    oracle->broken = broken;
+    oracle->context = context;
+    return oracle;
+}
+
+void oracle_warn_by(struct oracle *oracle, oracle_broken warn)
+{
+    oracle->warn = warn;
+}
+
+static void warn_of_report(void *context, const char *rule,
+                           const char *sentence)
+{
+    struct oracle *oracle = context;
+    char text[600];
+    snprintf(text, sizeof(text), "%s: %s", rule, sentence);
+    if (oracle->warn) {
+        oracle->warn(oracle->context, "reported state", text);
+    }
+}
+
+void oracle_set_reports_aside(struct oracle *oracle)
+{
+    oracle->aside =
+        oracle_new(oracle->first, oracle->count, warn_of_report, oracle);
+    oracle->aside->owner = oracle;
+}
+
+void oracle_of_service(struct oracle *oracle)
+{
+    oracle->of_service = true;
+}
+
+void oracle_free(struct oracle *oracle)
+{
+    struct claim *claim, *next;
+    HASH_ITER (hh, oracle->claims, claim, next) {
+        HASH_DEL(oracle->claims, claim);
+        free(claim);
+    }
+    number_map_free(&oracle->submissions);
+    if (oracle->aside) {
+        oracle_free(oracle->aside);
+    }
+    causes_free(oracle->causes);
+    free(oracle->members.offered.list);
+    free(oracle->members.applied.list);
+    free(oracle->commits);
+    free(oracle->leaders);
+    free(oracle->applied);
+    free(oracle->packed);
+    free(oracle->servers);
+    free(oracle);
+}
+
+struct oracle_view oracle_look(const struct oracle *oracle, int server)
+{
+    if (oracle->aside && oracle->aside->servers[server].reported) {
+        oracle = oracle->aside;
+    }
+    const struct watched *watched = &oracle->servers[server];
+    struct oracle_view view = {
+        .reported = watched->reported,
+        .asked = watched->asked,
+        .at = watched->asked_at,
+    };
+    if (watched->reported) {
+        view.term = watched->report.term;
+        view.role = watched->report.role;
+        view.commit_index = watched->report.commit_index;
+        view.last_index = watched->report.last_index;
+    } else if (watched->asked) {
+        view.term = watched->state.term;
+        view.role = watched->state.is_leader ? LAB_LEADER : LAB_FOLLOWER;
+    }
+    return view;
+}

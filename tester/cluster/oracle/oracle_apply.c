@@ -1,0 +1,340 @@
+/* oracle_apply.c - rules about what the servers apply.
+ * Layer: tester/cluster/oracle. The rules are listed in oracle.h; numbers:
+ * docs/labs.md §3.4.
+ *
+ * Any message out of order and any unequal command is a violation. So as long
+ * as there is none, what a server has applied is a prefix of one common
+ * sequence, and a length describes its committed copy. */
+#include "tester/cluster/oracle/oracle_apply.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/random.h"
+#include "tester/cluster/oracle/oracle_state.h"
+
+/* A snapshot: last index, a check word, 16 bytes for each index from 0 on. */
+enum { HEADER_BYTES = 16 };
+#define SNAPSHOT_SALT UINT64_C(0x736e617073686f74)
+
+/* ---- Commands -----------------------------------------------------------*/
+
+static void describe(const struct oracle *oracle, struct command command,
+                     char *text, size_t bytes)
+{
+    if (oracle->of_service) {
+        snprintf(text, bytes, "command %016" PRIx64 " (%zu bytes)",
+                 command.value, command.size);
+    } else if (command.size == COMMAND_BYTES) {
+        snprintf(text, bytes, "%s", oracle_name(oracle, command.value).text);
+    } else {
+        snprintf(text, bytes, "%s (%zu bytes)",
+                 oracle_name(oracle, command.value).text, command.size);
+    }
+}
+
+static bool is_equal(struct command a, struct command b)
+{
+    return a.value == b.value && a.size == b.size;
+}
+
+/* Is an index off by one? Say so, with the snapshot behind which that is easily
+ * done; else nothing. */
+static void describe_shift(const struct oracle *oracle, int server,
+                           uint64_t index, struct command command, char *text,
+                           size_t bytes)
+{
+    const struct applied *applied = oracle->applied;
+    bool twice = index > 1 && is_equal(applied[index - 1].command, command);
+    bool skipped = index < oracle->highest &&
+                   is_equal(applied[index + 1].command, command);
+    uint64_t snapshot = oracle->servers[server].snapshot;
+    text[0] = '\0';
+    if (twice || skipped) {
+        size_t used = (size_t)snprintf(
+            text, bytes, "; server %d %s the entry of index %" PRIu64, server,
+            twice ? "got once more" : "has skipped", twice ? index - 1 : index);
+        if (snapshot > 0) {
+            snprintf(text + used, bytes - used,
+                     ", after a snapshot up to index %" PRIu64, snapshot);
+        }
+    }
+}
+
+static void complain_unequal(struct oracle *oracle, uint64_t index, int server,
+                             struct command command)
+{
+    const struct applied *first = &oracle->applied[index];
+    char other[96];
+    char mine[96];
+    describe(oracle, first->command, other, sizeof(other));
+    describe(oracle, command, mine, sizeof(mine));
+    char shift[128];
+    describe_shift(oracle, server, index, command, shift, sizeof(shift));
+    if (shift[0] == '\0') {
+        describe_shift(oracle, first->server, index, first->command, shift,
+                       sizeof(shift));
+    }
+    if (first->server == server) {
+        oracle_complain(oracle, "state machine safety",
+                        "at index %" PRIu64
+                        " server %d applied %s, and later %s%s",
+                        index, server, other, mine, shift);
+    } else {
+        oracle_complain(oracle, "state machine safety",
+                        "at index %" PRIu64
+                        " server %d applied %s, but server %d applied %s%s",
+                        index, first->server, other, server, mine, shift);
+    }
+}
+
+/* The first server applies the next index. */
+static void append(struct oracle *oracle, int server, struct command command)
+{
+    size_t room = oracle->applied_room;
+    size_t index = (size_t)oracle->highest + 1;
+    oracle->applied =
+        oracle_grow(oracle->applied, index, &room, sizeof(oracle->applied[0]));
+    if (room != oracle->applied_room) {
+        oracle->packed = lab_xrealloc(oracle->packed, room * COMMAND_BYTES);
+        oracle->applied_room = room;
+    }
+    if (oracle->highest == 0) {
+        oracle->applied[0] = (struct applied){.server = -1};
+        memset(oracle->packed, 0, COMMAND_BYTES);
+    }
+    LAB_ASSERT(index < oracle->applied_room);
+    oracle->applied[index] = (struct applied){
+        command, server, oracle_submission(oracle, command.value)};
+    command_pack_plain(command.value, oracle->packed + index * COMMAND_BYTES);
+    oracle->highest = index;
+    members_applied(oracle, command.value);
+}
+
+static void complain_of_order(struct oracle *oracle, int server, uint64_t index)
+{
+    const struct watched *watched = &oracle->servers[server];
+    char snapshot[64] = "";
+    if (watched->snapshot > 0) {
+        snprintf(snapshot, sizeof(snapshot),
+                 "; its last snapshot ended at index %" PRIu64,
+                 watched->snapshot);
+    }
+    oracle_complain(oracle, "apply order",
+                    "server %d applied index %" PRIu64 " when index %" PRIu64
+                    " was the next: %s%s",
+                    server, index, watched->applied + 1,
+                    index > watched->applied ? "entries were skipped"
+                                             : "it was applied before",
+                    snapshot);
+}
+
+/* What a server hands over is committed, as it has said itself. */
+static void check_committed(struct oracle *oracle, int server, uint64_t index,
+                            const char *what)
+{
+    oracle = oracle->aside ? oracle->aside : oracle;
+    const struct watched *watched = &oracle->servers[server];
+    if (watched->reported && index > watched->report.commit_index) {
+        oracle_complain(oracle, "apply after commit",
+                        "server %d applied %sindex %" PRIu64
+                        ", but its last lab_state reported commit index "
+                        "%" PRIu64,
+                        server, what, index, watched->report.commit_index);
+    }
+}
+
+static void check_order(struct oracle *oracle, int server, uint64_t index)
+{
+    struct watched *watched = &oracle->servers[server];
+    if (watched->restored && index > 0 && index <= oracle->highest + 1) {
+        watched->applied = index - 1; /* there its snapshot ended */
+    }
+    watched->restored = false;
+    if (index != watched->applied + 1) {
+        complain_of_order(oracle, server, index);
+    }
+    check_committed(oracle, server, index, "");
+}
+
+void oracle_saw_command(struct oracle *oracle, int server, uint64_t index,
+                        struct bytes bytes)
+{
+    LAB_ASSERT(oracle_watches(oracle, server));
+    struct watched *watched = &oracle->servers[server];
+    struct command command = {0, bytes.size};
+    if (oracle->of_service) {
+        command.value = sim_digest(bytes);
+    } else if (!command_unpack(bytes, &command)) {
+        oracle_complain(oracle, "commands are kept",
+                        "server %d applied %zu bytes at index %" PRIu64
+                        " that no client has submitted; perhaps because they "
+                        "were kept without a copy (bytes_copy)",
+                        server, bytes.size, index);
+        return;
+    }
+    bool known = index > 0 && index <= oracle->highest;
+    if (known && !is_equal(oracle->applied[index].command, command)) {
+        complain_unequal(oracle, index, server, command);
+    }
+    check_order(oracle, server, index);
+    if (index == oracle->highest + 1) {
+        append(oracle, server, command);
+    }
+    /* What it could know once it can know for ever. */
+    if (index > watched->copied && index <= oracle->highest) {
+        causes_check_commit(oracle, server, index,
+                            oracle->applied[index].submission);
+    }
+    watched->applied = index;
+    if (index > watched->copied) {
+        watched->copied = index;
+    }
+    LAB_ASSERT(watched->copied >= watched->applied);
+}
+
+/* ---- Snapshots ----------------------------------------------------------*/
+
+static size_t snapshot_bytes(uint64_t index)
+{
+    return HEADER_BYTES + ((size_t)index + 1) * COMMAND_BYTES;
+}
+
+struct bytes oracle_make_snapshot(struct oracle *oracle, int server,
+                                  uint64_t index)
+{
+    LAB_ASSERT(index > 0);
+    LAB_ASSERT(index <= oracle->highest);
+    size_t size = snapshot_bytes(index);
+    struct bytes snapshot = {lab_xmalloc(size), size};
+    oracle->servers[server].snapshot = index;
+    put_u64(snapshot.data, index);
+    put_u64(snapshot.data + 8, random_mix(index ^ SNAPSHOT_SALT));
+    memcpy(snapshot.data + HEADER_BYTES, oracle->packed, size - HEADER_BYTES);
+    return snapshot;
+}
+
+/* Is it complete, and does it end at an index that has been applied? */
+static bool is_snapshot(const struct oracle *oracle, struct bytes snapshot)
+{
+    if (snapshot.size < HEADER_BYTES) {
+        return false;
+    }
+    uint64_t index = take_u64(snapshot.data);
+    return take_u64(snapshot.data + 8) == random_mix(index ^ SNAPSHOT_SALT) &&
+           index > 0 && index <= oracle->highest &&
+           snapshot.size == snapshot_bytes(index);
+}
+
+static void check_content(struct oracle *oracle, int server, uint64_t index,
+                          struct bytes snapshot)
+{
+    if (!is_snapshot(oracle, snapshot)) {
+        oracle_complain(oracle, "snapshot content",
+                        "server %d delivered a snapshot of %zu bytes for index "
+                        "%" PRIu64 " that the service has never made",
+                        server, snapshot.size, index);
+        return;
+    }
+    uint64_t last = take_u64(snapshot.data);
+    if (last != index) {
+        oracle_complain(oracle, "snapshot content",
+                        "server %d delivered a snapshot for index %" PRIu64
+                        " that ends at index %" PRIu64,
+                        server, index, last);
+    }
+    if (memcmp(snapshot.data + HEADER_BYTES, oracle->packed,
+               snapshot.size - HEADER_BYTES) != 0) {
+        oracle_complain(oracle, "snapshot content",
+                        "server %d delivered a snapshot for index %" PRIu64
+                        " whose commands differ from those the servers applied",
+                        server, index);
+    }
+}
+
+/* A snapshot never takes the service back to an earlier index (part 2D). */
+void oracle_saw_snapshot(struct oracle *oracle, int server, uint64_t index,
+                         struct bytes snapshot)
+{
+    LAB_ASSERT(oracle_watches(oracle, server));
+    struct watched *watched = &oracle->servers[server];
+    if (!oracle->of_service) {
+        check_content(oracle, server, index, snapshot);
+    } else if (index > oracle->highest) {
+        oracle_complain(oracle, "snapshot content",
+                        "server %d delivered a snapshot for index %" PRIu64
+                        ", but no server has applied more than index %" PRIu64,
+                        server, index, oracle->highest);
+    }
+    if (index < watched->applied) {
+        oracle_complain(oracle, "apply order",
+                        "server %d delivered a snapshot for index %" PRIu64
+                        " after it had applied index %" PRIu64
+                        "; a snapshot must not roll the service back",
+                        server, index, watched->applied);
+    }
+    check_committed(oracle, server, index, "a snapshot up to ");
+    watched->restored = false;
+    watched->applied = index;
+    watched->snapshot = index;
+    watched->copied = index;
+}
+
+/* ---- Lives --------------------------------------------------------------*/
+
+void oracle_boot(struct oracle *oracle, int server, struct bytes snapshot)
+{
+    LAB_ASSERT(oracle_watches(oracle, server));
+    struct watched *watched = &oracle->servers[server];
+    if (oracle->aside) {
+        oracle_boot(oracle->aside, server, (struct bytes){NULL, 0});
+    }
+    watched->life++;
+    watched->term = 0;
+    watched->led_last = 0;
+    watched->asked = false;
+    watched->reported = false;
+    watched->applied = 0;
+    watched->snapshot = 0;
+    watched->restored = oracle->of_service && snapshot.size > 0;
+    if (!oracle->of_service && snapshot.size > 0) {
+        uint64_t index = snapshot.size < 8 ? 0 : take_u64(snapshot.data);
+        oracle_saw_snapshot(oracle, server, index, snapshot);
+    }
+}
+
+void oracle_allow_empty_snapshot(struct oracle *oracle, int server)
+{
+    LAB_ASSERT(oracle_watches(oracle, server));
+    oracle->servers[server].restored = oracle->of_service;
+}
+
+/* ---- Questions ----------------------------------------------------------*/
+
+int oracle_committed(const struct oracle *oracle, uint64_t index)
+{
+    int count = 0;
+    for (int i = oracle->first; oracle_watches(oracle, i); i++) {
+        count += index > 0 && oracle->servers[i].copied >= index;
+    }
+    return count;
+}
+
+struct command oracle_command(const struct oracle *oracle, uint64_t index)
+{
+    LAB_ASSERT(index > 0);
+    LAB_ASSERT(index <= oracle->highest);
+    return oracle->applied[index].command;
+}
+
+uint64_t oracle_highest(const struct oracle *oracle)
+{
+    return oracle->highest;
+}
+
+uint64_t oracle_applied(const struct oracle *oracle, int server)
+{
+    return oracle->servers[server].applied;
+}

@@ -1,0 +1,409 @@
+/* oracle_causes.c - rules about what a server can know when it acts.
+ * Layer: tester/cluster/oracle. See oracle_causes.h; arguments:
+ * docs/oracles.md.
+ *
+ * Each host has a vector clock: how many marks and how many saves of each
+ * server lie in its past. A server makes a mark when something begins on it
+ * that others can come to know: a command is offered to it, or it says its
+ * term. When a mark of server u enters the past of server v, the next save of v
+ * is the first one that can hold what u knew then. That is noted, once for each
+ * mark and server. Later one comparison tells whether a host knows of that
+ * save.
+ *
+ * So a message costs a comparison for each server, and a command as many notes
+ * as there are servers, however long the log is.
+ *
+ * Clocks have a place for each member of the group: its number less that of the
+ * first. */
+#include "tester/cluster/oracle/oracle_causes.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/oracle/oracle_state.h"
+
+/* How much of each server's doings lies in the past of a host. A stamp has the
+ * same layout. */
+struct clock {
+    uint32_t marks[CAUSES_SERVERS], saves[CAUSES_SERVERS];
+};
+_Static_assert(sizeof(struct clock) == LABRPC_STAMP_NUMBERS * sizeof(uint32_t),
+               "a clock is what a stamp carries");
+
+/* The commands offered to a server that some other may not know yet. */
+struct offers {
+    struct offer {
+        uint32_t mark;
+        struct submission *submission;
+    } * list;
+    size_t count, room;
+    size_t known[CAUSES_SERVERS]; /* this many first ones, by server */
+};
+
+/* Server u was in this term at some time after the mark. */
+struct saying {
+    uint64_t term;
+    uint32_t mark; /* 0: nothing was said */
+    struct first_saves since;
+};
+
+struct server_causes {
+    struct offers offers;
+    struct saying asked;       /* raft_get_state() has not returned yet */
+    struct saying last, lower; /* of the highest term said, and of the highest
+                                * one below it */
+};
+
+struct causes {
+    bool saved;  /* some server, something */
+    bool warned; /* of a late save */
+    struct server_causes servers[CAUSES_SERVERS];
+    struct clock *clocks; /* by host */
+    size_t hosts;
+};
+
+bool oracle_follow_causes(struct oracle *oracle)
+{
+    if (oracle->count > CAUSES_SERVERS) {
+        return false;
+    }
+    struct causes *causes = lab_xcalloc(1, sizeof(*causes));
+    causes->hosts = (size_t)oracle->count + 1; /* clock_of() */
+    causes->clocks = lab_xcalloc(causes->hosts, sizeof(struct clock));
+    oracle->causes = causes;
+    return true;
+}
+
+void oracle_expect_saving(struct oracle *oracle, enum saving saving)
+{
+    oracle->saving = saving;
+}
+
+void causes_free(struct causes *causes)
+{
+    for (int i = 0; causes && i < CAUSES_SERVERS; i++) {
+        free(causes->servers[i].offers.list);
+    }
+    if (causes) {
+        free(causes->clocks);
+    }
+    free(causes);
+}
+
+/* ---- Clocks --------------------------------------------------------------*/
+
+static int member_of(const struct oracle *oracle, int server)
+{
+    return server - oracle->first;
+}
+
+/* Make room for the clock of one more host. */
+static void add_host(struct causes *causes, size_t at)
+{
+    size_t hosts = 2 * at + 1;
+    causes->clocks = lab_xrealloc(causes->clocks, hosts * sizeof(struct clock));
+    memset(causes->clocks + causes->hosts, 0,
+           (hosts - causes->hosts) * sizeof(struct clock));
+    causes->hosts = hosts;
+}
+
+/* Clerks come one by one. All hosts without a number are one. */
+static inline struct clock *clock_of(const struct oracle *oracle, int host)
+{
+    struct causes *causes = oracle->causes;
+    size_t at = (size_t)(host + 1);
+    if (at >= causes->hosts) {
+        add_host(causes, at);
+    }
+    return &causes->clocks[at];
+}
+
+/* From now on the server knows: its next save is the first one after that. */
+static void note(struct first_saves *since, int member, struct clock *clock)
+{
+    if (since->save[member] == 0) {
+        since->save[member] = clock->saves[member] + 1;
+        since->mark[member] = ++clock->marks[member];
+    }
+}
+
+static void hear_saying(struct saying *saying, int member, struct clock *clock,
+                        uint32_t mark)
+{
+    if (saying->mark != 0 && saying->mark <= mark) {
+        note(&saying->since, member, clock);
+    }
+}
+
+/* Marks of another server, up to this one, enter the past of a server. */
+static void hear(struct causes *causes, int member, struct clock *clock, int of,
+                 uint32_t mark)
+{
+    struct server_causes *other = &causes->servers[of];
+    struct offers *offers = &other->offers;
+    size_t at = offers->known[member];
+    for (; at < offers->count && offers->list[at].mark <= mark; at++) {
+        note(&offers->list[at].submission->since, member, clock);
+    }
+    offers->known[member] = at;
+    hear_saying(&other->asked, member, clock, mark);
+    hear_saying(&other->last, member, clock, mark);
+    hear_saying(&other->lower, member, clock, mark);
+}
+
+void oracle_sends(struct oracle *oracle, int host, struct labrpc_stamp *stamp)
+{
+    stable_sends(oracle, host);
+    memcpy(stamp->number, clock_of(oracle, host), sizeof(stamp->number));
+}
+
+void oracle_receives(struct oracle *oracle, int host,
+                     const struct labrpc_stamp *stamp)
+{
+    struct clock *mine = clock_of(oracle, host);
+    struct clock sent;
+    memcpy(&sent, stamp->number, sizeof(sent));
+    stable_receives(oracle, host, stamp->sender);
+    for (int i = 0; i < oracle->count; i++) {
+        if (sent.saves[i] > mine->saves[i]) {
+            mine->saves[i] = sent.saves[i];
+        }
+        if (sent.marks[i] > mine->marks[i]) {
+            mine->marks[i] = sent.marks[i];
+            if (oracle_watches(oracle, host)) {
+                hear(oracle->causes, member_of(oracle, host), mine, i,
+                     sent.marks[i]);
+            }
+        }
+    }
+}
+
+void oracle_saves(struct oracle *oracle, int server)
+{
+    if (oracle_watches(oracle, server)) {
+        oracle->causes->saved = true;
+        clock_of(oracle, server)->saves[member_of(oracle, server)]++;
+    }
+}
+
+/* ---- Marks ---------------------------------------------------------------*/
+
+/* Make a mark on a server, after which something begins. */
+static uint32_t set_mark(struct oracle *oracle, int server,
+                         struct first_saves *since)
+{
+    struct clock *clock = clock_of(oracle, server);
+    clock->marks[member_of(oracle, server)]++;
+    note(since, member_of(oracle, server), clock);
+    return clock->marks[member_of(oracle, server)];
+}
+
+/* Make room for an offer: forget those that all servers know. */
+static void make_room(const struct oracle *oracle, struct offers *offers)
+{
+    size_t known = offers->count;
+    for (int i = 0; i < oracle->count; i++) {
+        known = offers->known[i] < known ? offers->known[i] : known;
+    }
+    if (offers->count < offers->room || known <= offers->count / 2) {
+        offers->list = oracle_grow(offers->list, offers->count, &offers->room,
+                                   sizeof(offers->list[0]));
+        return;
+    }
+    offers->count -= known;
+    for (int i = 0; i < oracle->count; i++) {
+        offers->known[i] -= known;
+    }
+    memmove(offers->list, offers->list + known,
+            offers->count * sizeof(offers->list[0]));
+}
+
+void causes_offer(struct oracle *oracle, int server,
+                  struct submission *submission)
+{
+    uint32_t bit = UINT32_C(1) << member_of(oracle, server);
+    if (!oracle->causes || (submission->offered & bit)) {
+        return; /* who knows a later offer here knows the first */
+    }
+    submission->offered |= bit;
+    struct offers *offers =
+        &oracle->causes->servers[member_of(oracle, server)].offers;
+    make_room(oracle, offers);
+    offers->list[offers->count++] = (struct offer){
+        set_mark(oracle, server, &submission->since), submission};
+    offers->known[member_of(oracle, server)] = offers->count;
+}
+
+/* ---- Commits -------------------------------------------------------------*/
+
+/* The members of which a server can know that they have learned something, or
+ * that they have also saved after that; one bit for each. */
+static unsigned witnesses(const struct oracle *oracle, int server,
+                          const struct first_saves *since, bool saved)
+{
+    const struct clock *clock = clock_of(oracle, server);
+    const uint32_t *known = saved ? clock->saves : clock->marks;
+    const uint32_t *needed = saved ? since->save : since->mark;
+    unsigned members = 0;
+    for (int i = 0; i < oracle->count; i++) {
+        members |= (unsigned)(needed[i] != 0 && known[i] >= needed[i]) << i;
+    }
+    return members;
+}
+
+/* A server has acted on fewer witnesses than a majority. */
+struct shortfall {
+    char names[80]; /* "only server 0 and server 2" */
+    bool answered;  /* a majority has answered; only saves are missing */
+};
+
+/* False: there is nothing to report. */
+static bool falls_short(const struct oracle *oracle, int server, uint64_t index,
+                        const struct first_saves *since,
+                        struct shortfall *found)
+{
+    const struct causes *causes = oracle->causes;
+    unsigned members = witnesses(oracle, server, since, true);
+    if (oracle_is_quorum(oracle, members, index)) {
+        return false;
+    }
+    unsigned informed = witnesses(oracle, server, since, false);
+    *found = (struct shortfall){"no server",
+                                oracle_is_quorum(oracle, informed, index)};
+    if (found->answered &&
+        (causes->warned ||
+         (!causes->saved && oracle->saving != SAVING_REQUIRED))) {
+        return false;
+    }
+    members = causes->saved ? members : informed;
+    size_t used = 0;
+    for (int i = 0; i < oracle->count && used < sizeof(found->names); i++) {
+        if (members >> i & 1) {
+            used += (size_t)snprintf(
+                found->names + used, sizeof(found->names) - used, "%sserver %d",
+                used > 0 ? " and " : "only ", oracle->first + i);
+        }
+    }
+    return true;
+}
+
+/* Report missing saves as unfinished work where that is what they are. False:
+ * they break the rule of the majority. */
+static bool blame_saving(struct oracle *oracle, const char *what)
+{
+    char sentence[128];
+    if (!oracle->causes->saved) {
+        oracle_complain(oracle, "state is saved",
+                        "%s, but no server has saved anything; persistence is "
+                        "the task of part 2C",
+                        what);
+        return true;
+    }
+    if (oracle->saving != SAVING_OPTIONAL) {
+        return false;
+    }
+    oracle->causes->warned = true;
+    snprintf(
+        sentence, sizeof(sentence),
+        "%s before a majority had saved its state; this fails from part 2C on",
+        what);
+    if (oracle->warn) {
+        oracle->warn(oracle->context, "late save", sentence);
+    }
+    return true;
+}
+
+void causes_check_commit(struct oracle *oracle, int server, uint64_t index,
+                         const struct submission *submission)
+{
+    struct shortfall found;
+    if (!oracle->causes || !submission ||
+        !falls_short(oracle, server, index, &submission->since, &found) ||
+        (found.answered && blame_saving(oracle, "a command was committed"))) {
+        return;
+    }
+    oracle_complain(
+        oracle, "no commit without a majority",
+        "server %d applied c%u (submitted at %.3f s) at index "
+        "%" PRIu64 ", but as far as it could know, %s had %s it; %s",
+        server, submission->number, (double)submission->at / 1e9, index,
+        found.names, oracle->causes->saved ? "saved" : "received",
+        oracle_quorum_text(oracle, index).text);
+}
+
+/* ---- Leaders -------------------------------------------------------------*/
+
+static void say(struct server_causes *server, const struct saying *saying)
+{
+    if (server->last.mark == 0 || saying->term > server->last.term) {
+        server->lower = server->last;
+        server->last = *saying;
+    } else if (saying->term == server->last.term) {
+        server->last = *saying;
+    }
+}
+
+uint32_t causes_ask(struct oracle *oracle, int server)
+{
+    if (!oracle->causes) {
+        return 0;
+    }
+    struct saying *asked =
+        &oracle->causes->servers[member_of(oracle, server)].asked;
+    *asked = (struct saying){.mark = 0};
+    asked->mark = set_mark(oracle, server, &asked->since);
+    return asked->mark;
+}
+
+/* Only the answer to the latest question counts. */
+void causes_answer(struct oracle *oracle, int server, uint32_t number,
+                   uint64_t term)
+{
+    if (!oracle->causes) {
+        return;
+    }
+    struct server_causes *causes =
+        &oracle->causes->servers[member_of(oracle, server)];
+    if (number != 0 && causes->asked.mark == number) {
+        causes->asked.term = term;
+        say(causes, &causes->asked);
+        causes->asked.mark = 0;
+    }
+}
+
+void causes_report(struct oracle *oracle, int server, uint64_t term)
+{
+    if (oracle->causes) {
+        struct saying saying = {.term = term};
+        saying.mark = set_mark(oracle, server, &saying.since);
+        say(&oracle->causes->servers[member_of(oracle, server)], &saying);
+    }
+}
+
+void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
+{
+    struct shortfall found;
+    uint64_t applied = oracle->servers[server].applied;
+    if (!oracle->causes || oracle_may_be_alone(oracle, server)) {
+        return;
+    }
+    const struct server_causes *causes =
+        &oracle->causes->servers[member_of(oracle, server)];
+    const struct saying *before =
+        causes->last.term < term ? &causes->last : &causes->lower;
+    if (before->mark == 0 || before->term >= term ||
+        !falls_short(oracle, server, applied, &before->since, &found) ||
+        (found.answered && blame_saving(oracle, "a leader was elected"))) {
+        return;
+    }
+    oracle_complain(oracle, "no leader without a majority",
+                    "server %d became leader in term %" PRIu64
+                    ", but as far as it could know, %s had %s a vote since it "
+                    "was in term %" PRIu64 "; %s",
+                    server, term, found.names,
+                    oracle->causes->saved ? "saved" : "cast", before->term,
+                    oracle_quorum_text(oracle, applied).text);
+}

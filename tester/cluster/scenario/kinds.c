@@ -1,0 +1,60 @@
+/* kinds.c - the kinds of steps that a search tries, as words.
+ * Layer: tester/cluster/scenario. See kinds.h. */
+#include "tester/cluster/scenario/kinds.h"
+
+#include <string.h>
+
+#include "tester/cluster/scenario/scenario.h"
+
+bool kind_is_searched(int kind)
+{
+    return kind < DO_AGREE || kind == DO_CHANGE || kind == DO_TRANSFER ||
+           kind == DO_READ_INDEX;
+}
+
+static bool find_kind(const char *word, size_t size, unsigned *kind)
+{
+    for (*kind = 0; *kind < SCENARIO_KINDS; *kind += 1) {
+        const char *known = step_word((enum scenario_kind) * kind);
+        if (kind_is_searched((int)*kind) && strlen(known) == size &&
+            strncmp(known, word, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool kinds_read(const char *text, unsigned *kinds,
+                char error[KINDS_ERROR_BYTES])
+{
+    for (*kinds = 0; *text; text += *text == ',') {
+        size_t size = strcspn(text, ",");
+        unsigned kind;
+        if (!find_kind(text, size, &kind)) {
+            snprintf(error, KINDS_ERROR_BYTES,
+                     "'%.*s': must be some of elect, stand, lead, "
+                     "submit, release, crash, crash_at, restart, snapshot, "
+                     "append, get, change, transfer and read_index, with "
+                     "commas between them",
+                     (int)size, text);
+            return false;
+        }
+        *kinds |= 1U << kind;
+        text += size;
+    }
+    if (*kinds & (1 << DO_APPEND | 1 << DO_GET) && *kinds >> DO_CHANGE != 0) {
+        snprintf(error, KINDS_ERROR_BYTES,
+                 "below a key/value service the members never change: leave "
+                 "out change, transfer and read_index");
+        return false;
+    }
+    if (*kinds & (1 << DO_APPEND | 1 << DO_GET) &&
+        *kinds & (1 << DO_SUBMIT | 1 << DO_SNAPSHOT)) {
+        snprintf(error, KINDS_ERROR_BYTES,
+                 "append and get are calls of a key/value service, "
+                 "which submits and makes snapshots itself: leave out submit "
+                 "and snapshot");
+        return false;
+    }
+    return true;
+}

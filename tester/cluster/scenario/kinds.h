@@ -1,0 +1,17 @@
+/* kinds.h - the kinds of steps that a search tries, as words.
+ * Layer: tester/cluster/scenario. For the command line and for rubrics. */
+#ifndef TESTER_CLUSTER_SCENARIO_KINDS_H
+#define TESTER_CLUSTER_SCENARIO_KINDS_H
+
+#include <stdbool.h>
+
+enum { KINDS_ERROR_BYTES = 256 };
+
+/* Read "elect,submit" as a bit for each enum scenario_kind. */
+bool kinds_read(const char *text, unsigned *kinds,
+                char error[KINDS_ERROR_BYTES]);
+
+/* Can a search try this enum scenario_kind? All that it can are below 32. */
+bool kind_is_searched(int kind);
+
+#endif

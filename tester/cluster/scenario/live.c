@@ -1,0 +1,300 @@
+/* live.c - the steps of a scenario that set links, let time pass, and move
+ * single messages. Layer: tester/cluster/scenario. See live.h. */
+#include "tester/cluster/scenario/live.h"
+
+#include "base/assert.h"
+#include "tester/cluster/harness/agree.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/members.h"
+#include "tester/cluster/oracle/oracle.h"
+#include "tester/cluster/scenario/steer.h"
+
+enum {
+    FREEZE_MS = 30, /* until calls over cut links have failed (flow.h) */
+    LOOK_MS = 20,
+    OFFER_MS = 200,
+};
+
+uint64_t step_value(const struct cluster *c, const struct scenario_step *step)
+{
+    uint64_t value = play_value(c, step->command);
+    return step->voters == 0
+               ? value
+               : change_value(
+                     (struct raft_members){step->voters, step->learners},
+                     value);
+}
+
+/* ---- Time ---------------------------------------------------------------*/
+
+static void set_all_flows(struct cluster *c, enum flow_fate fate)
+{
+    for (int i = 1; i < server_count(c); i++) {
+        set_links(c, i, SERVER(i) - 1, fate);
+    }
+}
+
+/* The states are asked for, as in settle(). */
+static void freeze(struct cluster *c)
+{
+    set_all_flows(c, FLOW_HOLD);
+    for (int i = 0; i < server_count(c); i++) {
+        stop_clock(c, i);
+    }
+    pass_ms(c, FREEZE_MS - REACTION_MS);
+    react(c);
+    newest_leader(c, all_servers(c));
+}
+
+static void thaw(struct cluster *c)
+{
+    struct flow_message message;
+    set_all_flows(c, FLOW_PASS);
+    for (int i = 0; i < server_count(c); i++) {
+        run_clock(c, i);
+    }
+    for (size_t at = 0; flow_kept(c->lab->net, at, &message);) {
+        enum flow_fate fate = link_of(c, &message);
+        if (fate == FLOW_PASS) {
+            release_message(c, message.number);
+        } else if (fate == FLOW_DROP) {
+            discard_message(c, message.number);
+        } else {
+            at++;
+        }
+    }
+}
+
+/* A Raft need not report its state, so look for leaders now and then. */
+static void let_run(struct cluster *c, int ms)
+{
+    for (; ms > 0; ms -= OFFER_MS) {
+        sleep_ms((uint64_t)(ms < OFFER_MS ? ms : OFFER_MS));
+        newest_leader(c, all_servers(c));
+    }
+}
+
+static const char *time_out(struct cluster *c, int server)
+{
+    uint64_t sent = labrpc_total_count(c->lab->net);
+    bool led = state_of(c, server).is_leader;
+    run_clock(c, server);
+    for (int ms = 0; ms < STAND_MS; ms++) {
+        sleep_ms(1);
+        if (labrpc_total_count(c->lab->net) > sent ||
+            (ms % LOOK_MS == 0 && state_of(c, server).is_leader != led)) {
+            return NULL;
+        }
+    }
+    return "the server did nothing within 2 s";
+}
+
+/* ---- Expectations -------------------------------------------------------*/
+
+/* A deposed leader may take the command, too, so each leader gets it once in
+ * each term. */
+static void offer_to_leaders(struct cluster *c, uint64_t value, uint64_t *terms)
+{
+    for (int i = 0; i < server_count(c); i++) {
+        struct raft_state state = state_of(c, i);
+        if (state.is_leader && state.term != terms[i] &&
+            cluster_submit(c, i, value).is_leader) {
+            terms[i] = state.term;
+        }
+    }
+}
+
+static void expect_commit(struct cluster *c, int limit_ms)
+{
+    const struct oracle *oracle = c->lab->oracle;
+    uint64_t seen = oracle_highest(oracle), value = random_value(c);
+    uint64_t terms[SCENARIO_SERVERS_MAX] = {0};
+    for (int ms = 0; ms < limit_ms; ms += LOOK_MS) {
+        if (ms % OFFER_MS == 0) {
+            offer_to_leaders(c, value, terms);
+        }
+        sleep_ms(LOOK_MS);
+        while (seen < oracle_highest(oracle)) {
+            if (oracle_command(oracle, ++seen).value == value) {
+                return;
+            }
+        }
+    }
+    int leader = newest_leader(c, all_servers(c));
+    if (leader < 0) {
+        cluster_fail(c, "the members make progress",
+                     "there was no leader after %d ms", limit_ms);
+    }
+    cluster_fail(
+        c, "the members make progress",
+        cluster_submit(c, leader, value).is_leader
+            ? "server %d leads, but committed no command within %d ms"
+            : "server %d leads, but still refused commands after %d ms",
+        leader, limit_ms);
+}
+
+static void expect_no_new_leader(struct cluster *c, int limit_ms)
+{
+    uint64_t leaders = oracle_leaders(c->lab->oracle);
+    for (int ms = 0; ms < limit_ms; ms += LOOK_MS) {
+        sleep_ms(LOOK_MS);
+        int leader = newest_leader(c, all_servers(c));
+        if (oracle_leaders(c->lab->oracle) > leaders) {
+            cluster_fail(c, "a leader with a quorum stays",
+                         "server %d was elected after %d ms, although no new "
+                         "leader was expected",
+                         leader, ms + LOOK_MS);
+        }
+    }
+}
+
+static void settle_all(struct cluster *c)
+{
+    for (int i = 0; i < server_count(c); i++) {
+        if (!is_running(c, i)) {
+            cluster_restart(c, i);
+        }
+    }
+    cluster_settle(c, all_servers(c));
+}
+
+/* ---- Links and messages -------------------------------------------------*/
+
+static void play_link(struct cluster *c, const struct scenario_step *step)
+{
+    static const enum flow_fate fates[LINK_STATES] = {[LINK_OPEN] = FLOW_PASS,
+                                                      [LINK_CUT] = FLOW_DROP,
+                                                      [LINK_HELD] = FLOW_HOLD};
+    enum flow_kind kinds = step->only ? (enum flow_kind)step->only : FLOW_BOTH;
+    set_link(c, step->from, step->to, kinds, fates[step->state]);
+    if (step->both) {
+        set_link(c, step->to, step->from, kinds, fates[step->state]);
+    }
+}
+
+static void partition_off(struct cluster *c, unsigned side)
+{
+    for (int i = 0; i < server_count(c); i++) {
+        for (int k = 0; k < server_count(c); k++) {
+            set_link(c, i, k, FLOW_BOTH,
+                     is_in(side, i) == is_in(side, k) ? FLOW_PASS : FLOW_DROP);
+        }
+    }
+}
+
+static const char *move_message(struct cluster *c,
+                                const struct scenario_step *step)
+{
+    struct flow_message message;
+    int nth = step->nth > 0 ? step->nth : 1;
+    for (size_t at = 0; nth > 0; at++) {
+        if (!flow_kept(c->lab->net, at, &message)) {
+            return "no such message is held";
+        }
+        nth -= message.from == step->from && message.to == step->to;
+    }
+    if (step->kind == DO_COPY && message.is_reply) {
+        return "that message is a reply, and a call takes only one";
+    }
+    (step->kind == DO_DELIVER ? release_message
+     : step->kind == DO_LOSE  ? discard_message
+                              : deliver_message)(c, message.number);
+    return NULL;
+}
+
+/* ---- Calls --------------------------------------------------------------*/
+
+static void read_at(struct cluster *c, void *server)
+{
+    cluster_read(c, ((const struct server *)server)->index);
+}
+
+/* The call returns nothing, so the server's last report must tell whether the
+ * step can have an effect. */
+static const char *transfer(struct cluster *c, int server, int to)
+{
+    struct oracle_view view = oracle_look(c->lab->oracle, server);
+    cluster_transfer(c, server, to);
+    if (view.reported && view.role != LAB_LEADER) {
+        return "the server does not lead";
+    }
+    return server == to ? "the server leads already" : NULL;
+}
+
+const char *live_call(struct cluster *c, const struct scenario_step *step)
+{
+    int server = step->server == THE_LEADER ? newest_leader(c, all_servers(c))
+                                            : step->server;
+    if (server < 0 || !is_running(c, server)) {
+        return server < 0 ? "no server leads" : "the server is down";
+    }
+    switch (step->kind) {
+    case DO_TIME_OUT:
+        return time_out(c, server);
+    case DO_TRANSFER:
+        return transfer(c, server, step->to);
+    case DO_READ_INDEX:
+        require_call(c, CALL_READ);
+        detach(spawn(c, read_at, lab_server(c->lab, server)));
+        return NULL;
+    default:
+        return cluster_submit(c, server, step_value(c, step)).is_leader
+                   ? NULL
+                   : "the server did not take the command";
+    }
+}
+
+/* ---- Steps --------------------------------------------------------------*/
+
+bool is_live_step(enum scenario_kind kind)
+{
+    return (kind >= DO_LINK && kind <= DO_SETTLE) || kind == DO_HEAL;
+}
+
+static void pass_time(struct cluster *c, const struct scenario_step *step)
+{
+    thaw(c);
+    if (step->kind == DO_WAIT) {
+        let_run(c, step->ms);
+    } else if (step->kind == DO_SETTLE) {
+        settle_all(c);
+    } else if (step->what == EXPECT_COMMIT) {
+        expect_commit(c, step->ms);
+    } else {
+        expect_no_new_leader(c, step->ms);
+    }
+}
+
+const char *live_step(struct cluster *c, const struct scenario_step *step)
+{
+    const char *refusal = NULL;
+    LAB_ASSERT(is_live_step(step->kind));
+    set_all_flows(c, FLOW_HOLD);
+    switch (step->kind) {
+    case DO_LINK:
+        play_link(c, step);
+        break;
+    case DO_PARTITION:
+    case DO_HEAL:
+        partition_off(c, step->with);
+        break;
+    case DO_SETTLE:
+        partition_off(c, 0);
+        pass_time(c, step);
+        break;
+    case DO_WAIT:
+    case DO_EXPECT:
+        pass_time(c, step);
+        break;
+    case DO_DELIVER:
+    case DO_LOSE:
+    case DO_COPY:
+        refusal = move_message(c, step);
+        break;
+    default:
+        refusal = live_call(c, step);
+    }
+    freeze(c);
+    set_all_flows(c, FLOW_DROP); /* as the other steps expect to find them */
+    return refusal;
+}

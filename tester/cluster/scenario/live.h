@@ -1,0 +1,26 @@
+/* live.h - the steps of a scenario that set links, let time pass, and move
+ * single messages. Layer: tester/cluster/scenario; play.h plays them.
+ *
+ * Unlike the other steps, these lose no message by themselves: what is under
+ * way when a step ends is held, and continues at the next step that lets time
+ * pass.
+ */
+#ifndef TESTER_CLUSTER_SCENARIO_LIVE_H
+#define TESTER_CLUSTER_SCENARIO_LIVE_H
+
+#include "tester/cluster/scenario/play.h"
+
+/* Is it one of these steps? */
+bool is_live_step(enum scenario_kind kind);
+
+/* Play one. Return NULL, or why this Raft does not take part (static text). */
+const char *live_step(struct cluster *c, const struct scenario_step *step);
+
+/* Make only the call of an offer, a transfer or a read_index; returns as above.
+ */
+const char *live_call(struct cluster *c, const struct scenario_step *step);
+
+/* The value of the command of a step: with "voters", that of a change. */
+uint64_t step_value(const struct cluster *c, const struct scenario_step *step);
+
+#endif

@@ -1,0 +1,97 @@
+/* place.c - where in a JSON document a value stands. Jansson forgets it.
+ * Layer: tester/cluster/scenario. See place.h. */
+#include "tester/cluster/scenario/place.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static const char *skip_space(const char *at)
+{
+    return at + strspn(at, " \t\r\n");
+}
+
+/* at: an opening quote. Return what follows the closing one. */
+static const char *skip_string(const char *at)
+{
+    for (at++; *at != '"'; at++) {
+        at += *at == '\\';
+    }
+    return at + 1;
+}
+
+/* Return the comma or bracket behind a value. */
+static const char *skip_value(const char *at)
+{
+    int depth = 0;
+    while (depth > 0 || !strchr(",]}", *at)) {
+        if (*at == '"') {
+            at = skip_string(at);
+        } else {
+            depth += *at == '[' || *at == '{';
+            depth -= *at == ']' || *at == '}';
+            at++;
+        }
+    }
+    return at;
+}
+
+/* Find the element, or the key with its value; if the key was written with
+ * escapes, the object around it. */
+static const char *find(const struct place *place, const char *text)
+{
+    if (!place) {
+        return skip_space(text);
+    }
+    const char *around = find(place->in, text);
+    const char *at = around;
+    if (place->in && place->in->key) {
+        at = skip_space(skip_string(at)); /* the colon */
+        at = skip_space(at + 1);
+    }
+    at = skip_space(at + 1); /* behind the bracket */
+    for (size_t index = 0; *at != ']' && *at != '}'; index++) {
+        size_t length = place->key ? strlen(place->key) : 0;
+        if (place->key ? strncmp(at + 1, place->key, length) == 0 &&
+                             at[1 + length] == '"'
+                       : index == place->index) {
+            return at;
+        }
+        at = skip_value(at);
+        at = skip_space(at + (*at == ','));
+    }
+    return around;
+}
+
+int place_line(const struct place *place, const char *text)
+{
+    int line = 1;
+    const char *end = find(place, text);
+    for (const char *at = text; at < end; at++) {
+        line += *at == '\n';
+    }
+    return line;
+}
+
+static void print_name(const struct place *place, FILE *to)
+{
+    if (place->in) {
+        print_name(place->in, to);
+    }
+    if (place->key) {
+        fprintf(to, "%s%s", place->in ? "." : "", place->key);
+    } else {
+        fprintf(to, "[%zu]", place->index);
+    }
+}
+
+void place_name(const struct place *place, char *text, size_t size)
+{
+    text[0] = '\0';
+    FILE *to = place ? fmemopen(text, size, "w") : NULL;
+    if (to) {
+        print_name(place, to);
+        fputs(": ", to);
+        fclose(to);
+        text[size - 1] = '\0';
+    }
+}

@@ -1,0 +1,451 @@
+/* play.c - plays the steps of a scenario.
+ * Layer: tester/cluster/scenario. See play.h. */
+#include "tester/cluster/scenario/play.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/assert.h"
+#include "base/random.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/control.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/members.h"
+#include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/oracle/oracle.h"
+#include "tester/cluster/scenario/clerks.h"
+#include "tester/cluster/scenario/elections.h"
+#include "tester/cluster/scenario/live.h"
+
+/* How long a leader runs within a step at least: two heartbeats of the slowest
+ * leader that the contract allows (docs/raft-contract.md, R5), and then some.
+ */
+static const sim_ns lead_least = 700 * SIM_MS;
+
+/* It goes on while it has something to say in each heartbeat, because it may
+ * send one entry at a time. Messages that carry a clock or a counter never
+ * repeat, so a save or a commit must also follow within the time of B6. */
+static const sim_ns news_within = 400 * SIM_MS;
+static const sim_ns progress_within = 2 * SIM_SECOND;
+static const sim_ns lead_most = 60 * SIM_SECOND;
+
+/* How often to look whether it still leads: less than any election timeout. */
+static const uint64_t look_ms = 20;
+
+/* Until what is under way has arrived, and calls to servers that are cut off
+ * have failed (labrpc/flow.h). */
+static const uint64_t settle_ms = 30;
+
+/* How long a clerk asks a server that does not lead: it may try all others
+ * before, and a call to each takes up to 20 ms to fail. */
+static const uint64_t ask_ms = 30 * SCENARIO_SERVERS_MAX;
+
+/* Why a step cannot be played. */
+struct reason {
+    char *text;
+    size_t size;
+};
+
+static enum play_result refuse(struct reason why, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+static enum play_result refuse(struct reason why, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(why.text, why.size, format, arguments);
+    va_end(arguments);
+    return NOT_APPLICABLE;
+}
+
+uint64_t play_value(const struct cluster *c, const char *command)
+{
+    uint64_t value =
+        random_key_text(random_key_text(c->lab->seed, "command"), command);
+    return c->lab->test->voters ? value / 4
+                                : value; /* never that of a change */
+}
+
+/* The states are asked
+ * for because a Raft need not report them (docs/raft-contract.md): the oracle
+ * sees two leaders only then. */
+void settle(struct cluster *c)
+{
+    for (int i = 0; i < c->lab->count; i++) {
+        stop_clock(c, i);
+        set_links(c, i, all_servers(c), FLOW_DROP);
+    }
+    pass_ms(c, settle_ms);
+    await_loans(c);
+    for (int i = 0; i < c->lab->count; i++) {
+        state_of(c, i);
+    }
+}
+
+/* A number that changes when a server saves or applies. */
+static uint64_t progress(const struct cluster *c)
+{
+    uint64_t sum = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        sum += persister_saves(c->lab->servers[i].persister) +
+               oracle_applied(c->lab->oracle, i);
+    }
+    return sum;
+}
+
+/* Let a leader run until it is idle, but not as a candidate. */
+static void lead(struct cluster *c, const struct scenario_step *step)
+{
+    const sim_ns began = sim_now();
+    sim_ns news_at = 0, progress_at = began;
+    uint64_t news = counts_between(c, all_servers(c), all_servers(c)).news;
+    uint64_t done = progress(c);
+    bool busy = true;
+    run_clock(c, step->server);
+    while (busy && state_of(c, step->server).is_leader) {
+        pass_ms(c, look_ms);
+        sim_ns now = sim_now();
+        uint64_t news_now =
+            counts_between(c, all_servers(c), all_servers(c)).news;
+        uint64_t done_now = progress(c);
+        news_at = news_now != news ? now : news_at;
+        progress_at = done_now != done ? now : progress_at;
+        news = news_now;
+        done = done_now;
+        busy = now < began + lead_least ||
+               (now < news_at + news_within &&
+                now < progress_at + progress_within && now < began + lead_most);
+    }
+    settle(c);
+}
+
+static void open_links(struct cluster *c, const struct scenario_step *step)
+{
+    set_links(c, step->server, step->reach | step->late, FLOW_PASS);
+    for (int i = 0; i < c->lab->count; i++) {
+        if (is_in(step->late, i)) {
+            set_answers(c, i, step->server, FLOW_HOLD);
+        }
+        if (is_in(step->hold, i)) {
+            set_flow(c, step->server, i, FLOW_REQUESTS, FLOW_HOLD);
+        }
+    }
+}
+
+/* ---- Leaders ------------------------------------------------------------*/
+
+static enum play_result play_elect(struct cluster *c,
+                                   const struct scenario_step *step,
+                                   struct reason why)
+{
+    if (!is_running(c, step->server)) {
+        return refuse(why, "server %d is down", step->server);
+    }
+    /* One that leads already may be about to step down for lack of a quorum. */
+    int tries = state_of(c, step->server).is_leader ? 2 : 1;
+    bool won = true;
+    do {
+        won = elect_server(c, step->server, step->with,
+                           step->silent ? LOST : DELIVERED);
+        if (won && !step->silent) {
+            note_followers(c, step->server, step->with);
+            lead(c, step);
+        } else {
+            settle(c);
+        }
+    } while (won && --tries > 0 && !state_of(c, step->server).is_leader);
+    return won ? PLAYED
+               : refuse(why, "server %d was not elected", step->server);
+}
+
+static enum play_result play_stand(struct cluster *c,
+                                   const struct scenario_step *step,
+                                   struct reason why)
+{
+    if (!is_running(c, step->server) || state_of(c, step->server).is_leader) {
+        return refuse(why, "server %d %s", step->server,
+                      is_running(c, step->server) ? "leads" : "is down");
+    }
+    bool stood = stand_for_election(c, step->server, step->with, step->hold);
+    settle(c);
+    return stood ? PLAYED
+                 : refuse(why,
+                          "server %d did not become a candidate in the highest "
+                          "term, or got no answer",
+                          step->server);
+}
+
+static enum play_result play_lead(struct cluster *c,
+                                  const struct scenario_step *step,
+                                  struct reason why)
+{
+    if (!state_of(c, step->server).is_leader) {
+        return refuse(why, "server %d does not lead", step->server);
+    }
+    open_links(c, step);
+    lead(c, step);
+    return PLAYED;
+}
+
+/* It must not hear of a later term while it is waited for. */
+static void spare_old_leader(struct cluster *c, int leader)
+{
+    uint64_t term = state_of(c, leader).term;
+    for (int i = 0; i < c->lab->count; i++) {
+        if (state_of(c, i).term > term) {
+            set_links(c, leader, SERVER(i), FLOW_DROP);
+        }
+    }
+}
+
+static enum play_result play_submit(struct cluster *c,
+                                    const struct scenario_step *step,
+                                    struct reason why)
+{
+    struct command command = {step_value(c, step), COMMAND_BYTES};
+    open_links(c, step);
+    struct raft_start start = cluster_submit(c, step->server, command.value);
+    /* A change that may be refused is one that would be too early. */
+    if (!start.is_leader && !(step->voters && step->may_refuse)) {
+        spare_old_leader(c, step->server);
+        start = insist(c, step->server, command);
+        open_links(c, step);
+    }
+    forget_followers(step->server);
+    if (!start.is_leader) {
+        settle(c);
+        return refuse(why, "server %d %s", step->server,
+                      step->voters ? "did not take the change"
+                      : state_of(c, step->server).is_leader
+                          ? "leads, but did not take the command"
+                          : "does not lead");
+    }
+    lead(c, step);
+    return PLAYED;
+}
+
+/* ---- Clerks -------------------------------------------------------------*/
+
+/* A server that does not lead is asked, too, but its clock stands still. */
+static enum play_result play_call(struct cluster *c,
+                                  const struct scenario_step *step,
+                                  struct reason why)
+{
+    if (!is_running(c, step->server)) {
+        return refuse(why, "server %d is down", step->server);
+    }
+    struct clerk_call *call = clerk_call(c, step->command);
+    if (clerk_has_answer(call)) {
+        return refuse(why, "the clerk has had its answer");
+    }
+    open_links(c, step);
+    clerk_reach(c, call, step->server);
+    if (state_of(c, step->server).is_leader) {
+        lead(c, step);
+    } else {
+        pass_ms(c, ask_ms);
+    }
+    clerk_reach(c, call, -1);
+    settle(c);
+    check_linearizable(c);
+    return PLAYED;
+}
+
+/* ---- Messages -----------------------------------------------------------*/
+
+static enum play_result play_release(struct cluster *c,
+                                     const struct scenario_step *step,
+                                     struct reason why)
+{
+    uint64_t value = play_value(c, step->command);
+    struct flow_message message;
+    set_links(c, step->from, SERVER(step->to), FLOW_PASS); /* for the answer */
+    size_t released = 0;
+    size_t at = 0;
+    while (flow_kept(c->lab->net, at, &message)) {
+        if (message.from == step->from && message.to == step->to &&
+            (step->command[0] == '\0' || carries_command(&message, value))) {
+            release_message(c, message.number);
+            released++;
+        } else {
+            at++;
+        }
+    }
+    pass_ms(c, settle_ms - REACTION_MS);
+    react(c);
+    settle(c);
+    return released > 0 ? PLAYED
+                        : refuse(why,
+                                 "nothing like that is held from server %d "
+                                 "to server %d",
+                                 step->from, step->to);
+}
+
+/* ---- Servers ------------------------------------------------------------*/
+
+static enum play_result play_crash(struct cluster *c,
+                                   const struct scenario_step *step,
+                                   struct reason why)
+{
+    if (!is_running(c, step->server)) {
+        return refuse(why, "server %d is down already", step->server);
+    }
+    cluster_crash(c, step->server);
+    return PLAYED;
+}
+
+static enum play_result play_crash_at(struct cluster *c,
+                                      const struct scenario_step *step,
+                                      struct reason why)
+{
+    (void)why;
+    crash_at(c, step->server, (enum sim_stop_point)step->point,
+             (uint64_t)step->nth);
+    return PLAYED;
+}
+
+static enum play_result play_restart(struct cluster *c,
+                                     const struct scenario_step *step,
+                                     struct reason why)
+{
+    (void)why;
+    cluster_restart(c, step->server);
+    settle(c);
+    return PLAYED;
+}
+
+static enum play_result play_snapshot(struct cluster *c,
+                                      const struct scenario_step *step,
+                                      struct reason why)
+{
+    if (!cluster_snapshot(c, step->server)) {
+        return refuse(why, "server %d %s", step->server,
+                      is_running(c, step->server) ? "has applied nothing"
+                                                  : "is down");
+    }
+    settle(c);
+    return PLAYED;
+}
+
+/* ---- Agreement ----------------------------------------------------------*/
+
+/* What earlier steps have left must not keep a right Raft from agreeing: a
+ * server that is still to crash, or calls that never return because they are
+ * held. */
+static void clear_the_way(struct cluster *c)
+{
+    struct flow_message message;
+    while (flow_kept(c->lab->net, 0, &message)) {
+        discard_message(c, message.number);
+    }
+    for (int i = 0; i < c->lab->count; i++) {
+        crash_at(c, i, SIM_BEFORE_SAVE, 0);
+    }
+}
+
+/* A majority that is connected must agree: docs/raft-contract.md, B5 and B6.
+ * The others are disconnected, as one of them may still believe to lead. */
+static enum play_result play_agree(struct cluster *c,
+                                   const struct scenario_step *step,
+                                   struct reason why)
+{
+    for (int i = 0; i < c->lab->count; i++) {
+        if (is_in(step->with, i) && !is_running(c, i)) {
+            return refuse(why, "server %d is down", i);
+        }
+    }
+    clear_the_way(c);
+    for (int i = 0; i < c->lab->count; i++) {
+        if (is_in(step->with, i)) {
+            set_links(c, i, step->with, FLOW_PASS);
+            run_clock(c, i);
+        } else {
+            cluster_disconnect(c, i);
+        }
+    }
+    if (c->lab->test->voters) { /* some of them may be no members */
+        cluster_agree_among(c, step->with);
+    } else {
+        cluster_agree(
+            c, (struct command){play_value(c, step->command), COMMAND_BYTES},
+            __builtin_popcount(step->with), RETRY);
+    }
+    settle(c);
+    for (int i = 0; i < c->lab->count; i++) {
+        if (!is_in(step->with, i) && is_running(c, i)) {
+            cluster_connect(c, i);
+        }
+    }
+    return PLAYED;
+}
+
+/* ---- Steps --------------------------------------------------------------*/
+
+/* The target of a transfer needs votes, so all who take part are connected. */
+static enum play_result play_call_and_lead(struct cluster *c,
+                                           const struct scenario_step *step,
+                                           struct reason why)
+{
+    open_links(c, step);
+    if (step->kind == DO_TRANSFER && is_in(step->reach, step->to)) {
+        set_links(c, step->to, step->reach, FLOW_PASS);
+    }
+    const char *refusal = live_call(c, step);
+    pass_ms(c, look_ms);
+    lead(c, step);
+    return refusal ? refuse(why, "%s", refusal) : PLAYED;
+}
+
+static enum play_result play_other(struct cluster *c,
+                                   const struct scenario_step *step,
+                                   struct reason why)
+{
+    if (step->reach != 0) {
+        return play_call_and_lead(c, step, why);
+    }
+    const char *refusal = is_live_step(step->kind)
+                              ? live_step(c, step)
+                              : "this step belongs to the timed form";
+    return refusal ? refuse(why, "%s", refusal) : PLAYED;
+}
+
+static play_observer step_observer;
+
+void play_observe(play_observer observer)
+{
+    step_observer = observer;
+}
+
+void play_begin(struct cluster *c)
+{
+    LAB_ASSERT(!sim_is_real());
+    take_control(c);
+    settle(c);
+}
+
+enum play_result play_step(struct cluster *c, const struct scenario_step *step,
+                           char *why, size_t size)
+{
+    static enum play_result (*const players[SCENARIO_KINDS])(
+        struct cluster *, const struct scenario_step *, struct reason) = {
+        [DO_ELECT] = play_elect,       [DO_STAND] = play_stand,
+        [DO_LEAD] = play_lead,         [DO_SUBMIT] = play_submit,
+        [DO_RELEASE] = play_release,   [DO_CRASH] = play_crash,
+        [DO_CRASH_AT] = play_crash_at, [DO_RESTART] = play_restart,
+        [DO_SNAPSHOT] = play_snapshot, [DO_AGREE] = play_agree,
+        [DO_APPEND] = play_call,       [DO_GET] = play_call,
+        [DO_CHANGE] = play_submit,
+    };
+    struct reason reason = {why, size};
+    if (step_observer) {
+        step_observer(step, NULL, "");
+    }
+    enum play_result result = players[step->kind]
+                                  ? players[step->kind](c, step, reason)
+                                  : play_other(c, step, reason);
+    if (step_observer) {
+        step_observer(step, &result, result == PLAYED ? "" : why);
+    }
+    return result;
+}

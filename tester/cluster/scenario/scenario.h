@@ -1,0 +1,176 @@
+/* scenario.h - a schedule as data: who is elected by whom, what crashes when.
+ * Layer: tester/cluster/scenario; includes base.
+ *
+ *     struct scenario scenario;
+ *     char error[SCENARIO_ERROR_BYTES];
+ *     if (!scenario_read("figure8.json", &scenario, error)) {
+ *         puts(error);   "figure8.json:7: steps[2].server: there is no ..."
+ *     }
+ *
+ * docs/scenarios.md describes the file; tester/cluster/scenario/steps.def has
+ * the kinds of steps, with the fields that each uses.
+ * tester/cluster/scenario/play.h plays them. */
+#ifndef TESTER_CLUSTER_SCENARIO_SCENARIO_H
+#define TESTER_CLUSTER_SCENARIO_SCENARIO_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include "base/bytes.h"
+
+enum {
+    SCENARIO_SERVERS_MAX = 9,
+    SCENARIO_ALL_SERVERS_MAX = 30, /* of all groups together */
+    SCENARIO_MEMBERS_MAX = 8,      /* servers, if the members change */
+    SCENARIO_SHARDS = 10,
+    SCENARIO_STEPS_MAX = 1000,
+    SCENARIO_BYTES_MAX = 1 << 18, /* of a file */
+    SCENARIO_NAME_BYTES = 24,     /* of a command, with its final zero */
+    SCENARIO_ERROR_BYTES = 512,
+};
+
+/* ---- Steps --------------------------------------------------------------*/
+
+enum scenario_kind {
+#define STEP(kind, word, sentence, fields) DO_##kind,
+#include "tester/cluster/scenario/steps.def"
+#undef STEP
+    SCENARIO_KINDS
+};
+
+/* Where a server can crash, in the order of sim/node.h. */
+enum scenario_point {
+    BEFORE_SAVE,
+    AFTER_SAVE,
+    BEFORE_SEND,
+    AFTER_SEND,
+    BEFORE_REPLY,
+    AFTER_REPLY,
+    POINTS,
+};
+
+enum scenario_message { A_REQUEST, A_REPLY, MESSAGES };
+
+enum link_state { LINK_OPEN, LINK_CUT, LINK_HELD, LINK_STATES };
+enum expected { EXPECT_COMMIT, EXPECT_NO_NEW_LEADER, EXPECTATIONS };
+
+/* In place of a server: the one that leads the highest term. */
+enum { THE_LEADER = -1 };
+
+/* Is it a call of a clerk? Then a key/value service runs above the Rafts, and
+ * commands and snapshots come from it alone. */
+static inline bool is_clerk_step(enum scenario_kind kind)
+{
+    return kind == DO_APPEND || kind == DO_GET;
+}
+
+static inline bool is_raft_step(enum scenario_kind kind)
+{
+    return kind == DO_SUBMIT || kind == DO_SNAPSHOT || kind == DO_AGREE ||
+           kind == DO_OFFER || kind == DO_EXPECT;
+}
+
+static inline bool is_shard_step(enum scenario_kind kind)
+{
+    return kind >= DO_JOIN;
+}
+
+/* One step. What its kind does not use is 0. Sets of servers have bit 1 <<
+ * number for each member. */
+struct scenario_step {
+    enum scenario_kind kind;
+    int server, from, to;
+    int shard, group;
+    uint32_t with;  /* the servers that take part beside it */
+    uint32_t reach; /* the servers at which its messages arrive */
+    uint32_t hold;  /* the servers for which its messages are held */
+    uint32_t late; /* the servers that it reaches, but whose replies are held */
+    bool silent;   /* none of its messages as leader arrives */
+    char command[SCENARIO_NAME_BYTES]; /* any name; the same name is the same
+                                          command */
+    uint32_t voters, learners; /* not 0: the command changes the members */
+    enum link_state state;
+    bool both; /* directions of the link */
+    int only;  /* 1: requests; 2: replies; 0: both */
+    enum expected what;
+    int ms;
+    bool may_refuse; /* if the Raft does, the next step follows all the same */
+    enum scenario_point point;
+    int nth;
+    enum scenario_message message;
+    int64_t at_ns; /* timed form: since the run began; else 0 */
+    char *note;    /* for readers; NULL: none */
+    int line;      /* in the file it was read from; 0: in none */
+};
+
+/* The word for a kind of step in files, "elect"; static. */
+const char *step_word(enum scenario_kind kind);
+
+/* Write the step as a sentence without a full stop, "server 0 crashes". What
+ * does not fit is cut. */
+void step_sentence(const struct scenario_step *step, char *text, size_t size);
+
+/* Print all kinds of steps: their words, their keys, those that may be left out
+ * in [ ], and what they do. */
+void steps_print(FILE *to);
+
+/* ---- Scenarios ----------------------------------------------------------*/
+
+/* The words for enum sim_policy (sim/sim.h), in files and elsewhere. */
+enum { POLICY_WORDS = 7 };
+extern const char *const policy_words[POLICY_WORDS];
+
+/* A text may be NULL, a number 0: the file says nothing about it. */
+struct scenario {
+    char *title;
+    int servers;     /* with groups: in each, and in the controller */
+    int groups;      /* of a sharded service */
+    uint32_t voters; /* at first; 0: all servers, and they never change */
+    uint64_t seed;   /* with which it was found */
+    int policy;      /* likewise: enum sim_policy (sim/sim.h) */
+    struct {
+        int latency_us[2]; /* of messages: least and most */
+    } network;
+    bool drops; /* timed form: be ready for "drop" steps, even without one */
+    bool watch_saves;   /* check that what was applied stays saved */
+    int max_raft_state; /* bytes from which a service makes a snapshot */
+    struct scenario_step *steps;
+    size_t count;
+    struct {
+        char *verdict, *rule;
+        char *detail; /* such as the function that crashes */
+        int at_step;  /* from 1 */
+        int index;    /* in the log */
+    } breaks;         /* what a wrong Raft does */
+    char *minimal;    /* how it was made small */
+    struct {
+        char *by, *impl, *raftlab, *hash;
+    } origin;
+};
+
+static inline int scenario_servers(const struct scenario *scenario)
+{
+    return scenario->servers * (1 + scenario->groups);
+}
+
+/* Read a file. False: it is no scenario, and error has one line: name, line and
+ * what to do. Release a scenario that was read. */
+bool scenario_read(const char *path, struct scenario *scenario,
+                   char error[SCENARIO_ERROR_BYTES]);
+void scenario_release(struct scenario *scenario);
+
+/* The same from memory; name stands in messages. */
+bool scenario_parse(const char *name, struct bytes text,
+                    struct scenario *scenario,
+                    char error[SCENARIO_ERROR_BYTES]);
+
+/* Write it as a file that reads back as the same scenario. Errors are left in
+ * the stream. */
+void scenario_write(const struct scenario *scenario, FILE *to);
+
+/* The same as a text, to be freed with free(). */
+char *scenario_text(const struct scenario *scenario);
+
+#endif

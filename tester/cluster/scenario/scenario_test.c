@@ -1,0 +1,127 @@
+/* scenario_test.c - a scenario as a lab test.
+ * Layer: tester/cluster/scenario. See scenario_test.h. */
+#include "tester/cluster/scenario/scenario_test.h"
+
+#include <stdio.h>
+
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/servers.h"
+#include "tester/cluster/harness/test_thread.h"
+#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/shards.h"
+#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/timed.h"
+
+/* A search may have needed minutes of virtual time for a step that fails. */
+enum { TIME_LIMIT_S = 3600 };
+
+/* With groups, a step takes a second, and its move may take another later. */
+enum { HEAL_S = 120 };
+
+/* From now on a failure names this step. */
+static void enter(struct cluster *c, size_t at)
+{
+    const struct lab_test *test = c->lab->test;
+    cluster_at(c, test->file, test->scenario->steps[at].line);
+    c->lab->verdict->scenario_step = (int)at + 1;
+    tell_thread("scenario_step", ARGS(NUMBER("number", at + 1)));
+}
+
+static void play_times(struct cluster *c, const struct scenario *scenario)
+{
+    timed_begin(c, scenario);
+    for (size_t i = 0; i < scenario->count; i++) {
+        timed_wait(&scenario->steps[i]);
+        enter(c, i);
+        timed_step(c, &scenario->steps[i]);
+    }
+    timed_end();
+}
+
+static void play_steps(struct cluster *c, const struct scenario *scenario)
+{
+    char why[PLAY_WHY_BYTES], number[32];
+    play_begin(c);
+    for (size_t i = 0; i < scenario->count; i++) {
+        enter(c, i);
+        if (play_step(c, &scenario->steps[i], why, sizeof(why)) ==
+                NOT_APPLICABLE &&
+            !scenario->steps[i].may_refuse) {
+            snprintf(number, sizeof(number), "step %zu", i + 1);
+            end_not_applicable(c, number, "%s", why);
+        }
+    }
+}
+
+static void play_shards(struct cluster *c, const struct scenario *scenario)
+{
+    for (size_t i = 0; i < scenario->count; i++) {
+        enter(c, i);
+        shards_step(c, &scenario->steps[i]);
+    }
+    shards_end(c);
+}
+
+static void play(struct cluster *c)
+{
+    const struct scenario *scenario = c->lab->test->scenario;
+    const int *latency_us = scenario->network.latency_us;
+    if (sim_is_real()) {
+        end_not_applicable(c, "begin",
+                           "clocks of real threads cannot be stopped");
+    }
+    if (latency_us[0] > 0) {
+        set_latency(c, (sim_ns)latency_us[0] * SIM_US,
+                    (sim_ns)(latency_us[1] - latency_us[0]) * SIM_US);
+    }
+    if (scenario->watch_saves) {
+        watch_saves(c);
+    }
+    if (scenario->groups > 0) {
+        play_shards(c, scenario);
+    } else if (scenario->steps[0].at_ns > 0) {
+        play_times(c, scenario);
+    } else {
+        play_steps(c, scenario);
+    }
+    c->lab->verdict->scenario_step = 0;
+}
+
+struct lab_test scenario_as_test(const char *name, const char *file,
+                                 const struct scenario *scenario)
+{
+    bool sharded = scenario->groups > 0, clerks = sharded;
+    for (size_t i = 0; i < scenario->count; i++) {
+        clerks |= is_clerk_step(scenario->steps[i].kind);
+    }
+    return (struct lab_test){
+        .name = name,
+        .title = scenario->title,
+        .part = "S",
+        .file = file,
+        .servers = scenario_servers(scenario),
+        .voters = scenario->voters,
+        .groups = sharded ? shards_groups(scenario) : NULL,
+        .snapshots = !clerks, /* a step may ask for one */
+        .service = sharded  ? ROLE_SHARDKV
+                   : clerks ? ROLE_KV
+                            : 0,
+        .max_raft_state = clerks ? scenario->max_raft_state : 0,
+        .exact = !sharded && scenario->steps[0].at_ns == 0,
+        .time_limit_s =
+            sharded ? HEAL_S + 2 * (int)scenario->count : TIME_LIMIT_S,
+        .scenario = scenario,
+        .body = play,
+    };
+}
+
+struct lab_test *scenario_test(const char *name, const char *file,
+                               const struct scenario *scenario)
+{
+    struct scenario *kept = lab_xmalloc(sizeof(*kept));
+    struct lab_test *test = lab_xmalloc(sizeof(*test));
+    *kept = *scenario;
+    *test = scenario_as_test(lab_xstrdup(name), lab_xstrdup(file), kept);
+    return test;
+}

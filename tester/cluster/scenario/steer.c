@@ -1,0 +1,150 @@
+/* steer.c - what scripts and scenarios have in common.
+ * Layer: tester/cluster/scenario. See steer.h. */
+#include "tester/cluster/scenario/steer.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "tester/cluster/harness/agree.h"
+#include "tester/cluster/harness/control.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/server_calls.h"
+
+/* Of this run: whom each leader has reached at the start of which term. */
+static struct reign {
+    uint64_t term;
+    unsigned followers;
+} reigns[32];
+
+void take_control(struct cluster *c)
+{
+    control_flows(c);
+    watch_clocks();
+    memset(reigns, 0, sizeof(reigns));
+    for (int i = 0; i < c->lab->count; i++) {
+        stop_clock(c, i);
+    }
+}
+
+void mend_server(struct cluster *c, int server)
+{
+    resume_server(c, server);
+    run_clock(c, server);
+    set_disk(c, server, 0);
+    set_service(c, server, 0);
+    if (!c->lab->flows) {
+        return;
+    }
+    set_slow(c, server, (struct flow_delay){.kind = FLOW_NO_DELAY});
+    for (int to = 0; to < server_count(c); to++) {
+        set_capacity(c, server, to, 0);
+    }
+}
+
+void end_not_applicable(struct cluster *c, const char *step, const char *format,
+                        ...)
+{
+    char reason[256];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(reason, sizeof(reason), format, arguments);
+    va_end(arguments);
+    c->lab->not_applicable = true;
+    lab_fail(c->lab, step, reason);
+}
+
+struct raft_state state_of(struct cluster *c, int server)
+{
+    struct raft_state state = {.is_leader = false};
+    if (c->lab->servers[server].raft) {
+        server_get_state(c->lab, &c->lab->servers[server], &state);
+    }
+    return state;
+}
+
+/* ---- Commands -----------------------------------------------------------*/
+
+static bool is_open(const struct cluster *c, int from, int to)
+{
+    return flow_get(c->lab->net, from, to, FLOW_REQUESTS) == FLOW_PASS &&
+           flow_get(c->lab->net, from, to, FLOW_REPLIES) == FLOW_PASS;
+}
+
+/* A server in a later term may ignore the leader, and so does not count. */
+static bool reaches_majority(struct cluster *c, int leader, uint64_t term)
+{
+    int reached = 1;
+    for (int i = 0; i < c->lab->count; i++) {
+        reached += i != leader && is_running(c, i) && is_open(c, leader, i) &&
+                   is_open(c, i, leader) && state_of(c, i).term == term;
+    }
+    return 2 * reached > c->lab->count;
+}
+
+void note_followers(struct cluster *c, int leader, unsigned followers)
+{
+    reigns[leader] = (struct reign){state_of(c, leader).term, followers};
+}
+
+void forget_followers(int leader)
+{
+    reigns[leader].followers = 0;
+}
+
+/* Let the start of its term last longer, so that a leader with check-quorum
+ * stays in office. The flows are as before when it is asked again. */
+static void wait_for_leader(struct cluster *c, int leader, uint64_t ms)
+{
+    struct reign reign = reigns[leader];
+    enum flow_fate fates[32][4];
+    unsigned opened = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        if (is_in(reign.followers, i) && state_of(c, i).term == reign.term &&
+            state_of(c, leader).term == reign.term) {
+            opened |= SERVER(i);
+            for (int k = 0; k < 4; k++) {
+                fates[i][k] = flow_get(c->lab->net, k & 1 ? i : leader,
+                                       k & 1 ? leader : i,
+                                       k & 2 ? FLOW_REPLIES : FLOW_REQUESTS);
+            }
+        }
+    }
+    set_links(c, leader, opened, FLOW_PASS);
+    run_alone(c, leader, ms);
+    for (int i = 0; i < c->lab->count; i++) {
+        for (int k = 0; is_in(opened, i) && k < 4; k++) {
+            set_flow(c, k & 1 ? i : leader, k & 1 ? leader : i,
+                     k & 2 ? FLOW_REPLIES : FLOW_REQUESTS, fates[i][k]);
+        }
+    }
+}
+
+struct raft_start insist(struct cluster *c, int server, struct command command)
+{
+    enum { AGAIN_MS = 50 };
+    struct bytes packed = command_pack(command);
+    struct raft_start start = {.is_leader = false};
+    int ms = 0;
+    while (is_running(c, server) && !cluster_offer(c, server, packed, &start) &&
+           ms <= TAKE_MS && state_of(c, server).is_leader) {
+        wait_for_leader(c, server, AGAIN_MS);
+        ms += AGAIN_MS;
+    }
+    bytes_free(&packed);
+    forget_followers(server);
+    /* Where members change, a leader has other reasons to refuse. */
+    if (!start.is_leader && ms > TAKE_MS && c->lab->flows &&
+        !c->lab->test->voters) {
+        struct raft_state state = state_of(c, server);
+        if (state.is_leader && reaches_majority(c, server, state.term)) {
+            cluster_fail(c, "a leader accepts commands",
+                         "server %d leads term %" PRIu64
+                         " and reaches a majority, but raft_start has refused "
+                         "a command for 4 s",
+                         server, state.term);
+        }
+    }
+    return start;
+}

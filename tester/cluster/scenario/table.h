@@ -1,0 +1,80 @@
+/* table.h - the keys of scenario files, with the members of the structs in
+ * which their values are kept. Layer: tester/cluster/scenario, internal. */
+#ifndef TESTER_CLUSTER_SCENARIO_TABLE_H
+#define TESTER_CLUSTER_SCENARIO_TABLE_H
+
+#include "tester/cluster/scenario/scenario.h"
+
+enum key_type {
+    KEY_FORMAT,   /* always the same */
+    KEY_SIZE,     /* int: how many servers there are */
+    KEY_GROUPS,   /* int: how many groups there are */
+    KEY_GROUP,    /* int: one of them, from 1 */
+    KEY_SHARD,    /* int */
+    KEY_STEPS,    /* the steps */
+    KEY_DO,       /* enum scenario_kind */
+    KEY_SERVER,   /* int: the number of a server */
+    KEY_SERVERS,  /* uint32_t: a set of them */
+    KEY_SET,      /* the same; it may contain the step's own server */
+    KEY_MEMBERS,  /* the same, and not empty */
+    KEY_LEADER,   /* int: a server; THE_LEADER if it is left out */
+    KEY_LINK,     /* enum link_state */
+    KEY_KINDS,    /* int: 1 for requests, 2 for replies */
+    KEY_EXPECTED, /* enum expected */
+    KEY_COMMAND,  /* char[SCENARIO_NAME_BYTES] */
+    KEY_POINT,    /* enum scenario_point */
+    KEY_POLICY,   /* int */
+    KEY_MESSAGE,  /* enum scenario_message */
+    KEY_TIME,     /* int64_t, 1 to TIME_MAX: nanoseconds */
+    KEY_COUNT,    /* int, 1 to 1,000,000 */
+    KEY_FLAG,     /* bool */
+    KEY_TEXT,     /* char *, owned */
+    KEY_SEED,     /* uint64_t: digits in a string, as JSON readers round */
+    KEY_RANGE,    /* int[2], 1 to LATENCY_US_MAX */
+    KEY_OBJECT,   /* a struct with keys of its own */
+};
+
+enum { COUNT_MAX = 1000000 };
+#define TIME_MAX INT64_C(3000000000000)
+
+/* On a slower network a right Raft may lose its leader, or never agree: see
+ * "A stable leader" in docs/oracles.md. */
+enum { LATENCY_US_MAX = 3000 };
+
+struct key {
+    const char *name; /* NULL: behind the last one */
+    enum key_type type;
+    size_t offset;
+    bool needed;
+    const struct key *inner; /* of an object */
+};
+
+enum { STEP_KEYS_MAX = 10 };
+
+struct step_row {
+    const char *word, *sentence;
+    struct key keys[STEP_KEYS_MAX + 1];
+};
+
+extern const struct step_row step_table[SCENARIO_KINDS];
+
+/* Write one step as a JSON object, without a newline. */
+void step_write(const struct scenario_step *step, FILE *to);
+
+/* Of a file. Keys are read and written in the order of their table. */
+extern const struct key file_keys[];
+
+/* "before save" and so on, by enum scenario_point. */
+extern const char *const point_words[POINTS];
+
+/* "request" and "reply". */
+extern const char *const message_words[MESSAGES];
+
+/* By enum link_state, by KEY_KINDS less 1, and by enum expected. */
+extern const char *const link_words[LINK_STATES];
+extern const char *const kinds_words[MESSAGES];
+extern const char *const expected_words[EXPECTATIONS];
+
+#define SCENARIO_FORMAT "raftlab-scenario/1"
+
+#endif

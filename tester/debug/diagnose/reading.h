@@ -1,0 +1,96 @@
+/* reading.h - reads the messages and the saved state of an unknown Raft.
+ * Layer: tester/debug/diagnose, internal. Nothing waits.
+ *
+ * Fields are recognized by the words of the paper's Figures 2 and 13, in any
+ * spelling: prev_log_index, prevIndex. What is not recognized is not judged. */
+#ifndef TESTER_DEBUG_DIAGNOSE_READING_H
+#define TESTER_DEBUG_DIAGNOSE_READING_H
+
+#include "labrpc/labrpc.h"
+#include "labrpc/observe.h"
+
+struct logged {
+    uint64_t term;
+    uint64_t command; /* command_mark() */
+};
+
+/* Equal commands have equal marks; 0 stands for an empty one. */
+uint64_t command_mark(struct bytes command);
+
+enum request_kind { ASKS_OTHER, ASKS_VOTE, ASKS_APPEND, ASKS_SNAPSHOT, ASKS };
+
+struct request {
+    enum request_kind kind; /* a pre-vote is ASKS_OTHER */
+    uint64_t term;
+    /* The candidate's last entry, the entry before the new ones, or the last
+     * entry of the snapshot: */
+    uint64_t index, index_term;
+    uint64_t count, commit; /* of an append */
+    struct logged first, last;
+    bool has_entry_terms, has_candidate;
+    int64_t candidate;          /* the id in a request for votes */
+    bool in_chunks, unfinished; /* of a snapshot */
+    uint64_t data_index;        /* snapshot_end() of its bytes */
+};
+struct request read_request(const struct labrpc_event *rpc);
+
+/* Does one of these methods ask for votes in a form that is understood? */
+bool reads_votes(const struct labrpc_method *const *methods);
+
+/* The highest index that a follower has once it accepts the request. */
+static inline uint64_t request_end(const struct request *request)
+{
+    return request->index + request->count;
+}
+
+struct answer {
+    bool readable; /* it has a term */
+    bool yes;      /* its first BOOL, or true if it has none */
+    uint64_t term;
+    uint64_t hint;      /* the index at which to try again; 0: none */
+    uint64_t hint_term; /* of the entry that conflicts; 0: none */
+};
+struct answer read_answer(const struct labrpc_event *rpc);
+
+/* The index at which a snapshot of the tester's own service ends; 0: none. */
+uint64_t snapshot_end(struct bytes snapshot);
+
+/* What a server has saved. Begins with zeros; the owner frees `log`. */
+struct disk {
+    bool readable;
+    bool has_vote, has_base, has_base_term;
+    uint64_t term;
+    int64_t vote; /* negative: none */
+    uint64_t base, base_term;
+    struct logged *log; /* log[0] has index base + 1 */
+    size_t count, room;
+};
+
+/* How a Raft saves. Begins with zeros. */
+struct disk_format {
+    struct record_type *type; /* NULL: none was recognized */
+    bool placeholder;         /* the log begins with an entry for index base */
+};
+
+/* Find the record with a term, a vote and a log in the plug-in of these
+ * methods. NULL: it has none, or two that differ. */
+struct record_type *find_disk_type(const struct labrpc_method *const *methods);
+
+void read_disk(struct disk *disk, struct disk_format *format,
+               struct bytes state);
+
+static inline uint64_t disk_last(const struct disk *disk)
+{
+    return disk->base + disk->count;
+}
+
+/* NULL: the log has no such entry. */
+static inline const struct logged *disk_entry(const struct disk *disk,
+                                              uint64_t index)
+{
+    return index > disk->base && index <= disk_last(disk)
+               ? &disk->log[index - disk->base - 1]
+               : NULL;
+}
+
+#endif

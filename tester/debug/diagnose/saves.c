@@ -1,0 +1,529 @@
+/* saves.c - compares each save with the one before, and with what was promised.
+ * Layer: tester/debug/diagnose. See witness.h. Paper: Figure 2, persistent
+ * state. */
+#include "tester/debug/diagnose/witness.h"
+
+#include <string.h>
+
+#include "sim/site.h"
+
+bool term_at(const struct disk *log, uint64_t index, uint64_t *term)
+{
+    const struct logged *entry = disk_entry(log, index);
+    *term = entry ? entry->term : log->base_term;
+    return entry || (index == log->base && (log->has_base_term || index == 0));
+}
+
+static bool has_indexes(const struct witness *w, const struct disk *disk)
+{
+    return disk->readable && (w->indexes == AGREES || disk->count == 0) &&
+           (disk->base == 0 || w->base_agrees);
+}
+
+const struct disk *log_of(const struct witness *w, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    return has_indexes(w, &seen->disk) &&
+                   seen->debts[OWES_ENTRY].claim.text[0] == '\0' &&
+                   (seen->started <= disk_last(&seen->disk) ||
+                    seen->log_changed > seen->led)
+               ? &seen->disk
+               : NULL;
+}
+
+/* ---- Debts --------------------------------------------------------------*/
+
+struct text debt_begin(struct witness *w, int server, enum debt debt,
+                       uint64_t term, uint64_t number,
+                       const struct passage *answered)
+{
+    struct seen *seen = &w->servers[server];
+    seen->debts[debt].term = term;
+    seen->debts[debt].number = number;
+    return claim_begin(w, &seen->debts[debt].claim, server, answered);
+}
+
+static bool is_paid(const struct seen *seen, enum debt debt)
+{
+    const struct disk *disk = &seen->disk;
+    uint64_t term = seen->debts[debt].term, number = seen->debts[debt].number;
+    const struct logged *entry = disk_entry(disk, number);
+    switch (debt) {
+    case OWES_VOTE:
+        return disk->term > term ||
+               (disk->term == term &&
+                (!disk->has_vote || disk->vote == (int64_t)number));
+    case OWES_ENTRY:
+        return number <= disk->base || (entry && entry->term == term);
+    default:
+        return disk->base == seen->saved_snapshot;
+    }
+}
+
+void saves_see_crash(struct witness *w, int server)
+{
+    struct seen *seen = &w->servers[server];
+    for (int debt = 0; debt < DEBTS; debt++) {
+        struct claim *claim = &seen->debts[debt].claim;
+        if (claim->text[0] != '\0' && w->lapse.text[0] == '\0') {
+            struct text text = lapse_begin(w, server, NULL);
+            text_put(&text, "%s, and it crashed at %.3f s", claim->text,
+                     seconds(w->now));
+            snprintf(claim->text, CLAIM_BYTES, "%s", w->lapse.text);
+            w->lapse = *claim;
+        }
+        claim->text[0] = '\0';
+    }
+}
+
+/* ---- Saves --------------------------------------------------------------*/
+
+/* The first command that a save holds shows whether indexes are understood. */
+static void test_indexes(struct witness *w, const struct disk *disk)
+{
+    for (size_t i = disk->count; w->indexes == UNTESTED && i > 0; i--) {
+        const struct logged *entry = &disk->log[i - 1];
+        if (w->probe.index > 0 && entry->term == w->probe.entry.term &&
+            entry->command == w->probe.entry.command) {
+            w->indexes = disk->base + i == w->probe.index ? AGREES : DIFFERS;
+        }
+    }
+}
+
+void saves_see_start(struct witness *w, int server,
+                     const struct event_call *call)
+{
+    struct seen *seen = &w->servers[server];
+    if (call->term == seen->led && call->index > seen->started) {
+        seen->started = call->index;
+    }
+    w->probe.index = call->index;
+    w->probe.entry = (struct logged){call->term, command_mark(call->value)};
+    test_indexes(w, &seen->disk);
+    appends_catch_up(w, server);
+}
+
+static void put_moment(const struct witness *w, struct text *text, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct pending *compaction = &seen->pending[CALLS_SNAPSHOT];
+    if (compaction->number != 0 && compaction->index == seen->saved_snapshot &&
+        seen->disk.base != seen->spare.base) {
+        text_put(text, ", in raft_snapshot() for index %" PRIu64,
+                 compaction->index);
+    } else if ((seen->restored || !seen->restarted) && seen->handlers == 0 &&
+               seen->disk.term > seen->spare.term &&
+               disk_last(&seen->disk) < disk_last(&seen->spare) &&
+               seen->voted_itself == seen->disk.term) {
+        text_put(text, ", when it began an election");
+    } else if (seen->restarted && !(seen->restored && seen->handlers > 0)) {
+        text_put(text, ", in its first save after a restart");
+    } else if (seen->starting > 1) {
+        text_put(text, ", while %d calls of raft_start() ran at once",
+                 seen->starting);
+    } else {
+        put_occasion(w, text, server);
+    }
+}
+
+static void check_term(struct witness *w, int server, const struct disk *was)
+{
+    struct seen *seen = &w->servers[server];
+    const struct disk *is = &seen->disk;
+    if (is->term < was->term) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d lowered its saved term from %" PRIu64
+                 " to %" PRIu64,
+                 server, was->term, is->term);
+        put_moment(w, &text, server);
+    } else if (is->term == was->term && is->has_vote && was->vote >= 0 &&
+               is->vote < 0) {
+        struct text text = claim_begin(w, &seen->erased, server, NULL);
+        text_put(&text, "it erased the first vote at %.3f s", seconds(w->now));
+        put_moment(w, &text, server);
+        seen->erased_term = is->term;
+    }
+}
+
+static void check_base(struct witness *w, int server, const struct disk *was)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct disk *is = &seen->disk;
+    uint64_t term = slot_of(w, server, is->base)->term;
+    if (is->base < was->base) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d moved the start of its saved log back from index "
+                 "%" PRIu64 " to index %" PRIu64,
+                 server, was->base, is->base);
+        put_moment(w, &text, server);
+    } else if (is->has_base_term && term != 0 && is->base_term != term) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d saved term %" PRIu64 " for the last entry of its "
+                 "snapshot, at index %" PRIu64 ", which has term %" PRIu64,
+                 server, is->base_term, is->base, term);
+        put_moment(w, &text, server);
+    }
+}
+
+/* Why the server had to keep an entry; NULL: it may have conflicted. */
+static const char *reason_to_keep(const struct witness *w, int server,
+                                  uint64_t index, struct logged entry)
+{
+    const struct seen *seen = &w->servers[server];
+    uint64_t term = seen->disk.term;
+    if (seen->restarted && seen->handlers == 0 &&
+        !(seen->restored && index > disk_last(&seen->disk))) {
+        return "it had saved before its crash";
+    }
+    if (term == seen->acknowledged_term && index <= seen->acknowledged) {
+        return "it had acknowledged to its current leader";
+    }
+    if (leads(seen) && seen->led == term) {
+        return "it held as the leader of this term";
+    }
+    const struct group *group = group_of(w, server);
+    for (int i = group->first; i < group_end(group); i++) {
+        const struct disk *log = log_of(w, i);
+        if (w->servers[i].led != term || !log || log->term != term) {
+            continue;
+        }
+        const struct logged *same = disk_entry(log, index);
+        if (same && same->term == entry.term) {
+            return "did not conflict with the leader's log";
+        }
+    }
+    return seen->may_truncate || w->blind ||
+                   seen->disk.base != seen->spare.base ||
+                   (seen->stood == 0 && seen->heard_at == 0)
+               ? NULL
+               : "no leader had told it to overwrite";
+}
+
+static void check_log(struct witness *w, int server, const struct disk *was)
+{
+    struct seen *seen = &w->servers[server];
+    const struct disk *is = &seen->disk;
+    uint64_t index = (is->base > was->base ? is->base : was->base) + 1;
+    const struct logged *old, *new;
+    for (;; index++) {
+        old = disk_entry(was, index);
+        new = disk_entry(is, index);
+        if (!old || !new || old->term != new->term ||
+            old->command != new->command) {
+            break;
+        }
+    }
+    const char *reason = old ? reason_to_keep(w, server, index, *old) : NULL;
+    if (reason) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text, "server %d %s the entry at index %" PRIu64 ", which %s",
+                 server, new ? "replaced" : "removed", index, reason);
+        if (new != NULL &&new->term == old->term &&new->command == 0) {
+            text_put(&text, ", by one with an empty command");
+        }
+        if (is->base > was->base) {
+            text_put(&text, ", when it trimmed its log up to index %" PRIu64,
+                     is->base);
+        }
+        (seen->handlers > 0 && is->base == was->base
+             ? put_occasion
+             : put_moment)(w, &text, server);
+    }
+}
+
+/* Terms never decrease along a log. If an old entry now follows a later term,
+ * it had to go with the entry or the log that was replaced before it. */
+static void check_leftovers(struct witness *w, int server,
+                            const struct disk *was)
+{
+    const struct disk *is = &w->servers[server].disk;
+    for (uint64_t index = is->base + 1; index <= disk_last(is); index++) {
+        const struct logged *entry = disk_entry(is, index);
+        const struct logged *old = disk_entry(was, index);
+        uint64_t before, before_was;
+        if (!old || old->term != entry->term ||
+            !term_at(is, index - 1, &before) || before <= entry->term ||
+            !term_at(was, index - 1, &before_was) || before_was == before) {
+            continue;
+        }
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d replaced its conflicting entry at index %" PRIu64
+                 "%s, but kept the entries after it, so term %" PRIu64
+                 " follows term %" PRIu64 " in its log",
+                 server, index - 1,
+                 index - 1 == is->base ? " by a snapshot" : "", entry->term,
+                 before);
+        put_occasion(w, &text, server);
+        return;
+    }
+}
+
+/* Only the tester's own snapshots say where they end. */
+static void check_snapshot(struct witness *w, int server)
+{
+    struct seen *seen = &w->servers[server];
+    uint64_t base = seen->disk.base;
+    if (w->lab->test->service || !w->base_agrees ||
+        is_paid(seen, OWES_SNAPSHOT) ||
+        seen->debts[OWES_SNAPSHOT].claim.text[0] != '\0') {
+        return;
+    }
+    struct text text = debt_begin(w, server, OWES_SNAPSHOT, 0, base, NULL);
+    text_put(&text, "server %d saved a log that starts after index %" PRIu64,
+             server, base);
+    if (seen->saved_snapshot == 0) {
+        text_put(&text, " without a snapshot");
+    } else {
+        text_put(&text, " beside a snapshot");
+        put_snapshot_end(&text, seen->saved_snapshot);
+    }
+    if (seen->pending[CALLS_SNAPSHOT].number != 0) {
+        text_put(&text, ", during raft_snapshot() for index %" PRIu64,
+                 seen->pending[CALLS_SNAPSHOT].index);
+    } else {
+        put_occasion(w, &text, server);
+    }
+}
+
+/* A Raft may save the index of its first entry, which is one higher. Its first
+ * snapshot shows whether it does: the log then seems to grow by one entry. */
+static void check_trimming(struct witness *w, int server,
+                           const struct disk *was)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct disk *is = &seen->disk;
+    uint64_t index = seen->pending[CALLS_SNAPSHOT].index;
+    if (w->indexes != AGREES || seen->pending[CALLS_SNAPSHOT].number == 0 ||
+        w->lab->test->service || index != seen->saved_snapshot) {
+        return;
+    }
+    bool is_exact = w->base_agrees ||
+                    (was->base == 0 && disk_last(is) == disk_last(was) &&
+                     seen->handlers == 0 &&
+                     seen->pending[CALLS_SNAPSHOT].arrivals == seen->arrivals);
+    if (is->base > was->base && is->base > index + !is_exact) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d trimmed its log up to index %" PRIu64
+                 " in raft_snapshot() for index %" PRIu64,
+                 server, is->base, index);
+    } else if (is->base == index && index > was->base && was->count > 0 &&
+               is->count >= was->count && seen->starting == 0 &&
+               seen->started <= disk_last(was) && seen->handlers == 0) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d moved the start of its log in raft_snapshot() for "
+                 "index %" PRIu64
+                 ", but kept its length, so it now ends at index "
+                 "%" PRIu64 " instead of %" PRIu64,
+                 server, index, disk_last(is), disk_last(was));
+    } else if (is->base == was->base && is->base < index &&
+               index + is->count == disk_last(was)) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d trimmed its log in raft_snapshot() for index "
+                 "%" PRIu64 ", but saved %" PRIu64
+                 " as the last index of the snapshot",
+                 server, index, is->base);
+    }
+}
+
+/* Only a snapshot moves the start of a log, and it removes the first entries.
+ * If they are all still there, each of them now has another index. */
+static void check_shift(struct witness *w, int server, const struct disk *was)
+{
+    const struct disk *is = &w->servers[server].disk;
+    if (w->indexes != AGREES || w->lab->test->service ||
+        is->base <= was->base || was->count == 0 || is->count < was->count) {
+        return;
+    }
+    for (size_t i = 0; i < was->count; i++) {
+        if (was->log[i].command == 0 || is->log[i].term != was->log[i].term ||
+            is->log[i].command != was->log[i].command) {
+            return;
+        }
+    }
+    struct text text = lapse_begin(w, server, NULL);
+    text_put(&text,
+             "server %d saved %" PRIu64 " as the last index of its snapshot "
+             "without saving a new snapshot or trimming its log, which moves "
+             "the entry at index %" PRIu64 " to index %" PRIu64,
+             server, is->base, was->base + 1, is->base + 1);
+    put_occasion(w, &text, server);
+}
+
+static void check_size(struct witness *w, int server, struct bytes state)
+{
+    uint64_t term = w->servers[server].term;
+    if (state.size == 0 && term > 0 && must_save(w)) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d passed 0 bytes to the persister as its state in "
+                 "term %" PRIu64,
+                 server, term);
+    }
+}
+
+/* A Raft may also change to a format of its own, so this is no lapse. */
+static void see_garbled(struct witness *w, int server)
+{
+    const struct pending *compaction =
+        &w->servers[server].pending[CALLS_SNAPSHOT];
+    if (w->garbled.text[0] != '\0') {
+        return;
+    }
+    struct text text = claim_begin(w, &w->garbled, server, NULL);
+    text_put(&text,
+             "server %d saved bytes that are no longer a valid %s record",
+             server, w->format.type->name);
+    if (compaction->number != 0) {
+        text_put(
+            &text,
+            ", when it trimmed its log in raft_snapshot() for index %" PRIu64,
+            compaction->index);
+    } else {
+        put_occasion(w, &text, server);
+    }
+}
+
+/* Each save is read whole, which takes quadratic time if a log keeps growing.
+ * After a few seconds' worth, continue as if the format were unknown. */
+static void limit_reading(struct witness *w, size_t bytes)
+{
+    enum { READ_BYTES_MAX = 1000 << 20 };
+    w->bytes_read += bytes;
+    if (w->bytes_read <= READ_BYTES_MAX || !w->format.type) {
+        return;
+    }
+    w->format.type = NULL;
+    for (int i = 0; i < w->count; i++) {
+        struct seen *seen = &w->servers[i];
+        memset(seen->debts, 0, sizeof(seen->debts));
+        seen->disk.readable = seen->spare.readable = false;
+    }
+    w->base_agrees = false;
+}
+
+void saves_see(struct witness *w, int server,
+               const struct persister_event *save)
+{
+    struct seen *seen = &w->servers[server];
+    struct disk was = seen->disk;
+    struct disk *is = &seen->disk;
+    *is = seen->spare;
+    seen->spare = was;
+    limit_reading(w, save->state.size);
+    read_disk(is, &w->format, save->state);
+    bool is_readable = is->readable;
+    if (!is->has_base && save->snapshot.size > 0) { /* where does it start? */
+        *is = (struct disk){.log = is->log, .room = is->room};
+    }
+    seen->saves++;
+    seen->saved_snapshot = snapshot_end(save->snapshot);
+    bool same_snapshot = seen->snapshot_mark == command_mark(save->snapshot);
+    seen->snapshot_mark = command_mark(save->snapshot);
+    if (w->with_sites) {
+        sim_site_here(&seen->save_site);
+    }
+    check_size(w, server, save->state);
+    if (was.readable && w->format.type && !is_readable) {
+        see_garbled(w, server);
+    }
+    test_indexes(w, is);
+    senders_see_save(w, server);
+    w->base_agrees |= is->base > 0 && is->base == seen->compacted;
+    if (is->readable && was.readable) {
+        check_term(w, server, &was);
+        check_trimming(w, server, &was);
+        if (same_snapshot && seen->pending[CALLS_SNAPSHOT].number == 0) {
+            check_shift(w, server, &was);
+        }
+    }
+    if (has_indexes(w, is) && has_indexes(w, &was)) {
+        check_base(w, server, &was);
+        if (seen->debts[OWES_ENTRY].claim.text[0] == '\0') {
+            check_log(w, server, &was);
+            check_leftovers(w, server, &was);
+        }
+    }
+    if (is->base > was.base) {
+        seen->kept_until = disk_last(is);
+        seen->trimmed_at = w->now;
+    }
+    if (disk_last(is) != disk_last(&was) ||
+        (is->count > 0 && was.count > 0 &&
+         is->log[is->count - 1].term != was.log[was.count - 1].term)) {
+        seen->log_changed = is->term;
+    }
+    check_snapshot(w, server);
+    for (int debt = 0; debt < DEBTS; debt++) {
+        if (is_paid(seen, (enum debt)debt)) {
+            seen->debts[debt].claim.text[0] = '\0';
+        }
+    }
+    seen->restarted = false;
+}
+
+/* A leader never deletes entries, whether or not it saves the result. */
+void saves_see_report(struct witness *w, int server,
+                      struct lab_state_report was)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct disk *log = log_of(w, server);
+    if (seen->reported && seen->report.role == LAB_LEADER && log &&
+        w->indexes == AGREES && was.last_index == disk_last(log) &&
+        seen->report.last_index < was.last_index &&
+        seen->report.term == was.term) {
+        struct text text = lapse_begin(w, server, NULL);
+        text_put(&text,
+                 "server %d cut its log from index %" PRIu64 " back to index "
+                 "%" PRIu64 " %s the leader of term %" PRIu64,
+                 server, was.last_index, seen->report.last_index,
+                 was.role == LAB_LEADER ? "while it was" : "when it became",
+                 was.term);
+        put_occasion(w, &text, server);
+    }
+}
+
+/* ---- Restarts -----------------------------------------------------------*/
+
+void saves_see_term(struct witness *w, int server, uint64_t term)
+{
+    const struct seen *seen = &w->servers[server];
+    if (seen->restarted && seen->disk.readable && term < seen->disk.term) {
+        struct text text = lapse_in(w, server, "raft_make");
+        text_put(&text,
+                 "server %d was in term %" PRIu64
+                 " after a restart, but it had saved term %" PRIu64,
+                 server, term, seen->disk.term);
+    }
+}
+
+/* A report of nothing at all may have come before the saved state was read. */
+void saves_see_restart(struct witness *w, int server)
+{
+    struct seen *seen = &w->servers[server];
+    const struct disk *log = log_of(w, server);
+    if (!seen->restarted || !seen->reported ||
+        (seen->report.term == 0 && seen->report.last_index == 0)) {
+        return;
+    }
+    saves_see_term(w, server, seen->report.term);
+    seen->restored = log && seen->report.last_index == disk_last(log);
+    if (log && seen->handlers == 0 &&
+        seen->report.last_index != disk_last(log)) {
+        struct text text = lapse_in(w, server, "raft_make");
+        text_put(&text,
+                 "server %d restarted with last index %" PRIu64
+                 ", but it had saved a log up to index %" PRIu64,
+                 server, seen->report.last_index, disk_last(log));
+        if (log->base > 0) {
+            text_put(&text, " that starts after its snapshot at index %" PRIu64,
+                     log->base);
+        }
+    }
+}

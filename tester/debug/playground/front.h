@@ -1,0 +1,12 @@
+/* front.h - the page of the playground, with its scripts and stories.
+ * Layer: tester/debug/playground, internal. Thread-safe; does not block. */
+#ifndef TESTER_DEBUG_PLAYGROUND_FRONT_H
+#define TESTER_DEBUG_PLAYGROUND_FRONT_H
+
+#include "tester/cluster/scenario/scenario.h"
+
+/* Return the page, for the caller to free. impl is the solution as the user has
+ * named it, and first the scenario to open; both may be NULL. */
+char *front_page(const char *impl, const struct scenario *first);
+
+#endif

@@ -1,0 +1,52 @@
+/* guard.c - decides whether a request comes from the playground's own page.
+ * Layer: tester/debug/playground. See guard.h. */
+#include "tester/debug/playground/guard.h"
+
+#include <sodium.h>
+#include <string.h>
+#include <unistd.h>
+
+bool guard_token(struct token *token)
+{
+    unsigned char bits[sizeof(token->hex) / 2];
+    if (getentropy(bits, sizeof(bits)) != 0) {
+        return false;
+    }
+    sodium_bin2hex(token->hex, sizeof(token->hex), bits, sizeof(bits));
+    return true;
+}
+
+/* Any port will do, because ssh may forward another one to ours. */
+static bool is_loopback(const char *host)
+{
+    static const char *const names[] = {"127.0.0.1", "localhost", "[::1]"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        size_t length = strlen(names[i]);
+        if (strncmp(host, names[i], length) == 0) {
+            const char *port = host + length;
+            return port[0] == '\0' ||
+                   (port[0] == ':' &&
+                    port[1 + strspn(port + 1, "0123456789")] == '\0');
+        }
+    }
+    return false;
+}
+
+static bool is_same_origin(const char *origin, const char *host)
+{
+    static const char scheme[] = "http://";
+    return strncmp(origin, scheme, strlen(scheme)) == 0 &&
+           strcmp(origin + strlen(scheme), host) == 0;
+}
+
+const char *guard_route(const struct token *token, const char *target,
+                        const char *host, const char *origin)
+{
+    size_t length = strlen(token->hex);
+    bool accepted = host && is_loopback(host) &&
+                    (!origin || is_same_origin(origin, host)) &&
+                    strlen(target) >= length + 2 && target[0] == '/' &&
+                    target[length + 1] == '/' &&
+                    sodium_memcmp(target + 1, token->hex, length) == 0;
+    return accepted ? target + length + 2 : NULL;
+}

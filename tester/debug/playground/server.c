@@ -1,0 +1,346 @@
+/* server.c - the web server of "raftlab play".
+ * Layer: tester/debug/playground. See server.h.
+ *
+ * The server keeps no cluster. The page posts its whole scenario, and a worker
+ * process plays it from the start, so no Raft can block or crash the server.
+ *
+ *     GET  /TOKEN/        the page
+ *     POST /TOKEN/run     play a scenario (turn.h)
+ *     GET  /TOKEN/stamp   has the solution been edited? */
+#include "tester/debug/playground/server.h"
+
+#include <errno.h>
+#include <event2/buffer.h>
+#include <event2/event.h>
+#include <event2/http.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/descriptors.h"
+#include "tester/debug/playground/front.h"
+#include "tester/debug/playground/guard.h"
+#include "tester/debug/playground/turn.h"
+#include "tester/run/cage/compile_enter.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/util/files.h"
+#include "tester/util/hash.h"
+
+enum { HEADER_BYTES = 32768, IDLE_S = 60, ANSWER_FD = 3 };
+enum { REPLY_FORBIDDEN = 403, REPLY_CONFLICT = 409 };
+
+static const int signals[] = {SIGCHLD, SIGINT, SIGTERM, SIGHUP};
+enum { SIGNALS = sizeof(signals) / sizeof(signals[0]) };
+
+struct worker {
+    pid_t pid;                      /* 0: it has been waited for */
+    struct evhttp_request *request; /* NULL: there is no worker */
+    struct event *readable;         /* the pipe with its answer */
+    struct evbuffer *answer;
+};
+
+struct web {
+    const struct options *options;
+    struct event_base *base;
+    struct token token;
+    char *page, *cache;
+    struct worker worker;
+};
+
+static void reply(struct evhttp_request *request, int status, const char *type,
+                  struct evbuffer *body)
+{
+    const char *const headers[][2] = {
+        {"Content-Type", type},
+        {"Cache-Control", "no-store"},
+        {"X-Content-Type-Options", "nosniff"},
+        {"Referrer-Policy", "same-origin"},
+        {"Content-Security-Policy", "frame-ancestors 'none'"},
+    };
+    for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++) {
+        if (evhttp_add_header(evhttp_request_get_output_headers(request),
+                              headers[i][0], headers[i][1]) != 0) {
+            evhttp_send_error(request, HTTP_INTERNAL, NULL);
+            return;
+        }
+    }
+    evhttp_send_reply(request, status, NULL, body);
+}
+
+static void reply_text(struct evhttp_request *request, int status,
+                       const char *type, const char *text)
+{
+    evbuffer_add(evhttp_request_get_output_buffer(request), text, strlen(text));
+    reply(request, status, type, NULL);
+}
+
+static void refuse(struct evhttp_request *request, int status, const char *why)
+{
+    reply_text(request, status, "text/plain; charset=utf-8", why);
+}
+
+/* ---- The worker ---------------------------------------------------------*/
+
+static void worker_forget(struct worker *worker)
+{
+    if (worker->readable) {
+        int fd = event_get_fd(worker->readable);
+        event_free(worker->readable);
+        close(fd);
+    }
+    if (worker->answer) {
+        evbuffer_free(worker->answer);
+    }
+    *worker = (struct worker){.request = NULL};
+}
+
+static void worker_stop(struct worker *worker, int status, const char *why)
+{
+    if (worker->pid > 0) {
+        kill(worker->pid, SIGTERM);
+    }
+    if (worker->request) {
+        refuse(worker->request, status, why);
+    }
+    worker_forget(worker);
+}
+
+static void on_answer(evutil_socket_t fd, short what, void *context)
+{
+    struct worker *worker = context;
+    (void)what;
+    int size = evbuffer_read(worker->answer, fd, -1);
+    if (size > 0 || (size < 0 && errno == EINTR)) {
+        return;
+    }
+    if (evbuffer_get_length(worker->answer) == 0) {
+        worker_stop(worker, HTTP_INTERNAL, "The run ended without a result.\n");
+        return;
+    }
+    reply(worker->request, HTTP_OK, "application/json", worker->answer);
+    worker_forget(worker);
+}
+
+/* Neither a run nor a compiler may inherit a socket. */
+static _Noreturn void work(const struct web *web, const struct bytes *scenario,
+                           int answer, pid_t server, const sigset_t *mask)
+{
+    char *text = NULL;
+    size_t size = 0;
+    signal(SIGCHLD, SIG_DFL);
+    interrupt_watch();
+    if (dup2(answer, ANSWER_FD) < 0 ||
+        fcntl(ANSWER_FD, F_SETFD, FD_CLOEXEC) != 0 ||
+        !descriptors_close_from(ANSWER_FD + 1) ||
+        prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || getppid() != server ||
+        sigprocmask(SIG_SETMASK, mask, NULL) != 0) {
+        _exit(STATUS_USAGE);
+    }
+    /* In memory first, so that a worker that dies leaves no half answer. */
+    FILE *draft = open_memstream(&text, &size);
+    if (draft && scenario) {
+        turn_run(web->options, web->cache, *scenario, draft);
+    } else if (draft) {
+        turn_stamp(web->options, draft);
+    }
+    FILE *to = draft && fclose(draft) == 0 ? fdopen(ANSWER_FD, "w") : NULL;
+    bool sent = to && fwrite(text, 1, size, to) == size && fclose(to) == 0;
+    _exit(sent ? STATUS_PASSED : STATUS_USAGE);
+}
+
+/* Signals wait until the child has replaced libevent's handlers. */
+static pid_t fork_worker(const struct web *web, const struct bytes *scenario,
+                         int answer)
+{
+    sigset_t all, before;
+    pid_t server = getpid();
+    sigfillset(&all);
+    if (sigprocmask(SIG_BLOCK, &all, &before) != 0) {
+        return -1;
+    }
+    pid_t pid = fork();
+    if (pid == 0) {
+        work(web, scenario, answer, server, &before);
+    }
+    sigprocmask(SIG_SETMASK, &before, NULL);
+    return pid;
+}
+
+/* scenario: NULL asks for the stamp. */
+static void worker_start(struct web *web, struct evhttp_request *request,
+                         const struct bytes *scenario)
+{
+    static const char failed[] = "This machine cannot start another process.\n";
+    struct worker *worker = &web->worker;
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        refuse(request, HTTP_SERVUNAVAIL, failed);
+        return;
+    }
+    *worker = (struct worker){.pid = fork_worker(web, scenario, ends[1]),
+                              .request = request,
+                              .readable = event_new(web->base, ends[0],
+                                                    EV_READ | EV_PERSIST,
+                                                    on_answer, worker),
+                              .answer = evbuffer_new()};
+    close(ends[1]);
+    if (!worker->readable) {
+        close(ends[0]);
+    }
+    if (worker->pid < 0 || !worker->readable || !worker->answer ||
+        event_add(worker->readable, NULL) != 0) {
+        worker_stop(worker, HTTP_SERVUNAVAIL, failed);
+    }
+}
+
+/* ---- Requests and signals -----------------------------------------------*/
+
+static void on_request(struct evhttp_request *request, void *context)
+{
+    struct web *web = context;
+    const struct evkeyvalq *headers = evhttp_request_get_input_headers(request);
+    const char *route =
+        guard_route(&web->token, evhttp_request_get_uri(request),
+                    evhttp_find_header(headers, "Host"),
+                    evhttp_find_header(headers, "Origin"));
+    bool posts = evhttp_request_get_command(request) == EVHTTP_REQ_POST;
+    if (!route) {
+        refuse(request, REPLY_FORBIDDEN,
+               "Open the whole address that raftlab play has printed. It "
+               "changes with each start.\n");
+    } else if (!posts && route[0] == '\0') {
+        reply_text(request, HTTP_OK, "text/html; charset=utf-8", web->page);
+    } else if (!posts && strcmp(route, "stamp") == 0) {
+        if (web->worker.request) {
+            refuse(request, REPLY_CONFLICT, "A run is in progress.\n");
+        } else {
+            worker_start(web, request, NULL);
+        }
+    } else if (posts && strcmp(route, "run") == 0) {
+        struct evbuffer *body = evhttp_request_get_input_buffer(request);
+        const void *text = evbuffer_pullup(body, -1);
+        struct bytes scenario = text ? bytes_of(text, evbuffer_get_length(body))
+                                     : bytes_of_text("");
+        worker_stop(&web->worker, REPLY_CONFLICT,
+                    "A later click has replaced this run.\n");
+        worker_start(web, request, &scenario);
+    } else {
+        refuse(request, HTTP_NOTFOUND, "There is no such page.\n");
+    }
+}
+
+static void on_signal(evutil_socket_t number, short what, void *context)
+{
+    struct web *web = context;
+    (void)what;
+    if (number != SIGCHLD) {
+        event_base_loopbreak(web->base);
+    }
+    for (pid_t pid; (pid = waitpid(-1, NULL, WNOHANG)) > 0;) {
+        if (pid == web->worker.pid) {
+            web->worker.pid = 0; /* the number may be reused */
+        }
+    }
+}
+
+/* ---- Starting and stopping ----------------------------------------------*/
+
+/* Returns the port, or -1 with errno. */
+static int listen_on(struct evhttp *http, int port)
+{
+    struct sockaddr_in address = {
+        .sin_family = AF_INET,
+        .sin_port = htons((uint16_t)port),
+        .sin_addr = {htonl(INADDR_LOOPBACK)},
+    };
+    socklen_t size = sizeof(address);
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0) {
+        return -1;
+    }
+    if (evutil_make_listen_socket_reuseable(fd) != 0 ||
+        bind(fd, (struct sockaddr *)&address, size) != 0 ||
+        listen(fd, SOMAXCONN) != 0 ||
+        getsockname(fd, (struct sockaddr *)&address, &size) != 0 ||
+        evhttp_accept_socket(http, fd) != 0) {
+        int reason = errno;
+        close(fd);
+        errno = reason;
+        return -1;
+    }
+    return ntohs(address.sin_port);
+}
+
+static bool serve(struct web *web, struct evhttp *http)
+{
+    evhttp_set_allowed_methods(http, EVHTTP_REQ_GET | EVHTTP_REQ_POST);
+    evhttp_set_max_body_size(http, SCENARIO_BYTES_MAX);
+    evhttp_set_max_headers_size(http, HEADER_BYTES);
+    evhttp_set_timeout(http, IDLE_S);
+    evhttp_set_gencb(http, on_request, web);
+    int port = listen_on(http, web->options->port);
+    if (port < 0) {
+        complain("cannot listen on 127.0.0.1:%d: %s; choose another --port",
+                 web->options->port, strerror(errno));
+        return false;
+    }
+    printf("Open this address in your browser. Ctrl-C stops the playground.\n"
+           "http://127.0.0.1:%d/%s/\n",
+           port, web->token.hex);
+    if (fflush(stdout) != 0 || event_base_dispatch(web->base) != 0) {
+        complain("the playground has stopped: %s", strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+static bool serve_until_signal(struct web *web)
+{
+    struct event *events[SIGNALS] = {NULL};
+    struct evhttp *http = evhttp_new(web->base);
+    bool ready = http != NULL;
+    for (int i = 0; ready && i < SIGNALS; i++) {
+        events[i] = evsignal_new(web->base, signals[i], on_signal, web);
+        ready = events[i] && event_add(events[i], NULL) == 0;
+    }
+    if (!ready) {
+        complain("cannot start the server: %s", strerror(errno));
+    }
+    bool served = ready && serve(web, http);
+    worker_stop(&web->worker, HTTP_SERVUNAVAIL, "The playground has ended.\n");
+    for (int i = 0; i < SIGNALS && events[i]; i++) {
+        event_free(events[i]);
+    }
+    if (http) {
+        evhttp_free(http);
+    }
+    while (wait(NULL) > 0) { /* workers may still write to the cache */
+    }
+    return served;
+}
+
+bool playground_serve(const struct options *options,
+                      const struct scenario *first)
+{
+    struct web web = {.options = options};
+    if (!guard_token(&web.token) || !(web.base = event_base_new())) {
+        complain("cannot start the server: %s", strerror(errno));
+        return false;
+    }
+    hash_program(); /* each tape needs it, so compute it before any fork */
+    web.page = front_page(options->impl, first);
+    web.cache = folder_temporary("play");
+    bool served = web.cache && serve_until_signal(&web);
+    if (web.cache) {
+        remove_folder(web.cache);
+    }
+    event_base_free(web.base);
+    free(web.cache);
+    free(web.page);
+    return served;
+}

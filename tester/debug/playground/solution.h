@@ -1,0 +1,20 @@
+/* solution.h - the Raft that the playground runs, as it is on disk now.
+ * Layer: tester/debug/playground, internal. Not thread-safe; blocks on the disk
+ * and on the compiler. */
+#ifndef TESTER_DEBUG_PLAYGROUND_SOLUTION_H
+#define TESTER_DEBUG_PLAYGROUND_SOLUTION_H
+
+#include "tester/run/setup/implementation.h"
+#include "tester/util/seal.h"
+
+/* A text that changes whenever options->impl is edited. It is empty for the
+ * reference, and for files that cannot be read. */
+struct digest solution_stamp(const struct options *options);
+
+/* Open the solution that has this stamp. Sources are compiled into the folder
+ * `cache`, unless their plug-in is still there. False: the reason, such as the
+ * compiler's messages, has been printed to standard error. */
+bool solution_open(const struct options *options, const struct digest *stamp,
+                   const char *cache, struct implementation *impl);
+
+#endif

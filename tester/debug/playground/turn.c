@@ -1,0 +1,175 @@
+/* turn.c - answers one request of the page, in a process of its own.
+ * Layer: tester/debug/playground. See turn.h. */
+#include "tester/debug/playground/turn.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "labrpc/flow.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/scenario_test.h"
+#include "tester/debug/diagnose/diagnosis.h"
+#include "tester/debug/playground/solution.h"
+#include "tester/debug/view/picture.h"
+#include "tester/debug/view/quote.h"
+#include "tester/run/report/print_replay.h"
+#include "tester/run/setup/interrupt.h"
+
+enum {
+    CPU_S = 5, /* somebody is waiting; 1000 steps take less than 1 s */
+    TAPE_BYTES = 64 << 20,
+    HELD_MAX = 40, /* messages that are listed after a step, the oldest ones */
+    TEXT_BYTES = 1 << 16,
+};
+
+/* The name under which the page saves it. */
+static const char scenario_name[] = "playground.json";
+
+/* Put what the page needs on the tape. Such events do not change the hash. */
+static void tell_step_end(const struct scenario_step *step,
+                          const enum play_result *result, const char *why)
+{
+    struct flow_message message;
+    (void)step;
+    if (!result) {
+        return;
+    }
+    for (size_t at = 0;
+         at < HELD_MAX && flow_kept(lab_running()->net, at, &message); at++) {
+        tell_thread("held", ARGS(NUMBER("call", message.call),
+                                 NUMBER("is_reply", message.is_reply)));
+    }
+    tell_thread("step_end", ARGS(WORD("refused", *result != PLAYED, why)));
+}
+
+static void write_text(const char *name, const char *text, FILE *to)
+{
+    fprintf(to, ",\"%s\":", name);
+    quote_text(text, TEXT_BYTES, to);
+}
+
+static void write_picture(const struct options *options, struct tape *tape,
+                          FILE *to)
+{
+    char again[PATH_MAX] = "";
+    FILE *command = fmemopen(again, sizeof(again) - 1, "w");
+    if (command) {
+        print_command(options, "run", scenario_name, NULL, command);
+        fclose(command);
+    }
+    struct page page = picture_page(tape, again);
+    putc(',', to);
+    page_write_runs(&page, to);
+}
+
+static void write_cause(struct runner_job job, const struct verdict *verdict,
+                        FILE *to)
+{
+    static struct diagnosis diagnosis;
+    if (verdict->kind == VERDICT_FAIL) {
+        diagnosis_make(&diagnosis, job, verdict->kind, verdict->rule,
+                       verdict->run.hash, false);
+        write_text("cause", diagnosis.cause, to);
+    }
+}
+
+/* With the seed and policy of "raftlab run", so that the hash is the same. */
+static void play(const struct options *options,
+                 const struct implementation *impl, const struct lab_test *test,
+                 FILE *to)
+{
+    static struct verdict verdict;
+    const struct scenario *scenario = test->scenario;
+    struct runner_job job = {
+        .test = test,
+        .run = {.seed = scenario->seed > 0 ? scenario->seed : 1,
+                .policy = (enum sim_policy)scenario->policy,
+                .impl = implementation_raft(impl, test),
+                .service = implementation_service(impl, test->service)}};
+    struct runner_options limits = {
+        .limit_s = CPU_S, .trace_bytes = TAPE_BYTES, .stop = interrupt_watch()};
+    FILE *events = tmpfile();
+    play_observe(tell_step_end);
+    struct tape *tape =
+        events ? picture_record(job, implementation_path(impl, test), limits,
+                                events, &verdict)
+               : NULL;
+    if (tape) {
+        fprintf(to, ",\"hash\":\"%016" PRIx64 "\"", verdict.run.hash);
+        write_text("output", verdict.output, to);
+        write_cause(job, &verdict, to);
+        write_picture(options, tape, to);
+        tape_close(tape);
+    } else {
+        complain("the run could not be recorded: %s", strerror(errno));
+    }
+    if (events) {
+        fclose(events);
+    }
+}
+
+static void open_and_play(const struct options *options, const char *cache,
+                          const struct digest *stamp, struct bytes text,
+                          FILE *to)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    struct scenario scenario;
+    struct implementation impl;
+    if (!scenario_parse(scenario_name, text, &scenario, error)) {
+        complain("%s", error);
+        return;
+    }
+    struct lab_test test =
+        scenario_as_test(scenario_name, scenario_name, &scenario);
+    if (solution_open(options, stamp, cache, &impl)) {
+        if (implementation_has(&impl, &test)) {
+            play(options, &impl, &test, to);
+        }
+        implementation_close(&impl);
+    }
+    scenario_release(&scenario);
+}
+
+/* Collect standard error in memory. If that fails, messages still reach the
+ * terminal. Returns the descriptor, or -1. */
+static int begin(const struct options *options, struct digest *stamp, FILE *to)
+{
+    int messages = memfd_create("messages", MFD_CLOEXEC);
+    if (messages >= 0 && dup2(messages, STDERR_FILENO) < 0) {
+        close(messages);
+        messages = -1;
+    }
+    *stamp = solution_stamp(options);
+    fprintf(to, "{\"stamp\":\"%s\"", stamp->hex);
+    return messages;
+}
+
+static void end(int messages, FILE *to)
+{
+    static char text[TEXT_BYTES];
+    ssize_t size = messages < 0 ? 0 : pread(messages, text, TEXT_BYTES - 1, 0);
+    text[size > 0 ? size : 0] = '\0';
+    write_text("messages", text, to);
+    fputs("}\n", to);
+}
+
+void turn_run(const struct options *options, const char *cache,
+              struct bytes scenario, FILE *to)
+{
+    struct digest stamp;
+    int messages = begin(options, &stamp, to);
+    open_and_play(options, cache, &stamp, scenario, to);
+    end(messages, to);
+}
+
+void turn_stamp(const struct options *options, FILE *to)
+{
+    struct digest stamp;
+    end(begin(options, &stamp, to), to);
+}

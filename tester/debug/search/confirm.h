@@ -1,0 +1,34 @@
+/* confirm.h - makes sure of what a search has found.
+ * Layer: tester/debug/search; includes scenario, tester/cluster/scenario,
+ * tester/run/process. */
+#ifndef TESTER_DEBUG_SEARCH_CONFIRM_H
+#define TESTER_DEBUG_SEARCH_CONFIRM_H
+
+#include "tester/debug/search/board.h"
+#include "tester/run/process/runner.h"
+
+enum { CONFIRM_SEEDS = 20 };
+
+struct finding {
+    struct scenario_step steps[SEARCH_DEPTH_MAX];
+    size_t count;
+    int servers;
+    uint32_t voters; /* as in a scenario */
+    int failed;      /* at so many seeds; 0: it is none */
+    int seeds; /* that were tried: CONFIRM_SEEDS, or fewer if each takes long */
+    struct verdict verdict; /* of the first of these */
+    uint64_t seed;          /* and its seed */
+};
+
+/* What a search within these bounds has found, as steps. Code under test may
+ * have written to the board, so only numbers of steps are taken from there. */
+void finding_take(struct finding *finding, const struct search_bounds *bounds,
+                  const struct schedule *schedule);
+
+/* Play the steps as an ordinary scenario, at seeds from that of *run on. One
+ * that hangs or eats memory is tried at one seed. Returns what runner_run()
+ * does. */
+enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
+                             const struct runner_options *options);
+
+#endif

@@ -1,0 +1,260 @@
+/* search_results.c - what came of a search, as text, as a scenario and as JSON.
+ * Layer: tester/debug/search. See searching.h. */
+#include "tester/debug/search/searching.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/version.h"
+#include "tester/cluster/scenario/kinds.h"
+#include "tester/run/setup/options.h"
+
+static void print_verdict_lines(const struct verdict *verdict)
+{
+    printf("%s%s%s: %s\n", verdict_text(verdict->kind),
+           verdict->rule[0] ? ", " : "", verdict->rule, verdict->what);
+    if (verdict->where[0]) {
+        printf("  %s\n", verdict->where);
+    }
+}
+
+static void print_finding(const struct finding *finding)
+{
+    printf("found: %zu steps break a rule at %d of %d seeds\n", finding->count,
+           finding->failed, finding->seeds);
+    for (size_t i = 0; i < finding->count; i++) {
+        char sentence[256];
+        step_sentence(&finding->steps[i], sentence, sizeof(sentence));
+        printf("%4zu. %s\n", i + 1, sentence);
+    }
+    print_verdict_lines(&finding->verdict);
+}
+
+/* Name the kinds of steps that are in the set, or else those that are not. */
+static void print_kinds(const char *before, unsigned kinds, bool in)
+{
+    /* Steps of raftapi/members.h are named only by a search that has one. */
+    int end = kinds >> DO_CHANGE != 0 ? SCENARIO_KINDS : DO_AGREE;
+    for (int kind = 0; kind < end; kind++) {
+        if (kind_is_searched(kind) && (kinds >> kind & 1) == in) {
+            printf("%s%s", before, step_word((enum scenario_kind)kind));
+            before = ", ";
+        }
+    }
+}
+
+static int depth_reached(const struct search_pass *pass)
+{
+    return !pass->board            ? 0
+           : pass->board->complete ? pass->bounds.depth
+                                   : pass->board->level;
+}
+
+static void print_narrow_pass(const struct search_pass *pass)
+{
+    printf("also with %s", pass->name);
+    print_kinds(" (", pass->bounds.kinds, true);
+    if (depth_reached(pass) == 0) {
+        puts("): no steps were left for this");
+    } else {
+        printf("): all schedules of up to %d steps\n", depth_reached(pass));
+    }
+}
+
+/* "All schedules" holds only for the kinds of steps that were tried. */
+static void print_scope(const struct searching *search)
+{
+    unsigned kinds = search->passes[0].bounds.kinds;
+    print_kinds("steps tried: ", kinds, true);
+    for (size_t i = 1; i < search->pass_count; i++) {
+        fputs(i == 1 ? "\n" : "", stdout);
+        print_narrow_pass(&search->passes[i]);
+        kinds |= search->passes[i].bounds.kinds;
+    }
+    print_kinds(search->pass_count > 1 ? "left out: " : "; left out: ", kinds,
+                false);
+    if (search->pass_count > 1) {
+        printf("; two late messages; any two of late messages, snapshots and "
+               "crashes in one schedule");
+    } else if (!(kinds >> DO_RELEASE & 1)) {
+        printf("; no message is held and delivered late");
+    } else {
+        printf("; no reply to a leader is held");
+    }
+    if (kinds >> DO_CHANGE != 0) {
+        printf("; no two elections in a row, and no change of the leader "
+               "itself, of learners, or of several voters; a change step "
+               "never reaches a server that it leaves out");
+    }
+    puts("\nstates that differ only in a server's memory count as one");
+}
+
+static void print_nothing(const struct searching *search)
+{
+    const struct board *board = search->passes[0].board;
+    const struct search_bounds *bounds = &search->passes[0].bounds;
+    uint64_t unjudged = 0;
+    if (board->complete) {
+        printf("nothing found: all schedules of up to %d steps", bounds->depth);
+    } else if (board->judged == board->judged_until) {
+        printf("nothing found in all schedules of up to %d steps",
+               board->level);
+    } else {
+        printf("nothing found in all schedules of up to %d steps, and in some "
+               "of %d",
+               board->level, board->level + 1);
+    }
+    printf(", with %d servers, and at most %d command%s and %d crash%s%s\n",
+           bounds->servers, bounds->commands, bounds->commands == 1 ? "" : "s",
+           bounds->faults, bounds->faults == 1 ? "" : "es",
+           search->late ? ": stopped by --seconds, so another run may see more "
+                          "or less"
+                        : "");
+    print_scope(search);
+    for (size_t i = 0; i < search->pass_count && search->passes[i].board; i++) {
+        unjudged += search->passes[i].board->unjudged;
+    }
+    if (unjudged > 0) {
+        printf("%" PRIu64 " steps could not be judged: they took too much "
+               "memory or time, or ended a run only once\n",
+               unjudged);
+    }
+}
+
+/* SCENARIO_KINDS: of all kinds. */
+static uint64_t unplayed(const struct searching *search, int kind)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < search->pass_count && search->passes[i].board; i++) {
+        for (int k = 0; k < SCENARIO_KINDS; k++) {
+            bool counts = kind == k || kind == SCENARIO_KINDS;
+            sum += counts ? search->passes[i].board->unplayed[k] : 0;
+        }
+    }
+    return sum;
+}
+
+static void print_unplayed(const struct searching *search)
+{
+    const char *before = " (";
+    uint64_t all = unplayed(search, SCENARIO_KINDS);
+    if (all == 0) {
+        return;
+    }
+    printf("%" PRIu64 " step%s could not be played", all, all == 1 ? "" : "s");
+    for (int kind = 0; kind < SCENARIO_KINDS; kind++) {
+        if (unplayed(search, kind) > 0) {
+            printf("%s%s %" PRIu64, before, step_word((enum scenario_kind)kind),
+                   unplayed(search, kind));
+            before = ", ";
+        }
+    }
+    puts("), and no schedule continues after those");
+}
+
+void searching_print(const struct searching *search)
+{
+    if (!verdict_passed(search->verdict.kind)) {
+        puts("the cluster did not get as far as the first step:");
+        print_verdict_lines(&search->verdict);
+        return;
+    }
+    if (search->finding.failed > 0) {
+        print_finding(&search->finding);
+    } else if (search->trial.kind != VERDICT_PASS) {
+        printf("not searched: this Raft could not be made to elect and "
+               "replicate by script: %s\n",
+               search->trial.what);
+        print_unplayed(search);
+    } else {
+        print_nothing(search);
+        print_unplayed(search);
+    }
+    uint64_t states = 0, unrewound = 0;
+    for (size_t i = 0; i < search->pass_count && search->passes[i].board; i++) {
+        states += search->passes[i].board->node_count;
+        unrewound += search->passes[i].board->unrewound;
+    }
+    printf("%" PRIu64 " steps judged, %" PRIu64 " different states",
+           search->judged, states);
+    if (!search->options->graded) { /* there it is feedback */
+        printf(", %.1f s", search->wall_s);
+        if (unrewound > 0) {
+            printf(" (slower, as %" PRIu64 " steps could not be rewound)",
+                   unrewound);
+        }
+    }
+    putchar('\n');
+}
+
+void searching_write(const struct searching *search, FILE *to)
+{
+    char minimal[96], title[160], verdict[32], impl[PATH_MAX];
+    const struct finding *finding = &search->finding;
+    const char *rule = finding->verdict.rule;
+    snprintf(impl, sizeof(impl), "%s", strrchr(search->impl_path, '/') + 1);
+    snprintf(verdict, sizeof(verdict), "%s",
+             verdict_text(finding->verdict.kind));
+    snprintf(title, sizeof(title), "%s in %zu steps", rule[0] ? rule : verdict,
+             finding->count);
+    snprintf(minimal, sizeof(minimal),
+             "no step can be left out; %d of %d seeds", finding->failed,
+             finding->seeds);
+    const struct scenario scenario = {
+        .title = title,
+        .servers = finding->servers,
+        .voters = finding->voters,
+        .seed = search->run.seed,
+        .policy = search->run.policy,
+        .steps = (struct scenario_step *)finding->steps,
+        .count = finding->count,
+        .breaks = {.verdict = verdict,
+                   .rule = rule[0] ? (char *)rule : NULL,
+                   .at_step = (int)finding->count},
+        .minimal = minimal,
+        .origin = {.by = "search", .impl = impl, .raftlab = RAFTLAB_VERSION},
+    };
+    scenario_write(&scenario, to);
+}
+
+json_t *searching_json(const struct searching *search)
+{
+    bool searchable =
+        search->trial.kind == VERDICT_PASS || search->finding.failed > 0;
+    json_t *passes = json_array();
+    json_t *object = json_object();
+    json_object_set_new(object, "steps_judged",
+                        json_integer((json_int_t)search->judged));
+    json_object_set_new(
+        object, "steps_not_played",
+        json_integer((json_int_t)unplayed(search, SCENARIO_KINDS)));
+    json_object_set_new(object, "searchable", json_boolean(searchable));
+    json_object_set_new(
+        object, "complete_to_depth",
+        json_integer(searchable ? depth_reached(&search->passes[0]) : 0));
+    for (size_t i = 1; i < search->pass_count; i++) {
+        json_array_append_new(
+            passes,
+            json_pack("{sssi}", "with", search->passes[i].name,
+                      "complete_to_depth",
+                      searchable ? depth_reached(&search->passes[i]) : 0));
+    }
+    json_object_set_new(object, "also", passes);
+    json_object_set_new(object, "found",
+                        json_boolean(search->finding.failed > 0));
+    json_object_set_new(object, "wall_s", json_real(search->wall_s));
+    if (search->finding.failed > 0) {
+        char *text = NULL;
+        size_t size = 0;
+        FILE *stream = open_memstream(&text, &size);
+        LAB_ASSERT(stream);
+        searching_write(search, stream);
+        fclose(stream);
+        json_object_set_new(object, "scenario", json_loads(text, 0, NULL));
+        free(text);
+    }
+    return object;
+}

@@ -1,0 +1,59 @@
+/* actions.h - what a test did, at its times, with parts left out.
+ * Layer: tester/debug/shrink.
+ *
+ * An action is a call of a script (tester/cluster/tape/script.h) that a test
+ * could have done without: a fault, a command, a question, a call of a clerk. A
+ * process has one list of them at a time. */
+#ifndef TESTER_DEBUG_SHRINK_ACTIONS_H
+#define TESTER_DEBUG_SHRINK_ACTIONS_H
+
+#include "tester/cluster/tape/calls.h"
+#include "tester/debug/shrink/prober.h"
+
+/* What judges the run beside the oracle. */
+enum ending {
+    ENDING_RECORDED, /* the check that failed on the tape */
+    ENDING_HISTORY, /* the calls of clerks are linearizable, if there are any */
+    ENDING_PROGRESS, /* premise.h */
+};
+
+struct actions {
+    const struct lab_test *test;
+    struct call **calls; /* those that are left, by time */
+    size_t count;
+    struct call unreliable; /* stands for a network that is so from the start */
+    struct call *losses;    /* the only messages that it loses, */
+    size_t loss_count;      /* if there are any */
+    enum ending ending;
+    sim_ns end;         /* of the recorded run, or when it began to hang */
+    bool watches_saves; /* tester/cluster/harness/durable.h */
+    bool hangs;         /* its time ran out */
+};
+
+enum actions_fit {
+    ACTIONS_FAIL,   /* as the test did */
+    ACTIONS_PASS,   /* only a check in the test's body sees the failure */
+    ACTIONS_DIFFER, /* the tape cannot be played, or gives another run */
+};
+
+/* Read the tape of the prober's last run, play it exactly, and find the ending
+ * with which it fails. Where the check of an ending takes the place of one of
+ * the test, the prober gets its key. The struct may not move. */
+enum actions_fit actions_open(struct actions *actions, struct prober *prober,
+                              FILE *tape);
+void actions_close(struct actions *actions);
+
+struct subject actions_subject(struct actions *actions);
+
+/* Leave out what the failure does not need. True: the rest is 1-minimal. */
+bool actions_shrink(struct actions *actions, struct prober *prober);
+
+/* Make each message that the network still loses an action of its own, which
+ * actions_shrink() can leave out. Once. False: there is none, or too many. */
+bool actions_single_out(struct actions *actions, struct prober *prober);
+
+/* Keep in the list a set of actions, as late as possible, without which the run
+ * passes; an empty one if it fails without any. True: it is 1-minimal. */
+bool actions_find_decisive(struct actions *actions, struct prober *prober);
+
+#endif

@@ -1,0 +1,117 @@
+/* failing_run.c - the failing run that a command line names.
+ * Layer: tester/debug/shrink. See failing_run.h. */
+#include "tester/debug/shrink/failing_run.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/last_failure.h"
+#include "tester/run/setup/options.h"
+#include "tester/run/setup/selection.h"
+#include "tester/util/new_file.h"
+
+enum { DEFAULT_S = 30 };
+
+static const struct lab_test *find_test(struct options *options,
+                                        const char *command)
+{
+    struct selection selection;
+    if (options->name_count == 0 && !options->seed_given &&
+        !last_failure_load(options)) {
+        return NULL;
+    }
+    if (options->name_count != 1 || !options->seed_given) {
+        complain("%s needs one test and the seed at which it fails, such as: "
+                 "raftlab %s TestBackup2B --seed 7",
+                 command, command);
+        return NULL;
+    }
+    if (!selection_make(options, &selection)) {
+        return NULL;
+    }
+    const struct lab_test *test =
+        selection.count == 1 ? selection.tests[0] : NULL;
+    if (!test) {
+        complain("%s: '%s' selects %zu tests; %s takes one", command,
+                 options->names[0], selection.count, command);
+    }
+    free(selection.tests);
+    return test;
+}
+
+/* Find out at once whether files can be written there. */
+static bool find_stem(const char *path, const char *ending, char stem[PATH_MAX])
+{
+    struct new_file file;
+    const char *dot = strrchr(path, '.');
+    if (!dot || strcmp(dot, ending) != 0) {
+        complain("-o '%s': the name must end in %s", path, ending);
+        return false;
+    }
+    if (new_file_open(&file, path) != LAB_OK) {
+        complain("cannot write %s: %s", path, strerror(errno));
+        return false;
+    }
+    new_file_drop(&file);
+    snprintf(stem, PATH_MAX, "%.*s", (int)(dot - path), path);
+    return true;
+}
+
+static int tell(struct story *story, const struct failing_run_command *command,
+                const char *stem)
+{
+    const struct verdict *verdict = &story->prober.verdict;
+    const struct failure_key *key = &story->first_key;
+    printf("%s, seed %" PRIu64 ": %s", story->prober.test->name,
+           story->options.seed, verdict_text(key->kind));
+    if (verdict_passed(key->kind)) {
+        puts(", so there is nothing to explain");
+        if (story->diagnosis.cause[0] != '\0') {
+            printf("  but %s\n", story->diagnosis.cause);
+        }
+        return STATUS_PASSED;
+    }
+    printf("%s%s at %.3f s\n  %s%s%s\n", key->detail[0] ? " " : "", key->detail,
+           (double)verdict->run.now / 1e9, key->rule, key->rule[0] ? ": " : "",
+           verdict->what);
+    fflush(stdout);
+    if (!story_is_possible(key->kind)) {
+        puts("such a run cannot be repeated many times: use replay or debug");
+        return STATUS_FAILED;
+    }
+    if (!command->tell(story, stem) || !story_draw(story, stem)) {
+        return STATUS_USAGE;
+    }
+    printf("picture: %s.html\n", stem);
+    return STATUS_FAILED;
+}
+
+int failing_run_main(const struct options *given,
+                     const struct failing_run_command *command)
+{
+    static struct story story;
+    struct options options = *given;
+    struct implementation impl;
+    char stem[PATH_MAX];
+    int status = STATUS_USAGE;
+    int seconds =
+        options.search.seconds > 0 ? options.search.seconds : DEFAULT_S;
+    const volatile sig_atomic_t *interrupted = interrupt_watch();
+    const struct lab_test *test = find_test(&options, command->name);
+    if (test &&
+        find_stem(options.output_path ? options.output_path : command->output,
+                  strrchr(command->output, '.'), stem) &&
+        implementation_open(&options, &impl)) {
+        if (implementation_has(&impl, test)) {
+            if (story_open(&story, &options, &impl, test, seconds)) {
+                status = tell(&story, command, stem);
+            }
+            story_close(&story);
+        }
+        implementation_close(&impl);
+    }
+    return *interrupted ? STATUS_INTERRUPTED : status;
+}

@@ -1,0 +1,48 @@
+/* key.c - when two runs fail in the same way.
+ * Layer: tester/debug/shrink. See key.h. */
+#include "tester/debug/shrink/key.h"
+
+#include <stdio.h>
+#include <string.h>
+
+bool key_needs_places(const struct verdict *verdict)
+{
+    return !verdict_passed(verdict->kind) && verdict->kind != VERDICT_FAIL &&
+           verdict->kind != VERDICT_TIMEOUT;
+}
+
+/* Of places, the one whose function comes first in the alphabet: which of two
+ * threads closes a deadlock or a race is chance. */
+static const char *place_of(const struct verdict *verdict)
+{
+    const char *least = NULL;
+    const char *at = verdict->places;
+    while (at && (at = strstr(at, " in "))) {
+        at += strlen(" in ");
+        least = !least || strcmp(at, least) < 0 ? at : least;
+        at = strchr(at, '\n');
+    }
+    return least ? least : verdict->where;
+}
+
+struct failure_key key_of(const struct verdict *verdict)
+{
+    struct failure_key key = {.kind = verdict->kind};
+    const char *place = key_needs_places(verdict) ? place_of(verdict) : "";
+    memcpy(key.rule, verdict->rule, sizeof(key.rule));
+    if (place[0] != '\0') {
+        snprintf(key.detail, sizeof(key.detail), "in %.*s",
+                 (int)strcspn(place, " ,\n"), place);
+    } else if (strcmp(key.rule, "linearizability") == 0) {
+        snprintf(key.detail, sizeof(key.detail), "by %s",
+                 verdict->append_twice ? "an append that counts twice"
+                                       : "a stale or lost value");
+    }
+    return key;
+}
+
+bool key_equal(const struct failure_key *a, const struct failure_key *b)
+{
+    return a->kind == b->kind && strcmp(a->rule, b->rule) == 0 &&
+           strcmp(a->detail, b->detail) == 0;
+}

@@ -1,0 +1,22 @@
+/* key.h - when two runs fail in the same way.
+ * Layer: tester/debug/shrink. */
+#ifndef TESTER_DEBUG_SHRINK_KEY_H
+#define TESTER_DEBUG_SHRINK_KEY_H
+
+#include "tester/cluster/harness/verdict.h"
+
+struct failure_key {
+    enum verdict_kind kind;
+    char rule[sizeof(((struct verdict *)0)->rule)];
+    /* Where the code crashed, waits or races, "in on_Append"; the kind of a
+     * wrong answer; or "". */
+    char detail[128];
+};
+
+/* Does the key of this verdict need its texts from explain()? */
+bool key_needs_places(const struct verdict *verdict);
+
+struct failure_key key_of(const struct verdict *verdict);
+bool key_equal(const struct failure_key *a, const struct failure_key *b);
+
+#endif

@@ -1,0 +1,59 @@
+/* losses.c - what the unreliable network has lost in a run, as actions.
+ * Layer: tester/debug/shrink. See losses.h. A message is named by its number on
+ * its end, so what happens on other ends does not rename it. */
+#include "tester/debug/shrink/losses.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/cluster/harness/servers.h"
+
+/* A run with more hosts or calls under way gets wrong numbers; then it fails no
+ * more, and keeps its losses as they are drawn. */
+enum { HOSTS = 256, CALLS_KEPT = 4096 };
+
+struct numbers {
+    uint32_t calls[HOSTS][CALL_SERVERS]; /* so far, in the caller's life */
+    uint32_t nth[CALLS_KEPT];
+};
+
+static void count_call(struct numbers *numbers, const struct event *event)
+{
+    uint32_t *calls = numbers->calls[(unsigned)event->server % HOSTS];
+    if (event->kind == EVENT_STEP && strcmp(event->step.name, "start") == 0) {
+        memset(calls, 0, sizeof(numbers->calls[0]));
+    } else if (event->kind == EVENT_RPC && event->rpc->what == LABRPC_SENT) {
+        numbers->nth[event->rpc->call % CALLS_KEPT] =
+            ++calls[(unsigned)event->rpc->to % CALL_SERVERS];
+    }
+}
+
+static bool make_action(const struct event *lost, uint64_t nth, int servers,
+                        struct call *action)
+{
+    char error[128];
+    const struct labrpc_event *rpc = lost->rpc;
+    struct labrpc_loss loss = {rpc->from, rpc->to, nth, rpc->is_reply};
+    struct event step = {.kind = EVENT_STEP,
+                         .at = lost->at,
+                         .server = rpc->from < servers ? rpc->from : -1,
+                         .step = {"allow_loss", LOSS_ARGS(loss)}};
+    return call_of_event(&step, servers, action, error, sizeof(error));
+}
+
+size_t losses_read(struct tape *tape, int servers,
+                   struct call losses[LOSSES_MAX])
+{
+    struct numbers *numbers = lab_xcalloc(1, sizeof(*numbers));
+    const struct event *event;
+    size_t count = 0;
+    while (count < LOSSES_MAX && (event = tape_next(tape))) {
+        count_call(numbers, event);
+        if (event->kind == EVENT_RPC && event->rpc->why == LABRPC_LOST) {
+            uint64_t nth = numbers->nth[event->rpc->call % CALLS_KEPT];
+            count += make_action(event, nth, servers, &losses[count]);
+        }
+    }
+    free(numbers);
+    return count < LOSSES_MAX ? count : 0;
+}

@@ -1,0 +1,87 @@
+/* plan.c - a scenario without times, as the shrinker changes it.
+ * Layer: tester/debug/shrink. See plan.h. */
+#include "tester/debug/shrink/plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/scenario_test.h"
+#include "tester/cluster/scenario/steer.h"
+
+void plan_add(struct shrink_plan *plan, struct scenario_step step)
+{
+    if (step.command[0] == '\0' &&
+        (step.kind == DO_SUBMIT || step.kind == DO_APPEND ||
+         step.kind == DO_AGREE || step.kind == DO_CHANGE)) {
+        snprintf(step.command, sizeof(step.command), "n%zu", plan->count);
+    }
+    if (plan->count < PLAN_STEPS_MAX) {
+        plan->steps[plan->count++] = step;
+    }
+}
+
+void plan_remove(void *state, size_t from, size_t to)
+{
+    struct shrink_plan *plan = state;
+    memmove(plan->steps + from, plan->steps + to,
+            (plan->count - to) * sizeof(plan->steps[0]));
+    plan->count -= to - from;
+}
+
+const struct scenario *plan_scenario(struct shrink_plan *plan)
+{
+    plan->head.steps = plan->steps;
+    plan->head.count = plan->count;
+    return &plan->head;
+}
+
+bool plan_is_valid(struct shrink_plan *plan)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    struct scenario read;
+    char *text = scenario_text(plan_scenario(plan));
+    bool valid = scenario_parse("plan", bytes_of_text(text), &read, error);
+    if (valid) {
+        scenario_release(&read);
+    }
+    free(text);
+    return valid;
+}
+
+/* Without one election most of the steps behind it cannot be played. If that
+ * ended the run, hardly any chunk could be left out. */
+static void play_leniently(struct cluster *c)
+{
+    const struct scenario *scenario = c->lab->test->scenario;
+    char why[PLAY_WHY_BYTES];
+    if (scenario->watch_saves) {
+        watch_saves(c);
+    }
+    play_begin(c);
+    for (size_t i = 0; i < scenario->count; i++) {
+        c->lab->verdict->scenario_step = (int)i + 1;
+        play_step(c, &scenario->steps[i], why, sizeof(why));
+    }
+}
+
+static struct lab_test test_of(void *state, struct lab_run *run)
+{
+    struct shrink_plan *plan = state;
+    struct lab_test test =
+        scenario_as_test(plan->head.title, "shrunk", plan_scenario(plan));
+    if (plan->lenient) {
+        test.body = play_leniently;
+    }
+    run->seed = plan->head.seed;
+    run->policy = (enum sim_policy)plan->head.policy;
+    run->time_limit_s = 0;
+    run->branch = NULL;
+    return test;
+}
+
+struct subject plan_subject(struct shrink_plan *plan)
+{
+    return (struct subject){plan, test_of};
+}

@@ -1,0 +1,224 @@
+/* prober.c - runs changed copies of a failing run.
+ * Layer: tester/debug/shrink. See prober.h. */
+#include "tester/debug/shrink/prober.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/cluster/tape/write.h"
+#include "tester/run/process/explain.h"
+#include "tester/util/wall_clock.h"
+
+enum {
+    BATCH = 32,
+    PROCESS_WORK = 10000, /* a process costs about as much as so many steps */
+};
+
+static const double seeds_grace_s = 0.5; /* behind the deadline */
+
+void prober_open(struct prober *prober, double seconds)
+{
+    prober->deadline_s = wall_s() + seconds;
+    prober->explainer = explainer_new();
+}
+
+void prober_close(struct prober *prober)
+{
+    explainer_free(prober->explainer);
+}
+
+bool prober_spent(const struct prober *prober)
+{
+    return prober->work <= 0 || prober->late || prober->error != 0 ||
+           *prober->interrupted;
+}
+
+/* ---- Batches ------------------------------------------------------------*/
+
+struct batch {
+    struct prober *prober;
+    struct subject subject;
+    const struct changes *changes; /* NULL: none, and all jobs count */
+    struct lab_test test;
+    struct runner_job jobs[BATCH];
+    int64_t work[BATCH];
+    size_t count;
+    size_t hit; /* the first job that is as wanted; count: none */
+    int hits;
+    volatile sig_atomic_t stop;
+};
+
+static struct runner_job *add_job(struct batch *batch, size_t number)
+{
+    struct runner_job *job = &batch->jobs[batch->count++];
+    struct subject subject = batch->subject;
+    *job = (struct runner_job){&batch->test, batch->prober->run, number};
+    batch->test = subject.test ? subject.test(subject.state, &job->run)
+                               : *batch->prober->test;
+    return job;
+}
+
+static void run_job(const struct runner_job *job, struct verdict *verdict,
+                    void *context)
+{
+    struct batch *batch = context;
+    struct lab_run run = job->run;
+    close(RUNNER_VERDICT_FD);
+    if (batch->changes) {
+        batch->changes->make(batch->changes->context, job->tag);
+        batch->test = batch->subject.test(batch->subject.state, &run);
+    }
+    if (run.tape_fd > 0) {
+        tape_begin(run.tape_fd);
+    }
+    lab_test_run(&batch->test, &run, verdict);
+}
+
+/* Time runs out with any Raft if a clerk reaches no majority. So that counts
+ * only in a step, or under the premise of actions.c, which is one. */
+static bool is_hit(struct prober *prober, const struct verdict *verdict)
+{
+    static struct verdict explained;
+    if (prober->wants_pass) {
+        return verdict_passed(verdict->kind);
+    }
+    if (verdict->kind != prober->key.kind ||
+        (verdict->kind == VERDICT_TIMEOUT && verdict->scenario_step == 0)) {
+        return false;
+    }
+    if (key_needs_places(verdict)) {
+        explained = *verdict;
+        explain(prober->explainer, &explained);
+        verdict = &explained;
+    }
+    struct failure_key key = key_of(verdict);
+    return key_equal(&key, &prober->key);
+}
+
+static bool is_wanted(const struct runner_job *job, void *context)
+{
+    const struct batch *batch = context;
+    return !batch->changes || (size_t)(job - batch->jobs) < batch->hit;
+}
+
+static bool job_done(const struct runner_job *job,
+                     const struct verdict *verdict, void *context)
+{
+    struct batch *batch = context;
+    size_t at = (size_t)(job - batch->jobs);
+    bool hit = is_hit(batch->prober, verdict);
+    batch->work[at] = PROCESS_WORK + (int64_t)(uint32_t)verdict->run.steps;
+    batch->hits += hit;
+    if (hit && at < batch->hit) {
+        batch->hit = at;
+    }
+    if (at == (batch->changes ? batch->hit : 0)) {
+        batch->prober->verdict = *verdict;
+    }
+    return true;
+}
+
+static void watch_time(void *context)
+{
+    struct batch *batch = context;
+    double over_s = wall_s() - batch->prober->deadline_s;
+    bool late = batch->changes ? over_s > 0
+                               : batch->count > 1 && over_s > seeds_grace_s;
+    batch->prober->late |= late;
+    batch->stop = late || *batch->prober->interrupted;
+}
+
+static void run_batch(struct batch *batch)
+{
+    struct prober *prober = batch->prober;
+    const struct runner_options options = {
+        .parallel = prober->parallel,
+        .tick = watch_time,
+        .wanted = is_wanted,
+        .child = run_job,
+        .copies = lab_test_copies(&batch->test),
+        .unexplained = true,
+        .forks = batch->jobs[0].run.before_sleep != NULL,
+        .stop = &batch->stop,
+    };
+    batch->hit = batch->count;
+    if (runner_run(&options, batch->jobs, batch->count, job_done, batch) !=
+        LAB_OK) {
+        prober->error = errno;
+    }
+    for (size_t i = 0; i < batch->count && (!batch->changes || i <= batch->hit);
+         i++) {
+        prober->runs++;
+        prober->work -= batch->work[i];
+    }
+}
+
+/* ---- Questions ----------------------------------------------------------*/
+
+bool probe_changes(struct prober *prober, struct subject subject,
+                   struct changes *changes)
+{
+    size_t next = changes->first;
+    while (next < changes->end && !prober_spent(prober)) {
+        struct batch batch = {
+            .prober = prober, .subject = subject, .changes = changes};
+        for (; next < changes->end && batch.count < BATCH; next++) {
+            if (!changes->exists || changes->exists(changes->context, next)) {
+                add_job(&batch, next);
+            }
+        }
+        run_batch(&batch);
+        if (batch.hits > 0) {
+            changes->first = batch.jobs[batch.hit].tag;
+            changes->make(changes->context, changes->first);
+            return true;
+        }
+    }
+    return false;
+}
+
+int probe_seeds(struct prober *prober, struct subject subject, int seeds)
+{
+    struct batch batch = {.prober = prober, .subject = subject};
+    for (int i = 0; i < seeds && i < BATCH; i++) {
+        add_job(&batch, 0)->run.seed += (uint64_t)i;
+    }
+    run_batch(&batch);
+    return batch.stop ? 0 : batch.hits;
+}
+
+bool probe(struct prober *prober, struct subject subject)
+{
+    return probe_seeds(prober, subject, 1) == 1;
+}
+
+FILE *probe_tape(struct prober *prober, struct subject subject)
+{
+    struct batch batch = {.prober = prober, .subject = subject};
+    struct runner_job *job = add_job(&batch, 0);
+    FILE *file = tmpfile();
+    if (!file) {
+        prober->error = errno;
+        return NULL;
+    }
+    job->run.tape_fd = fileno(file);
+    run_batch(&batch);
+    explain(prober->explainer, &prober->verdict);
+    if (prober->error == 0) {
+        prober->error = tape_end(file, job->test, &job->run, &prober->verdict,
+                                 prober->impl);
+    }
+    if (prober->error != 0 || *prober->interrupted) {
+        fclose(file);
+        return NULL;
+    }
+    return file;
+}
+
+struct tape *probed_tape(FILE *file)
+{
+    char error[256];
+    return file ? tape_read(file, "the tape", error, sizeof(error)) : NULL;
+}

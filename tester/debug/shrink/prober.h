@@ -1,0 +1,80 @@
+/* prober.h - runs changed copies of a failing run.
+ * Layer: tester/debug/shrink.
+ *
+ * Each candidate is a process in the cage, forked by the runner's launcher. It
+ * changes its own copy of the subject, and runs it. Of a batch the first one in
+ * order counts, and budgets count scheduling steps: so results depend neither
+ * on the number of processors nor on their speed, unless `late` says so. */
+#ifndef TESTER_DEBUG_SHRINK_PROBER_H
+#define TESTER_DEBUG_SHRINK_PROBER_H
+
+#include <stdio.h>
+
+#include "tester/cluster/tape/read.h"
+#include "tester/debug/shrink/key.h"
+#include "tester/run/process/runner.h"
+
+/* Something that can be run. */
+struct subject {
+    void *state;
+    /* Return its test, and adjust how it runs. */
+    struct lab_test (*test)(void *state, struct lab_run *run);
+};
+
+/* Changes of a subject, numbered from `first` to below `end`. */
+struct changes {
+    size_t first, end;
+    void *context;
+    void (*make)(void *context, size_t number);
+    bool (*exists)(void *context, size_t number); /* NULL: all do */
+};
+
+struct prober {
+    /* Set by the caller: */
+    const struct lab_test *test; /* the run that fails */
+    struct lab_run run;
+    const char *impl; /* path of the plug-in */
+    int parallel;
+    const volatile sig_atomic_t *interrupted;
+
+    struct failure_key key;
+    bool wants_pass; /* look for a candidate that passes, in place of the key */
+    uint64_t runs;   /* so far */
+    int64_t work;    /* the budget that is left, in scheduling steps */
+    double deadline_s;
+    bool late; /* the deadline has cut something short */
+    int error; /* errno: a process or a tape could not be made */
+    struct explainer *explainer;
+    struct verdict verdict; /* of the last run that was taken */
+};
+
+/* Begin, with so much wall time; and end. */
+void prober_open(struct prober *prober, double seconds);
+void prober_close(struct prober *prober);
+
+/* Is the budget or the time used up, or has something gone wrong? */
+bool prober_spent(const struct prober *prober);
+
+/* Find the first change with which the subject fails by the key, make it here,
+ * too, and store its number in changes->first. False: there is none, or the
+ * prober is spent. */
+bool probe_changes(struct prober *prober, struct subject subject,
+                   struct changes *changes);
+
+/* The following run also when the prober is spent. A subject that is all zero
+ * is the failing run itself. */
+
+/* Run it as it is. Does it fail by the key? The verdict is kept in any case. */
+bool probe(struct prober *prober, struct subject subject);
+
+/* Count at how many of so many seeds it fails by the key; 0 if time
+ * runs out. */
+int probe_seeds(struct prober *prober, struct subject subject, int seeds);
+
+/* Run it, and return its tape in a temporary file; NULL: see error. */
+FILE *probe_tape(struct prober *prober, struct subject subject);
+
+/* Read such a file from its beginning. NULL: it is none, or is damaged. */
+struct tape *probed_tape(FILE *file);
+
+#endif

@@ -1,0 +1,267 @@
+/* shrink.c - makes a failing run as short as it can be.
+ * Layer: tester/debug/shrink. See shrink.h. */
+#include "tester/debug/shrink/shrink.h"
+
+#include "tester/cluster/scenario/steer.h"
+#include "tester/debug/shrink/draw.h"
+#include "tester/debug/shrink/lift.h"
+#include "tester/debug/shrink/simplify.h"
+
+/* Budgets of the passes, in scheduling steps. */
+enum {
+    FIRST_ACTIONS_WORK = 2000000,
+    ACTIONS_WORK = 40000000,
+    SIMPLIFY_WORK = 20000000,
+    SEARCH_WORK = 15000000,
+};
+
+enum {
+    SHORT_ENOUGH = 12, /* steps */
+    RETOLD_MAX = 80,   /* more steps take longer to simplify than a search */
+    STEADY_LATENCY_US = 400,
+    SEARCH_SERVERS = 3,
+    FINDINGS = 4, /* of a search that are simplified */
+};
+
+struct shrinking {
+    struct shrunk *best;
+    struct prober *prober;
+    bool clerks;
+    struct shrink_plan plan; /* the one in work */
+};
+
+static bool is_good(const struct shrunk *shrunk)
+{
+    return shrunk->failed == SHRINK_SEEDS && shrunk->plan.count <= SHORT_ENOUGH;
+}
+
+/* A service that is to make snapshots makes one after each entry. */
+static void begin_plan(struct shrinking *s, int servers)
+{
+    const struct lab_run *run = &s->prober->run;
+    s->plan.count = 0;
+    s->plan.lenient = true;
+    s->plan.head = (struct scenario){
+        .title = (char *)s->prober->test->name,
+        .servers = servers,
+        .voters = s->prober->test->voters,
+        .seed = run->seed > 0 && run->seed < UINT32_MAX ? run->seed : 1,
+        .policy = run->policy < SIM_STALL ? (int)run->policy : SIM_RANDOM,
+        .watch_saves = !s->clerks && s->best->actions.watches_saves,
+        .max_raft_state = s->prober->test->max_raft_state > 0,
+    };
+}
+
+/* An agreement brings to light what is wrong in the logs, and is the premise of
+ * a failure of liveness. */
+static void end_plan(struct shrinking *s)
+{
+    if (!s->clerks) {
+        plan_add(&s->plan, (struct scenario_step){
+                               .kind = DO_AGREE,
+                               .with = SERVER(s->plan.head.servers) - 1});
+    }
+}
+
+/* Count the seeds at which the plan fails. If some pass, take chance out of the
+ * order of threads and of the latency, and keep that if it helps. */
+static int steady_plan(struct shrinking *s)
+{
+    struct shrink_plan steady = s->plan;
+    int failed = probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
+    steady.head.policy = SIM_FIFO;
+    steady.head.network.latency_us[0] = STEADY_LATENCY_US;
+    steady.head.network.latency_us[1] = STEADY_LATENCY_US;
+    if (failed == SHRINK_SEEDS || probe_seeds(s->prober, plan_subject(&steady),
+                                              SHRINK_SEEDS) < SHRINK_SEEDS) {
+        return failed;
+    }
+    s->plan = steady;
+    simplify_steps(&s->plan, s->prober);
+    return probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
+}
+
+/* The plan has just failed. Keep what becomes of it, if that fails at more
+ * seeds than the best so far, or is shorter. */
+static void take_plan(struct shrinking *s, enum shrunk_form form)
+{
+    struct shrunk *best = s->best;
+    int64_t work = s->prober->work;
+    s->prober->work = SIMPLIFY_WORK;
+    if (simplify(&s->plan, s->prober)) {
+        int failed = steady_plan(s);
+        bool minimal = !prober_spent(s->prober);
+        if (best->form <= SHRUNK_TIMED || failed > best->failed ||
+            (failed == best->failed && s->plan.count < best->plan.count)) {
+            best->form = form;
+            best->plan = s->plan;
+            best->minimal = minimal;
+            best->failed = failed;
+        }
+    }
+    s->prober->work = work;
+}
+
+/* Whether a correct Raft can meet the demand of this step depends on the links
+ * and members before it, so leaving out a step could make it unfair. */
+static bool rests_on_premise(const struct scenario *scenario, int number)
+{
+    bool links = false;
+    for (int i = 0; i < number; i++) {
+        links |= scenario->steps[i].kind == DO_LINK ||
+                 scenario->steps[i].kind == DO_PARTITION;
+    }
+    enum scenario_kind kind =
+        number > 0 ? scenario->steps[number - 1].kind : DO_ELECT;
+    return kind == DO_EXPECT ||
+           (kind == DO_AGREE && (links || scenario->voters != 0));
+}
+
+static void try_own_steps(struct shrinking *s, const struct scenario *scenario)
+{
+    begin_plan(s, scenario->servers);
+    s->plan.head.network = scenario->network;
+    s->plan.head.max_raft_state = scenario->max_raft_state;
+    s->plan.lenient = false;
+    for (size_t i = 0; i < scenario->count; i++) {
+        struct scenario_step step = scenario->steps[i];
+        step.note = NULL; /* it may speak of steps that are left out */
+        plan_add(&s->plan, step);
+    }
+    if (!probe(s->prober, plan_subject(&s->plan))) {
+        return;
+    }
+    int number = s->prober->verdict.scenario_step;
+    if (number > 0 && (size_t)number <= scenario->count &&
+        rests_on_premise(scenario, number)) {
+        s->plan.count = (size_t)number;
+        s->best->unreduced = true;
+        s->best->form = SHRUNK_LIFTED;
+        s->best->plan = s->plan;
+        s->best->failed =
+            probe_seeds(s->prober, plan_subject(&s->plan), SHRINK_SEEDS);
+    } else {
+        take_plan(s, SHRUNK_LIFTED);
+    }
+}
+
+static void try_lifting(struct shrinking *s, FILE *file)
+{
+    struct tape *tape = probed_tape(file);
+    if (tape) {
+        begin_plan(s, s->prober->test->servers);
+        lift(tape, s->clerks, &s->plan);
+        tape_close(tape);
+        if (s->plan.count > RETOLD_MAX) {
+            s->plan.count = RETOLD_MAX;
+        }
+        end_plan(s);
+        if (s->plan.count > 0 && probe(s->prober, plan_subject(&s->plan))) {
+            take_plan(s, SHRUNK_LIFTED);
+        }
+    }
+}
+
+/* Steps have no service but that of kvraft.h, no log without an order, and no
+ * leader without an election. */
+static bool has_steps(const struct lab_test *test)
+{
+    return (!test->service || test->service == ROLE_KV) && !test->unordered &&
+           !test->fixed_leader && test->servers <= SCENARIO_SERVERS_MAX;
+}
+
+static void try_fewer_actions(struct shrinking *s, int64_t work)
+{
+    struct shrunk *best = s->best;
+    size_t before = best->actions.count;
+    if (best->fit != ACTIONS_FAIL) {
+        return;
+    }
+    s->prober->work = work;
+    bool minimal = actions_shrink(&best->actions, s->prober);
+    if (best->form <= SHRUNK_TIMED) {
+        best->form = SHRUNK_TIMED;
+        best->minimal = minimal;
+    }
+    if (best->actions.count < before && !s->prober->late &&
+        has_steps(s->prober->test)) {
+        FILE *tape = probe_tape(s->prober, actions_subject(&best->actions));
+        if (tape) {
+            try_lifting(s, tape);
+            fclose(tape);
+        }
+    }
+}
+
+/* Some plans have as many servers as the test, and in some the agreement must
+ * do without one. */
+static void draw(void *context, size_t number)
+{
+    struct shrinking *s = context;
+    bool members = s->plan.head.voters != 0; /* then no majority is certain */
+    if (number % 4 != 3 && !members) {
+        s->plan.head.servers = SEARCH_SERVERS;
+    }
+    draw_plan(&s->plan, s->clerks, number);
+    end_plan(s);
+    if (!s->clerks && !members && number % 3 == 2) {
+        s->plan.steps[s->plan.count - 1].with &= ~SERVER(0);
+    }
+}
+
+static void try_search(struct shrinking *s)
+{
+    struct changes plans = {.end = SIZE_MAX, .context = s, .make = draw};
+    int servers = s->prober->test->servers;
+    s->prober->work = SEARCH_WORK;
+    for (int i = 0; i < FINDINGS && !is_good(s->best); i++, plans.first++) {
+        begin_plan(s, servers > SEARCH_SERVERS || s->prober->test->voters
+                          ? servers
+                          : SEARCH_SERVERS);
+        if (probe_changes(s->prober, plan_subject(&s->plan), &plans)) {
+            take_plan(s, SHRUNK_FOUND);
+        }
+    }
+}
+
+/* Cheap passes come first: often there are only a few seconds. */
+void shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape)
+{
+    const struct lab_test *test = prober->test;
+    struct shrinking s = {
+        .best = shrunk, .prober = prober, .clerks = test->service == ROLE_KV};
+    *shrunk = (struct shrunk){.form = SHRUNK_NOT};
+    shrunk->fit = actions_open(&shrunk->actions, prober, tape);
+    shrunk->actions_before = shrunk->actions.count;
+    if (test->scenario && !test->groups &&
+        test->scenario->steps[0].at_ns == 0) {
+        try_own_steps(&s, test->scenario);
+    } else if (has_steps(test)) {
+        try_lifting(&s, tape);
+    }
+    if (!is_good(shrunk)) {
+        try_fewer_actions(&s, FIRST_ACTIONS_WORK);
+    }
+    /* No step waits for a clerk. */
+    if (has_steps(test) && shrunk->fit != ACTIONS_PASS &&
+        !(s.clerks && shrunk->actions.hangs)) {
+        try_search(&s);
+    }
+    if (shrunk->form == SHRUNK_TIMED && !shrunk->minimal) {
+        try_fewer_actions(&s, ACTIONS_WORK);
+    }
+    if (shrunk->form == SHRUNK_TIMED && shrunk->minimal &&
+        actions_single_out(&shrunk->actions, prober)) {
+        try_fewer_actions(&s, ACTIONS_WORK);
+    }
+    if (shrunk->form == SHRUNK_TIMED && !prober->late) {
+        shrunk->failed =
+            probe_seeds(prober, shrunk_subject(shrunk), SHRINK_SEEDS);
+    }
+}
+
+struct subject shrunk_subject(struct shrunk *shrunk)
+{
+    return shrunk->form == SHRUNK_TIMED ? actions_subject(&shrunk->actions)
+                                        : plan_subject(&shrunk->plan);
+}

@@ -1,0 +1,46 @@
+/* shrink.h - makes a failing run as short as it can be.
+ * Layer: tester/debug/shrink. docs/shrink.md. The index of the folder:
+ *
+ *     key.h          when two runs fail in the same way
+ *     prober.h       runs candidates; ddmin.h chooses them
+ *     actions.h      a run as what the test did, at its times
+ *     action_text.h  the same in words
+ *     losses.h       lost messages as actions
+ *     premise.h      when progress may be demanded
+ *     plan.h         a run as steps; from lift.h or draw.h, to simplify.h
+ *     odds.h         from when on a run is bound to fail
+ *     breach.h       when the saved logs first were wrong */
+#ifndef TESTER_DEBUG_SHRINK_SHRINK_H
+#define TESTER_DEBUG_SHRINK_SHRINK_H
+
+#include "tester/debug/shrink/actions.h"
+#include "tester/debug/shrink/plan.h"
+
+enum { SHRINK_SEEDS = 20 };
+
+enum shrunk_form {
+    SHRUNK_NOT,    /* `fit` says why */
+    SHRUNK_TIMED,  /* the actions */
+    SHRUNK_LIFTED, /* the plan, which retells the run */
+    SHRUNK_FOUND,  /* the plan, which a search found for the same key */
+};
+
+struct shrunk {
+    enum shrunk_form form;
+    enum actions_fit fit;
+    size_t actions_before;
+    struct actions actions;
+    struct shrink_plan plan;
+    bool minimal;   /* no single step or action can be left out */
+    bool unreduced; /* a scenario whose last demand rests on all its steps */
+    int failed; /* at so many of SHRINK_SEEDS; 0: no time was left to count */
+};
+
+/* Shrink the prober's last run, of which this is the tape. Afterwards the
+ * caller closes shrunk->actions. */
+void shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape);
+
+/* The result, unless it is SHRUNK_NOT. */
+struct subject shrunk_subject(struct shrunk *shrunk);
+
+#endif

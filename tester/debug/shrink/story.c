@@ -1,0 +1,352 @@
+/* story.c - a failing run, shrunk, in sentences and as a picture.
+ * Layer: tester/debug/shrink. See story.h. */
+#include "tester/debug/shrink/story.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/debug/shrink/action_text.h"
+#include "tester/debug/view/page.h"
+#include "tester/run/report/print_replay.h"
+#include "tester/run/report/rules.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/policy.h"
+#include "tester/util/new_file.h"
+
+enum { LINES_MAX = 20, CLAIM_BYTES = 128 };
+
+static struct breach breach_of(FILE *file)
+{
+    struct tape *tape = probed_tape(file);
+    struct breach breach = tape ? breach_find(tape) : (struct breach){.at = 0};
+    tape_close(tape);
+    return breach;
+}
+
+bool story_is_sound(const struct story *story)
+{
+    if (*story->prober.interrupted) {
+        complain("interrupted; no picture was written");
+    } else if (story->prober.error != 0) {
+        complain("cannot run and record the failure again: %s",
+                 strerror(story->prober.error));
+    }
+    return !*story->prober.interrupted && story->prober.error == 0;
+}
+
+bool story_open(struct story *story, const struct options *options,
+                const struct implementation *impl, const struct lab_test *test,
+                double seconds)
+{
+    struct prober *prober = &story->prober;
+    memset(story, 0, sizeof(*story));
+    story->options = *options;
+    prober->test = test;
+    prober->run = (struct lab_run){
+        .seed = options->seed,
+        .policy = policy_of_run(options, options->seed),
+        .impl = implementation_raft(impl, test),
+        .service = implementation_service(impl, test->service),
+        .time_limit_s = options->time_limit_s,
+        .race = options->race,
+        .every_access = options->every_access,
+        .state_warns = options->state_warns,
+        .branch = options->branch,
+    };
+    prober->impl = implementation_path(impl, test);
+    prober->parallel = options->parallel;
+    prober->interrupted = interrupt_watch();
+    prober_open(prober, seconds);
+    story->whole = probe_tape(prober, (struct subject){NULL, NULL});
+    story->first_key = prober->key = key_of(&prober->verdict);
+    if (!test->unordered && !test->fixed_leader) {
+        story->mark = breach_of(story->whole);
+    }
+    if (story_is_possible(story->first_key.kind) ||
+        verdict_passed(story->first_key.kind)) {
+        diagnosis_make(&story->diagnosis,
+                       (struct runner_job){.test = test, .run = prober->run},
+                       prober->verdict.kind, prober->verdict.rule,
+                       prober->verdict.run.hash, true);
+    }
+    return story_is_sound(story);
+}
+
+void story_close(struct story *story)
+{
+    actions_close(&story->shrunk.actions);
+    prober_close(&story->prober);
+    free(story->again);
+    if (story->whole) {
+        fclose(story->whole);
+    }
+    if (story->part) {
+        fclose(story->part);
+    }
+}
+
+/* ---- Words --------------------------------------------------------------*/
+
+const char *story_obstacle(enum actions_fit fit)
+{
+    return fit == ACTIONS_PASS ? "only the test's own code sees this failure"
+                               : "its tape does not repeat the run";
+}
+
+static void write_claim(const struct story *story, char text[CLAIM_BYTES])
+{
+    const struct shrunk *shrunk = &story->shrunk;
+    int used = snprintf(text, CLAIM_BYTES, "%s%s",
+                        shrunk->minimal ? "1-minimal" : "maybe not minimal",
+                        story->prober.late ? ", time ran out" : "");
+    if (shrunk->failed > 0) {
+        snprintf(text + used, (size_t)(CLAIM_BYTES - used),
+                 ", fails at %d of %d seeds", shrunk->failed, SHRINK_SEEDS);
+    }
+}
+
+static void print_heading(const struct story *story, FILE *to)
+{
+    const struct shrunk *shrunk = &story->shrunk;
+    char claim[CLAIM_BYTES];
+    if (shrunk->unreduced) {
+        fprintf(
+            to,
+            "kept all %zu steps, because without one of them a correct Raft "
+            "might fail the last one too:\n",
+            shrunk->plan.count);
+        return;
+    }
+    if (shrunk->form == SHRUNK_TIMED) {
+        fprintf(to, "shrunk to %zu of %zu actions, at their times",
+                shrunk->actions.count, shrunk->actions_before);
+    } else {
+        fprintf(to, "%s %zu step%s with %d servers",
+                shrunk->form == SHRUNK_FOUND
+                    ? "a search finds the same failure in"
+                    : "shrunk to",
+                shrunk->plan.count, shrunk->plan.count == 1 ? "" : "s",
+                shrunk->plan.head.servers);
+    }
+    write_claim(story, claim);
+    fprintf(to, " (%s):\n", claim);
+}
+
+/* The oracle calls commands c1, c2, ... in the order in which steps call them
+ * a, b, ... */
+static void print_outcome(const char *what, bool letters, FILE *to)
+{
+    fputs("      then: ", to);
+    for (const char *at = what; *at != '\0' && *at != '\n'; at++) {
+        bool is_name = letters && at[0] == 'c' &&
+                       (at == what || at[-1] == ' ') && at[1] >= '1' &&
+                       at[1] <= '9' && strchr(" ,;", at[2]);
+        fputc(is_name ? 'a' + (*++at - '1') : *at, to);
+    }
+    fputc('\n', to);
+}
+
+void story_print_script(const struct story *story, FILE *to)
+{
+    fprintf(to, "the test's own steps:\n%s", story->diagnosis.script);
+}
+
+/* A script's actions are hundreds of changes to links and clocks. */
+static bool tells_script(const struct story *story)
+{
+    return story->diagnosis.script[0] != '\0' &&
+           story->shrunk.form != SHRUNK_LIFTED;
+}
+
+/* Of many actions, the faults say most; the workload between them is counted.
+ */
+static void print_actions(const struct actions *actions, FILE *to)
+{
+    bool many = actions->count > LINES_MAX;
+    size_t first = actions->count, faults = 0, calls = 0;
+    while (first > 0 && (!many || faults < LINES_MAX / 2)) {
+        faults += !is_workload(actions->calls[--first]);
+    }
+    fputs(first > 0 ? "      ...\n" : "", to);
+    for (size_t i = first; i <= actions->count; i++) {
+        if (many && i < actions->count && is_workload(actions->calls[i])) {
+            calls++;
+            continue;
+        }
+        if (calls > 0) {
+            fprintf(to, "      the test makes %zu call%s\n", calls,
+                    calls == 1 ? "" : "s");
+            calls = 0;
+        }
+        if (i < actions->count) {
+            fprintf(to, "%4zu. ", i + 1);
+            action_print(actions->calls[i], to);
+            fputc('\n', to);
+        }
+    }
+}
+
+static void print_steps(const struct shrink_plan *plan, FILE *to)
+{
+    size_t first = plan->count > LINES_MAX ? plan->count - LINES_MAX / 2 : 0;
+    fputs(first > 0 ? "      ...\n" : "", to);
+    for (size_t i = first; i < plan->count; i++) {
+        char sentence[256];
+        step_sentence(&plan->steps[i], sentence, sizeof(sentence));
+        fprintf(to, "%4zu. %s\n", i + 1, sentence);
+    }
+}
+
+void story_print(const struct story *story, FILE *to)
+{
+    const struct shrunk *shrunk = &story->shrunk;
+    const struct verdict *verdict = &story->prober.verdict;
+    bool timed = shrunk->form == SHRUNK_TIMED;
+    if (tells_script(story)) {
+        story_print_script(story, to);
+        return;
+    }
+    if (shrunk->form == SHRUNK_NOT) {
+        fprintf(to, "not shrunk: %s\n", story_obstacle(shrunk->fit));
+        return;
+    }
+    print_heading(story, to);
+    if (timed) {
+        print_actions(&shrunk->actions, to);
+    } else {
+        print_steps(&shrunk->plan, to);
+    }
+    if (timed && verdict->scenario_step > 0) {
+        fputs("      all faults end, and a majority must make progress\n", to);
+    }
+    print_outcome(verdict->what, !timed && verdict->kind == VERDICT_FAIL, to);
+}
+
+/* To be freed with free(). */
+static char *command_text(const struct options *options, const char *command,
+                          const char *name, const uint64_t *seed)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *stream = open_memstream(&text, &size);
+    LAB_ASSERT(stream);
+    print_command(options, command, name, seed, stream);
+    fclose(stream);
+    return text;
+}
+
+/* ---- Files --------------------------------------------------------------*/
+
+static bool write_file(struct story *story, const char *path,
+                       void (*write)(struct story *story, FILE *to))
+{
+    struct new_file file;
+    if (new_file_open(&file, path) == LAB_OK) {
+        write(story, file.stream);
+        if (new_file_keep(&file) == LAB_OK) {
+            return true;
+        }
+    }
+    complain("cannot write %s: %s", path, strerror(errno));
+    return false;
+}
+
+static void write_tape(struct story *story, FILE *to)
+{
+    char block[BUFSIZ];
+    size_t size;
+    rewind(story->part);
+    while ((size = fread(block, 1, sizeof(block), story->part)) > 0) {
+        fwrite(block, 1, size, to);
+    }
+}
+
+static void write_scenario(struct story *story, FILE *to)
+{
+    struct scenario scenario = *plan_scenario(&story->shrunk.plan);
+    struct failure_key key = story->prober.key;
+    char title[256], claim[CLAIM_BYTES], verdict[32];
+    snprintf(verdict, sizeof(verdict), "%s", verdict_text(key.kind));
+    snprintf(title, sizeof(title), "%s, as in %s at seed %" PRIu64,
+             key.rule[0] ? key.rule : verdict, story->prober.test->name,
+             story->options.seed);
+    write_claim(story, claim);
+    scenario.title = title;
+    scenario.minimal = claim;
+    scenario.breaks.verdict = verdict;
+    scenario.breaks.rule = key.rule[0] ? key.rule : NULL;
+    scenario.breaks.detail = key.detail[0] ? key.detail : NULL;
+    scenario.breaks.at_step = story->prober.verdict.scenario_step;
+    scenario.origin.by =
+        story->shrunk.form == SHRUNK_FOUND ? "shrink, by a search" : "shrink";
+    scenario.origin.impl = (char *)strrchr(story->prober.impl, '/') + 1;
+    scenario.origin.raftlab = RAFTLAB_VERSION;
+    scenario_write(&scenario, to);
+}
+
+bool story_shrink(struct story *story, const char *stem)
+{
+    struct shrunk *shrunk = &story->shrunk;
+    char path[PATH_MAX];
+    shrink(shrunk, &story->prober, story->whole);
+    if (shrunk->form == SHRUNK_NOT) {
+        return story_is_sound(story);
+    }
+    bool timed = shrunk->form == SHRUNK_TIMED;
+    struct options again = {
+        .program = story->options.program,
+        .impl = story->options.impl,
+        .race = story->options.race && !timed, /* a tape says so itself */
+        .every_access = story->options.every_access,
+        .state_warns = story->options.state_warns,
+    };
+    snprintf(path, sizeof(path), "%s.%s", stem, timed ? "tape" : "json");
+    story->again = command_text(&again, timed ? "replay" : "run", path, NULL);
+    story->part = probe_tape(&story->prober, shrunk_subject(shrunk));
+    return story_is_sound(story) &&
+           write_file(story, path, timed ? write_tape : write_scenario);
+}
+
+static struct page_run tab_of(FILE *tape, const char *again,
+                              const struct breach *mark)
+{
+    return (struct page_run){
+        .tape = probed_tape(tape),
+        .again = again,
+        .mark = mark->at > 0 ? mark->sentence : NULL,
+        .mark_ns = mark->at,
+    };
+}
+
+static void write_page(struct story *story, FILE *to)
+{
+    const struct failure_key *key =
+        story->part ? &story->prober.key : &story->first_key;
+    const struct options *options = &story->options;
+    char *replay = command_text(options, "replay", story->prober.test->name,
+                                &options->seed);
+    struct breach mark = breach_of(story->mark.readable ? story->part : NULL);
+    struct page page = {
+        .shrunk = tab_of(story->part, story->again, &mark),
+        .whole = tab_of(story->whole, replay, &story->mark),
+        .rule_says = rule_of(key->kind, key->rule)->says,
+    };
+    if (page.shrunk.tape || page.whole.tape) {
+        page_write(&page, to);
+    } else {
+        fputs("The code under test has damaged the tape of its run.\n", to);
+    }
+    tape_close(page.shrunk.tape);
+    tape_close(page.whole.tape);
+    free(replay);
+}
+
+bool story_draw(struct story *story, const char *stem)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s.html", stem);
+    return write_file(story, path, write_page);
+}

@@ -1,0 +1,54 @@
+/* story.h - a failing run, shrunk, in sentences and as a picture.
+ * Layer: tester/debug/shrink. Includes tester/debug/shrink and
+ * tester/debug/view. */
+#ifndef TESTER_DEBUG_SHRINK_STORY_H
+#define TESTER_DEBUG_SHRINK_STORY_H
+
+#include <limits.h>
+
+#include "tester/debug/diagnose/diagnosis.h"
+#include "tester/debug/shrink/breach.h"
+#include "tester/debug/shrink/shrink.h"
+#include "tester/run/report/print_failure.h"
+#include "tester/run/setup/implementation.h"
+
+/* Large: not for the stack. A process has one open at a time. */
+struct story {
+    struct options options; /* of the run: its seed, its branch */
+    struct prober prober;
+    FILE *whole, *part; /* tapes of the run, and of what is left of it */
+    struct failure_key first_key; /* of the whole run */
+    struct breach mark;           /* where its picture opens */
+    struct diagnosis diagnosis;   /* of the whole run */
+    struct shrunk shrunk;
+    char *again; /* the command that plays what is left; NULL: none */
+};
+
+/* Functions that return false have printed a line that says why. */
+
+/* Record the run of options->seed; prober.verdict is its verdict. No candidate
+ * is tried after so many seconds. Close the story in any case. */
+bool story_open(struct story *story, const struct options *options,
+                const struct implementation *impl, const struct lab_test *test,
+                double seconds);
+void story_close(struct story *story);
+
+/* Have all runs so far been made, without an interruption? */
+bool story_is_sound(const struct story *story);
+
+/* Shrink it, and write what is left to STEM.json or STEM.tape. */
+bool story_shrink(struct story *story, const char *stem);
+
+/* Print what came of that: a line that says what it is, then the steps. */
+void story_print(const struct story *story, FILE *to);
+
+/* Print the steps of a directed test, which diagnosis.script must hold. */
+void story_print_script(const struct story *story, FILE *to);
+
+/* Why nothing can be left out of a run, as a clause. */
+const char *story_obstacle(enum actions_fit fit);
+
+/* Write the page to STEM.html. */
+bool story_draw(struct story *story, const char *stem);
+
+#endif

@@ -1,0 +1,168 @@
+/* page.c - runs as one HTML page.
+ * Layer: tester/debug/view. See page.h. The page is page.html, its style, the
+ * runs as JSON, and the scripts that draw them. */
+#include "tester/debug/view/page.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "lincheck/explain.h"
+#include "tester/cluster/scenario/scenario.h"
+#include "tester/debug/view/facts.h"
+#include "tester/debug/view/quote.h"
+#include "tester/debug/view/rows.h"
+
+/* These files are part of the program, so that it works wherever it is. */
+#define FILE_TEXT(name) ".incbin \"tester/debug/view/" name "\"\n"
+/* clang-format off */
+__asm__(".pushsection .rodata\n"
+        "page_html:\n" FILE_TEXT("page.html") ".byte 0\n"
+        "page_style:\n" FILE_TEXT("page.css") ".byte 0\n"
+        "page_scripts:\n" FILE_TEXT("model.js") FILE_TEXT("story.js")
+        FILE_TEXT("groups.js") FILE_TEXT("ring.js")
+        FILE_TEXT("chart.js") FILE_TEXT("panels.js") FILE_TEXT("page.js")
+        ".byte 0\n"
+        ".popsection");
+/* clang-format on */
+extern const char page_html[], page_style[], page_scripts[];
+
+/* For the rows. With scripts and verdicts, the page of a shrunk run stays below
+ * 150 kB, and any page below 2 MB. */
+enum { SHRUNK_BYTES = 75000, WHOLE_BYTES = 1750000, TEXT_MOST = 6000 };
+
+static void write_member(const char *name, const char *text, FILE *to)
+{
+    fprintf(to, "\"%s\":", name);
+    quote_text(text, TEXT_MOST, to);
+    fputs(",\n", to);
+}
+
+static void write_scenario(const char *text, FILE *to)
+{
+    char error[SCENARIO_ERROR_BYTES], sentence[256];
+    struct scenario scenario;
+    if (!text || !scenario_parse("", bytes_of_text(text), &scenario, error)) {
+        return;
+    }
+    fputs("\"scenario\":", to);
+    quote_text(text, SCENARIO_BYTES_MAX, to);
+    fputs(",\"steps\":[", to);
+    for (size_t i = 0; i < scenario.count; i++) {
+        step_sentence(&scenario.steps[i], sentence, sizeof(sentence));
+        fputs(i > 0 ? "," : "", to);
+        quote_text(sentence, sizeof(sentence), to);
+    }
+    fputs("],\n", to);
+    scenario_release(&scenario);
+}
+
+static void write_head(const struct page_run *run, FILE *to)
+{
+    const struct tape_head *head = tape_head(run->tape);
+    const char *const texts[][2] = {
+        {"test", head->test},       {"policy", head->policy},
+        {"impl", head->impl},       {"verdict", head->verdict},
+        {"rule", head->rule},       {"what", head->what},
+        {"file", head->file},       {"notes", head->notes},
+        {"threads", head->threads}, {"where", head->where},
+        {"places", head->places},   {"again", run->again},
+        {"mark", run->mark},        {"advice", head->advice},
+    };
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        write_member(texts[i][0], texts[i][1], to);
+    }
+    fprintf(to,
+            "\"seed\":\"%" PRIu64 "\",\"servers\":%d,\"line\":%d,\"race\":%d,"
+            "\"end\":%" PRIu64 ",\"mark_at\":%" PRIu64 ",\n",
+            head->seed, facts_servers(run->tape), head->line, head->race,
+            head->end_ns / SIM_US, run->mark_ns / SIM_US);
+    write_scenario(head->scenario, to);
+}
+
+static void write_run(const struct page_run *run, size_t budget, FILE *to)
+{
+    struct view_sheet sheet = {.focus = INT64_MAX};
+    struct contents contents = {.sheet = &sheet};
+    struct lin_history *history = rows_of_tape(&contents, run->tape);
+    struct lin_result result;
+    lin_check(history, &lin_default_options, &result);
+    rows_of_history(&sheet, history, &result, facts_servers(run->tape), SIM_US);
+    if (run->mark) {
+        sheet.focus = (int64_t)(run->mark_ns / SIM_US);
+    }
+    putc('{', to);
+    write_head(run, to);
+    sheet_write(&sheet, budget, to);
+    putc('}', to);
+    lin_result_release(&result);
+    lin_history_free(history);
+    contents_release(&contents);
+    sheet_release(&sheet);
+}
+
+static const struct page_frame plain = {page_html, "", ""};
+
+static void begin(const struct page_frame *frame, FILE *to)
+{
+    fprintf(to,
+            "%s<style>\n%s%s</style>\n"
+            "<script id=\"data\" type=\"application/json\">\n{",
+            frame->html, page_style, frame->style);
+}
+
+static void end(const struct page_frame *frame, FILE *to)
+{
+    fprintf(to, "}\n</script>\n<script>\n%s%s</script>\n", page_scripts,
+            frame->scripts);
+}
+
+void page_write_runs(const struct page *page, FILE *to)
+{
+    LAB_ASSERT(page->shrunk.tape || page->whole.tape);
+    write_member("rule_says", page->rule_says, to);
+    fputs("\"runs\":[", to);
+    if (page->shrunk.tape) {
+        write_run(&page->shrunk, SHRUNK_BYTES, to);
+    }
+    if (page->whole.tape) {
+        fputs(page->shrunk.tape ? "," : "", to);
+        write_run(&page->whole, WHOLE_BYTES, to);
+    }
+    putc(']', to);
+}
+
+void page_write(const struct page *page, FILE *to)
+{
+    begin(&plain, to);
+    page_write_runs(page, to);
+    end(&plain, to);
+}
+
+void page_write_frame(const struct page_frame *frame, const char *members,
+                      FILE *to)
+{
+    begin(frame, to);
+    fprintf(to, "\"runs\":[],%s", members);
+    end(frame, to);
+}
+
+void page_write_history(const char *name, const struct lin_history *history,
+                        const struct lin_result *result, FILE *to)
+{
+    struct view_sheet sheet = {.focus = INT64_MAX};
+    FILE *notes = sheet_draft(&sheet);
+    lin_explain(history, result, NULL, notes);
+    fflush(notes);
+    begin(&plain, to);
+    fputs("\"runs\":[{\"servers\":0,", to);
+    write_member("test", name, to);
+    write_member("verdict", lin_verdict_text(result->verdict), to);
+    write_member("notes", sheet.text, to);
+    rows_of_history(&sheet, history, result, 0, 1);
+    sheet_write(&sheet, WHOLE_BYTES, to);
+    fputs("}]", to);
+    end(&plain, to);
+    sheet_release(&sheet);
+}

@@ -1,0 +1,51 @@
+/* page.h - runs as one HTML page, which needs no other file and no network.
+ * Layer: tester/debug/view; includes tester/cluster/tape. See docs/explain.md.
+ *
+ *     struct page page = {.whole = {.tape = tape}};
+ *     page_write(&page, file);
+ *
+ * A tape may come from anywhere: the page shows what is on it as text only. */
+#ifndef TESTER_DEBUG_VIEW_PAGE_H
+#define TESTER_DEBUG_VIEW_PAGE_H
+
+#include "lincheck/lincheck.h"
+#include "tester/cluster/tape/read.h"
+
+/* One tab of the page. All is borrowed; texts may be NULL. */
+struct page_run {
+    struct tape *tape; /* just opened; NULL: no such tab. The tape of a scenario
+                          holds its steps, which the page numbers */
+    const char *again; /* the command that repeats the run */
+    const char *mark;  /* a sentence on the moment at which the tab opens */
+    uint64_t mark_ns;  /* that moment, in virtual time */
+};
+
+struct page {
+    struct page_run shrunk, whole; /* at least one */
+    const char *rule_says;         /* the broken rule in words; may be NULL */
+};
+
+/* Read the tapes to their ends, and write the page. Errors are left in the
+ * stream and in the tapes (tape_wrong). */
+void page_write(const struct page *page, FILE *to);
+
+/* Write what page_write() says about the runs, as the members "rule_says" and
+ * "runs" of a JSON object. */
+void page_write_runs(const struct page *page, FILE *to);
+
+/* Another page around the same picture. html has the elements of page.html;
+ * style and scripts follow those of the picture. */
+struct page_frame {
+    const char *html, *style, *scripts;
+};
+
+/* Write it, without runs. members: further data for its scripts, as members of
+ * a JSON object that contain no "<". */
+void page_write_frame(const struct page_frame *frame, const char *members,
+                      FILE *to);
+
+/* Write the page of a history that was checked. */
+void page_write_history(const char *name, const struct lin_history *history,
+                        const struct lin_result *result, FILE *to);
+
+#endif

@@ -1,0 +1,102 @@
+/* picture.c - the page of one run.
+ * Layer: tester/debug/view. See picture.h. */
+#include "tester/debug/view/picture.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/run/report/rules.h"
+#include "tester/run/setup/recording.h"
+
+void picture_path(const char *file, const char *ending, char path[PATH_MAX])
+{
+    const char *dot = strrchr(file, '.');
+    size_t stem =
+        dot && strcmp(dot, ending) == 0 ? (size_t)(dot - file) : strlen(file);
+    snprintf(path, PATH_MAX, "%.*s.html", (int)stem, file);
+}
+
+struct page picture_page(struct tape *tape, const char *again)
+{
+    const struct tape_head *head = tape_head(tape);
+    const struct rule *rule = head->rule ? rule_find(head->rule) : NULL;
+    if (!rule && head->verdict) {
+        rule = rule_find(head->verdict);
+    }
+    return (struct page){.whole = {.tape = tape, .again = again},
+                         .rule_says = rule ? rule->says : NULL};
+}
+
+void picture_write(struct tape *tape, const char *again, FILE *to)
+{
+    struct page page = picture_page(tape, again);
+    page_write(&page, to);
+}
+
+struct take {
+    struct recording recording;
+    const char *impl;
+    struct verdict *verdict;
+};
+
+static void record(const struct runner_job *job, struct verdict *verdict,
+                   void *context)
+{
+    (void)context;
+    struct lab_run run = job->run;
+    close(RUNNER_VERDICT_FD);
+    recording_begin(&run);
+    lab_test_run(job->test, &run, verdict);
+}
+
+static bool recorded(const struct runner_job *job,
+                     const struct verdict *verdict, void *context)
+{
+    struct take *take = context;
+    recording_end(&take->recording, job, verdict, take->impl);
+    if (take->verdict) {
+        *take->verdict = *verdict;
+    }
+    return true;
+}
+
+struct tape *picture_record(struct runner_job job, const char *impl,
+                            struct runner_options limits, FILE *events,
+                            struct verdict *verdict)
+{
+    char error[512];
+    struct take take = {{.events = events}, impl, verdict};
+    limits.parallel = 1;
+    limits.child = record;
+    limits.copies = lab_test_copies(job.test);
+    job.run.tape_fd = recording_fd(&take.recording);
+    if (runner_run(&limits, &job, 1, recorded, &take) != LAB_OK) {
+        return NULL;
+    }
+    struct tape *tape = tape_read(events, "the tape", error, sizeof(error));
+    errno = take.recording.error ? take.recording.error : EIO;
+    return tape;
+}
+
+bool picture_take(struct runner_job job, const char *impl, const char *again,
+                  const char *path)
+{
+    struct new_file file;
+    FILE *events = tmpfile();
+    if (!events) {
+        return false;
+    }
+    struct tape *tape = picture_record(
+        job, impl, (struct runner_options){.limit_s = 0}, events, NULL);
+    bool written = tape && new_file_open(&file, path) == LAB_OK;
+    if (written) {
+        picture_write(tape, again, file.stream);
+        written = new_file_keep(&file) == LAB_OK;
+    }
+    int reason = errno;
+    tape_close(tape);
+    fclose(events);
+    errno = reason;
+    return written;
+}

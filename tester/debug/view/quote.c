@@ -1,0 +1,26 @@
+/* quote.c - any bytes as a string of JSON or EDN.
+ * Layer: tester/debug/view. See quote.h. */
+#include "tester/debug/view/quote.h"
+
+#include <string.h>
+
+void quote_bytes(struct bytes bytes, FILE *to)
+{
+    putc('"', to);
+    for (size_t i = 0; i < bytes.size; i++) {
+        int byte = bytes.data[i];
+        if (byte == '"' || byte == '\\') {
+            fprintf(to, "\\%c", byte);
+        } else if (byte < ' ' || byte > '~' || byte == '<') {
+            fprintf(to, "\\u%04x", byte);
+        } else {
+            putc(byte, to);
+        }
+    }
+    putc('"', to);
+}
+
+void quote_text(const char *text, size_t most, FILE *to)
+{
+    quote_bytes(bytes_of(text, text ? strnlen(text, most) : 0), to);
+}

@@ -1,0 +1,17 @@
+/* quote.h - any bytes as a string of JSON or EDN.
+ * Layer: tester/debug/view, internal. */
+#ifndef TESTER_DEBUG_VIEW_QUOTE_H
+#define TESTER_DEBUG_VIEW_QUOTE_H
+
+#include <stdio.h>
+
+#include "base/bytes.h"
+
+/* Write one character for each byte, in ASCII and without "<", so that the
+ * string cannot end an element of HTML. */
+void quote_bytes(struct bytes bytes, FILE *to);
+
+/* The same for a text, of which `most` bytes are kept. NULL is "". */
+void quote_text(const char *text, size_t most, FILE *to);
+
+#endif

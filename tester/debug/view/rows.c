@@ -1,0 +1,515 @@
+/* rows.c - fills a sheet from a tape, or from a history.
+ * Layer: tester/debug/view. See rows.h.
+ *
+ * A message is dull unless a server changes right after its request or reply
+ * has arrived, or it is the first of its kind that is refused, or that carries
+ * a command or a bid for votes. No name of a method counts. */
+#include "tester/debug/view/rows.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "lincheck/explain.h"
+#include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/oracle/command.h"
+#include "tester/cluster/oracle/oracle_members.h"
+#include "tester/debug/view/facts.h"
+#include "tester/debug/view/links.h"
+#include "tester/debug/view/quote.h"
+
+enum { SOON_US = 150 }; /* less than a message takes; as in model.js */
+enum { HEARD = 4 };
+
+/* A loop can log gigabytes, which a tape compresses but a sheet does not. */
+enum { LOG_BYTES = 64 << 20, LOG_ROW_BYTES = 200 };
+
+struct server {
+    int64_t gid; /* 0: its group holds no shards */
+    struct known_state state;
+    struct saved_entries log;
+    struct bytes saved; /* owned */
+    int64_t snapshot;
+    struct row *heard[HEARD]; /* the last messages that have arrived, */
+    int64_t heard_at[HEARD];  /* and when */
+    unsigned heard_count;
+};
+
+struct reader {
+    struct contents *contents;
+    struct view_sheet *sheet;
+    struct lin_history *history;
+    int64_t stamp; /* its last time */
+    int count;
+    struct server servers[VIEW_SERVERS_MAX];
+    struct map *messages, *submits; /* rows, by the number of the call */
+    struct map *ops, *snapshots, *seen;
+    struct view_links links;
+    size_t log_bytes;
+    /* Of the event that is read: */
+    int64_t now;
+    int lane;
+    struct server *server; /* NULL: it is at none */
+};
+
+static struct row *add(struct reader *in, struct row row)
+{
+    row.at = in->now;
+    row.lane = in->lane;
+    return sheet_add(in->sheet, row);
+}
+
+/* ---- Messages ------------------------------------------------------------*/
+
+static void hear(struct reader *in, struct row *message)
+{
+    if (in->server) {
+        unsigned at = in->server->heard_count++ % HEARD;
+        in->server->heard[at] = message;
+        in->server->heard_at[at] = in->now;
+    }
+}
+
+static void note_change(struct reader *in)
+{
+    for (int i = 0; i < HEARD && in->server->heard[i]; i++) {
+        if (in->now - in->server->heard_at[i] <= SOON_US) {
+            in->server->heard[i]->rank = RANK_MESSAGE;
+        }
+    }
+}
+
+static void show_once(struct reader *in, struct row *row)
+{
+    int64_t kind[] = {row->lane, row->number[TO], (int64_t)row->item[1]->number,
+                      row->item[2] != NULL};
+    bool *seen = map_at(&in->seen, KEY(kind), sizeof(*seen));
+    if (!*seen) {
+        row->rank = RANK_MESSAGE;
+    }
+    *seen = true;
+}
+
+static struct row *read_request(struct reader *in,
+                                const struct labrpc_event *rpc)
+{
+    struct content request = contents_message(in->contents, rpc);
+    struct row *row = add(
+        in,
+        (struct row){.kind = ROW_MESSAGE,
+                     .rank = RANK_DULL,
+                     .item = {sheet_text(in->sheet, rpc->method), request.item},
+                     .number = {[TO] = rpc->to, [WHY] = rpc->why}});
+    row->lane = rpc->from;
+    if (request.has_command ||
+        (in->server && in->server->state.now.role != LAB_LEADER)) {
+        show_once(in, row);
+    }
+    return row;
+}
+
+static bool is_transfer(const struct reader *in, const struct row *message)
+{
+    int64_t from = message->lane;
+    return in->server && in->server->gid > 0 && from >= 0 && from < in->count &&
+           in->servers[from].gid != in->server->gid;
+}
+
+static void read_rpc(struct reader *in, const struct labrpc_event *rpc)
+{
+    struct row **known = map_at(&in->messages, KEY(rpc->call), sizeof(*known));
+    if (rpc->what == LABRPC_SENT) {
+        *known = read_request(in, rpc);
+    }
+    struct row *row = *known;
+    if (!row) {
+        return;
+    }
+    int64_t since = in->now - row->at + 1;
+    if (rpc->what == LABRPC_DELIVERED) {
+        if (row->number[ARRIVED]) { /* a copy, whose reply nobody awaits */
+            row = sheet_add(in->sheet,
+                            (struct row){.kind = ROW_MESSAGE,
+                                         .rank = RANK_DULL,
+                                         .at = row->at,
+                                         .lane = row->lane,
+                                         .item = {row->item[0], row->item[1]},
+                                         .number = {rpc->to}});
+        }
+        row->number[ARRIVED] = since;
+        hear(in, row);
+    } else if (rpc->what == LABRPC_ANSWERED && rpc->awaited) {
+        struct content reply = contents_message(in->contents, rpc);
+        row->number[ANSWERED] = since;
+        row->item[2] = reply.item;
+        if (row->lane < in->count && reply.says_no) {
+            show_once(in, row);
+        } else if ((row->lane >= in->count || is_transfer(in, row)) &&
+                   !reply.says_no) {
+            row->rank = RANK_MESSAGE; /* the answer for a clerk or group */
+        }
+    } else if (rpc->what == LABRPC_RETURNED) {
+        row->number[RETURNED] = since;
+        hear(in, row);
+    } else if (rpc->what == LABRPC_FAILED) {
+        row->number[WHY] = rpc->why;
+    }
+}
+
+/* ---- Servers -------------------------------------------------------------*/
+
+static void read_state(struct reader *in, const struct event *event)
+{
+    struct known_state *state = &in->server->state, old = *state;
+    const struct lab_state_report *now = &state->now;
+    if (!facts_state(state, event)) {
+        return;
+    }
+    bool same =
+        old.any && old.now.role == now->role && old.now.term == now->term;
+    add(in,
+        (struct row){.kind = ROW_STATE,
+                     .rank = same ? RANK_DATA : RANK_OUTLINE,
+                     .number = {now->role, (int64_t)now->term,
+                                (int64_t)(now->commit_index + state->reported),
+                                (int64_t)now->last_index}});
+    note_change(in);
+}
+
+/* Keep the state. Is it another one? Many Rafts save at every heartbeat. */
+static bool keep_state(struct bytes *saved, const struct persister_event *save)
+{
+    size_t size = save->state.size;
+    size_t same = save->same < saved->size ? save->same : saved->size;
+    const uint8_t *end = save->state.data + same;
+    saved->data = lab_xrealloc(saved->data, size + 1);
+    bool is_new = size != saved->size ||
+                  memcmp(saved->data + same, end, size - same) != 0;
+    memcpy(saved->data + same, end, size - same);
+    saved->size = size;
+    return is_new;
+}
+
+static void read_save(struct reader *in, const struct persister_event *save)
+{
+    int64_t before = in->server->snapshot;
+    if (save->has_snapshot) {
+        const int64_t *index = map_find(in->snapshots, save->snapshot);
+        in->server->snapshot = index ? *index : 0;
+    }
+    add(in, (struct row){
+                .kind = ROW_SAVE,
+                .rank = RANK_DATA,
+                .item = {contents_log(in->contents, &in->server->log, save)},
+                .number = {(int64_t)save->state.size, in->server->snapshot}});
+    if (keep_state(&in->server->saved, save) ||
+        in->server->snapshot != before) {
+        note_change(in);
+    }
+}
+
+static void read_apply(struct reader *in, const struct apply_msg *msg)
+{
+    add(in, (struct row){.kind = ROW_APPLY,
+                         .rank = RANK_DATA,
+                         .number = {contents_command(in->contents, msg->bytes),
+                                    (int64_t)msg->index, (int64_t)msg->term,
+                                    msg->is_snapshot}});
+    note_change(in);
+}
+
+/* The row stands at the call, before the messages that it causes. */
+static void read_submit(struct reader *in, const struct event *event)
+{
+    const struct event_call *call = &event->call;
+    struct row **row = map_at(&in->submits, KEY(call->number), sizeof(*row));
+    if (event->kind == EVENT_CALL) {
+        *row = add(in, (struct row){.kind = ROW_SUBMIT,
+                                    .rank = RANK_DATA,
+                                    .number = {contents_submit(in->contents,
+                                                               call->value)}});
+        struct command command;
+        struct raft_members to;
+        if (command_unpack(call->value, &command) &&
+            change_of_value(command.value, &to)) {
+            (*row)->number[3] = (int64_t)(to.voters | to.learners << 8);
+        }
+    } else if (*row && call->yes) {
+        (*row)->number[1] = (int64_t)call->index;
+        (*row)->number[2] = (int64_t)call->term;
+        contents_place(in->contents, (*row)->number[0], call->term,
+                       call->index);
+    } else if (*row) {
+        (*row)->rank = RANK_DULL;
+    }
+}
+
+/* A transfer when it begins, and a read when it succeeds. */
+static void read_optional(struct reader *in, const struct event *event)
+{
+    struct view_item *name = sheet_text(in->sheet, event->call.function);
+    add(in, (struct row){.kind = ROW_FAULT,
+                         .rank = RANK_DATA,
+                         .item = {name, name},
+                         .number = {(int64_t)event->call.index}});
+}
+
+static void read_log(struct reader *in, const struct event *event)
+{
+    if (in->log_bytes > LOG_BYTES) {
+        in->sheet->unread++;
+        return;
+    }
+    in->log_bytes += LOG_ROW_BYTES + strlen(event->log.text);
+    struct view_item *topic = sheet_text(in->sheet, event->log.topic);
+    add(in,
+        (struct row){.kind = ROW_LOG,
+                     .rank = RANK_DULL,
+                     .item = {topic, sheet_text(in->sheet, event->log.text)}});
+}
+
+static void read_at_server(struct reader *in, const struct event *event)
+{
+    read_state(in, event);
+    if (event->kind == EVENT_SAVE) {
+        read_save(in, event->save);
+    } else if (event->kind == EVENT_APPLY && event->apply.what != APPLY_PUT) {
+        read_apply(in, event->apply.msg);
+    } else if (facts_calls(event, "raft_start")) {
+        read_submit(in, event);
+    } else if (event->kind == EVENT_CALL &&
+               facts_calls(event, "raft_snapshot")) {
+        int64_t *index =
+            map_at(&in->snapshots, event->call.value, sizeof(*index));
+        *index = (int64_t)event->call.index;
+        add(in, (struct row){.kind = ROW_SNAPSHOT,
+                             .rank = RANK_DATA,
+                             .number = {*index}});
+    } else if (event->kind == EVENT_CALL
+                   ? facts_calls(event, "raft_transfer")
+                   : facts_calls(event, "raft_read") && event->call.yes) {
+        read_optional(in, event);
+    } else if (event->kind == EVENT_LOG) {
+        read_log(in, event);
+    }
+}
+
+/* ---- The test ------------------------------------------------------------*/
+
+/* Scripts steer by hundreds of these; the arrows show what comes of them. */
+static bool is_steering(const char *name)
+{
+    static const char *const names[] = {
+        "set_flow", "set_clock", "control_flows", "release",
+        "deliver",  "discard",   "lose_message",  "watch_saves",
+        "crash_at", "link",      "hold_at"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (strcmp(name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void read_fault(struct reader *in, const struct event *event)
+{
+    char words[VIEW_WORDS_BYTES];
+    bool stalls = event->kind == EVENT_STALL;
+    struct row row = {.kind = ROW_FAULT,
+                      .rank = stalls ? RANK_DULL : RANK_OUTLINE};
+    facts_words(event, words);
+    row.item[0] = sheet_text(in->sheet, stalls ? "stall" : event->step.name);
+    row.item[1] = sheet_text(in->sheet, words);
+    if (!stalls && event->step.args[0].name) {
+        row.number[0] = event->step.args[0].value;
+    }
+    add(in, row);
+}
+
+static void read_op(struct reader *in, const struct event *event,
+                    enum lin_function function)
+{
+    const struct event_call *call = &event->call;
+    bool versioned = facts_versioned(event);
+    const struct lin_model *model = versioned ? &lin_versioned : &lin_kv;
+    in->history = in->history ? in->history : lin_history_new(model);
+    if (lin_history_model(in->history) != model) {
+        return;
+    }
+    /* Times rise strictly, as in tester/cluster/harness/clients/operation.c:
+     * operations with equal ones would overlap. The mask leaves room for that
+     * on any tape.
+     */
+    int64_t at = (int64_t)(event->at & (INT64_MAX / 2));
+    at = in->stamp = at > in->stamp ? at : in->stamp + 1;
+    struct {
+        size_t number;
+        bool open, reads;
+    } *op = map_at(&in->ops, KEY(call->number), sizeof(*op));
+    if (event->kind == EVENT_CALL) {
+        op->open = true;
+        op->reads = function == LIN_READ;
+        op->number = lin_call(
+            in->history,
+            &(struct lin_request){.at = at,
+                                  .client = (uint32_t)call->client,
+                                  .function = function,
+                                  .key = call->key,
+                                  .version = versioned ? call->index : 0,
+                                  .value = op->reads ? NULL : &call->value});
+    } else if (op->open) {
+        op->open = false;
+        lin_return(
+            in->history, op->number,
+            &(struct lin_response){.at = at,
+                                   .outcome = versioned && !op->reads
+                                                  ? status_outcome(call->term)
+                                                  : LIN_OK,
+                                   .version = versioned ? call->index : 0,
+                                   .value = op->reads ? &call->value : NULL});
+    }
+}
+
+static void read_held(struct reader *in, const struct step_arg *args)
+{
+    uint64_t call = (uint64_t)args[0].value;
+    struct row *const *message = map_find(in->messages, KEY(call));
+    if (message && *message) {
+        const struct row *sent = *message;
+        add(in,
+            (struct row){.kind = ROW_HELD,
+                         .item = {sent->item[0], sent->item[1], sent->item[2]},
+                         .number = {sent->number[TO], args[1].value != 0,
+                                    in->now - sent->at}})
+            ->lane = sent->lane;
+    }
+}
+
+static void read_thread(struct reader *in, const struct event_step *step)
+{
+    const struct step_arg *args = step->args;
+    struct row row = {.kind = ROW_STEP};
+    int count = 0;
+    for (; count < ROW_NUMBERS && args[count].name; count++) {
+        row.number[count] = args[count].value;
+    }
+    if (count == 1 && strcmp(step->name, "scenario_step") == 0) {
+        add(in, row);
+    } else if (count == 2 && strcmp(step->name, "held") == 0) {
+        read_held(in, args);
+    } else if (count == 1 && args[0].text &&
+               strcmp(step->name, "step_end") == 0) {
+        add(in, (struct row){.kind = ROW_STEP_END,
+                             .item = {sheet_text(in->sheet, args[0].text)}});
+    } else if (count == 3 && strcmp(step->name, "group") == 0) {
+        row.kind = ROW_GROUP;
+        add(in, row);
+        /* Groups come in the order of their servers. */
+        for (int64_t i = args[1].value; i >= 0 && i < in->count; i++) {
+            in->servers[i].gid = args[0].value;
+        }
+    } else if (count == 2 && args[1].text &&
+               strcmp(step->name, "configuration") == 0) {
+        add(in, (struct row){.kind = ROW_CONFIG,
+                             .item = {sheet_text(in->sheet, args[1].text)},
+                             .number = {args[0].value}});
+    }
+}
+
+static void read_event(struct reader *in, const struct event *event)
+{
+    enum lin_function function;
+    links_read(&in->links, in->sheet, in->count, event);
+    if (event->kind == EVENT_RPC) {
+        read_rpc(in, event->rpc);
+    } else if (event->kind == EVENT_STALL ||
+               (event->kind == EVENT_STEP && !is_steering(event->step.name))) {
+        read_fault(in, event);
+    } else if (event->kind == EVENT_THREAD) {
+        read_thread(in, &event->step);
+    } else if (facts_clerk(event, &function)) {
+        read_op(in, event, function);
+    }
+    if (in->server) {
+        read_at_server(in, event);
+    }
+}
+
+struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape)
+{
+    struct reader in = {.contents = contents,
+                        .sheet = contents->sheet,
+                        .count = facts_servers(tape)};
+    const char *scenario = tape_head(tape)->scenario;
+    in.links.in_scenario = scenario && scenario[0] != '\0';
+    for (const struct event *event; (event = tape_next(tape));) {
+        in.now = (int64_t)(event->at / SIM_US);
+        in.lane = facts_host(event, in.count);
+        in.server =
+            in.lane >= 0 && in.lane < in.count ? &in.servers[in.lane] : NULL;
+        read_event(&in, event);
+    }
+    for (int i = 0; i < in.count; i++) {
+        free(in.servers[i].log.entries);
+        free(in.servers[i].saved.data);
+    }
+    map_free(&in.messages);
+    map_free(&in.submits);
+    map_free(&in.ops);
+    map_free(&in.snapshots);
+    map_free(&in.seen);
+    return in.history ? in.history : lin_history_new(&lin_kv);
+}
+
+/* ---- Histories -----------------------------------------------------------*/
+
+static struct row *add_op(struct view_sheet *sheet,
+                          const struct lin_history *history, size_t op,
+                          int first_lane, int64_t unit)
+{
+    char text[VIEW_WORDS_BYTES];
+    struct row row = {.kind = ROW_OP, .rank = RANK_DATA};
+    struct bytes key;
+    uint32_t client;
+    int64_t call, ret;
+    if (!lin_op_origin(history, op, &client, &key)) {
+        return NULL;
+    }
+    key.size = key.size < sizeof(text) ? key.size : sizeof(text);
+    quote_bytes(key, sheet_draft(sheet));
+    row.item[1] = sheet_item(sheet, NULL);
+    lin_op_text(history, op, text, sizeof(text));
+    row.item[0] = sheet_text(sheet, text);
+    if (lin_op_times(history, op, &call, &ret)) {
+        row.number[0] =
+            (int64_t)((uint64_t)(ret / unit) - (uint64_t)(call / unit) + 1);
+    }
+    row.at = call / unit;
+    row.lane = (int64_t)client + first_lane;
+    return sheet_add(sheet, row);
+}
+
+void rows_of_history(struct view_sheet *sheet,
+                     const struct lin_history *history,
+                     const struct lin_result *result, int first_lane,
+                     int64_t unit)
+{
+    size_t count = lin_op_count(history);
+    struct row **rows = lab_xcalloc(count + 1, sizeof(rows[0]));
+    for (size_t op = 0; op < count; op++) {
+        rows[op] = add_op(sheet, history, op, first_lane, unit);
+    }
+    for (size_t k = 0; k < result->key_count; k++) {
+        const struct lin_key_result *key = &result->keys[k];
+        if (key->verdict != LIN_NOT_LINEARIZABLE) {
+            continue;
+        }
+        for (size_t i = 0; i < key->prefix_count; i++) {
+            rows[key->prefix[i]]->number[1] = (int64_t)i + 1;
+        }
+        struct row *blocked = rows[key->blocked];
+        blocked->number[2] = true;
+        blocked->rank = RANK_OUTLINE;
+        sheet->focus = blocked->at < sheet->focus ? blocked->at : sheet->focus;
+    }
+    free(rows);
+}

@@ -1,0 +1,67 @@
+/* cap.c - why the safety cap applies to a submission.
+ * Layer: tester/grade. See cap.h. */
+#include "tester/grade/cap.h"
+
+#include "tester/grade/excuse.h"
+#include "tester/util/text.h"
+
+const struct cap_words cap_words[] = {
+    [CAP_INAPPLICABLE] =
+        {"not applicable",
+         "tests that could not be played might have shown a safety bug, which",
+         "was not excused"},
+    [CAP_BUDGET] = {"budget",
+                    "tests that ran out of time might have shown a safety bug, "
+                    "which",
+                    "ran out of time"},
+    [CAP_UNFINISHED] = {"unfinished",
+                        "runs that were left out might have shown a safety "
+                        "bug, which",
+                        "was not run in full"},
+    [CAP_CRASH] = {"crashed",
+                   "a server crashed or hung by itself; however rare that is, "
+                   "it",
+                   "ended with a crash or a hang"},
+    [CAP_UNSAFE] = {"unsafe",
+                    "a run broke a safety rule; however rare that is, it",
+                    "broke a safety rule"},
+};
+
+/* A run that is cut short or left out cannot show a safety bug, so neither may
+ * be a way around the cap. The check for races never applies the cap, and so
+ * hides nothing. */
+enum cap_reason cap_reason_of(const struct sheet *sheet,
+                              const struct mark *mark)
+{
+    const struct rubric *rubric = sheet->rubric;
+    if (json_object_get(mark->details, cap_words[CAP_UNSAFE].word)) {
+        return CAP_UNSAFE;
+    }
+    if (rubric->cap_crashes &&
+        json_object_get(mark->details, cap_words[CAP_CRASH].word)) {
+        return CAP_CRASH;
+    }
+    if (!rubric->cap_unfinished || mark->lacks_code) {
+        return CAP_NONE;
+    }
+    if (excuse_awaits_staff(sheet, mark)) {
+        return CAP_INAPPLICABLE;
+    }
+    if (member_flag(mark->details, "over_budget") || mark->not_judged > 0) {
+        return standing_accepts(sheet->standing, ACCEPT_BUDGET) ? CAP_NONE
+                                                                : CAP_BUDGET;
+    }
+    return mark->item->kind != ITEM_RACES && mark_runs_left(mark) > 0
+               ? CAP_UNFINISHED
+               : CAP_NONE;
+}
+
+const struct cap_words *cap_words_of(const json_t *cap)
+{
+    enum cap_reason reason = CAP_NONE + 1;
+    while (reason < CAP_UNSAFE &&
+           !member_is(cap, "reason", cap_words[reason].word)) {
+        reason++;
+    }
+    return &cap_words[reason];
+}

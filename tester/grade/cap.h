@@ -1,0 +1,32 @@
+/* cap.h - why the safety cap applies to a submission.
+ * Layer: tester/grade. Nothing blocks. The rules: docs/grading.md, "The safety
+ * cap". */
+#ifndef TESTER_GRADE_CAP_H
+#define TESTER_GRADE_CAP_H
+
+#include "tester/grade/sheet.h"
+
+/* If several hold, the report names the last. */
+enum cap_reason {
+    CAP_NONE,
+    CAP_INAPPLICABLE,
+    CAP_BUDGET,
+    CAP_UNFINISHED,
+    CAP_CRASH,
+    CAP_UNSAFE
+};
+
+struct cap_words {
+    const char *word; /* in a report; a row has its failure under this name */
+    const char *student; /* continues with "caps the score at 90 %" */
+    const char *staff;   /* follows the name of the test */
+};
+extern const struct cap_words cap_words[];
+
+enum cap_reason cap_reason_of(const struct sheet *sheet,
+                              const struct mark *mark);
+
+/* The words for the "safety_cap" of a report. */
+const struct cap_words *cap_words_of(const json_t *cap);
+
+#endif

@@ -1,0 +1,344 @@
+/* batch.c - grades all submissions of a class.
+ * Layer: tester/grade/class. See batch.h. */
+#include "tester/grade/class/batch.h"
+
+#include <dirent.h>
+#include <math.h>
+#include <string.h>
+
+#include "tester/grade/class/feedback_zip.h"
+#include "tester/grade/class/outputs.h"
+#include "tester/grade/class/regrade.h"
+#include "tester/grade/class/summary.h"
+#include "tester/grade/class/workforce.h"
+#include "tester/grade/earlier.h"
+#include "tester/grade/grading.h"
+#include "tester/grade/sheet.h"
+#include "tester/run/intake/packing.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+#include "tester/util/timestamp.h"
+#include "tester/util/wall_clock.h"
+
+struct batch {
+    struct terms *terms;
+    struct records *records;
+    const char *out;
+    json_t *class; /* outputs.h */
+    double began_s;
+    size_t ended, graded, rescored, kept, not_graded;
+};
+
+/* ---- Grading ------------------------------------------------------------*/
+
+static json_t *grade_one(void *context, size_t number)
+{
+    struct batch *batch = context;
+    const struct roster *roster = &batch->records->roster;
+    int *parallel = &batch->terms->options.parallel;
+    *parallel = 1 + (*parallel - 1) / (int)roster->student_count;
+    return regrade(batch->terms, roster->students[number]);
+}
+
+/* The estimate assumes that all who are left need their tests run. */
+static void print_progress(const struct batch *batch, const char *name,
+                           const json_t *summary)
+{
+    size_t count = batch->records->roster.student_count;
+    size_t parallel = (size_t)batch->terms->options.parallel;
+    size_t timed = batch->graded > parallel ? batch->graded : parallel;
+    double left_s = (wall_s() - batch->began_s) / (double)timed *
+                    (double)(count - batch->ended);
+    char score[48] = "no score", left[32] = "";
+    if (json_object_get(summary, "score")) {
+        snprintf(score, sizeof(score), "%.9g of %.9g",
+                 member_number(summary, "score"),
+                 member_number(batch->class, "max_score"));
+    }
+    if (batch->ended < count) {
+        snprintf(left, sizeof(left), "  (%.0f %s left)",
+                 ceil(left_s < 90 ? left_s : left_s / 60),
+                 left_s < 90 ? "s" : "min");
+    }
+    printf("%4zu/%zu  %13s  %-16s  %s%s\n", batch->ended, count, score,
+           member_text(summary, "status"), name, left);
+}
+
+static void on_ended(void *context, size_t number, const json_t *summary)
+{
+    struct batch *batch = context;
+    const char *name = batch->records->roster.students[number]->name;
+    batch->ended++;
+    if (!summary) {
+        complain("%s was not graded; %s/reports/%s/log.txt says why", name,
+                 batch->out, name);
+    }
+    if (!json_object_get(summary, "score")) {
+        batch->not_graded++;
+    } else {
+        batch->kept += member_is(summary, "work", "kept");
+        batch->rescored += member_is(summary, "work", "rescored");
+        batch->graded += member_is(summary, "work", "graded");
+    }
+    if (json_object_get(summary, "again")) {
+        printf("%s is graded again: %s\n", name, member_text(summary, "again"));
+    }
+    if (member_is(summary, "work", "graded")) {
+        print_progress(batch, name, summary);
+    }
+    fflush(stdout);
+}
+
+/* The report of a submission that is gone must not be handed out. */
+static bool set_aside_strangers(const struct batch *batch)
+{
+    char *path = text_of("%s/reports", batch->out);
+    struct dirent **entries = NULL;
+    int count = scandir(path, &entries, NULL, alphasort);
+    bool ok = true;
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+        if (ok && name[0] != '.' &&
+            !roster_find(&batch->records->roster, name)) {
+            ok = earlier_set_aside(batch->out, name);
+            printf("%s is no longer among the submissions; its report is in "
+                   "%s/removed\n",
+                   name, batch->out);
+        }
+        free(entries[i]);
+    }
+    free(entries);
+    free(path);
+    return ok;
+}
+
+/* ---- The class ----------------------------------------------------------*/
+
+static void add_to_list(json_t *row, const char *member, const char *text)
+{
+    const char *before = member_text(row, member);
+    char *all =
+        text_of("%s%s%s", before, before[0] && text[0] ? "; " : "", text);
+    member_set_text(row, member, all);
+    free(all);
+}
+
+/* For somebody who handed in nothing, or whose score differs from the team's.
+ */
+static json_t *own_row(const struct person *person, json_t *of_team)
+{
+    json_t *report = of_team ? json_copy(of_team)
+                             : json_pack("{s:s, s:s}", "status", "missing",
+                                         "problem", "nothing was handed in");
+    standing_correct(person->standing, report);
+    json_t *row = summary_of(report);
+    member_set_text(row, "submission",
+                    of_team ? person->student->name : person->name);
+    json_object_set(row, "submitted", json_object_get(report, "submitted"));
+    json_decref(report);
+    return row;
+}
+
+/* Name the people of each row, and enter their scores in the grade book. */
+static void add_people(struct batch *batch, json_t *rows)
+{
+    const struct roster *roster = &batch->records->roster;
+    json_t *by_name = json_object();
+    for (size_t i = 0; i < roster->student_count; i++) {
+        if (json_is_null(json_array_get(rows, i))) {
+            json_array_set_new(rows, i,
+                               json_pack("{s:s, s:s}", "status", "not graded",
+                                         "note",
+                                         "the grader failed; see log.txt"));
+        }
+        json_t *row = json_array_get(rows, i);
+        member_set_text(row, "submission", roster->students[i]->name);
+        time_t when =
+            standing_get(roster->students[i]->standing, "submitted", "");
+        member_set_text(row, "submitted",
+                        when == STANDING_ON_TIME ? "on time"
+                                                 : timestamp_text(when));
+        json_object_set(by_name, roster->students[i]->name, row);
+    }
+    for (size_t i = 0; i < roster->people_count; i++) {
+        const struct person *person = roster->people[i];
+        json_t *row = person->student
+                          ? json_object_get(by_name, person->student->name)
+                          : NULL;
+        if (!row || json_object_get(person->standing, "corrections")) {
+            row = own_row(person, row);
+            json_array_append_new(rows, row);
+        }
+        if (!person->is_team) {
+            add_to_list(row, "name", person->name);
+            add_to_list(row, "id", person->id);
+        }
+        if (person->book_row != 0 && json_object_get(row, "score")) {
+            gradebook_enter(&batch->records->book, person,
+                            member_number(row, "score"),
+                            member_number(batch->class, "max_score"));
+        }
+    }
+    json_decref(by_name);
+}
+
+char *batch_missing(const struct roster *roster)
+{
+    char *names = NULL;
+    for (size_t i = 0; i < roster->people_count; i++) {
+        if (!roster->people[i]->student) {
+            text_add(&names, "%s%s", names ? "; " : "",
+                     roster->people[i]->name);
+        }
+    }
+    return names;
+}
+
+static void print_changes(const struct batch *batch, const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const json_t *is = json_object_get(row, "score");
+        if (json_object_get(row, "before") &&
+            (!is || member_number(row, "before") != json_number_value(is))) {
+            char *now = is ? text_of("%.9g", json_number_value(is))
+                           : lab_xstrdup("none");
+            printf(
+                "the score of %s has changed from %.9g to %s; the old report "
+                "is in %s/earlier\n",
+                member_text(row, "submission"), member_number(row, "before"),
+                now, batch->out);
+            free(now);
+        }
+    }
+}
+
+static void print_for_staff(const json_t *row, double max_score)
+{
+    const char *name = member_text(row, "submission");
+    double score = member_number(row, "score");
+    if (member_is(row, "status", "refused") && !json_object_get(row, "score")) {
+        printf("for the staff: %s has no score: %s\n", name,
+               member_text(row, "note"));
+    } else if (member_flag(row, "for_staff")) {
+        printf("for the staff: %s: %s\n", name, member_text(row, "note"));
+    } else if (json_object_get(row, "alternative") && score < max_score) {
+        printf(
+            "for the staff: %s lost points, and may have meant %s, which was "
+            "left out\n",
+            name, member_text(row, "alternative"));
+    } else if (score > max_score) {
+        printf("for the staff: corrections give %s %.9g of %.9g points\n", name,
+               score, max_score);
+    }
+}
+
+/* What staff should see before they publish the grades. */
+static void print_remarks(const struct batch *batch, const json_t *rows)
+{
+    const struct gradebook *book = &batch->records->book;
+    double max_score = member_number(batch->class, "max_score");
+    char *missing = batch_missing(&batch->records->roster);
+    size_t borrowed = 0, provisional = 0;
+    print_changes(batch, rows);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        borrowed += member_is(row, "raft_below", "reference");
+        provisional += json_object_get(row, "provisional") != NULL;
+        print_for_staff(row, max_score);
+    }
+    if (provisional > 0) {
+        printf("to accept a provisional grade, give --corrections a row with "
+               "\"%s\" or \"%s\" in the column \"accept\" (docs/deadlines.md); "
+               "to run what was left out, raise \"budget_s\"\n",
+               acceptance_words[ACCEPT_INAPPLICABLE],
+               acceptance_words[ACCEPT_BUDGET]);
+    }
+    if (borrowed > 0) {
+        printf("%zu of %zu services ran on the reference Raft; to forbid that, "
+               "put \"reference_raft\": false in the rubric\n",
+               borrowed, batch->ended);
+    }
+    if (missing) {
+        printf("handed in nothing: %s\n", missing);
+    }
+    if (book->table.path) {
+        char *column =
+            table_cell(&book->table, book->table.first - 1, book->column);
+        printf("%s/gradebook.csv has the scores in the column '%s'", batch->out,
+               column);
+        if (book->maximum > 0 && book->maximum != max_score) {
+            printf(", scaled from %.9g to %.9g points", max_score,
+                   book->maximum);
+        }
+        if (book->replaced > 0) {
+            printf("; they replace %zu that the export had", book->replaced);
+        }
+        putchar('\n');
+        free(column);
+    }
+    free(missing);
+}
+
+static bool write_outputs(struct batch *batch)
+{
+    struct records *records = batch->records;
+    return (!records->book.table.path ||
+            gradebook_write(&records->book, batch->out, "gradebook.csv")) &&
+           feedback_zip_write(&records->roster, batch->out) &&
+           file_format(batch->out, "index.html", outputs_page, batch->class) &&
+           file_format(batch->out, "grades.csv", outputs_csv, batch->class);
+}
+
+static int run(struct batch *batch)
+{
+    const struct terms *terms = batch->terms;
+    if (!earlier_keep_terms(terms, terms->hash.hex) ||
+        !set_aside_strangers(batch)) {
+        return STATUS_USAGE;
+    }
+    folder_clear(batch->out, "grades.csv");
+    folder_clear(batch->out, "index.html");
+    folder_clear(batch->out, "feedback.zip");
+    if (!batch->records->book.table.path) { /* its scores would be stale */
+        folder_clear(batch->out, "gradebook.csv");
+    }
+    packing_load(); /* once, rather than in each child */
+    json_t *rows = workforce_run(&(struct workforce){
+        batch->records->roster.student_count, (size_t)terms->options.parallel,
+        batch, grade_one, on_ended});
+    if (!rows) {
+        return grading_status(NULL);
+    }
+    json_object_set_new(batch->class, "submissions", rows);
+    add_people(batch, rows);
+    if (!write_outputs(batch)) {
+        return STATUS_USAGE;
+    }
+    print_remarks(batch, rows);
+    if (batch->rescored > 0) {
+        printf("%zu of the kept ones got new points from their earlier runs\n",
+               batch->rescored);
+    }
+    printf(
+        "%zu graded, %zu kept from before, %zu not graded; see %s/grades.csv "
+        "and %s/index.html\n",
+        batch->graded, batch->kept + batch->rescored, batch->not_graded,
+        batch->out, batch->out);
+    return batch->not_graded > 0 ? STATUS_USAGE : STATUS_PASSED;
+}
+
+int batch_grade(struct terms *terms, struct records *records)
+{
+    struct sheet blank;
+    sheet_init(&blank, &terms->rubric, NULL);
+    struct batch batch = {.terms = terms,
+                          .records = records,
+                          .out = terms->options.grade.out,
+                          .class = sheet_report(&blank),
+                          .began_s = wall_s()};
+    sheet_free(&blank);
+    int status = run(&batch);
+    json_decref(batch.class);
+    return status;
+}

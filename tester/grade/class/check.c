@@ -1,0 +1,92 @@
+/* check.c - shows the problems of a class's submissions before grading.
+ * Layer: tester/grade/class. See batch.h. */
+#include "tester/grade/class/batch.h"
+
+#include <string.h>
+
+#include "tester/grade/candidate.h"
+#include "tester/grade/class/summary.h"
+#include "tester/grade/class/workforce.h"
+#include "tester/grade/feedback.h"
+#include "tester/grade/grading.h"
+#include "tester/run/intake/account.h"
+#include "tester/run/intake/submission.h"
+#include "tester/util/text.h"
+
+struct check {
+    struct terms *terms;
+    const struct roster *roster;
+};
+
+static json_t *check_one(void *context, size_t number)
+{
+    const struct check *check = context;
+    struct terms *terms = check->terms;
+    struct candidate candidate = {.terms = terms};
+    unsigned wanted = assignment_of(&terms->rubric).roles;
+    terms->options.impl = check->roster->students[number]->path;
+    terms->options.grade.out = NULL;
+    terms->options.parallel = 1;
+    bool opened = candidate_open_plain(&candidate, terms);
+    const struct build *build = &candidate.plain;
+    unsigned lacking = build->status ? 0 : wanted & ~build->roles;
+    json_t *report = json_object();
+    member_set_text(report, "status", build->status ? build->status : "ok");
+    member_set_text(report, "problem", build->status ? build->problem : NULL);
+    if (lacking) {
+        member_set_text(report, "status", "incomplete");
+        member_set_text(
+            report, "problem",
+            text_of("it lacks %s", role_info(lacking & -lacking)->what));
+    }
+    json_t *summary = summary_of(report);
+    member_set_text(summary, "files", account_text(build->account));
+    candidate_close(&candidate);
+    return opened ? summary : NULL;
+}
+
+static void print_one(void *context, size_t number, const json_t *result)
+{
+    const struct check *check = context;
+    const char *note = member_text(result, "note");
+    printf("%-16s  %s%s%s\n",
+           result ? member_text(result, "status") : "not checked",
+           check->roster->students[number]->name, note[0] ? ": " : "", note);
+    for (const char *at = member_text(result, "files"); *at != '\0';) {
+        int length = (int)strcspn(at, "\n");
+        printf("%20s%.*s\n", "", length, at);
+        at += length + (at[length] == '\n');
+    }
+}
+
+int batch_check(struct terms *terms, const struct records *records)
+{
+    const struct roster *roster = &records->roster;
+    struct check check = {terms, roster};
+    json_t *results = workforce_run(&(struct workforce){
+        roster->student_count, (size_t)terms->options.parallel, &check,
+        check_one, print_one});
+    size_t good = 0, unclear = 0, count = json_array_size(results);
+    if (!results) {
+        return grading_status(NULL);
+    }
+    for (size_t i = 0; i < count; i++) {
+        const json_t *result = json_array_get(results, i);
+        good += member_is(result, "status", "ok");
+        unclear +=
+            json_is_null(result) || member_is(result, "status", "refused");
+    }
+    char *missing = batch_missing(roster);
+    if (missing) {
+        printf("handed in nothing: %s\n", missing);
+    }
+    printf(
+        "%zu ready, %zu with errors in their code, %zu for the staff to look "
+        "at\n",
+        good, count - good - unclear, unclear);
+    free(missing);
+    json_decref(results);
+    return unclear > 0    ? STATUS_USAGE
+           : good < count ? STATUS_FAILED
+                          : STATUS_PASSED;
+}

@@ -1,0 +1,256 @@
+/* class_list.c - joins a list of the class with its submissions.
+ * Layer: tester/grade/class. See class_list.h. */
+#include "tester/grade/class/class_list.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/class/matching.h"
+#include "tester/run/intake/submission.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+struct row {
+    json_t *identity; /* NULL: it is no person's */
+    char *team;
+    struct match match;
+    struct student *of_team; /* the submission that bears the team's name */
+    struct person *person;
+};
+
+enum layout class_list_origin(const struct table *table)
+{
+    char *first = table_cell(table, table->first, 0);
+    bool is_moodle = matching_is_participant(first);
+    free(first);
+    if (is_moodle) {
+        return LAYOUT_MOODLE;
+    }
+    return table_column(table, "student lastname") == 0 &&
+                   table_column(table, "id") > 0 &&
+                   table_column(table, "section") > 0
+               ? LAYOUT_CANVAS
+               : LAYOUT_PLAIN;
+}
+
+bool class_list_is_maximum(const struct table *table, size_t row)
+{
+    char *cell = table_cell(table, row, 0);
+    bool is = strcasecmp(cell, "Points Possible") == 0;
+    free(cell);
+    return is;
+}
+
+static const char *first_of(const struct row *row, const char *list)
+{
+    const char *text = json_string_value(
+        json_array_get(json_object_get(row->identity, list), 0));
+    return text ? text : "";
+}
+
+/* Moodle and Canvas name a team's submission after the team. The number beside
+ * that name need not be a member's, so it must not be matched. */
+static void read_row(struct roster *roster, const struct table *table,
+                     size_t number, struct row *row)
+{
+    int team = table_column(table, "team teamname group groupname");
+    bool other[TABLE_COLUMNS_MAX] = {false};
+    other[team >= 0 ? team : TABLE_COLUMNS_MAX - 1] = true;
+    row->team = table_cell(table, number, (size_t)team);
+    row->identity = class_list_is_maximum(table, number)
+                        ? NULL
+                        : matching_identity(table, number, other);
+    int named = row->identity && row->team[0] != '\0'
+                    ? matching_find_name(roster, row->team).person
+                    : MATCH_NOBODY;
+    if (named >= 0 && roster->people[named]->student) {
+        roster->people[named]->is_team = true;
+        row->of_team = roster->people[named]->student;
+    }
+}
+
+/* In a platform's own export the number decides, because names repeat. */
+static struct match match_row(const struct roster *roster,
+                              const struct table *table, const struct row *row)
+{
+    bool is_native = roster->layout != LAYOUT_PLAIN &&
+                     class_list_origin(table) == roster->layout;
+    struct match match = {MATCH_NOBODY, 0};
+    if (row->identity) {
+        match = is_native ? matching_find_number(roster, first_of(row, "ids"))
+                          : matching_find(roster, row->identity);
+    }
+    if (match.person >= 0 && roster->people[match.person]->is_team) {
+        match.person = MATCH_NOBODY;
+    }
+    return match;
+}
+
+/* Of two rows that fit one person, the closer one is that person's. */
+static bool settle_matches(const struct roster *roster,
+                           const struct table *table, struct row *rows)
+{
+    struct row **closest =
+        lab_xcalloc(roster->people_count + 1, sizeof(void *));
+    bool ok = true;
+    for (size_t i = table->first; ok && i < table->count; i++) {
+        struct match match = rows[i].match = match_row(roster, table, &rows[i]);
+        if (match.person == MATCH_SEVERAL) {
+            ok = table_complain(table, i,
+                                "'%s' fits several people; add a column \"id\" "
+                                "or \"email\" that tells them apart",
+                                member_text(rows[i].identity, "label"));
+        } else if (match.person >= 0 &&
+                   (!closest[match.person] ||
+                    match.closeness < closest[match.person]->match.closeness)) {
+            closest[match.person] = &rows[i];
+        }
+    }
+    for (size_t i = table->first; ok && i < table->count; i++) {
+        struct match *match = &rows[i].match;
+        const struct row *other =
+            match->person >= 0 ? closest[match->person] : NULL;
+        if (!other || other == &rows[i] ||
+            json_equal(other->identity, rows[i].identity)) {
+            continue;
+        }
+        if (other->match.closeness == match->closeness) {
+            ok = table_complain(table, i,
+                                "this line and an earlier one both fit '%s'; "
+                                "add the id that the download has",
+                                roster->people[match->person]->name);
+        }
+        match->person = MATCH_NOBODY;
+    }
+    free(closest);
+    return ok;
+}
+
+static void replace(char **text, const char *new_text)
+{
+    free(*text);
+    *text = lab_xstrdup(new_text);
+}
+
+static void enrol(struct roster *roster, struct row *row)
+{
+    size_t number = row->match.person >= 0 ? (size_t)row->match.person
+                                           : roster->people_count;
+    const json_t *names = json_object_get(row->identity, "names");
+    const json_t *ids = json_object_get(row->identity, "ids");
+    struct person *person = row->person =
+        row->match.person >= 0 ? roster->people[number]
+                               : roster_add_person(roster, NULL, "", "");
+    person->student = person->student ? person->student : row->of_team;
+    if (person->name[0] == '\0' ||
+        (!person->is_listed && json_array_size(names) > 0)) {
+        replace(&person->name, member_text(row->identity, "label"));
+    }
+    if (person->id[0] == '\0') {
+        replace(&person->id, first_of(row, "ids"));
+    }
+    person->is_listed = true;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        matching_add_name(roster, number,
+                          json_string_value(json_array_get(names, i)));
+    }
+    /* A second kind of number could hide somebody else's first. */
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        const char *id = json_string_value(json_array_get(ids, i));
+        if (matching_find_number(roster, id).person == MATCH_NOBODY) {
+            matching_add_id(roster, number, id);
+        }
+    }
+}
+
+/* A member shares the work only if the team has handed in exactly one. */
+static void share_submissions(const struct table *table, const struct row *rows)
+{
+    json_t *firsts = json_object(); /* by team: a row, or null for several */
+    for (size_t i = table->first; i < table->count; i++) {
+        const json_t *first = json_object_get(firsts, rows[i].team);
+        if (!rows[i].person || !rows[i].person->student || !rows[i].team[0]) {
+            continue;
+        }
+        if (!first) {
+            member_set_number(firsts, rows[i].team, (double)i);
+        } else if (json_is_integer(first) &&
+                   rows[json_integer_value(first)].person->student !=
+                       rows[i].person->student) {
+            json_object_set_new(firsts, rows[i].team, json_null());
+        }
+    }
+    for (size_t i = table->first; i < table->count; i++) {
+        const json_t *first = json_object_get(firsts, rows[i].team);
+        if (rows[i].person && !rows[i].person->student &&
+            json_is_integer(first)) {
+            rows[i].person->student =
+                rows[json_integer_value(first)].person->student;
+        }
+    }
+    json_decref(firsts);
+}
+
+static bool have_same_sources(const struct student *a, const struct student *b)
+{
+    struct submission x, y;
+    const struct assignment any = {.roles = 0};
+    bool read = submission_read(&x, a->path, &any);
+    read &= submission_read(&y, b->path, &any);
+    bool same = read && !x.refusal[0] && strcmp(x.hash.hex, y.hash.hex) == 0;
+    submission_free(&x);
+    submission_free(&y);
+    return same;
+}
+
+/* Older Moodle versions put a copy of a team's files into each member's folder,
+ * so a member without a folder has no share in the work. */
+static void join_copies(struct roster *roster, const struct table *table,
+                        const struct row *rows)
+{
+    json_t *firsts = json_object();
+    for (size_t i = table->first; i < table->count; i++) {
+        struct student *own = rows[i].person ? rows[i].person->student : NULL;
+        const json_t *first = json_object_get(firsts, rows[i].team);
+        if (!own || !rows[i].team[0] ||
+            strcmp(rows[i].team, "Default group") == 0) {
+            continue;
+        }
+        if (!first) {
+            member_set_number(firsts, rows[i].team, (double)i);
+            continue;
+        }
+        struct student *kept = rows[json_integer_value(first)].person->student;
+        if (kept != own && have_same_sources(kept, own)) {
+            roster_replace(roster, own, kept);
+        }
+    }
+    json_decref(firsts);
+}
+
+bool class_list_merge(struct roster *roster, const struct table *table,
+                      bool is_book)
+{
+    struct row *rows = lab_xcalloc(table->count + 1, sizeof(*rows));
+    for (size_t i = table->first; i < table->count; i++) {
+        read_row(roster, table, i, &rows[i]);
+    }
+    bool ok = settle_matches(roster, table, rows);
+    for (size_t i = table->first; ok && i < table->count; i++) {
+        if (rows[i].identity) {
+            enrol(roster, &rows[i]);
+            rows[i].person->book_row = is_book ? i : rows[i].person->book_row;
+        }
+    }
+    if (ok && class_list_origin(table) == LAYOUT_MOODLE) {
+        join_copies(roster, table, rows);
+    } else if (ok) {
+        share_submissions(table, rows);
+    }
+    for (size_t i = table->first; i < table->count; i++) {
+        json_decref(rows[i].identity);
+        free(rows[i].team);
+    }
+    free(rows);
+    return ok;
+}

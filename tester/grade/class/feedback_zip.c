@@ -1,0 +1,101 @@
+/* feedback_zip.c - the feedback for a class, in one file for upload.
+ * Layer: tester/grade/class. See feedback_zip.h. */
+#include "tester/grade/class/feedback_zip.h"
+
+#include <string.h>
+
+#include "tester/grade/class/layouts.h"
+#include "tester/run/intake/packing.h"
+#include "tester/util/text.h"
+
+/* Pictures would make the file too large to upload, and "make picture" draws
+ * them at home. */
+static const char *const given[] = {"feedback.txt", "report.json"};
+
+static void add_files(struct files *files, const char *out,
+                      const struct student *student, const char *prefix)
+{
+    for (size_t i = 0; i < sizeof(given) / sizeof(given[0]); i++) {
+        struct bytes content;
+        char *path =
+            text_of("%s/reports/%s/student/%s", out, student->name, given[i]);
+        char *name = text_of("%s%s", prefix, given[i]);
+        if (file_read(path, SIZE_MAX, &content)) {
+            files_add(files, name, content);
+            bytes_free(&content);
+        }
+        free(name);
+        free(path);
+    }
+}
+
+/* Canvas attaches a file to the upload whose two numbers its name has, and may
+ * show it under the name of that upload. So a zip is answered by a zip. */
+static void add_for_canvas(struct files *files, const char *out,
+                           const struct student *student)
+{
+    struct files own = {.count = 0};
+    struct entry_name parsed;
+    add_files(&own, out, student, "");
+    if (own.count > 0 &&
+        layout_parse(LAYOUT_CANVAS, "", student->upload, &parsed)) {
+        bool is_zip = text_ends_with(parsed.file, ".zip");
+        struct bytes content =
+            is_zip ? packing_write_zip(&own) : bytes_copy(own.at[0].content);
+        char *name =
+            text_of("%.*sfeedback.%s",
+                    (int)(strlen(student->upload) - strlen(parsed.file)),
+                    student->upload, is_zip ? "zip" : "txt");
+        files_add(files, name, content);
+        free(name);
+        bytes_free(&content);
+    }
+    files_free(&own);
+}
+
+/* Moodle finds a participant by number, also within a team. */
+static void add_for_moodle(struct files *files, const char *out,
+                           const struct person *person)
+{
+    char *name = lab_xstrdup(person->name);
+    for (char *at = name; (at = strpbrk(at, "_/\\")) != NULL;) {
+        *at = ' ';
+    }
+    char *prefix = text_of("%s_%s_assignsubmission_file_/",
+                           name + strspn(name, "."), person->id);
+    if (person->id[strspn(person->id, "0123456789")] == '\0') {
+        add_files(files, out, person->student, prefix);
+    }
+    free(prefix);
+    free(name);
+}
+
+bool feedback_zip_write(const struct roster *roster, const char *out)
+{
+    struct files files = {.count = 0};
+    if (!packing_load()) {
+        return true; /* it has said so, and the grades do not depend on it */
+    }
+    for (size_t i = 0;
+         roster->layout == LAYOUT_MOODLE && i < roster->people_count; i++) {
+        if (roster->people[i]->student && !roster->people[i]->is_team) {
+            add_for_moodle(&files, out, roster->people[i]);
+        }
+    }
+    for (size_t i = 0;
+         roster->layout != LAYOUT_MOODLE && i < roster->student_count; i++) {
+        const struct student *student = roster->students[i];
+        char *prefix = text_of("%s/", student->name);
+        if (student->upload) {
+            add_for_canvas(&files, out, student);
+        } else if (roster->layout != LAYOUT_CANVAS) {
+            add_files(&files, out, student, prefix);
+        }
+        free(prefix);
+    }
+    struct bytes zip = packing_write_zip(&files);
+    bool written = file_write(out, "feedback.zip", zip);
+    bytes_free(&zip);
+    files_free(&files);
+    return written;
+}

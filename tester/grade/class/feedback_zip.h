@@ -1,0 +1,12 @@
+/* feedback_zip.h - the feedback for a class, in one file for upload.
+ * Layer: tester/grade/class. Not thread-safe; blocks on the disk. */
+#ifndef TESTER_GRADE_CLASS_FEEDBACK_ZIP_H
+#define TESTER_GRADE_CLASS_FEEDBACK_ZIP_H
+
+#include "tester/grade/class/roster.h"
+
+/* Write OUT/feedback.zip from OUT/reports, with the names by which the roster's
+ * platform finds each student. False: a line says why that failed. */
+bool feedback_zip_write(const struct roster *roster, const char *out);
+
+#endif

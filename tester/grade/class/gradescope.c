@@ -1,0 +1,184 @@
+/* gradescope.c - Gradescope's files about submissions.
+ * Layer: tester/grade/class. See gradescope.h. */
+#include "tester/grade/class/gradescope.h"
+
+#include <errno.h>
+#include <string.h>
+#include <yaml.h>
+
+#include "base/text_file.h"
+#include "tester/grade/class/matching.h"
+#include "tester/grade/standing.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+#include "tester/util/timestamp.h"
+
+/* ---- An export ----------------------------------------------------------*/
+
+/* The file has the results of every attempt, and can be huge. So it is read as
+ * a stream of events, of which only these matter:
+ *
+ *     submission_101:         level 1
+ *       :created_at: ...      level 2
+ *       :submitters:
+ *       - :name: Ada Ash      level 4 */
+enum { LEVELS = 5, DEPTH_MAX = 200, KEY_BYTES = 64 };
+
+struct walk {
+    struct roster *roster;
+    size_t depth;
+    struct {
+        bool is_mapping, has_key;
+        char key[KEY_BYTES];
+    } levels[LEVELS];
+    json_t *submitter, *anchors;
+};
+
+static bool key_is(const struct walk *walk, size_t level, const char *key)
+{
+    const char *own = walk->levels[level].key;
+    return strcmp(own + (own[0] == ':'), key) == 0;
+}
+
+static struct student *current(const struct walk *walk)
+{
+    return roster_find(walk->roster, walk->levels[1].key);
+}
+
+static void on_scalar(struct walk *walk, const char *text)
+{
+    size_t depth = walk->depth;
+    if (depth >= LEVELS || !walk->levels[depth].is_mapping) {
+        return;
+    }
+    walk->levels[depth].has_key = !walk->levels[depth].has_key;
+    if (walk->levels[depth].has_key) {
+        snprintf(walk->levels[depth].key, KEY_BYTES, "%s", text);
+    } else if (depth == 2 && key_is(walk, 2, "created_at") && current(walk)) {
+        free(current(walk)->time);
+        current(walk)->time = lab_xstrdup(text);
+    } else if (depth == 4 && key_is(walk, 2, "submitters")) {
+        const char *key = walk->levels[4].key;
+        member_set_text(walk->submitter, key + (key[0] == ':'), text);
+    }
+}
+
+static void on_end(struct walk *walk)
+{
+    struct roster *roster = walk->roster;
+    if (walk->depth == 4 && key_is(walk, 2, "submitters") && current(walk)) {
+        roster_add_person(roster, current(walk),
+                          member_text(walk->submitter, "name"),
+                          member_text(walk->submitter, "sid"));
+        matching_add_id(roster, roster->people_count - 1,
+                        member_text(walk->submitter, "email"));
+    }
+    if (walk->depth == 4) {
+        json_object_clear(walk->submitter);
+    }
+    if (--walk->depth < LEVELS) {
+        walk->levels[walk->depth].has_key = false;
+    }
+}
+
+static void on_event(struct walk *walk, const yaml_event_t *event)
+{
+    if (event->type == YAML_SCALAR_EVENT) {
+        const char *text = (const char *)event->data.scalar.value;
+        if (event->data.scalar.anchor && strlen(text) < KEY_BYTES) {
+            member_set_text(walk->anchors,
+                            (const char *)event->data.scalar.anchor, text);
+        }
+        on_scalar(walk, text);
+    } else if (event->type == YAML_ALIAS_EVENT) {
+        on_scalar(walk, member_text(walk->anchors,
+                                    (const char *)event->data.alias.anchor));
+    } else if (event->type == YAML_MAPPING_END_EVENT ||
+               event->type == YAML_SEQUENCE_END_EVENT) {
+        on_end(walk);
+    } else if ((event->type == YAML_MAPPING_START_EVENT ||
+                event->type == YAML_SEQUENCE_START_EVENT) &&
+               ++walk->depth < LEVELS) {
+        walk->levels[walk->depth].is_mapping =
+            event->type == YAML_MAPPING_START_EVENT;
+        walk->levels[walk->depth].has_key = false;
+        walk->levels[walk->depth].key[0] = '\0';
+    }
+}
+
+bool gradescope_read_export(struct roster *roster, const char *path)
+{
+    yaml_parser_t parser;
+    FILE *file = fopen(path, "re");
+    if (!file || !yaml_parser_initialize(&parser)) {
+        complain("%s: %s", path, strerror(errno));
+        if (file) {
+            fclose(file);
+        }
+        return false;
+    }
+    struct walk walk = {
+        .roster = roster, .submitter = json_object(), .anchors = json_object()};
+    bool ended = false;
+    yaml_parser_set_input_file(&parser, file);
+    for (yaml_event_t event; !ended && walk.depth < DEPTH_MAX &&
+                             yaml_parser_parse(&parser, &event);) {
+        on_event(&walk, &event);
+        ended = event.type == YAML_STREAM_END_EVENT;
+        yaml_event_delete(&event);
+    }
+    if (!ended) {
+        complain(GRADESCOPE_METADATA ":%zu: %s; export the submissions again",
+                 parser.problem_mark.line + 1,
+                 parser.problem ? parser.problem : "it is nested too deeply");
+    }
+    yaml_parser_delete(&parser);
+    json_decref(walk.submitter);
+    json_decref(walk.anchors);
+    fclose(file);
+    return ended;
+}
+
+/* ---- One submission -----------------------------------------------------*/
+
+static bool due_date_of(const json_t *owner, time_t *due)
+{
+    return timestamp_read(
+        member_text(json_object_get(owner, "assignment"), "due_date"), due);
+}
+
+bool gradescope_read_submission(json_t *standing, const char *part,
+                                const char *path)
+{
+    enum { MIB_MAX = 64 }; /* it has the results of all earlier attempts */
+    char error[1024];
+    time_t submitted, due, own, extension = 0;
+    char *text = text_file_read(path, "Gradescope's metadata", MIB_MAX << 20,
+                                NULL, error, sizeof(error));
+    if (!text) {
+        complain("%s", error);
+        return false;
+    }
+    json_t *metadata = json_loads(text, JSON_ALLOW_NUL, NULL);
+    const json_t *users = json_object_get(metadata, "users");
+    bool read = timestamp_read(member_text(metadata, "created_at"), &submitted);
+    for (size_t i = 0; i < json_array_size(users); i++) {
+        if (due_date_of(metadata, &due) &&
+            due_date_of(json_array_get(users, i), &own) &&
+            own - due > extension) {
+            extension = own - due;
+        }
+    }
+    if (read) {
+        standing_set(standing, "submitted", part, submitted);
+        standing_set(standing, "extension", part, extension);
+    } else {
+        complain(
+            "%s must be Gradescope's submission_metadata.json, with a time "
+            "in \"created_at\"",
+            path);
+    }
+    json_decref(metadata);
+    free(text);
+    return read;
+}

@@ -1,0 +1,541 @@
+/* ledger.c - reads the staff's tables of times, extensions and corrections.
+ * Layer: tester/grade/class. See ledger.h. */
+#include "tester/grade/class/ledger.h"
+
+#include <fnmatch.h>
+#include <math.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/class/matching.h"
+#include "tester/grade/standing.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+#define HEADINGS_OF_TIMES                                                      \
+    "time submitted submittedat submissiontime lastmodifiedsubmission "        \
+    "timestamp createdat"
+#define HEADINGS_OF_DEADLINES "until deadline due duedate newdeadline"
+#define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
+#define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
+
+/* One table, and the row that is being read. */
+struct reading {
+    const struct ledger *ledger;
+    struct table table;
+    const char *file_part;
+    int part_column, date_column;
+    bool other[TABLE_COLUMNS_MAX]; /* columns that cannot name a person */
+    const char
+        *time_parts[TABLE_COLUMNS_MAX]; /* NULL: the column has no time */
+    json_t *given;   /* values so far, by person and by submission */
+    char *strangers; /* rows that fit nobody */
+    size_t row;
+    int person;
+    bool names_submission; /* rather than one of its people */
+    const char *label, *part;
+};
+
+const char *ledger_part(const struct rubric *rubric, const char *name)
+{
+    for (size_t i = 0; i < json_array_size(rubric->documents); i++) {
+        const json_t *parts =
+            json_object_get(json_array_get(rubric->documents, i), "parts");
+        for (size_t k = 0; k < json_array_size(parts); k++) {
+            const char *part = member_text(json_array_get(parts, k), "name");
+            if (strcasecmp(part, name) == 0) {
+                return part;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* ---- Rows ---------------------------------------------------------------*/
+
+static char *cell_at(const struct reading *r, int column)
+{
+    return table_cell(&r->table, r->row, (size_t)column);
+}
+
+static bool is_blank(const char *cell)
+{
+    return cell[0] == '\0' || strcmp(cell, "-") == 0;
+}
+
+static json_t *standing_of(const struct reading *r)
+{
+    const struct person *person = r->ledger->roster->people[r->person];
+    return person->student ? person->student->standing : person->standing;
+}
+
+/* One person must not have two values. Of a team's, the largest counts. */
+static bool give(struct reading *r, const char *member, const char *part,
+                 time_t value)
+{
+    const struct student *student =
+        r->ledger->roster->people[r->person]->student;
+    char *own = text_of("%d %s %s", r->person, member, part);
+    char *shared =
+        text_of("/%s/%s %s", student ? student->name : own, member, part);
+    bool ok = !json_object_get(r->given, own) ||
+              member_number(r->given, own) == (double)value ||
+              table_complain(&r->table, r->row,
+                             "an earlier line says something else about '%s'",
+                             r->label);
+    member_set_number(r->given, own, (double)value);
+    if (!json_object_get(r->given, shared) ||
+        member_number(r->given, shared) < (double)value) {
+        member_set_number(r->given, shared, (double)value);
+        if (strcmp(member, "late_days") == 0) {
+            member_set_number(standing_of(r), member, (double)value);
+        } else {
+            standing_set(standing_of(r), member, part, value);
+        }
+    }
+    free(shared);
+    free(own);
+    return ok;
+}
+
+static bool give_time(struct reading *r, const char *member, const char *part,
+                      const char *text)
+{
+    time_t when = STANDING_ON_TIME;
+    const char *flaw = strcasecmp(text, "on time") == 0
+                           ? NULL
+                           : timestamp_parse(text, r->ledger->hints, &when);
+    return flaw ? table_complain(&r->table, r->row, "'%s' %s", text, flaw)
+                : give(r, member, part, when);
+}
+
+static bool read_part(struct reading *r)
+{
+    char *cell = cell_at(r, r->part_column);
+    r->part = is_blank(cell) || strcasecmp(cell, "all") == 0
+                  ? r->file_part
+                  : ledger_part(r->ledger->rubric, cell);
+    bool ok =
+        r->part ||
+        table_complain(&r->table, r->row,
+                       "the rubric has no part '%s'; leave the cell empty "
+                       "for all parts",
+                       cell);
+    free(cell);
+    return ok;
+}
+
+/* Rows that say nothing, such as Moodle's for those who handed in nothing, need
+ * not fit anybody. */
+static bool says_something(const struct reading *r)
+{
+    bool does = false;
+    for (size_t k = 0; !does && k < r->table.columns; k++) {
+        char *cell = r->other[k] ? cell_at(r, (int)k) : NULL;
+        does = cell && (int)k != r->part_column && !is_blank(cell);
+        free(cell);
+    }
+    return does;
+}
+
+static bool read_rows(struct reading *r, bool (*read_row)(struct reading *))
+{
+    bool ok = true;
+    for (r->row = r->table.first; ok && r->row < r->table.count; r->row++) {
+        if (!says_something(r)) {
+            continue;
+        }
+        json_t *identity = matching_identity(&r->table, r->row, r->other);
+        r->label = member_text(identity, "label");
+        r->person = matching_find(r->ledger->roster, identity).person;
+        r->names_submission = roster_find(r->ledger->roster, r->label) != NULL;
+        if (r->person >= 0) {
+            ok = read_part(r) && read_row(r);
+        } else if (r->person == MATCH_SEVERAL) {
+            ok = table_complain(&r->table, r->row,
+                                "'%s' fits several people; use the name of the "
+                                "submission in grades.csv, or an id",
+                                r->label);
+        } else if (!identity) {
+            ok = table_complain(
+                &r->table, r->row,
+                "this row names nobody; give it a name or an id");
+        } else {
+            text_add(&r->strangers, "%s'%s'", r->strangers ? ", " : "",
+                     r->label);
+        }
+        json_decref(identity);
+    }
+    return ok;
+}
+
+/* NULL: the file cannot be read. */
+static struct reading *begin(const struct ledger *ledger, const char *path,
+                             const char *headings)
+{
+    struct reading *r = lab_xcalloc(1, sizeof(*r));
+    r->ledger = ledger;
+    r->file_part = "";
+    if (!table_read(&r->table, path, headings)) {
+        table_free(&r->table);
+        free(r);
+        return NULL;
+    }
+    r->given = json_object();
+    r->part_column = table_column(&r->table, "part");
+    if (r->part_column >= 0) {
+        r->other[r->part_column] = true;
+    }
+    return r;
+}
+
+static bool end(struct reading *r, bool ok)
+{
+    if (ok && r->strangers && r->ledger->is_whole_class) {
+        complain("warning: in %s, nobody is known as %s", r->table.path,
+                 r->strangers);
+    }
+    table_free(&r->table);
+    json_decref(r->given);
+    free(r->strangers);
+    free(r);
+    return ok;
+}
+
+/* ---- Times --------------------------------------------------------------*/
+
+static bool looks_like_time(const char *cell)
+{
+    return fnmatch("*[0-9]:[0-9][0-9]*", cell, 0) == 0 ||
+           strcasecmp(cell, "on time") == 0;
+}
+
+static bool has_time(struct reading *r, size_t column)
+{
+    bool has = false;
+    for (r->row = r->table.first; !has && r->row < r->table.count; r->row++) {
+        char *cell = cell_at(r, (int)column);
+        has = looks_like_time(cell);
+        free(cell);
+    }
+    return has;
+}
+
+/* Without headings, a column of parts shows by its first cell. */
+static void find_part_column(struct reading *r)
+{
+    r->row = r->table.first;
+    for (size_t k = 1; !r->table.headings && k < r->table.columns; k++) {
+        char *cell = cell_at(r, (int)k);
+        if (ledger_part(r->ledger->rubric, cell)) {
+            r->part_column = (int)k;
+            r->other[k] = true;
+        }
+        free(cell);
+    }
+}
+
+/* Times are in the columns named after parts, and in one more: the one with a
+ * fitting heading, or else the only one that has times. */
+static bool find_time_columns(struct reading *r)
+{
+    const struct table *table = &r->table;
+    int general = -1, unnamed = 0, of_parts = 0;
+    for (size_t k = 0; k < table->columns; k++) {
+        char *heading = table_cell(table, table->first - 1, k);
+        if (has_time(r, k)) {
+            r->time_parts[k] = ledger_part(r->ledger->rubric, heading);
+            r->other[k] = r->time_parts[k] != NULL;
+            of_parts += r->other[k];
+            unnamed += !r->other[k];
+            general = r->other[k] ? general : (int)k;
+        }
+        free(heading);
+    }
+    if (table_column(table, HEADINGS_OF_TIMES) >= 0) {
+        general = table_column(table, HEADINGS_OF_TIMES);
+    } else if (unnamed > 1 || table->columns < 2) {
+        return table_complain(table, table->first,
+                              unnamed > 1 ? "several columns have times; head "
+                                            "the one to use \"submitted\""
+                                          : "must be name,time");
+    } else if (unnamed + of_parts == 0) {
+        general = (int)table->columns - 1; /* its first cell gets the blame */
+    }
+    r->date_column = table_column(table, "date");
+    r->date_column = r->date_column == general ? -1 : r->date_column;
+    if (general >= 0) {
+        r->time_parts[general] = "";
+        r->other[general] = true;
+    }
+    return true;
+}
+
+/* Moodle's worksheet is about the parts that are due last. */
+static bool read_moodle_extension(struct reading *r)
+{
+    static const char words[] = "Extension granted until: ";
+    const struct rubric *rubric = r->ledger->rubric;
+    char *status = cell_at(r, table_column(&r->table, "status"));
+    char *until = strstr(status, words),
+         *end = until ? strstr(until, " - ") : NULL;
+    bool ok = true;
+    if (end) {
+        *end = '\0';
+    }
+    for (size_t i = 0; ok && until && i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (r->part[0] ? strcmp(item->part, r->part) == 0
+                       : !item->needs &&
+                             item->deadline == rubric_last_deadline(rubric)) {
+            ok = give_time(r, "until", item->part, until + strlen(words));
+        }
+    }
+    free(status);
+    return ok;
+}
+
+static bool read_time_row(struct reading *r)
+{
+    bool ok = read_moodle_extension(r);
+    for (size_t k = 0; ok && k < r->table.columns; k++) {
+        const char *part = r->time_parts[k];
+        char *cell = part ? cell_at(r, (int)k) : NULL;
+        if (cell && !is_blank(cell)) {
+            bool is_clock = fnmatch("*[0-9][0-9][0-9][0-9]*:*", cell, 0) != 0;
+            char *date = cell_at(r, is_clock ? r->date_column : -1);
+            char *text = text_of("%s%s%s", date, date[0] ? " " : "", cell);
+            ok = give_time(r, "submitted", part[0] ? part : r->part, text);
+            free(text);
+            free(date);
+        }
+        free(cell);
+    }
+    return ok;
+}
+
+/* Headings in another language name nobody and hold no time. */
+static void skip_unknown_headings(struct reading *r)
+{
+    bool has_digits = false;
+    r->row = 0;
+    for (size_t k = 0; k < r->table.columns; k++) {
+        char *cell = cell_at(r, (int)k);
+        has_digits |= strpbrk(cell, "0123456789") || looks_like_time(cell);
+        free(cell);
+    }
+    r->table.first += !r->table.headings && !has_digits && r->table.count > 1;
+}
+
+bool ledger_read_times(const struct ledger *ledger, const char *path,
+                       const char *part)
+{
+    struct reading *r =
+        begin(ledger, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
+    if (!r) {
+        return false;
+    }
+    r->file_part = part;
+    skip_unknown_headings(r);
+    find_part_column(r);
+    return end(r, r->table.count == 0 ||
+                      (find_time_columns(r) && read_rows(r, read_time_row)));
+}
+
+/* ---- Extensions ---------------------------------------------------------*/
+
+/* Marks the column. Returns 1 if the table has it, and otherwise 0. */
+static int use_column(struct reading *r, const char *headings)
+{
+    int column = table_column(&r->table, headings);
+    if (column >= 0) {
+        r->other[column] = true;
+    }
+    return column >= 0;
+}
+
+static bool give_days(struct reading *r, const char *headings, bool are_free)
+{
+    enum { DAYS_MAX = 365, DAY_S = 86400 };
+    double days = 0;
+    char *cell = cell_at(r, table_column(&r->table, headings));
+    bool ok = true;
+    if (!is_blank(cell) &&
+        (!table_number(cell, &days) || days < 0 || days > DAYS_MAX ||
+         (are_free && days != floor(days)))) {
+        ok = table_complain(&r->table, r->row,
+                            "'%s' must be a %snumber of days from 0 to %d",
+                            cell, are_free ? "whole " : "", DAYS_MAX);
+    } else if (!is_blank(cell)) {
+        ok = are_free
+                 ? give(r, "late_days", "", (time_t)days)
+                 : give(r, "extension", r->part, (time_t)round(days * DAY_S));
+    }
+    free(cell);
+    return ok;
+}
+
+static bool read_extension_row(struct reading *r)
+{
+    char *until = cell_at(r, table_column(&r->table, HEADINGS_OF_DEADLINES));
+    bool ok = (is_blank(until) || give_time(r, "until", r->part, until)) &&
+              give_days(r, HEADINGS_OF_DAYS, false) &&
+              give_days(r, HEADINGS_OF_LATE_DAYS, true);
+    free(until);
+    return ok;
+}
+
+/* A mistyped heading must not cost a student the extension. */
+static void warn_of_unknown_columns(const struct reading *r)
+{
+    bool is_grades = table_column(&r->table, "maxscore") >= 0;
+    bool has_names = table_column(&r->table, HEADINGS_OF_PEOPLE) >= 0;
+    for (size_t k = 0; !is_grades && has_names && k < r->table.columns; k++) {
+        char *heading = table_cell(&r->table, r->table.first - 1, k);
+        if (!r->other[k] && heading[0] != '\0' &&
+            !table_column_is(&r->table, k,
+                             HEADINGS_OF_PEOPLE " reason note notes comment")) {
+            complain("warning: %s: the column '%s' is ignored; the known ones "
+                     "are part, days, until and late days",
+                     r->table.path, heading);
+        }
+        free(heading);
+    }
+}
+
+bool ledger_read_extensions(const struct ledger *ledger, const char *path)
+{
+    struct reading *r = begin(ledger, path,
+                              HEADINGS_OF_DEADLINES " " HEADINGS_OF_DAYS
+                                                    " " HEADINGS_OF_LATE_DAYS);
+    if (!r) {
+        return false;
+    }
+    int columns = use_column(r, HEADINGS_OF_DEADLINES) +
+                  use_column(r, HEADINGS_OF_DAYS) +
+                  use_column(r, HEADINGS_OF_LATE_DAYS);
+    if (columns == 0) {
+        complain(
+            "%s needs a row of headings with \"days\", \"until\" or \"late "
+            "days\", such as: name,part,days",
+            path);
+    }
+    if (columns > 0) {
+        warn_of_unknown_columns(r);
+    }
+    return end(r, columns > 0 && read_rows(r, read_extension_row));
+}
+
+/* ---- Corrections --------------------------------------------------------*/
+
+static bool sets_score(const json_t *corrections)
+{
+    bool does = false;
+    for (size_t i = 0; i < json_array_size(corrections); i++) {
+        does |=
+            json_object_get(json_array_get(corrections, i), "score") != NULL;
+    }
+    return does;
+}
+
+/* A row that names one member of a team corrects only that member's score. */
+static json_t *standing_to_correct(const struct reading *r)
+{
+    const struct roster *roster = r->ledger->roster;
+    const struct person *person = roster->people[r->person];
+    size_t members = 0;
+    for (size_t i = 0; i < roster->people_count; i++) {
+        members += roster->people[i]->student == person->student &&
+                   !roster->people[i]->is_team;
+    }
+    return members > 1 && !person->is_team && !r->names_submission
+               ? person->standing
+               : standing_of(r);
+}
+
+static bool add_correction(json_t *standing, json_t *correction)
+{
+    json_object_update_missing_new(standing,
+                                   json_pack("{s:[]}", "corrections"));
+    return json_array_append_new(json_object_get(standing, "corrections"),
+                                 correction) == 0;
+}
+
+/* It concerns the code, and so the whole team. */
+static bool read_acceptance(const struct reading *r, const char *cell,
+                            const char *reason)
+{
+    for (const char *const *word = acceptance_words; *word; word++) {
+        if (strcasecmp(cell, *word) == 0) {
+            return add_correction(
+                standing_of(r),
+                json_pack("{s:s, s:s}", "reason", reason, "accept", *word));
+        }
+    }
+    return table_complain(
+        &r->table, r->row, "cannot accept '%s'; write \"%s\" or \"%s\"", cell,
+        acceptance_words[ACCEPT_INAPPLICABLE], acceptance_words[ACCEPT_BUDGET]);
+}
+
+static bool read_correction_row(struct reading *r)
+{
+    const struct table *table = &r->table;
+    char *points = cell_at(r, table_column(table, "points"));
+    char *score = cell_at(r, table_column(table, "score"));
+    char *accept = cell_at(r, table_column(table, "accept"));
+    char *reason = cell_at(r, table_column(table, "reason"));
+    const char *cell = is_blank(score) ? points : score;
+    json_t *standing = standing_to_correct(r);
+    double number = 0;
+    bool ok = false;
+    if (!is_blank(points) + !is_blank(score) + !is_blank(accept) != 1) {
+        table_complain(table, r->row,
+                       "fill in either \"points\" or \"score\" or \"accept\"");
+    } else if (is_blank(accept) && (!table_number(cell, &number) ||
+                                    (cell == score && number < 0))) {
+        table_complain(table, r->row, "'%s' must be a number such as %s", cell,
+                       cell == score ? "27.5" : "2.5 or -3");
+    } else if (is_blank(reason)) {
+        table_complain(table, r->row, "the correction for '%s' needs a reason",
+                       r->label);
+    } else if (!is_blank(accept)) {
+        ok = read_acceptance(r, accept, reason);
+    } else if (cell == score &&
+               sets_score(json_object_get(standing, "corrections"))) {
+        table_complain(table, r->row, "an earlier line sets the score of '%s'",
+                       r->label);
+    } else {
+        json_t *correction = json_pack("{s:s}", "reason", reason);
+        member_set_number(correction, cell == score ? "score" : "points",
+                          number);
+        ok = add_correction(standing, correction);
+    }
+    free(points);
+    free(score);
+    free(accept);
+    free(reason);
+    return ok;
+}
+
+bool ledger_read_corrections(const struct ledger *ledger, const char *path)
+{
+    struct reading *r = begin(ledger, path, "points score accept reason");
+    if (!r) {
+        return false;
+    }
+    int amounts = use_column(r, "points") + use_column(r, "score") +
+                  use_column(r, "accept");
+    bool ok = amounts > 0 && use_column(r, "reason");
+    if (!ok) {
+        complain(
+            "%s needs a row of headings, such as: name,points,score,reason",
+            path);
+    }
+    ok = ok && read_rows(r, read_correction_row);
+    if (ok && r->strangers && ledger->is_whole_class) {
+        complain("in %s, nobody is known as %s; use the names in grades.csv",
+                 path, r->strangers);
+        ok = false;
+    }
+    return end(r, ok);
+}

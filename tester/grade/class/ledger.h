@@ -1,0 +1,29 @@
+/* ledger.h - reads the staff's tables of times, extensions and corrections into
+ * the standings of a roster.
+ * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
+ * that return false have printed why. The columns: docs/deadlines.md. */
+#ifndef TESTER_GRADE_CLASS_LEDGER_H
+#define TESTER_GRADE_CLASS_LEDGER_H
+
+#include "tester/grade/class/roster.h"
+#include "tester/run/rubric/rubric.h"
+#include "tester/util/timestamp.h"
+
+struct ledger {
+    struct roster *roster;
+    const struct rubric *rubric;
+    struct time_hints hints;
+    bool is_whole_class; /* so a row that fits nobody is worth a word */
+};
+
+/* part: the one that the whole file is about, or "". */
+bool ledger_read_times(const struct ledger *ledger, const char *path,
+                       const char *part);
+bool ledger_read_extensions(const struct ledger *ledger, const char *path);
+bool ledger_read_corrections(const struct ledger *ledger, const char *path);
+
+/* The rubric's own spelling of a part, graded now or not; NULL if it has no
+ * such part. The result is borrowed from the rubric. */
+const char *ledger_part(const struct rubric *rubric, const char *name);
+
+#endif

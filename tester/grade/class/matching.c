@@ -1,0 +1,267 @@
+/* matching.c - finds the person whom a row of a table means.
+ * Layer: tester/grade/class. See matching.h.
+ *
+ * Each name and id is indexed at several levels, from exact to loose. Numbers
+ * come last, because two platforms can give one number to different people. */
+#include "tester/grade/class/matching.h"
+
+#include <ctype.h>
+#include <string.h>
+#include <utf8proc.h>
+
+#include "base/bytes.h"
+#include "tester/grade/class/download.h"
+#include "tester/util/text.h"
+
+enum level { EXACT, ID, NAME, LOOSE, NUMBER, LEVELS };
+enum { WORDS_MAX = 8, IDENTITY_CELLS_MAX = 16 };
+
+/* ---- Keys ---------------------------------------------------------------*/
+
+static char *normalized(const char *text, enum level level)
+{
+    utf8proc_uint8_t *result = NULL;
+    int options = UTF8PROC_NULLTERM | UTF8PROC_STABLE | UTF8PROC_COMPOSE |
+                  (level != EXACT ? UTF8PROC_CASEFOLD : 0) |
+                  (level == LOOSE ? UTF8PROC_STRIPMARK : 0);
+    utf8proc_map((const utf8proc_uint8_t *)text, 0, &result,
+                 (utf8proc_option_t)options);
+    return result ? (char *)result : lab_xstrdup(text);
+}
+
+static bool is_number(const char *text)
+{
+    return text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
+}
+
+static void add_key(json_t *keys, enum level level, const char *text)
+{
+    if (text[0] != '\0') {
+        json_array_append_new(keys, json_sprintf("%d %s", level, text));
+    }
+}
+
+/* "Ada B. Ash" gives adabash, bashada and ashadab, so that it matches both
+ * "Ash, Ada B." and Canvas's "ashadab". */
+static void add_loose_keys(json_t *keys, const char *name)
+{
+    char *text = normalized(name, LOOSE);
+    size_t starts[WORDS_MAX], words = 0, length = 0;
+    bool between = true;
+    for (const char *at = text; *at != '\0' && *at != '@'; at++) {
+        bool is_letter = isalnum((unsigned char)*at) || (*at & 0x80) != 0;
+        if (is_letter && between && words < WORDS_MAX) {
+            starts[words++] = length;
+        }
+        between = !is_letter;
+        text[length] = *at;
+        length += is_letter;
+    }
+    text[length] = '\0';
+    for (size_t i = 0; i < words && !is_number(text); i++) {
+        char *turned =
+            text_of("%s%.*s", text + starts[i], (int)starts[i], text);
+        add_key(keys, LOOSE, turned);
+        free(turned);
+    }
+    free(text);
+}
+
+static json_t *keys_of(const char *text, enum level level)
+{
+    json_t *keys = json_array();
+    if (level == LOOSE) {
+        add_loose_keys(keys, text);
+    } else if (level == NUMBER && is_number(text)) {
+        /* Spreadsheets drop leading zeros. */
+        add_key(keys, level, text + strspn(text, "0"));
+    } else if (level == EXACT || (level != NUMBER && !is_number(text))) {
+        char *key = normalized(text, level);
+        add_key(keys, level, key);
+        free(key);
+    }
+    return keys;
+}
+
+/* ---- The index ----------------------------------------------------------*/
+
+static bool are_together(const struct roster *roster, json_int_t a, size_t b)
+{
+    return a == (json_int_t)b ||
+           (a >= 0 && roster->people[a]->student &&
+            roster->people[a]->student == roster->people[b]->student);
+}
+
+static void add(struct roster *roster, size_t person, const char *text,
+                enum level level)
+{
+    json_t *keys = keys_of(text, level);
+    roster->index = roster->index ? roster->index : json_object();
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        const char *key = json_string_value(json_array_get(keys, i));
+        const json_t *old = json_object_get(roster->index, key);
+        if (!old || !are_together(roster, json_integer_value(old), person)) {
+            json_object_set_new(
+                roster->index, key,
+                json_integer(old ? MATCH_SEVERAL : (json_int_t)person));
+        }
+    }
+    json_decref(keys);
+}
+
+void matching_add_exact(struct roster *roster, size_t person, const char *text)
+{
+    add(roster, person, text, EXACT);
+}
+
+void matching_add_name(struct roster *roster, size_t person, const char *name)
+{
+    add(roster, person, name, NAME);
+    add(roster, person, name, LOOSE);
+    add(roster, person, name, NUMBER);
+}
+
+void matching_add_id(struct roster *roster, size_t person, const char *id)
+{
+    add(roster, person, id, ID);
+    add(roster, person, id, NUMBER);
+    add(roster, person, id, LOOSE);
+}
+
+static int look_up(const struct roster *roster, const char *text,
+                   enum level level)
+{
+    json_t *keys = keys_of(text, level);
+    int person = MATCH_NOBODY;
+    for (size_t i = 0; person == MATCH_NOBODY && i < json_array_size(keys);
+         i++) {
+        const json_t *found = json_object_get(
+            roster->index, json_string_value(json_array_get(keys, i)));
+        person = found ? (int)json_integer_value(found) : MATCH_NOBODY;
+    }
+    json_decref(keys);
+    return person;
+}
+
+/* ---- Rows ---------------------------------------------------------------*/
+
+bool matching_is_participant(const char *cell)
+{
+    static const char *const words[] = {"Particip", "Partecip", "Teilnehmer",
+                                        "Deelnemer"};
+    bool is = false;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        is |= strncmp(cell, words[i], strlen(words[i])) == 0;
+    }
+    return is && is_number(cell + strcspn(cell, "0123456789"));
+}
+
+/* Our own CSV puts an apostrophe before what looks like a formula. */
+static const char *bare(const char *cell, bool is_participant)
+{
+    const char *digits = cell + strcspn(cell, "0123456789");
+    if (is_participant) {
+        return digits;
+    }
+    return cell +
+           (cell[0] == '\'' && cell[1] != '\0' && strchr("=+-@", cell[1]));
+}
+
+static void add_cell(json_t *list, const char *text)
+{
+    if (text[0] != '\0' && json_array_size(list) < IDENTITY_CELLS_MAX) {
+        json_array_append_new(list, json_string(text));
+    }
+}
+
+static void add_split_name(json_t *names, const struct table *table, size_t row)
+{
+    int first = table_column(table, "firstname");
+    int last = table_column(table, "lastname surname");
+    if (first >= 0 || last >= 0) {
+        char *parts[] = {table_cell(table, row, (size_t)first),
+                         table_cell(table, row, (size_t)last)};
+        char *name = text_of("%s%s%s", parts[0],
+                             parts[0][0] && parts[1][0] ? " " : "", parts[1]);
+        add_cell(names, name);
+        free(name);
+        free(parts[0]);
+        free(parts[1]);
+    }
+}
+
+json_t *matching_identity(const struct table *table, size_t row,
+                          const bool *other)
+{
+    json_t *names = json_array(), *ids = json_array();
+    json_t *identity = json_pack("{s:o, s:o}", "names", names, "ids", ids);
+    bool headed = table_column(table, HEADINGS_OF_PEOPLE) >= 0;
+
+    add_split_name(names, table, row);
+    for (size_t k = 0; k < json_array_size(json_array_get(table->rows, row));
+         k++) {
+        bool is_id = table_column_is(table, k, HEADINGS_OF_IDS);
+        if (is_id || table_column_is(table, k, HEADINGS_OF_NAMES) ||
+            (!headed && !(other && other[k]))) {
+            char *cell = table_cell(table, row, k);
+
+            add_cell(is_id ? ids : names,
+                     bare(cell, is_id && matching_is_participant(cell)));
+            free(cell);
+        }
+    }
+    json_t *label = json_array_get(json_array_size(names) ? names : ids, 0);
+    if (!label) {
+        json_decref(identity);
+        return NULL;
+    }
+    json_object_set(identity, "label", label);
+    return identity;
+}
+
+static int look_up_cell(const struct roster *roster, const char *cell,
+                        enum level level)
+{
+    char *name = download_plain_name(cell);
+    int person = look_up(roster, cell, level);
+    if (person == MATCH_NOBODY && strcmp(name, cell) != 0) { /* ada.zip */
+        person = look_up(roster, name, level);
+    }
+    free(name);
+    return person;
+}
+
+struct match matching_find(const struct roster *roster, const json_t *identity)
+{
+    const json_t *ids = json_object_get(identity, "ids");
+    const json_t *names = json_object_get(identity, "names");
+    size_t id_count = json_array_size(ids);
+    struct match match = {MATCH_NOBODY, 0};
+    for (enum level level = EXACT; level < LEVELS; level++) {
+        for (size_t i = 0; i < id_count + json_array_size(names); i++) {
+            const json_t *cell = i < id_count
+                                     ? json_array_get(ids, i)
+                                     : json_array_get(names, i - id_count);
+            int person = look_up_cell(roster, json_string_value(cell), level);
+            if (person >= 0) {
+                return (struct match){
+                    person, 2 * IDENTITY_CELLS_MAX * (int)level + (int)i};
+            }
+            match.person = person == MATCH_SEVERAL ? person : match.person;
+        }
+    }
+    return match;
+}
+
+struct match matching_find_name(const struct roster *roster, const char *name)
+{
+    json_t *identity = json_pack("{s:[s]}", "names", name);
+    struct match match = matching_find(roster, identity);
+    json_decref(identity);
+    return match;
+}
+
+struct match matching_find_number(const struct roster *roster, const char *id)
+{
+    return (struct match){look_up(roster, id, NUMBER), 0};
+}

@@ -1,0 +1,15 @@
+/* outputs.h - the grades of a class, as CSV and as a page.
+ * Layer: tester/grade/class. Thread-safe; errors are left in the stream.
+ *
+ * A class is the report of a blank sheet, which gives the columns, with a list
+ * "submissions" of summaries (summary.h). Each of those also has "submission",
+ * "submitted", and the "name" and "id" of its people. */
+#ifndef TESTER_GRADE_CLASS_OUTPUTS_H
+#define TESTER_GRADE_CLASS_OUTPUTS_H
+
+#include <jansson.h>
+
+void outputs_csv(const json_t *class, FILE *to);
+void outputs_page(const json_t *class, FILE *to);
+
+#endif

@@ -1,0 +1,62 @@
+/* outputs_csv.c - the grades of a class as CSV (RFC 4180).
+ * Layer: tester/grade/class. See outputs.h. */
+#include "tester/grade/class/outputs.h"
+
+#include <string.h>
+
+#include "tester/util/text.h"
+
+/* Students choose names and messages, and a spreadsheet executes a field that
+ * begins as a formula does. */
+static void write_field(const char *text, const char *end, FILE *to)
+{
+    const char *quote = strpbrk(text, "\",;\t\n") ? "\"" : "";
+    fprintf(to, "%s%s", quote, strspn(text, "=+-@\t\n ") > 0 ? "'" : "");
+    for (; *text != '\0'; text++) {
+        fprintf(to, "%s%c", *text == '"' ? "\"" : "", *text);
+    }
+    fprintf(to, "%s%s", quote, end);
+}
+
+/* Nothing, not 0, for what was not graded. */
+static void write_number(const json_t *object, const char *name,
+                         const char *end, FILE *to)
+{
+    if (json_object_get(object, name)) {
+        fprintf(to, "%.9g", member_number(object, name));
+    }
+    fputs(end, to);
+}
+
+void outputs_csv(const json_t *class, FILE *to)
+{
+    const json_t *report, *part;
+    fputs("submission,status,score,max_score,", to);
+    for (size_t k = 0; (part = member_at(class, "parts", k)) != NULL; k++) {
+        write_field(member_text(part, "name"), ",", to);
+    }
+    bool service = json_object_get(class, "raft_below") != NULL;
+    fprintf(
+        to,
+        "not_applicable,not_judged,note%s,name,id,submitted,late_days_left\r\n",
+        service ? ",raft_below" : "");
+    for (size_t i = 0; (report = member_at(class, "submissions", i)) != NULL;
+         i++) {
+        write_field(member_text(report, "submission"), ",", to);
+        write_field(member_text(report, "status"), ",", to);
+        write_number(report, "score", ",", to);
+        write_number(class, "max_score", ",", to);
+        for (size_t k = 0; member_at(class, "parts", k); k++) {
+            write_number(member_at(report, "parts", k), "points_earned", ",",
+                         to);
+        }
+        write_number(report, "not_applicable", ",", to);
+        write_number(report, "not_judged", ",", to);
+        write_field(member_text(report, "note"), ",", to);
+        write_field(member_text(report, "raft_below"), service ? "," : "", to);
+        write_field(member_text(report, "name"), ",", to);
+        write_field(member_text(report, "id"), ",", to);
+        write_field(member_text(report, "submitted"), ",", to);
+        write_number(report, "late_days_left", "\r\n", to);
+    }
+}

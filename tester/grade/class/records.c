@@ -1,0 +1,300 @@
+/* records.c - applies the options about a class, its times and its corrections.
+ * Layer: tester/grade/class. See records.h. */
+#include "tester/grade/class/records.h"
+
+#include <fnmatch.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/grade/class/class_list.h"
+#include "tester/grade/class/download.h"
+#include "tester/grade/class/gradescope.h"
+#include "tester/grade/class/ledger.h"
+#include "tester/grade/class/matching.h"
+#include "tester/grade/standing.h"
+#include "tester/util/text.h"
+
+static bool check_hints(struct time_hints hints)
+{
+    if (hints.zone && !timestamp_zone_exists(hints.zone)) {
+        complain("--zone '%s': must be an offset such as -05:00, or a zone "
+                 "such as America/New_York that this machine's tzdata has",
+                 hints.zone);
+        return false;
+    }
+    if (hints.order && strcmp(hints.order, "dmy") != 0 &&
+        strcmp(hints.order, "mdy") != 0) {
+        complain("--dates '%s': must be dmy or mdy", hints.order);
+        return false;
+    }
+    return true;
+}
+
+bool records_read_lists(struct records *records, const struct terms *terms)
+{
+    const struct options *options = &terms->options;
+    struct table list = {.path = NULL};
+    bool ok = !options->grade.gradebook ||
+              (gradebook_read(&records->book, options->grade.gradebook,
+                              options->grade.column, terms->rubric.title) &&
+               class_list_merge(&records->roster, &records->book.table, true));
+    ok = ok &&
+         (!options->grade.class_list ||
+          (table_read(&list, options->grade.class_list, HEADINGS_OF_PEOPLE) &&
+           class_list_merge(&records->roster, &list, false)));
+    table_free(&list);
+    return ok;
+}
+
+/* ---- Times --------------------------------------------------------------*/
+
+static bool take_times_of_download(const struct ledger *ledger, bool may_lack)
+{
+    for (size_t i = 0; i < ledger->roster->student_count; i++) {
+        struct student *student = ledger->roster->students[i];
+        time_t when = student->is_on_time ? STANDING_ON_TIME : 0;
+        const char *flaw =
+            student->time ? timestamp_parse(student->time, ledger->hints, &when)
+                          : NULL;
+        if (flaw && !may_lack) {
+            complain("in the download, the time '%s' of %s %s", student->time,
+                     student->name, flaw);
+            return false;
+        }
+        if (!flaw && when != 0) {
+            standing_set(student->standing, "submitted", "", when);
+        }
+    }
+    return true;
+}
+
+/* [PART=]VALUE, where the value is a table, Gradescope's JSON, or a time. */
+static bool read_submitted(const struct ledger *ledger, const char *given)
+{
+    const char *equals = access(given, F_OK) != 0 ? strchr(given, '=') : NULL;
+    const char *value = equals ? equals + 1 : given;
+    char *name = text_of("%.*s", equals ? (int)(equals - given) : 0, given);
+    const char *part = equals ? ledger_part(ledger->rubric, name) : "";
+    bool is_time =
+        access(value, F_OK) != 0 &&
+        (strchr(value, ':') || fnmatch("[0-9]*[0-9]", value, 0) == 0);
+    time_t when = 0;
+    const char *flaw =
+        is_time ? timestamp_parse(value, ledger->hints, &when) : NULL;
+    bool ok = part && !flaw;
+    if (!part) {
+        complain("--submitted '%s': the rubric has no part '%s'", given, name);
+    } else if (flaw) {
+        complain("--submitted '%s': %s", value, flaw);
+    } else if (!is_time && !text_ends_with(value, ".json")) {
+        ok = ledger_read_times(ledger, value, part);
+    } else {
+        for (size_t i = 0; ok && i < ledger->roster->student_count; i++) {
+            json_t *standing = ledger->roster->students[i]->standing;
+            if (is_time) {
+                standing_set(standing, "submitted", part, when);
+            } else {
+                ok = gradescope_read_submission(standing, part, value);
+            }
+        }
+    }
+    free(name);
+    return ok;
+}
+
+static void add_name(char **list, const char *name)
+{
+    text_add(list, "%s'%s'", *list ? ", " : "", name);
+}
+
+static bool lacks_time(const struct rubric *rubric,
+                       const struct student *student)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (item->deadline != 0 &&
+            standing_of_item(student->standing, "submitted", rubric, item) ==
+                0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* only: the one student who matters, or NULL for all. */
+static bool check_times(const struct ledger *ledger, const struct student *only,
+                        bool were_given)
+{
+    char *names = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < ledger->roster->student_count; i++) {
+        const struct student *student = ledger->roster->students[i];
+        if ((!only || student == only) && lacks_time(ledger->rubric, student)) {
+            add_name(&names, student->name);
+            count++;
+        }
+    }
+    if (count > 0 && were_given) {
+        complain(
+            "--submitted has no line for %s; add their times, or the words "
+            "\"on time\"",
+            names);
+    } else if (count > 0 && !only && ledger->roster->layout == LAYOUT_CANVAS) {
+        complain(
+            "warning: Canvas marks %s as late, but does not say by how "
+            "much; without --submitted, the deadlines do not apply to them",
+            names);
+    } else if (count > 0 && !only) {
+        complain("warning: without --submitted, the rubric's deadlines do not "
+                 "apply%s%s",
+                 count < ledger->roster->student_count ? " to " : "",
+                 count < ledger->roster->student_count ? names : "");
+    }
+    free(names);
+    return count == 0 || !were_given;
+}
+
+/* An item that is due before others, and whose time is only the general one. */
+static const struct item *judged_by_later_time(const struct rubric *rubric,
+                                               const json_t *standing)
+{
+    time_t last = rubric_last_deadline(rubric);
+    time_t general = standing_get(standing, "submitted", "");
+    for (const struct item *item = rubric->items;
+         item < rubric->items + rubric->count; item++) {
+        if (item->deadline != 0 && item->deadline < last &&
+            general > item->deadline &&
+            standing_of_item(standing, "submitted", rubric, item) == general &&
+            standing_get(standing, "submitted", item->part) == 0) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
+static void warn_of_earlier_parts(const struct ledger *ledger,
+                                  const struct student *only)
+{
+    char *names = NULL;
+    const struct item *earlier = NULL;
+    for (size_t i = 0; i < ledger->roster->student_count; i++) {
+        const struct student *student = ledger->roster->students[i];
+        const struct item *item =
+            !only || student == only
+                ? judged_by_later_time(ledger->rubric, student->standing)
+                : NULL;
+        if (item) {
+            earlier = earlier ? earlier : item;
+            add_name(&names, student->name);
+        }
+    }
+    if (earlier) {
+        complain("warning: part %s was due earlier, but has no time of its own "
+                 "for %s, so it counts as handed in with the rest; if it came "
+                 "earlier, add --submitted '%s=FILE'",
+                 earlier->part, names, earlier->part);
+    }
+    free(names);
+}
+
+/* ---- All together -------------------------------------------------------*/
+
+static bool read_all(struct records *records, const struct terms *terms,
+                     const struct student *only)
+{
+    const struct options *options = &terms->options;
+    struct ledger ledger = {&records->roster,
+                            &terms->rubric,
+                            {options->grade.zone, options->grade.dates},
+                            only == NULL};
+    bool given = options->grade.submitted_count > 0;
+    bool ok = check_hints(ledger.hints) &&
+              take_times_of_download(
+                  &ledger, given || rubric_last_deadline(&terms->rubric) == 0);
+    for (int i = 0; ok && i < options->grade.submitted_count; i++) {
+        ok = read_submitted(&ledger, options->grade.submitted[i]);
+    }
+    ok = ok && check_times(&ledger, only, given) &&
+         (!options->grade.extensions ||
+          ledger_read_extensions(&ledger, options->grade.extensions)) &&
+         (!options->grade.corrections ||
+          ledger_read_corrections(&ledger, options->grade.corrections));
+    if (ok) {
+        warn_of_earlier_parts(&ledger, only);
+    }
+    return ok;
+}
+
+static bool check_listed(const struct roster *roster)
+{
+    json_t *listed = json_object();
+    char *names = NULL;
+    for (size_t i = 0; i < roster->people_count; i++) {
+        const struct person *person = roster->people[i];
+        if (person->student && person->is_listed) {
+            json_object_set_new(listed, person->student->name, json_true());
+        }
+    }
+    for (size_t i = 0; i < roster->student_count; i++) {
+        if (!json_object_get(listed, roster->students[i]->name)) {
+            add_name(&names, roster->students[i]->name);
+        }
+    }
+    bool any = json_object_size(listed) > 0;
+    if (!any) {
+        complain(
+            "nobody on the list of the class fits any submission; it needs "
+            "a column such as \"name\" or \"id\" that the download has, too");
+    } else if (names) {
+        complain("warning: nobody on the list of the class fits the submission "
+                 "of %s",
+                 names);
+    }
+    free(names);
+    json_decref(listed);
+    return any;
+}
+
+bool records_read_class(struct records *records, const struct terms *terms)
+{
+    const struct options *options = &terms->options;
+    struct roster *roster = &records->roster;
+    if (!records_read_lists(records, terms) ||
+        !read_all(records, terms, NULL)) {
+        return false;
+    }
+    if ((options->grade.gradebook || options->grade.class_list) &&
+        !check_listed(roster)) {
+        return false;
+    }
+    for (size_t i = 0; i < roster->student_count; i++) {
+        member_set_text(roster->students[i]->standing, "student",
+                        roster->students[i]->name);
+    }
+    return true;
+}
+
+bool records_read_one(struct records *records, const struct terms *terms,
+                      const struct student *student)
+{
+    return read_all(records, terms, student);
+}
+
+struct student *records_add_path(struct records *records, const char *path)
+{
+    char *real = path ? realpath(path, NULL) : NULL;
+    char *name =
+        download_plain_name(real ? text_base_name(real) : "submission");
+    struct student *student =
+        roster_add_student(&records->roster, name, path ? path : "");
+    roster_add_person(&records->roster, student, name, "");
+    free(name);
+    free(real);
+    return student;
+}
+
+void records_free(struct records *records)
+{
+    roster_free(&records->roster);
+    table_free(&records->book.table);
+}

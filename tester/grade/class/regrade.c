@@ -1,0 +1,114 @@
+/* regrade.c - grades one submission of a batch, reusing what is still valid.
+ * Layer: tester/grade/class. See regrade.h.
+ *
+ * The reports are the only state, and one that exists is complete. So starting,
+ * resuming, adding a late submission and changing the rubric are all the same
+ * operation. */
+#include "tester/grade/class/regrade.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "tester/grade/class/summary.h"
+#include "tester/grade/earlier.h"
+#include "tester/grade/grading.h"
+#include "tester/run/intake/submission.h"
+#include "tester/util/frozen.h"
+#include "tester/util/text.h"
+
+/* Why none of a report's runs can be used; NULL if they can. */
+static const char *reason_to_rerun(const struct terms *terms, json_t *report,
+                                   const struct submission *submission)
+{
+    if (submission->refusal[0] != '\0' ||
+        !member_is(report, "sources_hash", submission->hash.hex)) {
+        return "the sources have changed";
+    }
+    if (!member_is(report, "build", terms->build)) {
+        return "another build of raftlab graded it";
+    }
+    if (!member_flag(report, "judged")) {
+        return "no judge confirmed its runs";
+    }
+    if (strstr(member_text(report, "problem"), "does not compile within")) {
+        return "the compiler ran out of time";
+    }
+    return terms->options.grade.key ? seal_flaw(report, &terms->key) : NULL;
+}
+
+static bool stands(const struct terms *terms, const struct student *student,
+                   const json_t *report, const struct submission *submission)
+{
+    return member_is(report, "rubric_hash", terms->hash.hex) &&
+           member_is(report, "standing_hash",
+                     grading_standing_hash(student->standing).hex) &&
+           member_number(report, "not_judged") == 0 &&
+           json_equal(json_object_get(report, "intake"), submission->account);
+}
+
+static bool log_to(const char *folder)
+{
+    return file_write(folder, "log.txt", bytes_of_text("")) &&
+           freopen(text_of("%s/log.txt", folder), "a", stdout) &&
+           dup2(STDOUT_FILENO, STDERR_FILENO) >= 0;
+}
+
+static json_t *summarize(const json_t *report, const char *work,
+                         const char *again, const json_t *old)
+{
+    json_t *summary = report ? summary_of(report) : NULL;
+    member_set_text(summary, "work", work);
+    member_set_text(summary, "again", again);
+    json_object_set(summary, "before", json_object_get(old, "score"));
+    return summary;
+}
+
+static json_t *load(const char *folder)
+{
+    struct bytes text;
+    return file_read(text_of("%s/report.json", folder), SIZE_MAX, &text)
+               ? frozen_load((const char *)text.data)
+               : NULL;
+}
+
+json_t *regrade(struct terms *terms, const struct student *student)
+{
+    const char *out = terms->options.grade.out, *again = NULL;
+    char *folder = text_of("%s/reports/%s", out, student->name);
+    struct assignment assignment = assignment_of(&terms->rubric);
+    struct submission submission;
+    struct earlier_grade earlier = {.report = NULL};
+    if (!earlier_bring_back(out, student->name)) {
+        return NULL;
+    }
+    json_t *old = load(folder);
+    if (json_object_get(old, "score")) {
+        if (!submission_read(&submission, student->path, &assignment)) {
+            return NULL;
+        }
+        bool stays_refused = submission.refusal[0] != '\0' &&
+                             member_is(old, "status", "refused");
+        again = stays_refused ? NULL : reason_to_rerun(terms, old, &submission);
+        if (!again && stands(terms, student, old, &submission)) {
+            return summarize(old, "kept", NULL, old);
+        }
+        json_object_set(old, "intake", submission.account);
+        earlier.report = again || stays_refused ? NULL : old;
+        earlier.folder = earlier_keep_report(out, student->name);
+        if (!earlier.folder) {
+            return NULL;
+        }
+    }
+    if (!log_to(folder)) {
+        return NULL;
+    }
+    terms->options.impl = student->path;
+    terms->options.grade.out = folder;
+    json_t *report =
+        grading_run(terms, student->standing, earlier.report ? &earlier : NULL);
+    if (earlier.report && earlier.has_run) {
+        again = "the rubric or the options ask for runs that it did not have";
+    }
+    return summarize(report, earlier.report && !again ? "rescored" : "graded",
+                     again, old);
+}

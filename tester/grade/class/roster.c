@@ -1,0 +1,125 @@
+/* roster.c - the submissions of a class, and the people behind them.
+ * Layer: tester/grade/class. See roster.h. */
+#include "tester/grade/class/roster.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/class/matching.h"
+#include "tester/run/cage/compile_enter.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/text.h"
+
+static char *clean_copy(const char *text)
+{
+    char *copy = lab_xstrdup(text);
+    clean_line(copy, strlen(copy) + 1);
+    return copy;
+}
+
+struct student *roster_add_student(struct roster *roster, const char *name,
+                                   const char *path)
+{
+    struct student *student = lab_xcalloc(1, sizeof(*student));
+    student->name = lab_xstrdup(name);
+    student->path = lab_xstrdup(path);
+    student->standing = json_object();
+    roster->students =
+        lab_xrealloc(roster->students,
+                     (roster->student_count + 1) * sizeof(struct student *));
+    roster->students[roster->student_count++] = student;
+    return student;
+}
+
+struct person *roster_add_person(struct roster *roster, struct student *student,
+                                 const char *name, const char *id)
+{
+    struct person *person = lab_xcalloc(1, sizeof(*person));
+    *person = (struct person){.name = clean_copy(name),
+                              .id = clean_copy(id),
+                              .student = student,
+                              .standing = json_object()};
+    roster->people = lab_xrealloc(roster->people, (roster->people_count + 1) *
+                                                      sizeof(struct person *));
+    roster->people[roster->people_count++] = person;
+    matching_add_name(roster, roster->people_count - 1, person->name);
+    matching_add_id(roster, roster->people_count - 1, person->id);
+    if (student) {
+        matching_add_exact(roster, roster->people_count - 1, student->name);
+    }
+    return person;
+}
+
+static void student_free(struct student *student)
+{
+    free(student->name);
+    free(student->path);
+    free(student->time);
+    free(student->upload);
+    json_decref(student->standing);
+    free(student);
+}
+
+void roster_replace(struct roster *roster, struct student *old,
+                    struct student *kept)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < roster->people_count; i++) {
+        if (roster->people[i]->student == old) {
+            roster->people[i]->student = kept;
+        }
+    }
+    for (size_t i = 0; i < roster->student_count; i++) {
+        if (roster->students[i] != old) {
+            roster->students[count++] = roster->students[i];
+        }
+    }
+    roster->student_count = count;
+    student_free(old);
+}
+
+static int by_name(const void *a, const void *b)
+{
+    return strcmp((*(struct student *const *)a)->name,
+                  (*(struct student *const *)b)->name);
+}
+
+void roster_sort(struct roster *roster)
+{
+    if (roster->student_count > 0) {
+        qsort(roster->students, roster->student_count, sizeof(struct student *),
+              by_name);
+    }
+}
+
+struct student *roster_find(const struct roster *roster, const char *name)
+{
+    const struct student *key = &(struct student){.name = (char *)name};
+    struct student **found =
+        roster->student_count == 0
+            ? NULL
+            : bsearch(&key, roster->students, roster->student_count,
+                      sizeof(struct student *), by_name);
+    return found ? *found : NULL;
+}
+
+void roster_free(struct roster *roster)
+{
+    for (size_t i = 0; i < roster->student_count; i++) {
+        student_free(roster->students[i]);
+    }
+    for (size_t i = 0; i < roster->people_count; i++) {
+        free(roster->people[i]->name);
+        free(roster->people[i]->id);
+        json_decref(roster->people[i]->standing);
+        free(roster->people[i]);
+    }
+    if (roster->scratch) {
+        remove_folder(roster->scratch);
+    }
+    free(roster->scratch);
+    free(roster->students);
+    free(roster->people);
+    json_decref(roster->index);
+    *roster = (struct roster){.layout = LAYOUT_PLAIN};
+}

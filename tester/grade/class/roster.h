@@ -1,0 +1,67 @@
+/* roster.h - the submissions of a class, and the people behind them.
+ * Layer: tester/grade/class. Not thread-safe. download.h fills a roster, and
+ * matching.h finds its people in a table. */
+#ifndef TESTER_GRADE_CLASS_ROSTER_H
+#define TESTER_GRADE_CLASS_ROSTER_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+enum layout {
+    LAYOUT_PLAIN,
+    LAYOUT_CANVAS,
+    LAYOUT_MOODLE,
+    LAYOUT_BLACKBOARD,
+    LAYOUT_GRADESCOPE,
+    LAYOUT_GITHUB,
+    LAYOUTS,
+};
+
+/* One row of the grades: the work of a person or a team. */
+struct student {
+    char *name;               /* unique, and fit for the name of a folder */
+    char *path;               /* a folder, an archive or a .c file */
+    json_t *standing;         /* score/standing.h */
+    char *time;               /* from the download, as written there; or NULL */
+    bool is_late, is_on_time; /* as Canvas marks it */
+    char *upload;             /* Canvas: the file that feedback answers */
+};
+
+struct person {
+    char *name, *id;         /* either may be "" */
+    struct student *student; /* NULL: nothing was handed in */
+    json_t *standing;        /* what concerns this person alone */
+    bool is_team;            /* the download names a team, not its members */
+    bool is_listed;          /* in the class list or the grade book */
+    size_t book_row;         /* in the grade book; 0: none */
+};
+
+struct roster {
+    enum layout layout;
+    struct student **students; /* sorted by name once the download is read */
+    struct person **people;
+    size_t student_count, people_count;
+    json_t *index; /* from keys to people: matching.c */
+    char *scratch; /* holds what had to be unpacked or joined; or NULL */
+};
+
+/* The roster owns the results, which stay where they are. Texts are copied. */
+struct student *roster_add_student(struct roster *roster, const char *name,
+                                   const char *path);
+struct person *roster_add_person(struct roster *roster, struct student *student,
+                                 const char *name, const char *id);
+
+/* Give the people of a submission another one, and free the first. */
+void roster_replace(struct roster *roster, struct student *old,
+                    struct student *kept);
+
+void roster_sort(struct roster *roster);
+
+/* In a sorted roster. NULL: there is none of this name. */
+struct student *roster_find(const struct roster *roster, const char *name);
+
+/* Also removes the scratch folder. */
+void roster_free(struct roster *roster);
+
+#endif

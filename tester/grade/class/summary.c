@@ -1,0 +1,159 @@
+/* summary.c - the little of a report that the outputs for a class need.
+ * Layer: tester/grade/class. See summary.h. */
+#include "tester/grade/class/summary.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/cap.h"
+#include "tester/util/text.h"
+
+static const char *reason_of(const json_t *test)
+{
+    const json_t *failure = json_object_get(test, "failure");
+    return failure ? member_text(failure, "rule") : member_text(test, "why");
+}
+
+/* The compiler's first error, or else the first line. The linker says what is
+ * wrong on the line before its "error". */
+static char *line_of_problem(const char *problem)
+{
+    enum { LONGEST = 300 };
+    const char *line = strstr(problem, "multiple definition of");
+    line = line ? line : strstr(problem, "error: ");
+    line = line ? line : problem;
+    while (line > problem && line[-1] != '\n') {
+        line--;
+    }
+    size_t length = strcspn(line, "\n");
+    while (length > LONGEST || (line[length] & 0xc0) == 0x80) {
+        length--; /* to the beginning of a character */
+    }
+    return text_of("%.*s", (int)length, line);
+}
+
+static void add_inapplicable(char **note, const json_t *all)
+{
+    enum { NAMED = 3 };
+    size_t count = json_array_size(json_object_get(all, "tests"));
+    text_add(note, "%s%zu test%s not applicable (", *note ? "; " : "", count,
+             count == 1 ? "" : "s");
+    for (size_t i = 0; i < count && i < NAMED; i++) {
+        text_add(note, "%s%s", i > 0 ? ", " : "",
+                 json_string_value(member_at(all, "tests", i)));
+    }
+    text_add(note, "%s)", count > NAMED ? ", ..." : "");
+    if (member_number(all, "unexcused") > 0) {
+        text_add(note, ": %.9g points not excused",
+                 member_number(all, "points"));
+    }
+}
+
+/* Corrections, untested parts and the cap come first: without them, the columns
+ * would not add up. */
+static char *note_of(const json_t *report)
+{
+    const json_t *row, *cap = json_object_get(report, "safety_cap");
+    const json_t *over = json_object_get(report, "over_budget");
+    const json_t *inapplicable = json_object_get(report, "inapplicable");
+    char *note = json_object_get(report, "provisional")
+                     ? lab_xstrdup("provisional")
+                     : NULL;
+    for (size_t i = 0; (row = member_at(report, "corrections", i)) != NULL;
+         i++) {
+        text_add(&note, "%s%s%s", note ? "; " : "",
+                 json_object_get(row, "accept") ? "accepted: "
+                 : i == 0                       ? "corrected: "
+                                                : "",
+                 member_text(row, "reason"));
+    }
+    if (member_flag(inapplicable, "for_staff")) {
+        add_inapplicable(&note, inapplicable);
+    }
+    if (over) {
+        text_add(&note, "%s%.9g points not run: over the budget of %.0f s",
+                 note ? "; " : "", member_number(over, "points"),
+                 member_number(over, "budget_s"));
+    }
+    if (cap) {
+        text_add(&note, "%s%s %s: capped at %.9g %%", note ? "; " : "",
+                 member_text(cap, "test"), cap_words_of(cap)->staff,
+                 100 * member_number(cap, "share"));
+    }
+    if (note) {
+        return note;
+    }
+    const char *problem = member_text(report, "problem");
+    for (size_t i = 0; !problem[0] && (row = member_at(report, "tests", i));
+         i++) {
+        if (member_number(row, "points_earned") <
+            member_number(row, "points")) {
+            return text_of("%s: %s", member_text(row, "name"), reason_of(row));
+        }
+    }
+    return line_of_problem(problem);
+}
+
+static void add_mistake(json_t *mistakes, const json_t *test)
+{
+    const json_t *failure = json_object_get(test, "failure");
+    const char *code = member_text(failure, "code");
+    bool is_shown = json_object_get(failure, "picture") != NULL;
+    const char *file =
+        member_text(failure, is_shown ? "picture" : "staff_picture");
+    json_t *mistake = json_object_get(mistakes, code);
+    if (mistake && (json_object_get(mistake, "picture") || !file[0])) {
+        return;
+    }
+    char *picture = text_of("%s%s", is_shown ? "student/" : "", file);
+    mistake = json_object();
+    member_set_text(mistake, "test", member_text(test, "name"));
+    member_set_text(mistake, "what", member_text(failure, "what"));
+    member_set_text(mistake, "picture", picture);
+    json_object_set_new(mistakes, code, mistake);
+    free(picture);
+}
+
+static bool is_for_staff(const json_t *report)
+{
+    return json_object_get(report, "provisional") ||
+           member_flag(json_object_get(report, "inapplicable"), "for_staff") ||
+           (json_object_get(report, "over_budget") &&
+            !standing_accepts(report, ACCEPT_BUDGET));
+}
+
+json_t *summary_of(const json_t *report)
+{
+    static const char *const names[] = {
+        "status",         "score",       "parts",
+        "not_applicable", "not_judged",  "raft_below",
+        "late_days_left", "over_budget", "provisional",
+        "inapplicable",   NULL};
+    const json_t *row;
+    json_t *failed = json_object(), *mistakes = json_object();
+    json_t *summary =
+        json_pack("{s:o, s:o}", "failed", failed, "mistakes", mistakes);
+    char *note = note_of(report);
+    members_copy(summary, report, names);
+    member_set_text(summary, "note", note);
+    json_object_set_new(summary, "for_staff",
+                        json_boolean(is_for_staff(report)));
+    json_object_set(
+        summary, "alternative",
+        json_object_get(json_object_get(report, "intake"), "alternative"));
+    for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
+        if (member_is(row, "verdict", "fail") &&
+            json_object_get(row, "failure")) {
+            member_set_text(failed, member_text(row, "name"), reason_of(row));
+            add_mistake(mistakes, row);
+        }
+    }
+    for (size_t i = 0; (row = member_at(report, "causes", i)) != NULL; i++) {
+        json_t *mistake = json_object_get(mistakes, member_text(row, "code"));
+        member_set_number(mistake, "points",
+                          member_number(mistake, "points") +
+                              member_number(row, "points_lost"));
+    }
+    free(note);
+    return summary;
+}

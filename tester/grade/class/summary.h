@@ -1,0 +1,19 @@
+/* summary.h - the little of a report that the outputs for a class need.
+ * Layer: tester/grade/class. Thread-safe; nothing blocks. */
+#ifndef TESTER_GRADE_CLASS_SUMMARY_H
+#define TESTER_GRADE_CLASS_SUMMARY_H
+
+#include <jansson.h>
+
+/* The caller owns the result. It has the report's totals and parts, and:
+ *
+ *     note      one line for the CSV
+ *     for_staff  so much was not tested that somebody should look at it
+ *     alternative  a file that the student may have meant instead
+ *     failed    for each test that failed, the rule that it broke
+ *     mistakes  for each code of a broken rule: the "points" that it cost, and
+ *               the "test", "what" and "picture" of one failure; the picture is
+ *               a path within the report's folder */
+json_t *summary_of(const json_t *report);
+
+#endif

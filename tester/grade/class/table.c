@@ -1,0 +1,365 @@
+/* table.c - a CSV file as spreadsheets and platforms save it.
+ * Layer: tester/grade/class. See table.h; libcsv does the parsing. */
+#include "tester/grade/class/table.h"
+
+#include <ctype.h>
+#include <iconv.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <utf8proc.h>
+#ifdef RAFTLAB_CSV
+#include <csv.h>
+#endif
+
+#include "base/text_file.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+/* ---- Text ---------------------------------------------------------------*/
+
+static bool is_utf8(const char *text)
+{
+    utf8proc_int32_t character;
+    for (utf8proc_ssize_t used; *text != '\0'; text += used) {
+        used = utf8proc_iterate((const utf8proc_uint8_t *)text, -1, &character);
+        if (used < 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Excel's plain "CSV" has this encoding in Western countries. */
+static char *from_windows_1252(char *text)
+{
+    size_t left = strlen(text), room = 3 * left;
+    char *converted = lab_xcalloc(room + 1, 1), *to = converted;
+    iconv_t converter = iconv_open("UTF-8", "WINDOWS-1252");
+    bool opened = (intptr_t)converter != -1;
+    if (!opened || iconv(converter, &text, &left, &to, &room) == (size_t)-1) {
+        free(converted);
+        converted = NULL;
+    }
+    if (opened) {
+        iconv_close(converter);
+    }
+    return converted;
+}
+
+static bool begins_with_mark(const char *path)
+{
+    struct stat about;
+    bool regular = stat(path, &about) == 0 && S_ISREG(about.st_mode);
+    FILE *file = regular ? fopen(path, "re") : NULL;
+    int first = file ? fgetc(file) : 0;
+    if (file) {
+        fclose(file);
+    }
+    return first == 0xef || first >= 0xfe;
+}
+
+static char *read_text(const char *path)
+{
+    char error[1024];
+    size_t size;
+    char *text = text_file_read(path, "a CSV file", (size_t)TABLE_MIB_MAX << 20,
+                                &size, error, sizeof(error));
+    if (!text) {
+        complain("%s", error);
+        return NULL;
+    }
+    char *converted = size != strlen(text) ? NULL
+                      : is_utf8(text)      ? lab_xstrdup(text)
+                                           : from_windows_1252(text);
+    if (!converted) {
+        complain("%s is not a text file; in a spreadsheet, save it as \"CSV "
+                 "UTF-8\"",
+                 path);
+    }
+    free(text);
+    return converted;
+}
+
+/* ---- Parsing ------------------------------------------------------------*/
+
+struct parse {
+    struct table *table; /* NULL: only count */
+    json_t *row;
+    size_t line, row_line, in_row, cells, widest, split_rows;
+};
+
+#ifdef RAFTLAB_CSV
+static void on_cell(void *text, size_t size, void *context)
+{
+    struct parse *parse = context;
+    parse->in_row++;
+    parse->cells++;
+    if (parse->table) {
+        parse->row = parse->row ? parse->row : json_array();
+        json_array_append_new(parse->row, json_stringn(size ? text : "", size));
+    }
+}
+
+static void on_row(int end, void *context)
+{
+    struct parse *parse = context;
+    (void)end;
+    parse->split_rows += parse->in_row > 1;
+    parse->widest =
+        parse->in_row > parse->widest ? parse->in_row : parse->widest;
+    if (parse->table) {
+        json_array_append_new(parse->table->rows, parse->row);
+        json_array_append_new(parse->table->lines,
+                              json_integer((json_int_t)parse->row_line));
+    }
+    parse->row = NULL;
+    parse->in_row = parse->row_line = 0;
+}
+
+static int is_nothing(unsigned char c)
+{
+    (void)c;
+    return 0;
+}
+
+static int is_space(unsigned char c)
+{
+    return c == ' ';
+}
+
+/* Returns NULL, or what is wrong with the row that begins on row_line. */
+static const char *parse_text(const char *text, char delimiter,
+                              struct parse *parse)
+{
+    struct csv_parser parser;
+    const char *flaw = csv_init(&parser, 0) == 0 ? NULL : "out of memory";
+    /* Keep blanks, unless a person has typed them before a quoted field. */
+    const char typed[] = {delimiter, ' ', '"', '\0'};
+    csv_set_delim(&parser, (unsigned char)delimiter);
+    csv_set_space_func(&parser, strstr(text, typed) || strstr(text, "\" \n")
+                                    ? is_space
+                                    : is_nothing);
+    while (!flaw && *text != '\0') {
+        size_t length = strcspn(text, "\n");
+        bool blank = strspn(text, " ") == length;
+        length += text[length] == '\n';
+        parse->line++;
+        parse->row_line =
+            parse->row_line || blank ? parse->row_line : parse->line;
+        if (csv_parse(&parser, text, length, on_cell, on_row, parse) !=
+            length) {
+            flaw = csv_strerror(csv_error(&parser));
+        }
+        text += length;
+    }
+    if (!flaw && (csv_set_opts(&parser, CSV_STRICT | CSV_STRICT_FINI) != 0 ||
+                  csv_fini(&parser, on_cell, on_row, parse) != 0)) {
+        flaw = "a quoted field has no closing quote";
+    }
+    csv_free(&parser);
+    return flaw;
+}
+#else
+static const char *parse_text(const char *text, char delimiter,
+                              struct parse *parse)
+{
+    (void)text, (void)delimiter;
+    parse->row_line = 1;
+    return "this raftlab was built without libcsv; install it and build again";
+}
+#endif
+
+/* The delimiter is the one that splits the most rows. Commas come last, because
+ * names and dates contain them. */
+static bool parse_table(struct table *table, const char *text)
+{
+    struct parse best = {.table = NULL}, failed = {.table = NULL};
+    const char *flaw = NULL, *delimiters = "\t;,";
+    char named[2] = "";
+    if (strncmp(text, "sep=", 4) == 0 && text[4] != '\0' && text[5] == '\n') {
+        named[0] = text[4];
+        delimiters = named;
+        text += 5;
+    }
+    for (const char *at = delimiters; *at != '\0'; at++) {
+        struct parse parse = {.table = NULL};
+        const char *own = parse_text(text, *at, &parse);
+        if (own && (!flaw || parse.split_rows >= failed.split_rows)) {
+            flaw = own;
+            failed = parse;
+        } else if (!own &&
+                   (!table->delimiter || parse.split_rows > best.split_rows)) {
+            table->delimiter = *at;
+            best = parse;
+        }
+    }
+    if (flaw && best.split_rows <= failed.split_rows &&
+        (!table->delimiter || best.split_rows == 0)) {
+        complain("%s:%zu: %s", table->path, failed.row_line, flaw);
+        return false;
+    }
+    if (best.cells > TABLE_CELLS_MAX || best.widest > TABLE_COLUMNS_MAX) {
+        complain("%s has more than %d cells or %d columns", table->path,
+                 TABLE_CELLS_MAX, TABLE_COLUMNS_MAX);
+        return false;
+    }
+    struct parse parse = {.table = table};
+    flaw = parse_text(text, table->delimiter, &parse);
+    json_decref(parse.row);
+    table->count = json_array_size(table->rows);
+    table->columns = best.widest;
+    return flaw == NULL || table_complain(table, table->count, "%s", flaw);
+}
+
+/* ---- Headings -----------------------------------------------------------*/
+
+static json_t *headings_of(const struct table *table, size_t row)
+{
+    json_t *headings = json_array();
+    for (size_t k = 0; k < json_array_size(json_array_get(table->rows, row));
+         k++) {
+        char *cell = table_cell(table, row, k), *to = cell;
+        for (const char *at = cell; *at != '\0'; at++) {
+            if (isalnum((unsigned char)*at)) {
+                *to++ = (char)tolower((unsigned char)*at);
+            }
+        }
+        json_array_append_new(headings,
+                              json_stringn(cell, (size_t)(to - cell)));
+        free(cell);
+    }
+    return headings;
+}
+
+bool table_read(struct table *table, const char *path, const char *headings)
+{
+    enum { TITLE_ROWS_MAX = 10 };
+    *table = (struct table){.path = path,
+                            .rows = json_array(),
+                            .lines = json_array(),
+                            .marked = begins_with_mark(path)};
+    char *text = read_text(path);
+    bool read = text && parse_table(table, text);
+    free(text);
+    for (size_t row = 0;
+         read && !table->first && row < table->count && row <= TITLE_ROWS_MAX;
+         row++) {
+        table->headings = headings_of(table, row);
+        if (table_column(table, headings) >= 0) {
+            table->first = row + 1;
+        } else {
+            json_decref(table->headings);
+            table->headings = NULL;
+        }
+    }
+    return read;
+}
+
+void table_free(struct table *table)
+{
+    json_decref(table->rows);
+    json_decref(table->lines);
+    json_decref(table->headings);
+    *table = (struct table){.path = NULL};
+}
+
+bool table_column_is(const struct table *table, size_t column,
+                     const char *words)
+{
+    const char *heading =
+        json_string_value(json_array_get(table->headings, column));
+    size_t length = heading ? strlen(heading) : 0;
+    for (const char *at = words; length > 0 && at; at = strchr(at, ' ')) {
+        at += *at == ' ';
+        if (strncmp(at, heading, length) == 0 && strchr(" ", at[length])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int table_column(const struct table *table, const char *words)
+{
+    for (size_t k = 0; k < json_array_size(table->headings); k++) {
+        if (table_column_is(table, k, words)) {
+            return (int)k;
+        }
+    }
+    return -1;
+}
+
+/* ---- Cells --------------------------------------------------------------*/
+
+char *table_cell(const struct table *table, size_t row, size_t column)
+{
+    static const char no_break[] = "\xc2\xa0";
+    const char *given = json_string_value(
+        json_array_get(json_array_get(table->rows, row), column));
+    char *cell = lab_xstrdup(given ? given : ""), *to = cell;
+    for (const char *at = cell; *at != '\0'; at++) {
+        bool wide = strncmp(at, no_break, 2) == 0;
+        at += wide;
+        if (!wide && !isspace((unsigned char)*at)) {
+            *to++ = *at;
+        } else if (to > cell && to[-1] != ' ') {
+            *to++ = ' ';
+        }
+    }
+    to[to > cell && to[-1] == ' ' ? -1 : 0] = '\0';
+    clean_line(cell, strlen(cell) + 1);
+    return cell;
+}
+
+bool table_complain(const struct table *table, size_t row, const char *format,
+                    ...)
+{
+    char what[768];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(what, sizeof(what), format, arguments);
+    va_end(arguments);
+    complain("%s:%d: %s", table->path,
+             (int)json_integer_value(json_array_get(table->lines, row)), what);
+    return false;
+}
+
+bool table_number(const char *cell, double *number)
+{
+    static const char minus[] = "\xe2\x88\x92";
+    bool wide = strncmp(cell, minus, 3) == 0;
+    cell += wide ? 3 : *cell == '\'';
+    const char *digits = cell + (!wide && (*cell == '+' || *cell == '-'));
+    size_t whole = strspn(digits, "0123456789");
+    bool parted = digits[whole] == '.' || digits[whole] == ',';
+    size_t fraction = parted ? strspn(digits + whole + 1, "0123456789") : 0;
+    char *copy = text_of("%s%s", wide ? "-" : "", cell);
+    if (strchr(copy, ',')) {
+        *strchr(copy, ',') = '.';
+    }
+    *number = strtod(copy, NULL);
+    free(copy);
+    /* "1,250" may have a thousands separator. */
+    return whole + fraction > 0 && whole < 7 &&
+           digits[whole + parted + fraction] == '\0' &&
+           !(digits[whole] == ',' && fraction == 3);
+}
+
+void table_write(const struct table *table, FILE *to)
+{
+    const char special[] = {'"', '\n', table->delimiter, '\0'};
+    fputs(table->marked ? "\xef\xbb\xbf" : "", to);
+    for (size_t row = 0; row < table->count; row++) {
+        const json_t *cells = json_array_get(table->rows, row);
+        for (size_t k = 0; k < json_array_size(cells); k++) {
+            const char *cell = json_string_value(json_array_get(cells, k));
+            const char *quote = strpbrk(cell, special) ? "\"" : "";
+            fprintf(to, "%.*s%s", k > 0, &table->delimiter, quote);
+            for (; *cell != '\0'; cell++) {
+                fprintf(to, "%s%c", *cell == '"' ? "\"" : "", *cell);
+            }
+            fputs(quote, to);
+        }
+        fputs("\r\n", to);
+    }
+}

@@ -1,0 +1,55 @@
+/* table.h - a CSV file as spreadsheets and platforms save it.
+ * Layer: tester/grade/class. Not thread-safe. Functions that return false have
+ * printed why. */
+#ifndef TESTER_GRADE_CLASS_TABLE_H
+#define TESTER_GRADE_CLASS_TABLE_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+enum {
+    TABLE_MIB_MAX = 16,
+    TABLE_CELLS_MAX = 2000000,
+    TABLE_COLUMNS_MAX = 4096
+};
+
+struct table {
+    const char *path; /* borrowed */
+    json_t *rows;     /* lists of strings in UTF-8, exactly as in the file */
+    json_t *lines;    /* for each row, the line on which it begins */
+    size_t count, columns;
+    size_t first;     /* the first row after the headings, if there are any */
+    json_t *headings; /* their lower-case letters and digits; or NULL */
+    char delimiter;
+    bool marked; /* it began with a byte order mark */
+};
+
+/* Read a file with commas, semicolons or tabs, in UTF-8, UTF-16 or
+ * Windows-1252. The first row that has one of the words in `headings` holds the
+ * headings, and the rows above it are a title. Free the table in any case. */
+bool table_read(struct table *table, const char *path, const char *headings);
+void table_free(struct table *table);
+
+/* A cell without the blanks around it; "" if there is none. The caller frees
+ * it. */
+char *table_cell(const struct table *table, size_t row, size_t column);
+
+/* Does the column have one of these headings? Here and above, words are
+ * separated by spaces. */
+bool table_column_is(const struct table *table, size_t column,
+                     const char *words);
+
+/* The first such column, or -1. */
+int table_column(const struct table *table, const char *words);
+
+/* Print "PATH:LINE: " and a message, and return false. */
+bool table_complain(const struct table *table, size_t row, const char *format,
+                    ...) __attribute__((format(printf, 3, 4)));
+
+/* Read a number such as "+2", "1.5" or "1,5". */
+bool table_number(const char *cell, double *number);
+
+/* Write all rows with the file's own delimiter. Errors stay in the stream. */
+void table_write(const struct table *table, FILE *to);
+
+#endif

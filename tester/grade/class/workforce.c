@@ -1,0 +1,135 @@
+/* workforce.c - runs a task for each submission in a process of its own.
+ * Layer: tester/grade/class. See workforce.h.
+ *
+ * Results are kept as text until the last child has started. A fork copies the
+ * parent's page tables, so a growing tree of JSON would make the work
+ * quadratic. */
+#include "tester/grade/class/workforce.h"
+
+#include <errno.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/options.h"
+
+struct slot {
+    pid_t pid; /* 0: it is free */
+    int fd;    /* a file in memory, for the result */
+    size_t number;
+};
+
+static bool start(const struct workforce *workforce, struct slot *slot,
+                  size_t number)
+{
+    pid_t parent = getpid();
+    fflush(stdout);
+    int fd = memfd_create("result", MFD_CLOEXEC);
+    pid_t pid = fd >= 0 ? fork() : -1;
+    if (pid == 0) {
+        setpgid(0, 0); /* Ctrl-C reaches it once, by way of the parent */
+        if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
+            _exit(1);
+        }
+        json_t *result = workforce->task(workforce->context, number);
+        char *text = json_dumps(result, JSON_COMPACT);
+        fflush(stdout);
+        _exit(!text || dprintf(fd, "%s", text) < 0);
+    }
+    if (pid < 0) {
+        complain_of_runs(errno);
+        close(fd);
+        return false;
+    }
+    *slot = (struct slot){pid, fd, number};
+    return true;
+}
+
+static char *take_text(struct slot *slot, int status)
+{
+    struct stat about;
+    char *text = NULL;
+    if (status == 0 && fstat(slot->fd, &about) == 0) {
+        text = lab_xcalloc((size_t)about.st_size + 1, 1);
+        if (pread(slot->fd, text, (size_t)about.st_size, 0) != about.st_size) {
+            text[0] = '\0';
+        }
+    }
+    close(slot->fd);
+    slot->pid = 0;
+    return text;
+}
+
+/* Returns the number of tasks that ended: 0 or 1. */
+static size_t wait_for_one(const struct workforce *workforce,
+                           struct slot *slots, char **texts)
+{
+    int status = 0;
+    pid_t pid = wait(&status);
+    for (size_t i = 0; i < workforce->parallel; i++) {
+        if (slots[i].pid == pid) {
+            char *text = texts[slots[i].number] = take_text(&slots[i], status);
+            json_t *result = text ? json_loads(text, 0, NULL) : NULL;
+            workforce->ended(workforce->context, slots[i].number, result);
+            json_decref(result);
+            return 1;
+        }
+    }
+    return 0;
+}
+
+static size_t run_all(const struct workforce *workforce, struct slot *slots,
+                      char **texts)
+{
+    const volatile sig_atomic_t *stop = interrupt_watch();
+    size_t started = 0, ended = 0;
+    bool ok = true;
+    signal(SIGCHLD,
+           SIG_DFL); /* if it were ignored, wait() would tell nothing */
+    while (ok && !*stop && ended < workforce->count) {
+        struct slot *slot = slots;
+        if (started < workforce->count &&
+            started - ended < workforce->parallel) {
+            while (slot->pid != 0) {
+                slot++;
+            }
+            ok = start(workforce, slot, started++);
+        } else {
+            ended += wait_for_one(workforce, slots, texts);
+        }
+    }
+    for (size_t i = 0; i < workforce->parallel; i++) {
+        if (slots[i].pid != 0) {
+            kill(slots[i].pid, SIGTERM);
+            waitpid(slots[i].pid, NULL, 0);
+            close(slots[i].fd);
+        }
+    }
+    return ended;
+}
+
+json_t *workforce_run(const struct workforce *workforce)
+{
+    struct slot *slots = lab_xcalloc(workforce->parallel, sizeof(*slots));
+    char **texts = lab_xcalloc(workforce->count + 1, sizeof(*texts));
+    size_t ended = run_all(workforce, slots, texts);
+    json_t *results = ended == workforce->count ? json_array() : NULL;
+    if (!results) {
+        complain("stopped after %zu of %zu submissions; run the same command "
+                 "again to resume",
+                 ended, workforce->count);
+    }
+    for (size_t i = 0; i < workforce->count; i++) {
+        json_t *result =
+            results && texts[i] ? json_loads(texts[i], 0, NULL) : NULL;
+        json_array_append_new(results, result ? result : json_null());
+        free(texts[i]);
+    }
+    free(texts);
+    free(slots);
+    return results;
+}

@@ -1,0 +1,235 @@
+/* feedback.c - the part of a report that a student may see.
+ * Layer: tester/grade. See feedback.h. */
+#include "tester/grade/feedback.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/cap.h"
+#include "tester/grade/losses.h"
+#include "tester/run/intake/account.h"
+#include "tester/util/text.h"
+
+/* The grader's commands name a plug-in that the student does not have. */
+static void add_message(char **text, const json_t *report, const json_t *row)
+{
+    static const char replay[] = "  replay: raftlab ";
+    static const char explain[] = "  explain: raftlab ";
+    const json_t *failure = json_object_get(row, "failure");
+    bool in_handout =
+        member_is(row, "kind", "test") || member_is(row, "kind", "races");
+    for (const char *at = member_text(failure, "message"); *at != '\0';) {
+        size_t length = strcspn(at, "\n");
+        if (in_handout && strncmp(at, replay, strlen(replay)) == 0) {
+            char *command = losses_command(report, row, failure, true);
+            text_add(text, "  replay: %s\n", command);
+            free(command);
+        } else if (strncmp(at, explain, strlen(explain)) == 0) {
+            text_add(text, "  explain: make explain CODE=%s\n",
+                     member_text(failure, "code"));
+        } else {
+            text_add(text, "%.*s\n", (int)length, at);
+        }
+        at += length + (at[length] == '\n');
+    }
+}
+
+/* Code, rule and what it says come from the program's table of rules. Only the
+ * message and the notes have words that a submission can choose. */
+static char *output_of(const json_t *report, const json_t *row)
+{
+    const json_t *failure = json_object_get(row, "failure");
+    char *text = NULL;
+    if (json_object_get(row, "why")) {
+        text_add(&text, "%s\n", member_text(row, "why"));
+    }
+    if (member_is(row, "verdict", "not applicable") &&
+        !member_is(row, "feedback", "rule")) {
+        const char *notes = member_text(row, "notes");
+        text_add(&text, "%s", notes + strspn(notes, " "));
+    }
+    if (failure && member_is(row, "feedback", "rule")) {
+        text_add(&text, "%s (%s): %s\n", member_text(failure, "rule"),
+                 member_text(failure, "code"), member_text(failure, "says"));
+    } else if (failure) {
+        add_message(&text, report, row);
+        if (json_object_get(failure, "picture")) {
+            text_add(&text, "  picture: %s\n", member_text(failure, "picture"));
+        }
+        if (json_object_get(failure, "case")) {
+            text_add(&text, "  for an appeal: %s\n",
+                     member_text(failure, "case"));
+        }
+    }
+    return text;
+}
+
+static json_t *row_of(const json_t *report, const json_t *row)
+{
+    static const char *const always[] = {
+        "part", "points", "points_earned", "verdict", "visibility", NULL};
+    static const char *const shares[] = {"share", "share_low", "share_high",
+                                         NULL};
+    json_t *shown = json_object();
+    members_copy(shown, row, always);
+    member_set_text(shown, "name", member_text(row, "label"));
+    if (!member_is(row, "feedback", "nothing")) {
+        char *output = output_of(report, row);
+        member_set_text(shown, "output", output);
+        members_copy(shown, row, shares);
+        free(output);
+    } else if (!json_object_get(row, "failure")) {
+        member_set_text(shown, "output", member_text(row, "why"));
+    }
+    return shown;
+}
+
+static void add_corrections(char **text, const json_t *report)
+{
+    const json_t *corrections = json_object_get(report, "corrections");
+    for (size_t i = 0; i < json_array_size(corrections); i++) {
+        const json_t *correction = json_array_get(corrections, i);
+        if (json_object_get(correction, "accept")) {
+            text_add(text, "the staff accepted the grade (%s): %s\n",
+                     member_text(correction, "accept"),
+                     member_text(correction, "reason"));
+        } else if (json_object_get(correction, "score")) {
+            text_add(text, "the staff set the score to %.9g: %s\n",
+                     member_number(correction, "score"),
+                     member_text(correction, "reason"));
+        } else {
+            text_add(text, "the staff changed the score by %+.9g: %s\n",
+                     member_number(correction, "points"),
+                     member_text(correction, "reason"));
+        }
+    }
+}
+
+char *feedback_of_refusal(const json_t *report)
+{
+    char *files = account_text(json_object_get(report, "intake"));
+    char *text = text_of("not graded, because of how it is packed: %s%s",
+                         member_text(report, "problem"), files);
+    add_corrections(&text, report);
+    if (!json_object_get(report, "score")) {
+        text_add(&text, "This is not a score of 0. Hand in the file that 'make "
+                        "handin' writes, or ask the staff.\n");
+    }
+    free(files);
+    return text;
+}
+
+/* What was not tested, and what that costs. */
+static void add_untested(char **text, const json_t *report)
+{
+    const json_t *inapplicable = json_object_get(report, "inapplicable");
+    double unexcused = member_number(inapplicable, "unexcused");
+    if (json_is_false(json_object_get(report, "judged"))) {
+        text_add(text, "no judge has confirmed these runs (--no-judge), so "
+                       "this score is a preview\n");
+    }
+    if (unexcused > 0) {
+        text_add(text,
+                 "more tests were not applicable than the rubric excuses, so "
+                 "%.0f of them, worth %.9g points, earn%s nothing\n",
+                 unexcused, member_number(inapplicable, "points"),
+                 unexcused == 1 ? "s" : "");
+    }
+    const json_t *over = json_object_get(report, "over_budget");
+    if (over) {
+        double tests = member_number(over, "tests");
+        text_add(
+            text,
+            "%.0f test%s worth %.9g points %s not run, because the submission "
+            "used up its budget of %.0f s of CPU time; 'make test' shows which "
+            "tests are slow\n",
+            tests, tests == 1 ? "" : "s", member_number(over, "points"),
+            tests == 1 ? "was" : "were", member_number(over, "budget_s"));
+    }
+}
+
+char *feedback_summary(const json_t *report)
+{
+    char *text = account_text(json_object_get(report, "intake"));
+    if (!member_is(report, "status", "graded")) {
+        text_add(&text, "%s:\n%s", member_text(report, "status"),
+                 member_text(report, "problem"));
+    }
+    add_untested(&text, report);
+    const json_t *cap = json_object_get(report, "safety_cap");
+    if (cap) {
+        text_add(&text, "%s caps the score at %.9g %%\n",
+                 cap_words_of(cap)->student, 100 * member_number(cap, "share"));
+    }
+    if (json_object_get(report, "provisional")) {
+        text_add(&text, "this grade is provisional until the staff have looked "
+                        "at the tests that were not run or not applicable\n");
+    }
+    if (member_is(report, "raft_below", "reference")) {
+        text_add(&text, "the service ran on the reference Raft, not on a Raft "
+                        "of its own\n");
+    } else if (member_is(report, "raft_below", "own")) {
+        text_add(&text, "the service ran on the submission's own Raft\n");
+    }
+    if (member_number(report, "points") != member_number(report, "max_score")) {
+        text_add(&text,
+                 "some tests were not applicable, so %.9g of %.9g points count "
+                 "as %.9g of %.9g\n",
+                 member_number(report, "points_earned"),
+                 member_number(report, "points"),
+                 member_number(report, json_object_get(report, "corrections")
+                                           ? "score_before_corrections"
+                                           : "score"),
+                 member_number(report, "max_score"));
+    }
+    if (member_number(report, "late_days_used") > 0) {
+        text_add(&text, "free late days: %.0f used, %.0f left\n",
+                 member_number(report, "late_days_used"),
+                 member_number(report, "late_days_left"));
+    }
+    add_corrections(&text, report);
+    if (member_flag(report, "deadlines_ignored")) {
+        text_add(&text, "deadlines were not applied: the time of submission "
+                        "was not given\n");
+    }
+    return text;
+}
+
+json_t *feedback_of(const json_t *report)
+{
+    static const char *const names[] = {"version",
+                                        "program",
+                                        "build",
+                                        "title",
+                                        "status",
+                                        "submitted",
+                                        "points",
+                                        "points_earned",
+                                        "score",
+                                        "max_score",
+                                        "rubric_hash",
+                                        "sources_hash",
+                                        "plugin_hash",
+                                        "raft_below",
+                                        "student",
+                                        "intake",
+                                        "corrections",
+                                        "late_days_used",
+                                        "late_days_left",
+                                        "over_budget",
+                                        "provisional",
+                                        "judged",
+                                        NULL};
+    const json_t *rows = json_object_get(report, "tests");
+    json_t *tests = json_array();
+    json_t *shown = json_pack("{s:o}", "tests", tests);
+    char *summary = feedback_summary(report);
+    members_copy(shown, report, names);
+    member_set_text(shown, "output", summary);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_array_append_new(tests, row_of(report, json_array_get(rows, i)));
+    }
+    json_object_set_new(shown, "causes", losses_of(report, true));
+    free(summary);
+    return shown;
+}

@@ -1,0 +1,18 @@
+/* feedback.h - the part of a report that a student may see.
+ * Layer: tester/grade. All files for students are made of this and of nothing
+ * else (formats.h), so here is the one place that decides what they learn. */
+#ifndef TESTER_GRADE_FEEDBACK_H
+#define TESTER_GRADE_FEEDBACK_H
+
+#include <jansson.h>
+
+/* The caller owns the result. */
+json_t *feedback_of(const json_t *report);
+
+/* Lines about the whole submission, for the caller to free. */
+char *feedback_summary(const json_t *report);
+
+/* Likewise, all that is said about a refused submission. */
+char *feedback_of_refusal(const json_t *report);
+
+#endif

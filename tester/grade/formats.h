@@ -1,0 +1,21 @@
+/* formats.h - grades in the formats of other programs.
+ * Layer: tester/grade. docs/reports.md. Errors are left in the stream. */
+#ifndef TESTER_GRADE_FORMATS_H
+#define TESTER_GRADE_FORMATS_H
+
+#include <jansson.h>
+
+/* Of one submission, from feedback_of(). */
+void format_text(const json_t *feedback, FILE *to);
+void format_gradescope(const json_t *feedback, FILE *to);
+void format_junit(const json_t *feedback, FILE *to);
+void format_tap(const json_t *feedback, FILE *to);
+
+/* Also reads the clock, and who has submitted from the environment. */
+void format_classroom(const json_t *feedback, FILE *to);
+
+/* Write clean text (util/clean_text.h) into XML or HTML, also as an attribute.
+ */
+void format_escaped(const char *text, FILE *to);
+
+#endif

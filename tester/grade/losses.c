@@ -1,0 +1,187 @@
+/* losses.c - groups the points that a report has lost by their causes.
+ * Layer: tester/grade. See losses.h. */
+#include "tester/grade/losses.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/cap.h"
+#include "tester/util/text.h"
+
+struct losses {
+    const json_t *report;
+    bool for_student;
+    json_t *causes;
+};
+
+/* A test that waits for another one has lost its points for that one's reason.
+ */
+static const json_t *origin_of(const json_t *rows, const json_t *row)
+{
+    while (!json_object_get(row, "failure") &&
+           json_object_get(row, "blocked_by")) {
+        row = element_with(rows, "name", member_text(row, "blocked_by"));
+    }
+    return row;
+}
+
+/* In terms of the student's Makefile: the grader's own paths mean nothing on
+ * another machine. */
+char *losses_command(const json_t *report, const json_t *row,
+                     const json_t *failure, bool open)
+{
+    if (!open || member_is(row, "kind", "scenario")) {
+        return text_of("make explain CODE=%s", member_text(failure, "code"));
+    }
+    if (member_is(row, "kind", "search")) {
+        return text_of("make grade PART='%s'", member_text(row, "part"));
+    }
+    char *command =
+        text_of("make %s TEST=%s SEED=%s",
+                member_is(row, "kind", "races") ? "race" : "replay",
+                member_text(failure, "test"), member_text(failure, "seed"));
+    if (!member_is(report, "policy", "mixed")) {
+        text_add(&command, " ARGS=--policy=%s", member_text(failure, "policy"));
+    }
+    return command;
+}
+
+static json_t *describe(const struct losses *losses, const json_t *row,
+                        const json_t *failure)
+{
+    static const char *const of_run[] = {"test", "seed", "policy", NULL};
+    json_t *cause = json_object();
+    bool open = !losses->for_student || !member_is(row, "feedback", "rule");
+    member_set_text(cause, "first",
+                    member_text(row, losses->for_student ? "label" : "name"));
+    if (!failure ||
+        (losses->for_student && member_is(row, "feedback", "nothing"))) {
+        member_set_text(cause, "cause",
+                        failure ? "tests that give no feedback"
+                                : member_text(row, "why"));
+        return cause;
+    }
+    char *rule = text_of("%s (%s)", member_text(failure, "rule"),
+                         member_text(failure, "code"));
+    char *command = losses_command(losses->report, row, failure, open);
+    member_set_text(cause, "cause", rule);
+    member_set_text(cause, "code", member_text(failure, "code"));
+    member_set_text(cause, "sentence", member_text(failure, "says"));
+    member_set_text(cause, "command", command);
+    if (open) { /* these can hold words that the submission chose */
+        member_set_text(cause, "cause", member_text(failure, "cause"));
+        member_set_text(cause, "sentence", member_text(failure, "what"));
+        members_copy(cause, failure, of_run);
+    }
+    free(command);
+    free(rule);
+    return cause;
+}
+
+/* Add points to the cause of a failure, and return that cause (borrowed). */
+static json_t *charge(const struct losses *losses, const json_t *row,
+                      const json_t *failure, double points)
+{
+    json_t *described = describe(losses, row, failure);
+    json_t *cause =
+        element_with(losses->causes, "cause", member_text(described, "cause"));
+    if (!cause) {
+        cause = described;
+        json_array_append(losses->causes, cause);
+    }
+    json_decref(described);
+    member_set_number(
+        cause, "points_lost",
+        round(100 * (member_number(cause, "points_lost") + points)) / 100);
+    return cause;
+}
+
+/* Equal losses stay in the order of the tests. Takes over the list. */
+static json_t *sorted(json_t *causes)
+{
+    json_t *result = json_array();
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        json_t *cause = json_array_get(causes, i);
+        size_t at = i;
+        while (at > 0 &&
+               member_number(json_array_get(result, at - 1), "points_lost") <
+                   member_number(cause, "points_lost")) {
+            at--;
+        }
+        json_array_insert(result, at, cause);
+    }
+    json_decref(causes);
+    return result;
+}
+
+json_t *losses_of(const json_t *report, bool for_student)
+{
+    struct losses losses = {report, for_student, json_array()};
+    const json_t *rows = json_object_get(report, "tests");
+    const json_t *cap = json_object_get(report, "safety_cap");
+    if (!member_is(report, "status", "graded")) {
+        return losses.causes;
+    }
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        double lost =
+            member_number(row, "points") - member_number(row, "points_earned");
+        if (lost > 0) {
+            row = origin_of(rows, row);
+            /* A late test may have passed in spite of a few failed runs. */
+            bool passed = member_is(row, "verdict", "pass");
+            json_t *cause =
+                charge(&losses, row,
+                       passed ? NULL : json_object_get(row, "failure"), lost);
+            member_set_number(cause, "tests",
+                              member_number(cause, "tests") + 1);
+        }
+    }
+    if (cap) {
+        const json_t *row =
+            element_with(rows, "name", member_text(cap, "test"));
+        double lost = member_number(cap, "points_lost");
+        const json_t *failure = json_object_get(row, cap_words_of(cap)->word);
+        if (!failure) { /* it has lost its own points, too */
+            row = origin_of(rows, row);
+            failure = json_object_get(row, "failure");
+        }
+        member_set_number(charge(&losses, row, failure, lost), "by_cap", lost);
+    }
+    return sorted(losses.causes);
+}
+
+static void add_cause(char **text, const json_t *cause)
+{
+    const char *sentence = member_text(cause, "sentence");
+    double others = member_number(cause, "tests") - 1;
+    text_add(text, "%7.9g  %s, in %s", -member_number(cause, "points_lost"),
+             member_text(cause, "cause"), member_text(cause, "first"));
+    if (others > 0) {
+        text_add(text, " and %.0f more", others);
+    }
+    if (json_object_get(cause, "by_cap")) {
+        text_add(text, "; includes %.9g for the safety cap",
+                 member_number(cause, "by_cap"));
+    }
+    text_add(text, "\n");
+    if (sentence[0] != '\0') {
+        text_add(text, "         %.*s\n         next: %s\n",
+                 (int)strcspn(sentence, "\n"), sentence,
+                 member_text(cause, "command"));
+    }
+}
+
+char *losses_text(const json_t *causes)
+{
+    size_t count = json_array_size(causes);
+    char *text = lab_xstrdup(
+        count > 0 ? "\nWhere the points went, the most expensive cause first:\n"
+                  : "");
+    for (size_t i = 0; i < count; i++) {
+        add_cause(&text, json_array_get(causes, i));
+    }
+    return text;
+}

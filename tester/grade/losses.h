@@ -1,0 +1,22 @@
+/* losses.h - groups the points that a report has lost by their causes.
+ * Layer: tester/grade. Thread-safe; nothing blocks. */
+#ifndef TESTER_GRADE_LOSSES_H
+#define TESTER_GRADE_LOSSES_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* Return the "causes" of docs/reports.md, the most expensive first. The caller
+ * owns the list. With for_student, a cause tells no more than the feedback
+ * setting of its test allows. */
+json_t *losses_of(const json_t *report, bool for_student);
+
+/* The command with which a student looks into a failure of a row; the caller
+ * frees it. open: it may name the test and the seed. */
+char *losses_command(const json_t *report, const json_t *row,
+                     const json_t *failure, bool open);
+
+/* Format such a list; "" if it is empty. The caller frees the result. */
+char *losses_text(const json_t *causes);
+
+#endif

@@ -1,0 +1,377 @@
+/* sheet.c - the marks of one submission.
+ * Layer: tester/grade. See sheet.h. */
+#include "tester/grade/sheet.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "tester/grade/cap.h"
+#include "tester/grade/excuse.h"
+#include "tester/util/text.h"
+#include "tester/util/timestamp.h"
+
+void sheet_init(struct sheet *sheet, const struct rubric *rubric,
+                const json_t *standing)
+{
+    *sheet = (struct sheet){
+        .rubric = rubric,
+        .standing = standing,
+        .late = lab_xcalloc(rubric->count + 1, sizeof(struct lateness)),
+        .marks = lab_xcalloc(rubric->count + 1, sizeof(struct mark)),
+        .raft_below = "none"};
+    sheet->late_days_left = standing_lateness(standing, rubric, sheet->late);
+    for (size_t i = 0; i < rubric->count; i++) {
+        sheet->marks[i].item = &rubric->items[i];
+        sheet->marks[i].details = json_object();
+        sheet_skip(&sheet->marks[i], MARK_NOT_RUN,
+                   "grading ended before this test");
+    }
+}
+
+void sheet_free(struct sheet *sheet)
+{
+    for (size_t i = 0; sheet->marks && i < sheet->rubric->count; i++) {
+        json_decref(sheet->marks[i].details);
+    }
+    free(sheet->marks);
+    free(sheet->late);
+    sheet->marks = NULL;
+    sheet->late = NULL;
+}
+
+/* ---- Points -------------------------------------------------------------*/
+
+static double rounded(double number, double steps)
+{
+    return round(number * steps) / steps;
+}
+
+void sheet_skip(struct mark *mark, enum mark_state state, const char *why)
+{
+    mark->state = state;
+    mark->holds = state == MARK_NOT_CHECKED;
+    mark->possible = mark->holds ? 0 : mark->item->points;
+    snprintf(mark->why, sizeof(mark->why), "%s", why);
+}
+
+uint64_t mark_runs(const struct mark *mark)
+{
+    return item_runs(mark->item) - mark->waived;
+}
+
+/* A gate asks for basic progress, which a rare bug does not call into question.
+ */
+static bool opens_gate(const struct mark *mark)
+{
+    return mark->holds ||
+           (!mark->blocker && 2 * mark->passed >= mark_runs(mark));
+}
+
+const struct mark *sheet_blocker(const struct sheet *sheet, const char *part)
+{
+    const struct mark *imperfect = NULL;
+    bool has_gate = false;
+    for (size_t i = 0; part && i < sheet->rubric->count; i++) {
+        const struct mark *mark = &sheet->marks[i];
+        if (strcmp(mark->item->part, part) != 0) {
+            continue;
+        }
+        if (mark->item->gate && !opens_gate(mark)) {
+            return mark;
+        }
+        has_gate |= mark->item->gate;
+        imperfect = imperfect || mark->holds ? imperfect : mark;
+    }
+    return has_gate ? NULL : imperfect;
+}
+
+uint64_t mark_runs_left(const struct mark *mark)
+{
+    return mark_runs(mark) - mark->passed - mark->failed -
+           mark->not_applicable - mark->not_judged;
+}
+
+bool mark_is_inapplicable(const struct mark *mark)
+{
+    return (mark->state == MARK_PASS || mark->state == MARK_NOT_APPLICABLE) &&
+           !mark->blocker && 2 * mark->not_applicable > mark_runs(mark);
+}
+
+static double days_late(const struct sheet *sheet, const struct item *item)
+{
+    const struct lateness *late = &sheet->late[item - sheet->rubric->items];
+    return late->days - late->free_days;
+}
+
+static double late_share(const struct sheet *sheet, const struct item *item)
+{
+    return fmin(1, days_late(sheet, item) * item->late_penalty);
+}
+
+static void award(const struct sheet *sheet, struct mark *mark)
+{
+    const struct item *item = mark->item;
+    const struct lateness *late = &sheet->late[mark - sheet->marks];
+    double lost = late_share(sheet, item);
+    char free_days[48] = "";
+    if (late->free_days > 0) {
+        snprintf(free_days, sizeof(free_days), ", of which %d %s free",
+                 late->free_days, late->free_days > 1 ? "are" : "is");
+    }
+    if (days_late(sheet, item) > 0) {
+        snprintf(mark->why, sizeof(mark->why),
+                 "%d day%s after the deadline, %s%s: %g %% off", late->days,
+                 late->days > 1 ? "s" : "", timestamp_text(late->deadline),
+                 free_days, 100 * lost);
+    }
+    mark->earned = rounded(item->points * (1 - lost), 100);
+}
+
+static void refuse(struct mark *mark, uint64_t runs)
+{
+    mark->state = mark->failed > 0 ? MARK_FAIL : MARK_NOT_JUDGED;
+    if (mark->item->kind == ITEM_SEARCH) {
+        strcpy(mark->why, "the search found a schedule that breaks a rule");
+        return;
+    }
+    int used =
+        snprintf(mark->why, sizeof(mark->why),
+                 "%" PRIu64 " of %" PRIu64 " runs passed; %" PRIu64 " must",
+                 mark->passed, runs, item_quota(mark->item, runs));
+    if (mark_runs_left(mark) > 0) {
+        snprintf(mark->why + used, sizeof(mark->why) - (size_t)used,
+                 "; %" PRIu64 " left out, as a run had to be stopped",
+                 mark_runs_left(mark));
+    }
+}
+
+/* A Raft that does nothing breaks no rule of safety, and no script can steer
+ * it. So it is neither rewarded nor excused unless the needed part passes. */
+void sheet_settle(struct sheet *sheet, struct mark *mark)
+{
+    uint64_t runs = mark_runs(mark) - mark->not_applicable;
+    mark->why[0] = '\0';
+    mark->blocker = sheet_blocker(sheet, mark->item->needs);
+    if (mark->passed < item_quota(mark->item, runs)) {
+        refuse(mark, runs);
+        return;
+    }
+    bool is_search = mark->item->kind == ITEM_SEARCH;
+    /* Without a limit, such a search keeps the points that 0.2 gave it. */
+    bool played = mark->item->excused_tests == EXCUSE_ALL
+                      ? runs > 0 || is_search
+                      : runs >= mark->not_applicable;
+    mark->state = played ? MARK_PASS : MARK_NOT_APPLICABLE;
+    mark->holds = !mark->blocker;
+    if (!mark->holds) {
+        snprintf(mark->why, sizeof(mark->why),
+                 "earns points when all of part %s passes", mark->item->needs);
+    } else if (played) {
+        award(sheet, mark);
+    } else if (is_search) {
+        strcpy(mark->why, "the search could not elect a leader and replicate a "
+                          "command, so it earns nothing");
+    } else {
+        excuse_marks(sheet);
+    }
+}
+
+struct interval interval_of(uint64_t passed, uint64_t runs)
+{
+    const double z = 1.959964;
+    double k = (double)passed, n = (double)runs;
+    double middle = (k + z * z / 2) / (n + z * z);
+    double half = z * sqrt(k * (n - k) / n + z * z / 4) / (n + z * z);
+    return (struct interval){rounded(fmax(0, middle - half), 1e4),
+                             rounded(middle + half, 1e4)};
+}
+
+/* ---- The report ---------------------------------------------------------*/
+
+static void add(json_t *sum, const char *name, double more)
+{
+    member_set_number(sum, name, rounded(member_number(sum, name) + more, 100));
+}
+
+static void add_mark(json_t *sum, const struct mark *mark)
+{
+    bool checked = mark->state != MARK_NOT_CHECKED;
+    add(sum, "points", mark->possible);
+    add(sum, "points_earned", mark->earned);
+    add(sum, "max_score", checked ? mark->item->points : 0);
+    add(sum, "passed", (double)mark->passed);
+    add(sum, "failed", (double)mark->failed);
+    add(sum, "not_applicable", (double)mark->not_applicable);
+    add(sum, "not_judged", (double)mark->not_judged);
+    add(sum, "not_run", checked ? (double)mark_runs_left(mark) : 0);
+}
+
+json_t *mark_row(const struct mark *mark)
+{
+    static const char *const states[] = {
+        "not run",    "pass",           "fail",
+        "not judged", "not applicable", "not checked",
+    };
+    const struct item *item = mark->item;
+    uint64_t judged = mark->passed + mark->failed;
+    json_t *row = json_object();
+    add_mark(row, mark);
+    member_set_text(row, "kind", item_words[item->kind]);
+    member_set_text(row, "name", item->name);
+    member_set_text(row, "label", item->label);
+    member_set_text(row, "part", item->part);
+    member_set_text(row, "belongs_to", item->needs);
+    member_set_text(row, "visibility", visibility_words[item->visibility]);
+    member_set_text(row, "feedback", feedback_words[item->feedback]);
+    member_set_text(row, "verdict", states[mark->state]);
+    member_set_text(row, "blocked_by",
+                    mark->blocker ? mark->blocker->item->name : NULL);
+    member_set_text(row, "why", mark->why);
+    if (judged > 0 && item->kind != ITEM_SEARCH) {
+        struct interval interval = interval_of(mark->passed, judged);
+        member_set_number(row, "share",
+                          rounded((double)mark->passed / (double)judged, 1e4));
+        member_set_number(row, "share_low", interval.low);
+        member_set_number(row, "share_high", interval.high);
+    }
+    json_object_update_missing(row, mark->details);
+    return row;
+}
+
+void mark_restore(struct mark *mark, const json_t *row)
+{
+    /* mark_row() replaces the others, but does not always write these. */
+    static const char *const derived[] = {"belongs_to", "blocked_by", "why"};
+    json_object_update(mark->details, (json_t *)row);
+    for (size_t i = 0; i < sizeof(derived) / sizeof(derived[0]); i++) {
+        json_object_del(mark->details, derived[i]);
+    }
+    mark->passed = (uint64_t)member_number(row, "passed");
+    mark->failed = (uint64_t)member_number(row, "failed");
+    mark->not_applicable = (uint64_t)member_number(row, "not_applicable");
+    mark->not_judged = (uint64_t)member_number(row, "not_judged");
+    mark->stopped = member_flag(row, "stopped");
+    mark->reused = true;
+}
+
+static json_t *part_named(json_t *parts, const char *name)
+{
+    if (!element_with(parts, "name", name)) {
+        json_array_append_new(parts, json_pack("{s:s}", "name", name));
+    }
+    return element_with(parts, "name", name);
+}
+
+/* The cap is a share of what a correct solution would have earned at the same
+ * time of submission. Otherwise it would swallow a late penalty. */
+static void apply_cap(const struct sheet *sheet, json_t *report)
+{
+    const struct mark *worst = sheet->marks;
+    enum cap_reason reason = CAP_NONE;
+    double best = 0, share = sheet->rubric->safety_cap;
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        const struct mark *mark = &sheet->marks[i];
+        enum cap_reason own = cap_reason_of(sheet, mark);
+        best +=
+            rounded(mark->possible * (1 - late_share(sheet, mark->item)), 100);
+        if (own > reason ||
+            (own == reason && mark->item->feedback > worst->item->feedback)) {
+            worst = mark;
+            reason = own;
+        }
+    }
+    double most = floor(100 * best * share + 1e-6) / 100;
+    double lost = rounded(member_number(report, "points_earned") - most, 100);
+    if (reason != CAP_NONE && lost > 0) {
+        add(report, "points_earned", -lost);
+        json_object_set_new(report, "safety_cap",
+                            json_pack("{s:f, s:f, s:s, s:s}", "share", share,
+                                      "points_lost", lost, "test",
+                                      worst->item->name, "reason",
+                                      cap_words[reason].word));
+    }
+}
+
+static void await_staff(json_t *report, enum acceptance what)
+{
+    json_object_update_missing_new(report, json_pack("{s:[]}", "provisional"));
+    json_array_append_new(json_object_get(report, "provisional"),
+                          json_string(acceptance_words[what]));
+}
+
+static void add_provisional(const struct sheet *sheet, json_t *report)
+{
+    bool unexcused = false, out_of_time = false;
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        unexcused |= excuse_awaits_staff(sheet, &sheet->marks[i]);
+        out_of_time |= cap_reason_of(sheet, &sheet->marks[i]) == CAP_BUDGET;
+    }
+    if (unexcused) {
+        await_staff(report, ACCEPT_INAPPLICABLE);
+    }
+    if (out_of_time) {
+        await_staff(report, ACCEPT_BUDGET);
+    }
+}
+
+static void add_time(json_t *object, time_t submitted)
+{
+    if (submitted == STANDING_ON_TIME) {
+        json_object_set_new(object, "on_time", json_true());
+    } else {
+        member_set_text(object, "submitted", timestamp_text(submitted));
+    }
+}
+
+static void add_standing(const struct sheet *sheet, json_t *report)
+{
+    const json_t *standing = sheet->standing;
+    const json_t *parts = json_object_get(report, "parts");
+    bool counted = json_object_get(standing, "late_days") != NULL;
+    double days = counted ? member_number(standing, "late_days")
+                          : (double)sheet->rubric->late_days;
+    add_time(report, standing_get(standing, "submitted", ""));
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        json_t *part = json_array_get(parts, i);
+        add_time(part, standing_get(standing, "submitted",
+                                    member_text(part, "name")));
+    }
+    if (counted || days > 0) {
+        member_set_number(report, "late_days_used",
+                          days - sheet->late_days_left);
+        member_set_number(report, "late_days_left", sheet->late_days_left);
+    }
+    member_set_text(report, "student", member_text(standing, "student"));
+    standing_correct(standing, report);
+}
+
+json_t *sheet_report(const struct sheet *sheet)
+{
+    json_t *parts = json_array(), *tests = json_array();
+    json_t *report = json_pack("{s:o, s:o}", "parts", parts, "tests", tests);
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        const struct mark *mark = &sheet->marks[i];
+        json_array_append_new(tests, mark_row(mark));
+        add_mark(part_named(parts, mark->item->part), mark);
+        add_mark(report, mark);
+        if (item_runs_on_raft(mark->item)) {
+            member_set_text(report, "raft_below", sheet->raft_below);
+        }
+        if (mark->item->deadline != 0 && sheet->late[i].submitted == 0) {
+            json_object_set_new(report, "deadlines_ignored", json_true());
+        }
+    }
+    excuse_report(sheet, report);
+    apply_cap(sheet, report);
+    add_provisional(sheet, report);
+    /* A grade book has one maximum for all, whatever was not applicable. */
+    double possible = member_number(report, "points");
+    add(report, "score",
+        possible == 0 ? 0
+                      : member_number(report, "points_earned") / possible *
+                            member_number(report, "max_score"));
+    member_set_text(report, "title", sheet->rubric->title);
+    add_standing(sheet, report);
+    return report;
+}

@@ -1,0 +1,81 @@
+/* sheet.h - the marks of one submission: from counts of runs to points.
+ * Layer: tester/grade. The rules: docs/grading.md. */
+#ifndef TESTER_GRADE_SHEET_H
+#define TESTER_GRADE_SHEET_H
+
+#include "tester/grade/standing.h"
+
+enum mark_state {
+    MARK_NOT_RUN,
+    MARK_PASS,
+    MARK_FAIL,
+    MARK_NOT_JUDGED,
+    MARK_NOT_APPLICABLE, /* see mark_is_inapplicable() */
+    MARK_NOT_CHECKED,    /* staff gave no build for the race detector */
+};
+
+struct mark {
+    const struct item *item;
+    /* Whoever runs the item fills in these: */
+    uint64_t passed, failed, not_applicable, not_judged;
+    uint64_t waived; /* runs that are not asked of this submission */
+    bool stopped;    /* a run had to be */
+    bool lacks_code; /* the submission has nothing for it to test */
+    bool reused;     /* from an earlier report */
+    json_t *details; /* more members for its row in the report */
+    /* sheet_settle() and sheet_skip() fill in these: */
+    enum mark_state state;
+    bool holds;                 /* what needs its part may earn points */
+    const struct mark *blocker; /* that cost it its points; or NULL */
+    double earned, possible;
+    char why[256]; /* points were lost; never words of the submission */
+};
+
+struct sheet {
+    const struct rubric *rubric;
+    const json_t *standing; /* borrowed; may be NULL */
+    struct lateness *late;  /* one for each item */
+    int late_days_left;
+    struct mark *marks;     /* one for each item */
+    const char *raft_below; /* a service: "own", "reference" or "none" */
+};
+
+/* All marks begin as not run, with no points earned. */
+void sheet_init(struct sheet *sheet, const struct rubric *rubric,
+                const json_t *standing);
+void sheet_free(struct sheet *sheet);
+
+/* The runs of a mark have ended, after those of the part that it needs. */
+void sheet_settle(struct sheet *sheet, struct mark *mark);
+
+/* The first mark of a part that keeps what needs this part from earning points;
+ * NULL if there is none, or if part is NULL. */
+const struct mark *sheet_blocker(const struct sheet *sheet, const char *part);
+
+/* It will not run. state: MARK_NOT_RUN or MARK_NOT_CHECKED. */
+void sheet_skip(struct mark *mark, enum mark_state state, const char *why);
+
+/* The number of runs that it is judged by. */
+uint64_t mark_runs(const struct mark *mark);
+
+/* Those of them that were not made. */
+uint64_t mark_runs_left(const struct mark *mark);
+
+/* Has it lost nothing by its runs, although most of them were not applicable?
+ * Without "excused_tests", one run that passes still earns the points. */
+bool mark_is_inapplicable(const struct mark *mark);
+
+/* The row of a mark, and the report (docs/reports.md); the caller owns them. */
+json_t *mark_row(const struct mark *mark);
+json_t *sheet_report(const struct sheet *sheet);
+
+/* The reverse of mark_row(): take over the runs of a row. */
+void mark_restore(struct mark *mark, const json_t *row);
+
+/* Wilson's score interval at 95 % for the chance that a run passes. */
+struct interval {
+    double low, high;
+};
+struct interval interval_of(uint64_t passed, uint64_t runs);
+
+#endif

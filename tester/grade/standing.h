@@ -1,0 +1,55 @@
+/* standing.h - what the staff know about one submission apart from its code:
+ * when it came, its extensions, and corrections to its score.
+ * Layer: tester/grade. Nothing blocks. The rules: docs/deadlines.md. */
+#ifndef TESTER_GRADE_STANDING_H
+#define TESTER_GRADE_STANDING_H
+
+#include "tester/run/rubric/rubric.h"
+
+/* In place of a time: the platform only says that it was not late. */
+enum { STANDING_ON_TIME = 1 };
+
+/* A standing is a JSON object, so that it can be hashed. All of its members are
+ * optional, and NULL is an empty one.
+ *
+ *     student      the name of the submission in a batch
+ *     submitted    for each part, a time in seconds; the key "" means all parts
+ *     until        likewise, a later deadline
+ *     extension    likewise, seconds to add to the deadline
+ *     late_days    the free late days that it has, in place of the rubric's
+ *     corrections  a list; each has a "reason", and "points", "score" or
+ *                  "accept" */
+
+/* What makes a grade provisional until the staff accept it. */
+enum acceptance { ACCEPT_INAPPLICABLE, ACCEPT_BUDGET };
+extern const char *const acceptance_words[]; /* ends with NULL */
+
+/* Also takes a report, which lists the same corrections. */
+bool standing_accepts(const json_t *standing, enum acceptance what);
+
+/* The number for exactly this part; 0 if there is none. */
+time_t standing_get(const json_t *standing, const char *member,
+                    const char *part);
+void standing_set(json_t *standing, const char *member, const char *part,
+                  time_t value);
+
+/* The same for an item, which falls back to the part whose deadline it shares,
+ * and then to all parts. */
+time_t standing_of_item(const json_t *standing, const char *member,
+                        const struct rubric *rubric, const struct item *item);
+
+struct lateness {
+    time_t submitted; /* 0: unknown */
+    time_t deadline;  /* after any extension; 0: none */
+    int days;         /* begun since then, after the grace period */
+    int free_days;    /* those of them that cost nothing */
+};
+
+/* Fill in one for each item, and return the number of free days left. */
+int standing_lateness(const json_t *standing, const struct rubric *rubric,
+                      struct lateness *of_items);
+
+/* Apply the corrections to the "score" of a report, and list them in it. */
+void standing_correct(const json_t *standing, json_t *report);
+
+#endif

@@ -1,0 +1,340 @@
+/* compile_enter.c - the process of compile() enters its cage.
+ * Layer: tester/run/cage. See compile.h. */
+#include "tester/run/cage/compile_enter.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <glob.h>
+#include <linux/landlock.h>
+#include <sched.h>
+#include <seccomp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "base/descriptors.h"
+#include "tester/run/cage/kernel.h"
+#include "tester/run/cage/survey.h"
+
+/* Where compilers, their headers and libraries lie. Not all of /usr/lib: the
+ * reference solutions may be installed there. */
+static const char *const system_folders[] = {
+    "/usr/bin",         "/usr/include",          "/usr/lib64",
+    "/usr/lib/gcc",     "/usr/lib/clang",        "/usr/lib/llvm-*",
+    "/usr/libexec/gcc", "/usr/lib/*-linux-gnu*",
+};
+
+static _Noreturn void give_up(const char *what)
+{
+    dprintf(STDERR_FILENO, "%s: %s\n", what, strerror(errno));
+    _exit(1);
+}
+
+static void must(bool ok, const char *what)
+{
+    if (!ok) {
+        give_up(what);
+    }
+}
+
+static void find_system_folders(glob_t *found)
+{
+    size_t count = sizeof(system_folders) / sizeof(system_folders[0]);
+    for (size_t i = 0; i < count; i++) {
+        int error =
+            glob(system_folders[i], i > 0 ? GLOB_APPEND : 0, NULL, found);
+        must(error == 0 || error == GLOB_NOMATCH, "looking for compilers");
+    }
+}
+
+static int remove_one(const char *path, const struct stat *about, int kind,
+                      struct FTW *place)
+{
+    (void)about, (void)kind, (void)place;
+    return remove(path);
+}
+
+void remove_folder(const char *path)
+{
+    enum { OPEN = 8 };
+    nftw(path, remove_one, OPEN, FTW_DEPTH | FTW_PHYS);
+}
+
+/* Tool chains differ too much for a list of allowed calls. This filter denies
+ * what none of them needs and what Landlock, in some version, lets through. */
+static scmp_filter_ctx make_filter(void)
+{
+    static const char *const denied[] = {
+        "socket",
+        "io_uring_setup",
+        "ptrace",
+        "process_vm_readv",
+        "process_vm_writev",
+        "kill",
+        "pidfd_open",
+        "truncate",
+        "chown",
+        "lchown",
+        "fchownat",
+        "setxattr",
+        "lsetxattr",
+        "mount",
+        "unshare",
+        "setns",
+        "bpf",
+        "perf_event_open",
+        "userfaultfd",
+        "keyctl",
+        "add_key",
+        "request_key",
+    };
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
+    must(filter != NULL, "making a seccomp filter");
+    for (size_t i = 0; i < sizeof(denied) / sizeof(denied[0]); i++) {
+        errno = -seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM),
+                                  seccomp_syscall_resolve_name(denied[i]), 0);
+        must(errno == 0, denied[i]);
+    }
+    return filter;
+}
+
+/* ---- The command --------------------------------------------------------*/
+
+struct arguments {
+    const char **at;
+    size_t count;
+};
+
+static void add(struct arguments *arguments, const char *word)
+{
+    arguments->at = lab_xrealloc(arguments->at, (arguments->count + 1) *
+                                                    sizeof(*arguments->at));
+    arguments->at[arguments->count++] = word;
+}
+
+/* The limit on processes counts those of the user; in a user namespace, which
+ * bubblewrap makes, only those in there: so it is set behind that door. */
+static void add_command(struct arguments *arguments,
+                        const struct compile_job *job)
+{
+    static const char script[] =
+        "[ -z \"$PROCESSES\" ] || case $BASH_VERSION in"
+        " '') ulimit -p $PROCESSES;; *) ulimit -u $PROCESSES;; esac;"
+        " printf x >&3;"
+        " \"$@\" -o \"$TMPDIR/plugin.so\" 3>&- && cat \"$TMPDIR/plugin.so\" "
+        ">&3";
+    add(arguments, "/bin/sh");
+    add(arguments, "-c");
+    add(arguments, script);
+    add(arguments, "sh");
+    for (size_t i = 0; job->command[i]; i++) {
+        add(arguments, job->command[i]);
+    }
+    add(arguments, NULL);
+}
+
+static _Noreturn void execute(struct arguments *arguments, const char *scratch,
+                              bool own_users)
+{
+    char folder[4096];
+    char processes[32] = "PROCESSES=";
+    char path[] = "PATH=/usr/bin:/bin";
+    char *environment[] = {path, folder, processes, NULL};
+    snprintf(folder, sizeof(folder), "TMPDIR=%s", scratch);
+    if (own_users) {
+        snprintf(processes, sizeof(processes), "PROCESSES=%d",
+                 COMPILE_PROCESSES);
+    }
+    execve(arguments->at[0], (char *const *)arguments->at, environment);
+    give_up(arguments->at[0]);
+}
+
+/* ---- Bubblewrap ---------------------------------------------------------*/
+
+/* Its root is an empty file system in memory. Files are copied there from
+ * descriptors: as root, it could not read those of other users. */
+static void add_file(struct arguments *arguments, const char *path)
+{
+    char number[16];
+    int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+    must(fd >= 0, path);
+    snprintf(number, sizeof(number), "%d", fd);
+    add(arguments, "--file");
+    add(arguments, lab_xstrdup(number));
+    add(arguments, path);
+}
+
+static void add_filter(struct arguments *arguments)
+{
+    static char number[16];
+    int fd = memfd_create("filter", 0);
+    must(fd >= 0 && seccomp_export_bpf(make_filter(), fd) == 0 &&
+             lseek(fd, 0, SEEK_SET) == 0,
+         "compiling a seccomp filter");
+    snprintf(number, sizeof(number), "%d", fd);
+    add(arguments, "--seccomp");
+    add(arguments, number);
+}
+
+static _Noreturn void enter_bubblewrap(const struct compile_job *job)
+{
+    static const char *const beginning[] = {
+        CAGE_BWRAP, "--unshare-all", "--die-with-parent", "--symlink",
+        "usr/bin",  "/bin",          "--symlink",         "usr/lib",
+        "/lib",     "--symlink",     "usr/lib64",         "/lib64",
+        "--dir",    "/tmp",
+    };
+    struct arguments arguments = {NULL, 0};
+    glob_t folders;
+    for (size_t i = 0; i < sizeof(beginning) / sizeof(beginning[0]); i++) {
+        add(&arguments, beginning[i]);
+    }
+    find_system_folders(&folders);
+    for (size_t i = 0; i < folders.gl_pathc; i++) {
+        add(&arguments, "--ro-bind");
+        add(&arguments, folders.gl_pathv[i]);
+        add(&arguments, folders.gl_pathv[i]);
+    }
+#ifdef __aarch64__ /* its dynamic linker is in none of these folders */
+    add(&arguments, "--ro-bind");
+    add(&arguments, "/lib/ld-linux-aarch64.so.1");
+    add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
+#endif
+    for (size_t i = 0; i < job->file_count; i++) {
+        add_file(&arguments, job->files[i]);
+    }
+    if (cage_has(CAGE_SECCOMP)) {
+        add_filter(&arguments);
+    }
+    add(&arguments, "--chdir");
+    add(&arguments, job->folder);
+    add(&arguments, "--");
+    add_command(&arguments, job);
+    execute(&arguments, "/tmp", true);
+}
+
+/* ---- Namespaces and Landlock --------------------------------------------*/
+
+/* Root needs no user namespace, and would lose the right to read the files of
+ * others in one. Return true if there is one. */
+static bool leave_namespaces(void)
+{
+    int flags = (cage_has(CAGE_NET_NS) ? CLONE_NEWNET : 0) |
+                (cage_has(CAGE_IPC_NS) ? CLONE_NEWIPC : 0) |
+                (cage_has(CAGE_PID_NS) ? CLONE_NEWPID : 0);
+    if (flags == 0 || unshare(flags) == 0) {
+        return false;
+    }
+    must(unshare(flags | CLONE_NEWUSER) == 0, "making namespaces");
+    return true;
+}
+
+/* The first process of a pid namespace takes all others with it. This one waits
+ * for it. If raftlab dies, it ends it, and removes the folder in its place. */
+static void start_first_process(const char *scratch)
+{
+    int status = 0;
+    sigset_t wanted;
+    sigset_t before;
+    sigemptyset(&wanted);
+    sigaddset(&wanted, SIGCHLD);
+    sigaddset(&wanted, SIGTERM);
+    sigprocmask(SIG_BLOCK, &wanted, &before);
+    must(prctl(PR_SET_PDEATHSIG, SIGTERM) == 0, "PR_SET_PDEATHSIG");
+    pid_t pid = fork();
+    must(pid >= 0, "starting a process");
+    if (pid == 0) {
+        sigprocmask(SIG_SETMASK, &before, NULL);
+        must(prctl(PR_SET_PDEATHSIG, SIGKILL) == 0, "PR_SET_PDEATHSIG");
+        return;
+    }
+    /* The readers of the pipes wait until every writer has closed them. */
+    must(descriptors_close_from(STDIN_FILENO), "closing descriptors");
+    bool orphan = sigwaitinfo(&wanted, NULL) == SIGTERM;
+    if (orphan) {
+        kill(pid, SIGKILL);
+    }
+    waitpid(pid, &status, 0);
+    if (orphan) {
+        remove_folder(scratch);
+    }
+    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
+}
+
+static void grant(int rules, const char *path, uint64_t access)
+{
+    must(kernel_allow_path(rules, path, access), path);
+}
+
+static void give_up_files(const struct compile_job *job, const char *scratch)
+{
+    glob_t folders;
+    int rules = kernel_deny_files();
+    must(rules >= 0, "Landlock");
+    find_system_folders(&folders);
+    for (size_t i = 0; i < folders.gl_pathc; i++) {
+        grant(rules, folders.gl_pathv[i],
+              LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |
+                  LANDLOCK_ACCESS_FS_READ_DIR);
+    }
+    for (size_t i = 0; i < job->file_count; i++) {
+        grant(rules, job->files[i], LANDLOCK_ACCESS_FS_READ_FILE);
+    }
+#ifdef __aarch64__
+    grant(rules, "/lib/ld-linux-aarch64.so.1",
+          LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE);
+#endif
+    grant(rules, scratch, kernel_file_rights());
+    must(kernel_enforce(rules), "Landlock");
+}
+
+static _Noreturn void enter_landlock(const struct compile_job *job,
+                                     const char *scratch)
+{
+    struct arguments arguments = {NULL, 0};
+    must(chdir(job->folder) == 0, job->folder);
+    bool own_users = leave_namespaces();
+    start_first_process(scratch);
+    if (!job->trusted || cage_has(CAGE_LANDLOCK)) {
+        give_up_files(job, scratch);
+    }
+    if (cage_has(CAGE_SECCOMP)) {
+        errno = -seccomp_load(make_filter());
+        must(errno == 0, "loading a seccomp filter");
+    }
+    add_command(&arguments, job);
+    execute(&arguments, scratch, own_users);
+}
+
+static void limit(int resource, rlim_t most)
+{
+    struct rlimit limits;
+    must(getrlimit(resource, &limits) == 0, "getrlimit");
+    if (limits.rlim_max > most) {
+        limits.rlim_max = most;
+    }
+    limits.rlim_cur = limits.rlim_max;
+    must(setrlimit(resource, &limits) == 0, "setrlimit");
+}
+
+void compile_enter(const struct compile_job *job, const char *scratch)
+{
+    const rlim_t mib = 1 << 20;
+    signal(SIGPIPE, SIG_DFL);
+    must(prctl(PR_SET_PDEATHSIG, SIGKILL) == 0, "PR_SET_PDEATHSIG");
+    limit(RLIMIT_CPU, COMPILE_CPU_S);
+    limit(RLIMIT_CORE, 0);
+    limit(RLIMIT_FSIZE, COMPILE_FILE_MIB * mib);
+    limit(RLIMIT_AS, COMPILE_MEMORY_MIB * mib);
+    if (scratch) {
+        enter_landlock(job, scratch);
+    }
+    enter_bubblewrap(job);
+}

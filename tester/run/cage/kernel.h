@@ -1,0 +1,31 @@
+/* kernel.h - the seccomp and Landlock calls that the cages and the survey
+ * share, so that the survey tries exactly what a cage will do. Layer:
+ * tester/run/cage, internal. Failures set errno. */
+#ifndef TESTER_RUN_CAGE_KERNEL_H
+#define TESTER_RUN_CAGE_KERNEL_H
+
+#include <linux/filter.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define MUST_CHECK __attribute__((warn_unused_result))
+
+/* Add a seccomp filter to this thread, which must have set no_new_privs. */
+MUST_CHECK bool kernel_load_filter(const struct sock_fprog *filter);
+
+/* The kernel's Landlock ABI version, or -1. */
+int kernel_landlock_version(void);
+
+/* The file access rights that both the kernel and raftlab know. */
+uint64_t kernel_file_rights(void);
+
+/* A new Landlock rule set that denies all of those rights, or -1. */
+MUST_CHECK int kernel_deny_files(void);
+
+/* Allow access to a file, or to everything in a directory. */
+MUST_CHECK bool kernel_allow_path(int rules, const char *path, uint64_t rights);
+
+/* Enforce the rule set on this thread, and close it. */
+MUST_CHECK bool kernel_enforce(int rules);
+
+#endif

@@ -1,0 +1,51 @@
+/* sources.c - the files of a submission that is to be compiled.
+ * Layer: tester/run/cage. See sources.h. */
+#include "tester/run/cage/sources.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+const char *const lab_headers[] = {
+#define HEADER(path) path,
+#define SERVICE(folder, parts, sources)
+#define PIECE SERVICE
+#include "raftapi/labs.def"
+    NULL,
+};
+
+bool sources_open(struct sources *sources, const char *folder,
+                  const char *typed)
+{
+    *sources = (struct sources){.folder = realpath(folder, NULL)};
+    if (!sources->folder) {
+        complain("%s: %s", folder, strerror(errno));
+        return false;
+    }
+    sources->real = text_of("%s/", sources->folder);
+    sources->typed = lab_xstrdup(typed);
+    return true;
+}
+
+void sources_add(struct sources *sources, const char *folder, const char *name)
+{
+    sources->files = lab_xrealloc(sources->files, (sources->count + 1) *
+                                                      sizeof(*sources->files));
+    sources->files[sources->count++] = text_of("%s/%s", folder, name);
+}
+
+void sources_free(struct sources *sources)
+{
+    for (size_t i = 0; i < sources->count; i++) {
+        free(sources->files[i]);
+    }
+    free(sources->files);
+    free(sources->folder);
+    free(sources->real);
+    free(sources->typed);
+    *sources = (struct sources){.files = NULL};
+}

@@ -1,0 +1,32 @@
+/* sources.h - the files of a submission that is to be compiled.
+ * Layer: tester/run/cage. */
+#ifndef TESTER_RUN_CAGE_SOURCES_H
+#define TESTER_RUN_CAGE_SOURCES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* The cage holds a copy in memory. */
+enum { SOURCES_MAX = 500, SOURCES_MIB_MAX = 16 };
+
+/* The headers that a submission may include; the list ends with NULL. */
+extern const char *const lab_headers[];
+
+struct sources {
+    char **files; /* absolute; first those to be compiled */
+    size_t compiled, count;
+    char *folder;       /* in which they lie; absolute */
+    char *real, *typed; /* how paths begin, and how messages begin them */
+};
+
+/* Begin an empty list of files in a folder. False: one line says why not. */
+bool sources_open(struct sources *sources, const char *folder,
+                  const char *typed);
+
+/* Add a file that the compiler may read. */
+void sources_add(struct sources *sources, const char *folder, const char *name);
+
+void sources_free(struct sources *sources);
+
+#endif

@@ -1,0 +1,27 @@
+/* choose.h - decides which sources of an upload make up the solution.
+ * Layer: tester/run/intake. Thread-safe; nothing blocks. docs/submissions.md
+ * states the rules. */
+#ifndef TESTER_RUN_INTAKE_CHOOSE_H
+#define TESTER_RUN_INTAKE_CHOOSE_H
+
+#include "tester/run/intake/tree.h"
+
+/* What is to be graded. A zeroed one accepts a solution of any lab. */
+struct assignment {
+    unsigned roles;          /* harness/roles.h */
+    bool is_warmup, is_full; /* which Raft, if not that of the Raft lab */
+    const json_t *files;     /* the patterns of the rubric; may be NULL */
+};
+
+struct choice {
+    bool has_work;    /* some lab of the assignment has a changed file */
+    bool is_complete; /* so do all of them, and the labs that they need */
+    const char *alternative; /* another version that was left out, or NULL */
+    char *doubt;             /* why the intent is unclear, or NULL; free it */
+};
+
+/* Set `use` and `why` in each source of a new tree. */
+struct choice choose_sources(struct tree *tree,
+                             const struct assignment *assignment);
+
+#endif

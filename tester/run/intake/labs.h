@@ -1,0 +1,34 @@
+/* labs.h - how the files of each lab are recognized.
+ * Layer: tester/run/intake. Thread-safe; all results are static. */
+#ifndef TESTER_RUN_INTAKE_LABS_H
+#define TESTER_RUN_INTAKE_LABS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "tester/cluster/harness/roles.h"
+
+struct lab {
+    const char *name; /* also its folder in a handout; NULL ends the list */
+    const char *file; /* the skeleton's name */
+    enum role role;
+    unsigned needs; /* the roles of the labs that are linked with it */
+};
+
+/* Each lab comes before those that it needs. */
+extern const struct lab all_labs[];
+
+/* These two labs define the same functions as the Raft lab. */
+bool lab_is_warmup(const struct lab *lab);
+bool lab_is_full(const struct lab *lab);
+
+/* The lab whose name the folder of this file has, or NULL. */
+const struct lab *lab_of_folder(const char *file);
+
+/* The function that only a solution of this lab defines, such as raft_make. */
+const char *lab_function(const struct lab *lab);
+
+/* Is this the hash (outline.h) of a skeleton or an example that we hand out? */
+bool lab_code_is_ours(uint64_t hash);
+
+#endif

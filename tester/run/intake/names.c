@@ -1,0 +1,177 @@
+/* names.c - what the name of a file in a submission says about it.
+ * Layer: tester/run/intake. See names.h. */
+#include "tester/run/intake/names.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/run/cage/sources.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/text.h"
+
+char *name_tidy(const char *name)
+{
+    char *copy = lab_xstrdup(name), *rest = copy;
+    char *tidy = lab_xcalloc(strlen(name) + 2, 1);
+    size_t used = 0;
+    for (char *at = copy; *at != '\0'; at++) {
+        *at = iscntrl((unsigned char)*at) || *at == '"' ? '?' : *at;
+    }
+    clean_line(copy, strlen(copy) + 1);
+    for (char *part; (part = strsep(&rest, "/\\")) != NULL;) {
+        if (strcmp(part, "..") == 0) {
+            char *slash = strrchr(tidy, '/');
+            used = slash ? (size_t)(slash - tidy) : 0;
+            tidy[used] = '\0';
+        } else if (part[0] != '\0' && strcmp(part, ".") != 0) {
+            used += (size_t)sprintf(tidy + used, "%s%s", used ? "/" : "", part);
+        }
+    }
+    free(copy);
+    return tidy;
+}
+
+/* The length of a stem without a final " (1)", "-1", " 2" or " copy". */
+static size_t without_copy_mark(const char *stem, size_t length)
+{
+    size_t at = length - (stem[length - 1] == ')');
+    size_t digits = at;
+    while (at > 0 && isdigit((unsigned char)stem[at - 1])) {
+        at--;
+    }
+    if (at == digits) {
+        bool copy = length > 5 && strncmp(stem + length - 5, " copy", 5) == 0;
+        at = copy ? length - 4 : 0;
+    }
+    if (at < 2 || !strchr("(- ", stem[at - 1])) {
+        return length;
+    }
+    while (at > 1 && strchr("(- ", stem[at - 1])) {
+        at--;
+    }
+    return at;
+}
+
+char *name_canonical(const char *name)
+{
+    char *base = lab_xstrdup(text_base_name(name));
+    for (char *at = base; *at != '\0'; at++) {
+        *at = (char)tolower((unsigned char)*at);
+    }
+    if (text_ends_with(base, ".txt")) {
+        *strrchr(base, '.') = '\0';
+    }
+    char *dot = strrchr(base, '.');
+    if (dot && dot > base) {
+        size_t stem = without_copy_mark(base, (size_t)(dot - base));
+        memmove(base + stem, dot, strlen(dot) + 1);
+    }
+    /* Canvas numbers a second upload of raft.c.txt as raft.c-1.txt. */
+    if (dot && (dot = strrchr(base, '.')) != NULL) {
+        dot[without_copy_mark(dot, strlen(dot))] = '\0';
+    }
+    return base;
+}
+
+static bool ends_with_one_of(const char *name, const char *const *endings)
+{
+    char *base = name_canonical(name);
+    while (*endings && !text_ends_with(base, *endings)) {
+        endings++;
+    }
+    free(base);
+    return *endings != NULL;
+}
+
+bool name_is_c(const char *name)
+{
+    return ends_with_one_of(name, (const char *const[]){".c", NULL});
+}
+
+bool name_is_source(const char *name)
+{
+    return ends_with_one_of(name,
+                            (const char *const[]){".c", ".h", ".inc", ".def",
+                                                  ".hpp", ".inl", NULL});
+}
+
+bool name_is_archive(const char *name)
+{
+    return ends_with_one_of(name, (const char *const[]){".zip", ".tar", ".tgz",
+                                                        ".gz", ".bz2", ".xz",
+                                                        ".7z", ".rar", NULL});
+}
+
+/* A student's own folder may be called raftlab, so look one level deeper. */
+static bool is_in_tester(const char *inner)
+{
+    static const char *const folders[] = {
+        "tester/",        "docs/",           "lib/",  "rubrics/", "tools/",
+        "raftlab-x86_64", "raftlab-aarch64", "lab.mk"};
+    bool is = strcmp(inner, "raftlab") == 0;
+    for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
+        is |= strncmp(inner, folders[i], strlen(folders[i])) == 0;
+    }
+    for (const char *const *header = lab_headers; *header; header++) {
+        is |= strcmp(inner, *header) == 0;
+    }
+    return is;
+}
+
+bool name_is_ignored(const char *name)
+{
+    static const char tester[] = "/raftlab/";
+    char *path = text_of("/%s/", name);
+    bool ignored = name[0] == '\0' || strstr(path, "/.") ||
+                   strstr(path, "/__MACOSX/") || strstr(path, "/Icon?/") ||
+                   strcasestr(path, "/Thumbs.db/") ||
+                   strcasestr(path, "/desktop.ini/");
+    path[strlen(path) - 1] = '\0';
+    for (const char *at = path; (at = strstr(at, tester)) != NULL; at++) {
+        ignored |= is_in_tester(at + strlen(tester));
+    }
+    free(path);
+    return ignored;
+}
+
+bool name_is_spare(const char *name)
+{
+    static const char spare[] = " old older backup backups bak copy orig "
+                                "original previous prev tmp test tests ";
+    bool is = false;
+    while (*name != '\0') {
+        char word[16];
+        int length = 0;
+        while (isalpha((unsigned char)name[length])) {
+            length++;
+        }
+        snprintf(word, sizeof(word), " %.*s ", length, name);
+        is |= length > 0 && strcasestr(spare, word);
+        name += length > 0 ? length : 1;
+    }
+    return is;
+}
+
+size_t name_folder_length(const char *name)
+{
+    return (size_t)(text_base_name(name) - name);
+}
+
+int name_depth(const char *name)
+{
+    int depth = 0;
+    for (; *name != '\0'; name++) {
+        depth += *name == '/';
+    }
+    return depth;
+}
+
+size_t name_common_folder(const char *a, const char *b)
+{
+    size_t common = 0;
+    for (size_t i = 0; a[i] != '\0' && a[i] == b[i]; i++) {
+        common = a[i] == '/' ? i + 1 : common;
+    }
+    return common;
+}

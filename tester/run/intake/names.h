@@ -1,0 +1,40 @@
+/* names.h - what the name of a file in a submission says about it.
+ * Layer: tester/run/intake. Thread-safe; nothing blocks. The caller frees each
+ * string that is returned. */
+#ifndef TESTER_RUN_INTAKE_NAMES_H
+#define TESTER_RUN_INTAKE_NAMES_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Turn any name into a relative path that cannot leave its folder. Backslashes
+ * become slashes, "." and ".." are resolved or dropped, and what cannot be
+ * printed or put into an #include becomes '?'. The result may be "". */
+char *name_tidy(const char *name);
+
+/* The base name in lower case, without what browsers and editors add to it:
+ * "Raft (1).C.txt" and "raft-2.c" both become "raft.c". */
+char *name_canonical(const char *name);
+
+/* These expect a tidy name. */
+bool name_is_c(const char *name);
+bool name_is_source(const char *name); /* also headers */
+bool name_is_archive(const char *name);
+
+/* Is it hidden, or an operating system's litter, or part of the tester that
+ * comes with a handout? Such files are not even listed. */
+bool name_is_ignored(const char *name);
+
+/* Does any part of the path suggest a backup, a copy or a test? */
+bool name_is_spare(const char *name);
+
+/* The length of the folder at its start, including the last slash. */
+size_t name_folder_length(const char *name);
+
+/* The same for the folder with which both names begin. */
+size_t name_common_folder(const char *a, const char *b);
+
+/* The number of folders in it. */
+int name_depth(const char *name);
+
+#endif

@@ -1,0 +1,266 @@
+/* outline.c - what a C source defines, uses and includes.
+ * Layer: tester/run/intake. See outline.h. */
+#include "tester/run/intake/outline.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "tester/util/text.h"
+
+enum { WORD_BYTES = 128 };
+
+struct scan {
+    const char *text;
+    size_t at, size;
+    struct outline outline;
+    json_t *statics;
+    bool in_directive;
+    size_t conditions; /* open #if directives */
+    size_t dead_from;  /* the level of an open "#if 0", or 0 */
+    size_t braces, brackets;
+    char token[WORD_BYTES], previous[WORD_BYTES];
+    struct { /* the current declaration at file scope */
+        bool is_local, has_body;
+        char function[WORD_BYTES], variable[WORD_BYTES];
+    } top;
+};
+
+/* ---- Tokens -------------------------------------------------------------*/
+
+static char peek(const struct scan *scan, size_t ahead)
+{
+    return scan->at + ahead < scan->size ? scan->text[scan->at + ahead] : '\0';
+}
+
+static bool is_letter(char c)
+{
+    return isalnum((unsigned char)c) || c == '_';
+}
+
+static void skip_to(struct scan *scan, const char *end)
+{
+    const char *found =
+        memmem(scan->text + scan->at, scan->size - scan->at, end, strlen(end));
+    scan->at = found ? (size_t)(found - scan->text) : scan->size;
+}
+
+/* Within a directive, this stops at the end of the line. */
+static void skip_blanks(struct scan *scan)
+{
+    while (scan->at < scan->size) {
+        char c = peek(scan, 0);
+        if (c == '\\' && peek(scan, 1) == '\n') {
+            scan->at += 2;
+        } else if (c == '\\' && peek(scan, 1) == '\r') {
+            scan->at += peek(scan, 2) == '\n' ? 3 : 2;
+        } else if (c == '/' && peek(scan, 1) == '/') {
+            while (scan->at < scan->size && !strchr("\r\n", peek(scan, 0))) {
+                scan->at++;
+            }
+        } else if (c == '/' && peek(scan, 1) == '*') {
+            scan->at += 2;
+            skip_to(scan, "*/");
+            scan->at += scan->at < scan->size ? 2 : 0;
+        } else if (c == '\n' || c == '\r' ? !scan->in_directive
+                                          : (signed char)c <= ' ') {
+            scan->at++;
+        } else {
+            return;
+        }
+    }
+}
+
+static void skip_literal(struct scan *scan, char quote)
+{
+    while (scan->at < scan->size && peek(scan, 0) != '\n') {
+        char c = scan->text[scan->at++];
+        if (c == quote) {
+            return;
+        }
+        scan->at += c == '\\' && scan->at < scan->size;
+    }
+}
+
+/* False: the text or the directive has ended. */
+static bool next_token(struct scan *scan)
+{
+    skip_blanks(scan);
+    size_t first = scan->at;
+    char c = peek(scan, 0);
+    if (first == scan->size || c == '\n' || c == '\r') {
+        return false;
+    }
+    scan->at++;
+    if (c == '"' || c == '\'') {
+        skip_literal(scan, c);
+    }
+    while (is_letter(c) && is_letter(peek(scan, 0))) {
+        scan->at++;
+    }
+    for (size_t i = first; i < scan->at; i++) { /* FNV-1a */
+        scan->outline.hash =
+            (scan->outline.hash ^ (uint8_t)scan->text[i]) * 0x100000001b3;
+    }
+    size_t length = scan->at - first;
+    length = length < WORD_BYTES ? length : WORD_BYTES - 1;
+    memcpy(scan->token, scan->text + first, length);
+    scan->token[length] = '\0';
+    return true;
+}
+
+static bool token_is(const struct scan *scan, const char *word)
+{
+    return strcmp(scan->token, word) == 0;
+}
+
+static void note(json_t *names, const char *name, bool value)
+{
+    if (is_letter(name[0]) && !isdigit((unsigned char)name[0]) &&
+        json_object_size(names) < OUTLINE_NAMES_MAX) {
+        json_object_set_new(names, name, json_boolean(value));
+    }
+}
+
+/* ---- Directives ---------------------------------------------------------*/
+
+static void read_include(struct scan *scan)
+{
+    struct outline *outline = &scan->outline;
+    skip_blanks(scan);
+    outline->computes_include |= is_letter(peek(scan, 0));
+    if (peek(scan, 0) != '"' ||
+        outline->include_count == OUTLINE_INCLUDES_MAX) {
+        return;
+    }
+    size_t end = 1;
+    while (!strchr("\"\n", peek(scan, end))) {
+        end++;
+    }
+    if (peek(scan, end) == '"') {
+        outline->includes =
+            lab_xrealloc(outline->includes,
+                         (outline->include_count + 1) * sizeof(struct include));
+        outline->includes[outline->include_count++] =
+            (struct include){scan->at + 1, end - 1};
+    }
+}
+
+static void read_directive(struct scan *scan)
+{
+    scan->in_directive = true;
+    next_token(scan);
+    if (strncmp(scan->token, "if", 2) == 0) {
+        scan->conditions++;
+        if (next_token(scan) && token_is(scan, "0") && !scan->dead_from) {
+            scan->dead_from = scan->conditions;
+        }
+    } else if (strncmp(scan->token, "el", 2) == 0 || token_is(scan, "endif")) {
+        if (scan->dead_from == scan->conditions) {
+            scan->dead_from = 0;
+        }
+        scan->conditions -= token_is(scan, "endif") && scan->conditions > 0;
+    } else if (token_is(scan, "include") && !scan->dead_from) {
+        read_include(scan);
+    }
+    while (next_token(scan)) {
+        note(scan->outline.mentions, scan->token, true);
+    }
+    scan->in_directive = false;
+}
+
+/* ---- Declarations -------------------------------------------------------*/
+
+static void define(struct scan *scan, const char *name)
+{
+    note(scan->top.is_local ? scan->statics : scan->outline.defines, name,
+         scan->conditions == 0);
+}
+
+static void read_at_file_scope(struct scan *scan)
+{
+    if (token_is(scan, "static") || token_is(scan, "inline")) {
+        scan->top.is_local = true;
+    } else if (token_is(scan, "RPCS")) {
+        define(scan, "raft_rpcs");
+    } else if (is_letter(scan->token[0])) {
+        memcpy(scan->top.variable, scan->token, WORD_BYTES);
+    } else if (token_is(scan, "(") && is_letter(scan->previous[0]) &&
+               strcmp(scan->previous, "__attribute__") != 0) {
+        memcpy(scan->top.function, scan->previous, WORD_BYTES);
+    } else if (token_is(scan, "=") && is_letter(scan->top.variable[0]) &&
+               strcmp(scan->previous, ")") != 0) {
+        define(scan, scan->top.variable);
+    } else if (token_is(scan, "{") && strcmp(scan->previous, ")") == 0) {
+        /* A name in capitals is a macro, such as TEST(name) { ... }. */
+        if (strpbrk(scan->top.function, "abcdefghijklmnopqrstuvwxyz")) {
+            define(scan, scan->top.function);
+        }
+        scan->top.has_body = true;
+    } else if (token_is(scan, ";")) {
+        note(scan->outline.declares,
+             scan->top.function[0] ? scan->top.function : scan->top.variable,
+             true);
+        memset(&scan->top, 0, sizeof(scan->top));
+    }
+}
+
+static void read_token(struct scan *scan)
+{
+    if (scan->braces > 0) {
+        note(scan->outline.mentions, scan->token, true);
+    } else if (scan->brackets == 0) {
+        read_at_file_scope(scan);
+    } else if (strcmp(scan->previous, "(") == 0 &&
+               strstr(scan->top.function, "RPC")) {
+        char *handler = text_of("on_%s", scan->token);
+        note(scan->outline.declares, handler, true);
+        note(scan->outline.mentions, handler, true);
+        free(handler);
+    }
+    scan->braces += token_is(scan, "{");
+    scan->brackets += token_is(scan, "(") || token_is(scan, "[");
+    scan->brackets -=
+        (token_is(scan, ")") || token_is(scan, "]")) && scan->brackets > 0;
+    if (token_is(scan, "}") && scan->braces > 0 && --scan->braces == 0 &&
+        scan->top.has_body) {
+        scan->brackets = 0; /* contain a syntax error within its function */
+        memset(&scan->top, 0, sizeof(scan->top));
+    }
+    memcpy(scan->previous, scan->token, WORD_BYTES);
+}
+
+struct outline outline_of(struct bytes source)
+{
+    struct scan scan = {
+        .text = (const char *)source.data,
+        .size = source.size,
+        .outline = {.defines = json_object(),
+                    .declares = json_object(),
+                    .mentions = json_object(),
+                    .hash = 0xcbf29ce484222325},
+        .statics = json_object(),
+    };
+    while (next_token(&scan)) {
+        if (token_is(&scan, "#")) {
+            read_directive(&scan);
+        } else if (!scan.dead_from) {
+            read_token(&scan);
+        }
+    }
+    for (void *at = json_object_iter(scan.statics); at;
+         at = json_object_iter_next(scan.statics, at)) {
+        json_object_del(scan.outline.mentions, json_object_iter_key(at));
+    }
+    json_decref(scan.statics);
+    return scan.outline;
+}
+
+void outline_free(struct outline *outline)
+{
+    json_decref(outline->defines);
+    json_decref(outline->declares);
+    json_decref(outline->mentions);
+    free(outline->includes);
+    *outline = (struct outline){.defines = NULL};
+}

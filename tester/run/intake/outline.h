@@ -1,0 +1,36 @@
+/* outline.h - what a C source defines, uses and includes.
+ * Layer: tester/run/intake. Thread-safe; nothing blocks.
+ *
+ * This is a scan, not a compiler: it expands no macro, and of all conditions it
+ * evaluates only "#if 0". It accepts any bytes. */
+#ifndef TESTER_RUN_INTAKE_OUTLINE_H
+#define TESTER_RUN_INTAKE_OUTLINE_H
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+
+enum { OUTLINE_INCLUDES_MAX = 256, OUTLINE_NAMES_MAX = 20000 };
+
+/* The name between the quotes of an #include. */
+struct include {
+    size_t at, length;
+};
+
+struct outline {
+    /* Functions and initialized variables that other files can use. The value
+     * is false if the definition depends on an #if. */
+    json_t *defines;
+    json_t *declares; /* at file scope */
+    json_t *mentions; /* in functions and macros, except its static names */
+    struct include *includes;
+    size_t include_count;
+    bool computes_include; /* it has "#include MACRO" */
+    uint64_t hash;         /* of the code, without comments and layout */
+};
+
+/* Release the result with outline_free(). */
+struct outline outline_of(struct bytes source);
+void outline_free(struct outline *outline);
+
+#endif

@@ -1,0 +1,331 @@
+/* submission.c - the solution within what a student has handed in.
+ * Layer: tester/run/intake. See submission.h. */
+#include "tester/run/intake/submission.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "tester/run/cage/sources.h"
+#include "tester/run/intake/first_hash.h"
+#include "tester/run/intake/labs.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/intake/upload.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+enum { LISTED_MAX = 30 }; /* of the files that were left out */
+
+static __attribute__((format(printf, 2, 3))) void
+refuse(struct submission *submission, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    if (submission->refusal[0] == '\0') {
+        vsnprintf(submission->refusal, sizeof(submission->refusal), format,
+                  arguments);
+    }
+    va_end(arguments);
+}
+
+struct assignment assignment_of(const struct rubric *rubric)
+{
+    struct assignment assignment = {.files = rubric->files};
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        assignment.roles |= item_roles(item);
+        assignment.is_warmup |=
+            item->kind == ITEM_TEST && item->tests[0]->part[0] == '0';
+        assignment.is_full |= item->kind == ITEM_TEST && item->tests[0]->voters;
+    }
+    assignment.is_full &= !assignment.is_warmup;
+    return assignment;
+}
+
+/* ---- The account --------------------------------------------------------*/
+
+static void add_remark(json_t *remarks, char *text)
+{
+    if (json_array_size(remarks) < LISTED_MAX) {
+        json_array_append_new(remarks, json_string(text));
+    }
+    free(text);
+}
+
+static void remark_on(const struct source *source, json_t *remarks)
+{
+    if (source->converted) {
+        add_remark(remarks, text_of("%s was converted to UTF-8", source->name));
+    }
+    if (source->use == SOURCE_COMPILED && !text_ends_with(source->name, ".c")) {
+        add_remark(remarks, text_of("%s was compiled as C", source->name));
+    }
+    if (source->is_main && lab_code_is_ours(source->outline.hash)) {
+        add_remark(remarks, text_of("%s is an unchanged skeleton or example",
+                                    source->name));
+    }
+    for (size_t k = 0; k < source->outline.include_count; k++) {
+        const struct target *target = &source->targets[k];
+        if (target->source && strcmp(text_base_name(target->source->name),
+                                     text_base_name(target->written)) != 0) {
+            add_remark(remarks, text_of("%s stands in for \"%s\" in %s",
+                                        target->source->name, target->written,
+                                        source->name));
+        }
+    }
+}
+
+/* Sources and archives first, since a report lists only so many. */
+static int by_interest(const void *a, const void *b)
+{
+    const char *x = *(const char *const *)a, *y = *(const char *const *)b;
+    int order = (upload_limit_of(y) > 0) - (upload_limit_of(x) > 0);
+    return order != 0 ? order : strcmp(x, y);
+}
+
+static void list_left_out(json_t *account, json_t *reasons)
+{
+    size_t count = 0;
+    const char **names =
+        lab_xcalloc(json_object_size(reasons) + 1, sizeof(*names));
+    json_t *list = json_array();
+    for (void *at = json_object_iter(reasons); at;
+         at = json_object_iter_next(reasons, at)) {
+        names[count++] = json_object_iter_key(at);
+    }
+    qsort(names, count, sizeof(*names), by_interest);
+    for (size_t i = 0; i < count && i < LISTED_MAX; i++) {
+        json_array_append_new(list,
+                              json_pack("{s:s, s:s}", "name", names[i], "why",
+                                        member_text(reasons, names[i])));
+    }
+    json_object_set_new(account, "left_out", list);
+    member_set_number(account, "left_out_count", (double)count);
+    free(names);
+}
+
+static json_t *account_of(const struct tree *tree, json_t *left_out,
+                          bool accepted)
+{
+    json_t *compiled = json_array(), *included = json_array();
+    json_t *remarks = json_array();
+    json_t *account = json_pack("{s:o, s:o, s:o}", "compiled", compiled,
+                                "included", included, "remarks", remarks);
+    for (size_t i = 0; accepted && i < tree->count; i++) {
+        const struct source *source = &tree->at[i];
+        if (source->use == SOURCE_LEFT_OUT) {
+            member_set_text(left_out, source->name, source->why);
+            continue;
+        }
+        json_array_append_new(source->use == SOURCE_COMPILED ? compiled
+                                                             : included,
+                              json_string(source->name));
+        remark_on(source, remarks);
+    }
+    list_left_out(account, left_out);
+    return account;
+}
+
+/* ---- The files ----------------------------------------------------------*/
+
+static char *root_of(const struct tree *tree)
+{
+    const char *first = NULL;
+    size_t length = 0;
+    for (size_t i = 0; i < tree->count; i++) {
+        const char *name = tree->at[i].name;
+        if (tree->at[i].use != SOURCE_LEFT_OUT) {
+            size_t common = name_common_folder(first ? first : name, name);
+            length = !first || common < length ? common : length;
+            first = first ? first : name;
+        }
+    }
+    return text_of("%.*s", (int)length, first ? first : "");
+}
+
+static void add_file(struct submission *submission, const struct source *source,
+                     json_t *hashes)
+{
+    const char *name = source->name + strlen(submission->root);
+    struct bytes text = tree_text_to_compile(source);
+    for (size_t i = 0; i < submission->files.count; i++) {
+        const char *other = submission->files.at[i].name;
+        const char *shorter = strlen(other) < strlen(name) ? other : name;
+        const char *longer = shorter == other ? name : other;
+        if (strncmp(shorter, longer, strlen(shorter)) == 0 &&
+            longer[strlen(shorter)] == '/') {
+            refuse(submission, "'%.200s' is both a file and a folder", shorter);
+        }
+    }
+    submission->verbatim &=
+        !source->converted && bytes_equal(text, source->text);
+    files_add(&submission->files, name, text);
+    member_set_text(hashes, name, digest_of(source->text).hex);
+    bytes_free(&text);
+}
+
+static void collect(struct submission *submission, const struct tree *tree)
+{
+    json_t *hashes = json_object();
+    submission->root = root_of(tree);
+    submission->verbatim = true;
+    for (size_t i = 0; i < tree->count; i++) {
+        if (tree->at[i].use == SOURCE_COMPILED) {
+            add_file(submission, &tree->at[i], hashes);
+            submission->compiled++;
+        }
+    }
+    for (size_t i = 0; i < tree->count; i++) {
+        if (tree->at[i].use == SOURCE_INCLUDED) {
+            add_file(submission, &tree->at[i], hashes);
+        }
+        submission->omits_code |= tree->at[i].use == SOURCE_LEFT_OUT &&
+                                  name_is_c(tree->at[i].name) &&
+                                  !lab_code_is_ours(tree->at[i].outline.hash);
+    }
+    submission->hash = digest_of_json(hashes);
+    json_decref(hashes);
+    if (submission->compiled == 0) {
+        refuse(submission, "it has no .c file");
+    } else if (submission->files.count > SOURCES_MAX ||
+               submission->files.bytes > (size_t)SOURCES_MIB_MAX << 20) {
+        refuse(submission, "more than %d sources, or more than %d MiB of them",
+               SOURCES_MAX, SOURCES_MIB_MAX);
+    }
+}
+
+/* An #include of a file that was handed in but not read is no student's error.
+ */
+static void check_includes(struct submission *submission,
+                           const struct tree *tree, json_t *left_out)
+{
+    json_t *by_base = json_object();
+    for (void *at = json_object_iter(left_out); at;
+         at = json_object_iter_next(left_out, at)) {
+        const char *name = json_object_iter_key(at);
+        member_set_text(by_base, text_base_name(name), name);
+    }
+    for (const struct source *at = tree->at; at < tree->at + tree->count;
+         at++) {
+        for (size_t k = 0;
+             at->use != SOURCE_LEFT_OUT && k < at->outline.include_count; k++) {
+            const struct target *target = &at->targets[k];
+            const char *name =
+                member_text(by_base, text_base_name(target->written));
+            if (!target->source && !target->lab_header && name[0] != '\0') {
+                refuse(submission, "'%.200s' could not be used: %s%s", name,
+                       member_text(left_out, name),
+                       name_is_source(name) ? ""
+                                            : "; let its name end with .h");
+            }
+        }
+    }
+    json_decref(by_base);
+}
+
+static bool may_hold_code(const char *name)
+{
+    static const char *const forms[] = {"*.c[.~]*", "*.cpp", "*.cc", "*.patch",
+                                        "*.diff"};
+    bool may = false;
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        may |= fnmatch(forms[i], text_base_name(name), FNM_CASEFOLD) == 0;
+    }
+    return may;
+}
+
+/* If no work was found, it may be in a file that could not be read. */
+static void check_unread(struct submission *submission,
+                         const struct upload *upload)
+{
+    for (void *at = json_object_iter(upload->left_out); at;
+         at = json_object_iter_next(upload->left_out, at)) {
+        const char *name = json_object_iter_key(at);
+        bool is_unread = json_object_get(upload->unread, name) != NULL;
+        if (is_unread ? name_is_c(name) || name_is_archive(name)
+                      : may_hold_code(name)) {
+            refuse(submission, "'%.200s' could not be used: %s", name,
+                   member_text(upload->left_out, name));
+        }
+    }
+}
+
+/* Inner archives are opened only while something is missing. */
+static bool read_upload(struct submission *submission, struct upload *upload,
+                        const struct assignment *assignment)
+{
+    struct tree tree = tree_of(&upload->sources);
+    struct choice choice = choose_sources(&tree, assignment);
+    bool read = true;
+    while (read && !choice.is_complete && upload_has_archives(upload)) {
+        free(choice.doubt);
+        tree_free(&tree);
+        read = upload_open_archives(upload);
+        tree = tree_of(&upload->sources);
+        choice = choose_sources(&tree, assignment);
+    }
+    int error = errno;
+    refuse(submission, "%s", upload->problem);
+    refuse(submission, "%s", choice.doubt ? choice.doubt : "");
+    check_includes(submission, &tree, upload->left_out);
+    if (!choice.has_work) {
+        check_unread(submission, upload);
+    }
+    collect(submission, &tree);
+    submission->account =
+        account_of(&tree, upload->left_out, !submission->refusal[0]);
+    if (!choice.alternative && upload_has_archives(upload) &&
+        !strstr(upload->archives.at[0].name, "handin")) {
+        choice.alternative = upload->archives.at[0].name;
+    }
+    member_set_text(submission->account, "alternative", choice.alternative);
+    free(choice.doubt);
+    tree_free(&tree);
+    errno = error;
+    return read;
+}
+
+bool submission_read(struct submission *submission, const char *path,
+                     const struct assignment *assignment)
+{
+    struct upload upload;
+    struct stat about;
+    *submission = (struct submission){.refusal = ""};
+    bool read = upload_read(&upload, path);
+    if (read) {
+        bool single = lstat(path, &about) == 0 && S_ISREG(about.st_mode) &&
+                      text_ends_with(path, ".c");
+        submission->first_hash =
+            first_hash_of(&upload.sources, assignment->files, single);
+        read = read_upload(submission, &upload, assignment);
+    }
+    if (!read) {
+        complain("%s: %s", path, strerror(errno));
+    }
+    upload_free(&upload);
+    return read;
+}
+
+void submission_free(struct submission *submission)
+{
+    files_free(&submission->files);
+    json_decref(submission->account);
+    free(submission->root);
+    *submission = (struct submission){.refusal = ""};
+}
+
+bool submission_write(const struct submission *submission, const char *folder)
+{
+    const struct files *files = &submission->files;
+    bool written = true;
+    for (size_t i = 0; written && i < files->count; i++) {
+        written = file_write(folder, files->at[i].name, files->at[i].content);
+    }
+    return written;
+}
+
+bool submission_is_plugin(const char *path)
+{
+    return text_ends_with(path, ".so");
+}

@@ -1,0 +1,41 @@
+/* submission.h - the solution within what a student has handed in.
+ * Layer: tester/run/intake. Not thread-safe; blocks on the disk. Every command
+ * that takes sources reads them here: docs/submissions.md. */
+#ifndef TESTER_RUN_INTAKE_SUBMISSION_H
+#define TESTER_RUN_INTAKE_SUBMISSION_H
+
+#include "tester/run/intake/choose.h"
+#include "tester/run/intake/packing.h"
+#include "tester/run/rubric/rubric.h"
+#include "tester/util/seal.h"
+
+struct submission {
+    /* Ready for the compiler: first the files to compile, then those that they
+     * include. The names are relative to `root` within the upload. */
+    struct files files;
+    size_t compiled;
+    char *root;               /* "" or a folder with its slash */
+    bool omits_code;          /* a changed .c file was left out */
+    bool verbatim;            /* no text had to be changed */
+    struct digest hash;       /* the same for a folder and an archive of it */
+    struct digest first_hash; /* as version 0.1 computed it, for appeals */
+    json_t *account;          /* the member "intake" of docs/reports.md */
+    char refusal[PACKING_ERROR_BYTES]; /* "": it is accepted */
+};
+
+/* What a rubric grades. The result borrows from the rubric. */
+struct assignment assignment_of(const struct rubric *rubric);
+
+/* Read a folder, an archive or a .c file. False: that failed through no fault
+ * of the student, and a line says why. Free the submission in any case. */
+bool submission_read(struct submission *submission, const char *path,
+                     const struct assignment *assignment);
+void submission_free(struct submission *submission);
+
+/* Write its files below a folder. False: a line says why that failed. */
+bool submission_write(const struct submission *submission, const char *folder);
+
+/* Is this a compiled plug-in? Only staff can name one. */
+bool submission_is_plugin(const char *path);
+
+#endif

@@ -1,0 +1,45 @@
+/* tree.h - the sources of an upload, and how they include each other.
+ * Layer: tester/run/intake. Thread-safe; nothing blocks. */
+#ifndef TESTER_RUN_INTAKE_TREE_H
+#define TESTER_RUN_INTAKE_TREE_H
+
+#include "tester/run/intake/outline.h"
+#include "tester/util/files.h"
+
+/* What one #include means. With neither member, the compiler finds the file or
+ * reports that it is missing. */
+struct target {
+    char *written; /* the name in the directive, made tidy */
+    struct source *source;
+    const char *lab_header;
+    bool as_written;      /* the compiler would find it without help */
+    struct source *rival; /* a different file that fits equally well */
+};
+
+struct source {
+    const char *name; /* borrowed from the upload */
+    char *canonical;  /* see name_canonical() */
+    struct bytes text;
+    bool converted; /* from UTF-16 or UTF-32; then it owns its text */
+    struct outline outline;
+    struct target *targets; /* one for each include of the outline */
+    /* choose_sources() fills in these: */
+    enum { SOURCE_LEFT_OUT, SOURCE_INCLUDED, SOURCE_COMPILED } use;
+    bool is_main; /* it has the functions of a lab */
+    char *why;    /* it is left out; may be NULL */
+};
+
+struct tree {
+    struct source *at;
+    size_t count;
+};
+
+/* The files must be sorted by name, and outlive the tree. */
+struct tree tree_of(const struct files *files);
+void tree_free(struct tree *tree);
+
+/* The text with each #include spelled so that the compiler finds its target.
+ * Line numbers stay the same. The caller frees the result. */
+struct bytes tree_text_to_compile(const struct source *source);
+
+#endif

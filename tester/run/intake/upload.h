@@ -1,0 +1,43 @@
+/* upload.h - all sources that a student has handed in, read into memory.
+ * Layer: tester/run/intake. Not thread-safe; blocks on the disk. No link is
+ * followed, and nothing is written. */
+#ifndef TESTER_RUN_INTAKE_UPLOAD_H
+#define TESTER_RUN_INTAKE_UPLOAD_H
+
+#include "tester/run/intake/packing.h"
+
+enum { UPLOAD_SOURCES_MAX = 2000, UPLOAD_NESTING_MAX = 3 };
+
+struct upload {
+    /* Sorted by their tidy names (names.h), each of which occurs once. A file
+     * from an inner archive has a name such as "handin.zip/raft.c". */
+    struct files sources;
+    json_t *left_out; /* for each other name, the reason */
+    json_t *unread;   /* those of them that may hold a solution */
+    char problem[PACKING_ERROR_BYTES]; /* with the whole upload; "": none */
+    /* Private: */
+    struct files archives; /* not opened yet */
+    json_t *paths;         /* of those that are still on the disk */
+    const char *prefix;
+    int nesting;
+    struct unpacking unpacking;
+};
+
+/* Read a folder, an archive or a single source. False: the machine failed, and
+ * errno says how. Free the upload in any case. */
+bool upload_read(struct upload *upload, const char *path);
+void upload_free(struct upload *upload);
+
+/* Are there inner archives that can still be opened? */
+bool upload_has_archives(const struct upload *upload);
+
+/* Add their contents. All archives of an upload share one limit. */
+bool upload_open_archives(struct upload *upload);
+
+/* The most bytes that are read of a file with this name; 0: none. */
+size_t upload_limit_of(const char *name);
+
+/* Would a file system refuse it, with what we put before it? */
+bool upload_name_is_too_long(const char *name);
+
+#endif

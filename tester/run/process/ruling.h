@@ -1,0 +1,12 @@
+/* ruling.h - one verdict from those of a run and of its judge.
+ * Layer: tester/run/process, internal to the runner. */
+#ifndef TESTER_RUN_PROCESS_RULING_H
+#define TESTER_RUN_PROCESS_RULING_H
+
+#include "tester/cluster/harness/verdict.h"
+
+/* The run claims a pass, or that the test is not applicable. Replace that claim
+ * unless the judge has found the same. Both were checked (verdict_check.h). */
+void ruling_make(struct verdict *claimed, const struct verdict *found);
+
+#endif

@@ -1,0 +1,65 @@
+/* runner_slot.h - what a runner keeps for one child process.
+ * Layer: tester/run/process, internal to the runner. One thread. */
+#ifndef TESTER_RUN_PROCESS_RUNNER_SLOT_H
+#define TESTER_RUN_PROCESS_RUNNER_SLOT_H
+
+#include <sys/types.h>
+
+#include "tester/run/process/runner.h"
+#include "tester/run/process/runner_child.h"
+#include "tester/util/clean_text.h"
+
+/* One child at a time. All zero but for the descriptors, which are -1, is a
+ * slot that was never opened. */
+struct slot {
+    volatile pid_t pid; /* 0: free; signal handlers read it */
+    int output_fd;      /* read end of the pipe, -1: closed */
+    int verdict_fd;
+    struct verdict *verdict; /* shared with the child: see verdict_check.h */
+    const struct runner_job *job;
+    size_t number;          /* of that job, */
+    struct runner_job room; /* and where it is if it was computed */
+    struct slot *partner;   /* of a run its judge, and the reverse; or NULL */
+    bool is_judge;
+    bool reused;     /* the child may take more jobs, */
+    int orders_fd;   /* from this socket; -1: closed */
+    bool idle;       /* it waits for one */
+    bool repeats;    /* the job waits for a child that is not reused */
+    bool repeated;   /* and now has one */
+    int wait_status; /* when it has ended */
+    int64_t started_ns;
+    int64_t used_ns;       /* its CPU time at the last look, */
+    int64_t changed_ns;    /* and the last time when that had changed */
+    int64_t weighed_ns;    /* when its memory was last looked at */
+    uint64_t looks;        /* at its copies */
+    enum runner_stop stop; /* killed by the runner */
+    uint64_t printed;      /* bytes of output so far */
+    char *ring;            /* the last bytes of it */
+    char rest[CLEAN_REST]; /* not passed on yet: may go on */
+    size_t rest_size;
+};
+
+/* Make the verdict's memory. False with errno if that fails; close the slot
+ * then, too. */
+bool slot_open(struct slot *slot);
+
+/* Free everything. The slot must have no child. */
+void slot_close(struct slot *slot);
+
+/* Forget the last job, before a child begins this one. */
+void slot_begin(struct slot *slot, const struct runner_job *job, int64_t now);
+
+/* Take output that has arrived, up to 64 KiB; show: pass it on to our standard
+ * output. False: none has. Closes output_fd at the end. */
+bool slot_read_output(struct slot *slot, bool show);
+
+/* The job has ended: take the rest of its output. */
+void slot_drain(struct slot *slot, bool show);
+
+/* The child has been waited for: drain, and close its descriptors. */
+void slot_vacate(struct slot *slot, bool show);
+
+/* Store the end of the output in a verdict, as clean text. */
+void slot_give_output(const struct slot *slot, struct verdict *verdict);
+
+#endif

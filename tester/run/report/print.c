@@ -1,0 +1,76 @@
+/* print.c - output for people: terminal, colours, notes.
+ * Layer: tester/run/report. See print.h. */
+#include "tester/run/report/print.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#define RED    "\033[31m"
+#define GREEN  "\033[32m"
+#define NORMAL "\033[0m"
+
+static int columns_of(int fd)
+{
+    struct winsize size;
+    if (ioctl(fd, TIOCGWINSZ, &size) != 0) {
+        return 0;
+    }
+    return size.ws_col;
+}
+
+struct look look_now(const struct options *options)
+{
+    const char *no_color = getenv("NO_COLOR");
+    const char *term = getenv("TERM");
+    bool dumb = !term || strcmp(term, "dumb") == 0;
+    struct look look = {
+        .terminal = isatty(STDOUT_FILENO) != 0,
+        .error_terminal = isatty(STDERR_FILENO) != 0 && !dumb,
+    };
+    look.colour = look.terminal && !dumb && !options->no_color &&
+                  (!no_color || no_color[0] == '\0');
+    look.columns = look.terminal ? columns_of(STDOUT_FILENO) : 0;
+    look.error_columns = look.error_terminal ? columns_of(STDERR_FILENO) : 0;
+    return look;
+}
+
+void print_verdict(const struct look *look, enum verdict_kind kind, int width)
+{
+    const char *colour = verdict_passed(kind) ? GREEN : RED;
+    printf("%s%-*s%s", look->colour ? colour : "", width, verdict_text(kind),
+           look->colour ? NORMAL : "");
+}
+
+void print_notes(const char *before, const char *notes)
+{
+    while (notes && *notes != '\0') {
+        size_t length = strcspn(notes, "\n");
+        printf("%s%.*s", before, (int)length, notes);
+        const struct rule *rule = rule_of_warning(notes);
+        if (rule) {
+            printf(" (%s)", rule->code);
+        }
+        putchar('\n');
+        notes += length + (notes[length] == '\n');
+    }
+}
+
+void print_summary(const struct results *results)
+{
+    printf("%" PRIu64 " passed, %" PRIu64 " failed", results->passed,
+           results->failed);
+    if (results->not_applicable > 0) {
+        printf(", %" PRIu64 " not applicable", results->not_applicable);
+    }
+    if (results->not_judged > 0) {
+        printf(", %" PRIu64 " not judged", results->not_judged);
+    }
+    if (results->not_run > 0) {
+        printf(", %" PRIu64 " not run", results->not_run);
+    }
+    putchar('\n');
+}

@@ -1,0 +1,326 @@
+/* print_failure.c - the text about a failed run.
+ * Layer: tester/run/report. In the order in which a student needs it: warnings
+ * that may be the cause, the rule and what was seen, where and when, the
+ * servers, the threads that matter, and how to repeat the run and read more. */
+#include "tester/run/report/print_failure.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/scenario/scenario.h"
+#include "tester/run/report/print_replay.h"
+#include "tester/run/report/print_servers.h"
+
+enum {
+    SHORT_LINES = 12, /* without --verbose */
+    CAUSES = 2,       /* lines of warnings and advice */
+    STUCK_LINES = 3,
+    OUTPUT_LINES = 20,
+    LAST_WORDS = 3,
+};
+
+/* ---- Lines ---------------------------------------------------------------*/
+
+static size_t count_lines(const char *text)
+{
+    size_t count = 0;
+    for (; text && *text != '\0'; text += text[0] == '\n') {
+        text += strcspn(text, "\n");
+        count++;
+    }
+    return count;
+}
+
+/* Print at most `most` lines of a text, indented, and if there are more say so
+ * in the last one, unless it is the only one. Return how many were printed. */
+static size_t print_lines(const char *text, int indent, size_t most)
+{
+    size_t count = count_lines(text);
+    size_t shown = count <= most ? count : most;
+    for (size_t i = 0; i < shown; i++) {
+        size_t length = strcspn(text, "\n");
+        printf("%*s", indent, "");
+        if (i > 0 && i + 1 == shown && shown < count) {
+            printf("and %zu more: --verbose\n", count - i);
+            break;
+        }
+        printf("%.*s\n", (int)length, text);
+        text += length + (text[length] == '\n');
+    }
+    return shown;
+}
+
+static void print_section(const char *heading, const char *text)
+{
+    if (text && text[0] != '\0') {
+        printf("  %s\n", heading);
+        print_lines(text, 4, SIZE_MAX);
+    }
+}
+
+void print_advice(const char *text)
+{
+    print_section(
+        "this alone does not fail a test, but it makes other threads wait",
+        text);
+}
+
+/* ---- Parts ---------------------------------------------------------------*/
+
+static void print_says(const struct rule *rule)
+{
+    printf("  the rule: %s (%s)\n", rule->says, rule->where);
+}
+
+/* The line of the advice that explains most. */
+static const char *worst_advice(const char *advice)
+{
+    const char *call = strstr(advice, "mutex held over a call: ");
+    return call ? call : advice;
+}
+
+static bool is_empty(const char *text)
+{
+    return !text || text[0] == '\0';
+}
+
+/* Warnings follow a failure whose cause is known. The oracle's explain none. */
+static bool notes_follow(const struct outcome *outcome)
+{
+    return outcome->failure->diagnosed ||
+           strcmp(outcome->failure->rule, "orderly end") == 0 ||
+           (rule_of_warning(outcome->notes) && !rule_of_cause(outcome->notes));
+}
+
+static size_t print_later_notes(const struct outcome *outcome, size_t most)
+{
+    const char *notes = outcome->notes, *what = outcome->failure->what;
+    if (!notes || !notes_follow(outcome) || outcome->kind == VERDICT_HEAP) {
+        return 0;
+    }
+    /* A report by lab_state() often says just what the tester then observes. */
+    const char *sentence = strstr(notes, ": ");
+    bool repeats =
+        sentence && count_lines(notes) == 1 &&
+        strncmp(sentence + 2, what, strcspn(sentence + 2, "\n")) == 0;
+    return repeats ? 0 : print_lines(notes, 2, most);
+}
+
+/* What may be the cause, although it breaks no rule of its own. Where places
+ * explain the end, they are the cause. */
+static size_t print_causes(const struct outcome *outcome, size_t most,
+                           const struct rule **cause)
+{
+    const struct failure *failure = outcome->failure;
+    size_t shown = 0;
+    if (outcome->kind == VERDICT_HEAP) {
+        return 0; /* it has no other cause */
+    }
+    if (outcome->notes && !notes_follow(outcome)) {
+        *cause = rule_of_cause(outcome->notes);
+        shown = print_lines(outcome->notes, 2, most);
+    }
+    if (failure->broken->stuck && is_empty(failure->places) && shown < most &&
+        !is_empty(failure->advice)) {
+        const char *line = worst_advice(failure->advice);
+        *cause = rule_of_warning(line);
+        print_lines(line, 2, 1);
+        shown++;
+        if (*cause) {
+            print_says(*cause);
+            shown++;
+        }
+    }
+    return shown;
+}
+
+/* The rule with what was seen, then the rule itself. */
+static size_t print_rule(const struct failure *failure)
+{
+    const struct rule *rule = failure->broken;
+    fputs("  ", stdout);
+    if (failure->rule[0] != '\0') {
+        printf("%s: ", failure->rule);
+    }
+    print_lines(failure->what, 0, SIZE_MAX);
+    if (strcmp(rule->name, failure->rule) != 0) {
+        return count_lines(failure->what); /* only a verdict */
+    }
+    print_says(rule);
+    return count_lines(failure->what) + 1;
+}
+
+/* Does it matter where the run ended? The places that follow say more; and when
+ * time has run out, any thread may have been the last one. */
+static bool place_matters(const struct outcome *outcome, enum detail detail)
+{
+    const struct failure *failure = outcome->failure;
+    return !(detail >= DETAIL_STATE && !is_empty(failure->places)) &&
+           !(outcome->kind == VERDICT_TIMEOUT && !is_empty(failure->stuck));
+}
+
+/* Say in which step of its scenario a test was. False: it was in none. */
+static bool print_step(const struct lab_test *test,
+                       const struct failure *failure)
+{
+    const struct scenario *scenario = test->scenario;
+    size_t number = (size_t)failure->scenario_step;
+    if (!scenario || number == 0 || number > scenario->count) {
+        return false;
+    }
+    char sentence[256];
+    step_sentence(&scenario->steps[number - 1], sentence, sizeof(sentence));
+    printf("  in step %zu: %s\n", number, sentence);
+    return true;
+}
+
+/* When and where it happened, and what the test had done before; return the
+ * number of lines. */
+static size_t print_place(const struct lab_test *test,
+                          const struct outcome *outcome, enum detail detail,
+                          bool verbose)
+{
+    const struct failure *failure = outcome->failure;
+    bool matters = place_matters(outcome, detail);
+    printf("  at %.6f s (raftlab " RAFTLAB_VERSION ")",
+           (double)outcome->now / (double)SIM_SECOND);
+    if (failure->server >= 0 && failure->thread[0] != '\0' && matters) {
+        printf(" on server %d in thread %s", failure->server, failure->thread);
+    }
+    if (failure->where[0] != '\0' && matters) {
+        printf(", in %s", failure->where);
+    }
+    if (verbose && failure->file[0] != '\0') {
+        printf("; the test was at %s:%d", failure->file, failure->line);
+    }
+    putchar('\n');
+    if (print_step(test, failure)) {
+        return 2;
+    }
+    if (failure->steps[0] == '\0') {
+        return 1;
+    }
+    printf("  the test %s\n", failure->steps);
+    return 2;
+}
+
+/* Where the last lines begin, `most` of them. */
+static const char *last_lines(const char *text, size_t most)
+{
+    const char *at = text;
+    for (size_t count = count_lines(text); count > most; count--) {
+        at += strcspn(at, "\n") + 1;
+    }
+    return at;
+}
+
+static void print_output(const struct failure *failure, size_t most)
+{
+    if (failure->output && most > 0) {
+        const char *from = last_lines(failure->output, most);
+        bool cut = failure->output_cut || from > failure->output;
+        print_section(cut ? "output (its end)" : "output", from);
+    }
+}
+
+/* How many lines of the output: all of the log that was asked for, and of what
+ * a sanitizer reports there; the last words of a program that died. */
+static size_t output_lines(const struct options *options,
+                           enum verdict_kind kind)
+{
+    bool died = kind == VERDICT_CRASH || kind == VERDICT_EXIT ||
+                kind == VERDICT_INTERNAL;
+    if (options->log_topics || sim_only_real() ||
+        ((died || kind == VERDICT_HEAP) && sim_has_address_sanitizer())) {
+        return SIZE_MAX;
+    }
+    if (options->verbose) {
+        return OUTPUT_LINES;
+    }
+    return died ? LAST_WORDS : 0;
+}
+
+static void print_everything(const struct outcome *outcome)
+{
+    const struct failure *failure = outcome->failure;
+    print_section("places", failure->places);
+    print_section("servers", failure->servers);
+    print_section("threads", failure->threads);
+    print_advice(failure->advice);
+}
+
+/* Servers matter where a rule about them was broken, not to a mistake in C. */
+static void print_what_matters(const struct outcome *outcome, size_t left)
+{
+    const struct failure *failure = outcome->failure;
+    if (!is_empty(failure->places)) {
+        print_lines(failure->places, 4, left);
+        return;
+    }
+    size_t most = left < STUCK_LINES ? left : STUCK_LINES;
+    size_t stuck = failure->broken->stuck ? count_lines(failure->stuck) : 0;
+    stuck = stuck < most ? stuck : most;
+    if (outcome->kind == VERDICT_FAIL || outcome->kind == VERDICT_TIMEOUT) {
+        left -= print_servers(failure->servers, left - stuck);
+    }
+    if (stuck > 0) {
+        print_lines(failure->stuck, 4, stuck);
+    }
+}
+
+/* ---- The whole -----------------------------------------------------------*/
+
+void print_picture(const struct failure *failure)
+{
+    if (failure->picture) {
+        printf("  picture: %s\n", failure->picture);
+    }
+}
+
+void print_failure(const struct look *look, const struct options *options,
+                   const struct lab_test *test, const struct outcome *outcome,
+                   enum detail detail, bool heading)
+{
+    const struct failure *failure = outcome->failure;
+    const struct rule *cause = failure->broken;
+    size_t used = 2; /* the last two lines */
+    LAB_ASSERT(failure);
+    if (heading) {
+        printf("\n%s, seed %" PRIu64 ": ", test->name, outcome->seed);
+        print_verdict(look, outcome->kind, 0);
+        putchar('\n');
+        used++;
+    }
+    used += print_causes(outcome, options->verbose ? SIZE_MAX : CAUSES, &cause);
+    used += print_rule(failure);
+    print_lines(failure->story, 2, SIZE_MAX);
+    used += print_later_notes(outcome, options->verbose ? SIZE_MAX : CAUSES);
+    used += print_place(test, outcome, detail, options->verbose);
+    if (detail >= DETAIL_STATE && options->verbose) {
+        print_everything(outcome);
+    } else if (detail >= DETAIL_STATE && used < SHORT_LINES) {
+        print_what_matters(outcome, SHORT_LINES - used);
+    }
+    if (detail == DETAIL_OUTPUT) {
+        print_output(failure, output_lines(options, outcome->kind));
+    }
+    bool by_judge = rule_is_judges(rule_of(outcome->kind, failure->rule));
+    if (!options->replaying) {
+        struct options again = *options;
+        again.branch = failure->branch;
+        again.judge = by_judge;
+        print_replay(&again, test, outcome->seed);
+    } else if (!test->tape && !by_judge && story_is_possible(outcome->kind)) {
+        fputs("  shrink and draw it: ", stdout);
+        print_command(options, "shrink", test->name, &outcome->seed, stdout);
+        putchar('\n');
+    }
+    print_picture(failure);
+    printf("  explain: %s explain %s\n", options->program,
+           cause ? cause->code : failure->broken->code);
+    if (detail > DETAIL_SENTENCE) {
+        putchar('\n');
+    }
+}

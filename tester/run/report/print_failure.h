@@ -1,0 +1,39 @@
+/* print_failure.h - the text about a failed run.
+ * Layer: tester/run/report. At most 12 lines beside its story, or with
+ * --verbose all that is known. */
+#ifndef TESTER_RUN_REPORT_PRINT_FAILURE_H
+#define TESTER_RUN_REPORT_PRINT_FAILURE_H
+
+#include "tester/run/report/print.h"
+
+/* How much to print. */
+enum detail {
+    DETAIL_SENTENCE, /* the rule, what was seen, the place */
+    DETAIL_STATE,    /* also servers, threads and places that matter */
+    DETAIL_OUTPUT,   /* also what the code printed */
+};
+
+/* Print what is known of a failed run, and the commands that repeat and explain
+ * it. heading: test, seed and verdict, if the line before does not name them.
+ */
+void print_failure(const struct look *look, const struct options *options,
+                   const struct lab_test *test, const struct outcome *outcome,
+                   enum detail detail, bool heading);
+
+/* Print advice (verdict.h): what breaks no rule but is hardly intended. */
+void print_advice(const char *text);
+
+/* Print where the page of a failure is, if it has one. */
+void print_picture(const struct failure *failure);
+
+/* Can a run be shrunk? Not if the run passes, takes minutes, or says nothing
+ * about the code. */
+static inline bool story_is_possible(enum verdict_kind kind)
+{
+    return !verdict_passed(kind) && !verdict_is_costly(kind) &&
+           kind != VERDICT_MEMORY && kind != VERDICT_UNKNOWN &&
+           kind != VERDICT_NONDETERMINISTIC && kind != VERDICT_INTERNAL &&
+           kind != VERDICT_UNCONFIRMED;
+}
+
+#endif

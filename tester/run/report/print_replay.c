@@ -1,0 +1,78 @@
+/* print_replay.c - the command that repeats a run.
+ * Layer: tester/run/report. See print_replay.h. */
+#include "tester/run/report/print_replay.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "tester/run/setup/policy.h"
+
+void print_word(const char *word, FILE *to)
+{
+    static const char plain[] = "-_./=:,@%+";
+    bool quote = word[0] == '\0';
+    for (const char *at = word; *at != '\0'; at++) {
+        quote |= !isalnum((unsigned char)*at) && !strchr(plain, *at);
+    }
+    if (!quote) {
+        fputs(word, to);
+        return;
+    }
+    fputc('\'', to);
+    for (const char *at = word; *at != '\0'; at++) {
+        if (*at == '\'') {
+            fputs("'\\''", to);
+        } else {
+            fputc(*at, to);
+        }
+    }
+    fputc('\'', to);
+}
+
+void print_command(const struct options *options, const char *command,
+                   const char *name, const uint64_t *seed, FILE *to)
+{
+    print_word(options->program, to);
+    fprintf(to, " %s ", command);
+    print_word(name, to);
+    if (seed) {
+        fprintf(to, " --seed %" PRIu64, *seed);
+    }
+    if (options->impl) {
+        fputs(" --impl ", to);
+        print_word(options->impl, to);
+    }
+    enum sim_policy policy = seed ? policy_of_run(options, *seed) : SIM_RANDOM;
+    if (policy != SIM_RANDOM) {
+        fprintf(to, " --policy %s", policy_text(policy));
+    }
+    if (options->branch && options->branch[0] != '\0') {
+        fprintf(to, " --branch %s", options->branch);
+    }
+    if (options->race) {
+        fputs(options->every_access ? " --every-access" : " --race", to);
+    }
+    if (options->state_warns) {
+        fputs(" --lab-state=warn", to);
+    }
+    if (options->judge && strcmp(command, "replay") == 0) {
+        fputs(" --judge", to);
+    }
+    if (options->time_limit_s != 0) {
+        fprintf(to, " --time-limit %d", options->time_limit_s);
+    }
+}
+
+void print_replay(const struct options *options, const struct lab_test *test,
+                  uint64_t seed)
+{
+    if (options->real) {
+        puts("  no replay: a run on real threads cannot be repeated");
+        return;
+    }
+    fputs("  replay: ", stdout);
+    print_command(options, "replay", test->name, &seed, stdout);
+    fputs(" --log all\n", stdout);
+}

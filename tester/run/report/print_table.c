@@ -1,0 +1,346 @@
+/* print_table.c - tables of results.
+ * Layer: tester/run/report. See print_table.h. */
+#include "tester/run/report/print_table.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+
+enum {
+    VERDICT_WIDTH = 8,
+    DIRECTED_WIDTH = 14, /* "not applicable" */
+    WIDE_EXTRA = 75,     /* columns beside name and seed in a wide table */
+    OPS_WIDTH = 8,       /* more of them if some tests have operations */
+    SEEDS_LISTED = 10,
+};
+
+static double seconds(sim_ns now)
+{
+    return (double)now / (double)SIM_SECOND;
+}
+
+/* ---- Tables -------------------------------------------------------------*/
+
+static int digits(uint64_t number)
+{
+    return snprintf(NULL, 0, "%" PRIu64, number);
+}
+
+struct table table_for(const struct look *look, const struct results *results)
+{
+    struct table table = {.look = look,
+                          .verdict_width = VERDICT_WIDTH,
+                          .name_width = 4,
+                          .seed_width = 4};
+    for (size_t i = 0; i < results->test_count; i++) {
+        int length = (int)strlen(results->tests[i].test->name);
+        if (length > table.name_width) {
+            table.name_width = length;
+        }
+    }
+    if (digits(results->first_seed) > table.seed_width) {
+        table.seed_width = digits(results->first_seed);
+    }
+    for (size_t i = 0; i < results->test_count; i++) {
+        table.ops |= (results->tests[i].test->service & ~ROLE_RSM) != 0;
+        if (strcmp(results->tests[i].test->part, "S") == 0) {
+            table.verdict_width = DIRECTED_WIDTH;
+        }
+    }
+    int wide = table.verdict_width - VERDICT_WIDTH + table.name_width +
+               table.seed_width + WIDE_EXTRA + (table.ops ? OPS_WIDTH : 0);
+    table.narrow = look->columns > 0 && look->columns < wide;
+    return table;
+}
+
+/* Print the first seed at which a directed test was not applicable, and why. */
+static void print_not_applicable(const struct results *results,
+                                 const struct tally *result)
+{
+    for (uint64_t k = 0; k < results->seed_count; k++) {
+        const struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind == VERDICT_NOT_APPLICABLE) {
+            printf("%-*s not applicable with %" PRIu64 " of the seeds; seed "
+                   "%" PRIu64 ": %s: %s\n",
+                   VERDICT_WIDTH, "", result->not_applicable, outcome->seed,
+                   outcome->failure->rule, outcome->failure->what);
+            return;
+        }
+    }
+}
+
+void table_run_heading(const struct table *table)
+{
+    printf("%-*s %-*s ", table->verdict_width, "verdict", table->name_width,
+           "test");
+    if (table->narrow) {
+        printf("%7s %6s %6s %16s\n", "virtual", "wall", "RPCs", "hash");
+    } else {
+        printf("%9s %8s %5s %7s %9s %7s %s%*s %16s\n", "virtual", "wall",
+               "peers", "RPCs", "bytes", "commits",
+               table->ops ? "    ops " : "", table->seed_width, "seed", "hash");
+    }
+}
+
+/* "-" if there is none: of real runs, and of runs killed from outside. */
+static const char *hash_text(uint64_t hash)
+{
+    static char text[24];
+    if (hash == 0) {
+        return "-";
+    }
+    snprintf(text, sizeof(text), "%016" PRIx64, hash);
+    return text;
+}
+
+/* The first passed run with notes; NULL: there is none. */
+static const struct outcome *first_warned(const struct results *results,
+                                          const struct tally *result)
+{
+    for (uint64_t k = 0; result->warned > 0 && k < results->seed_count; k++) {
+        const struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind == VERDICT_PASS && outcome->notes) {
+            return outcome;
+        }
+    }
+    return NULL;
+}
+
+/* Are the first lines equal but for the numbers of servers, as in "server2/x"
+ * and "server 2"? */
+static bool same_note(const char *a, const char *b)
+{
+    static const char server[] = "server", number[] = " 0123456789";
+    const size_t length = strlen(server);
+    while (*a != '\0' && *a != '\n' && *a == *b) {
+        if (strncmp(a, server, length) == 0 &&
+            strncmp(b, server, length) == 0) {
+            a += length + strspn(a + length, number);
+            b += length + strspn(b + length, number);
+        } else {
+            a++;
+            b++;
+        }
+    }
+    return strcspn(a, "\n") == 0 && strcspn(b, "\n") == 0;
+}
+
+static const char *next_line(const char *text)
+{
+    text += strcspn(text, "\n");
+    return text + (*text == '\n');
+}
+
+/* The first test before this one that showed the note; NULL: none did. */
+static const struct tally *shown_before(const struct results *results,
+                                        const struct tally *result,
+                                        const char *note)
+{
+    for (const struct tally *test = results->tests; test < result; test++) {
+        const struct outcome *outcome = first_warned(results, test);
+        for (const char *at = outcome ? outcome->notes : ""; *at != '\0';
+             at = next_line(at)) {
+            if (same_note(at, note)) {
+                return test;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Print the notes of a test that no earlier test showed. If that leaves none,
+ * return a test that showed them; otherwise return NULL. */
+static const struct tally *print_new_notes(const struct results *results,
+                                           const struct tally *result,
+                                           const char *before)
+{
+    const struct outcome *outcome = first_warned(results, result);
+    const struct tally *earlier = NULL;
+    bool printed = false;
+    for (const char *at = outcome ? outcome->notes : ""; *at != '\0';
+         at = next_line(at)) {
+        earlier = shown_before(results, result, at);
+        if (!earlier) {
+            char *line = lab_xstrdup(at);
+            line[strcspn(line, "\n")] = '\0';
+            print_notes(before, line);
+            free(line);
+            printed = true;
+        }
+    }
+    return printed ? NULL : earlier;
+}
+
+void table_run(const struct table *table, const struct results *results,
+               const struct tally *result)
+{
+    const struct lab_test *test = result->test;
+    const struct outcome *outcome = &result->outcomes[0];
+    const struct lab_stats *stats = &outcome->stats;
+    int servers = stats->servers > 0 ? stats->servers : test->servers;
+    print_verdict(table->look, outcome->kind, table->verdict_width);
+    printf(" %-*s ", table->name_width, test->name);
+    if (table->narrow) {
+        printf("%6.1fs %5.3fs %6" PRIu64 " %16s\n", seconds(outcome->now),
+               outcome->wall_s, stats->rpcs, hash_text(outcome->hash));
+    } else {
+        printf("%7.3f s %6.3f s %5d %7" PRIu64 " %9" PRIu64 " %7" PRIu64 " ",
+               seconds(outcome->now), outcome->wall_s, servers, stats->rpcs,
+               stats->rpc_bytes, stats->commits);
+        if (table->ops) {
+            printf("%7" PRIu64 " ", stats->ops);
+        }
+        printf("%*" PRIu64 " %16s\n", table->seed_width, outcome->seed,
+               hash_text(outcome->hash));
+    }
+    if (outcome->kind == VERDICT_NOT_APPLICABLE) {
+        printf("  %s: %s\n", outcome->failure->rule, outcome->failure->what);
+    }
+    if (outcome->kind == VERDICT_PASS) {
+        const struct tally *earlier =
+            print_new_notes(results, result, "  warning: ");
+        if (earlier) {
+            printf("  with warnings, as in %s\n", earlier->test->name);
+        }
+    } else if (verdict_passed(outcome->kind)) {
+        print_notes("  warning: ", outcome->notes);
+    }
+}
+
+void table_test_heading(const struct table *table)
+{
+    printf("%-*s %-*s %13s %9s %7s", table->verdict_width, "verdict",
+           table->name_width, "test", "passed", "virtual", "RPCs");
+    putchar('\n');
+}
+
+struct mean {
+    uint64_t count;
+    sim_ns now;
+    uint64_t rpcs;
+};
+
+static struct mean mean_of(const struct results *results,
+                           const struct tally *result)
+{
+    struct mean mean = {.count = 0};
+    for (uint64_t k = 0; k < results->seed_count; k++) {
+        const struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind != VERDICT_NOT_RUN) {
+            mean.count++;
+            mean.now += outcome->now;
+            mean.rpcs += outcome->stats.rpcs;
+        }
+    }
+    if (mean.count > 0) {
+        mean.now /= mean.count;
+        mean.rpcs /= mean.count;
+    }
+    return mean;
+}
+
+static bool is_failure(const struct outcome *outcome)
+{
+    return outcome->failure && !verdict_passed(outcome->kind) &&
+           outcome->kind != VERDICT_NOT_JUDGED;
+}
+
+static void list_failing_seeds(const struct results *results,
+                               const struct tally *result)
+{
+    uint64_t listed = 0;
+    printf("%-*s failing seeds:", VERDICT_WIDTH, "");
+    for (uint64_t k = 0; k < results->seed_count; k++) {
+        const struct outcome *outcome = &result->outcomes[k];
+        if (is_failure(outcome) && listed < SEEDS_LISTED) {
+            printf("%s %" PRIu64, listed > 0 ? "," : "", outcome->seed);
+            if (outcome->kind != VERDICT_FAIL) {
+                printf(" (%s)", verdict_text(outcome->kind));
+            }
+            listed++;
+        }
+    }
+    if (result->failed > listed) {
+        printf(" and %" PRIu64 " more", result->failed - listed);
+    }
+    putchar('\n');
+}
+
+/* Say which runs have no verdict on the code under test, and why. */
+static void print_unknown(const struct tally *result)
+{
+    for (uint64_t k = 0; k < result->planned; k++) {
+        if (result->outcomes[k].kind == VERDICT_NOT_JUDGED) {
+            printf("%-*s not judged: seed %" PRIu64 "%s\n", VERDICT_WIDTH, "",
+                   result->outcomes[k].seed,
+                   result->repeated ? ", nor when it ran again alone" : "");
+        }
+    }
+    if (result->planned < result->seeds) {
+        printf("%-*s not run: %" PRIu64 " more seeds, as seed %" PRIu64
+               " had to be stopped\n",
+               VERDICT_WIDTH, "", result->seeds - result->planned,
+               result->outcomes[result->planned - 1].seed);
+    }
+}
+
+/* Print the number of passed runs with notes, and the new notes of the first.
+ */
+static void print_warned(const struct results *results,
+                         const struct tally *result)
+{
+    const struct outcome *outcome = first_warned(results, result);
+    if (!outcome) {
+        return;
+    }
+    char before[96];
+    snprintf(before, sizeof(before),
+             "%-*s %" PRIu64 " with warnings; seed %" PRIu64 ": ",
+             VERDICT_WIDTH, "", result->warned, outcome->seed);
+    const struct tally *earlier = print_new_notes(results, result, before);
+    if (earlier) {
+        printf("%-*s %" PRIu64 " with warnings, as in %s\n", VERDICT_WIDTH, "",
+               result->warned, earlier->test->name);
+    }
+}
+
+void table_test(const struct table *table, const struct results *results,
+                const struct tally *result)
+{
+    struct mean mean = mean_of(results, result);
+    char passed[48];
+    enum verdict_kind kind = VERDICT_PASS;
+    if (result->failed > 0) {
+        kind = VERDICT_FAIL;
+    } else if (result->not_judged > 0) {
+        kind = VERDICT_NOT_JUDGED;
+    } else if (!result_is_complete(result)) {
+        kind = VERDICT_NOT_RUN;
+    } else if (result->passed == 0) {
+        kind = VERDICT_NOT_APPLICABLE;
+    }
+    snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, result->passed,
+             result->seeds);
+    if (kind == VERDICT_NOT_RUN && result->passed > 0) {
+        printf("%-*s", table->verdict_width, "stopped"); /* after some seeds */
+    } else {
+        print_verdict(table->look, kind, table->verdict_width);
+    }
+    printf(" %-*s %13s %7.3f s %7" PRIu64, table->name_width,
+           result->test->name, passed, seconds(mean.now), mean.rpcs);
+    putchar('\n');
+    table_test_notes(results, result);
+}
+
+void table_test_notes(const struct results *results, const struct tally *result)
+{
+    if (result->failed > 0) {
+        list_failing_seeds(results, result);
+    }
+    print_unknown(result);
+    print_not_applicable(results, result);
+    print_warned(results, result);
+}

@@ -1,0 +1,322 @@
+/* results.c - the results of a suite in memory.
+ * Layer: tester/run/report. See results.h. */
+#include "tester/run/report/results.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/bytes.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/own_memory.h"
+
+static size_t outcomes_bytes(const struct results *results)
+{
+    return (size_t)results->seed_count * sizeof(struct outcome);
+}
+
+void results_init(struct results *results, const struct lab_test *const *tests,
+                  size_t test_count, uint64_t first_seed, uint64_t seed_count)
+{
+    LAB_ASSERT(seed_count > 0);
+    *results = (struct results){
+        .first_seed = first_seed,
+        .seed_count = seed_count,
+        .tests = lab_xcalloc(test_count + 1, sizeof(struct tally)),
+        .test_count = test_count,
+    };
+    for (size_t i = 0; i < test_count; i++) {
+        struct tally *result = &results->tests[i];
+        result->test = tests[i];
+        result->seeds = result->planned = seed_count;
+        result->outcomes = own_memory_new(outcomes_bytes(results));
+    }
+}
+
+/* Texts of verdicts are clean (verdict_check.h), but what was put together from
+ * them may end within a character. */
+static char *clean_copy(const char *text)
+{
+    char *copy = lab_xstrdup(text);
+    clean_text(copy, strlen(copy) + 1);
+    return copy;
+}
+
+static void forget_details(struct failure *failure)
+{
+    free(failure->servers);
+    free(failure->threads);
+    free(failure->advice);
+    free(failure->places);
+    free(failure->stuck);
+    free(failure->output);
+    failure->servers = NULL;
+    failure->threads = NULL;
+    failure->advice = NULL;
+    failure->places = NULL;
+    failure->stuck = NULL;
+    failure->output = NULL;
+}
+
+static void failure_free(struct failure *failure)
+{
+    if (failure) {
+        forget_details(failure);
+        free(failure->cause);
+        free(failure->rule);
+        free(failure->what);
+        free(failure->file);
+        free(failure->thread);
+        free(failure->where);
+        free(failure->steps);
+        free(failure->branch);
+        free(failure->story);
+        free(failure->picture);
+        free(failure);
+    }
+}
+
+void results_release(struct results *results)
+{
+    for (size_t i = 0; i < results->test_count; i++) {
+        struct tally *result = &results->tests[i];
+        for (uint64_t k = 0; k < results->seed_count; k++) {
+            failure_free(result->outcomes[k].failure);
+            free(result->outcomes[k].notes);
+        }
+        own_memory_free(result->outcomes, outcomes_bytes(results));
+    }
+    free(results->tests);
+    *results = (struct results){.tests = NULL};
+}
+
+/* A warning may be the cause of what came after it. What is wrong in the code
+ * has a place there, but what a check of the tester finds has none. */
+static char *cause_of(const struct verdict *verdict, const struct rule *broken)
+{
+    char text[512];
+    const struct rule *warned = rule_of_cause(verdict->notes);
+    const struct rule *rule = warned ? warned : broken;
+    const char *end = strchr(verdict->where, ')');
+    bool place = !warned && end && verdict->kind != VERDICT_FAIL;
+    snprintf(text, sizeof(text), "%s%s%.*s (%s)", rule->name,
+             place ? " in " : "", place ? (int)(end + 1 - verdict->where) : 0,
+             verdict->where, rule->code);
+    return clean_copy(text);
+}
+
+static struct failure *failure_of(const struct verdict *verdict)
+{
+    struct failure *failure = lab_xcalloc(1, sizeof(*failure));
+    bool from_run = verdict->what[0] == '\0';
+    char steps[512];
+    failure->broken = rule_of(verdict->kind, verdict->rule);
+    failure->cause = cause_of(verdict, failure->broken);
+    failure->rule = clean_copy(verdict->rule);
+    failure->what = clean_copy(from_run ? verdict->run.what : verdict->what);
+    failure->file = clean_copy(verdict->file);
+    failure->line = verdict->line;
+    failure->scenario_step = verdict->scenario_step;
+    /* The clerks' node has a number, too, behind those of the servers. */
+    int servers = verdict->stats.servers; /* 0: unknown */
+    bool is_clerk = servers > 0 && verdict->run.server >= servers;
+    failure->server = is_clerk ? -1 : verdict->run.server;
+    failure->thread = clean_copy(verdict->run.thread);
+    failure->where = clean_copy(verdict->where);
+    steps_text(&verdict->steps, verdict->stats.servers, steps, sizeof(steps));
+    failure->steps = lab_xstrdup(steps);
+    failure->branch = lab_xstrdup(verdict->branch);
+    return failure;
+}
+
+/* Keep the long texts for the lowest failing seed of a test only: a wrong Raft
+ * may fail thousands of runs. */
+static void keep_details(struct tally *result, struct outcome *outcome,
+                         const struct verdict *verdict)
+{
+    struct outcome *old = result->detailed;
+    if (old && old->seed < outcome->seed) {
+        return;
+    }
+    if (old) {
+        forget_details(old->failure);
+    }
+    outcome->failure->servers = clean_copy(verdict->servers);
+    outcome->failure->threads = clean_copy(verdict->threads);
+    outcome->failure->advice = clean_copy(verdict->advice);
+    outcome->failure->places = clean_copy(verdict->places);
+    outcome->failure->stuck = clean_copy(verdict->stuck);
+    outcome->failure->output = clean_copy(verdict->output);
+    outcome->failure->output_cut = verdict->output_cut;
+    result->detailed = outcome;
+}
+
+void results_add(struct results *results, struct tally *result,
+                 struct outcome *outcome, const struct verdict *verdict)
+{
+    LAB_ASSERT(outcome->kind == VERDICT_NOT_RUN);
+    LAB_ASSERT(verdict->kind != VERDICT_NOT_RUN);
+    LAB_ASSERT(outcome >= result->outcomes);
+    LAB_ASSERT(outcome < result->outcomes + results->seed_count);
+    outcome->seed =
+        results->first_seed + (uint64_t)(outcome - result->outcomes);
+    outcome->kind = verdict->kind;
+    outcome->costly |= verdict_is_costly(verdict->kind);
+    outcome->hash = verdict->run.hash;
+    outcome->steps = verdict->run.steps;
+    outcome->now = verdict->run.now;
+    outcome->wall_s = verdict->wall_s;
+    outcome->stats = verdict->stats;
+    outcome->advice_count = verdict->run.advice_count;
+    outcome->notes =
+        verdict->notes[0] != '\0' ? clean_copy(verdict->notes) : NULL;
+    if (verdict->kind == VERDICT_NOT_APPLICABLE) {
+        outcome->failure = failure_of(verdict);
+        result->not_applicable++;
+        results->not_applicable++;
+        return;
+    }
+    if (verdict_passed(verdict->kind)) {
+        result->passed++;
+        result->warned += outcome->notes != NULL;
+        results->passed++;
+        return;
+    }
+    if (verdict->kind == VERDICT_NOT_JUDGED) {
+        result->not_judged++;
+        results->not_judged++;
+    } else {
+        result->failed++;
+        results->failed++;
+    }
+    outcome->failure = failure_of(verdict);
+    keep_details(result, outcome, verdict);
+}
+
+static void drop(struct tally *result, struct outcome *outcome)
+{
+    for (uint64_t bits = outcome->stats.situations; bits; bits &= bits - 1) {
+        result->thinned.reached[__builtin_ctzll(bits)]++;
+    }
+    result->thinned.branches += outcome->stats.branches;
+    failure_free(outcome->failure);
+    free(outcome->notes);
+}
+
+void results_thin(const struct results *results, struct tally *result)
+{
+    struct outcome *kept = result->outcomes;
+    uint64_t reached = 0;
+    bool warned = false;
+    LAB_ASSERT(result_is_complete(result));
+    if (result->planned < result->seeds) {
+        return; /* results_give_up() relies on the positions of its runs */
+    }
+    for (uint64_t k = 0; k < result->planned; k++) {
+        struct outcome *outcome = &result->outcomes[k];
+        bool warns = outcome->kind == VERDICT_PASS && outcome->notes;
+        if (verdict_passed(outcome->kind) && (warned || !warns) &&
+            (outcome->stats.situations & ~reached) == 0) {
+            drop(result, outcome);
+            continue;
+        }
+        reached |= outcome->stats.situations;
+        warned |= warns;
+        if (result->detailed == outcome) {
+            result->detailed = kept;
+        }
+        *kept++ = *outcome;
+    }
+    own_memory_clear(result->outcomes, outcomes_bytes(results),
+                     (size_t)(kept - result->outcomes) * sizeof(*kept));
+}
+
+uint64_t result_ended(const struct tally *result)
+{
+    return result->passed + result->failed + result->not_applicable +
+           result->not_judged;
+}
+
+bool result_is_complete(const struct tally *result)
+{
+    return result_ended(result) == result->planned;
+}
+
+uint64_t results_ended(const struct results *results)
+{
+    return results->passed + results->failed + results->not_applicable +
+           results->not_judged;
+}
+
+/* ---- Giving up -----------------------------------------------------------*/
+
+/* Forget how a run ended: the reverse of results_add(). */
+static void forget(struct results *results, struct tally *result,
+                   struct outcome *outcome)
+{
+    if (outcome->kind == VERDICT_NOT_APPLICABLE) {
+        result->not_applicable--;
+        results->not_applicable--;
+    } else if (verdict_passed(outcome->kind)) {
+        result->warned -= outcome->notes != NULL;
+        result->passed--;
+        results->passed--;
+    } else if (outcome->kind == VERDICT_NOT_JUDGED) {
+        result->not_judged--;
+        results->not_judged--;
+    } else if (outcome->kind != VERDICT_NOT_RUN) {
+        result->failed--;
+        results->failed--;
+    }
+    if (result->detailed == outcome) { /* no lower seed has failed */
+        result->detailed = NULL;
+    }
+    failure_free(outcome->failure);
+    free(outcome->notes);
+    *outcome = (struct outcome){.seed = 0};
+}
+
+static void plan(struct results *results, struct tally *result, uint64_t seeds)
+{
+    for (uint64_t k = seeds; k < result->planned; k++) {
+        struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind != VERDICT_NOT_RUN || outcome->costly) {
+            forget(results, result, outcome); /* writing takes memory */
+        }
+    }
+    results->not_run += result->planned;
+    results->not_run -= seeds;
+    result->planned = seeds;
+}
+
+void results_give_up(struct results *results, struct tally *first, size_t count,
+                     uint64_t enough)
+{
+    uint64_t costly = 0;
+    for (struct tally *result = first; result < first + count; result++) {
+        uint64_t k = 0;
+        while (k < result->planned && costly < enough) {
+            costly += result->outcomes[k++].costly;
+        }
+        if (costly == enough) {
+            plan(results, result, k);
+        }
+    }
+}
+
+bool result_needs_repeat(const struct tally *result)
+{
+    return !result->repeated && result->planned > 0 &&
+           result->outcomes[result->planned - 1].kind == VERDICT_NOT_JUDGED;
+}
+
+uint64_t results_repeat(struct results *results, struct tally *result)
+{
+    LAB_ASSERT(result_needs_repeat(result));
+    uint64_t k = result->planned - 1;
+    plan(results, result, k);
+    plan(results, result, result->seeds);
+    result->repeated = true;
+    return k;
+}

@@ -1,0 +1,311 @@
+/* rubric.c - where rubrics come from, and questions about them.
+ * Layer: tester/run/rubric. See rubric.h; rubric_read.c reads them. */
+#include "tester/run/rubric/rubric.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/text_file.h"
+#include "tester/cluster/scenario/scenario.h"
+#include "tester/labs/scenarios.h"
+#include "tester/util/seal.h"
+#include "tester/util/text.h"
+
+/* The files of rubrics/. The Makefile writes this table. */
+extern const struct test_file rubric_files[];
+
+const char *const item_words[] = {"test", "scenario", "races", "search", NULL};
+const char *const visibility_words[] = {"visible", "after_due_date",
+                                        "after_published", "hidden", NULL};
+const char *const feedback_words[] = {"nothing", "rule", "message", "picture",
+                                      NULL};
+
+bool rubric_add_file(struct rubric *rubric, const char *path)
+{
+    enum { RUBRIC_BYTES_MAX = 1 << 20 };
+    size_t size;
+    char *text = text_file_read(path, "a rubric", RUBRIC_BYTES_MAX, &size,
+                                rubric->error, sizeof(rubric->error));
+    if (!text) {
+        return false;
+    }
+    const char *problem = NULL;
+    if (strlen(text) < size) {
+        problem = "the file contains a zero byte, but a rubric is JSON text";
+    } else if (strspn(text, " \t\n") == size) {
+        problem = "the file is empty; a rubric is a JSON object with a list "
+                  "of \"parts\" (see 'raftlab help rubric')";
+    }
+    if (problem) {
+        snprintf(rubric->error, sizeof(rubric->error), "%s: %s", path, problem);
+    }
+    bool added = !problem && rubric_add_text(rubric, path, text, false);
+    free(text);
+    return added;
+}
+
+static bool is_of_lab(const struct test_file *file, const char *lab)
+{
+    const char *name = text_base_name(file->path);
+    return strcspn(name, ".") == strlen(lab) &&
+           strncmp(name, lab, strlen(lab)) == 0;
+}
+
+const char *rubric_text_of_lab(const char *lab)
+{
+    const struct test_file *file = rubric_files;
+    while (file->path && !is_of_lab(file, lab)) {
+        file++;
+    }
+    return file->text;
+}
+
+/* Labs that are one part of another lab's file. */
+static const struct {
+    const char *lab, *file, *part;
+} parts_of_labs[] = {
+    {"shardctrler", "shard", "shardctrler"},
+    {"shardkv", "shard", "shardkv"},
+    {"lock", "kvsrv1", "lock"},
+    {"rsm", "kvraft", "RSM"},
+};
+
+/* Keep that part, and the items that need it. */
+static void keep_part(struct rubric *rubric, const char *part)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (strcmp(item->needs ? item->needs : item->part, part) == 0) {
+            rubric->items[kept++] = *item;
+        }
+    }
+    rubric->count = kept;
+}
+
+bool rubric_add_lab(struct rubric *rubric, const char *lab)
+{
+    char *labs = NULL;
+    const char *part = NULL;
+    bool added = true;
+    for (size_t i = 0;
+         lab && i < sizeof(parts_of_labs) / sizeof(parts_of_labs[0]); i++) {
+        if (strcmp(lab, parts_of_labs[i].lab) == 0 &&
+            rubric_text_of_lab(parts_of_labs[i].file)) {
+            part = parts_of_labs[i].part;
+            lab = parts_of_labs[i].file;
+        }
+    }
+    for (const struct test_file *file = rubric_files; file->path; file++) {
+        const char *name = text_base_name(file->path);
+        text_add(&labs, " %.*s", (int)strcspn(name, "."), name);
+        for (size_t i = 0; i < sizeof(parts_of_labs) / sizeof(parts_of_labs[0]);
+             i++) {
+            if (is_of_lab(file, parts_of_labs[i].file)) {
+                text_add(&labs, " %s", parts_of_labs[i].lab);
+            }
+        }
+        /* The warm-up has the functions of a Raft, so it counts only by name.
+         */
+        if (added && (lab ? is_of_lab(file, lab) : name[0] != '0')) {
+            added = rubric_add_text(rubric, file->path, file->text, true);
+        }
+    }
+    if (!lab) {
+        rubric->title = "raftlab";
+    } else if (!rubric_text_of_lab(lab)) {
+        snprintf(rubric->error, sizeof(rubric->error),
+                 "there is no lab '%s'; labs:%s", lab, labs);
+        added = false;
+    } else if (part) {
+        keep_part(rubric, part);
+        rubric->title = part;
+    }
+    free(labs);
+    return added;
+}
+
+void rubric_free(struct rubric *rubric)
+{
+    free(rubric->items);
+    json_decref(rubric->documents);
+    *rubric = (struct rubric){.count = 0};
+}
+
+const struct item *rubric_find(const struct rubric *rubric,
+                               const struct lab_test *test)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (item->kind <= ITEM_SCENARIO && item->tests[0] == test) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
+uint64_t rubric_first_seed(const struct rubric *rubric, const struct item *item)
+{
+    enum { DIGITS = 13 }; /* 52 bits: exact as a number of JSON */
+    if (!rubric->secret) {
+        return rubric->seed;
+    }
+    char *text = text_of("%d %" PRIu64 " %s", item_is_open(item), rubric->seed,
+                         rubric->secret);
+    struct digest digest = digest_of(bytes_of_text(text));
+    free(text);
+    digest.hex[DIGITS] = '\0';
+    return strtoull(digest.hex, NULL, 16);
+}
+
+char *scenario_text_of(const struct lab_test *test)
+{
+    char *text = NULL;
+    size_t size;
+    if (test->scenario) {
+        FILE *stream = open_memstream(&text, &size);
+        LAB_ASSERT(stream);
+        scenario_write(test->scenario, stream);
+        fclose(stream);
+    }
+    return text;
+}
+
+static json_t *item_essence(const struct rubric *rubric,
+                            const struct item *item)
+{
+    json_t *essence = json_pack(
+        "[i, s, s, s, s?, I, s?, f, I, I, f, i, i, I, f]", (int)item->kind,
+        item->name, item->label, item->part, item->needs,
+        (json_int_t)item->states, item->steps, item->points,
+        (json_int_t)rubric_first_seed(rubric, item), (json_int_t)item->seeds,
+        item->required, (int)item->visibility, (int)item->feedback,
+        (json_int_t)item->deadline, item->late_penalty);
+    LAB_ASSERT(essence);
+    for (size_t i = 0; i < item->test_count; i++) {
+        char *scenario = scenario_text_of(item->tests[i]);
+        json_array_append_new(
+            essence, json_string(scenario ? scenario : item->tests[i]->name));
+        free(scenario);
+    }
+    /* Only where they are set, so that older rubrics keep their hashes. */
+    if (item->gate || item->only_races ||
+        item->state_warns == (item->kind == ITEM_SCENARIO)) {
+        json_array_append_new(essence,
+                              json_pack("[b, b, b]", item->gate,
+                                        item->only_races, item->state_warns));
+    }
+    return essence;
+}
+
+json_t *item_run_essence(const struct rubric *rubric, const struct item *item)
+{
+    struct item bare = *item;
+    bare.label[0] = '\0';
+    bare.part = "";
+    bare.needs = NULL;
+    bare.gate = false;
+    bare.points = bare.required = bare.late_penalty = 0;
+    bare.visibility = VISIBLE;
+    bare.deadline = 0;
+    return item_essence(rubric, &bare);
+}
+
+json_t *rubric_essence(const struct rubric *rubric)
+{
+    json_t *essence = json_pack("[s, O?, I]", rubric->title, rubric->files,
+                                (json_int_t)rubric->stopped_tests);
+    for (size_t i = 0; i < rubric->count; i++) {
+        json_array_append_new(essence, item_essence(rubric, &rubric->items[i]));
+    }
+    if (rubric->safety_cap < 1 || !rubric->reference_raft) {
+        json_array_append_new(essence, json_pack("[f, b]", rubric->safety_cap,
+                                                 rubric->reference_raft));
+    }
+    if (rubric->late_days > 0 || rubric->grace_minutes > 0) {
+        json_array_append_new(essence,
+                              json_pack("[I, I]", (json_int_t)rubric->late_days,
+                                        (json_int_t)rubric->grace_minutes));
+    }
+    if (rubric->count > 0 && rubric->items[0].budget_s > 0) {
+        json_array_append_new(
+            essence, json_integer((json_int_t)rubric_budget_s(rubric)));
+    }
+    uint64_t excused =
+        rubric->count > 0 ? rubric->items[0].excused_tests : EXCUSE_ALL;
+    if (rubric->cap_crashes || rubric->cap_unfinished ||
+        excused != EXCUSE_ALL) {
+        json_array_append_new(
+            essence,
+            json_pack("[b, b, I]", rubric->cap_crashes, rubric->cap_unfinished,
+                      excused == EXCUSE_ALL ? -1 : (json_int_t)excused));
+    }
+    return essence;
+}
+
+/* The default must not cut short a rubric that was written without a budget:
+ * the most expensive run of a correct solution takes a few seconds. */
+uint64_t rubric_budget_s(const struct rubric *rubric)
+{
+    enum { BASE_S = 600, RUN_S = 5, STATES_PER_S = 100 };
+    uint64_t sum = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (i == 0 || item->file != item[-1].file) {
+            sum += item->budget_s ? item->budget_s : BASE_S;
+        }
+        if (!item->budget_s) {
+            sum += item->kind == ITEM_SEARCH ? item->states / STATES_PER_S
+                                             : item_runs(item) * RUN_S;
+        }
+    }
+    return sum;
+}
+
+time_t rubric_last_deadline(const struct rubric *rubric)
+{
+    time_t last = 0;
+    for (size_t i = 0; i < rubric->count; i++) {
+        last =
+            rubric->items[i].deadline > last ? rubric->items[i].deadline : last;
+    }
+    return last;
+}
+
+unsigned item_roles(const struct item *item)
+{
+    unsigned roles = 0;
+    for (size_t i = 0; i < item->test_count; i++) {
+        roles |= item->tests[i]->service ? item->tests[i]->service : ROLE_RAFT;
+    }
+    if (item->kind == ITEM_SEARCH) {
+        bool clerks = item->steps && (strstr(item->steps, "append") ||
+                                      strstr(item->steps, "get"));
+        roles = clerks ? ROLE_KV : ROLE_RAFT;
+    }
+    return roles;
+}
+
+bool item_runs_on_raft(const struct item *item)
+{
+    for (unsigned left = item_roles(item) & SERVICE_ROLES; left;
+         left &= left - 1) {
+        if (role_has_raft(left & -left)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t item_runs(const struct item *item)
+{
+    return item->kind == ITEM_SEARCH ? 1 : item->seeds * item->test_count;
+}
+
+uint64_t item_quota(const struct item *item, uint64_t runs)
+{
+    /* In binary, 0.55 times 100 is a little more than 55. */
+    return (uint64_t)ceil(item->required * (double)runs - 1e-9);
+}

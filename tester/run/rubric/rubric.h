@@ -1,0 +1,141 @@
+/* rubric.h - what earns points, and what a student is told about it.
+ * Layer: tester/run/rubric; includes the list of tests. The file:
+ * docs/rubrics.md.
+ *
+ *     struct rubric rubric = {0};
+ *     if (!rubric_add_file(&rubric, "course.json")) { puts(rubric.error); }
+ *     rubric_free(&rubric); */
+#ifndef TESTER_RUN_RUBRIC_RUBRIC_H
+#define TESTER_RUN_RUBRIC_RUBRIC_H
+
+#include <jansson.h>
+#include <time.h>
+
+#include "tester/cluster/harness/test.h"
+
+enum item_kind { ITEM_TEST, ITEM_SCENARIO, ITEM_RACES, ITEM_SEARCH };
+enum visibility { VISIBLE, AFTER_DUE_DATE, AFTER_PUBLISHED, HIDDEN };
+enum feedback {
+    FEEDBACK_NOTHING,
+    FEEDBACK_RULE,
+    FEEDBACK_MESSAGE,
+    FEEDBACK_PICTURE,
+};
+
+/* The words of the file for these three; each list ends with NULL. */
+extern const char *const item_words[];
+extern const char *const visibility_words[];
+extern const char *const feedback_words[];
+
+enum { ITEM_NAME_BYTES = 96, ITEM_TESTS_MAX = 64 };
+#define EXCUSE_ALL UINT64_MAX
+
+/* One thing that earns points. Its pointers are borrowed from the rubric. */
+struct item {
+    enum item_kind kind;
+    char name[ITEM_NAME_BYTES];  /* for staff; fit for the name of a file */
+    char label[ITEM_NAME_BYTES]; /* for students */
+    size_t file;                 /* from which of the rubric's files it comes */
+    uint64_t budget_s;           /* of that file as a whole; 0: it names none */
+    uint64_t excused_tests;      /* likewise; EXCUSE_ALL: it sets no limit */
+    const char *part;
+    const char *needs; /* an earlier part that must pass; NULL: none */
+    const struct lab_test *tests[ITEM_TESTS_MAX]; /* races: several */
+    size_t test_count;                            /* search: 0 */
+    uint64_t states;   /* search: how many steps it judges, */
+    const char *steps; /* and of which kinds; NULL: the usual ones */
+    bool gate;         /* it stands for its part where that part is needed */
+    bool only_races;   /* races: other kinds of failure cost nothing */
+    bool state_warns;  /* lab_state() cannot fail its runs */
+    double points;
+    uint64_t seeds;
+    bool own_seeds;  /* its row or part says how many */
+    double required; /* the share of runs that must pass */
+    enum visibility visibility;
+    enum feedback feedback; /* at most the rule, unless it is visible */
+    time_t deadline;        /* 0: none */
+    double late_penalty;    /* the share of the points that each day costs */
+};
+
+struct rubric {
+    const char *title;
+    uint64_t seed;
+    const char *secret;     /* NULL: none */
+    const json_t *files;    /* patterns of .c files to compile; NULL: all */
+    uint64_t stopped_tests; /* grading ends after so many had to be stopped */
+    double safety_cap;      /* the highest share for an unsafe solution */
+    bool cap_crashes;       /* it also applies if a server crashes or hangs, */
+    bool cap_unfinished;    /* or if runs were left out */
+    bool reference_raft;    /* a service may run on it */
+    uint64_t late_days;     /* that each submission has for free */
+    uint64_t grace_minutes; /* added to every deadline */
+    struct item *items;
+    size_t count;
+    json_t *documents; /* the files that were read */
+    char error[1024];  /* file, path within it, and what is wrong */
+};
+
+/* Add the items of a file. Its scenarios become tests (labs/registry.h). */
+bool rubric_add_file(struct rubric *rubric, const char *path);
+
+/* Add the built-in rubric of a lab; of all labs if lab is NULL. */
+bool rubric_add_lab(struct rubric *rubric, const char *lab);
+
+/* Add a text. lenient: leave out tests that this program lacks, as that of a
+ * handout does. */
+bool rubric_add_text(struct rubric *rubric, const char *path, const char *text,
+                     bool lenient);
+
+void rubric_free(struct rubric *rubric);
+
+/* The file of a built-in rubric. NULL: there is no such lab, or it is only one
+ * part of a file. */
+const char *rubric_text_of_lab(const char *lab);
+
+/* The item of a test or scenario; NULL: it earns nothing. */
+const struct item *rubric_find(const struct rubric *rubric,
+                               const struct lab_test *test);
+
+/* With a secret, the seeds that a student is shown say nothing about those of
+ * items with less feedback. */
+uint64_t rubric_first_seed(const struct rubric *rubric,
+                           const struct item *item);
+
+/* All that decides points and feedback, for a hash; the caller owns it. */
+json_t *rubric_essence(const struct rubric *rubric);
+
+/* All that decides the runs of an item and their files; the caller owns it. */
+json_t *item_run_essence(const struct rubric *rubric, const struct item *item);
+
+/* A rubric of one file as a file that means the same, for programs that edit
+ * it: each row is one item, and has all of its settings. The caller owns it. */
+json_t *rubric_expanded(const struct rubric *rubric);
+
+/* The seconds of CPU time for one submission: the sum over the files that still
+ * have items. */
+uint64_t rubric_budget_s(const struct rubric *rubric);
+
+/* 0: no item has a deadline. */
+time_t rubric_last_deadline(const struct rubric *rubric);
+
+/* The roles (harness/impl.h) that a submission must have for this item. */
+unsigned item_roles(const struct item *item);
+
+/* Does it test a service that runs on a Raft? */
+bool item_runs_on_raft(const struct item *item);
+
+uint64_t item_runs(const struct item *item);
+
+/* How many of so many runs must pass. */
+uint64_t item_quota(const struct item *item, uint64_t runs);
+
+/* May a student see seeds and messages? */
+static inline bool item_is_open(const struct item *item)
+{
+    return item->feedback >= FEEDBACK_MESSAGE;
+}
+
+/* The scenario that a test plays, for the caller to free; NULL: none. */
+char *scenario_text_of(const struct lab_test *test);
+
+#endif

@@ -1,0 +1,542 @@
+/* rubric_read.c - reads a rubric, and names each mistake by its path.
+ * Layer: tester/run/rubric. See rubric.h. Only the first mistake is kept, so
+ * the functions here go on with the default where a value is wrong. */
+#include "tester/run/rubric/rubric.h"
+
+#include <fnmatch.h>
+#include <math.h>
+#include <string.h>
+
+#include "tester/cluster/scenario/kinds.h"
+#include "tester/labs/registry.h"
+#include "tester/labs/years.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/text.h"
+#include "tester/util/timestamp.h"
+
+/* What a part takes over from the top, and a row from its part. */
+#define SETTINGS                                                               \
+    "points seeds required visibility feedback deadline late_penalty"
+
+enum { SECRET_MIN = 16, NAME_MAX_BYTES = 64, OWN_POINTS = -1 };
+
+struct reader {
+    struct rubric *rubric;
+    const char *file;
+    bool lenient, failed;
+    const json_t *parts;
+    size_t part;    /* the number of the one that is being read */
+    json_t *object; /* whose members are being read, */
+    char path[64];  /* and where it is: ".parts[1].tests[0]" */
+};
+
+static __attribute__((format(printf, 3, 4))) void
+wrong(struct reader *r, const char *member, const char *format, ...)
+{
+    char what[640];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(what, sizeof(what), format, arguments);
+    va_end(arguments);
+    if (!r->failed) {
+        snprintf(r->rubric->error, sizeof(r->rubric->error), "%s: %s%s%s: %s",
+                 r->file, r->path, member[0] || !r->path[0] ? "." : "", member,
+                 what);
+    }
+    r->failed = true;
+}
+
+/* ---- Values -------------------------------------------------------------*/
+
+static void enter(struct reader *r, json_t *object, const char *members)
+{
+    char *known = text_of(" %s note ", members);
+    r->object = object;
+    if (!json_is_object(object)) {
+        wrong(r, "", "must be an object");
+    }
+    for (void *at = json_object_iter(object); at;
+         at = json_object_iter_next(object, at)) {
+        const char *key = json_object_iter_key(at);
+        char *word = text_of(" %s ", key);
+        if (!strstr(known, word) || strchr(key, ' ')) {
+            wrong(r, key, "unknown member; allowed here: %s", members);
+        }
+        free(word);
+    }
+    free(known);
+}
+
+static double number(struct reader *r, const char *member, double least,
+                     double most, double otherwise)
+{
+    const json_t *value = json_object_get(r->object, member);
+    double found = json_number_value(value);
+    if (json_is_number(value) && found >= least && found <= most) {
+        return found;
+    }
+    if (value) {
+        wrong(r, member, "must be a number from %.16g to %.16g", least, most);
+    }
+    return otherwise;
+}
+
+static uint64_t whole(struct reader *r, const char *member, double least,
+                      double most, uint64_t otherwise)
+{
+    double found = number(r, member, least, most, (double)otherwise);
+    if (found != floor(found)) {
+        wrong(r, member, "must be a whole number");
+    }
+    return (uint64_t)found;
+}
+
+static bool flag(struct reader *r, const char *member, bool otherwise)
+{
+    const json_t *value = json_object_get(r->object, member);
+    if (value && !json_is_boolean(value)) {
+        wrong(r, member, "must be true or false");
+    }
+    return value ? json_is_true(value) : otherwise;
+}
+
+static const char *text(struct reader *r, const char *member,
+                        const char *otherwise)
+{
+    const json_t *value = json_object_get(r->object, member);
+    if (json_string_length(value) > 0) {
+        return json_string_value(value);
+    }
+    if (value) {
+        wrong(r, member, "must be a string that is not empty");
+    }
+    return otherwise;
+}
+
+static bool is_printable_name(const char *found)
+{
+    char clean[NAME_MAX_BYTES + 1];
+    snprintf(clean, sizeof(clean), "%s", found);
+    clean_line(clean, sizeof(clean));
+    return strcmp(clean, found) == 0 && !strchr(found, '\t');
+}
+
+/* Feedback quotes the name of a part in a command for the shell. */
+static const char *part_name(struct reader *r)
+{
+    const char *found = text(r, "name", "");
+    if (!is_printable_name(found) || strpbrk(found, "'\"`$\\")) {
+        wrong(r, "name",
+              "must be at most %d bytes, without tabs, line ends, quotes, $ "
+              "or \\",
+              NAME_MAX_BYTES);
+    }
+    return found;
+}
+
+/* The name of an item becomes part of a file name. */
+static const char *name(struct reader *r, const char *otherwise)
+{
+    const char *found = text(r, "name", NULL);
+    if (found && (!is_printable_name(found) ||
+                  strpbrk(found, "!\"#$%&'()*+,/:;<=>?@[\\]^`{|}~"))) {
+        wrong(r, "name", "must be at most %d letters, digits, spaces and _-.",
+              NAME_MAX_BYTES);
+    }
+    return found ? found : otherwise;
+}
+
+static unsigned word(struct reader *r, const char *member,
+                     const char *const *words, unsigned otherwise)
+{
+    const char *found = text(r, member, words[otherwise]);
+    for (unsigned i = 0; words[i]; i++) {
+        if (strcmp(found, words[i]) == 0) {
+            return i;
+        }
+    }
+    wrong(r, member, "must be %s, %s, %s or %s", words[0], words[1], words[2],
+          words[3]);
+    return otherwise;
+}
+
+static const json_t *list(struct reader *r, const char *member)
+{
+    const json_t *value = json_object_get(r->object, member);
+    if (json_array_size(value) == 0) {
+        wrong(r, member, "must be a list that is not empty");
+    }
+    return value;
+}
+
+/* One string stands for a list of it. NULL if it is wrong. */
+static const json_t *strings(struct reader *r, const char *member)
+{
+    json_t *value = json_object_get(r->object, member);
+    if (!json_is_array(value)) {
+        json_object_set_new(r->object, member, json_pack("[O]", value));
+    }
+    const json_t *all = list(r, member);
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        if (!json_is_string(json_array_get(all, i))) {
+            wrong(r, member, "must be a string, or a list of strings");
+        }
+    }
+    return r->failed ? NULL : all;
+}
+
+/* ---- Settings -----------------------------------------------------------*/
+
+static bool is_earlier_part(const struct reader *r, const char *part)
+{
+    for (size_t i = 0; i < r->part; i++) {
+        if (member_is(json_array_get(r->parts, i), "name", part)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void read_settings(struct reader *r, struct item *item)
+{
+    const char *deadline = text(r, "deadline", NULL);
+    item->points =
+        round(number(r, "points", 0, 1000, item->points) * 100) / 100;
+    item->seeds = whole(r, "seeds", 1, 100000, item->seeds);
+    item->own_seeds |= item->part && json_object_get(r->object, "seeds");
+    item->required = number(r, "required", 0.01, 1, item->required);
+    item->visibility =
+        word(r, "visibility", visibility_words, item->visibility);
+    item->feedback = word(r, "feedback", feedback_words, item->feedback);
+    item->late_penalty = number(r, "late_penalty", 0, 1, item->late_penalty);
+    item->needs = text(r, "needs", item->needs);
+    if (deadline && !timestamp_read(deadline, &item->deadline)) {
+        wrong(r, "deadline", "must be " TIMESTAMP_FORM);
+    }
+    if (item->needs && !is_earlier_part(r, item->needs)) {
+        wrong(r, "needs", "no part before this one is named '%s'", item->needs);
+    }
+    if (item->visibility != VISIBLE && item_is_open(item) &&
+        json_object_get(r->object, "feedback")) {
+        wrong(r, "feedback",
+              "must be nothing or rule where a test is not "
+              "visible");
+    }
+}
+
+/* ---- Items --------------------------------------------------------------*/
+
+static void add_item(struct reader *r, struct item item, const char *own_name)
+{
+    struct rubric *rubric = r->rubric;
+    if (item.visibility != VISIBLE && item_is_open(&item)) {
+        item.feedback = FEEDBACK_RULE;
+    }
+    if (item.points == OWN_POINTS) {
+        item.points = item.kind == ITEM_TEST ? item.tests[0]->points : 0;
+        if (item.points == 0) {
+            wrong(r, "points", "is missing, and %s has none of its own",
+                  own_name);
+        }
+    }
+    snprintf(item.name, sizeof(item.name), "%s", name(r, own_name));
+    strcpy(item.label, item.name);
+    if (!name(r, NULL) &&
+        (item.visibility != VISIBLE ||
+         (item.kind == ITEM_SCENARIO && !item_is_open(&item)))) {
+        snprintf(item.label, sizeof(item.label), "hidden test %zu",
+                 rubric->count + 1);
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *other = &rubric->items[i];
+        if (strcmp(other->name, item.name) == 0) {
+            wrong(r, "name", "two items are named '%s'", item.name);
+        }
+        if (!item.deadline && item.needs && other->deadline &&
+            strcmp(other->part, item.needs) == 0) {
+            item.deadline = other->deadline;
+            item.late_penalty = other->late_penalty;
+        }
+    }
+    rubric->items =
+        lab_xrealloc(rubric->items, (rubric->count + 1) * sizeof(item));
+    rubric->items[rubric->count++] = item;
+}
+
+static bool means(const char *pattern, const struct lab_test *test)
+{
+    return !strchr(test->name, '/') && /* a scenario of an earlier row */
+           (fnmatch(pattern, test->name, 0) == 0 ||
+            year_selects(pattern, test) ||
+            strcasecmp(pattern, lab_part_name(test->part)) == 0);
+}
+
+/* False: the item, or an earlier row, has that test already. */
+static bool add_test(struct reader *r, struct item *item,
+                     const struct lab_test *test)
+{
+    if (item->kind == ITEM_RACES) {
+        for (size_t i = 0; i < item->test_count; i++) {
+            if (item->tests[i] == test) {
+                return false;
+            }
+        }
+        if (item->test_count == ITEM_TESTS_MAX) {
+            wrong(r, "races", "more than %d tests", ITEM_TESTS_MAX);
+            return false;
+        }
+        item->tests[item->test_count++] = test;
+        return true;
+    }
+    if (rubric_find(r->rubric, test)) {
+        return false;
+    }
+    item->tests[0] = test;
+    item->test_count = 1;
+    add_item(r, *item, text_base_name(test->name));
+    return true;
+}
+
+static void read_tests(struct reader *r, struct item *item)
+{
+    size_t count;
+    const char *member = item_words[item->kind];
+    const struct lab_test *const *tests = lab_tests(&count);
+    const json_t *patterns = strings(r, member);
+    for (size_t i = 0; i < json_array_size(patterns); i++) {
+        const char *pattern = json_string_value(json_array_get(patterns, i));
+        const struct lab_test *exact = lab_test_find(pattern);
+        bool known = false, added = false;
+        for (size_t k = 0; k < count; k++) {
+            if (exact ? tests[k] == exact : means(pattern, tests[k])) {
+                known = true;
+                added |= add_test(r, item, tests[k]);
+            }
+        }
+        if (!added && !r->lenient) {
+            wrong(r, member, "'%s' %s", pattern,
+                  known ? "adds no test: the first row that names a test wins"
+                        : "is not a test, part or pattern; see 'raftlab list'");
+        }
+    }
+}
+
+static void read_scenario(struct reader *r, struct item *item)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    const char *file = text(r, "scenario", "");
+    int folder = file[0] == '/' ? 0 : (int)(text_base_name(r->file) - r->file);
+    char *path = text_of("%.*s%s", folder, r->file, file);
+    char *real = realpath(path, NULL);
+    if (!real || !text_ends_with(real, ".json") ||
+        strlen(text_base_name(real)) >= ITEM_NAME_BYTES) {
+        wrong(r, "scenario", "%s must be a file whose name ends with .json",
+              path);
+    } else if (!lab_test_find(real) && !lab_test_read(real, error)) {
+        wrong(r, "scenario", "%s", error);
+    } else if (!add_test(r, item, lab_test_find(real))) {
+        wrong(r, "scenario", "an earlier row has %s", path);
+    }
+    free(real);
+    free(path);
+}
+
+static void read_search(struct reader *r, struct item *item)
+{
+    char error[KINDS_ERROR_BYTES];
+    unsigned kinds;
+    item->states = whole(r, "search", 1, 1e8, 0);
+    item->steps = text(r, "steps", NULL);
+    if (item->steps && item->kind != ITEM_SEARCH) {
+        wrong(r, "steps", "belongs to a search");
+    } else if (item->steps && !kinds_read(item->steps, &kinds, error)) {
+        wrong(r, "steps", "%s", error);
+    }
+}
+
+/* Mark those of a row's items that its "gate" names. */
+static void read_gate(struct reader *r, size_t first)
+{
+    const json_t *names =
+        json_object_get(r->object, "gate") ? strings(r, "gate") : NULL;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *wanted = json_string_value(json_array_get(names, i));
+        bool found = false;
+        for (size_t k = first; k < r->rubric->count; k++) {
+            struct item *item = &r->rubric->items[k];
+            if (fnmatch(wanted, item->name, 0) == 0) {
+                item->gate = found = true;
+            }
+        }
+        if (!found && !r->lenient) {
+            wrong(r, "gate", "'%s' is not one of the tests of this row",
+                  wanted);
+        }
+    }
+}
+
+/* Divide a row's "total" among its items, without losing a hundredth. */
+static void share_total(struct reader *r, size_t first)
+{
+    size_t left = (size_t)round(100 * number(r, "total", 0, 1000, 0));
+    if (json_object_get(r->object, "points")) {
+        wrong(r, "total", "cannot be combined with points in one row");
+    }
+    for (size_t k = first; k < r->rubric->count; k++) {
+        size_t share = left / (r->rubric->count - k);
+        r->rubric->items[k].points = (double)share / 100;
+        left -= share;
+    }
+}
+
+static void read_row(struct reader *r, json_t *row, struct item item)
+{
+    int kinds = 0;
+    size_t first = r->rubric->count;
+    bool shared = json_object_get(row, "total") != NULL;
+    enter(r, row,
+          "test scenario races search steps name needs gate total only_races "
+          "lab_state_warns " SETTINGS);
+    for (unsigned kind = 0; item_words[kind]; kind++) {
+        if (json_object_get(row, item_words[kind])) {
+            item.kind = kind;
+            kinds++;
+        }
+    }
+    if (kinds != 1) {
+        wrong(r, "", "must have one of test, scenario, races and search");
+        return;
+    }
+    read_settings(r, &item);
+    read_search(r, &item);
+    item.points = shared ? 0 : item.points;
+    item.only_races = flag(r, "only_races", false);
+    if (item.only_races && item.kind != ITEM_RACES) {
+        wrong(r, "only_races", "belongs to a row with races");
+    }
+    /* A scenario that search or shrink wrote may end where a report fails. */
+    item.state_warns = flag(r, "lab_state_warns", item.kind != ITEM_SCENARIO);
+    if (item.kind == ITEM_SCENARIO) {
+        read_scenario(r, &item);
+    } else if (item.kind != ITEM_SEARCH) {
+        read_tests(r, &item);
+    }
+    if (item.kind >= ITEM_RACES && item_runs(&item) > 0) {
+        add_item(r, item, item_words[item.kind]);
+    }
+    read_gate(r, first);
+    if (shared) {
+        share_total(r, first);
+    }
+}
+
+static void read_part(struct reader *r, struct item item)
+{
+    snprintf(r->path, sizeof(r->path), ".parts[%zu]", r->part);
+    enter(r, json_array_get(r->parts, r->part), "name tests needs " SETTINGS);
+    item.part = part_name(r);
+    if (item.part[0] == '\0' || is_earlier_part(r, item.part)) {
+        wrong(r, "name", "each part needs a name of its own");
+    }
+    read_settings(r, &item);
+    const json_t *rows = list(r, "tests");
+    for (size_t i = 0; i < json_array_size(rows) && !r->failed; i++) {
+        snprintf(r->path, sizeof(r->path), ".parts[%zu].tests[%zu]", r->part,
+                 i);
+        read_row(r, json_array_get(rows, i), item);
+    }
+}
+
+/* The message of a race would show the test in which it happened. */
+static void cover_hidden_tests(const struct rubric *rubric, struct item *item)
+{
+    for (size_t i = 0; item_is_open(item) && i < item->test_count; i++) {
+        const struct item *own = rubric_find(rubric, item->tests[i]);
+        if (own && own->visibility != VISIBLE) {
+            item->feedback = FEEDBACK_RULE;
+        }
+    }
+}
+
+/* A pattern that no .c file can match would give everybody 0 points. */
+static void check_files(struct reader *r)
+{
+    for (size_t i = 0; i < json_array_size(r->rubric->files); i++) {
+        const char *pattern =
+            json_string_value(json_array_get(r->rubric->files, i));
+        if (fnmatch("*.c", pattern, FNM_CASEFOLD) == 0 ||
+            fnmatch("*[]*?]", pattern, 0) == 0) {
+            return;
+        }
+    }
+    if (r->rubric->files) {
+        wrong(r, "files", "must name a .c file, such as \"raft.c\"");
+    }
+}
+
+static void read_top(struct reader *r, json_t *top)
+{
+    struct rubric *rubric = r->rubric;
+    struct item item = {.file = json_array_size(rubric->documents) - 1,
+                        .points = OWN_POINTS,
+                        .excused_tests = EXCUSE_ALL,
+                        .seeds = 20,
+                        .required = 1,
+                        .feedback = FEEDBACK_PICTURE,
+                        .late_penalty = 1};
+    r->object = top;
+    if (whole(r, "version", 1, 1e9, 1) > 1) {
+        wrong(r, "version", "this program reads version 1; upgrade raftlab");
+    }
+    enter(r, top,
+          "title parts seed secret files stopped_tests safety_cap "
+          "cap_crashes cap_unfinished excused_tests "
+          "budget_s reference_raft late_days grace_minutes version " SETTINGS);
+    rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
+    rubric->cap_crashes = flag(r, "cap_crashes", false);
+    rubric->cap_unfinished = flag(r, "cap_unfinished", false);
+    if (json_object_get(top, "excused_tests")) {
+        item.excused_tests = whole(r, "excused_tests", 0, 100000, 0);
+    }
+    rubric->reference_raft = flag(r, "reference_raft", true);
+    rubric->late_days = whole(r, "late_days", 0, 365, 0);
+    rubric->grace_minutes = whole(r, "grace_minutes", 0, 1440, 0);
+    rubric->title = text(r, "title", "raftlab");
+    rubric->seed = whole(r, "seed", 0, 1e15, 1);
+    rubric->secret = text(r, "secret", NULL);
+    rubric->stopped_tests = whole(r, "stopped_tests", 1, 100000, 10);
+    item.budget_s = whole(r, "budget_s", 1, 1e9, 0);
+    rubric->files = json_object_get(top, "files") ? strings(r, "files") : NULL;
+    check_files(r);
+    if (rubric->secret && strlen(rubric->secret) < SECRET_MIN) {
+        wrong(r, "secret",
+              "must be at least %d characters that nobody can "
+              "guess",
+              SECRET_MIN);
+    }
+    read_settings(r, &item);
+    r->parts = list(r, "parts");
+    for (; r->part < json_array_size(r->parts) && !r->failed; r->part++) {
+        read_part(r, item);
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        cover_hidden_tests(rubric, &rubric->items[i]);
+    }
+}
+
+bool rubric_add_text(struct rubric *rubric, const char *path,
+                     const char *content, bool lenient)
+{
+    json_error_t error;
+    struct reader reader = {.rubric = rubric, .file = path, .lenient = lenient};
+    json_t *top = json_loads(content, JSON_REJECT_DUPLICATES, &error);
+    if (!top) {
+        snprintf(rubric->error, sizeof(rubric->error), "%s:%d:%d: %s", path,
+                 error.line, error.column, error.text);
+        return false;
+    }
+    rubric->documents = rubric->documents ? rubric->documents : json_array();
+    json_array_append_new(rubric->documents, top);
+    read_top(&reader, top);
+    return !reader.failed;
+}

@@ -1,0 +1,342 @@
+/* building.c - compiles a submission that may hold anything.
+ * Layer: tester/run/setup. tester/run/cage/compile.h says what the compiler can
+ * see; here is what it is given. */
+#include "tester/run/setup/building.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "tester/run/cage/compile.h"
+#include "tester/run/cage/compile_enter.h"
+#include "tester/run/cage/plugin_flags.h"
+#include "tester/run/cage/sources.h"
+#include "tester/run/intake/account.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/intake/submission.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/selection.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/new_file.h"
+#include "tester/util/program_path.h"
+#include "tester/util/text.h"
+
+/* The file that CC names: /usr/bin/cc is a link to a link. */
+static char *find_compiler(void)
+{
+    char path[256];
+    const char *name = getenv("CC");
+    name = name && name[0] != '\0' ? name : "cc";
+    const char *slash = strchr(name, '/');
+    snprintf(path, sizeof(path), "%s%s", slash ? "" : "/usr/bin/", name);
+    char *compiler = realpath(path, NULL);
+    if (!compiler || strncmp(compiler, "/usr/", 5) != 0 ||
+        access(compiler, X_OK) != 0) {
+        complain("CC='%s': must be the name of a compiler in /usr/bin, without "
+                 "options",
+                 name);
+        free(compiler);
+        return NULL;
+    }
+    return compiler;
+}
+
+/* ---- The compiler's words -----------------------------------------------*/
+
+/* Messages name files by their real paths. Print the paths that the user has
+ * typed instead. Messages quote sources: a terminal must not obey these. */
+static void print_messages(char *text, const struct sources *sources)
+{
+    clean_text(text, strlen(text) + 1);
+    size_t length = strlen(sources->real);
+    char *found;
+    while ((found = strstr(text, sources->real)) != NULL) {
+        fwrite(text, 1, (size_t)(found - text), stderr);
+        fputs(sources->typed, stderr);
+        text = found + length;
+    }
+    fputs(text, stderr);
+}
+
+/* ---- The plug-in --------------------------------------------------------*/
+
+static bool store(const char *path, const struct compile_result *result)
+{
+    struct new_file file;
+    bool written = new_file_open(&file, path) == LAB_OK;
+    if (written) {
+        /* What fails here, new_file_keep() reports. */
+        fwrite(result->output, 1, result->output_bytes, file.stream);
+        written = new_file_keep(&file) == LAB_OK;
+    }
+    if (!written) {
+        complain("cannot write %s: %s", path, strerror(errno));
+    }
+    return written;
+}
+
+/* ---- The command --------------------------------------------------------*/
+
+struct words {
+    const char **at;
+    size_t count;
+};
+
+static void add(struct words *words, const char *word)
+{
+    words->at =
+        lab_xrealloc(words->at, (words->count + 1) * sizeof(*words->at));
+    words->at[words->count++] = word;
+}
+
+static int finish(const struct options *options, enum compile_end end,
+                  const struct compile_result *result)
+{
+    const char *name = options->names[0];
+    switch (end) {
+    case COMPILE_DONE:
+        if (!store(options->output_path, result)) {
+            return STATUS_USAGE;
+        }
+        if (!options->quiet) {
+            printf("%s: compiled in %s\n", options->output_path,
+                   compile_cage_text() ? compile_cage_text() : "no cage");
+        }
+        return STATUS_PASSED;
+    case COMPILE_REFUSED:
+        complain("%s does not compile", name);
+        return STATUS_FAILED;
+    case COMPILE_TOO_LONG:
+        complain("%s does not compile within %d s", name, COMPILE_LIMIT_S);
+        return STATUS_FAILED;
+    case COMPILE_STOPPED:
+        return STATUS_INTERRUPTED;
+    case COMPILE_NOT_STARTED:
+        break;
+    }
+    complain("no cage for the compiler can be made here, or the compiler does "
+             "not work in it: 'raftlab doctor' says "
+             "why; sources that you trust need --cage=weak, or can be compiled "
+             "by hand: cc $(%s "
+             "flags) -o %s FILES.c",
+             options->program, options->output_path);
+    return STATUS_USAGE;
+}
+
+/* Version 0.1 compiled strict C11, in which a solution may have its own
+ * random() or index(). Such a solution must keep compiling. */
+static enum compile_end compile_either(struct compile_job *job,
+                                       struct words *command,
+                                       struct compile_result *result)
+{
+    struct compile_result strict;
+    enum compile_end end = compile(job, result);
+    if (end != COMPILE_REFUSED || !result->messages ||
+        !strstr(result->messages, "note: previous de")) {
+        return end;
+    }
+    command->count--;
+    add(command, "-std=c11");
+    add(command, "-U_DEFAULT_SOURCE");
+    add(command, NULL);
+    job->command = command->at;
+    if (compile(job, &strict) != COMPILE_DONE) {
+        compile_result_free(&strict);
+        return *job->stop ? COMPILE_STOPPED : end;
+    }
+    compile_result_free(result);
+    *result = strict;
+    return COMPILE_DONE;
+}
+
+static int build(const struct options *options, const char *compiler,
+                 const char *root, struct sources *sources)
+{
+    struct words command = {NULL, 0};
+    struct compile_result result;
+    char *flags = lab_xstrdup(plugin_flags(options->race));
+    char *rest = flags;
+    char *maps[] = {text_of("-ffile-prefix-map=%s=raftlab", root),
+                    text_of("-ffile-prefix-map=%s=.", sources->folder)};
+    add(&command, compiler);
+    for (char *flag; (flag = strsep(&rest, " ")) != NULL;) {
+        add(&command, flag);
+    }
+    add(&command, "-isystem");
+    add(&command, root);
+    if (options->graded) { /* the same bytes in any folder */
+        add(&command, maps[0]);
+        add(&command, maps[1]);
+    }
+    add(&command, "-xc"); /* also for Raft.C and raft.c.txt */
+    /* The compiled files come first. */
+    for (size_t i = 0; i < sources->compiled; i++) {
+        add(&command, sources->files[i]);
+    }
+    add(&command, NULL);
+    for (size_t i = 0; lab_headers[i]; i++) {
+        sources_add(sources, root, lab_headers[i]);
+    }
+    struct compile_job job = {
+        .folder = sources->folder,
+        .files = (const char *const *)sources->files,
+        .file_count = sources->count,
+        .command = command.at,
+        .trusted = options->weak_cage,
+        .stop = interrupt_watch(),
+    };
+    if (job.trusted && !compile_cage_text() && !options->graded) {
+        complain("warning: the compiler has no cage here, so these sources can "
+                 "include any file that you can read");
+    }
+    enum compile_end end = compile_either(&job, &command, &result);
+    if (result.messages) {
+        print_messages(result.messages, sources);
+        if (result.messages_cut) {
+            fputs("\n... (there is more)\n", stderr);
+        }
+    }
+    int status = finish(options, end, &result);
+    compile_result_free(&result);
+    free(command.at);
+    free(flags);
+    free(maps[0]);
+    free(maps[1]);
+    return status;
+}
+
+/* Takes over the sources. */
+static int build_sources(const struct options *options, struct sources *sources)
+{
+    char *root = program_root();
+    char *compiler = find_compiler();
+    int status = STATUS_USAGE;
+    if (compiler && !has_lab_headers(root)) {
+        complain("raftapi/raftapi.h is not in %s: this program was moved away "
+                 "from its sources",
+                 root);
+    } else if (compiler) {
+        status = build(options, compiler, root, sources);
+    }
+    sources_free(sources);
+    free(compiler);
+    free(root);
+    return status;
+}
+
+int building_run_listed(const struct options *options, size_t compiled)
+{
+    struct sources sources;
+    struct options named = *options;
+    if (!sources_open(&sources, options->names[0], "")) {
+        return STATUS_USAGE;
+    }
+    for (int i = 1; i < options->name_count; i++) {
+        char *name = name_tidy(options->names[i]);
+        sources_add(&sources, sources.folder, name);
+        free(name);
+    }
+    sources.compiled = compiled < sources.count ? compiled : sources.count;
+    named.names = (const char *[]){"the submission"};
+    return build_sources(&named, &sources);
+}
+
+/* ---- From a submission --------------------------------------------------*/
+
+/* How the user would name the submission's folder: "" or with a slash. */
+static char *typed_folder(const char *path, const struct submission *submission)
+{
+    struct stat about;
+    if (stat(path, &about) == 0 && !S_ISDIR(about.st_mode) &&
+        name_is_source(text_base_name(path))) {
+        return text_of("%.*s", (int)name_folder_length(path), path);
+    }
+    if (strcmp(path, ".") == 0) {
+        return lab_xstrdup(submission->root);
+    }
+    return text_of("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/",
+                   submission->root);
+}
+
+/* Then the compiler and gdb name the files that the user edits. */
+static bool can_stay(const char *typed, const struct submission *submission)
+{
+    bool can = submission->verbatim;
+    for (size_t i = 0; can && i < submission->files.count; i++) {
+        struct stat about;
+        char *path = text_of("%s%s", typed, submission->files.at[i].name);
+        can = lstat(path, &about) == 0 && S_ISREG(about.st_mode);
+        free(path);
+    }
+    return can;
+}
+
+static int build_submission(const struct options *options, const char *scratch,
+                            const struct submission *submission)
+{
+    struct sources sources;
+    int status = STATUS_USAGE;
+    char *typed = typed_folder(options->names[0], submission);
+    bool stays = can_stay(typed, submission);
+    char *own = stays || scratch ? NULL : folder_temporary("build");
+    const char *parent = scratch ? scratch : own;
+    char *folder = stays    ? text_of("%s.", typed)
+                   : parent ? text_of("%s/sources", parent)
+                            : NULL;
+    if (folder && (stays || submission_write(submission, folder)) &&
+        sources_open(&sources, folder, typed)) {
+        for (size_t i = 0; i < submission->files.count; i++) {
+            sources_add(&sources, sources.folder, submission->files.at[i].name);
+        }
+        sources.compiled = submission->compiled;
+        status = build_sources(options, &sources);
+    }
+    if (own) {
+        remove_folder(own);
+    }
+    free(own);
+    free(folder);
+    free(typed);
+    return status;
+}
+
+bool building_read(const struct options *options, struct submission *submission)
+{
+    struct rubric rubric = {.count = 0};
+    *submission = (struct submission){.refusal = ""};
+    bool read = (!options->grade.lab && !options->grade.rubric) ||
+                selection_rubric(options, &rubric);
+    struct assignment assignment = assignment_of(&rubric);
+    read = read && submission_read(submission, options->names[0], &assignment);
+    rubric_free(&rubric);
+    if (read && submission->refusal[0] != '\0') {
+        complain("%s: %s", options->names[0], submission->refusal);
+        return false;
+    }
+    if (read && (!options->quiet || submission->omits_code)) {
+        char *account = account_text(submission->account);
+        fputs(account, options->quiet ? stderr : stdout);
+        fflush(stdout);
+        free(account);
+    }
+    return read;
+}
+
+int building_run_in(const struct options *options, const char *scratch)
+{
+    struct submission submission;
+    int status = building_read(options, &submission)
+                     ? build_submission(options, scratch, &submission)
+                     : STATUS_USAGE;
+    submission_free(&submission);
+    return status;
+}
+
+int building_run(const struct options *options)
+{
+    return building_run_in(options, NULL);
+}

@@ -1,0 +1,30 @@
+/* building.h - compiles a submission in the cage.
+ * Layer: tester/run/setup. Not thread-safe. */
+#ifndef TESTER_RUN_SETUP_BUILDING_H
+#define TESTER_RUN_SETUP_BUILDING_H
+
+#include "tester/run/intake/submission.h"
+#include "tester/run/setup/options.h"
+
+/* Read the submission names[0] for the rubric that the options name, if any,
+ * and say which files it has. False: one line says why it cannot be compiled.
+ * Free it in any case. */
+bool building_read(const struct options *options,
+                   struct submission *submission);
+
+/* These block, print the compiler's messages, write options->output_path, and
+ * return the exit status of "raftlab build". */
+
+/* Compile the submission names[0], for the lab of the rubric if one is named.
+ */
+int building_run(const struct options *options);
+
+/* The same. Sources that cannot be compiled where they are go below scratch,
+ * and stay there for a debugger. */
+int building_run_in(const struct options *options, const char *scratch);
+
+/* names[0] is a folder, and the other names are all files that the compiler may
+ * read in it. The first `compiled` of them are compiled. */
+int building_run_listed(const struct options *options, size_t compiled);
+
+#endif

@@ -1,0 +1,205 @@
+/* checkup.c - compiles and runs a tiny plug-in, for raftlab doctor.
+ * Layer: tester/run/setup. See checkup.h. It uses no lab test and no reference
+ * solution, because a handout may have neither. */
+#include "tester/run/setup/checkup.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/node.h"
+#include "sim/plugin.h"
+#include "tester/run/cage/plugin_flags.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/setup/building.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/util/clean_text.h"
+#include "tester/util/program_path.h"
+
+static const char source[] =
+    "#include <pthread.h>\n"
+    "#include <stdlib.h>\n"
+    "#include <unistd.h>\n"
+    "#include \"raftapi/raftapi.h\"\n"
+    "enum { THREADS = 500 };\n"
+    "static _Atomic int sum;\n"
+    "static _Thread_local int own;\n"
+    "static void *add(void *p) { sleep(1); sum += ++own; free(p); return 0; }\n"
+    "void checkup(void *correct) {\n"
+    "    pthread_t t[THREADS];\n"
+    "    for (int i = 0; i < THREADS; i++)\n"
+    "        pthread_create(&t[i], NULL, add, malloc(100));\n"
+    "    for (int i = 0; i < THREADS; i++) pthread_join(t[i], NULL);\n"
+    "    *(_Bool *)correct = sum == THREADS;\n"
+    "}\n";
+
+static struct {
+    char folder[PATH_MAX], source[PATH_MAX + 16], plugin[PATH_MAX + 16];
+} paths;
+
+/* ---- The steps, each in a process of its own -----------------------------*/
+
+static bool compile_plainly(const struct options *options)
+{
+    (void)options;
+    FILE *file = fopen(paths.source, "we");
+    if (!file || fputs(source, file) < 0 || fclose(file) != 0) {
+        perror(paths.source);
+        return false;
+    }
+    execl("/bin/sh", "sh", "-c",
+          "exec ${CC:-cc} $1 -isystem \"$2\" -o \"$3\" \"$4\"", "sh",
+          plugin_flags(false), program_root(), paths.plugin, paths.source,
+          (char *)NULL);
+    perror("/bin/sh");
+    return false;
+}
+
+static bool compile_in_cage(const struct options *options)
+{
+    struct options build = {.program = options->program,
+                            .names = (const char *[]){paths.source},
+                            .name_count = 1,
+                            .output_path = paths.plugin,
+                            .quiet = true};
+    return building_run(&build) == STATUS_PASSED;
+}
+
+static void call_plugin(void *plugin)
+{
+    char error[512];
+    bool correct = false;
+    struct sim_image *image = sim_image_load(plugin, error, sizeof(error));
+    if (!image) {
+        sim_fail(SIM_FAILED, "%s", error);
+    }
+    struct sim_node *node = sim_node_new("server", 0);
+    sim_node_boot(node);
+    sim_node_call(node, "checkup",
+                  (void (*)(void *))sim_image_symbol(image, "checkup"),
+                  &correct);
+    if (!correct) {
+        sim_fail(SIM_FAILED, "its threads computed a wrong result");
+    }
+}
+
+static void simulate(const struct runner_job *job, struct verdict *verdict,
+                     void *context)
+{
+    (void)context;
+    sim_run(&(struct sim_options){.seed = 1, .real = job->run.real},
+            call_plugin, job->run.impl, &verdict->run);
+    verdict->kind = verdict->run.end == SIM_DONE ? VERDICT_PASS : VERDICT_FAIL;
+}
+
+static bool take_verdict(const struct runner_job *job,
+                         const struct verdict *verdict, void *passed)
+{
+    (void)job;
+    *(bool *)passed = verdict->kind == VERDICT_PASS;
+    fprintf(stderr, "%s%s\n", verdict->output,
+            verdict->run.what[0] ? verdict->run.what : verdict->what);
+    return true;
+}
+
+static bool run(const struct options *options)
+{
+    static const char *const wanted[] = {"checkup", NULL};
+    struct runner_options how = {
+        .parallel = 1, .copies = 1, .child = simulate, .unexplained = true};
+    struct runner_job job = {.run = {.real = sim_only_real()}};
+    char error[512];
+    bool passed = false;
+    (void)options;
+    job.run.impl = sim_plugin_open(paths.plugin, wanted, error, sizeof(error));
+    if (!job.run.impl) {
+        fputs(error, stderr);
+    } else if (runner_run(&how, &job, 1, take_verdict, &passed) != LAB_OK) {
+        complain_of_runs(errno);
+    }
+    return passed;
+}
+
+/* ---- Trying them ---------------------------------------------------------*/
+
+/* Keep the first line, but skip a compiler's list of includes. */
+static void read_cause(FILE *output, struct checkup *result)
+{
+    char line[sizeof(result->why)];
+    while (fgets(line, sizeof(line), output)) {
+        line[strcspn(line, "\n")] = '\0';
+        if (result->why[0] == '\0' ||
+            (strstr(line, "error: ") &&
+             strstr(result->why, "In file included"))) {
+            memcpy(result->why, line, sizeof(line));
+        }
+    }
+    char *advice = strstr(result->why, "'raftlab doctor'");
+    if (advice && advice - result->why > 2 &&
+        (advice[-1] == '(' || advice[-2] == ':')) {
+        advice[-2] = '\0'; /* the reader has already followed it */
+    }
+    clean_line(result->why, sizeof(result->why));
+}
+
+static struct checkup try(bool (*step)(const struct options *),
+                          const struct options *options)
+{
+    struct checkup result = {.works = false};
+    int ends[2] = {-1, -1};
+    int status = 0;
+    fflush(NULL);
+    pid_t pid = pipe(ends) == 0 ? fork() : -1;
+    if (pid == 0) {
+        _exit(dup2(ends[1], STDOUT_FILENO) < 0 ||
+              dup2(ends[1], STDERR_FILENO) < 0 || !step(options));
+    }
+    if (pid < 0) {
+        snprintf(result.why, sizeof(result.why), "cannot start a process: %s",
+                 strerror(errno));
+    }
+    close(ends[1]);
+    FILE *output = fdopen(ends[0], "r");
+    if (output) {
+        read_cause(output, &result);
+        fclose(output);
+    }
+    result.works = pid > 0 &&
+                   TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid &&
+                   status == 0;
+    if (result.why[0] == '\0') {
+        snprintf(result.why, sizeof(result.why), "it failed without a message");
+    }
+    return result;
+}
+
+void checkup_run(const struct options *options,
+                 struct checkup steps[CHECKUP_STEPS])
+{
+    const char *temporary = getenv("TMPDIR");
+    for (int i = 0; i < CHECKUP_STEPS; i++) {
+        steps[i] = (struct checkup){.why = "not tried"};
+    }
+    interrupt_watch(); /* so that Ctrl-C leaves no directory */
+    snprintf(paths.folder, sizeof(paths.folder), "%s/raftlab-doctor.XXXXXX",
+             temporary && temporary[0] == '/' ? temporary : "/tmp");
+    if (!mkdtemp(paths.folder)) {
+        snprintf(steps[CHECKUP_COMPILE].why, sizeof(steps[0].why),
+                 "cannot make a directory in TMPDIR: %s", strerror(errno));
+        return;
+    }
+    snprintf(paths.source, sizeof(paths.source), "%s/checkup.c", paths.folder);
+    snprintf(paths.plugin, sizeof(paths.plugin), "%s/checkup.so", paths.folder);
+    steps[CHECKUP_COMPILE] = try(compile_plainly, options);
+    if (steps[CHECKUP_COMPILE].works) {
+        steps[CHECKUP_RUN] = try(run, options);
+        steps[CHECKUP_BUILD] = try(compile_in_cage, options);
+    }
+    unlink(paths.source);
+    unlink(paths.plugin);
+    rmdir(paths.folder);
+}

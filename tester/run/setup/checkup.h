@@ -1,0 +1,24 @@
+/* checkup.h - compiles and runs a tiny plug-in, for raftlab doctor.
+ * Layer: tester/run/setup. One thread; forks. */
+#ifndef TESTER_RUN_SETUP_CHECKUP_H
+#define TESTER_RUN_SETUP_CHECKUP_H
+
+#include "tester/run/setup/options.h"
+
+enum checkup_step {
+    CHECKUP_COMPILE, /* by cc with the options of "raftlab flags" */
+    CHECKUP_RUN,     /* that plug-in, in the cage */
+    CHECKUP_BUILD,   /* compile it again, in the cage of "raftlab build" */
+    CHECKUP_STEPS
+};
+
+struct checkup {
+    bool works;
+    char why[512]; /* it does not; safe to print */
+};
+
+/* Try each step in a temporary directory, which is removed afterwards. */
+void checkup_run(const struct options *options,
+                 struct checkup steps[CHECKUP_STEPS]);
+
+#endif

@@ -1,0 +1,47 @@
+/* from_source.c - lets --impl name sources in place of a plug-in.
+ * Layer: tester/run/setup. See from_source.h. */
+#include "tester/run/setup/from_source.h"
+
+#include <sys/stat.h>
+
+#include "tester/run/cage/compile_enter.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/setup/building.h"
+#include "tester/util/text.h"
+
+bool from_source_applies(const char *path)
+{
+    struct stat about;
+    return (stat(path, &about) == 0 && S_ISDIR(about.st_mode)) ||
+           name_is_c(path) || name_is_archive(path);
+}
+
+char *from_source_build(const struct options *options, char **scratch)
+{
+    *scratch = folder_temporary("impl");
+    if (!*scratch) {
+        return NULL;
+    }
+    char *plugin = text_of("%s/submission.so", *scratch);
+    struct options build = {.program = options->program,
+                            .names = &options->impl,
+                            .name_count = 1,
+                            .output_path = plugin,
+                            .race = options->race,
+                            .weak_cage =
+                                true, /* testing must work everywhere */
+                            .quiet = true};
+    if (building_run_in(&build, *scratch) != STATUS_PASSED) {
+        free(plugin);
+        return NULL;
+    }
+    return plugin;
+}
+
+void from_source_remove(char *scratch)
+{
+    if (scratch) {
+        remove_folder(scratch);
+    }
+    free(scratch);
+}

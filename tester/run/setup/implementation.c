@@ -1,0 +1,437 @@
+/* implementation.c - the plug-in under test, found, checked and loaded once.
+ * Layer: tester/run/setup. What is wrong with it is reported before any test
+ * runs.
+ */
+#include "tester/run/setup/implementation.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "base/bytes.h"
+#include "tester/cluster/harness/impl.h"
+#include "tester/run/cage/cage.h"
+#include "tester/run/cage/direct_calls.h"
+#include "tester/run/cage/survey.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/setup/from_source.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/util/program_path.h"
+#include "tester/util/shell_limits.h"
+
+static bool machine_failed;
+
+bool implementation_machine_failed(void)
+{
+    return machine_failed;
+}
+
+/* The path of the reference Raft or service, beside this program. */
+static char *reference_path(const char *name, bool race)
+{
+    char *directory = program_directory();
+    size_t size = strlen(directory) + strlen(name) + sizeof("/-race.so");
+    char *path = lab_xmalloc(size);
+    snprintf(path, size, "%s/%s%s.so", directory, name, race ? "-race" : "");
+    free(directory);
+    return path;
+}
+
+/* ---- The probe ----------------------------------------------------------*/
+
+struct probe {
+    const struct implementation *impl;
+    struct verdict *verdict;
+    enum verdict_kind kind;
+    char what[1024];
+    char output[2048]; /* its beginning: there a sanitizer names the fault */
+};
+
+/* Load every role, as a server does; all services from one image. */
+static bool load_all(const struct implementation *tested, char *error,
+                     size_t error_bytes)
+{
+    struct impl impl;
+    struct service_impl service = {.image = NULL};
+    unsigned services = tested->service ? tested->roles & SERVICE_ROLES : 0;
+    bool loaded = !(tested->roles & ROLE_RAFT) ||
+                  impl_load(tested->raft, &impl, error, error_bytes);
+    for (unsigned role = 1; loaded && role <= services; role <<= 1) {
+        loaded = !(services & role) ||
+                 service_load(tested->service, role, service.image, &service,
+                              error, error_bytes);
+    }
+    return loaded;
+}
+
+static void load(void *argument)
+{
+    struct probe *probe = argument;
+    struct verdict *verdict = probe->verdict;
+    bool loaded = load_all(probe->impl, verdict->what, sizeof(verdict->what));
+    verdict->kind = loaded ? VERDICT_PASS : VERDICT_FAIL;
+}
+
+static void probe_child(const struct runner_job *job, struct verdict *verdict,
+                        void *context)
+{
+    struct probe *probe = context;
+    (void)job;
+    probe->verdict = verdict;
+    struct sim_options options = {.seed = 1, .real = sim_only_real()};
+    sim_run(&options, load, probe, &verdict->run);
+    if (verdict->run.end != SIM_DONE) {
+        verdict->kind =
+            verdict->run.end == SIM_BUG ? VERDICT_INTERNAL : VERDICT_CRASH;
+        snprintf(verdict->what, sizeof(verdict->what), "%s", verdict->run.what);
+    }
+}
+
+static bool probe_done(const struct runner_job *job,
+                       const struct verdict *verdict, void *context)
+{
+    struct probe *probe = context;
+    const char *what = verdict->what;
+    (void)job;
+    probe->kind = verdict->kind;
+    if (verdict->run.what[0] != '\0') {
+        what = verdict->run.what;
+    }
+    snprintf(probe->what, sizeof(probe->what), "%s", what);
+    snprintf(probe->output, sizeof(probe->output), "%.*s",
+             (int)sizeof(probe->output) - 1, verdict->output);
+    return true;
+}
+
+/* Load the plug-in once in a child process, where its constructors can do no
+ * harm. Only this finds unresolved symbols and wrong records. */
+static bool probe_plugin(const struct implementation *impl, const char *path,
+                         bool with_output)
+{
+    enum { PROBE_LIMIT_S = 20, COPIES = 2 /* Raft and services */ };
+    struct probe probe = {.impl = impl};
+    struct runner_job job = {.run = {.seed = 1,
+                                     .impl = impl->raft,
+                                     .service = impl->service,
+                                     .real = sim_only_real()}};
+    struct runner_options options = {
+        .parallel = 1,
+        .limit_s = PROBE_LIMIT_S,
+        .child = probe_child,
+        .copies = COPIES,
+        .stop = interrupt_watch(),
+    };
+    if (runner_run(&options, &job, 1, probe_done, &probe) != LAB_OK) {
+        machine_failed = errno != ELIBBAD;
+        complain_of_runs(errno);
+        return false;
+    }
+    if (probe.kind == VERDICT_PASS) {
+        return true;
+    }
+    if (*options.stop) {
+        return false;
+    }
+    machine_failed = probe.kind == VERDICT_INTERNAL;
+    if (machine_failed) {
+        complain("this machine cannot start a run: %s", probe.what);
+        fputs(with_output ? probe.output : "", stderr);
+    } else if (probe.kind == VERDICT_FAIL) {
+        complain("%s", probe.what);
+    } else {
+        complain("%s: loading it failed: %s", path, probe.what);
+        fputs(with_output ? probe.output : "", stderr);
+    }
+    return false;
+}
+
+/* ---- Opening ------------------------------------------------------------*/
+
+static struct sim_plugin *open_for(const char *path, unsigned roles)
+{
+    char error[4096];
+    struct sim_plugin *plugin =
+        sim_plugin_open(path, role_exports(roles), error, sizeof(error));
+    if (!plugin) {
+        complain("%s", error);
+    }
+    return plugin;
+}
+
+/* Open a plug-in, which must export all functions of its roles. If it has no
+ * role, treat it as a Raft: then the missing functions are named. */
+static struct sim_plugin *open_checked(const char *path, unsigned *roles)
+{
+    struct sim_plugin *plugin = open_for(path, 0);
+    if (!plugin) {
+        return NULL;
+    }
+    *roles = roles_of(plugin);
+    *roles = *roles ? *roles : ROLE_RAFT;
+    sim_plugin_free(plugin);
+    return open_for(path, *roles);
+}
+
+/* The reference is not there if the program was copied elsewhere. */
+static struct sim_plugin *open_reference(const char *name, bool race,
+                                         unsigned roles)
+{
+    LAB_ASSERT(roles != 0);
+    char *path = reference_path(name, race);
+    struct sim_plugin *plugin = NULL;
+    if (access(path, F_OK) == 0) {
+        plugin = open_for(path, roles);
+    } else {
+        complain("the reference %s is not beside this program: %s: %s; "
+                 "add the sources of your own",
+                 roles & ROLE_RAFT ? "Raft" : "service", path, strerror(errno));
+    }
+    free(path);
+    return plugin;
+}
+
+/* Open another reference than the Raft lab's when a test first needs it, and
+ * keep it until the process ends. NULL: a line says why not. */
+static struct sim_plugin *later_reference(const char *name, enum role role,
+                                          bool race)
+{
+    static struct opened {
+        const char *name;
+        struct sim_plugin *plugin;
+    } opened[2][SIM_PLUGINS_MAX];
+    struct opened *at = opened[race];
+    while (at->plugin && strcmp(at->name, name) != 0) {
+        at++;
+    }
+    if (!at->plugin) {
+        *at = (struct opened){name, open_reference(name, race, role)};
+    }
+    return at->plugin;
+}
+
+static bool needs_raft(unsigned roles)
+{
+    for (unsigned role = 1; role <= roles; role <<= 1) {
+        if ((roles & role) && role_has_raft(role)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool implementation_open_unprobed(const char *path, bool race,
+                                  struct implementation *impl)
+{
+    *impl = (struct implementation){.path = realpath(path, NULL)};
+    if (!impl->path) {
+        complain("%s: %s", path, strerror(errno));
+        return false;
+    }
+    struct sim_plugin *plugin = open_checked(path, &impl->roles);
+    if (!plugin) {
+        implementation_close(impl);
+        return false;
+    }
+    impl->raft = (impl->roles & ROLE_RAFT) || !needs_raft(impl->roles)
+                     ? plugin
+                     : open_reference("raft", race, ROLE_RAFT);
+    impl->service = impl->roles & SERVICE_ROLES ? plugin : NULL;
+    impl->race = race;
+    if (!impl->raft) {
+        implementation_close(impl);
+        return false;
+    }
+    return true;
+}
+
+struct sim_plugin *implementation_service(const struct implementation *impl,
+                                          enum role role)
+{
+    return impl->service || !role
+               ? impl->service
+               : later_reference(role_info(role)->reference, role, impl->race);
+}
+
+struct sim_plugin *implementation_raft(const struct implementation *impl,
+                                       const struct lab_test *test)
+{
+    return impl->full_path && test->voters
+               ? later_reference("fullraft", ROLE_RAFT, impl->race)
+               : impl->raft;
+}
+
+const char *implementation_path(const struct implementation *impl,
+                                const struct lab_test *test)
+{
+    return impl->full_path && test->voters ? impl->full_path : impl->path;
+}
+
+bool implementation_has(const struct implementation *impl,
+                        const struct lab_test *test)
+{
+    const struct role_info *needed = role_info(test->service);
+    if (impl->service && !(test->service ? impl->roles & test->service
+                                         : needs_raft(impl->roles))) {
+        complain("%s needs %s (%s), which the plug-in does not have",
+                 test->name, needed->what, needed->header);
+        return false;
+    }
+    return implementation_raft(impl, test) &&
+           (!test->service || implementation_service(impl, test->service));
+}
+
+/* With --race, are all plug-ins instrumented? */
+static bool check_instrumented(const struct options *options,
+                               const struct implementation *impl)
+{
+    if (!options->race ||
+        (sim_plugin_instrumented(impl->raft) &&
+         (!impl->service || sim_plugin_instrumented(impl->service)))) {
+        return true;
+    }
+    complain("%s: %s needs a plug-in with instrumented memory accesses; "
+             "compile it with: cc $(%s flags --race) -o mine.so FILES.c",
+             impl->path, options->every_access ? "--every-access" : "--race",
+             options->program);
+    return false;
+}
+
+/* Name the instructions by which the plug-in enters the kernel itself. False
+ * if it does so and is to be graded. */
+static bool check_direct_calls(const struct options *options,
+                               const struct implementation *impl)
+{
+    enum { NAMED = 4 };
+    struct direct_call calls[NAMED];
+    char places[NAMED * 128] = "";
+    size_t used = 0;
+    size_t size;
+    const void *file = sim_plugin_file(
+        impl->roles & ROLE_RAFT ? impl->raft : impl->service, &size);
+    size_t found = direct_calls(file, size, calls, NAMED);
+    bool graded = options->graded;
+    bool stripped = false;
+    for (size_t i = 0; i < found && i < NAMED; i++) {
+        used += (size_t)snprintf(
+            places + used, sizeof(places) - used, "%s%s in %s at 0x%" PRIx64,
+            i > 0 ? ", " : "", calls[i].instruction,
+            calls[i].function[0] ? calls[i].function : "code without a name",
+            calls[i].address);
+        stripped |= calls[i].function[0] == '\0';
+    }
+    if (found > 0) {
+        complain("%s%s: makes system calls directly: %s%s; call functions of "
+                 "the C library instead, which raftlab simulates%s%s",
+                 graded ? "" : "warning: ", impl->path, places,
+                 found > NAMED ? ", ..." : "",
+                 graded ? " (such code is not graded)" : "",
+                 stripped ? "; a library's tables can be mistaken for them if "
+                            "the plug-in is stripped: keep its symbols"
+                          : "");
+    }
+    return found == 0 || !graded;
+}
+
+/* Refuse a plug-in whose runs no seed could repeat. */
+static bool check_repeatable(const struct implementation *impl)
+{
+    struct direct_call first;
+    size_t size;
+    const void *file = sim_plugin_file(
+        impl->roles & ROLE_RAFT ? impl->raft : impl->service, &size);
+    if (unrepeatable_reads(file, size, &first, 1) == 0) {
+        return true;
+    }
+    bool named = first.function[0] != '\0';
+    complain("%s: uses the instruction %s in %s at 0x%" PRIx64
+             ", whose result no seed determines, so its runs could not be "
+             "replayed; call rand() or clock_gettime() instead, which raftlab "
+             "simulates%s",
+             impl->path, first.instruction,
+             named ? first.function : "code without a name", first.address,
+             named ? ""
+                   : "; a library's tables can be mistaken for instructions if "
+                     "the plug-in is stripped: keep its symbols");
+    return false;
+}
+
+/* Name the parts that the probe ran without. Reports list them anyway. */
+static void note_missing_cage(const struct options *options)
+{
+    bool namespaces = cage_can_launch();
+    for (int id = CAGE_PID_NS; id <= CAGE_MOUNT_NS; id++) {
+        namespaces &= cage_refusals.error[id] == 0;
+    }
+    char missing[64];
+    snprintf(missing, sizeof(missing), "%s%s%s",
+             cage_has(CAGE_SECCOMP) ? "" : ", seccomp",
+             cage_has(CAGE_LANDLOCK) ? "" : ", Landlock",
+             namespaces ? "" : ", namespaces");
+    if (missing[0] != '\0' && !CAGE_SANITIZED && options->interactive) {
+        complain("note: the cage lacks %s on this system; %s", missing + 2,
+                 cage_has(CAGE_SECCOMP) ? "results are not affected"
+                                        : "run only code that you trust");
+    }
+}
+
+bool implementation_open(const struct options *options,
+                         struct implementation *impl)
+{
+    *impl = (struct implementation){.path = NULL};
+    const char *problem = shell_limits_problem(options->parallel);
+    machine_failed = problem != NULL;
+    if (problem) {
+        complain("%s", problem);
+        return false;
+    }
+    char *scratch = NULL;
+    char *path = !options->impl ? reference_path("raft", options->race)
+                 : from_source_applies(options->impl)
+                     ? from_source_build(options, &scratch)
+                     : lab_xstrdup(options->impl);
+    if (!options->impl && access(path, F_OK) != 0) {
+        complain("the reference Raft is not beside this program (%s: %s); name "
+                 "the Raft to test: --impl FILE.so",
+                 path, strerror(errno));
+        free(path);
+        return false;
+    }
+    bool usable =
+        path && implementation_open_unprobed(path, options->race, impl);
+    if (usable && !options->impl) {
+        impl->roles = ROLE_RAFT | SERVICE_ROLES;
+        impl->full_path = reference_path("fullraft", options->race);
+    }
+    if (usable &&
+        (!check_instrumented(options, impl) || !check_repeatable(impl) ||
+         !check_direct_calls(options, impl) ||
+         !probe_plugin(impl, path, !options->graded))) {
+        implementation_close(impl);
+        usable = false;
+    }
+    if (usable) {
+        note_missing_cage(options);
+        impl->scratch = scratch;
+    } else {
+        from_source_remove(scratch);
+    }
+    free(path);
+    return usable;
+}
+
+void implementation_close(struct implementation *impl)
+{
+    if (impl->service != impl->raft) {
+        sim_plugin_free(impl->service);
+    }
+    sim_plugin_free(impl->raft);
+    from_source_remove(impl->scratch);
+    free(impl->full_path);
+    free(impl->path);
+    *impl = (struct implementation){.path = NULL};
+}

@@ -1,0 +1,59 @@
+/* implementation.h - the plug-in under test, found, checked and loaded once.
+ * Layer: tester/run/setup. */
+#ifndef TESTER_RUN_SETUP_IMPLEMENTATION_H
+#define TESTER_RUN_SETUP_IMPLEMENTATION_H
+
+#include "sim/plugin.h"
+#include "tester/cluster/harness/test.h"
+#include "tester/run/setup/options.h"
+
+/* An implementation that is ready to run. For roles that the plug-in under test
+ * does not have, it contains the reference. */
+struct implementation {
+    char *path;      /* absolute, of the plug-in under test */
+    char *scratch;   /* where it was compiled from sources; else NULL */
+    unsigned roles;  /* of the plug-in under test; of the reference, all */
+    char *full_path; /* of the reference for tests with .voters; NULL: a plug-in
+                      * was named */
+    bool race;       /* references are the instrumented ones */
+    struct sim_plugin *raft;    /* the service, if that has no use for a Raft */
+    struct sim_plugin *service; /* the plug-in under test; NULL: it has none */
+};
+
+/* Open options->impl or the reference: check the files, and load them once in a
+ * probe process. False: it cannot be used, and one line says why. */
+bool implementation_open(const struct options *options,
+                         struct implementation *impl);
+
+/* After implementation_open() has failed: was that the fault of the machine,
+ * and not of the plug-in? */
+bool implementation_machine_failed(void);
+
+/* Open a plug-in by path, without the probe. race: use the instrumented
+ * reference. */
+bool implementation_open_unprobed(const char *path, bool race,
+                                  struct implementation *impl);
+void implementation_close(struct implementation *impl);
+
+/* Does the implementation have all that the test needs? False: a line says what
+ * is missing. */
+bool implementation_has(const struct implementation *impl,
+                        const struct lab_test *test);
+
+/* The Raft for a run of a test, for which implementation_has() is true. Without
+ * a plug-in under test, a test with .voters gets the reference of its own lab.
+ */
+struct sim_plugin *implementation_raft(const struct implementation *impl,
+                                       const struct lab_test *test);
+
+/* The path that another process must open for such a run. Borrowed. */
+const char *implementation_path(const struct implementation *impl,
+                                const struct lab_test *test);
+
+/* The service for a run of a test with this role (0: none), for which
+ * implementation_has() is true: the plug-in under test, or else the reference.
+ */
+struct sim_plugin *implementation_service(const struct implementation *impl,
+                                          enum role role);
+
+#endif

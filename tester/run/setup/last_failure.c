@@ -1,0 +1,179 @@
+/* last_failure.c - remembers the last run that failed.
+ * Layer: tester/run/setup. See last_failure.h. */
+#include "tester/run/setup/last_failure.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/bytes.h"
+#include "tester/run/setup/policy.h"
+#include "tester/util/new_file.h"
+
+enum { PATH_BYTES = 4096 };
+
+/* The path of the file; false: this user has no such place. */
+static bool find_path(char *path)
+{
+    const char *state = getenv("XDG_STATE_HOME");
+    const char *home = getenv("HOME");
+    int length = -1;
+    if (state && state[0] == '/') {
+        length =
+            snprintf(path, PATH_BYTES, "%s/raftlab/last-failure.json", state);
+    } else if (home && home[0] == '/') {
+        length = snprintf(path, PATH_BYTES,
+                          "%s/.local/state/raftlab/last-failure.json", home);
+    }
+    return length > 0 && length < PATH_BYTES;
+}
+
+static void make_folders(char *path)
+{
+    for (char *at = strchr(path + 1, '/'); at; at = strchr(at + 1, '/')) {
+        *at = '\0';
+        mkdir(path, 0700); /* most of them exist */
+        *at = '/';
+    }
+}
+
+char *last_failure_folder(void)
+{
+    char path[PATH_BYTES];
+    if (!find_path(path)) {
+        return NULL;
+    }
+    make_folders(path);
+    *strrchr(path, '/') = '\0';
+    return lab_xstrdup(path);
+}
+
+/* ---- Saving --------------------------------------------------------------*/
+
+static void write_file(char *path, const json_t *content)
+{
+    struct new_file file;
+    make_folders(path);
+    if (new_file_open(&file, path) != LAB_OK) {
+        return;
+    }
+    if (json_dumpf(content, file.stream, JSON_SORT_KEYS) == 0) {
+        new_file_keep(&file);
+    } else {
+        new_file_drop(&file);
+    }
+}
+
+void last_failure_save(const struct options *options,
+                       const struct lab_test *test, uint64_t seed,
+                       const char *impl)
+{
+    char path[PATH_BYTES], number[32];
+    if (options->real || !find_path(path)) {
+        return; /* a run on real threads cannot be repeated */
+    }
+    snprintf(number, sizeof(number), "%" PRIu64, seed);
+    char *file = test->scenario ? realpath(test->name, NULL) : NULL;
+    /* Sources are compiled again, with whatever has been fixed by then. */
+    char *given = options->impl ? realpath(options->impl, NULL) : NULL;
+    impl = given ? given : impl;
+    json_object_seed(1);
+    json_t *content =
+        json_pack("{s:s, s:s, s:s, s:i, s:b, s:i, s:b}", "test",
+                  file ? file : test->name, "seed", number, "implementation",
+                  impl, "policy", (int)policy_of_run(options, seed), "race",
+                  (int)options->race, "time_limit_s", options->time_limit_s,
+                  "every_access", (int)options->every_access);
+    free(file);
+    free(given);
+    if (content) { /* NULL: a path that is no UTF-8 */
+        json_object_set_new(content, "branch", json_string(options->branch));
+        json_object_set_new(content, "judge", json_boolean(options->judge));
+        json_object_set_new(content, "state_warns",
+                            json_boolean(options->state_warns));
+        json_object_set_new(content, "raftlab", json_string(RAFTLAB_VERSION));
+        json_object_set_new(
+            content, "policy_name",
+            json_string(policy_text(policy_of_run(options, seed))));
+        write_file(path, content);
+        json_decref(content);
+    }
+}
+
+/* ---- Loading -------------------------------------------------------------*/
+
+/* Version 0.1 stored only a number, which stood for one of these. */
+static bool read_policy(const json_t *content, int number,
+                        enum sim_policy *policy)
+{
+    static const char *const numbered[] = {
+        "random", "fifo", "pct", "stall", "stall-long", "pos", "surw",
+    };
+    const char *name =
+        json_string_value(json_object_get(content, "policy_name"));
+    if (!name && (size_t)number < sizeof(numbered) / sizeof(numbered[0])) {
+        name = numbered[number];
+    }
+    return name && policy_named(name, policy);
+}
+
+static bool take(struct options *options, json_t *content)
+{
+    static const char *name;
+    const char *seed, *impl;
+    enum sim_policy policy;
+    int number, race, limit, every_access;
+    if (json_unpack(content, "{s:s, s:s, s:s, s:i, s:b, s:i, s:b}", "test",
+                    &name, "seed", &seed, "implementation", &impl, "policy",
+                    &number, "race", &race, "time_limit_s", &limit,
+                    "every_access", &every_access) != 0 ||
+        !options_number(seed, &options->seed) ||
+        !read_policy(content, number, &policy) || limit < 0 ||
+        limit > OPTIONS_TIME_LIMIT_S_MAX) {
+        return false;
+    }
+    options->branch = json_string_value(json_object_get(content, "branch"));
+    options->names = &name;
+    options->name_count = 1;
+    options->seed_given = true;
+    options->impl = options->impl ? options->impl : impl;
+    options->race |= race != 0;
+    options->judge |= json_is_true(json_object_get(content, "judge"));
+    options->state_warns |=
+        json_is_true(json_object_get(content, "state_warns"));
+    options->every_access |= every_access != 0;
+    if (!options->policy_given) {
+        options->policy = policy;
+    }
+    if (options->time_limit_s == 0) {
+        options->time_limit_s = limit;
+    }
+    return true;
+}
+
+bool last_failure_load(struct options *options)
+{
+    char path[PATH_BYTES];
+    json_t *content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
+    if (!content) {
+        complain("no failure is remembered: name a test and a seed, such as: "
+                 "raftlab replay TestBackup2B --seed 7");
+        return false;
+    }
+    if (!take(options, content)) {
+        complain("%s is damaged: name a test and a seed", path);
+        return false;
+    }
+    const char *version =
+        json_string_value(json_object_get(content, "raftlab"));
+    if (!version || strcmp(version, RAFTLAB_VERSION) != 0) {
+        complain(
+            "raftlab %.20s found this failure, and this is " RAFTLAB_VERSION
+            "; the seed may now produce a different run",
+            version ? version : RAFTLAB_FIRST_VERSION);
+    }
+    return true; /* options points into content */
+}

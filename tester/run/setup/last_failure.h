@@ -1,0 +1,31 @@
+/* last_failure.h - remembers the last run that failed, for `raftlab replay`
+ * without arguments.
+ * Layer: tester/run/setup.
+ *
+ * It is a file of the user: $XDG_STATE_HOME/raftlab/last-failure.json, by
+ * default below ~/.local/state, where programs keep what they remember. So it
+ * is found from every directory, and none that the user works in gets a new
+ * file. It is replaced as a whole: of programs that run at the same time the
+ * last one wins. */
+#ifndef TESTER_RUN_SETUP_LAST_FAILURE_H
+#define TESTER_RUN_SETUP_LAST_FAILURE_H
+
+#include "tester/cluster/harness/test.h"
+#include "tester/run/setup/options.h"
+
+/* Remember a run. impl: the absolute path of the plug-in. Without a place to
+ * write to, nothing is remembered, and nothing said. */
+void last_failure_save(const struct options *options,
+                       const struct lab_test *test, uint64_t seed,
+                       const char *impl);
+
+/* Set test, seed, plug-in, policy and limits to those of the last failure,
+ * unless the command line names them. False: nothing is remembered, and a line
+ * says so. What options points to stays until the program ends. */
+bool last_failure_load(struct options *options);
+
+/* Make the folder of that file, and return its path, to be freed with free().
+ * NULL: this user has no such place. */
+char *last_failure_folder(void);
+
+#endif

@@ -1,0 +1,112 @@
+/* options.h - the command line of raftlab as data.
+ * Layer: tester/run/setup; includes sim. */
+#ifndef TESTER_RUN_SETUP_OPTIONS_H
+#define TESTER_RUN_SETUP_OPTIONS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/version.h"
+#include "sim/sim.h"
+#include "tester/run/process/setup_error.h"
+#include "tester/util/complain.h"
+
+enum {
+    OPTIONS_SEEDS_MAX = 100000,
+    OPTIONS_PARALLEL_MAX = 512,
+    OPTIONS_TIME_LIMIT_S_MAX = 86400,
+    OPTIONS_MEMORY_MIB_MAX = 1 << 24,
+    OPTIONS_DEPTH_MAX = 16,
+    OPTIONS_SUBMITTED_MAX = 16,
+    OPTIONS_STATES_MAX = 100000000,
+    OPTIONS_MANY_SEEDS = 20, /* default of bench and mutants; else it is 1 */
+};
+
+struct options {
+    const char *program; /* argv[0], for commands that we print */
+    /* What the caller wants beyond the command line: */
+    bool graded;       /* points are at stake, and the output is feedback */
+    bool sources_only; /* students chose the paths: take none for a plug-in */
+    bool all_tests;    /* without names, select the ungraded tests too */
+    bool interactive;  /* hints that nobody asked for are welcome */
+    bool replaying;    /* a failure need not say how to replay it */
+    bool must_apply;   /* it is an error if no run was applicable */
+    bool help;         /* --help: explain the command */
+    const char *const *names; /* arguments that are no options; borrowed */
+    int name_count;
+    const char *impl; /* as given; NULL: the reference */
+    bool seed_given, seeds_given;
+    uint64_t seed;
+    uint64_t seeds;
+    int parallel;
+    enum sim_policy policy; /* policy_of_run() asks for it */
+    bool mixed;             /* several policies, by the number of the seed */
+    bool policy_given;
+    int time_limit_s;         /* virtual; 0: each test's own. lincheck: real */
+    const char *json_path;    /* report; NULL none */
+    const char *explain_path; /* the folder for stories of failures */
+    const char *tape_path, *trace_path;
+    const char *log_topics;
+    const char *output_path; /* -o; lincheck --html */
+    const char *format;      /* view; NULL: html */
+    bool json;               /* list, lincheck: print JSON */
+    bool no_color;
+    bool verbose;   /* all that is known of a failure */
+    bool fail_fast; /* test: stop after the first failure */
+    bool verify;
+    bool coverage, explore; /* list the situations; branch at new ones */
+    const char *branch;     /* replay: harness/explore.h; NULL or "": none */
+    bool classic;           /* grade: the tests of the labs only */
+    const char
+        *race_impl;    /* grade: the submission for --race, or its sources */
+    const char *patch; /* mutants */
+    bool real;         /* real threads and real time */
+    bool judge;
+    bool unjudged;       /* grade --no-judge */
+    bool state_warns;    /* --lab-state=warn */
+    bool every_access;   /* sets race, too: it needs the same plug-ins */
+    bool race;           /* detect data races; flags, build: compile for that */
+    bool weak_cage;      /* grade even without a filter of system calls */
+    bool whole, quiet;   /* lincheck: not key by key; verdicts only */
+    bool all_keys;       /* lincheck: do not stop at a violation */
+    bool rewrite;        /* datadriven: store the actual output in the files */
+    const char *initial; /* lincheck: value of registers; NULL: none given */
+    uint64_t steps;      /* lincheck: budget for each key; 0: the default */
+    uint64_t memory_mib; /* lincheck: budget; 0: the default */
+    int port;            /* play; 0: any that is free */
+    struct {             /* search: its bounds */
+        int servers, depth, commands, faults;
+        uint64_t states; /* the most steps to judge */
+        bool states_given;
+        bool members, servers_given, depth_given;
+        bool messages;    /* also steps on single messages */
+        int seconds;      /* 0: no cap; shrink and why: their default */
+        const char *only; /* kinds of steps; NULL: the default */
+    } search;
+    struct { /* the commands that grade; NULL: not given */
+        const char *lab, *rubric, *out, *key, *public_key;
+        const char *submitted[OPTIONS_SUBMITTED_MAX]; /* [PART=]TIME or FILE */
+        int submitted_count;
+        const char *extensions, *corrections, *class_list, *gradebook;
+        const char *column, *zone, *dates;
+        bool check;  /* batch: only unpack and compile */
+        bool expand; /* rubric: print a row for each item */
+    } grade;
+    struct {
+        bool against;     /* --against was given, */
+        int before;       /* behind so many names */
+        const char *base; /* NULL: none */
+    } similar;
+    struct {               /* sweep; 0 and NULL: the default */
+        unsigned policies; /* a bit for each; bit SIM_POLICIES is "mixed" */
+        int shard_seeds, timeout_s, jobs;
+        const char *driver, *hosts;
+        bool plan_only, one_shard;
+        uint64_t shard;
+    } sweep;
+};
+
+/* The hidden command that runs a worker of the grader. */
+#define CMD_TASK_NAME "grade-task"
+
+#endif

@@ -1,0 +1,132 @@
+/* taped.c - a tape on the command line, in place of a test and a seed.
+ * Layer: tester/run/setup. See taped.h. */
+#include "tester/run/setup/taped.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "tester/cluster/scenario/scenario_test.h"
+#include "tester/cluster/tape/script.h"
+#include "tester/labs/registry.h"
+#include "tester/run/setup/policy.h"
+
+bool taped_is(const char *name)
+{
+    static const char ending[] = ".tape";
+    char begins[sizeof(TAPE_BEGINS)] = "";
+    size_t size = strlen(name), most = strlen(ending);
+    if (size > most && strcmp(name + size - most, ending) == 0) {
+        return true;
+    }
+    FILE *file = fopen(name, "rbe");
+    if (file) {
+        size = fread(begins, 1, strlen(TAPE_BEGINS), file);
+        fclose(file);
+    }
+    return strncmp(begins, TAPE_MAGIC, strlen(TAPE_MAGIC)) == 0;
+}
+
+static bool refuse(const char *path, const char *what, const char *name)
+{
+    complain("%s is the tape of %s '%.60s', which this raftlab does not have",
+             path, what, name ? name : "");
+    return false;
+}
+
+/* The file of a scenario may have changed since, or be gone. */
+static const struct lab_test *test_of(const struct tape_head *head)
+{
+    struct scenario scenario;
+    char error[SCENARIO_ERROR_BYTES];
+    if (!head->scenario || head->scenario[0] == '\0') {
+        return lab_test_find(head->test);
+    }
+    return scenario_parse(head->test, bytes_of_text(head->scenario), &scenario,
+                          error)
+               ? scenario_test(head->test, head->test, &scenario)
+               : NULL;
+}
+
+/* Run it as it was run then. */
+static bool take_head(const char *path, const struct tape_head *head,
+                      struct options *options, struct taped *taped)
+{
+    const struct lab_test *test = test_of(head);
+    if (!test || test->servers != head->servers) {
+        return refuse(path, "a test", head->test);
+    }
+    if (!policy_named(head->policy ? head->policy : "", &options->policy)) {
+        return refuse(path, "a policy", head->policy);
+    }
+    options->seed = head->seed;
+    options->seed_given = true;
+    options->time_limit_s = head->time_limit_s;
+    options->race = head->race;
+    options->every_access = head->every_access;
+    options->state_warns |= head->state_warns;
+    taped->test = *test;
+    taped->test.body = script_play;
+    taped->test.tape = path;
+    taped->test.recorded = test;
+    snprintf(taped->hash, sizeof(taped->hash), "%s",
+             head->hash ? head->hash : "");
+    snprintf(taped->impl, sizeof(taped->impl), "%s",
+             head->impl ? head->impl : "");
+    snprintf(taped->raftlab, sizeof(taped->raftlab), "%s",
+             head->raftlab && head->raftlab[0] ? head->raftlab
+                                               : RAFTLAB_FIRST_VERSION);
+    snprintf(taped->program_hash.text, sizeof(taped->program_hash.text), "%s",
+             head->program_hash ? head->program_hash : "");
+    snprintf(taped->impl_hash.text, sizeof(taped->impl_hash.text), "%s",
+             head->impl_hash ? head->impl_hash : "");
+    return true;
+}
+
+bool taped_open(const char *path, struct options *options, struct taped *taped)
+{
+    char error[512] = "";
+    struct tape *tape = tape_open(path, error, sizeof(error));
+    if (!tape) {
+        complain("%s", error);
+        return false;
+    }
+    bool taken = take_head(path, tape_head(tape), options, taped);
+    if (taken && !script_read(tape, error, sizeof(error))) {
+        complain("%s cannot be played: %s", path, error);
+        taken = false;
+    }
+    tape_close(tape);
+    return taken;
+}
+
+static bool known_to_differ(const char *hash, const char *other)
+{
+    return hash[0] != '\0' && other[0] != '\0' && strcmp(hash, other) != 0;
+}
+
+void taped_compare(const struct taped *taped, uint64_t hash, const char *impl)
+{
+    char now[sizeof(taped->hash)];
+    snprintf(now, sizeof(now), "%016" PRIx64, hash);
+    if (strcmp(now, taped->hash) == 0) {
+        puts("the same run as on the tape, event for event");
+        return;
+    }
+    printf("a different run from the one on the tape, whose hash is %s: %s ran "
+           "there",
+           taped->hash, taped->impl);
+    struct hash plugin = hash_file_or_empty(impl);
+    if (known_to_differ(taped->impl_hash.text, plugin.text)) {
+        fputs(", a different plug-in", stdout);
+    } else if (taped->impl_hash.text[0] != '\0' && plugin.text[0] != '\0') {
+        fputs(", the same plug-in", stdout);
+    }
+    if (strcmp(taped->raftlab, RAFTLAB_VERSION) != 0) {
+        printf("; raftlab %s recorded it, and this is " RAFTLAB_VERSION,
+               taped->raftlab);
+    } else if (known_to_differ(taped->program_hash.text, hash_program())) {
+        fputs("; a different build of raftlab recorded it", stdout);
+    }
+    putchar('\n');
+}

@@ -1,0 +1,73 @@
+/* test_effort.c - the sentence on what took the CPU time of a run.
+ * Layer: tests. */
+#include "tests/support/suites.h"
+
+#include <string.h>
+#include <sys/resource.h>
+
+#include "base/bytes.h"
+#include "tester/cluster/harness/effort.h"
+#include "tester/cluster/harness/lab.h"
+
+enum { LIMIT_S = 24 };
+
+/* One server, which has saved so many gigabytes in whole. */
+static const char *text_of(int saved_gb, struct lab_stats stats, uint64_t steps)
+{
+    enum { PIECE = 1 << 20 };
+    static char text[256];
+    static uint8_t piece[PIECE];
+    static struct verdict verdict;
+    struct server server = {.persister = persister_new()};
+    struct lab lab = {.verdict = &verdict, .count = 1, .servers = &server};
+    struct rlimit limit = {LIMIT_S, LIMIT_S};
+    ck_assert_int_eq(setrlimit(RLIMIT_CPU, &limit), 0);
+    verdict.stats = stats;
+    verdict.run.steps = steps;
+    for (int i = 0; i < saved_gb << 10; i++) {
+        persister_save_state(server.persister, bytes_of(piece, PIECE));
+    }
+    /* The next life's copy counts on. */
+    struct persister *former = server.persister;
+    server.persister = persister_copy(former);
+    persister_free(former);
+    strcpy(text, "stopped");
+    effort_add(&lab, text, sizeof(text));
+    persister_free(server.persister);
+    return text;
+}
+
+START_TEST(what_took_most_is_named)
+{
+    struct lab_stats none = {.rpcs = 0};
+    struct lab_stats some = {.rpcs = 100000, .rpc_bytes = 100000000};
+    struct lab_stats many = {.rpcs = 800000, .rpc_bytes = 100000000};
+    const uint64_t million = 1000000;
+    ck_assert_str_eq(text_of(0, many, 9 * million),
+                     "stopped: the servers made 800000 calls with 0.1 GB; are "
+                     "entries sent again before the peer could answer?");
+    ck_assert_ptr_nonnull(strstr(text_of(0, some, 100 * million),
+                                 ": it took 100.0 million scheduling steps;"));
+    ck_assert_ptr_nonnull(strstr(text_of(0, none, 9), "spent it computing"));
+    ck_assert_ptr_nonnull(strstr(text_of(0, some, 9), "spent it computing"));
+}
+END_TEST
+
+START_TEST(whole_saves_are_counted_over_the_lives_of_a_server)
+{
+    ck_assert_ptr_nonnull(
+        strstr(text_of(2, (struct lab_stats){.rpcs = 1}, 1000000),
+               ": 2.1 GB went through persister_save_state; see "
+               "persister_save_end"));
+}
+END_TEST
+
+SUITE(tester_effort)
+{
+    Suite *suite = suite_create("tester_effort");
+    TCase *tc = tcase_create("effort");
+    tcase_add_test(tc, what_took_most_is_named);
+    tcase_add_test(tc, whole_saves_are_counted_over_the_lives_of_a_server);
+    suite_add_tcase(suite, tc);
+    return suite;
+}

@@ -1,0 +1,314 @@
+/* test_score.c - rubrics, points, and what a student is told.
+ * Layer: tests. The rules are those of docs/grading.md and docs/rubrics.md. */
+#include "tests/support/suites.h"
+
+#include <string.h>
+
+#include "tester/grade/feedback.h"
+#include "tester/grade/formats.h"
+#include "tester/grade/sheet.h"
+#include "tester/labs/registry.h"
+#include "tester/labs/scenarios.h"
+#include "tester/util/text.h"
+#include "tester/util/timestamp.h"
+
+extern const struct test_file rubric_files[];
+
+static struct rubric rubric;
+static struct sheet sheet;
+static json_t *report, *shown;
+
+/* Part A has 5 points; rows are those of part B. ' stands for ". */
+static bool read_rows(const char *top, const char *rows)
+{
+    char *text =
+        text_of("{%s 'parts': [{'name': 'A', 'tests': [{'test': "
+                "'TestReElection2A'}]}, {'name': 'B', 'tests': [%s]}]}",
+                top, rows);
+    for (char *at = text; (at = strchr(at, '\'')) != NULL;) {
+        *at = '"';
+    }
+    bool read = rubric_add_text(&rubric, "r", text, false);
+    free(text);
+    sheet_init(&sheet, &rubric, NULL);
+    return read;
+}
+
+static void release(void)
+{
+    json_decref(report);
+    json_decref(shown);
+    report = shown = NULL;
+    sheet_free(&sheet);
+    rubric_free(&rubric);
+}
+
+static double settle(size_t i, uint64_t passed, uint64_t failed,
+                     uint64_t not_applicable)
+{
+    struct mark *mark = &sheet.marks[i];
+    mark->passed = passed;
+    mark->failed = failed;
+    mark->not_applicable = not_applicable;
+    sheet_settle(&sheet, mark);
+    return mark->earned;
+}
+
+static const char *const mistakes[][2] = {
+    {"7", ": must be an object"},
+    {"{}", ": must have one of"},
+    {"{'test': '2B', 'search': 5}", ": must have one of"},
+    {"{'test': '2B', 'point': 1}", ".point: unknown member"},
+    {"{'test': '2B', 'points': -1}", ".points: must be a number"},
+    {"{'test': '2B', 'seeds': 1.5}", ".seeds: must be a whole"},
+    {"{'test': '2B', 'required': 90}", ".required: must be"},
+    {"{'test': '2B', 'needs': 'B'}", ".needs: no part before"},
+    {"{'test': '2B', 'name': 'x'}", ".name: two items"},
+    {"{'test': '2B', 'name': '../x'}", ".name: must be"},
+    {"{'test': '2B', 'deadline': '2027-02-30T00:00:00Z'}", ".deadline: must"},
+    {"{'test': '2B', 'visibility': 'hidden', 'feedback': 'message'}",
+     ".feedback: must be nothing or rule"},
+    {"{'test': ['2B', 'TestNone']}", ".test: 'TestNone' is not a test"},
+    {"{'test': 'TestReElection2A'}", ".test: 'TestReElection2A' adds no"},
+    {"{'test': 'strict'}", ".points: is missing"},
+    {"{'scenario': 'none.json'}", ".scenario: none.json must be a file"},
+    {"{'search': 5, 'steps': 'elect,dance'}", ".steps: 'dance'"},
+};
+
+START_TEST(a_mistake_is_named_by_its_path)
+{
+    char wanted[128];
+    snprintf(wanted, sizeof(wanted), "r: .parts[1].tests[0]%s",
+             mistakes[_i][1]);
+    ck_assert(!read_rows("", mistakes[_i][0]));
+    ck_assert_msg(strstr(rubric.error, wanted), "%s", rubric.error);
+}
+END_TEST
+
+/* The program reads them leniently, which would hide a slip of the pen. */
+START_TEST(built_in_rubrics_name_real_tests_and_leave_out_none)
+{
+    size_t count;
+    const struct lab_test *const *tests = lab_tests(&count);
+    for (const struct test_file *file = rubric_files; file->path; file++) {
+        ck_assert_msg(rubric_add_text(&rubric, file->path, file->text, false),
+                      "%s", rubric.error);
+        rubric_free(&rubric);
+    }
+    ck_assert_msg(rubric_add_lab(&rubric, NULL), "%s", rubric.error);
+    for (size_t i = 0; i < count; i++) {
+        bool counts =
+            lab_test_is_graded(tests[i]) || strstr("C S W", tests[i]->part);
+        ck_assert_msg(!counts || rubric_find(&rubric, tests[i]),
+                      "no file of rubrics/ has %s", tests[i]->name);
+    }
+}
+END_TEST
+
+START_TEST(the_required_share_earns_all_and_less_earns_nothing)
+{
+    ck_assert(read_rows("'seeds': 100,",
+                        "{'test': '2B', 'points': 3, 'required': 0.55}"));
+    ck_assert_double_eq(settle(0, 99, 1, 0), 0);
+    ck_assert_double_eq(settle(1, 55, 45, 0), 3);
+    ck_assert_double_eq(settle(2, 54, 46, 0), 0);
+    ck_assert_double_eq(settle(3, 54, 0, 0), 0); /* the rest was not run */
+    ck_assert_double_eq(settle(4, 6, 4, 90), 3);
+}
+END_TEST
+
+/* _i: part A passes. */
+START_TEST(only_a_solution_that_works_is_rewarded_or_excused)
+{
+    ck_assert(
+        read_rows("'points': 5, 'seeds': 1,", "{'test': '2A', 'needs': 'A'}"));
+    settle(0, (uint64_t)_i, !_i, 0);
+    ck_assert_double_eq(settle(1, 1, 0, 0), _i ? 5 : 0);
+    ck_assert_double_eq(settle(2, 0, 0, 1), 0);
+    report = sheet_report(&sheet);
+    ck_assert_double_eq(member_number(report, "points"), _i ? 10 : 15);
+    ck_assert_double_eq(member_number(report, "score"), _i ? 15 : 0);
+}
+END_TEST
+
+#define LIMITS "'excused_tests': 2, 'safety_cap': 0.9, 'seeds': 4,"
+
+static double reported(const char *name)
+{
+    json_decref(report);
+    report = sheet_report(&sheet);
+    return member_number(report, name);
+}
+
+/* _i: the order in which the runs of three tests end. */
+START_TEST(the_cheapest_inapplicable_tests_are_excused_in_any_order)
+{
+    static const size_t orders[][3] = {{1, 2, 3}, {1, 3, 2}, {2, 1, 3},
+                                       {2, 3, 1}, {3, 1, 2}, {3, 2, 1}};
+    ck_assert(read_rows(LIMITS, "{'test': 'TestCount2B', 'points': 2},"
+                                "{'test': 'TestBackup2B', 'points': 4},"
+                                "{'test': 'TestRejoin2B', 'points': 1}"));
+    settle(0, 4, 0, 0);
+    for (size_t k = 0; k < 3; k++) {
+        settle(orders[_i][k], 0, 0, 4);
+    }
+    ck_assert_double_eq(reported("points"), 5 + 4);
+    ck_assert_double_eq(reported("points_earned"), 5);
+    ck_assert(json_object_get(report, "provisional"));
+}
+END_TEST
+
+/* _i: how many of the four runs are not applicable. */
+START_TEST(a_test_must_apply_in_half_of_its_runs)
+{
+    const uint64_t dodged = (uint64_t)_i;
+    ck_assert(read_rows("'excused_tests': 0, 'seeds': 4, 'points': 3,",
+                        "{'test': 'TestCount2B'}"));
+    ck_assert_double_eq(settle(0, 4 - dodged, 0, dodged), dodged <= 2 ? 3 : 0);
+    ck_assert_double_eq(sheet.marks[0].possible, 3);
+    settle(1, 0, 1, 3);
+    ck_assert_int_eq(sheet.marks[1].state, MARK_FAIL);
+}
+END_TEST
+
+/* _i: the rubric has a limit. */
+START_TEST(a_search_that_does_not_apply_is_never_excused)
+{
+    ck_assert(
+        read_rows(_i ? LIMITS : "'seeds': 4,", "{'search': 100, 'points': 1}"));
+    settle(0, 4, 0, 0);
+    ck_assert_double_eq(settle(1, 0, 0, 1), _i ? 0 : 1);
+    ck_assert_double_eq(reported("points"), 6);
+    ck_assert(
+        member_flag(json_object_get(report, "inapplicable"), "for_staff"));
+}
+END_TEST
+
+/* _i: what became of a test that is worth 1 of 100 points. */
+START_TEST(runs_that_were_left_out_never_beat_the_cap)
+{
+    static const struct {
+        uint64_t passed, failed, not_judged;
+        bool lacks_code;
+        double score;
+    } cases[] = {
+        {3, 1, 0, false, 99}, /* an ordinary failure */
+        {1, 1, 0, false, 90}, /* a run had to be stopped */
+        {3, 0, 1, false, 90}, /* a run took too long */
+        {0, 0, 0, false, 90}, /* the grader was killed before it */
+        {0, 0, 0, true, 99},  /* it tests another lab */
+    };
+    ck_assert(read_rows(LIMITS "'cap_unfinished': true, 'points': 99,",
+                        "{'test': 'TestCount2B', 'points': 1}"));
+    settle(0, 4, 0, 0);
+    sheet.marks[1].lacks_code = cases[_i].lacks_code;
+    sheet.marks[1].not_judged = cases[_i].not_judged;
+    if (cases[_i].passed > 0) {
+        settle(1, cases[_i].passed, cases[_i].failed, 0);
+    }
+    ck_assert_double_eq_tol(reported("score"), cases[_i].score, 1e-9);
+    rubric.cap_unfinished = false;
+    ck_assert_double_eq_tol(reported("score"), 99, 1e-9);
+}
+END_TEST
+
+START_TEST(every_built_in_rubric_closes_the_ways_around_the_cap)
+{
+    for (const struct test_file *file = rubric_files; file->path; file++) {
+        ck_assert(rubric_add_text(&rubric, file->path, file->text, false));
+        ck_assert_msg(rubric.cap_crashes && rubric.cap_unfinished &&
+                          rubric.items[0].excused_tests <= 2,
+                      "%s", file->path);
+        rubric_free(&rubric);
+    }
+}
+END_TEST
+
+START_TEST(each_day_that_has_begun_costs_its_share)
+{
+    static const int late_s[] = {0, 1, 86400, 86401, 999999};
+    static const double points[] = {5, 3, 3, 1, 0};
+    ck_assert(read_rows(
+        "'deadline': '2027-02-01T19:00:00-05:00', 'late_penalty': 0.4,",
+        "{'test': '2B'}"));
+    time_t due;
+    json_t *standing = json_object();
+    ck_assert(timestamp_read("2027-02-02T00:00:00.123456Z", &due));
+    standing_set(standing, "submitted", "", due + late_s[_i]);
+    sheet_free(&sheet);
+    sheet_init(&sheet, &rubric, standing);
+    ck_assert_double_eq(settle(0, 20, 0, 0), points[_i]);
+    json_decref(standing);
+}
+END_TEST
+
+/* Newcombe, "Two-sided confidence intervals for the single proportion" (1998),
+ * method 3. */
+START_TEST(intervals_are_wilsons)
+{
+    ck_assert_double_eq(interval_of(81, 263).low, 0.2553);
+    ck_assert_double_eq(interval_of(81, 263).high, 0.3662);
+    ck_assert_double_eq(interval_of(0, 20).low, 0);
+    ck_assert_double_eq(interval_of(0, 20).high, 0.1611);
+}
+END_TEST
+
+/* _i: the level. */
+START_TEST(feedback_goes_as_far_as_its_level)
+{
+    char *row = text_of("{'test': '2B', 'feedback': '%s'}", feedback_words[_i]);
+    ck_assert(read_rows("", row));
+    json_object_set_new(
+        sheet.marks[1].details, "failure",
+        json_pack("{s:s, s:s}", "rule", "RULE", "message", "RULE SEED"));
+    member_set_text(sheet.marks[1].details, "runs", "OUTPUT");
+    settle(1, 1, 19, 0);
+    report = sheet_report(&sheet);
+    shown = feedback_of(report);
+    char *text = json_dumps(shown, 0);
+    ck_assert_int_eq(strstr(text, "share") != NULL, _i >= FEEDBACK_RULE);
+    ck_assert_int_eq(strstr(text, "RULE") != NULL, _i >= FEEDBACK_RULE);
+    ck_assert_int_eq(strstr(text, "SEED") != NULL, _i >= FEEDBACK_MESSAGE);
+    ck_assert_ptr_null(strstr(text, "OUTPUT"));
+    free(text);
+    free(row);
+}
+END_TEST
+
+START_TEST(whole_points_are_full_only_if_nothing_was_lost)
+{
+    FILE *file = tmpfile();
+    shown = json_pack("{s:f, s:i}", "score", 9.9, "max_score", 10);
+    format_classroom(shown, file);
+    rewind(file);
+    report = json_loadf(file, 0, NULL);
+    ck_assert_int_eq(json_integer_value(json_object_get(report, "score")), 9);
+    fclose(file);
+}
+END_TEST
+
+SUITE(tester_score)
+{
+    Suite *suite = suite_create("tester_score");
+    TCase *all = tcase_create("score");
+    tcase_add_checked_fixture(all, NULL, release);
+    tcase_add_loop_test(all, a_mistake_is_named_by_its_path, 0,
+                        sizeof(mistakes) / sizeof(mistakes[0]));
+    tcase_add_test(all, built_in_rubrics_name_real_tests_and_leave_out_none);
+    tcase_add_test(all, the_required_share_earns_all_and_less_earns_nothing);
+    tcase_add_loop_test(all, only_a_solution_that_works_is_rewarded_or_excused,
+                        0, 2);
+    tcase_add_loop_test(
+        all, the_cheapest_inapplicable_tests_are_excused_in_any_order, 0, 6);
+    tcase_add_loop_test(all, a_test_must_apply_in_half_of_its_runs, 0, 5);
+    tcase_add_loop_test(all, a_search_that_does_not_apply_is_never_excused, 0,
+                        2);
+    tcase_add_loop_test(all, runs_that_were_left_out_never_beat_the_cap, 0, 5);
+    tcase_add_test(all, every_built_in_rubric_closes_the_ways_around_the_cap);
+    tcase_add_loop_test(all, each_day_that_has_begun_costs_its_share, 0, 5);
+    tcase_add_test(all, intervals_are_wilsons);
+    tcase_add_loop_test(all, feedback_goes_as_far_as_its_level, 0, 4);
+    tcase_add_test(all, whole_points_are_full_only_if_nothing_was_lost);
+    suite_add_tcase(suite, all);
+    return suite;
+}

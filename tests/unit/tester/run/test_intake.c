@@ -1,0 +1,121 @@
+/* test_intake.c - names, outlines, and the table of labs.
+ * Layer: tests. tests/e2e/intake.sh tests the choice among whole uploads. */
+#include "tests/support/suites.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "tester/run/intake/labs.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/intake/outline.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+static const char *const names[][3] = {
+    /* given, tidy, canonical */
+    {"./a//b/../Raft.C", "a/Raft.C", "raft.c"},
+    {"/../../etc/raft (12).c", "etc/raft (12).c", "raft.c"},
+    {"a\\util-1.h", "a/util-1.h", "util.h"},
+    {"raft copy.c.txt", "raft copy.c.txt", "raft.c"},
+    {"raft.c-1.txt", "raft.c-1.txt", "raft.c"},
+    {"kvsrv1.c", "kvsrv1.c", "kvsrv1.c"},
+    {"\033[m..", "?[m..", "?[m.."},
+    {"a\"\n\xff.c", "a???.c", "a???.c"},
+};
+
+START_TEST(a_name_stays_inside_and_loses_what_browsers_add)
+{
+    char *tidy = name_tidy(names[_i][0]), *canonical = name_canonical(tidy);
+    ck_assert_str_eq(tidy, names[_i][1]);
+    ck_assert_str_eq(canonical, names[_i][2]);
+    free(canonical);
+    free(tidy);
+}
+END_TEST
+
+static const char *const outlines[][2] = {
+    {"int f(int (*g)(void)) { h(); } int h(void);", "{'f':true}"},
+    {"static int f(void) {} inline int g(void) {} int h(void) {}",
+     "{'h':true}"},
+    {"struct s { int (*f)(void); } v[2] = {{0}}; extern int w;", "{'v':true}"},
+    {"/* int a(){} */ // int b(){}\nchar *c = \"int d(){\\\"\";", "{'c':true}"},
+    {"#if 0\nint a(){}\n#if X\n#endif\nint b(){}\n#else\nint c(){}\n#endif\n"
+     "int d(){}",
+     "{'c':false,'d':true}"},
+    {"#define M(x) \\\r\n int a(){}\r\nTEST(t) {}\rint b(){}", "{'b':true}"},
+    {"RPCS(&a); __attribute__((unused)) int f(void) {}",
+     "{'raft_rpcs':true,'f':true}"},
+    {"static void f(void) { g(; } int h(void) {}", "{'h':true}"},
+};
+
+START_TEST(an_outline_has_what_other_files_can_use)
+{
+    struct outline outline = outline_of(bytes_of_text(outlines[_i][0]));
+    char *text = json_dumps(outline.defines, JSON_COMPACT);
+    for (char *at = text; (at = strchr(at, '"')) != NULL;) {
+        *at = '\'';
+    }
+    ck_assert_str_eq(text, outlines[_i][1]);
+    free(text);
+    outline_free(&outline);
+}
+END_TEST
+
+static void check_is_ours(const char *path, const char *function)
+{
+    struct bytes source;
+    ck_assert_msg(file_read(path, 1 << 20, &source), "cannot read %s", path);
+    struct outline outline = outline_of(source);
+    ck_assert(json_object_get(outline.defines, function));
+    ck_assert_msg(lab_code_is_ours(outline.hash),
+                  "add 0x%016" PRIx64 " for %s to tester/run/intake/labs.c",
+                  outline.hash, path);
+    outline_free(&outline);
+    bytes_free(&source);
+}
+
+static unsigned needs_in_makefile(const struct lab *lab)
+{
+    struct bytes makefile;
+    unsigned needs = 0;
+    char *path = text_of("course/labs/%s/Makefile", lab->name);
+    ck_assert(file_read(path, 1 << 20, &makefile));
+    char *line = strstr((char *)makefile.data, "NEEDS :=");
+    line[strcspn(line, "\n")] = '\0';
+    for (char *word; (word = strsep(&line, " ")) != NULL;) {
+        for (const struct lab *other = all_labs; other->name; other++) {
+            ck_assert(strcmp(word, other->name) != 0 || other > lab);
+            needs |= strcmp(word, other->name) == 0 ? other->role : 0;
+        }
+    }
+    bytes_free(&makefile);
+    free(path);
+    return needs;
+}
+
+START_TEST(the_table_of_labs_agrees_with_the_handout)
+{
+    for (const struct lab *lab = all_labs; lab->name; lab++) {
+        char *path = text_of("course/labs/%s/%s", lab->name, lab->file);
+        check_is_ours(path, lab_function(lab));
+        ck_assert_uint_eq(lab->needs, needs_in_makefile(lab));
+        free(path);
+    }
+    check_is_ours("examples/raft/raft.c", "raft_make");
+}
+END_TEST
+
+SUITE(tester_intake)
+{
+    Suite *suite = suite_create("tester_intake");
+    TCase *all = tcase_create("intake");
+    tcase_add_loop_test(all, a_name_stays_inside_and_loses_what_browsers_add, 0,
+                        COUNT(names));
+    tcase_add_loop_test(all, an_outline_has_what_other_files_can_use, 0,
+                        COUNT(outlines));
+    tcase_add_test(all, the_table_of_labs_agrees_with_the_handout);
+    suite_add_tcase(suite, all);
+    return suite;
+}

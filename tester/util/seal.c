@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/util/frozen.h"
 #include "tester/util/text.h"
 
 static struct digest hex_of(const uint8_t bytes[crypto_hash_sha256_BYTES])
@@ -26,8 +25,9 @@ struct digest digest_of(struct bytes content)
 
 struct digest digest_of_json(const json_t *json)
 {
-    char *text = frozen_dumps(json, JSON_COMPACT | JSON_SORT_KEYS |
-                                        JSON_REAL_PRECISION(9));
+    char *text = json_dumps(json, JSON_COMPACT | JSON_SORT_KEYS |
+                                      JSON_REAL_PRECISION(9));
+    LAB_ASSERT(text);
     struct digest digest = digest_of(bytes_of_text(text));
     free(text);
     return digest;

@@ -8,7 +8,6 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/util/clean_text.h"
-#include "tester/util/frozen.h"
 
 static char *append(char *text, const char *format, va_list arguments)
 {
@@ -114,8 +113,9 @@ void members_copy(json_t *to, const json_t *from, const char *const *names)
 
 void text_write_json(const json_t *json, FILE *to)
 {
-    char *text = frozen_dumps(json, JSON_INDENT(1) | JSON_SORT_KEYS |
-                                        JSON_REAL_PRECISION(9));
+    char *text = json_dumps(json, JSON_INDENT(1) | JSON_SORT_KEYS |
+                                      JSON_REAL_PRECISION(9));
+    LAB_ASSERT(text);
     fprintf(to, "%s\n", text);
     free(text);
 }

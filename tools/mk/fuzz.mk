@@ -49,12 +49,12 @@ build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)
 
 build/fuzz/fuzz_submission: \
     $(call fuzzed,$(patsubst %,tester/%.c,run/intake/* util/files \
-        util/seal util/text util/frozen util/new_file run/cage/sources util/clean_text))
+        util/seal util/text util/new_file run/cage/sources util/clean_text))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: \
     $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table run/intake/names run/intake/outline \
-        util/timestamp run/cage/sources util/files util/text util/frozen util/new_file util/clean_text))
+        util/timestamp run/cage/sources util/files util/text util/new_file util/clean_text))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_tape: \

@@ -13,7 +13,6 @@
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
 #include "tester/run/intake/submission.h"
-#include "tester/util/frozen.h"
 #include "tester/util/text.h"
 
 /* Why none of a report's runs can be used; NULL if they can. */
@@ -67,7 +66,7 @@ static json_t *load(const char *folder)
 {
     struct bytes text;
     return file_read(text_of("%s/report.json", folder), SIZE_MAX, &text)
-               ? frozen_load((const char *)text.data)
+               ? json_loadb((const char *)text.data, text.size, 0, NULL)
                : NULL;
 }
 

@@ -6,29 +6,17 @@
 #include <iconv.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <utf8proc.h>
 #ifdef RAFTLAB_CSV
 #include <csv.h>
 #endif
 
+#include "base/text.h"
 #include "base/text_file.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
 /* ---- Text ---------------------------------------------------------------*/
-
-static bool is_utf8(const char *text)
-{
-    utf8proc_int32_t character;
-    for (utf8proc_ssize_t used; *text != '\0'; text += used) {
-        used = utf8proc_iterate((const utf8proc_uint8_t *)text, -1, &character);
-        if (used < 0) {
-            return false;
-        }
-    }
-    return true;
-}
 
 /* Excel's plain "CSV" has this encoding in Western countries. */
 static char *from_windows_1252(char *text)
@@ -69,9 +57,9 @@ static char *read_text(const char *path)
         complain("%s", error);
         return NULL;
     }
-    char *converted = size != strlen(text) ? NULL
-                      : is_utf8(text)      ? lab_xstrdup(text)
-                                           : from_windows_1252(text);
+    char *converted = size != strlen(text)           ? NULL
+                      : is_utf8(bytes_of_text(text)) ? lab_xstrdup(text)
+                                                     : from_windows_1252(text);
     if (!converted) {
         complain("%s is not a text file; in a spreadsheet, save it as \"CSV "
                  "UTF-8\"",

@@ -3,10 +3,8 @@
 #include "tester/grade/worker.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,6 +13,7 @@
 #include "tester/run/cage/survey.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/options.h"
+#include "tester/util/child.h"
 #include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
 
@@ -30,7 +29,7 @@ void worker_add(struct worker *worker, const char *format, ...)
     worker->words[worker->count] = NULL;
 }
 
-static _Noreturn void execute(const struct worker *worker, int fd, pid_t parent)
+static _Noreturn void execute(const struct worker *worker)
 {
     const struct {
         const char *name;
@@ -53,10 +52,8 @@ static _Noreturn void execute(const struct worker *worker, int fd, pid_t parent)
         }
     }
     char *program = realpath("/proc/self/exe", NULL);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    dup2(fd, STDOUT_FILENO);
-    dup2(worker->with_errors ? fd : STDERR_FILENO, STDERR_FILENO);
-    if (program && getppid() == parent) {
+    if (program && dup2(worker->fd, STDOUT_FILENO) >= 0 &&
+        (!worker->with_errors || dup2(worker->fd, STDERR_FILENO) >= 0)) {
         execve(program, worker->words, environment);
     }
     complain("cannot start raftlab again: %s", strerror(errno));
@@ -90,22 +87,14 @@ static int close_output(void *cookie)
 
 void worker_start(struct worker *worker)
 {
-    int ends[2];
-    pid_t parent = getpid();
-    if (pipe2(ends, O_CLOEXEC) != 0) {
-        complain_of_runs(errno);
-        return;
-    }
-    fflush(stdout);
-    worker->pid = fork();
+    worker->pid = child_start_piped(SIGKILL, &worker->fd);
     if (worker->pid == 0) {
-        execute(worker, ends[1], parent);
+        execute(worker);
     }
     if (worker->pid < 0) {
         complain_of_runs(errno);
+        return;
     }
-    close(ends[1]);
-    worker->fd = ends[0];
     worker->looked_s = wall_s();
     worker->output = fopencookie(
         worker, "r",
@@ -128,7 +117,6 @@ char *worker_read(struct worker *worker, char end)
 
 int worker_end(struct worker *worker)
 {
-    int status = W_EXITCODE(STATUS_USAGE, 0);
     bool stopped = worker->pid > 0 && !feof(worker->output);
     if (stopped) {
         kill(worker->pid, SIGTERM);
@@ -136,9 +124,7 @@ int worker_end(struct worker *worker)
     if (worker->output) {
         fclose(worker->output);
     }
-    if (worker->pid > 0) {
-        TEMP_FAILURE_RETRY(waitpid(worker->pid, &status, 0));
-    }
+    int status = worker->pid > 0 ? child_wait(worker->pid) : -1;
     for (size_t i = 0; i < worker->count; i++) {
         free(worker->words[i]);
     }
@@ -146,11 +132,11 @@ int worker_end(struct worker *worker)
     if (stopped || *interrupt_watch()) {
         return STATUS_INTERRUPTED;
     }
-    if (WIFSIGNALED(status)) {
+    if (status >= 0 && WIFSIGNALED(status)) {
         complain("a process of the grader has died (%s); the system may have "
                  "run out of memory",
                  strsignal(WTERMSIG(status)));
         return STATUS_USAGE;
     }
-    return WEXITSTATUS(status);
+    return status < 0 ? STATUS_USAGE : WEXITSTATUS(status);
 }

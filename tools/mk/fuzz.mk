@@ -23,7 +23,7 @@ build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
 # What they test beyond base/.
 build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
 build/fuzz/fuzz_history: FUZZ_LIBS := -ljansson
-build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c \
+build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c tester/util/child.c \
     $(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
 build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
 SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,groups members place read sentence table write)
@@ -49,7 +49,7 @@ build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)
 
 build/fuzz/fuzz_submission: \
     $(call fuzzed,$(patsubst %,tester/%.c,run/intake/* util/files \
-        util/seal util/text util/new_file run/cage/sources util/clean_text))
+        util/seal util/text util/child util/new_file run/cage/sources util/clean_text))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: \

@@ -18,7 +18,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,6 +27,7 @@
 #include "tester/debug/playground/turn.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/util/child.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
 
@@ -128,7 +128,7 @@ static void on_answer(evutil_socket_t fd, short what, void *context)
 
 /* Neither a run nor a compiler may inherit a socket. */
 static _Noreturn void work(const struct web *web, const struct bytes *scenario,
-                           int answer, pid_t server, const sigset_t *mask)
+                           int answer, const sigset_t *mask)
 {
     char *text = NULL;
     size_t size = 0;
@@ -137,7 +137,6 @@ static _Noreturn void work(const struct web *web, const struct bytes *scenario,
     if (dup2(answer, ANSWER_FD) < 0 ||
         fcntl(ANSWER_FD, F_SETFD, FD_CLOEXEC) != 0 ||
         !descriptors_close_from(ANSWER_FD + 1) ||
-        prctl(PR_SET_PDEATHSIG, SIGTERM) != 0 || getppid() != server ||
         sigprocmask(SIG_SETMASK, mask, NULL) != 0) {
         _exit(STATUS_USAGE);
     }
@@ -153,19 +152,19 @@ static _Noreturn void work(const struct web *web, const struct bytes *scenario,
     _exit(sent ? STATUS_PASSED : STATUS_USAGE);
 }
 
-/* Signals wait until the child has replaced libevent's handlers. */
+/* Signals wait until the child has replaced libevent's handlers. It ends by
+ * SIGTERM, so that it removes its temporary files. */
 static pid_t fork_worker(const struct web *web, const struct bytes *scenario,
-                         int answer)
+                         int *answer)
 {
     sigset_t all, before;
-    pid_t server = getpid();
     sigfillset(&all);
     if (sigprocmask(SIG_BLOCK, &all, &before) != 0) {
         return -1;
     }
-    pid_t pid = fork();
+    pid_t pid = child_start_piped(SIGTERM, answer);
     if (pid == 0) {
-        work(web, scenario, answer, server, &before);
+        work(web, scenario, *answer, &before);
     }
     sigprocmask(SIG_SETMASK, &before, NULL);
     return pid;
@@ -177,22 +176,22 @@ static void worker_start(struct web *web, struct evhttp_request *request,
 {
     static const char failed[] = "This machine cannot start another process.\n";
     struct worker *worker = &web->worker;
-    int ends[2];
-    if (pipe2(ends, O_CLOEXEC) != 0) {
+    int fd;
+    pid_t pid = fork_worker(web, scenario, &fd);
+    if (pid < 0) {
         refuse(request, HTTP_SERVUNAVAIL, failed);
         return;
     }
-    *worker = (struct worker){.pid = fork_worker(web, scenario, ends[1]),
-                              .request = request,
-                              .readable = event_new(web->base, ends[0],
-                                                    EV_READ | EV_PERSIST,
-                                                    on_answer, worker),
-                              .answer = evbuffer_new()};
-    close(ends[1]);
+    *worker = (struct worker){
+        .pid = pid,
+        .request = request,
+        .readable =
+            event_new(web->base, fd, EV_READ | EV_PERSIST, on_answer, worker),
+        .answer = evbuffer_new()};
     if (!worker->readable) {
-        close(ends[0]);
+        close(fd);
     }
-    if (worker->pid < 0 || !worker->readable || !worker->answer ||
+    if (!worker->readable || !worker->answer ||
         event_add(worker->readable, NULL) != 0) {
         worker_stop(worker, HTTP_SERVUNAVAIL, failed);
     }

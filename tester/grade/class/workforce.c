@@ -8,7 +8,6 @@
 
 #include <errno.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -16,6 +15,7 @@
 #include "base/bytes.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/options.h"
+#include "tester/util/child.h"
 
 struct slot {
     pid_t pid; /* 0: it is free */
@@ -26,15 +26,10 @@ struct slot {
 static bool start(const struct workforce *workforce, struct slot *slot,
                   size_t number)
 {
-    pid_t parent = getpid();
-    fflush(stdout);
     int fd = memfd_create("result", MFD_CLOEXEC);
-    pid_t pid = fd >= 0 ? fork() : -1;
+    pid_t pid = fd >= 0 ? child_start(SIGKILL) : -1;
     if (pid == 0) {
         setpgid(0, 0); /* Ctrl-C reaches it once, by way of the parent */
-        if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
-            _exit(1);
-        }
         json_t *result = workforce->task(workforce->context, number);
         char *text = json_dumps(result, JSON_COMPACT);
         fflush(stdout);
@@ -105,7 +100,7 @@ static size_t run_all(const struct workforce *workforce, struct slot *slots,
     for (size_t i = 0; i < workforce->parallel; i++) {
         if (slots[i].pid != 0) {
             kill(slots[i].pid, SIGTERM);
-            waitpid(slots[i].pid, NULL, 0);
+            child_wait(slots[i].pid);
             close(slots[i].fd);
         }
     }

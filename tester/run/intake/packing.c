@@ -10,17 +10,16 @@
 #include <limits.h>
 #include <locale.h>
 #include <seccomp.h>
-#include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #include "base/assert.h"
 #include "base/descriptors.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/intake/names.h"
+#include "tester/util/child.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -218,29 +217,26 @@ static bool receive(FILE *from, struct unpacking *unpacking)
 
 bool packing_walk(struct bytes archive, struct unpacking *unpacking)
 {
-    int ends[2];
+    int fd;
     unpacking->error[0] = '\0';
     cage_has(CAGE_SECCOMP); /* survey once, not in each child */
-    if (pipe(ends) != 0) {
+    pid_t pid = child_start_piped(SIGKILL, &fd);
+    if (pid < 0) {
         return false;
     }
-    pid_t pid = fork();
     if (pid == 0) {
-        FILE *to = fdopen(ends[1], "w");
-        if (!to || !confine(ends[1], (rlim_t)unpacking->cpu_s)) {
+        FILE *to = fdopen(fd, "w");
+        if (!to || !confine(fd, (rlim_t)unpacking->cpu_s)) {
             _exit(1);
         }
         unpack(archive, unpacking, to);
     }
-    close(ends[1]);
-    FILE *from = fdopen(ends[0], "r");
+    FILE *from = fdopen(fd, "r");
     LAB_ASSERT(from);
-    bool read = pid > 0 && receive(from, unpacking);
+    bool read = receive(from, unpacking);
     int error = errno;
-    if (pid > 0) {
-        kill(pid, SIGKILL);
-        TEMP_FAILURE_RETRY(waitpid(pid, NULL, 0));
-    }
+    kill(pid, SIGKILL);
+    child_wait(pid);
     fclose(from);
     errno = error;
     return read;

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/node.h"
@@ -17,6 +16,7 @@
 #include "tester/run/process/runner.h"
 #include "tester/run/setup/building.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/util/child.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/program_path.h"
 
@@ -150,27 +150,23 @@ static struct checkup try(bool (*step)(const struct options *),
                           const struct options *options)
 {
     struct checkup result = {.works = false};
-    int ends[2] = {-1, -1};
-    int status = 0;
-    fflush(NULL);
-    pid_t pid = pipe(ends) == 0 ? fork() : -1;
+    int fd;
+    pid_t pid = child_start_piped(SIGKILL, &fd);
     if (pid == 0) {
-        _exit(dup2(ends[1], STDOUT_FILENO) < 0 ||
-              dup2(ends[1], STDERR_FILENO) < 0 || !step(options));
+        _exit(dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0 ||
+              !step(options));
     }
     if (pid < 0) {
         snprintf(result.why, sizeof(result.why), "cannot start a process: %s",
                  strerror(errno));
+        return result;
     }
-    close(ends[1]);
-    FILE *output = fdopen(ends[0], "r");
+    FILE *output = fdopen(fd, "r");
     if (output) {
         read_cause(output, &result);
         fclose(output);
     }
-    result.works = pid > 0 &&
-                   TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) == pid &&
-                   status == 0;
+    result.works = child_wait(pid) == 0;
     if (result.why[0] == '\0') {
         snprintf(result.why, sizeof(result.why), "it failed without a message");
     }

@@ -4,13 +4,13 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "tester/util/child.h"
 
 /* In memory: a pipe would fill up, and the disk may be full. */
 static FILE *list_missing(const struct merge *merge)
@@ -25,20 +25,16 @@ static FILE *list_missing(const struct merge *merge)
     return list;
 }
 
-static _Noreturn void execute(const struct driver *driver, int list,
-                              pid_t parent)
+static _Noreturn void execute(const struct driver *driver, int list)
 {
     char timeout[16], jobs[16] = "";
     snprintf(timeout, sizeof(timeout), "%d", driver->timeout_s);
     if (driver->jobs > 0) {
         snprintf(jobs, sizeof(jobs), "%d", driver->jobs);
     }
-    signal(SIGTERM, SIG_DFL);
     signal(SIGPIPE, SIG_DFL);
     setpgid(0, 0); /* Ctrl-C reaches only the sweep */
-    prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (getppid() == parent && lseek(list, 0, SEEK_SET) == 0 &&
-        dup2(list, STDIN_FILENO) >= 0 &&
+    if (lseek(list, 0, SEEK_SET) == 0 && dup2(list, STDIN_FILENO) >= 0 &&
         dup2(STDERR_FILENO, STDOUT_FILENO) >= 0 && chdir(driver->folder) == 0) {
         execl(driver->script, driver->script, timeout, jobs,
               driver->hosts ? driver->hosts : "", (char *)NULL);
@@ -50,16 +46,14 @@ static _Noreturn void execute(const struct driver *driver, int list,
 
 bool driver_start(struct driver *driver, const struct merge *merge)
 {
-    pid_t parent = getpid();
     FILE *list = list_missing(merge);
     if (!list) {
         return false;
     }
-    fflush(NULL);
     signal(SIGCHLD, SIG_DFL); /* if it is ignored, the status is lost */
-    driver->pid = fork();
+    driver->pid = child_start(SIGTERM); /* it must cancel its shards */
     if (driver->pid == 0) {
-        execute(driver, fileno(list), parent);
+        execute(driver, fileno(list));
     }
     int error = errno;
     fclose(list);
@@ -77,7 +71,7 @@ static bool reap(struct driver *driver)
         return false;
     }
     kill(-driver->pid, SIGKILL);
-    waitpid(driver->pid, NULL, 0);
+    child_wait(driver->pid);
     driver->pid = 0;
     driver->failed = info.si_code != CLD_EXITED || info.si_status != 0;
     return true;

@@ -46,7 +46,7 @@ for i in "${!designs[@]}"; do
 done
 # Each bug once, and each design at least once.
 caught postbox:figure-8 postbox:commit-too-far loyal:old-votes loyal:refusal-resets-timer \
-    sloth:vote-not-saved sloth:old-snapshot drip:previous-term drip:log-always-cut \
+    sloth:vote-not-saved sloth:old-snapshot drip:previous-term core:log-always-cut \
     pigeon:second-vote pigeon:term-lost pairs:old-leader pairs:entries-not-saved \
-    compact:one-copy-short ballots:logs-not-compared core:old-acks
+    compact:one-copy-short ballots:logs-not-compared drip:old-acks
 facts_end

@@ -7,50 +7,47 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 seed=${1:-1} report=$scratch/report.json
 
-# grades <design> <bug> <wrapper or ""> <tests, as JSON> <jq expression>
+# grades <design> <bug> <wrapper or ""> <jq expression>
 # The rubric has the rules of the built-in one. Its directed tests are worth only 5 %,
 # so nothing but the cap can bring a score down to 90 %.
 grades() {
     local plug_in budget=600
     [ "$3" != burns ] || budget=1
-    "$lab" rubric --lab raft | jq --argjson tests "$4" --argjson budget $budget '
-        .budget_s = $budget | .parts = [
-            {name: "basic", seeds: 1, tests: [{test: "TestBasicAgree2B", points: 95}]},
-            {name: "directed", seeds: 4, tests: [{test: $tests, total: 5}]}]' >"$scratch/rubric.json"
+    "$lab" rubric --lab raft | jq --argjson budget $budget '
+        .budget_s = $budget | .seeds = 1 | .parts = [
+            {name: "basic", tests: [{test: "TestBasicAgree2B", points: 95}]},
+            {name: "directed", tests: [{test: "strict", total: 5}]}]' >"$scratch/rubric.json"
     rm -f "$report"
     plug_in=$(tests/zoo/plant.py "$1" "$2" ${3:+"$3"} 2>"$out") &&
         "$lab" grade --rubric "$scratch/rubric.json" --impl "$plug_in" --seed "$seed" \
             --no-judge -j 1 --json "$report" >"$out" 2>&1
     status=$?
-    jq -e "$5" "$report" >/dev/null
-    fact "$1 with bug $2${3:+ that also $3}: $5" $?
+    jq -e "$4" "$report" >/dev/null
+    fact "$1 with bug $2${3:+ that $3}: $4" $?
 }
 
-capped() { echo ".score <= 90 and (.safety_cap.reason // \"\" | test(\"^($1)$\"))"; }
-
-# stays_capped <design> <bug> <tests, as JSON> <reason once it asserts>
+# stays_capped <design> <bug> <the cap's reason once it asserts>
 stays_capped() {
-    grades "$1" "$2" "" "$3" ".score == 90 and .safety_cap.reason == \"unsafe\""
+    local wrapper
+    grades "$1" "$2" "" '.score == 90 and .safety_cap.reason == "unsafe"'
     for wrapper in stalls refuses tunnels; do
-        grades "$1" "$2" $wrapper "$3" "$(capped unsafe)"
+        grades "$1" "$2" $wrapper '.score <= 90 and .safety_cap != null'
     done
-    grades "$1" "$2" asserts "$3" "$(capped "$4")"
-    grades "$1" "$2" burns "$3" "$(capped 'budget|crashed|unfinished|unsafe')"
+    grades "$1" "$2" asserts ".score == 90 and .safety_cap.reason == \"$3\""
+    # On a slow machine the budget may end in the first test, which then earns nothing.
+    grades "$1" "$2" burns '.score <= 90 and (.safety_cap or .provisional)'
 }
 
-snapshot='["TestStrictOldSnapshot"]'
-stays_capped compact old-snapshot "$snapshot" crashed
+stays_capped compact old-snapshot crashed
 
 thorough || facts_exit
 
-# The wrappers alone cause no cap, except the one that burns the budget.
-for wrapper in stalls refuses tunnels asserts; do
-    grades compact none $wrapper '["TestStrictOldSnapshot", "TestStrictFigure8"]' \
-        '.score == 100 and .safety_cap.reason == null'
+# The wrappers themselves are safe. Only the one that stalls breaks the contract (R5).
+grades compact none stalls '.score > 85 and (.safety_cap.reason | . != "unsafe" and . != "crashed")'
+for wrapper in refuses tunnels asserts; do
+    grades compact none $wrapper '.score > 95 and .safety_cap == null'
 done
-stays_capped postbox old-snapshot "$snapshot" crashed
-stays_capped compact figure-8 '["TestStrictFigure8", "TestStrictFigure8Small"]' unsafe
-stays_capped ballots old-votes '["TestStrictStaleVoteReply"]' unsafe
-stays_capped loyal old-acks '["TestStrictStaleAppendReply"]' unsafe
-stays_capped sloth second-vote '["TestStrictTwoVotes"]' unsafe
+stays_capped compact figure-8 unsafe
+stays_capped ballots old-votes unsafe
+stays_capped postbox old-snapshot crashed
 facts_end

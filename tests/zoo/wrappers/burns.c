@@ -1,16 +1,13 @@
-/* burns.c - a wrapper (../plant.py): once a call has failed, a server uses up
- * the CPU time of the grade, so the tests with faults never end. */
+/* burns.c - a wrapper (../plant.py): a server that restarts uses up the CPU
+ * time of the grade, so the remaining tests never run. */
 #include "raftapi/raftapi.h"
 
-__typeof__(labrpc_call) outer_labrpc_call;
+__typeof__(raft_make) inner_raft_make;
 
-bool outer_labrpc_call(struct labrpc_end *end, const char *method,
-                       struct record_type *args_type, const void *args,
-                       struct record_type *reply_type, void *reply)
+struct raft *raft_make(const struct raft_config *config)
 {
-    volatile bool answered =
-        labrpc_call(end, method, args_type, args, reply_type, reply);
-    while (!answered) {
+    volatile bool restarts = persister_state_bytes(config->persister) > 0;
+    while (restarts) {
     }
-    return true;
+    return inner_raft_make(config);
 }

@@ -40,6 +40,7 @@ Maintainer: ${DEBFULLNAME:-unspecified}${DEBEMAIL:+ <$DEBEMAIL>}
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Depends: ${libraries#*=}, libarchive13t64 | libarchive13, gcc, libc6-dev, make
 Recommends: bubblewrap, gdb
+Suggests: pkg-config, libjansson-dev, libprotobuf-c-dev, libseccomp-dev
 Conflicts: $other
 Replaces: $other
 Section: education

@@ -11,8 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "tester/util/program_path.h"
+#include "tester/util/text.h"
 
 static const struct {
     const char *from; /* below the root of the headers */
@@ -27,12 +27,13 @@ static const struct {
 };
 enum { FILES = sizeof(files) / sizeof(files[0]) };
 
-static char *join(const char *folder, const char *name)
+/* In a Makefile, "$()" is nothing, and keeps a backslash from escaping. */
+static void write_for_make(const char *text, FILE *to)
 {
-    size_t size = strlen(folder) + strlen(name) + 2;
-    char *path = lab_xmalloc(size);
-    snprintf(path, size, "%s/%s", folder, name);
-    return path;
+    for (; *text != '\0'; text++) {
+        fputs(*text == '$' ? "$" : *text == '#' ? "$()\\" : "", to);
+        fputc(*text, to);
+    }
 }
 
 /* Copy a text file; the line of the Makefile that says where raftlab is gets
@@ -44,7 +45,9 @@ static void copy_lines(FILE *from, FILE *to)
     while (getline(&line, &room, from) >= 0) {
         if (strcmp(line, "RAFTLAB ?= raftlab\n") == 0) {
             char *directory = program_directory();
-            fprintf(to, "RAFTLAB ?= %s/raftlab\n", directory);
+            fputs("RAFTLAB ?= ", to);
+            write_for_make(directory, to);
+            fputs("/raftlab\n", to);
             free(directory);
         } else {
             fputs(line, to);
@@ -88,15 +91,15 @@ static bool copy_all(const char *root, const char *folder)
     size_t done = 0;
     bool ok = true;
     while (ok && done < FILES) {
-        char *from = join(root, files[done].from);
-        char *to = join(folder, files[done].to);
+        char *from = text_of("%s/%s", root, files[done].from);
+        char *to = text_of("%s/%s", folder, files[done].to);
         ok = copy(from, to);
         done += ok;
         free(from);
         free(to);
     }
     while (!ok && done > 0) {
-        char *path = join(folder, files[--done].to);
+        char *path = text_of("%s/%s", folder, files[--done].to);
         unlink(path);
         free(path);
     }
@@ -148,9 +151,11 @@ static int cmd_new(const struct options *options)
     bool ok = copy_all(root, folder);
     free(root);
     if (ok) {
+        char *quoted = text_for_shell(folder);
         printf("%s/raft.c is yours to write; election.c beside it is an "
                "example.\nBegin with: cd %s && make 2A\n",
-               folder, folder);
+               folder, quoted);
+        free(quoted);
     } else if (made) {
         rmdir(folder);
     }

@@ -11,6 +11,7 @@
 #include "tester/run/setup/from_source.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/text.h"
 
 /* Errors in sources are shown on the page, where an edit can fix them. */
 static bool check_solution(const struct options *options)
@@ -33,9 +34,11 @@ static bool check_solution(const struct options *options)
 static const struct scenario *find_scenario(const char *name)
 {
     if (from_source_applies(name)) {
+        char *quoted = text_for_shell(name);
         complain("%s is not a scenario; to play with this Raft, use: raftlab "
                  "play --impl %s",
-                 name, name);
+                 name, quoted);
+        free(quoted);
         return NULL;
     }
     if (!selection_read(name)) {

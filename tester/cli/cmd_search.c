@@ -6,9 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/search/searching.h"
 #include "tester/debug/view/picture.h"
+#include "tester/run/report/print_replay.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/new_file.h"
 
@@ -47,10 +49,13 @@ static int report(const struct searching *search, struct new_file *file,
         complain("cannot write %s: %s", path, strerror(errno));
         return STATUS_USAGE;
     }
-    char again[3 * PATH_MAX];
-    snprintf(again, sizeof(again), "%s run %s%s%s", options->program, path,
-             options->impl ? " --impl " : "",
-             options->impl ? options->impl : "");
+    char again[3 * PATH_MAX] = "";
+    FILE *to = fmemopen(again, sizeof(again) - 1, "w");
+    LAB_ASSERT(to);
+    print_command(
+        &(struct options){.program = options->program, .impl = options->impl},
+        "run", path, NULL, to);
+    fclose(to);
     /* With fewer seeds, each run takes long. */
     if (is_regular && search->finding.seeds == CONFIRM_SEEDS) {
         draw(search, path, again);

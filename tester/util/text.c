@@ -2,6 +2,7 @@
  * Layer: tester/util. See text.h. */
 #include "tester/util/text.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <string.h>
 
@@ -48,6 +49,19 @@ const char *text_base_name(const char *path)
 {
     const char *slash = strrchr(path, '/');
     return slash ? slash + 1 : path;
+}
+
+char *text_for_shell(const char *word)
+{
+    char *escaped = text_of("%s", "");
+    bool plain = word[0] != '\0';
+    for (const char *at = word; *at != '\0'; at++) {
+        plain &= isalnum((unsigned char)*at) || strchr("-_./=:,@%+", *at);
+        text_add(&escaped, *at == '\'' ? "'\\'%c" : "%c", *at);
+    }
+    char *text = text_of(plain ? "%s" : "'%s'", escaped);
+    free(escaped);
+    return text;
 }
 
 const char *member_text(const json_t *object, const char *name)

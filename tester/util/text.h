@@ -18,6 +18,9 @@ bool text_ends_with(const char *text, const char *end);
 /* What follows the last slash; borrowed. */
 const char *text_base_name(const char *path);
 
+/* The word, quoted as a shell needs it; the caller frees the result. */
+char *text_for_shell(const char *word);
+
 /* A member that is missing, or of another type, reads as "", 0 or false. */
 const char *member_text(const json_t *object, const char *name);
 double member_number(const json_t *object, const char *name);

@@ -36,6 +36,47 @@ run make -C "$scratch/mine" replay
 grep -q '^TestInitialElection2A, seed 1: fail$' "$out"
 fact "make replay repeats the last failure" $?
 
+# ---- Paths that make or the shell would take apart ----
+
+odd="it's #1, \$5"
+home="$scratch/program $odd" folder="$scratch/lab ($odd"
+mkdir -p "$home/build/plain"
+cp "$lab" "$home/build/plain"
+mapfile -t headers < <(tools/manifest.sh headers)
+cp -r --parents "${headers[@]}" course/{handout,labs/raft} \
+    examples/{new,raft,what-if.json} tools/gdb "$home"
+there() { make -s -C "$folder" SEEDS=1 "$@"; }
+
+# pasted <label>: runs the command that the last one printed after the label.
+pasted() { (cd "$folder" && sh -c "$(sed -n "s/^ *$1: //p" "$scratch/said" | head -n 1)"); }
+
+expect 0 '^Begin with: ' "$home/build/plain/raftlab" new "$folder"
+cp "$out" "$scratch/said"
+SEEDS=1 RAFT=election expect 0 '^3 passed, 0 failed' pasted 'Begin with'
+expect 2 '^0 passed, 3 failed' there 2A
+cp "$out" "$scratch/said"
+expect 1 '^TestInitialElection2A, seed 1: fail$' pasted replay
+expect 2 '^TestInitialElection2A, seed 1: fail$' there replay
+expect 0 'failure.html' there picture
+cp "$out" "$scratch/said"
+expect 1 '^0 passed, 1 failed' pasted again
+! needs gdb || expect 0 '^The run ends: ' there debug
+expect 0 '^E103' there explain CODE=E103
+expect 0 '^1 passed' there test race RAFT=election TEST=TestInitialElection2A
+mv "$folder/what-if.json" "$folder/what if.json"
+expect 2 ' 1 not applicable$' there run RAFT=election SCENARIO='what if.json'
+expect 0 '^no judge has confirmed' there grade RAFT=election PART=TestInitialElection2A
+expect 0 '^Hand in lab .*/handin/raft.zip$' there handin
+expect 0 '^ok +headers' there doctor
+expect 0 'http://127.0.0.1' until_served there play
+expect 1 '^again: ' "$home/build/plain/raftlab" search --depth 3 -o "$folder/found it.json" \
+    --impl "$build/mutants/raft/03-commits-one-replica-short.so"
+cp "$out" "$scratch/said"
+expect 1 '^0 passed, 1 failed' pasted again
+touch "$home/build/plain/raftlab"
+expect 0 ' -o raft.so$' there raft.so
+expect 0 '^E103' there explain CODE=E103 RAFTLAB="env $lab"
+
 prints 0 ' -fstack-protector-strong ' flags
 run "$lab" flags
 flags=$(cat "$out")

@@ -85,12 +85,16 @@ expect 0 '^ok +headers' student . doctor
 
 KIT=$kit THOROUGH='' tally tests/e2e/stages.sh lock
 
+# From here on, the path has more that make or the shell might take apart.
+mv "$kit" "$kit, it's #1 \$5" && kit+=", it's #1 \$5"
+
 # Each part of the warm-up fails until its own task is done.
 for part in 0A 0B 0C 0D; do
     expect 2 '^fail ' student . $part SEEDS=2
     if [ $part = 0B ]; then
         expect 2 'a lost wake-up' student 0-warmup replay ARGS=--verbose
         expect 0 'failure.html' student 0-warmup picture
+        ! needs gdb || expect 0 '^The run ends: ' student 0-warmup debug
     fi
     tests/stages/cut.sh 0-warmup $part >"$kit/0-warmup/warmup.c"
     expect 0 ' 0 failed$' student . $part
@@ -102,6 +106,11 @@ has 'no connected server became leader'
 cp tests/plugins/compact/raft.c "$kit/raft"
 expect 0 "$everything" student raft grade
 expect 0 'open.json' student raft test SEEDS=1
+expect 0 '^1 passed' student raft race TEST=TestInitialElection2A SEEDS=1
+cp examples/what-if.json "$kit/raft"
+expect 0 '^1 passed' student raft run SEEDS=1
+expect 0 'http://127.0.0.1' until_served student raft play
+expect 0 '^ok +headers' student raft doctor
 expect 0 '^Hand in raft/handin/raft.zip$' student raft handin
 has '^compiled: raft/raft.c$'
 echo 'int size = SIZE;' >"$kit/raft/more.c"

@@ -86,6 +86,8 @@ truncate -s 100 "$s/shards/0.json"
 sed -i 's/"warned":0/"warned":1/' "$s/shards/2.json"
 shows 1 '^2 of 8 shards are missing' merge "$s"
 has 'shard 2: its file is damaged'
+ln -s "$s" "$scratch/my sweep"
+shows 1 "to run them: .* sweep -o '$scratch/my sweep'$" merge "$scratch/my sweep"
 shows 1 '^resuming with 2 of 8' sweep -o "$s"
 same "$s" "after damaged results"
 

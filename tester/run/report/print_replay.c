@@ -2,33 +2,19 @@
  * Layer: tester/run/report. See print_replay.h. */
 #include "tester/run/report/print_replay.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tester/run/setup/policy.h"
+#include "tester/util/text.h"
 
 void print_word(const char *word, FILE *to)
 {
-    static const char plain[] = "-_./=:,@%+";
-    bool quote = word[0] == '\0';
-    for (const char *at = word; *at != '\0'; at++) {
-        quote |= !isalnum((unsigned char)*at) && !strchr(plain, *at);
-    }
-    if (!quote) {
-        fputs(word, to);
-        return;
-    }
-    fputc('\'', to);
-    for (const char *at = word; *at != '\0'; at++) {
-        if (*at == '\'') {
-            fputs("'\\''", to);
-        } else {
-            fputc(*at, to);
-        }
-    }
-    fputc('\'', to);
+    char *quoted = text_for_shell(word);
+    fputs(quoted, to);
+    free(quoted);
 }
 
 void print_command(const struct options *options, const char *command,

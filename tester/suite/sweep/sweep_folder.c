@@ -19,6 +19,7 @@
 #include "tester/run/setup/selection.h"
 #include "tester/util/new_file.h"
 #include "tester/util/program_path.h"
+#include "tester/util/text.h"
 
 /* A plan in the making. */
 struct draft {
@@ -272,9 +273,11 @@ static bool occupy(const char *folder)
     }
     int fd = open(folder, O_RDONLY | O_CLOEXEC);
     if (flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        char *quoted = text_for_shell(folder);
         complain(
             "a sweep is running in %s; 'raftlab merge %s' shows its progress",
-            folder, folder);
+            folder, quoted);
+        free(quoted);
         return false;
     }
     return true;
@@ -323,10 +326,12 @@ static bool holds_same(const char *folder, const struct plan *plan)
     }
     const char *differs = plan_difference(plan, &old);
     if (differs) {
+        char *quoted = text_for_shell(folder);
         complain(
             "%s holds a sweep that differs in \"%s\"; name another folder, "
             "or resume that one: raftlab sweep -o %s",
-            folder, differs, folder);
+            folder, differs, quoted);
+        free(quoted);
     }
     plan_release(&old);
     return !differs;

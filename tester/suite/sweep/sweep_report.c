@@ -109,14 +109,17 @@ static void print_missing(const struct page *page,
 {
     const struct merge *merge = page->merge;
     size_t count = 0;
-    printf("%zu of %zu shards are missing; to run them: %s sweep -o %s",
-           merge->missing, merge->plan->shard_count, options->program,
-           page->folder);
+    printf("%zu of %zu shards are missing; to run them: ", merge->missing,
+           merge->plan->shard_count);
+    print_command(&(struct options){.program = options->program}, "sweep -o",
+                  page->folder, NULL, stdout);
     if (options->sweep.driver) {
-        printf(" --driver %s", options->sweep.driver);
+        fputs(" --driver ", stdout);
+        print_word(options->sweep.driver, stdout);
     }
     if (options->sweep.hosts) {
-        printf(" --hosts %s", options->sweep.hosts);
+        fputs(" --hosts ", stdout);
+        print_word(options->sweep.hosts, stdout);
     }
     putchar('\n');
     for (size_t i = 0; i < merge->plan->shard_count && count < page->shown;

@@ -118,9 +118,21 @@ step_installs() {
     works /usr/local/bin
 }
 
+# Other stages write in the checkout meanwhile, and tar fails if a folder changes
+# while it is read. So tar gets a list of files, some of which may be gone by then.
 copy_sources() {
     mkdir -p "$1"
-    tar -c --anchored --exclude=./{build,.git,raftlab} . | tar -x --no-same-owner -C "$1"
+    source_files | tar -c --ignore-failed-read --null --no-recursion -T - |
+        tar -x --no-same-owner -C "$1"
+}
+
+source_files() {
+    if [ "$(git rev-parse --show-toplevel 2>/dev/null)" = "$(pwd -P)" ]; then
+        git ls-files -zco --exclude-standard
+    else
+        find . -ignore_readdir_race -regextype egrep \
+            -regex '\./(build|\.git|raftlab|report\.json)' -prune -o ! -type d -print0
+    fi
 }
 
 for step in "${@:2}"; do

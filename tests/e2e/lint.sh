@@ -84,6 +84,22 @@ plant tester/cluster/harness/x.c 'include: tester/cluster/harness/ may not inclu
 #include \"tester/run/process/runner.h\""
 plant tester/labs/x.c 'include: tester/labs/ may not include tester/run/process/' "$head
 #include \"tester/run/process/runner.h\""
+# Within a layer, a folder may use the next one, but not the other way round.
+while read -r upper lower; do
+    plant "tester/$upper/x.c" '' "$head
+#include \"tester/$lower/x.h\""
+    plant "tester/$lower/x.c" "include: tester/$lower/ may not include tester/$upper/x.h" "$head
+#include \"tester/$upper/x.h\""
+done <<'T'
+grade/class grade/similar
+grade/similar grade
+suite/sweep suite
+debug/shrink debug/diagnose
+run/report run/setup
+cluster/harness cluster/oracle
+T
+plant sim/heap/x.c 'include: sim/heap/ may not include sim/race/state.h' "$head
+#include \"sim/race/state.h\""
 plant examples/x.c 'include: examples/ sees lab headers only' "$head
 #include \"raftapi/service.h\""
 plant raft/x.c 'write it from the root' "$head
@@ -243,6 +259,8 @@ if needs eslint; then
     echo 'let unused;' >"$tree/old.js"
     git -C "$tree" add -A && git -C "$tree" "${commit[@]}" && git -C "$tree" mv old.js moved.js
     holds "a moved file is not new" env -C "$tree" tools/lint/lint_new.sh HEAD
+    git -C "$tree" "${commit[@]}" && echo 'const rewritten = 1;' >"$tree/moved.js"
+    holds "nor is one that was moved and then rewritten" env -C "$tree" tools/lint/lint_new.sh HEAD~
     echo 'missing();' >"$tree/new.js"
     expect 1 "'missing' is not defined" env -C "$tree" tools/lint/lint_new.sh HEAD
     echo 'document.title = "new";' >"$tree/new.js"
@@ -250,11 +268,16 @@ if needs eslint; then
 fi
 
 # A declaration of one's own does not get past the layers.
-tree tester/cli/x.c "$head"$'\nint upper;' tester/util/x.c "$head"$'\nextern int upper;\nint *use = &upper;'
-for folder in tester/{cli,util}; do
-    mkdir -p "$scratch/tree/build/plain/$folder"
-    cc -c -o "$scratch/tree/build/plain/$folder/x.o" "$scratch/tree/$folder/x.c"
-done
-expect 1 'tester/util/x.o: link: may not use upper' "$lint" "$scratch/tree"
+while read -r upper lower; do
+    tree "$upper/x.c" "$head"$'\nint upper;' "$lower/x.c" "$head"$'\nextern int upper;\nint *use = &upper;'
+    for folder in "$upper" "$lower"; do
+        mkdir -p "$scratch/tree/build/plain/$folder"
+        cc -c -o "$scratch/tree/build/plain/$folder/x.o" "$scratch/tree/$folder/x.c"
+    done
+    expect 1 "$lower/x.o: link: may not use upper" "$lint" "$scratch/tree"
+done <<'T'
+tester/cli tester/util
+tester/run/report tester/run/cage
+T
 
 facts_end

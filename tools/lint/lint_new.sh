@@ -10,6 +10,17 @@ if ! files=$(git diff --name-only --find-renames=30% -l0 --diff-filter=A "$1" --
 fi
 status=0
 
+# A file that was moved and also rewritten no longer resembles its old self, so
+# follow the moves commit by commit.
+moved=$({
+    git log --reverse --format= --name-status --find-renames=30% -l0 --diff-filter=AR "$1..HEAD"
+    git diff --name-status --find-renames=30% -l0 --diff-filter=AR HEAD
+} | awk -F '\t' '
+    $1 == "A" { is_new[$2] = 1 }
+    $1 != "A" { is_new[$3] = is_new[$2] }
+    END { for (file in is_new) if (!is_new[file]) print file }')
+files=$(grep -vxFe "$moved" <<<"$files")
+
 # check <pattern of names> <command...>: {} in the command stands for each file.
 check() {
     sed -nE "/$1/p" <<<"$files" | xargs -r -d '\n' -P "$(nproc)" -I{} "${@:2}" 2>&1 |

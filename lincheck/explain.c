@@ -154,19 +154,21 @@ static void put_response(struct text *text, const struct lin_history *history,
 }
 
 /* between: what to print after the client's number. */
+/* between: follows the client; NULL leaves out one that has only a number. */
 static void put_request(struct text *text, const struct lin_history *history,
                         const struct lin_op *op, const char *between)
 {
     const struct lin_signature *signature = signature_of(history->model, op);
-    text_put(text, "client ");
     if (op->client_name != VALUE_NIL) {
         enum { COLUMNS = 40 };
         struct bytes name = values_bytes(history->values, op->client_name);
+        text_put(text, "client ");
         put_bytes(text, bytes_of(name.data, fitting(name, COLUMNS, false)));
-    } else {
-        text_put(text, "%u", op->client);
+        text_put(text, "%s", between ? between : "  ");
+    } else if (between) {
+        text_put(text, "client %u%s", op->client, between);
     }
-    text_put(text, "%s%s", between, signature->name);
+    text_put(text, "%s", signature->name);
     if (signature->takes == LIN_CHANGE) {
         text_put(text, " ");
         put_value(text, history, op->expected);
@@ -194,6 +196,15 @@ void lin_op_text(const struct lin_history *history, size_t number, char *buffer,
     LAB_ASSERT(number < history->count);
     struct text text = {buffer, buffer + bytes};
     put_op(&text, history, &history->ops[number]);
+}
+
+void lin_op_brief(const struct lin_history *history, size_t number,
+                  char *buffer, size_t bytes)
+{
+    LAB_ASSERT(number < history->count);
+    struct text text = {buffer, buffer + bytes};
+    put_request(&text, history, &history->ops[number], NULL);
+    put_response(&text, history, &history->ops[number]);
 }
 
 bool lin_op_times(const struct lin_history *history, size_t number,

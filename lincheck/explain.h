@@ -16,6 +16,10 @@ typedef void (*lin_time_text)(int64_t at, char *text, size_t bytes);
 void lin_op_text(const struct lin_history *history, size_t op, char *text,
                  size_t bytes);
 
+/* The same without the number of the client: append "x 1 4 y". */
+void lin_op_brief(const struct lin_history *history, size_t op, char *text,
+                  size_t bytes);
+
 /* Return the times of call and return. False: the operation is open. */
 bool lin_op_times(const struct lin_history *history, size_t op, int64_t *call,
                   int64_t *ret);

@@ -28,7 +28,7 @@ static void draw(const struct searching *search, const char *path,
                              .run = search->run};
     job.run.seed = search->finding.seed;
     picture_path(path, ".json", page);
-    if (picture_take(job, search->impl_path, again, page)) {
+    if (picture_take(job, search->impl_path, again, search->options, page)) {
         printf("picture: %s\n", page);
     } else {
         complain("cannot write %s: %s", page, strerror(errno));

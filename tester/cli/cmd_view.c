@@ -16,7 +16,8 @@ typedef void (*writer)(struct tape *tape, FILE *to);
 
 static void write_html(struct tape *tape, FILE *to)
 {
-    picture_write(tape, NULL, to);
+    struct page page = picture_page(tape, NULL, NULL);
+    page_write(&page, to);
 }
 
 static void write_json(struct tape *tape, FILE *to)

@@ -240,7 +240,8 @@ const char *live_call(struct cluster *c, const struct scenario_step *step)
     default:
         return cluster_submit(c, server, step_value(c, step)).is_leader
                    ? NULL
-                   : "the server did not take the command";
+                   : "the server refused the command, as only a leader takes "
+                     "one";
     }
 }
 

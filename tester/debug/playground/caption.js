@@ -1,16 +1,9 @@
 // caption.js - the two lines above the ring: the step, and what came of it.
-/* global STORIES, data, session, view, sentence, html, put */
+/* global STORIES, data, session, view, sentence, beginsLife, html, put */
 /* exported showCaption, isStory */
 
 // Events that explain a step, with the most important ones first.
 const EFFECTS = [['fault', 'submit', 'snapshot', 'state'], ['apply'], ['message'], ['late']];
-
-// A picture's sentences have details that would distract here.
-const SHORTER = [
-    [/; (reply: still on its way|no reply)$|, sent at [\d.]+ s|: \S+, of term \d+, saved on .*/g, ''],
-    [/the late /, 'the '], [/^(cut|open): (.*)/, (_, is, link) => `the link ${link} is ${is}`],
-    [/^[a-z]{3}/, start => start[0].toUpperCase() + start.slice(1)], [/$/, '.'],
-];
 
 const WITHOUT_EFFECT = {
     lose: 'The message is lost.',
@@ -19,22 +12,23 @@ const WITHOUT_EFFECT = {
 };
 
 const isStory = ({title}) => STORIES.some(story => story.title === title);
-const shorten = text => SHORTER.reduce((text, [from, to]) => text.replace(from, to), text);
+const asSentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`;
 
 // One click may have added several steps.
 function effectsText(said) {
     const {scenario, position, clickedAt} = session, step = scenario.steps[position - 1];
-    if (step.do === 'partition') return shorten(said);
+    if (step.do === 'partition') return asSentence(said);
     const events = view.told.filter(event => event.step > Math.min(clickedAt, position - 1) &&
-        (step.do === 'restart' || !/ begins in /.test(sentence(view.run, event))));
+        (step.do === 'restart' || !beginsLife(event)));
+    const run = {...view.run, brief: true};
     return EFFECTS.map(kinds => events.filter(event => kinds.includes(event.kind)).slice(-2))
-        .find(found => found.length)?.map(event => shorten(sentence(view.run, event))).join(' ') ??
+        .find(found => found.length)?.map(event => asSentence(sentence(run, event))).join(' ') ??
         WITHOUT_EFFECT[step.do] ?? 'No role or log changes.';
 }
 
 function captionOfStep(whole, hasEnded) {
     const {scenario, position, ends} = session, {note} = scenario.steps[position - 1];
-    const said = whole.steps[position - 1].replace('held message', 'message').replace(' (number 1)', '');
+    const said = whole.steps[position - 1];
     const refused = ends[position]?.refused;
     return [`Step ${position} of ${scenario.steps.length}: ${said}` +
                 (note && data.impl && isStory(scenario) ? '. With the reference Raft, this happens:' : ''),

@@ -1,7 +1,8 @@
 // play.js - the playground's stage, menu and keys. It comes last, and starts the page.
 /* global STORIES, data, views, painters, actions, onClick, openTab, show, html, put, byId, utf8,
           renamed, view, showCaption, isStory, inTurn, runUpTo, session, lastPosition, openScenario, addSteps, moveToStep,
-          watchEdits, saveScenario, savePage, controls, showControls, showRing, showServers */
+          watchEdits, saveScenario, savePage, controls, showControls, showRing, showServers,
+          stateAt, stateText */
 /* exported redraw */
 
 const SIZES = [3, 5, 7]; // of new clusters
@@ -159,13 +160,13 @@ function startMenu() {
 }
 
 // Each state gets two lines, so that the rows keep their height. A snapshot is shown in the log.
-function adaptTable() {
+function adaptTable({run, cursor}) {
     const [heading, ...rows] = byId('servers').querySelectorAll('tr');
     if (heading?.children[2]?.textContent > 1) heading.children[1].textContent = 'earlier: …';
-    for (const {children: [, state, ...cells]} of rows) {
-        const [, text, snapshot = 0] = state.textContent.match(/^(.*?)(?:, snapshot (\d+))?$/);
-        state.title = state.textContent;
-        state.textContent = text.replace(/(term \d+), /, '$1\n');
+    for (const [lane, {children: [, words, ...cells]}] of rows.entries()) {
+        const {save, ...state} = stateAt(run, lane, cursor), snapshot = save?.snapshot ?? 0;
+        words.title = words.textContent;
+        words.textContent = stateText(state, '\n');
         for (const cell of cells) {
             if (cell.textContent || +heading.children[cell.cellIndex].textContent > snapshot) continue;
             cell.replaceWith(html('td', {class: 'covered', title: 'in the snapshot'}, 'snap'));

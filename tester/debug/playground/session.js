@@ -76,8 +76,7 @@ function finishRun(result, clicked) {
     if (!session.notice) takeResult(result);
     const refused = result.runs && session.ends[session.scenario.steps.length]?.refused;
     if (clicked && (refused || !result.runs)) {
-        const why = refused?.replace(/did not take the command/, 'refused the command, as only a leader takes one');
-        Object.assign(session, session.shown, why && {notice: `That step cannot be played: ${why}.`});
+        Object.assign(session, session.shown, refused && {notice: `That step cannot be played: ${refused}.`});
     }
     remember();
     redraw();

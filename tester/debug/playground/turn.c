@@ -63,7 +63,7 @@ static void write_picture(const struct options *options, struct tape *tape,
         print_command(options, "run", scenario_name, NULL, command);
         fclose(command);
     }
-    struct page page = picture_page(tape, again);
+    struct page page = picture_page(tape, again, options);
     putc(',', to);
     page_write_runs(&page, to);
 }

@@ -332,6 +332,8 @@ static void write_page(struct story *story, FILE *to)
     struct page page = {
         .shrunk = tab_of(story->part, story->again, &mark),
         .whole = tab_of(story->whole, replay, &story->mark),
+        .program = options->program,
+        .impl = options->impl,
         .rule_says = rule_of(key->kind, key->rule)->says,
     };
     if (page.shrunk.tape || page.whole.tape) {

@@ -47,7 +47,7 @@ function rowReaders(run) {
         (at, [topic, line]) =>
             ({kind: 'log', words: `${text(topic)}: ${text(line)}`}),
         (at, [words, key], duration, order, wrong) => ({
-            kind: 'op', words: text(words).replace(/^client \d+ +/, ''),
+            kind: 'op', words: text(words),
             key: text(key), sent: at, returned: after(at, duration), order, wrong}),
         (at, items, index = 0) => ({kind: 'snapshot', index}),
         () => ({kind: 'gap'}),
@@ -180,10 +180,10 @@ function findContradictions(run) {
     // A batch of entries is applied at one instant.
     const lastApply = run.events.findLast(event => event.kind === 'apply');
     const reads = run.rule === 'no stale read' && run.events.findLast(event => event.name === 'raft_read');
+    const loses = run.rule === 'no committed command is lost' && run.events.findLast(event => event.kind === 'save');
     for (const event of run.events) {
         const elected = event.role === 'leader' && event.old.role !== 'leader';
-        const loses = event.kind === 'save' && run.what?.includes(`server ${event.lane} has now removed`);
-        if ((event === lastApply && !reads || event === reads || elected || loses) && event.at === run.end && run.verdict === 'fail') {
+        if ((event === lastApply && !reads || event === reads || elected || event === loses) && event.at === run.end && run.verdict === 'fail') {
             event.wrong = true;
         }
         if (event.kind === 'apply' && !event.snapshot) {

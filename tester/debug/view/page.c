@@ -81,7 +81,8 @@ static void write_head(const struct page_run *run, FILE *to)
     write_scenario(head->scenario, to);
 }
 
-static void write_run(const struct page_run *run, size_t budget, FILE *to)
+static void write_run(const struct page *page, const struct page_run *run,
+                      size_t budget, FILE *to)
 {
     struct view_sheet sheet = {.focus = INT64_MAX};
     struct contents contents = {.sheet = &sheet};
@@ -93,6 +94,8 @@ static void write_run(const struct page_run *run, size_t budget, FILE *to)
         sheet.focus = (int64_t)(run->mark_ns / SIM_US);
     }
     putc('{', to);
+    write_member("program", page->program, to);
+    write_member("impl_path", page->impl, to);
     write_head(run, to);
     sheet_write(&sheet, budget, to);
     putc('}', to);
@@ -124,11 +127,11 @@ void page_write_runs(const struct page *page, FILE *to)
     write_member("rule_says", page->rule_says, to);
     fputs("\"runs\":[", to);
     if (page->shrunk.tape) {
-        write_run(&page->shrunk, SHRUNK_BYTES, to);
+        write_run(page, &page->shrunk, SHRUNK_BYTES, to);
     }
     if (page->whole.tape) {
         fputs(page->shrunk.tape ? "," : "", to);
-        write_run(&page->whole, WHOLE_BYTES, to);
+        write_run(page, &page->whole, WHOLE_BYTES, to);
     }
     putc(']', to);
 }

@@ -22,7 +22,9 @@ struct page_run {
 
 struct page {
     struct page_run shrunk, whole; /* at least one */
-    const char *rule_says;         /* the broken rule in words; may be NULL */
+    const char *program,
+        *impl;             /* as typed, for further commands; may be NULL */
+    const char *rule_says; /* the broken rule in words; may be NULL */
 };
 
 /* Read the tapes to their ends, and write the page. Errors are left in the

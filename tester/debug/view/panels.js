@@ -10,9 +10,8 @@ function shellWord(text) {
 }
 
 function commandLine(run, command, name) {
-    const impl = run.again.match(/ --impl ([\w./-]+)( |$)/)?.[1] ?? './' + run.impl;
-    const program = run.again.match(/^([\w./-]+) /)?.[1] ?? 'raftlab';
-    return [program, command, name, '--seed', run.seed,
+    const impl = run.impl_path || './' + run.impl;
+    return [run.program || 'raftlab', command, name, '--seed', run.seed,
             ...run.policy === 'random' ? [] : ['--policy', run.policy],
             ...run.race ? ['--race'] : [], '--impl', impl].map(shellWord).join(' ');
 }
@@ -23,15 +22,6 @@ function leftOutText(run) {
     const parts = run.left_out.map((count, i) => count && `${count} ${kinds[i]}`).filter(Boolean);
     return parts.length > 0 && `Left out to keep this file small: ${parts.join('; ')}. ` +
         'They are those farthest from the end and from where the page opens.';
-}
-
-// What is red, and where the entries that the verdict names were taken.
-function cluesOf(run) {
-    const indexes = run.what?.match(/indexes (\d+) and (\d+)/)?.slice(1) ?? [];
-    const taken = indexes.map(index => run.events.findLast(
-        event => event.kind === 'submit' && event.index === +index));
-    return run.events.filter(event =>
-        event.kind === 'mark' || event.wrong && event.lane >= 0 || taken.includes(event));
 }
 
 function showHead(run, ruleSays) {
@@ -49,7 +39,7 @@ function showHead(run, ruleSays) {
         run.seed && html('p', {class: 'faint'},
             html('code', {}, run.again || commandLine(run, 'replay', run.test)),
             !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`));
-    const clues = cluesOf(run);
+    const clues = run.events.filter(event => event.kind === 'mark' || event.wrong && event.lane >= 0);
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
              event.kind === 'mark' ? 'the marked moment' : sentence(run, event))));
@@ -59,7 +49,8 @@ function showHead(run, ruleSays) {
         report('In your code', run.places || run.where, true),
         report('Details of the verdict', run.notes, true),
         report('Warnings, which may be the cause', run.failed && run.advice, true),
-        report('Threads at the end', run.threads, !run.places && /lock|timeout/.test(run.verdict)));
+        report('Threads at the end', run.threads,
+               !run.places && ['deadlock', 'livelock', 'timeout'].includes(run.verdict)));
     byId('legend').hidden = byId('dull').parentNode.hidden = !run.servers;
 }
 
@@ -78,11 +69,11 @@ function appliedLog(state) {
     return log.reverse();
 }
 
-function stateText({role, term, cut, paused, commit, last, save, leftOut}) {
-    return [role === 'down' ? role : `${role}, term ${term}`, cut && 'cut off',
-            paused && 'paused',
-            leftOut ? 'its log is left out here' : commit >= 0 && `commit ${commit}, last ${last}`,
-            save?.snapshot && `snapshot ${save.snapshot}`].filter(Boolean).join(', ');
+function stateText({role, term, cut, paused, commit, last, save, leftOut}, gap = ', ') {
+    const rest = [cut && 'cut off', paused && 'paused',
+                  leftOut ? 'its log is left out here' : commit >= 0 && `commit ${commit}, last ${last}`,
+                  save?.snapshot && `snapshot ${save.snapshot}`].filter(Boolean).join(', ');
+    return (role === 'down' ? role : `${role}, term ${term}`) + (rest && gap + rest);
 }
 
 function showServers({run, cursor}) {

@@ -17,7 +17,8 @@ void picture_path(const char *file, const char *ending, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%.*s.html", (int)stem, file);
 }
 
-struct page picture_page(struct tape *tape, const char *again)
+struct page picture_page(struct tape *tape, const char *again,
+                         const struct options *options)
 {
     const struct tape_head *head = tape_head(tape);
     const struct rule *rule = head->rule ? rule_find(head->rule) : NULL;
@@ -25,13 +26,9 @@ struct page picture_page(struct tape *tape, const char *again)
         rule = rule_find(head->verdict);
     }
     return (struct page){.whole = {.tape = tape, .again = again},
+                         .program = options ? options->program : NULL,
+                         .impl = options ? options->impl : NULL,
                          .rule_says = rule ? rule->says : NULL};
-}
-
-void picture_write(struct tape *tape, const char *again, FILE *to)
-{
-    struct page page = picture_page(tape, again);
-    page_write(&page, to);
 }
 
 struct take {
@@ -80,7 +77,7 @@ struct tape *picture_record(struct runner_job job, const char *impl,
 }
 
 bool picture_take(struct runner_job job, const char *impl, const char *again,
-                  const char *path)
+                  const struct options *options, const char *path)
 {
     struct new_file file;
     FILE *events = tmpfile();
@@ -91,7 +88,8 @@ bool picture_take(struct runner_job job, const char *impl, const char *again,
         job, impl, (struct runner_options){.limit_s = 0}, events, NULL);
     bool written = tape && new_file_open(&file, path) == LAB_OK;
     if (written) {
-        picture_write(tape, again, file.stream);
+        struct page page = picture_page(tape, again, options);
+        page_write(&page, file.stream);
         written = new_file_keep(&file) == LAB_OK;
     }
     int reason = errno;

@@ -7,16 +7,15 @@
 
 #include "tester/debug/view/page.h"
 #include "tester/run/process/runner.h"
+#include "tester/run/setup/options.h"
 
 /* The page beside a file: its path with ".html" in place of this ending. */
 void picture_path(const char *file, const char *ending, char path[PATH_MAX]);
 
-/* Write the page of a tape. again: the command that repeats the run, or NULL.
- * Errors are left in the stream and in the tape. */
-void picture_write(struct tape *tape, const char *again, FILE *to);
-
-/* The same page as data, which borrows both arguments. */
-struct page picture_page(struct tape *tape, const char *again);
+/* The page of a tape, which borrows the arguments. again: the command that
+ * repeats the run; options: those of that command. Both may be NULL. */
+struct page picture_page(struct tape *tape, const char *again,
+                         const struct options *options);
 
 /* Run a job in the cage and wait for it, with the limits and the stop flag of
  * these options. events is an empty file, which must stay open until the caller
@@ -29,6 +28,6 @@ struct tape *picture_record(struct runner_job job, const char *impl,
 /* Run a job in the cage, and write its page. impl: the path of the plug-in.
  * False: errno says why there is none. */
 bool picture_take(struct runner_job job, const char *impl, const char *again,
-                  const char *path);
+                  const struct options *options, const char *path);
 
 #endif

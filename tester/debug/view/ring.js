@@ -66,7 +66,8 @@ function linksSentence(run, {words, before}) {
             if (back !== backBefore) note(back, `${b}→${a}`);
         }
     }
-    return [...changed].map(([is, links]) => `${is}: ${links.join(', ')}`).join('; ');
+    return [...changed].map(([is, links]) => run.brief && links.length === 1
+        ? `the link ${links[0]} is ${is}` : `${is}: ${links.join(', ')}`).join('; ');
 }
 
 function ringPoint(run, server) {

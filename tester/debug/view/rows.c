@@ -477,7 +477,7 @@ static struct row *add_op(struct view_sheet *sheet,
     key.size = key.size < sizeof(text) ? key.size : sizeof(text);
     quote_bytes(key, sheet_draft(sheet));
     row.item[1] = sheet_item(sheet, NULL);
-    lin_op_text(history, op, text, sizeof(text));
+    lin_op_brief(history, op, text, sizeof(text));
     row.item[0] = sheet_text(sheet, text);
     if (lin_op_times(history, op, &call, &ret)) {
         row.number[0] =

@@ -1,4 +1,4 @@
-// story.js - events in sentences.
+// story.js - events in sentences. If a run is `brief`, they leave out details.
 
 // In the order of enum labrpc_why.
 const WHYS = ['still on its way', 'out of reach', 'lost', 'dropped by the test',
@@ -57,16 +57,17 @@ function messageSentence(run, message) {
         : `${to} ${yes === false ? 'refuses' : 'gets'} ${what}`) +
         (yes === false && message.repeats > 1 ? `, after ${message.repeats} equal requests` : '') +
         (message.wrong ? ', its second vote in this term' : '') +
-        (message.arrived - message.sent > LATE_US
+        (!run.brief && message.arrived - message.sent > LATE_US
             ? `, sent at ${timeText(run, message.sent)} s` : '') +
-        (message.returned !== undefined ? '' : message.reply ? `; reply: ${why}` : '; no reply');
+        (message.returned !== undefined || run.brief && !(message.reply && message.why) ? ''
+            : message.reply ? `; reply: ${why}` : '; no reply');
 }
 
 function lateReplySentence(run, event) {
     const {message} = event, {term, yes} = gist(run, message);
     const now = stateAt(run, event.lane, event)?.term;
     return `${hostName(run, event.lane)}${term < now ? `, now in term ${now},` : ''} gets ` +
-        `the late ${yes === undefined ? 'reply' : yes ? '“yes”' : '“no”'} of ` +
+        `the ${run.brief ? '' : 'late '}${yes === undefined ? 'reply' : yes ? '“yes”' : '“no”'} of ` +
         `${hostName(run, message.to)} to its ${message.method}${term ? ' of term ' + term : ''}`;
 }
 
@@ -78,6 +79,7 @@ function commitSentence(run, event) {
         logOf(run, save, entry => entry.index <= commit).find(entry => entry.index === commit));
     const entry = entries[peers.indexOf(lane)];
     if (!entry) return `commits up to index ${commit}`;
+    if (run.brief) return `commits index ${commit} in term ${term}`;
     const copies = states.filter(({save}, i) =>
         entries[i]?.term === entry.term || save?.snapshot >= commit).length;
     return `commits index ${commit} in term ${term}: ` +
@@ -86,9 +88,11 @@ function commitSentence(run, event) {
             : `, saved on ${copies} of ${peers.length} servers`);
 }
 
+const beginsLife = ({old, commit, role}) => role === 'follower' && old.commit < 0 && commit >= 0;
+
 function stateSentence(run, event) {
     const {old, role, term} = event;
-    if (old.commit < 0 && event.commit >= 0 && role === 'follower') {
+    if (beginsLife(event)) {
         return `begins in term ${term}, with last index ${event.last}` +
             (old.last === undefined ? '' : ` (before: term ${old.term}, last index ${old.last})`);
     }

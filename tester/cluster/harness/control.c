@@ -97,18 +97,12 @@ static void crash_stopped(void *argument)
     }
 }
 
-static const char *const point_text[] = {
-    [SIM_BEFORE_SAVE] = "before save",   [SIM_AFTER_SAVE] = "after save",
-    [SIM_BEFORE_SEND] = "before send",   [SIM_AFTER_SEND] = "after send",
-    [SIM_BEFORE_REPLY] = "before reply", [SIM_AFTER_REPLY] = "after reply",
-};
-
 void crash_at(struct cluster *c, int server, enum sim_stop_point point,
               uint64_t nth)
 {
     tell_step(
         "crash_at", server,
-        ARGS(WORD("point", point, point_text[point]), NUMBER("nth", nth)));
+        ARGS(WORD("point", point, stop_point_text(point)), NUMBER("nth", nth)));
     sim_node_stop_at(node_of(c, server), point, nth, crash_stopped,
                      lab_server(c->lab, server));
 }

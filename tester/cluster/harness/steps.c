@@ -1,25 +1,114 @@
-/* steps.c - what a test did to its servers last, for the text of a failure.
+/* steps.c - the steps of a test: their table, their words, and the last ones.
  * Layer: tester/cluster/harness. See steps.h. */
 #include "tester/cluster/harness/steps.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/node.h"
+#include "tester/cluster/harness/observe.h"
+
+#define MUTE            .sentence = NULL,
+#define SAYS(text)      .sentence = (text),
+#define OR(n, is, text) .argument = (n), .value = (is), .otherwise = (text),
+#define DID(verb)       .did = (verb),
+#define STEP(id, word, bits, words, ...)                                       \
+    {.kind = STEP_##id, .name = (word), .traits = (bits), words},
+static const struct step_type types[] = {
+#include "tester/cluster/harness/steps.def"
+    {.kind = STEP_KINDS, .name = ""},
+};
+
+/* Every step of every run comes here, and the first letters mostly tell. */
+const struct step_type *step_type_of(const char *name)
+{
+    const struct step_type *type = types;
+    while (type->kind != STEP_KINDS &&
+           (name[0] != type->name[0] || name[1] != type->name[1] ||
+            strcmp(name, type->name) != 0)) {
+        type++;
+    }
+    return type;
+}
+
+/* ---- Sentences ------------------------------------------------------------*/
+
+struct step_facts step_facts_of(int server, const struct step_arg *args)
+{
+    struct step_facts facts = {.server = server};
+    for (int i = 0; i < STEP_ARGS && args[i].name; i++) {
+        facts.args[i] = args[i].value;
+    }
+    return facts;
+}
+
+const char *stop_point_text(int64_t point)
+{
+    static const char *const texts[SIM_STOP_POINTS] = {
+        [SIM_BEFORE_SAVE] = "before save",   [SIM_AFTER_SAVE] = "after save",
+        [SIM_BEFORE_SEND] = "before send",   [SIM_AFTER_SEND] = "after send",
+        [SIM_BEFORE_REPLY] = "before reply", [SIM_AFTER_REPLY] = "after reply",
+    };
+    return texts[(unsigned)point % SIM_STOP_POINTS];
+}
+
+/* The code under test can write to its tape. */
+static void put_quoted(struct text *text, struct bytes bytes)
+{
+    enum { SHOWN = 24 };
+    text_put(text, "\"");
+    for (size_t i = 0; i < bytes.size && i < SHOWN; i++) {
+        text_put(text, "%c", isprint(bytes.data[i]) ? bytes.data[i] : '?');
+    }
+    text_put(text, "%s\"", bytes.size > SHOWN ? "..." : "");
+}
+
+static void put_set(struct text *text, uint64_t set)
+{
+    for (const char *before = ""; set != 0; set &= set - 1, before = ", ") {
+        text_put(text, "%s%d", before, __builtin_ctzll(set));
+    }
+}
+
+void step_say(struct text *text, const struct step_type *type,
+              const struct step_facts *facts)
+{
+    const int64_t *args = facts->args;
+    const char *at = type->otherwise && args[type->argument] == type->value
+                         ? type->otherwise
+                         : type->sentence;
+    for (; at && *at != '\0'; at++) {
+        if (*at == '#') {
+            text_put(text, "{");
+            put_set(text, (uint32_t)args[*++at - '0']);
+            text_put(text, "}");
+        } else if (*at == '~') {
+            text_put(text, "%.1f ms", (double)args[*++at - '0'] / 1e6);
+        } else if (*at == '@') {
+            text_put(text, "%s", stop_point_text(args[*++at - '0']));
+        } else if (*at != '$') {
+            text_put(text, "%c", *at);
+        } else if (*++at == 's') {
+            text_put(text, "%d", facts->server);
+        } else if (*at == 'c') {
+            text_put(text, facts->server < 0 ? "a clerk" : "server %d",
+                     facts->server);
+        } else if (*at == 'k' || *at == 'v') {
+            put_quoted(text, *at == 'k' ? facts->key : facts->value);
+        } else {
+            text_put(text, "%" PRId64, args[*at - '0']);
+        }
+    }
+}
+
+/* ---- The last steps -------------------------------------------------------*/
 
 /* Steps this close to each other are one go: only scheduling lies between. */
 static const sim_ns one_go = 10 * SIM_MS;
-
-static const struct {
-    const char *name, *did;
-} kinds[] = {
-#define STEP_KIND(kind, name, did) [kind] = {name, did},
-    STEPS(STEP_KIND)
-#undef STEP_KIND
-};
-enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };
 
 /* Add a step to one server. */
 static void add(struct steps *steps, enum step_kind kind, int server)
@@ -74,58 +163,38 @@ static bool is_news(struct steps *steps, enum step_kind kind, int server,
     }
 }
 
-/* Most steps are of no kind, and their first letters tell. */
-static bool is_named(const char *name, const char *wanted)
-{
-    return name[0] == wanted[0] && name[1] == wanted[1] &&
-           strcmp(name, wanted) == 0;
-}
-
 void steps_note(struct steps *steps, int servers, const char *name, int server,
                 int64_t argument)
 {
     uint64_t some = (uint64_t)argument; /* of a partition: one side */
-    bool all = is_named(name, "connect_all");
-    size_t kind = 0;
-    while (!all && kind < KINDS && !is_named(name, kinds[kind].name)) {
-        kind++;
-    }
-    for (int i = 0; server < 0 && i < servers && kind < KINDS; i++) {
+    const struct step_type *type = step_type_of(name);
+    enum step_kind kind = type->kind;
+    bool all = kind == STEP_CONNECT_ALL;
+    for (int i = 0; server < 0 && i < servers; i++) {
         if (all || (kind == STEP_PARTITION && (some >> i & 1))) {
             steps->cut &= ~(UINT64_C(1) << i);
             add(steps, all ? STEP_CONNECT : STEP_PARTITION, i);
         }
     }
-    if (server >= 0 && kind < KINDS && is_news(steps, kind, server, argument)) {
-        add(steps, (enum step_kind)kind, server);
+    if (server >= 0 && type->did && is_news(steps, kind, server, argument)) {
+        add(steps, kind, server);
     }
 }
 
-static size_t put_step(const struct step *step, int servers, char *text,
-                       size_t bytes)
+static void put_step(struct text *text, const struct step *step, int servers)
 {
-    size_t used = 0;
+    const char *did = types[(unsigned)step->kind % STEP_KINDS].did;
     bool many = (step->servers & (step->servers - 1)) != 0;
     bool all = servers > 0 && servers < 64 &&
                step->servers == (UINT64_C(1) << servers) - 1;
-    used += (size_t)snprintf(text, bytes, "%s %sserver%s",
-                             kinds[(unsigned)step->kind % KINDS].did,
-                             all ? "all " : "", many || all ? "s" : "");
-    const char *before = " ";
-    for (int i = 0; !all && i < 64 && used < bytes; i++) {
-        if (step->servers >> i & 1) {
-            used +=
-                (size_t)snprintf(text + used, bytes - used, "%s%d", before, i);
-            before = ", ";
-        }
-    }
-    if (used < bytes) {
-        used += (size_t)snprintf(
-            text + used, bytes - used, "%s at %.3f s",
-            step->kind == STEP_PARTITION ? " from the others" : "",
-            (double)step->at / 1e9);
-    }
-    return used;
+    text_put(text, "%s %s", did ? did : "changed",
+             all    ? "all servers"
+             : many ? "servers "
+                    : "server ");
+    put_set(text, all ? 0 : step->servers);
+    text_put(text, "%s at %.3f s",
+             step->kind == STEP_PARTITION ? " from the others" : "",
+             (double)step->at / 1e9);
 }
 
 void steps_text(const struct steps *steps, int servers, char *text,
@@ -140,15 +209,10 @@ void steps_text(const struct steps *steps, int servers, char *text,
             shown[count++] = step;
         }
     }
-    size_t used = 0;
+    struct text to = {text, text + bytes};
     text[0] = '\0';
-    while (count > 0 && used < bytes) {
-        if (used > 0) {
-            used += (size_t)snprintf(text + used, bytes - used, ", then ");
-        }
-        if (used < bytes) {
-            used +=
-                put_step(shown[--count], servers, text + used, bytes - used);
-        }
+    while (count > 0) {
+        put_step(&to, shown[--count], servers);
+        text_put(&to, "%s", count > 0 ? ", then " : "");
     }
 }

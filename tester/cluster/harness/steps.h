@@ -1,26 +1,67 @@
-/* steps.h - what a test did to its servers last, for the text of a failure.
- * Layer: tester/cluster/harness; includes base and sim. Plain data in the
- * verdict, so that it survives a crash of the process. */
+/* steps.h - the steps of steps.def, and those that a test took last, for the
+ * text of a failure.
+ * Layer: tester/cluster/harness; includes base and sim. struct steps is plain
+ * data in the verdict, so that it survives a crash of the process. */
 #ifndef TESTER_CLUSTER_HARNESS_STEPS_H
 #define TESTER_CLUSTER_HARNESS_STEPS_H
 
+#include "base/text.h"
 #include "sim/sim.h"
 
-/* kind, name of the step (observe.h), what the test did */
-#define STEPS(X)                                                               \
-    X(STEP_CONNECT, "connect", "connected")                                    \
-    X(STEP_DISCONNECT, "disconnect", "disconnected")                           \
-    X(STEP_CRASH, "crash", "crashed")                                          \
-    X(STEP_RESTART, "start", "restarted")                                      \
-    X(STEP_PARTITION, "partition", "separated")                                \
-    X(STEP_PAUSE, "pause", "paused")                                           \
-    X(STEP_RESUME, "resume", "resumed")
-
 enum step_kind {
-#define STEP_ENUM(kind, name, did) kind,
-    STEPS(STEP_ENUM)
-#undef STEP_ENUM
+#define STEP(kind, ...) STEP_##kind,
+#include "tester/cluster/harness/steps.def"
+#undef STEP
+    STEP_KINDS
 };
+
+enum step_trait {
+    AT_SERVER = 1,   /* it needs one */
+    IS_WORKLOAD = 2, /* a command, a question or a clerk's call: no fault */
+    SLOWS = 4,       /* after it, a correct server may be slow or silent */
+    UNSETTLES = 8,   /* what happened before it explains no later wait */
+    STEERS = 16,     /* by the hundred: a picture shows only what comes of it */
+    IS_ROUTINE = 32, /* a diagnosis does not tell it */
+    IS_TRAP = 64,    /* nor that it is taken back */
+};
+
+struct step_type {
+    enum step_kind kind;
+    unsigned traits;
+    const char *name, *did, *sentence, *otherwise;
+    int argument, value; /* for which `otherwise` holds */
+};
+
+/* Never NULL: an unknown name has kind STEP_KINDS, no traits and no words. */
+const struct step_type *step_type_of(const char *name);
+
+enum { STEP_ARGS = 6 };
+
+/* What a sentence is filled with. It may come from any tape. */
+struct step_facts {
+    int server;
+    int64_t args[STEP_ARGS];
+    struct bytes key, value;
+};
+
+/* Of a step as listeners hear it. */
+struct step_arg;
+struct step_facts step_facts_of(int server, const struct step_arg *args);
+
+/* Append "server 0 crashes"; nothing if the type has no sentence. */
+void step_say(struct text *text, const struct step_type *type,
+              const struct step_facts *facts);
+
+/* "before save", of an enum sim_stop_point. */
+const char *stop_point_text(int64_t point);
+
+/* The kinds that a verdict may hold. */
+#define STEPS(X)                                                               \
+    X(STEP_CONNECT, , )                                                        \
+    X(STEP_DISCONNECT, , )                                                     \
+    X(STEP_CRASH, , )                                                          \
+    X(STEP_RESTART, , )                                                        \
+    X(STEP_PARTITION, , ) X(STEP_PAUSE, , ) X(STEP_RESUME, , )
 
 enum { STEPS_KEPT = 8, STEPS_SHOWN = 3 };
 

@@ -186,180 +186,44 @@ static void do_rsm_submit(const struct making *m)
     }
 }
 
-/* ---- The table ------------------------------------------------------------*/
+/* ---- Repeating ------------------------------------------------------------*/
 
 /* Limits of arguments. */
 #define ANY     0, INT64_MAX
 #define YES     0, 1
-#define SERVERS 0, -1 /* the number of one */
-#define NUMBERS                                                                \
-    0, 100000 /* of threads and clients: more than a run can have              \
-               */
-#define DELAYS 0, 4 * SIM_SECOND
-#define SHARES 0, 1000
-#define RATES  1, 1000000
-#define CLOCKS -1000000000, 1000000000 /* milliseconds: 11 days */
+#define SERVERS 0, -1     /* the number of one */
+#define NUMBERS 0, 100000 /* more threads or clients than a run can have */
+#define DELAYS  0, 4 * SIM_SECOND
+#define SHARES  0, 1000
+#define RATES   1, 1000000
+#define CLOCKS  -1000000000, 1000000000 /* milliseconds: 11 days */
 
-static const struct call_kind {
-    const char *name;
-    bool on_server;
+#define NONE                                                                   \
+    {                                                                          \
+        NULL, ANY                                                              \
+    }
+
+static const struct maker {
     void (*make)(const struct making *making);
     struct {
         const char *name;
         int64_t least, most;
-    } args[CALL_ARGS];
-} kinds[] = {
-    {"sleep", false, do_sleep, {{"ns", ANY}}},
-    {"spawn", false, do_spawn, {{"thread", NUMBERS}}},
-    {"join", false, do_join, {{"thread", NUMBERS}}},
-    {"crash", true, do_crash, {{NULL, ANY}}},
-    {"shut_down", true, do_shut_down, {{NULL, ANY}}},
-    {"start", true, do_start, {{"life", ANY}}},
-    {"connect", true, do_connect, {{NULL, ANY}}},
-    {"disconnect", true, do_disconnect, {{NULL, ANY}}},
-    {"connect_all", false, do_connect_all, {{NULL, ANY}}},
-    {"partition", false, do_partition, {{"side", ANY}}},
-    {"set_reliable", false, do_set_reliable, {{"yes", YES}}},
-    {"allow_loss",
-     false,
-     do_allow_loss,
-     {{"from", NUMBERS}, {"to", SERVERS}, {"nth", ANY}, {"is_reply", YES}}},
-    {"set_long_reordering", false, do_set_long_reordering, {{"yes", YES}}},
-    {"set_long_stalls", false, do_set_long_stalls, {{"yes", YES}}},
-    {"set_latency",
-     false,
-     do_set_latency,
-     {{"least_ns", 1, SIM_SECOND}, {"spread_ns", 0, SIM_SECOND}}},
-    {"set_clock",
-     true,
-     do_set_clock,
-     {{"numerator", 0, 1000000}, {"denominator", RATES}}},
-    {"step_clock", true, do_step_clock, {{"ms", CLOCKS}}},
-    {"pause", true, do_pause, {{NULL, ANY}}},
-    {"resume", true, do_resume, {{NULL, ANY}}},
-    {"share_random", true, do_share_random, {{"other", SERVERS}}},
-    {"crash_at",
-     true,
-     do_crash_at,
-     {{"point", 0, SIM_STOP_POINTS - 1}, {"nth", ANY}}},
-    {"hold_at", true, do_hold_at, {{"nth", ANY}}},
-    {"release_held", true, do_release_held, {{NULL, ANY}}},
-    {"set_service", true, do_set_service, {{"ms", 0, 10000}}},
-    {"set_disk", true, do_set_disk, {{"ms", 0, 10000}}},
-    {"set_snapshots",
-     true,
-     do_set_snapshots,
-     {{"every", 1, INT64_MAX}, {"lag", ANY}}},
-    {"watch_saves", false, do_watch_saves, {{NULL, ANY}}},
-    {"branch", false, do_branch, {{"sleep", ANY}}},
-    {"set_delay",
-     true,
-     do_set_delay,
-     {{"to", SERVERS},
-      {"kind", 0, FLOW_HEAVY_TAIL},
-      {"least_ns", DELAYS},
-      {"most_ns", DELAYS}}},
-    {"set_slow",
-     true,
-     do_set_slow,
-     {{"kind", 0, FLOW_HEAVY_TAIL}, {"least_ns", DELAYS}, {"most_ns", DELAYS}}},
-    {"set_capacity",
-     true,
-     do_set_capacity,
-     {{"to", SERVERS}, {"bytes_per_s", ANY}}},
-    {"set_late",
-     false,
-     do_set_late,
-     {{"requests", SHARES}, {"replies", SHARES}, {"copies", SHARES}}},
-    {"control_flows", false, do_control_flows, {{NULL, ANY}}},
-    {"set_flow",
-     true,
-     do_set_flow,
-     {{"to", SERVERS},
-      {"kinds", FLOW_REQUESTS, FLOW_BOTH},
-      {"fate", FLOW_PASS, FLOW_DUPLICATE}}},
-    {"link",
-     true,
-     do_link,
-     {{"to", SERVERS},
-      {"kinds", FLOW_REQUESTS, FLOW_BOTH},
-      {"fate", FLOW_PASS, FLOW_HOLD}}},
-    {"lose_message",
-     true,
-     do_lose_message,
-     {{"to", SERVERS},
-      {"kinds", FLOW_REQUESTS, FLOW_BOTH},
-      {"earliest_ns", ANY},
-      {"latest_ns", ANY}}},
-    {"release", false, do_release, {{"message", ANY}}},
-    {"deliver", false, do_deliver, {{"message", ANY}}},
-    {"discard", false, do_discard, {{"message", ANY}}},
-    {"client_new",
-     false,
-     do_client_new,
-     {{"client", NUMBERS}, {"servers", ANY}, {"draws", ANY}}},
-    {"client_new_as",
-     false,
-     do_client_new_as,
-     {{"client", NUMBERS},
-      {"servers", ANY},
-      {"draws", ANY},
-      {"role", 1, 1 << ROLES_MAX},
-      {"group", SERVERS}}},
-    {"client_connect",
-     false,
-     do_client_connect,
-     {{"client", NUMBERS}, {"servers", ANY}}},
-    {"client_free", false, do_client_free, {{"client", NUMBERS}}},
-    {"change", false, do_change, {{NULL, ANY}}},
-    {"configuration",
-     false,
-     do_configuration,
-     {{"number", NUMBERS}, {"owners", ANY}}},
-    /* Calls of code under test. */
-    {"raft_start", true, do_start_command, {{NULL, ANY}}},
-    {"raft_get_state", true, do_get_state, {{NULL, ANY}}},
-    {"raft_snapshot", true, do_snapshot, {{NULL, ANY}}},
-    {"raft_transfer", true, do_transfer, {{NULL, ANY}}},
-    {"raft_read", true, do_read, {{NULL, ANY}}},
-    {"rsm_submit", true, do_rsm_submit, {{NULL, ANY}}},
-    {"ctrler_join", false, do_ctrler_join, {{NULL, ANY}}},
-    {"ctrler_leave", false, do_ctrler_leave, {{NULL, ANY}}},
-    {"ctrler_move", false, do_ctrler_move, {{NULL, ANY}}},
-    {"ctrler_query", false, do_ctrler_query, {{NULL, ANY}}},
-    {"versioned_get", false, do_versioned_get, {{NULL, ANY}}},
-    {"versioned_put", false, do_versioned_put, {{NULL, ANY}}},
-    {"kvlock_acquire", false, do_kvlock_acquire, {{NULL, ANY}}},
-    {"kvlock_release", false, do_kvlock_release, {{NULL, ANY}}},
-    {"shardkv1_init", false, do_shardkv1_init, {{NULL, ANY}}},
-    {"shardkv1_change", false, do_shardkv1_change, {{NULL, ANY}}},
-    {"shardkv1_recover", false, do_shardkv1_recover, {{NULL, ANY}}},
-    {"shardkv1_query", false, do_shardkv1_query, {{NULL, ANY}}},
-    {"clerk_get", false, do_clerk_get, {{NULL, ANY}}},
-    {"clerk_put", false, do_clerk_put, {{NULL, ANY}}},
-    {"clerk_append", false, do_clerk_append, {{NULL, ANY}}},
+    } args[STEP_ARGS];
+} makers[STEP_KINDS + 1] = {
+#define STEP(kind, name, traits, words, make, ...) {make, {__VA_ARGS__}},
+#include "tester/cluster/harness/steps.def"
 };
-enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };
-
-static const struct call_kind *find_kind(const char *name)
-{
-    for (size_t i = 0; i < KINDS; i++) {
-        if (strcmp(kinds[i].name, name) == 0) {
-            return &kinds[i];
-        }
-    }
-    return NULL;
-}
 
 /* Take the arguments, which must be those of the kind. */
 static bool take_args(struct call *call, const struct step_arg *args,
                       int servers)
 {
+    const struct maker *maker = &makers[call->kind->kind];
     size_t i = 0;
-    for (; i < CALL_ARGS && call->kind->args[i].name; i++) {
-        int64_t least = call->kind->args[i].least;
-        int64_t most = call->kind->args[i].most;
-        if (!args[i].name || strcmp(args[i].name, call->kind->args[i].name) ||
+    for (; i < STEP_ARGS && maker->args[i].name; i++) {
+        int64_t least = maker->args[i].least;
+        int64_t most = maker->args[i].most;
+        if (!args[i].name || strcmp(args[i].name, maker->args[i].name) ||
             args[i].value < least ||
             args[i].value > (most < 0 ? servers - 1 : most)) {
             return false;
@@ -388,7 +252,8 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
     if (!is_call && event->kind != EVENT_STEP && event->kind != EVENT_THREAD) {
         return true;
     }
-    call->kind = find_kind(name);
+    const struct step_type *type = step_type_of(name);
+    call->kind = makers[type->kind].make ? type : NULL;
     if (is_call && !call->kind) {
         return true; /* raft_make(), ...: part of a step */
     }
@@ -397,7 +262,7 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
                  name);
         return false;
     }
-    if ((call->kind->on_server &&
+    if (((type->traits & AT_SERVER) &&
          (event->server < 0 || event->server >= servers)) ||
         (!is_call && !take_args(call, event->step.args, servers))) {
         snprintf(error, size, "has a step '%s' that its cluster does not allow",
@@ -416,8 +281,8 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
 void call_make(struct cluster *c, struct call_state *state,
                const struct call *call)
 {
-    call->kind->make(&(struct making){c, state, call->server, call->args,
-                                      call->key, call->value});
+    makers[call->kind->kind].make(&(struct making){
+        c, state, call->server, call->args, call->key, call->value});
 }
 
 void call_end(struct cluster *c, struct call_state *state)
@@ -438,11 +303,6 @@ void call_end(struct cluster *c, struct call_state *state)
             &(struct making){c, state, -1, (int64_t[]){(int64_t)i}, {0}, {0}});
     }
     crash_ending(c, state);
-}
-
-const char *call_name(const struct call *call)
-{
-    return call->kind->name;
 }
 
 void call_release(struct call *call)

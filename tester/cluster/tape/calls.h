@@ -1,5 +1,5 @@
-/* calls.h - what a test does to the cluster, as data: each step of the harness
- * by its name, with the function that does it.
+/* calls.h - what a test does to the cluster, as data: each step of
+ * tester/cluster/harness/steps.def, with the function that does it.
  * Layer: tester/cluster/tape; includes the harness. Names and arguments are
  * those that listeners hear (tester/cluster/harness/observe.h). */
 #ifndef TESTER_CLUSTER_TAPE_CALLS_H
@@ -7,16 +7,17 @@
 
 #include "base/bytes.h"
 #include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/steps.h"
 
 struct cluster;
 
-enum { CALL_ARGS = 6, CALL_SERVERS = 32 };
+enum { CALL_SERVERS = 32 };
 
 /* One call. */
 struct call {
-    const struct call_kind *kind;
+    const struct step_type *kind;
     int server;              /* -1: none */
-    int64_t args[CALL_ARGS]; /* in the order of the kind */
+    int64_t args[STEP_ARGS]; /* in the order of the kind */
     struct bytes key, value; /* with a zero byte behind them; owned */
     sim_ns at;               /* on the tape */
     bool left_out;           /* script.h */
@@ -48,9 +49,6 @@ void call_make(struct cluster *c, struct call_state *state,
 /* The test ends: wait for its other threads, and crash what is shut down, as
  * the harness requires. */
 void call_end(struct cluster *c, struct call_state *state);
-
-/* "disconnect", "raft_start"; static. */
-const char *call_name(const struct call *call);
 
 void call_release(struct call *call);
 

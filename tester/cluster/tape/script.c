@@ -257,7 +257,7 @@ void script_play_unchecked(struct cluster *c, sim_ns until, bool hangs)
     }
     if (first->count > 0) {
         struct call *last = &first->calls[first->count - 1];
-        last->left_out |= hangs || strcmp(call_name(last), "join") == 0;
+        last->left_out |= hangs || last->kind->kind == STEP_JOIN;
     }
     script.unchecked = true;
     script.state.thread = play_part;

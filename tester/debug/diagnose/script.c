@@ -119,42 +119,17 @@ static void tell_message(struct text *text, const struct labrpc_event *rpc)
 static void tell_action(struct text *text, int server,
                         const struct event_step *step)
 {
-    static const char unsaid[] = " set_flow set_clock release deliver discard "
-                                 "connect disconnect decide_messages "
-                                 "watch_saves set_snapshots ";
-    const struct step_arg *args = step->args;
-    char word[LINE_BYTES];
-    snprintf(word, sizeof(word), " %s ", step->name);
-    if (strstr(unsaid, word) || server < 0) {
+    const struct step_type *type = step_type_of(step->name);
+    struct step_facts facts = step_facts_of(server, step->args);
+    if (server < 0 || (type->traits & IS_ROUTINE) ||
+        ((type->traits & IS_TRAP) && facts.args[type->argument] == 0)) {
         return;
     }
-    if (strcmp(step->name, "crash_at") == 0) {
-        if (args[1].value > 0) {
-            text_put(text,
-                     "server %d will crash %s number %" PRId64 " from now",
-                     server, args[0].text, args[1].value);
-        }
-    } else if (strcmp(step->name, "hold_at") == 0) {
-        if (args[0].value > 0) {
-            text_put(text,
-                     "a thread of server %d will be held after unlock number "
-                     "%" PRId64 " from now",
-                     server, args[0].value);
-        }
-    } else if (strcmp(step->name, "release_held") == 0) {
-        text_put(text, "the held thread of server %d, if any, resumes", server);
-    } else if (strcmp(step->name, "crash") == 0) {
-        text_put(text, "server %d crashes", server);
-    } else if (strcmp(step->name, "start") == 0) {
-        text_put(text, "server %d restarts from what it has saved", server);
-    } else if (strcmp(step->name, "set_service") == 0) {
-        text_put(text,
-                 "the service of server %d takes %" PRId64 " ms per entry",
-                 server, args[0].value);
-    } else {
+    step_say(text, type, &facts);
+    if (!type->sentence) {
         text_put(text, "server %d: %s", server, step->name);
-        for (; args->name; args++) {
-            text_put(text, ", %s %" PRId64, args->name, args->value);
+        for (const struct step_arg *arg = step->args; arg->name; arg++) {
+            text_put(text, ", %s %" PRId64, arg->name, arg->value);
         }
     }
 }
@@ -196,13 +171,14 @@ static void hear(void *unused, const struct event *event)
         tell_message(&text, event->rpc);
     } else if (event->kind == EVENT_STEP) {
         tell_action(&text, event->server, &event->step);
-    } else if (event->kind == EVENT_CALL &&
-               strcmp(event->call.function, "raft_start") == 0) {
-        text_put(&text, "server %d is given a command", event->server);
-    } else if (event->kind == EVENT_CALL &&
-               strcmp(event->call.function, "raft_snapshot") == 0) {
-        text_put(&text, "server %d takes a snapshot up to index %" PRIu64,
-                 event->server, event->call.index);
+    } else if (event->kind == EVENT_CALL) {
+        const struct step_type *type = step_type_of(event->call.function);
+        if (type->kind == STEP_RAFT_START || type->kind == STEP_RAFT_SNAPSHOT) {
+            step_say(
+                &text, type,
+                &(struct step_facts){.server = event->server,
+                                     .args = {0, (int64_t)event->call.index}});
+        }
     }
     if (line[0] != '\0') {
         add(line);

@@ -330,39 +330,21 @@ static void begin_life(struct witness *w, int server)
     }
 }
 
-/* After such a step, a correct server may be slow or silent. */
-static bool slows_down(const char *step)
-{
-    static const char *const words[] = {"clock", "pause", "hold",  "slow",
-                                        "disk",  "late",  "stalls"};
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strstr(step, words[i]) && strcmp(step, "set_latency") != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* What happened before the test changed the network explains no later wait. */
 static void hear_step(struct witness *w, int server, const char *name)
 {
-    static const char *const changes[] = {
-        "connect",   "disconnect",   "crash",    "start",     "connect_all",
-        "partition", "set_reliable", "set_flow", "set_clock", "resume"};
-    if (server >= 0 && strcmp(name, "crash") == 0) {
+    const struct step_type *type = step_type_of(name);
+    if (server >= 0 && type->kind == STEP_CRASH) {
         saves_see_crash(w, server);
         memset(w->servers[server].pending, 0, sizeof(w->servers->pending));
-    } else if (server >= 0 && strcmp(name, "start") == 0) {
+    } else if (server >= 0 && type->kind == STEP_RESTART) {
         begin_life(w, server);
     }
-    w->unsteady |= slows_down(name);
-    for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
-        if (strcmp(name, changes[i]) == 0 && w->calm_since < w->now) {
-            stall_see_silences(w);
-            w->calm_since = w->now;
-            for (int k = 0; k < w->lab->group_count; k++) {
-                w->groups[k].ballots = (struct ballots){.held = 0};
-            }
+    w->unsteady |= (type->traits & SLOWS) != 0;
+    if ((type->traits & UNSETTLES) && w->calm_since < w->now) {
+        stall_see_silences(w);
+        w->calm_since = w->now;
+        for (int k = 0; k < w->lab->group_count; k++) {
+            w->groups[k].ballots = (struct ballots){.held = 0};
         }
     }
 }

@@ -104,7 +104,7 @@ static void list_calls(struct actions *actions)
     }
     for (size_t i = 0; i < count; i++) {
         actions->watches_saves |=
-            strcmp(call_name(script_call(i)), "watch_saves") == 0;
+            script_call(i)->kind->kind == STEP_WATCH_SAVES;
         if (is_action(script_call(i))) {
             actions->calls[actions->count++] = script_call(i);
         }
@@ -191,7 +191,7 @@ static void toggle(void *state, size_t from, size_t to)
 
 struct kinds {
     struct actions *actions;
-    const struct call_kind *of[KINDS_MAX];
+    const struct step_type *of[KINDS_MAX];
 };
 
 static void leave_out_kind(void *context, size_t number)

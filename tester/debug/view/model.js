@@ -30,8 +30,8 @@ function rowReaders(run) {
     const after = (at, since) => since ? at + since - 1 : undefined;
     return [
         (at, items, number) => ({kind: 'step', number}),
-        (at, [name, words], value = 0) =>
-            ({kind: 'fault', name: text(name), words: text(words), value}),
+        (at, [name, words], value = 0, isSentence) =>
+            ({kind: 'fault', name: text(name), words: text(words), value, isSentence}),
         (at, items, role = 0, term = 0, commit = 0, last = 0) =>
             ({kind: 'state', role: ROLES[role], term, commit: commit - 1, last}),
         (at, [entry], bytes = 0, snapshot = 0) =>

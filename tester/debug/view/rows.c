@@ -11,6 +11,7 @@
 
 #include "lincheck/explain.h"
 #include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/steps.h"
 #include "tester/cluster/oracle/command.h"
 #include "tester/cluster/oracle/oracle_members.h"
 #include "tester/debug/view/facts.h"
@@ -243,14 +244,25 @@ static void read_submit(struct reader *in, const struct event *event)
     }
 }
 
+/* A step that has a sentence. */
+static void add_told(struct reader *in, enum rank rank,
+                     const struct step_type *type, struct step_facts facts)
+{
+    char words[VIEW_WORDS_BYTES] = "";
+    step_say(&(struct text){words, words + sizeof(words)}, type, &facts);
+    add(in, (struct row){.kind = ROW_FAULT,
+                         .rank = rank,
+                         .item = {sheet_text(in->sheet, type->name),
+                                  sheet_text(in->sheet, words)},
+                         .number = {facts.args[0], true}});
+}
+
 /* A transfer when it begins, and a read when it succeeds. */
 static void read_optional(struct reader *in, const struct event *event)
 {
-    struct view_item *name = sheet_text(in->sheet, event->call.function);
-    add(in, (struct row){.kind = ROW_FAULT,
-                         .rank = RANK_DATA,
-                         .item = {name, name},
-                         .number = {(int64_t)event->call.index}});
+    int64_t index = (int64_t)event->call.index;
+    add_told(in, RANK_DATA, step_type_of(event->call.function),
+             (struct step_facts){.server = in->lane, .args = {index, index}});
 }
 
 static void read_log(struct reader *in, const struct event *event)
@@ -295,27 +307,21 @@ static void read_at_server(struct reader *in, const struct event *event)
 
 /* ---- The test ------------------------------------------------------------*/
 
-/* Scripts steer by hundreds of these; the arrows show what comes of them. */
-static bool is_steering(const char *name)
-{
-    static const char *const names[] = {
-        "set_flow", "set_clock", "control_flows", "release",
-        "deliver",  "discard",   "lose_message",  "watch_saves",
-        "crash_at", "link",      "hold_at"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (strcmp(name, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void read_fault(struct reader *in, const struct event *event)
 {
     char words[VIEW_WORDS_BYTES];
     bool stalls = event->kind == EVENT_STALL;
     struct row row = {.kind = ROW_FAULT,
                       .rank = stalls ? RANK_DULL : RANK_OUTLINE};
+    const struct step_type *type = step_type_of(stalls ? "" : event->step.name);
+    if (type->traits & STEERS) {
+        return;
+    }
+    if (type->sentence) {
+        add_told(in, row.rank, type,
+                 step_facts_of(event->server, event->step.args));
+        return;
+    }
     facts_words(event, words);
     row.item[0] = sheet_text(in->sheet, stalls ? "stall" : event->step.name);
     row.item[1] = sheet_text(in->sheet, words);
@@ -421,8 +427,7 @@ static void read_event(struct reader *in, const struct event *event)
     links_read(&in->links, in->sheet, in->count, event);
     if (event->kind == EVENT_RPC) {
         read_rpc(in, event->rpc);
-    } else if (event->kind == EVENT_STALL ||
-               (event->kind == EVENT_STEP && !is_steering(event->step.name))) {
+    } else if (event->kind == EVENT_STALL || event->kind == EVENT_STEP) {
         read_fault(in, event);
     } else if (event->kind == EVENT_THREAD) {
         read_thread(in, &event->step);

@@ -21,7 +21,7 @@ struct view_item {
 /* The kinds of rows, with their items; and their numbers. */
 enum row_kind {
     ROW_STEP,     /* of the scenario: ; number */
-    ROW_FAULT,    /* a step of the harness: name, words; its first argument */
+    ROW_FAULT,    /* of the harness: name, words; first argument, a sentence? */
     ROW_STATE,    /* ; role, term, commit index + 1 if known, last index */
     ROW_SAVE,     /* last entry; bytes, index of the snapshot */
     ROW_SUBMIT,   /* ; command, index, term, voters + 256 * learners */

@@ -133,23 +133,10 @@ function saveSentence(run, save) {
 }
 
 function faultSentence(run, event) {
-    const {name, words, value, lane} = event, who = hostName(run, lane);
-    switch (name) {
-    case 'start': return `${who} ${value > 1 ? 'restarts' : 'starts'}`;
-    case 'crash': return `${who} crashes`;
-    case 'shut_down': return `${who} is shut down`;
-    case 'disconnect': return `${who} is cut off`;
-    case 'connect': return `${who} is connected`;
-    case 'connect_all': return 'all servers are connected';
-    case 'partition': return words.replace('partition side', 'the network splits:');
-    case 'set_reliable': return `the network becomes ${value ? '' : 'un'}reliable`;
-    case 'links': return linksSentence(run, event);
-    case 'voters': return `the cluster begins with ${membersText(value)}`;
-    case 'raft_transfer': return `${who} is told to hand over to server ${value}`;
-    case 'raft_read': return `${who} answers a read with index ${value}`;
-    case 'end': return 'the test is over';
-    default: return `${lane < 0 ? 'the test' : who}: ${words}`;
-    }
+    const {name, words, value, lane, isSentence} = event, who = hostName(run, lane);
+    if (name === 'links') return linksSentence(run, event);
+    if (name === 'raft_read') return `${who} answers a read with index ${value}`;
+    return isSentence ? words : `${lane < 0 ? 'the test' : who}: ${words}`;
 }
 
 function verdictText(run) {

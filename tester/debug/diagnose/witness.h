@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
-#include "tester/debug/diagnose/reading.h"
+#include "tester/debug/view/reading.h"
 #include "tester/run/process/variables.h"
 
 enum {

@@ -54,12 +54,11 @@ function serverButtons(run, steps, server, {role}) {
 }
 
 function describeHeld(run, message) {
-    const {entries, style, term, yes, pre} = gist(run, message);
-    const isSnapshot = /snapshot/i.test(message.method);
+    const {entries, style, term, yes, pre, snapshot} = gist(run, message);
     const what = (pre ? 'pre-vote request' : message.method) +
         (entries ? ` with ${entries}` : '') + (term === undefined ? '' : `, term ${term}`);
     if (!message.isReply) {
-        return {style, text: what, letter: style === 'vote' ? 'V' : isSnapshot ? 'S' : entries ? 'A' : '♥'};
+        return {style, text: what, letter: style === 'vote' ? 'V' : snapshot ? 'S' : entries ? 'A' : '♥'};
     }
     return {style: `${style} reply`, letter: yes === undefined ? 'R' : yes ? '✓' : '✗',
             text: `reply${yes === undefined ? '' : yes ? ' “yes”' : ' “no”'} to ${what}`};

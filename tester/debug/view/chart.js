@@ -115,9 +115,9 @@ function drawArrow(frame, from, to, sent, arrived, style, text, lost) {
 
 function drawMessage(frame, message) {
     const {lane, to, sent, arrived, answered, returned, why} = message;
-    const {entries, style, yes} = gist(frame.run, message);
+    const {entries, style, yes, snapshot} = gist(frame.run, message);
     const answer = yes === false ? 'no' : yes && style === 'vote' && 'yes';
-    const text = entries ?? (/snapshot/i.test(message.method) && 'snapshot');
+    const text = entries ?? (snapshot ? 'snapshot' : false);
     return svg('g', {class: message.wrong ? '' : style},
         drawArrow(frame, lane, to, sent, arrived, '', text, why),
         message.reply && drawArrow(frame, to, lane, answered, returned, 'reply', answer, why));

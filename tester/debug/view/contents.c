@@ -4,10 +4,10 @@
 #include "tester/debug/view/contents.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "base/record_fields.h"
 #include "tester/debug/view/quote.h"
+#include "tester/debug/view/reading.h"
 #include "tester/util/wire_field.h"
 
 enum { FIELDS_SHOWN = 24, BYTES_SHOWN = 40, ENTRIES_SHOWN = 6 };
@@ -109,15 +109,16 @@ static void write_scalar(enum record_kind kind, struct wire_field field,
     }
 }
 
-/* The term of an entry is its field "term", or else the first number of a
- * record that has room for a command. */
+/* The term of an entry is the field that is named so, or else the first number
+ * of a record that has room for a command. */
 static void learn_term(struct contents *contents, struct record_type *element)
 {
     bool has_bytes = false, has_number = false, first_signed = false;
+    size_t term_field = term_field_of(element);
     for (size_t i = 0; record_member(element, i).name; i++) {
         struct record_member member = record_member(element, i);
         bool is_signed = member.kind == RECORD_INT || member.kind == RECORD_I64;
-        if (strcmp(member.name, "term") == 0) {
+        if (i + 1 == term_field) {
             contents->term_field = i + 1;
             contents->term_signed = is_signed;
         }
@@ -169,12 +170,16 @@ struct content contents_message(struct contents *contents,
         }
     }
     FILE *to = sheet_draft(contents->sheet);
-    putc('[', to);
+    enum request_kind kind = method_kind(rpc->method);
+    fprintf(to,
+            "{\"term\":%zu,\"vote\":%d,\"pre\":%d,\"snapshot\":%d,\"names\":[",
+            term_field_of(rpc->type), kind == ASKS_VOTE, is_pre_vote(rpc),
+            kind == ASKS_SNAPSHOT);
     for (size_t i = 0; i < count; i++) {
         fputs(i > 0 ? "," : "", to);
         quote_text(record_member(rpc->type, i).name, BYTES_SHOWN, to);
     }
-    putc(']', to);
+    fputs("]}", to);
     struct view_item *names = sheet_item(contents->sheet, NULL);
     putc('[', sheet_draft(contents->sheet));
     for (size_t i = 0; i < count; i++) {

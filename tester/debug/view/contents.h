@@ -38,7 +38,7 @@ void contents_place(struct contents *contents, int64_t command, uint64_t term,
                     uint64_t index);
 
 struct content {
-    struct view_item *item; /* the values; it needs the names */
+    struct view_item *item; /* the values; it needs their names and meanings */
     bool has_command, says_no;
 };
 struct content contents_message(struct contents *contents,

@@ -1,14 +1,13 @@
 /* export_etcd.c - a tape as the state trace of etcd's Raft.
  * Layer: tester/debug/view. See export.h. Nodes count from 1. Messages are
- * those with the names of Figure 2; a vote is the one that a server was seen to
+ * those that reading.h understands; a vote is the one that a server was seen to
  * give. */
 #include <inttypes.h>
-#include <jansson.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "tester/debug/view/export.h"
 #include "tester/debug/view/facts.h"
+#include "tester/debug/view/map.h"
+#include "tester/debug/view/reading.h"
 
 struct node {
     int id, servers;
@@ -65,63 +64,51 @@ static void write_state(struct node *node, const struct known_state *old,
     }
 }
 
-static long long number(const json_t *fields, const char *name)
+/* kinds: of the requests, by the number of their call. */
+static void write_rpc(struct node *node, const struct labrpc_event *rpc,
+                      struct map **kinds, FILE *to)
 {
-    return json_integer_value(json_object_get(fields, name));
-}
-
-static void write_message(struct node *node, const struct labrpc_event *rpc,
-                          const json_t *fields, FILE *to)
-{
-    bool votes = strcmp(rpc->method, "Raft.RequestVote") == 0;
     bool sends = rpc->what == LABRPC_SENT || rpc->what == LABRPC_ANSWERED;
     bool reply = rpc->is_reply;
-    const json_t *yes =
-        json_object_get(fields, votes ? "vote_granted" : "success");
-    char name[48];
-    if (votes && sends && json_is_true(yes)) {
-        node->vote = rpc->from + 1LL;
-        node->vote_term = (uint64_t)number(fields, "term");
+    if (!rpc->type || rpc->what == LABRPC_LATE || rpc->what == LABRPC_FAILED ||
+        (rpc->what == LABRPC_ANSWERED && !rpc->awaited)) {
+        return;
     }
+    enum request_kind *kind = map_at(kinds, KEY(rpc->call), sizeof(*kind));
+    struct answer answer = read_answer(rpc);
+    struct request request = {.kind = *kind, .term = answer.term};
+    if (!reply) {
+        request = read_request(rpc);
+        *kind = request.kind;
+    }
+    bool votes = *kind == ASKS_VOTE;
+    if (!votes && *kind != ASKS_APPEND) {
+        return;
+    }
+    if (votes && sends && answer.yes) {
+        node->vote = rpc->from + 1LL;
+        node->vote_term = answer.term;
+    }
+    char name[48];
     snprintf(name, sizeof(name), "%s%s%s", sends ? "Send" : "Receive",
              votes ? "RequestVote" : "AppendEntries",
              reply ? "Response" : "Request");
     begin(node, name, to);
-    fprintf(to,
-            ",\"msg\":{\"type\":\"Msg%s%s\",\"term\":%lld,\"from\":\"%lld\","
-            "\"to\":\"%lld\",\"entries\":%zu,\"logTerm\":%lld,\"index\":%lld,"
-            "\"commit\":%lld,\"reject\":%s}}}\n",
-            votes ? "Vote" : "App", reply ? "Resp" : "", number(fields, "term"),
-            (reply ? rpc->to : rpc->from) + 1LL,
-            (reply ? rpc->from : rpc->to) + 1LL,
-            json_array_size(json_object_get(fields, "entries")),
-            number(fields, votes ? "last_log_term" : "prev_log_term"),
-            number(fields, votes ? "last_log_index" : "prev_log_index"),
-            number(fields, "leader_commit"),
-            json_is_false(yes) ? "true" : "false");
-}
-
-static void write_rpc(struct node *node, const struct labrpc_event *rpc,
-                      FILE *to)
-{
-    if (!rpc->type || rpc->what == LABRPC_LATE || rpc->what == LABRPC_FAILED ||
-        (rpc->what == LABRPC_ANSWERED && !rpc->awaited) ||
-        (strcmp(rpc->method, "Raft.RequestVote") != 0 &&
-         strcmp(rpc->method, "Raft.AppendEntries") != 0)) {
-        return;
-    }
-    char *text = record_print_packed(rpc->type, rpc->content);
-    json_t *fields = text ? json_loads(text, 0, NULL) : NULL;
-    if (fields) {
-        write_message(node, rpc, fields, to);
-    }
-    json_decref(fields);
-    free(text);
+    fprintf(
+        to,
+        ",\"msg\":{\"type\":\"Msg%s%s\",\"term\":%" PRIu64 ",\"from\":\"%lld\","
+        "\"to\":\"%lld\",\"entries\":%" PRIu64 ",\"logTerm\":%" PRIu64
+        ",\"index\":%" PRIu64 ",\"commit\":%" PRIu64 ",\"reject\":%s}}}\n",
+        votes ? "Vote" : "App", reply ? "Resp" : "", request.term,
+        (reply ? rpc->to : rpc->from) + 1LL,
+        (reply ? rpc->from : rpc->to) + 1LL, request.count, request.index_term,
+        request.index, request.commit, reply && !answer.yes ? "true" : "false");
 }
 
 void export_etcd(struct tape *tape, FILE *to)
 {
     struct node nodes[VIEW_SERVERS_MAX];
+    struct map *kinds = NULL;
     int servers = facts_servers(tape);
     for (int i = 0; i < servers; i++) {
         nodes[i] = (struct node){.id = i + 1, .servers = servers};
@@ -135,7 +122,8 @@ void export_etcd(struct tape *tape, FILE *to)
         if (facts_state(&nodes[host].state, event)) {
             write_state(&nodes[host], &old, to);
         } else if (event->kind == EVENT_RPC) {
-            write_rpc(&nodes[host], event->rpc, to);
+            write_rpc(&nodes[host], event->rpc, &kinds, to);
         }
     }
+    map_free(&kinds);
 }

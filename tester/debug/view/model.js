@@ -57,11 +57,14 @@ function rowReaders(run) {
     ];
 }
 
+// What reading.c makes of a message: {names, term: its field from 1, vote, pre, snapshot}.
+const formOf = (run, item) => run.items.get(run.items.get(item)[2])[1];
+
 // The fields of a message, as [name, value].
 function fieldsOf(run, item) {
     if (!item) return [];
-    const [, values, names] = run.items.get(item);
-    return run.items.get(names)[1].map((name, i) => [name, values[i]]);
+    const [, values] = run.items.get(item);
+    return formOf(run, item).names.map((name, i) => [name, values[i]]);
 }
 
 // A saved log, from its end back to an entry that is `enough`. An entry whose

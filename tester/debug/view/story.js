@@ -29,15 +29,14 @@ function commandsText(run, commands, count = commands.length) {
 // What a message is about, as far as its fields tell.
 function gist(run, message) {
     const request = fieldsOf(run, message.request);
+    const {term, vote, pre, snapshot} = formOf(run, message.request);
     const list = request.find(([, value]) => value[0]?.[1] >= 0)?.[1];
-    const entries = !list || /snapshot/i.test(message.method) ? undefined :
+    const entries = !list || snapshot ? undefined :
         commandsText(run, list.slice(0, -1).map(entry => entry[1]), list.at(-1));
     return {
-        entries,
-        style: entries ? 'entries' : /vote/i.test(message.method) ? 'vote' : 'plain',
-        pre: /pre_?vote/i.test(message.method) ||
-            request.some(([name, value]) => /(^|_)pre(_?vote)?$/i.test(name) && value === true),
-        term: request.find(([name]) => name === 'term')?.[1],
+        entries, pre, snapshot,
+        style: entries ? 'entries' : vote ? 'vote' : 'plain',
+        term: request[term - 1]?.[1],
         yes: fieldsOf(run, message.reply)
             .find(([, value]) => typeof value === 'boolean')?.[1],
     };

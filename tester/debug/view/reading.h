@@ -1,10 +1,10 @@
 /* reading.h - reads the messages and the saved state of an unknown Raft.
- * Layer: tester/debug/diagnose, internal. Nothing waits.
+ * Layer: tester/debug/view, also for diagnose. Nothing waits.
  *
  * Fields are recognized by the words of the paper's Figures 2 and 13, in any
  * spelling: prev_log_index, prevIndex. What is not recognized is not judged. */
-#ifndef TESTER_DEBUG_DIAGNOSE_READING_H
-#define TESTER_DEBUG_DIAGNOSE_READING_H
+#ifndef TESTER_DEBUG_VIEW_READING_H
+#define TESTER_DEBUG_VIEW_READING_H
 
 #include "labrpc/labrpc.h"
 #include "labrpc/observe.h"
@@ -33,6 +33,15 @@ struct request {
     uint64_t data_index;        /* snapshot_end() of its bytes */
 };
 struct request read_request(const struct labrpc_event *rpc);
+
+/* What the name of a method says, even if its fields are not understood. */
+enum request_kind method_kind(const char *method);
+
+/* Is this a pre-vote, by the name of its method or by a flag? */
+bool is_pre_vote(const struct labrpc_event *rpc);
+
+/* The number of the field that holds the term, from 1; 0: none does. */
+size_t term_field_of(struct record_type *type);
 
 /* Does one of these methods ask for votes in a form that is understood? */
 bool reads_votes(const struct labrpc_method *const *methods);

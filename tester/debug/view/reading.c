@@ -1,7 +1,7 @@
 /* reading.c - reads the messages and the saved state of an unknown Raft.
- * Layer: tester/debug/diagnose. See reading.h; the wire form is in
+ * Layer: tester/debug/view. See reading.h; the wire form is in
  * base/record.h. */
-#include "tester/debug/diagnose/reading.h"
+#include "tester/debug/view/reading.h"
 
 #include <string.h>
 
@@ -69,6 +69,16 @@ static enum meaning meaning_of(struct record_member member)
            : of_entry             ? INDEX
            : says(name, "offset") ? OFFSET
                                   : UNKNOWN;
+}
+
+size_t term_field_of(struct record_type *type)
+{
+    for (size_t i = 0; type && record_member(type, i).name; i++) {
+        if (meaning_of(record_member(type, i)) == TERM) {
+            return i + 1;
+        }
+    }
+    return 0;
 }
 
 /* Of several fields with one meaning, the first counts. */
@@ -162,6 +172,34 @@ uint64_t snapshot_end(struct bytes snapshot)
 }
 
 /* ---- Messages -----------------------------------------------------------*/
+
+enum request_kind method_kind(const char *method)
+{
+    return says(method, "snap")   ? ASKS_SNAPSHOT
+           : says(method, "vote") ? ASKS_VOTE
+                                  : ASKS_OTHER;
+}
+
+static bool says_pre_vote(const char *name)
+{
+    return says(name, "prevote") || says(name, "pre_vote") ||
+           strcasecmp(name, "pre") == 0 || strcasecmp(name, "is_pre") == 0;
+}
+
+bool is_pre_vote(const struct labrpc_event *rpc)
+{
+    struct wire_field field;
+    for (size_t at = 0;
+         rpc->type && wire_take_field(rpc->content, &at, &field);) {
+        struct record_member member =
+            record_member(rpc->type, field.number - 1);
+        if (member.name && meaning_of(member) == FLAG && field.value &&
+            says_pre_vote(member.name)) {
+            return true;
+        }
+    }
+    return says_pre_vote(rpc->method);
+}
 
 static enum request_kind kind_of(const struct layout *layout,
                                  const struct values *values,

@@ -339,24 +339,38 @@ static void print_prefix(const struct page *page)
     }
 }
 
-static void print_state(const struct page *page)
+static void put_state(struct text *text, const struct lin_history *history,
+                      uint32_t state)
 {
-    char buffer[OP_BYTES];
-    struct text text = {buffer, buffer + sizeof(buffer)};
-    const struct lin_history *history = page->history;
-    uint32_t state = page->diagnosis.state;
     if (history->model->split) {
         uint64_t version;
         uint32_t value;
         history->model->split(history->values, state, &version, &value);
-        put_value(&text, history, value);
-        text_put(&text, " at version %" PRIu64, version);
+        put_value(text, history, value);
+        text_put(text, " at version %" PRIu64, version);
     } else {
-        put_shaped(&text, history, state, lin_state_shape(history->model));
+        put_shaped(text, history, state, lin_state_shape(history->model));
     }
+}
+
+static void print_state(const struct page *page)
+{
+    char buffer[OP_BYTES] = "";
+    put_state(&(struct text){buffer, buffer + sizeof(buffer)}, page->history,
+              page->diagnosis.state);
     fprintf(page->to, "  %s %s\n",
             page->key->prefix_count > 0 ? "state after it:" : "initial state:",
             buffer);
+}
+
+void lin_state_text(const struct lin_history *history,
+                    const struct lin_key_result *key, char *text, size_t bytes)
+{
+    struct diagnosis diagnosis;
+    diagnosis_init(&diagnosis, history, key);
+    text[0] = '\0';
+    put_state(&(struct text){text, text + bytes}, history, diagnosis.state);
+    diagnosis_release(&diagnosis);
 }
 
 /* ---- Sources of the response ---------------------------------------------*/

@@ -36,6 +36,11 @@ bool lin_op_has_key(const struct lin_history *history, size_t op,
 /* Is it a read that returned twice what an append has added to its key? */
 bool lin_op_repeats_append(const struct lin_history *history, size_t op);
 
+/* Print the state after the longest linearizable prefix of a key that is not
+ * linearizable. Truncates it to `bytes`, which is at least 1. */
+void lin_state_text(const struct lin_history *history,
+                    const struct lin_key_result *key, char *text, size_t bytes);
+
 /* Print, for each key that is not linearizable: the operation without a
  * linearization point; the end of the longest linearizable prefix, and the
  * state after it; from which operations the response could come, and why it

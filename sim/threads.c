@@ -235,7 +235,11 @@ void threads_describe(struct sim_result *result)
         room -= strlen(text);
         text += strlen(text);
         if (result->stack_count < SIM_STACKS) {
-            backtrace_take(thread, &result->stacks[result->stack_count++]);
+            struct sim_stack *stack = &result->stacks[result->stack_count++];
+            backtrace_take(thread, stack);
+            stack->awaits_lock = thread->state == THREAD_WAITING &&
+                                 thread->awaits.thread && !thread->awaits.rule;
+            stack->is_last = thread == sched.current;
         }
     }
 }

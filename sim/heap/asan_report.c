@@ -44,11 +44,12 @@ static void add_here(struct sim_site *site)
 }
 
 /* Return addresses: the calls are before them. */
-static bool add_trace(struct sim_site *site, const char *does, void **trace,
-                      size_t count)
+static bool add_trace(struct sim_site *site, enum sim_site_role role,
+                      void **trace, size_t count)
 {
-    *site = (struct sim_site){.frame_count = 0};
-    snprintf(site->does, sizeof(site->does), "%s", does);
+    *site = (struct sim_site){.role = role};
+    snprintf(site->does, sizeof(site->does),
+             role == SIM_FREED ? "freed" : "allocated");
     for (size_t i = 0; i < count && site->frame_count < SIM_FRAMES; i++) {
         struct sim_place place = symbols_place((uintptr_t)trace[i] - 1);
         if (place.file >= SIM_PLUGIN_FILE) {
@@ -66,9 +67,9 @@ static void note_sites(void *address)
     struct sim_site sites[3];
     uint32_t count = 1;
     add_here(&sites[0]);
-    count += add_trace(&sites[count], "allocated", trace,
+    count += add_trace(&sites[count], SIM_ALLOCATED, trace,
                        __asan_get_alloc_stack(address, trace, DEPTH, &thread));
-    count += add_trace(&sites[count], "freed", trace,
+    count += add_trace(&sites[count], SIM_FREED, trace,
                        __asan_get_free_stack(address, trace, DEPTH, &thread));
     run_note_sites(sites, count);
 }

@@ -110,7 +110,8 @@ void *fence_allocate(size_t size)
         return NULL;
     }
     if (fences.used == SLOTS) {
-        give_up(SIM_FENCES_USED_UP);
+        heap_use(NULL);
+        sim_fail_rule(SIM_MEMORY, SIM_FENCES_USED_UP, SIM_FENCES_USED_UP);
     }
     struct heap_block *block = &fences.blocks[fences.used++];
     *block = (struct heap_block){

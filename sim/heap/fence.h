@@ -16,6 +16,7 @@
 /* A block is smaller than its page, so it can touch only one fence. */
 enum sim_fence { SIM_FENCED_AFTER, SIM_FENCED_BEFORE };
 
+/* The rules of a run that touches a fence, and of one that needs too many. */
 #define SIM_FENCE_RULE     "fence"
 #define SIM_FENCES_USED_UP "all fences are used up"
 

@@ -35,13 +35,15 @@ static void add_here(struct sites *sites, const char *does)
     memcpy(site->frames, stack.frames, sizeof(site->frames));
 }
 
-static void add_place(struct sites *sites, const char *does, uintptr_t at)
+static void add_place(struct sites *sites, enum sim_site_role role,
+                      const char *does, uintptr_t at)
 {
     /* A return address: the call is before it. */
     struct sim_place place = symbols_place(at - 1);
     if (place.file >= SIM_PLUGIN_FILE) {
         struct sim_site *site = &sites->at[sites->count++];
-        *site = (struct sim_site){.frame_count = 1, .frames = {place}};
+        *site = (struct sim_site){
+            .frame_count = 1, .frames = {place}, .role = role};
         snprintf(site->does, sizeof(site->does), "%s", does);
     }
 }
@@ -49,9 +51,9 @@ static void add_place(struct sites *sites, const char *does, uintptr_t at)
 /* Where the block was allocated and, if it was, freed. */
 static void add_life(struct sites *sites, const struct heap_block *block)
 {
-    add_place(sites, "allocated", block->allocated);
+    add_place(sites, SIM_ALLOCATED, "allocated", block->allocated);
     if (block->state == BLOCK_FREED) {
-        add_place(sites, "freed", block->freed);
+        add_place(sites, SIM_FREED, "freed", block->freed);
     }
 }
 
@@ -140,7 +142,7 @@ static const char *describe_damage(const struct heap_block *block,
         snprintf(server, sizeof(server), "a %s", heap->name);
     }
     if (!heap_header_is_whole(block)) {
-        add_place(sites, "allocated", block->allocated);
+        add_place(sites, SIM_ALLOCATED, "allocated", block->allocated);
         snprintf(what, bytes, "%s has written before the beginning of a block",
                  server);
         return "heap overflow";
@@ -152,7 +154,7 @@ static const char *describe_damage(const struct heap_block *block,
     if (intact) {
         const struct heap_block *next =
             (const void *)((const char *)block + heap_span_of(block)->stride);
-        add_place(sites, "the next was allocated", next->allocated);
+        add_place(sites, SIM_BESIDE, "the next was allocated", next->allocated);
     }
     if (is_living(block) || intact) {
         snprintf(what, bytes,
@@ -197,8 +199,8 @@ static void describe_source(const struct heap_block *block, struct sites *sites,
                             char *text, size_t bytes)
 {
     if (is_living(block)) {
-        add_place(sites, "freed", block->freed);
-        add_place(sites, "allocated again", block->allocated);
+        add_place(sites, SIM_FREED, "freed", block->freed);
+        add_place(sites, SIM_ALLOCATED, "allocated again", block->allocated);
         snprintf(
             text, bytes,
             "a block that was freed, or allocated again and not initialized");

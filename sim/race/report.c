@@ -96,9 +96,6 @@ void race_report(struct race_thread *me, uint64_t mine, struct race_place here,
     race_on = false; /* the end of the run may execute instrumented code */
     run_note_sites(access, 2);
     heap_use(NULL);
-    sim_fail(SIM_RACE,
-             "data race: %s %s in %s; and %s %s of the same memory in %s; "
-             "nothing orders the two accesses: hold the same mutex around both",
-             access[0].thread, access[0].does, function[0], access[1].thread,
-             access[1].does, function[1]);
+    sim_fail(SIM_RACE, SIM_RACE_SENTENCE, access[0].thread, access[0].does,
+             function[0], access[1].thread, access[1].does, function[1]);
 }

@@ -232,7 +232,8 @@ static const char *current_path;
  * not a bug, so it must not abort. */
 static void exit_if_out_of_memory(const char *message)
 {
-    if (strstr(message, ": out of memory: ")) {
+    (void)message;
+    if (errno == ENOMEM) {
         complain("%s: there is not enough memory to check this history; raise "
                  "'ulimit -v' or lower --memory",
                  current_path);

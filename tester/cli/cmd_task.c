@@ -4,9 +4,10 @@
  *     raftlab grade-task TASK SPARE [--no-judge] ARGUMENTS...
  *
  * SPARE runs of each test may have to be stopped before its other seeds are
- * left out. The tasks "tests" and "search" print three fields for each result,
+ * left out. The tasks "tests" and "search" print four fields for each result,
  * each ended by a zero: notes on the seeds, the message of the first failure,
- * and JSON. What a submission says is clean text, and so has no zero. */
+ * the commands that end it, and JSON. What a submission says is clean text, and
+ * so has no zero. */
 #include "tester/cli/cmd.h"
 
 #include <inttypes.h>
@@ -63,8 +64,8 @@ static const char *class_of(enum verdict_kind kind, const char *rule,
     case VERDICT_INTERNAL:
         return "internal";
     case VERDICT_FAIL:
-        return rule_is_safety(rule_of(kind, rule)) ? cap_words[CAP_UNSAFE].word
-                                                   : NULL;
+        return rule_is(rule_of(kind, rule), SAFETY) ? cap_words[CAP_UNSAFE].word
+                                                    : NULL;
     case VERDICT_DEADLOCK: /* in raft_kill(), it cuts nothing short */
         return tests_kill ? NULL : cap_words[CAP_CRASH].word;
     case VERDICT_CRASH:
@@ -109,8 +110,12 @@ static void test_ended(struct suite *suite, const struct tally *tally)
     putchar('\0');
     if (first) {
         json_object_set_new(result, "failure", run_json(tally, first));
-        print_failure(&suite->look, suite->options, tally->test, first,
-                      DETAIL_STATE, true);
+        struct options marking = *suite->options;
+        marking.marks_commands = true;
+        print_failure(&suite->look, &marking, tally->test, first, DETAIL_STATE,
+                      true);
+    } else {
+        putchar('\0');
     }
     send(result);
 }
@@ -172,6 +177,7 @@ static void send_search(const struct searching *search, int status)
         putchar('\0');
         searching_print(search);
     }
+    putchar('\0');
     send(result);
 }
 

@@ -143,14 +143,22 @@ json_t *candidate_result(const struct candidate *candidate,
 {
     char *notes = read_field(candidate, worker);
     char *message = read_field(candidate, worker);
+    char *commands = read_field(candidate, worker);
     char *json = read_field(candidate, worker);
     json_t *result = json_loads(json, 0, NULL);
+    json_t *failure = json_object_get(result, "failure");
+    size_t blank = strspn(message, "\n");
+    if (commands[0] != '\0') {
+        member_set_number(failure, "commands_at",
+                          (double)strlen(message + blank));
+        text_add(&message, "%s", commands);
+    }
     if (text_ends_with(message, "\n\n")) {
         message[strlen(message) - 1] = '\0';
     }
     member_set_text(result, "notes", notes);
-    member_set_text(json_object_get(result, "failure"), "message",
-                    message + strspn(message, "\n"));
+    member_set_text(failure, "message", message + blank);
+    free(commands);
     free(notes);
     free(message);
     free(json);

@@ -10,27 +10,31 @@
 #include "tester/run/intake/account.h"
 #include "tester/util/text.h"
 
+size_t feedback_body_length(const json_t *failure)
+{
+    const char *message = member_text(failure, "message");
+    double at = member_number(failure, "commands_at");
+    if (at > 0 && at <= (double)strlen(message)) {
+        return (size_t)at;
+    }
+    /* A report of 0.2 or earlier lacks the member, but its format is fixed. */
+    const char *stored = member_text(failure, "message");
+    const char *replay = strstr(stored, "\n  replay: raftlab ");
+    return replay ? (size_t)(replay + 1 - stored) : strlen(stored);
+}
+
 /* The grader's commands name a plug-in that the student does not have. */
 static void add_message(char **text, const json_t *report, const json_t *row)
 {
-    static const char replay[] = "  replay: raftlab ";
-    static const char explain[] = "  explain: raftlab ";
     const json_t *failure = json_object_get(row, "failure");
-    bool in_handout =
-        member_is(row, "kind", "test") || member_is(row, "kind", "races");
-    for (const char *at = member_text(failure, "message"); *at != '\0';) {
-        size_t length = strcspn(at, "\n");
-        if (in_handout && strncmp(at, replay, strlen(replay)) == 0) {
-            char *command = losses_command(report, row, failure, true);
-            text_add(text, "  replay: %s\n", command);
-            free(command);
-        } else if (strncmp(at, explain, strlen(explain)) == 0) {
-            text_add(text, "  explain: make explain CODE=%s\n",
-                     member_text(failure, "code"));
-        } else {
-            text_add(text, "%.*s\n", (int)length, at);
-        }
-        at += length + (at[length] == '\n');
+    const char *message = member_text(failure, "message");
+    size_t body = feedback_body_length(failure);
+    text_add(text, "%.*s", (int)body, message);
+    if (message[body] != '\0') {
+        char *command = losses_command(report, row, failure, true);
+        text_add(text, "  replay: %s\n  explain: make explain CODE=%s\n",
+                 command, member_text(failure, "code"));
+        free(command);
     }
 }
 

@@ -15,4 +15,7 @@ char *feedback_summary(const json_t *report);
 /* Likewise, all that is said about a refused submission. */
 char *feedback_of_refusal(const json_t *report);
 
+/* How many bytes of a failure's "message" come before its commands. */
+size_t feedback_body_length(const json_t *failure);
+
 #endif

@@ -33,6 +33,15 @@ void print_sheet_heading(const struct terms *terms)
            terms->options.verbose ? "  pass rate" : "", "points");
 }
 
+static void print_indented(const char *before, const char *text)
+{
+    while (text && *text != '\0') {
+        size_t length = strcspn(text, "\n");
+        printf("%s%.*s\n", before, (int)length, text);
+        text += length + (text[length] == '\n');
+    }
+}
+
 void print_mark(const struct terms *terms, const struct mark *mark)
 {
     char passed[48], rate[48] = "", points[48];
@@ -64,34 +73,70 @@ void print_mark(const struct terms *terms, const struct mark *mark)
            passed, terms->options.verbose ? 11 : 0, rate, points);
     bool as_above = mark->blocker && mark[-1].blocker == mark->blocker;
     if (mark->state != MARK_FAIL && !as_above && !undecided) {
-        print_notes("         ", mark->why);
+        print_indented("         ", mark->why);
     }
-    print_notes(mark->item->kind >= ITEM_RACES ? "         " : "",
-                member_text(row, "notes"));
+    print_indented(mark->item->kind >= ITEM_RACES ? "         " : "",
+                   member_text(row, "notes"));
     fflush(stdout);
     json_decref(row);
 }
 
-/* What the grader compiled is gone, so let commands name the sources. */
-static void print_message(const struct options *options, const char *text)
+/* The command that repeats a failure of an item on this machine. */
+static void print_again(const struct terms *terms, const char *name,
+                        const json_t *failure, FILE *to)
 {
-    static const char compiled[] = "--impl submission";
-    putchar('\n');
-    for (const char *at; options->impl &&
-                         !submission_is_plugin(options->impl) &&
-                         (at = strstr(text, compiled)) != NULL;) {
-        printf("%.*s--impl ", (int)(at - text), text);
-        print_word(options->impl, stdout);
-        text = at + strlen(compiled);
-        text += strcspn(text, " \n");
+    const struct item *item = terms->rubric.items;
+    while (strcmp(name, item->name) != 0) {
+        item++;
     }
-    fputs(text, stdout);
+    struct options again = terms->options;
+    uint64_t seed = strtoull(member_text(failure, "seed"), NULL, 10);
+    again.state_warns = item->state_warns;
+    again.judge = rule_is(rule_find(member_text(failure, "code")), JUDGED);
+    if (item->kind == ITEM_SEARCH) {
+        char *states = text_of("--states=%" PRIu64, item->states);
+        again = (struct options){.program = again.program,
+                                 .impl = again.impl,
+                                 .state_warns = item->state_warns};
+        seed = rubric_first_seed(&terms->rubric, item);
+        print_command(&again, "search", states, &seed, to);
+        fprintf(to, "%s%s", item->steps ? " --only " : "",
+                item->steps ? item->steps : "");
+        free(states);
+    } else if (item->kind == ITEM_RACES) {
+        again.race = true;
+        again.impl = again.race_impl ? again.race_impl : again.impl;
+        print_command(&again, "replay", member_text(failure, "test"), &seed,
+                      to);
+    } else {
+        print_command(&again, "replay", item->tests[0]->name, &seed, to);
+    }
+}
+
+/* What the grader compiled is gone, so let commands name the sources. */
+static void print_message(const struct terms *terms, const json_t *row)
+{
+    const struct options *options = &terms->options;
+    const json_t *failure = json_object_get(row, "failure");
+    const char *message = member_text(failure, "message");
+    size_t body = feedback_body_length(failure);
+    printf("\n%.*s", (int)body, message);
+    if (message[body] == '\0' || !options->impl ||
+        submission_is_plugin(options->impl)) {
+        fputs(message + body, stdout);
+        return;
+    }
+    fputs("  replay: ", stdout);
+    print_again(terms, member_text(row, "name"), failure, stdout);
+    fputs(" --log all\n  explain: ", stdout);
+    print_word(options->program, stdout);
+    printf(" explain %s\n", member_text(failure, "code"));
 }
 
 /* One for each cause, so that the table stays in sight; --verbose: all. */
-static void print_failures(const struct options *options, const json_t *tests)
+static void print_failures(const struct terms *terms, const json_t *tests)
 {
-    bool verbose = options->verbose;
+    bool verbose = terms->options.verbose;
     json_t *counts = json_object();
     for (size_t i = 0; i < json_array_size(tests); i++) {
         const json_t *failure =
@@ -105,7 +150,7 @@ static void print_failures(const struct options *options, const json_t *tests)
         const char *cause = member_text(failure, "cause");
         double count = verbose || !cause[0] ? 1 : member_number(counts, cause);
         if (failure && count > 0) {
-            print_message(options, member_text(failure, "message"));
+            print_message(terms, json_array_get(tests, i));
         }
         if (count > 1) {
             printf("  %.0f tests fail for this reason\n", count);
@@ -162,38 +207,13 @@ static void print_situations(json_t *situations, bool each)
     }
 }
 
-/* The command that repeats the first failure of a cause on this machine. */
 static void set_command(const struct terms *terms, json_t *cause)
 {
-    const struct item *item = terms->rubric.items;
-    while (!member_is(cause, "first", item->name)) {
-        item++;
-    }
-    struct options again = terms->options;
-    uint64_t seed = strtoull(member_text(cause, "seed"), NULL, 10);
     char *text = NULL;
     size_t size;
     FILE *to = open_memstream(&text, &size);
     LAB_ASSERT(to);
-    again.state_warns = item->state_warns;
-    again.judge = rule_is_judges(rule_find(member_text(cause, "code")));
-    if (item->kind == ITEM_SEARCH) {
-        char *states = text_of("--states=%" PRIu64, item->states);
-        again = (struct options){.program = again.program,
-                                 .impl = again.impl,
-                                 .state_warns = item->state_warns};
-        seed = rubric_first_seed(&terms->rubric, item);
-        print_command(&again, "search", states, &seed, to);
-        fprintf(to, "%s%s", item->steps ? " --only " : "",
-                item->steps ? item->steps : "");
-        free(states);
-    } else if (item->kind == ITEM_RACES) {
-        again.race = true;
-        again.impl = again.race_impl ? again.race_impl : again.impl;
-        print_command(&again, "replay", member_text(cause, "test"), &seed, to);
-    } else {
-        print_command(&again, "replay", item->tests[0]->name, &seed, to);
-    }
+    print_again(terms, member_text(cause, "first"), cause, to);
     fclose(to);
     member_set_text(cause, "command", text);
     free(text);
@@ -221,7 +241,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     const json_t *parts = json_object_get(report, "parts");
     const json_t *tests = json_object_get(report, "tests");
     char *summary = feedback_summary(report);
-    print_failures(options, tests);
+    print_failures(terms, tests);
     putchar('\n');
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const json_t *part = json_array_get(parts, i);

@@ -191,8 +191,12 @@ static const struct {
     FIELD(file),
     FIELD(line),
     FIELD(scenario_step),
-    FIELD(servers),
-    FIELD(notes),
+    FIELD(state_count),
+    FIELD(states[0]),
+    FIELD(states),
+    FIELD(noted.at[0]),
+    FIELD(noted),
+    FIELD(diagnosed),
     FIELD(steps),
     FIELD(stats),
     FIELD(run.end),
@@ -239,9 +243,7 @@ static void put_texts(struct verdict *verdict)
 {
     strcpy(verdict->rule, "election safety");
     strcpy(verdict->what, "two leaders in term 2");
-    strcpy(verdict->servers, "server 0: up, leader, saved 3 bytes\n"
-                             "server 1: up, leader, saved 9 bytes\n");
-    strcpy(verdict->notes, "");
+    verdict->state_count = 2;
     strcpy(verdict->run.thread, "server0/tick");
     strcpy(verdict->run.threads, "server0/tick is running\n"
                                  "server1/tick waits for a mutex\n");

@@ -109,25 +109,6 @@ static bool becomes_agreed(struct cluster *c, uint64_t index,
     return false;
 }
 
-/* A leader that backs up by one entry for each refusal (docs/raft-contract.md,
- * B7): say so. */
-struct hint {
-    char text[160];
-};
-static struct hint hint_of_steps_back(const struct cluster *c)
-{
-    enum { MANY = 30 }; /* calls: a term of a few entries takes fewer */
-    struct hint hint = {""};
-    struct labrpc_steps_back steps = steps_back(c);
-    if (steps.count >= MANY) {
-        snprintf(hint.text, sizeof(hint.text),
-                 "; perhaps because server %d went back by one entry per call, "
-                 "in %" PRIu64 " calls to server %d",
-                 steps.from, steps.count, steps.to);
-    }
-    return hint;
-}
-
 /* index: the last index that a leader gave to the command; 0: no server took
  * it. */
 _Noreturn static void fail_agreement(struct cluster *c, uint64_t value,
@@ -154,9 +135,8 @@ _Noreturn static void fail_agreement(struct cluster *c, uint64_t value,
     }
     cluster_fail(c, "agreement",
                  "within %u s only %d of the expected %d servers applied %s, "
-                 "which the leader had accepted at index %" PRIu64 "%s",
-                 seconds, count, expected, name.text, index,
-                 hint_of_steps_back(c).text);
+                 "which the leader had accepted at index %" PRIu64,
+                 seconds, count, expected, name.text, index);
 }
 
 uint64_t cluster_agree(struct cluster *c, struct command command, int expected,

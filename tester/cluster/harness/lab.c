@@ -8,7 +8,6 @@
 #include "base/assert.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/util/safe_text.h"
 
 static struct lab *running; /* signal handlers read it, too */
 
@@ -75,12 +74,8 @@ void lab_fail(struct lab *lab, const char *rule, const char *sentence)
     sim_fail(SIM_FAILED, "%s: %s", rule, sentence);
 }
 
-void lab_note(struct lab *lab, const char *line)
+void lab_note(struct lab *lab, const char *rule, const char *key,
+              const char *what)
 {
-    char *notes = lab->verdict->notes;
-    struct safe_text text = safe_text_in(notes, sizeof(lab->verdict->notes));
-    if (!strstr(notes, line)) {
-        safe_put(&text, line);
-        safe_put(&text, "\n");
-    }
+    notes_add(&lab->verdict->noted, rule, key, what);
 }

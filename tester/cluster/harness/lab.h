@@ -130,8 +130,8 @@ struct directory lab_directory(const struct lab *lab,
 _Noreturn void lab_fail(struct lab *lab, const char *rule,
                         const char *sentence);
 
-/* Add a line to the notes of the verdict unless it is there already.
- * Async-signal-safe. */
-void lab_note(struct lab *lab, const char *line);
+/* Add a note to the verdict, as notes_add() does. */
+void lab_note(struct lab *lab, const char *rule, const char *key,
+              const char *what);
 
 #endif

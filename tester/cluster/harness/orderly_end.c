@@ -50,14 +50,12 @@ static bool is_over(const struct lab *lab)
 }
 
 /* A warning; in a test of this a failure. */
-static void tell_leftovers(struct lab *lab, const char *text)
+static void tell_leftovers(struct lab *lab, const char *kind, const char *text)
 {
-    char warning[192];
     if (lab->test->orderly_end) {
         lab_fail(lab, "orderly end", text);
     }
-    snprintf(warning, sizeof(warning), "orderly end: %s", text);
-    lab_note(lab, warning);
+    lab_note(lab, "orderly end", kind, text);
 }
 
 /* Report the first server that has leaked memory: the others have most likely
@@ -73,7 +71,7 @@ static void tell_leaks(struct lab *lab)
             snprintf(text, sizeof(text),
                      "server %d: %s has left %zu block%s of memory", i,
                      server_killer(server), blocks, blocks == 1 ? "" : "s");
-            tell_leftovers(lab, text);
+            tell_leftovers(lab, "memory", text);
             return;
         }
     }
@@ -94,7 +92,7 @@ static void tell_threads(struct lab *lab)
             i, server_killer(server),
             server->kill_returned ? "has returned" : "has not returned",
             threads);
-        tell_leftovers(lab, text);
+        tell_leftovers(lab, "threads", text);
     }
 }
 

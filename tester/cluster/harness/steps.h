@@ -55,14 +55,6 @@ void step_say(struct text *text, const struct step_type *type,
 /* "before save", of an enum sim_stop_point. */
 const char *stop_point_text(int64_t point);
 
-/* The kinds that a verdict may hold. */
-#define STEPS(X)                                                               \
-    X(STEP_CONNECT, , )                                                        \
-    X(STEP_DISCONNECT, , )                                                     \
-    X(STEP_CRASH, , )                                                          \
-    X(STEP_RESTART, , )                                                        \
-    X(STEP_PARTITION, , ) X(STEP_PAUSE, , ) X(STEP_RESUME, , )
-
 enum { STEPS_KEPT = 8, STEPS_SHOWN = 3 };
 
 /* Servers to which the test did the same at about the same time. */

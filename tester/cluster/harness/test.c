@@ -17,7 +17,7 @@
 #include "tester/cluster/harness/orderly_end.h"
 #include "tester/cluster/harness/output.h"
 #include "tester/cluster/harness/server_calls.h"
-#include "tester/cluster/harness/server_text.h"
+#include "tester/cluster/harness/server_state.h"
 #include "tester/cluster/harness/servers.h"
 #include "tester/cluster/harness/situations.h"
 #include "tester/cluster/harness/stalled_body.h"
@@ -31,11 +31,7 @@ enum { TRIAL_STEPS = 100000 };
 
 static void note_dirty_record(const char *message)
 {
-    char text[400];
-    const char *field = strstr(message, ": "); /* behind the function */
-    snprintf(text, sizeof(text), "a record that is not empty%s",
-             field ? field : "");
-    lab_note(lab_running(), text);
+    lab_note(lab_running(), "a record that is not empty", message, message);
 }
 
 /* ---- The run -------------------------------------------------------------*/
@@ -206,10 +202,11 @@ static void complete(struct lab *lab, bool with_saved)
     enum verdict_kind kind = judge(lab, result->end);
     tell_end();
     if (lab->body_done && result->end != SIM_DONE) {
-        lab_note(lab, "orderly end: this happened after the test, when "
-                      "raft_kill had been called");
+        lab_note(
+            lab, "orderly end", "late",
+            "this happened after the test, when raft_kill had been called");
         if (kind == VERDICT_PASS) {
-            lab_note(lab, result->what);
+            lab_note(lab, "", result->rule, result->what);
         }
     }
     if (!lab->body_done) {

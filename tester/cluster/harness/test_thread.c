@@ -49,7 +49,7 @@ void note(struct cluster *c, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    lab_note(c->lab, text);
+    lab_note(c->lab, "", text, text);
 }
 
 /* ---- Time and random numbers --------------------------------------------*/

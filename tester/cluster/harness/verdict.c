@@ -3,6 +3,9 @@
 #include "tester/cluster/harness/verdict.h"
 
 #include <stddef.h>
+#include <string.h>
+
+#include "base/text.h"
 
 static const struct {
     const char *text;
@@ -31,4 +34,44 @@ bool verdict_passed(enum verdict_kind kind)
 bool verdict_is_costly(enum verdict_kind kind)
 {
     return kind == VERDICT_LIVELOCK || kind == VERDICT_NOT_JUDGED;
+}
+
+static void copy_text(char *to, size_t bytes, const char *text)
+{
+    to[0] = '\0';
+    strncat(to, text, bytes - 1);
+}
+
+void notes_add(struct notes *notes, const char *rule, const char *key,
+               const char *what)
+{
+    if (notes->count >= VERDICT_NOTES) {
+        return;
+    }
+    struct note *note = &notes->at[notes->count];
+    copy_text(note->rule, sizeof(note->rule), rule);
+    copy_text(note->key, sizeof(note->key), key);
+    copy_text(note->what, sizeof(note->what), what);
+    for (uint32_t i = 0; i < notes->count; i++) {
+        if (notes_agree(&notes->at[i], note)) {
+            return;
+        }
+    }
+    notes->count++;
+}
+
+bool notes_agree(const struct note *a, const struct note *b)
+{
+    return strcmp(a->rule, b->rule) == 0 && strcmp(a->key, b->key) == 0;
+}
+
+void notes_text(const struct notes *notes, char *text, size_t bytes)
+{
+    struct text to = {text, text + bytes};
+    text[0] = '\0';
+    for (uint32_t i = 0; notes && i < notes->count; i++) {
+        const struct note *note = &notes->at[i];
+        text_put(&to, "%s%s%s\n", note->rule, note->rule[0] ? ": " : "",
+                 note->what);
+    }
 }

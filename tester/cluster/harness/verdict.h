@@ -60,17 +60,96 @@ struct lab_stats {
     uint64_t branches;   /* that it has explored: explore.h */
 };
 
+enum { VERDICT_SERVERS = 64, VERDICT_NOTES = 8 };
+
+/* What is known of a server when the run fails. */
+struct server_state {
+    enum server_life {
+        SERVER_UNSTARTED,
+        SERVER_STARTING,
+        SERVER_WITHOUT_RAFT,
+        SERVER_CRASHED,
+        SERVER_DISCONNECTED,
+        SERVER_CONNECTED,
+        SERVER_LIVES
+    } life;
+    /* The members after this one count from the level that they name. */
+    enum server_known {
+        KNOWN_NO_RAFT, /* its role has none */
+        KNOWN_APPLIED,
+        KNOWN_RUNNING,  /* its Raft exists, but has told nothing */
+        KNOWN_ASKED,    /* leads, term and at, by raft_get_state() */
+        KNOWN_REPORTED, /* all, by lab_state() */
+        KNOWN_LEVELS
+    } known;
+    int index, gid;  /* gid 0: there are no groups; -1: it is the controller */
+    unsigned closed; /* the servers to which it cannot send */
+    uint8_t leads, stands, has_sizes;
+    sim_ns at;
+    uint64_t applied, term, commit_index, last_index;
+    uint64_t state_bytes, snapshot_bytes;
+};
+
+/* Something that breaks no rule, but is hardly intended. */
+struct note {
+    char rule[48];  /* of the warning; "": none */
+    char key[200];  /* with the same rule and key, two notes say the same */
+    char what[768]; /* one line */
+};
+struct notes {
+    uint32_t count;
+    struct note at[VERDICT_NOTES];
+};
+
+/* Add a note, unless one says the same or there is no room. Its texts are
+ * copied, and cut if need be. Async-signal-safe. */
+void notes_add(struct notes *notes, const char *rule, const char *key,
+               const char *what);
+
+bool notes_agree(const struct note *a, const struct note *b);
+
+/* Write the notes as lines, cut to `bytes`; NULL is no notes. */
+void notes_text(const struct notes *notes, char *text, size_t bytes);
+
+/* What a diagnostic run has found (debug/diagnose/diagnose.h). */
+struct diagnosed {
+    uint8_t is_complete; /* else a fatal signal came first */
+    uint8_t is_lapse;    /* the cause is a step that Figure 2 forbids */
+    sim_ns at;           /* of the event that the cause names, if complete */
+    char cause[1024];    /* a clause; "": none was found */
+    char last_seen[640]; /* by the server that crashed */
+    char script[8192];   /* lines: the last steps of a directed test */
+};
+
+/* A place in the code under test. All are "" if they are not known. */
+struct code_site {
+    enum sim_site_role role;
+    char deed[132];    /* "server0/tick locks a mutex", "freed" */
+    char function[64]; /* the innermost */
+    char first[200];   /* "f (a.c:1)"; needs source lines, as does */
+    char near[400];    /* "f (a.c:1), from g (a.c:9)" */
+};
+
+/* The places of a run's end. */
+struct code_sites {
+    struct code_site end; /* of the last thread */
+    uint32_t count;
+    struct code_site
+        at[SIM_SITES]; /* those of run.sites with anything to say */
+};
+
 struct verdict {
     enum verdict_kind kind;
     char rule[64];   /* the rule that was broken, e.g. "election safety" */
     char what[1024]; /* one sentence: term, index, servers */
     char file[128];  /* the step that the test executed; "" unknown */
     int line;
-    int scenario_step;  /* likewise, from 1; 0: it plays no scenario */
-    int append_twice;   /* not 0: that is what an impossible get returned */
-    char servers[8192]; /* on failure: one line for each server */
-    char notes[1024];   /* lines: breaks no rule, but is hardly intended; with
-                         * the advice, if the run passed */
+    int scenario_step; /* likewise, from 1; 0: it plays no scenario */
+    int append_twice;  /* not 0: that is what an impossible get returned */
+    uint32_t state_count;
+    struct server_state states[VERDICT_SERVERS]; /* on failure */
+    struct notes noted; /* with the advice, if the run passed */
+    struct diagnosed diagnosed;
     struct steps steps; /* what the test did to the servers last */
     char branch[128];   /* that the run has taken: explore.h */
     struct lab_stats stats;
@@ -79,7 +158,11 @@ struct verdict {
     double wall_s;
     char output[65536]; /* the end of what the code under test printed */
     bool output_cut;    /* there was more */
-    /* explain.h derives these from run; "" if the run passed: */
+    /* explain.h derives the rest. The texts are for readers, never for code: */
+    char notes[4096];   /* a line for each note */
+    char servers[8192]; /* and for each server */
+    struct code_sites sites;
+    struct note advised; /* the advice that explains most; what "": none */
     char threads[32768]; /* what each thread waits for, and where */
     char where[1024];    /* the place in the code under test where it ended */
     char advice[8192];   /* also if the run passed */

@@ -34,12 +34,7 @@ static void rule_broken(void *context, const char *rule, const char *sentence)
 /* Only the first warning of a rule: later ones tend to follow from it. */
 static void rule_bent(void *context, const char *rule, const char *sentence)
 {
-    struct lab *lab = context;
-    char line[512];
-    if (!strstr(lab->verdict->notes, rule)) {
-        snprintf(line, sizeof(line), "%s: %s", rule, sentence);
-        lab_note(lab, line);
-    }
+    lab_note(context, rule, "", sentence);
 }
 
 static void show_report(const struct lab_state_report *report)

@@ -170,8 +170,7 @@ void oracle_saw_command(struct oracle *oracle, int server, uint64_t index,
     } else if (!command_unpack(bytes, &command)) {
         oracle_complain(oracle, "commands are kept",
                         "server %d applied %zu bytes at index %" PRIu64
-                        " that no client has submitted; perhaps because they "
-                        "were kept without a copy (bytes_copy)",
+                        " that no client has submitted",
                         server, bytes.size, index);
         return;
     }

@@ -8,7 +8,6 @@
 
 #include "base/text.h"
 #include "sim/heap/fence.h"
-#include "tester/debug/diagnose/place_lines.h"
 #include "tester/run/process/explain.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/util/clean_text.h"
@@ -21,7 +20,7 @@ struct fenced_run {
     /* How it ended: */
     bool is_repeatable;
     uint64_t hash;
-    char crash[200]; /* the place; "": it did not crash */
+    struct code_site crash; /* empty if it did not crash */
 };
 
 static void run_fenced(const struct runner_job *job, struct verdict *verdict,
@@ -35,25 +34,20 @@ static void run_fenced(const struct runner_job *job, struct verdict *verdict,
 
 static void describe(struct bad_memory *access, const struct verdict *verdict)
 {
-    static const char here_words[] = " was in ";
     struct text text = {access->clause,
                         access->clause + sizeof(access->clause)};
-    const char *here = strstr(verdict->places, here_words);
-    const char *freed = find_line(verdict->places, "freed");
-    const char *origin =
-        freed ? freed : find_line(verdict->places, "allocated");
+    const struct code_site *here = &verdict->sites.at[0];
+    const struct code_site *origin = site_of_block(&verdict->sites);
     access->is_access = true;
     access->at = verdict->run.now;
     access->server = verdict->run.server;
     text_put(&text, "at %.3f s %s", (double)access->at / 1e9, verdict->what);
-    if (here && two_frames(here) > 0) {
-        here += strlen(here_words);
-        snprintf(access->place, sizeof(access->place), "%.*s", two_frames(here),
-                 here);
-        text_put(&text, ", in %s", access->place);
+    if (verdict->sites.count > 0 && here->role == SIM_ACTS && here->near[0]) {
+        access->place = *here;
+        text_put(&text, ", in %s", here->near);
     }
     if (origin) {
-        text_put(&text, "; the block was %.*s", two_frames(origin), origin);
+        text_put(&text, "; the block was %s in %s", origin->deed, origin->near);
     }
     clean_line(access->clause, sizeof(access->clause));
 }
@@ -84,11 +78,9 @@ static bool has_ended(const struct runner_job *job,
     fenced->is_repeatable = !at_fence && verdict->kind != VERDICT_NOT_JUDGED &&
                             verdict->kind != VERDICT_INTERNAL &&
                             (verdict->kind != VERDICT_MEMORY ||
-                             strstr(verdict->what, SIM_FENCES_USED_UP));
+                             strcmp(verdict->rule, SIM_FENCES_USED_UP) == 0);
     if (verdict->kind == VERDICT_CRASH) {
-        const char *where = with_lines(verdict)->where;
-        snprintf(fenced->crash, sizeof(fenced->crash), "%.*s",
-                 two_frames(where), where);
+        fenced->crash = with_lines(verdict)->sites.end;
     }
     return true;
 }
@@ -105,8 +97,9 @@ static void compare(struct bad_memory *found, const struct fenced_run runs[2])
              "the code uses memory that it has not initialized, such as a "
              "block from malloc() or a local variable: with other bytes there, "
              "the run %s%s",
-             runs[1].crash[0] != '\0' ? "crashes in " : "takes another course",
-             runs[1].crash);
+             runs[1].crash.near[0] != '\0' ? "crashes in "
+                                           : "takes another course",
+             runs[1].crash.near);
 }
 
 bool bad_memory_find(struct bad_memory *found, struct runner_job job,

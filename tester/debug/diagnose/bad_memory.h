@@ -10,8 +10,8 @@ struct bad_memory {
     bool is_access; /* otherwise only the clause is set */
     sim_ns at;
     int server;
-    char clause[640]; /* when, by whom and where, and of which block */
-    char place[256];  /* "f (a.c:1), from g (a.c:9)"; "": not known */
+    char clause[1024]; /* when, by whom and where, and of which block */
+    struct code_site place;
 };
 
 /* Waits for up to two processes in the cage. An access after the virtual time

@@ -95,31 +95,6 @@ static void take_site(const struct witness *w, const struct claim *claim,
     run->site_count = run->sites[0].frame_count > 0;
 }
 
-/* A mutex that was held over a wait, if another thread needed it meanwhile. */
-static void put_mutex(struct text *text, const struct verdict *verdict)
-{
-    static const char rule[] = "mutex held over";
-    if (strncmp(verdict->rule, rule, strlen(rule)) == 0 ||
-        strncmp(verdict->run.rule, rule, strlen(rule)) == 0) {
-        return; /* the failure says so itself */
-    }
-    const struct sim_advice *worst = NULL; /* a call can take seconds */
-    for (uint32_t i = 0; i < verdict->run.advice_count && i < SIM_ADVICE; i++) {
-        const struct sim_advice *advice = &verdict->run.advice[i];
-        if (!advice->harmless &&
-            strncmp(advice->rule, rule, strlen(rule)) == 0 &&
-            (!worst || (strstr(advice->rule, "a call") &&
-                        !strstr(worst->rule, "a call")))) {
-            worst = advice;
-        }
-    }
-    if (worst) {
-        text_put(text, "%s%s %s while it held a mutex that others needed",
-                 text->at == verdict->what ? "" : "; ", worst->thread,
-                 worst->what);
-    }
-}
-
 static bool is_recent(const struct witness *w, const struct claim *claim)
 {
     return is_made(claim) && claim->at + 5 * SIM_SECOND > w->now;
@@ -184,10 +159,12 @@ static void conclude(struct witness *w, const struct ledger *ledger,
                      enum symptom symptom, struct verdict *verdict)
 {
     static struct claim stall;
-    struct text text = {verdict->what, verdict->what + sizeof(verdict->what)};
+    struct diagnosed *found = &verdict->diagnosed;
+    struct text text = {found->cause, found->cause + sizeof(found->cause)};
     const struct claim *cause = lapse_for(w, symptom);
     bool stalls = find_stall(w, ledger, symptom, cause != NULL, &stall);
-    script_tell(cause, verdict->servers, sizeof(verdict->servers));
+    script_tell(cause, found->script, sizeof(found->script));
+    found->is_lapse = cause != NULL;
     if (cause) {
         text_put(&text, "at %.3f s %s", seconds(cause->at), cause->text);
     }
@@ -195,12 +172,7 @@ static void conclude(struct witness *w, const struct ledger *ledger,
         text_put(&text, "%s%s", cause ? "; in the end, " : "", stall.text);
         cause = cause ? cause : &stall;
     }
-    if (symptom == NO_PROGRESS || symptom == UNSTABLE || symptom == TOO_SLOW) {
-        put_mutex(&text, verdict);
-    }
-    if (cause) {
-        verdict->run.now = cause->at;
-    }
+    found->at = cause ? cause->at : verdict->run.now;
     if (cause && w->with_sites) {
         take_site(w, cause, &verdict->run);
     }
@@ -226,21 +198,19 @@ static void take_notes(void *context, const struct event *event)
         (crashed < 0 || !concerns_it)) {
         return;
     }
-    struct verdict *verdict = w->lab->verdict;
-    struct text text = {verdict->notes,
-                        verdict->notes + sizeof(verdict->notes)};
-    verdict->notes[0] = '\0';
-    noting->has_lapse = is_made(&w->lapse);
+    struct diagnosed *found = &w->lab->verdict->diagnosed;
+    struct text text = {found->last_seen,
+                        found->last_seen + sizeof(found->last_seen)};
+    found->last_seen[0] = '\0';
+    found->is_lapse = noting->has_lapse = is_made(&w->lapse);
     if (noting->has_lapse) {
-        text_put(&text, LAPSE_NOTE "at %.3f s %s\n", seconds(w->lapse.at),
-                 w->lapse.text);
+        snprintf(found->cause, sizeof(found->cause), "at %.3f s %s",
+                 seconds(w->lapse.at), w->lapse.text);
     }
     if (crashed >= 0 && role_has_raft(group_of(w, crashed)->role) &&
         (!noting->only_special || is_in_special_case(w, crashed))) {
-        text_put(&text, CRASH_NOTE);
         put_last_seen(w, &text, crashed);
         put_restored(noting->ledger, &text, crashed, 0, w->now);
-        text_put(&text, "\n");
     }
 }
 
@@ -259,11 +229,10 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
     observe(take_notes, &noting);
     script_follow(w);
     lab_test_run(test, run, verdict);
-    verdict->what[0] = '\0';
     verdict->run.site_count = 0;
-    verdict->run.then[0] = '\0';
-    verdict->servers[0] = '\0';
-    verdict->line = DIAGNOSED;
+    verdict->diagnosed.cause[0] = '\0';
+    verdict->diagnosed.is_lapse = false;
+    verdict->diagnosed.is_complete = true;
     if (w->lab && !test->unordered) {
         appends_end(w);
         int last = verdict->run.server;

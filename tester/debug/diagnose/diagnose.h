@@ -4,9 +4,8 @@
  *
  * The oracle decides whether a run fails, and must be right about every Raft.
  * A diagnosis decides nothing, so it may read messages and saves by the names
- * of their fields. It says only what it has seen. The index of the folder:
+ * of their fields (view/reading.h). It says only what it has seen. The index:
  *
- *     reading.h      messages and saved state, in the terms of Figure 2
  *     witness.h      what was seen; witness.c follows the events
  *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
  *                    the first step that Figure 2 forbids
@@ -28,28 +27,7 @@
 
 #include "tester/cluster/harness/test.h"
 #include "tester/run/process/variables.h"
-
-/* What a failure is about. */
-enum symptom {
-    WRONG_RESULT,
-    UNSAVED,
-    NO_PROGRESS,
-    UNSTABLE,
-    TOO_MANY_MESSAGES,
-    TOO_LARGE,
-    FALSE_LEADER,
-    UNCOMMITTED,
-    UNSUBMITTED,
-    BAD_MEMORY,
-    WRONG_ANSWER, /* of a service */
-    EARLY_ANSWER, /* it should not have answered at all */
-    DIVERGED,
-    TWO_HOLDERS, /* of a lock */
-    WRONG_CONFIGURATION,
-    UNFINISHED_CHANGE,
-    TOO_SLOW,
-    LEAKING,
-};
+#include "tester/run/report/rules.h"
 
 struct inquiry {
     enum symptom symptom;
@@ -58,21 +36,10 @@ struct inquiry {
     struct variables variables;
 };
 
-enum { DIAGNOSED = 1 << 30 };
-#define LAPSE_NOTE "cause: "
-#define CRASH_NOTE "before the crash: "
-
-/* Run a test as lab_test_run() does, with the same hash, and then replace these
- * members of its verdict:
- *     line       DIAGNOSED
- *     what       the cause as a clause; "": none was found
- *     run.now    the time of the event that it names
- *     run.sites  with_sites: the place of that event in the code, if known
- *     servers    the last steps of a directed test, one in each line
- * After a fatal signal these stay as they are, but the notes begin with
- * LAPSE_NOTE and the cause, if one was found. In either case, the note after
- * CRASH_NOTE says what the crashed server saw last. Once per process, and not
- * on real threads. */
+/* Run a test as lab_test_run() does, with the same hash, and fill in
+ * verdict->diagnosed. With inquiry.with_sites, a complete diagnosis also
+ * replaces run.sites by the place of its event, if that is known. Once per
+ * process, and not on real threads. */
 void diagnose_run(const struct lab_test *test, const struct lab_run *run,
                   struct inquiry inquiry, struct verdict *verdict);
 

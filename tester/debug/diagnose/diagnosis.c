@@ -11,18 +11,12 @@
 #include "sim/plugin.h"
 #include "tester/debug/diagnose/bad_memory.h"
 #include "tester/debug/diagnose/diagnose.h"
-#include "tester/debug/diagnose/place_lines.h"
 #include "tester/run/process/caged_symbolizer.h"
+#include "tester/run/process/explain.h"
 #include "tester/run/setup/interrupt.h"
-#include "tester/util/clean_text.h"
 
 /* Scheduling steps: a few seconds of CPU time. */
 enum { STEPS_MAX = 10000000 };
-
-/* How much of a wait in vain is enough to see what repeats. */
-enum { WATCHED_S = 5 };
-
-enum { THREADS_NAMED = 4 };
 
 struct second_run {
     struct diagnosis *diagnosis;
@@ -30,67 +24,7 @@ struct second_run {
     uint64_t hash;
     struct inquiry inquiry;
     char last_seen[640]; /* by the server that crashed */
-    bool is_cut;         /* it ends early, so it has another verdict and hash */
 };
-
-static bool is_among(const char *codes, const struct rule *rule)
-{
-    return strstr(codes, rule->code) != NULL;
-}
-
-static enum symptom symptom_of(const struct rule *rule)
-{
-    if (is_among("E106", rule)) { /* no commit without a majority */
-        return UNSAVED;
-    }
-    if (is_among("E210", rule)) { /* no leader without a majority */
-        return FALSE_LEADER;
-    }
-    if (is_among("E108", rule)) { /* apply after commit */
-        return UNCOMMITTED;
-    }
-    if (is_among("E201", rule)) { /* commands are kept */
-        return UNSUBMITTED;
-    }
-    if (is_among("E501 E502 E503 E512 E542", rule)) { /* a wrong result */
-        return WRONG_ANSWER;
-    }
-    if (is_among("E505 E506 E540", rule)) { /* a clerk should have waited */
-        return EARLY_ANSWER;
-    }
-    if (is_among("E514", rule)) { /* mutual exclusion */
-        return TWO_HOLDERS;
-    }
-    if (is_among("E531 E532", rule)) { /* a query of the controller */
-        return WRONG_CONFIGURATION;
-    }
-    if (is_among("E517", rule)) { /* a change is carried out */
-        return UNFINISHED_CHANGE;
-    }
-    if (is_among("E513", rule)) { /* memory of the server */
-        return LEAKING;
-    }
-    if (is_among("E602", rule)) { /* all machines reach the same state */
-        return DIVERGED;
-    }
-    if (is_among("E508", rule)) { /* three operations in a heartbeat interval */
-        return TOO_SLOW;
-    }
-    if (is_among("E403", rule)) { /* log size */
-        return TOO_LARGE;
-    }
-    if (is_among("E401 E402", rule)) {
-        return TOO_MANY_MESSAGES;
-    }
-    if (is_among("E303 E308", rule)) { /* a leader is unseated or silent */
-        return UNSTABLE;
-    }
-    /* A slow handler is a cause itself. */
-    return (rule->stuck && !is_among("E310", rule)) ||
-                   is_among("E208 E304", rule)
-               ? NO_PROGRESS
-               : WRONG_RESULT;
-}
 
 static void run_again(const struct runner_job *job, struct verdict *verdict,
                       void *context)
@@ -104,37 +38,22 @@ static bool has_ended(const struct runner_job *job,
                       const struct verdict *verdict, void *context)
 {
     struct second_run *second = context;
-    const char *seen = strstr(verdict->notes, CRASH_NOTE);
+    const struct diagnosed *found = &verdict->diagnosed;
     struct diagnosis *diagnosis = second->diagnosis;
-    const char *place = strstr(verdict->places, " in ");
     (void)job;
-    if (second->is_cut ? verdict->kind != VERDICT_TIMEOUT
-                       : verdict->kind != second->kind ||
-                             verdict->run.hash != second->hash) {
+    if (verdict->kind != second->kind || verdict->run.hash != second->hash) {
         return true;
     }
-    if (seen) {
-        seen += strlen(CRASH_NOTE);
-        snprintf(second->last_seen, sizeof(second->last_seen), "%.*s",
-                 (int)strcspn(seen, "\n"), seen);
-        clean_line(second->last_seen, sizeof(second->last_seen));
+    memcpy(second->last_seen, found->last_seen, sizeof(second->last_seen));
+    memcpy(diagnosis->cause, found->cause, sizeof(diagnosis->cause));
+    diagnosis->is_lapse = found->is_lapse;
+    if (found->is_complete) {
+        memcpy(diagnosis->script, found->script, sizeof(diagnosis->script));
+        diagnosis->at = found->at;
     }
-    if (verdict->line != DIAGNOSED) {
-        const char *note = verdict->notes + strlen(LAPSE_NOTE);
-        if (strncmp(verdict->notes, LAPSE_NOTE, strlen(LAPSE_NOTE)) == 0) {
-            snprintf(diagnosis->cause, sizeof(diagnosis->cause), "%.*s",
-                     (int)strcspn(note, "\n"), note);
-        }
-        return true;
-    }
-    memcpy(diagnosis->cause, verdict->what, sizeof(diagnosis->cause));
-    clean_line(diagnosis->cause, sizeof(diagnosis->cause));
-    memcpy(diagnosis->script, verdict->servers, sizeof(diagnosis->script));
-    diagnosis->at = verdict->run.now;
-    if (place) {
-        place += strlen(" in ");
-        snprintf(diagnosis->place, sizeof(diagnosis->place), "%.*s",
-                 (int)strcspn(place, "\n"), place);
+    if (found->is_complete && second->inquiry.with_sites &&
+        verdict->sites.count > 0) {
+        diagnosis->place = verdict->sites.at[0];
     }
     return true;
 }
@@ -186,7 +105,7 @@ static void add_bad_memory(struct diagnosis *diagnosis, struct runner_job job,
                            int crashed, bool wants_access)
 {
     static struct bad_memory found;
-    bool has_lapse = strncmp(diagnosis->cause, "at ", 3) == 0;
+    bool has_lapse = diagnosis->is_lapse;
     char effect[sizeof(diagnosis->cause)];
     if (!bad_memory_find(&found, job,
                          has_lapse ? diagnosis->at : SIM_FOREVER) ||
@@ -206,7 +125,7 @@ static void add_bad_memory(struct diagnosis *diagnosis, struct runner_job job,
     }
     if (found.is_access) {
         diagnosis->at = found.at;
-        snprintf(diagnosis->place, sizeof(diagnosis->place), "%s", found.place);
+        diagnosis->place = found.place;
     }
 }
 
@@ -217,11 +136,10 @@ void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
     struct second_run second = {diagnosis,
                                 kind,
                                 hash,
-                                {.symptom = symptom_of(rule_of(kind, rule)),
+                                {.symptom = rule_of(kind, rule)->symptom,
                                  .with_sites = with_place,
                                  .crashed = -1},
-                                "",
-                                false};
+                                ""};
     repeat(&second, job);
     if (may_have_earlier_cause(kind)) {
         add_bad_memory(diagnosis, job, -1, true);
@@ -236,56 +154,15 @@ static struct text rest_of(struct diagnosis *diagnosis)
                          cause + sizeof(diagnosis->cause)};
 }
 
-static void add_line(struct diagnosis *diagnosis, const char *line)
-{
-    char *cause = diagnosis->cause;
-    struct text text = rest_of(diagnosis);
-    if (line) {
-        bool is_of_block = strncmp(line, "freed", 5) == 0 ||
-                           strncmp(line, "allocated", 9) == 0;
-        text_put(&text, "%s%s%.*s", cause[0] != '\0' ? "; " : "",
-                 is_of_block ? "the block was " : "", two_frames(line), line);
-    }
-}
-
-/* raft_kill() may itself be the one thread that is left on its server. */
-static void add_last_thread(struct diagnosis *diagnosis,
-                            const struct failure *failure)
+static void add_site(struct diagnosis *diagnosis, const struct code_site *site)
 {
     struct text text = rest_of(diagnosis);
-    if (strstr(failure->what, " 1 of its threads") &&
-        strstr(failure->what, "raft_kill has not returned") &&
-        strstr(diagnosis->cause, "/raft_kill waits for a condition variable")) {
-        text_put(&text,
-                 "; all other threads of that server have ended, and the last "
-                 "did not wake it");
+    if (site && site->near[0] != '\0') {
+        bool is_of_block =
+            site->role == SIM_ALLOCATED || site->role == SIM_FREED;
+        text_put(&text, "%s%s%s in %s", diagnosis->cause[0] != '\0' ? "; " : "",
+                 is_of_block ? "the block was " : "", site->deed, site->near);
     }
-}
-
-/* In virtual time, a thread waits for a mutex only while its holder is blocked.
- * If a call never returns, that is the likely reason. */
-static void add_blocked(struct diagnosis *diagnosis,
-                        const struct failure *failure)
-{
-    const char *line = find_line(failure->stuck, "server");
-    while (line &&
-           !memmem(line, strcspn(line, "\n"), "waits for a mutex", 17)) {
-        line = find_line(strchr(line, '\n'), "server");
-    }
-    if (strstr(diagnosis->cause, "has not returned") &&
-        !strstr(diagnosis->cause, "mutex")) {
-        add_line(diagnosis, line);
-    }
-}
-
-/* The first line about a thread that handles an RPC, such as server0/KV.Get. */
-static const char *find_handler(const char *lines)
-{
-    const char *line = find_line(lines, "server");
-    while (line && line[strcspn(line, ". ")] != '.') {
-        line = find_line(strchr(line, '\n'), "server");
-    }
-    return line;
 }
 
 /* These failures name an operation and a thread. Add the function, which may
@@ -293,56 +170,37 @@ static const char *find_handler(const char *lines)
 static void add_places(struct diagnosis *diagnosis, enum verdict_kind kind,
                        const struct failure *failure)
 {
-    if (kind == VERDICT_DEADLOCK || kind == VERDICT_HEAP) {
-        const char *first = find_line(failure->places, "");
-        const char *freed = find_line(failure->places, "freed");
+    const struct code_sites *sites = &failure->facts->sites;
+    const char *end = sites->end.near;
+    if ((kind == VERDICT_DEADLOCK || kind == VERDICT_HEAP) &&
+        sites->count > 0) {
         /* A block that is too small shows only where it is used. */
-        const char *origin =
-            freed ? freed : find_line(failure->places, "allocated");
-        /* All threads may wait without forming a cycle. */
-        if (!first && kind == VERDICT_DEADLOCK) {
-            first = find_handler(failure->stuck);
+        const struct code_site *origin = site_of_block(sites);
+        add_site(diagnosis, &sites->at[0]);
+        add_site(diagnosis, origin != &sites->at[0] ? origin : NULL);
+        if (sites->count > 1 &&
+            strcmp(failure->rule, "mutex locked twice") == 0) {
+            add_site(diagnosis, &sites->at[1]);
         }
-        add_line(diagnosis, first);
-        add_line(diagnosis, origin != first ? origin : NULL);
-        if (first && strcmp(failure->rule, "mutex locked twice") == 0) {
-            add_line(diagnosis, find_line(strchr(first, '\n'), ""));
-        }
-    } else if (kind == VERDICT_LIVELOCK && two_frames(failure->where) > 0) {
+    } else if (kind == VERDICT_LIVELOCK && end[0] != '\0') {
         snprintf(diagnosis->cause, sizeof(diagnosis->cause),
-                 "the loop is at %.*s", two_frames(failure->where),
-                 failure->where);
+                 "the loop is at %s", end);
     } else if (kind == VERDICT_MISUSE && diagnosis->cause[0] == '\0' &&
-               two_frames(failure->where) > 0) {
-        snprintf(diagnosis->cause, sizeof(diagnosis->cause), "the call in %.*s",
-                 two_frames(failure->where), failure->where);
-    } else if (strcmp(failure->rule, "orderly end") == 0) {
-        /* Any of the remaining threads may be the one that never ends. */
-        const char *line = find_line(failure->threads, "server");
-        for (int i = 0; line && i < THREADS_NAMED; i++) {
-            add_line(diagnosis, line);
-            line = find_line(strchr(line, '\n'), "server");
-        }
-        add_last_thread(diagnosis, failure);
-    } else {
-        add_blocked(diagnosis, failure);
+               end[0] != '\0') {
+        snprintf(diagnosis->cause, sizeof(diagnosis->cause), "the call in %s",
+                 end);
     }
 }
 
 /* Name the function, its caller, and what led there. */
 static void add_crash(struct second_run *second, const struct failure *failure)
 {
-    char *cause = second->diagnosis->cause;
-    const char *end = strchr(failure->where, ')');
-    if (end && strchr(end + 1, ')')) {
-        end = strchr(end + 1, ')');
-    }
+    const char *end = failure->facts->sites.end.near;
     struct text text = rest_of(second->diagnosis);
     if (second->last_seen[0] != '\0') {
-        text_put(&text, "%sserver %d crashed%s%.*s; %s",
-                 cause[0] != '\0' ? "; then " : "", failure->server,
-                 end ? " in " : "", end ? (int)(end + 1 - failure->where) : 0,
-                 failure->where, second->last_seen);
+        text_put(&text, "%sserver %d crashed%s%s; %s",
+                 second->diagnosis->cause[0] != '\0' ? "; then " : "",
+                 failure->server, end[0] ? " in " : "", end, second->last_seen);
     }
 }
 
@@ -358,8 +216,7 @@ static void add_circumstances(struct diagnosis *diagnosis,
                                 outcome->kind,
                                 outcome->hash,
                                 {.symptom = BAD_MEMORY, .crashed = server},
-                                "",
-                                false};
+                                ""};
     char *cause = diagnosis->cause;
     struct text text = rest_of(diagnosis);
     repeat(&second, job);
@@ -368,24 +225,6 @@ static void add_circumstances(struct diagnosis *diagnosis,
     }
 }
 
-/* The second in which the test began to wait in vain; -1: it does not say. */
-static int wait_begins(const struct outcome *outcome)
-{
-    static const char called[] = " was called at ";
-    const char *what = outcome->failure->what, *since = strstr(what, called);
-    if (outcome->kind == VERDICT_TIMEOUT && since) {
-        return (int)strtol(since + strlen(called), NULL, 10) % (1 << 20);
-    }
-    const char *wait = strstr(what, "within ");
-    wait = wait ? wait : strstr(what, "blocked it for ");
-    long length =
-        wait ? strtol(wait + strcspn(wait, "0123456789"), NULL, 10) : 0;
-    long now = (long)(outcome->now / SIM_SECOND);
-    return length > 0 && length <= now ? (int)(now - length) : -1;
-}
-
-/* A run has too many steps if something repeats without a pause. The beginning
- * of the test's wait shows what that is. */
 static void find_earlier_cause(struct diagnosis *diagnosis,
                                const struct outcome *outcome,
                                struct runner_job job)
@@ -395,32 +234,16 @@ static void find_earlier_cause(struct diagnosis *diagnosis,
         .diagnosis = diagnosis,
         .kind = outcome->kind,
         .hash = outcome->hash,
-        .inquiry = {.symptom = symptom_of(failure->broken),
-                    .with_sites = symptom_of(failure->broken) == LEAKING,
+        .inquiry = {.symptom = failure->broken->symptom,
+                    .with_sites = failure->broken->symptom == LEAKING,
                     .crashed =
                         outcome->kind == VERDICT_CRASH ? failure->server : -1},
-        .is_cut = outcome->steps > STEPS_MAX,
     };
-    if (second.is_cut) {
-        int begin = wait_begins(outcome),
-            end = (int)(outcome->now / SIM_SECOND);
-        if (second.inquiry.symptom != NO_PROGRESS || begin < 0) {
-            return;
-        }
-        job.run.time_limit_s =
-            begin + WATCHED_S < end ? begin + WATCHED_S : end;
-    }
     repeat(&second, job);
     add_crash(&second, failure);
-    if (second.inquiry.symptom == LEAKING && two_frames(diagnosis->place) > 0) {
+    if (second.inquiry.symptom == LEAKING && diagnosis->place.near[0]) {
         struct text text = rest_of(diagnosis);
-        text_put(&text, ", in %.*s", two_frames(diagnosis->place),
-                 diagnosis->place);
-    }
-    if (second.is_cut && diagnosis->cause[0] != '\0') {
-        struct text text = rest_of(diagnosis);
-        text_put(&text, " (only the first %d s of the run were examined)",
-                 job.run.time_limit_s);
+        text_put(&text, ", in %s", diagnosis->place.near);
     }
 }
 
@@ -428,12 +251,12 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
 {
     static struct diagnosis diagnosis;
     struct failure *failure = outcome->failure;
-    if (rule_is_judges(failure->broken)) {
+    if (rule_is(failure->broken, JUDGED)) {
         return;
     }
     job.run.branch = failure->branch;
     diagnosis = (struct diagnosis){.at = 0};
-    if (may_have_earlier_cause(outcome->kind)) {
+    if (may_have_earlier_cause(outcome->kind) && outcome->steps <= STEPS_MAX) {
         find_earlier_cause(&diagnosis, outcome, job);
     }
     if ((outcome->kind == VERDICT_HEAP ||
@@ -441,7 +264,8 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
         outcome->steps <= STEPS_MAX) {
         /* A stray write is noticed only later; other uses name their place. */
         bool is_named = strcmp(failure->rule, "use after free") == 0 &&
-                        !strstr(failure->what, "has written");
+                        failure->facts->sites.count > 0 &&
+                        failure->facts->sites.at[0].role == SIM_ACTS;
         add_bad_memory(&diagnosis, job,
                        outcome->kind == VERDICT_CRASH ? failure->server : -1,
                        !is_named);
@@ -458,14 +282,9 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
         return;
     }
     int first = (int)strcspn(failure->what, "\n");
-    /* A cause replaces the guess with which a first line may end. */
-    const char *guess = strstr(failure->what, "; perhaps because ");
-    int kept = guess && guess < failure->what + first
-                   ? (int)(guess - failure->what)
-                   : first;
     size_t size = strlen(failure->what) + strlen(diagnosis.cause) + 16;
     char *what = lab_xmalloc(size);
-    snprintf(what, size, "%.*s; cause: %s%s", kept, failure->what,
+    snprintf(what, size, "%.*s; cause: %s%s", first, failure->what,
              diagnosis.cause, failure->what + first);
     free(failure->what);
     failure->what = what;

@@ -1,5 +1,5 @@
 /* diagnosis.h - the cause of a failure, found by repeating its run.
- * Layer: tester/debug/diagnose; includes tester/debug/diagnose. Not on a fiber,
+ * Layer: tester/debug/diagnose. Not on a fiber,
  * and not thread-safe. The functions wait for a process in the cage. */
 #ifndef TESTER_DEBUG_DIAGNOSE_DIAGNOSIS_H
 #define TESTER_DEBUG_DIAGNOSE_DIAGNOSIS_H
@@ -10,10 +10,11 @@
 /* An empty text stands for "not found". The code under test may have written
  * any of them, but they hold no control characters other than line ends. */
 struct diagnosis {
-    char cause[1024];  /* a clause */
-    sim_ns at;         /* of the event that it names */
-    char place[1024];  /* of that event: "f (a.c:1), from g (a.c:9)" */
-    char script[8192]; /* lines: the steps of a directed test */
+    char cause[1024];       /* a clause */
+    bool is_lapse;          /* it is a step that Figure 2 forbids */
+    sim_ns at;              /* of the event that it names */
+    struct code_site place; /* of that event */
+    char script[8192];      /* lines: the steps of a directed test */
 };
 
 /* Diagnose a job whose run has ended with this kind of verdict, rule and hash.

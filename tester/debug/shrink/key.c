@@ -13,26 +13,25 @@ bool key_needs_places(const struct verdict *verdict)
 
 /* Of places, the one whose function comes first in the alphabet: which of two
  * threads closes a deadlock or a race is chance. */
-static const char *place_of(const struct verdict *verdict)
+static const char *function_of(const struct code_sites *sites)
 {
-    const char *least = NULL;
-    const char *at = verdict->places;
-    while (at && (at = strstr(at, " in "))) {
-        at += strlen(" in ");
-        least = !least || strcmp(at, least) < 0 ? at : least;
-        at = strchr(at, '\n');
+    const char *least =
+        sites->count > 0 ? sites->at[0].function : sites->end.function;
+    for (uint32_t i = 1; i < sites->count; i++) {
+        const char *function = sites->at[i].function;
+        least = strcmp(function, least) < 0 ? function : least;
     }
-    return least ? least : verdict->where;
+    return least;
 }
 
 struct failure_key key_of(const struct verdict *verdict)
 {
     struct failure_key key = {.kind = verdict->kind};
-    const char *place = key_needs_places(verdict) ? place_of(verdict) : "";
+    const char *place =
+        key_needs_places(verdict) ? function_of(&verdict->sites) : "";
     memcpy(key.rule, verdict->rule, sizeof(key.rule));
     if (place[0] != '\0') {
-        snprintf(key.detail, sizeof(key.detail), "in %.*s",
-                 (int)strcspn(place, " ,\n"), place);
+        snprintf(key.detail, sizeof(key.detail), "in %s", place);
     } else if (strcmp(key.rule, "linearizability") == 0) {
         snprintf(key.detail, sizeof(key.detail), "by %s",
                  verdict->append_twice ? "an append that counts twice"

@@ -12,6 +12,7 @@
 #include "tester/grade/class/summary.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
+#include "tester/run/cage/compile.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
 
@@ -29,8 +30,9 @@ static const char *reason_to_rerun(const struct terms *terms, json_t *report,
     if (!member_flag(report, "judged")) {
         return "no judge confirmed its runs";
     }
-    if (strstr(member_text(report, "problem"), "does not compile within")) {
-        return "the compiler ran out of time";
+    if (json_object_get(report, "problem") &&
+        member_number(report, "wall_s") >= COMPILE_LIMIT_S) {
+        return "the compiler may have run out of time";
     }
     return terms->options.grade.key ? seal_flaw(report, &terms->key) : NULL;
 }

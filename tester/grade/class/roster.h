@@ -22,7 +22,7 @@ enum layout {
 struct student {
     char *name;               /* unique, and fit for the name of a folder */
     char *path;               /* a folder, an archive or a .c file */
-    json_t *standing;         /* score/standing.h */
+    json_t *standing;         /* grade/standing.h */
     char *time;               /* from the download, as written there; or NULL */
     bool is_late, is_on_time; /* as Canvas marks it */
     char *upload;             /* Canvas: the file that feedback answers */

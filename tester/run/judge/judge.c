@@ -22,7 +22,7 @@ static void withhold(struct verdict *verdict)
     char seen[sizeof(verdict->what)];
     const char *refusal = door_refusal();
     if (refusal &&
-        (verdict_passed(verdict->kind) || strstr(verdict->what, refusal))) {
+        (verdict_passed(verdict->kind) || verdict->kind == VERDICT_MISUSE)) {
         snprintf(seen, sizeof(seen), "its transcript %s", refusal);
     } else {
         snprintf(seen, sizeof(seen), "the judge finds: %s: %.800s",

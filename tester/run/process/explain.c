@@ -17,20 +17,22 @@
 #include "base/text.h"
 #include "sim/plugin.h"
 #include "tester/run/process/caged_symbolizer.h"
+#include "tester/run/process/server_text.h"
 #include "tester/run/process/symbolizer.h"
 #include "tester/util/clean_text.h"
 
 enum {
     SHOWN_MAX = 5, /* functions of one thread */
     KNOWN = 1024,  /* places in the cache, by offset */
-    PLACE_BYTES = 512,
     WHERE_BYTES = 2048,
     SERVERS_SHOWN = 9,
 };
 
+/* The functions of one frame that are shown, the innermost first. */
 struct known {
     struct sim_place place;
-    char *text;
+    size_t count;
+    struct code_place *functions; /* NULL: this entry is free */
 };
 
 struct explainer {
@@ -56,7 +58,7 @@ void explainer_free(struct explainer *explainer)
 {
     if (explainer) {
         for (size_t i = 0; i < KNOWN; i++) {
-            free(explainer->known[i].text);
+            free(explainer->known[i].functions);
         }
         for (size_t i = 0; i < SIM_PLUGINS_MAX; i++) {
             caged_symbolizer_free(explainer->of_plugins[i]);
@@ -134,64 +136,89 @@ static bool is_shown(const struct code_place *place, uint32_t file)
     return strncmp(place->file, "tester/", 7) == 0;
 }
 
-/* The functions of a frame, one per line; valid until the cache needs room. */
-static const char *text_of(struct explainer *explainer, struct sim_place place)
+/* Valid until the cache needs room. */
+static const struct known *look_up(struct explainer *explainer,
+                                   struct sim_place place)
 {
     struct known *known =
         &explainer->known[(place.offset ^ place.file << 8) % KNOWN];
-    if (known->text && known->place.file == place.file &&
+    if (known->functions && known->place.file == place.file &&
         known->place.offset == place.offset) {
-        return known->text;
+        return known;
     }
-    char buffer[PLACE_BYTES] = "";
-    struct text text = {buffer, buffer + sizeof(buffer)};
     struct code_place found[INLINED_MAX];
     size_t count = find_functions(explainer, place, found);
+    free(known->functions);
+    *known = (struct known){place, 0, lab_xcalloc(count, sizeof(found[0]))};
     for (size_t i = 0; i < count; i++) {
         if (is_shown(&found[i], place.file)) {
-            put_place(&text, &found[i]);
-            text_put(&text, "\n");
+            /* Names of functions and files are the plug-in's. */
+            clean_line(found[i].function, sizeof(found[i].function));
+            clean_line(found[i].file, sizeof(found[i].file));
+            known->functions[known->count++] = found[i];
         }
     }
-    free(known->text);
-    *known = (struct known){place, lab_xstrdup(buffer)};
-    return known->text;
+    return known;
 }
 
 /* ---- One thread ----------------------------------------------------------*/
 
-/* Is this the function that RPC (labrpc.h) has made? Its line is that of the
- * RPC, where nothing can be learnt. */
-static bool is_made_by_rpc(const char *line)
+struct calls {
+    size_t count;
+    struct code_place at[SHOWN_MAX];
+};
+
+static bool is_same(const struct code_place *a, const struct code_place *b)
 {
-    return strncmp(line, "call_", 5) == 0;
+    return a->line == b->line && strcmp(a->function, b->function) == 0 &&
+           strcmp(a->file, b->file) == 0;
 }
 
-/* Write "f (a.c:1), from g (a.c:9)" into the buffer. A function that calls
- * itself appears once. */
-static void stack_text(struct explainer *explainer,
-                       const struct sim_stack *stack, char *buffer,
+/* A function that calls itself appears once. One that RPC (labrpc.h) has made
+ * is left out, since its line is that of the RPC. */
+static struct calls path_of(struct explainer *explainer,
+                            const struct sim_place *frames, uint32_t count)
+{
+    struct calls path = {.count = 0};
+    for (uint32_t i = 0; i < count; i++) {
+        const struct known *known = look_up(explainer, frames[i]);
+        for (size_t k = 0; k < known->count && path.count < SHOWN_MAX; k++) {
+            const struct code_place *at = &known->functions[k];
+            bool more = i + 1 < count || k + 1 < known->count;
+            if (path.count > 0
+                    ? !is_same(at, &path.at[path.count - 1])
+                    : !more || strncmp(at->function, "call_", 5) != 0) {
+                path.at[path.count++] = *at;
+            }
+        }
+    }
+    return path;
+}
+
+/* Write "f (a.c:1), from g (a.c:9)", with at most this many functions. */
+static void write_path(const struct calls *path, size_t most, char *buffer,
                        size_t bytes)
 {
     struct text text = {buffer, buffer + bytes};
-    char last[PLACE_BYTES] = "";
-    int shown = 0;
     buffer[0] = '\0';
-    for (uint32_t i = 0; i < stack->frame_count; i++) {
-        const char *at = text_of(explainer, stack->frames[i]);
-        while (*at != '\0' && shown < SHOWN_MAX) {
-            size_t length = strcspn(at, "\n");
-            bool more = i + 1 < stack->frame_count || at[length + 1] != '\0';
-            bool skip = shown == 0 && is_made_by_rpc(at) && more;
-            if (!skip &&
-                (strncmp(at, last, length) != 0 || last[length] != '\0')) {
-                snprintf(last, sizeof(last), "%.*s", (int)length, at);
-                text_put(&text, "%s%s", shown > 0 ? ", from " : "", last);
-                shown++;
-            }
-            at += length + (at[length] == '\n');
-        }
+    for (size_t i = 0; i < path->count && i < most; i++) {
+        text_put(&text, "%s", i > 0 ? ", from " : "");
+        put_place(&text, &path->at[i]);
     }
+    clean_line(buffer, bytes); /* a character may have been cut */
+}
+
+static struct code_site site_of(const struct calls *path)
+{
+    struct code_site site = {.role = SIM_ACTS};
+    if (path->count > 0) {
+        memcpy(site.function, path->at[0].function, sizeof(site.function));
+    }
+    if (path->count > 0 && path->at[0].file[0] != '\0') {
+        write_path(path, 1, site.first, sizeof(site.first));
+        write_path(path, 2, site.near, sizeof(site.near));
+    }
+    return site;
 }
 
 /* Where the thread locked the mutex that it has held longest. */
@@ -207,9 +234,10 @@ static void put_held(struct explainer *explainer, struct text *text,
         text_put(text, ", holding %" PRIu32 " mutexes, the first",
                  stack->held_count);
     }
-    const char *at = text_of(explainer, stack->held);
-    if (at[0] != '\0') {
-        text_put(text, " taken in %.*s", (int)strcspn(at, "\n"), at);
+    const struct known *held = look_up(explainer, stack->held);
+    if (held->count > 0) {
+        text_put(text, " taken in ");
+        put_place(text, &held->functions[0]);
     } else if (stack->held_count > 1) {
         text_put(text, " one taken in ?");
     }
@@ -273,19 +301,21 @@ static void put_thread(struct explainer *explainer, struct text *text,
                        const struct sim_stack *stack)
 {
     char where[WHERE_BYTES];
-    stack_text(explainer, stack, where, sizeof(where));
+    struct calls path = path_of(explainer, stack->frames, stack->frame_count);
+    write_path(&path, SHOWN_MAX, where, sizeof(where));
     text_put(text, "%s%s", where[0] ? ", in " : "", where);
     put_held(explainer, text, stack);
 }
 
-/* Can this thread explain why nothing goes on? In a deadlock each one can that
- * waits in the code under test. */
+/* Can this thread explain why nothing goes on? In a deadlock, or after
+ * raft_kill(), each one can that waits in the code under test. */
 static bool is_stuck(const struct verdict *verdict,
-                     const struct sim_stack *stack, const char *line)
+                     const struct sim_stack *stack)
 {
-    return stack->server >= 0 &&
-           (stack->held_count > 0 || strstr(line, "waits for a mutex") ||
-            (verdict->kind == VERDICT_DEADLOCK && stack->frame_count > 0));
+    bool any = verdict->kind == VERDICT_DEADLOCK ||
+               strcmp(verdict->rule, "orderly end") == 0;
+    return stack->server >= 0 && (stack->held_count > 0 || stack->awaits_lock ||
+                                  (any && stack->frame_count > 0));
 }
 
 static void explain_threads(struct explainer *explainer,
@@ -314,7 +344,7 @@ static void explain_threads(struct explainer *explainer,
             groups[k] = (struct group){.line = lab_xstrdup(line)};
         }
         group_add(&groups[k], known ? run->stacks[i].server : -1);
-        groups[k].stuck |= known && is_stuck(verdict, &run->stacks[i], line);
+        groups[k].stuck |= known && is_stuck(verdict, &run->stacks[i]);
         at += length + (at[length] == '\n');
     }
     struct text text = {verdict->threads,
@@ -333,133 +363,132 @@ static void explain_threads(struct explainer *explainer,
 
 /* ---- Where the run ended, advice, places ---------------------------------*/
 
-/* The thread on which the run ended has the first line, if it has one. */
 static void explain_where(struct explainer *explainer, struct verdict *verdict)
 {
-    const struct sim_result *run = &verdict->run;
-    size_t length = strlen(run->thread);
-    if (run->server >= 0 && run->stack_count > 0 && length > 0 &&
-        strncmp(run->threads, run->thread, length) == 0 &&
-        run->threads[length] == ' ') {
-        stack_text(explainer, &run->stacks[0], verdict->where,
-                   sizeof(verdict->where));
+    const struct sim_stack *last = &verdict->run.stacks[0];
+    if (verdict->run.server >= 0 && verdict->run.stack_count > 0 &&
+        last->is_last) {
+        struct calls path = path_of(explainer, last->frames, last->frame_count);
+        write_path(&path, SHOWN_MAX, verdict->where, sizeof(verdict->where));
+        verdict->sites.end = site_of(&path);
     }
 }
 
-/* For a run that passed, advice is all that there is to say: its warnings. */
+/* For a run that passed, advice is all that there is to say: its warnings. Of
+ * the advice, a mutex that is held over a call explains most. */
 static void explain_advice(struct explainer *explainer, struct verdict *verdict)
 {
+    static struct notes notes;
     const struct sim_result *run = &verdict->run;
-    struct text text = {verdict->advice,
-                        verdict->advice + sizeof(verdict->advice)};
-    struct text notes = {verdict->notes + strlen(verdict->notes),
-                         verdict->notes + sizeof(verdict->notes)};
+    bool passed = verdict_passed(verdict->kind);
+    notes.count = 0;
     for (uint32_t i = 0; i < run->advice_count; i++) {
         const struct sim_advice *advice = &run->advice[i];
-        if (advice->harmless && !verdict_passed(verdict->kind)) {
-            continue; /* it cannot be the cause */
-        }
-        char line[2 * WHERE_BYTES];
-        struct text one = {line, line + sizeof(line)};
-        text_put(&one, "%s: %s %s", advice->rule, advice->thread, advice->what);
-        put_thread(explainer, &one, &advice->stack);
-        text_put(&one, "\n");
+        struct note note = {.what = ""};
+        struct text what = {note.what, note.what + sizeof(note.what)};
+        text_put(&what, "%s %s", advice->thread, advice->what);
+        const char *place = what.at;
+        put_thread(explainer, &what, &advice->stack);
+        clean_line(note.what, sizeof(note.what));
         /* One line of code may be several places, e.g. in an unrolled loop. */
-        if (!strstr(verdict->advice, line)) {
-            put_line(&text, line);
-            if (verdict_passed(verdict->kind)) {
-                put_line(&notes, line);
-            }
+        if (passed || !advice->harmless) { /* else it cannot be the cause */
+            notes_add(&notes, advice->rule, place, note.what);
         }
     }
-}
-
-/* A race is two places: put "function (file:line)" into its sentence, where it
- * has only the function. */
-static void name_lines(struct explainer *explainer, struct verdict *verdict)
-{
-    const struct sim_result *run = &verdict->run;
-    char said[sizeof(verdict->what)];
-    memcpy(said, verdict->what, sizeof(said));
-    said[sizeof(said) - 1] = '\0';
-    struct text text = {verdict->what, verdict->what + sizeof(verdict->what)};
-    const char *from = said;
-    for (uint32_t i = 0; i < run->site_count; i++) {
-        const char *in = strstr(from, " in ");
-        const char *at = run->sites[i].frame_count > 0
-                             ? text_of(explainer, run->sites[i].frames[0])
-                             : "";
-        if (!in || at[0] == '\0') {
-            break;
+    for (uint32_t i = notes.count; i-- > 0;) {
+        static const char worst[] = "mutex held over a call";
+        if (strcmp(notes.at[i].rule, worst) == 0 ||
+            strcmp(verdict->advised.rule, worst) != 0) {
+            verdict->advised = notes.at[i];
         }
-        text_put(&text, "%.*s in %.*s", (int)(in - from), from,
-                 (int)strcspn(at, "\n"), at);
-        from = in + strcspn(in, ";");
     }
-    text_put(&text, "%s", from);
+    for (uint32_t i = 0; passed && i < notes.count; i++) {
+        notes_add(&verdict->noted, notes.at[i].rule, notes.at[i].key,
+                  notes.at[i].what);
+    }
+    notes_text(&notes, verdict->advice, sizeof(verdict->advice));
 }
 
-static void put_site(struct explainer *explainer, struct text *text,
-                     const struct sim_site *site)
+/* The places that explain the end: "server0/x frees it in f (a.c:12)". After a
+ * pass, they are where the memory was allocated that raft_kill() has left. */
+static void explain_site(struct explainer *explainer, struct verdict *verdict,
+                         const struct sim_site *from, struct text *places)
 {
-    char where[WHERE_BYTES];
-    struct sim_stack stack = {.frame_count = site->frame_count};
-    memcpy(stack.frames, site->frames, sizeof(stack.frames));
-    stack_text(explainer, &stack, where, sizeof(where));
-    if (!site->does[0] && !where[0]) {
+    char where[WHERE_BYTES], line[2 * WHERE_BYTES];
+    struct calls path = path_of(explainer, from->frames, from->frame_count);
+    if (!from->does[0] && path.count == 0) {
         return; /* "was in ?" would say nothing */
     }
-    text_put(text, "%s%s%s in %s\n", site->thread, site->thread[0] ? " " : "",
-             site->does[0] ? site->does : "was", where[0] ? where : "?");
-}
-
-/* The places that explain the end: "server0/x frees it in f (a.c:12)". */
-static void explain_places(struct explainer *explainer, struct verdict *verdict)
-{
-    const struct sim_result *run = &verdict->run;
-    struct text text = {verdict->places,
-                        verdict->places + sizeof(verdict->places)};
-    for (uint32_t i = 0; i < run->site_count; i++) {
-        put_site(explainer, &text, &run->sites[i]);
-    }
-    if (run->then[0] != '\0') {
-        text_put(&text, "then: %s\n", run->then);
+    struct code_site site = site_of(&path);
+    site.role = from->role;
+    snprintf(site.deed, sizeof(site.deed), "%s%s%s", from->thread,
+             from->thread[0] ? " " : "", from->does[0] ? from->does : "was");
+    write_path(&path, SHOWN_MAX, where, sizeof(where));
+    snprintf(line, sizeof(line), "%s in %s", site.deed, where[0] ? where : "?");
+    if (verdict->run.end == SIM_DONE) {
+        clean_line(line, sizeof(verdict->advised.what));
+        notes_add(&verdict->noted, "never freed", site.near, line);
+    } else {
+        verdict->sites.at[verdict->sites.count++] = site;
+        text_put(places, "%s\n", line);
     }
 }
 
-/* Where the memory was allocated that raft_kill() has left, as notes. */
-static void explain_leaks(struct explainer *explainer, struct verdict *verdict)
+/* The simulator knew only the functions of a race. */
+static void name_lines(struct verdict *verdict)
 {
-    const struct sim_result *run = &verdict->run;
-    struct text text = {verdict->notes + strlen(verdict->notes),
-                        verdict->notes + sizeof(verdict->notes)};
-    for (uint32_t i = 0; i < run->site_count; i++) {
-        text_put(&text, "never freed: ");
-        put_site(explainer, &text, &run->sites[i]);
+    const struct sim_site *access = verdict->run.sites;
+    const struct code_site *site = verdict->sites.at;
+    if (verdict->sites.count == 2 && site[0].first[0] && site[1].first[0]) {
+        snprintf(verdict->what, sizeof(verdict->what), SIM_RACE_SENTENCE,
+                 access[0].thread, access[0].does, site[0].first,
+                 access[1].thread, access[1].does, site[1].first);
     }
 }
 
 void explain(struct explainer *explainer, struct verdict *verdict)
 {
-    verdict->threads[0] = verdict->where[0] = verdict->advice[0] = '\0';
+    const struct sim_result *run = &verdict->run;
+    struct text places = {verdict->places,
+                          verdict->places + sizeof(verdict->places)};
+    verdict->threads[0] = verdict->where[0] = '\0';
     verdict->places[0] = verdict->stuck[0] = '\0';
+    verdict->sites.end = (struct code_site){.role = SIM_ACTS};
+    verdict->sites.count = 0;
+    verdict->advised.rule[0] = verdict->advised.what[0] = '\0';
     explain_threads(explainer, verdict);
     explain_where(explainer, verdict);
     explain_advice(explainer, verdict);
-    if (verdict->run.end == SIM_DONE) {
-        explain_leaks(explainer, verdict);
-    } else {
-        explain_places(explainer, verdict);
+    for (uint32_t i = 0; i < run->site_count; i++) {
+        explain_site(explainer, verdict, &run->sites[i], &places);
+    }
+    if (run->end != SIM_DONE && run->then[0] != '\0') {
+        text_put(&places, "then: %s\n", run->then);
     }
     if (verdict->kind == VERDICT_RACE) {
-        name_lines(explainer, verdict);
+        name_lines(verdict);
     }
-    /* Names of functions and files are the plug-in's, too. */
+    describe_servers(verdict);
+    notes_text(&verdict->noted, verdict->notes, sizeof(verdict->notes));
+    /* A text that is full may end within a character. */
     clean_text(verdict->what, sizeof(verdict->what));
     clean_text(verdict->notes, sizeof(verdict->notes));
     clean_text(verdict->threads, sizeof(verdict->threads));
-    clean_text(verdict->where, sizeof(verdict->where));
     clean_text(verdict->advice, sizeof(verdict->advice));
     clean_text(verdict->places, sizeof(verdict->places));
     clean_text(verdict->stuck, sizeof(verdict->stuck));
+}
+
+const struct code_site *site_of_block(const struct code_sites *sites)
+{
+    const struct code_site *found = NULL;
+    for (uint32_t i = 0; i < sites->count; i++) {
+        const struct code_site *site = &sites->at[i];
+        if (site->near[0] != '\0' &&
+            (site->role == SIM_FREED ||
+             (site->role == SIM_ALLOCATED && !found))) {
+            found = site;
+        }
+    }
+    return found;
 }

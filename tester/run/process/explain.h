@@ -11,9 +11,13 @@ struct explainer; /* caches what it has read of the files */
 struct explainer *explainer_new(void);
 void explainer_free(struct explainer *explainer);
 
-/* Fill in threads, where, advice, places and stuck from verdict->run. The
- * plug-ins under test must be open in this process under the same numbers, and
- * stay open as long as the explainer exists. */
+/* Fill in the places and the texts for readers, from what the child has left.
+ * The plug-ins under test must be open in this process under the same numbers,
+ * and stay open as long as the explainer exists. */
 void explain(struct explainer *explainer, struct verdict *verdict);
+
+/* The line that freed the block of a memory error, or else the one that
+ * allocated it; NULL: neither is known. */
+const struct code_site *site_of_block(const struct code_sites *sites);
 
 #endif

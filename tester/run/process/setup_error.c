@@ -24,6 +24,14 @@ const char *setup_error(void)
     return reason[0] != '\0' ? reason : "it died while it was being set up";
 }
 
+const char *runs_error(int error)
+{
+    return error == SETUP_ERRNO ? setup_error()
+           : error == ECHILD    ? "the one that starts all others was killed; "
+                                  "the system may have run out of memory"
+                                : strerror(error);
+}
+
 void complain_of_runs(int error)
 {
     if (error == ELIBBAD) {
@@ -31,8 +39,5 @@ void complain_of_runs(int error)
         return;
     }
     complain("cannot run a process: %s ('raftlab doctor' checks this machine)",
-             error == SETUP_ERRNO ? setup_error()
-             : error == ECHILD ? "the one that starts all others was killed; "
-                                 "the system may have run out of memory"
-                               : strerror(error));
+             runs_error(error));
 }

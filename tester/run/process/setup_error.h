@@ -14,6 +14,9 @@ void setup_error_keep(const char *output);
 /* The reason that was kept last, safe to print. */
 const char *setup_error(void);
 
+/* Why runner_run() has failed with this errno. */
+const char *runs_error(int error);
+
 /* Print why runner_run() has failed with this errno. */
 void complain_of_runs(int error);
 

@@ -55,10 +55,7 @@ static void check_kinds(struct verdict *verdict)
 static void check_steps(struct steps *steps)
 {
     for (int i = 0; i < STEPS_KEPT; i++) {
-        bool known = false;
-#define KNOWN(kind_, name, did) known |= steps->kept[i].kind == (kind_);
-        STEPS(KNOWN)
-#undef KNOWN
+        bool known = (unsigned)steps->kept[i].kind < STEP_KINDS;
         if (!known || steps->kept[i].at > COUNT_MOST) {
             steps->kept[i] = (struct step){.servers = 0};
         }
@@ -94,8 +91,33 @@ static void check_run(struct sim_result *run)
     for (size_t i = 0; i < run->site_count; i++) {
         CLEAN_LINE(run->sites[i].thread);
         CLEAN_LINE(run->sites[i].does);
+        if ((unsigned)run->sites[i].role > SIM_BESIDE) {
+            run->sites[i].role = SIM_BESIDE;
+        }
         check_size(&run->sites[i].frame_count, SIM_FRAMES);
     }
+}
+
+static void check_facts(struct verdict *verdict)
+{
+    check_size(&verdict->state_count, VERDICT_SERVERS);
+    for (size_t i = 0; i < verdict->state_count; i++) {
+        struct server_state *state = &verdict->states[i];
+        if ((unsigned)state->life >= SERVER_LIVES ||
+            (unsigned)state->known >= KNOWN_LEVELS) {
+            *state = (struct server_state){.index = (int)i};
+        }
+    }
+    check_size(&verdict->noted.count, VERDICT_NOTES);
+    for (size_t i = 0; i < verdict->noted.count; i++) {
+        CLEAN_LINE(verdict->noted.at[i].rule);
+        CLEAN_LINE(verdict->noted.at[i].key);
+        CLEAN_LINE(verdict->noted.at[i].what);
+    }
+    check_count(&verdict->diagnosed.at);
+    CLEAN_LINE(verdict->diagnosed.cause);
+    CLEAN_LINE(verdict->diagnosed.last_seen);
+    CLEAN_TEXT(verdict->diagnosed.script);
 }
 
 void verdict_take(struct verdict *own, const struct verdict *shared)
@@ -105,8 +127,7 @@ void verdict_take(struct verdict *own, const struct verdict *shared)
     CLEAN_LINE(own->rule);
     CLEAN_TEXT(own->what);
     CLEAN_LINE(own->file);
-    CLEAN_TEXT(own->servers);
-    CLEAN_TEXT(own->notes);
+    check_facts(own);
     own->line = own->line > 0 ? own->line : 0;
     own->scenario_step = own->scenario_step > 0 ? own->scenario_step : 0;
     if (own->stats.servers < 0 || own->stats.servers > SERVERS_MOST) {

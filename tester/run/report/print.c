@@ -45,18 +45,15 @@ void print_verdict(const struct look *look, enum verdict_kind kind, int width)
            look->colour ? NORMAL : "");
 }
 
-void print_notes(const char *before, const char *notes)
+void print_note(const char *before, const struct note *note, bool with_code)
 {
-    while (notes && *notes != '\0') {
-        size_t length = strcspn(notes, "\n");
-        printf("%s%.*s", before, (int)length, notes);
-        const struct rule *rule = rule_of_warning(notes);
-        if (rule) {
-            printf(" (%s)", rule->code);
-        }
-        putchar('\n');
-        notes += length + (notes[length] == '\n');
+    const struct rule *rule = with_code ? rule_find(note->rule) : NULL;
+    printf("%s%s%s%s", before, note->rule, note->rule[0] ? ": " : "",
+           note->what);
+    if (rule) {
+        printf(" (%s)", rule->code);
     }
+    putchar('\n');
 }
 
 void print_summary(const struct results *results)

@@ -21,8 +21,8 @@ struct look look_now(const struct options *options);
 /* Print a verdict in green if it passed, else in red, padded to width. */
 void print_verdict(const struct look *look, enum verdict_kind kind, int width);
 
-/* Print notes (verdict.h) line by line, each behind `before`. NULL: none. */
-void print_notes(const char *before, const char *notes);
+/* Print a note as one line, with the code of its rule if that is wanted. */
+void print_note(const char *before, const struct note *note, bool with_code);
 
 /* The last line of test and grade. */
 void print_summary(const struct results *results);

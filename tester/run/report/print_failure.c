@@ -74,16 +74,16 @@ static void print_says(const struct rule *rule)
     printf("  the rule: %s (%s)\n", rule->says, rule->where);
 }
 
-/* The line of the advice that explains most. */
-static const char *worst_advice(const char *advice)
-{
-    const char *call = strstr(advice, "mutex held over a call: ");
-    return call ? call : advice;
-}
-
 static bool is_empty(const char *text)
 {
     return !text || text[0] == '\0';
+}
+
+static size_t print_notes(const struct notes *notes, size_t most)
+{
+    char text[VERDICT_NOTES * sizeof(struct note)];
+    notes_text(notes, text, sizeof(text));
+    return print_lines(text, 2, most);
 }
 
 /* Warnings follow a failure whose cause is known. The oracle's explain none. */
@@ -91,21 +91,20 @@ static bool notes_follow(const struct outcome *outcome)
 {
     return outcome->failure->diagnosed ||
            strcmp(outcome->failure->rule, "orderly end") == 0 ||
-           (rule_of_warning(outcome->notes) && !rule_of_cause(outcome->notes));
+           rule_is(rule_find(outcome->notes->at[0].rule), NO_CAUSE);
 }
 
 static size_t print_later_notes(const struct outcome *outcome, size_t most)
 {
-    const char *notes = outcome->notes, *what = outcome->failure->what;
+    const struct notes *notes = outcome->notes;
     if (!notes || !notes_follow(outcome) || outcome->kind == VERDICT_HEAP) {
         return 0;
     }
     /* A report by lab_state() often says just what the tester then observes. */
-    const char *sentence = strstr(notes, ": ");
-    bool repeats =
-        sentence && count_lines(notes) == 1 &&
-        strncmp(sentence + 2, what, strcspn(sentence + 2, "\n")) == 0;
-    return repeats ? 0 : print_lines(notes, 2, most);
+    const char *said = notes->at[0].what;
+    bool repeats = notes->count == 1 &&
+                   strncmp(said, outcome->failure->what, strlen(said)) == 0;
+    return repeats ? 0 : print_notes(notes, most);
 }
 
 /* What may be the cause, although it breaks no rule of its own. Where places
@@ -120,13 +119,12 @@ static size_t print_causes(const struct outcome *outcome, size_t most,
     }
     if (outcome->notes && !notes_follow(outcome)) {
         *cause = rule_of_cause(outcome->notes);
-        shown = print_lines(outcome->notes, 2, most);
+        shown = print_notes(outcome->notes, most);
     }
-    if (failure->broken->stuck && is_empty(failure->places) && shown < most &&
-        !is_empty(failure->advice)) {
-        const char *line = worst_advice(failure->advice);
-        *cause = rule_of_warning(line);
-        print_lines(line, 2, 1);
+    if (rule_is(failure->broken, STUCK) && is_empty(failure->places) &&
+        shown < most && !is_empty(failure->advice)) {
+        *cause = rule_find(failure->facts->advised.rule);
+        print_note("  ", &failure->facts->advised, false);
         shown++;
         if (*cause) {
             print_says(*cause);
@@ -260,10 +258,13 @@ static void print_what_matters(const struct outcome *outcome, size_t left)
         return;
     }
     size_t most = left < STUCK_LINES ? left : STUCK_LINES;
-    size_t stuck = failure->broken->stuck ? count_lines(failure->stuck) : 0;
+    size_t stuck =
+        rule_is(failure->broken, STUCK) ? count_lines(failure->stuck) : 0;
     stuck = stuck < most ? stuck : most;
-    if (outcome->kind == VERDICT_FAIL || outcome->kind == VERDICT_TIMEOUT) {
-        left -= print_servers(failure->servers, left - stuck);
+    if (failure->facts &&
+        (outcome->kind == VERDICT_FAIL || outcome->kind == VERDICT_TIMEOUT)) {
+        left -= print_servers(failure->facts->states,
+                              failure->facts->state_count, left - stuck);
     }
     if (stuck > 0) {
         print_lines(failure->stuck, 4, stuck);
@@ -306,7 +307,10 @@ void print_failure(const struct look *look, const struct options *options,
     if (detail == DETAIL_OUTPUT) {
         print_output(failure, output_lines(options, outcome->kind));
     }
-    bool by_judge = rule_is_judges(rule_of(outcome->kind, failure->rule));
+    bool by_judge = rule_is(failure->broken, JUDGED);
+    if (options->marks_commands) {
+        putchar('\0');
+    }
     if (!options->replaying) {
         struct options again = *options;
         again.branch = failure->branch;
@@ -318,8 +322,9 @@ void print_failure(const struct look *look, const struct options *options,
         putchar('\n');
     }
     print_picture(failure);
-    printf("  explain: %s explain %s\n", options->program,
-           cause ? cause->code : failure->broken->code);
+    fputs("  explain: ", stdout);
+    print_word(options->program, stdout);
+    printf(" explain %s\n", cause ? cause->code : failure->broken->code);
     if (detail > DETAIL_SENTENCE) {
         putchar('\n');
     }

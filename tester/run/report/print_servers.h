@@ -3,12 +3,13 @@
 #ifndef TESTER_RUN_REPORT_PRINT_SERVERS_H
 #define TESTER_RUN_REPORT_PRINT_SERVERS_H
 
-#include <stddef.h>
+#include "tester/cluster/harness/verdict.h"
 
 /* Print the lines of verdict->servers in at most `most` lines: servers in the
  * same state share one, and sizes of what they have saved are left out. If they
  * do not fit, leaders and crashed servers have priority. Return how many lines
  * were printed. NULL: none. */
-size_t print_servers(const char *servers, size_t most);
+size_t print_servers(const struct server_state *states, size_t servers,
+                     size_t most);
 
 #endif

@@ -109,41 +109,15 @@ static const struct outcome *first_warned(const struct results *results,
     return NULL;
 }
 
-/* Are the first lines equal but for the numbers of servers, as in "server2/x"
- * and "server 2"? */
-static bool same_note(const char *a, const char *b)
-{
-    static const char server[] = "server", number[] = " 0123456789";
-    const size_t length = strlen(server);
-    while (*a != '\0' && *a != '\n' && *a == *b) {
-        if (strncmp(a, server, length) == 0 &&
-            strncmp(b, server, length) == 0) {
-            a += length + strspn(a + length, number);
-            b += length + strspn(b + length, number);
-        } else {
-            a++;
-            b++;
-        }
-    }
-    return strcspn(a, "\n") == 0 && strcspn(b, "\n") == 0;
-}
-
-static const char *next_line(const char *text)
-{
-    text += strcspn(text, "\n");
-    return text + (*text == '\n');
-}
-
 /* The first test before this one that showed the note; NULL: none did. */
 static const struct tally *shown_before(const struct results *results,
                                         const struct tally *result,
-                                        const char *note)
+                                        const struct note *note)
 {
     for (const struct tally *test = results->tests; test < result; test++) {
         const struct outcome *outcome = first_warned(results, test);
-        for (const char *at = outcome ? outcome->notes : ""; *at != '\0';
-             at = next_line(at)) {
-            if (same_note(at, note)) {
+        for (uint32_t i = 0; outcome && i < outcome->notes->count; i++) {
+            if (notes_agree(&outcome->notes->at[i], note)) {
                 return test;
             }
         }
@@ -160,14 +134,10 @@ static const struct tally *print_new_notes(const struct results *results,
     const struct outcome *outcome = first_warned(results, result);
     const struct tally *earlier = NULL;
     bool printed = false;
-    for (const char *at = outcome ? outcome->notes : ""; *at != '\0';
-         at = next_line(at)) {
-        earlier = shown_before(results, result, at);
+    for (uint32_t i = 0; outcome && i < outcome->notes->count; i++) {
+        earlier = shown_before(results, result, &outcome->notes->at[i]);
         if (!earlier) {
-            char *line = lab_xstrdup(at);
-            line[strcspn(line, "\n")] = '\0';
-            print_notes(before, line);
-            free(line);
+            print_note(before, &outcome->notes->at[i], true);
             printed = true;
         }
     }
@@ -205,8 +175,10 @@ void table_run(const struct table *table, const struct results *results,
         if (earlier) {
             printf("  with warnings, as in %s\n", earlier->test->name);
         }
-    } else if (verdict_passed(outcome->kind)) {
-        print_notes("  warning: ", outcome->notes);
+    } else if (verdict_passed(outcome->kind) && outcome->notes) {
+        for (uint32_t i = 0; i < outcome->notes->count; i++) {
+            print_note("  warning: ", &outcome->notes->at[i], true);
+        }
     }
 }
 

@@ -109,7 +109,11 @@ static json_t *run_row(const struct outcome *outcome)
         json_object_set_new(row, "advice_count",
                             json_integer(outcome->advice_count));
     }
-    put_text(row, "notes", outcome->notes);
+    if (outcome->notes) {
+        char notes[VERDICT_NOTES * sizeof(struct note)];
+        notes_text(outcome->notes, notes, sizeof(notes));
+        put_text(row, "notes", notes);
+    }
     if (outcome->failure) {
         put_failure(row, outcome->failure);
     }

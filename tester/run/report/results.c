@@ -51,6 +51,8 @@ static void forget_details(struct failure *failure)
     free(failure->places);
     free(failure->stuck);
     free(failure->output);
+    free(failure->facts);
+    failure->facts = NULL;
     failure->servers = NULL;
     failure->threads = NULL;
     failure->advice = NULL;
@@ -91,18 +93,24 @@ void results_release(struct results *results)
     *results = (struct results){.tests = NULL};
 }
 
+const struct rule *rule_of_cause(const struct notes *notes)
+{
+    const struct rule *rule =
+        notes && notes->count > 0 ? rule_find(notes->at[0].rule) : NULL;
+    return rule_is(rule, NO_CAUSE) ? NULL : rule;
+}
+
 /* A warning may be the cause of what came after it. What is wrong in the code
  * has a place there, but what a check of the tester finds has none. */
 static char *cause_of(const struct verdict *verdict, const struct rule *broken)
 {
     char text[512];
-    const struct rule *warned = rule_of_cause(verdict->notes);
+    const struct rule *warned = rule_of_cause(&verdict->noted);
     const struct rule *rule = warned ? warned : broken;
-    const char *end = strchr(verdict->where, ')');
-    bool place = !warned && end && verdict->kind != VERDICT_FAIL;
-    snprintf(text, sizeof(text), "%s%s%.*s (%s)", rule->name,
-             place ? " in " : "", place ? (int)(end + 1 - verdict->where) : 0,
-             verdict->where, rule->code);
+    const char *place =
+        warned || verdict->kind == VERDICT_FAIL ? "" : verdict->sites.end.first;
+    snprintf(text, sizeof(text), "%s%s%s (%s)", rule->name,
+             place[0] ? " in " : "", place, rule->code);
     return clean_copy(text);
 }
 
@@ -149,6 +157,11 @@ static void keep_details(struct tally *result, struct outcome *outcome,
     outcome->failure->stuck = clean_copy(verdict->stuck);
     outcome->failure->output = clean_copy(verdict->output);
     outcome->failure->output_cut = verdict->output_cut;
+    struct facts *facts = outcome->failure->facts = lab_xmalloc(sizeof(*facts));
+    facts->state_count = verdict->state_count;
+    memcpy(facts->states, verdict->states, sizeof(facts->states));
+    facts->sites = verdict->sites;
+    facts->advised = verdict->advised;
     result->detailed = outcome;
 }
 
@@ -169,8 +182,11 @@ void results_add(struct results *results, struct tally *result,
     outcome->wall_s = verdict->wall_s;
     outcome->stats = verdict->stats;
     outcome->advice_count = verdict->run.advice_count;
-    outcome->notes =
-        verdict->notes[0] != '\0' ? clean_copy(verdict->notes) : NULL;
+    if (verdict->noted.count > 0) {
+        size_t bytes = offsetof(struct notes, at) +
+                       verdict->noted.count * sizeof(struct note);
+        outcome->notes = memcpy(lab_xmalloc(bytes), &verdict->noted, bytes);
+    }
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);
         result->not_applicable++;

@@ -13,7 +13,7 @@ struct failure {
     const struct rule *broken;
     char *cause; /* "leader completeness (E104)": equal texts, one cause */
     char *rule, *what; /* "" unknown */
-    bool diagnosed;    /* `what` ends with the cause: explain/diagnosis.h */
+    bool diagnosed;    /* `what` ends with the cause: diagnosis.h */
     char *file;        /* the step of the test; "" none */
     int line;
     int scenario_step;    /* from 1; 0: the test plays no scenario */
@@ -24,6 +24,12 @@ struct failure {
     /* Only for the lowest failing seed of a test, else NULL: */
     char *servers, *threads, *advice, *places, *stuck, *output;
     bool output_cut;
+    struct facts {
+        uint32_t state_count;
+        struct server_state states[VERDICT_SERVERS];
+        struct code_sites sites;
+        struct note advised;
+    } * facts;
     char *story, *picture; /* story.h: lines, and a path; NULL: none */
 };
 
@@ -39,7 +45,7 @@ struct outcome {
     double wall_s;
     struct lab_stats stats;
     uint32_t advice_count;
-    char *notes;             /* owned; NULL: none */
+    struct notes *notes;     /* owned, and only as long as needed; NULL: none */
     struct failure *failure; /* owned; NULL if passed, but set if the test was
                               * not applicable */
 };
@@ -88,6 +94,9 @@ void results_add(struct results *results, struct tally *result,
  * the front: all that did not pass, and the first with a warning or to reach a
  * situation. The counts do not change. */
 void results_thin(const struct results *results, struct tally *result);
+
+/* The rule of a failed run's first note, if that may explain the failure. */
+const struct rule *rule_of_cause(const struct notes *notes);
 
 /* How many runs of the test have ended, and are these all that are planned? */
 uint64_t result_ended(const struct tally *result);

@@ -3,9 +3,9 @@
  * table.
  *
  * The checks name a rule by its short text: lab_fail(), cluster_fail(),
- * REQUIRE(), oracle_complain(), sim_fail_rule(). A failure without one is named
- * by its verdict, a warning by the text before its first colon. To add a rule,
- * add a row to one of the rules_*.def; a unit test finds names without one. */
+ * REQUIRE(), oracle_complain(), sim_fail_rule(), lab_note(). A failure without
+ * one is named by its verdict. To add a rule, add a row to one of the
+ * rules_*.def; a unit test finds names without one. */
 #ifndef TESTER_RUN_REPORT_RULES_H
 #define TESTER_RUN_REPORT_RULES_H
 
@@ -14,6 +14,37 @@
 
 #include "tester/cluster/harness/verdict.h"
 
+/* Bits. */
+enum rule_trait {
+    SAFETY = 1, /* a wrong result, not a late or costly one: it caps a grade */
+    STUCK = 2,  /* something did not happen, which threads that wait or hold
+                   mutexes may explain */
+    JUDGED = 4, /* only a judge applies it */
+    NO_CAUSE = 8, /* a warning that explains no later failure */
+};
+
+/* What a failure is about. */
+enum symptom {
+    WRONG_RESULT,
+    UNSAVED,
+    NO_PROGRESS,
+    UNSTABLE,
+    TOO_MANY_MESSAGES,
+    TOO_LARGE,
+    FALSE_LEADER,
+    UNCOMMITTED,
+    UNSUBMITTED,
+    BAD_MEMORY,
+    WRONG_ANSWER, /* of a service */
+    EARLY_ANSWER, /* it should not have answered at all */
+    DIVERGED,
+    TWO_HOLDERS, /* of a lock */
+    WRONG_CONFIGURATION,
+    UNFINISHED_CHANGE,
+    TOO_SLOW,
+    LEAKING,
+};
+
 struct rule {
     const char *code;  /* "E103": it never gets another meaning */
     const char *name;  /* "state machine safety" */
@@ -21,8 +52,8 @@ struct rule {
     const char *where; /* where that is written: "Figure 3, §5.4.3" */
     const char *causes; /* the usual ones, one per line */
     const char *look;   /* what to look at */
-    bool stuck;         /* something did not happen: threads that wait and hold
-                         * mutexes may explain it */
+    unsigned traits;
+    enum symptom symptom;
 };
 
 extern const struct rule rules[];
@@ -35,17 +66,10 @@ const struct rule *rule_find(const char *word);
 /* The rule that a verdict is about. `name` may be "" or unknown. Never NULL. */
 const struct rule *rule_of(enum verdict_kind kind, const char *name);
 
-/* Does breaking it mean a wrong result, rather than a late or costly one? */
-bool rule_is_safety(const struct rule *rule);
-
-/* Does only a judge apply it? */
-bool rule_is_judges(const struct rule *rule);
-
-/* The rule of a warning, which begins with its name and a colon, or NULL. */
-const struct rule *rule_of_warning(const char *line);
-
-/* The same for the first note of a failed run, if that may explain the failure.
- * The oracle's warnings do not. */
-const struct rule *rule_of_cause(const char *notes);
+/* The rule may be NULL, which has no traits. */
+static inline bool rule_is(const struct rule *rule, enum rule_trait trait)
+{
+    return rule && (rule->traits & trait) != 0;
+}
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/text_file.h"
+#include "tester/cluster/scenario/kinds.h"
 #include "tester/cluster/scenario/scenario.h"
 #include "tester/labs/scenarios.h"
 #include "tester/util/seal.h"
@@ -281,8 +282,10 @@ unsigned item_roles(const struct item *item)
         roles |= item->tests[i]->service ? item->tests[i]->service : ROLE_RAFT;
     }
     if (item->kind == ITEM_SEARCH) {
-        bool clerks = item->steps && (strstr(item->steps, "append") ||
-                                      strstr(item->steps, "get"));
+        char error[KINDS_ERROR_BYTES];
+        unsigned kinds = 0;
+        bool clerks = item->steps && kinds_read(item->steps, &kinds, error) &&
+                      (kinds & (1U << DO_APPEND | 1U << DO_GET)) != 0;
         roles = clerks ? ROLE_KV : ROLE_RAFT;
     }
     return roles;

@@ -119,7 +119,7 @@ static int finish(const struct options *options, enum compile_end end,
         break;
     }
     complain("no cage for the compiler can be made here, or the compiler does "
-             "not work in it: 'raftlab doctor' says "
+             "not work in it\n'raftlab doctor' says "
              "why; sources that you trust need --cage=weak, or can be compiled "
              "by hand: cc $(%s "
              "flags) -o %s FILES.c",

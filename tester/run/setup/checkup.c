@@ -119,7 +119,7 @@ static bool run(const struct options *options)
     if (!job.run.impl) {
         fputs(error, stderr);
     } else if (runner_run(&how, &job, 1, take_verdict, &passed) != LAB_OK) {
-        complain_of_runs(errno);
+        complain("cannot run a process: %s", runs_error(errno));
     }
     return passed;
 }
@@ -137,11 +137,6 @@ static void read_cause(FILE *output, struct checkup *result)
              strstr(result->why, "In file included"))) {
             memcpy(result->why, line, sizeof(line));
         }
-    }
-    char *advice = strstr(result->why, "'raftlab doctor'");
-    if (advice && advice - result->why > 2 &&
-        (advice[-1] == '(' || advice[-2] == ':')) {
-        advice[-2] = '\0'; /* the reader has already followed it */
     }
     clean_line(result->why, sizeof(result->why));
 }

@@ -25,13 +25,14 @@ enum {
 struct options {
     const char *program; /* argv[0], for commands that we print */
     /* What the caller wants beyond the command line: */
-    bool graded;       /* points are at stake, and the output is feedback */
-    bool sources_only; /* students chose the paths: take none for a plug-in */
-    bool all_tests;    /* without names, select the ungraded tests too */
-    bool interactive;  /* hints that nobody asked for are welcome */
-    bool replaying;    /* a failure need not say how to replay it */
-    bool must_apply;   /* it is an error if no run was applicable */
-    bool help;         /* --help: explain the command */
+    bool graded;         /* points are at stake, and the output is feedback */
+    bool sources_only;   /* students chose the paths: take none for a plug-in */
+    bool all_tests;      /* without names, select the ungraded tests too */
+    bool interactive;    /* hints that nobody asked for are welcome */
+    bool marks_commands; /* a zero byte precedes the commands of a failure */
+    bool replaying;      /* a failure need not say how to replay it */
+    bool must_apply;     /* it is an error if no run was applicable */
+    bool help;           /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;
     const char *impl; /* as given; NULL: the reference */

@@ -125,25 +125,6 @@ static void print_events(const struct clients *clients,
     free(events);
 }
 
-/* Print why there is no linearization point; copy what it says of the value
- * that the operations before it leave. */
-static void explain(const struct clients *clients,
-                    const struct lin_result *result, char *state, size_t bytes)
-{
-    static const char words[] = "state after it: ";
-    char *text = NULL;
-    size_t size;
-    FILE *stream = open_memstream(&text, &size);
-    LAB_ASSERT(stream);
-    lin_explain(clients->history, result, time_text, stream);
-    fclose(stream);
-    fputs(text, stdout);
-    const char *found = strstr(text, words);
-    found = found ? found + strlen(words) : "";
-    snprintf(state, bytes, "%.*s", (int)strcspn(found, "\n"), found);
-    free(text);
-}
-
 static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
 {
     const struct clients *clients = c->lab->clients;
@@ -154,7 +135,8 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
     }
     char text[128], state[128];
     int64_t call = 0, ret = 0;
-    explain(clients, result, state, sizeof(state));
+    lin_explain(clients->history, result, time_text, stdout);
+    lin_state_text(clients->history, key, state, sizeof(state));
     c->lab->verdict->steps.count = 0; /* they came after it; print_events() */
     c->lab->verdict->append_twice =
         lin_op_repeats_append(clients->history, key->blocked);
@@ -168,7 +150,8 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
                  "leave %s",
                  (int)(key->key.size < 40 ? key->key.size : 40),
                  (const char *)key->key.data, text, (double)call / 1e9,
-                 (double)ret / 1e9, state[0] ? state : "another value");
+                 (double)ret / 1e9,
+                 key->prefix_count > 0 ? state : "another value");
 }
 
 struct refuted history_refuted(const struct lab *lab)

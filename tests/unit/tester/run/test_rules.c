@@ -55,12 +55,10 @@ END_TEST
 static const struct {
     const char *function;
     int argument; /* which one names a rule */
-    bool warning; /* it begins with the name and a colon */
 } checks[] = {
-    {"lab_fail", 1, false},      {"cluster_fail", 1, false},
-    {"REQUIRE", 2, false},       {"oracle_complain", 1, false},
-    {"sim_fail_rule", 1, false}, {"note", 1, true},
-    {"lab_note", 1, true},       {"accuse", 0, false},
+    {"lab_fail", 1},        {"cluster_fail", 1},  {"REQUIRE", 2},
+    {"oracle_complain", 1}, {"sim_fail_rule", 1}, {"note", 1},
+    {"lab_note", 1},        {"accuse", 0},
 };
 
 /* Behind a string or character that begins here. */
@@ -138,17 +136,11 @@ static int look(const char *path, const char *source, size_t check)
             continue; /* a variable, or the definition */
         }
         named++;
-        bool known = checks[check].warning ? rule_of_warning(text) != NULL
-                                           : rule_find(text) != NULL;
-        ck_assert_msg(known,
+        ck_assert_msg(rule_find(text) != NULL,
                       "%s:%d: there is no rule for \"%s\". Add a row to one of "
-                      "tester/run/report/rules_*.def, with the next free code: "
-                      "RULE(code, %s, the rule in one sentence, where it is "
-                      "written, usual causes, what to look at)",
-                      path, line_of(source, behind), text,
-                      checks[check].warning
-                          ? "the name that stands before the colon of the text"
-                          : "this name");
+                      "tester/run/report/rules_*.def, with the next free code; "
+                      "rules.h explains the columns",
+                      path, line_of(source, behind), text);
     }
     return named;
 }

@@ -176,6 +176,37 @@ if needs shellcheck; then
 echo \$1"
 fi
 
+# ---- No code parses our own sentences --------------------------------------
+
+# parses <path> <expected report> <expression in C>
+parses() {
+    plant "$1" "$2" "$head
+int f(struct verdict *verdict)
+{
+    return $3;
+}"
+}
+parses tester/cli/x.c 'x.c:4: sentence' 'strstr(verdict->what, "within ") != NULL'
+parses tester/cli/x.c 'x.c:4: sentence' 'strncmp("at ", verdict[0].cause, 3)'
+parses sim/x.c 'x.c:4: sentence' 'text_ends_with(verdict->notes + 1, "ms")'
+parses tester/cli/x.c 'x.c:5: sentence' 'strncmp("a text that is so long that it takes up all of this line",
+                   verdict->places, 3)'
+parses tester/cli/x.c '' 'strstr(verdict->whatever, "x->what,") && strlen(verdict->what)'
+parses tests/x.c '' 'strstr(verdict->what, "within ") != NULL'
+plant tester/cli/x.c 'x.c:6: sentence' "$head
+/* lint: sentence only looks for a repetition */
+char *a = strstr(x.what, y.what);
+int b;
+int c;
+char *d = strstr(x.what, y.what);"
+plant tester/cli/x.c '' "$head
+/* lint: sentence only looks for a repetition */
+char *a = strstr(x.what, y.what);"
+for script in "run.what?.includes('lost')" '/lost/.test(run.notes)' '/lost/.exec(sentence(event))'; do
+    plant tester/debug/view/x.js 'x.js:1: sentence' "$script;"
+done
+plant tester/debug/view/x.js '' "run.what.split('\\n'); /vote/.test(event.message.method);"
+
 # ---- Citations -------------------------------------------------------------
 
 rules='# Rules

@@ -102,6 +102,7 @@ static size_t print_later_notes(const struct outcome *outcome, size_t most)
     }
     /* A report by lab_state() often says just what the tester then observes. */
     const char *said = notes->at[0].what;
+    /* lint: sentence it only spots a repetition, and reads nothing */
     bool repeats = notes->count == 1 &&
                    strncmp(said, outcome->failure->what, strlen(said)) == 0;
     return repeats ? 0 : print_notes(notes, most);

@@ -92,7 +92,7 @@ score='(.score // ([.tests[].score] | add))'
 deploy LAB=raft
 gradescope namespaces $compact
 json_holds "a right Raft earns all of the default rubric" "$results" \
-    "$score == ([.tests[].max_score] | add)"
+    "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
 
 mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
 head -c 32 /dev/urandom >"$scratch/staff/key"

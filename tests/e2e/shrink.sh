@@ -20,6 +20,8 @@ states() {
 }
 
 # ---- Steps ----
+# The save that begins server 2's election is no effect of the heartbeat before it.
+shrinks '^shrunk to 3 steps' TestFigure8Unreliable2C 1 "$votes"
 shrinks '^shrunk to 3 steps .*1-minimal, fails at 20 of 20 seeds' TestSwarmThree 1 "$votes" -j 1
 cp "$file" "$scratch/first.json"
 shrinks 'takes command a' TestSwarmThree 1 "$votes" -j 3

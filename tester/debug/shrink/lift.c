@@ -258,7 +258,9 @@ void lift(struct tape *tape, bool clerks, struct shrink_plan *plan)
             see_step(&l, event->server, &event->step);
         } else if (event->kind == EVENT_STATE) {
             see_state(&l, event->server, event->state);
-        } else if (event->kind == EVENT_SAVE) {
+        } else if (event->kind == EVENT_SAVE &&
+                   !l.servers[event->server].handled.replied) {
+            /* A later save may as well begin an election. */
             see_change(&l, event->server);
         }
     }

@@ -158,7 +158,9 @@ static void print_unplayed(const struct searching *search)
 void searching_print(const struct searching *search)
 {
     if (!verdict_passed(search->verdict.kind)) {
-        puts("the cluster did not get as far as the first step:");
+        puts(search->trial.kind == VERDICT_FAIL
+                 ? "electing a leader and replicating a command breaks a rule:"
+                 : "the cluster did not get as far as the first step:");
         print_verdict_lines(&search->verdict);
         return;
     }

@@ -324,6 +324,11 @@ static int try_out(struct searching *search,
     if (search->trial.kind == VERDICT_INTERNAL) {
         return status_of_failure(&search->trial);
     }
+    if (search->trial.kind == VERDICT_FAIL &&
+        rule_is(rule_of(VERDICT_FAIL, search->trial.rule), SAFETY)) {
+        memcpy(&search->verdict, &search->trial, sizeof(search->verdict));
+        return STATUS_FAILED;
+    }
     return search->trial.kind == VERDICT_PASS ? STATUS_PASSED
                                               : STATUS_NOT_APPLICABLE;
 }

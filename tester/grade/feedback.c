@@ -135,8 +135,9 @@ static void add_untested(char **text, const json_t *report)
     if (unexcused > 0) {
         text_add(text,
                  "more tests were not applicable than the rubric excuses, so "
-                 "%.0f of them, worth %.9g points, earn%s nothing\n",
+                 "%.0f of them, worth %.9g point%s, earn%s nothing\n",
                  unexcused, member_number(inapplicable, "points"),
+                 member_number(inapplicable, "points") == 1 ? "" : "s",
                  unexcused == 1 ? "s" : "");
     }
     const json_t *over = json_object_get(report, "over_budget");

@@ -64,7 +64,8 @@ lacks close_range 0 'compiled in' \
     "$lab" build tests/plugins/compact -o "$scratch/built.so"
 sources=(--impl tests/plugins/compact)
 lacks landlock,namespaces 0 'compiler has no cage' "${one[@]}" "${sources[@]}"
-lacks landlock,namespaces 2 'no cage .*--cage=weak' "${grade[@]}" "${sources[@]}"
+lacks landlock,namespaces 2 'no cage for the compiler' "${grade[@]}" "${sources[@]}"
+has 'need --cage=weak'
 lacks landlock,namespaces,seccomp 0 '^1 passed' "${grade[@]}" "${sources[@]}" --cage=weak
 # As a worker of grade, after a survey that found every part.
 for fault in seccomp landlock namespaces; do

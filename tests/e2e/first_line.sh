@@ -63,7 +63,7 @@ all 159 TestSnapshotBasic2D crashed in next_message .* last delivered a snapshot
 all 160 TestSnapshotBasic2D sent an InstallSnapshot with term 0; in the end, .* has not accepted the leader's snapshot
 all 161 TestReElection2A raft_get_state.* said that server . was the leader .* it was a candidate
 all 166 TestManyElections2A one server at a time, and went no further than server ., which it cannot reach
-quick 168 TestInitialElection2A ticker waited for a sleep to end while it held a mutex
+quick 168 TestInitialElection2A the handler of the RequestVote .* has not returned
 all 178 TestFigure82C its reply names conflict term [0-9]+, which none of its entries
 all 180 TestCount2B carried a single entry each
 all 188 TestBackup2B server . delivers too slowly

@@ -29,9 +29,14 @@ enum { TIME_LIMIT_S = 300 }; /* docs/oracles.md, "How long a test waits" */
 /* By then a run has too little in common with its trial run. */
 enum { TRIAL_STEPS = 100000 };
 
-static void note_dirty_record(const char *message)
+static void note_dirty_record(const char *type, const char *field)
 {
-    lab_note(lab_running(), "a record that is not empty", message, message);
+    char text[400];
+    snprintf(text, sizeof(text),
+             "%s.%s already holds a value; a field that is zero is not encoded "
+             "and would keep it: unpack into an empty record",
+             type, field);
+    lab_note(lab_running(), "a record that is not empty", text, text);
 }
 
 /* ---- The run -------------------------------------------------------------*/
@@ -102,7 +107,7 @@ static void run_test(void *argument)
     groups_begin(lab);
     watch_begin(lab);
     if (!sim_is_real()) { /* real threads would call it concurrently */
-        record_set_dirty_hook(note_dirty_record);
+        record_set_complaint(note_dirty_record);
     }
     lab->stalling = policy_of(lab->test, lab->run->policy) == SIM_STALL_LONG;
     lab_start_servers(&c);

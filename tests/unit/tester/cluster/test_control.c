@@ -161,7 +161,7 @@ START_TEST(servers_that_a_script_has_stopped_can_end)
 {
     const struct verdict *verdict = reference_run(leaves_all_stopped);
     ck_assert_int_eq(verdict->kind, VERDICT_PASS);
-    ck_assert_str_eq(verdict->notes, "");
+    ck_assert_uint_eq(verdict->noted.count, 0);
 }
 END_TEST
 

@@ -10,6 +10,7 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/labs/registry.h"
 #include "tester/run/process/runner.h"
+#include "tester/run/process/server_text.h"
 #include "tests/support/reference.h"
 
 /* Run a body with three servers; one such run per process. */
@@ -21,6 +22,8 @@ static const struct verdict *run_with(struct lab_test test, struct lab_run run)
     run.seed = 1;
     run.impl = reference_open();
     lab_test_run(&test, &run, &verdict);
+    describe_servers(&verdict);
+    notes_text(&verdict.noted, verdict.notes, sizeof(verdict.notes));
     return &verdict;
 }
 

@@ -86,7 +86,7 @@ shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
 # Leaving out its last connection must not count as the same lack of progress.
 read -ra flags < <("$lab" flags)
 tools/mutants/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
-shrinks 'must agree on command' TestBasicAgree2B 1 "$scratch/stuck.so"
+shrinks 'must agree on a command called' TestBasicAgree2B 1 "$scratch/stuck.so"
 shows 0 '1 passed' run "$file"
 
 # The state machine has no steps, so its runs keep their times.

@@ -67,13 +67,11 @@ static void see_step(const struct scenario_step *step,
                       __builtin_popcount(step->with) == script.w->count;
         return;
     }
-    step_sentence(step, text, sizeof(text));
+    struct scenario_step said = *step;
     if (step->kind == DO_AGREE && !script.w->lab->test->scenario) {
-        char *name = strstr(text, "command "); /* which the script has drawn */
-        if (name) {
-            snprintf(name, (size_t)(text + sizeof(text) - name), "a command");
-        }
+        said.command[0] = '\0'; /* which the script has drawn */
     }
+    step_sentence(&said, text, sizeof(text));
     add(text);
 }
 

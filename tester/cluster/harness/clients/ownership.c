@@ -6,13 +6,13 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/text.h"
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/observe.h"
-#include "tester/util/safe_text.h"
 
 /* Of this run: a process has one. */
 static struct {
@@ -41,10 +41,10 @@ static int owner_of(uint64_t owners, int shard)
 void announce_owners(struct cluster *c, int number, uint64_t owners)
 {
     char words[12 * OWNED_SHARDS_MAX] = "";
-    struct safe_text text = safe_text_in(words, sizeof(words));
+    struct text text = {words, words + sizeof(words)};
     for (int i = 0; i < service_of(c)->shards; i++) {
         int gid = c->lab->groups[owner_of(owners, i)].gid;
-        safe_put_number(&text, i > 0 ? " " : "", (uint64_t)gid);
+        text_put(&text, "%s%d", i > 0 ? " " : "", gid);
     }
     tell_thread("configuration",
                 ARGS(NUMBER("number", number), WORD("owners", owners, words)));
@@ -127,11 +127,10 @@ static _Noreturn void accuse(struct cluster *c, const struct client *client,
                              const struct shard_call *call, uint64_t groups)
 {
     char who[128] = "", since[128] = "";
-    struct safe_text text = safe_text_in(who, sizeof(who));
+    struct text text = {who, who + sizeof(who)};
     for (int i = 0; i < group_count(c); i++) {
         if (groups >> i & 1) {
-            safe_put_number(&text, who[0] ? " or " : "",
-                            (uint64_t)group_gid(c, i));
+            text_put(&text, "%s%d", who[0] ? " or " : "", group_gid(c, i));
         }
     }
     if (groups == 0) {

@@ -12,7 +12,7 @@ enum {
     BACKLOG = 260,
     LONG_BYTES = 1 << 16,
 
-    PATIENCE_MS = 20000, /* to find where the logs agree */
+    PATIENCE_MS = 60000, /* to find where the logs agree (B9) */
     ANSWER_MS = 1000,    /* three heartbeats (docs/raft-contract.md, R5) */
 };
 
@@ -61,7 +61,9 @@ static void send_first_batches(struct cluster *c, int leader, int follower,
                 begun = true;
                 end = sim_now() + ANSWER_MS * SIM_MS;
             }
-            if (!has_first && carries_command(&message, backlog.last)) {
+            /* Until then it only probes, and must be told no. */
+            if (begun && !has_first &&
+                carries_command(&message, backlog.last)) {
                 discard_message(c, message.number);
             } else {
                 release_message(c, message.number);

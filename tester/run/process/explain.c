@@ -217,6 +217,7 @@ static struct code_site site_of(const struct calls *path)
     if (path->count > 0 && path->at[0].file[0] != '\0') {
         write_path(path, 1, site.first, sizeof(site.first));
         write_path(path, 2, site.near, sizeof(site.near));
+        write_path(path, SHOWN_MAX, site.path, sizeof(site.path));
     }
     return site;
 }

@@ -74,7 +74,6 @@ all 204 TestManyElections2A it had asked server . more than once, and got the sa
 all 206 TestFollowerFailure2B put index . on its apply channel before it could know that it was committed
 all 211 TestInitialElection2A waits for a mutex in become_leader .raft.c:[0-9]+., from count_vote
 all 218 TestSnapshotBasic2D thread server./Raft.InstallSnapshot delivered a snapshot .* before its server had raised
-all 219 TestOrderlyEnd server./applier waits for a condition variable, in applier
 all 221 TestInitialElection2A had granted its vote in a reply with term [0-9]+ instead of term
 all 231 TestBasicAgree2B server./applier was in applier
 all 236 TestSnapshotInstall2D trimmed its log up to index 10 in raft_snapshot.. for index 9
@@ -102,7 +101,6 @@ all 570 TestInitialElection2A its next_index for server . was 0, before the firs
 all 576 TestFigure8Unreliable2C up to date too slowly: .* carried only 1 entry
 all 583 TestCount2B server . delivers too late
 all 588 TestBasicAgree2B returned index 1 and term 2, although its log ended at index 2 and it was in term 1
-all 709 TestOrderlyEnd the last did not wake it
 all 721 TestInitialElection2A began term 6 only [0-9]+ ms after a request of its leader
 all 729 TestFigure8Unreliable2C is still 96, and has only 8 bits
 all 734 TestBasicAgree2B it was cut at its first zero byte

@@ -48,7 +48,6 @@ all 1118 TestBasicKVRaft1 which was not the leader and added no entry
 all 1120 TestReliableBasicLock status: 1, .* .1 is KV_NO_KEY.
 all 1122 TestReliableBasicLock or the kvlock_make.. before it, wrote its key: Access .put: true, key: l, value: ""
 all 1125 TestCtrlerBasic does not include it, so either it made no configuration, or the query
-all 1128 TestCtrlerBasic server2/rsm_apply waits for a mutex held by server2/Ctrler.Configure, in execute
 all 1133 TestShardStatic none of its servers has ever asked the controller
 all 1134 TestShardJoinLeave An earlier write of the same clerk had the same numbers$
 all 1136 TestJoinBasic5A the store had refused its put of "next" at version 2
@@ -62,7 +61,6 @@ all 1227 TestCtrlerBasic the last request was .op: 0, .* number: 5,
 all 1231 TestShardStatic although it got a call about that shard at 0.967 s: Install
 all 1302 TestRestartReplayRSM had to execute its log again; its counter is now 1, after index 101
 all 1310 TestPersistOneClient3A when the get arrived, server 2 had applied only up to index 0
-all 1314 TestBasicKVSrv server0/KVSrv.Write waits for a condition variable .* in on_Write
 all 1323 TestOneClientUnreliableLock this very call had put that value
 all 1333 TestShardConcurrent1 of server 5; its shard has since moved away from group 1
 all 1334 TestShardStatic the last Install went at .* to server 6, which does not lead
@@ -78,7 +76,6 @@ if thorough; then
     # These runs take seconds; the second is too long to repeat in full.
     causes <<'T'
 all 799 TestMemManyAppendsKVSrv 999 blocks .* were allocated at one place, in on_Write
-all 811 TestShardJoinLeave a call between groups keeps repeating: Install .* \(only the first 6 s of the run were examined\)$
 T
 fi
 

@@ -255,8 +255,9 @@ bool reads_votes(const struct labrpc_method *const *methods)
     const struct values none = {.data = {NULL, 0}};
     for (; methods && *methods; methods++) {
         if (kind_of(layout_of((*methods)->args), &none, (*methods)->name) ==
-            ASKS_VOTE) {
-            return true;
+                ASKS_VOTE &&
+            has(layout_of((*methods)->reply), TERM)) {
+            return true; /* else votes may travel in calls of their own */
         }
     }
     return false;

@@ -14,6 +14,8 @@
 #include "tester/debug/shrink/ddmin.h"
 #include "tester/debug/shrink/losses.h"
 #include "tester/debug/shrink/premise.h"
+#include "tester/debug/shrink/uses.h"
+#include "tester/run/report/rules.h"
 
 enum {
     AFTER_END_S = 2, /* the failure may come an election later */
@@ -40,6 +42,11 @@ static void allow_losses(struct cluster *c)
     }
 }
 
+static bool has_premise(enum ending ending)
+{
+    return ending == ENDING_PROGRESS || ending == ENDING_LEADER;
+}
+
 static void play(struct cluster *c)
 {
     sim_ns end = playing->end + AFTER_END_S * SIM_SECOND;
@@ -50,13 +57,17 @@ static void play(struct cluster *c)
         allow_losses(c);
     }
     script_play_unchecked(c, playing->end, playing->hangs);
-    if (playing->ending == ENDING_PROGRESS) {
+    if (has_premise(playing->ending)) {
         premise_make(c);
         if (sim_now() > end + (SLACK_S + PREMISE_S) * SIM_SECOND) {
             end_not_applicable(c, "end", "no time is left for progress");
         }
         c->lab->verdict->scenario_step = 1; /* see is_hit() of prober.c */
-        premise_demand_progress(c);
+        if (playing->ending == ENDING_LEADER) {
+            premise_demand_leader(c);
+        } else {
+            premise_demand_progress(c);
+        }
         return;
     }
     if (sim_now() < end) {
@@ -78,9 +89,9 @@ static struct lab_test test_of(void *state, struct lab_run *run)
     run->branch = NULL; /* it is on the tape */
     if (playing->ending != ENDING_RECORDED) {
         test.body = play;
-        run->time_limit_s =
-            (int)(playing->end / SIM_SECOND) + AFTER_END_S + SLACK_S +
-            (playing->ending == ENDING_PROGRESS ? PROGRESS_S : 0);
+        run->time_limit_s = (int)(playing->end / SIM_SECOND) + AFTER_END_S +
+                            SLACK_S +
+                            (has_premise(playing->ending) ? PROGRESS_S : 0);
     }
     return test;
 }
@@ -111,21 +122,44 @@ static void list_calls(struct actions *actions)
     }
 }
 
-/* Does it fail with this ending, by the key or by the ending's own rule? */
 static bool fails_with(struct actions *actions, struct prober *prober,
-                       enum ending ending, const char *rule)
+                       enum ending ending)
 {
     actions->ending = ending;
-    if (probe(prober, actions_subject(actions))) {
+    return probe(prober, actions_subject(actions));
+}
+
+static bool is_wrong_answer(enum verdict_kind kind, const char *rule)
+{
+    return kind == VERDICT_FAIL && rule_of(kind, rule)->symptom == WRONG_ANSWER;
+}
+
+/* What a test checks of a service's answers is a special case of
+ * linearizability. No other rule stands in for the test's. */
+static bool fails_by_history(struct actions *actions, struct prober *prober)
+{
+    if (fails_with(actions, prober, ENDING_HISTORY)) {
         return true;
     }
-    if (prober->key.kind != VERDICT_FAIL ||
-        prober->verdict.kind != VERDICT_FAIL ||
-        strcmp(prober->verdict.rule, rule) != 0) {
+    if (!is_wrong_answer(prober->key.kind, prober->key.rule) ||
+        !is_wrong_answer(prober->verdict.kind, prober->verdict.rule)) {
         return false;
     }
     prober->key = key_of(&prober->verdict);
     return true;
+}
+
+static bool fails_by_progress(struct actions *actions, struct prober *prober,
+                              FILE *tape)
+{
+    enum role service = actions->test->service;
+    if (service) {
+        return service != ROLE_RSM &&
+               fails_with(actions, prober, ENDING_PROGRESS);
+    }
+    return ((uses_of(tape) & USES_COMMANDS) &&
+            fails_with(actions, prober, ENDING_PROGRESS)) ||
+           fails_with(actions, prober, ENDING_LEADER);
 }
 
 enum actions_fit actions_open(struct actions *actions, struct prober *prober,
@@ -160,10 +194,8 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
     if (may_wait && actions->hangs) {
         return ACTIONS_PASS;
     }
-    bool fails =
-        fails_with(actions, prober, ENDING_HISTORY, "linearizability") ||
-        (actions->test->service != ROLE_RSM && !may_wait &&
-         fails_with(actions, prober, ENDING_PROGRESS, "agreement"));
+    bool fails = fails_by_history(actions, prober) ||
+                 (!may_wait && fails_by_progress(actions, prober, file));
     return fails ? ACTIONS_FAIL : ACTIONS_PASS;
 }
 

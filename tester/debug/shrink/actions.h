@@ -14,7 +14,8 @@
 enum ending {
     ENDING_RECORDED, /* the check that failed on the tape */
     ENDING_HISTORY, /* the calls of clerks are linearizable, if there are any */
-    ENDING_PROGRESS, /* premise.h */
+    ENDING_PROGRESS, /* premise.h: a command or a call must complete, */
+    ENDING_LEADER,   /* or only an election */
 };
 
 struct actions {
@@ -37,8 +38,9 @@ enum actions_fit {
 };
 
 /* Read the tape of the prober's last run, play it exactly, and find the ending
- * with which it fails. Where the check of an ending takes the place of one of
- * the test, the prober gets its key. The struct may not move. */
+ * with which it breaks the same rule. If a test's own check of a service's
+ * answers failed, linearizability takes its place, and the prober gets that
+ * key. The struct may not move. */
 enum actions_fit actions_open(struct actions *actions, struct prober *prober,
                               FILE *tape);
 void actions_close(struct actions *actions);

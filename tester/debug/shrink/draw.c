@@ -51,7 +51,7 @@ static void draw_replication(struct drawing *d)
 {
     struct scenario_step step = {.server = d->leaders[below(d, 4) == 0]};
     step.reach = below(d, 3) == 0 ? 0 : any_others(d, step.server);
-    if (below(d, 4) == 0) {
+    if (below(d, 4) == 0 || !(d->plan->may_use & USES_COMMANDS)) {
         step.kind = DO_LEAD;
     } else if (!d->clerks) {
         step.kind = DO_SUBMIT;
@@ -96,6 +96,8 @@ void draw_plan(struct shrink_plan *plan, bool clerks, uint64_t number)
     d.restarts = below(&d, 2) == 0 || plan->head.max_raft_state > 0;
     d.snapshots = !clerks && below(&d, 2) == 0;
     d.holds = !clerks && below(&d, 2) == 0;
+    d.restarts &= (plan->may_use & USES_RESTARTS) != 0;
+    d.snapshots &= (plan->may_use & USES_SNAPSHOTS) != 0;
     plan->count = 0;
     while (plan->count < LENGTH) {
         draw_step(&d);

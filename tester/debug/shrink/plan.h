@@ -5,6 +5,7 @@
 
 #include "tester/cluster/scenario/scenario.h"
 #include "tester/debug/shrink/prober.h"
+#include "tester/debug/shrink/uses.h"
 
 enum { PLAN_STEPS_MAX = 400 };
 
@@ -13,7 +14,8 @@ struct shrink_plan {
     struct scenario head; /* all but its steps; texts are borrowed */
     struct scenario_step steps[PLAN_STEPS_MAX];
     size_t count;
-    bool lenient; /* a step that cannot be played is skipped */
+    bool lenient;     /* a step that cannot be played is skipped */
+    unsigned may_use; /* enum use: no step may be added that uses more */
 };
 
 /* Append a step, unless the plan is full. A submit, append or agree without a

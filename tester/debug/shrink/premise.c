@@ -92,3 +92,9 @@ void premise_demand_progress(struct cluster *c)
     }
     call_end(c, script_halt());
 }
+
+void premise_demand_leader(struct cluster *c)
+{
+    check_one_leader(c);
+    call_end(c, script_halt());
+}

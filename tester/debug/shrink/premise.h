@@ -15,4 +15,7 @@ void premise_make(struct cluster *c);
 /* That majority must agree on a command, or answer all clerks. */
 void premise_demand_progress(struct cluster *c);
 
+/* That majority must elect a leader. */
+void premise_demand_leader(struct cluster *c);
+
 #endif

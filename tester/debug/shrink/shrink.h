@@ -7,6 +7,7 @@
  *     action_text.h  the same in words
  *     losses.h       lost messages as actions
  *     premise.h      when progress may be demanded
+ *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.h or draw.h, to simplify.h
  *     odds.h         from when on a run is bound to fail
  *     breach.h       when the saved logs first were wrong */

@@ -210,7 +210,8 @@ void story_print(const struct story *story, FILE *to)
         return;
     }
     if (shrunk->form == SHRUNK_NOT) {
-        fprintf(to, "not shrunk: %s\n", story_obstacle(shrunk->fit));
+        fprintf(to, "not shrunk: %s, so the picture shows the whole run\n",
+                story_obstacle(shrunk->fit));
         return;
     }
     print_heading(story, to);
@@ -220,9 +221,17 @@ void story_print(const struct story *story, FILE *to)
         print_steps(&shrunk->plan, to);
     }
     if (timed && verdict->scenario_step > 0) {
-        fputs("      all faults end, and a majority must make progress\n", to);
+        fprintf(to, "      all faults end, and a majority must %s\n",
+                shrunk->actions.ending == ENDING_LEADER ? "elect a leader"
+                                                        : "make progress");
     }
     print_outcome(verdict->what, !timed && verdict->kind == VERDICT_FAIL, to);
+    if (strcmp(story->prober.key.rule, story->first_key.rule) != 0) {
+        fprintf(to,
+                "      this breaks \"%s\", of which the test checks a special "
+                "case\n",
+                story->prober.key.rule);
+    }
 }
 
 /* To be freed with free(). */

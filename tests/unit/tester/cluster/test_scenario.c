@@ -34,6 +34,7 @@ static const struct {
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
      "servers, groups, voters, seed, policy, network, drops, watch_saves, "
+     "no_snapshots, "
      "max_raft_state, steps, breaks, minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},
     {HEAD "\"seed\": \"-1\"}",

@@ -302,6 +302,9 @@ START_TEST(the_wire_form_is_protobuf)
                      .text = (char[]){"hi"},
                      .leaves = inside,
                      .leaves_count = 2};
+    struct bytes literal = PACK(tree, &(struct tree){.u = 300, .n = 1});
+    assert_bytes(literal, "08ac021802");
+    bytes_free(&literal);
     struct bytes packed = PACK(tree, &t);
     assert_bytes(packed, "08ac02"   /* 1: 300 */
                          "1001"     /* 2: -1, zigzag 1 */

@@ -8,6 +8,7 @@
 #include "tester/run/report/causes.h"
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/print_failure.h"
+#include "tester/run/report/print_replay.h"
 #include "tester/suite/suite.h"
 
 static bool many_seeds(const struct suite *suite)
@@ -61,6 +62,59 @@ static void test_ended(struct suite *suite, const struct tally *result)
     }
 }
 
+/* The output of a run that died may be the tester's or libc's last words. */
+static bool has_printed(const struct outcome *outcome)
+{
+    return outcome->printed && outcome->kind != VERDICT_CRASH &&
+           outcome->kind != VERDICT_INTERNAL;
+}
+
+static bool has_printed_and_failed(const struct outcome *outcome)
+{
+    return has_printed(outcome) && !verdict_passed(outcome->kind);
+}
+
+static void print_replay_of(struct options options, const struct lab_test *test,
+                            const struct outcome *outcome)
+{
+    options.branch = outcome->failure ? outcome->failure->branch : NULL;
+    print_command(&options, "replay", test->name, &outcome->seed, stdout);
+    putchar('\n');
+}
+
+static void print_where_output_is(const struct suite *suite)
+{
+    const struct results *results = &suite->results;
+    const struct lab_test *test;
+    const struct outcome *outcome =
+        results_find(results, has_printed_and_failed, &test);
+    outcome = outcome ? outcome : results_find(results, has_printed, &test);
+    if (outcome && !suite->options->log_topics && !suite->options->real) {
+        fputs("to see what your code printed, replay a run: ", stdout);
+        print_replay_of(*suite->options, test, outcome);
+    }
+}
+
+static void print_revealed(const struct suite *suite)
+{
+    const struct lab_test *test;
+    const struct outcome *outcome =
+        results_find(&suite->results, outcome_is_unsafe, &test);
+    if (!outcome) {
+        return;
+    }
+    const struct rule *rule = revealed_rule(outcome);
+    printf("lab_state() revealed a violation of %s (%s) in %s at seed %" PRIu64
+           "\n",
+           rule->name, rule->code, test->name, outcome->seed);
+    if (!suite->options->real) {
+        struct options strictly = *suite->options;
+        strictly.state_warns = false;
+        fputs("  replay it as a failure: ", stdout);
+        print_replay_of(strictly, test, outcome);
+    }
+}
+
 static void all_ended(struct suite *suite)
 {
     causes_print(&suite->results);
@@ -74,6 +128,8 @@ static void all_ended(struct suite *suite)
         suite->results.test_count > 1) {
         coverage_print(&suite->results, suite->options->coverage);
     }
+    print_where_output_is(suite);
+    print_revealed(suite);
 }
 
 int cmd_test(const struct options *options)
@@ -104,7 +160,9 @@ const struct command command_test = {
         "Runs tests. With one seed, it prints each test's verdict, statistics "
         "and hash. With many, it prints how many seeds passed and which ones "
         "failed. A failure names the broken rule and the commands that repeat "
-        "and explain it. The last line, 'N passed, N failed', counts runs.\n\n"
+        "and explain it. The last line, 'N passed, N failed', counts runs. "
+        "With --lab-state=warn it also counts those that broke a safety rule "
+        "without failing; they do not change the exit status.\n\n"
         "Examples:\n"
         "  raftlab test 2A --impl raft.c\n"
         "  raftlab test 2 --seeds 400 --policy mixed",

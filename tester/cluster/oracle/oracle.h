@@ -56,10 +56,10 @@ void oracle_free(struct oracle *oracle);
  * drops them. */
 void oracle_warn_by(struct oracle *oracle, oracle_broken warn);
 
-/* From now on reports by lab_state() cause warnings only, and no other rule
- * learns anything from them: a Raft gets the verdict that it would get without
- * them. Call it before any server boots. */
-void oracle_set_reports_aside(struct oracle *oracle);
+/* From now on reports by lab_state() cause only calls of `warn`, which must
+ * return, and no other rule learns anything from them: a Raft gets the verdict
+ * that it would get without them. Call it before any server boots. */
+void oracle_set_reports_aside(struct oracle *oracle, oracle_broken warn);
 
 /* Commands and snapshots are those of a service: only check that commands are
  * equal and where snapshots end. */

@@ -44,8 +44,9 @@ static struct coverage coverage_of(const struct results *results)
     struct coverage coverage = {.branches = 0};
     for (size_t i = 0; i < results->test_count; i++) {
         const struct tally *tally = &results->tests[i];
-        coverage.counted |=
-            !tally->test->groups && role_has_raft(tally->test->service);
+        coverage.counted |= !tally->test->groups &&
+                            !tally->test->fixed_leader &&
+                            role_has_raft(tally->test->service);
         for (uint64_t k = 0; k < tally->planned; k++) {
             add_run(&coverage, tally, &tally->outcomes[k]);
         }

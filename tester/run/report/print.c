@@ -69,5 +69,10 @@ void print_summary(const struct results *results)
     if (results->not_run > 0) {
         printf(", %" PRIu64 " not run", results->not_run);
     }
+    if (results->unsafe > 0) {
+        printf(", but a safety rule was broken in %" PRIu64
+               " run%s that did not fail",
+               results->unsafe, results->unsafe == 1 ? "" : "s");
+    }
     putchar('\n');
 }

@@ -100,6 +100,40 @@ const struct rule *rule_of_cause(const struct notes *notes)
     return rule_is(rule, NO_CAUSE) ? NULL : rule;
 }
 
+const struct rule *revealed_rule(const struct outcome *outcome)
+{
+    const struct notes *notes = outcome->notes;
+    for (uint32_t i = 0; notes && i < notes->count; i++) {
+        const struct rule *rule = rule_find(notes->at[i].key);
+        if (strcmp(notes->at[i].rule, "reported state") == 0 &&
+            rule_is(rule, SAFETY)) {
+            return verdict_passed(outcome->kind) ? rule : NULL;
+        }
+    }
+    return NULL;
+}
+
+bool outcome_is_unsafe(const struct outcome *outcome)
+{
+    return revealed_rule(outcome) != NULL;
+}
+
+const struct outcome *results_find(const struct results *results,
+                                   bool (*is)(const struct outcome *),
+                                   const struct lab_test **test)
+{
+    for (size_t i = 0; i < results->test_count; i++) {
+        const struct tally *result = &results->tests[i];
+        for (uint64_t k = 0; k < result->planned; k++) {
+            if (is(&result->outcomes[k])) {
+                *test = result->test;
+                return &result->outcomes[k];
+            }
+        }
+    }
+    return NULL;
+}
+
 /* A warning may be the cause of what came after it. What is wrong in the code
  * has a place there, but what a check of the tester finds has none. */
 static char *cause_of(const struct verdict *verdict, const struct rule *broken)
@@ -176,6 +210,7 @@ void results_add(struct results *results, struct tally *result,
         results->first_seed + (uint64_t)(outcome - result->outcomes);
     outcome->kind = verdict->kind;
     outcome->costly |= verdict_is_costly(verdict->kind);
+    outcome->printed = verdict->output[0] != '\0';
     outcome->hash = verdict->run.hash;
     outcome->steps = verdict->run.steps;
     outcome->now = verdict->run.now;
@@ -187,6 +222,7 @@ void results_add(struct results *results, struct tally *result,
                        verdict->noted.count * sizeof(struct note);
         outcome->notes = memcpy(lab_xmalloc(bytes), &verdict->noted, bytes);
     }
+    results->unsafe += outcome_is_unsafe(outcome);
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);
         result->not_applicable++;
@@ -224,7 +260,7 @@ void results_thin(const struct results *results, struct tally *result)
 {
     struct outcome *kept = result->outcomes;
     uint64_t reached = 0;
-    bool warned = false;
+    bool warned = false, unsafe = false, printed = false;
     LAB_ASSERT(result_is_complete(result));
     if (result->planned < result->seeds) {
         return; /* results_give_up() relies on the positions of its runs */
@@ -233,12 +269,16 @@ void results_thin(const struct results *results, struct tally *result)
         struct outcome *outcome = &result->outcomes[k];
         bool warns = outcome->kind == VERDICT_PASS && outcome->notes;
         if (verdict_passed(outcome->kind) && (warned || !warns) &&
+            (unsafe || !outcome_is_unsafe(outcome)) &&
+            (printed || !outcome->printed) &&
             (outcome->stats.situations & ~reached) == 0) {
             drop(result, outcome);
             continue;
         }
         reached |= outcome->stats.situations;
         warned |= warns;
+        unsafe |= outcome_is_unsafe(outcome);
+        printed |= outcome->printed;
         if (result->detailed == outcome) {
             result->detailed = kept;
         }
@@ -271,6 +311,7 @@ uint64_t results_ended(const struct results *results)
 static void forget(struct results *results, struct tally *result,
                    struct outcome *outcome)
 {
+    results->unsafe -= outcome_is_unsafe(outcome);
     if (outcome->kind == VERDICT_NOT_APPLICABLE) {
         result->not_applicable--;
         results->not_applicable--;

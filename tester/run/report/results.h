@@ -40,6 +40,7 @@ struct outcome {
     enum verdict_kind kind; /* VERDICT_NOT_RUN: it has not ended */
     bool costly;            /* it had to be stopped (verdict.h), or all failures
                              * count so (--fail-fast) */
+    bool printed;           /* the code under test wrote to stdout or stderr */
     uint64_t hash, steps;
     sim_ns now;
     double wall_s;
@@ -78,6 +79,7 @@ struct results {
     struct tally *tests;
     size_t test_count;
     uint64_t passed, failed, not_applicable, not_judged, not_run; /* runs */
+    uint64_t unsafe; /* those that did not fail, but have a revealed_rule() */
     double wall_s;
 };
 
@@ -91,12 +93,24 @@ void results_add(struct results *results, struct tally *result,
                  struct outcome *outcome, const struct verdict *verdict);
 
 /* Free the memory of a complete test's uneventful runs. Those that stay move to
- * the front: all that did not pass, and the first with a warning or to reach a
- * situation. The counts do not change. */
+ * the front: all that did not pass, and the first with a warning, with a
+ * revealed_rule(), with output, or to reach a situation. The counts do not
+ * change. */
 void results_thin(const struct results *results, struct tally *result);
 
 /* The rule of a failed run's first note, if that may explain the failure. */
 const struct rule *rule_of_cause(const struct notes *notes);
+
+/* The safety rule that a run broke without failing, because only lab_state()
+ * revealed it (--lab-state=warn). NULL: there is none. */
+const struct rule *revealed_rule(const struct outcome *outcome);
+
+/* The first run, by test and seed, for which `is` holds, and its test. NULL:
+ * there is none. */
+const struct outcome *results_find(const struct results *results,
+                                   bool (*is)(const struct outcome *),
+                                   const struct lab_test **test);
+bool outcome_is_unsafe(const struct outcome *outcome);
 
 /* How many runs of the test have ended, and are these all that are planned? */
 uint64_t result_ended(const struct tally *result);

@@ -221,11 +221,21 @@ START_TEST(a_missing_save_is_told_from_a_missing_answer)
 }
 END_TEST
 
+static char revealed[64];
+
+static void reveal(void *context, const char *rule, const char *sentence)
+{
+    (void)context;
+    (void)sentence;
+    snprintf(revealed, sizeof(revealed), "%s", rule);
+}
+
 START_TEST(reports_that_are_set_aside_decide_nothing)
 {
-    oracle_set_reports_aside(oracle);
+    oracle_set_reports_aside(oracle, reveal);
     report(0, 9, LAB_LEADER);
     report(1, 9, LAB_LEADER);
+    ck_assert_str_ne(revealed, "");
     struct oracle_call call = oracle_call_begins(oracle, 0);
     oracle_saw_state(oracle, &call, (struct raft_state){false, 1});
     expect_lawful();

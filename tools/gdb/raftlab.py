@@ -6,8 +6,11 @@
 # the callee-saved registers on the thread's stack. "fiber N" shows a thread by
 # loading these registers, and every command that lets the program run restores
 # the real ones before.
+import re
+
 import gdb
 
+HEADERS = re.compile(r"(^|/)(base|labrpc|persister|raftapi)/\w+\.h$")
 STATES = ["free", "ready", "paused", "running", "waits", "ended"]
 
 # For each machine: the registers to load, the stack pointer last; the words that
@@ -41,6 +44,7 @@ MACHINES = {
 class State:
     real = None  # registers of the running thread while another is shown
     shown = None  # number of the thread that is shown
+    stopped = None  # "end" or "signal", until the next prompt
 
 
 def value(expression):
@@ -161,8 +165,9 @@ def parked_registers(sp):
 
 
 def set_registers(values):
-    gdb.newest_frame().select()
     for name, number in values.items():
+        # An assignment selects its frame again, which may now be an outer one.
+        gdb.newest_frame().select()
         gdb.execute(
             "set $%s = %d" % (name, number & (2**64 - 1)), to_string=True
         )
@@ -209,35 +214,241 @@ def code_under_test():
     return frames
 
 
+def own_code():
+    """The same without the helpers that raftlab's headers define."""
+
+    def is_own(frame):
+        symtab = frame.find_sal().symtab
+        return symtab and not HEADERS.search(symtab.filename)
+
+    return [frame for frame in code_under_test() if is_own(frame)]
+
+
 def place_of(frame):
     place = frame.find_sal()
     file = place.symtab.filename if place.symtab else "?"
     return "%s (%s:%d)" % (frame.name(), file, place.line)
 
 
+# ---- The variables of the servers ------------------------------------------
+
+ELEMENTS_SHOWN = 8
+DEPTH_SHOWN = 4
+LINE_WIDTH = 90
+PLUMBING = re.compile(r"pthread_\w+_t|struct thread_group")
+
+
+def servers():
+    # Link-time optimization leaves a second symbol, which has no address.
+    copies = (symbol.value() for symbol in gdb.lookup_static_symbols("running_lab"))
+    lab = next((copy for copy in copies if not copy.is_optimized_out), None)
+    if lab is None or int(lab) == 0 or int(lab["servers"]) == 0:
+        raise gdb.GdbError("no simulated run is in progress")
+    return [lab["servers"][i] for i in range(int(lab["count"]))]
+
+
+def server_numbered(number):
+    if not 0 <= number < len(servers()):
+        raise gdb.GdbError("there is no server %d" % number)
+    return servers()[number]
+
+
+def parts_of(server):
+    """By name, the function that makes each part, and what it has returned."""
+    service = server["service"]
+    handle = "rsm" if int(service["rsm_make"]) else "kv"
+    return {
+        "raft": (server["impl"]["make"], server["raft"]),
+        "service": (service[handle + "_make"], server[handle]),
+    }
+
+
+def typed(make, handle):
+    """The tester knows only an address. Its type is that which `make` returns.
+    None: the plug-in does not say."""
+    block = gdb.block_for_pc(int(make))
+    function = None
+    while block:  # the outermost one, since others may be inlined here
+        function = block.function or function
+        block = block.superblock
+    return handle.cast(function.type.target()) if function else None
+
+
+def members_of(struct):
+    """Names and values, where a LIST(type, x) is one Python list."""
+    fields = struct.type.strip_typedefs().fields()
+    names = {field.name for field in fields}
+    counts = {
+        field.name + "_count"
+        for field in fields
+        if "%s_count" % field.name in names
+        and field.type.code == gdb.TYPE_CODE_PTR
+        and field.type.target().code == gdb.TYPE_CODE_STRUCT
+    }
+    for field in fields:
+        if field.name in counts or PLUMBING.fullmatch(str(field.type)):
+            continue
+        count = "%s_count" % field.name
+        length = int(struct[count]) if count in counts else None
+        yield field.name or "(unnamed)", struct[field], length
+
+
+def in_braces(words, depth):
+    """In one line if that is short, or else in one line for each word."""
+    if sum(map(len, words)) <= LINE_WIDTH:
+        return "{%s}" % ", ".join(words)
+    indent = "\n" + "    " * (depth + 1)
+    return "{%s%s}" % ("".join(indent + "    " + word for word in words), indent)
+
+
+def list_text(elements, length, depth):
+    first = max(0, length - ELEMENTS_SHOWN)
+    words = [
+        "[%d] = %s" % (i, value_text(elements[i], None, depth + 1))
+        for i in range(first, length)
+    ]
+    return in_braces(["..."] * (first > 0) + words, depth)
+
+
+def value_text(shown, length, depth):
+    kind = shown.type.strip_typedefs()
+    try:
+        if length is not None:
+            return list_text(shown, length, depth)
+        if kind.tag == "bytes":
+            size = int(shown["size"])
+            start = bytes(int(shown["data"][i]) & 0xFF for i in range(min(size, 24)))
+            return repr(start)[1:] + ("... (%d bytes)" % size if size > 24 else "")
+        if kind.code == gdb.TYPE_CODE_STRUCT:
+            if depth >= DEPTH_SHOWN:
+                return "{...}"
+            words = [
+                "%s = %s" % (name, value_text(member, count, depth + 1))
+                for name, member, count in members_of(shown)
+            ]
+            return in_braces(words, depth)
+        return shown.format_string(max_elements=32, max_depth=2, repeat_threshold=4)
+    except gdb.error as error:
+        return "<%s>" % error
+
+
+def print_part(number, name, make, handle):
+    pointer = typed(make, handle)
+    target = pointer.type.strip_typedefs().target() if pointer is not None else None
+    if target is None or target.strip_typedefs().code != gdb.TYPE_CODE_STRUCT:
+        print("server %d: its %s has no known struct; compile with -g" % (number, name))
+        return
+    print("server %d: %s, which is *$%s(%d)" % (number, target, name, number))
+    try:
+        for member_name, member, length in members_of(pointer.dereference()):
+            print("    %s = %s" % (member_name, value_text(member, length, 0)))
+    except gdb.error as error:
+        print("    <%s>" % error)
+
+
+def print_server(number):
+    server = server_numbered(number)
+    parts = {n: p for n, p in parts_of(server).items() if int(p[1]) != 0}
+    for name, (make, handle) in parts.items():
+        print_part(number, name, make, handle)
+    if server["making"]:
+        print("server %d: its make function has not returned yet" % number)
+    elif not parts:
+        print("server %d is down" % number)
+
+
+class Part(gdb.Function):
+    """$raft(N) and $service(N) point to the structs of server N, as in:
+print $raft(0)->next_index[0]@3"""
+
+    def __init__(self, name):
+        super().__init__(name)
+        self.part = name
+
+    def invoke(self, number):
+        make, handle = parts_of(server_numbered(int(number)))[self.part]
+        if int(handle) == 0:
+            raise gdb.GdbError("server %d has no %s now" % (int(number), self.part))
+        pointer = typed(make, handle)
+        return handle if pointer is None else pointer
+
+
 # ---- Where a run ends ------------------------------------------------------
+
+ADVICE = "Try: variables, servers, fibers, fiber N, backtrace"
 
 
 class RunEnds(gdb.Breakpoint):
     def stop(self):
         end = str(value("end")).lower().replace("sim_", "")
-        print(
-            "\nThe run ends: %s. All is as it was at that point; try: fibers, "
-            "fiber N, servers N, backtrace" % (text(value("what")) or end)
-        )
+        print("\nThe run ends: %s." % (text(value("what")) or end))
+        print("All is as it was at that point. " + ADVICE)
+        State.stopped = "end"
         return True
 
 
 class TestOver(gdb.Breakpoint):
     def stop(self):
-        print(
-            "\nThe test has passed; raft_kill comes next. Try: fibers, fiber N, "
-            "servers N"
-        )
+        print("\nThe test has passed; raft_kill comes next. " + ADVICE)
+        State.stopped = "end"
         return True
 
 
+def note_signal(event):
+    if isinstance(event, gdb.SignalEvent):
+        State.stopped = "signal"
+
+
+def show_a_waiting_thread():
+    """Show a thread that is in the code under test, and return its frames there.
+    Prefer the current server, then threads that hold a mutex."""
+    current = value("sched.current")
+    here = server_of(current.dereference()) if int(current) else -1
+    makers = (parts_of(server)["service"][0] for server in servers())
+    services = {gdb.solib_name(int(make)) for make in makers if int(make)}
+    for thread in sorted(
+        (thread for thread in fibers() if thread["started"]),
+        key=lambda t: (here >= 0 and server_of(t) != here, int(t["held_count"]) == 0),
+    ):
+        show(thread)
+        frames = own_code()
+        # Below a service there may be the reference Raft.
+        if frames and (not services or gdb.solib_name(frames[0].pc()) in services):
+            print("None of your code was running. This thread is suspended in it:")
+            print(line_of(thread))
+            return frames
+    restore()
+    return []
+
+
+def go_to_own_code():
+    """Runs before each prompt, and so never under an editor. An editor resumes
+    without the hooks below, which must restore the registers."""
+    stopped, State.stopped = State.stopped, None
+    if not stopped:
+        return
+    try:
+        frames = own_code()
+        if not frames and stopped == "end":
+            frames = show_a_waiting_thread()
+        if frames:
+            frames[0].select()
+            gdb.execute("frame")
+        elif stopped == "end":
+            print("No thread is in your code.")
+    except (gdb.error, gdb.GdbError) as error:
+        restore()
+        print("Your code cannot be shown: %s" % error)
+
+
 # ---- Commands --------------------------------------------------------------
+
+
+def number_in(argument):
+    """None if there is no argument."""
+    if not re.fullmatch(r"\s*[0-9]*\s*", argument):
+        raise gdb.GdbError("'%s' is not a number" % argument)
+    return int(argument) if argument.strip() else None
 
 
 class Fibers(gdb.Command):
@@ -263,14 +474,27 @@ backtrace, up, info locals and so on. fiber: back to the thread that runs."""
             restore()
             gdb.execute("frame 0")
             return
-        thread = fiber_of(int(argument))
+        thread = fiber_of(number_in(argument))
         print(line_of(thread))
         show(thread)
         gdb.execute("backtrace")
-        frames = code_under_test()
+        frames = own_code() or code_under_test()
         if frames:
             frames[0].select()
             gdb.execute("frame")
+
+
+class Variables(gdb.Command):
+    """variables [N]: print the struct of the Raft and of the service of server N,
+or of all servers. It leaves out mutexes, and the front of a long list."""
+
+    def __init__(self):
+        super().__init__("variables", gdb.COMMAND_DATA)
+
+    def invoke(self, argument, from_tty):
+        wanted = number_in(argument)
+        for number in range(len(servers())) if wanted is None else [wanted]:
+            print_server(number)
 
 
 class Servers(gdb.Command):
@@ -281,14 +505,14 @@ where each is in the code under test."""
         super().__init__("servers", gdb.COMMAND_STACK)
 
     def invoke(self, argument, from_tty):
-        wanted = int(argument) if argument.strip() else None
+        wanted = number_in(argument)
         found = [
             thread
             for thread in fibers()
             if server_of(thread) == wanted
             or (wanted is None and server_of(thread) >= 0)
         ]
-        shown = State.shown
+        shown, level = State.shown, gdb.selected_frame().level()
         for thread in sorted(found, key=server_of):
             print(line_of(thread))
             if thread["started"]:
@@ -298,6 +522,7 @@ where each is in the code under test."""
         restore()
         if shown:
             show(fiber_of(shown))
+        gdb.execute("select-frame %d" % level)
         if not found:
             print("no threads: the server is down, or does not exist")
 
@@ -313,18 +538,24 @@ class Restore(gdb.Command):
 
 
 def forget(event):
-    State.real = State.shown = None
+    State.real = State.shown = State.stopped = None
 
 
 Fibers()
 Fiber()
 Servers()
+Variables()
+Part("raft")
+Part("service")
 Restore()
 for command in (
-    "continue step next stepi nexti finish until advance jump kill detach quit"
+    "continue step next stepi nexti finish until advance jump kill detach quit "
+    "run start"
 ).split():
     gdb.execute("define hook-%s\nraftlab-restore\nend" % command)
 gdb.events.exited.connect(forget)
+gdb.events.stop.connect(note_signal)
+gdb.events.before_prompt.connect(go_to_own_code)
 
 
 def begin():
@@ -334,8 +565,16 @@ def begin():
         "skip function run_ends",
     ):
         gdb.execute(line, to_string=True)
-    RunEnds("run_ends", internal=True)
-    TestOver("lab_orderly_end", internal=True)
+    return [
+        RunEnds("run_ends", internal=True),
+        TestOver("lab_orderly_end", internal=True),
+    ]
 
 
-begin()
+def at_a_terminal():
+    """The frames of these breakpoints matter only to an editor."""
+    for end in ENDS:
+        end.silent = True
+
+
+ENDS = begin()

@@ -55,6 +55,7 @@ struct options {
     bool verbose;   /* all that is known of a failure */
     bool fail_fast; /* test: stop after the first failure */
     bool verify;
+    bool without_gdb;       /* debug: a debugger has started this process */
     bool coverage, explore; /* list the situations; branch at new ones */
     const char *branch;     /* replay: harness/explore.h; NULL or "": none */
     bool classic;           /* grade: the tests of the labs only */

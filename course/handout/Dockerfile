@@ -2,6 +2,6 @@
 FROM debian:13-slim
 RUN apt-get update && \
     apt-get install -y --no-install-recommends gcc libc6-dev make gdb git \
-        ca-certificates && \
+        ca-certificates clangd && \
     rm -rf /var/lib/apt/lists/* && \
     useradd --create-home --shell /bin/bash student

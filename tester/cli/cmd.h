@@ -81,6 +81,7 @@ struct command {
 struct command_row {
     const char *group, *name;
     const struct command *command; /* NULL: a handout leaves it out */
+    bool for_staff;
 };
 extern const struct command_row command_rows[];
 

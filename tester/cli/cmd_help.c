@@ -3,7 +3,12 @@
 #include "tester/cli/cmd.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#include "tester/util/program_path.h"
+#include "tester/util/text.h"
 
 enum { WIDTH = 79, HELP_COLUMN = 24 };
 
@@ -61,6 +66,17 @@ void command_print_help(const struct command *command)
     }
 }
 
+/* tools/kit/handout.sh puts lab.mk beside the program. */
+static bool is_in_handout(void)
+{
+    char *directory = program_directory();
+    char *path = text_of("%s/lab.mk", directory);
+    bool found = access(path, F_OK) == 0;
+    free(path);
+    free(directory);
+    return found;
+}
+
 static int cmd_help(const struct options *options)
 {
     if (options->name_count > 0) {
@@ -72,11 +88,16 @@ static int cmd_help(const struct options *options)
     }
     puts("raftlab - run and grade a Raft for the 6.824 labs, "
          "deterministically\n\nusage: raftlab COMMAND [NAMES] [OPTIONS]");
+    bool in_handout = is_in_handout();
+    if (in_handout) {
+        print_section("In the folder of a lab, make runs these commands on "
+                      "your code; 'make help' lists its targets.");
+    }
     for (const struct command_row *row = command_rows; row->group || row->name;
          row++) {
         if (row->group) {
             printf("\n%s:\n", row->group);
-        } else if (row->command) {
+        } else if (row->command && !(in_handout && row->for_staff)) {
             printf("  %-10s  %s\n", row->name, row->command->summary);
         }
     }

@@ -11,11 +11,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tester/run/cage/plugin_flags.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
 static const struct {
-    const char *from; /* below the root of the headers */
+    const char *from; /* below the root of the headers; NULL: write_flags() */
     const char *to;
 } files[] = {
     {"course/labs/raft/raft.c", "raft.c"},
@@ -24,6 +25,9 @@ static const struct {
     {"examples/new/Makefile", "Makefile"},
     {"course/handout/lab.mk", "lab.mk"},
     {"examples/new/gitignore", ".gitignore"},
+    {"course/handout/launch.json", ".vscode/launch.json"},
+    {"course/handout/tasks.json", ".vscode/tasks.json"},
+    {NULL, "compile_flags.txt"},
 };
 enum { FILES = sizeof(files) / sizeof(files[0]) };
 
@@ -56,23 +60,41 @@ static void copy_lines(FILE *from, FILE *to)
     free(line);
 }
 
+/* For clangd, which wants one word in each line. */
+static void write_flags(FILE *to)
+{
+    char *root = program_root();
+    for (const char *at = plugin_flags(false); *at != '\0'; at++) {
+        fputc(*at == ' ' ? '\n' : *at, to);
+    }
+    fprintf(to, "\n-xc\n-isystem\n%s\n", root);
+    free(root);
+}
+
 /* False: one line was printed, and there is no new file. */
 static bool copy(const char *from, const char *to)
 {
-    FILE *in = fopen(from, "r");
-    if (!in) {
+    FILE *in = from ? fopen(from, "r") : NULL;
+    if (from && !in) {
         complain("cannot read %s: %s", from, strerror(errno));
         return false;
     }
     FILE *out = fopen(to, "wx"); /* never over a file that exists */
     if (!out) {
         complain("cannot write %s: %s", to, strerror(errno));
-        fclose(in);
+        if (in) {
+            fclose(in);
+        }
         return false;
     }
-    copy_lines(in, out);
-    bool read = !ferror(in);
-    fclose(in);
+    bool read = true;
+    if (in) {
+        copy_lines(in, out);
+        read = !ferror(in);
+        fclose(in);
+    } else {
+        write_flags(out);
+    }
     errno = 0;
     bool written = !ferror(out);
     written &= fclose(out) == 0;
@@ -89,9 +111,14 @@ static bool copy(const char *from, const char *to)
 static bool copy_all(const char *root, const char *folder)
 {
     size_t done = 0;
-    bool ok = true;
+    char *settings = text_of("%s/.vscode", folder);
+    bool ok = mkdir(settings, 0777) == 0;
+    if (!ok) {
+        complain("cannot write %s: %s", settings, strerror(errno));
+    }
     while (ok && done < FILES) {
-        char *from = text_of("%s/%s", root, files[done].from);
+        char *from =
+            files[done].from ? text_of("%s/%s", root, files[done].from) : NULL;
         char *to = text_of("%s/%s", folder, files[done].to);
         ok = copy(from, to);
         done += ok;
@@ -103,6 +130,10 @@ static bool copy_all(const char *root, const char *folder)
         unlink(path);
         free(path);
     }
+    if (!ok) {
+        rmdir(settings);
+    }
+    free(settings);
     return ok;
 }
 
@@ -172,6 +203,8 @@ const struct command command_new = {
         "  election.c    an example: the smallest Raft that passes part 2A\n"
         "  what-if.json  an example scenario for 'raftlab run'\n"
         "  Makefile      with lab.mk; 'make help' lists the targets\n\n"
+        "It also gets compile_flags.txt for clangd, and .vscode for debugging "
+        "in VS Code.\n\n"
         "Example:\n"
         "  raftlab new mine && cd mine && make 2A",
     .run = cmd_new,

@@ -18,13 +18,16 @@
 #define GROUP(title)
 #define COMMAND(x)                                                             \
     extern const struct command command_##x __attribute__((weak));
+#define STAFF(x) COMMAND(x)
 #include "tester/cli/commands.def"
 #undef GROUP
 #undef COMMAND
+#undef STAFF
 
 const struct command_row command_rows[] = {
 #define GROUP(title) {.group = (title)},
 #define COMMAND(x)   {.name = #x, .command = &command_##x},
+#define STAFF(x)     {.name = #x, .command = &command_##x, .for_staff = true},
 #include "tester/cli/commands.def"
     {.name = NULL}};
 

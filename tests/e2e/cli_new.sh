@@ -59,7 +59,7 @@ expect 1 '^TestInitialElection2A, seed 1: fail$' pasted replay
 expect 2 '^TestInitialElection2A, seed 1: fail$' there replay
 expect 0 'failure.html' there picture
 cp "$out" "$scratch/said"
-expect 1 '^0 passed, 1 failed' pasted again
+expect 1 '^the same run as on the tape' pasted again
 ! needs gdb || expect 0 '^The run ends: ' there debug
 expect 0 '^E103' there explain CODE=E103
 expect 0 '^1 passed' there test race RAFT=election TEST=TestInitialElection2A

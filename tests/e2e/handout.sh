@@ -82,6 +82,11 @@ fact "what is hidden, and the libraries, are not even named" $?
 fact "it brings its libraries along" $?
 expect 2 'not part of a handout' "$kit/raftlab/raftlab" bench traft
 expect 0 '^ok +headers' student . doctor
+expect 0 '^  why ' "$kit/raftlab/raftlab" help
+! grep -qE '^  (batch|appeal|similar|sweep) ' "$out"
+fact "the help leaves out the staff's commands" $?
+! needs clangd ||
+    expect 0 'completed, 0 errors' clangd --check="$kit/lock/lock.c" --check-lines=1
 
 KIT=$kit THOROUGH='' tally tests/e2e/stages.sh lock
 
@@ -94,10 +99,15 @@ for part in 0A 0B 0C 0D; do
     if [ $part = 0B ]; then
         expect 2 'a lost wake-up' student 0-warmup replay ARGS=--verbose
         expect 0 'failure.html' student 0-warmup picture
+        expect 0 'why.html' student 0-warmup why ARGS='--seconds 1'
         ! needs gdb || expect 0 '^The run ends: ' student 0-warmup debug
+        student 0-warmup editor
+        expect 0 '^raftlab ' "$kit/0-warmup/build/debug" version
     fi
     tests/stages/cut.sh 0-warmup $part >"$kit/0-warmup/warmup.c"
     expect 0 ' 0 failed$' student . $part
+    ! grep -q situations "$out"
+    fact "the warm-up counts no situations of Raft" $?
 done
 expect 0 "$everything" student 0-warmup grade SEEDS=2
 

@@ -4,10 +4,12 @@
 
 #include <inttypes.h>
 #include <jansson.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/bytes.h"
 #include "tester/run/setup/policy.h"
@@ -21,7 +23,12 @@ static bool find_path(char *path)
     const char *state = getenv("XDG_STATE_HOME");
     const char *home = getenv("HOME");
     int length = -1;
-    if (state && state[0] == '/') {
+    char folder[PATH_MAX];
+    if (access("build/raftlab/.", F_OK) == 0 &&
+        access("build/files", F_OK) == 0 && getcwd(folder, sizeof(folder))) {
+        length = snprintf(path, PATH_BYTES,
+                          "%s/build/raftlab/last-failure.json", folder);
+    } else if (state && state[0] == '/') {
         length =
             snprintf(path, PATH_BYTES, "%s/raftlab/last-failure.json", state);
     } else if (home && home[0] == '/') {

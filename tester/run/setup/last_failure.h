@@ -6,7 +6,10 @@
  * default below ~/.local/state, where programs keep what they remember. So it
  * is found from every directory, and none that the user works in gets a new
  * file. It is replaced as a whole: of programs that run at the same time the
- * last one wins. */
+ * last one wins.
+ *
+ * A lab's folder has its own, in build/raftlab/. course/handout/lab.mk makes
+ * that folder and build/files, by which the working directory is recognized. */
 #ifndef TESTER_RUN_SETUP_LAST_FAILURE_H
 #define TESTER_RUN_SETUP_LAST_FAILURE_H
 

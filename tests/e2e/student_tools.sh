@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # What a student meets with an unfinished Raft: the picture, make why, the summary,
 # gdb, and the files for an editor.
+# shellcheck disable=SC2016 # gdb has variables, too
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -399,21 +399,29 @@ def note_signal(event):
         State.stopped = "signal"
 
 
+def reference_rafts():
+    """The libraries that supply a Raft to a service which has none of its own."""
+    found = set()
+    for server in servers():
+        raft, service = (int(make) for make, _ in parts_of(server).values())
+        if raft and service and gdb.solib_name(raft) != gdb.solib_name(service):
+            found.add(gdb.solib_name(raft))
+    return found
+
+
 def show_a_waiting_thread():
     """Show a thread that is in the code under test, and return its frames there.
     Prefer the current server, then threads that hold a mutex."""
     current = value("sched.current")
     here = server_of(current.dereference()) if int(current) else -1
-    makers = (parts_of(server)["service"][0] for server in servers())
-    services = {gdb.solib_name(int(make)) for make in makers if int(make)}
+    references = reference_rafts()
     for thread in sorted(
         (thread for thread in fibers() if thread["started"]),
         key=lambda t: (here >= 0 and server_of(t) != here, int(t["held_count"]) == 0),
     ):
         show(thread)
         frames = own_code()
-        # Below a service there may be the reference Raft.
-        if frames and (not services or gdb.solib_name(frames[0].pc()) in services):
+        if frames and gdb.solib_name(frames[0].pc()) not in references:
             print("None of your code was running. This thread is suspended in it:")
             print(line_of(thread))
             return frames
@@ -435,7 +443,7 @@ def go_to_own_code():
             frames[0].select()
             gdb.execute("frame")
         elif stopped == "end":
-            print("No thread is in your code.")
+            print("No thread shows a source line of your code.")
     except (gdb.error, gdb.GdbError) as error:
         restore()
         print("Your code cannot be shown: %s" % error)

@@ -61,6 +61,25 @@ struct sim_place symbols_place(uintptr_t address)
     return (struct sim_place){SIM_NO_FILE, 0};
 }
 
+size_t symbols_room(uintptr_t address)
+{
+    for (size_t i = 0; i < image_count; i++) {
+        uintptr_t offset = address - images[i].base;
+        if (offset >= images[i].mapped_bytes) {
+            continue;
+        }
+        const ElfW(Ehdr) *header = (const void *)images[i].file;
+        const ElfW(Phdr) *at = (const void *)(images[i].file + header->e_phoff);
+        for (int k = 0; k < header->e_phnum; k++, at++) {
+            if (at->p_type == PT_LOAD && (at->p_flags & PF_R) &&
+                offset - at->p_vaddr < at->p_memsz) {
+                return at->p_memsz - (offset - at->p_vaddr);
+            }
+        }
+    }
+    return 0;
+}
+
 static bool inside(const struct image *image, uint64_t offset, uint64_t size)
 {
     return offset <= image->bytes && size <= image->bytes - offset;

@@ -19,6 +19,10 @@ void symbols_name(const void *function, char *name, size_t bytes);
 /* The place of an address in code. */
 struct sim_place symbols_place(uintptr_t address);
 
+/* How many bytes of an image's segment follow this address; 0: it lies in no
+ * readable one. */
+size_t symbols_room(uintptr_t address);
+
 /* Add a loaded image: the number of its plug-in, its ELF file in memory, which
  * must stay valid until symbols_forget(), and its addresses. The file must have
  * passed elf_open(). */

@@ -1,13 +1,14 @@
 /* calls.c - what code compiled with -fsanitize=thread calls at accesses to
  * memory, and at the entry and exit of functions.
  * Layer: sim; part of the race detector. Exported to plug-ins. While the
- * detector is off, none of them does anything.
+ * detector is off, they only tell the probe (sim/probe.h).
  *
  * Names and types are those of gcc and clang (compiler-rt, tsan_interface.h).
  * In a build for the thread sanitizer its runtime defines them instead. */
 #include <stddef.h>
 #include <string.h>
 
+#include "sim/probe.h"
 #include "sim/race/context.h"
 #include "sim/race/memory.h"
 #include "sim/sanitizer.h"
@@ -85,6 +86,7 @@ void __tsan_func_entry(void *pc)
 {
     struct race_thread *me = race_me();
     if (!me) {
+        probe_move(SIM_CALLS, pc, NULL, 0);
         return;
     }
     /* Deeper calls are counted only: the context stays that of the last one
@@ -100,8 +102,12 @@ void __tsan_func_exit(void);
 void __tsan_func_exit(void)
 {
     struct race_thread *me = race_me();
+    if (!me) {
+        probe_move(SIM_RETURNS, CALLER, NULL, 0);
+        return;
+    }
     /* 0: the function was entered before the thread was watched. */
-    if (me && me->depth > 0 && --me->depth < RACE_DEPTH) {
+    if (me->depth > 0 && --me->depth < RACE_DEPTH) {
         me->context = me->stack[me->depth];
     }
 }

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "tester/debug/variables/variables.h"
 #include "tester/run/report/causes.h"
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/print_failure.h"
@@ -36,6 +37,29 @@ static enum detail detail_of(const struct suite *suite)
     return DETAIL_OUTPUT;
 }
 
+/* Only the first failure gets them, since they cost another run. */
+static void print_variables(struct suite *suite, const struct tally *result)
+{
+    const struct outcome *outcome = result->detailed;
+    if (suite->has_variables || !story_is_possible(outcome->kind)) {
+        return;
+    }
+    suite->has_variables = true;
+    struct variables variables;
+    struct recordable solution = recordable_of(suite->options, &suite->impl);
+    struct runner_job job = suite_failed_job(suite, result);
+    job.run.branch = outcome->failure->branch;
+    variables_take(&variables, &solution, job, outcome->hash, outcome->steps,
+                   WANT_FINAL);
+    variables_print_final(&variables, true, outcome->failure->server, stdout);
+    variables_print_note(&variables, 2, stdout);
+    if (variables.note || variables_exist(&variables)) {
+        putchar('\n');
+    }
+    variables_free(&variables);
+    recordable_close(&solution);
+}
+
 static void test_ended(struct suite *suite, const struct tally *result)
 {
     if (many_seeds(suite)) {
@@ -59,6 +83,7 @@ static void test_ended(struct suite *suite, const struct tally *result)
     } else {
         print_failure(&suite->look, suite->options, result->test,
                       result->detailed, detail_of(suite), many_seeds(suite));
+        print_variables(suite, result);
     }
 }
 

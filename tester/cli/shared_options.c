@@ -77,6 +77,9 @@ const struct option_row story_options[] = OPT_LIST(
                 "start no more runs after S real seconds (default 30)"),
     OPT_TEXT("--branch", "PATH", branch,
              "take a branch that 'test --explore' printed"),
+    OPT_TEXT("--lines-impl", "PATH", lines_impl,
+             "if --impl is a plug-in, take the lines that change its variables "
+             "from these sources, or from a build with 'flags --lines'"),
     OPT_ALSO(jobs_option), OPT_ALSO(run_options));
 
 const struct option_row rubric_options[] =

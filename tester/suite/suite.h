@@ -47,8 +47,13 @@ struct suite {
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */
     bool explained;            /* a failure has got its story */
+    bool has_variables;        /* a failure has been shown with them */
     bool live; /* one run with --log: print its output as it arrives */
 };
+
+/* The job of the failure of a test that is shown in detail. */
+struct runner_job suite_failed_job(struct suite *suite,
+                                   const struct tally *result);
 
 /* Execute a command, from the names on the command line to the exit status. */
 int suite_main(const struct options *options, const struct suite_style *style);

@@ -10,6 +10,8 @@ struct failing_run_command {
     const char *output; /* without -o, which must have the same ending */
     /* Print what there is to say. False: one line says what went wrong. */
     bool (*tell)(struct story *story, const char *stem);
+    /* Or, for any run and without a picture: returns the exit status. */
+    int (*tell_only)(struct story *story);
 };
 
 /* Record the run, print its failure, call tell, and draw the picture. Returns

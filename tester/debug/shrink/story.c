@@ -62,6 +62,9 @@ bool story_open(struct story *story, const struct options *options,
     prober_open(prober, seconds);
     story->whole = probe_tape(prober, (struct subject){NULL, NULL});
     story->first_key = prober->key = key_of(&prober->verdict);
+    story->solution = recordable_of(&story->options, impl);
+    story->hash = prober->verdict.run.hash;
+    story->steps = prober->verdict.run.steps;
     if (!test->unordered && !test->fixed_leader) {
         story->mark = breach_of(story->whole);
     }
@@ -75,8 +78,21 @@ bool story_open(struct story *story, const struct options *options,
     return story_is_sound(story);
 }
 
+const struct variables *story_variables(struct story *story, enum want want)
+{
+    if (!story->has_variables) {
+        struct runner_job job = {story->prober.test, story->prober.run, 0};
+        variables_take(&story->variables, &story->solution, job, story->hash,
+                       story->steps, want);
+        story->has_variables = true;
+    }
+    return &story->variables;
+}
+
 void story_close(struct story *story)
 {
+    variables_free(&story->variables);
+    recordable_close(&story->solution);
     actions_close(&story->shrunk.actions);
     prober_close(&story->prober);
     free(story->again);
@@ -330,6 +346,21 @@ static struct page_run tab_of(FILE *tape, const char *again,
     };
 }
 
+/* The tape of the shrunk run is the last that the prober has made. */
+static void take_variables_of_part(struct story *story,
+                                   struct variables *variables)
+{
+    if (story->part) {
+        const struct sim_result *end = &story->prober.verdict.run;
+        struct subject subject = shrunk_subject(&story->shrunk);
+        struct lab_run run = story->prober.run;
+        struct lab_test test = subject.test(subject.state, &run);
+        variables_take(variables, &story->solution,
+                       (struct runner_job){&test, run, 0}, end->hash,
+                       end->steps, WANT_WRITES);
+    }
+}
+
 static void write_page(struct story *story, FILE *to)
 {
     const struct failure_key *key =
@@ -345,11 +376,16 @@ static void write_page(struct story *story, FILE *to)
         .impl = options->impl,
         .rule_says = rule_of(key->kind, key->rule)->says,
     };
+    struct variables of_part = {.note = NULL};
+    take_variables_of_part(story, &of_part);
+    page.shrunk.variables = &of_part;
+    page.whole.variables = story_variables(story, WANT_WRITES);
     if (page.shrunk.tape || page.whole.tape) {
         page_write(&page, to);
     } else {
         fputs("The code under test has damaged the tape of its run.\n", to);
     }
+    variables_free(&of_part);
     tape_close(page.shrunk.tape);
     tape_close(page.whole.tape);
     free(replay);

@@ -9,6 +9,7 @@
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/debug/shrink/breach.h"
 #include "tester/debug/shrink/shrink.h"
+#include "tester/debug/variables/variables.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/setup/implementation.h"
 
@@ -20,6 +21,10 @@ struct story {
     struct failure_key first_key; /* of the whole run */
     struct breach mark;           /* where its picture opens */
     struct diagnosis diagnosis;   /* of the whole run */
+    struct recordable solution;
+    uint64_t hash, steps;       /* of the whole run */
+    struct variables variables; /* story_variables() */
+    bool has_variables;
     struct shrunk shrunk;
     char *again; /* the command that plays what is left; NULL: none */
 };
@@ -35,6 +40,9 @@ void story_close(struct story *story);
 
 /* Have all runs so far been made, without an interruption? */
 bool story_is_sound(const struct story *story);
+
+/* The variables of the whole run. The first call records them. */
+const struct variables *story_variables(struct story *story, enum want want);
 
 /* Shrink it, and write what is left to STEM.json or STEM.tape. */
 bool story_shrink(struct story *story, const char *stem);

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "lincheck/explain.h"
 #include "tester/cluster/scenario/scenario.h"
+#include "tester/debug/variables/views.h"
 #include "tester/debug/view/facts.h"
 #include "tester/debug/view/quote.h"
 #include "tester/debug/view/rows.h"
@@ -31,6 +32,9 @@ extern const char page_html[], page_style[], page_scripts[];
 /* For the rows. With scripts and verdicts, the page of a shrunk run stays below
  * 150 kB, and any page below 2 MB. */
 enum { SHRUNK_BYTES = 75000, WHOLE_BYTES = 1750000, TEXT_MOST = 6000 };
+
+/* Variables add this much at most, which the tabs share. */
+enum { VARIABLES_BYTES = 990000 };
 
 static void write_member(const char *name, const char *text, FILE *to)
 {
@@ -81,6 +85,17 @@ static void write_head(const struct page_run *run, FILE *to)
     write_scenario(head->scenario, to);
 }
 
+static void write_variables(const struct page *page,
+                            const struct variables *variables, FILE *to)
+{
+    size_t tabs = page->shrunk.tape && page->whole.tape ? 2 : 1;
+    if (variables && (variables->note || variables_exist(variables))) {
+        fputs("\"variables\":", to);
+        variables_write_json(variables, VARIABLES_BYTES / tabs, to);
+        fputs(",\n", to);
+    }
+}
+
 static void write_run(const struct page *page, const struct page_run *run,
                       size_t budget, FILE *to)
 {
@@ -97,6 +112,7 @@ static void write_run(const struct page *page, const struct page_run *run,
     write_member("program", page->program, to);
     write_member("impl_path", page->impl, to);
     write_head(run, to);
+    write_variables(page, run->variables, to);
     sheet_write(&sheet, budget, to);
     putc('}', to);
     lin_result_release(&result);

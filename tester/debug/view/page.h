@@ -11,6 +11,8 @@
 #include "lincheck/lincheck.h"
 #include "tester/cluster/tape/read.h"
 
+struct variables; /* tester/debug/variables/views.h */
+
 /* One tab of the page. All is borrowed; texts may be NULL. */
 struct page_run {
     struct tape *tape; /* just opened; NULL: no such tab. The tape of a scenario
@@ -18,6 +20,7 @@ struct page_run {
     const char *again; /* the command that repeats the run */
     const char *mark;  /* a sentence on the moment at which the tab opens */
     uint64_t mark_ns;  /* that moment, in virtual time */
+    const struct variables *variables; /* of this run; may be NULL */
 };
 
 struct page {

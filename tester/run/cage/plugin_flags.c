@@ -2,6 +2,8 @@
  * Layer: tester/run/cage. */
 #include "tester/run/cage/plugin_flags.h"
 
+#include <string.h>
+
 /* Flags for --race: they make every use of libc a call that can be observed,
  * and clang must not implement 16-byte atomics by its library. Not linked with
  * the library of the thread sanitizer: hence no default libraries, but libc. */
@@ -41,4 +43,16 @@
 const char *plugin_flags(bool race)
 {
     return race ? FLAGS " " FLAGS_RACE : FLAGS;
+}
+
+/* The hooks of --race report stores. Left to itself, clang reports only the
+ * blocks from which it can infer the others, and gcc knows no such option. */
+#define FLAGS_LINES FLAGS " " FLAGS_RACE " -w -fsanitize-coverage=trace-pc"
+
+const char *plugin_flags_for_lines(const char *compiler)
+{
+    const char *slash = strrchr(compiler, '/');
+    return strstr(slash ? slash : compiler, "clang") ? FLAGS_LINES
+               ",bb,no-prune"
+                                                     : FLAGS_LINES;
 }

@@ -9,4 +9,8 @@
  * root of the lab headers (program_path.h). */
 const char *plugin_flags(bool race);
 
+/* The same for the build that reports its lines and stores (sim/probe.h), with
+ * the compiler of this name or path. No verdict rests on that build. */
+const char *plugin_flags_for_lines(const char *compiler);
+
 #endif

@@ -28,6 +28,7 @@ char *from_source_build(const struct options *options, char **scratch)
                             .name_count = 1,
                             .output_path = plugin,
                             .race = options->race,
+                            .lines = options->lines,
                             .weak_cage =
                                 true, /* testing must work everywhere */
                             .quiet = true};

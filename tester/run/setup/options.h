@@ -64,10 +64,17 @@ struct options {
     const char *patch; /* mutants */
     bool real;         /* real threads and real time */
     bool judge;
-    bool unjudged;       /* grade --no-judge */
-    bool state_warns;    /* --lab-state=warn */
-    bool every_access;   /* sets race, too: it needs the same plug-ins */
-    bool race;           /* detect data races; flags, build: compile for that */
+    bool unjudged;     /* grade --no-judge */
+    bool state_warns;  /* --lab-state=warn */
+    bool every_access; /* sets race, too: it needs the same plug-ins */
+    bool race;         /* detect data races; flags, build: compile for that */
+    bool lines;        /* flags, build: compile to report lines and stores */
+    const char *lines_impl; /* such a plug-in, or its sources; NULL: impl */
+    struct {                /* why */
+        const char *name;   /* NULL: none */
+        int server;
+        bool server_given;
+    } variable;
     bool weak_cage;      /* grade even without a filter of system calls */
     bool whole, quiet;   /* lincheck: not key by key; verdicts only */
     bool all_keys;       /* lincheck: do not stop at a violation */

@@ -1,0 +1,80 @@
+/* probe.h - lets one observer follow the code under test.
+ * Layer: sim. In simulated runs only, on their one OS thread.
+ *
+ * Hooks are called on the threads of servers, and allocate from the framework's
+ * heap. They must not wait or change the run, which then keeps its hash. */
+#ifndef SIM_PROBE_H
+#define SIM_PROBE_H
+
+#include "sim/sim.h"
+
+/* Why a thread stops running. */
+enum sim_pause {
+    SIM_YIELDS, /* it is preempted, stalls, or waits for a lock */
+    SIM_WAITS,  /* for anything else */
+    SIM_EXITS,
+};
+
+/* What instrumented code is doing: see "raftlab flags --lines". */
+enum sim_move {
+    SIM_BRANCHES, /* a basic block begins at pc */
+    SIM_LOADS,
+    SIM_STORES, /* to `size` bytes at `address`, after the hook returns */
+    SIM_CALLS,  /* a function begins, and will return to pc */
+    SIM_RETURNS,
+};
+
+struct sim_probe {
+    void (*pause)(enum sim_pause why);
+    /* NULL, or called if the race detector is off. pc is a return address. */
+    void (*move)(enum sim_move move, uintptr_t pc, const void *address,
+                 size_t size);
+};
+
+/* Install the hooks before the plug-ins are loaded, or remove them. */
+void sim_probe_set(struct sim_probe probe);
+
+/* The scheduling steps of the run so far. */
+uint64_t sim_probe_steps(void);
+
+/* Call a function as a hook is called. Does nothing within a hook, which a
+ * signal may have interrupted. */
+void sim_probe_call(void (*function)(void));
+
+/* The memory of a server at some address. */
+struct sim_extent {
+    enum { SIM_ELSEWHERE, SIM_IN_FREED, SIM_IN_BLOCK, SIM_IN_IMAGE } where;
+    const char *block; /* SIM_IN_BLOCK: where the living block begins */
+    size_t room;       /* bytes that can be read from the address on */
+};
+
+/* Finds no blocks in builds for the sanitizers. */
+struct sim_extent sim_probe_extent(const void *address, int server);
+
+/* An address in a plug-in, as the offset in its file; 0: it is in none. */
+uint32_t sim_probe_offset(uintptr_t address);
+
+/* ---- For sim itself ------------------------------------------------------*/
+
+extern struct sim_probe probe_hooks;
+
+void probe_tell_pause(enum sim_pause why);
+void probe_tell_move(enum sim_move move, const void *pc, const void *address,
+                     size_t size);
+
+static inline void probe_pause(enum sim_pause why)
+{
+    if (__builtin_expect(probe_hooks.pause != NULL, false)) {
+        probe_tell_pause(why);
+    }
+}
+
+static inline void probe_move(enum sim_move move, const void *pc,
+                              const void *address, size_t size)
+{
+    if (probe_hooks.move) {
+        probe_tell_move(move, pc, address, size);
+    }
+}
+
+#endif

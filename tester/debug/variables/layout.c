@@ -1,0 +1,406 @@
+/* layout.c - the variables of a plug-in, from its debug information.
+ * Layer: tester/debug/variables. See layout.h. */
+#include "tester/debug/variables/layout.h"
+
+#include <dwarf.h>
+#include <elfutils/libdw.h>
+#include <gelf.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { NESTING_MAX = 12, SHAPE_BYTES_MAX = 1 << 28 };
+
+/* These types of libc and of the framework hold no state of the solution. */
+static const char foreign[] =
+    " pthread_mutex_t pthread_cond_t pthread_t pthread_rwlock_t pthread_once_t"
+    " pthread_key_t pthread_spinlock_t pthread_barrier_t pthread_attr_t"
+    " pthread_mutexattr_t pthread_condattr_t sem_t mtx_t cnd_t thrd_t FILE"
+    " raft_config kv_config rsm_config rsm_machine clerk_config shardkv_config"
+    " shardkv1_config directory thread_group record_type record_field"
+    " labrpc_method UT_hash_handle ";
+
+struct reading {
+    struct layout *layout;
+    Dwarf *dwarf;
+    Dwarf_Die types[LAYOUT_SHAPES]; /* of the shapes */
+};
+
+/* ---- Entries of DWARF ----------------------------------------------------*/
+
+static uint64_t number_of(Dwarf_Die *die, unsigned name)
+{
+    Dwarf_Attribute attribute;
+    Dwarf_Word word = 0;
+    return dwarf_formudata(dwarf_attr(die, name, &attribute), &word) == 0 ? word
+                                                                          : 0;
+}
+
+static const char *name_of(Dwarf_Die *die)
+{
+    const char *name = dwarf_diename(die);
+    return name ? name : "";
+}
+
+static bool is_foreign(Dwarf_Die *type)
+{
+    char word[LAYOUT_NAME_BYTES];
+    snprintf(word, sizeof(word), " %s ", name_of(type));
+    return strlen(word) < sizeof(word) - 1 && strstr(foreign, word);
+}
+
+#define EACH_CHILD(child, parent)                                              \
+    for (bool more = dwarf_child(parent, child) == 0; more;                    \
+         more = dwarf_siblingof(child, child) == 0)
+
+/* Find a definition at the top level of any source file. */
+static bool find_defined(Dwarf *dwarf, int tag, const char *name,
+                         Dwarf_Die *found)
+{
+    Dwarf_CU *at = NULL;
+    Dwarf_Die unit;
+    while (dwarf_get_units(dwarf, at, &at, NULL, NULL, &unit, NULL) == 0) {
+        EACH_CHILD(found, &unit)
+        {
+            if (dwarf_tag(found) == tag && strcmp(name_of(found), name) == 0 &&
+                !dwarf_hasattr(found, DW_AT_declaration)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+enum found { FOUND_TYPE, FOUND_VOID, FOUND_NOTHING };
+
+/* The type of an entry, without typedefs and qualifiers. */
+static enum found type_of(struct reading *in, Dwarf_Die die, Dwarf_Die *type)
+{
+    Dwarf_Attribute attribute;
+    for (int i = 0; i < NESTING_MAX; i++, die = *type) {
+        if (!dwarf_attr_integrate(&die, DW_AT_type, &attribute)) {
+            return FOUND_VOID;
+        }
+        if (!dwarf_formref_die(&attribute, type) || is_foreign(type)) {
+            return FOUND_NOTHING;
+        }
+        int tag = dwarf_tag(type);
+        if (tag != DW_TAG_typedef && tag != DW_TAG_const_type &&
+            tag != DW_TAG_volatile_type && tag != DW_TAG_atomic_type &&
+            tag != DW_TAG_restrict_type) {
+            return !dwarf_hasattr(type, DW_AT_declaration) ||
+                           find_defined(in->dwarf, tag, name_of(type), type)
+                       ? FOUND_TYPE
+                       : FOUND_NOTHING;
+        }
+    }
+    return FOUND_NOTHING;
+}
+
+static uint32_t size_of(Dwarf_Die *type)
+{
+    Dwarf_Word size = 0;
+    return dwarf_aggregate_size(type, &size) == 0 && size <= SHAPE_BYTES_MAX
+               ? (uint32_t)size
+               : 0;
+}
+
+/* ---- Shapes --------------------------------------------------------------*/
+
+/* Each source file has its own entry for a struct from a shared header. */
+static bool is_same_type(Dwarf_Die *one, Dwarf_Die *other)
+{
+    return dwarf_dieoffset(one) == dwarf_dieoffset(other) ||
+           (name_of(one)[0] != '\0' && dwarf_tag(one) == dwarf_tag(other) &&
+            strcmp(name_of(one), name_of(other)) == 0 &&
+            size_of(one) == size_of(other) &&
+            number_of(one, DW_AT_decl_line) ==
+                number_of(other, DW_AT_decl_line));
+}
+
+/* A new shape gets its leaves later, so that they lie side by side. */
+static uint32_t shape_of(struct reading *in, Dwarf_Die *type)
+{
+    struct layout *layout = in->layout;
+    for (uint32_t i = 1; i < layout->shape_count; i++) {
+        if (is_same_type(&in->types[i], type)) {
+            return i;
+        }
+    }
+    if (layout->shape_count == LAYOUT_SHAPES || size_of(type) == 0) {
+        return 0;
+    }
+    in->types[layout->shape_count] = *type;
+    layout->shapes[layout->shape_count].size = size_of(type);
+    return layout->shape_count++;
+}
+
+static void read_enumerators(struct layout *layout, Dwarf_Die *type,
+                             struct leaf *leaf)
+{
+    Dwarf_Die one;
+    leaf->kind = LEAF_ENUM;
+    leaf->target = layout->enumerator_count;
+    EACH_CHILD(&one, type)
+    {
+        if (layout->enumerator_count == LAYOUT_ENUMERATORS) {
+            return;
+        }
+        uint32_t at = layout->enumerator_count++;
+        snprintf(layout->enumerators[at].name, LAYOUT_NAME_BYTES, "%s",
+                 name_of(&one));
+        layout->enumerators[at].value =
+            (uint32_t)number_of(&one, DW_AT_const_value);
+        leaf->count++;
+    }
+}
+
+static enum leaf_kind kind_of_number(Dwarf_Die *type)
+{
+    switch (number_of(type, DW_AT_encoding)) {
+    case DW_ATE_boolean:
+        return LEAF_BOOL;
+    case DW_ATE_float:
+        return LEAF_FLOAT;
+    case DW_ATE_signed:
+    case DW_ATE_signed_char:
+        return LEAF_SIGNED;
+    default:
+        return LEAF_UNSIGNED;
+    }
+}
+
+static bool is_byte(Dwarf_Die *type)
+{
+    uint64_t encoding = number_of(type, DW_AT_encoding);
+    return encoding == DW_ATE_signed_char || encoding == DW_ATE_unsigned_char;
+}
+
+static bool has_one_dimension(Dwarf_Die *array)
+{
+    Dwarf_Die range;
+    return dwarf_child(array, &range) == 0 &&
+           dwarf_siblingof(&range, &range) != 0;
+}
+
+/* Describe a pointer or an array. False: it is of no use. */
+static bool read_link(struct reading *in, Dwarf_Die *type, struct leaf *leaf)
+{
+    Dwarf_Die inner;
+    bool is_pointer = dwarf_tag(type) == DW_TAG_pointer_type;
+    enum found found = type_of(in, *type, &inner);
+    leaf->size = is_pointer ? (uint32_t)sizeof(void *) : leaf->size;
+    if (found != FOUND_TYPE || !(is_pointer || has_one_dimension(type))) {
+        leaf->kind = LEAF_OPAQUE;
+        return is_pointer && found == FOUND_VOID;
+    }
+    if (is_byte(&inner)) {
+        leaf->kind = is_pointer ? LEAF_TEXT : LEAF_CHARS;
+        return true;
+    }
+    leaf->kind = is_pointer ? LEAF_POINTER : LEAF_ARRAY;
+    leaf->target = shape_of(in, &inner);
+    if (!is_pointer && leaf->target != 0) {
+        leaf->count = leaf->size / in->layout->shapes[leaf->target].size;
+    }
+    return leaf->target != 0;
+}
+
+/* False: it is a union, a function or the like. */
+static bool read_leaf(struct reading *in, Dwarf_Die *type, struct leaf *leaf)
+{
+    int tag = dwarf_tag(type);
+    bool fits = leaf->size > 0 && leaf->size <= sizeof(uint64_t);
+    if (tag == DW_TAG_structure_type) {
+        leaf->kind = LEAF_BYTES;
+        return leaf->size == sizeof(void *) + sizeof(size_t);
+    }
+    if (tag == DW_TAG_enumeration_type && fits) {
+        read_enumerators(in->layout, type, leaf);
+        return true;
+    }
+    if (tag == DW_TAG_base_type) {
+        leaf->kind = kind_of_number(type);
+        return fits;
+    }
+    return (tag == DW_TAG_pointer_type || tag == DW_TAG_array_type) &&
+           read_link(in, type, leaf);
+}
+
+static bool is_count_of(const struct leaf *list, const struct leaf *leaf)
+{
+    size_t length = strlen(list->name);
+    return list->kind == LEAF_POINTER && leaf->kind == LEAF_UNSIGNED &&
+           leaf->size == sizeof(size_t) &&
+           leaf->offset == list->offset + list->size &&
+           strncmp(leaf->name, list->name, length) == 0 &&
+           strcmp(leaf->name + length, "_count") == 0;
+}
+
+static void add_leaf(struct layout *layout, struct shape *shape,
+                     const struct leaf *leaf)
+{
+    if (layout->leaf_count == LAYOUT_LEAVES ||
+        shape->leaf_count == LAYOUT_LEAVES_EACH || leaf->offset > shape->size ||
+        leaf->size > shape->size - leaf->offset) {
+        return;
+    }
+    struct leaf *next = &layout->leaves[layout->leaf_count++];
+    if (shape->leaf_count++ > 0 && is_count_of(next - 1, leaf)) {
+        next[-1].kind = LEAF_LIST;
+        next[-1].size += leaf->size;
+    }
+    *next = *leaf;
+    shape->has_links |= leaf_is_link(leaf);
+    shape->is_flexible |= leaf->size == 0;
+}
+
+/* Move a leaf to a member of its struct. False: the place is not known. */
+static bool enter_member(Dwarf_Die *member, Dwarf_Die *type, struct leaf *leaf)
+{
+    size_t used = strlen(leaf->name);
+    const char *name = name_of(member);
+    snprintf(leaf->name + used, sizeof(leaf->name) - used, "%s%s",
+             used > 0 && name[0] != '\0' ? "." : "", name);
+    leaf->offset += (uint32_t)number_of(member, DW_AT_data_member_location);
+    leaf->size = size_of(type);
+    leaf->bits = (uint32_t)number_of(member, DW_AT_bit_size);
+    if (leaf->bits == 0) {
+        return true;
+    }
+    /* DWARF 4 counts from the most significant bit of the storage unit. */
+    uint64_t bit = dwarf_hasattr(member, DW_AT_data_bit_offset)
+                       ? number_of(member, DW_AT_data_bit_offset)
+                       : 8 * (uint64_t)leaf->size - leaf->bits -
+                             number_of(member, DW_AT_bit_offset);
+    leaf->offset += (uint32_t)(bit / 8);
+    leaf->first_bit = (uint32_t)(bit % 8);
+    leaf->size = (leaf->first_bit + leaf->bits + 7) / 8;
+    return leaf->bits < 64;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): NESTING_MAX bounds it */
+static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
+                    struct leaf leaf, int depth)
+{
+    Dwarf_Die member, inner;
+    if (dwarf_tag(type) != DW_TAG_structure_type ||
+        strcmp(name_of(type), "bytes") == 0) {
+        if (read_leaf(in, type, &leaf)) {
+            add_leaf(in->layout, shape, &leaf);
+        }
+        return;
+    }
+    EACH_CHILD(&member, type)
+    {
+        struct leaf part = leaf;
+        if (depth < NESTING_MAX && dwarf_tag(&member) == DW_TAG_member &&
+            type_of(in, member, &inner) == FOUND_TYPE &&
+            enter_member(&member, &inner, &part)) {
+            flatten(in, shape, &inner, part, depth + 1);
+        }
+    }
+}
+
+/* ---- Roots ---------------------------------------------------------------*/
+
+static uint32_t root_of(struct reading *in, const char *maker)
+{
+    Dwarf_Die function, pointer, type;
+    return maker &&
+                   find_defined(in->dwarf, DW_TAG_subprogram, maker,
+                                &function) &&
+                   type_of(in, function, &pointer) == FOUND_TYPE &&
+                   type_of(in, pointer, &type) == FOUND_TYPE
+               ? shape_of(in, &type)
+               : 0;
+}
+
+/* 0: it has no fixed address. */
+static uint64_t address_of(Dwarf_Die *variable)
+{
+    Dwarf_Attribute location, indexed;
+    Dwarf_Op *operations;
+    Dwarf_Addr address = 0;
+    size_t count;
+    if (!dwarf_attr(variable, DW_AT_location, &location) ||
+        dwarf_getlocation(&location, &operations, &count) != 0 || count != 1) {
+        return 0;
+    }
+    if (operations->atom == DW_OP_addr) {
+        return operations->number;
+    }
+    return operations->atom == DW_OP_addrx &&
+                   dwarf_getlocation_attr(&location, operations, &indexed) ==
+                       0 &&
+                   dwarf_formaddr(&indexed, &address) == 0
+               ? address
+               : 0;
+}
+
+/* Constants lie in segments that are read-only, at least after relocation. */
+static bool is_writable(Elf *elf, uint64_t address)
+{
+    GElf_Phdr segment;
+    bool writable = false;
+    for (int i = 0; gelf_getphdr(elf, i, &segment); i++) {
+        if (address - segment.p_vaddr >= segment.p_memsz) {
+            continue;
+        }
+        if (segment.p_type == PT_GNU_RELRO) {
+            return false;
+        }
+        writable |= segment.p_type == PT_LOAD && (segment.p_flags & PF_W);
+    }
+    return writable;
+}
+
+static void read_globals(struct reading *in, Elf *elf)
+{
+    struct layout *layout = in->layout;
+    Dwarf_CU *at = NULL;
+    Dwarf_Die unit, die, type;
+    while (dwarf_get_units(in->dwarf, at, &at, NULL, NULL, &unit, NULL) == 0) {
+        EACH_CHILD(&die, &unit)
+        {
+            uint64_t address =
+                dwarf_tag(&die) == DW_TAG_variable ? address_of(&die) : 0;
+            if (address == 0 || layout->global_count == LAYOUT_GLOBALS ||
+                strcmp(name_of(&die), "record_unit") == 0 || /* record.h */
+                !is_writable(elf, address) ||
+                type_of(in, die, &type) != FOUND_TYPE) {
+                continue;
+            }
+            uint32_t number = layout->global_count++;
+            snprintf(layout->globals[number].name, LAYOUT_NAME_BYTES, "%s",
+                     name_of(&die));
+            layout->globals[number].offset = (uint32_t)address;
+            layout->globals[number].shape = shape_of(in, &type);
+        }
+    }
+}
+
+void layout_read(struct layout *layout, const void *file, size_t bytes,
+                 const char *const makers[LAYOUT_ROOTS])
+{
+    struct reading in = {.layout = layout};
+    elf_version(EV_CURRENT);
+    /* The interface lacks a const; libelf only reads. */
+    Elf *elf = elf_memory((char *)(uintptr_t)file, bytes);
+    in.dwarf = elf ? dwarf_begin_elf(elf, DWARF_C_READ, NULL) : NULL;
+    layout->shape_count = 1;
+    layout->has_debug_information = in.dwarf != NULL;
+    if (in.dwarf) {
+        for (int i = 0; i < LAYOUT_ROOTS; i++) {
+            layout->roots[i] = root_of(&in, makers[i]);
+        }
+        read_globals(&in, elf);
+    }
+    for (uint32_t i = 1; i < layout->shape_count; i++) {
+        struct shape *shape = &layout->shapes[i];
+        shape->first_leaf = layout->leaf_count;
+        flatten(&in, shape, &in.types[i], (struct leaf){.size = shape->size},
+                0);
+    }
+    dwarf_end(in.dwarf);
+    elf_end(elf);
+}

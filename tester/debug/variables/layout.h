@@ -1,0 +1,87 @@
+/* layout.h - the variables of a plug-in, from its debug information.
+ * Layer: tester/debug/variables, internal; needs libdw.
+ *
+ * The author of a plug-in also writes its debug information, so only a caged
+ * process reads it, and only the run itself looks at shapes and leaves. */
+#ifndef TESTER_DEBUG_VARIABLES_LAYOUT_H
+#define TESTER_DEBUG_VARIABLES_LAYOUT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+    LAYOUT_NAME_BYTES = 64,
+    LAYOUT_SHAPES = 256,
+    LAYOUT_LEAVES = 2048,
+    LAYOUT_LEAVES_EACH = 255, /* of one shape */
+    LAYOUT_ENUMERATORS = 512,
+    LAYOUT_GLOBALS = 32,
+};
+
+enum leaf_kind {
+    LEAF_SIGNED,
+    LEAF_UNSIGNED,
+    LEAF_BOOL,
+    LEAF_ENUM,
+    LEAF_FLOAT,
+    LEAF_CHARS,  /* an array of bytes; size 0: up to the end of its block */
+    LEAF_BYTES,  /* struct bytes */
+    LEAF_TEXT,   /* a pointer to bytes */
+    LEAF_OPAQUE, /* void * */
+    /* These lead to elements of the shape `target`: */
+    LEAF_POINTER, /* as many as its block holds */
+    LEAF_LIST,    /* a pointer followed by its count, as LIST() declares it */
+    LEAF_ARRAY,   /* `count` of them in place; 0: up to the end of the block */
+};
+
+/* A member that is no struct. */
+struct leaf {
+    char name[LAYOUT_NAME_BYTES]; /* "saved.log"; "" if the shape is a scalar */
+    enum leaf_kind kind;
+    uint32_t offset, size;
+    uint32_t first_bit, bits; /* of a bit-field */
+    uint32_t target, count;   /* LEAF_ENUM: a range of `enumerators` */
+};
+
+/* A type, with its inner structs flattened. */
+struct shape {
+    uint32_t size;
+    uint32_t first_leaf, leaf_count;
+    bool has_links;   /* a leaf has a target */
+    bool is_flexible; /* it ends with an array of no fixed size */
+};
+
+/* The first root is the Raft. The others are the services of a test. */
+enum { ROOT_RAFT = 0, LAYOUT_ROOTS = 4 };
+
+/* It holds no pointers, so that it can pass between processes. Shape 0 stands
+ * for none. */
+struct layout {
+    bool has_debug_information;
+    uint32_t roots[LAYOUT_ROOTS];
+    uint32_t shape_count, leaf_count, enumerator_count, global_count;
+    struct shape shapes[LAYOUT_SHAPES];
+    struct leaf leaves[LAYOUT_LEAVES];
+    struct {
+        char name[LAYOUT_NAME_BYTES];
+        uint32_t value;
+    } enumerators[LAYOUT_ENUMERATORS];
+    struct {
+        char name[LAYOUT_NAME_BYTES];
+        uint32_t offset, shape;
+    } globals[LAYOUT_GLOBALS];
+};
+
+static inline bool leaf_is_link(const struct leaf *leaf)
+{
+    return leaf->kind >= LEAF_POINTER;
+}
+
+/* Fill a zeroed layout from the content of an ELF file. A root is what the
+ * function of that name returns a pointer to; a name may be NULL. What exceeds
+ * the limits above is left out. */
+void layout_read(struct layout *layout, const void *file, size_t bytes,
+                 const char *const makers[LAYOUT_ROOTS]);
+
+#endif

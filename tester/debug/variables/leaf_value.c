@@ -1,0 +1,184 @@
+/* leaf_value.c - reads the value of one variable.
+ * Layer: tester/debug/variables. See leaf_value.h. */
+#include "tester/debug/variables/leaf_value.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#include "base/text.h"
+#include "sim/probe.h"
+#include "tester/cluster/oracle/command.h"
+#include "tester/debug/variables/emit.h"
+#include "tester/util/number_map.h"
+
+enum { CHARACTERS_SHOWN = 24, NUMBERS_SHOWN = 9, WORDS_BYTES = 96 };
+
+static struct value word(const char *text)
+{
+    return (struct value){VALUE_TEXT, emit_text(text)};
+}
+
+static bool is_unset(const char *at, size_t size)
+{
+    return size > 0 && (uint8_t)at[0] == UNSET_BYTE &&
+           memcmp(at, at + 1, size - 1) == 0;
+}
+
+/* ---- Commands ------------------------------------------------------------*/
+
+static struct number_map commands;
+
+uint64_t leaf_value_command(struct bytes command)
+{
+    struct command unused;
+    /* The beginning identifies a test's command, even in a larger buffer. */
+    size_t size =
+        command_unpack(command, &unused) ? COMMAND_BYTES : command.size;
+    uint64_t key = XXH3_64bits(command.data, size);
+    uint64_t *number = number_map_find(&commands, key);
+    if (!number) {
+        number = lab_xmalloc(sizeof(*number));
+        *number = commands.count + 1;
+        number_map_add(&commands, key, number);
+    }
+    return *number;
+}
+
+/* NULL: these bytes are no command. */
+static const uint64_t *find_command(const char *data, size_t size)
+{
+    const uint64_t *number =
+        size >= COMMAND_BYTES
+            ? number_map_find(&commands, XXH3_64bits(data, COMMAND_BYTES))
+            : NULL;
+    return number || size == 0
+               ? number
+               : number_map_find(&commands, XXH3_64bits(data, size));
+}
+
+/* ---- Bytes ---------------------------------------------------------------*/
+
+static bool is_printable(const char *data, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        if (data[i] < ' ' || data[i] > '~') {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A long text shows its end, since values grow by appending. */
+static struct value of_bytes(const char *data, size_t size, enum leaf_kind kind)
+{
+    char words[WORDS_BYTES] = "";
+    struct text text = {words, words + sizeof(words)};
+    const uint64_t *command = find_command(data, size);
+    if (command) {
+        return (struct value){VALUE_COMMAND, *command};
+    }
+    if (size > 1 && is_unset(data, size)) {
+        return word("(unset)");
+    }
+    size_t length = kind == LEAF_BYTES ? size : strnlen(data, size);
+    size_t cut = length > CHARACTERS_SHOWN ? length - CHARACTERS_SHOWN : 0;
+    bool are_flags = length == 0 && size > 1 && size <= NUMBERS_SHOWN;
+    if (kind != LEAF_OPAQUE && !are_flags && is_printable(data, length)) {
+        text_put(&text, "%s\"%.*s\"", cut > 0 ? "..." : "", (int)(length - cut),
+                 data + cut);
+        if (cut > 0) {
+            text_put(&text, " (%zu bytes)", length);
+        }
+    } else if (kind != LEAF_OPAQUE && size <= NUMBERS_SHOWN) {
+        for (size_t i = 0; i < size; i++) {
+            text_put(&text, "%s%u", i > 0 ? " " : "{", (uint8_t)data[i]);
+        }
+        text_put(&text, "}");
+    } else {
+        text_put(&text, "(%zu bytes)", size);
+    }
+    return word(words);
+}
+
+static struct value of_pointer(const struct leaf *leaf, const char *at,
+                               int server)
+{
+    const char *data;
+    struct bytes bytes = {NULL, 0};
+    memcpy(&data, at, sizeof(data));
+    if (leaf->kind == LEAF_BYTES) {
+        memcpy(&bytes, at, sizeof(bytes));
+        if (bytes.size == 0) {
+            return word("\"\"");
+        }
+    }
+    struct sim_extent extent = sim_probe_extent(data, server);
+    if (!data || extent.where == SIM_IN_FREED) {
+        return word(data ? "(freed)" : "NULL");
+    }
+    if (extent.where == SIM_ELSEWHERE || extent.room < bytes.size ||
+        (extent.where == SIM_IN_IMAGE && leaf->kind == LEAF_OPAQUE)) {
+        return word("(not readable)");
+    }
+    if (leaf->kind != LEAF_BYTES) {
+        bytes.size = extent.where == SIM_IN_IMAGE ? strnlen(data, extent.room)
+                                                  : extent.room;
+    }
+    return of_bytes(data, bytes.size, leaf->kind);
+}
+
+/* ---- Numbers -------------------------------------------------------------*/
+
+static struct value of_float(const char *at, size_t size)
+{
+    char words[WORDS_BYTES];
+    float narrow = 0;
+    double wide = 0;
+    memcpy(size == sizeof(narrow) ? (void *)&narrow : &wide, at, size);
+    snprintf(words, sizeof(words), "%g", (double)narrow + wide);
+    return word(words);
+}
+
+static struct value of_number(const struct layout *layout,
+                              const struct leaf *leaf, const char *at)
+{
+    uint64_t bits = 0;
+    uint32_t width = leaf->bits > 0 ? leaf->bits : 8 * leaf->size;
+    uint64_t sign = UINT64_C(1) << (width - 1);
+    memcpy(&bits, at, leaf->size);
+    bits = (bits >> leaf->first_bit) & (sign | (sign - 1));
+    if (leaf->kind == LEAF_BOOL && bits <= 1) {
+        return word(bits ? "true" : "false");
+    }
+    for (uint32_t i = 0; leaf->kind == LEAF_ENUM && i < leaf->count; i++) {
+        if (layout->enumerators[leaf->target + i].value == bits) {
+            return word(layout->enumerators[leaf->target + i].name);
+        }
+    }
+    return leaf->kind == LEAF_SIGNED
+               ? (struct value){VALUE_SIGNED, (bits ^ sign) - sign}
+               : (struct value){VALUE_UNSIGNED, bits};
+}
+
+struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
+                        const char *at, int server)
+{
+    /* A single byte with that pattern may be an honest 165. */
+    if ((leaf->size > 1 || leaf->kind == LEAF_BOOL) &&
+        is_unset(at, leaf->size)) {
+        return word("(unset)");
+    }
+    if (leaf->kind == LEAF_CHARS) {
+        size_t size =
+            leaf->size > 0 ? leaf->size : sim_probe_extent(at, server).room;
+        return of_bytes(at, size, leaf->kind);
+    }
+    if (leaf->kind >= LEAF_BYTES) {
+        return of_pointer(leaf, at, server);
+    }
+    return leaf->kind == LEAF_FLOAT ? of_float(at, leaf->size)
+                                    : of_number(layout, leaf, at);
+}

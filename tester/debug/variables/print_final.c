@@ -1,0 +1,335 @@
+/* print_final.c - the final variables of all servers, as a table.
+ * Layer: tester/debug/variables. See views.h. */
+#include "tester/debug/variables/views.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+    TABLE_WIDTH = 116,
+    COLUMNS_MAX = 7, /* servers side by side */
+    NAME_WIDTH = 32,
+    ENTRY_WIDTH = 48,
+    BRIEF_ROWS = 21,
+    FULL_ROWS = 100,
+    REPEATS_SHOWN = 5, /* more equal values are counted */
+};
+
+/* The values of one name on one server: a range of the sorted cells. */
+struct entry {
+    uint32_t first, count;
+};
+
+struct row {
+    uint32_t name;
+    struct entry entries[JOURNAL_SERVERS_MAX];
+};
+
+struct table {
+    const struct journal *journal;
+    uint32_t *cells; /* that exist at the end */
+    struct row *rows;
+    size_t row_count;
+    bool is_up[JOURNAL_SERVERS_MAX];
+};
+
+static struct value value_at(const struct table *table, uint32_t position)
+{
+    const struct journal *journal = table->journal;
+    return journal->writes.at[journal->cells.at[table->cells[position]].last]
+        .value;
+}
+
+static int by_place(const void *a, const void *b, void *cells)
+{
+    const struct journal_cell *all = cells;
+    const struct journal_cell *one = &all[*(const uint32_t *)a];
+    const struct journal_cell *other = &all[*(const uint32_t *)b];
+    if (one->name != other->name) {
+        return one->name > other->name ? 1 : -1;
+    }
+    for (int i = 0; one->server == other->server && i < JOURNAL_INDEXES_MAX;
+         i++) {
+        if (one->indexes[i] != other->indexes[i]) {
+            return one->indexes[i] > other->indexes[i] ? 1 : -1;
+        }
+    }
+    return one->server - other->server;
+}
+
+static void table_open(struct table *table, const struct journal *journal)
+{
+    uint32_t count = 0;
+    uint32_t *order = journal_names_in_order(journal);
+    struct row *by_name = lab_xcalloc(journal->names.count, sizeof(*by_name));
+    *table = (struct table){
+        .journal = journal,
+        .cells = lab_xcalloc(journal->cells.count, sizeof(*table->cells)),
+        .rows = lab_xcalloc(journal->names.count, sizeof(*table->rows))};
+    for (uint32_t i = 1; i < journal->cells.count; i++) {
+        table->cells[count] = i;
+        count += value_at(table, count).kind != VALUE_NONE;
+    }
+    qsort_r(table->cells, count, sizeof(*table->cells), by_place,
+            journal->cells.at);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct journal_cell *cell = &journal->cells.at[table->cells[i]];
+        struct entry *entry = &by_name[cell->name].entries[cell->server];
+        entry->first = entry->count++ == 0 ? i : entry->first;
+        by_name[cell->name].name = cell->name;
+        table->is_up[cell->server] = true;
+    }
+    for (const uint32_t *name = order; *name != 0; name++) {
+        if (by_name[*name].name != 0) {
+            table->rows[table->row_count++] = by_name[*name];
+        }
+    }
+    free(by_name);
+    free(order);
+}
+
+/* ---- Entries -------------------------------------------------------------*/
+
+/* Put the values that end before position *end, as "7" or "7*12", and move *end
+ * before them. */
+static void put_last(const struct table *table, struct entry entry,
+                     uint32_t *end, struct text *to)
+{
+    char value[VALUE_BYTES];
+    struct value last = value_at(table, entry.first + *end - 1);
+    uint32_t repeats = 1;
+    while (
+        repeats < *end &&
+        value_equal(value_at(table, entry.first + *end - 1 - repeats), last)) {
+        repeats++;
+    }
+    repeats =
+        repeats > REPEATS_SHOWN && entry.count > COLUMNS_MAX ? repeats : 1;
+    text_put(to, "%s", journal_value(table->journal, last, value));
+    if (repeats > 1) {
+        text_put(to, "*%u", repeats);
+    }
+    *end -= repeats;
+}
+
+/* An array that does not fit keeps its end, after the number of its values. */
+static size_t format_entry(const struct table *table, struct entry entry,
+                           size_t width, char to[ENTRY_WIDTH + 1])
+{
+    char all[ENTRY_WIDTH + 1] = "", kept[ENTRY_WIDTH + 1] = "", head[24];
+    size_t head_length =
+        (size_t)snprintf(head, sizeof(head), "(%u) .. ", entry.count);
+    uint32_t end = entry.count;
+    size_t length = 0;
+    while (end > 0 && length <= width) {
+        char longer[VALUE_BYTES + ENTRY_WIDTH + 16] = "";
+        struct text text = {longer, longer + sizeof(longer)};
+        put_last(table, entry, &end, &text);
+        text_put(&text, "%s%s", all[0] != '\0' ? " " : "", all);
+        length = strlen(longer);
+        memcpy(all, longer, ENTRY_WIDTH);
+        if (kept[0] == '\0' || head_length + length <= width) {
+            memcpy(kept, all, sizeof(kept));
+        }
+    }
+    struct text text = {to, to + width + 1};
+    if (length <= width) {
+        text_put(&text, "%s", entry.count > 0 ? all : "-");
+        return strlen(to);
+    }
+    if (entry.count == 1) {
+        text_put(&text, "%.*s..", (int)width - 2, kept);
+    } else if (head_length + strlen(kept) <= width) {
+        text_put(&text, "%s%s", head, kept);
+    } else {
+        text_put(&text, "(%u) ..", entry.count);
+    }
+    return strlen(to);
+}
+
+static bool differs_between(const struct table *table, const struct row *row,
+                            const int *servers, int count)
+{
+    struct entry first = row->entries[servers[0]];
+    for (int i = 1; i < count; i++) {
+        struct entry other = row->entries[servers[i]];
+        for (uint32_t k = 0; k < first.count && k < other.count; k++) {
+            if (!value_equal(value_at(table, first.first + k),
+                             value_at(table, other.first + k))) {
+                return true;
+            }
+        }
+        if (other.count != first.count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- The table -----------------------------------------------------------*/
+
+struct part {
+    const int *servers;
+    int count;
+    const struct row *rows[FULL_ROWS];
+    size_t row_count, left_out;
+    size_t name_width, widths[COLUMNS_MAX];
+};
+
+/* Variables near the top of the struct come first, and among them those in
+ * which the servers differ. 0: these servers have no such variable. */
+static int worth_of(const struct table *table, const struct row *row,
+                    const struct part *part)
+{
+    const struct journal_name *name = &table->journal->names.at[row->name];
+    uint32_t values = 0;
+    for (int i = 0; i < part->count; i++) {
+        values += row->entries[part->servers[i]].count;
+    }
+    bool is_deep = (name->rank << 24) != 0 || name->index_count > 1;
+    return values == 0 ? 0
+                       : 1 + !is_deep +
+                             2 * differs_between(table, row, part->servers,
+                                                 part->count);
+}
+
+static void choose_rows(const struct table *table, struct part *part,
+                        size_t most)
+{
+    enum { WORTHS = 5 };
+    size_t room[WORTHS] = {0};
+    int *worths = lab_xcalloc(table->row_count + 1, sizeof(*worths));
+    for (size_t i = 0; i < table->row_count; i++) {
+        worths[i] = worth_of(table, &table->rows[i], part);
+        room[worths[i]] += worths[i] > 0;
+    }
+    for (int worth = WORTHS - 1; worth > 0; worth--) {
+        size_t taken = room[worth] < most ? room[worth] : most;
+        part->left_out += room[worth] - taken;
+        room[worth] = taken;
+        most -= taken;
+    }
+    for (size_t i = 0; i < table->row_count; i++) {
+        if (room[worths[i]] > 0) {
+            room[worths[i]]--;
+            part->rows[part->row_count++] = &table->rows[i];
+        }
+    }
+    free(worths);
+}
+
+static void choose_widths(const struct table *table, struct part *part)
+{
+    char entry[ENTRY_WIDTH + 1];
+    for (size_t i = 0; i < part->row_count; i++) {
+        size_t length =
+            strlen(journal_name(table->journal, part->rows[i]->name));
+        length = length < NAME_WIDTH ? length : NAME_WIDTH;
+        part->name_width =
+            length > part->name_width ? length : part->name_width;
+    }
+    size_t most = (TABLE_WIDTH - part->name_width) / (size_t)part->count - 2;
+    most = most < ENTRY_WIDTH ? most : ENTRY_WIDTH;
+    for (int k = 0; k < part->count; k++) {
+        size_t *width = &part->widths[k];
+        *width = strlen("server 00");
+        for (size_t i = 0; i < part->row_count; i++) {
+            size_t length = format_entry(
+                table, part->rows[i]->entries[part->servers[k]], most, entry);
+            *width = length > *width ? length : *width;
+        }
+    }
+}
+
+/* Returns the number of rows that did not fit. */
+static size_t print_part(const struct table *table, struct part *part,
+                         int indent, size_t most, FILE *to)
+{
+    char entry[ENTRY_WIDTH + 1];
+    choose_rows(table, part, most);
+    choose_widths(table, part);
+    for (size_t i = 0; i <= part->row_count; i++) {
+        const struct row *row = i > 0 ? part->rows[i - 1] : NULL;
+        const char *name = row ? journal_name(table->journal, row->name) : "";
+        size_t length = strlen(name);
+        bool is_long = length > part->name_width;
+        fprintf(to, "%*s%s%-*s", indent + 2, "", is_long ? ".." : "",
+                is_long ? 0 : (int)part->name_width,
+                is_long ? name + length - part->name_width + 2 : name);
+        for (int k = 0; k < part->count; k++) {
+            if (row) {
+                format_entry(table, row->entries[part->servers[k]],
+                             part->widths[k], entry);
+            } else {
+                snprintf(entry, sizeof(entry), "server %d", part->servers[k]);
+            }
+            fprintf(to, "  %-*s",
+                    k + 1 < part->count ? (int)part->widths[k] : 0, entry);
+        }
+        putc('\n', to);
+    }
+    return part->left_out;
+}
+
+static void print_heading(const struct variables *variables,
+                          const struct table *table, int indent, FILE *to)
+{
+    int down = 0;
+    fprintf(to, "%*syour variables at %.3f s", indent, "",
+            (double)variables->journal.end / 1e6);
+    for (int i = 0; i < variables->servers; i++) {
+        if (!table->is_up[i]) {
+            fprintf(to, "%s%d",
+                    down++ > 0 ? ", " : " (there are none on server ", i);
+        }
+    }
+    fputs(down > 0 ? "):\n" : ":\n", to);
+}
+
+void variables_print_final(const struct variables *variables, bool brief,
+                           int focus, FILE *to)
+{
+    struct table table;
+    int up[JOURNAL_SERVERS_MAX], count = 0, focused = 0, indent = brief ? 2 : 0;
+    size_t left_out = 0;
+    if (!variables_exist(variables)) {
+        return;
+    }
+    table_open(&table, &variables->journal);
+    for (int i = 0; i < variables->servers; i++) {
+        focused = i == focus ? count : focused;
+        up[count] = i;
+        count += table.is_up[i];
+    }
+    print_heading(variables, &table, indent, to);
+    /* Groups usually have three servers. */
+    int each = count <= COLUMNS_MAX ? COLUMNS_MAX : COLUMNS_MAX - 1;
+    for (int first = 0; first < count; first += each) {
+        struct part part = {.servers = up + first,
+                            .count =
+                                count - first < each ? count - first : each};
+        if (!brief || first == (focused < count ? focused / each * each : 0)) {
+            left_out += print_part(&table, &part, indent,
+                                   brief ? BRIEF_ROWS : FULL_ROWS, to);
+        }
+    }
+    if (brief && (left_out > 0 || count > each)) {
+        fprintf(to, "    'why' shows the other %s\n",
+                count <= each  ? "variables"
+                : left_out > 0 ? "variables and servers"
+                               : "servers");
+    } else if (left_out > 0) {
+        fprintf(to, "  %zu more rows are left out; --var shows any of them\n",
+                left_out);
+    }
+    free(table.cells);
+    free(table.rows);
+}
+
+void variables_print_note(const struct variables *variables, int indent,
+                          FILE *to)
+{
+    if (variables->note) {
+        fprintf(to, "%*s%s\n", indent, "", variables->note);
+    }
+}

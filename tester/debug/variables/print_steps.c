@@ -1,0 +1,389 @@
+/* print_steps.c - the last steps of a run that differ from each other.
+ * Layer: tester/debug/variables. See views.h.
+ *
+ * Two steps are alike if they ran the same code, and either both changed
+ * something or neither did. Without lines, they must have the same thread
+ * function and change the same rows. The latest one stands for them all. */
+#include "tester/debug/variables/views.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/util/number_map.h"
+#include "tester/util/text.h"
+
+enum {
+    STEPS_SHOWN = 6,
+    CHANGES_SHOWN = 12, /* of one step */
+    LINES_SHOWN = 40,
+    SOURCE_WIDTH = 110,
+    PATHS_COMPARED = 4096, /* by their lines; others only by their number */
+};
+
+struct kind {
+    uint32_t latest; /* step */
+    uint32_t count;
+};
+
+static uint64_t mixed(uint64_t number)
+{
+    number = (number ^ number >> 31) * UINT64_C(0x9e3779b97f4a7c15);
+    return (number ^ number >> 29) * UINT64_C(0xbf58476d1ce4e5b9) + 1;
+}
+
+/* ---- Choosing ------------------------------------------------------------*/
+
+/* Each path gets a key that does not depend on the order of its lines. */
+static uint64_t *keys_of_paths(const struct variables *variables)
+{
+    const struct journal *journal = &variables->journal;
+    uint64_t *keys = lab_xcalloc(journal->paths.count, sizeof(*keys));
+    struct code_lines lines;
+    for (uint32_t i = 1; variables->code && i < journal->paths.count; i++) {
+        if (i > PATHS_COMPARED) {
+            keys[i] = i;
+            continue;
+        }
+        code_of_path(variables->code, &journal->paths.at[i], &lines);
+        for (size_t k = 0; k < lines.count; k++) {
+            keys[i] +=
+                mixed((uint64_t)lines.at[k].file << 32 | lines.at[k].line);
+        }
+    }
+    return keys;
+}
+
+/* The keys of all steps; 0: a step says nothing about the solution. */
+static uint64_t *keys_of_steps(const struct variables *variables)
+{
+    const struct journal *journal = &variables->journal;
+    uint64_t *paths = keys_of_paths(variables);
+    uint64_t *keys = lab_xcalloc(journal->steps.count, sizeof(*keys));
+    for (uint32_t i = 1; i < journal->writes.count; i++) {
+        const struct journal_write *write = &journal->writes.at[i];
+        keys[write->step] |= UINT64_C(1)
+                             << journal->cells.at[write->cell].name % 64;
+    }
+    for (uint32_t i = 1; i < journal->steps.count; i++) {
+        const struct journal_step *step = &journal->steps.at[i];
+        const struct journal_call *call = &journal->calls.at[step->call];
+        if (variables->code) {
+            keys[i] = paths[step->path] ? paths[step->path] + step->writes : 0;
+        } else {
+            keys[i] = mixed(mixed(keys[i]) + 4 * (uint64_t)call->method +
+                            2 * (uint64_t)step->serves + call->has_returned);
+        }
+    }
+    free(paths);
+    return keys;
+}
+
+static bool is_later(const struct journal *journal, uint32_t one,
+                     uint32_t other)
+{
+    uint64_t end = journal->steps.at[one].end;
+    uint64_t other_end = journal->steps.at[other].end;
+    return end != other_end ? end > other_end : one > other;
+}
+
+/* Keep the latest kinds, with the earliest of them first. */
+static void offer(const struct journal *journal, struct kind kind,
+                  struct kind shown[STEPS_SHOWN])
+{
+    size_t at = 0;
+    for (; at < STEPS_SHOWN && is_later(journal, kind.latest, shown[at].latest);
+         at++) {
+        shown[at - (at > 0)] = shown[at];
+    }
+    if (at > 0) {
+        shown[at - 1] = kind;
+    }
+}
+
+static void choose(const struct variables *variables, int server,
+                   struct kind shown[STEPS_SHOWN])
+{
+    const struct journal *journal = &variables->journal;
+    struct number_map kinds = {0};
+    uint64_t *keys = keys_of_steps(variables);
+    for (uint32_t i = 1; i < journal->steps.count; i++) {
+        if (keys[i] == 0 ||
+            (server >= 0 && journal->steps.at[i].server != server)) {
+            keys[i] = 0;
+            continue;
+        }
+        struct kind *kind = number_map_find(&kinds, keys[i]);
+        if (!kind) {
+            kind = lab_xcalloc(1, sizeof(*kind));
+            number_map_add(&kinds, keys[i], kind);
+        }
+        kind->count++;
+        kind->latest = is_later(journal, i, kind->latest) ? i : kind->latest;
+    }
+    for (uint32_t i = 1; i < journal->steps.count; i++) {
+        const struct kind *kind =
+            keys[i] ? number_map_find(&kinds, keys[i]) : NULL;
+        if (kind && kind->latest == i) {
+            offer(journal, *kind, shown);
+        }
+    }
+    number_map_free(&kinds);
+    free(keys);
+}
+
+/* ---- Printing ------------------------------------------------------------*/
+
+static void print_party(const struct variables *variables, int host, FILE *to)
+{
+    if (host >= variables->servers) {
+        fprintf(to, "clerk %d", host - variables->servers);
+    } else if (host >= 0) {
+        fprintf(to, "server %d", host);
+    } else {
+        fputs("another host", to);
+    }
+}
+
+static void print_call(const struct variables *variables,
+                       const struct journal_step *step, FILE *to)
+{
+    const struct journal *journal = &variables->journal;
+    const struct journal_call *call = &journal->calls.at[step->call];
+    const char *method = journal->texts.at[call->method];
+    if (step->serves) {
+        bool is_named = text_ends_with(journal->texts.at[step->thread], method);
+        fprintf(to, " handles %s from ", is_named ? "a request" : method);
+    } else {
+        fprintf(to, " continues after %s %s ",
+                call->has_returned ? "the reply to its" : "its failed", method);
+        fputs(call->has_returned ? "from " : "to ", to);
+    }
+    print_party(variables, step->serves ? call->from : call->to, to);
+}
+
+static void print_heading(const struct variables *variables, struct kind kind,
+                          FILE *to)
+{
+    const struct journal *journal = &variables->journal;
+    const struct journal_step *step = &journal->steps.at[kind.latest];
+    const struct journal_call *call = &journal->calls.at[step->call];
+    fprintf(to, "  at %.3f s, %s", (double)step->end / 1e6,
+            journal->texts.at[step->thread]);
+    if (step->call > 0) {
+        print_call(variables, step, to);
+    }
+    if (kind.count > 1) {
+        fprintf(to, " (the last of %u such steps)", kind.count);
+    }
+    putc('\n', to);
+    if (call->request > 0) {
+        fprintf(to, "    request: %s\n", journal->texts.at[call->request]);
+    }
+    if (call->reply > 0 && (step->serves || call->has_returned)) {
+        fprintf(to, "    reply:   %s\n", journal->texts.at[call->reply]);
+    }
+}
+
+/* Copy a line without its indentation. False: the file has no such line. */
+static bool find_line(const char *source, uint32_t number,
+                      char to[SOURCE_WIDTH + 4])
+{
+    for (; source && number > 1; number--) {
+        source = strchr(source, '\n');
+        source += source != NULL;
+    }
+    if (!source) {
+        return false;
+    }
+    source += strspn(source, " \t");
+    size_t length = strcspn(source, "\r\n");
+    for (size_t i = 0; i < length && i < SOURCE_WIDTH; i++) {
+        to[i] = (char)(source[i] >= ' ' && source[i] <= '~' ? source[i]
+                       : source[i] == '\t'                  ? ' '
+                                                            : '?');
+    }
+    const char *end = length > SOURCE_WIDTH ? "..." : "";
+    memcpy(to + (length > SOURCE_WIDTH ? SOURCE_WIDTH : length), end,
+           strlen(end) + 1);
+    return true;
+}
+
+/* A compiler may count the jump at the end of a branch as such a line. */
+static bool is_punctuation(const char *line)
+{
+    line += strspn(line, "{}; ");
+    line += strncmp(line, "else", 4) == 0 ? 4 : 0;
+    return line[strspn(line, "{}; ")] == '\0';
+}
+
+/* The lines whose text has been printed. */
+struct quoted {
+    size_t count;
+    struct code_row at[STEPS_SHOWN * LINES_SHOWN];
+};
+
+static bool is_quoted(const struct quoted *quoted, const struct code_row *row)
+{
+    for (size_t i = 0; i < quoted->count; i++) {
+        if (quoted->at[i].file == row->file &&
+            quoted->at[i].line == row->line) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void print_lines(const struct variables *variables,
+                        const struct journal_step *step, struct quoted *quoted,
+                        FILE *to)
+{
+    const struct code_map *code = variables->code;
+    char words[1024] = "", source[SOURCE_WIDTH + 4];
+    struct code_lines lines;
+    size_t first = quoted->count;
+    int function = -1;
+    code_of_path(code, &variables->journal.paths.at[step->path], &lines);
+    code_put_lines(&(struct text){words, words + sizeof(words)}, code, &lines);
+    fprintf(to, "    ran %s\n", words);
+    code_lines_group(&lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        const struct code_row *row = &lines.at[i];
+        if (is_quoted(quoted, row) ||
+            !find_line(variables->sources[row->file], row->line, source) ||
+            is_punctuation(source)) {
+            continue;
+        }
+        if (quoted->count - first == LINES_SHOWN) {
+            fputs("      ...\n", to);
+            return;
+        }
+        if (row->function != function) {
+            fprintf(to, "      in %s:\n", code->functions[row->function]);
+            function = row->function;
+        }
+        fprintf(to, "      %5u  %s\n", row->line, source);
+        quoted->at[quoted->count++] = *row;
+    }
+}
+
+static bool is_in_array(const struct journal *journal, uint32_t cell)
+{
+    return journal->names.at[journal->cells.at[cell].name].index_count > 0;
+}
+
+/* What a step has done to a cell in all. */
+struct net_change {
+    struct value before;
+    uint32_t last; /* write; 0: there was none */
+};
+
+static void print_change(const struct variables *variables,
+                         struct net_change change, FILE *to)
+{
+    const struct journal *journal = &variables->journal;
+    const struct journal_write *write = &journal->writes.at[change.last];
+    char name[CELL_BYTES], before[VALUE_BYTES], after[VALUE_BYTES];
+    journal_cell_name(journal, write->cell, name);
+    journal_value(journal, change.before, before);
+    journal_value(journal, write->value, after);
+    if (write->value.kind == VALUE_NONE) {
+        fprintf(to, "    removed %s: %s", name, before);
+    } else if (change.before.kind == VALUE_NONE) {
+        fprintf(to, "    added %s: %s", name, after);
+    } else {
+        fprintf(to, "    changed %s: %s -> %s", name, before, after);
+    }
+    const struct code_row *row =
+        variables->code
+            ? code_of_site(variables->code, &journal->sites.at[write->site])
+            : NULL;
+    if (row) {
+        fprintf(to, " (%s:%u)", code_file_name(variables->code, row->file),
+                row->line);
+    }
+    putc('\n', to);
+}
+
+/* The net changes by cell, for the caller to free. counts: how many there are
+ * outside of arrays, and in them. */
+static struct net_change *changes_of(const struct journal *journal,
+                                     uint32_t step, size_t counts[2])
+{
+    struct net_change *changes =
+        lab_xcalloc(journal->cells.count, sizeof(*changes));
+    for (uint32_t i = 1; i < journal->writes.count; i++) {
+        const struct journal_write *write = &journal->writes.at[i];
+        struct net_change *change = &changes[write->cell];
+        if (write->step == step && change->last == 0) {
+            change->before = journal->writes.at[write->before].value;
+        }
+        change->last = write->step == step ? i : change->last;
+    }
+    for (uint32_t i = 1; i < journal->cells.count; i++) {
+        if (value_equal(changes[i].before,
+                        journal->writes.at[changes[i].last].value)) {
+            changes[i].last = 0;
+        }
+        counts[is_in_array(journal, i)] += changes[i].last > 0;
+    }
+    return changes;
+}
+
+/* In a step with many changes, those of arrays give way to the others. */
+static void print_changes(const struct variables *variables, uint32_t step,
+                          FILE *to)
+{
+    const struct journal *journal = &variables->journal;
+    size_t counts[2] = {0, 0}, shown = 0;
+    struct net_change *changes = changes_of(journal, step, counts);
+    size_t room[2] = {CHANGES_SHOWN, counts[0] < CHANGES_SHOWN
+                                         ? CHANGES_SHOWN - counts[0]
+                                         : 0};
+    for (uint32_t i = 1; i < journal->writes.count; i++) {
+        uint32_t cell = journal->writes.at[i].cell;
+        if (changes[cell].last == i && room[is_in_array(journal, cell)] > 0) {
+            room[is_in_array(journal, cell)]--;
+            shown++;
+            print_change(variables, changes[cell], to);
+        }
+    }
+    if (shown == 0) {
+        fputs("    changed nothing\n", to);
+    } else if (shown < counts[0] + counts[1]) {
+        fprintf(to, "    and made %zu more changes\n",
+                counts[0] + counts[1] - shown);
+    }
+    free(changes);
+}
+
+void variables_print_steps(const struct variables *variables, int server,
+                           FILE *to)
+{
+    struct kind shown[STEPS_SHOWN] = {{0, 0}};
+    struct quoted quoted = {.count = 0};
+    if (!variables_exist(variables)) {
+        return;
+    }
+    choose(variables, server, shown);
+    if (shown[STEPS_SHOWN - 1].latest > 0) {
+        fputs("the last different steps of your code", to);
+        if (variables->is_cut) {
+            fprintf(to, ", counted from %.3f s",
+                    (double)variables->journal.begin / 1e6);
+        }
+        fputs(variables->sources[0] ? " (each line is quoted once):\n" : ":\n",
+              to);
+    }
+    for (size_t i = 0; i < STEPS_SHOWN; i++) {
+        if (shown[i].latest == 0) {
+            continue;
+        }
+        print_heading(variables, shown[i], to);
+        if (variables->code) {
+            print_lines(variables,
+                        &variables->journal.steps.at[shown[i].latest], &quoted,
+                        to);
+        }
+        print_changes(variables, shown[i].latest, to);
+    }
+}

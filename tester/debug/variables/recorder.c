@@ -1,0 +1,429 @@
+/* recorder.c - records a run's variables as a journal.
+ * Layer: tester/debug/variables. See recorder.h.
+ *
+ * Whenever a thread stops running, the variables of its server are compared
+ * with their copies. Instrumented code also reports each store, which tells the
+ * line of a change, and each basic block, which tells the lines of a step. */
+#include "tester/debug/variables/recorder.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/probe.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/debug/variables/emit.h"
+#include "tester/debug/variables/leaf_value.h"
+#include "tester/debug/variables/shadow.h"
+
+enum { CALLERS_MAX = 32, STARTS_MAX = JOURNAL_PATH_MAX - CALLERS_MAX - 1 };
+
+/* What a thread has done since it last waited. */
+struct trail {
+    uint64_t thread;
+    int server;
+    sim_ns began;
+    uint32_t step; /* in the journal; 0: it has no record yet */
+    uint64_t call; /* that it serves, or that has just returned to it */
+    uint64_t sent; /* the call for which it is about to wait */
+    bool serves;
+    bool is_inside; /* the block in which it runs is among the starts */
+    uintptr_t last; /* the place where it was seen last */
+    size_t depth;
+    size_t resumed; /* so many of its callers began before this step */
+    uintptr_t callers[CALLERS_MAX];
+    size_t start_count;
+    uintptr_t starts[STARTS_MAX];
+};
+
+static struct {
+    struct recorder_plan plan;
+    bool is_over;
+    sim_ns end; /* 0: not yet */
+    struct trail *running;
+    struct trail **trails; /* by the number of the thread */
+    size_t trail_count;
+    uint32_t step_count;
+    uintptr_t block; /* the latest basic block */
+    struct shadow_roots seen[LAB_SERVERS_MAX];
+    uint64_t lives[LAB_SERVERS_MAX];
+
+    struct trail *writer; /* of the changes that are found; NULL: nobody */
+    /* A hook precedes its store, so a later one looks at the result. */
+    struct store {
+        const void *address; /* NULL: none is open */
+        size_t size;
+        uintptr_t frames[JOURNAL_FRAMES_MAX];
+        size_t frame_count;
+        uint32_t site;
+    } store;
+} now;
+
+static bool is_recording(void)
+{
+    return !now.is_over && !lab_running()->body_done &&
+           sim_probe_steps() >= now.plan.first_step;
+}
+
+static sim_ns time_now(void)
+{
+    return now.end > 0 ? now.end : sim_now();
+}
+
+/* ---- Steps ---------------------------------------------------------------*/
+
+static struct trail *trail_here(void)
+{
+    uint64_t thread = sim_thread_id();
+    size_t number = (uint32_t)thread;
+    if (number >= now.trail_count) {
+        size_t count = 2 * number + 1, size = sizeof(struct trail *);
+        now.trails = lab_xrealloc(now.trails, count * size);
+        memset(now.trails + now.trail_count, 0,
+               (count - now.trail_count) * size);
+        now.trail_count = count;
+    }
+    if (!now.trails[number]) {
+        now.trails[number] = lab_xcalloc(1, sizeof(struct trail));
+    }
+    struct trail *trail = now.trails[number];
+    if (trail->thread != thread) {
+        memset(trail, 0, offsetof(struct trail, starts));
+        trail->thread = thread;
+        trail->server = sim_server();
+        trail->call = labrpc_served_here(lab_running()->net);
+        trail->serves = trail->call > 0;
+    }
+    trail->began = trail->began > 0 ? trail->began : sim_now();
+    return now.running = trail;
+}
+
+/* Only for the thread that runs, or that has ended the run. */
+static uint32_t step_of(struct trail *trail)
+{
+    if (trail->step == 0) {
+        uint32_t name =
+            emit_text(sim_active() ? sim_thread_name()
+                                   : lab_running()->verdict->run.thread);
+        emit_time(time_now());
+        EMIT(JOURNAL_STEP, (uint64_t)trail->server, name,
+             time_now() / SIM_US - trail->began / SIM_US);
+        trail->step = ++now.step_count;
+    }
+    return trail->step;
+}
+
+static uint32_t path_of(const struct trail *trail)
+{
+    uint32_t places[JOURNAL_PATH_MAX];
+    size_t count = 0;
+    if (trail->start_count == 0) {
+        return 0;
+    }
+    for (size_t i = 0; i < trail->start_count; i++) {
+        places[count++] = sim_probe_offset(trail->starts[i]);
+    }
+    for (size_t i = 0; i < trail->depth && i < CALLERS_MAX; i++) {
+        places[count++] =
+            sim_probe_offset(trail->callers[i] - 1) | JOURNAL_STOP;
+    }
+    if (trail->depth > 0) {
+        places[count++] = sim_probe_offset(trail->last) | JOURNAL_STOP;
+    }
+    return emit_places(JOURNAL_PATH, places, count);
+}
+
+/* A step that changes nothing and follows no message is only kept if the run
+ * ends in it. Most of the others poll. */
+static void end_step(struct trail *trail, bool is_last)
+{
+    if (trail->step > 0 || trail->call > 0 || is_last) {
+        uint32_t step = step_of(trail), path = path_of(trail);
+        emit_time(time_now());
+        EMIT(JOURNAL_STEPPED, step, path, trail->call, trail->serves);
+    }
+    trail->call = trail->sent;
+    trail->sent = trail->began = trail->step = 0;
+    trail->serves = trail->is_inside = false;
+    trail->start_count = 0;
+    trail->resumed = trail->depth;
+}
+
+/* ---- Changes -------------------------------------------------------------*/
+
+static uint32_t site_of(struct store *store)
+{
+    uint32_t places[JOURNAL_FRAMES_MAX];
+    if (store->address && store->site == 0) {
+        for (size_t i = 0; i < store->frame_count; i++) {
+            places[i] = sim_probe_offset(store->frames[i] - 1);
+        }
+        store->site = emit_places(JOURNAL_SITE, places, store->frame_count);
+    }
+    return store->address ? store->site : 0;
+}
+
+static void changed(const struct change *change)
+{
+    uint32_t step = now.writer ? step_of(now.writer) : 0;
+    uint32_t site = site_of(&now.store);
+    emit_time(time_now());
+    EMIT(JOURNAL_WRITE, (uint64_t)change->server, step, site, change->name);
+    for (int i = 0; i < change->index_count; i++) {
+        EMIT(change->indexes[i]);
+    }
+    EMIT(change->value.kind, change->value.bits);
+}
+
+static void close_store(struct trail *trail)
+{
+    if (now.store.address) {
+        now.writer = trail;
+        shadow_look_at(trail->server, now.store.address, now.store.size);
+        now.store.address = NULL;
+    }
+}
+
+static void find_made(const struct server *server,
+                      const void *made[LAYOUT_ROOTS])
+{
+    const void *service = server->kv ? (void *)server->kv : server->rsm;
+    for (int i = 0; i < LAYOUT_ROOTS; i++) {
+        enum role role = now.plan.roles[i];
+        made[i] = role == ROLE_RAFT             ? server->raft
+                  : role == server->group->role ? service
+                                                : NULL;
+    }
+}
+
+static struct shadow_roots roots_of(const struct server *server)
+{
+    struct shadow_roots roots = {.image = NULL};
+    uintptr_t service = server->kv ? (uintptr_t)server->service.kv_make
+                                   : (uintptr_t)server->service.rsm_make;
+    find_made(server, roots.made);
+    for (int i = 0; i < LAYOUT_ROOTS; i++) {
+        uintptr_t make =
+            i == ROOT_RAFT ? (uintptr_t)server->impl.make : service;
+        if (roots.made[i]) {
+            roots.image = (const char *)(make - sim_probe_offset(make));
+        }
+    }
+    return roots;
+}
+
+/* Nobody has written the values of a root that appears or disappears. */
+static void look(int index, struct trail *writer)
+{
+    const struct server *server = lab_server(lab_running(), index);
+    struct shadow_roots roots = roots_of(server);
+    bool is_same = memcmp(&roots, &now.seen[index], sizeof(roots)) == 0 &&
+                   now.lives[index] == server->life;
+    now.writer = is_same ? writer : NULL;
+    if (now.lives[index] != server->life) {
+        shadow_look(index, &(struct shadow_roots){.image = NULL}, false);
+    }
+    now.lives[index] = server->life;
+    now.seen[index] = roots;
+    shadow_look(index, &roots, now.is_over);
+}
+
+/* Catch up with the servers that have started, crashed or not yet been seen. */
+static void look_at_others(void)
+{
+    const struct lab *lab = lab_running();
+    for (int i = 0; lab->servers && i < lab->count; i++) {
+        const struct server *server = &lab->servers[i];
+        const void *made[LAYOUT_ROOTS];
+        if (!server->group) {
+            continue; /* the run has ended while it was set up */
+        }
+        find_made(server, made);
+        if (now.is_over || now.lives[i] != server->life ||
+            memcmp(made, now.seen[i].made, sizeof(made)) != 0) {
+            look(i, NULL);
+        }
+    }
+}
+
+/* ---- Hooks ---------------------------------------------------------------*/
+
+static void on_pause(enum sim_pause why)
+{
+    if (!is_recording() || sim_server() >= lab_running()->count) {
+        return;
+    }
+    struct trail *trail = trail_here();
+    close_store(trail);
+    look(sim_server(), trail);
+    if (why != SIM_YIELDS) {
+        end_step(trail, false);
+        look_at_others();
+    }
+    now.running = NULL;
+}
+
+static void add_start(struct trail *trail, uintptr_t pc)
+{
+    size_t at = trail->start_count;
+    while (at > 0 && trail->starts[at - 1] != pc) {
+        at--;
+    }
+    if (at == 0 && trail->start_count < STARTS_MAX) {
+        trail->starts[trail->start_count++] = pc;
+    }
+    trail->is_inside = true;
+}
+
+static void open_store(const struct trail *trail, uintptr_t pc,
+                       const void *address, size_t size)
+{
+    struct store *store = &now.store;
+    *store = (struct store){address, size, {pc}, 1, 0};
+    for (size_t depth = trail->depth <= CALLERS_MAX ? trail->depth : 0;
+         depth > 0 && store->frame_count < JOURNAL_FRAMES_MAX; depth--) {
+        store->frames[store->frame_count++] = trail->callers[depth - 1];
+    }
+}
+
+/* The callers are followed from the start, for the threads that are still in
+ * them when the recording begins. */
+static void follow_calls(struct trail *trail, enum sim_move move, uintptr_t pc)
+{
+    if (move == SIM_CALLS && trail->depth++ < CALLERS_MAX) {
+        trail->callers[trail->depth - 1] = pc;
+    } else if (move == SIM_RETURNS && trail->depth > 0 &&
+               --trail->depth < CALLERS_MAX) {
+        trail->last = trail->callers[trail->depth] - 1;
+    }
+}
+
+static void on_move(enum sim_move move, uintptr_t pc, const void *address,
+                    size_t size)
+{
+    bool records = is_recording() && sim_server() < lab_running()->count;
+    if (!records) {
+        if (!now.is_over && move >= SIM_CALLS) {
+            struct trail *trail = trail_here();
+            follow_calls(trail, move, pc);
+            trail->resumed = trail->depth;
+            trail->began = 0;
+            now.running = NULL;
+        }
+        return;
+    }
+    struct trail *trail = trail_here();
+    /* To copy a struct, the code reports the store and then the load. */
+    if (move != SIM_LOADS) {
+        close_store(trail);
+    }
+    if (move == SIM_BRANCHES || !trail->is_inside) {
+        add_start(trail, move == SIM_BRANCHES ? pc : pc - 1);
+    }
+    now.block = move == SIM_BRANCHES ? pc : now.block;
+    trail->last = pc;
+    follow_calls(trail, move, pc);
+    if (trail->depth < trail->resumed) {
+        trail->resumed = trail->depth;
+        add_start(trail, trail->last + 1);
+    }
+    if (move == SIM_STORES && shadow_covers(sim_server(), address)) {
+        open_store(trail, pc, address, size);
+    }
+}
+
+/* ---- Events --------------------------------------------------------------*/
+
+/* A long message keeps both of its ends, since a list lies between them. */
+static uint32_t text_of_message(const struct labrpc_event *rpc)
+{
+    enum { HEAD = 150, TAIL = 60 };
+    char *text = now.plan.with_messages ? labrpc_print(rpc) : NULL;
+    size_t size = text ? strlen(text) : 0;
+    if (size > HEAD + TAIL + 3) {
+        memcpy(text + HEAD, "...", 3);
+        memmove(text + HEAD + 3, text + size - TAIL, TAIL + 1);
+    }
+    uint32_t number = text ? emit_text(text) : 0;
+    free(text);
+    return number;
+}
+
+static void hear_rpc(const struct labrpc_event *rpc)
+{
+    bool on_server = sim_server() >= 0 && sim_server() < lab_running()->count;
+    if (rpc->what == LABRPC_SENT) {
+        uint32_t method = emit_text(rpc->method), text = text_of_message(rpc);
+        emit_time(sim_now());
+        EMIT(JOURNAL_SENT, rpc->call, (uint32_t)rpc->from, (uint32_t)rpc->to,
+             method, text);
+        if (on_server) {
+            trail_here()->sent = rpc->call;
+        }
+    } else if (rpc->what == LABRPC_ANSWERED) {
+        uint32_t text = text_of_message(rpc);
+        EMIT(JOURNAL_REPLY, rpc->call, text);
+        if (on_server && trail_here()->call == 0) {
+            trail_here()->call = rpc->call;
+            trail_here()->serves = true;
+        }
+    } else if (rpc->what == LABRPC_RETURNED) {
+        EMIT(JOURNAL_RETURN, rpc->call);
+    }
+}
+
+static void hear_start(const struct event *event)
+{
+    const struct event_call *call = &event->call;
+    if (strcmp(call->function, "raft_start") != 0) {
+        return;
+    }
+    uint64_t command = leaf_value_command(call->value);
+    if (event->kind == EVENT_RETURN && call->yes && is_recording()) {
+        EMIT(JOURNAL_COMMAND, command, call->term);
+    }
+}
+
+static void finish(void)
+{
+    struct trail *trail = now.running;
+    if (trail && !lab_running()->body_done) {
+        close_store(trail);
+        look(trail->server, trail);
+        end_step(trail, true);
+    }
+    now.is_over = true;
+    now.store.address = NULL;
+    look_at_others();
+    emit_time(now.end);
+    emit_close(sim_probe_offset(now.block));
+}
+
+static void hear(void *context, const struct event *event)
+{
+    (void)context;
+    if (now.is_over) {
+        return;
+    }
+    if (event->kind == EVENT_END || event->kind == EVENT_FAIL ||
+        lab_running()->body_done) {
+        now.end = event->at;
+        sim_probe_call(finish);
+    } else if (event->kind == EVENT_CALL || event->kind == EVENT_RETURN) {
+        hear_start(event);
+    } else if (event->kind == EVENT_RPC && is_recording()) {
+        hear_rpc(event->rpc);
+    }
+}
+
+void recorder_begin(const struct recorder_plan *plan, int fd)
+{
+    now.plan = *plan;
+    emit_open(fd);
+    shadow_begin(plan->layout, changed);
+    observe(hear, NULL);
+    if (plan->first_step != UINT64_MAX) {
+        sim_probe_set(
+            (struct sim_probe){on_pause, plan->with_lines ? on_move : NULL});
+    }
+}

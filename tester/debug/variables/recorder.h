@@ -1,0 +1,20 @@
+/* recorder.h - records a run's variables as a journal (format.h).
+ * Layer: tester/debug/variables, internal; in the process of the run. */
+#ifndef TESTER_DEBUG_VARIABLES_RECORDER_H
+#define TESTER_DEBUG_VARIABLES_RECORDER_H
+
+#include "tester/cluster/harness/roles.h"
+#include "tester/debug/variables/layout.h"
+
+struct recorder_plan {
+    const struct layout *layout;   /* borrowed until the process ends */
+    enum role roles[LAYOUT_ROOTS]; /* of its roots; 0: not recorded */
+    uint64_t first_step; /* of the scheduler; UINT64_MAX: only final values */
+    bool with_lines;     /* the plug-in is instrumented for that */
+    bool with_messages;  /* print each request and reply */
+};
+
+/* Call it once, before lab_test_run(). */
+void recorder_begin(const struct recorder_plan *plan, int fd);
+
+#endif

@@ -1,0 +1,405 @@
+/* variables.c - repeats a run to record the solution's own variables.
+ * Layer: tester/debug/variables. See variables.h. */
+#include "tester/debug/variables/variables.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tester/debug/variables/leaf_value.h"
+#include "tester/debug/variables/recorder.h"
+#include "tester/run/cage/cage.h"
+#include "tester/run/intake/names.h"
+#include "tester/run/process/runner_child.h"
+#include "tester/run/setup/building.h"
+#include "tester/run/setup/from_source.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/util/text.h"
+
+enum {
+    READER_CPU_S = 5,
+    RUN_CPU_S = 20,
+    SOURCE_BYTES_MAX = 1 << 20,
+    /* Scheduling steps: those that are recorded at the end of a run, and the
+     * most of a run that is repeated at all. */
+    RECORDED_STEPS = 150000,
+    HISTORY_STEPS = 3000000,
+    REPEATED_STEPS = 10000000,
+};
+
+static const char
+    stripped[] = "your variables cannot be shown, because the plug-in has no "
+                 "debug information; compile it with -g, and do not strip it",
+    no_struct[] = "your variables cannot be shown, because the debug "
+                  "information does not define the struct that your make "
+                  "function returns",
+    too_long[] = "your variables are not shown, because they are too many or "
+                 "the run is too long to record",
+    differs[] = "your variables are not shown, because the run changed when "
+                "it was repeated; does the code read uninitialized memory?",
+    damaged[] = "your variables are not shown, because their recording is "
+                "damaged or too large",
+    compiled[] = "lines are not shown for a compiled plug-in; give --impl the "
+                 "sources, or add --lines-impl",
+    no_lines[] = "lines are not shown, because the build that reports them did "
+                 "not repeat this run exactly",
+    racing[] = "lines are not shown for a run with --race";
+
+/* ---- The solution --------------------------------------------------------*/
+
+struct recordable recordable_of(const struct options *options,
+                                const struct implementation *impl)
+{
+    /* The heaps of a sanitizer do not tell how large their blocks are. */
+    bool may = options->impl && !options->graded && !options->real &&
+               !CAGE_SANITIZED && !implementation_is_reference(impl);
+    return (struct recordable){.options = options, .impl = may ? impl : NULL};
+}
+
+void recordable_close(struct recordable *solution)
+{
+    if (solution->lined.path) {
+        implementation_close(&solution->lined);
+    }
+}
+
+static struct sim_plugin *plugin_of(const struct implementation *impl)
+{
+    return impl->service ? impl->service : impl->raft;
+}
+
+/* It needs no probe, since a run that cannot load it has another hash. */
+static void prepare_lines(struct recordable *solution)
+{
+    struct options options = *solution->options;
+    char *scratch = NULL, *path = NULL;
+    solution->is_prepared = true;
+    options.impl = options.lines_impl ? options.lines_impl : options.impl;
+    options.lines = true;
+    if (from_source_applies(options.impl)) {
+        path = from_source_build(&options, &scratch);
+    } else if (options.lines_impl) {
+        path = lab_xstrdup(options.lines_impl);
+    }
+    if (path && implementation_open_unprobed(path, false, &solution->lined)) {
+        solution->lined.scratch = scratch;
+    } else {
+        from_source_remove(scratch);
+    }
+    free(path);
+}
+
+/* ---- Caged processes -----------------------------------------------------*/
+
+/* What one process is asked, and what it has answered. */
+struct errand {
+    const struct sim_plugin *plugin;
+    const char *makers[LAYOUT_ROOTS];
+    uint32_t block;
+    struct recorder_plan plan;
+
+    uint64_t hash;
+    bool was_stopped;
+    struct bytes output;
+};
+
+static bool has_ended(const struct runner_job *job,
+                      const struct verdict *verdict, void *context)
+{
+    struct errand *errand = context;
+    (void)job;
+    errand->hash = verdict->run.hash;
+    errand->was_stopped = verdict->kind == VERDICT_NOT_JUDGED ||
+                          verdict->kind == VERDICT_MEMORY ||
+                          verdict->kind == VERDICT_LIVELOCK;
+    return true;
+}
+
+/* Run a child, and keep what it writes to RUNNER_TRACE_FD. */
+static void run_errand(struct errand *errand, struct runner_options options,
+                       struct runner_job job)
+{
+    struct stat about;
+    FILE *file = tmpfile();
+    options.parallel = 1;
+    options.unexplained = true;
+    options.trace_bytes = JOURNAL_BYTES_MAX;
+    options.stop = interrupt_watch();
+    job.run.trace_fd = 0;
+    job.run.tape_fd = file ? fileno(file) : 0;
+    errand->output = (struct bytes){NULL, 0};
+    errand->was_stopped = true;
+    if (file && runner_run(&options, &job, 1, has_ended, errand) == LAB_OK &&
+        fstat(fileno(file), &about) == 0 &&
+        about.st_size <= JOURNAL_BYTES_MAX) {
+        void *data = lab_xmalloc((size_t)about.st_size + 1);
+        ssize_t size = pread(fileno(file), data, (size_t)about.st_size, 0);
+        errand->output = bytes_of(data, size > 0 ? (size_t)size : 0);
+    }
+    if (file) {
+        fclose(file);
+    }
+}
+
+static void read_debug_information(const struct runner_job *job,
+                                   struct verdict *verdict, void *context)
+{
+    const struct errand *errand = context;
+    size_t bytes, size = sizeof(struct layout);
+    const void *file = sim_plugin_file(errand->plugin, &bytes);
+    (void)job;
+    close(RUNNER_VERDICT_FD);
+    cage_enter(CAGE_OF_READER);
+    cage_close_door();
+    void *answer =
+        lab_xcalloc(1, errand->block ? sizeof(struct code_map) : size);
+    if (errand->block) {
+        struct code_map *map = answer;
+        code_map_read(map, file, bytes, errand->block);
+        size = (size_t)((char *)&map->rows[map->row_count] - (char *)map);
+    } else {
+        layout_read(answer, file, bytes, errand->makers);
+    }
+    bool written = write(RUNNER_TRACE_FD, answer, size) == (ssize_t)size;
+    verdict->kind = written ? VERDICT_PASS : VERDICT_INTERNAL;
+    free(answer);
+}
+
+/* Returns `size` bytes for the caller to free, with zeros for what is missing.
+ */
+static void *ask_reader(struct errand *errand, size_t size)
+{
+    void *answer = lab_xcalloc(1, size);
+    run_errand(errand,
+               (struct runner_options){.child = read_debug_information,
+                                       .limit_s = READER_CPU_S},
+               (struct runner_job){.test = NULL});
+    if (errand->output.size > 0 && errand->output.size <= size) {
+        memcpy(answer, errand->output.data, errand->output.size);
+    }
+    bytes_free(&errand->output);
+    return answer;
+}
+
+static void record(const struct runner_job *job, struct verdict *verdict,
+                   void *context)
+{
+    const struct errand *errand = context;
+    struct lab_run run = job->run;
+    close(RUNNER_VERDICT_FD);
+    run.tape_fd = 0;
+    recorder_begin(&errand->plan, RUNNER_TRACE_FD);
+    lab_test_run(job->test, &run, verdict);
+}
+
+/* ---- Attempts ------------------------------------------------------------*/
+
+/* Choose the roots: the roles in a test that the solution itself has. */
+static void choose_roles(enum role roles[LAYOUT_ROOTS],
+                         const struct lab_test *test, unsigned own)
+{
+    unsigned services = test->groups ? 0 : test->service;
+    int count = ROOT_RAFT + 1;
+    for (const struct lab_groups *at = test->groups; at && at->count > 0;
+         at++) {
+        services |= at->role;
+    }
+    roles[ROOT_RAFT] = role_has_raft(test->service) ? own & ROLE_RAFT : 0;
+    for (unsigned role = 1; role <= services && count < LAYOUT_ROOTS;
+         role <<= 1) {
+        if (role & services & own & SERVICE_ROLES) {
+            roles[count++] = role;
+        }
+    }
+}
+
+static const char *maker_of(enum role role)
+{
+    if (role == 0 || role == ROLE_RAFT) {
+        return role ? "raft_make" : NULL;
+    }
+    const char *maker = role_function(role, SLOT(kv_make));
+    return maker ? maker : role_function(role, SLOT(rsm_make));
+}
+
+/* NULL: the test runs no server of the solution, or the note says why its
+ * variables are not known. */
+static struct layout *layout_for(struct variables *variables,
+                                 const struct implementation *impl,
+                                 const enum role roles[LAYOUT_ROOTS])
+{
+    struct errand errand = {.plugin = plugin_of(impl)};
+    bool has_maker = false, has_root = false;
+    for (int i = 0; i < LAYOUT_ROOTS; i++) {
+        errand.makers[i] = maker_of(roles[i]);
+        has_maker |= errand.makers[i] != NULL;
+    }
+    if (!has_maker) {
+        return NULL;
+    }
+    struct layout *layout = ask_reader(&errand, sizeof(*layout));
+    for (int i = 0; i < LAYOUT_ROOTS; i++) {
+        has_root |= layout->roots[i] != 0;
+    }
+    if (!has_root) {
+        variables->note = layout->has_debug_information ? no_struct : stripped;
+        free(layout);
+        return NULL;
+    }
+    return layout;
+}
+
+/* False: the note says why there is no journal. */
+static bool attempt(struct variables *variables, struct recorder_plan plan,
+                    struct runner_job job, uint64_t hash)
+{
+    struct errand errand = {.plan = plan};
+    job.run.explore = job.run.situations = false;
+    run_errand(&errand,
+               (struct runner_options){.child = record,
+                                       .limit_s = RUN_CPU_S,
+                                       .copies = lab_test_copies(job.test)},
+               job);
+    variables->note = errand.was_stopped    ? too_long
+                      : errand.hash != hash ? differs
+                                            : NULL;
+    journal_free(&variables->journal);
+    if (!variables->note && !journal_read(&variables->journal, errand.output)) {
+        variables->note = damaged;
+    }
+    bytes_free(&errand.output);
+    return !variables->note;
+}
+
+/* Filled memory tells which values were never set. But it changes the run of
+ * code that reads such a value, which then gets a second attempt. */
+static bool take_with(struct variables *variables,
+                      const struct implementation *impl,
+                      struct recorder_plan plan, struct runner_job job,
+                      uint64_t hash)
+{
+    struct layout *layout = layout_for(variables, impl, plan.roles);
+    plan.layout = layout;
+    job.run.fill = UNSET_BYTE;
+    bool taken = layout && attempt(variables, plan, job, hash);
+    if (layout && variables->note == differs) {
+        job.run.fill = 0;
+        taken = attempt(variables, plan, job, hash);
+    }
+    free(layout);
+    return taken;
+}
+
+static bool take_with_lines(struct variables *variables,
+                            struct recordable *solution,
+                            struct recorder_plan plan, struct runner_job job,
+                            uint64_t hash)
+{
+    const struct implementation *lined = &solution->lined;
+    struct sim_plugin *plain = plugin_of(solution->impl);
+    if (!solution->is_prepared) {
+        prepare_lines(solution);
+    }
+    if (!lined->path || lined->roles != solution->impl->roles) {
+        return false;
+    }
+    job.run.impl = job.run.impl == plain ? plugin_of(lined) : job.run.impl;
+    job.run.service =
+        job.run.service == plain ? plugin_of(lined) : job.run.service;
+    plan.with_lines = true;
+    if (!take_with(variables, lined, plan, job, hash)) {
+        return false;
+    }
+    struct errand errand = {.plugin = plugin_of(lined),
+                            .block = variables->journal.block};
+    if (errand.block == 0) {
+        variables->note = compiled;
+        return true;
+    }
+    variables->code = ask_reader(&errand, sizeof(*variables->code));
+    code_map_check(variables->code);
+    return true;
+}
+
+/* The solution's author chooses the paths in its debug information. So sources
+ * that raftlab has compiled are taken from the submission, by their names. */
+static void read_sources(struct variables *variables,
+                         const struct options *options)
+{
+    struct submission submission = {.refusal = ""};
+    const struct code_map *code = variables->code;
+    const char *path =
+        options->lines_impl ? options->lines_impl : options->impl;
+    bool is_ours = from_source_applies(path);
+    if (is_ours) {
+        submission_read(&submission, path, &(struct assignment){0});
+    }
+    for (uint16_t i = 0; i < code->file_count; i++) {
+        struct bytes content = {NULL, 0};
+        for (size_t k = 0; k < submission.files.count; k++) {
+            const struct file *file = &submission.files.at[k];
+            if (!content.data && text_ends_with(code->files[i], file->name)) {
+                content = bytes_copy(file->content);
+            }
+        }
+        if (content.data ||
+            (!is_ours && name_is_source(code->files[i]) &&
+             file_read(code->files[i], SOURCE_BYTES_MAX, &content))) {
+            variables->sources[i] =
+                text_of("%.*s", (int)content.size, (const char *)content.data);
+        }
+        bytes_free(&content);
+    }
+    submission_free(&submission);
+}
+
+void variables_take(struct variables *variables, struct recordable *solution,
+                    struct runner_job job, uint64_t hash, uint64_t steps,
+                    enum want want)
+{
+    const struct options *options = solution->options;
+    uint64_t most = want == WANT_HISTORY ? HISTORY_STEPS : RECORDED_STEPS;
+    struct recorder_plan plan = {
+        .first_step = want == WANT_FINAL ? UINT64_MAX
+                      : steps > most     ? steps - most
+                                         : 0,
+        .with_messages = want == WANT_STEPS,
+    };
+    *variables = (struct variables){.servers = job.test->servers,
+                                    .is_cut = plan.first_step > 0};
+    if (!solution->impl) {
+        return;
+    }
+    choose_roles(plan.roles, job.test, solution->impl->roles);
+    if (steps > REPEATED_STEPS) {
+        variables->note = too_long;
+        return;
+    }
+    if (want != WANT_FINAL && !job.run.race &&
+        take_with_lines(variables, solution, plan, job, hash)) {
+        if (variables->code && want == WANT_STEPS) {
+            read_sources(variables, options);
+        }
+    } else if (take_with(variables, solution->impl, plan, job, hash) &&
+               want != WANT_FINAL) {
+        variables->note =
+            job.run.race ? racing
+            : options->lines_impl || from_source_applies(options->impl)
+                ? no_lines
+                : compiled;
+    }
+    if (*interrupt_watch()) {
+        variables->note = NULL;
+    }
+}
+
+void variables_free(struct variables *variables)
+{
+    journal_free(&variables->journal);
+    free(variables->code);
+    for (size_t i = 0; i < CODE_FILES; i++) {
+        free(variables->sources[i]);
+    }
+    *variables = (struct variables){.note = NULL};
+}

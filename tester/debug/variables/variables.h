@@ -1,0 +1,47 @@
+/* variables.h - a run in the solution's own variables: docs/variables.md.
+ * Layer: tester/debug/variables. Not on a fiber, and not thread-safe.
+ *
+ *     struct recordable solution = recordable_of(options, impl);
+ *     variables_take(&variables, &solution, job, hash, steps, WANT_STEPS);
+ *     variables_print_steps(&variables, stdout);
+ *
+ * The run is repeated in the cage. Whatever goes wrong with that, the only
+ * consequence is that less is shown. */
+#ifndef TESTER_DEBUG_VARIABLES_VARIABLES_H
+#define TESTER_DEBUG_VARIABLES_VARIABLES_H
+
+#include "tester/debug/variables/views.h"
+#include "tester/run/process/runner.h"
+#include "tester/run/setup/implementation.h"
+
+/* A solution whose runs may be recorded. It borrows options and impl. */
+struct recordable {
+    const struct options *options;
+    const struct implementation *impl; /* NULL: nothing may be recorded */
+    bool is_prepared;            /* its instrumented build was asked for, */
+    struct implementation lined; /* which is this; path NULL: there is none */
+};
+
+/* Nothing may be recorded in a grade, whose tests may be hidden, or of a
+ * reference solution. This does no work yet. */
+struct recordable recordable_of(const struct options *options,
+                                const struct implementation *impl);
+void recordable_close(struct recordable *solution);
+
+enum want {
+    WANT_FINAL,   /* the final values */
+    WANT_WRITES,  /* also the steps and their writes, with lines if possible */
+    WANT_STEPS,   /* also messages and sources */
+    WANT_HISTORY, /* as WANT_WRITES, but further back in a long run */
+};
+
+/* Repeat a job whose run has ended with this hash after so many scheduling
+ * steps, and wait for it. All but WANT_FINAL compile the solution the first
+ * time. If nothing may be recorded, the result has neither a note nor values.
+ * Free it in any case. */
+void variables_take(struct variables *variables, struct recordable *solution,
+                    struct runner_job job, uint64_t hash, uint64_t steps,
+                    enum want want);
+void variables_free(struct variables *variables);
+
+#endif

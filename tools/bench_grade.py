@@ -178,6 +178,36 @@ def seeds() -> Figures:
             "peak_mib": many.peak_mib}
 
 
+def cost_of_variables(test: str, patch: str) -> Figures:
+    """A stripped plug-in is not recorded, so the difference is an upper bound."""
+    source, plain, bare = (Path(name).resolve() for name in ("bug.c", "bug.so", "bare.so"))
+    output("patch", "-so", source, COMPACT, next(ROOT.glob(f"tests/mutants/student/{patch}-*")))
+    output("cc", *output(NEW, "flags").split(), "-w", "-o", plain, source)
+    output("strip", "-o", bare, plain)
+    commands: dict[str, list[Word]] = {
+        "test": ["test", test],
+        "history": ["why", test, "--seed", "1", "--var", "role", "--lines-impl", source]}
+    figures = {}
+    for name, command in commands.items():
+        without = Run(NEW, *command[:6], "--impl", bare)
+        recorded = Run(NEW, *command, "--impl", plain)
+        without.has_ended(0)
+        recorded.has_ended(0)
+        if recorded.status != 1 or "LAB_FOLLOWER" not in recorded.log() or \
+                "not shown" in recorded.log():
+            sys.exit(f"{recorded.log()}\nbench: no variables of a failure were shown")
+        figures[f"{name}_more_cpu_s"] = recorded.cpu_s - without.cpu_s
+    return figures
+
+
+def failure() -> Figures:
+    return cost_of_variables("TestBackup2B", "14")
+
+
+def long_failure() -> Figures:
+    return cost_of_variables("TestFigure8Unreliable2C", "15")
+
+
 def tree_kib(pid: str) -> int:
     """The memory of a process and its descendants; a shared page counts once."""
     folder = Path(f"/proc/{pid}")
@@ -213,7 +243,7 @@ def rubric(lab: str) -> Figures:
 
 def main() -> None:
     rows = {row.__name__: row for row in
-            (classic, default, service, polling, home, budget, seeds)}
+            (classic, default, service, polling, home, budget, seeds, failure, long_failure)}
     known = {"grade": list(rows), "rubrics": list(LAYERS)}
     if len(sys.argv) < 3 or sys.argv[1] not in known or \
             not set(sys.argv[3:]) <= set(known[sys.argv[1]]):

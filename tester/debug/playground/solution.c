@@ -79,3 +79,26 @@ bool solution_open(const struct options *options, const struct digest *stamp,
     free(plugin);
     return opened;
 }
+
+void solution_variables(const struct options *options,
+                        const struct implementation *impl,
+                        struct runner_job job, const struct verdict *verdict,
+                        struct variables *variables)
+{
+    struct options cached = *options, build = to_build(options);
+    struct recordable solution = recordable_of(&cached, impl);
+    /* It lies beside the plug-in, and is removed with that. */
+    char *lined = text_of("%s.lines.so", impl->path);
+    build.output_path = lined;
+    build.lines = true;
+    if (solution.impl && from_source_applies(options->impl) &&
+        (access(lined, F_OK) == 0 || building_run(&build) == STATUS_PASSED)) {
+        cached.lines_impl = lined;
+    }
+    if (!verdict_is_costly(verdict->kind)) {
+        variables_take(variables, &solution, job, verdict->run.hash,
+                       verdict->run.steps, WANT_WRITES);
+    }
+    recordable_close(&solution);
+    free(lined);
+}

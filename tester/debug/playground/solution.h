@@ -4,6 +4,7 @@
 #ifndef TESTER_DEBUG_PLAYGROUND_SOLUTION_H
 #define TESTER_DEBUG_PLAYGROUND_SOLUTION_H
 
+#include "tester/debug/variables/variables.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/util/seal.h"
 
@@ -16,5 +17,13 @@ struct digest solution_stamp(const struct options *options);
  * compiler's messages, has been printed to standard error. */
 bool solution_open(const struct options *options, const struct digest *stamp,
                    const char *cache, struct implementation *impl);
+
+/* Record the variables of a job that has ended with this verdict, as
+ * variables_take() does. The build that reports lines is cached, too. A run
+ * that had to be stopped leaves *variables as it is. */
+void solution_variables(const struct options *options,
+                        const struct implementation *impl,
+                        struct runner_job job, const struct verdict *verdict,
+                        struct variables *variables);
 
 #endif

@@ -55,7 +55,7 @@ static void write_text(const char *name, const char *text, FILE *to)
 }
 
 static void write_picture(const struct options *options, struct tape *tape,
-                          FILE *to)
+                          const struct variables *variables, FILE *to)
 {
     char again[PATH_MAX] = "";
     FILE *command = fmemopen(again, sizeof(again) - 1, "w");
@@ -64,6 +64,7 @@ static void write_picture(const struct options *options, struct tape *tape,
         fclose(command);
     }
     struct page page = picture_page(tape, again, options);
+    page.whole.variables = variables;
     putc(',', to);
     page_write_runs(&page, to);
 }
@@ -104,7 +105,10 @@ static void play(const struct options *options,
         fprintf(to, ",\"hash\":\"%016" PRIx64 "\"", verdict.run.hash);
         write_text("output", verdict.output, to);
         write_cause(job, &verdict, to);
-        write_picture(options, tape, to);
+        struct variables variables = {.note = NULL};
+        solution_variables(options, impl, job, &verdict, &variables);
+        write_picture(options, tape, &variables, to);
+        variables_free(&variables);
         tape_close(tape);
     } else {
         complain("the run could not be recorded: %s", strerror(errno));

@@ -13,7 +13,9 @@
 #include "tester/util/text.h"
 
 enum {
-    STEPS_SHOWN = 6,
+    /* A cluster that is stuck repeats about six kinds of steps, and the one
+     * that matters often comes just before them. */
+    STEPS_SHOWN = 9,
     CHANGES_SHOWN = 12, /* of one step */
     LINES_SHOWN = 40,
     SOURCE_WIDTH = 110,

@@ -21,7 +21,7 @@
 #include "tester/run/process/runner.h"
 #include "tester/run/setup/from_source.h"
 #include "tester/run/setup/interrupt.h"
-#include "tester/util/files.h"
+#include "tester/util/hash.h"
 #include "tester/util/program_path.h"
 #include "tester/util/shell_limits.h"
 
@@ -272,17 +272,12 @@ const char *implementation_path(const struct implementation *impl,
     return impl->full_path && test->voters ? impl->full_path : impl->path;
 }
 
-static bool is_copy_of(const struct sim_plugin *plugin, const char *name)
+static bool is_copy_of(const struct hash *plugin, const char *name)
 {
-    size_t size;
-    const void *file = sim_plugin_file(plugin, &size);
     bool is_copy = false;
     for (int race = 0; race < 2 && !is_copy; race++) {
-        struct bytes reference = {NULL, 0};
         char *path = reference_path(name, race);
-        is_copy = file_read(path, size, &reference) &&
-                  bytes_equal(reference, bytes_of(file, size));
-        bytes_free(&reference);
+        is_copy = strcmp(hash_file_or_empty(path).text, plugin->text) == 0;
         free(path);
     }
     return is_copy;
@@ -290,12 +285,12 @@ static bool is_copy_of(const struct sim_plugin *plugin, const char *name)
 
 bool implementation_is_reference(const struct implementation *impl)
 {
-    const struct sim_plugin *plugin =
-        impl->service ? impl->service : impl->raft;
-    bool is_reference = is_copy_of(plugin, "fullraft");
-    for (unsigned role = 1; role <= ROLE_SHARDKV; role <<= 1) {
-        is_reference |= (impl->roles & role) &&
-                        is_copy_of(plugin, role_info(role)->reference);
+    struct hash plugin;
+    bool is_reference =
+        !hash_file(impl->path, &plugin) || is_copy_of(&plugin, "fullraft");
+    for (unsigned role = 1; role <= impl->roles && !is_reference; role <<= 1) {
+        is_reference = (impl->roles & role) &&
+                       is_copy_of(&plugin, role_info(role)->reference);
     }
     return is_reference;
 }

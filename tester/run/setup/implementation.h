@@ -36,7 +36,7 @@ bool implementation_open_unprobed(const char *path, bool race,
 void implementation_close(struct implementation *impl);
 
 /* Is the plug-in under test one of the references beside this program, or a
- * copy of one? Blocks on the disk. */
+ * copy of one? In doubt it is. Blocks on the disk. */
 bool implementation_is_reference(const struct implementation *impl);
 
 /* Does the implementation have all that the test needs? False: a line says what

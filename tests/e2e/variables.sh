@@ -1,0 +1,126 @@
+#!/usr/bin/env bash
+# A failure in the solution's own variables (docs/variables.md): the three views and the
+# data of pictures are right, and nothing is shown that must not be, or that another run
+# has produced. Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+root=$PWD
+cd "$scratch" || exit 2
+
+# The leader does not count itself, and has members of many kinds. MODE is for builds
+# that misbehave while they are recorded, when descriptor 4 is their journal.
+sed -e 's|int stored = 1; /\* here \*/|int stored = 0; /* \x1b[31m */|' \
+    -e 's|^#include <time.h>|&\n#include <string.h>\n#include <unistd.h>\nstatic int starts;|' \
+    -e 's|^    int votes;|& unsigned odd : 3; char *motto; struct raft *self; int *unset, *freed; long spare[500];|' \
+    -e 's|^    restore(rf);|& rf->odd = 5; rf->self = rf; rf->motto = strdup("</script>"); rf->spare[2] = -7;\
+    rf->unset = malloc(8); rf->unset[1] = 3; rf->freed = malloc(8); free(rf->freed);\
+#if MODE == 1\
+    if (write(4, "", 0) == 0) usleep(1);\
+#elif MODE == 2\
+    (void)!write(4, "\\1\\5\\33[31m\\6", 8);\
+#endif|' \
+    -e 's|^        log_append(rf, rf->saved.current_term, command);|& starts++;|' \
+    "$root/tests/plugins/compact/raft.c" >bug.c
+line_of() { grep -nF -m 1 -- "$1" bug.c | cut -d : -f 1; }
+# build <plug-in> <option of raftlab flags> <options of the compiler...>
+build() {
+    # shellcheck disable=SC2046,SC2086 # the flags are words
+    "${CC:-cc}" $("$lab" flags $2) -w "${@:3}" -o "$1" bug.c
+}
+# lacks <regular expression>: the last command has not shown this.
+lacks() {
+    ! grep -qE -- "$1" "$out"
+    fact "and not '$1'" $?
+}
+data_of() { sed -n '/^<script id="data"/,/^<\/script>/p' "$1" | sed '1d; $d' >"$1.json"; }
+build plain.so '' && build lines.so --lines || exit 2
+failing=(TestFailAgree2B --seed 1)
+why=(why "${failing[@]}" --seconds 1 --impl ./plain.so)
+
+# ---- The final variables
+shows 1 '^  your variables at [0-9.]+ s:$' test TestFailAgree2B TestRejoin2B --impl ./plain.so
+has '^    commit_index +1 +1 +1$'
+has '^    saved\.log\[\]\.command +c1( c2)? +c1( c2)? +c1( c2)?$'
+has '^    role .*LAB_LEADER'
+has '^    peers\[\]\.match_index .* 2'
+[ "$(grep -c 'your variables' "$out")" = 1 ] && [ "$(grep -c '^fail ' "$out")" = 2 ] &&
+    [ "$(sed -n '/your variables/,/^$/p' "$out" | wc -l)" -le 25 ]
+fact "only the first failure has them, in 25 lines at most" $?
+shows 0 '^1 passed' test TestInitialElection2A --impl ./plain.so
+lacks variables
+
+# ---- Steps
+shows 1 '^the last different steps' "${why[@]}" --lines-impl ./lines.so
+has '^  odd +5 +5 +5$'
+has '^  motto +"</script>" '
+has '^  unset\[\] +\(unset\) 3 '
+has '^  freed +\(freed\) '
+has '^  spare\[\] +0 0 -7 +0 0 -7 '
+has '^  starts .*2'
+lacks '^  (self|record_unit|config)'
+has "^ +$(line_of 'int stored = 0;')  int stored = 0; /\* \?\[31m"
+lacks $'\033'
+lacks "^ +$(line_of 'rf->role = LAB_FOLLOWER;')  "
+has 'continues after the reply to its Raft.AppendEntries from server'
+has '^    reply: +\{"term":1,"success":true'
+has "^    changed election_at_ms: [0-9]+ -> [0-9]+ \(bug.c:$(line_of 'rf->election_at_ms =')\)"
+shows 1 'the last different steps' "${why[@]}" --server 2
+has '^lines are not shown for a compiled plug-in'
+has '^    changed peers\[1\].match_index: 1 -> 2$'
+lacks '^  at .* s, server[01]/|^    ran '
+
+# ---- The history of a variable, with each compiler
+for compiler in gcc clang; do
+    needs $compiler "lines with $compiler" 3 || continue
+    CC=$compiler shows 1 "commit_index: 0 -> 1 +bug.c:$(line_of 'rf->commit_index = n;') in advance_commit_index, called at" \
+        why "${failing[@]}" --impl bug.c --var commit_index
+    has "server./Raft.AppendEntries +commit_index: 0 -> 1 +bug.c:$(line_of 'rf->commit_index = commit;') in "
+    [ "$(grep -c 'commit_index: ' "$out")" = 6 ]
+    fact "and each server has its first value and one change" $?
+done
+shows 1 'saved.log\[0\].term: 1' "${why[@]}" --var 'log[0]' --server 1
+lacks 'log\[1\]|server[02]'
+shows 0 'saved.current_term: [0-9]+ -> \(gone\) +the server has stopped' \
+    why TestPersist12C --seed 1 --impl "$root/build/plain/compact.so" --var current_term
+shows 2 "no such variable; they have .*commit_index" "${why[@]}" --var commit
+shows 2 'has the servers 0 to 2' "${why[@]}" --var role --server 3
+
+# ---- Only what is known to be of this run
+strip -o bare.so plain.so
+shows 1 'the plug-in has no debug information' test "${failing[@]}" --impl ./bare.so
+first=$(grep '^fail ' "$out" | awk '{ print $NF }')
+build shy.so '' -DMODE=1 && build shy-lines.so --lines -DMODE=1 && build forger.so '' -DMODE=2
+shows 1 'the run changed when it was repeated' test "${failing[@]}" --impl ./shy.so
+lacks 'commit_index +[0-9]'
+shows 1 'did not repeat this run exactly' "${why[@]}" --lines-impl ./shy-lines.so --var commit_index
+has 'commit_index: 0 -> 1$'
+shows 1 'their recording is damaged' test "${failing[@]}" --impl ./forger.so
+has "^fail .* $first\$"
+lacks $'\033'
+
+# ---- Neither references nor grades
+shows 2 'only your own servers' why "${failing[@]}" --var role
+cp "$root/build/plain/raft.so" copy.so
+shows 2 'only your own servers' why "${failing[@]}" --var role --impl ./copy.so
+"$root/tests/stages/cut.sh" kvraft "$("$root/tests/stages/cut.sh" kvraft | tail -n 1 | awk '{ print $NF }')" >kv.c
+shows 2 'they have ' why TestBasic3A --seed 1 --impl kv.c --var @
+lacks 'commit_index|voted_for|service\.'
+shows 1 'TestFailAgree2B' grade TestFailAgree2B --impl ./plain.so --seeds 1 --no-judge --explain graded
+lacks 'your variables'
+ls graded/*.html >/dev/null && ! grep -q '^"variables":' graded/*.html
+fact "and the pictures of a grade have none" $?
+
+# ---- Pictures
+shows 1 'picture: small.html' shrink "${failing[@]}" --seconds 1 --impl ./plain.so --lines-impl ./lines.so -o small.json
+data_of small.html
+json_has small.html.json '.runs | length == 2 and all(.variables | .note == "" and .since == 0 and (.steps | length) > 9)'
+# shellcheck disable=SC2016 # variables of jq
+json_has small.html.json '.runs[1].variables | .names as $names | .log |
+    [$names[.command, .term, .length], .adds] == ["saved.log[].command", "saved.log[].term", "saved.log_count", 0]'
+# shellcheck disable=SC2016
+json_has small.html.json '.runs[1].variables as $v | any($v.writes[]; $v.names[.[2]] == "commit_index" and
+    $v.texts[.[3]] == "1" and .[5] >= 0 and ($v.texts[.[5]] | test("^bug.c:[0-9]+ in advance_commit_index")))'
+! grep -q 'int stored' small.html
+fact "a saved page has no source text" $?
+facts_end

@@ -1,0 +1,101 @@
+/* fuzz_journal.c - libFuzzer target: the reader and the views of variables.
+ * Layer: tests. The input is a journal, and is also taken for the rows of a map
+ * of the code and for a source file. Whatever is read must print as plain
+ * ASCII, and become JSON that fits its limit. Built by make fuzz. */
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/debug/variables/views.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+enum { JSON_BYTES = 2000, BRIEF_LINES = 25 };
+
+struct output {
+    FILE *stream;
+    char *text;
+    size_t size;
+};
+
+static FILE *output_open(struct output *output)
+{
+    output->stream = open_memstream(&output->text, &output->size);
+    LAB_ASSERT(output->stream);
+    return output->stream;
+}
+
+/* Returns the number of lines. The caller frees the text. */
+static size_t output_close(struct output *output)
+{
+    size_t lines = 0;
+    fclose(output->stream);
+    for (size_t i = 0; i < output->size; i++) {
+        char c = output->text[i];
+        LAB_ASSERT(c == '\n' || (c >= ' ' && c <= '~'));
+        lines += c == '\n';
+    }
+    return lines;
+}
+
+static void show(const struct variables *variables)
+{
+    struct output output;
+    char names[200] = "";
+    variables_print_final(variables, true, 8, output_open(&output));
+    LAB_ASSERT(output_close(&output) <= BRIEF_LINES);
+    free(output.text);
+
+    variables_print_final(variables, false, -1, output_open(&output));
+    variables_print_steps(variables, -1, output.stream);
+    variables_print_history(variables, "log[1]", -1, output.stream);
+    variables_print_history(variables, "term", 0, output.stream);
+    variables_put_names(&(struct text){names, names + sizeof(names)},
+                        variables);
+    fputs(names, output.stream);
+    output_close(&output);
+    free(output.text);
+
+    variables_write_json(variables, JSON_BYTES, output_open(&output));
+    output_close(&output);
+    json_t *json = json_loads(output.text, JSON_DECODE_INT_AS_REAL, NULL);
+    LAB_ASSERT(json && output.size <= JSON_BYTES && !strchr(output.text, '<'));
+    json_decref(json);
+    free(output.text);
+}
+
+static void fill_map(struct code_map *map, const uint8_t *data, size_t size)
+{
+    map->row_count = (uint32_t)(size / 4 % CODE_ROWS);
+    map->file_count = map->function_count = 3;
+    memcpy(map->files, data, size < 600 ? size : 600);
+    memcpy(map->functions, data, size < 150 ? size : 150);
+    for (uint32_t i = 0; i < map->row_count; i++, data += 4) {
+        map->rows[i] = (struct code_row){.offset = 8 * i + data[0],
+                                         .line = data[1] % 8,
+                                         .file = data[2] % 4,
+                                         .function = data[2] / 4 % 4,
+                                         .ends_block = data[3] % 4 == 0,
+                                         .inherits = data[3] > 200};
+    }
+    code_map_check(map);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    static struct code_map map;
+    struct variables variables = {.servers = 12};
+    bool is_read = journal_read(&variables.journal, bytes_of(data, size));
+    LAB_ASSERT(is_read || !variables_exist(&variables));
+    if (is_read) {
+        show(&variables);
+        fill_map(&map, data, size);
+        variables.code = &map;
+        variables.sources[0] = strndup((const char *)data, size);
+        show(&variables);
+        free(variables.sources[0]);
+    }
+    journal_free(&variables.journal);
+    return 0;
+}

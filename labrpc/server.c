@@ -145,7 +145,7 @@ static const struct labrpc_method *find_method(const struct service *service,
         add_name(&known, service->methods[i]->name);
     }
     sim_fail(SIM_MISUSE,
-             "call of %s: service %s has no method \"%s\"; add it to the list "
+             "call of %s: service %s has no method \"%s\"\nadd it to the list "
              "of its methods, which are: %s",
              name->text, service->name, wanted, known.text);
 }
@@ -158,7 +158,8 @@ static void check_record(const struct method_name *name, const char *what,
 {
     if (!record_same(callers, handlers)) {
         sim_fail(SIM_MISUSE,
-                 "call of %s: for the %s the caller uses record %s {%s}, but "
+                 "call of %s: caller and handler disagree about the %s\nthe "
+                 "caller uses record %s {%s}, but "
                  "the handler uses record %s {%s}; use the same RECORD on both "
                  "sides",
                  name->text, what, callers->name, callers->fields,

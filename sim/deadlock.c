@@ -149,7 +149,7 @@ static _Noreturn void fail_order(struct thread *first,
         thread = next;
         next = awaited_by(thread);
     } while (thread != first);
-    say(&sentence, ". Take mutexes in the same order everywhere");
+    say(&sentence, "\ntake mutexes in the same order everywhere");
     fail("lock order", places, &sentence);
 }
 
@@ -179,7 +179,7 @@ static _Noreturn void fail_held(struct thread *first,
         say(&sentence, ", while %s waits for %s that %s holds",
             threads_name(before), before->what, threads_name(first));
     }
-    say(&sentence, ". Hold no mutex while you call anything that can wait "
+    say(&sentence, "\nhold no mutex while you call anything that can wait "
                    "(raftapi/raftapi.h)");
     fail(first->awaits.rule, places, &sentence);
 }
@@ -237,7 +237,7 @@ static _Noreturn void fail_left(struct thread *waiter, struct thread *holder)
     add_locked(&places, waiter, holder, "locked it, and did not unlock it,");
     add_waiting(&places, waiter);
     say(&sentence,
-        "%s has returned without unlocking %s, for which %s waits. Unlock it "
+        "%s has returned without unlocking %s, for which %s waits\nunlock it "
         "on each way out of the function",
         threads_name(holder), waiter->what, threads_name(waiter));
     fail("mutex left locked", &places, &sentence);

@@ -16,8 +16,9 @@ void magic_fail(const struct magic *magic, const char *does, const char *thing)
     bool destroyed = magic->word == MAGIC_DESTROYED;
     sim_fail(SIM_MISUSE, "thread %s %s %s that %s", sim_thread_name(), does,
              thing,
-             destroyed ? "was destroyed: destroy it only when no thread will "
-                         "use it any more"
-                       : "is a copy of another, or was never initialized: "
-                         "initialize each object itself, and never copy one");
+             destroyed
+                 ? "was destroyed\ndestroy it only when no thread will "
+                   "use it any more"
+                 : "is a copy of another, or was never initialized\ninitialize "
+                   "each object itself, and never copy one");
 }

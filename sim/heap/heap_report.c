@@ -268,7 +268,7 @@ void heap_report_object(const struct heap_block *block, const char *does,
     run_note_sites(sites.at, sites.count);
     sim_fail_rule(
         SIM_HEAP, "use after free",
-        "%s %s in %s: free it only after all threads that use it have ended",
+        "%s %s in %s\nfree it only after all threads that use it have ended",
         does, thing, end);
 }
 

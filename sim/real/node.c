@@ -59,7 +59,7 @@ void real_node_end(struct sim_node *node, const char *name, void (*fn)(void *),
     if (!wait_for(&node->living, end_limit)) {
         sim_fail(SIM_DEADLOCK,
                  "server %d does not end: %zu of its threads still run after "
-                 "%.0f s; real threads cannot be killed, so %s must end them",
+                 "%.0f s\nreal threads cannot be killed, so %s must end them",
                  node->index, node->living, (double)end_limit / 1e9,
                  fn ? name : "its own code");
     }

@@ -16,6 +16,7 @@
 #include "tester/debug/search/searching.h"
 #include "tester/grade/cap.h"
 #include "tester/run/report/coverage.h"
+#include "tester/run/report/findings.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/setup/building.h"
 #include "tester/run/setup/policy.h"
@@ -51,6 +52,10 @@ static json_t *run_json(const struct tally *tally,
     member_set_text(failure, "test", tally->test->name);
     member_set_text(failure, "cause", outcome->failure->cause);
     member_set_text(failure, "what", outcome->failure->what);
+    json_t *diagnosis = findings_json(outcome->failure->findings);
+    if (diagnosis) {
+        json_object_set_new(failure, "diagnosis", diagnosis);
+    }
     member_set_number(failure, "steps", (double)(uint32_t)outcome->steps);
     return failure;
 }

@@ -21,7 +21,7 @@ static void expect_transfer(struct cluster *c, int leader, int target,
     for (int ms = 0; !state_of(c, target).is_leader; ms += REACTION_MS) {
         REQUIRE(c, ms < TRANSFER_MS, "a transfer elects its target",
                 "server %d was told to hand over to server %d, which did not "
-                "become leader within 2 s on a good network%s",
+                "become leader within 2 s\nthe network was good%s",
                 leader, target, load ? " while commands kept coming" : "");
         if (load) {
             submit(c, leader, random_value(c));

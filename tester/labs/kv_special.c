@@ -277,7 +277,7 @@ void snapshot_size_test(struct cluster *c)
     check_sizes(c);
     size_t bytes = snapshot_bytes(c);
     REQUIRE(c, bytes <= SNAPSHOT_BYTES_MAX, "snapshot size",
-            "a server has saved a snapshot of %zu bytes; the limit is %d: it "
+            "a server has saved a snapshot of %zu bytes; the limit is %d\nit "
             "must hold the value of one key and the latest call of one client",
             bytes, SNAPSHOT_BYTES_MAX);
     fill_until_snapshot(c, NULL);

@@ -98,7 +98,7 @@ static void compare(struct cluster *c, const struct values *v, int i,
     }
     REQUIRE(c, bytes_equal(got.value, expected.value), rule_of(i),
             "after %s, %s of %s returned a result that is wrong from byte %zu "
-            "on; its size is %zu, and should be %zu",
+            "on\nits size is %zu, and should be %zu",
             after, call, samples[i].what, same, got.value.size,
             expected.value.size);
     REQUIRE(c, got.version == expected.version, rule_of(i),

@@ -140,7 +140,7 @@ static void expect_no_key(struct cluster *c, struct attempt *put)
         resume(c, &put->call);
         REQUIRE(c, put->status == KV_NO_KEY, "status and version",
                 "a put at version 1 of a key that has never existed returned "
-                "%s; no copy of it can take effect, so it must return "
+                "%s\nno copy of it can take effect, so it must return "
                 "KV_NO_KEY even after a retry",
                 status_name(put->status));
     }
@@ -190,8 +190,8 @@ static void expect_ok(struct cluster *c, struct attempt *put,
                    client_requests(client, leader) <= lost + 1;
     resume(c, &put->call);
     REQUIRE(c, !certain || put->status == KV_OK, "status and version",
-            "a put at the key's version returned %s, but its first attempts "
-            "were %s, only one copy was executed, and no other clerk has put; "
+            "a put at the key's version returned %s\nits first attempts were "
+            "%s, only one copy was executed, and no other clerk has put; "
             "KV_MAYBE may replace only the answer KV_WRONG_VERSION",
             status_name(put->status), refused ? "refused" : "lost");
     /* Does the next put, which needs no retry, inherit the doubt? */

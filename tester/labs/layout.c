@@ -118,7 +118,7 @@ void layout_expect(struct cluster *c, struct client *controller,
     struct layout found = layout_query(c, controller);
     if (memcmp(&found, &layout, sizeof(layout)) != 0) {
         cluster_fail(c, "a change is carried out",
-                     "after %s the current configuration must be number %d, "
+                     "after %s the configuration must be number %d, "
                      "but shardkv1_query returned %s %d",
                      after, layout.number,
                      found.number == layout.number ? "a rival with number"

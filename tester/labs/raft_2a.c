@@ -35,7 +35,7 @@ LAB_TEST(TestInitialElection2A, "the servers elect a leader, and it stays",
     uint64_t term1 = check_terms(c);
     REQUIRE(c, term1 >= 1, "a leader's term is at least 1",
             "after an election the term is %" PRIu64
-            "; a candidate increments its term before it asks for votes",
+            "\na candidate increments its term before it asks for votes",
             term1);
 
     /* Do leader and term stay the same if nothing fails? */

@@ -44,7 +44,7 @@ LAB_TEST(TestRPCBytes2B, "the leader sends each command to each follower once",
     REQUIRE(c, bytes <= limit, "RPC bytes",
             "RPCs took %" PRIu64
             " bytes for %d commands of %d bytes; the limit "
-            "is %" PRIu64 ", one copy for each server and some more",
+            "is %" PRIu64 "\nthat is one copy for each server and some more",
             bytes, COMMANDS, BYTES, limit);
 }
 
@@ -212,12 +212,11 @@ static bool starts_are_applied(struct cluster *c, uint64_t term,
         for (int k = 0; k < count; k++) {
             found = found || applied[k] == starters[i].value;
         }
-        REQUIRE(c, found, "commands of a stable leader are applied",
-                "server %d, leader in term %" PRIu64
-                ", accepted %s, but no server applied it although the term did "
-                "not change",
-                starters[i].server, term,
-                command_name(c, starters[i].value).text);
+        REQUIRE(
+            c, found, "commands of a stable leader are applied",
+            "server %d, leader in term %" PRIu64
+            ", accepted %s, but no server applied it\nthe term did not change",
+            starters[i].server, term, command_name(c, starters[i].value).text);
     }
     return true;
 }

@@ -18,7 +18,7 @@ static void require_small_log(struct cluster *c)
     }
     REQUIRE(
         c, bytes < LOG_BYTES_LIMIT, "log size",
-        "a server has saved %zu bytes of Raft state; the limit is %d: after "
+        "a server has saved %zu bytes of Raft state; the limit is %d\nafter "
         "raft_snapshot it must trim its log and save the rest",
         bytes, LOG_BYTES_LIMIT);
 }

@@ -79,15 +79,15 @@ void check_key(struct cluster *c, struct sharded *s, struct client *ck, int key)
             at++;
         }
         at = at > BEFORE ? at - BEFORE : 0;
-        cluster_fail(c, "a shard keeps its values",
-                     "key \"%s\" of shard %d should have %zu bytes, and "
-                     "shardkv_get returned %zu bytes: from byte %zu on "
-                     "\"%.*s\", not \"%.*s\"",
-                     s->keys[key], key % SHARD_COUNT, strlen(expected),
-                     got.size, at,
-                     got.size - at < SHOWN ? (int)(got.size - at) : SHOWN,
-                     got.size > 0 ? (const char *)got.data + at : "", SHOWN,
-                     expected + at);
+        cluster_fail(
+            c, "a shard keeps its values",
+            "key \"%s\" of shard %d has a wrong value\nit should have %zu "
+            "bytes, and shardkv_get returned %zu: from byte %zu on "
+            "\"%.*s\", not \"%.*s\"",
+            s->keys[key], key % SHARD_COUNT, strlen(expected), got.size, at,
+            got.size - at < SHOWN ? (int)(got.size - at) : SHOWN,
+            got.size > 0 ? (const char *)got.data + at : "", SHOWN,
+            expected + at);
     }
     bytes_free(&got);
 }

@@ -400,8 +400,8 @@ SHARD_TEST(TestShardChallenge1Delete,
                 group_saved_bytes(c, G3);
     }
     REQUIRE(c, saved <= LIMIT, "lost shards are deleted",
-            "10 s after the last change the nine servers have saved %zu bytes; "
-            "the limit for three copies of %d values of %d bytes is %d",
+            "10 s after the last change the nine servers have saved %zu "
+            "bytes\nthe limit for three copies of %d values of %d bytes is %d",
             saved, KEYS_MAX, VALUE, LIMIT);
     sharded_end(c, s);
 }

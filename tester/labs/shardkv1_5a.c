@@ -126,9 +126,8 @@ SHARDKV1_TEST(TestDeleteBasic5A, "a group deletes the shards that have left", 2,
     size_t after = snapshot_sum(c, d);
     REQUIRE(
         c, after <= before + SLACK_BYTES, "a change is carried out",
-        "the snapshot of group 1 had %zu bytes; half of its shards have moved, "
-        "and those of both groups have %zu: more than %d bytes were not "
-        "deleted",
+        "the snapshots have grown although shards have only moved\ngroup 1's "
+        "had %zu bytes, and both groups' now have %zu; they may grow by %d",
         before, after, SLACK_BYTES);
     deployment_end(c, d);
 }

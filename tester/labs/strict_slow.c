@@ -46,7 +46,7 @@ static void answer_late(struct cluster *c, int leader)
          ms += LOOK_MS) {
         REQUIRE(c, ms < PATIENCE_MS, "commands of a stable leader are applied",
                 "server %d led for %d s without committing index %" PRIu64
-                ", while every answer reached it %d ms late and none was lost",
+                "\nevery answer reached it %d ms late and none was lost",
                 leader, PATIENCE_MS / 1000, start.index, LATE_MOST_MS);
         sleep_ms(LOOK_MS);
     }

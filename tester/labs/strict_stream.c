@@ -36,9 +36,8 @@ static void check_heartbeats(struct cluster *c, int leader, sim_ns began,
                 i == leader || !is_running(c, i) ||
                     sim_now() - last <= silence_most,
                 "a leader sends heartbeats",
-                "the leader, server %d, sent nothing to server %d for 300 ms "
-                "while it took a command every %" PRIu64
-                " ms: each command postpones its next request",
+                "the leader, server %d, sent nothing to server %d for 300 ms"
+                "\nmeanwhile, it took a command every %" PRIu64 " ms",
                 leader, i, every_ms);
     }
 }
@@ -62,14 +61,13 @@ static void stream(struct cluster *c, uint64_t every_ms, int running)
         check_heartbeats(c, leader, began, every_ms);
         int count = oracle_committed(c->lab->oracle, first.index);
         applied = count == running;
-        REQUIRE(
-            c, applied || sim_now() - began <= apply_most,
-            "commands of a stable leader are applied",
-            "only %d of %d servers applied index %" PRIu64
-            " within 2 s while the leader, server %d, took a command every "
-            "%" PRIu64
-            " ms: each command postpones replication, the commit or applying",
-            count, running, first.index, leader, every_ms);
+        REQUIRE(c, applied || sim_now() - began <= apply_most,
+                "commands of a stable leader are applied",
+                "only %d of %d servers applied index %" PRIu64
+                " within 2 s\nmeanwhile, the leader, server %d, took a command "
+                "every "
+                "%" PRIu64 " ms",
+                count, running, first.index, leader, every_ms);
         submit(c, leader, random_value(c));
     }
 }

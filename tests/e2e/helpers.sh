@@ -11,7 +11,7 @@ cd "$scratch" || exit 2
 # blames <sed script> <regular expression> [option...]: the script puts a mistake into
 # the skeleton, and marks a line with HERE. In the expression, @ stands for that line.
 blames() {
-    sed -e 's/U64(current_term))/U64(current_term) LIST(entry, log))/' -e "$1" "$skeleton" >raft.c
+    sed -e "$1" "$skeleton" >raft.c
     shows 1 "${2//@/raft.c:$(sed -n '/HERE/=' raft.c)}" \
         test TestInitialElection2A --time-limit 5 --impl raft.c "${@:3}"
     ! grep lab_helpers "$out"

@@ -127,16 +127,16 @@ _Noreturn static void fail_agreement(struct cluster *c, uint64_t value,
     uint64_t there = count > 0 ? oracle_command(oracle, index).value : value;
     if (there != value) {
         cluster_fail(c, "agreement",
-                     "%s was not applied within %u s: at index %" PRIu64
+                     "%s was not applied within %u s\nat index %" PRIu64
                      ", which the leader had returned for it, the servers "
                      "applied %s",
                      name.text, seconds, index,
                      oracle_name(oracle, there).text);
     }
     cluster_fail(c, "agreement",
-                 "within %u s only %d of the expected %d servers applied %s, "
-                 "which the leader had accepted at index %" PRIu64,
-                 seconds, count, expected, name.text, index);
+                 "within %u s only %d of the expected %d servers applied %s "
+                 "(index %" PRIu64 ")%s",
+                 seconds, count, expected, name.text, index, name.origin);
 }
 
 uint64_t cluster_agree(struct cluster *c, struct command command, int expected,

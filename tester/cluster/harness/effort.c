@@ -54,20 +54,20 @@ void effort_add(const struct lab *lab, char *text, size_t size)
     most = effort.stepping_ns > most ? effort.stepping_ns : most;
     if (most == effort.saving_ns) {
         snprintf(text, size,
-                 ": %.1f GB went through persister_save_state; see "
+                 "\n%.1f GB went through persister_save_state; see "
                  "persister_save_end, which saves only what is new",
                  (double)effort.saved_bytes / 1e9);
     } else if (most == effort.calling_ns) {
         snprintf(text, size,
-                 ": the servers made %" PRIu64 " calls with %.1f GB; are "
+                 "\nthe servers made %" PRIu64 " calls with %.1f GB; are "
                  "entries sent again before the peer could answer?",
                  stats->rpcs, (double)stats->rpc_bytes / 1e9);
     } else if (most == effort.stepping_ns) {
         snprintf(text, size,
-                 ": it took %.1f million scheduling steps; does a thread poll?",
+                 "\nit took %.1f million scheduling steps; does a thread poll?",
                  (double)lab->verdict->run.steps / 1e6);
     } else {
         snprintf(text, size,
-                 ": the code spent it computing, not in saves or calls");
+                 "\nits saves and calls account for little of that time");
     }
 }

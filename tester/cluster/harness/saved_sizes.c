@@ -48,12 +48,11 @@ void cluster_check_snapshot_saved(struct cluster *c, int server)
                 "the service has called raft_snapshot, but no server has a "
                 "snapshot in its persister");
         } else if (i == POLLS) {
-            cluster_fail(
-                c, rule,
-                "the service of server %d has called raft_snapshot for the "
-                "last index that it had applied, but 10 s later its persister "
-                "has no snapshot",
-                server);
+            cluster_fail(c, rule,
+                         "the service of server %d called raft_snapshot, but "
+                         "10 s later its persister has no snapshot\nthe call "
+                         "was for the last index that it had applied",
+                         server);
         }
         sleep_ms(POLL_MS);
     }
@@ -94,7 +93,7 @@ void cluster_check_sizes(struct cluster *c)
         if (snapshot > 0) {
             cluster_fail(c, "no snapshots",
                          "a server has saved a snapshot of %zu bytes, but in "
-                         "this test max_raft_state is -1: the service must "
+                         "this test max_raft_state is -1\nthe service must "
                          "not take snapshots",
                          snapshot);
         }
@@ -106,10 +105,11 @@ void cluster_check_sizes(struct cluster *c)
     }
     size_t log = log_bytes(c);
     if (log > limit) {
-        cluster_fail(c, "log size",
-                     "a server has saved %zu bytes of Raft state; "
-                     "max_raft_state is %zu, and the limit is 8 times that, "
-                     "%zu bytes: take snapshots and trim the log",
-                     log, limit / 8, limit);
+        cluster_fail(
+            c, "log size",
+            "a server has saved %zu bytes of Raft state, more than the "
+            "limit\nmax_raft_state is %zu, and the limit is 8 times that, "
+            "%zu bytes: take snapshots and trim the log",
+            log, limit / 8, limit);
     }
 }

@@ -327,11 +327,12 @@ void causes_check_commit(struct oracle *oracle, int server, uint64_t index,
     }
     oracle_complain(
         oracle, "no commit without a majority",
-        "server %d applied c%u (submitted at %.3f s) at index "
-        "%" PRIu64 ", but as far as it could know, %s had %s it; %s",
-        server, submission->number, (double)submission->at / 1e9, index,
-        found.names, oracle->causes->saved ? "saved" : "received",
-        oracle_quorum_text(oracle, index).text);
+        "server %d applied c%u at index %" PRIu64
+        " too early\nas far as it could know, %s had %s it; %s%s",
+        server, submission->number, index, found.names,
+        oracle->causes->saved ? "saved" : "received",
+        oracle_quorum_text(oracle, index).text,
+        oracle_name(oracle, oracle->applied[index].command.value).origin);
 }
 
 /* ---- Leaders -------------------------------------------------------------*/
@@ -401,7 +402,8 @@ void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
     }
     oracle_complain(oracle, "no leader without a majority",
                     "server %d became leader in term %" PRIu64
-                    ", but as far as it could know, %s had %s a vote since it "
+                    " with too few votes\nas far as it could know, %s had %s a "
+                    "vote since it "
                     "was in term %" PRIu64 "; %s",
                     server, term, found.names,
                     oracle->causes->saved ? "saved" : "cast", before->term,

@@ -53,12 +53,14 @@ unsigned oracle_number(const struct oracle *oracle, struct bytes command)
 
 struct command_name oracle_name(const struct oracle *oracle, uint64_t value)
 {
-    struct command_name name;
+    struct command_name name = {.origin = ""};
     const struct submission *submission = oracle_submission(oracle, value);
     if (submission) {
-        snprintf(name.text, sizeof(name.text),
-                 "c%u (submitted at %.3f s to server %d)", submission->number,
-                 (double)submission->at / 1e9, submission->server);
+        snprintf(name.text, sizeof(name.text), "c%u", submission->number);
+        snprintf(name.origin, sizeof(name.origin),
+                 "\nc%u was submitted at %.3f s to server %d",
+                 submission->number, (double)submission->at / 1e9,
+                 submission->server);
     } else {
         snprintf(name.text, sizeof(name.text), "command %" PRIu64, value);
     }

@@ -20,10 +20,10 @@ void oracle_submitted(struct oracle *oracle, struct bytes command);
 /* Return the 17 of c17; 0 if nobody has submitted these bytes. */
 unsigned oracle_number(const struct oracle *oracle, struct bytes command);
 
-/* "c17 (submitted at 2.300 s to server 0)"; "command 5" if the oracle has not
- * seen its submission. */
 struct command_name {
-    char text[64];
+    char text[32]; /* "c17"; "command 5" if it was not seen to be submitted */
+    char
+        origin[64]; /* a line end, and when and where it was submitted; or "" */
 };
 struct command_name oracle_name(const struct oracle *oracle, uint64_t value);
 

@@ -63,17 +63,16 @@ static void complain_incomplete(struct oracle *oracle,
     if (server >= 0) {
         snprintf(
             why, sizeof(why),
-            "; server %d had that entry when it crashed, and was restarted "
-            "without it",
+            "\nserver %d reported that entry before a crash, and not after it",
             server);
     }
     oracle_complain(oracle, "leader completeness",
                     "server %d became leader in term %" PRIu64
-                    " with last log index %" PRIu64
-                    ", but server %d reported in term %" PRIu64
-                    " that index %" PRIu64 " is committed%s",
-                    leader->server, leader->term, leader->last, commit->server,
-                    commit->term, commit->index, why);
+                    " with last log index %" PRIu64 ", but index %" PRIu64
+                    " was committed\nserver %d reported that in term %" PRIu64
+                    "%s",
+                    leader->server, leader->term, leader->last, commit->index,
+                    commit->server, commit->term, why);
 }
 
 static void note_leader(struct oracle *oracle, struct new_leader leader)

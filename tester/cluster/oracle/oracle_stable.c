@@ -85,12 +85,12 @@ static void blame(struct oracle *oracle, int leader,
         oracle_complain(
             oracle, "a leader sends heartbeats",
             "the leader, server %d, has sent nothing since its "
-            "election %" PRIu64 " ms ago, so %s",
+            "election %" PRIu64 " ms ago\n%s",
             leader, (uint64_t)((sim_now() - led->elected_at) / SIM_MS), left);
     } else {
         oracle_complain(oracle, "a leader sends heartbeats",
                         "the leader, server %d, has sent nothing to server %d "
-                        "for %" PRIu64 " ms, so %s",
+                        "for %" PRIu64 " ms\n%s",
                         leader, report->server, ms, left);
     }
 }

@@ -4,20 +4,13 @@
 #ifndef TESTER_DEBUG_DIAGNOSE_BAD_MEMORY_H
 #define TESTER_DEBUG_DIAGNOSE_BAD_MEMORY_H
 
+#include "base/text.h"
 #include "tester/run/process/runner.h"
 
-struct bad_memory {
-    bool is_access; /* otherwise only the clause is set */
-    sim_ns at;
-    int server;
-    char clause[1024]; /* when, by whom and where, and of which block */
-    struct code_site place;
-};
-
-/* Waits for up to two processes in the cage. An access after the virtual time
- * `until` is ignored. False: nothing was found before the fences were used up,
- * or the run cannot be repeated with them. */
-bool bad_memory_find(struct bad_memory *found, struct runner_job job,
-                     sim_ns until);
+/* Add a line about the first finding, which may or may not have caused the
+ * failure. It adds nothing if the fences are used up first, or if the run
+ * cannot be repeated with them. Waits for two processes in the cage, and for
+ * two more if those differ. */
+void bad_memory_find(struct text *text, struct runner_job job);
 
 #endif

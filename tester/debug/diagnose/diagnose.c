@@ -7,6 +7,9 @@
 #include "sim/site.h"
 #include "tester/debug/diagnose/ledger.h"
 #include "tester/debug/diagnose/script.h"
+#include "tester/debug/diagnose/traffic.h"
+
+#define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
 
 static struct witness *witness_new(int servers, bool with_sites)
 {
@@ -16,39 +19,38 @@ static struct witness *witness_new(int servers, bool with_sites)
     w->with_sites = with_sites;
     w->servers = lab_xcalloc(count, sizeof(w->servers[0]));
     w->groups = lab_xcalloc(count, sizeof(w->groups[0]));
-    w->links = lab_xcalloc((count + CLERK_ROWS) * count, sizeof(w->links[0]));
+    w->links = lab_xcalloc(count * count, sizeof(w->links[0]));
     w->calls = lab_xcalloc(CALLS_KEPT, sizeof(w->calls[0]));
     return w;
 }
 
-static bool is_made(const struct claim *claim)
+/* ---- The step -----------------------------------------------------------*/
+
+static const struct claim *earlier(const struct claim *a, const struct claim *b)
 {
-    return claim && claim->text[0] != '\0';
+    return !b || !is_made(b) ? a : !a || b->at < a->at ? b : a;
 }
 
-/* Entries and snapshots that were never stored may explain anything, once
- * saving is required, and a wrong result once the Raft saves logs at all. */
-static const struct claim *unstored(const struct witness *w,
-                                    enum symptom symptom)
+/* An acknowledgement before its save is forbidden once the lab asks for saves.
+ * A snapshot may still be on its way to the disk when a run is stopped. */
+static const struct claim *first_unsaved(const struct witness *w,
+                                         enum symptom symptom)
 {
     const struct claim *first = NULL;
-    bool is_wrong = symptom == WRONG_RESULT || symptom == UNCOMMITTED ||
-                    symptom == UNSUBMITTED || symptom == WRONG_ANSWER ||
-                    symptom == EARLY_ANSWER || symptom == DIVERGED ||
-                    symptom == WRONG_CONFIGURATION;
-    for (int i = 0; i < w->count; i++) {
-        for (int debt = OWES_ENTRY; debt <= OWES_SNAPSHOT; debt++) {
-            const struct claim *claim = &w->servers[i].debts[debt].claim;
-            if (is_made(claim) && (!first || claim->at < first->at)) {
-                first = claim;
-            }
-        }
+    if (!must_save(w)) {
+        return NULL;
     }
-    return must_save(w) || (w->indexes == AGREES && is_wrong) ? first : NULL;
+    if (symptom == UNSAVED || symptom == FALSE_LEADER) {
+        first = earlier(first, &w->first_debt);
+    }
+    for (int i = 0; i < w->count; i++) {
+        first = earlier(first, &w->servers[i].debts[OWES_ENTRY].claim);
+        first = earlier(first, &w->servers[i].debts[OWES_SNAPSHOT].claim);
+    }
+    return first;
 }
 
-/* A step that explains only this symptom, and only if it was the last thing
- * that happened. */
+/* A step that is forbidden only by the rule that has just been broken. */
 static const struct claim *last_step(const struct witness *w,
                                      enum symptom symptom)
 {
@@ -56,161 +58,166 @@ static const struct claim *last_step(const struct witness *w,
                                : symptom == UNSUBMITTED  ? &w->own_entry
                                : symptom == FALSE_LEADER ? &w->kept_vote
                                                          : NULL;
-    return is_made(step) && step->at + SILENCE_MOST > w->now ? step : NULL;
-}
-
-static const struct claim *lapse_for(const struct witness *w,
-                                     enum symptom symptom)
-{
-    const struct claim *debt =
-        (symptom == UNSAVED || symptom == FALSE_LEADER) && must_save(w) &&
-                is_made(&w->first_debt)
-            ? &w->first_debt
-            : unstored(w, symptom);
-    if (is_made(&w->lapse) && (!debt || w->lapse.at <= debt->at)) {
-        return &w->lapse;
+    if (symptom == UNSTABLE || symptom == NO_PROGRESS) {
+        step = is_made(&w->spurning) || symptom == NO_PROGRESS ? &w->spurning
+                                                               : &w->unseating;
+        return is_made(step) && step->at >= w->calm_since &&
+                       step->at + 5 * SIM_SECOND > w->now
+                   ? step
+                   : NULL;
     }
-    const struct claim *step = debt ? debt : last_step(w, symptom);
-    bool is_damaged = symptom == UNSUBMITTED && is_made(&w->garbled);
-    return is_damaged && !debt ? &w->garbled : step;
+    if (symptom == UNSUBMITTED && is_made(&w->garbled)) {
+        return &w->garbled;
+    }
+    return step && is_made(step) && step->at + SILENCE_MOST > w->now ? step
+                                                                     : NULL;
 }
 
-static void take_site(const struct witness *w, const struct claim *claim,
-                      struct sim_result *run)
+static void take_step(struct diagnosed *found, const struct claim *step)
+{
+    found->at = step->at;
+    found->findings.server = step->server;
+    snprintf(found->findings.step, sizeof(found->findings.step), "at %.3f s %s",
+             seconds(step->at), step->text);
+    snprintf(found->occasion, sizeof(found->occasion), "%s", step->occasion);
+}
+
+static struct sim_site site_of(const struct witness *w,
+                               const struct claim *claim)
 {
     const struct server *server = &w->lab->servers[claim->server];
     struct sim_image *images[] = {server->impl.image, server->service.image};
+    struct sim_site site = claim->site;
     char name[METHOD_BYTES + 3];
     snprintf(name, sizeof(name), "%s%s",
              strncmp(claim->handler, "raft_", 5) == 0 ? "" : "on_",
              claim->handler);
-    run->sites[0] = claim->site;
-    for (size_t i = 0; i < 2 && run->sites[0].frame_count == 0; i++) {
+    for (size_t i = 0; i < 2 && site.frame_count == 0; i++) {
         const void *handler =
             images[i] ? sim_image_symbol(images[i], name) : NULL;
         if (handler) {
-            sim_site_of(&run->sites[0], handler);
+            sim_site_of(&site, handler);
         }
     }
-    run->site_count = run->sites[0].frame_count > 0;
+    return site;
 }
 
-static bool is_recent(const struct witness *w, const struct claim *claim)
-{
-    return is_made(claim) && claim->at + 5 * SIM_SECOND > w->now;
-}
+/* ---- Without a step -----------------------------------------------------*/
 
-/* What repeats or never happens. Some of it matters only without a lapse. */
-static bool find_stall(struct witness *w, const struct ledger *ledger,
-                       enum symptom symptom, bool has_lapse,
-                       struct claim *stall)
+static void put_seen(struct witness *w, const struct ledger *ledger,
+                     enum symptom symptom, struct text *text,
+                     struct sim_site *site)
 {
-    const struct claim *recent = &w->slow_call;
+    int server;
     switch (symptom) {
     case NO_PROGRESS:
-        if (stall_find(w, stall) || stall_of_submission(ledger, stall) ||
-            stall_of_clerk(ledger, stall)) {
-            return true;
-        }
+    case UNSTABLE:
+    case TOO_MANY_MESSAGES:
+    case DIVERGED:
+        put_waits(w, text);
+        put_idle_service(ledger, text);
+        put_elections(w, text);
+        put_traffic(text);
         break;
     case TOO_SLOW:
-        return stall_of_speed(ledger, stall);
+        put_speed(ledger, text);
+        break;
     case WRONG_ANSWER:
     case EARLY_ANSWER:
-        return !has_lapse &&
-               explain_answer(ledger, symptom == WRONG_ANSWER, stall);
     case UNFINISHED_CHANGE:
-        return !has_lapse && explain_change(ledger, stall);
-    case TWO_HOLDERS:
-        return explain_exclusion(ledger, stall);
     case WRONG_CONFIGURATION:
-        return !has_lapse && explain_configuration(ledger, stall);
-    case DIVERGED:
-        return !has_lapse &&
-               (stall_find(w, stall) || explain_divergence(ledger, stall));
-    case UNSTABLE:
-        if (!has_lapse &&
-            (stall_of_stability(w, stall) || stall_of_neglect(w, stall))) {
-            return true;
+        server = put_last_operation(ledger, text);
+        if (server >= 0) {
+            w->hints[HINT_RESTORED] = ledger->workers[server].restored;
         }
         break;
-    case TOO_MANY_MESSAGES:
-        recent = is_recent(w, recent) ? recent : &w->slow_put;
-        if (has_lapse || !is_recent(w, recent)) {
-            return stall_of_traffic(w, stall);
-        }
+    case TWO_HOLDERS:
+        put_acquisitions(ledger, text);
         break;
     case TOO_LARGE:
-        return stall_of_size(w, stall) || explain_log_size(ledger, stall);
+        put_untrimmed(w, text);
+        put_idle_service(ledger, text);
+        put_snapshots(ledger, text);
+        break;
     case LEAKING:
-        return explain_heap_size(w, stall);
-    case FALSE_LEADER:
-        stall_see_silences(w);
-        recent = &w->silence;
+        put_hoard(w, text, site);
         break;
     default:
-        return false;
+        break;
     }
-    *stall = *recent;
-    return !has_lapse && is_recent(w, recent);
+}
+
+/* Only for checks that this test could have used. */
+static void put_unread_topics(const struct witness *w, struct text *text)
+{
+    bool has_log = w->probe.index > 0;
+    if (w->lab->test->service || w->lab->test->fixed_leader) {
+        return;
+    }
+    if (!knows(w, OF_VOTES)) {
+        text_put(text, "%s\n", w->unread[OF_VOTES]);
+    }
+    if (has_log && !knows(w, OF_LOG) &&
+        strcmp(w->unread[OF_LOG], w->unread[OF_VOTES]) != 0) {
+        text_put(text, "%s\n", w->unread[OF_LOG]);
+    }
+    if (must_save(w) && !knows(w, OF_SAVES)) {
+        text_put(text, "%s\n", w->unread[OF_SAVES]);
+    }
 }
 
 static void conclude(struct witness *w, const struct ledger *ledger,
                      enum symptom symptom, struct verdict *verdict)
 {
-    static struct claim stall;
     struct diagnosed *found = &verdict->diagnosed;
-    struct text text = {found->cause, found->cause + sizeof(found->cause)};
-    const struct claim *cause = lapse_for(w, symptom);
-    bool stalls = find_stall(w, ledger, symptom, cause != NULL, &stall);
-    script_tell(cause, found->script, sizeof(found->script));
-    found->is_lapse = cause != NULL;
-    if (cause) {
-        text_put(&text, "at %.3f s %s", seconds(cause->at), cause->text);
+    struct sim_site site = {.frame_count = 0};
+    const struct claim *step =
+        earlier(earlier(NULL, &w->lapse), first_unsaved(w, symptom));
+    step = step ? step : last_step(w, symptom);
+    script_tell(step, found->script, sizeof(found->script));
+    if (step) {
+        take_step(found, step);
+        site = w->with_sites ? site_of(w, step) : site;
+    } else {
+        struct text hints = TEXT_IN(found->hints);
+        put_seen(w, ledger, symptom, &TEXT_IN(found->findings.seen), &site);
+        put_unread_topics(w, &TEXT_IN(found->findings.unread));
+        for (const struct claim *at = w->hints; at < w->hints + HINTS; at++) {
+            if (is_made(at)) {
+                text_put(&hints, "at %.3f s %s\n", seconds(at->at), at->text);
+            }
+        }
     }
-    if (stalls) {
-        text_put(&text, "%s%s", cause ? "; in the end, " : "", stall.text);
-        cause = cause ? cause : &stall;
-    }
-    found->at = cause ? cause->at : verdict->run.now;
-    if (cause && w->with_sites) {
-        take_site(w, cause, &verdict->run);
-    }
+    verdict->run.sites[0] = site;
+    verdict->run.site_count = w->with_sites && site.frame_count > 0;
 }
+
+/* ---- The run ------------------------------------------------------------*/
 
 struct noting {
     const struct witness *w;
-    const struct ledger *ledger;
     int crashed;
-    bool only_special; /* the failure names its place itself */
-    bool has_lapse;
 };
 
 /* A fatal signal would leave no time for it later. */
 static void take_notes(void *context, const struct event *event)
 {
-    struct noting *noting = context;
+    const struct noting *noting = context;
     const struct witness *w = noting->w;
-    int crashed = noting->crashed < w->count ? noting->crashed : -1;
-    bool concerns_it = event->server == crashed || event->kind == EVENT_END ||
-                       (event->kind == EVENT_RPC && event->rpc->to == crashed);
-    if (noting->has_lapse == is_made(&w->lapse) &&
-        (crashed < 0 || !concerns_it)) {
-        return;
-    }
     struct diagnosed *found = &w->lab->verdict->diagnosed;
-    struct text text = {found->last_seen,
-                        found->last_seen + sizeof(found->last_seen)};
-    found->last_seen[0] = '\0';
-    found->is_lapse = noting->has_lapse = is_made(&w->lapse);
-    if (noting->has_lapse) {
-        snprintf(found->cause, sizeof(found->cause), "at %.3f s %s",
-                 seconds(w->lapse.at), w->lapse.text);
+    int crashed = noting->crashed;
+    if (is_made(&w->lapse) && found->findings.step[0] == '\0') {
+        take_step(found, &w->lapse);
     }
-    if (crashed >= 0 && role_has_raft(group_of(w, crashed)->role) &&
-        (!noting->only_special || is_in_special_case(w, crashed))) {
-        put_last_seen(w, &text, crashed);
-        put_restored(noting->ledger, &text, crashed, 0, w->now);
+    if (crashed >= 0 && crashed < w->count && event->kind != EVENT_LOG) {
+        const struct seen *seen = &w->servers[crashed];
+        struct text text = TEXT_IN(found->last_seen);
+        found->last_seen[0] = '\0';
+        if (seen->input.call != 0 && !w->lab->test->service) {
+            text_put(&text, "server %d's last input, at %.3f s, was ", crashed,
+                     seconds(seen->input_at));
+            put_input(w, &text, crashed);
+        }
     }
 }
 
@@ -219,27 +226,27 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
 {
     static struct noting noting;
     struct witness *w = witness_new(test->servers, inquiry.with_sites);
-    noting = (struct noting){.w = w,
-                             .crashed = inquiry.crashed,
-                             .only_special = inquiry.symptom == BAD_MEMORY};
-    w->variables = inquiry.variables;
+    noting = (struct noting){w, inquiry.crashed};
     observe(witness_hear, w);
     const struct ledger *ledger = ledger_open(w);
-    noting.ledger = ledger;
+    traffic_follow(w, inquiry.end, inquiry.symptom == TOO_MANY_MESSAGES);
     observe(take_notes, &noting);
     script_follow(w);
     lab_test_run(test, run, verdict);
     verdict->run.site_count = 0;
-    verdict->diagnosed.cause[0] = '\0';
-    verdict->diagnosed.is_lapse = false;
+    verdict->diagnosed.findings.step[0] = '\0';
     verdict->diagnosed.is_complete = true;
     if (w->lab && !test->unordered) {
-        appends_end(w);
         int last = verdict->run.server;
-        if (last >= 0 && last < w->count &&
-            w->servers[last].pending[CALLS_MAKE].number != 0) {
+        bool is_there =
+            last >= 0 && last < w->count && verdict->kind == VERDICT_FAIL;
+        if (is_there) {
+            appends_end(w, last);
+        }
+        if (is_there && w->servers[last].pending[CALLS_MAKE].number != 0) {
             saves_see_restart(w, last);
         }
+        raise_to(&w->now, verdict->run.now);
         conclude(w, ledger, inquiry.symptom, verdict);
     }
 }

@@ -1,6 +1,6 @@
-/* diagnosis.h - the cause of a failure, found by repeating its run.
+/* diagnosis.h - facts about a failure, found by repeating its run.
  * Layer: tester/debug/diagnose. Not on a fiber,
- * and not thread-safe. The functions wait for a process in the cage. */
+ * and not thread-safe. The functions wait for processes in the cage. */
 #ifndef TESTER_DEBUG_DIAGNOSE_DIAGNOSIS_H
 #define TESTER_DEBUG_DIAGNOSE_DIAGNOSIS_H
 
@@ -10,21 +10,21 @@
 /* An empty text stands for "not found". The code under test may have written
  * any of them, but they hold no control characters other than line ends. */
 struct diagnosis {
-    char cause[1024];       /* a clause */
-    bool is_lapse;          /* it is a step that Figure 2 forbids */
-    sim_ns at;              /* of the event that it names */
-    struct code_site place; /* of that event */
+    struct findings findings;
+    sim_ns at;              /* of the step, */
+    struct code_site place; /* its source lines, */
+    char occasion[320];     /* and the message that came just before it */
+    char hints[1536];       /* lines: events that need not be mistakes */
     char script[8192];      /* lines: the steps of a directed test */
 };
 
-/* Diagnose a job whose run has ended with this kind of verdict, rule and hash.
+/* Diagnose a job whose run has ended with this verdict, which may be a pass.
  * Nothing is found if the run cannot be repeated. Places cost more time. */
 void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
-                    enum verdict_kind kind, const char *rule, uint64_t hash,
-                    bool with_place);
+                    const struct verdict *verdict, bool with_place);
 
-/* Add the cause of a failed run to the sentence of its failure, if the rule
- * leaves the cause open and the run is short enough to repeat. */
+/* Give the failure of a run the same findings, if the run is short enough to
+ * repeat. The failure must have its facts. */
 void diagnosis_add(struct outcome *outcome, struct runner_job job);
 
 #endif

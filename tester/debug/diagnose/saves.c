@@ -24,7 +24,7 @@ const struct disk *log_of(const struct witness *w, int server)
 {
     const struct seen *seen = &w->servers[server];
     return has_indexes(w, &seen->disk) &&
-                   seen->debts[OWES_ENTRY].claim.text[0] == '\0' &&
+                   !is_made(&seen->debts[OWES_ENTRY].claim) &&
                    (seen->started <= disk_last(&seen->disk) ||
                     seen->log_changed > seen->led)
                ? &seen->disk
@@ -33,30 +33,36 @@ const struct disk *log_of(const struct witness *w, int server)
 
 /* ---- Debts --------------------------------------------------------------*/
 
-struct text debt_begin(struct witness *w, int server, enum debt debt,
-                       uint64_t term, uint64_t number,
-                       const struct passage *answered)
+struct claim *debt_of(struct witness *w, int server, enum debt debt,
+                      uint64_t term, uint64_t index)
 {
     struct seen *seen = &w->servers[server];
     seen->debts[debt].term = term;
-    seen->debts[debt].number = number;
-    return claim_begin(w, &seen->debts[debt].claim, server, answered);
+    seen->debts[debt].index = index;
+    return &seen->debts[debt].claim;
 }
 
+/* A vote with an index is owed only as a later term. A Raft may keep entries
+ * that its snapshot covers. */
 static bool is_paid(const struct seen *seen, enum debt debt)
 {
     const struct disk *disk = &seen->disk;
-    uint64_t term = seen->debts[debt].term, number = seen->debts[debt].number;
-    const struct logged *entry = disk_entry(disk, number);
+    uint64_t term = seen->debts[debt].term, index = seen->debts[debt].index;
+    const struct logged *entry = disk_entry(disk, index);
+    if (!disk->readable) {
+        return true;
+    }
     switch (debt) {
     case OWES_VOTE:
-        return disk->term > term ||
-               (disk->term == term &&
-                (!disk->has_vote || disk->vote == (int64_t)number));
+        return disk->term > term || (disk->term == term && index == 0 &&
+                                     (!disk->has_vote || disk->vote >= 0));
     case OWES_ENTRY:
-        return number <= disk->base || (entry && entry->term == term);
+        /* A later leader may have replaced it. */
+        return index <= disk->base || (entry && entry->term == term) ||
+               (disk->term > seen->acknowledged_term &&
+                seen->holds.leader_term > seen->acknowledged_term);
     default:
-        return disk->base == seen->saved_snapshot;
+        return disk->base <= seen->saved_snapshot;
     }
 }
 
@@ -64,16 +70,13 @@ void saves_see_crash(struct witness *w, int server)
 {
     struct seen *seen = &w->servers[server];
     for (int debt = 0; debt < DEBTS; debt++) {
-        struct claim *claim = &seen->debts[debt].claim;
-        if (claim->text[0] != '\0' && w->lapse.text[0] == '\0') {
-            struct text text = lapse_begin(w, server, NULL);
-            text_put(&text, "%s, and it crashed at %.3f s", claim->text,
-                     seconds(w->now));
-            snprintf(claim->text, CLAIM_BYTES, "%s", w->lapse.text);
-            w->lapse = *claim;
+        struct claim *owed = &seen->debts[debt].claim;
+        if (is_made(owed) && !is_made(&w->lapse)) {
+            w->lapse = *owed;
         }
-        claim->text[0] = '\0';
+        owed->text[0] = '\0';
     }
+    seen->holds.sure = (struct position){0, 0};
 }
 
 /* ---- Saves --------------------------------------------------------------*/
@@ -103,68 +106,30 @@ void saves_see_start(struct witness *w, int server,
     appends_catch_up(w, server);
 }
 
-static void put_moment(const struct witness *w, struct text *text, int server)
-{
-    const struct seen *seen = &w->servers[server];
-    const struct pending *compaction = &seen->pending[CALLS_SNAPSHOT];
-    if (compaction->number != 0 && compaction->index == seen->saved_snapshot &&
-        seen->disk.base != seen->spare.base) {
-        text_put(text, ", in raft_snapshot() for index %" PRIu64,
-                 compaction->index);
-    } else if ((seen->restored || !seen->restarted) && seen->handlers == 0 &&
-               seen->disk.term > seen->spare.term &&
-               disk_last(&seen->disk) < disk_last(&seen->spare) &&
-               seen->voted_itself == seen->disk.term) {
-        text_put(text, ", when it began an election");
-    } else if (seen->restarted && !(seen->restored && seen->handlers > 0)) {
-        text_put(text, ", in its first save after a restart");
-    } else if (seen->starting > 1) {
-        text_put(text, ", while %d calls of raft_start() ran at once",
-                 seen->starting);
-    } else {
-        put_occasion(w, text, server);
-    }
-}
-
 static void check_term(struct witness *w, int server, const struct disk *was)
 {
-    struct seen *seen = &w->servers[server];
-    const struct disk *is = &seen->disk;
+    const struct disk *is = &w->servers[server].disk;
     if (is->term < was->term) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d lowered its saved term from %" PRIu64
-                 " to %" PRIu64,
-                 server, was->term, is->term);
-        put_moment(w, &text, server);
-    } else if (is->term == was->term && is->has_vote && was->vote >= 0 &&
-               is->vote < 0) {
-        struct text text = claim_begin(w, &seen->erased, server, NULL);
-        text_put(&text, "it erased the first vote at %.3f s", seconds(w->now));
-        put_moment(w, &text, server);
-        seen->erased_term = is->term;
+        lapse(w, server, NULL,
+              "server %d lowered its saved term from %" PRIu64 " to %" PRIu64,
+              server, was->term, is->term);
     }
 }
 
 static void check_base(struct witness *w, int server, const struct disk *was)
 {
-    const struct seen *seen = &w->servers[server];
-    const struct disk *is = &seen->disk;
+    const struct disk *is = &w->servers[server].disk;
     uint64_t term = slot_of(w, server, is->base)->term;
     if (is->base < was->base) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d moved the start of its saved log back from index "
-                 "%" PRIu64 " to index %" PRIu64,
-                 server, was->base, is->base);
-        put_moment(w, &text, server);
+        lapse(w, server, NULL,
+              "server %d moved the start of its saved log back from index "
+              "%" PRIu64 " to index %" PRIu64,
+              server, was->base, is->base);
     } else if (is->has_base_term && term != 0 && is->base_term != term) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d saved term %" PRIu64 " for the last entry of its "
-                 "snapshot, at index %" PRIu64 ", which has term %" PRIu64,
-                 server, is->base_term, is->base, term);
-        put_moment(w, &text, server);
+        lapse(w, server, NULL,
+              "server %d saved term %" PRIu64 " for snapshot index %" PRIu64
+              ", which has term %" PRIu64,
+              server, is->base_term, is->base, term);
     }
 }
 
@@ -195,9 +160,8 @@ static const char *reason_to_keep(const struct witness *w, int server,
             return "did not conflict with the leader's log";
         }
     }
-    return seen->may_truncate || w->blind ||
-                   seen->disk.base != seen->spare.base ||
-                   (seen->stood == 0 && seen->heard_at == 0)
+    return seen->may_truncate || !knows(w, OF_LOG) ||
+                   seen->disk.base != seen->spare.base
                ? NULL
                : "no leader had told it to overwrite";
 }
@@ -218,19 +182,9 @@ static void check_log(struct witness *w, int server, const struct disk *was)
     }
     const char *reason = old ? reason_to_keep(w, server, index, *old) : NULL;
     if (reason) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text, "server %d %s the entry at index %" PRIu64 ", which %s",
-                 server, new ? "replaced" : "removed", index, reason);
-        if (new != NULL &&new->term == old->term &&new->command == 0) {
-            text_put(&text, ", by one with an empty command");
-        }
-        if (is->base > was->base) {
-            text_put(&text, ", when it trimmed its log up to index %" PRIu64,
-                     is->base);
-        }
-        (seen->handlers > 0 && is->base == was->base
-             ? put_occasion
-             : put_moment)(w, &text, server);
+        lapse(w, server, NULL,
+              "server %d %s the entry at index %" PRIu64 ", which %s", server,
+              new ? "replaced" : "removed", index, reason);
     }
 }
 
@@ -249,15 +203,10 @@ static void check_leftovers(struct witness *w, int server,
             !term_at(was, index - 1, &before_was) || before_was == before) {
             continue;
         }
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d replaced its conflicting entry at index %" PRIu64
-                 "%s, but kept the entries after it, so term %" PRIu64
-                 " follows term %" PRIu64 " in its log",
-                 server, index - 1,
-                 index - 1 == is->base ? " by a snapshot" : "", entry->term,
-                 before);
-        put_occasion(w, &text, server);
+        lapse(w, server, NULL,
+              "server %d replaced its conflicting entry at index %" PRIu64
+              "%s, but kept the entries after it",
+              server, index - 1, index - 1 == is->base ? " by a snapshot" : "");
         return;
     }
 }
@@ -269,23 +218,20 @@ static void check_snapshot(struct witness *w, int server)
     uint64_t base = seen->disk.base;
     if (w->lab->test->service || !w->base_agrees ||
         is_paid(seen, OWES_SNAPSHOT) ||
-        seen->debts[OWES_SNAPSHOT].claim.text[0] != '\0') {
+        is_made(&seen->debts[OWES_SNAPSHOT].claim)) {
         return;
     }
-    struct text text = debt_begin(w, server, OWES_SNAPSHOT, 0, base, NULL);
-    text_put(&text, "server %d saved a log that starts after index %" PRIu64,
-             server, base);
+    struct claim *debt = debt_of(w, server, OWES_SNAPSHOT, 0, base);
     if (seen->saved_snapshot == 0) {
-        text_put(&text, " without a snapshot");
+        claim(w, debt, server, NULL,
+              "server %d saved a log that starts after index %" PRIu64
+              " without a snapshot",
+              server, base);
     } else {
-        text_put(&text, " beside a snapshot");
-        put_snapshot_end(&text, seen->saved_snapshot);
-    }
-    if (seen->pending[CALLS_SNAPSHOT].number != 0) {
-        text_put(&text, ", during raft_snapshot() for index %" PRIu64,
-                 seen->pending[CALLS_SNAPSHOT].index);
-    } else {
-        put_occasion(w, &text, server);
+        claim(w, debt, server, NULL,
+              "server %d saved a log that starts after index %" PRIu64
+              " beside a snapshot that ends at index %" PRIu64,
+              server, base, seen->saved_snapshot);
     }
 }
 
@@ -306,29 +252,25 @@ static void check_trimming(struct witness *w, int server,
                      seen->handlers == 0 &&
                      seen->pending[CALLS_SNAPSHOT].arrivals == seen->arrivals);
     if (is->base > was->base && is->base > index + !is_exact) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d trimmed its log up to index %" PRIu64
-                 " in raft_snapshot() for index %" PRIu64,
-                 server, is->base, index);
+        lapse(w, server, NULL,
+              "server %d trimmed its log up to index %" PRIu64
+              " in raft_snapshot() for index %" PRIu64,
+              server, is->base, index);
     } else if (is->base == index && index > was->base && was->count > 0 &&
                is->count >= was->count && seen->starting == 0 &&
                seen->started <= disk_last(was) && seen->handlers == 0) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d moved the start of its log in raft_snapshot() for "
-                 "index %" PRIu64
-                 ", but kept its length, so it now ends at index "
-                 "%" PRIu64 " instead of %" PRIu64,
-                 server, index, disk_last(is), disk_last(was));
+        lapse(w, server, NULL,
+              "server %d moved the start of its log in raft_snapshot() for "
+              "index %" PRIu64 ", but kept its length, so it now ends at index "
+              "%" PRIu64 " instead of %" PRIu64,
+              server, index, disk_last(is), disk_last(was));
     } else if (is->base == was->base && is->base < index &&
                index + is->count == disk_last(was)) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d trimmed its log in raft_snapshot() for index "
-                 "%" PRIu64 ", but saved %" PRIu64
-                 " as the last index of the snapshot",
-                 server, index, is->base);
+        lapse(w, server, NULL,
+              "server %d trimmed its log in raft_snapshot() for index "
+              "%" PRIu64 ", but saved %" PRIu64
+              " as the last index of the snapshot",
+              server, index, is->base);
     }
 }
 
@@ -347,46 +289,20 @@ static void check_shift(struct witness *w, int server, const struct disk *was)
             return;
         }
     }
-    struct text text = lapse_begin(w, server, NULL);
-    text_put(&text,
-             "server %d saved %" PRIu64 " as the last index of its snapshot "
-             "without saving a new snapshot or trimming its log, which moves "
-             "the entry at index %" PRIu64 " to index %" PRIu64,
-             server, is->base, was->base + 1, is->base + 1);
-    put_occasion(w, &text, server);
+    lapse(w, server, NULL,
+          "server %d saved %" PRIu64 " as the last index of its snapshot "
+          "without saving a new snapshot or trimming its log",
+          server, is->base);
 }
 
 static void check_size(struct witness *w, int server, struct bytes state)
 {
     uint64_t term = w->servers[server].term;
     if (state.size == 0 && term > 0 && must_save(w)) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d passed 0 bytes to the persister as its state in "
-                 "term %" PRIu64,
-                 server, term);
-    }
-}
-
-/* A Raft may also change to a format of its own, so this is no lapse. */
-static void see_garbled(struct witness *w, int server)
-{
-    const struct pending *compaction =
-        &w->servers[server].pending[CALLS_SNAPSHOT];
-    if (w->garbled.text[0] != '\0') {
-        return;
-    }
-    struct text text = claim_begin(w, &w->garbled, server, NULL);
-    text_put(&text,
-             "server %d saved bytes that are no longer a valid %s record",
-             server, w->format.type->name);
-    if (compaction->number != 0) {
-        text_put(
-            &text,
-            ", when it trimmed its log in raft_snapshot() for index %" PRIu64,
-            compaction->index);
-    } else {
-        put_occasion(w, &text, server);
+        lapse(w, server, NULL,
+              "server %d passed 0 bytes to the persister as its state in "
+              "term %" PRIu64,
+              server, term);
     }
 }
 
@@ -400,12 +316,32 @@ static void limit_reading(struct witness *w, size_t bytes)
         return;
     }
     w->format.type = NULL;
+    snprintf(w->unread[OF_SAVES], CLAIM_BYTES,
+             "the saves after the first 1 GB");
     for (int i = 0; i < w->count; i++) {
         struct seen *seen = &w->servers[i];
         memset(seen->debts, 0, sizeof(seen->debts));
         seen->disk.readable = seen->spare.readable = false;
     }
     w->base_agrees = false;
+}
+
+static void note_unread(struct witness *w, bool lacks_base)
+{
+    struct text text = {w->unread[OF_SAVES], w->unread[OF_SAVES] + CLAIM_BYTES};
+    text_put(&text, "the saved state, because ");
+    if (lacks_base) {
+        text_put(&text,
+                 "the record %s lacks `last_included_index`; declare or rename "
+                 "that field",
+                 w->format.type->name);
+    } else if (w->format.type) {
+        text_put(&text, "it is not one %s record", w->format.type->name);
+    } else {
+        text_put(&text, "no single record has the fields `current_term`, "
+                        "`voted_for` and a LIST of entries with a `term`; "
+                        "declare or rename the fields as in Figure 2");
+    }
 }
 
 void saves_see(struct witness *w, int server,
@@ -430,8 +366,15 @@ void saves_see(struct witness *w, int server,
         sim_site_here(&seen->save_site);
     }
     check_size(w, server, save->state);
-    if (was.readable && w->format.type && !is_readable) {
-        see_garbled(w, server);
+    /* A Raft may also change to a format of its own, so this is no lapse. */
+    if (was.readable && w->format.type && !is_readable &&
+        !is_made(&w->garbled)) {
+        claim(w, &w->garbled, server, NULL,
+              "server %d saved bytes that are no longer a valid %s record",
+              server, w->format.type->name);
+    }
+    if (!is->readable && knows(w, OF_SAVES) && save->state.size > 0) {
+        note_unread(w, is_readable);
     }
     test_indexes(w, is);
     senders_see_save(w, server);
@@ -445,14 +388,10 @@ void saves_see(struct witness *w, int server,
     }
     if (has_indexes(w, is) && has_indexes(w, &was)) {
         check_base(w, server, &was);
-        if (seen->debts[OWES_ENTRY].claim.text[0] == '\0') {
+        if (!is_made(&seen->debts[OWES_ENTRY].claim)) {
             check_log(w, server, &was);
             check_leftovers(w, server, &was);
         }
-    }
-    if (is->base > was.base) {
-        seen->kept_until = disk_last(is);
-        seen->trimmed_at = w->now;
     }
     if (disk_last(is) != disk_last(&was) ||
         (is->count > 0 && was.count > 0 &&
@@ -478,14 +417,12 @@ void saves_see_report(struct witness *w, int server,
         w->indexes == AGREES && was.last_index == disk_last(log) &&
         seen->report.last_index < was.last_index &&
         seen->report.term == was.term) {
-        struct text text = lapse_begin(w, server, NULL);
-        text_put(&text,
-                 "server %d cut its log from index %" PRIu64 " back to index "
-                 "%" PRIu64 " %s the leader of term %" PRIu64,
-                 server, was.last_index, seen->report.last_index,
-                 was.role == LAB_LEADER ? "while it was" : "when it became",
-                 was.term);
-        put_occasion(w, &text, server);
+        lapse(w, server, NULL,
+              "server %d cut its log from index %" PRIu64 " back to index "
+              "%" PRIu64 " %s the leader of term %" PRIu64,
+              server, was.last_index, seen->report.last_index,
+              was.role == LAB_LEADER ? "while it was" : "when it became",
+              was.term);
     }
 }
 
@@ -495,9 +432,8 @@ void saves_see_term(struct witness *w, int server, uint64_t term)
 {
     const struct seen *seen = &w->servers[server];
     if (seen->restarted && seen->disk.readable && term < seen->disk.term) {
-        struct text text = lapse_in(w, server, "raft_make");
-        text_put(&text,
-                 "server %d was in term %" PRIu64
+        lapse_in(w, server, "raft_make",
+                 "server %d showed term %" PRIu64
                  " after a restart, but it had saved term %" PRIu64,
                  server, term, seen->disk.term);
     }
@@ -514,16 +450,12 @@ void saves_see_restart(struct witness *w, int server)
     }
     saves_see_term(w, server, seen->report.term);
     seen->restored = log && seen->report.last_index == disk_last(log);
-    if (log && seen->handlers == 0 &&
+    if (log && seen->handlers == 0 && w->reports_log && w->indexes == AGREES &&
         seen->report.last_index != disk_last(log)) {
-        struct text text = lapse_in(w, server, "raft_make");
-        text_put(&text,
-                 "server %d restarted with last index %" PRIu64
-                 ", but it had saved a log up to index %" PRIu64,
-                 server, seen->report.last_index, disk_last(log));
-        if (log->base > 0) {
-            text_put(&text, " that starts after its snapshot at index %" PRIu64,
-                     log->base);
-        }
+        lapse_in(
+            w, server, "raft_make",
+            "server %d reported last index %" PRIu64
+            " after a restart, but it had saved a log up to index %" PRIu64,
+            server, seen->report.last_index, disk_last(log));
     }
 }

@@ -200,7 +200,7 @@ static void put_line(struct text *text, size_t number, bool is_cause)
         text_put(text, " (%" PRIu64 " times)", line->times);
     }
     text_put(text, "%s%s\n", line->refused ? " (this did not succeed)" : "",
-             is_cause ? "  <-- the cause" : "");
+             is_cause ? "  <-- the forbidden step" : "");
 }
 
 void script_tell(const struct claim *cause, char *lines, size_t size)

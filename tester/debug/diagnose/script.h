@@ -11,7 +11,7 @@
 /* Before the run, and after the witness has begun to listen. */
 void script_follow(const struct witness *w);
 
-/* After it: write numbered lines for the steps that lead to the cause, which
+/* After it: write numbered lines for the steps that lead to a lapse, which
  * may be NULL, and for the last ones. "": the test has played no step. */
 void script_tell(const struct claim *cause, char *lines, size_t size);
 

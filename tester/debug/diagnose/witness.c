@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "sim/site.h"
+#include "tester/cluster/harness/servers.h"
 
 /* A wrong Raft may name any index. */
 enum { SLOTS_MAX = 1 << 20 };
@@ -28,123 +28,106 @@ struct slot *slot_of(const struct witness *w, int server, uint64_t index)
     return &history->slots[index];
 }
 
-static void see_term(struct seen *seen, uint64_t term)
+bool is_present(const struct witness *w, int server)
 {
-    seen->term = term > seen->term ? term : seen->term;
+    const struct server *of_lab = &w->lab->servers[server];
+    return server_runs(of_lab) && of_lab->connected;
+}
+
+static void see_term(struct witness *w, int server, uint64_t term)
+{
+    raise_to(&w->servers[server].term, term);
+    raise_to(&history_of(w, server)->highest_term, term);
 }
 
 /* ---- Messages -----------------------------------------------------------*/
 
-static bool is_peer(const struct witness *w, int from, int to)
+/* Votes and entries can no longer be counted, for this reason. */
+static void give_up_counting(struct witness *w, const char *why)
 {
-    return from >= 0 && from < w->count && group_of(w, from) == group_of(w, to);
+    for (int topic = OF_VOTES; topic <= OF_LOG; topic++) {
+        if (knows(w, (enum topic)topic)) {
+            snprintf(w->unread[topic], CLAIM_BYTES, "%s", why);
+        }
+    }
+}
+
+/* What a message that was not read may have carried is no longer known. */
+static void note_unread(struct witness *w, const struct labrpc_event *rpc,
+                        bool only_log)
+{
+    char why[CLAIM_BYTES];
+    if (!knows(w, OF_LOG) && (only_log || !knows(w, OF_VOTES))) {
+        return;
+    }
+    put_unread(&(struct text){why, why + sizeof(why)}, rpc);
+    if (only_log) {
+        memcpy(w->unread[OF_LOG], why, CLAIM_BYTES);
+    } else {
+        give_up_counting(w, why);
+    }
 }
 
 static void hear_sent(struct witness *w, struct passage *p,
                       const struct labrpc_event *rpc)
 {
-    struct link *link = link_of(w, rpc->from, rpc->to);
     const char *dot = strchr(rpc->method, '.');
     *p = (struct passage){
         .call = rpc->call, .from = rpc->from, .to = rpc->to, .sent_at = w->now};
     snprintf(p->method, sizeof(p->method), "%s", dot ? dot + 1 : rpc->method);
-    if (is_peer(w, rpc->from, rpc->to)) {
-        struct seen *from = &w->servers[rpc->from];
-        p->request = read_request(rpc);
-        bool asks_vote = p->request.kind == ASKS_VOTE;
-        from->asks_together |=
-            asks_vote && from->last_call.asks_vote && from->last_call.open;
-        from->last_call.asks_vote = asks_vote;
-        from->last_call.call = rpc->call;
-        from->last_call.to = rpc->to;
-        from->last_call.open = true;
-        from->last_call.at = w->now;
+    if (!is_peer(w, rpc->from, rpc->to)) {
+        return;
     }
-    link->sent_at = w->now;
-    link->cut = rpc->why != LABRPC_FINE;
-    link->calls++;
-    link->asks[p->request.kind]++;
-    if (w->with_sites) {
-        sim_site_here(&link->sites[p->request.kind]);
+    p->request = read_request(rpc);
+    p->is_aside = p->request.kind == ASKS_OTHER && is_aside(rpc);
+    w->has_pre_votes |= p->is_aside;
+    if (!p->request.has_log && !p->is_aside) {
+        enum request_kind named = method_kind(rpc->method);
+        note_unread(w, rpc,
+                    p->request.kind != ASKS_OTHER || named == ASKS_APPEND ||
+                        named == ASKS_SNAPSHOT);
     }
-    if (p->request.kind != ASKS_OTHER) {
-        senders_see_request(w, p);
+    if (p->request.kind == ASKS_OTHER) {
+        return;
     }
-    if (p->request.kind == ASKS_VOTE) {
-        votes_sent(w, p);
-    } else if (p->request.kind != ASKS_OTHER) {
-        appends_sent(w, p);
+    senders_see_request(w, p);
+    (p->request.kind == ASKS_VOTE ? votes_sent : appends_sent)(w, p);
+    if (p->request.kind != ASKS_VOTE && p->request.has_log) {
+        holdings_sent(w, p, rpc);
     }
-    if (p->request.kind != ASKS_OTHER) {
-        see_term(&w->servers[p->from], p->request.term);
-    }
+    see_term(w, p->from, p->request.term);
 }
 
-static void hear_delivered(struct witness *w, struct passage *p)
+static void hear_delivered(struct witness *w, struct passage *p,
+                           const struct labrpc_event *rpc)
 {
     struct seen *to = &w->servers[p->to];
     p->delivered_at = w->now;
     p->handled = true;
+    if (!is_peer(w, p->from, p->to)) {
+        return;
+    }
     p->term_before = to->term;
     p->saves_before = to->saves;
     p->last_before = disk_last(&to->disk);
     if (p->request.kind == ASKS_VOTE) {
         votes_delivered(w, p);
-    } else if (p->request.kind != ASKS_OTHER) {
+    } else if (p->request.has_log) {
         appends_delivered(w, p);
+        commits_delivered(w, p);
+        holdings_delivered(w, p, rpc);
     }
-    struct link *link = link_of(w, p->from, p->to);
-    if (p->request.kind != ASKS_OTHER && p->request.term > link->arrived_term) {
-        link->arrived_term = p->request.term;
+    if (p->request.kind >= ASKS_APPEND && p->request.term >= to->term) {
+        to->heard_term = p->request.term;
+        to->heard_from = p->from;
+        to->heard_at = w->now;
     }
-    if (is_peer(w, p->from, p->to)) {
-        to->arrivals++;
-        p->arrival = to->handlers++ == 0 ? to->arrivals : 0;
-        to->input = *p;
-        to->input_kind = A_CALL;
-        to->input_at = w->now;
-    }
-}
-
-static void note_reply(struct witness *w, const struct passage *p,
-                       const struct labrpc_event *rpc, struct answer answer)
-{
-    struct link *link = link_of(w, p->from, p->to);
-    const struct request *request = &p->request;
-    uint64_t parts[] = {sim_digest(rpc->content), request->kind, request->term,
-                        request->index, request->index_term};
-    uint64_t digest = sim_digest(bytes_of(parts, sizeof(parts)));
-    link->alike = digest == link->digest ? link->alike + 1 : 1;
-    link->digest = digest;
-    link->last = *p;
-    link->answer = answer;
-    link->answered_at = w->now;
-    quote_take(&link->reply, rpc);
-}
-
-/* Only by this term can an outdated server learn that it is. */
-static void check_reply_term(struct witness *w, const struct passage *p,
-                             struct answer answer)
-{
-    const struct seen *to = &w->servers[p->to];
-    if (p->request.term < p->term_before && answer.term <= p->request.term &&
-        (!answer.yes || p->request.kind == ASKS_SNAPSHOT)) {
-        struct text text = lapse_begin(w, p->to, p);
-        text_put(&text,
-                 "server %d answered server %d's outdated %s with term %" PRIu64
-                 ", although it was in term %" PRIu64,
-                 p->to, p->from, p->method, answer.term, p->term_before);
-    } else if ((answer.yes || p->request.kind != ASKS_VOTE) &&
-               answer.term < p->request.term &&
-               (to->reported ? to->report.term : to->disk.term) ==
-                   answer.term &&
-               (to->reported || to->disk.readable)) {
-        struct text text = lapse_begin(w, p->to, p);
-        text_put(&text,
-                 "server %d answered server %d's %s of term %" PRIu64
-                 ", but stayed in term %" PRIu64,
-                 p->to, p->from, p->method, p->request.term, answer.term);
-    }
+    raise_to(&link_of(w, p->from, p->to)->arrived_term, p->request.term);
+    to->arrivals++;
+    p->arrival = to->handlers++ == 0 ? to->arrivals : 0;
+    to->input = *p;
+    to->input_kind = GOT_CALL;
+    to->input_at = w->now;
 }
 
 /* A handler that nobody awaits shows no reply. */
@@ -153,114 +136,89 @@ static void hear_answered(struct witness *w, struct passage *p,
 {
     struct seen *to = &w->servers[p->to];
     struct answer answer = read_answer(rpc);
-    if (rpc->is_reply) {
-        note_reply(w, p, rpc, answer);
-    }
     if (answer.readable && p->request.kind != ASKS_OTHER) {
-        check_reply_term(w, p, answer);
         senders_see_reply(w, p, answer);
-        (p->request.kind == ASKS_VOTE ? votes_answered
-                                      : appends_answered)(w, p, answer);
-        see_term(to, answer.term);
+        if (p->request.kind == ASKS_VOTE) {
+            votes_answered(w, p, answer);
+        } else {
+            appends_answered(w, p, answer);
+        }
+        see_term(w, p->to, answer.term);
+    } else if (rpc->is_reply && p->request.kind != ASKS_OTHER) {
+        note_unread(w, rpc, p->request.kind != ASKS_VOTE);
     }
     to->handlers -= is_peer(w, p->from, p->to) && to->handlers > 0;
     p->handled = false;
 }
 
-static void hear_returned(struct witness *w, const struct passage *p,
-                          const struct labrpc_event *rpc)
+static void hear_ended(struct witness *w, const struct passage *p,
+                       const struct labrpc_event *rpc)
 {
-    struct answer answer = read_answer(rpc);
-    if (!is_peer(w, p->from, p->to)) {
-        return;
-    }
     struct seen *from = &w->servers[p->from];
-    from->input = *p;
-    from->input_kind =
-        !answer.readable || (answer.yes && answer.term <= p->request.term)
-            ? A_REPLY_YES
-            : A_REPLY_NO;
-    from->input_at = w->now;
-    if (p->request.kind == ASKS_OTHER) {
-        w->blind |= !strcasestr(p->method, "vote");
-    } else if (!answer.readable) {
-        w->blind = true;
-    } else if (p->request.kind == ASKS_VOTE) {
-        votes_returned(w, p, answer);
-    } else {
-        commits_returned(w, p, answer);
+    bool returned = rpc->what == LABRPC_RETURNED;
+    struct answer answer = returned ? read_answer(rpc) : (struct answer){0};
+    if (from->handlers == 0 && rpc->why != LABRPC_CALLER_GONE) {
+        from->input = *p;
+        from->input_kind = returned ? GOT_REPLY : GOT_FAILURE;
+        from->input_at = w->now;
     }
-}
-
-static void hear_failed(struct witness *w, const struct passage *p,
-                        const struct labrpc_event *rpc)
-{
-    link_of(w, p->from, p->to)->cut |= rpc->why == LABRPC_DROPPED;
-    if (is_peer(w, p->from, p->to) && rpc->why != LABRPC_CALLER_GONE &&
-        w->servers[p->from].handlers == 0) {
-        w->servers[p->from].input = *p;
-        w->servers[p->from].input_kind = A_FAILURE;
-        w->servers[p->from].input_at = w->now;
+    if (answer.readable && p->request.kind == ASKS_VOTE) {
+        votes_returned(w, p, answer);
+    } else if (answer.readable && p->request.has_log) {
+        commits_returned(w, p, answer);
     }
 }
 
 static void hear_rpc(struct witness *w, const struct labrpc_event *rpc)
 {
     struct passage *p = &w->calls[rpc->call % CALLS_KEPT];
-    if (rpc->to < 0 || rpc->to >= w->count) {
+    if (rpc->to < 0 || rpc->to >= w->count || rpc->what == LABRPC_LATE) {
         return;
-    }
-    if ((rpc->what == LABRPC_RETURNED || rpc->what == LABRPC_FAILED) &&
-        is_peer(w, rpc->from, rpc->to) &&
-        w->servers[rpc->from].last_call.call == rpc->call) {
-        w->servers[rpc->from].last_call.open = false;
     }
     if (rpc->what == LABRPC_SENT) {
         hear_sent(w, p, rpc);
     } else if (p->call != rpc->call) {
-        w->blind |= rpc->what != LABRPC_FAILED;
+        if (rpc->what != LABRPC_FAILED) {
+            give_up_counting(w, "the later messages, because too many were "
+                                "open at once");
+        }
     } else if (rpc->what == LABRPC_DELIVERED) {
-        hear_delivered(w, p);
+        hear_delivered(w, p, rpc);
     } else if (rpc->what == LABRPC_ANSWERED) {
         hear_answered(w, p, rpc);
-    } else if (rpc->what == LABRPC_RETURNED) {
-        hear_returned(w, p, rpc);
-    } else if (rpc->what == LABRPC_FAILED) {
-        hear_failed(w, p, rpc);
+    } else if (is_peer(w, p->from, p->to)) {
+        hear_ended(w, p, rpc);
     }
 }
 
 /* ---- Servers ------------------------------------------------------------*/
 
-/* A role that a server gives up without a reason from Figure 2. */
-static void see_change_of_role(struct witness *w, int server,
-                               struct lab_state_report was)
+static void see_change(struct witness *w, struct lab_state_report was,
+                       const struct lab_state_report *is)
 {
-    struct seen *seen = &w->servers[server];
-    const struct lab_state_report *is = &seen->report;
-    if (was.role == LAB_LEADER && is->role != LAB_LEADER &&
-        is->term == was.term) {
-        struct text text = claim_begin(w, &seen->abdicated, server, NULL);
-        text_put(&text,
-                 "server %d stepped down as the leader of term %" PRIu64
-                 " without moving to a later term",
-                 server, is->term);
-        put_occasion(w, &text, server);
-    } else if (was.role == LAB_LEADER && is->role == LAB_CANDIDATE) {
-        struct text text = claim_begin(w, &seen->abdicated, server, NULL);
-        text_put(&text,
-                 "server %d began an election while it was the leader of term "
-                 "%" PRIu64,
-                 server, was.term);
-    } else if (was.role == LAB_CANDIDATE && is->role == LAB_FOLLOWER &&
-               is->term == was.term && seen->heard_at < seen->stood_at) {
-        struct text text = claim_begin(w, &seen->withdrawn, server, NULL);
-        text_put(&text,
-                 "it had become a follower in term %" PRIu64
-                 " without hearing from a leader",
-                 is->term);
-        put_occasion(w, &text, server);
-        seen->withdrawn_in = is->term;
+    static const char *const roles[] = {[LAB_FOLLOWER] = "follower",
+                                        [LAB_CANDIDATE] = "candidate",
+                                        [LAB_LEADER] = "leader"};
+    int server = is->server;
+    bool has_heard = w->servers[server].heard_term == is->term;
+    if (is->term < was.term) {
+        lapse(w, server, NULL,
+              "server %d lowered its term from %" PRIu64 " to %" PRIu64, server,
+              was.term, is->term);
+    } else if (is->commit_index < was.commit_index) {
+        lapse(w, server, NULL,
+              "server %d lowered its commit index from %" PRIu64 " to %" PRIu64,
+              server, was.commit_index, is->commit_index);
+    } else if (was.role == LAB_LEADER
+                   ? is->role == LAB_CANDIDATE ||
+                         (is->role == LAB_FOLLOWER && is->term == was.term)
+                   : was.role == LAB_CANDIDATE && is->role == LAB_FOLLOWER &&
+                         is->term == was.term && !has_heard &&
+                         w->servers[server].handlers == 0) {
+        claim(w, &w->hints[HINT_LEFT_ROLE], server, NULL,
+              "server %d went from %s in term %" PRIu64
+              " to %s in term %" PRIu64,
+              server, roles[was.role], was.term, roles[is->role], is->term);
     }
 }
 
@@ -268,46 +226,26 @@ static void hear_report(struct witness *w, const struct lab_state_report *is)
 {
     struct seen *seen = &w->servers[is->server];
     struct lab_state_report was = seen->report;
+    if (is->role == LAB_CANDIDATE && is->term > seen->term) {
+        votes_see_candidate(w, is->server, is->term);
+    }
     seen->report = *is;
-    if (seen->reported && is->term < was.term) {
-        struct text text = lapse_begin(w, is->server, NULL);
-        text_put(&text,
-                 "server %d lowered its term from %" PRIu64 " to %" PRIu64,
-                 is->server, was.term, is->term);
-        put_occasion(w, &text, is->server);
-    } else if (seen->reported && is->commit_index < was.commit_index) {
-        struct text text = lapse_begin(w, is->server, NULL);
-        const struct pending *compaction = &seen->pending[CALLS_SNAPSHOT];
-        text_put(&text, "server %d lowered its commit index", is->server);
-        if (compaction->number != 0 && compaction->index == is->commit_index) {
-            text_put(&text, " to the index given to raft_snapshot()");
-        } else if (is->term > was.term) {
-            text_put(&text, " when it moved to term %" PRIu64, is->term);
-        } else {
-            put_occasion(w, &text, is->server);
-        }
+    w->reports_log |= is->last_index > 0;
+    if (seen->reported) {
+        see_change(w, was, is);
     }
     saves_see_report(w, is->server, was);
-    if (seen->reported) {
-        see_change_of_role(w, is->server, was);
-    }
-    if (w->with_sites && is->commit_index > was.commit_index) {
-        sim_site_here(&seen->commit_site);
-    }
     if (seen->behind_since == 0 && is->commit_index > seen->delivered) {
         seen->behind_since = w->now;
     }
     seen->reported = true;
-    see_term(seen, is->term);
+    see_term(w, is->server, is->term);
     if (is->role == LAB_CANDIDATE) {
-        if (is->term > seen->candidate_in && is_present(w, is->server)) {
-            votes_see_candidate(w, is->server, is->term);
-        }
         seen->candidate_in = is->term;
     } else if (is->role == LAB_LEADER) {
         votes_see_leader(w, is->server, is->term, NULL);
     }
-    commits_see(w, is->server, is->commit_index);
+    commits_see_report(w, is->server);
 }
 
 static void begin_life(struct witness *w, int server)
@@ -316,15 +254,14 @@ static void begin_life(struct witness *w, int server)
     seen->restarted = seen->life++ > 0;
     seen->has_asked = seen->restored = seen->may_truncate = false;
     memset(seen->pending, 0, sizeof(seen->pending));
-    seen->term = seen->started = 0;
+    seen->term = seen->started = seen->heard_term = 0;
     seen->delivered = seen->disk.base;
     seen->has_delivered = false;
     seen->behind_since = 0;
-    seen->kept_until = 0;
     seen->reported = seen->has_led = false;
+    w->starting -= seen->starting;
     seen->handlers = seen->starting = 0;
     seen->input.call = 0;
-    seen->last_call.open = false;
     for (size_t i = 0; seen->restarted && i < CALLS_KEPT; i++) {
         w->calls[i].handled &= w->calls[i].to != server;
     }
@@ -341,10 +278,10 @@ static void hear_step(struct witness *w, int server, const char *name)
     }
     w->unsteady |= (type->traits & SLOWS) != 0;
     if ((type->traits & UNSETTLES) && w->calm_since < w->now) {
-        stall_see_silences(w);
         w->calm_since = w->now;
         for (int k = 0; k < w->lab->group_count; k++) {
-            w->groups[k].ballots = (struct ballots){.held = 0};
+            struct history *history = &w->groups[k];
+            history->candidacies = history->majorities = history->leaders = 0;
         }
     }
 }
@@ -353,8 +290,13 @@ void witness_hear(void *witness, const struct event *event)
 {
     struct witness *w = witness;
     int server = event->server < w->count ? event->server : -1;
-    w->lab = lab_running();
-    w->blind |= w->lab->test->voters != 0; /* it does not follow the members */
+    if (!w->lab) {
+        w->lab = lab_running();
+        if (w->lab->test->voters != 0) {
+            give_up_counting(w, "majorities, because the members may change "
+                                "in this test");
+        }
+    }
     if (w->lab->body_done) {
         return;
     }
@@ -373,6 +315,7 @@ void witness_hear(void *witness, const struct event *event)
         calls_see_return(w, server, &event->call);
     } else if (event->kind == EVENT_APPLY && event->apply.what == APPLY_PUT) {
         applies_see(w, server, event->apply.msg);
+        holdings_see_apply(w, server, event->apply.msg);
         senders_see_apply(w, server, event->apply.msg);
     } else if (event->kind == EVENT_CALL) {
         calls_see_call(w, server, &event->call);

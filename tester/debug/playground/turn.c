@@ -74,9 +74,8 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
 {
     static struct diagnosis diagnosis;
     if (verdict->kind == VERDICT_FAIL) {
-        diagnosis_make(&diagnosis, job, verdict->kind, verdict->rule,
-                       verdict->run.hash, false);
-        write_text("cause", diagnosis.cause, to);
+        diagnosis_make(&diagnosis, job, verdict, false);
+        write_text("cause", diagnosis.findings.step, to);
     }
 }
 

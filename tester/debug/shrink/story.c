@@ -65,15 +65,15 @@ bool story_open(struct story *story, const struct options *options,
     story->solution = recordable_of(&story->options, impl);
     story->hash = prober->verdict.run.hash;
     story->steps = prober->verdict.run.steps;
-    if (!test->unordered && !test->fixed_leader) {
+    /* A breach counts among all servers, so their number must be fixed. */
+    if (!test->unordered && !test->fixed_leader && test->voters == 0) {
         story->mark = breach_of(story->whole);
     }
     if (story_is_possible(story->first_key.kind) ||
         verdict_passed(story->first_key.kind)) {
         diagnosis_make(&story->diagnosis,
                        (struct runner_job){.test = test, .run = prober->run},
-                       prober->verdict.kind, prober->verdict.rule,
-                       prober->verdict.run.hash, true);
+                       &prober->verdict, true);
     }
     return story_is_sound(story);
 }

@@ -3,117 +3,184 @@
  * base/record.h. */
 #include "tester/debug/view/reading.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "base/random.h"
 #include "base/record_fields.h"
+#include "sim/sim.h"
 #include "tester/cluster/oracle/command.h"
 #include "tester/util/wire_field.h"
 
-enum { FIELDS_MAX = 16 };
+enum { FIELDS_MAX = 16, SPELLINGS = 5 };
+
+enum form { ENTRY, VOTE, BALLOT, APPEND, RECEIPT, SNAPSHOT, SAVED, FORMS };
 
 enum meaning {
     UNKNOWN,
+    HARMLESS, /* no check depends on it, whatever its value */
     TERM,
     INDEX,      /* of an entry that the record refers to, */
     INDEX_TERM, /* and its term */
     COMMIT,
-    VOTE,
     CANDIDATE,
     OFFSET,
-    HINT,
-    HINT_TERM,
     FLAG,
-    DATA,
-    ENTRIES,
+    DATA,    /* the only BYTES, whatever its name */
+    ENTRIES, /* the only LIST */
     MEANINGS
 };
 
-static bool says(const char *name, const char *word)
+/* The paper's name comes first. Only a FLAG is a BOOL. */
+static const struct spelling {
+    enum form form; /* FORMS: any */
+    enum meaning meaning;
+    const char *names[SPELLINGS];
+} spellings[] = {
+    {FORMS, TERM, {"term", "current_term"}},
+    {FORMS, HARMLESS, {"leader_id", "leader", "from", "sender"}},
+    {ENTRY, HARMLESS, {"index"}},
+    {VOTE, INDEX, {"last_log_index", "last_index"}},
+    {VOTE, INDEX_TERM, {"last_log_term", "last_term"}},
+    {VOTE, CANDIDATE, {"candidate_id", "candidate"}},
+    {VOTE, FLAG, {"pre_vote", "is_pre_vote", "pre", "is_pre"}},
+    {VOTE, HARMLESS, {"transfer", "is_transfer"}},
+    {BALLOT, FLAG, {"vote_granted", "granted"}},
+    {APPEND, INDEX, {"prev_log_index", "prev_index"}},
+    {APPEND, INDEX_TERM, {"prev_log_term", "prev_term"}},
+    {APPEND, COMMIT, {"leader_commit", "commit", "commit_index"}},
+    {RECEIPT, FLAG, {"success"}},
+    {RECEIPT, HARMLESS, {"conflict_index", "conflict_term"}},
+    {SNAPSHOT, INDEX, {"last_included_index", "last_index", "snapshot_index"}},
+    {SNAPSHOT,
+     INDEX_TERM,
+     {"last_included_term", "last_term", "snapshot_term"}},
+    {SNAPSHOT, OFFSET, {"offset"}},
+    {SNAPSHOT, FLAG, {"done"}},
+    {SAVED, CANDIDATE, {"voted_for", "vote"}},
+    {SAVED,
+     INDEX,
+     {"last_included_index", "snapshot_index", "base_index", "base"}},
+    {SAVED, INDEX_TERM, {"last_included_term", "snapshot_term", "base_term"}},
+};
+enum { SPELLING_COUNT = sizeof(spellings) / sizeof(spellings[0]) };
+
+#define BIT(meaning) (1u << (meaning))
+#define POSITION     (BIT(INDEX) | BIT(INDEX_TERM))
+
+/* The fields that the paper gives each record, without those of the sender. */
+static const unsigned wanted[FORMS] = {
+    [ENTRY] = BIT(TERM) | BIT(DATA),
+    [VOTE] = BIT(TERM) | POSITION,
+    [BALLOT] = BIT(TERM) | BIT(FLAG),
+    [APPEND] = BIT(TERM) | POSITION | BIT(COMMIT) | BIT(ENTRIES),
+    [RECEIPT] = BIT(TERM) | BIT(FLAG),
+    [SNAPSHOT] = BIT(TERM) | POSITION | BIT(DATA),
+    [SAVED] = BIT(TERM) | BIT(CANDIDATE) | BIT(ENTRIES),
+};
+
+/* Capitals and underscores do not count. */
+static bool is_named(const char *name, const char *as)
 {
-    return strcasestr(name, word) != NULL;
+    for (;; name++, as++) {
+        name += strspn(name, "_");
+        as += strspn(as, "_");
+        if (tolower((unsigned char)*name) != *as || *as == '\0') {
+            return *name == *as;
+        }
+    }
 }
 
-static enum meaning meaning_of(struct record_member member)
+static enum meaning meaning_of(enum form form, struct record_member member)
 {
-    const char *name = member.name;
-    bool of_entry = says(name, "prev") || says(name, "last") ||
-                    says(name, "base") || says(name, "snap");
-    switch (member.kind) {
-    case RECORD_LIST:
-        return ENTRIES;
-    case RECORD_BYTES:
-        return DATA;
-    case RECORD_BOOL:
-        return FLAG;
-    case RECORD_TEXT:
-        return UNKNOWN;
-    default:
-        break;
+    if (member.kind == RECORD_LIST) {
+        return wanted[form] & BIT(ENTRIES) ? ENTRIES : UNKNOWN;
     }
-    if (says(name, "conflict")) {
-        return says(name, "index")  ? HINT
-               : says(name, "term") ? HINT_TERM
-                                    : UNKNOWN;
+    if (member.kind == RECORD_BYTES || member.kind == RECORD_TEXT) {
+        bool is_data = member.kind == RECORD_BYTES && wanted[form] & BIT(DATA);
+        return is_data ? DATA : UNKNOWN;
     }
-    if (says(name, "applied")) {
-        return UNKNOWN;
+    for (const struct spelling *s = spellings; s < spellings + SPELLING_COUNT;
+         s++) {
+        bool fits = (s->form == form || s->form == FORMS) &&
+                    (s->meaning == HARMLESS ||
+                     (s->meaning == FLAG) == (member.kind == RECORD_BOOL));
+        for (size_t i = 0; fits && i < SPELLINGS && s->names[i]; i++) {
+            if (is_named(member.name, s->names[i])) {
+                return s->meaning;
+            }
+        }
     }
-    if (says(name, "candidate") && !of_entry && !says(name, "term") &&
-        !says(name, "log") && !says(name, "commit")) {
-        return CANDIDATE;
-    }
-    return says(name, "term")     ? (of_entry ? INDEX_TERM : TERM)
-           : says(name, "commit") ? COMMIT
-           : says(name, "vote")   ? VOTE
-           : of_entry             ? INDEX
-           : says(name, "offset") ? OFFSET
-                                  : UNKNOWN;
+    return UNKNOWN;
 }
 
 size_t term_field_of(struct record_type *type)
 {
     for (size_t i = 0; type && record_member(type, i).name; i++) {
-        if (meaning_of(record_member(type, i)) == TERM) {
+        if (meaning_of(ENTRY, record_member(type, i)) == TERM) {
             return i + 1;
         }
     }
     return 0;
 }
 
-/* Of several fields with one meaning, the first counts. */
 struct layout {
     struct record_type *type;
+    enum form form;
     size_t count;
+    unsigned has; /* meanings, as bits */
     enum meaning meanings[FIELDS_MAX];
-    struct record_member members[MEANINGS]; /* no name: there is none */
+    struct record_member members[MEANINGS];
 };
 
-/* Names are compared once for each type, of which each server has a copy. */
-static const struct layout *layout_of(struct record_type *type)
+static struct layout lay_out(struct record_type *type, enum form form)
 {
-    enum { KEPT = 512 };
-    static struct layout kept[KEPT];
-    struct layout *layout = &kept[random_mix((uintptr_t)type) % KEPT];
-    if (layout->type == type) {
-        return layout;
+    struct layout layout = {.type = type, .form = form};
+    int uses[MEANINGS] = {0};
+    while (layout.count < FIELDS_MAX &&
+           record_member(type, layout.count).name) {
+        enum meaning meaning =
+            meaning_of(form, record_member(type, layout.count));
+        layout.meanings[layout.count++] = meaning;
+        uses[meaning]++;
     }
-    *layout = (struct layout){.type = type};
-    for (size_t i = 0; i < FIELDS_MAX && record_member(type, i).name; i++) {
-        struct record_member member = record_member(type, i);
-        enum meaning meaning = meaning_of(member);
-        if (!layout->members[meaning].name) {
-            layout->members[meaning] = member;
-            layout->meanings[i] = meaning;
+    for (size_t i = 0; i < layout.count; i++) {
+        /* Of two fields that could mean the same, neither is certain. */
+        if (layout.meanings[i] != HARMLESS && uses[layout.meanings[i]] > 1) {
+            layout.meanings[i] = UNKNOWN;
         }
-        layout->count++;
+        layout.has |= BIT(layout.meanings[i]);
+        layout.members[layout.meanings[i]] = record_member(type, i);
+    }
+    return layout;
+}
+
+/* Names are compared once for each type, of which each server has a copy. The
+ * result is valid until the next call for this form. */
+static const struct layout *layout_of(struct record_type *type, enum form form)
+{
+    enum { KEPT = 64 };
+    static struct layout kept[FORMS][KEPT];
+    struct layout *layout = &kept[form][random_mix((uintptr_t)type) % KEPT];
+    if (layout->type != type) {
+        *layout = lay_out(type, form);
     }
     return layout;
 }
 
 static bool has(const struct layout *layout, enum meaning meaning)
 {
-    return layout->members[meaning].name != NULL;
+    return (layout->has & BIT(meaning)) != 0;
+}
+
+static unsigned missing(const struct layout *layout)
+{
+    return wanted[layout->form] & ~layout->has;
+}
+
+static const struct layout *entry_layout(const struct layout *layout)
+{
+    return layout_of(layout->members[ENTRIES].element, ENTRY);
 }
 
 struct values {
@@ -150,10 +217,17 @@ static bool read_values(const struct layout *layout, struct bytes from,
     return true;
 }
 
+static bool is_negative(const struct layout *layout,
+                        const struct values *values, enum meaning meaning)
+{
+    return layout->members[meaning].kind != RECORD_U64 &&
+           values->of[meaning] > INT64_MAX;
+}
+
 uint64_t command_mark(struct bytes command)
 {
     if (command.size < 8) {
-        return command.size;
+        return command.size == 0 ? 0 : sim_digest(command) | 1;
     }
     return random_mix(take_u64(command.data) + command.size) ^
            take_u64(command.data + command.size - 8);
@@ -166,6 +240,19 @@ static struct logged read_entry(const struct layout *layout, struct bytes from)
     return (struct logged){values.of[TERM], command_mark(values.data)};
 }
 
+static bool next_entry(const struct layout *layout, struct bytes from,
+                       size_t *at, struct logged *entry)
+{
+    struct wire_field field;
+    while (wire_take_field(from, at, &field)) {
+        if (layout->meanings[field.number - 1] == ENTRIES) {
+            *entry = read_entry(entry_layout(layout), field.bytes);
+            return true;
+        }
+    }
+    return false;
+}
+
 uint64_t snapshot_end(struct bytes snapshot)
 {
     return snapshot.size < 8 ? 0 : take_u64(snapshot.data);
@@ -173,107 +260,180 @@ uint64_t snapshot_end(struct bytes snapshot)
 
 /* ---- Messages -----------------------------------------------------------*/
 
-enum request_kind method_kind(const char *method)
+static bool is_method(const char *method, const char *as)
 {
-    return says(method, "snap")   ? ASKS_SNAPSHOT
-           : says(method, "vote") ? ASKS_VOTE
-                                  : ASKS_OTHER;
+    const char *dot = strchr(method, '.');
+    return is_named(dot ? dot + 1 : method, as);
 }
 
-static bool says_pre_vote(const char *name)
+enum request_kind method_kind(const char *method)
 {
-    return says(name, "prevote") || says(name, "pre_vote") ||
-           strcasecmp(name, "pre") == 0 || strcasecmp(name, "is_pre") == 0;
+    return is_method(method, "request_vote")       ? ASKS_VOTE
+           : is_method(method, "append_entries")   ? ASKS_APPEND
+           : is_method(method, "install_snapshot") ? ASKS_SNAPSHOT
+                                                   : ASKS_OTHER;
+}
+
+static const struct layout *message_layout(const struct labrpc_event *rpc)
+{
+    static const enum form forms[ASKS][2] = {
+        [ASKS_VOTE] = {VOTE, BALLOT},
+        [ASKS_APPEND] = {APPEND, RECEIPT},
+        [ASKS_SNAPSHOT] = {SNAPSHOT, RECEIPT},
+    };
+    enum request_kind kind = method_kind(rpc->method);
+    return rpc->type && kind != ASKS_OTHER
+               ? layout_of(rpc->type, forms[kind][rpc->is_reply])
+               : NULL;
 }
 
 bool is_pre_vote(const struct labrpc_event *rpc)
 {
-    struct wire_field field;
-    for (size_t at = 0;
-         rpc->type && wire_take_field(rpc->content, &at, &field);) {
-        struct record_member member =
-            record_member(rpc->type, field.number - 1);
-        if (member.name && meaning_of(member) == FLAG && field.value &&
-            says_pre_vote(member.name)) {
-            return true;
-        }
-    }
-    return says_pre_vote(rpc->method);
+    const struct layout *layout = message_layout(rpc);
+    struct values values;
+    return is_method(rpc->method, "pre_vote") ||
+           is_method(rpc->method, "request_pre_vote") ||
+           (layout && layout->form == VOTE &&
+            read_values(layout, rpc->content, &values) && values.of[FLAG]);
 }
 
-static enum request_kind kind_of(const struct layout *layout,
-                                 const struct values *values,
-                                 const char *method)
+bool is_aside(const struct labrpc_event *rpc)
 {
-    if (!has(layout, TERM) || !has(layout, INDEX) || !has(layout, INDEX_TERM)) {
-        return ASKS_OTHER;
-    }
-    if (has(layout, ENTRIES)) {
-        return has(layout, COMMIT) ? ASKS_APPEND : ASKS_OTHER;
-    }
-    if (has(layout, DATA)) {
-        return says(method, "snap") ? ASKS_SNAPSHOT : ASKS_OTHER;
-    }
-    return says(method, "vote") && !says(method, "pre") && !values->of[FLAG]
-               ? ASKS_VOTE
-               : ASKS_OTHER;
+    return is_pre_vote(rpc) || is_method(rpc->method, "timeout_now");
 }
 
 struct request read_request(const struct labrpc_event *rpc)
 {
+    const struct layout *layout = message_layout(rpc);
     struct values values;
-    if (!rpc->type ||
-        !read_values(layout_of(rpc->type), rpc->content, &values)) {
+    /* Any other field of a request for votes might make it a pre-vote. */
+    if (!layout || !has(layout, TERM) ||
+        !read_values(layout, rpc->content, &values) ||
+        (layout->form == VOTE && (has(layout, UNKNOWN) || values.of[FLAG]))) {
         return (struct request){.kind = ASKS_OTHER};
     }
-    const struct layout *layout = layout_of(rpc->type);
     struct request request = {
-        .kind = kind_of(layout, &values, rpc->method),
+        .kind = method_kind(rpc->method),
         .term = values.of[TERM],
-        .index = values.of[INDEX],
-        .index_term = values.of[INDEX_TERM],
-        .count = values.of[ENTRIES],
-        .commit = values.of[COMMIT],
         .has_candidate = has(layout, CANDIDATE),
         .candidate = (int64_t)values.of[CANDIDATE],
-        .in_chunks = has(layout, OFFSET),
-        .unfinished = has(layout, OFFSET) && !values.of[FLAG],
-        .data_index = snapshot_end(values.data),
+        .has_log = !missing(layout) && !has(layout, UNKNOWN) &&
+                   !is_negative(layout, &values, INDEX) &&
+                   !is_negative(layout, &values, COMMIT) &&
+                   has(layout, OFFSET) ==
+                       (layout->form == SNAPSHOT && has(layout, FLAG)) &&
+                   !(has(layout, ENTRIES) && missing(entry_layout(layout))),
     };
+    if (!request.has_log) {
+        return request;
+    }
+    request.index = values.of[INDEX];
+    request.index_term =
+        is_negative(layout, &values, INDEX_TERM) ? 0 : values.of[INDEX_TERM];
+    request.count = values.of[ENTRIES];
+    request.commit = values.of[COMMIT];
+    request.in_chunks = has(layout, OFFSET);
+    request.unfinished = has(layout, OFFSET) && !values.of[FLAG];
+    request.data_index = snapshot_end(values.data);
     if (request.count > 0) {
-        const struct layout *entry =
-            layout_of(layout->members[ENTRIES].element);
-        request.has_entry_terms = has(entry, TERM);
-        request.first = read_entry(entry, values.first);
-        request.last = read_entry(entry, values.last);
+        request.has_plain_entries = !has(entry_layout(layout), UNKNOWN);
+        request.first = read_entry(entry_layout(layout), values.first);
+        request.last = read_entry(entry_layout(layout), values.last);
     }
     return request;
 }
 
-bool reads_votes(const struct labrpc_method *const *methods)
+bool read_next_entry(const struct labrpc_event *rpc, size_t *at,
+                     struct logged *entry)
 {
-    const struct values none = {.data = {NULL, 0}};
-    for (; methods && *methods; methods++) {
-        if (kind_of(layout_of((*methods)->args), &none, (*methods)->name) ==
-                ASKS_VOTE &&
-            has(layout_of((*methods)->reply), TERM)) {
-            return true; /* else votes may travel in calls of their own */
-        }
-    }
-    return false;
+    return next_entry(message_layout(rpc), rpc->content, at, entry);
+}
+
+/* Figure 13 replies with a term alone. */
+static bool is_only_term(const struct layout *layout, const char *method)
+{
+    return method_kind(method) == ASKS_SNAPSHOT && has(layout, TERM) &&
+           !has(layout, FLAG) && !has(layout, UNKNOWN);
 }
 
 struct answer read_answer(const struct labrpc_event *rpc)
 {
+    const struct layout *layout = rpc->is_reply ? message_layout(rpc) : NULL;
     struct values values;
-    if (!rpc->is_reply || !rpc->type ||
-        !read_values(layout_of(rpc->type), rpc->content, &values)) {
+    if (!layout || !read_values(layout, rpc->content, &values) ||
+        (missing(layout) && !is_only_term(layout, rpc->method))) {
         return (struct answer){.readable = false};
     }
-    const struct layout *layout = layout_of(rpc->type);
     return (struct answer){
-        has(layout, TERM), !has(layout, FLAG) || values.of[FLAG],
-        values.of[TERM], values.of[HINT], values.of[HINT_TERM]};
+        .readable = true,
+        .yes = !has(layout, FLAG) || values.of[FLAG],
+        .says_more = values.of[UNKNOWN] != 0 || values.of[HARMLESS] != 0,
+        .term = values.of[TERM],
+    };
+}
+
+/* ---- What is not understood ---------------------------------------------*/
+
+static const char *name_for(enum form form, enum meaning meaning)
+{
+    for (const struct spelling *s = spellings; s < spellings + SPELLING_COUNT;
+         s++) {
+        if ((s->form == form || s->form == FORMS) && s->meaning == meaning) {
+            return s->names[0];
+        }
+    }
+    return meaning == ENTRIES ? "entries" : form == ENTRY ? "command" : "data";
+}
+
+static void put_gaps(struct text *text, const struct layout *layout)
+{
+    const char *before = " lacks ";
+    text_put(text, "the record %s", layout->type->name);
+    for (int meaning = TERM; meaning < MEANINGS; meaning++) {
+        if (missing(layout) & BIT(meaning)) {
+            text_put(text, "%s`%s`", before,
+                     name_for(layout->form, (enum meaning)meaning));
+            before = ", ";
+        }
+    }
+    before = missing(layout) ? " and has the unknown " : " has the unknown ";
+    for (size_t i = 0; i < layout->count; i++) {
+        if (layout->meanings[i] == UNKNOWN) {
+            text_put(text, "%s`%s`", before,
+                     record_member(layout->type, i).name);
+            before = ", ";
+        }
+    }
+}
+
+void put_unread(struct text *text, const struct labrpc_event *rpc)
+{
+    const struct layout *layout = message_layout(rpc);
+    const char *dot = strchr(rpc->method, '.');
+    const char *method = dot ? dot + 1 : rpc->method;
+    if (!layout) {
+        text_put(text,
+                 "calls of %s, because only methods named RequestVote, "
+                 "AppendEntries and InstallSnapshot are read",
+                 method);
+        return;
+    }
+    if (!missing(layout) && has(layout, ENTRIES) &&
+        missing(entry_layout(layout))) {
+        layout = entry_layout(layout);
+    }
+    text_put(text, "%s%s, because ", rpc->is_reply ? "replies to " : "",
+             method);
+    if (missing(layout) || has(layout, UNKNOWN)) {
+        put_gaps(text, layout);
+        text_put(text, "; declare or rename the fields as in Figure %d",
+                 method_kind(method) == ASKS_SNAPSHOT ? 13 : 2);
+    } else if (has(layout, OFFSET) != has(layout, FLAG) &&
+               layout->form == SNAPSHOT) {
+        text_put(text, "it has only one of the fields `offset` and `done`");
+    } else {
+        text_put(text, "one had a negative index, and Figure 2 counts from 1");
+    }
 }
 
 /* ---- The saved state ----------------------------------------------------*/
@@ -286,8 +446,8 @@ struct record_type *find_disk_type(const struct labrpc_method *const *methods)
     }
     for (struct record_type *const *type = (*methods)->args->first;
          type < (*methods)->args->last; type++) {
-        const struct layout *layout = layout_of(*type);
-        if (has(layout, TERM) && has(layout, VOTE) && has(layout, ENTRIES)) {
+        const struct layout *layout = layout_of(*type, SAVED);
+        if (!missing(layout) && !missing(entry_layout(layout))) {
             if (found && strcmp(found->fields, (*type)->fields) != 0) {
                 return NULL;
             }
@@ -297,48 +457,35 @@ struct record_type *find_disk_type(const struct labrpc_method *const *methods)
     return found;
 }
 
-static void read_log(struct disk *disk, struct disk_format *format,
-                     const struct layout *layout, struct bytes state)
+void read_disk(struct disk *disk, struct disk_format *format,
+               struct bytes state)
 {
-    const struct layout *entry = layout_of(layout->members[ENTRIES].element);
-    struct wire_field field;
+    struct values values;
+    struct logged logged;
+    *disk = (struct disk){.log = disk->log, .room = disk->room};
+    const struct layout *layout =
+        format->type ? layout_of(format->type, SAVED) : NULL;
+    if (!layout || !read_values(layout, state, &values)) {
+        return;
+    }
+    disk->readable = true;
+    disk->term = values.of[TERM];
+    disk->has_vote = layout->members[CANDIDATE].kind != RECORD_U64;
+    disk->vote = (int64_t)values.of[CANDIDATE];
+    disk->base = values.of[INDEX];
+    disk->has_base = has(layout, INDEX);
+    disk->has_base_term = has(layout, INDEX_TERM);
+    disk->base_term = values.of[INDEX_TERM];
+    if (values.of[ENTRIES] > disk->room) {
+        disk->room = 2 * values.of[ENTRIES];
+        disk->log = lab_xrealloc(disk->log, disk->room * sizeof(disk->log[0]));
+    }
     bool first = true;
-    for (size_t at = 0; wire_take_field(state, &at, &field);) {
-        if (layout->meanings[field.number - 1] != ENTRIES) {
-            continue;
-        }
-        struct logged logged = read_entry(entry, field.bytes);
+    for (size_t at = 0; next_entry(layout, state, &at, &logged);) {
         format->placeholder |= first && logged.term == 0 && disk->base == 0;
         if (!first || !format->placeholder) {
             disk->log[disk->count++] = logged;
         }
         first = false;
     }
-}
-
-void read_disk(struct disk *disk, struct disk_format *format,
-               struct bytes state)
-{
-    struct values values;
-    *disk = (struct disk){.log = disk->log, .room = disk->room};
-    if (!format->type) {
-        return;
-    }
-    struct layout layout = *layout_of(format->type); /* the cache may change */
-    if (!read_values(&layout, state, &values)) {
-        return;
-    }
-    disk->readable = true;
-    disk->term = values.of[TERM];
-    disk->has_vote = layout.members[VOTE].kind != RECORD_U64;
-    disk->vote = (int64_t)values.of[VOTE];
-    disk->base = values.of[has(&layout, INDEX) ? INDEX : OFFSET];
-    disk->has_base = has(&layout, INDEX) || has(&layout, OFFSET);
-    disk->has_base_term = has(&layout, INDEX_TERM);
-    disk->base_term = values.of[INDEX_TERM];
-    if (values.of[ENTRIES] > disk->room) {
-        disk->room = 2 * values.of[ENTRIES];
-        disk->log = lab_xrealloc(disk->log, disk->room * sizeof(disk->log[0]));
-    }
-    read_log(disk, format, &layout, state);
 }

@@ -1,11 +1,13 @@
 /* reading.h - reads the messages and the saved state of an unknown Raft.
  * Layer: tester/debug/view, also for diagnose. Nothing waits.
  *
- * Fields are recognized by the words of the paper's Figures 2 and 13, in any
- * spelling: prev_log_index, prevIndex. What is not recognized is not judged. */
+ * Methods and fields are recognized by a closed list of names, which are those
+ * of the paper's Figures 2 and 13 and their usual short forms. Capitals and
+ * underscores do not count. What is not recognized is not read. */
 #ifndef TESTER_DEBUG_VIEW_READING_H
 #define TESTER_DEBUG_VIEW_READING_H
 
+#include "base/text.h"
 #include "labrpc/labrpc.h"
 #include "labrpc/observe.h"
 
@@ -14,7 +16,8 @@ struct logged {
     uint64_t command; /* command_mark() */
 };
 
-/* Equal commands have equal marks; 0 stands for an empty one. */
+/* Equal commands have equal marks, and others rarely do;
+ * 0 stands for an empty one. */
 uint64_t command_mark(struct bytes command);
 
 enum request_kind { ASKS_OTHER, ASKS_VOTE, ASKS_APPEND, ASKS_SNAPSHOT, ASKS };
@@ -22,17 +25,23 @@ enum request_kind { ASKS_OTHER, ASKS_VOTE, ASKS_APPEND, ASKS_SNAPSHOT, ASKS };
 struct request {
     enum request_kind kind; /* a pre-vote is ASKS_OTHER */
     uint64_t term;
+    bool has_candidate;
+    int64_t candidate; /* the id in a request for votes */
+    bool has_log;      /* else all that follows is zero */
     /* The candidate's last entry, the entry before the new ones, or the last
      * entry of the snapshot: */
     uint64_t index, index_term;
     uint64_t count, commit; /* of an append */
     struct logged first, last;
-    bool has_entry_terms, has_candidate;
-    int64_t candidate;          /* the id in a request for votes */
+    bool has_plain_entries;     /* they hold only a term and a command */
     bool in_chunks, unfinished; /* of a snapshot */
     uint64_t data_index;        /* snapshot_end() of its bytes */
 };
 struct request read_request(const struct labrpc_event *rpc);
+
+/* The next entry of an append with has_log. *at begins as 0. False: no more. */
+bool read_next_entry(const struct labrpc_event *rpc, size_t *at,
+                     struct logged *entry);
 
 /* What the name of a method says, even if its fields are not understood. */
 enum request_kind method_kind(const char *method);
@@ -40,11 +49,11 @@ enum request_kind method_kind(const char *method);
 /* Is this a pre-vote, by the name of its method or by a flag? */
 bool is_pre_vote(const struct labrpc_event *rpc);
 
+/* Is it a pre-vote or an order to stand? They carry no vote and no entry. */
+bool is_aside(const struct labrpc_event *rpc);
+
 /* The number of the field that holds the term, from 1; 0: none does. */
 size_t term_field_of(struct record_type *type);
-
-/* Does one of these methods ask for votes in a form that is understood? */
-bool reads_votes(const struct labrpc_method *const *methods);
 
 /* The highest index that a follower has once it accepts the request. */
 static inline uint64_t request_end(const struct request *request)
@@ -53,13 +62,16 @@ static inline uint64_t request_end(const struct request *request)
 }
 
 struct answer {
-    bool readable; /* it has a term */
-    bool yes;      /* its first BOOL, or true if it has none */
+    bool readable;  /* else the rest is zero */
+    bool yes;       /* true, too, if the reply to a snapshot is only a term */
+    bool says_more; /* another field is not zero */
     uint64_t term;
-    uint64_t hint;      /* the index at which to try again; 0: none */
-    uint64_t hint_term; /* of the entry that conflicts; 0: none */
 };
 struct answer read_answer(const struct labrpc_event *rpc);
+
+/* For a message that was not read, or lacks has_log: add a clause that names
+ * it, the methods or fields that are not recognized, and the remedy. */
+void put_unread(struct text *text, const struct labrpc_event *rpc);
 
 /* The index at which a snapshot of the tester's own service ends; 0: none. */
 uint64_t snapshot_end(struct bytes snapshot);

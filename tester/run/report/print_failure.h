@@ -36,4 +36,8 @@ static inline bool story_is_possible(enum verdict_kind kind)
            kind != VERDICT_UNCONFIRMED;
 }
 
+/* The checked fact, its details, and the findings, which may be NULL. */
+void print_fact(const char *rule, const char *what,
+                const struct findings *findings);
+
 #endif

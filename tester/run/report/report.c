@@ -11,6 +11,7 @@
 #include "base/assert.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/report/coverage.h"
+#include "tester/run/report/findings.h"
 #include "tester/run/setup/options.h"
 #include "tester/run/setup/policy.h"
 
@@ -41,6 +42,10 @@ static void put_failure(json_t *row, const struct failure *failure)
     put_text(row, "cause", failure->cause);
     put_text(row, "rule", failure->rule);
     put_text(row, "what", failure->what);
+    json_t *diagnosis = findings_json(failure->findings);
+    if (diagnosis) {
+        json_object_set_new(row, "diagnosis", diagnosis);
+    }
     put_text(row, "thread", failure->thread);
     put_text(row, "where", failure->where);
     put_text(row, "steps", failure->steps);

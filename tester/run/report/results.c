@@ -68,6 +68,7 @@ static void failure_free(struct failure *failure)
         free(failure->cause);
         free(failure->rule);
         free(failure->what);
+        free(failure->findings);
         free(failure->file);
         free(failure->thread);
         free(failure->where);
@@ -91,13 +92,6 @@ void results_release(struct results *results)
     }
     free(results->tests);
     *results = (struct results){.tests = NULL};
-}
-
-const struct rule *rule_of_cause(const struct notes *notes)
-{
-    const struct rule *rule =
-        notes && notes->count > 0 ? rule_find(notes->at[0].rule) : NULL;
-    return rule_is(rule, NO_CAUSE) ? NULL : rule;
 }
 
 const struct rule *revealed_rule(const struct outcome *outcome)
@@ -134,15 +128,13 @@ const struct outcome *results_find(const struct results *results,
     return NULL;
 }
 
-/* A warning may be the cause of what came after it. What is wrong in the code
- * has a place there, but what a check of the tester finds has none. */
-static char *cause_of(const struct verdict *verdict, const struct rule *broken)
+/* What is wrong in the code has a place there, but what a check of the tester
+ * finds has none. */
+static char *cause_of(const struct verdict *verdict, const struct rule *rule)
 {
     char text[512];
-    const struct rule *warned = rule_of_cause(&verdict->noted);
-    const struct rule *rule = warned ? warned : broken;
     const char *place =
-        warned || verdict->kind == VERDICT_FAIL ? "" : verdict->sites.end.first;
+        verdict->kind == VERDICT_FAIL ? "" : verdict->sites.end.first;
     snprintf(text, sizeof(text), "%s%s%s (%s)", rule->name,
              place[0] ? " in " : "", place, rule->code);
     return clean_copy(text);

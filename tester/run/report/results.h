@@ -12,9 +12,9 @@ struct json_t; /* jansson.h */
 struct failure {
     const struct rule *broken;
     char *cause; /* "leader completeness (E104)": equal texts, one cause */
-    char *rule, *what; /* "" unknown */
-    bool diagnosed;    /* `what` ends with the cause: diagnosis.h */
-    char *file;        /* the step of the test; "" none */
+    char *rule, *what; /* "" unknown; the first line of `what` is the fact */
+    struct findings *findings; /* NULL: it has not been diagnosed */
+    char *file;                /* the step of the test; "" none */
     int line;
     int scenario_step;    /* from 1; 0: the test plays no scenario */
     int server;           /* where the run ended; -1: the tester */
@@ -97,9 +97,6 @@ void results_add(struct results *results, struct tally *result,
  * revealed_rule(), with output, or to reach a situation. The counts do not
  * change. */
 void results_thin(const struct results *results, struct tally *result);
-
-/* The rule of a failed run's first note, if that may explain the failure. */
-const struct rule *rule_of_cause(const struct notes *notes);
 
 /* The safety rule that a run broke without failing, because only lab_state()
  * revealed it (--lab-state=warn). NULL: there is none. */

@@ -20,7 +20,6 @@ enum rule_trait {
     STUCK = 2,  /* something did not happen, which threads that wait or hold
                    mutexes may explain */
     JUDGED = 4, /* only a judge applies it */
-    NO_CAUSE = 8, /* a warning that explains no later failure */
 };
 
 /* What a failure is about. */
@@ -34,7 +33,6 @@ enum symptom {
     FALSE_LEADER,
     UNCOMMITTED,
     UNSUBMITTED,
-    BAD_MEMORY,
     WRONG_ANSWER, /* of a service */
     EARLY_ANSWER, /* it should not have answered at all */
     DIVERGED,

@@ -132,13 +132,13 @@ static struct shard_map take_map(struct cluster *c, struct returned packed)
     for (int i = 0; i < SHARD_COUNT; i++) {
         int gid = map.owners[i] = config.shards[i].gid;
         if (map.count > 0 ? !map_has(&map, gid) : gid != 0) {
-            cluster_fail(
-                c, "a configuration is well-formed",
-                "configuration %d gives shard %d to group %d, which %s; its "
-                "groups are: %s",
-                map.number, i, gid,
-                gid == 0 ? "stands for no owner" : "has left or never joined",
-                numbers_text(map.gids, map.count).text);
+            cluster_fail(c, "a configuration is well-formed",
+                         "configuration %d gives shard %d to group %d, which "
+                         "%s\nits groups are: %s",
+                         map.number, i, gid,
+                         gid == 0 ? "stands for no owner"
+                                  : "has left or never joined",
+                         numbers_text(map.gids, map.count).text);
         }
     }
     FREE(configuration, &config);

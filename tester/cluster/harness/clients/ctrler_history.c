@@ -88,12 +88,11 @@ static void remember(struct cluster *c, const struct shard_map *map)
         for (int i = map->number + 1; i <= history.reached; i++) {
             if (history.maps[i].number == i &&
                 map_moves(map, &history.maps[i]) == 0) {
-                cluster_fail(c, rule,
-                             "ctrler_query returned configuration %s, which "
-                             "was %s before; "
-                             "it now has the owners of configuration %d, so do "
-                             "the two share an array?",
-                             map_text(map).text, map_text(first).text, i);
+                cluster_fail(
+                    c, rule,
+                    "ctrler_query returned configuration %s, which "
+                    "was %s before\nit now has the owners of configuration %d",
+                    map_text(map).text, map_text(first).text, i);
             }
         }
         history.dispute.kind = MAP_DIFFERS;
@@ -126,17 +125,15 @@ static void check_number(struct cluster *c, int asked,
         history.dispute.kind = MAP_TOO_MANY;
         cluster_fail(c, rule,
                      "ctrler_query(%d) returned configuration %d, but the "
-                     "number of changes requested so far is %d, so a change "
-                     "was executed twice or made several configurations",
+                     "number of changes requested so far is %d",
                      asked, found, history.called);
     }
     if (found < least && found >= 0 && history.maps[found].number == found &&
         !map_equal(map, &history.maps[found])) {
         cluster_fail(c, rule,
                      "ctrler_query(%d) returned configuration %s, although "
-                     "the changes before its call had led to number %d; that "
-                     "is not the earlier configuration %d, so the content has "
-                     "changed but the number has not",
+                     "the changes before its call had led to number %d\nthat "
+                     "is not the earlier configuration %d",
                      asked, map_text(map).text, least, found);
     }
     if (found < least) {
@@ -146,7 +143,7 @@ static void check_number(struct cluster *c, int asked,
                      "the changes before its call had led to number %d%s",
                      asked, found, least,
                      asked == LATEST ? ""
-                                     : "; a number beyond the latest "
+                                     : "\na number beyond the latest "
                                        "configuration asks for the latest");
     }
 }
@@ -210,15 +207,16 @@ static const struct map_call *place(struct cluster *c,
         }
     }
     LAB_ASSERT(due);
-    cluster_fail(c, "one configuration for each change",
-                 "neither %s(%s) nor a change at the same time leads from "
-                 "configuration %s to %s; gids added: %s; gids removed: "
-                 "%s; shards moved: %d",
-                 ctrler_function(due->call.op),
-                 numbers_text(due->call.numbers, due->call.count).text,
-                 map_text(before).text, map_text(after).text,
-                 groups_only_in(after, before).text,
-                 groups_only_in(before, after).text, map_moves(before, after));
+    cluster_fail(
+        c, "one configuration for each change",
+        "neither %s(%s) nor a change at the same time explains the next "
+        "configuration\nit went from %s to %s; gids added: %s; gids removed: "
+        "%s; shards moved: %d",
+        ctrler_function(due->call.op),
+        numbers_text(due->call.numbers, due->call.count).text,
+        map_text(before).text, map_text(after).text,
+        groups_only_in(after, before).text, groups_only_in(before, after).text,
+        map_moves(before, after));
 }
 
 static void check_step(struct cluster *c, const struct shard_map *before,
@@ -232,7 +230,7 @@ static void check_step(struct cluster *c, const struct shard_map *before,
     if (!map_is_balanced(after)) {
         cluster_fail(c, "shards are balanced",
                      "after %s(%s) a group has at least two shards more than "
-                     "another, in configuration %s; it moved %d of the "
+                     "another\nin configuration %s, it moved %d of the "
                      "shards, and a balance needs %d to move",
                      ctrler_function(call->op), given.text,
                      map_text(after).text, map_moves(before, after),
@@ -240,7 +238,7 @@ static void check_step(struct cluster *c, const struct shard_map *before,
     }
     if (map_moves(before, after) > map_fewest_moves(before, after)) {
         cluster_fail(c, "the fewest shards move",
-                     "%s(%s) moved %d shards where %d are enough, from "
+                     "%s(%s) moved %d shards where %d are enough\nit went from "
                      "configuration %s to %s",
                      ctrler_function(call->op), given.text,
                      map_moves(before, after), map_fewest_moves(before, after),

@@ -145,8 +145,8 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
     lin_op_times(clients->history, key->blocked, &call, &ret);
     c->lab->clients->refuted = (struct refuted){true, key->key, (sim_ns)ret};
     cluster_fail(c, "linearizability",
-                 "key \"%.*s\": %s has no linearization point between its call "
-                 "(%.6f s) and its return (%.6f s); the operations before it "
+                 "key \"%.*s\": %s has no linearization point\nit was called "
+                 "at %.6f s and returned at %.6f s; the operations before it "
                  "leave %s",
                  (int)(key->key.size < 40 ? key->key.size : 40),
                  (const char *)key->key.data, text, (double)call / 1e9,

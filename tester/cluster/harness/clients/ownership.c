@@ -222,7 +222,7 @@ void cluster_check_shards_answer(struct cluster *c, const char *const *keys,
         if (!probes[i].answered) {
             cluster_fail(c, "every shard answers",
                          "a get of key \"%s\" was called at %.3f s and has not "
-                         "returned %d s later; group %d owns its shard, %d, in "
+                         "returned %d s later\ngroup %d owns its shard, %d, in "
                          "configuration %d",
                          keys[i], (double)begin / 1e9, ANSWER_S,
                          group_gid(c, owner_of(last->owners, shard)), shard,

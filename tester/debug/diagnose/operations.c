@@ -1,0 +1,367 @@
+/* operations.c - facts about the operations of a service's clerks.
+ * Layer: tester/debug/diagnose. See ledger.h. Paper: section 8. The state of a
+ * service is not visible, so nothing here says why a result is wrong. */
+#include <string.h>
+
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/debug/diagnose/ledger.h"
+#include "tester/debug/diagnose/traffic.h"
+
+enum { EXCHANGES_SHOWN = 3, SAMPLES = 200 };
+
+static void put_order(struct text *text, const struct order *order)
+{
+    text_put(text, "client %d's %s(", order->client, order->function);
+    if (order->key.size > 0) {
+        put_bytes(text, order->key);
+    }
+    if (order->kind == PUTS || order->kind == APPENDS) {
+        text_put(text, order->key.size > 0 ? ", " : "\"\", ");
+        put_bytes(text, order->value);
+    }
+    text_put(text, ")");
+}
+
+/* When the entry of a request was first delivered; NEVER: it was not. */
+static sim_ns committed_at(const struct exchange *copy)
+{
+    const struct committed *entry = ledger_committed(copy->to, copy->index);
+    return copy->index > 0 && entry->at != 0 && entry->digest == copy->digest
+               ? entry->at
+               : NEVER;
+}
+
+/* ---- Requests -----------------------------------------------------------*/
+
+static void put_entry(const struct ledger *ledger, struct text *text,
+                      const struct exchange *copy)
+{
+    const struct committed *entry = ledger_committed(copy->to, copy->index);
+    if (copy->index == 0) {
+        if (ledger->handlers_submit) {
+            text_put(text, "; the handler added no entry to the log");
+        }
+    } else if (entry->at == 0 || entry->at > copy->answered_at) {
+        text_put(text,
+                 "; the handler returned before any server had applied its "
+                 "index, %" PRIu64,
+                 copy->index);
+    } else {
+        text_put(text,
+                 entry->digest == copy->digest
+                     ? "; its entry was applied at index %" PRIu64
+                     : "; another command was applied at its index, %" PRIu64,
+                 copy->index);
+    }
+}
+
+static bool has_reply(const struct exchange *copy)
+{
+    return copy->returned_at != NEVER &&
+           copy->returned_at <= copy->order->returned_at;
+}
+
+/* Is it the last of its kind, by method and group, to have got a reply? */
+static bool is_told(const struct ledger *ledger, const struct exchange *copy)
+{
+    for (const struct exchange *at = copy->order->first; at; at = at->next) {
+        if (has_reply(at) && at->returned_at > copy->returned_at &&
+            is_peer(ledger->w, at->to, copy->to) &&
+            strcmp(at->method, copy->method) == 0 &&
+            (copy->order->kind != DOES_OTHER ||
+             bytes_equal(at->request.bytes, copy->request.bytes))) {
+            return false;
+        }
+    }
+    return has_reply(copy);
+}
+
+/* Returns the server of the last line, or -1. */
+static int put_requests(const struct ledger *ledger, struct text *text,
+                        const struct order *order, int most)
+{
+    const struct exchange *copy;
+    int sent = 0, answered = 0, told = 0, server = -1;
+    for (copy = order->first; copy; copy = copy->next) {
+        sent += !copy->is_duplicate;
+        answered += has_reply(copy);
+    }
+    put_order(text, order);
+    text_put(text, " returned at %.3f s after %d %s and %d %s\n",
+             seconds(order->returned_at), sent,
+             sent == 1 ? "request" : "requests", answered,
+             answered == 1 ? "reply" : "replies");
+    if (sent > SAMPLES) {
+        return -1;
+    }
+    for (copy = order->first; copy; copy = copy->next) {
+        told += is_told(ledger, copy);
+    }
+    for (copy = order->first; copy; copy = copy->next) {
+        if (!is_told(ledger, copy) || told-- > most) {
+            continue;
+        }
+        server = copy->to;
+        text_put(text, "at %.3f s server %d answered its %s",
+                 seconds(copy->answered_at), server, copy->method);
+        put_record(text, copy->request.type, copy->request.bytes);
+        text_put(text, " with");
+        put_record(text, copy->reply.type, copy->reply.bytes);
+        if (!copy->is_duplicate && !(copy->next && copy->next->is_duplicate)) {
+            put_entry(ledger, text, copy);
+        }
+        text_put(text, "\n");
+    }
+    return server;
+}
+
+/* Add where the requests of a write entered the log or, without Raft, how many
+ * arrived; and the first and the last of them. */
+static void put_executions(const struct ledger *ledger, struct text *text,
+                           const struct order *write)
+{
+    const struct exchange *ends[2] = {NULL, NULL};
+    int count = 0;
+    bool has_log = false;
+    for (const struct exchange *at = write->first; at; at = at->next) {
+        has_log = role_has_raft(group_of(ledger->w, at->to)->role);
+        bool is_write = write->value.size > 0 &&
+                        at->request.bytes.size >= write->value.size &&
+                        memmem(at->request.bytes.data, at->request.bytes.size,
+                               write->value.data, write->value.size);
+        if (is_write &&
+            (has_log ? committed_at(at) : at->delivered_at) != NEVER) {
+            ends[count++ > 0] = at;
+        }
+    }
+    for (int i = 0; i < 2 && ends[i]; i++) {
+        text_put(text, "that operation's %s", ends[i]->method);
+        put_record(text, ends[i]->request.type, ends[i]->request.bytes);
+        if (has_log) {
+            text_put(text,
+                     " went to server %d and was applied at index %" PRIu64
+                     "\n",
+                     ends[i]->to, ends[i]->index);
+        } else {
+            text_put(text, " reached the server at %.3f s\n",
+                     seconds(ends[i]->delivered_at));
+        }
+    }
+}
+
+/* ---- Values -------------------------------------------------------------*/
+
+static size_t occurrences(struct bytes whole, struct bytes part)
+{
+    size_t count = 0;
+    for (size_t at = 0; part.size > 0 && at + part.size <= whole.size;) {
+        const uint8_t *found =
+            memmem(whole.data + at, whole.size - at, part.data, part.size);
+        count += found != NULL;
+        at = found ? (size_t)(found - whole.data) + part.size : whole.size;
+    }
+    return count;
+}
+
+static bool may_precede(const struct order *write, const struct order *read)
+{
+    return (write->kind == PUTS || write->kind == APPENDS) && write != read &&
+           write->called_at <= read->returned_at &&
+           bytes_equal(write->key, read->key);
+}
+
+/* How often a piece occurs in all that was written to the key of a read. */
+static size_t times_written(const struct ledger *ledger,
+                            const struct order *read, struct bytes piece)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < ledger->count; i++) {
+        const struct order *write = ledger->orders[i];
+        count +=
+            may_precede(write, read) ? occurrences(write->value, piece) : 0;
+    }
+    return count;
+}
+
+/* An append must be in the result if it had returned before the read was
+ * called, and was called after every put had returned. A piece of a few bytes
+ * may also arise where two others meet, so it is not counted. */
+static void put_wrong_piece(const struct ledger *ledger, struct text *text,
+                            const struct order *read)
+{
+    sim_ns settled = 0;
+    for (size_t i = 0; i < ledger->count; i++) {
+        const struct order *put = ledger->orders[i];
+        raise_to(&settled, put->kind == PUTS && may_precede(put, read)
+                               ? put->returned_at
+                               : 0);
+    }
+    for (size_t i = 0; i < ledger->count; i++) {
+        const struct order *write = ledger->orders[i];
+        struct bytes piece = write->value;
+        if (write->kind != APPENDS || !may_precede(write, read) ||
+            piece.size == 0) {
+            continue;
+        }
+        size_t count = occurrences(read->result, piece);
+        bool is_lost = count == 0 && write->called_at >= settled &&
+                       write->returned_at < read->called_at;
+        if (is_lost || (count > 1 && (piece.size == 1 || piece.size > 4) &&
+                        count > times_written(ledger, read, piece))) {
+            text_put(text, is_lost ? "that result lacks the piece from "
+                                   : "that result repeats the piece from ");
+            put_order(text, write);
+            text_put(text, ", called at %.3f s\n", seconds(write->called_at));
+            put_executions(ledger, text, write);
+            return;
+        }
+    }
+}
+
+int put_last_operation(const struct ledger *ledger, struct text *text)
+{
+    struct refuted refuted = history_refuted(ledger->w->lab);
+    const struct order *last = NULL;
+    for (size_t i = 0; i < ledger->count; i++) {
+        const struct order *order = ledger->orders[i];
+        if (order->returned_at != NEVER &&
+            (!refuted.found || (order->returned_at <= refuted.returned_at &&
+                                bytes_equal(order->key, refuted.key))) &&
+            (!last || order->returned_at >= last->returned_at)) {
+            last = order;
+        }
+    }
+    if (!last || ledger->incomplete) {
+        return -1;
+    }
+    int server = put_requests(ledger, text, last, EXCHANGES_SHOWN);
+    if (last->has_result) {
+        put_wrong_piece(ledger, text, last);
+    }
+    return server;
+}
+
+static const struct order *last_acquire(const struct ledger *ledger,
+                                        const struct order *rival)
+{
+    const struct order *last = NULL;
+    for (size_t i = 0; i < ledger->count && !ledger->incomplete; i++) {
+        const struct order *order = ledger->orders[i];
+        if (strcmp(order->function, "kvlock_acquire") == 0 &&
+            order->returned_at != NEVER &&
+            (!rival || (order->client != rival->client &&
+                        bytes_equal(order->key, rival->key))) &&
+            (!last || order->returned_at >= last->returned_at)) {
+            last = order;
+        }
+    }
+    return last;
+}
+
+void put_acquisitions(const struct ledger *ledger, struct text *text)
+{
+    const struct order *second = last_acquire(ledger, NULL);
+    const struct order *first = second ? last_acquire(ledger, second) : NULL;
+    if (first) {
+        put_requests(ledger, text, first, 2);
+        put_requests(ledger, text, second, 2);
+    }
+}
+
+/* ---- Time and room ------------------------------------------------------*/
+
+static const char *const phases[] = {
+    "before the clerk sent its last request",
+    "between the sending of that request and raft_start()",
+    "between raft_start() and Raft's delivery of the entry",
+    "between Raft's delivery of the entry and the service's taking of it",
+    "between the service's taking of the entry and the handler's reply",
+    "between the handler's reply and its arrival",
+    "between the arrival of the reply and the clerk's return",
+};
+enum { PHASES = sizeof(phases) / sizeof(phases[0]) };
+
+/* False: the operation did not pass all phases in order. */
+static bool add_phases(const struct order *order, sim_ns sums[PHASES])
+{
+    const struct exchange *copy = order->last;
+    const sim_ns times[PHASES + 1] = {order->called_at,  copy->sent_at,
+                                      copy->started_at,  copy->put_at,
+                                      copy->taken_at,    copy->answered_at,
+                                      copy->returned_at, order->returned_at};
+    for (int i = 0; i < PHASES; i++) {
+        if (times[i] > times[i + 1] || times[i + 1] == NEVER) {
+            return false;
+        }
+    }
+    for (int i = 0; i < PHASES; i++) {
+        sums[i] += times[i + 1] - times[i];
+    }
+    return true;
+}
+
+void put_speed(const struct ledger *ledger, struct text *text)
+{
+    sim_ns sums[PHASES] = {0}, total = 0;
+    uint64_t count = 0;
+    int longest = 0;
+    for (size_t i = ledger->count; i > 0 && count < SAMPLES; i--) {
+        const struct order *order = ledger->orders[i - 1];
+        count += order->last && add_phases(order, sums);
+    }
+    for (int i = 0; i < PHASES; i++) {
+        total += sums[i];
+        longest = sums[i] > sums[longest] ? i : longest;
+    }
+    if (count > 0 && total / count >= 30 * SIM_MS && !ledger->incomplete) {
+        text_put(text,
+                 "%" PRIu64 " operations took %" PRIu64 " ms on average, of "
+                 "which %" PRIu64 " ms passed %s\n",
+                 count, total / count / SIM_MS, sums[longest] / count / SIM_MS,
+                 phases[longest]);
+    }
+}
+
+void put_idle_service(const struct ledger *ledger, struct text *text)
+{
+    const struct witness *w = ledger->w;
+    for (int i = 0; i < w->count && !ledger->incomplete; i++) {
+        const struct seen *seen = &w->servers[i];
+        const struct worker *worker = &ledger->workers[i];
+        if (w->lab->test->service && is_present(w, i) && seen->has_delivered &&
+            seen->delivered > worker->taken &&
+            seen->delivered_at + SILENCE_MOST < w->now) {
+            text_put(text,
+                     "the service on server %d has left index %" PRIu64
+                     " on its apply channel since %.3f s\n",
+                     i, seen->delivered, seconds(seen->delivered_at));
+            return;
+        }
+    }
+}
+
+void put_snapshots(const struct ledger *ledger, struct text *text)
+{
+    int largest = 0;
+    for (int i = 0; i < ledger->w->count; i++) {
+        if (ledger->workers[i].state_bytes >
+            ledger->workers[largest].state_bytes) {
+            largest = i;
+        }
+    }
+    const struct worker *worker = &ledger->workers[largest];
+    if (ledger->incomplete || worker->state_bytes == 0) {
+        return;
+    }
+    text_put(text, "the service on server %d, which has the largest log, ",
+             largest);
+    if (worker->snapshot_at == 0) {
+        text_put(text, "has never called raft_snapshot()\n");
+    } else {
+        text_put(text,
+                 "last called raft_snapshot() at %.3f s, for index %" PRIu64
+                 ", and has taken the entries up to index %" PRIu64 "\n",
+                 seconds(worker->snapshot_at),
+                 ledger->w->servers[largest].compacted, worker->taken);
+    }
+}

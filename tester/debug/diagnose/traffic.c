@@ -1,0 +1,365 @@
+/* traffic.c - who called whom before a run ended, and with what.
+ * Layer: tester/debug/diagnose. See traffic.h. */
+#include "tester/debug/diagnose/traffic.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "tester/util/wire_field.h"
+
+enum { FIELDS_MAX = 12, SHOWN_BYTES = 24, FLOWS_MAX = 1024, LINES = 3 };
+
+/* Signed numbers are kept with their sign bit flipped, which keeps their order.
+ * A LIST counts by its length, and bytes by their digest. */
+#define SIGN (UINT64_C(1) << 63)
+
+struct field {
+    uint64_t low, high, trues;
+    uint8_t sample[SHOWN_BYTES + 1];
+    size_t sample_size;
+};
+
+/* Some records of one type. */
+struct pile {
+    struct record_type *type;
+    uint64_t count;
+    struct field fields[FIELDS_MAX];
+};
+
+/* The calls of one method on one link, or on several. */
+struct flow {
+    uint64_t from, to; /* bits; from 0: clients */
+    char method[METHOD_BYTES];
+    bool is_cut, is_raft;
+    struct pile requests, replies;
+};
+
+static struct {
+    const struct witness *w;
+    sim_ns end, since;
+    bool is_long;
+    struct flow flows[FLOWS_MAX];
+    size_t count;
+    bool overflowed;
+} traffic;
+
+/* ---- Records ------------------------------------------------------------*/
+
+static bool has_field(const struct pile *pile, size_t i)
+{
+    return pile->count > 0 && i < FIELDS_MAX &&
+           record_member(pile->type, i).name;
+}
+
+static void pile_up(struct pile *pile, const struct pile *more)
+{
+    if (pile->count == 0) {
+        *pile = *more;
+        return;
+    }
+    for (size_t i = 0; has_field(more, i); i++) {
+        struct field *field = &pile->fields[i];
+        const struct field *other = &more->fields[i];
+        field->low = other->low < field->low ? other->low : field->low;
+        raise_to(&field->high, other->high);
+        field->trues += other->trues;
+    }
+    pile->count += more->count;
+}
+
+/* A field that is zero or empty is not on the wire. */
+static struct pile pile_of(struct record_type *type, struct bytes content)
+{
+    struct pile pile = {.type = type, .count = type != NULL};
+    struct wire_field wire;
+    for (size_t at = 0; wire_take_field(content, &at, &wire);) {
+        if (!has_field(&pile, wire.number - 1)) {
+            continue;
+        }
+        struct field *field = &pile.fields[wire.number - 1];
+        enum record_kind kind = record_member(type, wire.number - 1).kind;
+        field->low = kind == RECORD_LIST ? field->low + 1 : wire.value;
+        if (kind != RECORD_LIST && wire.bytes.size > 0) {
+            field->low = sim_digest(wire.bytes);
+            field->sample_size = wire.bytes.size < sizeof(field->sample)
+                                     ? wire.bytes.size
+                                     : sizeof(field->sample);
+            memcpy(field->sample, wire.bytes.data, field->sample_size);
+        }
+    }
+    for (size_t i = 0; has_field(&pile, i); i++) {
+        struct field *field = &pile.fields[i];
+        enum record_kind kind = record_member(type, i).kind;
+        if (kind == RECORD_INT || kind == RECORD_I64) {
+            field->low = (field->low >> 1 ^ (0 - (field->low & 1))) ^ SIGN;
+        }
+        field->high = field->low;
+        field->trues = field->low != 0;
+    }
+    return pile;
+}
+
+void put_bytes(struct text *text, struct bytes bytes)
+{
+    text_put(text, "\"");
+    for (size_t i = 0; i < bytes.size && i < SHOWN_BYTES; i++) {
+        uint8_t byte = bytes.data[i];
+        text_put(text, "%c", isascii(byte) && isprint(byte) ? byte : '?');
+    }
+    text_put(text, bytes.size > SHOWN_BYTES ? "\"..." : "\"");
+}
+
+static void put_number(struct text *text, enum record_kind kind, uint64_t value)
+{
+    if (kind == RECORD_INT || kind == RECORD_I64) {
+        text_put(text, "%" PRId64, (int64_t)(value ^ SIGN));
+    } else {
+        text_put(text, "%" PRIu64, value);
+    }
+}
+
+static void put_field(struct text *text, enum record_kind kind,
+                      const struct field *field)
+{
+    bool varies = field->low != field->high;
+    if (kind == RECORD_BOOL && varies) {
+        text_put(text, "true in %" PRIu64, field->trues);
+    } else if (kind == RECORD_BOOL) {
+        text_put(text, field->low ? "true" : "false");
+    } else if ((kind == RECORD_BYTES || kind == RECORD_TEXT) && varies) {
+        text_put(text, "various");
+    } else if (kind == RECORD_BYTES || kind == RECORD_TEXT) {
+        put_bytes(text, bytes_of(field->sample, field->sample_size));
+    } else {
+        put_number(text, kind, field->low);
+        if (varies) {
+            text_put(text, "..");
+            put_number(text, kind, field->high);
+        }
+        if (kind == RECORD_LIST) {
+            text_put(text, field->high == 1 && !varies ? " item" : " items");
+        }
+    }
+}
+
+static void put_pile(struct text *text, const struct pile *pile)
+{
+    text_put(text, " {");
+    for (size_t i = 0; has_field(pile, i); i++) {
+        struct record_member member = record_member(pile->type, i);
+        text_put(text, "%s%s: ", i > 0 ? ", " : "", member.name);
+        put_field(text, member.kind, &pile->fields[i]);
+    }
+    bool has_more = pile->type && record_member(pile->type, FIELDS_MAX).name;
+    text_put(text, has_more ? ", ...}" : "}");
+}
+
+void put_record(struct text *text, struct record_type *type,
+                struct bytes content)
+{
+    struct pile pile = pile_of(type, content);
+    put_pile(text, &pile);
+}
+
+/* ---- Counting -----------------------------------------------------------*/
+
+/* NULL: there is no room. */
+static struct flow *flow_of(const struct passage *p, bool is_cut)
+{
+    const struct witness *w = traffic.w;
+    struct flow like = {
+        .from = p->from >= 0 && p->from < w->count ? UINT64_C(1) << p->from : 0,
+        .to = UINT64_C(1) << p->to,
+        .is_cut = is_cut,
+        .is_raft = is_peer(w, p->from, p->to),
+    };
+    for (size_t i = 0; i < traffic.count; i++) {
+        struct flow *flow = &traffic.flows[i];
+        if (flow->from == like.from && flow->to == like.to &&
+            flow->is_cut == is_cut && strcmp(flow->method, p->method) == 0) {
+            return flow;
+        }
+    }
+    traffic.overflowed |= traffic.count == FLOWS_MAX;
+    if (traffic.overflowed) {
+        return NULL;
+    }
+    memcpy(like.method, p->method, METHOD_BYTES);
+    traffic.flows[traffic.count] = like;
+    return &traffic.flows[traffic.count++];
+}
+
+static sim_ns before_end(sim_ns span)
+{
+    return traffic.end > span ? traffic.end - span : 0;
+}
+
+static void move_window(void)
+{
+    const struct witness *w = traffic.w;
+    sim_ns settled = before_end(1500 * SIM_MS);
+    sim_ns since = before_end(10 * SIM_SECOND);
+    raise_to(&since, w->calm_since);
+    if (!traffic.is_long && w->calm_since + 20 * SIM_SECOND > traffic.end) {
+        raise_to(&since, settled);
+    }
+    if (since != traffic.since) {
+        traffic.since = since;
+        traffic.count = 0;
+        traffic.overflowed = false;
+    }
+}
+
+static void hear(void *unused, const struct event *event)
+{
+    const struct witness *w = traffic.w;
+    const struct labrpc_event *rpc = event->rpc;
+    (void)unused;
+    if (event->kind != EVENT_RPC || w->lab->body_done ||
+        (rpc->what != LABRPC_SENT && rpc->what != LABRPC_RETURNED)) {
+        return;
+    }
+    const struct passage *p = &w->calls[rpc->call % CALLS_KEPT];
+    move_window();
+    if (p->call != rpc->call || p->sent_at < traffic.since) {
+        return;
+    }
+    struct flow *flow = flow_of(p, rpc->why != LABRPC_FINE);
+    struct pile one = pile_of(rpc->type, rpc->content);
+    if (flow && (!rpc->is_reply || flow->requests.count > 0)) {
+        pile_up(rpc->is_reply ? &flow->replies : &flow->requests, &one);
+    }
+}
+
+void traffic_follow(const struct witness *w, sim_ns end, bool is_long)
+{
+    traffic.w = w;
+    traffic.end = end;
+    traffic.is_long = is_long;
+    observe(hear, NULL);
+}
+
+/* ---- Telling ------------------------------------------------------------*/
+
+/* Flows are told together if each BOOL is always true, always false or mixed in
+ * both. So a follower that refuses gets a line of its own. */
+static uint64_t shape_of(const struct pile *pile)
+{
+    uint64_t shape = pile->count > 0;
+    for (size_t i = 0; has_field(pile, i); i++) {
+        const struct field *field = &pile->fields[i];
+        if (record_member(pile->type, i).kind == RECORD_BOOL) {
+            shape = 3 * shape + (field->low != 0) + (field->high != 0);
+        }
+    }
+    return shape;
+}
+
+static bool are_alike(const struct flow *a, const struct flow *b)
+{
+    return a->is_cut == b->is_cut && a->is_raft == b->is_raft &&
+           (a->from == 0) == (b->from == 0) &&
+           strcmp(a->method, b->method) == 0 &&
+           strcmp(a->requests.type->fields, b->requests.type->fields) == 0 &&
+           shape_of(&a->requests) == shape_of(&b->requests) &&
+           shape_of(&a->replies) == shape_of(&b->replies);
+}
+
+/* A service's own calls come first, and calls that cannot arrive last. */
+static uint64_t weight_of(const struct flow *flow)
+{
+    uint64_t rank = 2 * !flow->is_raft + !flow->is_cut;
+    return flow->requests.count == 0 ? 0 : rank << 32 | flow->requests.count;
+}
+
+/* Take the heaviest kind of flow out of the list. No requests: it is empty. */
+static struct flow take_heaviest(void)
+{
+    struct flow best = {.from = 0};
+    for (size_t i = 0; i < traffic.count; i++) {
+        struct flow sum = traffic.flows[i];
+        for (size_t k = i + 1; k < traffic.count && weight_of(&sum); k++) {
+            const struct flow *other = &traffic.flows[k];
+            if (weight_of(other) && are_alike(&traffic.flows[i], other)) {
+                sum.from |= other->from;
+                sum.to |= other->to;
+                pile_up(&sum.requests, &other->requests);
+                pile_up(&sum.replies, &other->replies);
+            }
+        }
+        best = weight_of(&sum) > weight_of(&best) ? sum : best;
+    }
+    for (size_t i = 0; i < traffic.count && weight_of(&best); i++) {
+        struct flow *flow = &traffic.flows[i];
+        if (weight_of(flow) && are_alike(&best, flow)) {
+            flow->requests.count = 0;
+        }
+    }
+    return best;
+}
+
+/* The connected servers that none of these callers has tried to reach. */
+static uint64_t uncalled_by(const struct flow *callers)
+{
+    const struct witness *w = traffic.w;
+    uint64_t servers = 0;
+    const struct group *group = group_of(w, __builtin_ctzll(callers->to));
+    for (int i = group->first; i < group_end(group); i++) {
+        uint64_t bit = UINT64_C(1) << i;
+        servers |= is_present(w, i) && callers->from != bit ? bit : 0;
+    }
+    for (size_t i = 0; i < traffic.count; i++) {
+        const struct flow *flow = &traffic.flows[i];
+        if (flow->from ? flow->from & callers->from : callers->from == 0) {
+            servers &= ~flow->to;
+        }
+    }
+    return servers;
+}
+
+static void put_flow(struct text *text, const struct flow *flow)
+{
+    uint64_t calls = flow->requests.count, replies = flow->replies.count;
+    text_put(text, "%" PRIu64 " %s from %s to %s%s: %s", calls,
+             calls == 1 ? "call" : "calls",
+             flow->from ? names_of(flow->from).text : "clients",
+             names_of(flow->to).text, flow->is_cut ? ", out of reach" : "",
+             flow->method);
+    put_pile(text, &flow->requests);
+    if (replies > 0) {
+        text_put(text, "; %" PRIu64 " %s", replies,
+                 replies == 1 ? "reply" : "replies");
+        put_pile(text, &flow->replies);
+    } else if (!flow->is_cut) {
+        text_put(text, "; no reply");
+    }
+    text_put(text, "\n");
+}
+
+void put_traffic(struct text *text)
+{
+    move_window();
+    struct flow first = take_heaviest(), flow = first;
+    if (traffic.overflowed || traffic.end <= traffic.since) {
+        return;
+    }
+    text_put(text, "since %.3f s, ", seconds(traffic.since));
+    if (weight_of(&first) == 0) {
+        text_put(text, "nobody has made a call\n");
+        return;
+    }
+    /* Raft's own calls matter little to a service, and hopeless ones to all. */
+    for (int line = 0; line < LINES && weight_of(&flow) > 0 &&
+                       flow.is_raft == first.is_raft &&
+                       (first.is_cut || !flow.is_cut || !flow.is_raft);
+         line++) {
+        put_flow(text, &flow);
+        flow = take_heaviest();
+    }
+    uint64_t uncalled = uncalled_by(&first);
+    if (uncalled != 0) {
+        text_put(text, "no call from %s to %s\n",
+                 first.from ? names_of(first.from).text : "clients",
+                 names_of(uncalled).text);
+    }
+}

@@ -1,0 +1,86 @@
+/* findings.c - the lines of a diagnosis, as JSON and as text.
+ * Layer: tester/run/report. See findings.h. */
+#include "tester/run/report/findings.h"
+
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/util/clean_text.h"
+
+#include "tester/util/text.h"
+
+static const struct part {
+    const char *member, *label;
+    size_t offset; /* of its lines */
+} parts[] = {
+    {"seen", "seen", offsetof(struct findings, seen)},
+    {"not_checked", "not checked", offsetof(struct findings, unread)},
+    {"also_found", "also found", offsetof(struct findings, also_found)},
+};
+enum { PARTS = sizeof(parts) / sizeof(parts[0]) };
+
+/* A buffer may have ended within a character. */
+static json_t *string_of(const char *text, size_t length)
+{
+    char *line = text_of("%.*s", (int)length, text);
+    clean_line(line, length + 1);
+    json_t *string = json_string(line);
+    free(line);
+    return string;
+}
+
+json_t *findings_json(const struct findings *findings)
+{
+    json_t *object = json_object();
+    if (findings && findings->step[0] != '\0') {
+        json_object_set_new(object, "step",
+                            string_of(findings->step, strlen(findings->step)));
+        json_object_set_new(object, "server", json_integer(findings->server));
+    }
+    for (size_t i = 0; findings && i < PARTS; i++) {
+        const char *at = (const char *)findings + parts[i].offset;
+        json_t *lines = json_array();
+        while (*at != '\0') {
+            size_t length = strcspn(at, "\n");
+            json_array_append_new(lines, string_of(at, length));
+            at += length + (at[length] == '\n');
+        }
+        if (json_array_size(lines) > 0) {
+            json_object_set(object, parts[i].member, lines);
+        }
+        json_decref(lines);
+    }
+    if (json_object_size(object) == 0) {
+        json_decref(object);
+        return NULL;
+    }
+    return object;
+}
+
+char *findings_lines(const json_t *findings, int indent)
+{
+    char *text = lab_xstrdup("");
+    if (json_object_get(findings, "step")) {
+        text_add(&text, "%*sstep: %s\n", indent, "",
+                 member_text(findings, "step"));
+    }
+    for (size_t i = 0; i < PARTS; i++) {
+        const json_t *lines = json_object_get(findings, parts[i].member);
+        for (size_t k = 0; k < json_array_size(lines); k++) {
+            const char *line = json_string_value(json_array_get(lines, k));
+            text_add(&text, "%*s%s: %s\n", indent, "", parts[i].label,
+                     line ? line : "");
+        }
+    }
+    return text;
+}
+
+char *findings_text(const struct findings *findings, int indent)
+{
+    json_t *object = findings_json(findings);
+    char *text = findings_lines(object, indent);
+    json_decref(object);
+    return text;
+}

@@ -116,6 +116,7 @@ static void put_seen(struct witness *w, const struct ledger *ledger,
     case DIVERGED:
         put_waits(w, text);
         put_idle_service(ledger, text);
+        put_speed(ledger, text);
         put_elections(w, text);
         put_traffic(text);
         break;
@@ -238,12 +239,11 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
     verdict->diagnosed.is_complete = true;
     if (w->lab && !test->unordered) {
         int last = verdict->run.server;
-        bool is_there =
-            last >= 0 && last < w->count && verdict->kind == VERDICT_FAIL;
-        if (is_there) {
-            appends_end(w, last);
+        for (int i = 0; i < w->count && verdict->kind == VERDICT_FAIL; i++) {
+            appends_end(w, i);
         }
-        if (is_there && w->servers[last].pending[CALLS_MAKE].number != 0) {
+        if (last >= 0 && last < w->count && verdict->kind == VERDICT_FAIL &&
+            w->servers[last].pending[CALLS_MAKE].number != 0) {
             saves_see_restart(w, last);
         }
         raise_to(&w->now, verdict->run.now);

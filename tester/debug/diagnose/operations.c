@@ -11,7 +11,7 @@ enum { EXCHANGES_SHOWN = 3, SAMPLES = 200 };
 
 static void put_order(struct text *text, const struct order *order)
 {
-    text_put(text, "client %d's %s(", order->client, order->function);
+    text_put(text, "clerk %d's %s(", order->client, order->function);
     if (order->key.size > 0) {
         put_bytes(text, order->key);
     }

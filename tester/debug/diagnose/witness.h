@@ -418,7 +418,7 @@ void appends_answered(struct witness *w, struct passage *p,
 /* Check what a leader sent before its first raft_start() returned. */
 void appends_catch_up(struct witness *w, int leader);
 
-/* A rule was broken on this server, perhaps within a handler. */
+/* A rule was broken, perhaps while this server ran a handler. */
 void appends_end(struct witness *w, int server);
 
 /* ---- commits.c ----------------------------------------------------------*/

@@ -145,7 +145,10 @@ static _Noreturn void fail_order(struct thread *first,
     do {
         LAB_ASSERT(awaits_lock(thread));
         say(&sentence, " waits for %s held by %s%s", thread->what,
-            threads_name(next), next == first ? "" : ", which");
+            threads_name(next),
+            next == first     ? ""
+            : thread == first ? ", which"
+                              : "\nthat thread");
         thread = next;
         next = awaited_by(thread);
     } while (thread != first);
@@ -174,9 +177,9 @@ static _Noreturn void fail_held(struct thread *first,
     } while (thread != first);
     LAB_ASSERT(holders > 0 && awaits_lock(before)); /* by beginning() */
     if (holders > 1) {
-        say(&sentence, "; each holds a mutex that the others need");
+        say(&sentence, "\neach holds a mutex that the others need");
     } else {
-        say(&sentence, ", while %s waits for %s that %s holds",
+        say(&sentence, "\nmeanwhile, %s waits for %s that %s holds",
             threads_name(before), before->what, threads_name(first));
     }
     say(&sentence, "\nhold no mutex while you call anything that can wait "

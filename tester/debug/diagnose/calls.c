@@ -5,11 +5,12 @@
 
 #include <string.h>
 
+#include "tester/cluster/oracle/oracle.h"
+
 const char *const function_names[FUNCTIONS] = {
     [CALLS_MAKE] = "raft_make",           [CALLS_START] = "raft_start",
     [CALLS_GET_STATE] = "raft_get_state", [CALLS_SNAPSHOT] = "raft_snapshot",
     [CALLS_SUBMIT] = "rsm_submit",        [CALLS_READ] = "raft_read",
-    [CALLS_CHANGE] = "raft_change",
 };
 
 /* FUNCTIONS: it is none of these. */
@@ -139,11 +140,14 @@ static void see_duration(struct witness *w, int server, enum function function)
 }
 
 /* With joint consensus for every change, this is safe. */
-static void see_change(struct witness *w, int server)
+static void see_change(struct witness *w, int server,
+                       const struct event_call *call)
 {
     const struct seen *seen = &w->servers[server];
+    struct raft_members to;
     if (seen->reported && leads(seen) &&
-        seen->report.commit_index == seen->elected_with) {
+        seen->report.commit_index == seen->elected_with &&
+        oracle_is_change(group_of(w, server)->oracle, call->value, &to)) {
         claim(w, &w->hints[HINT_EARLY_CHANGE], server, NULL,
               "server %d accepted a change of members in term %" PRIu64
               " before it had reported a commit in that term",
@@ -176,10 +180,9 @@ void calls_see_return(struct witness *w, int server,
         saves_see_restart(w, server);
     } else if (function == CALLS_GET_STATE) {
         see_role(w, server, call);
-    } else if (function == CALLS_CHANGE && call->yes) {
-        see_change(w, server);
     } else if (function == CALLS_START && call->yes) {
         see_role(w, server, call);
+        see_change(w, server, call);
         see_index(w, server, call);
         holdings_see_start(w, server, call);
         saves_see_start(w, server, call);

@@ -108,6 +108,7 @@ static void put_seen(struct witness *w, const struct ledger *ledger,
                      enum symptom symptom, struct text *text,
                      struct sim_site *site)
 {
+    const char *start = text->at;
     int server;
     switch (symptom) {
     case NO_PROGRESS:
@@ -118,7 +119,8 @@ static void put_seen(struct witness *w, const struct ledger *ledger,
         put_idle_service(ledger, text);
         put_speed(ledger, text);
         put_elections(w, text);
-        put_traffic(text);
+        /* If a service is stuck itself, its Raft would only distract. */
+        put_traffic(text, !w->lab->test->service || text->at == start);
         break;
     case TOO_SLOW:
         put_speed(ledger, text);

@@ -90,7 +90,8 @@ void put_elections(const struct witness *w, struct text *text)
         text_put(text,
                  "since %.3f s, connected servers have begun %" PRIu64
                  " candidacies; %" PRIu64 " got the votes of a majority, "
- "counting their own, and %" PRIu64 " became known as leaders\n",
+                 "counting their own, and %" PRIu64
+                 " became known as leaders\n",
                  seconds(w->calm_since), history->candidacies,
                  history->majorities, history->leaders);
     }

@@ -336,7 +336,7 @@ static void put_flow(struct text *text, const struct flow *flow)
     text_put(text, "\n");
 }
 
-void put_traffic(struct text *text)
+void put_traffic(struct text *text, bool with_raft)
 {
     move_window();
     struct flow first = take_heaviest(), flow = first;
@@ -346,6 +346,10 @@ void put_traffic(struct text *text)
     text_put(text, "since %.3f s, ", seconds(traffic.since));
     if (weight_of(&first) == 0) {
         text_put(text, "nobody has made a call\n");
+        return;
+    }
+    if (first.is_raft && !with_raft) {
+        text_put(text, "no call has come from outside a group of servers\n");
         return;
     }
     /* Raft's own calls matter little to a service, and hopeless ones to all. */

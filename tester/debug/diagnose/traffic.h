@@ -13,8 +13,9 @@
  * by its last 1.5 s, when the cluster has settled. */
 void traffic_follow(const struct witness *w, sim_ns end, bool is_long);
 
-/* After it: add a few lines. */
-void put_traffic(struct text *text);
+/* After it: add a few lines. Calls within a group are told only `with_raft`,
+ * and only if there are no others. */
+void put_traffic(struct text *text, bool with_raft);
 
 /* Add " {term: 2, entries: 3 items}" for one message. */
 void put_record(struct text *text, struct record_type *type,

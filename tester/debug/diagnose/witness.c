@@ -57,7 +57,8 @@ static void note_unread(struct witness *w, const struct labrpc_event *rpc,
                         bool only_log)
 {
     char why[CLAIM_BYTES];
-    if (!knows(w, OF_LOG) && (only_log || !knows(w, OF_VOTES))) {
+    bool is_shared = strcmp(w->unread[OF_LOG], w->unread[OF_VOTES]) == 0;
+    if (only_log ? !is_shared && !knows(w, OF_LOG) : !knows(w, OF_VOTES)) {
         return;
     }
     put_unread(&(struct text){why, why + sizeof(why)}, rpc);

@@ -81,7 +81,6 @@ enum function {
     CALLS_SNAPSHOT,
     CALLS_SUBMIT,
     CALLS_READ,
-    CALLS_CHANGE,
     FUNCTIONS
 };
 

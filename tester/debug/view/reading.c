@@ -414,7 +414,8 @@ void put_unread(struct text *text, const struct labrpc_event *rpc)
     if (!layout) {
         text_put(text,
                  "calls of %s, because only methods named RequestVote, "
-                 "AppendEntries and InstallSnapshot are read",
+                 "AppendEntries and InstallSnapshot are read; rename it if it "
+                 "is one of these",
                  method);
         return;
     }

@@ -1,5 +1,6 @@
 #!/usr/bin/python3 -B
-"""make bench PART=play: the CPU time of a click in the playground, at 100 steps.
+"""make bench PART=play: the CPU time of a click in the playground, at 100 steps, and
+whether the cluster keeps up with real time for five minutes.
 
 Usage: tools/bench_play.py FIGURES.json
 """
@@ -7,6 +8,7 @@ import json
 import os
 import sys
 import tempfile
+import time
 from pathlib import Path
 from typing import Callable
 
@@ -14,6 +16,7 @@ from playground import Browser, Server
 
 ROOT = Path(__file__).resolve().parent.parent
 STEPS, CLICKS = 100, 20
+RUN_S, CLICK_EVERY_S = 300, 15
 
 
 def scenario() -> str:
@@ -41,20 +44,63 @@ def page_s(page: Browser) -> float:
     return float(next(row["value"] for row in metrics if row["name"] == "ThreadTime"))
 
 
+def await_timers(page: Browser) -> None:
+    """They come after the click has been drawn, but are part of its cost."""
+    while page.script("return timers.asking"):
+        time.sleep(0.05)
+
+
 def clicks_ms(server: Server, page: Browser, click: Callable[[], None]) -> tuple[float, float]:
     page.click(f'[data-step="{STEPS}"]')
     before = server_s(server), page_s(page)
     for _ in range(CLICKS):
         click()
+        await_timers(page)
     spent = server_s(server) - before[0], page_s(page) - before[1]
     if not page.text("#caption").startswith(f"Step {STEPS + CLICKS} "):
-        sys.exit(f"bench: the clicks were not played: {page.text('#stage')}")
+        sys.exit(f"bench: the clicks were not played: {page.text('#app')}")
     return spent[0] / CLICKS * 1000, spent[1] / CLICKS * 1000
 
 
 def press_below(page: Browser) -> None:
     page.script("byId('chart').scrollIntoView()")
     page.press("w")
+
+
+def cluster_s(page: Browser) -> float:
+    """For how long the clocks have run, which leaves out the stops at clicks."""
+    steps = page.script("return stepsSoFar()")
+    return float(sum(step["ms"] for step in steps if step["do"] == "run") / 1000)
+
+
+def continuous(server: Server, page: Browser) -> dict[str, float]:
+    """Submit, crash and restart by turns, while five servers run in real time."""
+    page.script("scrollTo(0, 0)")
+    page.choose("Cluster of 5 servers")
+    page.choose("Real time")
+    page.animate(True)
+    began, before = time.monotonic(), server_s(server) + page_s(page)
+    page.click("#primary")
+    for turn in range(1, RUN_S // CLICK_EVERY_S + 1):
+        time.sleep(max(began + turn * CLICK_EVERY_S - time.monotonic(), 0))
+        leader = page.find("#nodes .leader").get_attribute("data-server")
+        down = page.script("return document.querySelector('#nodes .down')?.dataset.server")
+        page.press(*((down, "c") if down else (leader, "s" if turn % 2 else "c")))
+    wall_s, ran_s = time.monotonic() - began, cluster_s(page)
+    cpu_s = server_s(server) + page_s(page) - before
+    page.click("#primary")
+    page.animate(False)
+    await_timers(page)
+    before = server_s(server) + page_s(page)
+    for _ in range(CLICKS):
+        page.press("w")
+        await_timers(page)
+    click_s = (server_s(server) + page_s(page) - before) / CLICKS
+    if page.text("#notice, #head"):
+        sys.exit(f"bench: the cluster did not run: {page.text('#notice, #head')}")
+    return {"play.real_time_percent": round(100 * ran_s / wall_s, 1),
+            "play.real_time_cpu_percent": round(100 * cpu_s / wall_s),
+            "play.click_after_5_minutes_ms": round(click_s * 1000)}
 
 
 def main(figures_path: str) -> None:
@@ -65,10 +111,11 @@ def main(figures_path: str) -> None:
                     ROOT / "tests/plugins/compact/raft.c") as server, Browser(path.parent) as page:
             page.open(server.url)
             page.driver.execute_cdp_cmd("Performance.enable", {})
-            stage = clicks_ms(server, page, lambda: page.do("wait 100"))
+            stage = clicks_ms(server, page, lambda: page.press("w"))
             below = clicks_ms(server, page, lambda: press_below(page))
-    figures = {"play.server_ms": round(stage[0]), "play.click_ms": round(sum(stage)),
-               "play.click_with_chart_ms": round(sum(below))}
+            running = continuous(server, page)
+    figures: dict[str, float] = {"play.server_ms": round(stage[0]), "play.click_ms": round(sum(stage)),
+               "play.click_with_chart_ms": round(sum(below)), **running}
     for name, value in figures.items():
         print(f"  {name:42} {value:12.2f}")
     Path(figures_path).write_text(json.dumps(figures, indent=1, sort_keys=True) + "\n")

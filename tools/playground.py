@@ -14,6 +14,7 @@ from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.wait import WebDriverWait
 
 PATIENCE_S = 600  # only a hang takes this long, however busy the machine is
+SERVER_ACTIONS = ("submit", "time_out", "crash", "split", "snapshot")
 T = TypeVar("T")
 
 
@@ -36,7 +37,9 @@ class Server:
 
 
 class Browser:
-    """A window of a projector's size, which saves downloads in a folder."""
+    """A window of a projector's size, which saves downloads in a folder.
+
+    It asks for reduced motion, so that a step shows its end at once."""
 
     def __init__(self, downloads: Path) -> None:
         options: Any = Options
@@ -52,8 +55,16 @@ class Browser:
         self.driver.set_script_timeout(PATIENCE_S)
         self.driver.execute_cdp_cmd("Browser.setDownloadBehavior",
                                     {"behavior": "allow", "downloadPath": str(downloads)})
+        self.resize(1280, 720)
+        self.animate(False)
+
+    def resize(self, width: int, height: int) -> None:
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-            "width": 1280, "height": 720, "deviceScaleFactor": 1, "mobile": False})
+            "width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+
+    def animate(self, wanted: bool) -> None:
+        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [
+            {"name": "prefers-reduced-motion", "value": "no-preference" if wanted else "reduce"}]})
 
     def __enter__(self) -> "Browser":
         return self
@@ -105,8 +116,11 @@ class Browser:
         self.settle()
 
     def do(self, *names: str) -> None:
-        """Click the controls that add steps, such as "crash 2"."""
+        """Click the controls that add steps, such as "crash 2", which selects server 2 first."""
         for name in names:
+            action, _, server = name.partition(" ")
+            if action in SERVER_ACTIONS and not self.text(f'[data-do="{name}"]'):
+                self.click(f'#servers [data-server="{server}"]')
             self.click(f'[data-do="{name}"]')
 
     def press(self, *keys: str) -> None:

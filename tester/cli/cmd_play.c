@@ -73,20 +73,23 @@ static int cmd_play(const struct options *options)
 }
 
 static const struct option_row option_rows[] =
-    OPT_LIST(OPT_ALSO(impl_option),
+    OPT_LIST(OPT_ALSO(impl_option), OPT_ALSO(rubric_options),
              OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
                         "the port on 127.0.0.1 (default: any free one)"));
 
 const struct command command_play = {
     .summary = "control a cluster by hand, in a browser",
     .usage = "play [SCENARIO] [OPTIONS]",
-    .about = "Serves a page on which you cut links, crash servers, deliver "
-             "single messages and step back (docs/playground.md). It has "
-             "prepared stories for a lecture. When you edit the sources, the "
-             "same steps run on the new code. Ctrl-C stops the server.\n\n"
-             "Examples:\n"
-             "  raftlab play\n"
-             "  raftlab play shrunk.json --impl raft.c",
+    .about =
+        "Serves a page on which you cut links, crash servers, deliver "
+        "single messages and step back (docs/playground.md). It has "
+        "prepared stories for a lecture. When you edit the sources, the "
+        "same steps run on the new code. If --impl is a folder with several "
+        "labs, --lab or --rubric chooses the files, as in a grade. Ctrl-C "
+        "stops the server.\n\n"
+        "Examples:\n"
+        "  raftlab play\n"
+        "  raftlab play shrunk.json --impl raft.c",
     .options = option_rows,
     .run = cmd_play,
 };

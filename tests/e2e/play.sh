@@ -19,6 +19,6 @@ shows 2 'port' play --port 65536
 tally /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab"
 if thorough && needs chromedriver "the page of the playground"; then
     tally /usr/bin/python3 -B "$root/tests/support/play_page.py" "$lab" \
-        "$root"/build/plain/mutants/student/12-*.so
+        "$root"/build/plain/mutants/student/12-*.so "$root"/build/plain/mutants/kv/07-*.so
 fi
 facts_end

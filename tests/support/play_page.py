@@ -1,6 +1,7 @@
 """For tests/e2e/play.sh: clicks through the playground in Chromium.
 
-Usage: play_page.py RAFTLAB WRONG.so, in an empty folder; WRONG commits by counting replicas
+Usage: play_page.py RAFTLAB WRONG.so STALE.so, in an empty folder. WRONG commits by counting
+replicas, and STALE is a key/value service whose leader answers a get alone.
 """
 import json
 import re
@@ -14,7 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tools"))
 from playground import Browser, Server
 
-LAB, WRONG = sys.argv[1:]
+LAB, WRONG, STALE = sys.argv[1:]
 passed = 0
 
 
@@ -29,13 +30,26 @@ def shows(selector, pattern):
     check(re.search(pattern, text, re.DOTALL), f"{selector} lacks {pattern!r}: {text!r}")
 
 
+def ring():
+    """What the servers in the ring say, as in "L1 F1 down"."""
+    return " ".join(role if role == "down" else role[0].upper() + term.removeprefix("term ")
+                    for role, term in zip(page.text("#ring .badge text").split("\n"),
+                                          page.text("#ring .term").split("\n")))
+
+
 def roles(expected):
-    found = page.text("#ring .small").split()
-    check(found == expected.split(), found)
+    check(ring() == expected, ring())
+
+
+def links(state):
+    return re.findall(r"\d . \d", page.script(
+        "return [...document.querySelectorAll(arguments[0])].map(title => title.textContent).join()",
+        f"#ring .link.{state} title"))
 
 
 def download(button, name):
     Path(name).unlink(missing_ok=True)
+    page.click("#save summary")
     page.click(button)
     page.until(lambda: Path(name).exists() and Path(name).stat().st_size)
     return Path(name)
@@ -66,37 +80,45 @@ def figure_8_story():
     page.press(Keys.LEFT, Keys.PAGE_UP, Keys.RIGHT)
     shows("#caption", "Step 13 of 15.*Server 4 restarts")
     roles("down F3 F3 F2 F2")
-    page.script("byId('story').scrollIntoView()")
-    page.until(lambda: "13. server 4 restarts" in page.text("#story"))
-    check(page.text("#head") == "" and "applies y" not in page.text("#story"))
+    check(page.text("#head, #servers .wrong") == "")
     same_hash(13, 0, "--impl", WRONG)
+    page.script("byId('story').scrollIntoView()")
+    page.until(lambda: "4. server 0 crashes" in page.text("#story"))
+    page.script("[...byId('story').children].find(line => line.textContent.includes('takes x')).click()")
+    shows("#caption", "Step 3 of 15")
+    check(links("cut") == ["0 ↔ 2", "0 ↔ 3", "0 ↔ 4"] and links("open") == ["0 ↔ 1"], links("cut"))
 
 
 def figure_8_by_hand():
     """With three servers. A restarted server needs two elections to reach a new term."""
-    page.choose("New cluster of 3 servers")
-    page.do("time_out 0", "wait 100", "split 0", "submit 0")
+    page.choose("Cluster of 3 servers")
+    page.press("0", "t", "w")
+    page.do("split 0", "submit 0")
     page.do("time_out 1", "deliver all", "deliver all", "submit 1")
     roles("L1 L2 F2")
     page.do("crash 1", "link 1 2", "deliver all", "heal", "crash 0", "crash 0")
     page.do("time_out 0", "deliver all", "time_out 0", "wait 1000")
-    shows("#servers tr:nth-child(2) .applied", "^a t1$")
+    shows("#servers tr:nth-child(2) .committed", "^a t1$")
     page.do("crash 0", "crash 1", "time_out 1", "deliver all", "time_out 1", "wait 1000")
     shows("#head", "is broken")
-    shows("#cluster", "The run has ended here")
+    shows("#actions", "The run has ended here")
 
 
 def chain_partition():
-    page.choose("New cluster of 3 servers")
+    page.choose("Cluster of 3 servers")
     page.do("submit 0")
     shows("#notice", "cannot be played: .*only a leader")
     page.do("time_out 0")
     shows("#caption .large", "Server 0 stands for election in term 1")
     page.do("lose 0 2 1")
-    shows("#held li", r"^Deliver ?Lose ?0 → 1: RequestVote, term 1$")
+    shows("#held li", r"^0 → 1 RequestVote term 1 candidate_id 0 last_log_index 0 [^\n]*Deliver ?Lose$")
     page.click("#ring .letter")
-    shows("#held li", "^[^\n]*1 → 0: reply “yes” to RequestVote[^\n]*$")
-    page.do("deliver 1 0 1", "wait 100", "link 0 2")
+    page.click("#held .picked [data-do^=deliver]")
+    shows("#held li", "^1 → 0 reply to RequestVote term 1 vote_granted true[^\n]*$")
+    shows("#servers tr:nth-child(3)", "voted for 0")
+    page.do("deliver 1 0 1")
+    page.press("w")
+    page.do("link 0 2")
     shows("#caption .large", "The link 0↔2 is cut")
     page.press("2", "t", "w", "w")
     roles("F2 F2 L2")
@@ -119,17 +141,16 @@ def chain_partition():
 
 def fast_clicks():
     """Each is made before the one before it has an answer."""
-    page.choose("New cluster of 5 servers")
+    page.choose("Cluster of 5 servers")
     burst = "for (const key of arguments[0]) document.body.dispatchEvent(new KeyboardEvent('keydown', {key, bubbles: true}))"
     page.script(burst, "0tdd")
     page.settle()
     shows("#caption .large", "^Server 0 becomes leader of term 1.$")
     page.script(burst, "sssssssW3x4x")
     page.settle()
-    shows("#servers tr:nth-child(2) .cell", "^b t1.c t1.d t1.e t1.f t1.g t1$")
+    shows("#servers tr:nth-child(2) .entry", "^a t1.b t1.c t1.d t1.e t1.f t1.g t1$")
     shows("#caption .large", "between servers 3 and 4 and the rest")
     check(page.text("#steps .refused") == "")
-    check(page.script("return byId('servers').scrollWidth <= byId('servers').clientWidth"), "the table fits")
 
 
 def stories():
@@ -138,6 +159,7 @@ def stories():
         "Election": {3: "L1 F1 F0", 7: "down F2 L2", 9: "F2 F2 L2"},
         "Split vote": {6: "C1 F1 C1 F1", 8: "F2 F2 L2 F2"},
         "Minority leader": {6: "L1 F1 F2 L2 F2", 8: "F2 F2 F2 L2 F2"},
+        "Log repair": {8: "F3 down L3", 15: "F3 down L3"},
         "Figure 8": {11: "L3 F3 F3 F2 down", 15: "down F4 F4 F4 L4"},
         "Chain partition": {4: "F2 F2 L2", 6: "L3 F3 F3"},
         "Snapshot": {9: "L1 F1 F1", 11: "L1 F1 F1"},
@@ -146,13 +168,106 @@ def stories():
         for step, expected in states.items():
             page.click(f'[data-step="{step}"]')
             roles(expected)
-            check(page.script("return byId('cluster').getBoundingClientRect().bottom < 720"), name)
         check(page.text("#steps .refused, #steps .wrong") == "")
     page.click('[data-step="9"]')
-    shows("#held", "0 → 2: InstallSnapshot")
+    shows("#held", "0 → 2 InstallSnapshot")
     page.press(Keys.END)
     shows("#servers tr:nth-child(4)", "snap snap snap d t1")
     return download("#savePage", "playground.html")
+
+
+def story_details():
+    """Votes, the consistency check, and messages that move in a step that is not made of them."""
+    page.choose("Split vote")
+    page.click('[data-step="6"]')
+    votes = page.script("""return [...document.querySelectorAll('#nodes .candidate')].map(server =>
+        [...server.querySelectorAll('.pip')].map(pip => pip.classList[1]).join(' '))""")
+    check(votes == ["yes yes no no", "no no yes yes"], votes)
+    page.choose("Log repair")
+    for step, fields in {9: "index 3 prev_log_term 2", 10: "success false", 11: "index 2 prev_log_term 2 entries c",
+                         12: "success false", 13: "index 1 prev_log_term 1 entries b", 14: "success true"}.items():
+        page.click(f'[data-step="{step}"]')
+        shows("#held", fields)
+        shows("#servers tr:nth-child(2) .entry", "^a t1.x t1$" if step < 14 else "^a t1.b t2.c t2$")
+    page.choose("Minority leader")
+    page.click('[data-step="5"]')
+    places = page.script("""moveToStep(6);
+        return scenesOf(session.film, 6).filter(scene => scene.ms > 50).map(scene => {
+            moveToStep(6, (scene.from + scene.to) / 2);
+            drawMoment(true);
+            return [...document.querySelectorAll('#ring .letter.entries')].map(letter => letter.getAttribute('transform'));
+        }).flat()""")
+    check(len(set(places)) >= 4, f"b and its replies are seen on their way: {places}")
+
+
+def timers():
+    return [int(text.split()[0]) for text in page.text("#ring .timer:not(.unknown) text").split("\n") if text]
+
+
+def running():
+    """An arc foretells the election; a pause, a step back and a crash all keep the run."""
+    page.choose("Cluster of 5 servers")
+    page.until(lambda: len(timers()) == 5)
+    first, due = timers().index(min(timers())), min(timers())
+    page.choose("Real time")
+    page.click("#primary")
+    page.until(lambda: "L" in ring())
+    page.click("#primary")
+    stood = page.script("""const {lane, at} = session.film.run.events.find(event => event.role === 'candidate');
+        return [lane, (at - session.film.steps[1].begin) / 1000]""")
+    check(stood[0] == first and due - 1 <= stood[1] <= due, (stood, first, due))
+    page.until(lambda: len(timers()) == 5)
+    leader = ring().split().index("L1")
+    check(timers()[leader] <= 100 < 300 < sorted(timers())[1], f"heartbeats hide no timeout: {timers()}")
+    told = "return session.film.told.filter(event => event.kind === 'state').map(event => event.at)"
+    before = page.script(told)
+    page.click("#primary")
+    page.do(f"crash {leader}")
+    page.until(lambda: "L" in ring())
+    page.click("#primary")
+    check(page.script(told)[:len(before)] == before)
+    check(current_hash() == same_hash(3, 0))
+    page.press(Keys.LEFT, Keys.LEFT)
+    check(ring().split()[leader] == "L1", ring())
+
+
+OVERLAPS = """const found = [], boxes = [...document.querySelectorAll(arguments[0])]
+        .filter(element => element.checkVisibility()).map(element => [element, element.getBoundingClientRect()]);
+    for (const [a, p] of boxes) {
+        if (p.left < 0 || p.right > innerWidth || a.tagName === 'BUTTON' && a.scrollWidth > a.clientWidth) found.push(a.outerHTML);
+        for (const [b, q] of boxes) {
+            if (!a.contains(b) && !b.contains(a) && Math.min(p.right, q.right) - Math.max(p.left, q.left) > 1.5 &&
+                Math.min(p.bottom, q.bottom) - Math.max(p.top, q.top) > 1.5) found.push(a.outerHTML + b.outerHTML);
+        }
+    }
+    return document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : found"""
+
+
+def layouts():
+    page.choose("Figure 8")
+    page.click('[data-step="11"]')
+    for width, height in (390, 800), (768, 1024), (1024, 768), (1920, 1080), (1280, 720):
+        page.resize(width, height)
+        page.settle()
+        for parts in ("#bar > *, #caption p, #ring, #actions :is(b, button), #servers :is(.who, .state, td), [role=tab]",
+                      "#transport > *"):
+            check(not page.script(OVERLAPS, parts), (width, page.script(OVERLAPS, parts)))
+        check(width < 1000 or not page.script(OVERLAPS, "#transport, .card"), width)
+        check(width < 1000 or page.script("return byId('app').offsetHeight <= innerHeight"), width)
+        shows("#servers tr:nth-child(2) .entry", "^a t1.x t1$")
+
+
+def clerks():
+    """The page opens with clerks, one of which keeps asking a deposed leader."""
+    page.do("time_out 0", "wait 1000", "put 0", "wait 1000", "get 1", "wait 1000", "split 0", "put 0")
+    shows("#history", 'Clerk 0.*x: put "a" x: put b ….*Clerk 1.*x: get -> "a"')
+    while not page.script("return document.querySelector('[data-do=\"put 0\"]:enabled')"):
+        page.do("wait 1000")
+    check(page.text("#head") == "")
+    page.do("get 1")
+    shows("#head", "linearizability")
+    shows("#history", '#1 x: put "a" #3 x: put "b".*#2 x: get -> "a" ✕ x: get -> "a".*not linearizable')
+    check(current_hash() == same_hash(page.script("return session.position"), 1, "--impl", STALE))
 
 
 def saved_page(path):
@@ -172,7 +287,7 @@ def edits():
         shows("#notice pre", r"raft.c:\d+.*<img src=x>")
         source.write_text("#include <stdio.h>\n" + example.replace(
             "rf->term++;", r'rf->term++; puts("</script><img src=x>"); lab_log("<img>", "<img>");'))
-        page.until(lambda: page.text("#cluster"))
+        page.until(lambda: page.text("#actions"))
         page.do("time_out 0", "deliver 0 1 1")
         roles("C1 F1 F0 F0 F0")
         page.click("#printed summary")
@@ -184,13 +299,13 @@ def edits():
         check(page.script("return document.images.length") == 0)
         source.write_text(example.replace("rf->term++;", "abort();"))
         page.until(lambda: page.text("#head"))
-        shows("#stage", r"Step 1 of 2.*In your code: .*start_election \(raft.c:")
+        shows("#app", r"Step 1 of 2.*In your code: .*start_election \(raft.c:")
         source.write_text(example.replace("rf->term++;", "rf->term += 7;").replace(
             "request_all(rf, ask_for_vote);", "(void)ask_for_vote;"))
         page.until(lambda: page.text("#steps .refused"))
         shows("#caption", "could not be played: no such message")
-        shows("#ring .small", "^C[0-9]{2}")
-    page.do("wait 100")
+        check(re.match("C[0-9]{2}", ring()), ring())
+    page.press("w")
     shows("#notice", "The server does not answer")
     check(len(json.loads(download("#saveScenario", "playground.json").read_text())["steps"]) == 2)
     page.open(saved.resolve().as_uri())
@@ -211,7 +326,13 @@ with Browser(Path.cwd()) as page:
         page.open(server.url)
         chain_partition()
         fast_clicks()
+        story_details()
+        running()
+        layouts()
         lecture = stories()
+    with Server(LAB, "--impl", STALE) as server:
+        page.open(server.url)
+        clerks()
     saved_page(lecture)
     edits()
     errors = page.errors()

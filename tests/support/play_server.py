@@ -16,6 +16,7 @@ from urllib.parse import urlsplit
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLE = (ROOT / "examples/raft/raft.c").read_text()
 ELECTION = [{"do": "time_out", "server": 0}, {"do": "wait", "ms": 100}]
+STEP, STATE, MESSAGE, STEP_END = 0, 2, 6, 14  # enum row_kind
 passed = 0
 
 
@@ -120,6 +121,43 @@ def same_hashes(server):
         check(server.ask("run", story.read_bytes())["hash"] in said, said)
 
 
+def rows_until(run, end):
+    """When which server has changed or sent something, before that time."""
+    at, found = 0, []
+    for kind, _, since, lane, *_ in run["rows"]:
+        at += since
+        found += [(at, kind, lane)] if at < end else []
+    return found
+
+
+def slow_runs(server):
+    """The page cuts a run short at a click, and counts on the same past."""
+    start = [{"do": "time_out", "server": 0}]
+    whole = server.run(start + [{"do": "run", "ms": 3000}])["runs"][0]
+    at, messages = 0, []
+    for kind, _, since, _, _, *numbers in whole["rows"]:
+        at += since
+        if kind == STEP:
+            begin = at
+        elif kind == MESSAGE:
+            messages.append((at, numbers))
+    flights = [numbers[1] for sent, numbers in messages if begin < sent < begin + 2900000]
+    check(len(flights) > 40 and 20000 <= min(flights) and max(flights) <= 29000, flights)
+    for ms in 1, 15, 29, 45, 229, 1234:
+        part = server.run(start + [{"do": "run", "ms": ms}])["runs"][0]
+        check(rows_until(part, begin + ms * 1000) == rows_until(whole, begin + ms * 1000), ms)
+    # The votes set out after 14 ms, and a stop must not shorten their flight.
+    for spans, leads in ([15, 16], False), ([15, 30], True):
+        steps = start + [{"do": "run", "ms": ms} for ms in spans]
+        rows = server.run(steps)["runs"][0]["rows"]
+        last_end = max(i for i, row in enumerate(rows) if row[0] == STEP_END)
+        check(any(row[0] == STATE and row[5:6] == [2] for row in rows[:last_end]) == leads, spans)
+        left = server.ask("timers", scenario(steps))["timers"]
+        check(left[0] <= 100 < min(left[1:]), left)
+    down = server.ask("timers", scenario([{"do": "crash", "server": 1}]))
+    check(down["timers"][1] == -1 < down["timers"][0] and "runs" not in down, down)
+
+
 def edit(server, statement):
     """Return the answer for an example whose candidates execute this statement."""
     Path("raft.c").write_text("#include <stdio.h>\n" + EXAMPLE.replace("rf->term++;", "rf->term++;" + statement))
@@ -162,6 +200,7 @@ def loops(server):
 with Server() as reference:
     guards(reference)
     same_hashes(reference)
+    slow_runs(reference)
     busy = subprocess.run([sys.argv[1], "play", "--port", str(reference.url.port)], capture_output=True, text=True)
     check(busy.returncode == 2 and "choose another --port" in busy.stderr, busy)
 Path("raft.c").write_text(EXAMPLE + "oops")

@@ -7,8 +7,8 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/lab.h"
-#include "tester/cluster/scenario/scenario.h"
 
 static const char key[] = "x";
 
@@ -87,4 +87,51 @@ uint64_t clerks_digest(void)
         digest = sim_digest(bytes_of(all, sizeof(all)));
     }
     return digest;
+}
+
+/* ---- Numbered clerks ----------------------------------------------------*/
+
+/* Of this run. */
+static struct numbered {
+    struct client *client;
+    bool busy;
+    struct scenario_step call;
+} numbered[SCENARIO_CLERKS_MAX];
+
+/* On a thread of its own. */
+static void run_numbered(struct cluster *c, void *argument)
+{
+    struct numbered *clerk = argument;
+    const struct scenario_step *call = &clerk->call;
+    if (call->kind == DO_BEGIN_PUT) {
+        kv_put(c, clerk->client, call->key, call->command);
+    } else {
+        struct bytes value = kv_get(c, clerk->client, call->key);
+        bytes_free(&value);
+    }
+    check_linearizable(c);
+    clerk->busy = false;
+}
+
+bool clerk_begin(struct cluster *c, const struct scenario_step *step)
+{
+    struct numbered *clerk = &numbered[step->clerk];
+    bool side[SCENARIO_SERVERS_MAX];
+    if (clerk->busy) {
+        return false;
+    }
+    /* In order, so that failures use the numbers of the scenario. */
+    for (int i = 0; i <= step->clerk; i++) {
+        if (!numbered[i].client) {
+            numbered[i].client = client_new(c, NULL);
+        }
+    }
+    for (int i = 0; i < SCENARIO_SERVERS_MAX; i++) {
+        side[i] = step->with == 0 || (step->with >> i & 1) != 0;
+    }
+    client_connect(c, clerk->client, side);
+    clerk->busy = true;
+    clerk->call = *step;
+    detach(spawn(c, run_numbered, clerk));
+    return true;
 }

@@ -2,12 +2,13 @@
  * Layer: tester/cluster/scenario; includes tester/cluster/harness. Call it on a
  * fiber of the tester, in tests with a key/value service.
  *
- * All calls are about one key. Each has a clerk of its own, which goes on
- * trying until it has an answer. */
+ * The calls of append and get are about one key, and each has a clerk of its
+ * own. A clerk goes on trying until it has an answer. */
 #ifndef TESTER_CLUSTER_SCENARIO_CLERKS_H
 #define TESTER_CLUSTER_SCENARIO_CLERKS_H
 
 #include "tester/cluster/harness/test_thread.h"
+#include "tester/cluster/scenario/scenario.h"
 
 struct clerk_call;
 
@@ -22,5 +23,10 @@ bool clerk_has_answer(const struct clerk_call *call);
 
 /* A digest of all calls so far: their order, which have returned, and what. */
 uint64_t clerks_digest(void);
+
+/* Play a begin_put or a begin_get. Its clerk is one of those that the scenario
+ * numbers, and has keys of its choice. The history is checked when the call
+ * returns. False: the clerk is still in its last call. */
+bool clerk_begin(struct cluster *c, const struct scenario_step *step);
 
 #endif

@@ -31,6 +31,9 @@ const char *groups_objection(const struct scenario *scenario,
     if (scenario->groups == 0) {
         return NULL;
     }
+    if (scenario->clerks > 0) {
+        return "leave out \"clerks\": with \"groups\" each call has its own";
+    }
     unsigned joined = members(scenario, step), group = 1U << step->group;
     if (step->at_ns > 0 ||
         !(is_shard_step(kind) || kind == DO_CRASH || kind == DO_RESTART)) {

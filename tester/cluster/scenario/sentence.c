@@ -38,6 +38,7 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
 {
     const void *at = (const char *)step + key->offset;
     switch (key->type) {
+    case KEY_CLERK:
     case KEY_GROUP:
     case KEY_SHARD:
     case KEY_SERVER:
@@ -138,6 +139,7 @@ static void print_example(enum scenario_kind kind, FILE *to)
         .with = kind == DO_AGREE ? 1U << 0 | 1U << 1 : 1U << 1,
         .reach = 1U << 1,
         .command = "x",
+        .key = "k",
         .point = AFTER_SAVE,
         .nth = 2,
         .voters = kind == DO_CHANGE ? 1U << 0 | 1U << 1 : 0,

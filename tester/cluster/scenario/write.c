@@ -42,6 +42,7 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_string(SCENARIO_FORMAT);
     case KEY_DO:
         return json_string(step_table[*(const enum scenario_kind *)at].word);
+    case KEY_CLERK:
     case KEY_GROUP:
     case KEY_SHARD:
     case KEY_SERVER:
@@ -65,6 +66,7 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_string(point_words[*(const enum scenario_point *)at]);
     case KEY_POLICY:
         return *number > 0 ? json_string(policy_words[*number]) : NULL;
+    case KEY_CLERKS:
     case KEY_GROUPS:
     case KEY_SIZE:
     case KEY_COUNT:

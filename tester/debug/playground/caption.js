@@ -1,9 +1,10 @@
 // caption.js - the two lines above the ring: the step, and what came of it.
-/* global STORIES, data, session, view, sentence, beginsLife, html, put */
+/* global STORIES, data, session, sentence, beginsLife, search, hasEnded, html, update */
 /* exported showCaption, isStory */
 
 // Events that explain a step, with the most important ones first.
 const EFFECTS = [['fault', 'submit', 'snapshot', 'state'], ['apply'], ['message'], ['late']];
+const NEWS = ['fault', 'submit', 'snapshot', 'state', 'op']; // of a cluster that runs
 
 const WITHOUT_EFFECT = {
     lose: 'The message is lost.',
@@ -13,34 +14,41 @@ const WITHOUT_EFFECT = {
 
 const isStory = ({title}) => STORIES.some(story => story.title === title);
 const asSentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`;
+const sayEvent = event => asSentence(sentence({...session.film.run, brief: true}, event));
 
 // One click may have added several steps.
-function effectsText(said) {
-    const {scenario, position, clickedAt} = session, step = scenario.steps[position - 1];
-    if (step.do === 'partition') return asSentence(said);
-    const events = view.told.filter(event => event.step > Math.min(clickedAt, position - 1) &&
+function effectsText(number) {
+    const {scenario, clickedAt, film} = session, step = scenario.steps[number - 1];
+    if (['partition', 'begin_put', 'begin_get'].includes(step.do)) return asSentence(film.run.steps[number - 1]);
+    const events = film.told.filter(event => event.step > Math.min(clickedAt, number - 1) && event.step <= number &&
         (step.do === 'restart' || !beginsLife(event)));
-    const run = {...view.run, brief: true};
     return EFFECTS.map(kinds => events.filter(event => kinds.includes(event.kind)).slice(-2))
-        .find(found => found.length)?.map(event => asSentence(sentence(run, event))).join(' ') ??
-        WITHOUT_EFFECT[step.do] ?? 'No role or log changes.';
+        .find(found => found.length)?.map(sayEvent).join(' ') ?? WITHOUT_EFFECT[step.do] ?? 'No role or log changes.';
 }
 
-function captionOfStep(whole, hasEnded) {
-    const {scenario, position, ends} = session, {note} = scenario.steps[position - 1];
-    const said = whole.steps[position - 1];
-    const refused = ends[position]?.refused;
-    return [`Step ${position} of ${scenario.steps.length}: ${said}` +
-                (note && data.impl && isStory(scenario) ? '. With the reference Raft, this happens:' : ''),
+function latestNews({cursor}) {
+    const {film: {told}, position} = session;
+    for (let i = search(told, cursor.id, event => event.id); told[i]?.step === position; i--) {
+        if (NEWS.includes(told[i].kind) && !beginsLife(told[i])) return sayEvent(told[i]);
+    }
+    return position > 1 ? effectsText(position - 1) : 'All timers run. The server whose arc ends first starts an election.';
+}
+
+function captionOfStep(moment) {
+    const {scenario, position, ends, ahead, film} = session, step = scenario.steps[position - 1];
+    const refused = ends[position]?.refused, isOpen = ahead && position === scenario.steps.length;
+    return [(isOpen ? `Step ${position}: the cluster runs` : `Step ${position} of ${scenario.steps.length}: ${film.run.steps[position - 1]}`) +
+                (step.note && data.impl && isStory(scenario) ? '. With the reference Raft, this happens:' : ''),
             refused ? `This step could not be played: ${refused}.`
-                : note ?? (hasEnded ? 'The run fails in this step.' : effectsText(said))];
+                : step.note ?? (hasEnded() ? 'The run fails in this step.'
+                    : step.do === 'run' ? latestNews(moment) : effectsText(position))];
 }
 
-function showCaption(whole, hasEnded) {
+function showCaption(moment) {
     const {title, steps} = session.scenario;
-    const [small, large] = session.position > 0 ? captionOfStep(whole, hasEnded)
-        : steps.length ? ['Press → or Forward to play the first step.', title]
+    const [small, large] = session.position > 0 ? captionOfStep(moment)
+        : steps.length ? ['Press Play to watch, or → to take one step at a time.', title]
         : ['The servers have just started, and their clocks stand still.',
-           'Let a server time out to start an election, or choose a story from the menu.'];
-    put('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, large));
+           'Press Play to run the cluster, or choose a story from the menu.'];
+    update('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, large));
 }

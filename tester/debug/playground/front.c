@@ -16,10 +16,14 @@ __asm__(".pushsection .rodata\n"
         "front_style:\n" FILE_TEXT("play.css") ".byte 0\n"
         "front_scripts:\n" ".ascii \"const STORIES = [\"\n"
         STORY("election") STORY("split-vote") STORY("minority-leader")
-        STORY("figure-8") STORY("snapshot") STORY("chain-partition")
+        STORY("log-repair") STORY("figure-8") STORY("snapshot")
+        STORY("chain-partition")
         ".ascii \"];\"\n"
-        FILE_TEXT("moment.js") FILE_TEXT("session.js") FILE_TEXT("controls.js")
-        FILE_TEXT("caption.js") FILE_TEXT("play.js") ".byte 0\n"
+        FILE_TEXT("update.js") FILE_TEXT("moment.js") FILE_TEXT("film.js")
+        FILE_TEXT("session.js") FILE_TEXT("player.js") FILE_TEXT("timers.js")
+        FILE_TEXT("controls.js") FILE_TEXT("messages.js") FILE_TEXT("stage.js")
+        FILE_TEXT("logs.js") FILE_TEXT("clerks.js") FILE_TEXT("caption.js")
+        FILE_TEXT("play.js") ".byte 0\n"
         ".popsection");
 /* clang-format on */
 extern const char front_html[], front_style[], front_scripts[];

@@ -1,5 +1,5 @@
-// moment.js - a run as it stood at the end of one of its steps. A step never
-// changes what came before it, so stepping back needs no server.
+// moment.js - where the steps of a run end. A step never changes what came before
+// it, so stepping back needs no server.
 /* global utf8 */
 /* exported stepEnds, runUpTo */
 
@@ -14,7 +14,7 @@ function stepEnds(run) {
     const text = item => utf8(items.get(item));
     let at = 0, held = [];
     ends.begun = 0;
-    run.rows.forEach(([kind, , since, lane, [method, request, reply], ...numbers], rows) => {
+    run.rows.forEach(([kind, , since, lane, [reason, request], ...numbers], rows) => {
         at += since;
         if (kind === ROW_STEP) {
             ends.begun = numbers[0];
@@ -22,18 +22,17 @@ function stepEnds(run) {
         } else if (kind === ROW_HELD) {
             const [callee = 0, isReply = 0, age = 0] = numbers;
             const [from, to] = isReply ? [callee, lane] : [lane, callee];
-            held.push({from, to, isReply, request, reply, method: text(method).replace(/.*\./, ''),
-                       call: [lane, callee, at - age, request].join(),
+            held.push({from, to, isReply, call: [lane, callee, at - age, request].join(),
                        nth: held.filter(other => other.from === from && other.to === to).length + 1});
         } else if (kind === ROW_STEP_END) {
-            ends[ends.begun] = {rows, at, held, refused: text(method)};
+            ends[ends.begun] = {rows, at, held, refused: text(reason)};
             held = [];
         }
     });
     return ends;
 }
 
-// The data of a run without anything that happened after one of those ends.
+// The data of a run without what happened after one of those ends, such as the shutdown.
 function runUpTo(run, end) {
     const held = new Set(end.held.map(message => message.call));
     let at = 0;

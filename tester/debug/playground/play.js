@@ -1,197 +1,315 @@
-// play.js - the playground's stage, menu and keys. It comes last, and starts the page.
-/* global STORIES, data, views, painters, actions, onClick, openTab, show, html, put, byId, utf8,
-          renamed, view, showCaption, isStory, inTurn, runUpTo, session, lastPosition, openScenario, addSteps, moveToStep,
-          watchEdits, saveScenario, savePage, controls, showControls, showRing, showServers,
-          stateAt, stateText */
-/* exported redraw */
+// play.js - draws the playground, and takes its clicks and keys. It comes last, and starts the page.
+/* global STORIES, RING_SERVERS_MAX, data, views, view, painters, actions, onClick, openTab, choose, showHead, show,
+          showRing, showServers, showVariables, html, put, update, byId, utf8, renamed, search, stateAt,
+          variablesPanel, toggleCell, session, lastPosition, timeNow, hasEnded, openScenario, moveToStep, inTurn,
+          watchEdits, saveScenario, savePage, cursorAt, stepAt, legsAt, playback, togglePlaying, pause, goTo,
+          addSteps, lookAhead, controls, selectedServer, showControls, showStage, showMotion, showLogs, fitLogs,
+          showMessages, picked, legName, showClerks, showCaption, isStory */
+/* exported redraw, drawMoment */
 
-const SIZES = [3, 5, 7]; // of new clusters
-const READING_MS = 1500, LETTER_MS = 45; // how long autoplay shows a caption
+const SIZES = [3, 5, 7];      // of new clusters
+const STEPS_SHOWN = 60;       // before the current one, and after it
+const TABLES_EVERY_MS = 100;  // at most, while the film moves
+const FRESH_MS = 1500;        // for how long a running cluster's changes stay marked
 
 const newCluster = servers =>
     ({format: 'raftlab-scenario/1', title: 'made in the playground', servers, steps: []});
+const newService = () => ({...newCluster(3), clerks: 2});
 
 // A story is told for the Raft of the paper; another one may refuse a step.
 const storyScenario = story =>
     ({...story, steps: story.steps.map(step => ({...step, may_refuse: true}))});
 
-const nameOf = story => story.title.split(':')[0];
+const nameOf = ({title, steps, servers, clerks}) => isStory({title}) && steps.length ? title.split(':')[0]
+    : clerks ? 'Key/value service' : `Cluster of ${servers} servers`;
 
-function showSteps(whole) {
-    const {scenario, position, ends} = session, list = byId('steps');
-    const style = number => ends[number]?.refused ? 'refused'
-        : number === ends.begun && !['pass', 'not applicable'].includes(whole.verdict) ? 'wrong' : '';
-    const buttons = [0, ...scenario.steps].map((_, number) => html('button', {
+const display = {
+    pane: 'held',        // the tab that is open
+    drawn: '',           // what the tables show,
+    drawnAt: 0,          // and since when
+    printed: '',
+    explained: null,     // the run whose history was brought to the front
+    pinned: null,        // the span of the write that was clicked
+    chartInSight: false,
+    cursor: null,        // of the chart
+};
+
+// ---- What changes with the moment ----
+
+function showPaneOfVariables({run, at}) {
+    const {begin, runs} = session.film.steps[session.position], {clickedAt, position, film} = session;
+    const since = runs ? Math.max(begin, Math.min(at, begin + runs) - FRESH_MS * 1000 * playback.speed)
+        : film.steps[Math.min(clickedAt + 1, position)].begin;
+    update('variables', variablesPanel(run, display.pinned?.at === at ? display.pinned : {since, at}));
+}
+
+function showPanes(moment) {
+    const {run} = moment, hasClerks = session.scenario.clerks || run.events.some(event => event.kind === 'op');
+    const offered = {held: true, variables: !!run.variables, clerks: !!hasClerks};
+    const open = offered[display.pane] ? display.pane : 'held';
+    for (const [name, isOffered] of Object.entries(offered)) {
+        const tab = document.querySelector(`[data-pane=${name}]`);
+        tab.hidden = !isOffered;
+        tab.setAttribute('aria-selected', name === open);
+        byId(name).hidden = name !== open;
+    }
+    showMessages(moment);
+    if (open === 'variables') showPaneOfVariables(moment);
+    if (open === 'clerks') showClerks(moment);
+}
+
+function showClock() {
+    const {film, position, now, ahead} = session, {begin, stop, runs} = film.steps[position];
+    const done = Math.min(now, stop) - begin;
+    update('clock', `${(timeNow() / 1e6).toFixed(3)} s`);
+    byId('scrub').disabled = !runs || ahead;
+    byId('scrub').value = runs && !ahead ? done / (stop - begin) : 1;
+}
+
+// The ring's messages and timers move in each frame, and the rest only when something happens.
+function drawMoment(isForced) {
+    const {film, position} = session, {run} = film, at = timeNow(), cursor = cursorAt(film, position, at);
+    const moment = {run, at, cursor, states: run.states.map((_, server) => stateAt(run, server, cursor)),
+                    legs: legsAt(film, position, at).filter(leg => Math.max(leg.from, leg.to) < run.servers)};
+    const hasRing = run.servers <= RING_SERVERS_MAX && !run.groups.length;
+    const writes = search(run.variables?.writes ?? [], at, ([time]) => time);
+    const drawn = [cursor.id, writes, moment.legs.map(legName)].join();
+    moment.selected = controls.selected = selectedServer(moment);
+    if (isForced || drawn !== display.drawn && performance.now() - display.drawnAt >= TABLES_EVERY_MS * playback.speed) {
+        Object.assign(display, {drawn, drawnAt: performance.now()});
+        controls.steps.clear();
+        byId('ring').classList.toggle('absent', !hasRing);
+        if (hasRing) showStage(moment);
+        [showControls, showLogs, showPanes, showCaption].forEach(paint => paint(moment));
+    }
+    if (hasRing) showMotion(moment);
+    showClock();
+    if (hasRing) lookAhead();
+}
+
+// ---- What changes with the step ----
+
+function showSteps() {
+    const {scenario, position, ends, film} = session, list = byId('steps');
+    const style = number => (scenario.steps[number - 1]?.do === 'run' ? 'long ' : '') + (ends[number]?.refused ? 'refused'
+        : number === ends.begun && film.run.failed && !session.ahead ? 'wrong' : number < position ? 'past' : '');
+    const numbers = [0, ...scenario.steps].map((_, number) => number)
+        .slice(Math.max(position - STEPS_SHOWN, 0), position + STEPS_SHOWN);
+    update('steps', numbers.map(number => html('button', {
         'data-step': number, 'aria-pressed': number === position, class: style(number),
-        title: whole.steps?.[number - 1] ?? '', ...number > lastPosition() && {disabled: ''},
-    }, number));
-    // There may be a thousand, and the browser need not lay out again those that stay.
-    while (list.children.length > buttons.length) list.lastChild.remove();
-    buttons.forEach((button, number) => {
-        const old = list.children[number];
-        if (!old) list.append(button);
-        else if (!old.isEqualNode(button)) old.replaceWith(button);
-    });
+        title: film.run.steps?.[number - 1] ?? 'the start', ...number > lastPosition() && {disabled: ''},
+    }, number)));
     requestAnimationFrame(() =>
-        list.scrollLeft = list.children[position]?.offsetLeft - list.clientWidth / 2);
+        list.scrollLeft = list.querySelector('[aria-pressed=true]')?.offsetLeft - list.clientWidth / 2);
 }
 
 function showNotice() {
     const {notice, broken, messages, result} = session;
     const folded = (title, text) => text &&
         html('details', {}, html('summary', {}, title), html('pre', {}, text));
+    const printed = [!broken && messages, utf8(result?.output)];
     put('notice', notice && html('p', {}, notice), broken && [
         html('h1', {class: 'wrong'}, 'This cannot be run'), html('pre', {}, messages),
         data.impl && html('p', {}, 'Your steps will run again as soon as you save a change to the code.')]);
-    put('printed', !broken && folded('Warnings', messages),
-        folded('What the Raft printed during all steps', utf8(result?.output)));
+    if (display.printed === printed.join()) return; // or an open one would close
+    display.printed = printed.join();
+    put('printed', folded('Warnings', printed[0]), folded('What the code printed during all steps', printed[1]));
 }
 
 // The head of a picture, without the name and command of a file that is not saved yet.
 function showEnding(run, cause) {
     const head = byId('head'), paragraph = (title, text) => text ? [html('p', {}, title, text)] : [];
+    showHead(run, utf8(session.result.rule_says));
     head.querySelector('h1').replaceChildren(head.querySelector('h1 span'));
     head.querySelector('code').parentNode.remove();
     head.append(...paragraph('The cause: ', cause && renamed(run, cause)),
                 ...paragraph('In your code: ', run.places || run.where));
-    head.hidden = false;
+    if (run.impossible && display.explained !== run) Object.assign(display, {pane: 'clerks', explained: run});
+}
+
+// The chart takes most of a click's time, so it is drawn only while it is in sight and still.
+function showChart() {
+    const {film, position} = session;
+    if (!film || !display.chartInSight || playback.playing || playback.moving) return;
+    display.cursor = cursorAt(film, position, timeNow());
+    if (view?.run === film.run) return moveTo(display.cursor);
+    views[0] = {run: film.run, cursor: display.cursor};
+    openTab(0);
 }
 
 function redraw() {
-    const {scenario, position, ends, result, broken} = session, whole = result?.runs[0];
-    document.body.classList.toggle('empty', !whole);
-    document.body.classList.toggle('stale', broken);
+    const {scenario, position, result, broken, film} = session, {playing} = playback;
+    for (const [name, is] of Object.entries({empty: !film, stale: broken, playing})) {
+        document.body.classList.toggle(name, is);
+    }
     byId('stepBack').disabled = byId('saveScenario').disabled = position === 0;
-    byId('stepForward').disabled = position >= lastPosition();
-    byId('savePage').disabled = byId('autoplay').disabled = lastPosition() === 0;
+    byId('stepForward').disabled = position >= lastPosition() && session.now === Infinity || session.ahead;
+    byId('savePage').disabled = lastPosition() === 0;
+    byId('primary').disabled = !film;
+    update('primaryText', playing ? 'Pause' : 'Play');
     showNotice();
-    byId('head').hidden = true;
-    if (!whole) return put('caption'), put('steps');
-    // After its last step, a run that passes only shuts the servers down.
-    const hasEnded = position === ends.begun && whole.verdict !== 'pass';
-    data.runs = [hasEnded || !ends[position] ? whole : runUpTo(whole, ends[position])];
-    data.rule_says = result.rule_says;
-    views.length = 0;
-    showSteps(whole);
-    openTab(0, run => run.events.at(-1));
-    showCaption(whole, hasEnded);
-    if (!data.saved) byId('stories').firstChild.text = isStory(scenario) ? nameOf(scenario) : 'Stories and clusters';
+    byId('head').hidden = !film || !hasEnded();
+    if (!film) return update('caption'), update('steps');
+    showChart();
+    if (hasEnded()) showEnding(film.run, utf8(result.cause));
+    if (!data.saved) byId('stories').firstChild.text = nameOf(scenario);
     document.title = `${scenario.title}: raftlab playground`;
-    if (hasEnded) showEnding(view.run, utf8(result.cause));
+    showSteps();
+    drawMoment(true);
 }
 
-let autoplay;
+// ---- Clicks and keys ----
 
-function setAutoplay(on) {
-    clearTimeout(autoplay);
-    const advance = () => {
-        moveToStep(session.position + 1);
-        setAutoplay(true);
-    };
-    autoplay = on && session.position < lastPosition() &&
-        setTimeout(advance, READING_MS + LETTER_MS * byId('caption').lastChild.textContent.length);
-    byId('autoplay').setAttribute('aria-pressed', !!autoplay);
-}
-
-function goTo(positionFrom) {
-    setAutoplay(false);
-    inTurn(() => moveToStep(positionFrom(session.position)));
-}
-
-function act(name) {
-    setAutoplay(false);
-    inTurn(() => controls.steps.has(name) && addSteps(controls.steps.get(name)));
-}
+// A function names the control when its turn has come, since the selection may change until then.
+const act = name => inTurn(() => controls.steps.has(name()) && addSteps(controls.steps.get(name())));
+const onSelected = name => () => act(() => `${name} ${controls.selected}`);
+const goToTime = at => goTo(() => moveToStep(stepAt(session.film, at), at));
 
 function selectServer(server) {
-    if (server < session.scenario.servers) controls.selected = server;
-    show();
+    inTurn(() => {
+        if (session.film && server < session.film.run.servers) controls.chosen = server;
+        redraw();
+    });
 }
 
+function goToWrite([at, , , , step]) {
+    const [begin, end] = session.film.run.variables.steps[step] ?? [at, at];
+    display.pinned = {since: begin - 1, at: end};
+    goToTime(end);
+}
+
+function pickMessage(name) {
+    picked.name = name;
+    display.pane = 'held';
+    pause();
+    inTurn(() => document.querySelector('#held .picked')?.scrollIntoView({block: 'nearest'}));
+}
+
+function changeSpeed(by) {
+    const speed = byId('speed');
+    speed.selectedIndex = Math.min(Math.max(speed.selectedIndex + by, 0), speed.length - 1);
+    playback.speed = 1 / speed.value;
+}
+
+const whenPaused = action => () => {
+    byId('save').open = false;
+    pause();
+    inTurn(action);
+};
+
 Object.assign(actions, {
-    stepBack: () => goTo(now => now - 1),
-    stepForward: () => goTo(now => now + 1),
-    autoplay: () => {
-        if (!autoplay && session.position >= lastPosition()) moveToStep(0);
-        setAutoplay(!autoplay);
+    stepBack: () => goTo(() => moveToStep(session.position - 1)),
+    // A step that was stopped halfway ends first; one that is still moving is left at once.
+    stepForward: () => {
+        const isHalfway = session.now < Infinity && !playback.moving;
+        goTo(() => moveToStep(session.position + !isHalfway), true);
     },
-    saveScenario: () => inTurn(saveScenario),
-    savePage: () => inTurn(savePage),
+    primary: togglePlaying,
+    saveScenario: whenPaused(saveScenario),
+    savePage: whenPaused(savePage),
 });
 
-const onSelected = name => () => act(`${name} ${controls.selected}`);
 const PLAY_KEYS = {
     ArrowLeft: actions.stepBack, PageUp: actions.stepBack,
     ArrowRight: actions.stepForward, PageDown: actions.stepForward,
-    Home: () => goTo(() => 0), End: () => goTo(() => Infinity), p: actions.autoplay,
-    w: () => act('wait 100'), W: () => act('wait 1000'), d: () => act('deliver all'), h: () => act('heal'),
-    t: onSelected('time_out'), s: onSelected('submit'), c: onSelected('crash'),
+    Home: () => goTo(() => moveToStep(0)), End: () => goTo(() => moveToStep(Infinity)),
+    p: togglePlaying, ' ': togglePlaying, '+': () => changeSpeed(1), '=': () => changeSpeed(1), '-': () => changeSpeed(-1),
+    w: () => act(() => 'wait 100'), W: () => act(() => 'wait 1000'), d: () => act(() => 'deliver all'),
+    h: () => act(() => 'heal'), t: onSelected('time_out'), s: onSelected('submit'), c: onSelected('crash'),
     x: onSelected('split'), n: onSelected('snapshot'),
 };
 
 document.onkeydown = press => {
     const action = /^\d$/.test(press.key) ? () => selectServer(+press.key) : PLAY_KEYS[press.key];
-    if (!action || press.target.matches('#filter, select') ||
+    if (!action || press.target.matches('input, select') || press.key === ' ' && press.target !== document.body ||
         press.ctrlKey || press.metaKey || press.altKey) return;
     press.preventDefault();
     action();
 };
 
-document.onclick = click => {
-    const target = click.target.closest('[data-do], [data-step], [data-server]')?.dataset;
-    if (!target) onClick(click);
-    else if (target.do) act(target.do);
-    else if (target.step) goTo(() => +target.step);
-    else selectServer(+target.server);
+// By the data attribute of the element.
+const PLAY_CLICKS = {
+    do: name => act(() => name),
+    step: number => goTo(() => moveToStep(+number), true),
+    server: number => selectServer(+number),
+    pane: name => { display.pane = name; redraw(); },
+    cell: key => { toggleCell(key); redraw(); },
+    write: number => goToWrite(session.film.run.variables.writes[number]),
 };
 
+document.onclick = click => {
+    const target = click.target.closest(Object.keys(PLAY_CLICKS).map(name => `[data-${name}]`).join());
+    const [name, value] = Object.entries(target?.dataset ?? {})[0] ?? [];
+    // After a click of the mouse, the space bar should play, and not press that button again.
+    if (click.detail) click.target.closest('button')?.blur();
+    for (const menu of document.querySelectorAll('#bar details')) menu.open = menu.open && menu.contains(click.target);
+    if (target) PLAY_CLICKS[name](value);
+    else if (view || !click.target.closest('.history')) onClick(click);
+};
+
+// A message may have moved on before the button is released.
+byId('letters').onpointerdown = ({target}) => pickMessage(target.closest('[data-message]').dataset.message);
+byId('dull').onchange = byId('filter').oninput = () => view && choose();
+byId('speed').onchange = ({target}) => { changeSpeed(0); target.blur(); };
+byId('clerkChoices').onchange = ({target}) => { redraw(); target.blur(); };
+byId('scrub').oninput = ({target: {value}}) => goTo(() => {
+    const {begin, stop} = session.film.steps[session.position];
+    moveToStep(session.position, value < 1 ? begin + value * (stop - begin) : Infinity);
+});
+window.onresize = () => { fitLogs(); show(); if (session.film) drawMoment(true); };
+
+// ---- The start ----
+
+function openChoice(scenario, position, isNew) {
+    Object.assign(playback, {playing: false, moving: false});
+    controls.chosen = -1;
+    display.pane = scenario.clerks ? 'clerks' : display.pane;
+    return openScenario(scenario, position, isNew);
+}
+
 function startMenu() {
-    const choices = [...STORIES.map(storyScenario), ...SIZES.map(newCluster)];
-    const option = (choice, value) => html('option', {value},
-        choice.steps.length ? nameOf(choice) : `New cluster of ${choice.servers} servers`);
-    put('stories', html('option', {value: '', hidden: ''}, 'Stories and clusters'), choices.map(option));
+    const groups = {Stories: STORIES.map(storyScenario), 'Start afresh': [...SIZES.map(newCluster), newService()]};
+    const choices = Object.values(groups).flat();
+    put('stories', html('option', {value: '', hidden: ''}, 'Stories and clusters'),
+        Object.entries(groups).map(([label, scenarios]) => html('optgroup', {label},
+            scenarios.map(choice => html('option', {value: choices.indexOf(choice)}, nameOf(choice))))));
     byId('stories').onchange = ({target}) => {
-        setAutoplay(false);
-        controls.selected = -1;
-        openScenario(choices[target.value], 0, true);
+        openChoice(choices[target.value], 0, true);
         target.value = '';
         target.blur();
     };
 }
 
-// Each state gets two lines, so that the rows keep their height. A snapshot is shown in the log.
-function adaptTable({run, cursor}) {
-    const [heading, ...rows] = byId('servers').querySelectorAll('tr');
-    if (heading?.children[2]?.textContent > 1) heading.children[1].textContent = 'earlier: …';
-    for (const [lane, {children: [, words, ...cells]}] of rows.entries()) {
-        const {save, ...state} = stateAt(run, lane, cursor), snapshot = save?.snapshot ?? 0;
-        words.title = words.textContent;
-        words.textContent = stateText(state, '\n');
-        for (const cell of cells) {
-            if (cell.textContent || +heading.children[cell.cellIndex].textContent > snapshot) continue;
-            cell.replaceWith(html('td', {class: 'covered', title: 'in the snapshot'}, 'snap'));
-        }
-    }
-}
-
-// The chart and the story take most of a click's time, so draw them only while in sight.
-const ON_STAGE = [showRing, showServers, adaptTable, showControls];
-const BELOW = painters.filter(paint => !ON_STAGE.includes(paint));
-new IntersectionObserver(changes => {
-    painters.splice(0, Infinity, ...changes.at(-1).isIntersecting ? BELOW : [], ...ON_STAGE);
-    show();
-}).observe(document.querySelector('main'));
-painters.splice(0, Infinity, ...ON_STAGE);
-put('running', data.impl ? utf8(data.impl).replace(/.*\/(?=.)/, '').replace(/^\.$/, 'your Raft') : 'the reference Raft');
-if (data.saved) {
-    document.body.classList.add('saved');
-    openScenario(data.saved.scenario, 0);
-    setAutoplay(true);
-} else {
-    const resume = state => openScenario(state.scenario, state.position);
-    const first = data.first ? JSON.parse(utf8(data.first)) : newCluster(5);
+// Only the first run tells whether the solution is a service.
+function startLive() {
+    const resume = state => openChoice(state.scenario, state.position);
+    const first = data.first && JSON.parse(utf8(data.first)), isFresh = !first && !history.state;
     startMenu();
     window.onpopstate = ({state}) => state && resume(state);
-    resume(history.state ?? {scenario: first, position: first.steps.length});
-    if (data.impl) watchEdits();
+    if (data.impl) setTimeout(watchEdits);
+    resume(history.state ?? {scenario: first || newCluster(5), position: first ? first.steps.length : 0});
+    inTurn(() => isFresh && session.result?.has_service && openChoice(newService(), 0));
+}
+
+// A click in the chart moves its cursor, and the stage follows.
+function followChart({cursor}) {
+    if (cursor === display.cursor) return;
+    display.cursor = cursor;
+    goTo(() => moveToStep(cursor.step, cursor.at));
+}
+
+painters.splice(0, Infinity, ...painters.filter(paint => ![showRing, showServers, showVariables].includes(paint)),
+                followChart);
+new IntersectionObserver(changes => {
+    display.chartInSight = changes.at(-1).isIntersecting;
+    if (session.film) redraw();
+}).observe(document.querySelector('main'));
+put('running', data.impl ? utf8(data.impl).replace(/.*\/(?=.)/, '').replace(/^\.\.?$/, 'your code') : 'the reference');
+fitLogs();
+if (data.saved) {
+    document.body.classList.add('saved');
+    openChoice(data.saved.scenario, 0);
+    togglePlaying();
+} else {
+    startLive();
 }

@@ -6,6 +6,7 @@
  *
  *     GET  /TOKEN/        the page
  *     POST /TOKEN/run     play a scenario (turn.h)
+ *     POST /TOKEN/timers  look ahead from its end
  *     GET  /TOKEN/stamp   has the solution been edited? */
 #include "tester/debug/playground/server.h"
 
@@ -42,6 +43,11 @@ struct worker {
     struct evhttp_request *request; /* NULL: there is no worker */
     struct event *readable;         /* the pipe with its answer */
     struct evbuffer *answer;
+};
+
+struct task {
+    enum turn_kind kind;
+    struct bytes scenario;
 };
 
 struct web {
@@ -127,8 +133,8 @@ static void on_answer(evutil_socket_t fd, short what, void *context)
 }
 
 /* Neither a run nor a compiler may inherit a socket. */
-static _Noreturn void work(const struct web *web, const struct bytes *scenario,
-                           int answer, const sigset_t *mask)
+static _Noreturn void work(const struct web *web, struct task task, int answer,
+                           const sigset_t *mask)
 {
     char *text = NULL;
     size_t size = 0;
@@ -142,10 +148,8 @@ static _Noreturn void work(const struct web *web, const struct bytes *scenario,
     }
     /* In memory first, so that a worker that dies leaves no half answer. */
     FILE *draft = open_memstream(&text, &size);
-    if (draft && scenario) {
-        turn_run(web->options, web->cache, *scenario, draft);
-    } else if (draft) {
-        turn_stamp(web->options, draft);
+    if (draft) {
+        turn_take(web->options, web->cache, task.kind, task.scenario, draft);
     }
     FILE *to = draft && fclose(draft) == 0 ? fdopen(ANSWER_FD, "w") : NULL;
     bool sent = to && fwrite(text, 1, size, to) == size && fclose(to) == 0;
@@ -154,8 +158,7 @@ static _Noreturn void work(const struct web *web, const struct bytes *scenario,
 
 /* Signals wait until the child has replaced libevent's handlers. It ends by
  * SIGTERM, so that it removes its temporary files. */
-static pid_t fork_worker(const struct web *web, const struct bytes *scenario,
-                         int *answer)
+static pid_t fork_worker(const struct web *web, struct task task, int *answer)
 {
     sigset_t all, before;
     sigfillset(&all);
@@ -164,20 +167,31 @@ static pid_t fork_worker(const struct web *web, const struct bytes *scenario,
     }
     pid_t pid = child_start_piped(SIGTERM, answer);
     if (pid == 0) {
-        work(web, scenario, *answer, &before);
+        work(web, task, *answer, &before);
     }
     sigprocmask(SIG_SETMASK, &before, NULL);
     return pid;
 }
 
-/* scenario: NULL asks for the stamp. */
+/* A run answers a click, so it replaces whatever is in progress. The page can
+ * ask for the rest again. */
 static void worker_start(struct web *web, struct evhttp_request *request,
-                         const struct bytes *scenario)
+                         enum turn_kind kind)
 {
     static const char failed[] = "This machine cannot start another process.\n";
     struct worker *worker = &web->worker;
+    if (worker->request && kind != TURN_RUN) {
+        refuse(request, REPLY_CONFLICT, "A run is in progress.\n");
+        return;
+    }
+    worker_stop(worker, REPLY_CONFLICT,
+                "A later click has replaced this run.\n");
+    struct evbuffer *body = evhttp_request_get_input_buffer(request);
+    const void *text = evbuffer_pullup(body, -1);
+    struct task task = {kind, text ? bytes_of(text, evbuffer_get_length(body))
+                                   : bytes_of_text("")};
     int fd;
-    pid_t pid = fork_worker(web, scenario, &fd);
+    pid_t pid = fork_worker(web, task, &fd);
     if (pid < 0) {
         refuse(request, HTTP_SERVUNAVAIL, failed);
         return;
@@ -215,19 +229,11 @@ static void on_request(struct evhttp_request *request, void *context)
     } else if (!posts && route[0] == '\0') {
         reply_text(request, HTTP_OK, "text/html; charset=utf-8", web->page);
     } else if (!posts && strcmp(route, "stamp") == 0) {
-        if (web->worker.request) {
-            refuse(request, REPLY_CONFLICT, "A run is in progress.\n");
-        } else {
-            worker_start(web, request, NULL);
-        }
+        worker_start(web, request, TURN_STAMP);
     } else if (posts && strcmp(route, "run") == 0) {
-        struct evbuffer *body = evhttp_request_get_input_buffer(request);
-        const void *text = evbuffer_pullup(body, -1);
-        struct bytes scenario = text ? bytes_of(text, evbuffer_get_length(body))
-                                     : bytes_of_text("");
-        worker_stop(&web->worker, REPLY_CONFLICT,
-                    "A later click has replaced this run.\n");
-        worker_start(web, request, &scenario);
+        worker_start(web, request, TURN_RUN);
+    } else if (posts && strcmp(route, "timers") == 0) {
+        worker_start(web, request, TURN_TIMERS);
     } else {
         refuse(request, HTTP_NOTFOUND, "There is no such page.\n");
     }

@@ -1,31 +1,47 @@
 // session.js - the scenario of the playground, and its runs on the server.
-/* global data, byId, utf8, stepEnds, redraw */
-/* exported session, lastPosition, openScenario, addSteps, moveToStep, inTurn, watchEdits,
-            saveScenario, savePage */
+/* global data, byId, utf8, stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
+/* exported session, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
+            inTurn, post, watchEdits, announce, saveScenario, savePage */
 
 const POLL_MS = 1000;
 
 const session = {
     scenario: null, // its steps after `position` are those that Forward would play
     position: 0,
+    now: Infinity,  // the time that is shown, if that step has not ended
+    ahead: false,   // the last step is a "run" that reaches beyond what was shown
     result: null,   // the server's last answer that had a run: turn.h
     ends: [],       // of that run
+    film: null,     // likewise
     stamp: '',      // of the solution, in the last answer
     messages: '',   // of the compiler
     broken: false,  // the last answer had no run
     notice: '',
-    waiting: null,  // the request that has not been answered
+    waiting: null,  // the request for a click, until it is answered
     queue: [],      // the clicks that have come since
+    requests: 0,    // for runs; only the answer to the last one counts
     goal: 0,        // the position that the user chose, which a failure may cut short
     clickedAt: 0,   // the position before the last click that added steps
-    shown: {},      // what that click has replaced
 };
 
 const lastPosition = () => Math.min(session.scenario.steps.length, session.ends.begun ?? 0);
+const timeNow = () => Math.min(session.now, session.film.steps[session.position].end);
+const hasEnded = () => session.now === Infinity && session.position === session.ends.begun &&
+    session.result.runs[0].verdict !== 'pass';
+
+// The steps up to the moment that is shown. A "run" is cut short there; other steps are whole.
+function stepsSoFar() {
+    const {scenario, position, now, film} = session, steps = scenario.steps.slice(0, position);
+    const last = steps.at(-1);
+    if (last?.do !== 'run' || now === Infinity) return steps;
+    const ms = Math.floor((now - film.steps[position].begin) / 1000) + 1;
+    return [...steps.slice(0, -1), {...last, ms: Math.min(ms, last.ms)}];
+}
 
 // The browser's history keeps the steps over a reload, or a change of story.
 function remember(how = 'replaceState') {
-    if (!data.saved) history[how]({scenario: session.scenario, position: session.position}, '');
+    const {scenario, position, ahead} = session;
+    if (!data.saved) history[how]({scenario: ahead ? {...scenario, steps: stepsSoFar()} : scenario, position}, '');
 }
 
 function scenarioText({steps, ...head}) {
@@ -37,52 +53,62 @@ function scenarioText({steps, ...head}) {
 async function request(route, options) {
     const response = await fetch(route, options).catch(() => {
         throw new Error('The server does not answer. Has raftlab play been stopped? ' +
-                        '“Save scenario” still saves your steps.');
+                        'You can still save the scenario.');
     });
     if (response.status === 413) throw new Error('The scenario is larger than 256 KiB.');
     if (!response.ok) throw new Error(await response.text());
     return response;
 }
 
-async function postScenario(scenario) {
-    return (await request('run', {method: 'POST', body: scenarioText(scenario)})).json();
+async function post(route, steps) {
+    return (await request(route, {method: 'POST', body: scenarioText({...session.scenario, steps})})).json();
 }
 
-function takeResult(result) {
+function noteAnswer(result) {
     // Only the run that compiles a version gets the compiler's warnings.
     if (result.stamp !== session.stamp || session.broken || result.messages) {
         session.messages = utf8(result.messages);
     }
+    if (result.stamp !== session.stamp && !data.saved) forgetTimers(-1);
     session.stamp = result.stamp;
     session.broken = !result.runs;
-    if (result.runs) {
-        session.result = result;
-        session.ends = stepEnds(result.runs[0]);
-        session.position = Math.min(session.goal, lastPosition());
+}
+
+function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
+    const scenario = {...session.scenario, steps};
+    Object.assign(session, {scenario, result, ends, film: makeFilm(scenario, result, ends)});
+    if (session.goal > lastPosition()) session.now = Infinity;
+    session.position = Math.min(session.goal, lastPosition());
+}
+
+// Run these steps, and make them the session's, with the members of `change`. If step number
+// `tried` cannot be played, nothing changes. A quiet request does not hold up clicks.
+async function changeSteps(steps, change = {}, {tried, quiet} = {}) {
+    const number = ++session.requests, answer = post('run', steps).catch(error => error);
+    if (!quiet) {
+        session.waiting = answer;
+        document.body.classList.add('busy');
     }
+    const result = await answer;
+    if (number === session.requests) finishChange(result, steps, change, {tried, quiet});
 }
 
-// Run the scenario. `clicked`: its last step is new, and is withdrawn if it cannot be played.
-async function rerun(clicked) {
-    const waiting = session.waiting = postScenario(session.scenario);
-    document.body.classList.add('busy');
-    const result = await waiting.catch(error => error);
-    if (waiting === session.waiting) finishRun(result, clicked); // else there was another click
-}
-
-function finishRun(result, clicked) {
+function finishChange(result, steps, change, {tried, quiet}) {
+    const failed = result instanceof Error, ends = result.runs && stepEnds(result.runs[0]);
+    const refused = ends?.[tried]?.refused;
     session.waiting = null;
-    session.notice = result instanceof Error ? result.message : '';
-    if (!session.notice) takeResult(result);
-    const refused = result.runs && session.ends[session.scenario.steps.length]?.refused;
-    if (clicked && (refused || !result.runs)) {
-        Object.assign(session, session.shown, refused && {notice: `That step cannot be played: ${refused}.`});
+    if (failed || !quiet) session.notice = failed ? result.message : refused ? `That step cannot be played: ${refused}.` : '';
+    if (!failed) noteAnswer(result);
+    if (ends && !refused) {
+        Object.assign(session, change);
+        takeResult(result, steps, ends);
     }
+    if (failed || refused || session.broken) session.queue = [];
+    onResult({played: ends && !refused && tried !== undefined, lost: !ends});
     remember();
     redraw();
-    document.body.classList.remove('busy');
-    if (session.notice || session.broken) session.queue = [];
     while (!session.waiting && session.queue.length) session.queue.shift()();
+    document.body.classList.toggle('busy', !!session.waiting);
 }
 
 // A click means something only for the state before it, so it waits for earlier ones.
@@ -95,39 +121,27 @@ function inTurn(action) {
 function openScenario(file, position, isNew) {
     const scenario = {...file};
     for (const key of ['breaks', 'minimal', 'origin']) delete scenario[key];
-    Object.assign(session, {scenario, position, goal: position, clickedAt: Infinity, result: null,
-                            ends: [], queue: []});
+    Object.assign(session, {scenario, position, goal: position, now: Infinity, ahead: false,
+                            clickedAt: Infinity, result: null, film: null, ends: [], queue: []});
+    forgetTimers(-1);
     if (isNew) remember('pushState');
-    if (!data.saved) return rerun();
-    takeResult(data.saved.result);
+    if (!data.saved) return changeSteps(scenario.steps);
+    Object.assign(timers, data.saved.timers);
+    noteAnswer(data.saved.result);
+    takeResult(data.saved.result, scenario.steps);
     redraw();
 }
 
-// After an edit, the new code may refuse a step; the later ones should still run.
-function addSteps(steps) {
-    const {scenario, position, goal, result, ends} = session;
-    session.shown = {scenario, position, goal, result, ends, clickedAt: Infinity};
-    const played = scenario.steps.slice(0, position);
-    session.scenario = {...session.scenario,
-                        steps: [...played, ...steps.map(step => ({...step, may_refuse: true}))]};
-    session.clickedAt = session.position;
-    session.goal = session.position += steps.length;
-    return rerun(true);
-}
-
-function moveToStep(position) {
+function moveToStep(position, now = Infinity) {
     if (!session.result) return;
     session.position = session.goal = Math.max(Math.min(position, lastPosition()), 0);
-    session.clickedAt = Infinity;
-    session.notice = '';
-    remember();
-    redraw();
+    Object.assign(session, {now, clickedAt: Infinity, notice: ''});
 }
 
 async function watchEdits() {
     if (!session.waiting && !document.hidden) {
         const answer = await request('stamp').then(response => response.json(), () => null);
-        if (answer && answer.stamp !== session.stamp && !session.waiting) await rerun();
+        if (answer && answer.stamp !== session.stamp && !session.waiting) await changeSteps(session.scenario.steps);
     }
     setTimeout(watchEdits, POLL_MS);
 }
@@ -146,17 +160,16 @@ function download(name, type, text) {
 
 // The steps so far are a run of their own, with another hash than all steps.
 async function saveScenario() {
-    const scenario = {...session.scenario, steps: session.scenario.steps.slice(0, session.position)};
-    const {hash, runs} = await postScenario(scenario).catch(() => ({}));
+    const steps = stepsSoFar(), {hash, runs} = await post('run', steps).catch(() => ({}));
     download('playground.json', 'application/json',
-             scenarioText({...scenario, origin: {by: 'raftlab play', hash}}));
+             scenarioText({...session.scenario, steps, origin: {by: 'raftlab play', hash}}));
     announce('Saved playground.json.' +
              (runs ? ` Its run has the hash ${hash}; repeat it with: ${utf8(runs[0].again)}` : ''));
 }
 
 async function savePage() {
-    const {scenario, result} = session;
-    const saved = JSON.stringify({runs: [], impl: data.impl, saved: {scenario, result}});
+    const {scenario, result} = session, {looks, scale} = timers;
+    const saved = JSON.stringify({runs: [], impl: data.impl, saved: {scenario, result, timers: {looks, scale}}});
     try {
         const page = await (await request('')).text();
         download('playground.html', 'text/html',
@@ -166,3 +179,5 @@ async function savePage() {
         announce(error.message);
     }
 }
+
+window.addEventListener('pagehide', () => session.scenario && remember());

@@ -19,6 +19,7 @@ static struct options to_build(const struct options *options)
     return (struct options){.program = options->program,
                             .names = &options->impl,
                             .name_count = 1,
+                            .grade = options->grade,
                             .weak_cage = true,
                             .quiet = true};
 }

@@ -16,6 +16,7 @@
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/debug/playground/solution.h"
+#include "tester/debug/playground/timers.h"
 #include "tester/debug/view/picture.h"
 #include "tester/debug/view/quote.h"
 #include "tester/run/report/print_replay.h"
@@ -82,7 +83,7 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
 /* With the seed and policy of "raftlab run", so that the hash is the same. */
 static void play(const struct options *options,
                  const struct implementation *impl, const struct lab_test *test,
-                 FILE *to)
+                 enum turn_kind kind, FILE *to)
 {
     static struct verdict verdict;
     const struct scenario *scenario = test->scenario;
@@ -94,6 +95,10 @@ static void play(const struct options *options,
                 .service = implementation_service(impl, test->service)}};
     struct runner_options limits = {
         .limit_s = CPU_S, .trace_bytes = TAPE_BYTES, .stop = interrupt_watch()};
+    if (kind == TURN_TIMERS) {
+        timers_write(job, limits, to);
+        return;
+    }
     FILE *events = tmpfile();
     play_observe(tell_step_end);
     struct tape *tape =
@@ -119,7 +124,7 @@ static void play(const struct options *options,
 
 static void open_and_play(const struct options *options, const char *cache,
                           const struct digest *stamp, struct bytes text,
-                          FILE *to)
+                          enum turn_kind kind, FILE *to)
 {
     char error[SCENARIO_ERROR_BYTES];
     struct scenario scenario;
@@ -131,8 +136,10 @@ static void open_and_play(const struct options *options, const char *cache,
     struct lab_test test =
         scenario_as_test(scenario_name, scenario_name, &scenario);
     if (solution_open(options, stamp, cache, &impl)) {
+        fprintf(to, ",\"has_service\":%d",
+                impl.service && (impl.roles & ROLE_KV));
         if (implementation_has(&impl, &test)) {
-            play(options, &impl, &test, to);
+            play(options, &impl, &test, kind, to);
         }
         implementation_close(&impl);
     }
@@ -162,17 +169,13 @@ static void end(int messages, FILE *to)
     fputs("}\n", to);
 }
 
-void turn_run(const struct options *options, const char *cache,
-              struct bytes scenario, FILE *to)
+void turn_take(const struct options *options, const char *cache,
+               enum turn_kind kind, struct bytes scenario, FILE *to)
 {
     struct digest stamp;
     int messages = begin(options, &stamp, to);
-    open_and_play(options, cache, &stamp, scenario, to);
+    if (kind != TURN_STAMP) {
+        open_and_play(options, cache, &stamp, scenario, kind, to);
+    }
     end(messages, to);
-}
-
-void turn_stamp(const struct options *options, FILE *to)
-{
-    struct digest stamp;
-    end(begin(options, &stamp, to), to);
 }

@@ -1,12 +1,12 @@
 /* turn.h - answers one request of the page, in a process of its own.
- * Layer: tester/debug/playground, internal. Both functions block, take over
- * standard error, and return early after SIGTERM. Call one of them once in a
- * process.
+ * Layer: tester/debug/playground, internal. It blocks, takes over standard
+ * error, and returns early after SIGTERM. Call it once in a process.
  *
  * The answer is a JSON object. Its texts have one character for each byte.
  *     stamp       solution.h
  *     messages    what the compiler and raftlab had to say
  * If the scenario could be run, it also has:
+ *     has_service            the solution is a key/value service
  *     hash, output, cause    the run's hash, what the Raft printed, a diagnosis
  *     rule_says, runs        tester/debug/view/page.h */
 #ifndef TESTER_DEBUG_PLAYGROUND_TURN_H
@@ -17,12 +17,15 @@
 #include "base/bytes.h"
 #include "tester/run/setup/options.h"
 
+enum turn_kind {
+    TURN_STAMP, /* play nothing */
+    TURN_RUN,
+    TURN_TIMERS, /* answer with "timers" in place of the run: timers.h */
+};
+
 /* Play the text of a scenario from its start, in the cage. cache: a folder for
  * compiled plug-ins. Errors are left in the stream. */
-void turn_run(const struct options *options, const char *cache,
-              struct bytes scenario, FILE *to);
-
-/* Answer with the stamp alone. */
-void turn_stamp(const struct options *options, FILE *to);
+void turn_take(const struct options *options, const char *cache,
+               enum turn_kind kind, struct bytes scenario, FILE *to);
 
 #endif

@@ -258,7 +258,7 @@ function followSteps(run) {
         if (event.kind === 'step') number = event.number;
         event.step = number;
         const step = run.scenario?.steps[number - 1];
-        if (event.kind === 'submit' && step?.command && step.do !== 'append' &&
+        if (event.kind === 'submit' && step?.command && !['append', 'begin_put'].includes(step.do) &&
             !run.names.has(event.command)) {
             run.names.set(event.command, step.command);
         }

@@ -9,7 +9,7 @@ let view;
 // In units of the axis: what can be read at one glance.
 const SPAN_WHOLE = 170, SPAN_FIRST = 70, SPAN_LEAST = 2;
 
-const painters = [drawOverview, drawChart, showRing, showServers, showDetail, showStory];
+const painters = [drawOverview, drawChart, showRing, showServers, showVariables, showDetail, showStory];
 
 function show() {
     if (view) painters.forEach(paint => paint(view));
@@ -94,9 +94,15 @@ const KEYS = {ArrowLeft: 'back', ArrowRight: 'next', Home: 'first', End: 'last',
 const pointerX = input => input.clientX - byId('chart').getBoundingClientRect().left;
 
 function onClick(click) {
-    const {event, tab} = click.target.closest('[data-event], [data-tab]')?.dataset ?? {};
+    const {event, tab, cell, write} =
+        click.target.closest('[data-event], [data-tab], [data-cell], [data-write]')?.dataset ?? {};
     if (tab) {
         openTab(+tab);
+    } else if (cell) {
+        toggleCell(cell);
+        show();
+    } else if (write) {
+        moveToWrite(view, view.run.variables.writes[write]);
     } else if (event) {
         moveTo(view.run.events[event]);
     } else if (click.target.closest('#chart')) {

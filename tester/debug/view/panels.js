@@ -69,20 +69,27 @@ function appliedLog(state) {
     return log.reverse();
 }
 
-function stateText({role, term, cut, paused, commit, last, save, leftOut}, gap = ', ') {
+// The best that is known of a log at a time. A Raft saves none before part 2C.
+function knownLog(run, lane, state, at) {
+    return run.hasLogs ? logOf(run, state.save)
+        : run.variables?.log ? logInMemory(run, lane, at) : appliedLog(state);
+}
+
+function stateText({role, term, cut, paused, commit, last, save, leftOut}) {
     const rest = [cut && 'cut off', paused && 'paused',
                   leftOut ? 'its log is left out here' : commit >= 0 && `commit ${commit}, last ${last}`,
                   save?.snapshot && `snapshot ${save.snapshot}`].filter(Boolean).join(', ');
-    return (role === 'down' ? role : `${role}, term ${term}`) + (rest && gap + rest);
+    return (role === 'down' ? role : `${role}, term ${term}`) + (rest && ', ' + rest);
 }
 
-function showServers({run, cursor}) {
+function showServers(view) {
+    const {run, cursor} = view, {at} = spanAtCursor(view);
     const states = run.states.map((_, lane) => stateAt(run, lane, cursor));
     // Indexes mean something within one group only.
     const focus = run.events.find(event => event.wrong && event.old) ?? cursor;
     const peers = peersOf(run, cursor.to ?? (cursor.lane >= 0 ? cursor : focus).lane);
     const logs = states.map((state, lane) => !peers.includes(lane) ? []
-        : run.hasLogs ? logOf(run, state.save) : appliedLog(state));
+        : knownLog(run, lane, state, at));
     const disputed = run.events.find(event => event.wrong && event.index)?.index;
     const longest = Math.max(0, ...logs.map(log => log.at(-1)?.index ?? 0));
     const centre = cursor.index ?? disputed ?? longest;
@@ -97,8 +104,8 @@ function showServers({run, cursor}) {
                 (index <= state.applied?.index ? 'applied' : '') + (index === disputed ? ' wrong' : ''));
         }));
     put('servers', run.servers > 0 && [
-        html('h2', {}, `At ${timeText(run, cursor.at, 6)} s` + (!longest ? '' : run.hasLogs
-            ? ': the saved logs (t2: of term 2; thick frame: applied)'
+        html('h2', {}, `At ${timeText(run, cursor.at, 6)} s` + (!longest ? '' : run.hasLogs || run.variables?.log
+            ? `: the ${run.hasLogs ? 'saved logs' : 'logs in memory'} (t2: of term 2; thick frame: applied)`
             : ': what was applied (no entries are found in the saved states)')),
         html('table', {}, html('tr', {}, ['', '', ...indexes].map(text => html('th', {}, text))),
              states.map(row))]);
@@ -116,16 +123,17 @@ function showStory(view) {
     list.scrollTop = list.children[at - first].offsetTop - list.clientHeight * .7;
 }
 
+function fieldValue(run, value) {
+    if (!Array.isArray(value)) return [String(value)];
+    const entries = value.slice(0, -1).filter(([, command]) => command >= 0);
+    const more = value.at(-1) - entries.length;
+    return [...entries.map(([term, command]) => cell('span', run, {term, command})),
+            more ? ` ${more} not shown` : !entries.length && 'none'];
+}
+
 function fieldsLine(run, title, item) {
-    const list = value => {
-        const entries = value.slice(0, -1).filter(([, command]) => command >= 0);
-        const more = value.at(-1) - entries.length;
-        return [...entries.map(([term, command]) => cell('span', run, {term, command})),
-                more ? ` ${more} not shown` : !entries.length && 'none'];
-    };
     return item && html('p', {}, html('b', {}, title), fieldsOf(run, item).flatMap(([name, value]) => [
-        html('span', {class: 'faint'}, ` ${name}\xa0`),
-        ...Array.isArray(value) ? list(value) : [String(value)]]));
+        html('span', {class: 'faint'}, ` ${name}\xa0`), ...fieldValue(run, value)]));
 }
 
 // The steps with which a lost request would arrive; undefined: none are known.

@@ -1,6 +1,6 @@
 // ring.js - the servers in a ring, with their links and members at the cursor.
 /* global svg, label, put, byId, search, stateAt, termStyle */
-/* exported followLinks, linksSentence, membersText, showRing, ringPoint, pairsOf, flowOf */
+/* exported followLinks, linksSentence, membersText, showRing, pairsOf, lastingFlow */
 
 const RING_SERVERS_MAX = 9; // as in links.h
 const RING_RADIUS = 56, RING_NODE = 15;
@@ -101,14 +101,20 @@ function ringServer(run, server, {role, term}, members) {
         standing && label(x, y + (y < 0 ? -19 : 26), standing, 'middle small halo'));
 }
 
+// The same at an event, at which a partition may cut the link as well.
+function lastingFlow(run, cursor, from, to) {
+    const side = server => stateAt(run, server, cursor).side ?? 0;
+    return side(from) !== side(to) ? {state: 'cut', words: 'cut'}
+        : flowOf(run, run.links[search(run.links, cursor.id, event => event.id)]?.words, from, to);
+}
+
 function showRing({run, cursor}) {
     const drawn = run.servers > 1 && run.servers <= RING_SERVERS_MAX && !run.groups.length;
     byId('ring').style.display = drawn ? '' : 'none';
     if (!drawn) return;
     const last = list => list[search(list, cursor.id, event => event.id)];
     const states = run.states.map((_, server) => stateAt(run, server, cursor));
-    const flow = (from, to) => (states[from].side ?? 0) === (states[to].side ?? 0)
-        ? flowOf(run, last(run.links)?.words, from, to) : {state: 'cut', words: 'cut'};
+    const flow = (from, to) => lastingFlow(run, cursor, from, to);
     put('ring',
         pairsOf(run).flatMap(([a, b]) => flow(a, b).words === flow(b, a).words
             ? [ringLink(run, a, b, flow(a, b), false)]

@@ -314,7 +314,10 @@ static void read_fault(struct reader *in, const struct event *event)
     struct row row = {.kind = ROW_FAULT,
                       .rank = stalls ? RANK_DULL : RANK_OUTLINE};
     const struct step_type *type = step_type_of(stalls ? "" : event->step.name);
-    if (type->traits & STEERS) {
+    /* In a scenario, a delay belongs to the step "run", which is told. */
+    if ((type->traits & STEERS) ||
+        (in->links.in_scenario && !stalls &&
+         strcmp(event->step.name, "set_slow") == 0)) {
         return;
     }
     if (type->sentence) {

@@ -33,8 +33,8 @@ static const struct {
      "f:3: a key appears twice in one object: delete one"},
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
-     "servers, groups, voters, seed, policy, network, drops, watch_saves, "
-     "no_snapshots, "
+     "servers, groups, clerks, voters, seed, policy, network, drops, "
+     "watch_saves, no_snapshots, "
      "max_raft_state, steps, breaks, minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},
     {HEAD "\"seed\": \"-1\"}",
@@ -48,8 +48,13 @@ static const struct {
      "\"drop\", \"stall\", \"resume\", \"change\", \"link\", "
      "\"partition\", \"wait\", \"time_out\", \"deliver\", \"lose\", "
      "\"copy\", \"offer\", \"expect\", \"transfer\", \"read_index\", "
-     "\"settle\", \"join\", \"leave\", \"move\", "
+     "\"run\", \"begin_put\", \"begin_get\", \"settle\", \"join\", \"leave\", "
+     "\"move\", "
      "\"write\", \"read\", \"isolate\", \"heal\""},
+    {STEPS("{\"do\": \"begin_get\", \"clerk\": 0, \"key\": \"x\"}"),
+     "f:3: steps[0].clerk: add \"clerks\": 2 beside \"servers\""},
+    {HEAD "\"clerks\": 2, \"steps\": [{\"do\": \"begin_get\", \"clerk\": 2}]}",
+     "f:2: steps[0].clerk: must be a whole number from 0 to 1"},
     {STEPS("{\"do\": \"crash\"}"),
      "f:3: steps[0]: the key \"server\" is missing"},
     {STEPS("{\"do\": \"crash\",\n\"server\": 3}"),

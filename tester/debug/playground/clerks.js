@@ -1,0 +1,68 @@
+// clerks.js - the clerks of a key/value service: their controls, and the history of their calls.
+/* global session, html, svg, label, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps,
+          stagePoint */
+/* exported showClerks, drawClerks */
+
+const CALLS_SHOWN = 6;
+const CORNERS = [[-188, -146], [188, -146], [-196, 156], [196, 156]];
+
+const clerkNumbers = () => [...Array(session.scenario.clerks ?? 0).keys()];
+
+// The calls that have begun, with what is known of them at the moment.
+function callsAt({run, at}) {
+    const {film, scenario, position} = session;
+    return film.calls.filter(op => op.sent <= at && stepAt(film, op.sent) <= position).map(op => {
+        const step = scenario.steps[stepAt(film, op.sent) - 1], isOver = op.returned <= at;
+        const begun = step?.do === 'begin_put' ? `put ${step.command}` : step?.do === 'append' ? 'append' : 'get';
+        return {...op, clerk: op.lane - run.servers, returned: isOver ? op.returned : Infinity,
+                text: `${op.key}: ${isOver ? op.words : begun + ' …'}`};
+    });
+}
+
+// Each clerk is a box in a corner, with a line to the server whose answer it awaits.
+function drawClerks(moment) {
+    const {run, at} = moment, clerks = clerkNumbers(), calls = clerks.length ? callsAt(moment) : [];
+    return clerks.map(clerk => {
+        const [x, y] = CORNERS[clerk], call = calls.find(call => call.clerk === clerk && call.returned > at);
+        const asked = call && run.events.findLast(event => event.kind === 'message' && event.lane === call.lane &&
+                                                           event.sent >= call.sent && event.sent <= at);
+        const [x2, y2] = asked?.arrived <= at && !(asked.returned <= at) ? stagePoint(run, asked.to) : [x, y];
+        return svg('g', {class: call ? 'clerk waits' : 'clerk'}, svg('line', {x1: x, y1: y, x2, y2}),
+            svg('rect', {x: x - 27, y: y - 11, width: 54, height: 22, rx: 6}), label(x, y + 4, `clerk ${clerk}`, 'middle'));
+    });
+}
+
+// Only the order of calls and returns matters for linearizability, so each gets a column.
+function historyRows(calls, clerks) {
+    const ended = hasEnded(), wrong = ended && calls.find(call => call.wrong);
+    const shown = calls.filter(call => !wrong || call.key === wrong.key)
+        .filter((call, i, all) => i >= all.length - CALLS_SHOWN || call.returned === Infinity || call === wrong);
+    const times = [...new Set(shown.flatMap(call => [call.sent, call.returned]))].sort((a, b) => a - b);
+    const percent = time => 100 * times.indexOf(time) / times.length;
+    return clerks.map(clerk => shown.filter(call => call.clerk === clerk).map(call => html('span', {
+        class: `call${call === wrong ? ' wrong' : call.returned === Infinity ? ' open' : ''}`, title: call.text,
+        style: `left:${percent(call.sent)}%;width:${percent(call.returned) - percent(call.sent) + 100 / times.length}%`},
+        call === wrong ? '✕ ' : wrong && call.order ? `#${call.order} ` : '', call.text)));
+}
+
+function clerkButtons(clerk, calls) {
+    const isFree = !whyNoSteps() && !calls.some(call => call.clerk === clerk && call.returned === Infinity);
+    const reach = byId('clerkReach').value, step = {clerk, key: byId('clerkKey').value, ...reach && {with: [+reach]}};
+    return html('span', {class: 'joined live'},
+        stepButton(`put ${clerk}`, 'Put', 'Write a new value', isFree && [{do: 'begin_put', ...step, command: unusedCommand()}]),
+        stepButton(`get ${clerk}`, 'Get', 'Read the value', isFree && [{do: 'begin_get', ...step}]));
+}
+
+function showClerks(moment) {
+    const calls = callsAt(moment), numbered = clerkNumbers();
+    const clerks = [...new Set([...numbered, ...calls.map(call => call.clerk)])], rows = historyRows(calls, clerks);
+    const wrong = hasEnded() && calls.find(call => call.wrong);
+    byId('clerkChoices').hidden = !numbered.length || !!whyNoSteps();
+    update('clerkReach', html('option', {value: ''}, 'all servers'),
+           moment.states.map((_, server) => html('option', {value: server}, `only server ${server}`)));
+    update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, `Clerk ${clerk}`),
+            numbered.includes(clerk) && clerkButtons(clerk, calls), html('div', {class: 'calls'}, rows[i]))),
+        html('p', {class: wrong ? 'wrong' : 'faint'}, wrong
+            ? 'This history is not linearizable: no order of the calls explains the one marked ✕.'
+            : 'A bar lasts from a call to its return. The cluster must run for a call to return.'));
+}

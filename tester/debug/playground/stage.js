@@ -1,0 +1,159 @@
+// stage.js - the ring: servers with their timers and votes, links, and moving messages.
+/* global session, svg, label, update, search, termStyle, pairsOf, lastingFlow, adding,
+          whyNoSteps, isDirected, legsSentIn, placeOfLeg, describeLeg, legName, picked, timers, timeLeft,
+          drawClerks */
+/* exported showStage, showMotion, stagePoint, votedFor */
+
+const STAGE_X = 158, STAGE_Y = 122; // the radii of the ring
+const NODE = 29, DIAL = 35;         // and those of a server and its timer
+const SETTLING_US = 31000;          // a directed step ends by losing what is under way
+
+function stagePoint({servers}, server) {
+    const angle = 2 * Math.PI * server / servers, drop = servers % 2 * (1 - Math.cos(Math.PI / servers)) / 2;
+    return [STAGE_X * Math.sin(angle), STAGE_Y * (drop - Math.cos(angle)) / (1 - drop)];
+}
+
+// A point of the way from one server to another, to the right of the link by `aside`.
+function along(run, from, to, part, aside = 0) {
+    const [[ax, ay], [bx, by]] = [stagePoint(run, from), stagePoint(run, to)];
+    const length = Math.hypot(bx - ax, by - ay), [dx, dy] = [(bx - ax) / length, (by - ay) / length];
+    const way = NODE + (length - 2 * NODE) * part;
+    return [ax + dx * way - dy * aside, ay + dy * way + dx * aside].map(value => +value.toFixed(1));
+}
+
+// ---- Links ----
+
+// A directed step sets its links for itself, so show what became of the last request on each.
+function flowInStep({at}, a, b) {
+    const {film, position} = session, {begin, end} = film.steps[position];
+    const legs = legsSentIn(film, begin, end).filter(({from, to, isReply}) =>
+        !isReply && (from === a && to === b || from === b && to === a))
+        .filter((leg, i) => i === 0 || leg.arrives || leg.sent < end - SETTLING_US);
+    const leg = legs.findLast(({sent}) => sent <= at) ?? legs[0];
+    return !leg ? {state: 'idle', words: 'not used in this step'}
+        : leg.until > end ? {state: 'held', words: 'held in this step'}
+        : leg.arrives ? {state: 'open', words: 'open'} : {state: 'cut', words: 'loses its messages in this step'};
+}
+
+// What is drawn of a link in one direction.
+function flowNow(moment, from, to) {
+    const {run, cursor, states} = moment, lasting = lastingFlow(run, cursor, from, to);
+    if (lasting.state !== 'open') return lasting;
+    if (states[from].role === 'down' || states[to].role === 'down') return {state: 'idle', words: 'a server is down'};
+    return isDirected(session.scenario.steps[session.position - 1]) ? flowInStep(moment, from, to) : lasting;
+}
+
+function drawLink(run, from, to, {state, words}, isOneWay) {
+    const point = (part, aside = 0) => along(run, from, to, part, aside + 4 * isOneWay);
+    const [[x1, y1], [x2, y2]] = [point(0), point(1)];
+    return svg('g', {class: `link ${state}`},
+        svg('title', {}, `${from} ${isOneWay ? '→' : '↔'} ${to}: ${words}`), svg('line', {x1, y1, x2, y2}),
+        isOneWay && svg('path', {class: 'tip', d: `M${point(.8)}L${point(.72, 4)}L${point(.72, -4)}Z`}),
+        state === 'cut' && svg('path', {class: 'cross', d: `M${point(.5)}m-4-4l8 8m0-8l-8 8`}));
+}
+
+function drawPair(moment, [a, b]) {
+    const {run, cursor} = moment, [there, back] = [flowNow(moment, a, b), flowNow(moment, b, a)];
+    const isOpen = [[a, b], [b, a]].every(link => lastingFlow(run, cursor, ...link).state === 'open');
+    const [[x1, y1], [x2, y2]] = [along(run, a, b, 0), along(run, a, b, 1)];
+    const step = {do: 'link', from: a, to: b, state: isOpen ? 'cut' : 'open', both: true};
+    return svg('g', {},
+        there.words === back.words ? drawLink(run, a, b, there, false)
+            : [drawLink(run, a, b, there, true), drawLink(run, b, a, back, true)],
+        !whyNoSteps() && svg('line', {x1, y1, x2, y2, class: 'handle', ...adding(`link ${a} ${b}`, [step])},
+            svg('title', {}, `${a} ↔ ${b}: ${there.words}. Click to ${isOpen ? 'cut' : 'heal'} it.`)));
+}
+
+// ---- Votes ----
+
+// The answered requests for votes in a term, as far as the messages' fields tell.
+const ballotsOf = term =>
+    session.film.ballots.filter(ballot => ballot.term === term && !ballot.pre && ballot.yes !== undefined);
+
+const votedFor = ({at, states}, server) => ballotsOf(states[server].term)
+    .findLast(message => message.to === server && message.yes && message.answered <= at)?.lane;
+
+// A dot for each voter, which is filled when its vote has reached the candidate.
+function drawVotes({run, at}, server, term) {
+    const answers = ballotsOf(term).filter(message => message.lane === server && message.returned <= at);
+    // If votes come as calls of their own, nothing tells which of them say yes.
+    const {ballots} = session.film, answered = ballots.find(message => message.reply);
+    return ballots.length > 0 && (!answered || answered.yes !== undefined) && run.states.map((_, voter) => {
+        const yes = voter === server || answers.findLast(message => message.to === voter)?.yes;
+        const gap = Math.min(9, 44 / run.servers);
+        return svg('circle', {cx: (voter - (run.servers - 1) / 2) * gap, cy: 13, r: gap * .38,
+                              class: `pip ${yes ? 'yes' : yes === false ? 'no' : ''}`},
+            svg('title', {}, `server ${voter}: ${yes ? 'votes for it' : yes === false ? 'refuses' : 'no answer yet'}`));
+    });
+}
+
+// ---- Servers ----
+
+function drawServer(moment, server) {
+    const {run, cursor, states, selected} = moment, {role, term} = states[server];
+    const members = run.members[search(run.members, cursor.id, event => event.id)]?.members;
+    const standing = members === undefined || members >> server & 1 ? role
+        : members >> 8 + server & 1 ? 'learner' : 'no member';
+    const votes = role === 'candidate' && drawVotes(moment, server, term), raised = votes ? -6 : 0;
+    const width = standing.length * 6.2 + 12;
+    return svg('g', {class: `server ${role} ${termStyle(role === 'down' ? 0 : term)}`, 'data-server': server,
+                     transform: `translate(${stagePoint(run, server)})`},
+        svg('circle', {r: DIAL + 7, class: server === selected && !whyNoSteps() ? 'halo selected' : 'halo'}),
+        svg('circle', {r: DIAL, class: 'dial'}), svg('circle', {r: NODE, class: 'body'}),
+        label(0, raised, server, 'middle name'),
+        label(0, 13 + raised * 1.2, role === 'down' ? '' : `term ${term}`, 'middle term'),
+        svg('g', {class: 'badge'}, svg('rect', {x: -width / 2, y: 22, width, height: 15, rx: 7.5}),
+            label(0, 33, standing, 'middle')), votes);
+}
+
+// A painter for whatever changes only with an event.
+function showStage(moment) {
+    const {run} = moment;
+    update('links', pairsOf(run).map(pair => drawPair(moment, pair)), drawClerks(moment));
+    update('nodes', run.states.map((_, server) => drawServer(moment, server)));
+}
+
+// ---- What moves ----
+
+// The arc leaves a gap for the badge. It keeps its length while it fades.
+function drawTimer({run, states}, server, ms) {
+    const [x, y] = stagePoint(run, server), isLow = y > STAGE_Y / 2;
+    const old = document.querySelectorAll('#timers .timer')[server];
+    if (ms === undefined) {
+        const faded = old?.cloneNode(true) ?? svg('g', {});
+        return faded.setAttribute('class', 'timer unknown'), faded;
+    }
+    return svg('g', {class: `timer ${states[server].role}`, transform: `translate(${x} ${y})`},
+        svg('circle', {r: DIAL, pathLength: 360, transform: 'rotate(140)',
+                       'stroke-dasharray': `${(260 * ms / timers.scale).toFixed(1)} 360`}),
+        label(0, isLow ? 53 : -46, `${Math.ceil(ms)} ms`, 'middle halo'));
+}
+
+// Messages that wait at one place line up beside each other.
+function drawLetter(moment, leg, taken) {
+    const {run, at} = moment, {from, to} = leg, {style, sign, title} = describeLeg(run, leg);
+    let part = placeOfLeg(session.film, leg, session.position, at);
+    const isStopped = !leg.arrives && part >= .5 && leg.until < Infinity && flowNow(moment, from, to).state === 'cut';
+    const opacity = isStopped ? Math.max(1 - (part - .5) * 4, 0) : 1;
+    if (isStopped) part = .5;
+    const before = taken.filter(other => other.from === from && other.to === to && Math.abs(other.part - part) < .08);
+    taken.push({from, to, part});
+    const [[x, y], [x2, y2]] = [0, 1].map(on => along(run, from, to, part - before.length * .13 + on, 8));
+    const radius = sign ? 8.5 : 5, width = Math.max(sign.length * 6.2 + 9, 2 * radius);
+    const angle = Math.atan2(y2 - y, x2 - x), reach = radius + (width / 2 - radius) * Math.abs(Math.cos(angle));
+    return before.length < 3 && svg('g', {
+        class: `letter ${style}${legName(leg) === picked.name ? ' picked' : ''}`, opacity,
+        'data-message': legName(leg), transform: `translate(${x} ${y})`},
+        svg('title', {}, `${from} → ${to}: ${title}`),
+        svg('path', {d: `M${reach + 6} 0l-8 -4.5v9z`, transform: `rotate(${(angle * 180 / Math.PI).toFixed()})`}),
+        svg('rect', {x: -(sign ? width / 2 : radius), y: -radius, width: sign ? width : 2 * radius,
+                     height: 2 * radius, rx: radius}),
+        label(0, 3.6, sign, 'middle'));
+}
+
+// A painter for each frame.
+function showMotion(moment) {
+    const taken = [], left = moment.states.map((_, server) => timeLeft(server));
+    update('timers', left.map((ms, server) => drawTimer(moment, server, ms)));
+    update('letters', moment.legs.map(leg => drawLetter(moment, leg, taken)));
+}

@@ -1,0 +1,28 @@
+// update.js - redraws without replacing the elements that stay. A button that is
+// replaced under the pointer loses its click, and the stage is drawn many times a second.
+/* global byId */
+/* exported update */
+
+function updateNode(old, fresh) {
+    if (old.isEqualNode(fresh)) return;
+    if (old.nodeName !== fresh.nodeName || !old.attributes) return old.replaceWith(fresh);
+    for (const {name} of [...old.attributes]) {
+        if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+    }
+    for (const {name, value} of fresh.attributes) {
+        if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+    }
+    updateChildren(old, [...fresh.childNodes]);
+}
+
+function updateChildren(parent, children) {
+    const old = [...parent.childNodes];
+    old.slice(children.length).forEach(node => node.remove());
+    children.forEach((child, i) => old[i] ? updateNode(old[i], child) : parent.append(child));
+}
+
+// Like put() of chart.js.
+function update(id, ...children) {
+    updateChildren(byId(id), children.flat().filter(Boolean)
+        .map(child => child instanceof Node ? child : document.createTextNode(child)));
+}

@@ -1,0 +1,145 @@
+// variables.js - the solution's own variables at a time, and the writes of one of them.
+// A cell is one variable, or one element of an array, on one server. Names and values
+// come from untrusted code, and html() inserts them as text.
+/* global SOON_US, html, put, byId, search, timeText, renamed */
+/* exported variablesPanel, showVariables, spanAtCursor, toggleCell, moveToWrite, logInMemory */
+
+const ELEMENTS_SHOWN = 9, WRITES_SHOWN = 60;
+const [WRITE_AT, WRITE_VALUE] = [0, 3]; // in [at, server, name, value, step, site, index...]
+
+let openCell = ''; // the key of the cell whose writes are listed
+
+function toggleCell(key) {
+    openCell = key === openCell ? '' : key;
+}
+
+const compareIndexes = (a, b) => a.indexes.reduce((order, index, i) => order || index - b.indexes[i], 0);
+
+// Returns the cells by their keys, and as rows[name][server], in the order of their indexes.
+function cellsOf(run) {
+    if (run.cells) return run.cells;
+    const {names, writes} = run.variables, byKey = new Map(), rows = names.map(() => run.states.map(() => []));
+    writes.forEach(([, server, name, , , , ...indexes], number) => {
+        const key = `${server},${name},${indexes}`;
+        if (!byKey.has(key)) {
+            byKey.set(key, {key, server, name, indexes, writes: []});
+            rows[name][server]?.push(byKey.get(key));
+        }
+        byKey.get(key).writes.push(number);
+    });
+    rows.flat().forEach(cells => cells.sort(compareIndexes));
+    return run.cells = {byKey, rows, submits: run.events.filter(event => event.kind === 'submit' && event.index)};
+}
+
+const writeAt = ({variables}, cell, at) =>
+    search(cell.writes, at, number => variables.writes[number][WRITE_AT]);
+
+// The text of a cell; undefined: it does not exist then.
+function valueAt(run, cell, at) {
+    const {texts, writes} = run.variables;
+    return texts[writes[cell.writes[writeAt(run, cell, at)]]?.[WRITE_VALUE]];
+}
+
+function cellName({variables}, {name, indexes}) {
+    let next = 0;
+    return variables.names[name].replaceAll('[]', () => `[${indexes[next++]}]`);
+}
+
+// ---- The log ----
+
+// Entries as logOf() returns them. A slot of the array need not be the index of its entry,
+// so that comes from a command that a leader has taken.
+function logInMemory(run, server, at) {
+    const {command, term, length, adds} = run.variables.log, {rows, submits} = cellsOf(run);
+    const value = cell => cell && valueAt(run, cell, at);
+    const used = length < 0 ? Infinity : +value(rows[length][server][0]) + adds;
+    const terms = new Map(rows[term]?.[server].map(cell => [cell.indexes[0], +value(cell)]));
+    const log = rows[command][server].filter(cell => cell.indexes[0] < used && value(cell)).flatMap(cell => {
+        const [slot] = cell.indexes, number = +/^c(\d+)$/.exec(value(cell))?.[1];
+        const taken = submits.findLast(event => event.command === number && event.at <= at &&
+                                                  (term < 0 || event.term === terms.get(slot)));
+        return number ? {slot, command: number, term: terms.get(slot) ?? taken?.term, index: taken?.index} : [];
+    });
+    const known = log.find(entry => entry.index);
+    return log.filter(() => known).map(entry => ({...entry, index: entry.index ?? known.index + entry.slot - known.slot}));
+}
+
+// ---- The table ----
+
+// A long array shows its end, or the part that has changed.
+function valuesOf(run, cells, {since, at}) {
+    const living = cells.map(cell => ({cell, value: valueAt(run, cell, at)})).filter(({value}) => value !== undefined);
+    const hasChanged = ({cell, value}) => value !== valueAt(run, cell, since);
+    const changed = living.findIndex(hasChanged), last = Math.max(living.length - ELEMENTS_SHOWN, 0);
+    const first = changed < 0 ? last : Math.min(changed, last);
+    return [first > 0 && '…', ...living.slice(first, first + ELEMENTS_SHOWN).map(element =>
+        html('button', {'data-cell': element.cell.key, class: hasChanged(element) ? 'changed' : '',
+                        'aria-pressed': element.cell.key === openCell,
+                        title: `${cellName(run, element.cell)} = ${element.value}`},
+             renamed(run, element.value))), first < last && '…'];
+}
+
+function writesOf(run, cell, at) {
+    const {texts, writes, steps} = run.variables, now = writeAt(run, cell, at);
+    const first = Math.max(Math.min(now - WRITES_SHOWN / 2, cell.writes.length - WRITES_SHOWN), 0);
+    const text = number => renamed(run, texts[writes[number]?.[WRITE_VALUE]] ?? '–');
+    const item = (number, i) => {
+        const [time, , , value, step, site] = writes[number], thread = texts[steps[step]?.[3]];
+        return html('li', {'data-write': number, class: first + i === now ? 'now' : ''},
+            html('span', {class: 'faint'}, `${timeText(run, time)} s `),
+            html('b', {}, `${text(cell.writes[first + i - 1])} → ${text(number)}`), ' ',
+            texts[site] ?? (thread ? '' : value < 0 ? 'it no longer exists' : 'its first known value'),
+            thread && html('span', {class: 'faint'}, ` (${thread})`));
+    };
+    const shown = cell.writes.slice(first, first + WRITES_SHOWN);
+    return html('div', {class: 'writes'},
+        html('h2', {}, `The writes of ${cellName(run, cell)} on server ${cell.server}`,
+             shown.length < cell.writes.length && ` (${shown.length} of ${cell.writes.length})`),
+        html('ol', {}, shown.map(item)));
+}
+
+// The values at span.at, marked if they differ from those at span.since.
+function variablesPanel(run, span) {
+    const {note, names, since} = run.variables, remark = text => text && html('p', {class: 'faint'}, text);
+    if (!names.length) return [remark(note)];
+    if (span.at < since) return [remark(`The variables are recorded from ${timeText(run, since)} s on.`)];
+    const {byKey, rows} = cellsOf(run), cell = byKey.get(openCell);
+    const known = {at: span.at, since: Math.max(span.since, since)};
+    const servers = [...run.states.keys()].filter(server => rows.some(row => row[server].length));
+    return [
+        html('table', {},
+            html('thead', {}, html('tr', {}, html('th', {}), servers.map(server => html('th', {}, `server ${server}`)))),
+            html('tbody', {}, names.map((name, i) => html('tr', {}, html('th', {}, name),
+                servers.map(server => html('td', {}, valuesOf(run, rows[i][server], known))))))),
+        cell && writesOf(run, cell, span.at),
+        remark(!cell && 'Click a value to see its writes. Marked values have just changed.'), remark(note)];
+}
+
+// ---- In a picture ----
+
+// A handler writes just after its message has arrived, so an event stands for the whole
+// step of the thread that it begins or lies in.
+function spanAtCursor({run, cursor, told, pinned}) {
+    if (pinned?.cursor === cursor) return pinned;
+    const server = cursor.kind === 'message' ? cursor.to : cursor.lane, steps = run.variables?.steps ?? [];
+    const first = search(steps, cursor.at - 1, ([, end]) => end) + 1;
+    const step = steps.slice(first, search(steps, cursor.at + SOON_US, ([, end]) => end) + 1)
+        .find(([begin, , of, , , from, sent, isReply]) => of === server && (cursor.kind === 'message'
+            ? !isReply && from === cursor.lane && sent === cursor.sent : begin <= cursor.at));
+    const before = told[search(told, cursor.id - 1, event => event.id)];
+    return step ? {since: step[0] - 1, at: step[1]}
+        : {since: cursor.kind === 'end' ? (before?.at ?? 0) - SOON_US : cursor.at, at: cursor.at};
+}
+
+// A write need not come with an event, so the cursor carries its time.
+function moveToWrite(view, [at, , , , step]) {
+    const [since, end] = view.run.variables.steps[step] ?? [at, at];
+    const cursor = view.run.events[Math.max(search(view.run.events, end), 0)];
+    view.pinned = {cursor, since: since - 1, at: end};
+    moveTo(cursor);
+}
+
+function showVariables(view) {
+    byId('memory').hidden = !view.run.variables;
+    if (view.run.variables) put('variables', variablesPanel(view.run, spanAtCursor(view)));
+}

@@ -12,9 +12,11 @@ cd "$scratch" || exit 2
 # that misbehave while they are recorded, when descriptor 4 is their journal.
 sed -e 's|int stored = 1; /\* here \*/|int stored = 0; /* \x1b[31m */|' \
     -e 's|^#include <time.h>|&\n#include <string.h>\n#include <unistd.h>\nstatic int starts;|' \
-    -e 's|^    int votes;|& unsigned odd : 3; char *motto; struct raft *self; int *unset, *freed; long spare[500];|' \
+    -e 's|^    int votes;|& unsigned odd : 3; char *motto; struct raft *self; int *unset, *freed; long spare[500];\
+    struct link { struct link *next; } *chain;|' \
     -e 's|^    restore(rf);|& rf->odd = 5; rf->self = rf; rf->motto = strdup("</script>"); rf->spare[2] = -7;\
     rf->unset = malloc(8); rf->unset[1] = 3; rf->freed = malloc(8); free(rf->freed);\
+    rf->chain = calloc(1, sizeof(*rf->chain));\
 #if MODE == 1\
     if (write(4, "", 0) == 0) usleep(1);\
 #elif MODE == 2\
@@ -57,6 +59,7 @@ has '^  motto +"</script>" '
 has '^  unset\[\] +\(unset\) 3 '
 has '^  freed +\(freed\) '
 has '^  spare\[\] +0 0 -7 +0 0 -7 '
+has '^  chain +\(linked\) '
 has '^  starts .*2'
 lacks '^  (self|record_unit|config)'
 has "^ +$(line_of 'int stored = 0;')  int stored = 0; /\* \?\[31m"

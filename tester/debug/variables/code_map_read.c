@@ -5,6 +5,7 @@
 #include <dwarf.h>
 #include <elfutils/libdw.h>
 #include <gelf.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -83,22 +84,28 @@ static bool is_lab_header(const char *path)
 static uint16_t number_file(struct reading *in, const char *name)
 {
     struct code_map *map = in->map;
-    char path[sizeof(map->files[0])];
+    char path[PATH_MAX];
     Dwarf_Attribute attribute;
     const char *folder =
         dwarf_formstring(dwarf_attr(in->unit, DW_AT_comp_dir, &attribute));
-    if (!name || is_lab_header(name)) {
+    if (!name) {
         return CODE_FILES;
     }
     bool is_whole = name[0] == '/' || !folder;
     snprintf(path, sizeof(path), "%s%s%s", is_whole ? "" : folder,
              is_whole ? "" : "/", name);
+    if (is_lab_header(path)) {
+        return CODE_FILES;
+    }
+    /* The end of a long path tells more than its beginning. */
+    size_t size = strlen(path) + 1, most = sizeof(map->files[0]);
+    const char *kept = path + (size > most ? size - most : 0);
     uint16_t number = 0;
-    while (number < map->file_count && strcmp(map->files[number], path) != 0) {
+    while (number < map->file_count && strcmp(map->files[number], kept) != 0) {
         number++;
     }
     if (number == map->file_count && number < CODE_FILES) {
-        memcpy(map->files[map->file_count++], path, sizeof(path));
+        memcpy(map->files[map->file_count++], kept, strlen(kept) + 1);
     }
     return number;
 }

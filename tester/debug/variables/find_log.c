@@ -1,14 +1,15 @@
 /* find_log.c - recognizes the log among a solution's variables.
  * Layer: tester/debug/variables. See find_log.h.
  *
- * The log is an array that receives commands. Whenever a leader appends one,
- * the same step writes the term to that slot, and the new length to a scalar.
+ * The log is the array that holds commands longest. Whenever a leader appends
+ * one, the same step writes the term to that slot, and the new length to a
+ * scalar.
  */
 #include "tester/debug/variables/find_log.h"
 
 #include <stdlib.h>
 
-enum { NEARBY = 12, CANDIDATES_MAX = 8 };
+enum { NEARBY = 12 };
 
 static const struct journal_cell *cell_of(const struct journal *journal,
                                           uint32_t write)
@@ -75,21 +76,19 @@ static bool beats(const struct journal *journal, uint32_t command,
                                 distance(journal, holder, command) >> 8);
 }
 
-/* *score is higher the more the array behaves like a log. */
-static struct found_log try_array(const struct journal *journal,
-                                  uint32_t command, uint64_t *score)
+static struct found_log log_around(const struct journal *journal,
+                                   uint32_t command)
 {
     struct found_log log = {.command = command};
     struct votes *votes = lab_xcalloc(journal->names.count, sizeof(*votes));
     bool *is_appended = lab_xcalloc(journal->terms.count, sizeof(bool));
-    uint32_t appends = 0, highest = 0;
+    uint32_t appends = 0;
     for (uint32_t i = 1; i < journal->writes.count; i++) {
         const struct journal_cell *cell = cell_of(journal, i);
         const struct journal_write *write = &journal->writes.at[i];
         if (cell->name != command || term_of(journal, i) == 0) {
             continue;
         }
-        highest = cell->indexes[0] > highest ? cell->indexes[0] : highest;
         if (!is_appended[write->value.bits] && write->step > 0) {
             appends++;
             vote(journal, i, votes);
@@ -113,32 +112,39 @@ static struct found_log try_array(const struct journal *journal,
             }
         }
     }
-    *score = ((uint64_t)(log.term != 0) << 33) + highest + 1;
     free(is_appended);
     free(votes);
     return log;
 }
 
-struct found_log find_log(const struct journal *journal)
+/* Messages and queues hold commands too, but only for a moment. */
+static uint32_t longest_holder(const struct journal *journal)
 {
-    struct found_log best = {0};
-    uint64_t best_score = 0, score;
-    bool *is_tried = lab_xcalloc(journal->names.count, sizeof(bool));
-    int tried = 0;
-    for (uint32_t i = 1; i < journal->writes.count && tried < CANDIDATES_MAX;
-         i++) {
-        uint32_t name = cell_of(journal, i)->name;
-        if (term_of(journal, i) == 0 || is_tried[name]) {
-            continue;
-        }
-        is_tried[name] = true;
-        tried++;
-        struct found_log log = try_array(journal, name, &score);
-        if (score > best_score) {
-            best = log;
-            best_score = score;
+    double *held = lab_xcalloc(journal->names.count, sizeof(*held));
+    uint32_t best = 0;
+    for (uint32_t i = 1; i < journal->cells.count; i++) {
+        uint64_t until = journal->end;
+        for (uint32_t at = journal->cells.at[i].last; at > 0;
+             at = journal->writes.at[at].before) {
+            const struct journal_write *write = &journal->writes.at[at];
+            if (write->value.kind == VALUE_COMMAND) {
+                held[journal->cells.at[i].name] +=
+                    (double)(until - write->at + 1);
+            }
+            until = write->at;
         }
     }
-    free(is_tried);
+    for (uint32_t name = 1; name < journal->names.count; name++) {
+        best = held[name] > held[best] ? name : best;
+    }
+    free(held);
     return best;
+}
+
+struct found_log find_log(const struct journal *journal)
+{
+    uint32_t command = longest_holder(journal);
+    return journal->names.at[command].index_count == 1
+               ? log_around(journal, command)
+               : (struct found_log){0};
 }

@@ -251,6 +251,8 @@ static void add_leaf(struct layout *layout, struct shape *shape,
     }
     *next = *leaf;
     shape->has_links |= leaf_is_link(leaf);
+    shape->is_node |=
+        leaf->kind == LEAF_POINTER && &layout->shapes[leaf->target] == shape;
     shape->is_flexible |= leaf->size == 0;
 }
 

@@ -48,7 +48,8 @@ struct leaf {
 struct shape {
     uint32_t size;
     uint32_t first_leaf, leaf_count;
-    bool has_links;   /* a leaf has a target */
+    bool has_links; /* a leaf has a target */
+    bool is_node;   /* of a linked list or a tree: it points to its own kind */
     bool is_flexible; /* it ends with an array of no fixed size */
 };
 

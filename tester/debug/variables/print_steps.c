@@ -192,7 +192,7 @@ static bool find_line(const char *source, uint32_t number,
 {
     for (; source && number > 1; number--) {
         source = strchr(source, '\n');
-        source += source != NULL;
+        source = source ? source + 1 : NULL;
     }
     if (!source) {
         return false;

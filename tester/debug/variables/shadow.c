@@ -286,13 +286,17 @@ static void follow(struct region *region, size_t element, size_t number,
     bool is_array = leaf->kind != LEAF_POINTER || span.count > 1 ||
                     shape->leaf_count == 0 ||
                     shadow.layout->leaves[shape->first_leaf].name[0] == '\0';
+    bool is_alias =
+        leaf->kind == LEAF_POINTER && is_shown_elsewhere(span, shape, *child);
+    /* The nodes of a queue come and go, and would crowd out all else. */
+    bool is_chain = shape->is_node && !is_array && span.count > 0 && !is_alias;
+    const char *state = is_freed ? "(freed)" : is_chain ? "(linked)" : NULL;
     set_value(region, element, number,
-              is_freed ? (struct value){VALUE_TEXT, emit_text("(freed)")}
-                       : (struct value){VALUE_NONE, 0});
-    bool is_hidden =
-        span.count == 0 || region->depth + 1 == DEPTH_MAX ||
-        region->index_count + is_array > JOURNAL_INDEXES_MAX ||
-        (leaf->kind == LEAF_POINTER && is_shown_elsewhere(span, shape, *child));
+              state ? (struct value){VALUE_TEXT, emit_text(state)}
+                    : (struct value){VALUE_NONE, 0});
+    bool is_hidden = span.count == 0 || is_alias || is_chain ||
+                     region->depth + 1 == DEPTH_MAX ||
+                     region->index_count + is_array > JOURNAL_INDEXES_MAX;
     if (is_hidden || (*child && (*child)->is_array != is_array)) {
         drop(child);
     }
@@ -311,8 +315,8 @@ static void compare(struct region *region, size_t element, struct focus focus,
     const char *at = region->at + element * shape->size;
     char *copy = region->copy + element * shape->size;
     bool follows = shadow.thorough || region->shown <= SHORT;
-    if (!is_new && !follows && !shape->has_links &&
-        memcmp(at, copy, shape->size) == 0) {
+    bool is_same = !is_new && memcmp(at, copy, shape->size) == 0;
+    if (is_same && !follows && !shape->has_links) {
         return;
     }
     for (size_t i = 0; i < shape->leaf_count; i++) {
@@ -324,14 +328,15 @@ static void compare(struct region *region, size_t element, struct focus focus,
         if (leaf_is_link(leaf)) {
             follow(region, element, i, is_new ? everything : focus);
         } else if (is_new || (follows && leaf_is_indirect(leaf)) ||
-                   leaf->bits > 0 ||
-                   memcmp(here, copy + leaf->offset, leaf->size) != 0) {
+                   (!is_same &&
+                    (leaf->bits > 0 ||
+                     memcmp(here, copy + leaf->offset, leaf->size) != 0))) {
             set_value(region, element, i,
                       leaf_value(shadow.layout, leaf, here, region->server));
             memcpy(copy + leaf->offset, here, leaf->size);
         }
     }
-    if (is_new || focus.from == 0) {
+    if (is_new || (focus.from == 0 && !is_same)) {
         memcpy(copy, at, shape->size);
     }
 }

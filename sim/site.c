@@ -1,4 +1,4 @@
-/* site.c - places and memory of the code under test, for a run's observers.
+/* site.c - places in the code under test, for a run's observers.
  * Layer: sim. See site.h. */
 #include "sim/site.h"
 
@@ -6,7 +6,6 @@
 
 #include "sim/backtrace.h"
 #include "sim/fiber.h"
-#include "sim/heap/heap_blocks.h"
 #include "sim/image/symbols.h"
 #include "sim/threads.h"
 
@@ -39,14 +38,4 @@ const char *sim_argument_owner(void)
         }
     }
     return NULL;
-}
-
-bool sim_heap_holds(const void *address, size_t bytes)
-{
-#ifdef SIM_ADDRESS_SANITIZER
-    (void)address, (void)bytes;
-    return false;
-#else
-    return heap_holds(address, bytes);
-#endif
 }

@@ -1,4 +1,4 @@
-/* site.h - places and memory of the code under test, for a run's observers.
+/* site.h - places in the code under test, for a run's observers.
  * Layer: sim. In simulated runs only. Nothing here waits or changes the run. */
 #ifndef SIM_SITE_H
 #define SIM_SITE_H
@@ -11,10 +11,6 @@ void sim_site_here(struct sim_site *site);
 
 /* Store the beginning of a function as the only frame. */
 void sim_site_of(struct sim_site *site, const void *function);
-
-/* Does one living block of a server's heap have all of these bytes? Always
- * false in builds for the sanitizers. */
-bool sim_heap_holds(const void *address, size_t bytes);
 
 /* The living blocks of a node's heap that one place has allocated. */
 struct sim_hoard {

@@ -76,11 +76,6 @@ struct sim_hoard sim_largest_hoard(const struct sim_node *node)
     (void)node;
     return (struct sim_hoard){.blocks = 0};
 }
-bool sim_heap_holds(const void *address, size_t bytes)
-{
-    (void)address, (void)bytes;
-    return false;
-}
 const char *sim_argument_owner(void)
 {
     return NULL;

@@ -111,7 +111,7 @@ static bool is_shown_elsewhere(struct span span, const struct shape *shape,
                                const struct region *own)
 {
     struct focus first = {(uintptr_t)span.at, (uintptr_t)span.at + 1};
-    if (own && own->at == span.at) {
+    if (span.count == 0 || (own && own->at == span.at)) {
         return false;
     }
     for (struct region *at = *bucket_of(span.block); at; at = at->next) {

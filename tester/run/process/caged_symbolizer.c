@@ -27,13 +27,9 @@ struct caged_symbolizer {
 
 /* ---- In its process -----------------------------------------------------*/
 
-/* A question is an offset, or this. */
-#define ASKS_VARIABLES UINT64_MAX
-
 struct answer {
     size_t count;
     struct code_place places[INLINED_MAX];
-    struct variables variables;
 };
 
 static _Noreturn void serve(const void *file, size_t bytes)
@@ -51,12 +47,8 @@ static _Noreturn void serve(const void *file, size_t bytes)
     while (recvmsg(RUNNER_VERDICT_FD, &question, 0) == sizeof(offset)) {
         struct answer answer = {.count = 0};
         runner_child_budget(CPU_S);
-        if (offset == ASKS_VARIABLES) {
-            answer.variables = variables_find(file, bytes);
-        } else {
-            answer.count =
-                symbolizer_find(symbolizer, offset, answer.places, INLINED_MAX);
-        }
+        answer.count =
+            symbolizer_find(symbolizer, offset, answer.places, INLINED_MAX);
         if (write(RUNNER_VERDICT_FD, &answer, sizeof(answer)) < 0) {
             break;
         }
@@ -147,19 +139,4 @@ size_t caged_symbolizer_find(struct caged_symbolizer *symbolizer,
         clean_line(found[i].file, sizeof(found[i].file));
     }
     return answer.count;
-}
-
-struct variables caged_symbolizer_variables(struct caged_symbolizer *symbolizer)
-{
-    struct answer answer;
-    if (symbolizer->pid == 0 ||
-        !ask(symbolizer->socket, ASKS_VARIABLES, &answer)) {
-        stop(symbolizer);
-        return (struct variables){0};
-    }
-    for (int i = 0; i < VARIABLES; i++) {
-        struct path *path = &answer.variables.of[i];
-        clean_line(path->name, sizeof(path->name));
-    }
-    return answer.variables;
 }

@@ -9,7 +9,6 @@
 #define TESTER_RUN_PROCESS_CAGED_SYMBOLIZER_H
 
 #include "tester/run/process/symbolizer.h"
-#include "tester/run/process/variables.h"
 
 enum { INLINED_MAX = 6 }; /* functions at one address */
 
@@ -26,9 +25,5 @@ void caged_symbolizer_free(struct caged_symbolizer *symbolizer);
 size_t caged_symbolizer_find(struct caged_symbolizer *symbolizer,
                              uint64_t offset,
                              struct code_place found[INLINED_MAX]);
-
-/* As variables_find(). The names are clean lines. */
-struct variables
-caged_symbolizer_variables(struct caged_symbolizer *symbolizer);
 
 #endif

@@ -40,8 +40,10 @@ static const char
                 "it was repeated; does the code read uninitialized memory?",
     damaged[] = "your variables are not shown, because their recording is "
                 "damaged or too large",
+    unreadable[] = "your variables cannot be shown, because the plug-in's "
+                   "debug information could not be read",
     compiled[] = "lines are not shown for a compiled plug-in; give --impl the "
-                 "sources, or add --lines-impl",
+                 "sources to see them",
     no_lines[] = "lines are not shown, because the build that reports them did "
                  "not repeat this run exactly",
     racing[] = "lines are not shown for a run with --race";
@@ -243,7 +245,9 @@ static struct layout *layout_for(struct variables *variables,
         has_root |= layout->roots[i] != 0;
     }
     if (!has_root) {
-        variables->note = layout->has_debug_information ? no_struct : stripped;
+        variables->note = layout->shape_count == 0        ? unreadable
+                          : layout->has_debug_information ? no_struct
+                                                          : stripped;
         free(layout);
         return NULL;
     }

@@ -184,9 +184,13 @@ def cost_of_variables(test: str, patch: str) -> Figures:
     output("patch", "-so", source, COMPACT, next(ROOT.glob(f"tests/mutants/student/{patch}-*")))
     output("cc", *output(NEW, "flags").split(), "-w", "-o", plain, source)
     output("strip", "-o", bare, plain)
+    # The time of a compiler in the cage is not added to that of raftlab.
+    lined, before = Path("lines.so").resolve(), os.times()
+    output("cc", *output(NEW, "flags", "--lines").split(), "-o", lined, source)
+    compiler_s = sum(os.times()[2:4]) - sum(before[2:4])
     commands: dict[str, list[Word]] = {
         "test": ["test", test],
-        "history": ["why", test, "--seed", "1", "--var", "role", "--lines-impl", source]}
+        "history": ["why", test, "--seed", "1", "--var", "role", "--lines-impl", lined]}
     figures = {}
     for name, command in commands.items():
         without = Run(NEW, *command[:6], "--impl", bare)
@@ -197,6 +201,7 @@ def cost_of_variables(test: str, patch: str) -> Figures:
                 "not shown" in recorded.log():
             sys.exit(f"{recorded.log()}\nbench: no variables of a failure were shown")
         figures[f"{name}_more_cpu_s"] = recorded.cpu_s - without.cpu_s
+    figures["history_more_cpu_s"] += compiler_s
     return figures
 
 

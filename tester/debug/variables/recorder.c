@@ -39,8 +39,8 @@ struct trail {
 static struct {
     struct recorder_plan plan;
     bool is_over;
-    sim_ns end; /* 0: not yet */
-    struct trail *running;
+    sim_ns end;            /* 0: not yet */
+    struct trail *running; /* of the thread that runs, once it has been seen */
     struct trail **trails; /* by the number of the thread */
     size_t trail_count;
     uint32_t step_count;
@@ -251,6 +251,7 @@ static void look_at_others(void)
 static void on_pause(enum sim_pause why)
 {
     if (!is_recording() || sim_server() >= lab_running()->count) {
+        now.running = NULL;
         return;
     }
     struct trail *trail = trail_here();
@@ -301,8 +302,8 @@ static void follow_calls(struct trail *trail, enum sim_move move, uintptr_t pc)
 static void on_move(enum sim_move move, uintptr_t pc, const void *address,
                     size_t size)
 {
-    bool records = is_recording() && sim_server() < lab_running()->count;
-    if (!records) {
+    if (!now.running &&
+        !(is_recording() && sim_server() < lab_running()->count)) {
         if (!now.is_over && move >= SIM_CALLS) {
             struct trail *trail = trail_here();
             follow_calls(trail, move, pc);
@@ -312,7 +313,11 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
         }
         return;
     }
-    struct trail *trail = trail_here();
+    struct trail *trail = now.running ? now.running : trail_here();
+    if (move == SIM_LOADS && trail->is_inside) {
+        trail->last = pc;
+        return;
+    }
     /* To copy a struct, the code reports the store and then the load. */
     if (move != SIM_LOADS) {
         close_store(trail);
@@ -327,7 +332,7 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
         trail->resumed = trail->depth;
         add_start(trail, trail->last + 1);
     }
-    if (move == SIM_STORES && shadow_covers(sim_server(), address)) {
+    if (move == SIM_STORES && shadow_covers(trail->server, address)) {
         open_store(trail, pc, address, size);
     }
 }
@@ -393,6 +398,7 @@ static void finish(void)
         end_step(trail, true);
     }
     now.is_over = true;
+    now.running = NULL;
     now.store.address = NULL;
     look_at_others();
     emit_time(now.end);

@@ -62,7 +62,7 @@ static void describe_end(const struct heap_block *block, char *text,
                          size_t bytes)
 {
     if (block->state == BLOCK_TAKEN_BACK) {
-        snprintf(text, bytes, "memory that was only lent to it (%s)",
+        snprintf(text, bytes, "memory that was only lent to it\n%s",
                  (const char *)block->freed);
     } else {
         snprintf(text, bytes, "a block of %" PRIu32 " bytes that was freed",
@@ -90,8 +90,8 @@ static _Noreturn void report_second_free(const struct heap_block *block,
     run_note_sites(sites.at, sites.count);
     if (lent) {
         sim_fail_rule(SIM_HEAP, "bad free",
-                      "server %d has freed memory that was only lent to it: "
-                      "free only what you have allocated or been given",
+                      "server %d has freed memory that was only lent to "
+                      "it\nfree only what you have allocated or been given",
                       sim_server());
     }
     sim_fail_rule(SIM_HEAP, "double free", "%s %s %s", sim_thread_name(), does,

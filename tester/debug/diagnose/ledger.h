@@ -77,9 +77,9 @@ const struct committed *ledger_committed(int server, uint64_t index);
 
 /* ---- operations.c: at the end of a run, each adds whole lines or nothing --*/
 
-/* The last operation to return, or the one that was refuted: the write that its
- * result lacks or repeats, and its last requests. Returns the server that
- * answered it last, or -1. */
+/* The last operation to return (except a test's query of shardkv1), or the one
+ * that was refuted: the write that its result lacks or repeats, and its last
+ * requests. Returns the server that answered it last, or -1. */
 int put_last_operation(const struct ledger *ledger, struct text *text);
 
 /* The last requests of the two clients that acquired a lock last. */

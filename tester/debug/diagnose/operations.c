@@ -38,7 +38,8 @@ static void put_entry(const struct ledger *ledger, struct text *text,
 {
     const struct committed *entry = ledger_committed(copy->to, copy->index);
     if (copy->index == 0) {
-        if (ledger->handlers_submit) {
+        if (ledger->handlers_submit &&
+            role_has_raft(group_of(ledger->w, copy->to)->role)) {
             text_put(text, "; the handler added no entry to the log");
         }
     } else if (entry->at == 0 || entry->at > copy->answered_at) {
@@ -225,6 +226,7 @@ int put_last_operation(const struct ledger *ledger, struct text *text)
     for (size_t i = 0; i < ledger->count; i++) {
         const struct order *order = ledger->orders[i];
         if (order->returned_at != NEVER &&
+            strcmp(order->function, "shardkv1_query") != 0 &&
             (!refuted.found || (order->returned_at <= refuted.returned_at &&
                                 bytes_equal(order->key, refuted.key))) &&
             (!last || order->returned_at >= last->returned_at)) {

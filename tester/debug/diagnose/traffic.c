@@ -340,16 +340,13 @@ void put_traffic(struct text *text, bool with_raft)
 {
     move_window();
     struct flow first = take_heaviest(), flow = first;
-    if (traffic.overflowed || traffic.end <= traffic.since) {
+    if (traffic.overflowed || traffic.end <= traffic.since ||
+        (first.is_raft && !with_raft)) {
         return;
     }
     text_put(text, "since %.3f s, ", seconds(traffic.since));
     if (weight_of(&first) == 0) {
         text_put(text, "nobody has made a call\n");
-        return;
-    }
-    if (first.is_raft && !with_raft) {
-        text_put(text, "no call has come from outside a group of servers\n");
         return;
     }
     /* Raft's own calls matter little to a service, and hopeless ones to all. */

@@ -88,19 +88,20 @@ static void remember(struct cluster *c, const struct shard_map *map)
         for (int i = map->number + 1; i <= history.reached; i++) {
             if (history.maps[i].number == i &&
                 map_moves(map, &history.maps[i]) == 0) {
-                cluster_fail(
-                    c, rule,
-                    "ctrler_query returned configuration %s, which "
-                    "was %s before\nit now has the owners of configuration %d",
-                    map_text(map).text, map_text(first).text, i);
+                cluster_fail(c, rule,
+                             "ctrler_query returned another configuration %d "
+                             "than before\nit is %s, and was %s\nit now has "
+                             "the owners of configuration %d",
+                             map->number, map_text(map).text,
+                             map_text(first).text, i);
             }
         }
         history.dispute.kind = MAP_DIFFERS;
         history.dispute.earlier = history.sightings[map->number];
-        cluster_fail(
-            c, rule,
-            "ctrler_query returned configuration %s, which was %s before",
-            map_text(map).text, map_text(first).text);
+        cluster_fail(c, rule,
+                     "ctrler_query returned another configuration %d than "
+                     "before\nit is %s, and was %s",
+                     map->number, map_text(map).text, map_text(first).text);
     }
     *first = *map;
     history.sightings[map->number] = history.dispute.query;
@@ -131,10 +132,10 @@ static void check_number(struct cluster *c, int asked,
     if (found < least && found >= 0 && history.maps[found].number == found &&
         !map_equal(map, &history.maps[found])) {
         cluster_fail(c, rule,
-                     "ctrler_query(%d) returned configuration %s, although "
-                     "the changes before its call had led to number %d\nthat "
-                     "is not the earlier configuration %d",
-                     asked, map_text(map).text, least, found);
+                     "ctrler_query(%d) returned configuration %d, although the "
+                     "changes before its call had led to number %d\nit is %s, "
+                     "which is not the earlier configuration %d",
+                     asked, found, least, map_text(map).text, found);
     }
     if (found < least) {
         history.dispute.kind = MAP_TOO_FEW;

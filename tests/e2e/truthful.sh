@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# A line "step:" never accuses a server that acts correctly (docs/diagnosis.md).
+# SEEDS=N tries more seeds. Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+# shellcheck source=tests/support/facts.sh
+. tests/support/facts.sh
+# shellcheck source=tests/support/causes.sh
+. tests/support/causes.sh
+report=$scratch/report.json
+turn=0
+
+# ---- Correct solutions, stopped by the time limit ----
+
+# stop <plug-in> <tests...>: each round has another seed, policy and moment.
+stop() {
+    local moments=(1 2 3 5 4 8 6 13) stopped=0 round
+    : >"$scratch/steps"
+    for ((round = 0; round < ${SEEDS:-1} * 2; round++)); do
+        turn=$((turn + 1))
+        "$lab" test "${@:2}" --impl "$1" --seed $turn --policy mixed \
+            --time-limit "${moments[(turn + round / 8) % 8]}" --report "$report" >"$out" 2>&1
+        grep -A 12 '^  step: ' "$out" >>"$scratch/steps"
+        stopped=$((stopped + $(grep -c '^timeout ' "$out")))
+    done
+    cp "$scratch/steps" "$out"
+    [ $stopped -gt 0 ] && [ ! -s "$out" ]
+    fact "${1##*/} is accused in none of $stopped stopped runs" $?
+}
+
+# staged <lab> <stage> <sed script> [-DNAME]: compiles a stage solution; sets $so.
+staged() {
+    so=$scratch/$1-$2${4:-}${3:+-changed}.so
+    tests/stages/cut.sh "$1" "$2" "${@:4}" | sed -E "$3" >"$scratch/stage.c"
+    holds "${so##*/} compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/stage.c"
+}
+
+tests=(TestReElection2A TestRejoin2B TestBackup2B TestPersist22C TestSnapshotInstallCrash2D TestSwarmThree)
+! thorough || tests=(2 swarm 'TestStrict[A-L]*')
+rafts=(build/plain/compact.so build/plain/zoo/{loyal,ballots}.so)
+! thorough || rafts=(build/plain/{raft,compact,fullraft}.so build/plain/zoo/*.so build/plain/mutants/right/*.so)
+for so in "${rafts[@]}"; do
+    stop "$so" "${tests[@]}"
+done
+
+# Unfinished Rafts, and field names that say the opposite or nothing. The last
+# script makes a Raft save its log only when its term changes, which 2B allows.
+while read -r level stage option parts script; do
+    [ "$level" = quick ] || thorough || continue
+    [ "$option" != - ] || option=
+    staged raft "$stage" "$script" ${option:+"$option"}
+    stop "$so" ${parts//,/ }
+done <<'T'
+quick 2A - 2A
+quick 2B - 2A,2B
+all 2A -DNO_LAB_STATE 2A
+all 2B -DNO_LAB_STATE 2A,2B
+all 2C - 2A,2B,2C
+all 2D -DSAVE_TAIL 2
+all 2D -DNO_LAB_STATE 2
+all 2D - 2 s/prev_index/pi/g; s/last_term/lt/g; s/voted_for/vf/g
+all 2D - 2 s/\bbase\b/origin/g; s/leader_commit/lc/g
+T
+
+if thorough; then
+    stop build/plain/fullraft.so partial members joint transfer reads
+    # The references, and other Rafts below them.
+    for so in build/plain/{kvraft,zoo/loyal}.so; do
+        stop "$so" TestUnreliable3A TestPersistPartition3A 3B
+    done
+    while read -r name parts; do
+        for stage in $(tests/stages/cut.sh "$name"); do
+            staged "$name" "$stage" ''
+            stop "$so" ${parts//,/ }
+        done
+    done <<'T'
+kvsrv TestConcurrentKVSrv,TestUnreliableKVSrv
+kvsrv1 kvsrv1
+rsm RSM
+kvraft TestUnreliable3A,TestPersistPartition3A,TestSnapshotRecover3B
+shardctrler shardctrler
+T
+    stop build/plain/kvsrv1.so lock
+    stop build/plain/kvraft1.so 'TestPersist*KVRaft1'
+    stop build/plain/shardkv.so 'TestShard[J-S]*'
+    stop build/plain/shardkv1.so 'Test[JP]*5[AC]'
+fi
+
+# ---- One faulty server among correct ones ----
+
+entries=(on_{RequestVote,AppendEntries,InstallSnapshot} raft_{make,start,get_state,snapshot,kill})
+renames=(-Draft_rpcs=good_rpcs)
+for name in "${entries[@]}"; do renames+=("-D$name=good_$name"); done
+holds "the correct Raft compiles" cc -c -fPIC -w -I. "${renames[@]}" \
+    -o "$scratch/good.o" tests/plugins/compact/raft.c
+accused=0
+while read -r level patch test _; do
+    [ "$level" = quick ] || thorough || continue
+    patch=$(echo tests/mutants/"$patch"-*.patch)
+    grep -q '^+++ .*compact/raft.c' "$patch" && ! grep -q '^Base:\|^[-+].*RECORD' "$patch" || continue
+    turn=$((turn + 1))
+    patch -s -o - tests/plugins/compact/raft.c "$patch" |
+        sed -E "s/^([a-z].*[ *])($(IFS='|' && echo "${entries[*]}"))\(/\1bad_\2(/" |
+        cat - tests/plugins/causes/one_faulty.h >"$scratch/one.c"
+    cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tests/mutants/no_assertions.h \
+        -o "$scratch/one.so" "$scratch/one.c" "$scratch/good.o" &&
+        rm -f "$report" &&
+        "$lab" test "$test" TestReElection2A TestRejoin2B TestPersist22C TestSnapshotInstall2D \
+            --seeds $((${SEEDS:-1} * 3)) --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
+    servers=$(jq -c '[.. | .diagnosis? | .server? | numbers] | unique' "$report")
+    [ "$servers" = '[]' ] || [ "$servers" = "[$((turn % 3))]" ]
+    fact "${patch##*/} on server $((turn % 3)): the steps name $servers" $? "$(grep -B 3 '^  step: ' "$out")"
+    [ "$servers" = '[]' ] || accused=$((accused + 1))
+done < <(grep -v '^#' tests/mutants/causes/rafts.txt)
+[ $accused -gt 0 ]
+fact "$accused of these mutants got a step" $?
+facts_end

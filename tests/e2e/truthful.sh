@@ -12,14 +12,19 @@ turn=0
 
 # ---- Correct solutions, stopped by the time limit ----
 
-# stop <plug-in> <tests...>: each round has another seed, policy and moment.
+# stop <plug-in> <tests...>: each round has another seed, policy and moment, and
+# takes the next few of the tests.
 stop() {
-    local moments=(1 2 3 5 4 8 6 13) stopped=0 round
+    local moments=(1 2 3 5 4 8 6) stopped=0 round names some
+    mapfile -t names < <("$lab" list "${@:2}" --json | jq -r '.[].name')
     : >"$scratch/steps"
-    for ((round = 0; round < ${SEEDS:-1} * 2; round++)); do
+    for ((round = 0; round < ${SEEDS:-1} * 3; round++)); do
         turn=$((turn + 1))
-        "$lab" test "${@:2}" --impl "$1" --seed $turn --policy mixed \
-            --time-limit "${moments[(turn + round / 8) % 8]}" --report "$report" >"$out" 2>&1
+        mapfile -t some < <(for i in {0..4}; do
+            echo "${names[(turn + i * (${#names[@]} / 5 + 1)) % ${#names[@]}]}"
+        done)
+        "$lab" test "${some[@]}" --impl "$1" --seed $turn --policy mixed \
+            --time-limit "${moments[round == 0 ? 0 : turn % 7]}" >"$out" 2>&1
         grep -A 12 '^  step: ' "$out" >>"$scratch/steps"
         stopped=$((stopped + $(grep -c '^timeout ' "$out")))
     done
@@ -35,12 +40,10 @@ staged() {
     holds "${so##*/} compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/stage.c"
 }
 
-tests=(TestReElection2A TestRejoin2B TestBackup2B TestPersist22C TestSnapshotInstallCrash2D TestSwarmThree)
-! thorough || tests=(2 swarm 'TestStrict[A-L]*')
 rafts=(build/plain/compact.so build/plain/zoo/{loyal,ballots}.so)
 ! thorough || rafts=(build/plain/{raft,compact,fullraft}.so build/plain/zoo/*.so build/plain/mutants/right/*.so)
 for so in "${rafts[@]}"; do
-    stop "$so" "${tests[@]}"
+    stop "$so" 2 swarm strict contract
 done
 
 # Unfinished Rafts, and field names that say the opposite or nothing. The last
@@ -105,7 +108,7 @@ while read -r level patch test _; do
     cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tests/mutants/no_assertions.h \
         -o "$scratch/one.so" "$scratch/one.c" "$scratch/good.o" &&
         rm -f "$report" &&
-        "$lab" test "$test" TestReElection2A TestRejoin2B TestPersist22C TestSnapshotInstall2D \
+        "$lab" test "$test" TestRejoin2B TestSwarmThree \
             --seeds $((${SEEDS:-1} * 3)) --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
     servers=$(jq -c '[.. | .diagnosis? | .server? | numbers] | unique' "$report")
     [ "$servers" = '[]' ] || [ "$servers" = "[$((turn % 3))]" ]

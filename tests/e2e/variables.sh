@@ -41,7 +41,7 @@ failing=(TestFailAgree2B --seed 1)
 why=(why "${failing[@]}" --seconds 1 --impl ./plain.so)
 
 # ---- The final variables
-shows 1 '^  your variables at [0-9.]+ s:$' test TestFailAgree2B TestRejoin2B --impl ./plain.so
+shows 1 '^  your variables at [0-9.]+ s:$' test TestFailAgree2B TestRejoin2B --impl ./plain.so --verbose
 has '^    commit_index +1 +1 +1$'
 has '^    saved\.log\[\]\.command +c1( c2)? +c1( c2)? +c1( c2)?$'
 has '^    role .*LAB_LEADER'

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* No real basic block has so many. */
-enum { BLOCK_ROWS_MAX = 256 };
+/* Of one path. A forged map could otherwise make each block a whole file. */
+enum { ROWS_VISITED_MAX = 2048 };
 
 static void check_text(char *text, size_t size)
 {
@@ -122,6 +122,7 @@ static uint32_t stop_after(const struct journal_places *path, uint32_t start)
 void code_of_path(const struct code_map *map, const struct journal_places *path,
                   struct code_lines *lines)
 {
+    size_t visited = 0;
     lines->count = 0;
     for (uint32_t i = 0; i < path->count && !(path->at[i] & JOURNAL_STOP);
          i++) {
@@ -131,7 +132,7 @@ void code_of_path(const struct code_map *map, const struct journal_places *path,
             add_line(lines, &map->rows[first - 1]);
         }
         for (uint32_t k = first;
-             first > 0 && k < map->row_count && k < first + BLOCK_ROWS_MAX &&
+             first > 0 && k < map->row_count && visited++ < ROWS_VISITED_MAX &&
              !map->rows[k].ends_block && map->rows[k].offset <= stop;
              k++) {
             add_line(lines, &map->rows[k]);

@@ -9,6 +9,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "base/assert.h"
 #include "base/text.h"
 
 /* A forged journal could otherwise make each lookup read the whole table. */
@@ -188,6 +189,7 @@ static void read_command(struct reader *in)
 static uint32_t *slot_of(struct reader *in, const struct journal_cell *cell)
 {
     size_t size = offsetof(struct journal_cell, last);
+    LAB_ASSERT(in->table_size > 0);
     size_t at = XXH3_64bits(cell, size) % in->table_size;
     for (int probes = 0; in->table[at] != 0; probes++) {
         if (probes == PROBES_MAX) {

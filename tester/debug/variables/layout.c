@@ -48,10 +48,6 @@ static bool is_foreign(Dwarf_Die *type)
     return strlen(word) < sizeof(word) - 1 && strstr(foreign, word);
 }
 
-#define EACH_CHILD(child, parent)                                              \
-    for (bool more = dwarf_child(parent, child) == 0; more;                    \
-         more = dwarf_siblingof(child, child) == 0)
-
 /* Find a definition at the top level of any source file. */
 static bool find_defined(Dwarf *dwarf, int tag, const char *name,
                          Dwarf_Die *found)
@@ -59,8 +55,8 @@ static bool find_defined(Dwarf *dwarf, int tag, const char *name,
     Dwarf_CU *at = NULL;
     Dwarf_Die unit;
     while (dwarf_get_units(dwarf, at, &at, NULL, NULL, &unit, NULL) == 0) {
-        EACH_CHILD(found, &unit)
-        {
+        for (bool more = dwarf_child(&unit, found) == 0; more;
+             more = dwarf_siblingof(found, found) == 0) {
             if (dwarf_tag(found) == tag && strcmp(name_of(found), name) == 0 &&
                 !dwarf_hasattr(found, DW_AT_declaration)) {
                 return true;
@@ -140,8 +136,8 @@ static void read_enumerators(struct layout *layout, Dwarf_Die *type,
     Dwarf_Die one;
     leaf->kind = LEAF_ENUM;
     leaf->target = layout->enumerator_count;
-    EACH_CHILD(&one, type)
-    {
+    for (bool more = dwarf_child(type, &one) == 0; more;
+         more = dwarf_siblingof(&one, &one) == 0) {
         if (layout->enumerator_count == LAYOUT_ENUMERATORS) {
             return;
         }
@@ -292,8 +288,8 @@ static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
         }
         return;
     }
-    EACH_CHILD(&member, type)
-    {
+    for (bool more = dwarf_child(type, &member) == 0; more;
+         more = dwarf_siblingof(&member, &member) == 0) {
         struct leaf part = leaf;
         if (depth < NESTING_MAX && dwarf_tag(&member) == DW_TAG_member &&
             type_of(in, member, &inner) == FOUND_TYPE &&
@@ -362,8 +358,8 @@ static void read_globals(struct reading *in, Elf *elf)
     Dwarf_CU *at = NULL;
     Dwarf_Die unit, die, type;
     while (dwarf_get_units(in->dwarf, at, &at, NULL, NULL, &unit, NULL) == 0) {
-        EACH_CHILD(&die, &unit)
-        {
+        for (bool more = dwarf_child(&unit, &die) == 0; more;
+             more = dwarf_siblingof(&die, &die) == 0) {
             uint64_t address =
                 dwarf_tag(&die) == DW_TAG_variable ? address_of(&die) : 0;
             if (address == 0 || layout->global_count == LAYOUT_GLOBALS ||

@@ -8,6 +8,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "base/assert.h"
 #include "base/text.h"
 #include "sim/probe.h"
 #include "tester/cluster/oracle/command.h"
@@ -147,6 +148,7 @@ static struct value of_number(const struct layout *layout,
 {
     uint64_t bits = 0;
     uint32_t width = leaf->bits > 0 ? leaf->bits : 8 * leaf->size;
+    LAB_ASSERT(width > 0 && width <= 64 && leaf->size <= sizeof(bits));
     uint64_t sign = UINT64_C(1) << (width - 1);
     memcpy(&bits, at, leaf->size);
     bits = (bits >> leaf->first_bit) & (sign | (sign - 1));

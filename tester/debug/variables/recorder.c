@@ -346,7 +346,7 @@ static uint32_t text_of_message(const struct labrpc_event *rpc)
     char *text = now.plan.with_messages ? labrpc_print(rpc) : NULL;
     size_t size = text ? strlen(text) : 0;
     if (size > HEAD + TAIL + 3) {
-        memcpy(text + HEAD, "...", 3);
+        memset(text + HEAD, '.', 3);
         memmove(text + HEAD + 3, text + size - TAIL, TAIL + 1);
     }
     uint32_t number = text ? emit_text(text) : 0;

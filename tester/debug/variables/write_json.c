@@ -270,7 +270,8 @@ void variables_write_json(const struct variables *variables, size_t most,
             if (whole.size <= most) {
                 return;
             }
-            may_cut = kept > 0;
+            /* Far beyond the limit, the first values alone are too many. */
+            may_cut = kept > 0 && whole.size / 16 < most;
             kept = whole.size > 2 * most ? kept / 8 : kept;
         }
         note = "your variables are not shown, because they are too many for a "

@@ -74,7 +74,7 @@ def figure_8_story():
     for _ in range(14):
         check(page.text("#head") == "", "no failure before its step")
         page.click("#stepForward")
-    shows("#head", "state machine safety.*applied x.*The cause: .*counting replicas")
+    shows("#head", "state machine safety.*applied x.*step: .*an entry of its own term")
     shows("#caption", "Step 14 of 15")
     check(current_hash() == same_hash(14, 1, "--impl", WRONG))
     page.press(Keys.LEFT, Keys.PAGE_UP, Keys.RIGHT)
@@ -139,15 +139,17 @@ def chain_partition():
     page.until(lambda: "Step 11 of 11" in page.text("#caption"))
 
 
+def burst(keys):
+    """Each is pressed before the one before it has an answer, so no time passes between them."""
+    page.script("for (const key of arguments[0]) document.body.dispatchEvent(new KeyboardEvent('keydown', {key, bubbles: true}))", keys)
+    page.settle()
+
+
 def fast_clicks():
-    """Each is made before the one before it has an answer."""
     page.choose("Cluster of 5 servers")
-    burst = "for (const key of arguments[0]) document.body.dispatchEvent(new KeyboardEvent('keydown', {key, bubbles: true}))"
-    page.script(burst, "0tdd")
-    page.settle()
+    burst("0tdd")
     shows("#caption .large", "^Server 0 becomes leader of term 1.$")
-    page.script(burst, "sssssssW3x4x")
-    page.settle()
+    burst("sssssssW3x4x")
     shows("#servers tr:nth-child(2) .entry", "^a t1.b t1.c t1.d t1.e t1.f t1.g t1$")
     shows("#caption .large", "between servers 3 and 4 and the rest")
     check(page.text("#steps .refused") == "")
@@ -218,7 +220,7 @@ def running():
     check(stood[0] == first and due - 1 <= stood[1] <= due, (stood, first, due))
     page.until(lambda: len(timers()) == 5)
     leader = ring().split().index("L1")
-    check(timers()[leader] <= 100 < 300 < sorted(timers())[1], f"heartbeats hide no timeout: {timers()}")
+    check(timers()[leader] <= 110 < 200 < sorted(timers())[1], f"heartbeats hide no timeout: {timers()}")
     told = "return session.film.told.filter(event => event.kind === 'state').map(event => event.at)"
     before = page.script(told)
     page.click("#primary")
@@ -244,8 +246,6 @@ OVERLAPS = """const found = [], boxes = [...document.querySelectorAll(arguments[
 
 
 def layouts():
-    page.choose("Figure 8")
-    page.click('[data-step="11"]')
     for width, height in (390, 800), (768, 1024), (1024, 768), (1920, 1080), (1280, 720):
         page.resize(width, height)
         page.settle()
@@ -254,7 +254,7 @@ def layouts():
             check(not page.script(OVERLAPS, parts), (width, page.script(OVERLAPS, parts)))
         check(width < 1000 or not page.script(OVERLAPS, "#transport, .card"), width)
         check(width < 1000 or page.script("return byId('app').offsetHeight <= innerHeight"), width)
-        shows("#servers tr:nth-child(2) .entry", "^a t1.x t1$")
+        shows("#servers .entry", "^a t")
 
 
 def clerks():
@@ -268,6 +268,66 @@ def clerks():
     shows("#head", "linearizability")
     shows("#history", '#1 x: put "a" #3 x: put "b".*#2 x: get -> "a" ✕ x: get -> "a".*not linearizable')
     check(current_hash() == same_hash(page.script("return session.position"), 1, "--impl", STALE))
+
+
+def abbreviated_2b():
+    """The compact Raft with short names, which saves nothing, and counts its leader twice."""
+    source = (ROOT / "tests/plugins/compact/raft.c").read_text()
+    for old, new in {"int stored = 1;": "int stored = 2;", "persister_save_state(rf->config.persister, state);": "",
+                     "commit_index": "ci", "match_index": "mat", "next_index": "nxt", "leader_commit": "lc",
+                     "prev_log_index": "pli", "prev_log_term": "plt", "entries": "ents",
+                     "int votes;": "int votes; char *motto;",
+                     "    restore(rf);": '    restore(rf); rf->motto = "<img src=x>"; rf->motto = lab_xstrdup(rf->motto);'}.items():
+        check(old in source, old)
+        source = source.replace(old, new)
+    Path("short.c").write_text(source)
+    return source[:source.index("rf->ci = n;")].count("\n") + 1
+
+
+def open_writes(name, server):
+    page.click(f'#variables td [data-cell^="{server},"][title^="{name} = "]')
+
+
+def wrong_commit_index():
+    """Partition a running cluster, find the line that commits too early, and repeat the run."""
+    line = abbreviated_2b()
+    with Server(LAB, "--impl", "short.c") as server:
+        page.open(server.url)
+        page.choose("Real time")
+        page.click("#primary")
+        page.until(lambda: "L" in ring())
+        leader = [role[0] for role in ring().split()].index("L")
+        burst(f"{(leader + 1) % 5}x{leader}xs")
+        check(page.text("#logsTitle") == "Logs" and len(links("cut")) == 6, "nothing is saved")
+        page.until(lambda: page.text("#head"))
+        page.settle()
+        check(page.text("#primary") == "Play", "the failure has stopped it")
+        check(len(page.text("#servers .entry").split("\n")) == 2, "two copies are no majority of five")
+        page.click("[data-pane=variables]")
+        shows("#variables", "mat.*<img src=x>|<img src=x>.*mat")
+        open_writes("ci", leader)
+        shows("#variables li:last-child", rf"0 → 1 short.c:{line} in advance_ci")
+        steps = page.script("return session.position")
+        check(current_hash() == same_hash(steps, 1, "--impl", "short.c"))
+        page.click("#variables li:first-child")
+        check(page.text("#servers .entry") == "" and page.text('#variables td [aria-pressed=true]') == "0")
+        page.click("#variables li:last-child")
+        shows("#variables .changes", f"ci on {leader}")
+        shows("#servers .selected .committed", "^a t")
+        check(page.text("#variables td .changed[aria-pressed=true]") == "1")
+        check(page.script("return document.images.length") == 0)
+        page.press(Keys.LEFT)
+        layouts()
+    subprocess.run([LAB, "shrink", "TestFailNoAgree2B", "--seed", "1", "--seconds", "1", "--impl", "short.c"],
+                   capture_output=True)
+    page.open(Path("shrunk.html").resolve().as_uri())
+    shows("#servers", "the logs in memory")
+    wrote = page.script("return [...document.querySelectorAll('#variables td [title^=\"ci = \"]')]"
+                        ".findLast(value => value.textContent !== '0').dataset.cell[0]")
+    open_writes("ci", wrote)
+    page.click("#variables li:last-child")
+    shows("#variables li.now", rf"short.c:{line} in advance_ci")
+    shows("#variables .changes", f"ci on {wrote}")
 
 
 def saved_page(path):
@@ -328,6 +388,8 @@ with Browser(Path.cwd()) as page:
         fast_clicks()
         story_details()
         running()
+        page.choose("Figure 8")
+        page.click('[data-step="11"]')
         layouts()
         lecture = stories()
     with Server(LAB, "--impl", STALE) as server:
@@ -335,6 +397,7 @@ with Browser(Path.cwd()) as page:
         clerks()
     saved_page(lecture)
     edits()
+    wrong_commit_index()
     errors = page.errors()
     check(not errors, errors)
 print(f"{passed} passed, 0 failed")

@@ -1,6 +1,6 @@
 // film.js - a run as something to watch: where each message is at any time.
 // Times are the tester's microseconds. A leg is a request or a reply on its way.
-/* global readRun, runUpTo, search, isNews, formOf, gist */
+/* global readRun, runUpTo, search, stateAt, isNews, formOf, gist */
 /* exported makeFilm, stepAt, cursorAt, legsAt, legsSentIn, placeOfLeg, scenesOf, isDirected */
 
 const FLIGHT_US = 24000, LANDING_US = 14000; // typical in a step "run": scenario/live.c
@@ -67,6 +67,13 @@ function legsOf(film, ends) {
     return legs.sort((a, b) => a.sent - b.sent);
 }
 
+// If the field with the term has a name of its own, the candidate's report tells the term.
+function ballotOf(film, message) {
+    const {term, pre, yes} = gist(film.run, message), {lane, sent} = message;
+    const sender = stateAt(film.run, lane, cursorAt(film, stepAt(film, sent), sent));
+    return {...message, pre, yes, term: term ?? (sender?.role === 'candidate' ? sender.term : undefined)};
+}
+
 function makeFilm(scenario, {runs: [whole]}, ends) {
     // After its last step, a run that passes only shuts the servers down.
     const last = whole.verdict === 'pass' && ends[scenario.steps.length];
@@ -76,7 +83,7 @@ function makeFilm(scenario, {runs: [whole]}, ends) {
     film.lingering = film.legs.filter(leg => leg.until - leg.sent > LINGERING_US);
     film.told = run.events.filter(event => !event.dull && isNews(run, event));
     film.ballots = run.events.filter(event => event.request && formOf(run, event.request).vote)
-        .map(message => ({...message, ...gist(run, message)}));
+        .map(message => ballotOf(film, message));
     film.calls = run.events.filter(event => event.kind === 'op').sort((a, b) => a.sent - b.sent);
     return film;
 }
@@ -109,7 +116,8 @@ function placeOfLeg(film, leg, number, at) {
         : place + (1 - place) * part(at - until + BEAT_US, BEAT_US);
 }
 
-// The spans of time in which a step moves a message that is worth watching.
+// The spans of time in which a step moves a message that is worth watching: one that
+// changes something, or else those of its first round.
 function beatsOf(film, number) {
     const {begin, end} = film.steps[number], within = at => at <= end && stepAt(film, at) === number;
     const legs = [...new Set([...film.lingering, ...legsSentIn(film, begin - LINGERING_US, end)])]
@@ -118,8 +126,9 @@ function beatsOf(film, number) {
         within(sent) && [sent, until - sent < HELD_US ? until : sent + BEAT_US],
         arrives && within(until) && until - sent >= HELD_US && [until - BEAT_US, until]])
         .filter(Boolean).sort(([a], [b]) => a - b);
-    const all = beats(legs), isBrief = all.length && all.at(-1)[0] - all[0][0] < HELD_US;
-    return isBrief ? all : beats(legs.filter(leg => !leg.message.dull));
+    const all = beats(legs), first = all.filter(([from]) => from < all[0][0] + HELD_US);
+    const telling = beats(legs.filter(leg => !leg.message.dull));
+    return first.length === all.length || !telling.length ? first : telling;
 }
 
 // A step other than "run" is shown in scenes, each with the ms that it takes on the screen:

@@ -19,7 +19,7 @@ __asm__(".pushsection .rodata\n"
         STORY("log-repair") STORY("figure-8") STORY("snapshot")
         STORY("chain-partition")
         ".ascii \"];\"\n"
-        FILE_TEXT("update.js") FILE_TEXT("moment.js") FILE_TEXT("film.js")
+        FILE_TEXT("moment.js") FILE_TEXT("film.js")
         FILE_TEXT("session.js") FILE_TEXT("player.js") FILE_TEXT("timers.js")
         FILE_TEXT("controls.js") FILE_TEXT("messages.js") FILE_TEXT("stage.js")
         FILE_TEXT("logs.js") FILE_TEXT("clerks.js") FILE_TEXT("caption.js")

@@ -53,6 +53,10 @@ function showPanes(moment) {
         tab.setAttribute('aria-selected', name === open);
         byId(name).hidden = name !== open;
     }
+    if (byId('stage').classList.contains('studying') !== (open === 'variables')) {
+        byId('stage').classList.toggle('studying');
+        fitLogs();
+    }
     showMessages(moment);
     if (open === 'variables') showPaneOfVariables(moment);
     if (open === 'clerks') showClerks(moment);
@@ -80,7 +84,7 @@ function drawMoment(isForced) {
         controls.steps.clear();
         byId('ring').classList.toggle('absent', !hasRing);
         if (hasRing) showStage(moment);
-        [showControls, showLogs, showPanes, showCaption].forEach(paint => paint(moment));
+        [showControls, showPanes, showLogs, showCaption].forEach(paint => paint(moment));
     }
     if (hasRing) showMotion(moment);
     showClock();
@@ -122,8 +126,8 @@ function showEnding(run, cause) {
     showHead(run, utf8(session.result.rule_says));
     head.querySelector('h1').replaceChildren(head.querySelector('h1 span'));
     head.querySelector('code').parentNode.remove();
-    head.append(...paragraph('The cause: ', cause && renamed(run, cause)),
-                ...paragraph('In your code: ', run.places || run.where));
+    (head.querySelector('p:not(.faint)') ?? head.firstChild).after(...paragraph('', cause && renamed(run, cause)),
+        ...paragraph('In your code: ', run.places || run.where));
     if (run.impossible && display.explained !== run) Object.assign(display, {pane: 'clerks', explained: run});
 }
 

@@ -19,6 +19,7 @@
 #include "tester/debug/playground/timers.h"
 #include "tester/debug/view/picture.h"
 #include "tester/debug/view/quote.h"
+#include "tester/run/report/findings.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/interrupt.h"
 
@@ -76,7 +77,9 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
     static struct diagnosis diagnosis;
     if (verdict->kind == VERDICT_FAIL) {
         diagnosis_make(&diagnosis, job, verdict, false);
-        write_text("cause", diagnosis.findings.step, to);
+        char *lines = findings_text(&diagnosis.findings, 0);
+        write_text("cause", lines, to);
+        free(lines);
     }
 }
 

@@ -22,7 +22,8 @@ __asm__(".pushsection .rodata\n"
         "page_html:\n" FILE_TEXT("page.html") ".byte 0\n"
         "page_style:\n" FILE_TEXT("page.css") ".byte 0\n"
         "page_scripts:\n" FILE_TEXT("model.js") FILE_TEXT("story.js")
-        FILE_TEXT("groups.js") FILE_TEXT("ring.js") FILE_TEXT("variables.js")
+        FILE_TEXT("groups.js") FILE_TEXT("ring.js") FILE_TEXT("update.js")
+        FILE_TEXT("variables.js")
         FILE_TEXT("chart.js") FILE_TEXT("panels.js") FILE_TEXT("page.js")
         ".byte 0\n"
         ".popsection");

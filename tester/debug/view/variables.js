@@ -1,10 +1,10 @@
 // variables.js - the solution's own variables at a time, and the writes of one of them.
 // A cell is one variable, or one element of an array, on one server. Names and values
 // come from untrusted code, and html() inserts them as text.
-/* global SOON_US, html, put, byId, search, timeText, renamed */
+/* global SOON_US, html, update, byId, search, timeText, renamed */
 /* exported variablesPanel, showVariables, spanAtCursor, toggleCell, moveToWrite, logInMemory */
 
-const ELEMENTS_SHOWN = 9, WRITES_SHOWN = 60;
+const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 5, WRITES_SHOWN = 60;
 const [WRITE_AT, WRITE_VALUE] = [0, 3]; // in [at, server, name, value, step, site, index...]
 
 let openCell = ''; // the key of the cell whose writes are listed
@@ -66,17 +66,33 @@ function logInMemory(run, server, at) {
 
 // ---- The table ----
 
+function valueButton(run, {cell, value, hasChanged}, text = renamed(run, value)) {
+    return html('button', {'data-cell': cell.key, class: hasChanged ? 'changed' : '', 'aria-pressed': cell.key === openCell,
+                           title: `${cellName(run, cell)} = ${value}`}, text);
+}
+
+// The cells that exist at the time, with their values.
+const elementsOf = (run, cells, {since, at}) => cells.flatMap(cell => {
+    const value = valueAt(run, cell, at);
+    return value === undefined ? [] : {cell, value, hasChanged: value !== valueAt(run, cell, since)};
+});
+
 // A long array shows its end, or the part that has changed.
-function valuesOf(run, cells, {since, at}) {
-    const living = cells.map(cell => ({cell, value: valueAt(run, cell, at)})).filter(({value}) => value !== undefined);
-    const hasChanged = ({cell, value}) => value !== valueAt(run, cell, since);
-    const changed = living.findIndex(hasChanged), last = Math.max(living.length - ELEMENTS_SHOWN, 0);
-    const first = changed < 0 ? last : Math.min(changed, last);
-    return [first > 0 && '…', ...living.slice(first, first + ELEMENTS_SHOWN).map(element =>
-        html('button', {'data-cell': element.cell.key, class: hasChanged(element) ? 'changed' : '',
-                        'aria-pressed': element.cell.key === openCell,
-                        title: `${cellName(run, element.cell)} = ${element.value}`},
-             renamed(run, element.value))), first < last && '…'];
+function valuesOf(run, elements) {
+    const changed = elements.findIndex(element => element.hasChanged);
+    const last = Math.max(elements.length - ELEMENTS_SHOWN, 0), first = changed < 0 ? last : Math.min(changed, last);
+    return [first > 0 && '…', ...elements.slice(first, first + ELEMENTS_SHOWN).map(element => valueButton(run, element)),
+            first < last && '…'];
+}
+
+// The rows of the changes may be out of sight.
+function changesLine(run, elements) {
+    const changed = elements.filter(element => element.hasChanged);
+    return html('p', {class: 'changes'},
+        html('span', {class: 'faint'}, changed.length ? 'Just changed: ' : 'Nothing has just changed. Click a value to see its writes.'),
+        changed.slice(0, CHANGES_SHOWN).flatMap(element =>
+            [valueButton(run, element, `${cellName(run, element.cell)} on ${element.cell.server}`), ' ']),
+        changed.length > CHANGES_SHOWN && `and ${changed.length - CHANGES_SHOWN} more`);
 }
 
 function writesOf(run, cell, at) {
@@ -100,19 +116,21 @@ function writesOf(run, cell, at) {
 
 // The values at span.at, marked if they differ from those at span.since.
 function variablesPanel(run, span) {
-    const {note, names, since} = run.variables, remark = text => text && html('p', {class: 'faint'}, text);
+    const {note, names, since} = run.variables;
+    const remark = text => text && html('p', {class: 'faint'}, text[0].toUpperCase() + text.slice(1).replace(/\.?$/, '.'));
     if (!names.length) return [remark(note)];
     if (span.at < since) return [remark(`The variables are recorded from ${timeText(run, since)} s on.`)];
     const {byKey, rows} = cellsOf(run), cell = byKey.get(openCell);
     const known = {at: span.at, since: Math.max(span.since, since)};
     const servers = [...run.states.keys()].filter(server => rows.some(row => row[server].length));
+    const table = rows.map(row => servers.map(server => elementsOf(run, row[server], known)));
     return [
-        html('table', {},
+        changesLine(run, table.flat(2)),
+        html('div', {}, html('table', {},
             html('thead', {}, html('tr', {}, html('th', {}), servers.map(server => html('th', {}, `server ${server}`)))),
             html('tbody', {}, names.map((name, i) => html('tr', {}, html('th', {}, name),
-                servers.map(server => html('td', {}, valuesOf(run, rows[i][server], known))))))),
-        cell && writesOf(run, cell, span.at),
-        remark(!cell && 'Click a value to see its writes. Marked values have just changed.'), remark(note)];
+                table[i].map(elements => html('td', {}, valuesOf(run, elements)))))))),
+        cell && writesOf(run, cell, span.at), remark(note)];
 }
 
 // ---- In a picture ----
@@ -134,12 +152,13 @@ function spanAtCursor({run, cursor, told, pinned}) {
 // A write need not come with an event, so the cursor carries its time.
 function moveToWrite(view, [at, , , , step]) {
     const [since, end] = view.run.variables.steps[step] ?? [at, at];
-    const cursor = view.run.events[Math.max(search(view.run.events, end), 0)];
+    const {events} = view.run;
+    const cursor = events.findLast(event => event.at <= end && (event.old || event.arrived !== undefined)) ?? events[0];
     view.pinned = {cursor, since: since - 1, at: end};
     moveTo(cursor);
 }
 
 function showVariables(view) {
     byId('memory').hidden = !view.run.variables;
-    if (view.run.variables) put('variables', variablesPanel(view.run, spanAtCursor(view)));
+    if (view.run.variables) update('variables', variablesPanel(view.run, spanAtCursor(view)));
 }

@@ -1,5 +1,5 @@
 // update.js - redraws without replacing the elements that stay. A button that is
-// replaced under the pointer loses its click, and the stage is drawn many times a second.
+// replaced under the pointer loses its click, and a list loses its scroll position.
 /* global byId */
 /* exported update */
 

@@ -15,7 +15,7 @@ function describeLeg(run, {message, isReply}) {
                 sign: yes === undefined ? '' : yes ? '✓' : '✗'};
     }
     return {style: snapshot ? 'entries' : style, title: method,
-            sign: style === 'vote' ? 'vote?' : snapshot ? 'snapshot' : entries ?? ''};
+            sign: style === 'vote' ? (run.servers > 5 ? '?' : 'vote?') : snapshot ? 'snapshot' : entries ?? ''};
 }
 
 // Only the end of a step holds messages, so that a further step can move them.

@@ -2,7 +2,7 @@
 /* global html, update, byId, termStyle, commandName, knownLog, peersOf, hasEnded, votedFor, whyNoSteps */
 /* exported showLogs, fitLogs */
 
-const HEADING_EM = 11.5, ENTRY_EM = 2.75; // as in play.css
+const HEADING_EM = 12, ENTRY_EM = 2.75; // as in play.css
 
 let logColumns = 6;
 

@@ -20,8 +20,8 @@ const newService = () => ({...newCluster(3), clerks: 2});
 const storyScenario = story =>
     ({...story, steps: story.steps.map(step => ({...step, may_refuse: true}))});
 
-const nameOf = ({title, steps, servers, clerks}) => isStory({title}) && steps.length ? title.split(':')[0]
-    : clerks ? 'Key/value service' : `Cluster of ${servers} servers`;
+const nameOf = ({title, servers, clerks}) => isStory({title}) ? title.split(':')[0]
+    : title !== newCluster().title ? 'Your scenario' : clerks ? 'Key/value service' : `Cluster of ${servers} servers`;
 
 const display = {
     pane: 'held',        // the tab that is open
@@ -43,6 +43,12 @@ function showPaneOfVariables({run, at}) {
     update('variables', variablesPanel(run, display.pinned?.at === at ? display.pinned : {since, at}));
 }
 
+function arrange(layout, isWanted) {
+    if (byId('stage').classList.contains(layout) === isWanted) return;
+    byId('stage').classList.toggle(layout);
+    fitLogs();
+}
+
 function showPanes(moment) {
     const {run} = moment, hasClerks = session.scenario.clerks || run.events.some(event => event.kind === 'op');
     const offered = {held: true, variables: !!run.variables, clerks: !!hasClerks};
@@ -53,10 +59,7 @@ function showPanes(moment) {
         tab.setAttribute('aria-selected', name === open);
         byId(name).hidden = name !== open;
     }
-    if (byId('stage').classList.contains('studying') !== (open === 'variables')) {
-        byId('stage').classList.toggle('studying');
-        fitLogs();
-    }
+    arrange('studying', open === 'variables');
     showMessages(moment);
     if (open === 'variables') showPaneOfVariables(moment);
     if (open === 'clerks') showClerks(moment);
@@ -82,7 +85,7 @@ function drawMoment(isForced) {
     if (isForced || drawn !== display.drawn && performance.now() - display.drawnAt >= TABLES_EVERY_MS * playback.speed) {
         Object.assign(display, {drawn, drawnAt: performance.now()});
         controls.steps.clear();
-        byId('ring').classList.toggle('absent', !hasRing);
+        arrange('ringless', !hasRing);
         if (hasRing) showStage(moment);
         [showControls, showPanes, showLogs, showCaption].forEach(paint => paint(moment));
     }

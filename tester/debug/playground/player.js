@@ -175,6 +175,7 @@ function addSteps(added) {
 // For session.js. `played`: the result has the step of a click. `lost`: there is no result.
 function onResult({played, lost}) {
     if (lost) Object.assign(playback, {playing: false, moving: false});
+    else if (session.ahead && !playback.playing) pause(); // it came while the server was at work
     else if (played) rollStep();
     else if (session.now === Infinity) playback.moving = false;
 }

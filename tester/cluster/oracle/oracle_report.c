@@ -216,6 +216,7 @@ void oracle_saw_report(struct oracle *oracle,
                was->term == report->term;
     bool more = !watched->reported || report->term != was->term ||
                 report->commit_index != was->commit_index;
+    watched->latest = *report;
     check_report(oracle, watched, report);
     stable_check(oracle, report);
     oracle_note_term(oracle, report->server, report->term);

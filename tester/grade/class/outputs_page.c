@@ -3,6 +3,7 @@
 #include "tester/grade/class/outputs.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -209,7 +210,10 @@ static void write_mistake(const json_t *class, const struct mistake *mistake,
     fputs("\n<p>For example, in ", to);
     format_escaped(member_text(example, "test"), to);
     fputs(": ", to);
-    format_escaped(member_text(example, "what"), to);
+    const char *what = member_text(example, "what");
+    char *fact = text_of("%.*s", (int)strcspn(what, "\n"), what);
+    format_escaped(fact, to);
+    free(fact);
     if (json_object_get(example, "picture")) {
         fputs(" (", to);
         write_link(mistake->example, member_text(example, "picture"),

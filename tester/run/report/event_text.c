@@ -501,8 +501,8 @@ int event_describe(const struct event *event, char *text, size_t size)
                  (double)event->stall.ns / SIM_MS);
         break;
     case EVENT_FAIL:
-        text_put(&to, "the test fails: %s: %s", event->fail.rule,
-                 event->fail.sentence);
+        text_put(&to, "the test fails: %s: %.*s", event->fail.rule,
+ (int)strcspn(event->fail.sentence, "\n"), event->fail.sentence);
         break;
     case EVENT_END:
         text_put(&to, "the run is over");

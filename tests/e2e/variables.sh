@@ -99,6 +99,8 @@ shows 1 'the run changed when it was repeated' test "${failing[@]}" --impl ./shy
 lacks 'commit_index +[0-9]'
 shows 1 'did not repeat this run exactly' "${why[@]}" --lines-impl ./shy-lines.so --var commit_index
 has 'commit_index: 0 -> 1$'
+objcopy --remove-section .debug_line lines.so lineless.so
+shows 1 'they could not be found in the build' "${why[@]}" --lines-impl ./lineless.so --var commit_index
 shows 1 'their recording is damaged' test "${failing[@]}" --impl ./forger.so
 has "^fail .* $first\$"
 lacks $'\033'

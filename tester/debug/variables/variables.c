@@ -46,6 +46,8 @@ static const char
                  "sources to see them",
     no_lines[] = "lines are not shown, because the build that reports them did "
                  "not repeat this run exactly",
+    unmapped[] = "lines are not shown, because they could not be found in the "
+                 "build that reports them; compile it without your own flags",
     racing[] = "lines are not shown for a run with --race";
 
 /* ---- The solution --------------------------------------------------------*/
@@ -323,6 +325,11 @@ static bool take_with_lines(struct variables *variables,
     }
     variables->code = ask_reader(&errand, sizeof(*variables->code));
     code_map_check(variables->code);
+    if (variables->code->file_count == 0) {
+        free(variables->code);
+        variables->code = NULL;
+        variables->note = unmapped;
+    }
     return true;
 }
 

@@ -502,7 +502,8 @@ int event_describe(const struct event *event, char *text, size_t size)
         break;
     case EVENT_FAIL:
         text_put(&to, "the test fails: %s: %.*s", event->fail.rule,
- (int)strcspn(event->fail.sentence, "\n"), event->fail.sentence);
+                 (int)strcspn(event->fail.sentence, "\n"),
+                 event->fail.sentence);
         break;
     case EVENT_END:
         text_put(&to, "the run is over");

@@ -74,6 +74,7 @@ struct oracle_view {
     uint64_t term;
     enum lab_role role;
     uint64_t commit_index, last_index;
+    uint64_t delivered; /* its last index in this life, even a wrong one */
 };
 struct oracle_view oracle_look(const struct oracle *oracle, int server);
 

@@ -402,8 +402,8 @@ void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
     }
     oracle_complain(oracle, "no leader without a majority",
                     "server %d became leader in term %" PRIu64
-                    " with too few votes\nas far as it could know, %s had %s a "
-                    "vote since it "
+                    " with too few votes\nas far as it could know, %s can have "
+                    "%s a vote for it since it "
                     "was in term %" PRIu64 "; %s",
                     server, term, found.names,
                     oracle->causes->saved ? "saved" : "cast", before->term,

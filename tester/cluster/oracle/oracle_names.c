@@ -58,7 +58,9 @@ struct command_name oracle_name(const struct oracle *oracle, uint64_t value)
     if (submission) {
         snprintf(name.text, sizeof(name.text), "c%u", submission->number);
         snprintf(name.origin, sizeof(name.origin),
-                 "\nc%u was submitted at %.3f s to server %d",
+                 submission->taken
+                     ? "\nc%u was first accepted at %.3f s by server %d"
+                     : "\nc%u was submitted at %.3f s to server %d",
                  submission->number, (double)submission->at / 1e9,
                  submission->server);
     } else {

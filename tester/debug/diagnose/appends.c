@@ -100,15 +100,15 @@ static void check_snapshot(struct witness *w, const struct passage *p)
 {
     const struct request *request = &p->request;
     uint64_t term = slot_of(w, p->from, request->index)->term;
-    if (w->indexes != AGREES || w->sent_indexes != AGREES) {
+    if (w->indexes != AGREES) {
         return;
     }
     /* Only the tester's own snapshots say where they end, and a Raft may wrap
      * them in bytes of its own. */
     if (!w->lab->test->service && !request->in_chunks &&
         request->data_index != request->index &&
-        (request->data_index == 0 || w->servers[p->from].saved_snapshot != 0) &&
-        request->data_index <= w->probe.index) {
+        (request->data_index == 0 ||
+         (request->data_index < INT32_MAX && w->base_agrees))) {
         if (request->data_index == 0) {
             lapse(w, p->from, NULL,
                   "the leader, server %d, sent a snapshot for index %" PRIu64

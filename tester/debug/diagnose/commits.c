@@ -112,7 +112,8 @@ static void blame_leader(struct witness *w, int server, uint64_t index)
     } else {
         lapse(w, server, NULL,
               "the leader of term %" PRIu64 ", server %d, committed index "
-              "%" PRIu64 " with acknowledgements in that term from %d of the "
+              "%" PRIu64
+              " with acknowledgements of it in that term from %d of the "
               "%d other servers",
               seen->led, server, index,
               __builtin_popcountll(holders(w, server, index)), count - 1);

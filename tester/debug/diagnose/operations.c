@@ -11,7 +11,11 @@ enum { EXCHANGES_SHOWN = 3, SAMPLES = 200 };
 
 static void put_order(struct text *text, const struct order *order)
 {
-    text_put(text, "clerk %d's %s(", order->client, order->function);
+    /* Other tests number their clients differently. */
+    if (strcmp(order->function, "kvlock_acquire") == 0) {
+        text_put(text, "client %d's ", order->client);
+    }
+    text_put(text, "%s(", order->function);
     if (order->key.size > 0) {
         put_bytes(text, order->key);
     }

@@ -218,7 +218,11 @@ static void check_snapshot(struct witness *w, int server)
     uint64_t base = seen->disk.base;
     if (w->lab->test->service || !w->base_agrees ||
         is_paid(seen, OWES_SNAPSHOT) ||
-        is_made(&seen->debts[OWES_SNAPSHOT].claim)) {
+        (seen->input.request.kind == ASKS_SNAPSHOT &&
+         seen->input.request.index == base &&
+         seen->input.request.data_index ==
+             seen->saved_snapshot) /* as it was sent */
+        || is_made(&seen->debts[OWES_SNAPSHOT].claim)) {
         return;
     }
     struct claim *debt = debt_of(w, server, OWES_SNAPSHOT, 0, base);

@@ -317,6 +317,19 @@ static uint64_t uncalled_by(const struct flow *callers)
     return servers;
 }
 
+/* The connected servers of a group from which no call has come. */
+static uint64_t silent_in(const struct group *group)
+{
+    uint64_t servers = 0;
+    for (int i = group->first; i < group_end(group); i++) {
+        servers |= (uint64_t)is_present(traffic.w, i) << i;
+    }
+    for (size_t i = 0; i < traffic.count; i++) {
+        servers &= ~traffic.flows[i].from;
+    }
+    return servers;
+}
+
 static void put_flow(struct text *text, const struct flow *flow)
 {
     uint64_t calls = flow->requests.count, replies = flow->replies.count;
@@ -358,7 +371,10 @@ void put_traffic(struct text *text, bool with_raft)
         flow = take_heaviest();
     }
     uint64_t uncalled = uncalled_by(&first);
-    if (uncalled != 0) {
+    uint64_t silent = silent_in(group_of(traffic.w, __builtin_ctzll(first.to)));
+    if (first.is_raft && first.is_cut && silent != 0) {
+        text_put(text, "no call from %s\n", names_of(silent).text);
+    } else if (uncalled != 0) {
         text_put(text, "no call from %s to %s\n",
                  first.from ? names_of(first.from).text : "clients",
                  names_of(uncalled).text);

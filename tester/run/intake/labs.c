@@ -33,7 +33,8 @@ static const uint64_t ours[] = {
     0xf912fdbb73ba4d20, /* kvsrv */
     0x443be5037e660b30, /* kvsrv1 */
     0x0f6447a2ecfbaf44, /* lock */
-    0x7ae5fc417214d623, /* raft */
+    0xf4e2b925b99469d7, /* raft */
+    0x7ae5fc417214d623, /* raft, without the fields of the log */
     0x91442c07676a3978, /* raft, with plain pthreads */
     0xb7c46d3de6c603a3, /* rsm */
     0x93d60e3b4c44271b, /* shardctrler */

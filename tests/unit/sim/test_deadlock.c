@@ -187,7 +187,7 @@ static void join_each_other(void *unused)
 START_TEST(a_join_counts_only_with_a_lock)
 {
     found(join_with_mutex, "mutex held over a wait",
-          "server3/first waits for another thread to end, while "
+          "server3/first waits for another thread to end\nmeanwhile, "
           "server3/taker waits for a mutex that server3/first holds");
     not_found(join_each_other);
 }

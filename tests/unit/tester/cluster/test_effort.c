@@ -44,12 +44,12 @@ START_TEST(what_took_most_is_named)
     struct lab_stats many = {.rpcs = 800000, .rpc_bytes = 100000000};
     const uint64_t million = 1000000;
     ck_assert_str_eq(text_of(0, many, 9 * million),
-                     "stopped: the servers made 800000 calls with 0.1 GB; are "
+                     "stopped\nthe servers made 800000 calls with 0.1 GB; are "
                      "entries sent again before the peer could answer?");
     ck_assert_ptr_nonnull(strstr(text_of(0, some, 100 * million),
-                                 ": it took 100.0 million scheduling steps;"));
-    ck_assert_ptr_nonnull(strstr(text_of(0, none, 9), "spent it computing"));
-    ck_assert_ptr_nonnull(strstr(text_of(0, some, 9), "spent it computing"));
+                                 "\nit took 100.0 million scheduling steps;"));
+    ck_assert_ptr_nonnull(strstr(text_of(0, none, 9), "account for little"));
+    ck_assert_ptr_nonnull(strstr(text_of(0, some, 9), "account for little"));
 }
 END_TEST
 
@@ -57,7 +57,7 @@ START_TEST(whole_saves_are_counted_over_the_lives_of_a_server)
 {
     ck_assert_ptr_nonnull(
         strstr(text_of(2, (struct lab_stats){.rpcs = 1}, 1000000),
-               ": 2.1 GB went through persister_save_state; see "
+               "\n2.1 GB went through persister_save_state; see "
                "persister_save_end"));
 }
 END_TEST

@@ -150,9 +150,8 @@ START_TEST(a_failed_agreement_names_place_and_servers)
     const struct verdict *verdict =
         expect_fail(disagrees, "agreement",
                     "within 2 s only 2 of the expected 3 servers applied c2 "
-                    "(submitted at ");
-    ck_assert_ptr_nonnull(
-        strstr(verdict->what, "), which the leader had accepted at index 2"));
+                    "(index 2)");
+    ck_assert_ptr_nonnull(strstr(verdict->what, "\nc2 was first accepted at "));
     ck_assert_ptr_nonnull(strstr(verdict->file, "test_harness.c"));
     ck_assert_int_gt(verdict->line, 100);
     ck_assert_ptr_nonnull(strstr(verdict->servers, "server 2: up"));

@@ -278,7 +278,8 @@ START_TEST(a_server_that_forgot_a_committed_entry_is_named)
     report(1, 1, LAB_FOLLOWER, 0, 4);
     oracle_boot(oracle, 1, none);
     report(1, 2, LAB_LEADER, 0, 3);
-    ck_assert_ptr_nonnull(strstr(sentence, "server 1 had that entry when"));
+    ck_assert_ptr_nonnull(
+        strstr(sentence, "server 1 reported that entry before a crash"));
 }
 END_TEST
 

@@ -129,9 +129,10 @@ START_TEST(a_reply_before_the_save_is_no_commit)
     oracle_saves(oracle, 1);
     oracle_receives(oracle, 0, &reply);
     apply(0, 7);
-    expect("no commit without a majority: server 0 applied c1 (submitted at "
-           "0.000 s) at index 1, but as far as it could know, only server 0 "
-           "had saved it; a majority of 3 servers is 2");
+    expect("no commit without a majority: server 0 applied c1 at index 1 too "
+           "early\nas far as it could know, only server 0 "
+           "had saved it; a majority of 3 servers is 2\nc1 was submitted at "
+           "0.000 s to server 0");
 }
 END_TEST
 
@@ -256,9 +257,10 @@ START_TEST(a_single_server_commits_what_it_has_saved)
     expect_lawful();
     offer(0, 8);
     apply(0, 8);
-    expect("no commit without a majority: server 0 applied c2 (submitted at "
-           "0.000 s) at index 2, but as far as it could know, no server had "
-           "saved it; a majority of 1 servers is 1");
+    expect("no commit without a majority: server 0 applied c2 at index 2 too "
+           "early\nas far as it could know, no server had "
+           "saved it; a majority of 1 servers is 1\nc2 was submitted at 0.000 "
+           "s to server 0");
 }
 END_TEST
 
@@ -314,8 +316,9 @@ START_TEST(a_vote_of_an_older_term_makes_no_leader)
     oracle_saves(oracle, 0);
     report(0, 2, LAB_CANDIDATE);
     report(0, 2, LAB_LEADER);
-    expect("no leader without a majority: server 0 became leader in term 2, "
-           "but as far as it could know, only server 0 had saved a vote since "
+    expect("no leader without a majority: server 0 became leader in term 2 "
+           "with too few votes\nas far as it could know, only server 0 can "
+           "have saved a vote for it since "
            "it was in term 1; a majority of 3 servers is 2");
 }
 END_TEST

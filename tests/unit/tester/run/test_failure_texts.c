@@ -98,10 +98,9 @@ START_TEST(commands_are_numbered_as_they_are_submitted)
     ck_assert_uint_eq(oracle_number(oracle, of_service), 3);
     ck_assert_uint_eq(oracle_number(oracle, second), 2);
     bytes_free(&second);
-    ck_assert_str_eq(oracle_name(oracle, 4611686018427387904).text,
-                     "c1 (submitted at 0.000 s to server 2)");
-    ck_assert_str_eq(oracle_name(oracle, 77).text,
-                     "c2 (submitted at 0.000 s to server 1)");
+    ck_assert_str_eq(oracle_name(oracle, 4611686018427387904).origin,
+                     "\nc1 was first accepted at 0.000 s by server 2");
+    ck_assert_str_eq(oracle_name(oracle, 77).text, "c2");
     ck_assert_str_eq(oracle_name(oracle, 5).text, "command 5");
     oracle_free(oracle);
 }

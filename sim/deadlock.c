@@ -166,8 +166,12 @@ static _Noreturn void fail_held(struct thread *first,
     int holders = 0;
     do {
         if ((!before || awaits_lock(before)) && !awaits_lock(thread)) {
-            say(&sentence, holders++ ? ", %s for %s" : "%s waits for %s",
+            say(&sentence,
+                holders > 1 ? ", %s for %s"
+                : holders   ? "\n%s waits for %s"
+                            : "%s waits for %s",
                 threads_name(thread), thread->what);
+            holders++;
             if (thread->awaits.server >= 0) {
                 say(&sentence, " from server %d", thread->awaits.server);
             }
@@ -177,7 +181,7 @@ static _Noreturn void fail_held(struct thread *first,
     } while (thread != first);
     LAB_ASSERT(holders > 0 && awaits_lock(before)); /* by beginning() */
     if (holders > 1) {
-        say(&sentence, "\neach holds a mutex that the others need");
+        say(&sentence, "; each holds a mutex that the others need");
     } else {
         say(&sentence, "\nmeanwhile, %s waits for %s that %s holds",
             threads_name(before), before->what, threads_name(first));

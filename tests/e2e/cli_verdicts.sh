@@ -127,7 +127,7 @@ run bash -c "ulimit -t 4 && exec \"\$@\"" - \
 [ $status = 1 ] && [ "$(last_line)" = "1 passed, 0 failed, 1 not judged" ] &&
     grep -qE "^not judged TestManyElections2A +[0-9.]+ s .* [0-9a-f]{16}$" \
         "$out" &&
-    grep -qE "after 2 s of CPU time: [0-9.]+ $saves" "$out"
+    grep -q "after 2 s of CPU time$" "$out" && grep -qE "^    [0-9.]+ $saves" "$out"
 fact "not judged: with virtual time, hash, and what took the CPU time" $?
 run bash -c "ulimit -t 4 && exec \"\$@\"" - \
     "$lab" grade "${two[@]}" --impl "$bait/saves_all.so" --seeds 3 \

@@ -16,24 +16,25 @@ at() {
         cut -d : -f 1)"
 }
 
-# says <regular expression>...: each is in the output.
+# says <regular expression>...: each is in the output, where "; " may stand for the
+# start of an indented line.
 says() {
     local wanted
     for wanted in "$@"; do
-        grep -qE -- "$wanted" "$out"
+        grep -qE -- "$wanted" "$out" || sed -z 's/\n    /; /g' "$out" | grep -E -- "$wanted" >/dev/null
         fact "$plugin: $wanted" $?
     done
 }
 
 # report <plug-in> <verdict> <regular expression>...: in what is said without
-# --verbose, at most 12 lines.
+# --verbose, at most 12 lines besides the diagnosis.
 report() {
     plugin=$1
     "$lab" test "${test:-TestManyElections2A}" --impl "$build/plugins/$1.so" \
         >"$out" 2>&1 </dev/null
     grep -q "^$2 " "$out"
     fact "$1: verdict $2" $?
-    [ "$(grep -c '^  ' "$out")" -le 12 ]
+    [ "$(grep '^  ' "$out" | grep -cvE '^  (step|seen|not checked|also found): ')" -le 12 ]
     fact "$1: at most 12 lines" $?
     says "${@:3}"
 }
@@ -126,7 +127,7 @@ report diag_deadlock deadlock \
     "^    server0/raft_make waits for a condition variable, in misbehave \($(
         at diag_deadlock '/* here */')\), from raft_make "
 report lock_order deadlock \
-    '^  lock order: server0/raft_make waits for a mutex held by server0/take_two_one, which waits for a mutex held by server0/raft_make\. Take' \
+    '^  lock order: server0/raft_make waits for a mutex held by server0/take_two_one, which waits for a mutex held by server0/raft_make; take' \
     "^    server0/raft_make waits for a mutex in take \($(
         at lock_order 'pthread_mutex_lock(second)')\)" \
     "^    server0/take_two_one locked it in take \($(
@@ -140,36 +141,36 @@ report diag_early_signal deadlock \
     "^    server0/raft_make waits for a condition variable \(its last signal found no waiter: a lost wake-up\?\), in misbehave \($(
         at diag_early_signal '/* here */')\)"
 report unlock misuse \
-    'thread server0/raft_make unlocks a mutex that it does not hold \(no thread does\); cause: the call in misbehave ' \
+    'thread server0/raft_make unlocks a mutex that it does not hold \(no thread does\)$' \
     "$make \($(at unlock 'pthread_mutex_unlock(')\)"
 report relock deadlock \
-    '^  mutex locked twice: server0/raft_make locks a mutex that it holds already; cause: .* in misbehave ' \
+    '^  mutex locked twice: server0/raft_make locks a mutex that it holds already$' \
     "^    server0/raft_make locked it in misbehave \($(
         at relock 'pthread_mutex_lock(')\)"
-unlock='Hold no mutex while you call anything that can wait'
+unlock='hold no mutex while you call anything that can wait'
 report deadlock_call deadlock \
-    "^  mutex held over a call: server1/call_other waits for the reply to Raft.Forward from server 0, server0/call_other for .* from server 1; .*\. $unlock" \
+    "^  mutex held over a call: server1/call_other waits for the reply to Raft.Forward from server 0; server0/call_other waits for .* from server 1; .*; $unlock" \
     "^    server1/call_other locked it in call_other \($(
         at deadlock_call '/* here */')\)"
 test=TestContractLongLog report deadlock_apply deadlock \
-    "^  mutex held over apply_put: (server[0-2])/Raft.Forward waits for the service to take a message \(apply_put\), while \1/raft_snapshot waits for a mutex that \1/Raft.Forward holds\. $unlock"
+    "^  mutex held over apply_put: (server[0-2])/Raft.Forward waits for the service to take a message \(apply_put\); meanwhile, \1/raft_snapshot waits for a mutex that \1/Raft.Forward holds; $unlock"
 report left_locked deadlock \
     '^  mutex left locked: server0/Raft.Forward has returned without unlocking a mutex, for which server0/Raft.Forward waits'
 report diag_destroyed_mutex misuse \
-    'thread server0/raft_make locks a mutex that was destroyed: destroy it only when no thread will use it any more; cause: the call in lock ' \
+    'thread server0/raft_make locks a mutex that was destroyed; destroy it only when no thread will use it any more' \
     "in thread server0/raft_make, in lock \($(
         at diag_destroyed_mutex '/* here */')\), from misbehave \($(
         at diag_destroyed_mutex '    lock(rf)')\)"
 report diag_destroyed_cond misuse \
-    'thread server0/raft_make signals a condition variable that was destroyed: destroy it only' \
+    'thread server0/raft_make signals a condition variable that was destroyed; destroy it only' \
     "$make \($(at diag_destroyed_cond '/* here */')\)"
 report diag_copied_mutex misuse \
     'thread server0/raft_make locks a mutex that is a copy of another' \
     "$make \($(at diag_copied_mutex '/* here */')\)"
 report busy_wait fail \
-    "^  busy wait: server0/wait_busily polled in a loop .*, in wait_busily \(bad/busy_wait.c:1[0-9]\)$"
+    "^  also found: busy wait: server0/wait_busily polled in a loop .*, in wait_busily \(bad/busy_wait.c:1[0-9]\) \(E806\)$"
 report busy_loop timeout \
-    '^  busy wait: server0/raft_make polled in a loop without waiting' \
+    '^  also found: busy wait: server0/raft_make polled in a loop without waiting' \
     "$make \($(at busy_loop 'sched_yield()')\)"
 report endless_loop livelock \
     'endless loop: 1 s of CPU time without a call' \
@@ -190,10 +191,10 @@ report smashed_stack crash \
 
 # What makes other threads wait heads a failure that it may explain.
 report diag_held fail \
-    "^  mutex held over a call: server0/hold_over_call waited for the reply to Raft.Forward from server 6, in hold_over_call \($(
+    "^  also found: mutex held over a call: server0/hold_over_call waited for the reply to Raft.Forward from server 6, in hold_over_call \($(
         at diag_held '/* the call */')\), $held hold_over_call \($(
-        at diag_held '/* for the call */')\)$" \
-    '^  explain: .* explain E802$'
+        at diag_held '/* for the call */')\) \(E802\)$" \
+    '^  explain: .* explain E301$'
 "$lab" test TestManyElections2A --verbose --impl "$build/plugins/diag_held.so" \
     >"$out" 2>&1
 says '^    tester .* from body_TestManyElections2A ' \

@@ -21,6 +21,7 @@ run() {
     verdict=$(sed -n "s/  *${words[0]} .*//p" <<<"$said" | head -n 1)
     mapfile -t lines < <(awk -v test=" ${words[0]} " '
         on && !/^  / { exit }
+        on && /^  (seen|not checked|also found): / { next }
         on { sub(/^  /, ""); print }
         index($0, test) { on = 1 }' <<<"$said")
 }
@@ -30,18 +31,23 @@ judge() {
     fact "$1" ${#2} "$2" "$verdict" "${lines[@]}"
 }
 
-# matches <verdict> <first line>: are they what was said?
+# matches <verdict> <beginning>: are they what was said? The beginning is the first
+# line, its details and the step, with "; " between them.
 matches() {
-    local pattern
+    local pattern said=${lines[0]-} line
     printf -v pattern %q "$2"
+    for line in "${lines[@]:1}"; do
+        [[ $line == '  '* || $line == 'step: '* ]] || break
+        said+="; ${line#  }"
+    done
     # shellcheck disable=SC2053 # a pattern
-    [[ $verdict == "$1" && ${lines[0]-} == ${pattern//.../*} ]]
+    [[ $verdict == "$1" && $said == ${pattern//.../*} ]]
 }
 
 # wrong <verdict> <first line>: prints what differs from the table.
 wrong() {
     matches "$1" "$2" || echo "wanted $1: $2"
-    [ ${#lines[@]} -le $lines_max ] || echo "${#lines[@]} lines are too many"
+    [ "$(printf '%s\n' "${lines[@]}" | grep -cv '^step: ')" -le $lines_max ] || echo "${#lines[@]} lines are too many"
 }
 
 declare -A quiet=()

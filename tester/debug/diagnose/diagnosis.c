@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "tester/debug/diagnose/bad_memory.h"
 #include "tester/debug/diagnose/diagnose.h"
-#include "tester/run/process/explain.h"
 #include "tester/run/setup/interrupt.h"
 
 /* Scheduling steps: a few seconds of CPU time. */
@@ -89,38 +88,6 @@ static bool may_have_earlier_step(enum verdict_kind kind)
            verdict_passed(kind);
 }
 
-static void put_site(struct text *text, const struct code_site *site)
-{
-    if (site && site->near[0] != '\0') {
-        bool is_of_block =
-            site->role == SIM_ALLOCATED || site->role == SIM_FREED;
-        text_put(text, "%s%s in %s\n", is_of_block ? "the block was " : "",
-                 site->deed, site->near);
-    }
-}
-
-/* These failures name an operation and a thread. Add the function, which may
- * be far from the one in which the thread began. */
-static void put_places(struct text *text, const struct ending *ending)
-{
-    const struct code_sites *sites = ending->sites;
-    const char *end = sites->end.near;
-    if ((ending->kind == VERDICT_DEADLOCK || ending->kind == VERDICT_HEAP) &&
-        sites->count > 0) {
-        const struct code_site *origin = site_of_block(sites);
-        put_site(text, &sites->at[0]);
-        put_site(text, origin != &sites->at[0] ? origin : NULL);
-        if (sites->count > 1 &&
-            strcmp(ending->rule, "mutex locked twice") == 0) {
-            put_site(text, &sites->at[1]);
-        }
-    } else if (end[0] != '\0' && (ending->kind == VERDICT_LIVELOCK ||
-                                  ending->kind == VERDICT_MISUSE ||
-                                  ending->kind == VERDICT_CRASH)) {
-        text_put(text, "the run ended in %s\n", end);
-    }
-}
-
 static void find_step(struct diagnosis *diagnosis, struct runner_job job,
                       const struct ending *ending, bool with_place)
 {
@@ -161,9 +128,6 @@ static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
         find_step(diagnosis, job, ending, with_place);
     }
     findings->also_found[0] = '\0'; /* only this process writes it */
-    put_places(&(struct text){findings->seen + strlen(findings->seen),
-                              findings->seen + sizeof(findings->seen)},
-               ending);
     /* A stray write is noticed only later; other uses name their place. */
     bool is_named = strcmp(ending->rule, "use after free") == 0 &&
                     sites->count > 0 && sites->at[0].role == SIM_ACTS;

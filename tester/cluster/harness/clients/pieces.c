@@ -46,7 +46,7 @@ struct pieces_text pieces_twice(struct bytes value, struct bytes piece)
         !memmem(at + 1, (size_t)(end - at - 1), piece.data, piece.size)) {
         return twice;
     }
-    snprintf(twice.text, sizeof(twice.text), "; \"%.*s\" was executed twice",
+    snprintf(twice.text, sizeof(twice.text), "; \"%.*s\" is in it twice",
              (int)(piece.size < SHOWN_BYTES ? piece.size : SHOWN_BYTES),
              (const char *)piece.data);
     return twice;

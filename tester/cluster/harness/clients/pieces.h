@@ -17,7 +17,7 @@ struct pieces_text {
  * on it is "...", not "..."; and whether the piece there was executed twice. */
 struct pieces_text pieces_difference(struct bytes got, struct bytes expected);
 
-/* "; "x 1 3 y" was executed twice" if the value
+/* "; "x 1 3 y" is in it twice" if the value
  * has this piece twice, else "". */
 struct pieces_text pieces_twice(struct bytes value, struct bytes piece);
 

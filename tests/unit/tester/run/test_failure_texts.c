@@ -119,7 +119,7 @@ START_TEST(what_was_executed_twice_is_named)
     expect_difference(
         "x 0 0 yx 0 1 yx 0 1 y", "x 0 0 yx 0 1 y",
         "from byte 14 on it is \"x 0 1 y\", not \"\"; \"x 0 1 y\" "
-        "was executed twice");
+        "is in it twice");
 }
 END_TEST
 

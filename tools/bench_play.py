@@ -112,10 +112,15 @@ def main(figures_path: str) -> None:
             page.open(server.url)
             page.driver.execute_cdp_cmd("Performance.enable", {})
             stage = clicks_ms(server, page, lambda: page.press("w"))
+            page.click("[data-pane=variables]")
+            variables = clicks_ms(server, page, lambda: page.press("w"))
+            page.click("[data-pane=held]")
             below = clicks_ms(server, page, lambda: press_below(page))
             running = continuous(server, page)
-    figures: dict[str, float] = {"play.server_ms": round(stage[0]), "play.click_ms": round(sum(stage)),
-               "play.click_with_chart_ms": round(sum(below)), **running}
+    figures: dict[str, float] = {"play.server_ms": round(stage[0]),
+                                 "play.click_ms": round(sum(stage)),
+                                 "play.click_with_variables_ms": round(sum(variables)),
+                                 "play.click_with_chart_ms": round(sum(below)), **running}
     for name, value in figures.items():
         print(f"  {name:42} {value:12.2f}")
     Path(figures_path).write_text(json.dumps(figures, indent=1, sort_keys=True) + "\n")

@@ -379,6 +379,9 @@ with Browser(Path.cwd()) as page:
         page.open(server.url)
         figure_8_story()
         figure_8_by_hand()
+        check(page.script("return !session.film.run.variables"), "saved logs need no recording")
+        page.click("[data-pane=variables]")
+        shows("#variables", "commit_index.*Lines are not shown for a compiled plug-in")
     with Server(LAB, "TestStrictFigure8Small", "--impl", WRONG) as server:
         page.open(server.url)
         shows("#head", "state machine safety")

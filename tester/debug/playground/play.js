@@ -2,7 +2,7 @@
 /* global STORIES, RING_SERVERS_MAX, data, views, view, painters, actions, onClick, openTab, choose, showHead, show,
           showRing, showServers, showVariables, html, put, update, byId, utf8, renamed, search, stateAt,
           variablesPanel, toggleCell, session, lastPosition, timeNow, hasEnded, openScenario, moveToStep, inTurn,
-          watchEdits, saveScenario, savePage, cursorAt, stepAt, legsAt, playback, togglePlaying, pause, goTo,
+          watchEdits, fetchVariables, saveScenario, savePage, cursorAt, stepAt, legsAt, playback, togglePlaying, pause, goTo,
           addSteps, lookAhead, controls, selectedServer, showControls, showStage, showMotion, showLogs, fitLogs,
           showMessages, picked, legName, showClerks, showCaption, isStory */
 /* exported redraw, drawMoment */
@@ -40,6 +40,7 @@ function showPaneOfVariables({run, at}) {
     const {begin, runs} = session.film.steps[session.position], {clickedAt, position, film} = session;
     const since = runs ? Math.max(begin, Math.min(at, begin + runs) - FRESH_MS * 1000 * playback.speed)
         : film.steps[Math.min(clickedAt + 1, position)].begin;
+    if (!run.variables) return; // they are on their way
     update('variables', variablesPanel(run, display.pinned?.at === at ? display.pinned : {since, at}));
 }
 
@@ -51,7 +52,7 @@ function arrange(layout, isWanted) {
 
 function showPanes(moment) {
     const {run} = moment, hasClerks = session.scenario.clerks || run.events.some(event => event.kind === 'op');
-    const offered = {held: true, variables: !!run.variables, clerks: !!hasClerks};
+    const offered = {held: true, variables: session.hasVariables, clerks: !!hasClerks};
     const open = offered[display.pane] ? display.pane : 'held';
     for (const [name, isOffered] of Object.entries(offered)) {
         const tab = document.querySelector(`[data-pane=${name}]`);
@@ -59,7 +60,8 @@ function showPanes(moment) {
         tab.setAttribute('aria-selected', name === open);
         byId(name).hidden = name !== open;
     }
-    arrange('studying', open === 'variables');
+    session.studying = open === 'variables';
+    arrange('studying', session.studying);
     showMessages(moment);
     if (open === 'variables') showPaneOfVariables(moment);
     if (open === 'clerks') showClerks(moment);
@@ -239,9 +241,9 @@ const PLAY_CLICKS = {
     do: name => act(() => name),
     step: number => goTo(() => moveToStep(+number), true),
     server: number => selectServer(+number),
-    pane: name => { display.pane = name; redraw(); },
+    pane: name => { display.pane = name; redraw(); fetchVariables(); },
     cell: key => { toggleCell(key); redraw(); },
-    write: number => goToWrite(session.film.run.variables.writes[number]),
+    write: number => session.film.run.variables && goToWrite(session.film.run.variables.writes[number]),
 };
 
 document.onclick = click => {

@@ -4,10 +4,11 @@
  * The server keeps no cluster. The page posts its whole scenario, and a worker
  * process plays it from the start, so no Raft can block or crash the server.
  *
- *     GET  /TOKEN/        the page
- *     POST /TOKEN/run     play a scenario (turn.h)
- *     POST /TOKEN/timers  look ahead from its end
- *     GET  /TOKEN/stamp   has the solution been edited? */
+ *     GET  /TOKEN/           the page
+ *     POST /TOKEN/run        play a scenario (turn.h)
+ *     POST /TOKEN/variables  the same, with the solution's variables
+ *     POST /TOKEN/timers     look ahead from its end
+ *     GET  /TOKEN/stamp      has the solution been edited? */
 #include "tester/debug/playground/server.h"
 
 #include <errno.h>
@@ -180,7 +181,7 @@ static void worker_start(struct web *web, struct evhttp_request *request,
 {
     static const char failed[] = "This machine cannot start another process.\n";
     struct worker *worker = &web->worker;
-    if (worker->request && kind != TURN_RUN) {
+    if (worker->request && (kind == TURN_STAMP || kind == TURN_TIMERS)) {
         refuse(request, REPLY_CONFLICT, "A run is in progress.\n");
         return;
     }
@@ -232,6 +233,8 @@ static void on_request(struct evhttp_request *request, void *context)
         worker_start(web, request, TURN_STAMP);
     } else if (posts && strcmp(route, "run") == 0) {
         worker_start(web, request, TURN_RUN);
+    } else if (posts && strcmp(route, "variables") == 0) {
+        worker_start(web, request, TURN_VARIABLES);
     } else if (posts && strcmp(route, "timers") == 0) {
         worker_start(web, request, TURN_TIMERS);
     } else {

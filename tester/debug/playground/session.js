@@ -1,7 +1,7 @@
 // session.js - the scenario of the playground, and its runs on the server.
 /* global data, byId, utf8, stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
 /* exported session, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
-            inTurn, post, watchEdits, announce, saveScenario, savePage */
+            inTurn, post, fetchVariables, watchEdits, announce, saveScenario, savePage */
 
 const POLL_MS = 1000;
 
@@ -13,6 +13,8 @@ const session = {
     result: null,   // the server's last answer that had a run: turn.h
     ends: [],       // of that run
     film: null,     // likewise
+    studying: false,     // the user looks at the variables
+    hasVariables: false, // the solution has had some
     stamp: '',      // of the solution, in the last answer
     messages: '',   // of the compiler
     broken: false,  // the last answer had no run
@@ -64,6 +66,14 @@ async function post(route, steps) {
     return (await request(route, {method: 'POST', body: scenarioText({...session.scenario, steps})})).json();
 }
 
+// Variables double the cost of a click. They are needed for their table, and for a log that is not saved.
+const wantsVariables = () => session.studying || !session.film?.run.hasLogs;
+
+function fetchVariables() {
+    const isMissing = session.hasVariables && session.film && !session.result.withVariables && !session.broken;
+    if (isMissing && wantsVariables() && !session.waiting && !data.saved) changeSteps(session.scenario.steps);
+}
+
 function noteAnswer(result) {
     // Only the run that compiles a version gets the compiler's warnings.
     if (result.stamp !== session.stamp || session.broken || result.messages) {
@@ -77,6 +87,7 @@ function noteAnswer(result) {
 function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
     const scenario = {...session.scenario, steps};
     Object.assign(session, {scenario, result, ends, film: makeFilm(scenario, result, ends)});
+    session.hasVariables = result.withVariables ? !!session.film.run.variables : session.hasVariables;
     if (session.goal > lastPosition()) session.now = Infinity;
     session.position = Math.min(session.goal, lastPosition());
 }
@@ -84,7 +95,9 @@ function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
 // Run these steps, and make them the session's, with the members of `change`. If step number
 // `tried` cannot be played, nothing changes. A quiet request does not hold up clicks.
 async function changeSteps(steps, change = {}, {tried, quiet} = {}) {
-    const number = ++session.requests, answer = post('run', steps).catch(error => error);
+    const number = ++session.requests, withVariables = wantsVariables();
+    const answer = post(withVariables ? 'variables' : 'run', steps)
+        .then(result => ({...result, withVariables}), error => error);
     if (!quiet) {
         session.waiting = answer;
         document.body.classList.add('busy');
@@ -108,6 +121,7 @@ function finishChange(result, steps, change, {tried, quiet}) {
     remember();
     redraw();
     while (!session.waiting && session.queue.length) session.queue.shift()();
+    if (ends) fetchVariables();
     document.body.classList.toggle('busy', !!session.waiting);
 }
 
@@ -168,9 +182,11 @@ async function saveScenario() {
 }
 
 async function savePage() {
-    const {scenario, result} = session, {looks, scale} = timers;
-    const saved = JSON.stringify({runs: [], impl: data.impl, saved: {scenario, result, timers: {looks, scale}}});
+    const {scenario} = session, {looks, scale} = timers;
     try {
+        const result = {...await post('variables', scenario.steps), withVariables: true};
+        if (!result.runs) throw new Error('The page cannot be saved, because the code cannot be run.');
+        const saved = JSON.stringify({runs: [], impl: data.impl, saved: {scenario, result, timers: {looks, scale}}});
         const page = await (await request('')).text();
         download('playground.html', 'text/html',
                  page.replace(byId('data').textContent, () => saved.replaceAll('<', '\\u003c')));

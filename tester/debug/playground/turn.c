@@ -113,7 +113,9 @@ static void play(const struct options *options,
         write_text("output", verdict.output, to);
         write_cause(job, &verdict, to);
         struct variables variables = {.note = NULL};
-        solution_variables(options, impl, job, &verdict, &variables);
+        if (kind == TURN_VARIABLES) {
+            solution_variables(options, impl, job, &verdict, &variables);
+        }
         write_picture(options, tape, &variables, to);
         variables_free(&variables);
         tape_close(tape);

@@ -20,7 +20,8 @@
 enum turn_kind {
     TURN_STAMP, /* play nothing */
     TURN_RUN,
-    TURN_TIMERS, /* answer with "timers" in place of the run: timers.h */
+    TURN_VARIABLES, /* also record those, which doubles the cost */
+    TURN_TIMERS,    /* answer with "timers" in place of the run: timers.h */
 };
 
 /* Play the text of a scenario from its start, in the cage. cache: a folder for

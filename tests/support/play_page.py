@@ -236,7 +236,7 @@ def running():
 OVERLAPS = """const found = [], boxes = [...document.querySelectorAll(arguments[0])]
         .filter(element => element.checkVisibility()).map(element => [element, element.getBoundingClientRect()]);
     for (const [a, p] of boxes) {
-        if (p.left < 0 || p.right > innerWidth || a.tagName === 'BUTTON' && a.scrollWidth > a.clientWidth) found.push(a.outerHTML);
+        if (p.left < 0 || p.right > innerWidth || a.matches('button, #clock') && a.scrollWidth > a.clientWidth) found.push(a.outerHTML);
         for (const [b, q] of boxes) {
             if (!a.contains(b) && !b.contains(a) && Math.min(p.right, q.right) - Math.max(p.left, q.left) > 1.5 &&
                 Math.min(p.bottom, q.bottom) - Math.max(p.top, q.top) > 1.5) found.push(a.outerHTML + b.outerHTML);

@@ -34,7 +34,7 @@ with Server(Path("raftlab").resolve()) as server, Browser(Path.cwd()) as page:
     page.click('[data-step="6"]')
     page.do("submit 3", "deliver 3 4 1")
     page.until(lambda: not page.script("return timers.asking"))
-    page.click("#brand")
+    page.click("#brand")  # away from the buttons
     page.driver.save_screenshot("shot.png")
 END
 pngquant --nofs --force -o "$root/docs/pictures/playground.png" 64 shot.png

@@ -6,6 +6,7 @@
 const FLIGHT_US = 24000, LANDING_US = 14000; // typical in a step "run": scenario/live.c
 const BEAT_US = 400;        // a message takes about this long in any other step
 const HELD_US = 4000;       // and one that takes longer there has been held
+const PARKED = .4;          // of its way; in the middle, it would cover one that comes the other way
 const LINGERING_US = 100000;
 const BEAT_MS = 550, PAUSE_MS = 300, STEP_MOST_MS = 5000; // on the screen
 
@@ -103,12 +104,12 @@ function legsAt(film, number, at) {
         .filter(leg => stepAt(film, leg.sent) <= number && (leg.until > at || stepAt(film, leg.until) > number));
 }
 
-// How far a leg has come, from 0 to 1. While the cluster does not run, it waits halfway.
+// How far a leg has come, from 0 to 1. While the cluster does not run, it waits.
 function placeOfLeg(film, leg, number, at) {
     const {sent, until, arrives} = leg, slow = isRunning(film, sent);
     const part = (done, whole) => Math.min(Math.max(done / (whole || 1), 0), 1);
     if (!slow && arrives && until - sent < HELD_US) return part(at - sent, until - sent);
-    const start = slow ? 0 : part(at - sent, BEAT_US) / 2, since = runningTime(film, sent);
+    const start = slow ? 0 : part(at - sent, BEAT_US) * PARKED, since = runningTime(film, sent);
     const lands = until < Infinity && isRunning(film, until);
     const flight = lands ? runningTime(film, until) - since : slow ? FLIGHT_US : LANDING_US;
     const place = start + (1 - start) * part(runningTime(film, at) - since, flight);

@@ -8,7 +8,7 @@
 /* exported redraw, drawMoment */
 
 const SIZES = [3, 5, 7];      // of new clusters
-const STEPS_SHOWN = 60;       // before the current one, and after it
+const STEPS_SHOWN = 20;       // before the current one, and after it
 const TABLES_EVERY_MS = 100;  // at most, while the film moves
 const FRESH_MS = 1500;        // for how long a running cluster's changes stay marked
 
@@ -30,6 +30,7 @@ const display = {
     printed: '',
     explained: null,     // the run whose history was brought to the front
     pinned: null,        // the span of the write that was clicked
+    ringInSight: true,
     chartInSight: false,
     cursor: null,        // of the chart
 };
@@ -93,7 +94,7 @@ function drawMoment(isForced) {
     }
     if (hasRing) showMotion(moment);
     showClock();
-    if (hasRing) lookAhead();
+    if (hasRing && display.ringInSight) lookAhead();
 }
 
 // ---- What changes with the step ----
@@ -148,7 +149,7 @@ function showChart() {
 
 function redraw() {
     const {scenario, position, result, broken, film} = session, {playing} = playback;
-    for (const [name, is] of Object.entries({empty: !film, stale: broken, playing})) {
+    for (const [name, is] of Object.entries({empty: !film, stale: broken, playing, ended: !!film && hasEnded()})) {
         document.body.classList.toggle(name, is);
     }
     byId('stepBack').disabled = byId('saveScenario').disabled = position === 0;
@@ -309,10 +310,12 @@ function followChart({cursor}) {
 
 painters.splice(0, Infinity, ...painters.filter(paint => ![showRing, showServers, showVariables].includes(paint)),
                 followChart);
-new IntersectionObserver(changes => {
-    display.chartInSight = changes.at(-1).isIntersecting;
-    if (session.film) redraw();
-}).observe(document.querySelector('main'));
+for (const [flag, selector] of [['ringInSight', '#ring'], ['chartInSight', 'main']]) {
+    new IntersectionObserver(changes => {
+        display[flag] = changes.at(-1).isIntersecting;
+        if (session.film) redraw();
+    }).observe(document.querySelector(selector));
+}
 put('running', data.impl ? utf8(data.impl).replace(/.*\/(?=.)/, '').replace(/^\.\.?$/, 'your code') : 'the reference');
 fitLogs();
 if (data.saved) {

@@ -16,7 +16,7 @@ found() {
     local said=$scratch/said again=$scratch/again
     ./raftlab test 2A 2B --race --seeds 3 --impl "$1" >"$said" 2>&1
     [ $? = 1 ] || return 1
-    grep -q "data race: .*$2.* nothing orders the two accesses" "$said" || {
+    grep -q "data race: .*$2" "$said" && grep -q "^    nothing orders the two accesses" "$said" || {
         cat "$said"
         return 1
     }

@@ -110,9 +110,9 @@ static _Noreturn void fail(struct cluster *c, unsigned among, const char *what,
         text_put(&text, "the leader, server %d, took %s but never committed it",
                  last->leader, what);
     }
-    text_put(&text, " (%d s passed; the voters are ", LIMIT_S);
+    text_put(&text, "\n%d s have passed, and the voters are ", LIMIT_S);
     put_servers(&text, members_now(c).voters);
-    cluster_fail(c, "the members make progress", "%s)", sentence);
+    cluster_fail(c, "the members make progress", "%s", sentence);
 }
 
 static sim_ns deadline(void)

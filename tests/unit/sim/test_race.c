@@ -185,7 +185,7 @@ START_TEST(a_report_names_threads_functions_and_bytes)
     ck_assert_str_eq(
         result->what,
         "data race: server0/one_part writes 8 bytes in write_all_bytes; and "
-        "server0/one_part writes 1 byte of the same memory in write_byte_3; "
+        "server0/one_part writes 1 byte of the same memory in write_byte_3\n"
         "nothing orders the two accesses: hold the same mutex around both");
     for (int i = 0; i < 2; i++) {
         const struct sim_site *access = &result->sites[i];

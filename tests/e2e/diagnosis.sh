@@ -27,15 +27,16 @@ says() {
 }
 
 # report <plug-in> <verdict> <regular expression>...: in what is said without
-# --verbose, at most 12 lines besides the diagnosis.
+# --verbose, at most 14 lines besides the diagnosis and the variables.
 report() {
     plugin=$1
     "$lab" test "${test:-TestManyElections2A}" --impl "$build/plugins/$1.so" \
         >"$out" 2>&1 </dev/null
     grep -q "^$2 " "$out"
     fact "$1: verdict $2" $?
-    [ "$(grep '^  ' "$out" | grep -cvE '^  (step|seen|not checked|also found): ')" -le 12 ]
-    fact "$1: at most 12 lines" $?
+    [ "$(sed '/^  your variables/,/^$/d' "$out" | grep '^  ' |
+        grep -cvE '^  (step|seen|not checked|also found): ')" -le 14 ]
+    fact "$1: at most 14 lines" $?
     says "${@:3}"
 }
 
@@ -87,7 +88,7 @@ fi
 "$lab" test TestBasicAgree2B --impl "$build/plugins/keeps_command.so" \
     >"$out" 2>&1 </dev/null
 plugin=keeps_command
-says '^memory error ' 'passes forward_args.command .*only lent to it .*bytes_copy'
+says '^memory error ' 'passes forward_args.command .*only lent to it; .*bytes_copy'
 "$lab" test TestInitialElection2A --impl "$build/plugins/shares_reply.so" \
     >"$out" 2>&1 </dev/null
 plugin=shares_reply

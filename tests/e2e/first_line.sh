@@ -58,17 +58,15 @@ variant 24 's/leader_commit/LeaderCommit/g; s/prev_log_/prev_/g'
 reports 'step: at N s server N committed index N' test TestFailNoAgree2B
 
 # ---- Steps are found without saves, reports or a log ----
-unsaved='/^#include "raftapi/a #define lab_state(...) ((void)0)\n#define persister_save_state(...) ((void)0)'
-variant 44 "$unsaved"
-reports 'was more up to date than the request' test TestRejoin2B --seeds 5
 # <stage> <test> <sed script for the stage's Raft> <what the report says>
 while IFS='|' read -r stage test script text; do
     tests/stages/cut.sh raft "$stage" -DNO_LAB_STATE | sed -E "$script" >"$scratch/variant.c"
     holds "$script compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/variant.c"
     reports "$text" test "$test" --seeds 5
 done <<'T'
-2A|TestReElection2A|s/votes <= rf->config.count \/ 2/votes < 1/|was the leader of term N, which had brought it votes from N of the N other servers
+2A|TestReElection2A|s/votes <= rf->config.count \/ 2/votes < 1/|acted as the leader of term N with votes from N of the N other servers
 2A|TestManyElections2A|s/rf->saved.voted_for = args->candidate_id;//|and then for server N in term N
+2B|TestRejoin2B|s/args->last_term < last_term/false/|was more up to date than the request
 2B|TestRejoin2B|s/at\(rf, index\)->term != args->prev_term/false/|put index N on its apply channel, but the messages that it had received
 2B|TestFailNoAgree2B|s/args->leader_commit < index . args->leader_commit : index/index/|but the messages that it had received allowed at most index N
 T

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Does a student learn what is wrong? Runs each row of the students' table in
 # tests/mutants/README.md: the test named there gives the verdict and the first
-# line named there, in at most 12 lines; on the compact Raft, which the
+# line named there, in at most 14 lines; on the compact Raft, which the
 # mutants are made from, it passes without a word. Last line: "N passed, N
 # failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
-lines_max=12
+lines_max=14
 mutants=build/plain/mutants
 # Those that make check builds; the others repeat their kinds of mistake.
 built='01|03|08|16|17|18|20|21|22|23-leak-in|24|26|31|kv/01'

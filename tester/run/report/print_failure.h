@@ -1,5 +1,6 @@
 /* print_failure.h - the text about a failed run.
- * Layer: tester/run/report. At most 12 lines beside its story, or with
+ * Layer: tester/run/report. At most 12 lines beside its details, its
+ * diagnosis and its story, or with
  * --verbose all that is known. */
 #ifndef TESTER_RUN_REPORT_PRINT_FAILURE_H
 #define TESTER_RUN_REPORT_PRINT_FAILURE_H

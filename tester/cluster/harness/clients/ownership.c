@@ -146,7 +146,9 @@ static _Noreturn void accuse(struct cluster *c, const struct client *client,
                  call->floor.number, (double)call->floor.at / 1e9);
     }
     cluster_fail(c, "only the owner answers",
-                 "group %s answered client %d for a shard that it does not own\nthe call began at %.3f s, and the group owns shard %d in no configuration%s",
+                 "group %s answered client %d for a shard that it does not "
+                 "own\nthe call began at %.3f s, and the group owns shard %d "
+                 "in no configuration%s",
                  who, client->number, (double)call->at / 1e9, call->shard,
                  since);
 }

@@ -14,7 +14,9 @@ const WITHOUT_EFFECT = {
 
 const isStory = ({title}) => STORIES.some(story => story.title === title);
 const asSentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`;
-const sayEvent = event => asSentence(sentence({...session.film.run, brief: true}, event));
+const sayEvent = event => asSentence(event.kind === 'op'
+    ? `clerk ${event.lane - session.film.run.servers} has its answer for the key ${event.key}: ${event.words}`
+    : sentence({...session.film.run, brief: true}, event));
 
 // One click may have added several steps.
 function effectsText(number) {

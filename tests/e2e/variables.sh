@@ -12,9 +12,10 @@ cd "$scratch" || exit 2
 # that misbehave while they are recorded, when descriptor 4 is their journal.
 sed -e 's|int stored = 1; /\* here \*/|int stored = 0; /* \x1b[31m */|' \
     -e 's|^#include <time.h>|&\n#include <string.h>\n#include <unistd.h>\nstatic int starts;|' \
-    -e 's|^    int votes;|& unsigned odd : 3; char *motto; struct raft *self; int *unset, *freed; long spare[500];\
+    -e 's|^    int votes;|& unsigned odd : 3; char *motto; struct raft *self; int *unset, *freed; long spare[500], padded[16];\
     struct link { struct link *next; } *chain;|' \
     -e 's|^    restore(rf);|& rf->odd = 5; rf->self = rf; rf->motto = strdup("</script>"); rf->spare[2] = -7;\
+    for (int i = 0; i < 7; i++) rf->padded[i] = 100001 + i;\
     rf->unset = malloc(8); rf->unset[1] = 3; rf->freed = malloc(8); free(rf->freed);\
     rf->chain = calloc(1, sizeof(*rf->chain));\
 #if MODE == 1\
@@ -59,6 +60,7 @@ has '^  motto +"</script>" '
 has '^  unset\[\] +\(unset\) 3 '
 has '^  freed +\(freed\) '
 has '^  spare\[\] +0 0 -7 +0 0 -7 '
+has '^  padded\[\] +100001 100002 100003 [0-9 ]*\.\. '
 has '^  chain +\(linked\) '
 has '^  starts .*2'
 lacks '^  (self|record_unit|config)'
@@ -66,12 +68,39 @@ has "^ +$(line_of 'int stored = 0;')  int stored = 0; /\* \?\[31m"
 lacks $'\033'
 lacks "^ +$(line_of 'rf->role = LAB_FOLLOWER;')  "
 has 'continues after the reply to its Raft.AppendEntries from server'
-has '^    reply: +\{"term":1,"success":true'
+has '^    reply: +\{term:1, success:true'
+has '^    request: \{term:1, .*entries:\[\{term:1, command:c2\}\]'
+has "^ +$(line_of 'struct peer *peer = &rf->peers[call->peer];')  struct peer" # before the call
 has "^    changed election_at_ms: [0-9]+ -> [0-9]+ \(bug.c:$(line_of 'rf->election_at_ms =')\)"
 shows 1 'the last different steps' "${why[@]}" --server 2
 has '^lines are not shown for a compiled plug-in'
 has '^    changed peers\[1\].match_index: 1 -> 2$'
 lacks '^  at .* s, server[01]/|^    ran '
+lacks 'not known|without ([0-9]+) of the test.s \1 '
+
+# variant <plug-in> <script of sed>: the correct Raft with these changes, and with lines.
+variant() {
+    # shellcheck disable=SC2046 # the flags are words
+    sed "$2" "$root/tests/plugins/compact/raft.c" >"$1.c" &&
+        "${CC:-cc}" $("$lab" flags) -w -o "$1.so" "$1.c" &&
+        "${CC:-cc}" $("$lab" flags --lines) -w -o "$1-lines.so" "$1.c"
+    with=(--seed 1 --seconds 1 --impl "./$1.so" --lines-impl "./$1-lines.so")
+}
+handler='/^void on_AppendEntries/,/^}/'
+# The blamed handler lingers, so that the run ends in the applier that it has woken.
+variant trusting "s/term_at(rf, prev) == args->prev_log_term/true/
+    $handler s/pthread_mutex_unlock(&rf->mu);/& for (int i = 0; i < 999; i++) { pthread_mutex_lock(\&rf->mu); & }/"
+shows 1 'state machine safety' why TestRejoin2B "${with[@]}"
+grep '^  at .* s, server' "$out" | tail -n 2 | tr -d '\n' | grep -q 'AppendEntries handles.*/applier'
+fact "a step that has not ended is listed, before the one that it woke" $?
+variant forgetful '/^struct raft \*raft_make/,/^}/ s/restore(rf);/& rf->saved.log_count = 0;/'
+shows 1 '^  at .* s, server./raft_make' why TestPersist12C "${with[@]}"
+has '^    added saved.current_term: [1-9]'
+# This one is slow once the time of the failure has passed, as in a storm of messages.
+variant slow "s/int stored = 1;/int stored = 0;/
+    $handler s/pthread_mutex_lock(&rf->mu);/& if (now_ms() > 3603000) for (volatile int i = 0; i < 200000000; i++) {}/"
+expect 1 '^picture: ' timeout 120 "$lab" why TestFailAgree2B "${with[@]}"
+lacks 'not known|passes without|continuations'
 
 # ---- The history of a variable, with each compiler
 for compiler in gcc clang; do

@@ -183,6 +183,9 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
     }
     list_calls(actions);
     probe(prober, actions_subject(actions));
+    if (prober->gave_up) {
+        return ACTIONS_LATE;
+    }
     if (prober->verdict.run.hash != hash) {
         return ACTIONS_DIFFER;
     }
@@ -195,8 +198,9 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
         return ACTIONS_PASS;
     }
     bool fails = fails_by_history(actions, prober) ||
-                 (!may_wait && fails_by_progress(actions, prober, file));
-    return fails ? ACTIONS_FAIL : ACTIONS_PASS;
+                 (!may_wait && !prober->gave_up &&
+                  fails_by_progress(actions, prober, file));
+    return prober->gave_up ? ACTIONS_LATE : fails ? ACTIONS_FAIL : ACTIONS_PASS;
 }
 
 void actions_close(struct actions *actions)

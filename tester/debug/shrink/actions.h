@@ -35,6 +35,7 @@ enum actions_fit {
     ACTIONS_FAIL,   /* as the test did */
     ACTIONS_PASS,   /* only a check in the test's body sees the failure */
     ACTIONS_DIFFER, /* the tape cannot be played, or gives another run */
+    ACTIONS_LATE,   /* time ran out before that was known */
 };
 
 /* Read the tape of the prober's last run, play it exactly, and find the ending

@@ -17,6 +17,9 @@ enum {
 };
 
 static const double seeds_grace_s = 0.5; /* behind the deadline */
+/* A changed run can be far longer than the failing one, as when a storm of
+ * messages goes on while progress is awaited. */
+static const double probe_grace_s = 5;
 
 void prober_open(struct prober *prober, double seconds)
 {
@@ -47,6 +50,7 @@ struct batch {
     size_t count;
     size_t hit; /* the first job that is as wanted; count: none */
     int hits;
+    double began_s;
     volatile sig_atomic_t stop;
 };
 
@@ -126,6 +130,10 @@ static void watch_time(void *context)
     double over_s = wall_s() - batch->prober->deadline_s;
     bool late = batch->changes ? over_s > 0
                                : batch->count > 1 && over_s > seeds_grace_s;
+    if (batch->subject.test && batch->jobs[0].run.tape_fd == 0 && over_s > 0 &&
+        wall_s() - batch->began_s > probe_grace_s) {
+        late = batch->prober->gave_up = true;
+    }
     batch->prober->late |= late;
     batch->stop = late || *batch->prober->interrupted;
 }
@@ -144,6 +152,7 @@ static void run_batch(struct batch *batch)
         .stop = &batch->stop,
     };
     batch->hit = batch->count;
+    batch->began_s = wall_s();
     if (runner_run(&options, batch->jobs, batch->count, job_done, batch) !=
         LAB_OK) {
         prober->error = errno;

@@ -42,8 +42,9 @@ struct prober {
     uint64_t runs;   /* so far */
     int64_t work;    /* the budget that is left, in scheduling steps */
     double deadline_s;
-    bool late; /* the deadline has cut something short */
-    int error; /* errno: a process or a tape could not be made */
+    bool late;    /* the deadline has cut something short */
+    bool gave_up; /* on a run, so that `verdict` is not that of the last one */
+    int error;    /* errno: a process or a tape could not be made */
     struct explainer *explainer;
     struct verdict verdict; /* of the last run that was taken */
 };
@@ -64,7 +65,8 @@ bool probe_changes(struct prober *prober, struct subject subject,
 /* The following run also when the prober is spent. A subject that is all zero
  * is the failing run itself. */
 
-/* Run it as it is. Does it fail by the key? The verdict is kept in any case. */
+/* Run it as it is. Does it fail by the key? The verdict is kept, unless
+ * the run goes on for seconds and past the deadline: see gave_up. */
 bool probe(struct prober *prober, struct subject subject);
 
 /* Count at how many of so many seeds it fails by the key; 0 if time

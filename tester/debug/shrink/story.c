@@ -108,8 +108,9 @@ void story_close(struct story *story)
 
 const char *story_obstacle(enum actions_fit fit)
 {
-    return fit == ACTIONS_PASS ? "only the test's own code sees this failure"
-                               : "its tape does not repeat the run";
+    return fit == ACTIONS_PASS   ? "only the test's own code sees this failure"
+           : fit == ACTIONS_LATE ? "time ran out"
+                                 : "its tape does not repeat the run";
 }
 
 static void write_claim(const struct story *story, char text[CLAIM_BYTES])

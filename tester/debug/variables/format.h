@@ -34,6 +34,9 @@ enum {
     JOURNAL_PATH_MAX = 320,
 };
 
+/* The harness names the thread that starts a server after the make function. */
+#define JOURNAL_MAKER "_make"
+
 /* In a path, this bit marks a place at which a function stood still. */
 #define JOURNAL_STOP (UINT32_C(1) << 31)
 

@@ -122,7 +122,7 @@ static void read_step(struct reader *in)
     uint64_t ago = take(in);
     in->is_wrong |= ago > in->now;
     step->begin = in->now - ago;
-    step->end = in->now;
+    step->at = step->end = in->now;
 }
 
 /* 0: the call was sent before the recording began. */

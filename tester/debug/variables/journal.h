@@ -43,6 +43,8 @@ struct journal_write {
 /* What one thread does between two waits. */
 struct journal_step {
     uint64_t begin, end;
+    uint64_t
+        at; /* of its first write, or else its end; steps are in this order */
     int server;
     uint32_t thread; /* a text */
     uint32_t path, call;

@@ -12,6 +12,7 @@ enum {
     ENTRY_WIDTH = 48,
     BRIEF_ROWS = 21,
     FULL_ROWS = 100,
+    PADDED_EXTRA = 6,  /* columns for an array that is mostly padding */
     REPEATS_SHOWN = 5, /* more equal values are counted */
 };
 
@@ -112,7 +113,34 @@ static void put_last(const struct table *table, struct entry entry,
     *end -= repeats;
 }
 
-/* An array that does not fit keeps its end, after the number of its values. */
+/* Is it an array such as next[MAX_PEERS], with only zeros after a few values?
+ */
+static bool is_padded(const struct table *table, struct entry entry)
+{
+    uint32_t used = entry.count;
+    while (used > 0 && value_at(table, entry.first + used - 1).bits == 0) {
+        used--;
+    }
+    return used <= COLUMNS_MAX && entry.count > COLUMNS_MAX &&
+           entry.count > used + 1;
+}
+
+static void put_beginning(const struct table *table, struct entry entry,
+                          struct text *to)
+{
+    char value[VALUE_BYTES];
+    for (uint32_t i = 0; i < entry.count; i++) {
+        journal_value(table->journal, value_at(table, entry.first + i), value);
+        if (strlen(value) + sizeof(" ..") > (size_t)(to->end - to->at)) {
+            break;
+        }
+        text_put(to, "%s ", value);
+    }
+    text_put(to, "..");
+}
+
+/* An array that does not fit keeps its end, after the number of its values,
+ * unless that end is padding. */
 static size_t format_entry(const struct table *table, struct entry entry,
                            size_t width, char to[ENTRY_WIDTH + 1])
 {
@@ -139,6 +167,8 @@ static size_t format_entry(const struct table *table, struct entry entry,
     }
     if (entry.count == 1) {
         text_put(&text, "%.*s..", (int)width - 2, kept);
+    } else if (is_padded(table, entry)) {
+        put_beginning(table, entry, &text);
     } else if (head_length + strlen(kept) <= width) {
         text_put(&text, "%s%s", head, kept);
     } else {
@@ -234,8 +264,10 @@ static void choose_widths(const struct table *table, struct part *part)
         size_t *width = &part->widths[k];
         *width = strlen("server 00");
         for (size_t i = 0; i < part->row_count; i++) {
+            struct entry values = part->rows[i]->entries[part->servers[k]];
+            size_t room = most + (is_padded(table, values) ? PADDED_EXTRA : 0);
             size_t length = format_entry(
-                table, part->rows[i]->entries[part->servers[k]], most, entry);
+                table, values, room < ENTRY_WIDTH ? room : ENTRY_WIDTH, entry);
             *width = length > *width ? length : *width;
         }
     }

@@ -3,19 +3,23 @@
  *
  * Two steps are alike if they ran the same code, and either both changed
  * something or neither did. Without lines, they must have the same thread
- * function and change the same rows. The latest one stands for them all. */
+ * function and change the same rows. The latest one stands for them all.
+ *
+ * Steps overlap, and are listed by their first writes: a step that wakes
+ * another has written before it, but may well end after it. */
 #include "tester/debug/variables/views.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/util/number_map.h"
 #include "tester/util/text.h"
 
 enum {
-    /* A cluster that is stuck repeats about six kinds of steps, and the one
+    /* A cluster that is stuck repeats about eight kinds of steps, and the one
      * that matters often comes just before them. */
-    STEPS_SHOWN = 9,
+    KINDS_SHOWN = 12,
+    BLAMED_SHOWN = 3, /* steps that overlap the blamed moment */
+    STEPS_SHOWN = KINDS_SHOWN + BLAMED_SHOWN + 1,
     CHANGES_SHOWN = 12, /* of one step */
     LINES_SHOWN = 40,
     SOURCE_WIDTH = 110,
@@ -23,8 +27,8 @@ enum {
 };
 
 struct kind {
-    uint32_t latest; /* step */
-    uint32_t count;
+    uint32_t step;
+    uint32_t count; /* of the steps for which it stands */
 };
 
 static uint64_t mixed(uint64_t number)
@@ -55,6 +59,12 @@ static uint64_t *keys_of_paths(const struct variables *variables)
     return keys;
 }
 
+static bool is_make(const struct journal *journal,
+                    const struct journal_step *step)
+{
+    return text_ends_with(journal->texts.at[step->thread], JOURNAL_MAKER);
+}
+
 /* The keys of all steps; 0: a step says nothing about the solution. */
 static uint64_t *keys_of_steps(const struct variables *variables)
 {
@@ -80,57 +90,51 @@ static uint64_t *keys_of_steps(const struct variables *variables)
     return keys;
 }
 
-static bool is_later(const struct journal *journal, uint32_t one,
-                     uint32_t other)
-{
-    uint64_t end = journal->steps.at[one].end;
-    uint64_t other_end = journal->steps.at[other].end;
-    return end != other_end ? end > other_end : one > other;
-}
-
-/* Keep the latest kinds, with the earliest of them first. */
-static void offer(const struct journal *journal, struct kind kind,
-                  struct kind shown[STEPS_SHOWN])
-{
-    size_t at = 0;
-    for (; at < STEPS_SHOWN && is_later(journal, kind.latest, shown[at].latest);
-         at++) {
-        shown[at - (at > 0)] = shown[at];
-    }
-    if (at > 0) {
-        shown[at - 1] = kind;
-    }
-}
-
-static void choose(const struct variables *variables, int server,
-                   struct kind shown[STEPS_SHOWN])
+/* 0: there is none. */
+static uint32_t last_restart(const struct variables *variables, int server)
 {
     const struct journal *journal = &variables->journal;
-    struct number_map kinds = {0};
-    uint64_t *keys = keys_of_steps(variables);
+    bool was_made[JOURNAL_SERVERS_MAX] = {false};
+    uint32_t last = 0;
     for (uint32_t i = 1; i < journal->steps.count; i++) {
-        if (keys[i] == 0 ||
-            (server >= 0 && journal->steps.at[i].server != server)) {
-            keys[i] = 0;
+        const struct journal_step *step = &journal->steps.at[i];
+        if ((server < 0 || step->server == server) && is_make(journal, step)) {
+            last = was_made[step->server] || variables->is_cut ? i : last;
+            was_made[step->server] = true;
+        }
+    }
+    return last;
+}
+
+/* Returns their number. The latest comes first. */
+static size_t choose(const struct variables *variables, int server,
+                     struct blame blame, struct kind shown[STEPS_SHOWN])
+{
+    const struct journal *journal = &variables->journal;
+    uint64_t *keys = keys_of_steps(variables);
+    uint32_t restart = last_restart(variables, server);
+    size_t count = 0, kinds = 0, blamed = 0;
+    for (uint32_t i = journal->steps.count - 1; i > 0; i--) {
+        const struct journal_step *step = &journal->steps.at[i];
+        if (keys[i] == 0 || (server >= 0 && step->server != server)) {
             continue;
         }
-        struct kind *kind = number_map_find(&kinds, keys[i]);
-        if (!kind) {
-            kind = lab_xcalloc(1, sizeof(*kind));
-            number_map_add(&kinds, keys[i], kind);
+        size_t alike = count; /* the earliest of its kind that is shown, + 1 */
+        while (alike > 0 && keys[shown[alike - 1].step] != keys[i]) {
+            alike--;
         }
-        kind->count++;
-        kind->latest = is_later(journal, i, kind->latest) ? i : kind->latest;
-    }
-    for (uint32_t i = 1; i < journal->steps.count; i++) {
-        const struct kind *kind =
-            keys[i] ? number_map_find(&kinds, keys[i]) : NULL;
-        if (kind && kind->latest == i) {
-            offer(journal, *kind, shown);
+        bool is_blamed = step->server == blame.server &&
+                         step->begin <= blame.at && blame.at <= step->end &&
+                         blamed++ < BLAMED_SHOWN;
+        if (is_blamed || i == restart ||
+            (alike == 0 && kinds++ < KINDS_SHOWN)) {
+            shown[count++] = (struct kind){i, 1};
+        } else if (alike > 0) {
+            shown[alike - 1].count++;
         }
     }
-    number_map_free(&kinds);
     free(keys);
+    return count;
 }
 
 /* ---- Printing ------------------------------------------------------------*/
@@ -167,9 +171,9 @@ static void print_heading(const struct variables *variables, struct kind kind,
                           FILE *to)
 {
     const struct journal *journal = &variables->journal;
-    const struct journal_step *step = &journal->steps.at[kind.latest];
+    const struct journal_step *step = &journal->steps.at[kind.step];
     const struct journal_call *call = &journal->calls.at[step->call];
-    fprintf(to, "  at %.3f s, %s", (double)step->end / 1e6,
+    fprintf(to, "  at %.3f s, %s", (double)step->at / 1e6,
             journal->texts.at[step->thread]);
     if (step->call > 0) {
         print_call(variables, step, to);
@@ -313,13 +317,21 @@ static struct net_change *changes_of(const struct journal *journal,
 {
     struct net_change *changes =
         lab_xcalloc(journal->cells.count, sizeof(*changes));
+    const struct journal_step *own = &journal->steps.at[step];
+    bool makes = is_make(journal, own);
     for (uint32_t i = 1; i < journal->writes.count; i++) {
         const struct journal_write *write = &journal->writes.at[i];
         struct net_change *change = &changes[write->cell];
-        if (write->step == step && change->last == 0) {
+        /* First values belong to no step in the journal. */
+        bool is_own =
+            write->step == step ||
+            (makes && write->step == 0 && write->value.kind != VALUE_NONE &&
+             journal->cells.at[write->cell].server == own->server &&
+             own->begin <= write->at && write->at <= own->end);
+        if (is_own && change->last == 0) {
             change->before = journal->writes.at[write->before].value;
         }
-        change->last = write->step == step ? i : change->last;
+        change->last = is_own ? i : change->last;
     }
     for (uint32_t i = 1; i < journal->cells.count; i++) {
         if (value_equal(changes[i].before,
@@ -359,15 +371,15 @@ static void print_changes(const struct variables *variables, uint32_t step,
 }
 
 void variables_print_steps(const struct variables *variables, int server,
-                           FILE *to)
+                           struct blame blame, FILE *to)
 {
     struct kind shown[STEPS_SHOWN] = {{0, 0}};
     struct quoted quoted = {.count = 0};
     if (!variables_exist(variables)) {
         return;
     }
-    choose(variables, server, shown);
-    if (shown[STEPS_SHOWN - 1].latest > 0) {
+    size_t count = choose(variables, server, blame, shown);
+    if (count > 0) {
         fputs("the last different steps of your code", to);
         if (variables->is_cut) {
             fprintf(to, ", counted from %.3f s",
@@ -376,16 +388,12 @@ void variables_print_steps(const struct variables *variables, int server,
         fputs(variables->sources[0] ? " (each line is quoted once):\n" : ":\n",
               to);
     }
-    for (size_t i = 0; i < STEPS_SHOWN; i++) {
-        if (shown[i].latest == 0) {
-            continue;
-        }
+    for (size_t i = count; i-- > 0;) {
         print_heading(variables, shown[i], to);
         if (variables->code) {
-            print_lines(variables,
-                        &variables->journal.steps.at[shown[i].latest], &quoted,
-                        to);
+            print_lines(variables, &variables->journal.steps.at[shown[i].step],
+                        &quoted, to);
         }
-        print_changes(variables, shown[i].latest, to);
+        print_changes(variables, shown[i].step, to);
     }
 }

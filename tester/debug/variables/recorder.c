@@ -15,6 +15,8 @@
 #include "tester/debug/variables/emit.h"
 #include "tester/debug/variables/leaf_value.h"
 #include "tester/debug/variables/shadow.h"
+#include "tester/run/report/event_text.h"
+#include "tester/util/text.h"
 
 enum { CALLERS_MAX = 32, STARTS_MAX = JOURNAL_PATH_MAX - CALLERS_MAX - 1 };
 
@@ -22,6 +24,7 @@ enum { CALLERS_MAX = 32, STARTS_MAX = JOURNAL_PATH_MAX - CALLERS_MAX - 1 };
 struct trail {
     uint64_t thread;
     int server;
+    uint64_t life; /* of the server */
     sim_ns began;
     uint32_t step; /* in the journal; 0: it has no record yet */
     uint64_t call; /* that it serves, or that has just returned to it */
@@ -133,11 +136,18 @@ static uint32_t path_of(const struct trail *trail)
     return emit_places(JOURNAL_PATH, places, count);
 }
 
-/* A step that changes nothing and follows no message is only kept if the run
- * ends in it. Most of the others poll. */
+/* Most of the other steps poll. */
+static bool is_notable(const struct trail *trail)
+{
+    return trail->step > 0 || trail->call > 0 ||
+           (now.plan.with_messages &&
+            ((trail->sent > 0 && trail->start_count > 0) ||
+             text_ends_with(sim_thread_name(), JOURNAL_MAKER)));
+}
+
 static void end_step(struct trail *trail, bool is_last)
 {
-    if (trail->step > 0 || trail->call > 0 || is_last) {
+    if (is_last || is_notable(trail)) {
         uint32_t step = step_of(trail), path = path_of(trail);
         emit_time(time_now());
         EMIT(JOURNAL_STEPPED, step, path, trail->call, trail->serves);
@@ -255,6 +265,7 @@ static void on_pause(enum sim_pause why)
         return;
     }
     struct trail *trail = trail_here();
+    trail->life = lab_server(lab_running(), sim_server())->life;
     close_store(trail);
     look(sim_server(), trail);
     if (why != SIM_YIELDS) {
@@ -343,7 +354,7 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
 static uint32_t text_of_message(const struct labrpc_event *rpc)
 {
     enum { HEAD = 150, TAIL = 60 };
-    char *text = now.plan.with_messages ? labrpc_print(rpc) : NULL;
+    char *text = now.plan.with_messages ? event_text_message(rpc) : NULL;
     size_t size = text ? strlen(text) : 0;
     if (size > HEAD + TAIL + 3) {
         memset(text + HEAD, '.', 3);
@@ -396,6 +407,14 @@ static void finish(void)
         close_store(trail);
         look(trail->server, trail);
         end_step(trail, true);
+    }
+    /* A preempted step may have caused the failure that another has shown. */
+    for (size_t i = 0; i < now.trail_count; i++) {
+        trail = now.trails[i];
+        if (trail && trail->step > 0 &&
+            trail->life == lab_server(lab_running(), trail->server)->life) {
+            end_step(trail, true);
+        }
     }
     now.is_over = true;
     now.running = NULL;

@@ -3,7 +3,7 @@
  *
  *     struct recordable solution = recordable_of(options, impl);
  *     variables_take(&variables, &solution, job, hash, steps, WANT_STEPS);
- *     variables_print_steps(&variables, stdout);
+ *     variables_print_final(&variables, false, -1, stdout);
  *
  * The run is repeated in the cage. Whatever goes wrong with that, the only
  * consequence is that less is shown. */

@@ -33,9 +33,16 @@ void variables_print_note(const struct variables *variables, int indent,
 void variables_print_final(const struct variables *variables, bool brief,
                            int focus, FILE *to);
 
-/* Print the last steps that differ from each other. server: -1 for all. */
+/* Where and when the diagnosis has seen a forbidden step. */
+struct blame {
+    int server;  /* -1: it has seen none */
+    uint64_t at; /* microseconds */
+};
+
+/* Print the last steps that differ from each other, the blamed one, and the
+ * last restart. server: -1 for all. */
 void variables_print_steps(const struct variables *variables, int server,
-                           FILE *to);
+                           struct blame blame, FILE *to);
 
 /* Print each write of the variables that a name such as "term", "next[2]" or
  * "log" selects. False: it selects none, and nothing was printed. */

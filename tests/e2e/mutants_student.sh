@@ -47,7 +47,7 @@ matches() {
 # wrong <verdict> <first line>: prints what differs from the table.
 wrong() {
     matches "$1" "$2" || echo "wanted $1: $2"
-    [[ $1 == pass || $(sed 's/"[^"]*"/q/g' <<<"${lines[0]-}" | wc -w) -le 25 ]] || echo "the first line is too long"
+    [[ $1 == pass || $(printf %s "${lines[0]-}" | sed 's/"[^"]*"/q/g' | wc -w) -le 25 ]] || echo "the first line is too long"
     [ "$(printf '%s\n' "${lines[@]}" | grep -cv '^step: ')" -le $lines_max ] || echo "${#lines[@]} lines are too many"
 }
 

@@ -16,7 +16,7 @@ found() {
     local said=$scratch/said again=$scratch/again
     ./raftlab test 2A 2B --race --seeds 3 --impl "$1" >"$said" 2>&1
     [ $? = 1 ] || return 1
-    grep -q "data race: .*$2" "$said" && grep -q "^    nothing orders the two accesses" "$said" || {
+    grep -A 1 "data race: .*$2" "$said" | grep "nothing orders the two accesses" >/dev/null || {
         cat "$said"
         return 1
     }

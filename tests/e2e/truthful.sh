@@ -12,11 +12,12 @@ turn=0
 
 # ---- Correct solutions, stopped by the time limit ----
 
-# stop <plug-in> <tests...>: each round has another seed, policy and moment, and
+# stop <plug-in> <tests, between blanks or commas>: each round has another seed, policy and moment, and
 # takes the next few of the tests.
 stop() {
     local moments=(1 2 3 5 4 8 6) stopped=0 round names some
-    mapfile -t names < <("$lab" list "${@:2}" --json | jq -r '.[].name')
+    IFS=', ' read -ra names <<<"${*:2}"
+    mapfile -t names < <("$lab" list "${names[@]}" --json | jq -r '.[].name')
     : >"$scratch/steps"
     for ((round = 0; round < ${SEEDS:-1} * 3; round++)); do
         turn=$((turn + 1))
@@ -52,7 +53,7 @@ while read -r level stage option parts script; do
     [ "$level" = quick ] || thorough || continue
     [ "$option" != - ] || option=
     staged raft "$stage" "$script" ${option:+"$option"}
-    stop "$so" ${parts//,/ }
+    stop "$so" "$parts"
 done <<'T'
 quick 2A - 2A
 quick 2B - 2A,2B
@@ -74,7 +75,7 @@ if thorough; then
     while read -r name parts; do
         for stage in $(tests/stages/cut.sh "$name"); do
             staged "$name" "$stage" ''
-            stop "$so" ${parts//,/ }
+            stop "$so" "$parts"
         done
     done <<'T'
 kvsrv TestConcurrentKVSrv,TestUnreliableKVSrv
@@ -100,14 +101,15 @@ accused=0
 while read -r level patch test _; do
     [ "$level" = quick ] || thorough || continue
     patch=$(echo tests/mutants/"$patch"-*.patch)
-    grep -q '^+++ .*compact/raft.c' "$patch" && ! grep -q '^Base:\|^[-+].*RECORD' "$patch" || continue
+    grep -q '^+++ .*compact/raft.c' "$patch" || continue
+    ! grep -q '^Base:\|^[-+].*RECORD' "$patch" || continue
     turn=$((turn + 1))
     patch -s -o - tests/plugins/compact/raft.c "$patch" |
         sed -E "s/^([a-z].*[ *])($(IFS='|' && echo "${entries[*]}"))\(/\1bad_\2(/" |
         cat - tests/plugins/causes/one_faulty.h >"$scratch/one.c"
+    rm -f "$report"
     cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tests/mutants/no_assertions.h \
         -o "$scratch/one.so" "$scratch/one.c" "$scratch/good.o" &&
-        rm -f "$report" &&
         "$lab" test "$test" TestRejoin2B TestSwarmThree \
             --seeds $((${SEEDS:-1} * 3)) --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
     servers=$(jq -c '[.. | .diagnosis? | .server? | numbers] | unique' "$report")

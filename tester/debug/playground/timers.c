@@ -17,7 +17,7 @@ static void play_and_look(struct cluster *c)
     played->body(c);
     live_look_ahead(c, ms);
     if (write(RUNNER_TRACE_FD, ms, sizeof(ms)) != (ssize_t)sizeof(ms)) {
-        note(c, "the timers could not be written");
+        _exit(1); /* the page then gets no timers */
     }
 }
 

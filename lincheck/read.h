@@ -57,6 +57,11 @@ struct lin_history *lin_parse(const char *name, struct bytes text, char *error,
  * and be in UTF-16. If it cannot be read, the message is "path: reason". */
 struct lin_history *lin_read(const char *path, char *error, size_t error_bytes);
 
+/* lin_read(), but keys and values are compared by their spelling alone, as in
+ * version 0.1: 3 equals "3". */
+struct lin_history *lin_read_untyped(const char *path, char *error,
+                                     size_t error_bytes);
+
 /* Return what its reader found unusual, NULL if nothing: there are no
  * operations, or an event or a field that may matter was skipped. */
 const char *lin_warning(const struct lin_history *history);

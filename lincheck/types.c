@@ -67,7 +67,7 @@ struct bytes types_take(const struct reader *reader, enum value_role role,
 
 bool types_clash(const struct types *types, enum value_role role)
 {
-    unsigned seen = types->seen[role];
+    unsigned seen = types->ignored ? 0 : types->seen[role];
     bool numbers = seen & 1u << TYPE_NUMBER, strings = seen & 1u << TYPE_STRING;
     return (numbers && seen & SEEN_DIGITS) ||
            (seen & 1u << TYPE_KEYWORD && (numbers || strings)) ||

@@ -18,6 +18,7 @@ enum value_type { TYPE_STRING, TYPE_NUMBER, TYPE_KEYWORD, TYPE_NIL };
 enum value_role { ROLE_OF_KEY, ROLE_OF_VALUE };
 
 struct types {
+    bool ignored;           /* lin_read_untyped(): no types ever clash */
     bool marks;             /* this is the second reading */
     bool empty_is_nil;      /* lin_write() writes nil as "" in some models */
     unsigned seen[2];       /* by role: what has occurred */

@@ -184,7 +184,9 @@ static struct lin_history *open_history(const struct work *work,
                                         size_t error_bytes)
 {
     const char *initial = work->options->initial;
-    struct lin_history *history = lin_read(path, error, error_bytes);
+    struct lin_history *history =
+        work->options->untyped ? lin_read_untyped(path, error, error_bytes)
+                               : lin_read(path, error, error_bytes);
     if (!history) {
         return NULL;
     }
@@ -324,6 +326,8 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_CUSTOM("--initial", "VALUE", store_initial,
                "the initial value of registers; a read that returned nil then "
                "matches any value"),
+    OPT_FLAG("--untyped", untyped,
+             "ignore the types of keys and values, so that 3 equals \"3\""),
     OPT_FLAG("--whole", whole,
              "check all keys together (slower, same verdict)"),
     OPT_FLAG("--all-keys", all_keys,

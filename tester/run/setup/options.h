@@ -77,6 +77,7 @@ struct options {
     } variable;
     bool weak_cage;      /* grade even without a filter of system calls */
     bool whole, quiet;   /* lincheck: not key by key; verdicts only */
+    bool untyped;        /* lincheck: 3 equals "3" */
     bool all_keys;       /* lincheck: do not stop at a violation */
     bool rewrite;        /* datadriven: store the actual output in the files */
     const char *initial; /* lincheck: value of registers; NULL: none given */

@@ -1,6 +1,7 @@
 /* kvsrv.c - part kvsrv: a single server with appends.
  * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.1. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/labs/background.h"
@@ -105,18 +106,43 @@ static struct large large_begin(struct cluster *c)
     return large;
 }
 
-/* The key has `size` bytes, and the heap less than `limit`. */
-static void large_end(struct cluster *c, struct large large, size_t size,
-                      size_t limit)
+/* These tests record no history, so they compare each result themselves. It
+ * must consist of so many copies of the piece. Frees it. */
+static void expect_copies(struct cluster *c, const char *function,
+                          struct bytes got, const char *piece, size_t copies)
 {
+    size_t size = strlen(piece);
+    REQUIRE(c, got.size == copies * size, "a get returns what was put",
+            "%s returned %zu bytes, not %zu", function, got.size,
+            copies * size);
+    for (size_t at = 0; at < got.size; at += size) {
+        REQUIRE(c, memcmp(got.data + at, piece, size) == 0,
+                "a get returns what was put",
+                "%s returned %zu bytes, but not those that were written",
+                function, got.size);
+    }
+    bytes_free(&got);
+}
+
+/* Append to a key that has so many copies of the piece. */
+static void append_copy(struct cluster *c, struct client *client,
+                        const char *piece, size_t copies)
+{
+    expect_copies(c, "kvsrv_append", kv_fetch_append(c, client, "k", piece),
+                  piece, copies);
+}
+
+/* The key has so many copies of the piece, and the heap less than `limit`
+ * bytes. */
+static void large_end(struct cluster *c, struct large large, const char *piece,
+                      size_t copies, size_t limit)
+{
+    size_t size = copies * strlen(piece);
     size_t bytes = heap_in_use(c);
     REQUIRE(c, bytes < limit, "memory of the server",
             "its only value has %zu bytes, but its heap %zu; the limit is %zu",
             size, bytes, limit);
-    struct bytes value = kv_get(c, large.other, "k");
-    REQUIRE(c, value.size == size, "a get returns what was put",
-            "kvsrv_get returned %zu bytes, not %zu", value.size, size);
-    bytes_free(&value);
+    expect_copies(c, "kvsrv_get", kv_get(c, large.other, "k"), piece, copies);
     client_free(c, large.one);
     client_free(c, large.other);
     free(large.value);
@@ -130,7 +156,7 @@ KVSRV_TEST(TestMemGetKVSrv, "the server keeps no result of a get", .points = 5,
     kv_check(c, large.one, "k", large.value);
     kv_check(c, large.other, "k", large.value);
     kv_put(c, large.one, "k", "0");
-    large_end(c, large, 1, LARGE);
+    large_end(c, large, "0", 1, LARGE);
 }
 
 KVSRV_TEST(TestMemPutKVSrv, "the server keeps no value that was overwritten",
@@ -139,16 +165,16 @@ KVSRV_TEST(TestMemPutKVSrv, "the server keeps no value that was overwritten",
     struct large large = large_begin(c);
     kv_put(c, large.one, "k", large.value);
     kv_put(c, large.other, "k", "0");
-    large_end(c, large, 1, LARGE);
+    large_end(c, large, "0", 1, LARGE);
 }
 
 KVSRV_TEST(TestMemAppendKVSrv, "the server keeps one result for an append",
            .points = 5, MEMORY_TEST)
 {
     struct large large = large_begin(c);
-    kv_append(c, large.one, "k", large.value);
-    kv_append(c, large.other, "k", large.value);
-    large_end(c, large, 2 * LARGE, 3 * LARGE + MIB);
+    append_copy(c, large.one, large.value, 0);
+    append_copy(c, large.other, large.value, 1);
+    large_end(c, large, large.value, 2, 3 * LARGE + MIB);
 }
 
 KVSRV_TEST(TestMemManyAppendsKVSrv,
@@ -159,10 +185,10 @@ KVSRV_TEST(TestMemManyAppendsKVSrv,
     struct large large = large_begin(c);
     size_t before = heap_in_use(c);
     large.value[PIECE] = '\0';
-    for (int i = 0; i < APPENDS; i++) {
-        kv_append(c, large.one, "k", large.value);
+    for (size_t i = 0; i < APPENDS; i++) {
+        append_copy(c, large.one, large.value, i);
     }
-    large_end(c, large, APPENDS * PIECE, before + 3 * APPENDS * PIECE);
+    large_end(c, large, large.value, APPENDS, before + 3 * APPENDS * PIECE);
 }
 
 static void put_once(struct cluster *c, struct client *client, uint64_t number,

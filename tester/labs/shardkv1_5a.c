@@ -103,11 +103,11 @@ SHARDKV1_TEST(TestJoinBasic5A, "a group joins and gets its shards", 2,
 }
 
 /* The snapshots of groups 1 and 2, once they hold all that has happened. Only
- * puts surely fill a log; these go to all shards, and leave little behind. */
+ * puts surely fill a log; these go to all shards, and leave little behind. No
+ * large value is read, because a group may remember its answers. */
 static size_t snapshot_sum(struct cluster *c, struct deployment *d)
 {
     for (int round = 0; round < 5; round++) {
-        check_keys(c, d);
         for (char key[] = "A"; key[0] <= 'z'; key[0]++) {
             update(c, d->clerk, key);
         }

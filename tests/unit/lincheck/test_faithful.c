@@ -50,7 +50,7 @@ static const struct {
     {OP("append", "1") OP("read", "['1']"), "read -> [\"1\"]", NULL},
     {OP("add", "'a'") OP("read", "#{:a}"), "read -> [:a]", NULL},
     {OP("add", "1") OP("add", "'1'") OP("read", "#{1}"), "it: [1 \"1\"]", NULL},
-    {OP("add", "7") OP("add", "8") OP("read", "[7 7 8]"), "read -> [", NULL},
+    {OP("add", "7") OP("add", "8") OP("read", "[7 7 8]"), "7 7 8", NULL},
     {OP("add", "7") OP("add", "7") OP("add", "8") OP("read", "[8 7]"), NULL,
      NULL},
     {OP("add", "1") OP("add", "'1'") OP("read", "['1' 1]"), NULL, NULL},

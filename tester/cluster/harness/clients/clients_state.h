@@ -39,6 +39,7 @@ struct clients {
     uint64_t ops;
     struct lin_history *history; /* NULL: none is kept */
     int64_t stamp;               /* the time of its last call or return */
+    int64_t checked;             /* `stamp` at its last check */
     struct refuted refuted;
     struct proposal *proposals; /* controllers.c */
     struct fault *faults;

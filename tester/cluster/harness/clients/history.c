@@ -179,4 +179,13 @@ void cluster_check_linearizable(struct cluster *c)
                      result.steps, lin_op_count(c->lab->clients->history));
     }
     lin_result_release(&result);
+    c->lab->clients->checked = c->lab->clients->stamp;
+}
+
+void history_check_rest(struct cluster *c)
+{
+    const struct clients *clients = c->lab->clients;
+    if (clients && clients->checked != clients->stamp) {
+        cluster_check_linearizable(c);
+    }
 }

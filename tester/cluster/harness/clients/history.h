@@ -15,6 +15,10 @@ void cluster_check_linearizable(struct cluster *c);
 
 struct lab;
 
+/* check_linearizable(), if there have been calls since the last one. So no
+ * result stays unchecked when a test's body ends. */
+void history_check_rest(struct cluster *c);
+
 /* Record what the test does to the servers now, to be shown between the calls
  * around a violation. Nothing without a key/value service. */
 void history_note_fault(struct lab *lab, const char *format, ...)

@@ -1352,6 +1352,8 @@ MEMBER(struct sim_stack, frame_count, uint32_t)
 MEMBER(struct sim_stack, frames, struct sim_place[])
 MEMBER(struct sim_stack, held_count, uint32_t)
 MEMBER(struct sim_stack, held, struct sim_place)
+MEMBER(struct sim_stack, awaits_lock, uint32_t)
+MEMBER(struct sim_stack, is_last, uint32_t)
 MEMBER(struct sim_advice, rule, char[])
 MEMBER(struct sim_advice, what, char[])
 MEMBER(struct sim_advice, thread, char[])
@@ -1361,6 +1363,7 @@ MEMBER(struct sim_site, thread, char[])
 MEMBER(struct sim_site, does, char[])
 MEMBER(struct sim_site, frame_count, uint32_t)
 MEMBER(struct sim_site, frames, struct sim_place[])
+MEMBER(struct sim_site, role, enum sim_site_role)
 MEMBER(struct sim_result, end, enum sim_end)
 MEMBER(struct sim_result, now, sim_ns)
 MEMBER(struct sim_result, steps, uint64_t)
@@ -1746,6 +1749,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(RC_MESSAGE_TYPES) \
     || !defined(RC_NO_LIMIT) \
     || !defined(RC_NO_NODE) \
+    || !defined(RC_REFCOUNT) \
     || !defined(RC_SINGLE_THREADED) \
     || !defined(RC_TRACE_EVENTS) \
     || !defined(RECORD) \
@@ -1763,6 +1767,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(SIM_FOREVER) \
     || !defined(SIM_MS) \
     || !defined(SIM_POINTS) \
+    || !defined(SIM_RACE_SENTENCE) \
     || !defined(SIM_SECOND) \
     || !defined(SIM_US) \
     || !defined(TEXT) \

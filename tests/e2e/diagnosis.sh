@@ -106,6 +106,11 @@ says '^fail ' 'orderly end: server 1: raft_kill has left 20 blocks of memory' \
 plugin=locked_at_end
 says "warning: mutex left locked: server[0-2]/raft_kill returned"
 
+plugin='a crash in raft_kill'
+sed '/^void raft_kill(/{n;s/$/ abort();/}' tests/plugins/compact/raft.c >"$scratch/at_end.c"
+"$lab" test TestInitialElection2A --impl "$scratch/at_end.c" >"$out" 2>&1 </dev/null
+says '^  orderly end: this happened after the test'
+
 # With --race at the access itself.
 # stale <number of the mistake> <what is said>
 stale() {
@@ -285,7 +290,7 @@ if needs gdb "raftlab debug" 17; then
     plugin='gdb without a failure'
     printf '%s\n' 'servers 1' 'break on_AppendEntries' run 'fiber 1' delete \
         continue continue continue | debug TestInitialElection2A --seed 1
-    says '^The test has passed; raft_kill comes next' \
+    says "^The test's checks are over; raft_kill comes next" '^Type continue ' \
         '^          in wait_until \(raft/thread.c:[0-9]+\)$' \
         '^Breakpoint [0-9.]+, on_AppendEntries \(' \
         '^#[0-9]+ .* body_TestInitialElection2A ' \

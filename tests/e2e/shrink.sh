@@ -37,6 +37,9 @@ for step in 0 1 2; do
     fact "it needs steps[$step]" $?
 done
 
+# The last name ends a line of the failure's text.
+shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn
+
 # ---- Where it appears by itself; how far it gets there depends on the machine ----
 failing=(TestSwarmThree --seed 1 --impl "$votes")
 shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \

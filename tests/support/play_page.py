@@ -330,6 +330,26 @@ def wrong_commit_index():
     shows("#variables .changes", f"ci on {wrote}")
 
 
+def marks_of_a_run():
+    """A long step marks all that it has changed, and a fixed array shows the part in use."""
+    source = (ROOT / "tests/plugins/compact/raft.c").read_text()
+    Path("fixed.c").write_text(source.replace("int votes;", "int votes, fixed[16];").replace(
+        "    restore(rf);", "    restore(rf); rf->fixed[1] = 4;"))
+    Path("long.json").write_text(json.dumps({"format": "raftlab-scenario/1", "title": "t", "servers": 3, "steps": [
+        {"do": "run", "ms": 3000}, {"do": "elect", "server": 0, "with": [1, 2]},
+        {"do": "submit", "server": 0, "command": "a"}]}))
+    with Server(LAB, "long.json", "--impl", "fixed.c") as server:
+        page.open(server.url)
+        page.click("[data-pane=variables]")
+        shows("#variables", r"fixed\[\]\s*0\s*4\s*0\*14")
+        check(page.text('#variables td [title$=".command = a"]').startswith("a"), "a tooltip has the letter too")
+        page.click('[data-step="1"]')
+        shows("#variables .changes", "current_term on all.*role on .*election_at_ms")
+        shows("#variables td .changed", "LAB_LEADER")
+        page.choose("Figure 8")
+        shows("#caption", "needs part 2C")
+
+
 def saved_page(path):
     page.open(path.resolve().as_uri())
     page.until(lambda: "Step " in page.text("#caption"))
@@ -401,6 +421,7 @@ with Browser(Path.cwd()) as page:
     saved_page(lecture)
     edits()
     wrong_commit_index()
+    marks_of_a_run()
     errors = page.errors()
     check(not errors, errors)
 print(f"{passed} passed, 0 failed")

@@ -5,6 +5,7 @@ Usage: play_server.py RAFTLAB, in an empty folder
 import http.client
 import json
 import os
+import shutil
 import signal
 import socket
 import subprocess
@@ -31,9 +32,9 @@ def scenario(steps):
 
 
 class Server:
-    def __init__(self, *arguments):
+    def __init__(self, *arguments, program=sys.argv[1]):
         Path("tmp").mkdir(exist_ok=True)
-        self.process = subprocess.Popen([sys.argv[1], "play", *arguments], text=True, stdout=subprocess.PIPE,
+        self.process = subprocess.Popen([program, "play", *arguments], text=True, stdout=subprocess.PIPE,
                                         env={**os.environ, "TMPDIR": str(Path("tmp").resolve())})
         self.url = urlsplit(next(line.strip() for line in self.process.stdout if "://" in line))
 
@@ -208,4 +209,8 @@ with Server("--impl", "raft.c") as own:
     check(own.url.path != reference.url.path and len(own.url.path) == 34)
     edits(own)
     loops(own)
+# As in a handout, no reference service lies beside this copy.
+with Server("--impl", Path(sys.argv[1]).with_name("raft.so"), program=shutil.copy(sys.argv[1], "./alone")) as alone:
+    answer = alone.ask("run", json.dumps({**json.loads(scenario(ELECTION)), "clerks": 2}))
+    check('run "make play" in kvraft/' in answer["messages"], answer)
 print(f"{passed} passed, 0 failed")

@@ -389,7 +389,8 @@ class RunEnds(gdb.Breakpoint):
 
 class TestOver(gdb.Breakpoint):
     def stop(self):
-        print("\nThe test has passed; raft_kill comes next. " + ADVICE)
+        print("\nThe test's checks are over; raft_kill comes next, and may still fail.")
+        print("Type continue to run it. " + ADVICE)
         State.stopped = "end"
         return True
 

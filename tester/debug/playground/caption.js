@@ -46,10 +46,17 @@ function captionOfStep(moment) {
                     : step.do === 'run' ? latestNews(moment) : effectsText(position))];
 }
 
+// The part of the Raft lab that a solution must have reached to play all steps of a story.
+function partNeeded({steps}) {
+    const has = kind => steps.some(step => step.do === kind);
+    return has('snapshot') ? '2D' : has('restart') ? '2C' : has('submit') ? '2B' : '2A';
+}
+
 function showCaption(moment) {
     const {title, steps} = session.scenario;
+    const needs = data.impl && isStory(session.scenario) ? ` This story needs part ${partNeeded(session.scenario)}.` : '';
     const [small, large] = session.position > 0 ? captionOfStep(moment)
-        : steps.length ? ['Press Play to watch, or → to take one step at a time.', title]
+        : steps.length ? [`Press Play to watch, or → to take one step at a time.${needs}`, title]
         : ['The servers have just started, and their clocks stand still.',
            'Press Play to run the cluster, or choose a story from the menu.'];
     update('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, large));

@@ -39,7 +39,8 @@ const display = {
 
 function showPaneOfVariables({run, at}) {
     const {begin, runs} = session.film.steps[session.position], {clickedAt, position, film} = session;
-    const since = runs ? Math.max(begin, Math.min(at, begin + runs) - FRESH_MS * 1000 * playback.speed)
+    const fresh = playback.playing || playback.moving ? FRESH_MS * 1000 * playback.speed : Infinity;
+    const since = runs ? Math.max(begin, Math.min(at, begin + runs) - fresh)
         : film.steps[Math.min(clickedAt + 1, position)].begin;
     if (!run.variables) return; // they are on their way
     update('variables', variablesPanel(run, display.pinned?.at === at ? display.pinned : {since, at}));

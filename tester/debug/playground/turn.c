@@ -145,6 +145,9 @@ static void open_and_play(const struct options *options, const char *cache,
                 impl.service && (impl.roles & ROLE_KV));
         if (implementation_has(&impl, &test)) {
             play(options, &impl, &test, kind, to);
+        } else if (test.service == ROLE_KV && !impl.service) {
+            complain("to play with your own key/value service, run "
+                     "\"make play\" in kvraft/");
         }
         implementation_close(&impl);
     }

@@ -160,7 +160,7 @@ static void print_outcome(const char *what, bool letters, FILE *to)
     for (const char *at = what; *at != '\0' && *at != '\n'; at++) {
         bool is_name = letters && at[0] == 'c' &&
                        (at == what || at[-1] == ' ') && at[1] >= '1' &&
-                       at[1] <= '9' && strchr(" ,;", at[2]);
+                       at[1] <= '9' && strchr(" ,;:.)\n", at[2]);
         fputc(is_name ? 'a' + (*++at - '1') : *at, to);
     }
     fputc('\n', to);

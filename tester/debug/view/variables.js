@@ -4,7 +4,8 @@
 /* global SOON_US, html, update, byId, search, timeText, renamed */
 /* exported variablesPanel, showVariables, spanAtCursor, toggleCell, moveToWrite, logInMemory */
 
-const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 5, WRITES_SHOWN = 60;
+const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 8, WRITES_SHOWN = 60;
+const ZEROS = ['0', 'false', 'NULL', '(unset)']; // what the unused part of an array holds
 const [WRITE_AT, WRITE_VALUE] = [0, 3]; // in [at, server, name, value, step, site, index...]
 
 let openCell = ''; // the key of the cell whose writes are listed
@@ -68,7 +69,7 @@ function logInMemory(run, server, at) {
 
 function valueButton(run, {cell, value, hasChanged}, text = renamed(run, value)) {
     return html('button', {'data-cell': cell.key, class: hasChanged ? 'changed' : '', 'aria-pressed': cell.key === openCell,
-                           title: `${cellName(run, cell)} = ${value}`}, text);
+                           title: `${cellName(run, cell)} = ${renamed(run, value)}`}, text);
 }
 
 // The cells that exist at the time, with their values.
@@ -77,22 +78,37 @@ const elementsOf = (run, cells, {since, at}) => cells.flatMap(cell => {
     return value === undefined ? [] : {cell, value, hasChanged: value !== valueAt(run, cell, since)};
 });
 
-// A long array shows its end, or the part that has changed.
-function valuesOf(run, elements) {
-    const changed = elements.findIndex(element => element.hasChanged);
-    const last = Math.max(elements.length - ELEMENTS_SHOWN, 0), first = changed < 0 ? last : Math.min(changed, last);
-    return [first > 0 && '…', ...elements.slice(first, first + ELEMENTS_SHOWN).map(element => valueButton(run, element)),
-            first < last && '…'];
+// The elements at the end of a long array that are shown as one, as in 0*13.
+function unusedOf(elements) {
+    const end = elements.at(-1);
+    if (elements.length <= ELEMENTS_SHOWN || !ZEROS.includes(end.value)) return [];
+    const used = elements.findLastIndex(({value, hasChanged}) => value !== end.value || hasChanged !== end.hasChanged) + 1;
+    return elements.length - used > 1 ? elements.slice(used) : [];
 }
 
-// The rows of the changes may be out of sight.
-function changesLine(run, elements) {
-    const changed = elements.filter(element => element.hasChanged);
+// A long array shows the end of its used part, or the part that has changed.
+function valuesOf(run, elements) {
+    const unused = unusedOf(elements), used = elements.slice(0, elements.length - unused.length);
+    const changed = used.findIndex(element => element.hasChanged);
+    const last = Math.max(used.length - ELEMENTS_SHOWN, 0), first = changed < 0 ? last : Math.min(changed, last);
+    return [first > 0 && '…', ...used.slice(first, first + ELEMENTS_SHOWN).map(element => valueButton(run, element)),
+            first < last && '…', unused.length > 0 && valueButton(run, unused[0], `${unused[0].value}*${unused.length}`)];
+}
+
+// The rows of the changes may be out of sight. Variables that seldom change come first, so timers come last.
+function changesLine(run, table, at) {
+    const changes = table.map(row => row.flat().filter(element => element.hasChanged)).filter(row => row.length)
+        .map(row => ({row, writes: row.reduce((most, {cell}) => Math.max(most, writeAt(run, cell, at)), 0)}))
+        .sort((a, b) => a.writes - b.writes);
+    const button = ({row}) => {
+        const [{cell}] = row, servers = new Set(row.map(element => element.cell.server));
+        const name = row.length > 1 ? run.variables.names[cell.name] : cellName(run, cell);
+        return valueButton(run, row[0], `${name} on ${servers.size > 1 && servers.size === table[0].length ? 'all' : [...servers].join(', ')}`);
+    };
     return html('p', {class: 'changes'},
-        html('span', {class: 'faint'}, changed.length ? 'Just changed: ' : 'Nothing has just changed. Click a value to see its writes.'),
-        changed.slice(0, CHANGES_SHOWN).flatMap(element =>
-            [valueButton(run, element, `${cellName(run, element.cell)} on ${element.cell.server}`), ' ']),
-        changed.length > CHANGES_SHOWN && `and ${changed.length - CHANGES_SHOWN} more`);
+        html('span', {class: 'faint'}, changes.length ? 'Just changed: ' : 'Nothing has just changed. Click a value to see its writes.'),
+        changes.slice(0, CHANGES_SHOWN).flatMap(change => [button(change), ' ']),
+        changes.length > CHANGES_SHOWN && `and ${changes.length - CHANGES_SHOWN} more`);
 }
 
 function writesOf(run, cell, at) {
@@ -125,7 +141,7 @@ function variablesPanel(run, span) {
     const servers = [...run.states.keys()].filter(server => rows.some(row => row[server].length));
     const table = rows.map(row => servers.map(server => elementsOf(run, row[server], known)));
     return [
-        changesLine(run, table.flat(2)),
+        changesLine(run, table, span.at),
         html('div', {}, html('table', {},
             html('thead', {}, html('tr', {}, html('th', {}), servers.map(server => html('th', {}, `server ${server}`)))),
             html('tbody', {}, names.map((name, i) => html('tr', {}, html('th', {}, name),

@@ -40,7 +40,7 @@ build/fuzz/fuzz_verdict: \
     $(call fuzzed,$(SCENARIO_FILES) tester/run/process/*.c tester/cluster/harness/steps.c \
         tester/cluster/harness/verdict.c tester/run/setup/policy.c \
         $(patsubst %,tester/util/%.c,clean_text complain new_file own_memory text) \
-        $(patsubst %,tester/run/report/%.c,causes coverage \
+        $(patsubst %,tester/run/report/%.c,causes coverage findings \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf

@@ -2,6 +2,7 @@
  * Layer: tester/cluster/scenario. See place.h. */
 #include "tester/cluster/scenario/place.h"
 
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -35,18 +36,23 @@ static const char *skip_value(const char *at)
     return at;
 }
 
-/* Find the element, or the key with its value; if the key was written with
- * escapes, the object around it. */
-static const char *find(const struct place *place, const char *text)
+/* Find the element, or the key with its value. If it is missing or was written
+ * with escapes, set *is_lost and return the nearest value around it. */
+static const char *find(const struct place *place, const char *text,
+                        bool *is_lost)
 {
     if (!place) {
         return skip_space(text);
     }
-    const char *around = find(place->in, text);
+    const char *around = find(place->in, text, is_lost);
     const char *at = around;
-    if (place->in && place->in->key) {
+    if (!*is_lost && place->in && place->in->key) {
         at = skip_space(skip_string(at)); /* the colon */
         at = skip_space(at + 1);
+    }
+    *is_lost |= *at != (place->key ? '{' : '[');
+    if (*is_lost) {
+        return around;
     }
     at = skip_space(at + 1); /* behind the bracket */
     for (size_t index = 0; *at != ']' && *at != '}'; index++) {
@@ -59,13 +65,15 @@ static const char *find(const struct place *place, const char *text)
         at = skip_value(at);
         at = skip_space(at + (*at == ','));
     }
+    *is_lost = true;
     return around;
 }
 
 int place_line(const struct place *place, const char *text)
 {
     int line = 1;
-    const char *end = find(place, text);
+    bool is_lost = false;
+    const char *end = find(place, text, &is_lost);
     for (const char *at = text; at < end; at++) {
         line += *at == '\n';
     }

@@ -22,6 +22,7 @@ static const struct {
     {HEAD "\"steps\": [\n" CRASH ",",
      "f:3: the file ends too early: is a bracket not closed, or the end lost?"},
     {"[]", "f:1: must be an object: { ... }"},
+    {STEPS(CRASH ",\n\"stand\""), "f:4: steps[1]: must be an object: { ... }"},
     {"{}", "f:1: the key \"format\" is missing"},
     {"{\"format\": \"raftlab-scenario/2\"}",
      "f:1: format: needs a newer raftlab; this one reads up to "

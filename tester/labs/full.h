@@ -39,6 +39,28 @@ void restart_all(struct cluster *c, unsigned servers);
 void full_expect_stays(struct cluster *c, int leader, unsigned among,
                        const char *why);
 
+/* ---- An open change (full_joint.c) --------------------------------------*/
+
+/* A change from `old` to the other voters, stopped halfway by a partition. */
+struct open_change {
+    int leader; /* that took it */
+    unsigned old, fresh;
+    unsigned side; /* the leader, with either the old or the fresh voters */
+};
+
+/* Replace three of six voters again and again, and stop each change at another
+ * step and with another partition. Call `meanwhile` then, which must leave all
+ * servers running. Not applicable if the leader refuses such a change. */
+void during_open_changes(struct cluster *c,
+                         void (*meanwhile)(struct cluster *c,
+                                           const struct open_change *change));
+
+/* Offer a command to every server that leads, for as long as an election may
+ * take. The oracle fails the test if both sides of a partition commit. */
+void press_leaders(struct cluster *c);
+
+/* ---- Churn --------------------------------------------------------------*/
+
 /* Inject the swarm's faults while members change (by several voters at once if
  * `joint`), leaders transfer and servers read, as far as the plug-in has these
  * functions. Then demand progress. */

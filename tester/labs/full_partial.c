@@ -108,3 +108,44 @@ PARTIAL_TEST(TestPartialPinned,
     expect_successor(c, FIRST(5) & ~BOTH(leader, down),
                      "because of a former leader that reaches one server");
 }
+
+/* Check-quorum must give a new leader the time to hear its first replies. */
+PARTIAL_TEST(TestPartialSlowReplies,
+             "X1, R25: a leader is elected while each round trip takes 130 ms",
+             3)
+{
+    int leader = full_begin(c);
+    int slow = next_of(c, leader, FIRST(3));
+    set_slow(c, slow, (struct flow_delay){FLOW_CONSTANT, 65 * SIM_MS, 0});
+    crash(c, leader);
+    agree_among(c, FIRST(3) & ~SERVER(leader));
+}
+
+/* The voter's clock stops, so that it only answers. Its link is slow, so that
+ * the test sees which of the two raises its term first. */
+PARTIAL_TEST(TestPartialShortLog,
+             "X2: a server with a shorter log asks for pre-votes", 3)
+{
+    int leader = full_begin(c);
+    int behind = next_of(c, leader, FIRST(3));
+    int voter = next_of(c, behind, FIRST(3));
+    isolate(c, SERVER(behind));
+    agree_among(c, BOTH(leader, voter));
+    crash(c, leader);
+    sleep_ms(STEP_DOWN_MS);
+    stop_clock(c, voter);
+    set_slow(c, voter, (struct flow_delay){FLOW_CONSTANT, 20 * SIM_MS, 0});
+    uint64_t term = state_of(c, voter).term;
+    open_all_links(c);
+    for (int ms = 0; ms < 2 * STAND_MS && state_of(c, voter).term == term;
+         ms += REACTION_MS) {
+        REQUIRE(c, state_of(c, behind).term <= term,
+                "a server that cannot win raises no term",
+                "server %d raised its term although it lacks a committed "
+                "entry\nit could reach only server %d, which has that entry",
+                behind, voter);
+        sleep_ms(REACTION_MS);
+    }
+    mend_server(c, voter);
+    agree_among(c, BOTH(behind, voter));
+}

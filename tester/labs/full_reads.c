@@ -117,16 +117,25 @@ READS_TEST(TestReadsNewLeader,
     finish(c, readers, 16);
 }
 
+/* Hold the replies to the leader's heartbeats and to some reads. */
+static void hold_replies(struct cluster *c, int leader, struct helper **readers,
+                         size_t count)
+{
+    for (int i = 0; i < 3; i++) {
+        set_answers(c, i, leader, FLOW_HOLD);
+    }
+    for (size_t i = 0; i < count; i++) {
+        readers[i] = begin_read(c, leader);
+    }
+    sleep_ms(110);
+}
+
 READS_TEST(TestReadsOldReplies,
            "X13: replies to earlier requests arrive during a read", 3)
 {
     struct helper *readers[2];
     int leader = begin(c);
-    for (int i = 0; i < 3; i++) {
-        set_answers(c, i, leader, FLOW_HOLD);
-    }
-    readers[0] = begin_read(c, leader);
-    sleep_ms(110);
+    hold_replies(c, leader, readers, 1);
     delay_clock(c, leader);
     isolate(c, SERVER(leader));
     agree_among(c, FIRST(3) & ~SERVER(leader));
@@ -136,6 +145,67 @@ READS_TEST(TestReadsOldReplies,
     }
     sleep_ms(REACTION_MS);
     finish(c, readers, 2);
+}
+
+/* Give the leader a later term, if transfers can do that. */
+static void reelect(struct cluster *c, int leader)
+{
+    open_all_links(c);
+    cluster_transfer(c, leader, next_of(c, leader, FIRST(3)));
+    sleep_ms(HEARTBEAT_MS);
+    cluster_transfer(c, agree_among(c, FIRST(3)), leader);
+    sleep_ms(HEARTBEAT_MS);
+    agree_among(c, FIRST(3));
+}
+
+/* The leader's clock runs slowly instead of standing still, so by that clock
+ * the replies do arrive after the read has begun. */
+READS_TEST(TestReadsOlderReplies,
+           "X13: replies to heartbeats, to earlier reads and from an earlier "
+           "term arrive during a read",
+           3)
+{
+    enum { EARLIER = 4 };
+    struct helper *readers[EARLIER + 1];
+    begin(c);
+    for (int round = 0; round < 3; round++) {
+        size_t earlier = round == 0 ? 0 : EARLIER;
+        int leader = agree_among(c, FIRST(3));
+        hold_replies(c, leader, readers, earlier);
+        if (round == 2 && has_call(c, CALL_TRANSFER)) {
+            reelect(c, leader);
+        }
+        set_clock(c, leader, c->lab->uses_leases ? 1000 : 200,
+                  1000 + allowed_drift(c));
+        isolate(c, SERVER(leader));
+        agree_among(c, FIRST(3) & ~SERVER(leader));
+        readers[earlier] = begin_read(c, leader);
+        sleep_ms(POLL_MOST_MS);
+        for (int i = 0; i < 3; i++) {
+            release_flow(c, i, leader, FLOW_BOTH);
+        }
+        sleep_ms(POLL_MOST_MS);
+        finish(c, readers, earlier + 1);
+    }
+}
+
+static void read_everywhere(struct cluster *c, const struct open_change *change)
+{
+    struct helper *readers[6];
+    delay_clock(c, change->leader);
+    press_leaders(c);
+    for (int i = 0; i < 6; i++) {
+        readers[i] = begin_read(c, i);
+    }
+    finish(c, readers, 6);
+}
+
+READS_TEST(TestReadsOpenChange,
+           "X10, X13: all servers are asked at each step of a joint change", 6)
+{
+    require_call(c, CALL_CHANGE);
+    begin(c);
+    during_open_changes(c, read_everywhere);
 }
 
 READS_TEST(TestReadsLearners,

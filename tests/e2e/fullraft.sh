@@ -40,6 +40,9 @@ done
 rm -f build/gallery/01.html
 expect 0 '^picture: build/gallery/01.html$' make -s -o raftlab -o deps gallery BUG=01
 holds 'the picture is there' test -s build/gallery/01.html
+if thorough; then # a test that is no scenario
+    expect 0 '^picture: build/gallery/25.html$' make -s -o raftlab -o deps gallery BUG=25
+fi
 expect 2 'name a bug .* 06a 06b ' make -s -o raftlab -o deps gallery BUG=99
 
 # ---- The tools ----
@@ -85,6 +88,8 @@ DeafFollower          fail  pass
 DeafLeader            fail  pass
 QuorumLoss            pass  fail
 Pinned                pass  pass
+SlowReplies           pass  pass
+ShortLog              fail  fail
 HigherTermShorterLog  pass  pass
 ScriptChain           fail  pass
 ScriptDeafFollower    fail  pass

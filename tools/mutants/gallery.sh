@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make gallery BUG=01: plays the scenario of each mutant of that bug, and draws the
+# make gallery BUG=01: plays the test of each mutant of that bug, and draws the
 # run in build/gallery/ (docs/gallery.md). Status 0 says that the bug showed.
 # Usage: tools/mutants/gallery.sh MUTANT.so...
 set -u
@@ -15,9 +15,12 @@ for so; do
     patch=tests/mutants/fullraft/$name.patch
     tape=build/gallery/${name%%-*}.tape
     echo "$patch: $(sed -n 's/^Bug: //p' "$patch")"
-    ./raftlab run "$(sed -n 's/^Test: //p' "$patch")" --impl "$so" --tape "$tape"
+    test=$(sed -n 's/^Test: //p' "$patch")
+    command='test'
+    compgen -G "tester/labs/scenarios/*/$test.json" >/dev/null && command=run
+    ./raftlab "$command" "$test" --impl "$so" --tape "$tape"
     if [ $? != 1 ]; then
-        echo "make gallery: the scenario should have failed with $name" >&2
+        echo "make gallery: the test should have failed with $name" >&2
         exit 1
     fi
     ./raftlab view "$tape" || exit

@@ -71,8 +71,8 @@ shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600
 has "^it passes without 1 of the test's .*1-minimal"
 has ' of 50  <-- most of them'
-has '^  in .*on_RequestVote \(.*vote.c:[0-9]+\)'
-grep -q 'its own log was more up to date' "$scratch/why.html"
+has '^that step became visible in .*on_RequestVote \(.*vote.c:[0-9]+\)'
+grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
 
 # ---- Other kinds of failure ----

@@ -102,7 +102,7 @@ fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
 [ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 26 ]
 fact "each page is drawn, and no text has become an element" $?
-has '^eight head: .*state machine safety.* is broken.*server 0 applied x .*The rule: '
+has '^eight head: .*state machine safety.* is broken.*server 0 applied x[,;].*The rule: '
 has '^eight lanes: 5$'
 has '^eight red: .*broken.server 4 applies y at index 2.server 0 applies x at index 2$'
 has '^eight logs: (first t1.x t1.){2}(first t1.y t2.?){3}$'

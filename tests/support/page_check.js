@@ -13,7 +13,7 @@
         byId('filter').dispatchEvent(new Event('input'));
     };
 
-    say('head', texts('#head > *'));
+    say('head', texts('#head > *').replaceAll('\n', '; '));
     say('report', texts('#report > p'));
     say('details', texts('#report > [open]').replaceAll('\n', ' '));
     say('lanes', all('#chart .lane').length);

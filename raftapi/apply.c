@@ -28,6 +28,7 @@ struct apply_channel {
     struct sim_queue taker; /* the thread that waits for an offer */
     uint64_t taken_by;      /* the thread that takes; 0: none yet, or several */
     bool several_take;
+    sim_ns delay; /* apply_channel_delay() */
 };
 
 static const struct sim_event_kind event_command = {
@@ -151,14 +152,23 @@ static void accept_offer(struct offer *offer, struct apply_msg *msg)
     }
 }
 
+/* Wait until the channel is closed, or an offer has sat out the delay. Between
+ * sim_enter() and sim_leave(). */
+static void await_offer(struct apply_channel *ch)
+{
+    bool due = false;
+    while (!ch->closed && !(ch->offers && (due || ch->delay == 0))) {
+        due = !sim_wait(&ch->mutex, &ch->taker,
+                        ch->offers ? sim_now() + ch->delay : SIM_FOREVER,
+                        "the next message from Raft (apply_take)");
+    }
+}
+
 bool apply_take(struct apply_channel *ch, struct apply_msg *msg)
 {
     door_act(DOOR_TAKE);
     sim_enter(&ch->mutex);
-    while (!ch->offers && !ch->closed) {
-        sim_wait(&ch->mutex, &ch->taker, SIM_FOREVER,
-                 "the next message from Raft (apply_take)");
-    }
+    await_offer(ch);
     /* A closed channel drops what is still offered: its server has ended. */
     bool open = !ch->closed;
     LAB_ASSERT(!open || ch->offers);
@@ -176,6 +186,14 @@ bool apply_take(struct apply_channel *ch, struct apply_msg *msg)
         bytes_free(&content);
     }
     return open;
+}
+
+void apply_channel_delay(struct apply_channel *ch, sim_ns delay)
+{
+    sim_enter(&ch->mutex);
+    ch->delay = delay;
+    sim_wake_all(&ch->taker);
+    sim_leave(&ch->mutex);
 }
 
 void apply_channel_close(struct apply_channel *ch)

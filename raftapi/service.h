@@ -18,6 +18,10 @@ struct apply_channel *apply_channel_new(int server);
 /* Let every put and take return false, those that wait and all later ones. */
 void apply_channel_close(struct apply_channel *ch);
 
+/* Let a take wait this much virtual time before it accepts a message; at first
+ * 0. A take that is waiting begins again with the new value. */
+void apply_channel_delay(struct apply_channel *ch, sim_ns delay);
+
 /* Free a channel that nobody uses any more: its server has crashed or ended,
  * and its taker has seen false. */
 void apply_channel_free(struct apply_channel *ch);

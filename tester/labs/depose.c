@@ -11,7 +11,7 @@
  * steer: if one is too short, the test shows less, but demands no more. */
 enum { DELAY_MS = 5, POLL_MS = 50, SETTLE_MS = 400, ELECTION_MS = 10000 };
 
-static unsigned members(const struct cluster *c, int group)
+unsigned group_members(const struct cluster *c, int group)
 {
     return (SERVER(group_size(c, group)) - 1) << group_server(c, group, 0);
 }
@@ -49,18 +49,18 @@ void sever_leader(struct cluster *c, int group, int leader)
     history_note_fault(c->lab,
                        "server %d, the leader of group %d, is cut off from it",
                        leader, group_gid(c, group));
-    set_links(c, leader, members(c, group), FLOW_DROP);
+    set_links(c, leader, group_members(c, group), FLOW_DROP);
 }
 
-/* Wait until one of these servers has led for SETTLE_MS. */
-static void await_one_of(struct cluster *c, int group, unsigned servers)
+bool await_one_of(struct cluster *c, int group, unsigned servers)
 {
-    for (int ms = 0, led = 0; ms < ELECTION_MS && led < SETTLE_MS;
-         ms += POLL_MS) {
+    int led = 0;
+    for (int ms = 0; ms < ELECTION_MS && led < SETTLE_MS; ms += POLL_MS) {
         sleep_ms(POLL_MS);
         int leader = find_leader_of(c, group);
         led = leader >= 0 && (servers & SERVER(leader)) ? led + POLL_MS : 0;
     }
+    return led >= SETTLE_MS;
 }
 
 /* Of what the other members ask within the group. */
@@ -77,6 +77,14 @@ static void set_requests(struct cluster *c, int group, int spared,
     }
 }
 
+static bool silence_rivals(struct cluster *c, int group, int server)
+{
+    set_requests(c, group, server, FLOW_DROP);
+    bool leads = await_one_of(c, group, SERVER(server));
+    set_requests(c, group, server, FLOW_PASS);
+    return leads;
+}
+
 void replace_leader(struct cluster *c, int group, int leader,
                     enum leader_fault fault)
 {
@@ -84,14 +92,29 @@ void replace_leader(struct cluster *c, int group, int leader,
         crash(c, leader);
     }
     await_one_of(c, group, ~SERVER(leader));
-    set_links(c, leader, members(c, group), FLOW_PASS);
+    set_links(c, leader, group_members(c, group), FLOW_PASS);
     if (fault == LEADER_CRASHES) {
         restart(c, leader);
     }
     sleep_ms(SETTLE_MS);
     if (fault == LEADER_RETURNS) {
-        set_requests(c, group, leader, FLOW_DROP);
-        await_one_of(c, group, SERVER(leader));
-        set_requests(c, group, leader, FLOW_PASS);
+        silence_rivals(c, group, leader);
     }
+}
+
+/* Silencing fails with a Raft that answers in calls of its own. Then each rival
+ * that leads is replaced in turn, until chance favours this server. */
+bool elect_again(struct cluster *c, int group, int server)
+{
+    enum { ELECTIONS = 16 };
+    bool leads = silence_rivals(c, group, server);
+    for (int i = 0; i < ELECTIONS && !leads; i++) {
+        int rival = await_leader(c, group);
+        leads = rival == server;
+        if (!leads) {
+            sever_leader(c, group, rival);
+            replace_leader(c, group, rival, LEADER_CUT_OFF);
+        }
+    }
+    return leads;
 }

@@ -23,6 +23,17 @@ void slow_down_groups(struct cluster *c);
 /* The leader of a group, as soon as there is one. */
 int await_leader(struct cluster *c, int group);
 
+/* The servers of a group, as a set (flows.h). */
+unsigned group_members(const struct cluster *c, int group);
+
+/* Wait until one of these servers has led for longer than a heartbeat takes.
+ * False: none has within 10 s. */
+bool await_one_of(struct cluster *c, int group, unsigned servers);
+
+/* Make this member the leader, in a group whose links are all open. False: it
+ * has not won any of many elections. */
+bool elect_again(struct cluster *c, int group, int server);
+
 /* From now on the group gets nothing from its leader, not even what is under
  * way, and the leader gets nothing from the group. */
 void sever_leader(struct cluster *c, int group, int leader);

@@ -23,6 +23,26 @@ shows 2 'needs a lock \(kvsrv1/lock.h\)' test lock --impl build/plain/shardkv1.s
 shows 2 'needs a Raft' test 2A --impl build/plain/kvsrv.so
 shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
 
+# Part "phases" holds messages of controllers and delays appliers. Services that
+# answer reads without the log pass it too.
+phases=(TestPhasesRecover TestPhasesReadKVRaft1)
+shows 0 '^9 passed, 0 failed' test phases -j 1
+! grep -qi 'warning\|orderly end' "$out"
+fact "every phase and scene is arranged on the references" $?
+shows 0 '^2 passed' test "${phases[@]}" --judge
+for name in "${phases[@]}"; do
+    shows 0 '^1 passed' test "$name" --tape "$scratch/tape"
+    shows 0 'the same run as on the tape' replay "$scratch/tape"
+done
+declare -A reads=([kvraft]=KVRaft [kvraft1]=KVRaft1 [shardctrler]=Ctrler [shardkv]=Shard
+    [shardkv1]=ShardKV1)
+for patch in tests/mutants/services-right/*.patch; do
+    thorough || break
+    name=$(basename "$patch" .patch)
+    shows 0 '^3 passed' test "TestPhasesRead${reads[${name%%-*}]}" --seeds 3 -j 1 \
+        --impl "build/plain/mutants/services-right/$name.so"
+done
+
 for patch in tests/mutants/services/*.patch; do
     thorough || [[ $patch == */01-* ]] || continue
     name=services/$(basename "$patch" .patch)

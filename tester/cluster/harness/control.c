@@ -3,6 +3,7 @@
 #include "tester/cluster/harness/control.h"
 
 #include "base/assert.h"
+#include "raftapi/service.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/servers.h"
@@ -69,6 +70,16 @@ void set_service(struct cluster *c, int server, uint64_t ms)
 {
     tell_step("set_service", server, ARGS(NUMBER("ms", ms)));
     lab_server(c->lab, server)->service_ns = ms * SIM_MS;
+}
+
+void delay_applier(struct cluster *c, int server, uint64_t ms)
+{
+    struct server *slow = lab_server(c->lab, server);
+    tell_step("delay_applier", server, ARGS(NUMBER("ms", ms)));
+    slow->apply_delay = ms * SIM_MS;
+    if (slow->apply) {
+        apply_channel_delay(slow->apply, slow->apply_delay);
+    }
 }
 
 void set_snapshots(struct cluster *c, int server, uint64_t every, uint64_t lag)

@@ -38,6 +38,11 @@ void set_disk(struct cluster *c, int server, uint64_t ms);
  * that it takes from the apply channel of a server. */
 void set_service(struct cluster *c, int server, uint64_t ms);
 
+/* Let each message wait this long on the apply channel of a server before its
+ * service gets it, in all of its lives. 0 also ends a wait that is under way.
+ */
+void delay_applier(struct cluster *c, int server, uint64_t ms);
+
 /* In a test with snapshots and without a service: when the server has applied
  * an index that `every` divides, it makes a snapshot that ends `lag` entries
  * before. */

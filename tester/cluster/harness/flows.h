@@ -19,6 +19,16 @@ struct lab;
  * reliable or not as before. Once per test, with at most 31 servers. */
 void control_flows(struct cluster *c);
 
+/* In place of control_flows(): control the messages of the test's first clients
+ * too. In a flow_message, client n is host number server_count() + n. */
+enum { CONTROLLED_CLIENTS_MAX = 8 };
+void control_clients(struct cluster *c, int clients);
+
+/* Set the fate of a client's requests to a server, or of their replies. It has
+ * no effect on a client that is not controlled. */
+void set_client_flow(struct cluster *c, int client, int server,
+                     enum flow_kind kinds, enum flow_fate fate);
+
 /* Set the fate of what one server sends to another. */
 void set_flow(struct cluster *c, int from, int to, enum flow_kind kinds,
               enum flow_fate fate);

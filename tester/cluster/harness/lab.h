@@ -45,6 +45,7 @@ struct server {
     bool connected;
     bool clock_set;                        /* by set_clock() */
     sim_ns service_ns;                     /* set_service() */
+    sim_ns apply_delay;                    /* delay_applier() */
     uint64_t snapshot_every, snapshot_lag; /* set_snapshots(); 0: not called */
     struct persister *persister;           /* what it has saved; never NULL */
     struct labrpc_end **peers;             /* to all servers, in this life */

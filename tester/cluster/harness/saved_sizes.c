@@ -2,6 +2,8 @@
  * Layer: tester/cluster/harness. See saved_sizes.h. */
 #include "tester/cluster/harness/saved_sizes.h"
 
+#include <string.h>
+
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/lab.h"
 
@@ -78,6 +80,21 @@ size_t group_saved_bytes(const struct cluster *c, int group)
                persister_snapshot_bytes(server->persister);
     }
     return sum;
+}
+
+int snapshot_with(const struct cluster *c, int group, struct bytes part)
+{
+    for (int i = 0; i < group_size(c, group); i++) {
+        struct server *server = lab_server(c->lab, group_server(c, group, i));
+        struct bytes snapshot = persister_snapshot(server->persister);
+        bool found = snapshot.size >= part.size &&
+                     memmem(snapshot.data, snapshot.size, part.data, part.size);
+        bytes_free(&snapshot);
+        if (found) {
+            return server->index;
+        }
+    }
+    return -1;
 }
 
 size_t server_heap_bytes(const struct cluster *c, int server)

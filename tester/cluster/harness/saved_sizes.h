@@ -17,6 +17,9 @@ size_t snapshot_bytes(const struct cluster *c);
 size_t group_snapshot_bytes(const struct cluster *c, int group);
 size_t group_saved_bytes(const struct cluster *c, int group);
 
+/* A server of the group whose snapshot contains these bytes; -1: none. */
+int snapshot_with(const struct cluster *c, int group, struct bytes part);
+
 /* After a call of raft_snapshot(): this server, or any, saves a snapshot within
  * 10 s of virtual time, or the run fails. Waits, on a fiber of the tester. A
  * short log survives crashes without one, so nothing else shows it. The wait is

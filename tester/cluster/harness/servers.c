@@ -213,6 +213,9 @@ void cluster_start(struct cluster *c, int index)
     boot(lab, server);
     struct apply_channel *apply = apply_channel_new(index);
     server->apply = apply;
+    if (server->apply_delay > 0) {
+        apply_channel_delay(apply, server->apply_delay);
+    }
     /* From here on the server runs: crash_at() may crash it at any time. */
     if (!server_make(server) || !sim_node_up(server->node)) {
         server->raft = NULL;

@@ -80,6 +80,11 @@ void do_set_disk(const struct making *m)
     set_disk(m->c, m->server, (uint64_t)m->args[0]);
 }
 
+void do_delay_applier(const struct making *m)
+{
+    delay_applier(m->c, m->server, (uint64_t)m->args[0]);
+}
+
 void do_set_service(const struct making *m)
 {
     set_service(m->c, m->server, (uint64_t)m->args[0]);
@@ -106,6 +111,21 @@ void do_control_flows(const struct making *m)
 {
     if (!m->c->lab->flows) {
         control_flows(m->c);
+    }
+}
+
+void do_control_clients(const struct making *m)
+{
+    if (!m->c->lab->flows) {
+        control_clients(m->c, (int)m->args[0]);
+    }
+}
+
+void do_set_client_flow(const struct making *m)
+{
+    if (m->c->lab->flows) {
+        set_client_flow(m->c, (int)m->args[0], m->server,
+                        (enum flow_kind)m->args[1], (enum flow_fate)m->args[2]);
     }
 }
 

@@ -203,6 +203,11 @@ struct client *client_new_at(struct cluster *c, enum role role, int group,
     return client;
 }
 
+int client_number(const struct client *client)
+{
+    return client->number;
+}
+
 struct free_call {
     const struct service_impl *impl;
     void *clerk;

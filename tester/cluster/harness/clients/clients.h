@@ -27,6 +27,9 @@ struct client *client_new_as(struct cluster *c, enum role role,
 struct client *client_new_at(struct cluster *c, enum role role, int group,
                              const bool *servers);
 
+/* Clients are numbered from 0, in the order in which they were made. */
+int client_number(const struct client *client);
+
 /* Connect it to the servers of a side, and to no other. */
 void client_connect(struct cluster *c, struct client *client,
                     const bool *servers);

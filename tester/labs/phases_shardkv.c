@@ -1,0 +1,213 @@
+/* phases_shardkv.c - each fault at each phase of a move between two groups.
+ * Layer: tester/labs. Scenario and reasons: docs/shards.md. */
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/labs/depose.h"
+#include "tester/labs/sharded.h"
+#include "tester/labs/strict.h"
+#include "tester/labs/traveller.h"
+
+static const struct lab_groups two_groups[] = {
+    {ROLE_CTRLER, .count = 1, .servers = GROUP_SIZE},
+    {ROLE_SHARDKV, .count = 2, .servers = GROUP_SIZE, .first_gid = G1},
+    {0},
+};
+
+/* Each entry is followed by a snapshot, so a group restarts from one. */
+#define MOVE_TEST(test, title)                                                 \
+    LAB_TEST(test, title, .part = "phases", .servers = 3 * GROUP_SIZE,         \
+             .groups = two_groups, .service = ROLE_SHARDKV, .exact = true,     \
+             .max_raft_state = 1, .time_limit_s = 36000)
+
+/* The phases before the first reply between the groups (boundary.h), by who has
+ * heard of the move. */
+enum { ONLY_SENDER = -2, ONLY_RECEIVER, BOTH_KNOW };
+
+enum fault {
+    RESTART,
+    LEADERS_RETURN, /* both are replaced until the shard has arrived */
+    CTRLER_CUT_OFF,
+    LEADERS_RETURN_LATE, /* until it is back, too */
+    FAULTS
+};
+
+/* Most services notice a configuration within NOTICE_MS, and complete a move
+ * within MOVE_MS. If one does not, the test shows less, but demands no more. */
+enum { NOTICE_MS = 500, MOVE_MS = 3000, POLL_MS = 50 };
+
+struct trip {
+    struct sharded *s;
+    struct traveller t;
+    struct boundary between;
+    int leaders[AWAY + 1]; /* when the move was stopped */
+    bool deletes;          /* old copies must go */
+};
+
+static void set_ctrler(struct cluster *c, int group, enum flow_fate fate)
+{
+    for (int i = 0; i < GROUP_SIZE; i++) {
+        set_links(c, group_server(c, group, i), group_members(c, CTRLER), fate);
+    }
+}
+
+/* False: the move has no such phase. */
+static bool stop_move(struct cluster *c, struct trip *trip, int phase)
+{
+    unsigned speakers = 0;
+    boundary_close(c, &trip->between);
+    if (phase < BOTH_KNOW) {
+        set_ctrler(c, phase == ONLY_SENDER ? AWAY : HOME, FLOW_DROP);
+    }
+    CHANGE(c, trip->s, MOVE, 0, AWAY);
+    sleep_ms(NOTICE_MS);
+    for (int group = HOME; group <= AWAY; group++) {
+        trip->leaders[group] = await_leader(c, group);
+        speakers |= SERVER(trip->leaders[group]);
+    }
+    return phase <= BOTH_KNOW ||
+           boundary_stop(c, &trip->between, speakers, phase, NULL);
+}
+
+static bool replaces_leaders(enum fault fault)
+{
+    return fault == LEADERS_RETURN || fault == LEADERS_RETURN_LATE;
+}
+
+static void begin_fault(struct cluster *c, struct trip *trip, enum fault fault)
+{
+    if (fault == RESTART) {
+        restart_groups(HERE(c));
+    }
+    for (int group = HOME; group <= AWAY; group++) {
+        if (replaces_leaders(fault)) {
+            sever_leader(c, group, trip->leaders[group]);
+            replace_leader(c, group, trip->leaders[group], LEADER_CUT_OFF);
+        } else if (fault == CTRLER_CUT_OFF) {
+            set_ctrler(c, group, FLOW_DROP);
+        }
+    }
+}
+
+/* A former leader is elected again, so that it can act on the reply for which
+ * it has been waiting since before its successor completed the move. */
+static void end_fault(struct cluster *c, struct trip *trip, enum fault fault)
+{
+    for (int group = HOME; group <= AWAY; group++) {
+        set_ctrler(c, group, FLOW_PASS);
+        if (replaces_leaders(fault) &&
+            !elect_again(c, group, trip->leaders[group])) {
+            note(c, "a former leader was not elected again, so the reply that "
+                    "it awaited met a follower");
+        }
+    }
+}
+
+/* Wait for the near clerk's write, but do not demand it. */
+static bool is_served(const struct trip *trip)
+{
+    for (int ms = 0; ms < MOVE_MS && !trip->t.near.returned; ms += POLL_MS) {
+        sleep_ms(POLL_MS);
+    }
+    return trip->t.near.returned;
+}
+
+static void expect_arrival(struct cluster *c, struct trip *trip, int from)
+{
+    use_shard(HERE(c), &trip->t, &trip->between, 1, 0);
+    if (trip->deletes) {
+        check_gone(HERE(c), &trip->t, from, "lost shards are deleted");
+    }
+}
+
+/* Open the boundary, and give the groups time to complete the move without what
+ * is held. Returns the shard's owner, which may be HOME again. */
+static int go_on(struct cluster *c, struct trip *trip, enum fault fault)
+{
+    boundary_open(c, &trip->between);
+    for (int group = HOME; fault != CTRLER_CUT_OFF && group <= AWAY; group++) {
+        set_ctrler(c, group, FLOW_PASS);
+    }
+    if (!is_served(trip) || fault != LEADERS_RETURN_LATE) {
+        return AWAY;
+    }
+    finish(c, &trip->t.near);
+    CHANGE(c, trip->s, MOVE, 0, HOME);
+    sleep_ms(2 * NOTICE_MS);
+    background_start(c, &trip->t.near);
+    is_served(trip);
+    return HOME;
+}
+
+/* Nothing is demanded until all messages flow again, because a correct server
+ * may wait for a call that is held. False: the move has no such phase. */
+static bool round_trip(struct cluster *c, struct trip *trip, int phase,
+                       enum fault fault)
+{
+    const char *key = trip->s->keys[0];
+    int owner = AWAY;
+    bool stopped = stop_move(c, trip, phase);
+    if (stopped) {
+        history_note_fault(c->lab, "the move is stopped in phase %d", phase);
+        begin_fault(c, trip, fault);
+    }
+    repeat_requests(c, &trip->between, 1);
+    start_clerks(HERE(c), &trip->t);
+    if (stopped) {
+        owner = go_on(c, trip, fault);
+        end_fault(c, trip, fault);
+    } else if (!is_served(trip)) {
+        note(c, "the leaders of the groups did not complete a move between "
+                "them, so no fault was aimed at its later phases");
+    }
+    boundary_release(c, &trip->between);
+    check_shards_answer(c, &key, 1);
+    finish(c, &trip->t.near);
+    if (owner == AWAY) {
+        expect_arrival(c, trip, HOME);
+        CHANGE(c, trip->s, MOVE, 0, HOME);
+        check_shards_answer(c, &key, 1);
+    }
+    expect_arrival(c, trip, AWAY);
+    recall_clerk(HERE(c), &trip->t);
+    return stopped;
+}
+
+static void move_test(struct cluster *c, bool deletes)
+{
+    require_control(c);
+    struct trip trip = {.s = sharded_begin(c, SHARD_COUNT),
+                        .between = boundary_of_groups(c, HOME, AWAY),
+                        .deletes = deletes};
+    CHANGE(c, trip.s, JOIN, G1, G2);
+    struct shard_map map = CHANGE(c, trip.s, MOVE, 0, HOME);
+    put_keys(HERE(c), trip.s, 5);
+    traveller_begin(HERE(c), &trip.t, trip.s->keys[0], map.owners);
+    int phase = ONLY_SENDER;
+    /* What must be deleted is forgotten in a restart, or with a leader. */
+    int faults = deletes ? CTRLER_CUT_OFF : FAULTS;
+    for (int fault = 0; round_trip(c, &trip, phase, fault);) {
+        fault = (fault + 1) % faults;
+        phase = fault == 0 ? next_phase(c, phase) : phase;
+    }
+    traveller_end(HERE(c), &trip.t);
+    sharded_end(c, trip.s);
+    if (phase == 1) {
+        not_applicable(c, "stop",
+                       "the leaders of the two groups exchanged no "
+                       "message during a move");
+    }
+    if (deletes) {
+        note_unseen_mark(HERE(c), &trip.t);
+    }
+}
+
+MOVE_TEST(TestPhasesMove, "D14: each fault at each phase of a move")
+{
+    move_test(c, false);
+}
+
+MOVE_TEST(TestPhasesDelete, "D8: the old copy goes after a fault at any phase")
+{
+    move_test(c, true);
+}

@@ -1,0 +1,179 @@
+/* traveller.c - a shard that goes from group 1 to group 2 and back.
+ * Layer: tester/labs. See traveller.h. */
+#include "tester/labs/traveller.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/groups.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/labs/depose.h"
+#include "tester/labs/kv_memory.h"
+#include "tester/labs/kv_versioned.h"
+
+/* Each clerk has a key of its own, so that no write hides the loss of another.
+ */
+enum { NEAR_KEY, FAR_KEY, MARK_KEY };
+
+static int shard_of(const struct cluster *c, const char *key)
+{
+    return role_info(c->lab->test->service)->shard_of(bytes_of_text(key));
+}
+
+/* Write the next key of this shard, in the order "a0", "b1", ... */
+static void find_key(struct cluster *c, int shard, int *tried, char *key)
+{
+    do {
+        snprintf(key, KEY_BYTES, "%c%d", 'a' + *tried % 26, *tried);
+        ++*tried;
+    } while (shard_of(c, key) != shard);
+}
+
+static void write_key(struct cluster *c, struct client *client, const char *key)
+{
+    if (c->lab->test->service == ROLE_SHARDKV1) {
+        update(c, client, key);
+    } else {
+        char *piece = random_text(c, 4);
+        client_append(c, client, key, piece);
+        free(piece);
+    }
+}
+
+static void read_key(struct cluster *c, struct client *client, const char *key)
+{
+    struct bytes value = client_get(c, client, key);
+    bytes_free(&value);
+}
+
+static void run_write(struct cluster *c, struct background *call)
+{
+    write_key(c, call->client, call->argument);
+}
+
+void traveller_begin(struct cluster *c, struct traveller *t, const char *key,
+                     const int *owners)
+{
+    int shard = shard_of(c, key), tried = 0;
+    LAB_ASSERT(owners[shard] == HOME);
+    *t = (struct traveller){.mark = random_text(c, MARK_BYTES)};
+    for (int i = NEAR_KEY; i <= MARK_KEY; i++) {
+        find_key(c, shard, &tried, t->keys[i]);
+    }
+    for (int group = HOME; group <= AWAY; group++) {
+        int other = 0;
+        while (other == shard || owners[other] != group) {
+            other++;
+        }
+        find_key(c, other, &tried, t->fixed[group]);
+    }
+    t->writer = client_new(c, NULL);
+    t->near =
+        (struct background){"a write during a move", run_write,
+                            client_new(c, NULL), .argument = t->keys[NEAR_KEY]};
+    t->far = (struct background){
+        "a write from before its shard left and returned", run_write,
+        client_new(c, NULL), .argument = t->keys[FAR_KEY]};
+    /* A group may remember a clerk's latest call, so that has no mark. */
+    client_put(c, t->writer, t->keys[MARK_KEY], t->mark);
+    write_key(c, t->writer, t->keys[NEAR_KEY]);
+    read_key(c, t->near.client, t->keys[NEAR_KEY]);
+    read_key(c, t->far.client, t->keys[FAR_KEY]);
+}
+
+void traveller_end(struct cluster *c, struct traveller *t)
+{
+    client_check(c, t->writer, t->keys[MARK_KEY], t->mark);
+    client_free(c, t->writer);
+    client_free(c, t->near.client);
+    client_free(c, t->far.client);
+    free(t->mark);
+}
+
+/* ---- During a move --------------------------------------------------------*/
+
+void restart_groups(struct cluster *c)
+{
+    for (int group = HOME; group <= AWAY; group++) {
+        cluster_crash_group(c, group);
+        cluster_start_group(c, group);
+    }
+    for (int group = HOME; group <= AWAY; group++) {
+        await_one_of(c, group, group_members(c, group));
+    }
+}
+
+void start_clerks(struct cluster *c, struct traveller *t)
+{
+    enum { POLL_MS = 50, TRY_MS = 600 };
+    background_start(c, &t->near);
+    background_start(c, &t->far);
+    for (int ms = 0; ms < TRY_MS && !(t->near.returned && t->far.returned);
+         ms += POLL_MS) {
+        sleep_ms(POLL_MS);
+    }
+    cut_off(c, t->far.client);
+}
+
+/* ---- After it -------------------------------------------------------------*/
+
+void use_shard(struct cluster *c, struct traveller *t, struct boundary *all,
+               int count, int released)
+{
+    read_key(c, t->writer, t->keys[NEAR_KEY]);
+    write_key(c, t->writer, t->keys[NEAR_KEY]);
+    repeat_requests(c, all, count);
+    for (int i = 0; i < released; i++) {
+        boundary_release(c, &all[i]);
+    }
+    read_key(c, t->near.client, t->keys[NEAR_KEY]);
+    cluster_check_linearizable(c);
+}
+
+void recall_clerk(struct cluster *c, struct traveller *t)
+{
+    client_connect(c, t->far.client, NULL);
+    background_finish(c, &t->far);
+    read_key(c, t->far.client, t->keys[FAR_KEY]);
+    cluster_check_linearizable(c);
+}
+
+/* Puts force snapshots (docs/raft-contract.md, S4). The first ones are small,
+ * because they usually suffice and every later snapshot has to carry them. */
+void check_gone(struct cluster *c, struct traveller *t, int group,
+                const char *rule)
+{
+    enum { TRIES = 20, PAUSE_MS = 500, SMALL_TRIES = 4, LARGE_BYTES = 8000 };
+    struct bytes mark = bytes_of_text(t->mark);
+    int tries = 0, keeper;
+    while ((keeper = snapshot_with(c, group, mark)) >= 0) {
+        if (tries++ == TRIES) {
+            cluster_fail(c, rule,
+                         "a shard has left group %d, but %d s later the "
+                         "snapshot of server %d still contains one of its "
+                         "values\nkey \"%s\" was written once and never read, "
+                         "and group %d serves its shard",
+                         group, TRIES * PAUSE_MS / 1000, keeper,
+                         t->keys[MARK_KEY], HOME + AWAY - group);
+        }
+        char *filler = random_text(c, tries > SMALL_TRIES ? LARGE_BYTES : 1);
+        client_put(c, t->writer, t->fixed[group], filler);
+        free(filler);
+        sleep_ms(PAUSE_MS);
+    }
+    if (tries > SMALL_TRIES) {
+        client_put(c, t->writer, t->fixed[group], "small");
+    }
+    t->mark_seen |=
+        tries > 0 || snapshot_with(c, HOME + AWAY - group, mark) >= 0;
+}
+
+void note_unseen_mark(struct cluster *c, const struct traveller *t)
+{
+    if (!t->mark_seen) {
+        note(c, "no snapshot showed a value as it was written, so this test "
+                "could not check that old copies are deleted");
+    }
+}

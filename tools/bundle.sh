@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Copies the shared libraries that a program needs, except those that come with
-# any C compiler, into a folder, along with their copyright notices. Those of a
-# cross-compiled program come from the folder BUNDLE_SYSROOT.
+# any C compiler, into a folder, along with their copyright notices. They come from
+# the folder BUNDLE_FROM, which an earlier call has written, or else from this
+# machine; those of a cross-compiled program come from the sysroot of CC.
 # Usage: tools/bundle.sh PROGRAM FOLDER
 set -euo pipefail
 export LC_ALL=C
@@ -9,10 +10,11 @@ program=$1 to=$2
 copied=()
 
 locate() {
-    if [ -n "${BUNDLE_SYSROOT:-}" ]; then
-        ls "$BUNDLE_SYSROOT"/usr/lib/*-linux-gnu/"$1"
+    if [ -n "${BUNDLE_FROM:-}" ]; then
+        echo "$BUNDLE_FROM/$1"
     else
-        ldd "$program" | sed -n "s/^\t$1 => \(.*\) (.*/\1/p"
+        { ldd "$program" 2>/dev/null || true; } | sed -n "s/^\t$1 => \(.*\) (.*/\1/p" | grep . ||
+            eval "${CC:-cc} -print-file-name=$1"
     fi
 }
 
@@ -29,6 +31,9 @@ copy_needed() {
 
 mkdir -p "$to"
 copy_needed "$program"
+if [ -n "${BUNDLE_FROM:-}" ]; then
+    exec install -m 644 "$BUNDLE_FROM/COPYRIGHT" "$to"
+fi
 # A sysroot has no notices, but comes from the same Debian release as this machine.
 # libsodium and libevent are linked statically.
 for package in $(dpkg-query -S "${copied[@]}" '*/libsodium.a' '*/libevent.a' 2>/dev/null | cut -d: -f1 | sort -u); do

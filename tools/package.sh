@@ -23,12 +23,35 @@ dist() {
     tar -czf "$scratch/$file" -C "$scratch" --sort=name --owner=0 --group=0 "$top"
 }
 
+# The files that Debian's policy asks for. The copyright file is the owner's to write.
+follow_policy() {
+    local library=$1/usr/lib/$SONAME maintainer=$2
+    gzip -9n "$1/usr/share/man/man1/raftlab.1"
+    gzip -9n <<END >"$1/usr/share/doc/$name/changelog.gz"
+$name ($version) unstable; urgency=medium
+
+  * /usr/share/doc/raftlab/CHANGELOG.md lists the changes.
+
+ -- $maintainer  $(LC_ALL=C date -uR -d "@${SOURCE_DATE_EPOCH:-$(stat -c %Y CHANGELOG.md)}")
+END
+    install -D -m 644 /dev/stdin "$1/usr/share/lintian/overrides/$name" <<END
+# Failure messages, "raftlab why" and the script for gdb read the debug information.
+$name: unstripped-binary-or-object [usr/lib/raftlab/*]
+END
+    [ -e "$library" ] || return 0
+    strip --strip-unneeded --remove-section=.comment "$library"
+    echo "${SONAME/.so./ } $name (>= $version)" >"$1/DEBIAN/shlibs"
+    echo 'activate-noawait ldconfig' >"$1/DEBIAN/triggers"
+}
+
 deb() {
-    local root=$scratch/debian/$name architecture libraries
+    local root=$scratch/debian/$name architecture libraries staff=', jq, zip'
+    local maintainer="${DEBFULLNAME:-unspecified}${DEBEMAIL:+ <$DEBEMAIL>}"
+    [ "$name" = raftlab ] || staff=
     architecture=$(dpkg --print-architecture)
     PREFIX=/usr DESTDIR=$root tools/install.sh install >/dev/null
-    gzip -9n "$root/usr/share/man/man1/raftlab.1"
-    mkdir "$root/DEBIAN"
+    mkdir -p "$root/DEBIAN" "$root/usr/share/doc/$name"
+    follow_policy "$root" "$maintainer"
     # dpkg-shlibdeps insists on running in a source package.
     touch "$scratch/debian/control"
     libraries=$(cd "$scratch" && dpkg-shlibdeps -O --warnings=0 "$root/usr/lib/raftlab/raftlab")
@@ -36,11 +59,11 @@ deb() {
 Package: $name
 Version: $version
 Architecture: $architecture
-Maintainer: ${DEBFULLNAME:-unspecified}${DEBEMAIL:+ <$DEBEMAIL>}
+Maintainer: $maintainer
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
-Depends: ${libraries#*=}, libarchive13t64 | libarchive13, gcc, libc6-dev, make
+Depends: ${libraries#*=}, libarchive13t64 | libarchive13, gcc, libc6-dev, make$staff
 Recommends: bubblewrap, gdb
-Suggests: pkg-config, libjansson-dev, libprotobuf-c-dev, libseccomp-dev
+Suggests: python3, pkg-config, libjansson-dev, libprotobuf-c-dev, libseccomp-dev
 Conflicts: $other
 Replaces: $other
 Section: education
@@ -49,7 +72,6 @@ Description: deterministic tester for distributed systems labs in C
  raftlab runs a cluster of Raft or key/value servers in one process, in virtual
  time and from one seed, and grades them.
 END
-    echo 'activate-noawait ldconfig' >"$root/DEBIAN/triggers"
     (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
     file=${name}_${version}_$architecture.deb
     dpkg-deb --root-owner-group --build "$root" "$scratch/$file" >/dev/null

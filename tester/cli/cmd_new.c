@@ -12,6 +12,8 @@
 #include <unistd.h>
 
 #include "tester/run/cage/plugin_flags.h"
+#include "tester/run/rubric/course.h"
+#include "tester/run/setup/course_start.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
@@ -179,9 +181,17 @@ static int cmd_new(const struct options *options)
         return STATUS_USAGE;
     }
     char *root = program_root();
-    bool ok = copy_all(root, folder);
+    bool ok =
+        options->new_course ? course_start(folder) : copy_all(root, folder);
     free(root);
-    if (ok) {
+    if (ok && options->new_course) {
+        char *quoted = text_for_shell(folder);
+        printf("Edit %s/" COURSE_FILE ", and keep the folder from students: "
+               "it holds your secrets.\nThen run: raftlab handout DEST "
+               "--course %s\n",
+               folder, quoted);
+        free(quoted);
+    } else if (ok) {
         char *quoted = text_for_shell(folder);
         printf("%s/raft.c is yours to write; election.c beside it is an "
                "example.\nBegin with: cd %s && make 2A\n",
@@ -193,9 +203,12 @@ static int cmd_new(const struct options *options)
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
 
+static const struct option_row option_rows[] = OPT_LIST(OPT_FLAG(
+    "--course", new_course, "start a course instead (docs/courses.md)"));
+
 const struct command command_new = {
-    .summary = "create a folder in which to write a Raft",
-    .usage = "new FOLDER",
+    .summary = "create a folder in which to write a Raft, or a course",
+    .usage = "new FOLDER\nnew --course FOLDER",
     .about =
         "Creates FOLDER, which must be new or empty, with these files:\n\n"
         "  raft.c        the skeleton to complete; it compiles, but fails part "
@@ -207,5 +220,6 @@ const struct command command_new = {
         "in VS Code.\n\n"
         "Example:\n"
         "  raftlab new mine && cd mine && make 2A",
+    .options = option_rows,
     .run = cmd_new,
 };

@@ -74,20 +74,22 @@ static int cmd_rubric(const struct options *given)
 {
     struct options options = *given;
     struct rubric rubric = {.count = 0};
-    if (options.name_count != (options.grade.lab ? 0 : 1)) {
-        complain("rubric needs one file to check, or --lab LAB to print");
+    const char *lab = options.grade.course ? NULL : options.grade.lab;
+    bool named = selection_names_rubric(&options);
+    if (options.name_count != (named ? 0 : 1)) {
+        complain("rubric needs one file or --course DIR to check, or --lab LAB "
+                 "to print");
         return STATUS_USAGE;
     }
-    options.grade.rubric = options.grade.lab ? NULL : options.names[0];
+    options.grade.rubric = named ? NULL : options.names[0];
     bool ok = selection_rubric(&options, &rubric);
-    if (ok && (options.grade.expand ||
-               (options.grade.lab && !rubric_text_of_lab(options.grade.lab)))) {
+    if (ok && (options.grade.expand || (lab && !rubric_text_of_lab(lab)))) {
         json_t *file = rubric_expanded(&rubric);
         json_dumpf(file, stdout, JSON_INDENT(2));
         putchar('\n');
         json_decref(file);
-    } else if (ok && options.grade.lab) {
-        fputs(rubric_text_of_lab(options.grade.lab), stdout);
+    } else if (ok && lab) {
+        fputs(rubric_text_of_lab(lab), stdout);
     } else if (ok) {
         print_items(&rubric);
     }
@@ -97,15 +99,17 @@ static int cmd_rubric(const struct options *given)
 
 static const struct option_row option_rows[] =
     OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
-                      "the built-in rubric to print, such as raft"),
+                      "the lab whose rubric is meant, such as raft"),
+             OPT_ALSO(course_option),
              OPT_FLAG("--expand", grade.expand,
                       "print one row for each item, with all of its settings"));
 
 const struct command command_rubric = {
     .summary = "print a built-in rubric, or check your own",
     .usage = "rubric --lab LAB [--expand]\n"
-             "rubric FILE [--expand]",
-    .about = "Prints a built-in rubric for you to edit, or checks a file and "
+             "rubric FILE [--expand]\n"
+             "rubric --course DIR [--lab LAB] [--expand]",
+    .about = "Prints a built-in rubric for you to edit, or checks your own and "
              "lists its items. A rubric is JSON (docs/rubrics.md):\n\n"
              "  {\"title\": \"Elections\", \"seeds\": 20, \"parts\": [\n"
              "    {\"name\": \"2A\", \"tests\": [{\"test\": \"2A\", "

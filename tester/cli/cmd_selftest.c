@@ -7,6 +7,7 @@
 #include "tester/grade/candidate.h"
 #include "tester/grade/grading.h"
 #include "tester/run/intake/packing.h"
+#include "tester/run/rubric/course.h"
 #include "tester/util/text.h"
 
 enum { PLATFORM_MINUTES = 10 }; /* Gradescope's default, on half a core */
@@ -42,6 +43,13 @@ static double minutes(struct timeval time)
     return ((double)time.tv_sec + (double)time.tv_usec / 1e6) / 60;
 }
 
+/* What all processes that have ended so far have used. */
+static double cpu_minutes(struct rusage *used)
+{
+    getrusage(RUSAGE_CHILDREN, used);
+    return minutes(used->ru_utime) + minutes(used->ru_stime);
+}
+
 /* A scenario that the reference cannot play is most likely mistyped, and would
  * test nobody. Another solution may need the excuses of the rubric. */
 static bool all_apply(const struct terms *terms, const json_t *report)
@@ -57,12 +65,12 @@ static bool all_apply(const struct terms *terms, const json_t *report)
     return false;
 }
 
-static bool assess(const struct terms *terms, const json_t *report)
+static bool assess(const struct terms *terms, const json_t *report,
+                   double cpu_before)
 {
     struct rusage used;
     int parallel = terms->options.parallel;
-    getrusage(RUSAGE_CHILDREN, &used);
-    double cpu = minutes(used.ru_utime) + minutes(used.ru_stime);
+    double cpu = cpu_minutes(&used) - cpu_before;
     printf(
         "\none submission: %.1f minutes with -j %d; %.1f minutes of CPU time; "
         "largest process %ld MiB\n"
@@ -92,18 +100,51 @@ static bool assess(const struct terms *terms, const json_t *report)
     return good && applies;
 }
 
-static int cmd_selftest(const struct options *options)
+static int test_rubric(const struct options *options)
 {
     struct terms terms;
+    struct rusage used;
+    double cpu_before = cpu_minutes(&used);
     json_t *report =
         terms_open(&terms, options) ? grading_run(&terms, NULL, NULL) : NULL;
     int status = grading_status(report);
-    if (report && !assess(&terms, report)) {
+    if (report && !assess(&terms, report, cpu_before)) {
         status = STATUS_FAILED;
     }
     json_decref(report);
     terms_close(&terms);
     return status;
+}
+
+/* Every lab in turn, until one fails. */
+static int test_course(const struct options *given)
+{
+    struct options options = *given;
+    struct course course;
+    json_t *changes;
+    int status = STATUS_PASSED;
+    if (!course_open(&course, given->grade.course)) {
+        complain("%s", course.error);
+        status = STATUS_USAGE;
+    }
+    json_object_foreach(course.labs, options.grade.lab, changes)
+    {
+        if (status == STATUS_PASSED) {
+            printf("==== lab %s\n", options.grade.lab);
+            fflush(stdout);
+            status = test_rubric(&options);
+        }
+    }
+    course_free(&course);
+    return status;
+}
+
+static int cmd_selftest(const struct options *options)
+{
+    bool narrowed = options->grade.lab || options->grade.rubric ||
+                    options->impl || options->name_count > 0;
+    return options->grade.course && !narrowed ? test_course(options)
+                                              : test_rubric(options);
 }
 
 static const struct option_row option_rows[] =
@@ -115,7 +156,9 @@ const struct command command_selftest = {
     .about =
         "Grades a correct solution, then says whether the sandbox, the "
         "compiler and the libraries work, and how long a class would take. It "
-        "also fails if a test of the rubric cannot be played on the reference.",
+        "also fails if a test of the rubric cannot be played on the reference. "
+        "With --course, it tests each lab of the course in turn, unless you "
+        "name a lab, tests or a solution.",
     .options = option_rows,
     .defaults = {.mixed = true},
     .run = cmd_selftest,

@@ -129,8 +129,8 @@ static int cmd_similar(const struct options *options)
         return STATUS_USAGE;
     }
     struct rubric rubric = {.count = 0};
-    bool read = (!options->grade.lab && !options->grade.rubric) ||
-                selection_rubric(options, &rubric);
+    bool read =
+        !selection_names_rubric(options) || selection_rubric(options, &rubric);
     struct reading reading = {corpus_new(), assignment_of(&rubric), 0};
     const char *base = options->similar.base;
     if (read && base && !add_all_sources(&reading, base, base, AUTHOR_BASE)) {

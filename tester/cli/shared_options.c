@@ -82,9 +82,15 @@ const struct option_row story_options[] = OPT_LIST(
              "from these sources, or from a build with 'flags --lines'"),
     OPT_ALSO(jobs_option), OPT_ALSO(run_options));
 
+const struct option_row course_option[] =
+    OPT_LIST(OPT_TEXT("--course", "DIR", grade.course,
+                      "use the labs, rubrics and key of your course "
+                      "(docs/courses.md)"));
+
 const struct option_row rubric_options[] =
     OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
-                      "use a built-in rubric, such as raft or kvraft"),
+                      "use the rubric of this lab, such as raft or kvraft"),
+             OPT_ALSO(course_option),
              OPT_TEXT("--rubric", "FILE", grade.rubric,
                       "use your own rubric (docs/rubrics.md)"));
 

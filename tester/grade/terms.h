@@ -17,6 +17,7 @@ struct terms {
     struct digest hash; /* of the rubric and the options */
     struct digest *runs_hashes; /* by item: of all that decides its runs */
     struct seal_key key;        /* with --seal */
+    char *course_key;           /* its path, if --course supplies it */
 };
 
 /* Also checks that this machine can grade. Close them in any case. */

@@ -70,7 +70,7 @@ json_holds() {
 deploy() {
     rm -rf "$scratch/made" "$home"
     mkdir -p "$home/source"
-    make -s -o raftlab autograder DEST="$scratch/made" "$@" >"$out" 2>&1 &&
+    make -s -o kit autograder DEST="$scratch/made" "$@" >"$out" 2>&1 &&
         unzip -q "$scratch/made/gradescope.zip" -d "$home/source" &&
         cp "$home/source/run_autograder" "$home" &&
         bwrap --bind "$root" / --proc /proc --dev /dev --unshare-pid --cap-add ALL \

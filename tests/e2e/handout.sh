@@ -12,10 +12,10 @@ kit="$scratch/my labs"
 user=()
 [ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 
-handout() { make -s -o raftlab -o deps handout DEST="$kit" MACHINES=native "$@"; }
+handout() { make -s -o kit -o deps handout DEST="$kit" MACHINES=native "$@"; }
 
-# refuses <message> [VARIABLE=value]: without make, which takes a second to start.
-refuses() { expect 2 "$1" env DEST="$kit" MACHINES=native "${@:2}" tools/kit/handout.sh; }
+# refuses <message> [options...]: without make, which takes a second to start.
+refuses() { shows 2 "$1" handout "$kit" --machines native "${@:2}"; }
 
 # student <folder> <arguments of make...>
 student() {
@@ -54,11 +54,11 @@ for rubric in rubrics/*.json examples/rubric/course.json; do
 done
 
 expect 2 'name the folder' handout DEST=
-refuses "no lab 'paxos'; labs: 0-warmup " LABS=paxos
-refuses "student's raft: add that" LABS=kvraft
-refuses "no part '2E'" TESTS=2E
-refuses 'no test of lab 0-warmup is left' TESTS=2A
-refuses 'must be a folder with a rubric' RUBRICS=docs
+refuses "no lab 'paxos'; labs: 0-warmup " --labs paxos
+refuses "student's raft: add that" --labs kvraft
+refuses "no part '2E'" --tests 2E
+refuses 'no test of lab 0-warmup is left' --tests 2A
+refuses 'must be a folder with a rubric' --rubrics docs
 
 mkdir "$scratch/staff"
 cp examples/what-if.json "$scratch/staff/open.json"

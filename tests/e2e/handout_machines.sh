@@ -11,7 +11,7 @@ kit="$scratch/my labs"
 lab=$kit/raftlab/raftlab
 
 handout() {
-    make -s -o raftlab handout LABS=raft TESTS=2A "$@" >"$out" 2>&1
+    make -s -o kit handout LABS=raft TESTS=2A "$@" >"$out" 2>&1
 }
 
 # hashes <compiler> <raftlab command...>: builds and tests the example Raft.
@@ -33,6 +33,19 @@ fact "its first page names both" $?
 hashes $cross/cc qemu-$other -L /usr/$other-linux-gnu "$lab-$other" >"$scratch/foreign" 2>"$out" &&
     [ "$(wc -l <"$scratch/foreign")" = 3 ] && hashes cc "$lab" | diff - "$scratch/foreign" >"$out"
 fact "both programs pass part 2A with the same hashes" $?
+
+# An install takes the other kit from a package, here one with nothing else in it.
+mkdir -p "$scratch/package"/{DEBIAN,usr/lib/raftlab}
+cp $cross/tree/build/plain/kit.tar.gz "$scratch/package/usr/lib/raftlab"
+printf '%s\n' 'Package: raftlab' 'Version: 1' "Architecture: ${cross##*/}" 'Maintainer: test' \
+    'Description: test' >"$scratch/package/DEBIAN/control"
+dpkg-deb -Znone --build "$scratch/package" "$scratch/other.deb" >"$out" &&
+    make -s -o raftlab -o kit install PREFIX="$scratch/installed" >"$out" 2>&1 &&
+    "$scratch/installed/bin/raftlab" handout "$scratch/packaged" --labs raft --tests 2A \
+        --other "$scratch/other.deb" >"$out" 2>&1 &&
+    hashes $cross/cc qemu-$other -L /usr/$other-linux-gnu "$scratch/packaged/raftlab/raftlab-$other" |
+    diff - "$scratch/foreign" >"$out"
+fact "so does the program that an install makes from the other processor's package" $?
 
 chmod -x "$lab"-*
 shows 0 '^raftlab [0-9]' --version

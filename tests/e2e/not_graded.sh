@@ -30,7 +30,7 @@ shows 0 ' 5 of 5 ' batch "$home/submission" "${terms[@]}" --out "$scratch/grades
 
 thorough || facts_exit
 echo '{"created_at": "2027-01-31T14:22:32-07:00"}' >"$home/submission_metadata.json"
-make -s -o raftlab autograder DEST="$scratch/made" TESTS=TestInitialElection2A >"$out" 2>&1 &&
+make -s -o kit autograder DEST="$scratch/made" TESTS=TestInitialElection2A >"$out" 2>&1 &&
     unzip -q "$scratch/made/gradescope.zip" -d "$home/source"
 fact "make autograder" $?
 sed -i "s,/autograder/,$home/,g" "$home/source/run_autograder"

@@ -73,7 +73,7 @@ labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | 
 if [ -n "${KIT-}" ]; then
     cp -R "$KIT" "$kit"
 else
-    holds "a handout of $labs" make -s -o raftlab handout MACHINES=native LABS="$labs" DEST="$kit"
+    holds "a handout of $labs" make -s -o kit handout MACHINES=native LABS="$labs" DEST="$kit"
 fi || facts_exit
 for name in "${@##*/}"; do
     holds "$name has a solution for each part" is_covered "$name"

@@ -52,14 +52,14 @@ new_tree() {
     ln -s "$root"/* "$tree/"
     rm -f "$tree"/*.so "$tree"/report.json
     # A reader of the tutorials has these in the root: never write through to them.
-    rm -f "$tree"/{first,buggy.c,broken.c} "$tree"/{shrunk,found,why}.{json,html}
+    rm -f "$tree"/{first,buggy.c,broken.c,staff,sample,submissions,grades} "$tree"/{shrunk,found,why}.{json,html}
 }
 
 # run <command line of a block>: its output as shown, without the command.
 run() {
     local command=${1%% => *} filter=cat status
     [[ $1 != *' => '* ]] || filter=${1#* => }
-    (cd "$tree" && bash -c "$command" </dev/null) >"$scratch/said" 2>&1
+    (cd "$tree" && PATH=$tree:$PATH bash -c "$command" </dev/null) >"$scratch/said" 2>&1
     status=$?
     if [ $status -gt 1 ]; then # a usage error, or no such command
         complaint="status $status of: $command"

@@ -14,10 +14,6 @@ def map_rows(f):
 
 def among($words): [.] as $name | $words | index($name) != null;
 
-# Of a built-in rubric, the tests with these names and all that needs them.
-def of_lab($names):
-    map_rows(select(.needs or (.test // .races[0] // "" | among($names))));
-
 def only($names):
     map_rows(if .races then .races |= map(select(among($names)))
              elif .test then select(.test | among($names))

@@ -61,6 +61,11 @@ build/fuzz/fuzz_class: \
         util/timestamp run/cage/sources util/files util/text util/new_file util/clean_text))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
+build/fuzz/fuzz_course: \
+    $(call fuzzed,$(SCENARIO_FILES) $(patsubst %,tester/%.c,run/rubric/* cluster/scenario/kinds \
+        util/timestamp util/seal util/text util/clean_text util/complain))
+build/fuzz/fuzz_course: FUZZ_LIBS := -ljansson -lsodium
+
 build/fuzz/fuzz_tape: \
     $(call fuzzed,$(patsubst %,tester/cluster/tape/%.c,code fields head json read similar))
 
@@ -71,7 +76,7 @@ fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,
 # a whole report, or a process.
-$(foreach f,class core_calls journal sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
+$(foreach f,class core_calls course journal sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
 RUNS_submission := 100
 fuzz_briefly = -seed=1 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \
     $(foreach d,$(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(d)/* | tr ' ' ,))

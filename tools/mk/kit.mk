@@ -1,18 +1,26 @@
-# The program of handouts and autograders.
+# The kit, from which "raftlab handout" and "raftlab autograder" link their programs.
 
 # The program that leaves the house is the framework alone. tools/kit/kit.sh adds the
 # chosen tests, and the files that differ: course/README.md.
 KIT_LAYERS := base sim labrpc persister raftapi lincheck tester
-KIT_OMIT   := labs/%.o cluster/scenario/load.o \
-              $(patsubst %,cli/cmd_%.o,bench datadriven mutants new)
-handout autograder kit-program: export KIT_OBJECTS = $(filter-out \
-    $(addprefix build/plain/tester/,$(KIT_OMIT)),\
-    $(filter $(KIT_LAYERS:%=build/plain/%/%),$(host_plain)))
-handout autograder kit-program: export KIT_CC = $(CC) $(HOST)
-handout autograder kit-program: export KIT_LIBS = $(LDFLAGS) -Wl,-z,now,--as-needed \
-    -Wl,--dynamic-list=build/plain/exports.list $(LIBS)
+KIT_OMIT   := labs/%.o cluster/scenario/load.o run/setup/course_start.o \
+              $(patsubst %,cli/cmd_%.o,bench datadriven handout mutants new)
+KIT_OBJECTS = $(filter-out $(addprefix build/plain/tester/,$(KIT_OMIT)),\
+                  $(filter $(KIT_LAYERS:%=build/plain/%/%),$(host_plain)))
 
-# For tools/kit/handout.sh, in the tree of a cross-build.
-.PHONY: kit-program
-kit-program: build/plain/raftlab
-	@tools/kit/kit_link.sh "$$KIT_SOURCES" "$$KIT_FOLDER"
+# It changes when a solution is added, edited or removed.
+build/plain/kit-sources: FORCE
+	@mkdir -p $(@D)
+	@tools/kit/needles.sh --sources | xargs cksum $(IF_CHANGED)
+
+build/plain/kit.tar.gz: build/plain/raftlab build/plain/kit-sources tools/mk/kit.mk \
+        tools/kit/pack.sh tools/kit/needles.sh tools/bundle.sh
+	$(LINKING)
+	$(Q)CC=$(call quoted,$(CC)) AR=$(call quoted,$(AR)) KIT_OBJECTS='$(KIT_OBJECTS)' \
+	    KIT_CFLAGS=$(call quoted,$(filter-out @%,$(HOST))) \
+	    KIT_LDFLAGS=$(call quoted,$(LDFLAGS)) tools/kit/pack.sh $@
+
+# The shell expands the user's variables, so they may hold any character.
+KIT_OPTIONS := $${COURSE:+--course="$$COURSE"} $${TESTS:+--tests="$$TESTS"} \
+               $${RUBRICS:+--rubrics="$$RUBRICS"}
+handout autograder: export CC := $(CC)

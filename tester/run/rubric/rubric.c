@@ -73,6 +73,88 @@ static const struct {
     {"rsm", "kvraft", "RSM"},
 };
 
+enum { PARTS_OF_LABS = sizeof(parts_of_labs) / sizeof(parts_of_labs[0]) };
+
+/* The lab that owns this part of a file, and all rows that need it. */
+static const char *owner_of(const char *file, const char *part)
+{
+    for (size_t i = 0; i < PARTS_OF_LABS; i++) {
+        if (strcmp(file, parts_of_labs[i].file) == 0 &&
+            strcmp(part, parts_of_labs[i].part) == 0) {
+            return parts_of_labs[i].lab;
+        }
+    }
+    return file;
+}
+
+static void keep_rows_of(const char *lab, const char *file, json_t *part)
+{
+    json_t *rows = json_object_get(part, "tests");
+    for (size_t i = json_array_size(rows); i-- > 0;) {
+        const char *needs = member_text(json_array_get(rows, i), "needs");
+        needs = needs[0] ? needs : member_text(part, "needs");
+        needs = needs[0] ? needs : member_text(part, "name");
+        if (strcmp(owner_of(file, needs), lab) != 0) {
+            json_array_remove(rows, i);
+        }
+    }
+}
+
+json_t *rubric_file_of_lab(const char *lab)
+{
+    const char *file = lab;
+    for (size_t i = 0; i < PARTS_OF_LABS; i++) {
+        file = strcmp(lab, parts_of_labs[i].lab) ? file : parts_of_labs[i].file;
+    }
+    const char *text = rubric_text_of_lab(file);
+    json_t *top = text ? json_loads(text, 0, NULL) : NULL;
+    json_t *parts = json_object_get(top, "parts");
+    for (size_t i = json_array_size(parts); i-- > 0;) {
+        keep_rows_of(lab, file, json_array_get(parts, i));
+        if (!member_at(json_array_get(parts, i), "tests", 0)) {
+            json_array_remove(parts, i);
+        }
+    }
+    if (json_array_size(parts) == 0) {
+        json_decref(top);
+        return NULL;
+    }
+    return top;
+}
+
+bool rubric_is_lab(const char *lab)
+{
+    json_t *top = rubric_file_of_lab(lab);
+    bool found = top != NULL;
+    json_decref(top);
+    return found;
+}
+
+/* With `files`, also those files that are no lab themselves. */
+static char *names_of(bool files)
+{
+    char *labs = text_of("%s", "");
+    for (const struct test_file *file = rubric_files; file->path; file++) {
+        const char *base = text_base_name(file->path);
+        char *name = text_of("%.*s", (int)strcspn(base, "."), base);
+        if (files || rubric_is_lab(name)) {
+            text_add(&labs, " %s", name);
+        }
+        for (size_t i = 0; i < PARTS_OF_LABS; i++) {
+            if (strcmp(name, parts_of_labs[i].file) == 0) {
+                text_add(&labs, " %s", parts_of_labs[i].lab);
+            }
+        }
+        free(name);
+    }
+    return labs;
+}
+
+char *rubric_lab_names(void)
+{
+    return names_of(false);
+}
+
 /* Keep that part, and the items that need it. */
 static void keep_part(struct rubric *rubric, const char *part)
 {
@@ -88,11 +170,10 @@ static void keep_part(struct rubric *rubric, const char *part)
 
 bool rubric_add_lab(struct rubric *rubric, const char *lab)
 {
-    char *labs = NULL;
+    char *labs = names_of(true);
     const char *part = NULL;
     bool added = true;
-    for (size_t i = 0;
-         lab && i < sizeof(parts_of_labs) / sizeof(parts_of_labs[0]); i++) {
+    for (size_t i = 0; lab && i < PARTS_OF_LABS; i++) {
         if (strcmp(lab, parts_of_labs[i].lab) == 0 &&
             rubric_text_of_lab(parts_of_labs[i].file)) {
             part = parts_of_labs[i].part;
@@ -101,13 +182,6 @@ bool rubric_add_lab(struct rubric *rubric, const char *lab)
     }
     for (const struct test_file *file = rubric_files; file->path; file++) {
         const char *name = text_base_name(file->path);
-        text_add(&labs, " %.*s", (int)strcspn(name, "."), name);
-        for (size_t i = 0; i < sizeof(parts_of_labs) / sizeof(parts_of_labs[0]);
-             i++) {
-            if (is_of_lab(file, parts_of_labs[i].file)) {
-                text_add(&labs, " %s", parts_of_labs[i].lab);
-            }
-        }
         /* The warm-up has the functions of a Raft, so it counts only by name.
          */
         if (added && (lab ? is_of_lab(file, lab) : name[0] != '0')) {

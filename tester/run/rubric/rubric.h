@@ -27,7 +27,7 @@ extern const char *const item_words[];
 extern const char *const visibility_words[];
 extern const char *const feedback_words[];
 
-enum { ITEM_NAME_BYTES = 96, ITEM_TESTS_MAX = 64 };
+enum { ITEM_NAME_BYTES = 96, ITEM_TESTS_MAX = 64, RUBRIC_SECRET_MIN = 16 };
 #define EXCUSE_ALL UINT64_MAX
 
 /* One thing that earns points. Its pointers are borrowed from the rubric. */
@@ -86,11 +86,27 @@ bool rubric_add_lab(struct rubric *rubric, const char *lab);
 bool rubric_add_text(struct rubric *rubric, const char *path, const char *text,
                      bool lenient);
 
+/* Add a document, which the rubric may change and keeps a reference to. If it
+ * was made from a member of a course's file, `place` is that member's path.
+ * Errors then begin with it, and give parts by name. */
+bool rubric_add_json(struct rubric *rubric, const char *path, const char *place,
+                     json_t *top);
+
 void rubric_free(struct rubric *rubric);
 
 /* The file of a built-in rubric. NULL: there is no such lab, or it is only one
  * part of a file. */
 const char *rubric_text_of_lab(const char *lab);
+
+/* Is this a lab of a handout? Those that share a file count separately. */
+bool rubric_is_lab(const char *lab);
+
+/* Their names, each after a space, for the caller to free. */
+char *rubric_lab_names(void);
+
+/* The built-in file of such a lab, without the rows of other labs. The caller
+ * owns it. */
+json_t *rubric_file_of_lab(const char *lab);
 
 /* The item of a test or scenario; NULL: it earns nothing. */
 const struct item *rubric_find(const struct rubric *rubric,

@@ -18,16 +18,17 @@
 #define SETTINGS                                                               \
     "points seeds required visibility feedback deadline late_penalty"
 
-enum { SECRET_MIN = 16, NAME_MAX_BYTES = 64, OWN_POINTS = -1 };
+enum { NAME_MAX_BYTES = 64, OWN_POINTS = -1 };
 
 struct reader {
     struct rubric *rubric;
     const char *file;
+    const char *place; /* of the rubric in a course's file; NULL: it is none */
     bool lenient, failed;
     const json_t *parts;
     size_t part;    /* the number of the one that is being read */
     json_t *object; /* whose members are being read, */
-    char path[64];  /* and where it is: ".parts[1].tests[0]" */
+    char path[160]; /* and where it is: ".parts[1].tests[0]" */
 };
 
 static __attribute__((format(printf, 3, 4))) void
@@ -432,8 +433,12 @@ static void read_row(struct reader *r, json_t *row, struct item item)
 
 static void read_part(struct reader *r, struct item item)
 {
-    snprintf(r->path, sizeof(r->path), ".parts[%zu]", r->part);
-    enter(r, json_array_get(r->parts, r->part), "name tests needs " SETTINGS);
+    json_t *part = json_array_get(r->parts, r->part);
+    int used = r->place
+                   ? snprintf(r->path, sizeof(r->path), "%.32s.parts.%.64s",
+                              r->place, member_text(part, "name"))
+                   : snprintf(r->path, sizeof(r->path), ".parts[%zu]", r->part);
+    enter(r, part, "name tests needs " SETTINGS);
     item.part = part_name(r);
     if (item.part[0] == '\0' || is_earlier_part(r, item.part)) {
         wrong(r, "name", "each part needs a name of its own");
@@ -441,7 +446,7 @@ static void read_part(struct reader *r, struct item item)
     read_settings(r, &item);
     const json_t *rows = list(r, "tests");
     for (size_t i = 0; i < json_array_size(rows) && !r->failed; i++) {
-        snprintf(r->path, sizeof(r->path), ".parts[%zu].tests[%zu]", r->part,
+        snprintf(r->path + used, sizeof(r->path) - (size_t)used, ".tests[%zu]",
                  i);
         read_row(r, json_array_get(rows, i), item);
     }
@@ -485,6 +490,7 @@ static void read_top(struct reader *r, json_t *top)
                         .feedback = FEEDBACK_PICTURE,
                         .late_penalty = 1};
     r->object = top;
+    snprintf(r->path, sizeof(r->path), "%s", r->place ? r->place : "");
     if (whole(r, "version", 1, 1e9, 1) > 1) {
         wrong(r, "version", "this program reads version 1; upgrade raftlab");
     }
@@ -508,11 +514,11 @@ static void read_top(struct reader *r, json_t *top)
     item.budget_s = whole(r, "budget_s", 1, 1e9, 0);
     rubric->files = json_object_get(top, "files") ? strings(r, "files") : NULL;
     check_files(r);
-    if (rubric->secret && strlen(rubric->secret) < SECRET_MIN) {
+    if (rubric->secret && strlen(rubric->secret) < RUBRIC_SECRET_MIN) {
         wrong(r, "secret",
               "must be at least %d characters that nobody can "
               "guess",
-              SECRET_MIN);
+              RUBRIC_SECRET_MIN);
     }
     read_settings(r, &item);
     r->parts = list(r, "parts");
@@ -522,6 +528,22 @@ static void read_top(struct reader *r, json_t *top)
     for (size_t i = 0; i < rubric->count; i++) {
         cover_hidden_tests(rubric, &rubric->items[i]);
     }
+}
+
+static bool add_document(struct reader *r, json_t *top)
+{
+    struct rubric *rubric = r->rubric;
+    rubric->documents = rubric->documents ? rubric->documents : json_array();
+    json_array_append_new(rubric->documents, top);
+    read_top(r, top);
+    return !r->failed;
+}
+
+bool rubric_add_json(struct rubric *rubric, const char *path, const char *place,
+                     json_t *top)
+{
+    struct reader reader = {.rubric = rubric, .file = path, .place = place};
+    return add_document(&reader, json_incref(top));
 }
 
 bool rubric_add_text(struct rubric *rubric, const char *path,
@@ -535,8 +557,5 @@ bool rubric_add_text(struct rubric *rubric, const char *path,
                  error.line, error.column, error.text);
         return false;
     }
-    rubric->documents = rubric->documents ? rubric->documents : json_array();
-    json_array_append_new(rubric->documents, top);
-    read_top(&reader, top);
-    return !reader.failed;
+    return add_document(&reader, top);
 }

@@ -94,7 +94,7 @@ struct options {
         const char *only; /* kinds of steps; NULL: the default */
     } search;
     struct { /* the commands that grade; NULL: not given */
-        const char *lab, *rubric, *out, *key, *public_key;
+        const char *lab, *rubric, *course, *out, *key, *public_key;
         const char *submitted[OPTIONS_SUBMITTED_MAX]; /* [PART=]TIME or FILE */
         int submitted_count;
         const char *extensions, *corrections, *class_list, *gradebook;
@@ -102,6 +102,11 @@ struct options {
         bool check;  /* batch: only unpack and compile */
         bool expand; /* rubric: print a row for each item */
     } grade;
+    struct { /* handout, autograder; NULL: not given */
+        const char *labs, *tests, *rubrics, *machines, *other;
+        int minutes;
+    } kit;
+    bool new_course; /* new --course */
     struct {
         bool against;     /* --against was given, */
         int before;       /* behind so many names */

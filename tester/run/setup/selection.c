@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/years.h"
+#include "tester/run/rubric/course.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
 
@@ -229,12 +230,35 @@ bool selection_make(const struct options *options, struct selection *selection)
     return known;
 }
 
+bool selection_names_rubric(const struct options *options)
+{
+    return options->grade.lab || options->grade.rubric || options->grade.course;
+}
+
+static bool read_course(const struct options *options, struct rubric *rubric)
+{
+    struct course course;
+    const char *lab = course_open(&course, options->grade.course)
+                          ? course_lab(&course, options->grade.lab)
+                          : NULL;
+    bool read = lab && course_rubric(&course, lab, rubric);
+    if (!read) {
+        complain("%s", lab ? rubric->error : course.error);
+    }
+    course_free(&course);
+    return read;
+}
+
 bool selection_rubric(const struct options *options, struct rubric *rubric)
 {
     const char *path = options->grade.rubric, *lab = options->grade.lab;
-    if (path && lab) {
-        complain("--lab and --rubric both name a rubric: leave out one");
+    if (path && (lab || options->grade.course)) {
+        complain("%s and --rubric both name a rubric: leave out one",
+                 lab ? "--lab" : "--course");
         return false;
+    }
+    if (options->grade.course) {
+        return read_course(options, rubric);
     }
     bool read =
         path ? rubric_add_file(rubric, path) : rubric_add_lab(rubric, lab);

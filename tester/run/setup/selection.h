@@ -30,8 +30,12 @@ bool selection_read(const char *word);
 void selection_keep(const struct options *options, unsigned roles,
                     struct selection *selection);
 
-/* Read --rubric, or the built-in rubric of --lab, or those of all labs. False:
- * one line says what is wrong. Free it in any case. */
+/* Is one of --lab, --rubric and --course given? */
+bool selection_names_rubric(const struct options *options);
+
+/* Read --rubric, or the rubric of --lab in --course, or the built-in one of
+ * --lab, or those of all labs. False: one line says what is wrong. Free it in
+ * any case. */
 bool selection_rubric(const struct options *options, struct rubric *rubric);
 
 #endif

@@ -1,0 +1,192 @@
+/* course.c - reads the file of a course.
+ * Layer: tester/run/rubric. See course.h; course_rubric.c applies it. */
+#include "tester/run/rubric/course.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/text_file.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+/* Always false. */
+static __attribute__((format(printf, 2, 3))) bool wrong(struct course *course,
+                                                        const char *format, ...)
+{
+    char what[768];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(what, sizeof(what), format, arguments);
+    va_end(arguments);
+    snprintf(course->error, sizeof(course->error), "%s: %s", course->path,
+             what);
+    return false;
+}
+
+/* It comes first, because a later format may have other members. */
+static bool check_format(struct course *course)
+{
+    static const char family[] = "raftlab-course/";
+    const char *format = member_text(course->top, "format");
+    uint64_t version;
+    if (strncmp(format, family, strlen(family)) == 0 &&
+        options_number(format + strlen(family), &version) && version > 1) {
+        return wrong(course,
+                     ".format: this program reads " COURSE_FORMAT
+                     ", not %s; upgrade raftlab",
+                     format);
+    }
+    return strcmp(format, COURSE_FORMAT) == 0 ||
+           wrong(course, ".format: must be \"" COURSE_FORMAT "\"");
+}
+
+static bool check_members(struct course *course)
+{
+    const char *key;
+    json_t *value;
+    json_object_foreach(course->top, key, value)
+    {
+        if (strcmp(key, "secret") == 0) {
+            if (json_string_length(value) < RUBRIC_SECRET_MIN) {
+                return wrong(course,
+                             ".secret: must be at least %d characters that "
+                             "nobody can guess",
+                             RUBRIC_SECRET_MIN);
+            }
+        } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
+                   strcmp(key, "note") != 0) {
+            return wrong(course,
+                         ".%s: unknown member; allowed here: format secret "
+                         "labs. A rubric's members go into its lab",
+                         key);
+        }
+    }
+    return true;
+}
+
+static bool check_labs(struct course *course)
+{
+    const char *lab;
+    json_t *changes;
+    course->labs = json_object_get(course->top, "labs");
+    json_object_del(course->labs, "note");
+    if (json_object_size(course->labs) == 0) {
+        return wrong(course, ".labs: must be an object with a member for each "
+                             "lab, such as {\"raft\": {}}");
+    }
+    json_object_foreach(course->labs, lab, changes)
+    {
+        if (!rubric_is_lab(lab)) {
+            char *known = rubric_lab_names();
+            wrong(course, ".labs: there is no lab '%s'; labs:%s", lab, known);
+            free(known);
+            return false;
+        }
+        if (!json_is_object(changes) && json_string_length(changes) == 0) {
+            return wrong(course,
+                         ".labs.%s: must be an object with your changes, such "
+                         "as {}, or the name of a rubric file",
+                         lab);
+        }
+    }
+    return true;
+}
+
+static void begin(struct course *course, const char *folder)
+{
+    int length = (int)strlen(folder);
+    while (length > 1 && folder[length - 1] == '/') {
+        length--;
+    }
+    *course = (struct course){.folder = text_of("%.*s", length, folder)};
+    course->path = text_of("%s/" COURSE_FILE, course->folder);
+}
+
+static bool parse(struct course *course, const char *text)
+{
+    json_error_t error;
+    course->top = json_loads(text, JSON_REJECT_DUPLICATES, &error);
+    if (!course->top) {
+        snprintf(course->error, sizeof(course->error), "%s:%d:%d: %s",
+                 course->path, error.line, error.column, error.text);
+        return false;
+    }
+    return check_format(course) && check_members(course) && check_labs(course);
+}
+
+bool course_parse(struct course *course, const char *folder, const char *text)
+{
+    begin(course, folder);
+    return parse(course, text);
+}
+
+bool course_open(struct course *course, const char *folder)
+{
+    enum { COURSE_BYTES_MAX = 1 << 20 };
+    struct stat status;
+    size_t size;
+    begin(course, folder);
+    if (stat(course->path, &status) != 0 &&
+        (errno == ENOENT || errno == ENOTDIR)) {
+        snprintf(course->error, sizeof(course->error),
+                 "'%s' is not a folder with a " COURSE_FILE
+                 "; 'raftlab new --course FOLDER' starts a course",
+                 folder);
+        return false;
+    }
+    char *text = text_file_read(course->path, "a course", COURSE_BYTES_MAX,
+                                &size, course->error, sizeof(course->error));
+    bool read = text && (strlen(text) == size ||
+                         wrong(course, "the file contains a zero byte, but a "
+                                       "course is JSON text"));
+    read = read && parse(course, text);
+    free(text);
+    return read;
+}
+
+void course_free(struct course *course)
+{
+    free(course->folder);
+    free(course->path);
+    json_decref(course->top);
+    *course = (struct course){.top = NULL};
+}
+
+const char *course_lab(struct course *course, const char *wanted)
+{
+    const char *lab, *found = NULL;
+    char *names = NULL;
+    size_t count = 0;
+    json_t *changes;
+    json_object_foreach(course->labs, lab, changes)
+    {
+        text_add(&names, " %s", lab);
+        if (wanted ? strcmp(lab, wanted) == 0
+                   : strcmp(lab, "0-warmup") != 0 ||
+                         json_object_size(course->labs) == 1) {
+            found = lab;
+            count++;
+        }
+    }
+    if (count == 0) {
+        wrong(course, "the course has no lab '%s'; its labs:%s", wanted, names);
+    } else if (count > 1) {
+        wrong(course, "the course has several labs; choose one with --lab:%s",
+              names);
+    }
+    free(names);
+    return count == 1 ? found : NULL;
+}
+
+char *course_key(const char *folder)
+{
+    struct stat status;
+    char *path = text_of("%s/" COURSE_KEY_FILE, folder);
+    /* A key that cannot be read must be an error, not an unsealed report. */
+    if (lstat(path, &status) != 0 && errno == ENOENT) {
+        free(path);
+        return NULL;
+    }
+    return path;
+}

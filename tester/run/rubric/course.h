@@ -1,0 +1,44 @@
+/* course.h - an instructor's own folder: which labs, and what is changed.
+ * Layer: tester/run/rubric. The format: docs/courses.md. Not thread-safe.
+ *
+ * A course stores changes rather than copies, so it follows an upgrade of the
+ * built-in rubrics. The rubric of a lab is computed whenever it is needed. */
+#ifndef TESTER_RUN_RUBRIC_COURSE_H
+#define TESTER_RUN_RUBRIC_COURSE_H
+
+#include "tester/run/rubric/rubric.h"
+
+#define COURSE_FORMAT   "raftlab-course/1"
+#define COURSE_FILE     "course.json"
+#define COURSE_KEY_FILE "seal.key"
+
+struct course {
+    char *folder, *path; /* path: of its COURSE_FILE */
+    json_t *top;
+    json_t *labs;     /* an object in top, whose keys are the labs in order */
+    char error[1024]; /* file, path within it, and what is wrong */
+};
+
+/* Read the course's file, and check all but the rubrics. False: error says what
+ * is wrong. Free the course in any case. */
+bool course_open(struct course *course, const char *folder);
+
+/* The same for a text that stands in for the file. */
+bool course_parse(struct course *course, const char *folder, const char *text);
+
+void course_free(struct course *course);
+
+/* The lab that is meant: `wanted`, or if that is NULL, the only one besides the
+ * warm-up. The name is borrowed. NULL: error says what is wrong. */
+const char *course_lab(struct course *course, const char *wanted);
+
+/* Fill an empty rubric with that of a lab which course_lab() has returned.
+ * False: the rubric's error says what is wrong. Free it in any case. */
+bool course_rubric(const struct course *course, const char *lab,
+                   struct rubric *rubric);
+
+/* The path of the course's signing key, for the caller to free. NULL: it has
+ * none. */
+char *course_key(const char *folder);
+
+#endif

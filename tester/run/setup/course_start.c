@@ -1,0 +1,82 @@
+/* course_start.c - the files of a new course.
+ * Layer: tester/run/setup. See course_start.h. */
+#include "tester/run/setup/course_start.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tester/run/rubric/course.h"
+#include "tester/util/complain.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+
+enum { RANDOM_BYTES = 32, HEX_BYTES = 2 * RANDOM_BYTES + 1 };
+
+#define TEMPLATE                                                               \
+    "{\n"                                                                      \
+    "  \"format\": \"" COURSE_FORMAT "\",\n"                                   \
+    "  \"secret\": \"%.32s\",\n"                                               \
+    "  \"labs\": {\n"                                                          \
+    "    \"0-warmup\": {},\n"                                                  \
+    "    \"raft\": {}\n"                                                       \
+    "  }\n"                                                                    \
+    "}\n"
+
+static bool draw(char hex[HEX_BYTES])
+{
+    unsigned char bits[RANDOM_BYTES];
+    if (getentropy(bits, sizeof(bits)) != 0) {
+        complain("cannot get random bytes: %s", strerror(errno));
+        return false;
+    }
+    sodium_bin2hex(hex, HEX_BYTES, bits, sizeof(bits));
+    return true;
+}
+
+/* Make a file, or a folder if there is no text. */
+static bool make(const char *folder, const char *name, const char *text)
+{
+    if (text) {
+        return file_write(folder, name, bytes_of_text(text));
+    }
+    char *path = text_of("%s/%s", folder, name);
+    bool made = mkdir(path, 0777) == 0;
+    if (!made) {
+        complain("cannot make the folder %s: %s", path, strerror(errno));
+    }
+    free(path);
+    return made;
+}
+
+bool course_start(const char *folder)
+{
+    char secret[HEX_BYTES], key[HEX_BYTES];
+    if (!draw(secret) || !draw(key)) {
+        return false;
+    }
+    char *text = text_of(TEMPLATE, secret);
+    const struct {
+        const char *name, *text;
+    } entries[] = {{COURSE_FILE, text},
+                   {COURSE_KEY_FILE, key},
+                   {"hidden", NULL},
+                   {"students", NULL}};
+    enum { ENTRIES = sizeof(entries) / sizeof(entries[0]) };
+    size_t done = 0;
+    mode_t mask = umask(077);
+    while (done < ENTRIES &&
+           make(folder, entries[done].name, entries[done].text)) {
+        done++;
+    }
+    umask(mask);
+    for (size_t i = 0; done < ENTRIES && i < done; i++) {
+        char *path = text_of("%s/%s", folder, entries[i].name);
+        remove(path);
+        free(path);
+    }
+    free(text);
+    return done == ENTRIES;
+}

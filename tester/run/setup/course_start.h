@@ -1,0 +1,12 @@
+/* course_start.h - the files of a new course.
+ * Layer: tester/run/setup. docs/courses.md. */
+#ifndef TESTER_RUN_SETUP_COURSE_START_H
+#define TESTER_RUN_SETUP_COURSE_START_H
+
+#include <stdbool.h>
+
+/* Fill an empty folder, with a new secret and key that only the user can read.
+ * False: one line was printed, and the folder is empty again. */
+bool course_start(const char *folder);
+
+#endif

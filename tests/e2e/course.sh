@@ -1,0 +1,147 @@
+#!/usr/bin/env bash
+# A course folder: what its changes mean, what is refused, and that nothing hidden
+# reaches a handout. tests/e2e/term.sh teaches with one from the Debian package.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL CC
+root=$PWD
+cp -R tests/data/course "$scratch/stored"
+cd "$scratch" || exit 2
+
+# ---- A new course changes nothing ----
+
+shows 0 'raftlab handout DEST --course new$' new --course new
+shows 2 'is not empty' new --course new
+"$lab" new --course second >"$out"
+! cmp -s new/seal.key second/seal.key && ! cmp -s new/course.json second/course.json
+fact 'each course has a secret and a key of its own' $?
+expect 0 '^600 600 $' sh -c 'stat -c %a new/seal.key new/course.json | tr "\n" " "'
+holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric "$root/rubrics/raft.json")
+
+# ---- The stored course. These hold whatever tests a release adds. ----
+
+shows 2 'has several labs; choose one with --lab: 0-warmup raft kvsrv1 lock$' rubric --course stored
+shows 2 "has no lab 'kvraft'; its labs: 0-warmup raft " rubric --course stored --lab kvraft
+for name in raft kvsrv1 lock; do
+    "$lab" rubric --course stored --lab $name --expand >$name.json
+done
+part() { echo "[.parts[] | select(.name == \"$1\").tests[]]"; }
+json_has raft.json '[.title, .secret, .safety_cap] == ["Élections and replication", "the stored course'\''s secret", null]'
+json_has raft.json "$(part 2A) | map([.points, .deadline, .late_penalty]) | unique == [[7, \"2027-02-02T04:59:00Z\", 0.25]]"
+json_has raft.json "$(part strict) | map([.points, .visibility]) | unique == [[0.5, \"after_published\"]]"
+json_has raft.json "$(part strict) | map(.needs) | unique == [\"2A\", \"2B\", \"2C\"]"
+json_has raft.json "$(part ours) | map([.points, .visibility, .scenario]) == [[5, \"hidden\", \"$(pwd -P)/stored/hidden/behind.json\"]]"
+json_has raft.json "$(part races)[0].races | index(\"TestBackup2B\") and (any(test(\"2D|SwarmThree\")) | not)"
+json_has raft.json '[.parts[].name] | index("2D") == null and index("search") == null'
+json_has kvsrv1.json '[.secret, .parts[].tests[].points] == ["the stored course'\''s secret", 12]'
+json_has lock.json '[.parts[].name] | index("lock") and index("kvsrv1") == null'
+shows 0 '^==== lab lock' selftest --course stored --seeds 1
+holds 'selftest tries each lab' test "$(grep -c '^this machine can grade' "$out")" = 4
+
+# ---- Mistakes ----
+
+# refused <message> <content of course.json>: one line, and status 2.
+refused() {
+    mkdir -p wrong/hidden && cp stored/hidden/behind.json wrong/hidden
+    printf '%s' "$2" >wrong/course.json
+    shows 2 "^raftlab: wrong/$1" rubric --course wrong
+    holds 'in one line' test "$(wc -l <"$out")" = 1
+}
+top='{"format": "raftlab-course/1",'
+raft() { refused "$1" "$top \"labs\": {\"raft\": $2}}"; }
+
+shows 2 "'stored/course.json' is not a folder with a course.json" rubric --course stored/course.json
+shows 2 '--course and --rubric both' grade --course stored --rubric raft.json
+shows 2 '--course and --rubrics both' handout made --course stored --rubrics .
+refused 'course.json:1:0: ' ''
+refused 'course.json: .format: must be' '[]'
+refused '.*reads raftlab-course/1, not raftlab-course/2; upgrade' '{"format": "raftlab-course/2", "new": 1}'
+refused 'course.json: .labs: must be an object' "$top \"labs\": [\"raft\"]}"
+refused ".*no lab 'shard'; labs: raft " "$top \"labs\": {\"shard\": {}}}"
+refused 'course.json: .seeds: unknown member' "$top \"seeds\": 1}"
+refused 'course.json: .secret: must be at least 16' "$top \"secret\": \"short\"}"
+raft 'course.json: .labs.raft: must be an object' true
+raft 'none.json: ' '"none.json"'
+raft 'course.json: .labs.raft.safety_cop: unknown member' '{"safety_cop": null}'
+raft 'course.json: .labs.raft.parts: must be an object' '{"parts": []}'
+raft '.*parts.2a: the lab has no such part.*its parts: 2A 2B' '{"parts": {"2a": {"points": 1}}}'
+raft '.*parts.2E: the lab has no such part' '{"parts": {"2E": null}}'
+raft 'course.json: .labs.raft.parts.2B.deadline: must be' '{"parts": {"2B": {"deadline": "Friday"}}}'
+raft '.*parts.2B.tests\[0\].test: .TestNone. is not a test' '{"parts": {"2B": {"tests": [{"test": "TestNone"}]}}}'
+raft '.*parts: no test is left' '{"parts": {"2A": null, "2B": null, "2C": null, "2D": null}}'
+ours='"points": 1, "tests": [{"scenario": "hidden/behind.json"}]'
+raft '.*parts.ours: it needs part 2D, which is left out' "{\"parts\": {\"2D\": null, \"ours\": {\"needs\": \"2D\", $ours}}}"
+raft 'hidden/behind.json is visible in part ours' "{\"parts\": {\"ours\": {$ours}}}"
+
+# ---- Handouts ----
+
+handout=(handout made --course stored --machines native --labs raft --tests 'TestInitialElection2A TestBasicAgree2B')
+mkdir made && echo mine >made/README.md
+shows 2 '^raftlab: made exists and is no empty folder' "${handout[@]}"
+shows 2 '^raftlab: made exists and is no empty folder' autograder made --course stored --lab raft
+expect 0 '^mine$' cat made/README.md
+rm -r made
+shows 2 'is among the files that students get' handout stored/students/lock --course stored
+shows 2 "the course has no lab 'kvsrv'" handout made --course stored --labs kvsrv
+mkdir stored/students/Raft
+shows 2 'students/Raft is not named after a lab of the course' "${handout[@]}"
+rmdir stored/students/Raft
+ln -s ../../hidden/behind.json stored/students/raft/example.json
+shows 2 'students/raft/example.json must be a readable file or folder, and not a link' "${handout[@]}"
+rm stored/students/raft/example.json
+
+mkdir stored/students/lock stored/students/raft/'more notes'
+echo 'for a later week' >stored/students/lock/README.md
+echo 'Office hours are on Monday.' | tee stored/students/{README.md,raft/README.md~} >stored/students/raft/'more notes'/-a.txt
+{ echo '/* Our own first line. */' && cat "$root/course/labs/raft/raft.c"; } >stored/students/raft/raft.c
+shows 0 '^raft: 2 of [0-9]+ tests' "${handout[@]}"
+has '^from the course: raft/more notes/-a.txt$'
+for file in README.md raft/{README.md,raft.c,'more notes'/-a.txt}; do
+    holds "$file is the course's" cmp "stored/students/$file" "made/$file"
+done
+! grep -rlE "stored course|short log loses|behind\.json|later week" made >"$out" && [ ! -e made/raft/README.md~ ]
+fact 'the secret, the hidden scenario, a later lab and a backup stay behind' $?
+
+check=(handout made --check --course stored)
+shows 0 'none is there' "${check[@]}"
+jq . stored/hidden/behind.json | sed 's/$/\r/' >made/raft/try-this.json
+cp stored/course.json made/notes
+cp "$root/tests/stages/raft/raft.c" made/raft
+shows 1 '^raft/try-this.json is a copy of behind.json, which is hidden' "${check[@]}"
+has '^notes has the secret of a rubric'
+has '^raft/raft.c has, of tests/'
+shows 2 'stored is not a handout' handout stored --check
+
+thorough || facts_exit
+
+mv made/raft/try-this.json stored/students/raft && rm -r made
+shows 2 'would give something away; nothing is written' "${handout[@]}"
+holds 'so there is no folder' test ! -e made
+
+# ---- A test in C, as docs/courses.md adds it, in a checkout of links ----
+
+mkdir -p checkout/build
+for entry in "$root"/*; do
+    [[ ${entry##*/} =~ ^(build|raftlab|tester)$ ]] || ln -s "$entry" checkout
+done
+cp -a "$root/tester" checkout
+cp -a "$root"/build/{found,gen} checkout/build
+tar -c -C "$root/build" --exclude={'*.so',test,tests,mutants,zoo,'*.[0-9]*'} --format=posix plain | tar -x -C checkout/build
+fence=$'\x60\x60\x60'
+sed -n "/^${fence}c\$/,/^$fence\$/p" "$root/docs/courses.md" | sed "/^$fence/d" >checkout/tester/labs/own.c
+holds 'the checkout builds' make -s -C checkout -o deps build/plain/kit.tar.gz || facts_exit
+cp "$root"/build/plain/*.so checkout/build/plain
+own=checkout/build/plain/raftlab
+for rubric in "$root"/rubrics/*.json; do
+    holds "${rubric##*/} is unchanged" diff <("$lab" rubric "$rubric") <($own rubric "$rubric")
+done
+jq '.labs.raft.parts.own = {needs: "2B", points: 5, visibility: "hidden", tests: [{test: "own"}]}' \
+    second/course.json >new/course.json
+shows 2 "'own' is not a test" rubric --course new
+expect 0 '^own +5 +20/20 +rule +TestFollowerReturns' $own rubric --course new
+expect 0 '^part own +5 of +5 ' $own selftest --course new 2B --seeds 1
+expect 0 'none is there' $own handout made --course new --machines native
+[ -d made ] && ! grep -rl TestFollowerReturns made >"$out"
+fact 'it stays out of the handout' $?
+facts_end

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Links the program of a handout or an autograder for one processor, as
+# FOLDER/raftlab-MACHINE, and copies its libraries to FOLDER/lib/MACHINE.
+# CC is a compiler for the processor of the kit (tools/kit/pack.sh).
+# Usage: tools/kit/link.sh KIT GENERATED_SOURCES FOLDER       all are absolute
+set -euo pipefail
+shopt -s nullglob
+read -r _ machine <"$1/about"
+program=$3/raftlab-$machine
+objects=$(mktemp -d -p "$2")
+tools=$PWD/tools
+cd "$1/src"
+
+# The tests are recompiled without debug information, which would reveal the
+# omitted ones, and in sections, so that the linker drops their helpers.
+# shellcheck disable=SC2016 # for the inner shell
+printf '%s\n' tester/labs/*.c tester/labs/*/*.c "$2"/*.c |
+    xargs -d '\n' -n 1 -P "$(nproc)" sh -c "$CC $(<../cflags)"' -w -O1 -g0 -DRAFTLAB_HANDOUT \
+        -ffunction-sections -fdata-sections -include "$0/use.h" \
+        -c "$2" -o "$1/$(printf %s "${2#"$0"}" | tr / -).o"' "$2" "$objects"
+
+# An RPATH, unlike a RUNPATH, also applies to the libraries of libraries.
+sh -c "$CC $(<../ldflags) \"\$@\"" - -o "$program" "$objects"/*.o \
+    -Wl,--whole-archive ../framework.a -Wl,--no-whole-archive ../static/*.a \
+    -Wl,-z,now,--as-needed,--dynamic-list=../exports.list,-rpath-link,../lib \
+    ../lib/*.so* -ldl -lpthread -lm \
+    "-Wl,--gc-sections,--disable-new-dtags,-rpath,\$ORIGIN/lib/$machine"
+BUNDLE_FROM=$1/lib "$tools/bundle.sh" "$program" "$3/lib/$machine"

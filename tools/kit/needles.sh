@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# Prints what tools/kit/search.sh looks for in a handout, as lines
+# "kind<tab>file<tab>text". With --sources it prints the files that decide that.
+#
+# Secret is each C source and patch of this project outside the framework and
+# course/, so a new folder of solutions is secret without a line here. Printed are
+# their long lines, their strings and the names of their functions, unless the
+# framework or a skeleton has these, too. So it fails if a skeleton has more than
+# half of the lines of a secret file, or nine tenths of a stage solution, which
+# contains its skeleton.
+set -euo pipefail
+export LC_ALL=C
+cd "$(dirname "$0")/../.."
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+framework='base|sim|labrpc|persister|raftapi|lincheck|tester'
+
+# Each layer has headers. Other folders may be the user's: handouts, submissions.
+sources() {
+    { dirname -- */*.h && printf '%s\n' course examples tester tests; } | uniq |
+        xargs -I{} find -H {} -type f -regex '.*\.\(c\|h\|def\|js\|patch\)' | sort
+}
+
+# needles: for the files named on standard input, lines "kind<tab>file<tab>text".
+needles() {
+    # shellcheck disable=SC2016 # for awk
+    xargs awk -v OFS='\t' '
+        FILENAME ~ /\.patch$/ && !sub(/^\+/, "") { next }
+        /^[a-z]/ && match($0, /[a-z0-9]+_[A-Za-z0-9_]+\(/) && RLENGTH > 10 {
+            print "name", FILENAME, substr($0, RSTART, RLENGTH - 1)
+        }
+        { gsub(/^[ \t]+|[ \t]+$/, "") }
+        /^#include|----/ { next }
+        length($0) >= 40 { print "line", FILENAME, $0 }
+        split($0, piece, /["\\]/) >= 3 && length(piece[2]) >= 24 {
+            print "string", FILENAME, piece[2]
+        }'
+}
+
+# unless_in <list of files>: the needles on standard input that none of them has.
+unless_in() {
+    cat >"$scratch/all"
+    cut -f 3 "$scratch/all" >"$scratch/texts"
+    xargs cat <"$1" | { grep -Ff "$scratch/texts" || true; } | sort -u |
+        awk -F '\t' 'FILENAME == "-" { known = known "\n" $0; next }
+                     !index(known, $3)' - "$scratch/all"
+}
+
+solved_skeletons() {
+    grep '^course/labs/' "$scratch/public" | needles |
+        awk -F '\t' '$1 != "line" { next }
+            FILENAME == "-" { skeleton[$3] = $2; next }
+            { all[$2]++ }
+            $3 in skeleton { same[$2]++; where[$2] = skeleton[$3] }
+            END { for (file in same) if (same[file] >= 20 &&
+                same[file] > all[file] * (file ~ /^tests\/stages/ ? 0.9 : 0.5))
+                print where[file] " has most lines of " file }' - "$scratch/secret"
+}
+
+if [ "${1:-}" = --sources ]; then
+    sources
+    exit
+fi
+{ sources | grep -E "^($framework|course)/" && tools/manifest.sh headers; } >"$scratch/public"
+# Tests of the framework quote its messages, and solve nothing.
+sources | grep -vxFf "$scratch/public" |
+    grep -vE '^(tools|tests/(unit|support|bench|fuzz|e2e|plugins/(bad|calls|race|attack)))/' |
+    needles >"$scratch/secret"
+solved_skeletons | sort >"$scratch/found"
+if [ -s "$scratch/found" ]; then
+    cat "$scratch/found" >&2
+    exit 1
+fi
+# In the order of the alphabet, each once, so that the list is not a solution.
+unless_in "$scratch/public" <"$scratch/secret" | sort -u -t $'\t' -k 3

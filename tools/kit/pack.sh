@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# make kit: packs what tools/kit/link.sh needs to make a program with only some of
+# the tests. The kit serves one processor, and needs no library's development files.
+#
+#   about             the version of raftlab and the processor
+#   framework.a       the program without tests, and without Rafts
+#   exports.list      the symbols that plug-ins take from it
+#   cflags, ldflags   how it was built
+#   lib/, static/     its libraries
+#   src/              the tests, all that they include, and the built-in rubrics
+#   headers           the names of the labs' headers
+#   needles           what a handout must not contain: tools/kit/needles.sh
+#
+# make passes CC, AR, KIT_CFLAGS, KIT_LDFLAGS and KIT_OBJECTS.
+# Usage: tools/kit/pack.sh ARCHIVE       in the root
+set -euo pipefail
+export LC_ALL=C
+umask 022
+kit=$(mktemp -d)
+trap 'rm -rf "$kit" "$1.$$"' EXIT
+
+compiler() { eval "$CC" '"$@"'; }
+
+copy_sources() {
+    local file
+    mkdir "$kit/src"
+    eval "compiler $KIT_CFLAGS @build/found/cflags -M" tester/labs/*.c tester/labs/*/*.c |
+        tr ' ' '\n' | sort -u >"$kit/included"
+    grep '^[^/].*\.\(c\|h\|def\)$' "$kit/included" | xargs cp --parents --no-preserve=mode -t "$kit/src" \
+        rubrics/*.json tester/labs/scenarios/{,*/}*.json
+    while read -r file; do
+        install -m 644 "$file" "$kit/src"
+    done < <(grep '/jansson[a-z_]*\.h$' "$kit/included")
+    rm "$kit/included"
+}
+
+# The compiler looks for a file in the folders of -B, but not in those of -L.
+copy_static_libraries() {
+    local word words folders=()
+    read -r -a words <<<"$KIT_LDFLAGS $(<build/found/libs)"
+    mkdir "$kit/static"
+    for word in "${words[@]}"; do
+        case $word in
+            -L*) folders+=("-B${word#-L}") ;;
+            -l:*.a) install -m 644 "$(compiler "${folders[@]}" "-print-file-name=${word#-l:}")" "$kit/static" ;;
+        esac
+    done
+}
+
+shopt -s nullglob
+echo "$(sed -n 's/#define RAFTLAB_VERSION "\(.*\)"/\1/p' base/version.h)" \
+    "$(compiler -dumpmachine | cut -d- -f1)" >"$kit/about"
+eval "$AR qcD" '"$kit/framework.a"' "$KIT_OBJECTS"
+install -m 644 build/plain/exports.list "$kit"
+printf '%s\n' "$KIT_CFLAGS" >"$kit/cflags"
+printf '%s\n' "$KIT_LDFLAGS" >"$kit/ldflags"
+tools/bundle.sh build/plain/raftlab "$kit/lib"
+copy_static_libraries
+copy_sources
+tools/manifest.sh headers >"$kit/headers"
+tools/kit/needles.sh >"$kit/needles"
+tar -c -C "$kit" --sort=name --owner=0 --group=0 --mode=go+rX --mtime=2020-01-01 . | gzip -n -3 >"$1.$$"
+mv "$1.$$" "$1"

@@ -117,6 +117,25 @@ READS_TEST(TestReadsNewLeader,
     finish(c, readers, 16);
 }
 
+/* The followers apply what the leader has committed but not yet applied.
+ * A read may wait for that applier, so none has to return before the repair. */
+READS_TEST(TestReadsSlowApplier, "X13: a leader whose applier lags is asked", 3)
+{
+    enum { LAG_MS = 5000, COMMANDS = 3 };
+    struct helper *readers[COMMANDS];
+    int leader = begin(c);
+    sleep_ms(HEARTBEAT_MS);
+    delay_applier(c, leader, LAG_MS);
+    for (size_t i = 0; i < COMMANDS; i++) {
+        submit(c, leader, random_value(c));
+        sleep_ms(2 * HEARTBEAT_MS);
+        readers[i] = begin_read(c, leader);
+    }
+    sleep_ms(POLL_MOST_MS);
+    delay_applier(c, leader, 0);
+    finish(c, readers, COMMANDS);
+}
+
 /* Hold the replies to the leader's heartbeats and to some reads. */
 static void hold_replies(struct cluster *c, int leader, struct helper **readers,
                          size_t count)

@@ -137,7 +137,8 @@ const struct option_row records_options[] = OPT_LIST(
              "a CSV file with the columns name, reason, and points, score or "
              "accept"),
     OPT_TEXT("--zone", "ZONE", grade.zone,
-             "the zone of times that have none, such as America/New_York"),
+             "the zone of times that have none, and of calendar days, such as "
+             "America/New_York"),
     OPT_TEXT("--dates", "ORDER", grade.dates,
              "dmy or mdy: how to read a date such as 2/1/2027"));
 

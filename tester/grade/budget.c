@@ -14,6 +14,9 @@
 
 #include "base/bytes.h"
 #include "base/random.h"
+#include "tester/util/text.h"
+
+#define SLOWNESS "slowness" /* in a record */
 
 /* ---- The speed of the machine --------------------------------------------*/
 
@@ -52,7 +55,8 @@ static double measure_slowness(void)
     for (int i = 0; i < SAMPLES; i++) {
         sample_work();
     }
-    return fmax(1, (own_cpu_s() - began_s) / SAMPLES / usual_s);
+    double slowness = (own_cpu_s() - began_s) / SAMPLES / usual_s;
+    return fmax(1, ceil(16 * slowness) / 16); /* exact in a record */
 }
 
 /* ---- What the workers have used ------------------------------------------*/
@@ -141,15 +145,77 @@ struct budget budget_begin(double seconds)
     return (struct budget){.seconds = seconds, .began_s = ended_cpu_s()};
 }
 
+/* Whole numbers, so that a sum of recorded costs is exact. */
+static double used_ms(const struct budget *budget, double running_s)
+{
+    return budget->reused_ms + round(1e3 * (ended_cpu_s() - budget->began_s +
+                                            running_s + budget->asleep_s));
+}
+
+/* The machine is measured only if the wanted time makes that necessary. */
+static double allowed_ms(struct budget *budget, double wanted_ms)
+{
+    if (wanted_ms > 1e3 * budget->seconds && budget->slowness == 0) {
+        budget->slowness = member_number(budget->earlier, SLOWNESS);
+        budget->slowness =
+            budget->slowness > 0 ? budget->slowness : measure_slowness();
+        member_set_number(budget->record, SLOWNESS, budget->slowness);
+    }
+    return floor(1e3 * budget->seconds * fmax(1, budget->slowness));
+}
+
+static bool exceeds(struct budget *budget, double wanted_ms)
+{
+    budget->spent |= wanted_ms > allowed_ms(budget, wanted_ms);
+    return budget->spent;
+}
+
 static bool check(struct budget *budget, double running_s)
 {
-    double used_s =
-        ended_cpu_s() - budget->began_s + running_s + budget->asleep_s;
-    if (used_s > budget->seconds && budget->slowness == 0) {
-        budget->slowness = measure_slowness();
+    return exceeds(budget, used_ms(budget, running_s));
+}
+
+static void enter(struct budget *budget, const char *work, double cost_ms)
+{
+    member_set_number(budget->record, work, cost_ms);
+    budget->recorded_ms += cost_ms;
+}
+
+/* Work may end a little too late, between two looks. It has counted once, so it
+ * must fit into the same budget again. */
+void budget_record(struct budget *budget, const char *work, pid_t worker)
+{
+    if (budget->record) {
+        double used = used_ms(budget, worker ? tree_of(worker).cpu_s : 0);
+        used = fmin(used, allowed_ms(budget, used));
+        enter(budget, work, fmax(0, used - budget->recorded_ms));
     }
-    budget->spent |= used_s > budget->seconds * fmax(1, budget->slowness);
-    return budget->spent;
+}
+
+void budget_record_unpaid(struct budget *budget, const char *work)
+{
+    double left = allowed_ms(budget, 0) - budget->recorded_ms;
+    if (left >= 0) { /* it is the first */
+        enter(budget, work,
+              fmax(left + 1, member_number(budget->earlier, work)));
+    }
+}
+
+bool budget_suffices(struct budget *budget, const char *work)
+{
+    return !exceeds(budget,
+                    budget->recorded_ms + member_number(budget->earlier, work));
+}
+
+void budget_reuse(struct budget *budget, const char *work)
+{
+    budget->reused_ms += member_number(budget->earlier, work);
+    enter(budget, work, member_number(budget->earlier, work));
+}
+
+void budget_forgive(struct budget *budget)
+{
+    budget->reused_ms -= used_ms(budget, 0) - budget->recorded_ms;
 }
 
 bool budget_is_spent(struct budget *budget)

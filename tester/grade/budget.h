@@ -7,6 +7,7 @@
 #ifndef TESTER_GRADE_BUDGET_H
 #define TESTER_GRADE_BUDGET_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
@@ -18,9 +19,31 @@ struct budget {
     double asleep_s; /* so far */
     double slowness; /* of this machine, at least 1; 0: not measured yet */
     bool spent;
+    /* A regrade pays again for the work that it reuses, so that it ends where a
+     * new grade would. Both records are borrowed, and may be NULL. */
+    json_t *record;        /* milliseconds for each piece of work, by name */
+    const json_t *earlier; /* the record of the grade that is reused */
+    double recorded_ms, reused_ms;
 };
 
 struct budget budget_begin(double seconds);
+
+/* Record the time since the last entry as the cost of finished work. worker:
+ * the one that is running, or 0. */
+void budget_record(struct budget *budget, const char *work, pid_t worker);
+
+/* Record that the rest of the budget was too little for this work. */
+void budget_record_unpaid(struct budget *budget, const char *work);
+
+/* Is there enough left for this work, as far as the earlier record tells? If
+ * not, the budget is spent. */
+bool budget_suffices(struct budget *budget, const char *work);
+
+/* Pay what the earlier record says for this work. */
+void budget_reuse(struct budget *budget, const char *work);
+
+/* Do not count the workers that have ended since the last entry. */
+void budget_forgive(struct budget *budget);
 
 /* Is it used up? Counts only workers that have been waited for. */
 bool budget_is_spent(struct budget *budget);

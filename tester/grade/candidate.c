@@ -195,6 +195,7 @@ static bool compile_files(struct candidate *candidate, struct build *build,
     }
     char *folder =
         text_of("%s/submission%s", candidate->scratch, race ? "-race" : "");
+    free(build->path);
     build->path = text_of("%s.so", folder);
     bool ok = submission_write(submission, folder);
     if (ok) {
@@ -216,8 +217,55 @@ static bool compile_files(struct candidate *candidate, struct build *build,
     return ok;
 }
 
-static bool compile_sources(struct candidate *candidate, struct build *build,
-                            const char *path)
+static bool load(struct candidate *candidate, struct build *build)
+{
+    struct worker worker =
+        candidate_worker(candidate, "load", 0, build == &candidate->race);
+    if (!attempt(candidate, &worker, build, "does not load")) {
+        return false;
+    }
+    if (!build->status) {
+        build->roles =
+            (unsigned)strtoul(strrchr(build->problem, '=') + 1, NULL, 10);
+    }
+    return true;
+}
+
+static bool compile_and_load(struct candidate *candidate, struct build *build,
+                             const struct submission *submission)
+{
+    return compile_files(candidate, build, submission) &&
+           (build->status || load(candidate, build));
+}
+
+/* A stray file must not cost all points. If the second choice fails as well,
+ * the messages about the first one stand. */
+static bool try_second_choice(struct candidate *candidate, struct build *build,
+                              const char *path, struct assignment assignment)
+{
+    struct submission second;
+    assignment.is_second_try = true;
+    bool ok = submission_read(&second, path, &assignment);
+    if (ok && second.refusal[0] == '\0' &&
+        (strcmp(second.hash.hex, build->sources_hash.hex) != 0 ||
+         !second.verbatim)) {
+        const char *status = build->status;
+        char *problem = lab_xstrdup(build->problem);
+        ok = compile_and_load(candidate, build, &second);
+        free(build->problem);
+        build->problem = problem;
+        build->status = build->status ? status : NULL;
+    }
+    if (ok && !build->status) {
+        json_decref(build->account);
+        build->account = json_incref(second.account);
+    }
+    submission_free(&second);
+    return ok;
+}
+
+static bool open_sources(struct candidate *candidate, struct build *build,
+                         const char *path)
 {
     struct submission submission;
     struct assignment assignment = assignment_of(&candidate->terms->rubric);
@@ -229,7 +277,14 @@ static bool compile_sources(struct candidate *candidate, struct build *build,
         build->problem = text_of("%s\n", submission.refusal);
     } else if (ok) {
         build->sources_hash = submission.hash;
-        ok = compile_files(candidate, build, &submission);
+        ok = compile_and_load(candidate, build, &submission);
+        /* A passing fault of the machine can look like any error. */
+        if (ok && build->status) {
+            ok = compile_and_load(candidate, build, &submission);
+        }
+        if (ok && build->status) {
+            ok = try_second_choice(candidate, build, path, assignment);
+        }
     }
     submission_free(&submission);
     return ok;
@@ -240,26 +295,14 @@ static bool open_build(struct candidate *candidate, struct build *build,
 {
     if (path && (!submission_is_plugin(path) ||
                  candidate->terms->options.sources_only)) {
-        bool ok = compile_sources(candidate, build, path);
-        if (!ok || build->status) {
-            return ok;
-        }
-    } else if (path) {
-        build->path = lab_xstrdup(path);
+        return open_sources(candidate, build, path);
     }
-    struct worker worker =
-        candidate_worker(candidate, "load", 0, build == &candidate->race);
-    if (!attempt(candidate, &worker, build, "does not load")) {
-        return false;
-    }
-    if (!build->status) {
-        build->roles =
-            (unsigned)strtoul(strrchr(build->problem, '=') + 1, NULL, 10);
-    } else if (!build->compiled) { /* staff have built it */
+    build->path = path ? lab_xstrdup(path) : NULL;
+    bool ok = load(candidate, build);
+    if (ok && build->status) { /* staff have built it */
         fputs(build->problem, stderr);
-        return false;
     }
-    return true;
+    return ok && !build->status;
 }
 
 static bool open_race_build(struct candidate *candidate)

@@ -89,8 +89,10 @@ static bool copy(const char *from, const char *name, const char *to,
 static bool copy_program(const char *to)
 {
     char *root = program_root(), *beside = program_directory();
-    bool ok = copy(beside, "raft.so", to, "raft.so") &&
-              copy(beside, "raft-race.so", to, "raft-race.so");
+    bool ok = true;
+    for (const char *const *name = terms_references; ok && *name; name++) {
+        ok = copy(beside, *name, to, *name);
+    }
     for (const char *const *name = lab_headers; ok && *name; name++) {
         ok = copy(root, *name, to, *name);
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/labs/registry.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
@@ -106,13 +107,20 @@ static bool skip(const struct exam *exam, struct mark *mark)
     return true;
 }
 
-/* Leave out a mark that would have to run if the budget is spent. */
+static const char *runs_hash(const struct exam *exam, const struct mark *mark)
+{
+    return exam->candidate.terms->runs_hashes[mark - exam->sheet.marks].hex;
+}
+
+/* Leave out a mark for which the budget does not suffice. */
 static bool skip_unpaid(struct exam *exam, struct mark *mark)
 {
     char why[sizeof(mark->why)];
-    if (!budget_is_spent(&exam->budget)) {
+    if (!budget_is_spent(&exam->budget) &&
+        budget_suffices(&exam->budget, runs_hash(exam, mark))) {
         return false;
     }
+    budget_record_unpaid(&exam->budget, runs_hash(exam, mark));
     snprintf(why, sizeof(why),
              "the submission has used up its budget of %.0f s of CPU time",
              exam->budget.seconds);
@@ -131,6 +139,18 @@ static bool go_together(const struct item *a, const struct item *b)
            a->seeds == b->seeds && a->required == b->required &&
            a->state_warns == b->state_warns &&
            item_is_open(a) == item_is_open(b);
+}
+
+/* A worker runs its tests in the order of the registry. The budget must be
+ * spent in the order of the rubric, in which a regrade pays for them again. */
+static bool is_in_order(const struct item *first, const struct item *second)
+{
+    size_t count;
+    const struct lab_test *const *test = lab_tests(&count);
+    while (*test != first->tests[0] && *test != second->tests[0]) {
+        test++;
+    }
+    return *test == first->tests[0];
 }
 
 static struct worker search_worker(const struct exam *exam,
@@ -235,11 +255,6 @@ static void waive(const struct exam *exam, struct mark *mark)
     mark->waived = count < item->test_count ? count * item->seeds : 0;
 }
 
-static const char *runs_hash(const struct exam *exam, const struct mark *mark)
-{
-    return exam->candidate.terms->runs_hashes[mark - exam->sheet.marks].hex;
-}
-
 static bool settle(struct exam *exam, struct mark *mark)
 {
     sheet_settle(&exam->sheet, mark);
@@ -307,6 +322,7 @@ static bool run_group(struct exam *exam, struct group group)
             ok = false;
         } else if (keep_details(mark, result)) {
             member_set_text(mark->details, "runs_hash", runs_hash(exam, mark));
+            budget_record(&exam->budget, runs_hash(exam, mark), worker.pid);
             if (mark->waived > 0) {
                 member_set_number(mark->details, "waived",
                                   (double)mark->waived);
@@ -339,23 +355,26 @@ bool exam_run(struct exam *exam)
             continue;
         }
         waive(exam, group.first);
-        if (earlier_row(exam, group.first)) {
-            mark_restore(group.first, earlier_row(exam, group.first));
-            ok = settle(exam, group.first);
-            continue;
-        }
         if (skip_unpaid(exam, group.first)) {
             ok = exam->marked(exam, group.first);
             continue;
         }
+        if (earlier_row(exam, group.first)) {
+            mark_restore(group.first, earlier_row(exam, group.first));
+            budget_reuse(&exam->budget, runs_hash(exam, group.first));
+            ok = settle(exam, group.first);
+            continue;
+        }
         if (exam->candidate.restored) {
             ok = wake(&exam->candidate);
+            budget_forgive(&exam->budget); /* it has paid for the first build */
             group.first->waived = 0;
             group.end--; /* its build for races may have failed */
             continue;
         }
         while (group.end < end &&
                go_together(group.first->item, group.end->item) &&
+               is_in_order(group.end[-1].item, group.end->item) &&
                !earlier_row(exam, group.end) && !skip(exam, group.end)) {
             group.end++;
         }

@@ -14,6 +14,7 @@ struct exam {
      * again; or NULL. */
     const json_t *earlier;
     json_t *situations; /* how many runs have reached each */
+    json_t *spent;      /* in a batch, the record of the budget; else NULL */
     /* A mark has its points. False ends the exam. */
     bool (*marked)(struct exam *exam, const struct mark *mark);
     uint64_t stopped_tests;

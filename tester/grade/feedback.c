@@ -40,7 +40,8 @@ static void add_message(char **text, const json_t *report, const json_t *row)
 
 /* Code, rule and what it says come from the program's table of rules. Only the
  * message and the notes have words that a submission can choose. */
-static char *output_of(const json_t *report, const json_t *row)
+static char *output_of(const json_t *report, const json_t *row,
+                       bool names_files)
 {
     const json_t *failure = json_object_get(row, "failure");
     char *text = NULL;
@@ -57,10 +58,10 @@ static char *output_of(const json_t *report, const json_t *row)
                  member_text(failure, "code"), member_text(failure, "says"));
     } else if (failure) {
         add_message(&text, report, row);
-        if (json_object_get(failure, "picture")) {
+        if (names_files && json_object_get(failure, "picture")) {
             text_add(&text, "  picture: %s\n", member_text(failure, "picture"));
         }
-        if (json_object_get(failure, "case")) {
+        if (names_files && json_object_get(failure, "case")) {
             text_add(&text, "  for an appeal: %s\n",
                      member_text(failure, "case"));
         }
@@ -68,7 +69,7 @@ static char *output_of(const json_t *report, const json_t *row)
     return text;
 }
 
-static json_t *row_of(const json_t *report, const json_t *row)
+static json_t *row_of(const json_t *report, const json_t *row, bool names_files)
 {
     static const char *const always[] = {
         "part", "points", "points_earned", "verdict", "visibility", NULL};
@@ -78,7 +79,7 @@ static json_t *row_of(const json_t *report, const json_t *row)
     members_copy(shown, row, always);
     member_set_text(shown, "name", member_text(row, "label"));
     if (!member_is(row, "feedback", "nothing")) {
-        char *output = output_of(report, row);
+        char *output = output_of(report, row, names_files);
         member_set_text(shown, "output", output);
         members_copy(shown, row, shares);
         free(output);
@@ -200,7 +201,7 @@ char *feedback_summary(const json_t *report)
     return text;
 }
 
-json_t *feedback_of(const json_t *report)
+json_t *feedback_of(const json_t *report, bool names_files)
 {
     static const char *const names[] = {"version",
                                         "program",
@@ -232,7 +233,8 @@ json_t *feedback_of(const json_t *report)
     members_copy(shown, report, names);
     member_set_text(shown, "output", summary);
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_array_append_new(tests, row_of(report, json_array_get(rows, i)));
+        json_array_append_new(
+            tests, row_of(report, json_array_get(rows, i), names_files));
     }
     json_object_set_new(shown, "causes", losses_of(report, true));
     free(summary);

@@ -5,9 +5,11 @@
 #define TESTER_GRADE_FEEDBACK_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
-/* The caller owns the result. */
-json_t *feedback_of(const json_t *report);
+/* The caller owns the result. names_files: it will lie beside the pictures and
+ * cases, so it may refer to them. */
+json_t *feedback_of(const json_t *report, bool names_files);
 
 /* Lines about the whole submission, for the caller to free. */
 char *feedback_summary(const json_t *report);

@@ -5,9 +5,13 @@
 
 #include "tester/grade/terms.h"
 
+/* In a batch, the file beside a report that has its budget's record (budget.h).
+ * The report itself must not depend on the machine. */
+#define GRADING_SPENT "spent.json"
+
 /* An earlier grade of the same sources by this program. */
 struct earlier_grade {
-    const json_t *report;
+    const json_t *report, *spent;
     const char *folder;
     bool has_run; /* grading_run() sets it if these runs did not suffice */
 };

@@ -119,13 +119,28 @@ static void award(const struct sheet *sheet, struct mark *mark)
         snprintf(free_days, sizeof(free_days), ", of which %d %s free",
                  late->free_days, late->free_days > 1 ? "are" : "is");
     }
+    mark->why[0] = '\0';
     if (days_late(sheet, item) > 0) {
         snprintf(mark->why, sizeof(mark->why),
-                 "%d day%s after the deadline, %s%s: %g %% off", late->days,
-                 late->days > 1 ? "s" : "", timestamp_text(late->deadline),
-                 free_days, 100 * lost);
+                 "%s%d day%s after the deadline, %s%s: %g %% off",
+                 late->passed_later ? "no earlier upload passed it, so it is "
+                                    : "",
+                 late->days, late->days > 1 ? "s" : "",
+                 timestamp_text(late->deadline), free_days, 100 * lost);
     }
     mark->earned = rounded(item->points * (1 - lost), 100);
+}
+
+/* A new pass can move free days from one mark to another. */
+static void award_all(struct sheet *sheet, const struct mark *passed)
+{
+    sheet->late_days_left = standing_note_pass(sheet->standing, sheet->rubric,
+                                               passed->item, sheet->late);
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        if (sheet->marks[i].state == MARK_PASS && sheet->marks[i].holds) {
+            award(sheet, &sheet->marks[i]);
+        }
+    }
 }
 
 static void refuse(struct mark *mark, uint64_t runs)
@@ -168,7 +183,7 @@ void sheet_settle(struct sheet *sheet, struct mark *mark)
         snprintf(mark->why, sizeof(mark->why),
                  "earns points when all of part %s passes", mark->item->needs);
     } else if (played) {
-        award(sheet, mark);
+        award_all(sheet, mark);
     } else if (is_search) {
         strcpy(mark->why, "the search could not elect a leader and replicate a "
                           "command, so it earns nothing");
@@ -360,6 +375,9 @@ json_t *sheet_report(const struct sheet *sheet)
         }
         if (mark->item->deadline != 0 && sheet->late[i].submitted == 0) {
             json_object_set_new(report, "deadlines_ignored", json_true());
+        }
+        if (sheet->late[i].passed_later) {
+            add(report, "passed_later", 1);
         }
     }
     excuse_report(sheet, report);

@@ -16,6 +16,11 @@ enum { STANDING_ON_TIME = 1 };
  *     submitted    for each part, a time in seconds; the key "" means all parts
  *     until        likewise, a later deadline
  *     extension    likewise, seconds to add to the deadline
+ *     extra_days   likewise, but each 86,400 of them are a calendar day
+ *     zone         in which days are counted; without it, a day has 24 hours
+ *     unearned     for each part whose time is that of an earlier upload: an
+ *                  object with the names of the tests that this upload did not
+ *                  pass, or true for all of them
  *     late_days    the free late days that it has, in place of the rubric's
  *     corrections  a list; each has a "reason", and "points", "score" or
  *                  "accept" */
@@ -33,21 +38,31 @@ time_t standing_get(const json_t *standing, const char *member,
 void standing_set(json_t *standing, const char *member, const char *part,
                   time_t value);
 
-/* The same for an item, which falls back to the part whose deadline it shares,
- * and then to all parts. */
+/* Set "unearned" for a part, and take over `tests`; NULL removes it. */
+void standing_set_unearned(json_t *standing, const char *part, json_t *tests);
+
+/* standing_get() for an item, which falls back to the part whose deadline it
+ * shares, and then to all parts. */
 time_t standing_of_item(const json_t *standing, const char *member,
                         const struct rubric *rubric, const struct item *item);
 
 struct lateness {
-    time_t submitted; /* 0: unknown */
-    time_t deadline;  /* after any extension; 0: none */
-    int days;         /* begun since then, after the grace period */
-    int free_days;    /* those of them that cost nothing */
+    time_t submitted;  /* 0: unknown */
+    time_t deadline;   /* after any extension; 0: none */
+    int days;          /* begun since then, after the grace period */
+    int free_days;     /* those of them that cost nothing */
+    bool passed_later; /* the time of the earlier upload does not cover it */
 };
 
 /* Fill in one for each item, and return the number of free days left. */
 int standing_lateness(const json_t *standing, const struct rubric *rubric,
                       struct lateness *of_items);
+
+/* An item has passed. If the earlier upload did not pass it, it now counts as
+ * handed in with the rest, which may change the free days of other items, too.
+ * Returns the number of free days left. */
+int standing_note_pass(const json_t *standing, const struct rubric *rubric,
+                       const struct item *item, struct lateness *of_items);
 
 /* Apply the corrections to the "score" of a report, and list them in it. */
 void standing_correct(const json_t *standing, json_t *report);

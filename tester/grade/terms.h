@@ -13,12 +13,16 @@ struct terms {
     struct rubric rubric; /* only the items that the names select */
     double more_work;     /* by how much the options may multiply it; >= 1 */
     bool by_roles;      /* no lab was named: the plug-in says which it is for */
-    char build[40];     /* a hash of this program */
+    char build[40];     /* a hash of this program and its companions */
     struct digest hash; /* of the rubric and the options */
     struct digest *runs_hashes; /* by item: of all that decides its runs */
     struct seal_key key;        /* with --seal */
     char *course_key;           /* its path, if --course supplies it */
 };
+
+/* The plug-ins beside the program on which a submission may run; the list ends
+ * with NULL. Like the lab headers, they are part of a build. */
+extern const char *const terms_references[];
 
 /* Also checks that this machine can grade. Close them in any case. */
 bool terms_open(struct terms *terms, const struct options *options);

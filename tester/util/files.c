@@ -111,8 +111,8 @@ bool file_write(const char *folder, const char *name, struct bytes content)
     return written;
 }
 
-bool file_format(const char *folder, const char *name,
-                 void (*format)(const json_t *, FILE *), const json_t *json)
+struct bytes bytes_formatted(void (*format)(const json_t *, FILE *),
+                             const json_t *json)
 {
     char *text = NULL;
     size_t size = 0;
@@ -120,8 +120,15 @@ bool file_format(const char *folder, const char *name,
     LAB_ASSERT(stream);
     format(json, stream);
     fclose(stream);
-    bool written = file_write(folder, name, bytes_of(text, size));
-    free(text);
+    return bytes_of(text, size);
+}
+
+bool file_format(const char *folder, const char *name,
+                 void (*format)(const json_t *, FILE *), const json_t *json)
+{
+    struct bytes content = bytes_formatted(format, json);
+    bool written = file_write(folder, name, content);
+    bytes_free(&content);
     return written;
 }
 

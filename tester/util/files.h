@@ -29,6 +29,10 @@ const char *files_text(const struct files *files, const char *name);
  * errno says why not. */
 bool file_read(const char *path, size_t most, struct bytes *content);
 
+/* What a format writes, for the caller to free. */
+struct bytes bytes_formatted(void (*format)(const json_t *, FILE *),
+                             const json_t *json);
+
 /* The others print a line if they fail. */
 
 /* The file appears complete or not at all; its folders are made. */

@@ -8,6 +8,8 @@
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
+enum { DAY = 86400 };
+
 static const char malformed[] = "must be " TIMESTAMP_FORM;
 
 /* Newer Unicode locales put a narrow no-break space before AM and PM. */
@@ -138,16 +140,59 @@ bool timestamp_zone_exists(const char *zone)
     return exists;
 }
 
+/* Returns the zone before, for leave_zone(). */
+static char *enter_zone(const char *zone)
+{
+    char *before = getenv("TZ") ? lab_xstrdup(getenv("TZ")) : NULL;
+    setenv("TZ", zone, 1);
+    tzset();
+    return before;
+}
+
+static void leave_zone(char *before)
+{
+    if (before) {
+        setenv("TZ", before, 1);
+    } else {
+        unsetenv("TZ");
+    }
+    tzset();
+    free(before);
+}
+
+static long offset_at(time_t when)
+{
+    struct tm local = {0};
+    localtime_r(&when, &local);
+    return local.tm_gmtoff;
+}
+
+time_t timestamp_add_days(time_t when, int days, const char *zone)
+{
+    long offset;
+    time_t later = when + (time_t)days * DAY;
+    if (days == 0 || zone[0] == '\0' || read_offset(zone, &offset)) {
+        return later;
+    }
+    char *before = enter_zone(zone);
+    time_t clock = later + offset_at(when);
+    /* If the clocks change on that day, the offset after it may not hold yet.
+     */
+    time_t result = clock - offset_at(clock + DAY);
+    if (result + offset_at(result) != clock) {
+        result = clock - offset_at(clock - DAY);
+    }
+    leave_zone(before);
+    return result;
+}
+
 /* Try the offsets that the zone has a day earlier and a day later. */
 static const char *in_named_zone(time_t clock, const char *zone,
                                  const char *abbreviation, time_t *when)
 {
-    enum { DAY = 86400 };
     const char *flaw = abbreviation[0] ? "does not fit the zone of --zone"
                                        : "was skipped when the clocks changed";
-    char *before = getenv("TZ") ? lab_xstrdup(getenv("TZ")) : NULL;
-    setenv("TZ", zone, 1);
-    tzset();
+    char *before = enter_zone(zone);
     for (int side = -DAY; flaw && side <= DAY; side += 2 * DAY) {
         struct tm near, local;
         localtime_r(&(time_t){clock + side}, &near);
@@ -159,13 +204,7 @@ static const char *in_named_zone(time_t clock, const char *zone,
             flaw = NULL;
         }
     }
-    if (before) {
-        setenv("TZ", before, 1);
-    } else {
-        unsetenv("TZ");
-    }
-    tzset();
-    free(before);
+    leave_zone(before);
     return flaw;
 }
 

@@ -32,6 +32,11 @@ bool timestamp_read(const char *text, time_t *when);
 /* Is this an offset, UTC, or a name in the machine's time zone database? */
 bool timestamp_zone_exists(const char *zone);
 
+/* The same time of day, so many calendar days later in a zone; "" means UTC. If
+ * that time occurs twice or is skipped, the later reading counts. Not
+ * thread-safe, for the same reason. */
+time_t timestamp_add_days(time_t when, int days, const char *zone);
+
 /* In UTC; "" for 0. Valid until the next call. */
 const char *timestamp_text(time_t when);
 

@@ -35,4 +35,11 @@ thorough || facts_exit
 shows 0 '^for the staff: slow: .* not run: over the budget of 1 s' \
     batch "$scratch/class" "${terms[@]}" --out "$scratch/grades"
 holds "grades.csv names the budget" grep -q '^slow,graded,.*over the budget' "$scratch/grades/grades.csv"
+
+# Without a compiler nothing can run, so these show that no new time is granted.
+for change in '.points = 4' '.parts[1].tests += [{test: "TestFailAgree2B"}]'; do
+    jq "$change" "$scratch/rubric.json" >"$scratch/changed.json"
+    CC=none shows 0 '^0 graded, 1 kept from before, 0 not' \
+        batch "$scratch/class" --rubric "$scratch/changed.json" --out "$scratch/grades"
+done
 facts_end

@@ -41,7 +41,7 @@ ln -s "$right" class/linked/raft.c
 cp "$root/build/plain/raft.so" class/binary.so
 "$helper" archives "$PWD/class" "$right"
 
-shows 2 '^15 graded, 0 kept from before, 4 not graded' "${batch[@]}"
+shows 2 '^14 graded, 0 kept from before, 5 not graded' "${batch[@]}"
 has 'deadlines do not apply'
 has '^ignored, as no submission: binary.so$'
 line 'wrong,graded,2.5,6.5,2.5,0,0,0,overt.json: [a-z]'
@@ -51,10 +51,10 @@ line "\"'=1\\+1,.*refused,,.*no .c file"
 for name in right zipped dots absolute symlink hardlink device bomb control foreign below; do
     line "$name,graded,6.5,6.5,2.5,4,"
 done
-for refusal in linked:'is a link' cut:'not a readable zip or tar' beside:'different versions'; do
+for refusal in linked:'is a link' cut:'not a readable zip or tar' beside:'different versions' \
+    twice:'two different files named'; do
     line "${refusal%:*},refused,,.*${refusal#*:}"
 done
-line 'twice,does not load,0,' # as with tar, the later entry replaces the earlier one
 holds 'nothing escapes or stays behind' test -z "$(find . -name escaped.c -o -name '.*raftlab*')"
 
 # ---- Reports ----

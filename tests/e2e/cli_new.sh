@@ -30,7 +30,7 @@ run make -C "$scratch/mine" grade PART=TestInitialElection2A SEEDS=1 RAFT=electi
 [ $status = 0 ] && grep -q '^no judge has confirmed' "$out"
 fact "make grade does without the judge" $?
 run make -C "$scratch/mine" run RAFT=election
-grep -q '^0 passed, 0 failed, 20 not applicable$' "$out"
+grep -q '^0 passed, 0 failed, 20 not applicable, so nothing was tested$' "$out"
 fact "make run plays a scenario, for which it has no log" $?
 run make -C "$scratch/mine" replay
 grep -q '^TestInitialElection2A, seed 1: fail$' "$out"

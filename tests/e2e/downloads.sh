@@ -34,7 +34,7 @@ say 'blackboard/Lab_2_bo_b_attempt_2027-01-30-09-00-00_first.c' '#error an earli
 say 'blackboard/Lab_2_bo_b_attempt_2027-02-09-09-00-00_report.pdf' ''
 shows 2 "the time '2027-02-02 09:00:00' of bo_b must come with its zone" \
     batch blackboard --rubric rubric.json --check
-grades 0 '^bo_b,graded,9,.*,Bo Birch,bo_b,2027-02-02T14:00:00Z,$' blackboard --zone -05:00
+grades 0 '^bo_b,graded,9,.*,Bo Birch,bo_b,2027-02-02T14:00:00Z,,$' blackboard --zone -05:00
 
 say center.xls 'Username\tLab 2 [Total Pts: 50 Score] |77\nbo_b\t3\n'
 grades 0 '^bo_b,graded,9,' blackboard --zone -05:00 --gradebook center.xls
@@ -60,7 +60,7 @@ submission_5:
   :created_at: 2027-02-03 18:04:00.000000000 -08:00
 END
 (cd gradescope && zip -qr ../gradescope.zip .)
-grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,$' gradescope.zip
+grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,,$' gradescope.zip
 has 'is a download from Gradescope, with 1 submission$'
 say days.csv 'Email,Days\nZA@example.edu,1\n'
 grades 0 '^submission_5,graded,9,' gradescope --extensions days.csv
@@ -72,7 +72,7 @@ grades 0 '^submission_5,graded,9,.*neat,Zoë Ash,007,[^|]*\|submission_5,graded,
 put github/lab-2-submissions/lab-2-ada-a/raft/raft.c
 say github/lab-2-submissions/lab-2-ada-a/0-warmup/warmup.c '#error another lab'
 say roster.csv 'identifier,github_username,name\nA1,ada-a,Ada Ash\nB2,bo,Bo Birch\n'
-grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,\|Bo Birch,missing,,10,' github --class roster.csv
+grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,,\|Bo Birch,missing,,10,' github --class roster.csv
 
 put canvas/LATE_anon_Xy12z_9001_raft.c
 say canvas/cedarcy_103_text.html '<p>See my repository'
@@ -85,7 +85,7 @@ has '^ignored, as no submission: Thumbs.db$'
 put 'moodle/Team A_7_assignsubmission_file_raft.c'
 say sheet.csv 'Identifier;Full name;Group;Grade;Maximum Grade\nParticipant 5;Ada Ash;Team A;;2,50
 Participant 6;Bo Birch;Team A;;2,50\nParticipant 7;Cy Cedar;Team B;1,00;2,50\n'
-grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,\|Cy Cedar,missing,' moodle --gradebook sheet.csv
+grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,,\|Cy Cedar,missing,' moodle --gradebook sheet.csv
 expect 0 '^Participant 6;Bo Birch;Team A;2,5;2,50' cat moodle.out/gradebook.csv
 has '^Participant 7;Cy Cedar;Team B;1,00;2,50'
 holds 'each member gets the feedback' diff <(unzip -Z1 moodle.out/feedback.zip | grep txt) \
@@ -116,6 +116,60 @@ say fix.csv 'name,points,reason\nAda Ash,1,neat\n'
 shows 2 "fix.csv:2: 'Ada Ash' fits several people" batch twins --gradebook sheet.csv \
     --corrections fix.csv --rubric rubric.json --check
 
+# Without a list, only the id shows that a row means a namesake.
+say fix.csv 'name,id,score,reason\nAda Ash,1,4,by mail\n'
+shows 2 "fix.csv:2: 'Ada Ash' has the id '1' here" batch twins --corrections fix.csv --rubric rubric.json --check
+say days.csv 'name,id,days\nAda Ash,1,9\nAda Ash,2,1\n'
+grades 0 '^Ada Ash_2,graded,9,' twins --extensions days.csv --submitted 2027-02-03T12:00Z
+say list.csv 'name,id\nAda Ash,71\nBo Birch,72\n'
+put 'twins/Bo Birch_3_assignsubmission_file_/raft.c'
+grades 0 '^Ada Ash_2,graded,10,[^|]*\|Bo Birch_3,graded,[^|]*$' twins --class list.csv
+has "the ids in list.csv are not the download's"
+
+# Gradescope numbers each upload anew, so an earlier grades.csv must find a team's members.
+cp -r gradescope/assignment_7_export later && mv later/submission_{5,6} && sed -i 's/^submission_5/submission_6/' later/*.yml
+grades 0 '^submission_6,graded,8,' later --submitted 2027-03-01T00:00Z --submitted 2A=gradescope.out/grades.csv
+
+# Canvas's "on time" is about the last deadline. A file of version 0.2 names no tests.
+jq '.parts += [{name: "2B", deadline: "2027-02-04T23:59:00-05:00", tests: [{test: "TestReElection2A", points: 10}]}]' \
+    rubric.json >two.json
+put second/ada_1_11_raft.c && put second/bo_2_12_raft.c && put second/cy_3_13_raft.c
+say first.csv 'submission,status,score,max_score,2A,not_applicable,not_judged,note,name,id,submitted,late_days_left
+ada_1,graded,10,10,10,0,0,,ada,1,on time,\nbo_2,does not load,0,10,0,0,0,,bo,2,on time,\n'
+grades 0 '^ada_1,graded,20,.*\|bo_2,graded,17,.*\|cy_3,graded,17,' second --rubric two.json --submitted 2A=first.csv
+
+download=ds-lab2_submissions_2027_02_05_T_09_00_00
+put $download/ds-lab2-ada-a/raft.c
+say scores.csv 'username,first_name,last_name,datetime,submission_tag
+ada-a,Ada,Ash,2027-02-02T09:00:00Z,submit/2\nada-a,Ada,Ash,2027-02-01T09:00:00Z,submit/1
+bo,Bo,Birch,2027-02-02T09:00:00Z,submit/2\nbo,Bo,Birch,2027-02-01T09:00:00Z,submit/1\ncy,Cy,Cedar,,\n'
+grades 0 '^ds-lab2-ada-a,graded,9,.*"Ada Ash; Bo Birch",[^|]*\|Cy Cedar,missing,[^|]*$' $download \
+    --class scores.csv --submitted scores.csv
+
+# Names in code page 437, and two entries of one name.
+put 'dos/M#ller/raft.c' && say 'dos/M+ller/raft.c' 'no C' && say 'dos/M+ller/raft.C' 'nor this'
+(cd dos && zip -qrD - .) | LC_ALL=C sed 's/M#ller/M\x81ller/g; s/M+ller/M\x94ller/g; s/raft\.C/raft.c/g' >dos.zip
+grades 0 '^Möller,does not compile,0,.*\|Müller,graded,10,' dos.zip
+has 'different files named Möller/raft.c; the later one counts as Möller/raft \(2\).c'
+
+# ---- Files that the batch did not write ----
+
+for name in gradebook.csv grades.csv index.html reports/week1 rubrics/raft.json; do
+    rm -rf own && say "own/$name" mine
+    shows 2 "holds ${name%/*}, which no batch has written" batch later --rubric rubric.json --out own
+    holds "$name stays" test "$(find own -type f -exec cat {} +)" = mine
+done
+say later.out/gradebook.csv 'name,Grade\nBo Birch,\n'
+grades 0 '^submission_6,' later
+shows 2 'holds gradebook.csv, which' batch later --rubric rubric.json --out later.out --gradebook sheet.csv
+grades 0 '^submission_6,' later --gradebook later.out/gradebook.csv
+grades 0 '^submission_6,' later
+expect 0 '^Bo Birch,8' cat later.out/gradebook.csv
+
+say fix.csv 'name,points,reason\nAda Ash,1,neat\n'
+shows 0 "the rows for 'Ada Ash' do not apply.* this one is raft$" \
+    grade --impl raft.c --rubric rubric.json --corrections fix.csv
+
 cp raft.c canvas/ashada_101_9002_raft-1.c
 shows 0 '100 % of canvas/ashada_101, raft-1.c' similar canvas
 
@@ -129,7 +183,7 @@ has '^ignored, as no submission: .hidden, times.csv$'
 export CC=none # from here on, nothing may be compiled again
 while IFS= read -r text; do
     say times.csv "$text"
-    grades 0 '^zoë,graded,9,.*,2027-02-02T14:00:00Z,$' plain --submitted times.csv \
+    grades 0 '^zoë,graded,9,.*,2027-02-02T14:00:00Z,,$' plain --submitted times.csv \
         --zone America/New_York --dates mdy || echo "#   $text"
 done <<'END'
 zoë,2027-02-02T09:00:00-05:00
@@ -171,6 +225,8 @@ done <<'END'
 --corrections|name,points,reason\nzoë,2,|bad.csv:2: the correction for 'zoë' needs a reason
 --corrections|name,points,reason\nzack,2,typo|nobody is known as 'zack'
 --class|name\nbo|nobody on the list of the class fits any
+--extensions|name,id,days\nzoë,1.23457E+11,1|bad.csv:2: a spreadsheet has rounded the id
+--gradebook|ID,Student,Lab 2 (8)\n,Points Possible,"1,000.00"|bad.csv:2: the maximum '1,000.00' must be
 --gradebook|1,2,3|has no row of headings
 END
 refuses "zone 'Mars/Olympus': must be" --zone Mars/Olympus
@@ -178,6 +234,13 @@ truncate -s 3G bad.csv
 refuses 'bad.csv: .*16 MiB' --submitted bad.csv
 
 thorough || facts_exit
+
+# Three days across the end of summer time have 73 hours.
+sed 's/2027-02-01T23:59:00-05:00/2027-11-05T23:59:00-04:00/' rubric.json >autumn.json
+say days.csv 'name,days\nzoë,3\n'
+autumn=(plain --rubric autumn.json --extensions days.csv --submitted '2027-11-08 23:30')
+grades 0 '^zoë,graded,10,' "${autumn[@]}" --zone America/New_York
+grades 0 '^zoë,graded,9,' "${autumn[@]}" --zone -05:00
 
 # ---- Only what can differ runs again ----
 

@@ -103,7 +103,7 @@ verdicts build/plain/traft.so | sed '/^ScriptQuorumLoss /s/ .*/ any/' | cut -d '
     paste -d ' ' "$scratch/paper" - >"$scratch/seen"
 holds "the paper's Raft and traft in part partial" diff -b "$scratch/expected" "$scratch/seen"
 
-shows 0 '^0 passed, 0 failed, 1 not applicable$' test TestReadsNoSave --impl $paper
+shows 0 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test TestReadsNoSave --impl $paper
 # A plug-in is not checked for races, which have the other 5 points.
 shows 1 '^total +0 of +95 ' grade --lab fullraft --seeds 1 -j 1 --impl $paper --report "$report"
 json_has "$report" 'any(.tests[]; .name == "TestReadsNoSave" and .failure.code == "E338")'

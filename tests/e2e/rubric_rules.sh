@@ -112,4 +112,16 @@ shows 1 '^seal: NOT VALID' appeal "$scratch/other.json" --public-key "$public"
 shows 2 '64 hexadecimal digits' appeal "$old" --public-key "${public:2}"
 jq '.version = 99' "$old" >"$scratch/other.json"
 shows 2 'format version 99' appeal "$scratch/other.json"
+
+# The reference Raft and the headers are part of the program that graded.
+cp -r "$grades/programs/$(jq -r .build "$old")" "$scratch/copy"
+tests/stages/cut.sh raft 2A >"$scratch/faulty.c"
+rm -r "$scratch/class/ada"
+batch=(batch "$scratch/class" --rubric "$scratch/first.json" --out "$scratch/repaired")
+holds "a faulty reference" "$lab" build "$scratch/faulty.c" -o "$scratch/copy/raft.so"
+lab=$scratch/copy/raftlab shows 0 ' 0 of 2 ' "${batch[@]}"
+cp "${lab%/*}/raft.so" "$scratch/copy"
+lab=$scratch/copy/raftlab shows 0 '^the score of bo has changed from 0 to 2' "${batch[@]}"
+echo '#error a faulty header' >>"$scratch/copy/kvraft/kvraft.h"
+lab=$scratch/copy/raftlab shows 0 '^the score of bo has changed from 2 to 0' "${batch[@]}"
 facts_end

@@ -64,7 +64,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct outline outline = outline_of(bytes_of(data, size));
     for (size_t i = 0; i < outline.include_count; i++) {
         LAB_ASSERT(data[outline.includes[i].at + outline.includes[i].length] ==
-                   '"');
+                   (outline.includes[i].is_angled ? '>' : '"'));
     }
     outline_free(&outline);
     if (!timestamp_parse(text, (struct time_hints){"-05:00", "dmy"}, &when)) {

@@ -12,14 +12,19 @@ import sys
 import zipfile
 from pathlib import Path
 
-from packings import FORMS, LARGE_FORMS, ROOT, SKELETON, write, zipped
+from packings import FORMS, LARGE_FORMS, PART_FORMS, ROOT, SKELETON, write, zipped
 
 
 def stage(name):
     if name == "skeleton":
         return SKELETON
+    if name == "empty":
+        return b""
     code = subprocess.run([ROOT / "tests/stages/cut.sh", "raft", name[:2]], check=True,
                           stdout=subprocess.PIPE).stdout
+    if name.endswith("once"):  # a server that has heard from a leader waits for ever
+        at = code.index(b"reset_election_timer(rf);", code.index(b"bool hear_leader("))
+        return code[:at] + b"rf->election_at_ms = UINT64_MAX;" + code[at + len(b"reset_election_timer(rf);"):]
     return code + b"int broken = ;\n" if name.endswith("typo") else code
 
 
@@ -66,28 +71,31 @@ def check_points(out, level):
 
 # ---- A term ----
 
-def students():
+def students(table="term.txt", count=39):
     rows = [[cell.strip() for cell in line.split("|")]
-            for line in (ROOT / "tests/data/term.txt").read_text("utf-8").splitlines()
+            for line in (ROOT / "tests/data" / table).read_text("utf-8").splitlines()
             if not line.startswith("#")]
-    assert len(rows) == 30
+    assert len(rows) == count
     return rows
 
 
 def uploads(cell):
     name, form, late = cell.split()
-    return FORMS[form](stage(name))[0], datetime.timedelta(minutes=int(late))
+    return {**FORMS, **PART_FORMS}[form](stage(name))[0], datetime.timedelta(minutes=int(late))
 
 
 def canvas(folder):
-    """Canvas gives no times, so the staff type those of the late students."""
+    """Canvas gives no times, so the staff type those of the late students.
+
+    They have also moved a column of the grade book.
+    """
     due, files = datetime.datetime(2027, 2, 1, 23, 59), {}
     book = [["Student", "ID", "SIS User ID", "Section", "Quiz (7)", "Lab 2A (8)", "Current Score"],
-            ["    Points Possible", "", "", "", "5.00", "100.00", "(read only)"]]
+            ["    Points Possible", "", "", "", "5.00", "1.00E+02", "(read only)"]]
     times = [["Name", "Submitted"]]
-    for number, (name, first, *_) in enumerate(students(), 101):
+    for number, (name, first, _, score, *_) in enumerate(students(), 101):
         given, family = name.rsplit(" ", 1)
-        book.append([f"{family}, {given}", number, 231 - number, "A", "4.50", "", "90.00"])
+        book.append([f"{family}, {given}", number, 231 - number, "A", "4.50", "EX" * (score == "EX"), "90.00"])
         if first != "-":
             own, late = uploads(first)
             prefix = "".join(filter(str.isalnum, family + given)).lower()
@@ -96,7 +104,7 @@ def canvas(folder):
             if "LATE" in prefix:
                 times.append([name, f"{due + late:%d.%m.%Y %H:%M}"])
     Path(folder, "canvas.zip").write_bytes(zipped(files))
-    write_csv(f"{folder}/canvas.csv", book)
+    write_csv(f"{folder}/canvas.csv", [[row[2], *row[:2], *row[3:]] for row in book])
     write_csv(f"{folder}/late.csv", times, "cp1252", delimiter=";")
 
 
@@ -104,7 +112,7 @@ def moodle(folder):
     """Its numbers are also numbers in Canvas, but of other people."""
     due, files = datetime.datetime(2027, 2, 15, 23, 59), {}
     book = [["Identifier", "Full name", "Status", "Grade", "Maximum Grade", "Last modified (submission)",
-             "Last modified (grade)", "Feedback comments"]]
+             "Last modified (grade)", "Feedback comments", "Online text"]]
     for number, (name, _, second, *_) in zip(range(130, 0, -1), students()):
         time = "-"
         if second != "-":
@@ -112,8 +120,16 @@ def moodle(folder):
             time = f"{due + late:%A, %-d %B %Y, %-I:%M %p}"
             files.update({f"{name}_{number}_assignsubmission_file/{file}": own[file] for file in own})
             files[f"{name}_{number}_assignsubmission_onlinetext/onlinetext.html"] = b"<p>Done"
-        book.append([f"Participant {number}", name, "-", "", "30.00", time, "-", '- see "notes",\nplease'])
-    Path(folder, "moodle.zip").write_bytes(zipped(files))
+        book.append([f"Participant {number}", name, "-", "", "30.00", time, "-", '- see "notes",\nplease',
+                     "int pasted;\n" * 500 if number == 130 else ""])
+    # Python always writes UTF-8, so two names get placeholders first.
+    dos = {"M\u00fcller": "M#1ler", "M\u00f6ller": "M#2ler"}
+    for name, mark in dos.items():
+        files = {path.replace(name, mark): content for path, content in files.items()}
+    packed = zipped(files)
+    for name, mark in dos.items():
+        packed = packed.replace(mark.encode(), name.encode("cp437"))
+    Path(folder, "moodle.zip").write_bytes(packed)
     write_csv(f"{folder}/moodle.csv", book, "utf-8-sig")
 
 
@@ -121,12 +137,34 @@ def check_book(exported, filled, column, table_column, scale):
     """The scores are those of the table, and no other cell has changed."""
     wanted = read_csv(exported)
     at = wanted[0].index(column)
-    for row, student in zip(wanted[-30:], students()):
+    for row, student in zip(wanted[-len(students()):], students()):
         score = student[int(table_column)]
-        row[at] = "" if score == "-" else f"{round(float(score) * float(scale), 2):g}"
+        row[at] = {"-": "", "EX": "EX"}[score] if score in "-EX" else f"{round(float(score) * float(scale), 2):g}"
         row[:2] = ["'" + cell if cell.startswith("=") else cell for cell in row[:2]]
     wrong = [(a, b) for a, b in zip(wanted, read_csv(filled), strict=True) if a != b]
     assert not wrong, "\n".join(f"wanted {a}\n   got {b}" for a, b in wrong)
+
+
+def classroom50(folder):
+    """As "gh teacher download" writes it, with a row in scores.csv for each upload."""
+    scores = [["username", "first_name", "last_name", "email", "section", "score", "max_score", "datetime",
+               "submission_tag", "submitted_by", "review_url", "late", "override"]]
+    people = students("term_next.txt", 7)
+    for name, login, _, times, *_ in people:
+        for time in times.split():
+            upload = [""] * 5 if time == "-" else ["10", "10", f"{time}:00Z", f"submit/{time}-{login}", login]
+            scores.append([login, *name.split(), "", "", *upload, "", "", ""])
+            write(Path(folder, f"ds-lab3-{login}"), {} if time == "-" else {"raft/raft.c": stage("2C")})
+    write_csv(f"{folder}/scores.csv", scores)
+    write_csv("teams.csv", [["Name", "GitHub username", "Team"], *(row[:3] for row in people)])
+
+
+def check_next(grades):
+    headings, *rows = read_csv(grades)
+    rows = [dict(zip(headings, row)) for row in rows]
+    got = {name: [row["score"] or "-", row["late_days_left"]] for row in rows for name in row["name"].split("; ")}
+    wanted = {row[0]: row[4:] for row in students("term_next.txt", 7)}
+    assert got == wanted, f"wanted {wanted}\n   got {got}"
 
 
 def show(path, *names):

@@ -3,6 +3,7 @@
 FORMS maps a name to a function of the source text. It returns the files that are
 uploaded, and the names that must be compiled; None means that the staff must decide.
 """
+import gzip
 import io
 import tarfile
 import zipfile
@@ -14,6 +15,14 @@ WARMUP = (ROOT / "course/labs/0-warmup/warmup.c").read_bytes()
 HEADER, HELPER = b"int helper(void);\n", b"int helper(void) { return 1; }\n"
 BROKEN = b"#error this file must not be compiled\n"
 MAIN = b"#include <stdlib.h>\nint main(void) { return system(\"true\"); }\n"
+UUID = "3f2b8c1e-7a4d-4e9b-b1c2-9d0e5f6a7b8c"
+STRLCPY = b"""#include <stdlib.h>
+#include <string.h>
+__attribute__((constructor)) static void copy(void) {
+    char to[5];
+    if (strlcpy(to, "abcdef", 3) != 6 || strlcat(to, "xyz", 5) != 5 || strcmp(to, "abxy")) abort();
+}
+"""
 
 
 class Link(str):
@@ -97,7 +106,7 @@ FORMS = {
                                   ["raft.c"]),
     "included-c": lambda c: ({"raft.c": using(c, "util.c"), "util.c": HELPER}, ["raft.c"]),
     "accent": lambda c: in_zip({"Zo\u00eb/raft_zo\u00eb.c": c}, "Zo\u00eb/raft_zo\u00eb.c"),
-    "dos-names": lambda c: ({"handin.zip": dos_zip(c)}, ["handin.zip/Zo?/raft.c"]),
+    "dos-names": lambda c: ({"handin.zip": dos_zip(c)}, ["handin.zip/Zo\u00eb/raft.c"]),
     "handout": lambda c: in_zip(handout(c), "labs/raft/raft.c"),
     "own-raftlab": lambda c: in_zip({"raftlab/raft.c": c}, "raftlab/raft.c"),
     "old-folder": lambda c: in_zip({"old (2A)/raft.c": older(c), "new/raft.c": c}, "new/raft.c"),
@@ -135,6 +144,16 @@ FORMS = {
     "strict-c": lambda c: alone("raft.c", c + b"static int random(int n) { return n; }\n"
                                 b"int pick(void) { return random(1); }\n"),
     "hpp": lambda c: ({"raft.c": using(c, "util.hpp"), "util.hpp": HEADER + HELPER}, ["raft.c"]),
+    "uuid": lambda c: ({f"raft-{UUID}.c": using(c), f"util-{UUID}.h": HEADER + HELPER}, [f"raft-{UUID}.c"]),
+    "gzip": lambda c: ({"raft.c.gz": gzip.compress(c)}, ["raft.c.gz/raft.c"]),
+    "gzip-header": lambda c: ({"raft.c.gz": gzip.compress(using(c)), "util.h": HEADER + HELPER},
+                              ["raft.c.gz/raft.c"]),
+    "strlcpy": lambda c: alone("raft.c", c + STRLCPY),
+    # These two compile only at the second try, which "gather" does not make.
+    "stray-notes": lambda c: ({"raft.c": using(c), "util.h": HEADER, "util.c": HELPER,
+                               "notes.c": b"Ask about Figure 8.\n"}, ["notes.c", "raft.c", "util.c"]),
+    "angled": lambda c: in_zip({"raft.c": using(c).replace(b'"util.h"', b"<util.h>"),
+                                "lib/util.h": HEADER, "lib/util.c": HELPER}, "raft.c"),
     "odd-header": lambda c: ({"raft.c": using(c, "util.tbl"), "util.tbl": HEADER + HELPER}, None),
     "skeleton-and-cpp": lambda c: ({"raft.c": SKELETON, "raft.cpp": c}, None),
     "two-versions": lambda c: (in_zip({"a/raft.c": c, "b/raft.c": older(c)})[0], None),
@@ -147,6 +166,12 @@ FORMS = {
     "only-a-link": lambda c: ({"handin.tgz": tarred({"raft.c": Link("../raft.c")})}, None),
     "too-deep": lambda c: ({"a.zip": zipped({"b.zip": zipped({"c.zip": zipped(
         {"d.zip": zipped({"raft.c": c})})})})}, None),
+}
+
+# Which folder counts depends on the parts that are graded.
+PART_FORMS = {
+    "part-folders": lambda c: in_zip({"2A/raft.c": c, "2B/raft.c": older(c)}, "2A/raft.c"),
+    "next-part-folder": lambda c: in_zip({"part2a/raft.c": older(c), "part2b/raft.c": c}, "part2b/raft.c"),
 }
 
 # These take a second or more to make.

@@ -74,6 +74,8 @@ open_grades() {
     holds "the rubric gives the same points" \
         keeps <(jq "$points" grades/$report) <(jq "$points" regraded/$report)
     same_members grades/$report regraded/$report
+    shows 0 '^ada is graded again: another build' batch submissions --out grades --rubric rubric.json
+    holds "its report is kept" test -s grades/earlier/ada/1/report.json
 }
 
 open_reports() {

@@ -117,8 +117,8 @@ static bool set_aside_strangers(const struct batch *batch)
 static void add_to_list(json_t *row, const char *member, const char *text)
 {
     const char *before = member_text(row, member);
-    char *all =
-        text_of("%s%s%s", before, before[0] && text[0] ? "; " : "", text);
+    char *all = text_of("%s%s%s", before,
+                        before[0] && text[0] ? SUMMARY_SEPARATOR : "", text);
     member_set_text(row, member, all);
     free(all);
 }
@@ -139,6 +139,33 @@ static json_t *own_row(const struct person *person, json_t *of_team)
     return row;
 }
 
+/* The next lab reads the balance, also of those who spent nothing here. */
+static void add_balance(const struct batch *batch, json_t *row,
+                        const json_t *standing)
+{
+    json_t *left = json_object_get(standing, "late_days");
+    if (!json_object_get(row, "late_days_left")) {
+        json_object_set(row, "late_days_left",
+                        left ? left
+                             : json_object_get(batch->class, "late_days_left"));
+    }
+}
+
+/* Without a general time, the upload came with the last of its parts. */
+static void add_time(const struct batch *batch, json_t *row,
+                     const json_t *standing)
+{
+    const struct rubric *rubric = &batch->terms->rubric;
+    time_t general = standing_get(standing, "submitted", ""), when = general;
+    for (size_t i = 0; general == 0 && i < rubric->count; i++) {
+        time_t own = standing_get(standing, "submitted", rubric->items[i].part);
+        when = own > when ? own : when;
+    }
+    member_set_text(row, "submitted",
+                    when == STANDING_ON_TIME ? "on time"
+                                             : timestamp_text(when));
+}
+
 /* Name the people of each row, and enter their scores in the grade book. */
 static void add_people(struct batch *batch, json_t *rows)
 {
@@ -153,11 +180,8 @@ static void add_people(struct batch *batch, json_t *rows)
         }
         json_t *row = json_array_get(rows, i);
         member_set_text(row, "submission", roster->students[i]->name);
-        time_t when =
-            standing_get(roster->students[i]->standing, "submitted", "");
-        member_set_text(row, "submitted",
-                        when == STANDING_ON_TIME ? "on time"
-                                                 : timestamp_text(when));
+        add_time(batch, row, roster->students[i]->standing);
+        add_balance(batch, row, roster->students[i]->standing);
         json_object_set(by_name, roster->students[i]->name, row);
     }
     for (size_t i = 0; i < roster->people_count; i++) {
@@ -167,6 +191,7 @@ static void add_people(struct batch *batch, json_t *rows)
                           : NULL;
         if (!row || json_object_get(person->standing, "corrections")) {
             row = own_row(person, row);
+            add_balance(batch, row, person->standing);
             json_array_append_new(rows, row);
         }
         if (!person->is_team) {
@@ -220,6 +245,10 @@ static void print_for_staff(const json_t *row, double max_score)
     if (member_is(row, "status", "refused") && !json_object_get(row, "score")) {
         printf("for the staff: %s has no score: %s\n", name,
                member_text(row, "note"));
+    } else if (member_is(row, "status", "does not compile") ||
+               member_is(row, "status", "does not load")) {
+        printf("for the staff: %s %s: %s\n", name, member_text(row, "status"),
+               member_text(row, "note"));
     } else if (member_flag(row, "for_staff")) {
         printf("for the staff: %s: %s\n", name, member_text(row, "note"));
     } else if (json_object_get(row, "alternative") && score < max_score) {
@@ -246,6 +275,12 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
         borrowed += member_is(row, "raft_below", "reference");
         provisional += json_object_get(row, "provisional") != NULL;
         print_for_staff(row, max_score);
+        if (json_object_get(row, "passed_later")) {
+            printf("for the staff: %s now passes tests that no earlier upload "
+                   "passed (%.0f), so they count as handed in with the rest\n",
+                   member_text(row, "submission"),
+                   member_number(row, "passed_later"));
+        }
     }
     if (provisional > 0) {
         printf("to accept a provisional grade, give --corrections a row with "
@@ -277,6 +312,11 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
         putchar('\n');
         free(column);
     }
+    if (book->excused) {
+        printf("the grade book excuses these people, so their cells are "
+               "unchanged: %s\n",
+               book->excused);
+    }
     free(missing);
 }
 
@@ -287,6 +327,8 @@ static bool write_outputs(struct batch *batch)
             gradebook_write(&records->book, batch->out, "gradebook.csv")) &&
            feedback_zip_write(&records->roster, batch->out) &&
            file_format(batch->out, "index.html", outputs_page, batch->class) &&
+           file_format(batch->out, "lecture.html", outputs_lecture,
+                       batch->class) &&
            file_format(batch->out, "grades.csv", outputs_csv, batch->class);
 }
 
@@ -296,12 +338,6 @@ static int run(struct batch *batch)
     if (!earlier_keep_terms(terms, terms->hash.hex) ||
         !set_aside_strangers(batch)) {
         return STATUS_USAGE;
-    }
-    folder_clear(batch->out, "grades.csv");
-    folder_clear(batch->out, "index.html");
-    folder_clear(batch->out, "feedback.zip");
-    if (!batch->records->book.table.path) { /* its scores would be stale */
-        folder_clear(batch->out, "gradebook.csv");
     }
     packing_load(); /* once, rather than in each child */
     json_t *rows = workforce_run(&(struct workforce){

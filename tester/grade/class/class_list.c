@@ -12,33 +12,48 @@
 
 struct row {
     json_t *identity; /* NULL: it is no person's */
-    char *team;
+    char *team;       /* without case */
     struct match match;
     struct student *of_team; /* the submission that bears the team's name */
     struct person *person;
 };
 
-enum layout class_list_origin(const struct table *table)
+static bool has_cell(const struct table *table, size_t row,
+                     bool (*fits)(const char *cell))
 {
-    char *first = table_cell(table, table->first, 0);
-    bool is_moodle = matching_is_participant(first);
-    free(first);
-    if (is_moodle) {
-        return LAYOUT_MOODLE;
+    bool has = false;
+    for (size_t k = 0; !has && k < table->columns; k++) {
+        char *cell = table_cell(table, row, k);
+        has = fits(cell);
+        free(cell);
     }
-    return table_column(table, "student lastname") == 0 &&
-                   table_column(table, "id") > 0 &&
-                   table_column(table, "section") > 0
-               ? LAYOUT_CANVAS
-               : LAYOUT_PLAIN;
+    return has;
+}
+
+static bool is_points_possible(const char *cell)
+{
+    return strcasecmp(cell, "Points Possible") == 0;
 }
 
 bool class_list_is_maximum(const struct table *table, size_t row)
 {
-    char *cell = table_cell(table, row, 0);
-    bool is = strcasecmp(cell, "Points Possible") == 0;
-    free(cell);
-    return is;
+    return has_cell(table, row, is_points_possible);
+}
+
+/* Staff may have moved columns. Canvas may put a row about posting policies
+ * above the maximum. */
+enum layout class_list_origin(const struct table *table)
+{
+    if (has_cell(table, table->first, matching_is_participant)) {
+        return LAYOUT_MOODLE;
+    }
+    return table_column(table, "id") >= 0 &&
+                   (class_list_is_maximum(table, table->first) ||
+                    class_list_is_maximum(table, table->first + 1) ||
+                    (table_column(table, "student lastname") == 0 &&
+                     table_column(table, "section") > 0))
+               ? LAYOUT_CANVAS
+               : LAYOUT_PLAIN;
 }
 
 static const char *first_of(const struct row *row, const char *list)
@@ -54,15 +69,19 @@ static void read_row(struct roster *roster, const struct table *table,
                      size_t number, struct row *row)
 {
     int team = table_column(table, "team teamname group groupname");
+    /* Classroom 50 repeats a team's submissions in the rows of each member. */
+    team = team >= 0 ? team : table_column(table, "submissiontag");
     bool other[TABLE_COLUMNS_MAX] = {false};
     other[team >= 0 ? team : TABLE_COLUMNS_MAX - 1] = true;
-    row->team = table_cell(table, number, (size_t)team);
+    char *cell = table_cell(table, number, (size_t)team);
+    row->team = matching_folded(cell);
     row->identity = class_list_is_maximum(table, number)
                         ? NULL
                         : matching_identity(table, number, other);
     int named = row->identity && row->team[0] != '\0'
-                    ? matching_find_name(roster, row->team).person
+                    ? matching_find_name(roster, cell).person
                     : MATCH_NOBODY;
+    free(cell);
     if (named >= 0 && roster->people[named]->student) {
         roster->people[named]->is_team = true;
         row->of_team = roster->people[named]->student;
@@ -70,20 +89,28 @@ static void read_row(struct roster *roster, const struct table *table,
 }
 
 /* In a platform's own export the number decides, because names repeat. */
-static struct match match_row(const struct roster *roster,
-                              const struct table *table, const struct row *row)
+static bool match_rows(const struct roster *roster, const struct table *table,
+                       struct row *rows)
 {
     bool is_native = roster->layout != LAYOUT_PLAIN &&
                      class_list_origin(table) == roster->layout;
-    struct match match = {MATCH_NOBODY, 0};
-    if (row->identity) {
-        match = is_native ? matching_find_number(roster, first_of(row, "ids"))
-                          : matching_find(roster, row->identity);
+    struct mention *mentions = lab_xcalloc(table->count + 1, sizeof(*mentions));
+    for (size_t i = 0; i < table->count; i++) {
+        mentions[i] = (struct mention){
+            i, rows[i].identity,
+            matching_find_number(roster, first_of(&rows[i], "ids"))};
     }
-    if (match.person >= 0 && roster->people[match.person]->is_team) {
-        match.person = MATCH_NOBODY;
+    bool ok =
+        is_native || matching_find_all(roster, table, mentions, table->count);
+    for (size_t i = 0; i < table->count; i++) {
+        int person = mentions[i].match.person;
+        rows[i].match = mentions[i].match;
+        if (person >= 0 && roster->people[person]->is_team) {
+            rows[i].match.person = MATCH_NOBODY;
+        }
     }
-    return match;
+    free(mentions);
+    return ok;
 }
 
 /* Of two rows that fit one person, the closer one is that person's. */
@@ -94,7 +121,7 @@ static bool settle_matches(const struct roster *roster,
         lab_xcalloc(roster->people_count + 1, sizeof(void *));
     bool ok = true;
     for (size_t i = table->first; ok && i < table->count; i++) {
-        struct match match = rows[i].match = match_row(roster, table, &rows[i]);
+        struct match match = rows[i].match;
         if (match.person == MATCH_SEVERAL) {
             ok = table_complain(table, i,
                                 "'%s' fits several people; add a column \"id\" "
@@ -154,12 +181,10 @@ static void enrol(struct roster *roster, struct row *row)
         matching_add_name(roster, number,
                           json_string_value(json_array_get(names, i)));
     }
-    /* A second kind of number could hide somebody else's first. */
     for (size_t i = 0; i < json_array_size(ids); i++) {
-        const char *id = json_string_value(json_array_get(ids, i));
-        if (matching_find_number(roster, id).person == MATCH_NOBODY) {
-            matching_add_id(roster, number, id);
-        }
+        matching_add_id(roster, number,
+                        json_string_value(member_at(row->identity, "kinds", i)),
+                        json_string_value(json_array_get(ids, i)));
     }
 }
 
@@ -213,7 +238,7 @@ static void join_copies(struct roster *roster, const struct table *table,
         struct student *own = rows[i].person ? rows[i].person->student : NULL;
         const json_t *first = json_object_get(firsts, rows[i].team);
         if (!own || !rows[i].team[0] ||
-            strcmp(rows[i].team, "Default group") == 0) {
+            strcmp(rows[i].team, "default group") == 0) {
             continue;
         }
         if (!first) {
@@ -235,9 +260,13 @@ bool class_list_merge(struct roster *roster, const struct table *table,
     for (size_t i = table->first; i < table->count; i++) {
         read_row(roster, table, i, &rows[i]);
     }
-    bool ok = settle_matches(roster, table, rows);
+    bool ok =
+        match_rows(roster, table, rows) && settle_matches(roster, table, rows);
     for (size_t i = table->first; ok && i < table->count; i++) {
-        if (rows[i].identity) {
+        if (i > 0 && member_at(rows[i].identity, "ids", 0) &&
+            json_equal(rows[i].identity, rows[i - 1].identity) && !is_book) {
+            rows[i].person = rows[i - 1].person; /* one more of its uploads */
+        } else if (rows[i].identity) {
             enrol(roster, &rows[i]);
             rows[i].person->book_row = is_book ? i : rows[i].person->book_row;
         }

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/text_file.h"
 #include "tester/grade/class/gradescope.h"
@@ -110,6 +111,46 @@ static size_t limit_of(const char *name)
     return upload_limit_of(name);
 }
 
+static bool holds_other(const char *folder, const char *name,
+                        struct bytes content)
+{
+    struct bytes old;
+    char *path = text_of("%s/%s", folder, name);
+    bool does = file_read(path, content.size, &old) ? !bytes_equal(old, content)
+                                                    : errno == EFBIG;
+    bytes_free(&old);
+    free(path);
+    return does;
+}
+
+/* No file replaces another: a second raft.c becomes "raft (2).c". */
+static bool put_beside(const char *folder, const char *name,
+                       struct bytes content)
+{
+    enum { NAMESAKES_MAX = 100 };
+    const char *base = text_base_name(name);
+    int stem = (int)(base - name) + (int)strcspn(base, ".");
+    char *own = lab_xstrdup(name);
+    int number = 1;
+    while (number <= NAMESAKES_MAX && holds_other(folder, own, content)) {
+        free(own);
+        own = text_of("%.*s (%d)%s", stem, name, ++number, name + stem);
+    }
+    if (number > NAMESAKES_MAX) {
+        complain("the download has more than %d files named %s", NAMESAKES_MAX,
+                 name);
+        errno = EEXIST;
+    } else if (number > 1) {
+        complain(
+            "warning: the download has different files named %s; the later "
+            "one counts as %s",
+            name, own);
+    }
+    bool written = number <= NAMESAKES_MAX && file_write(folder, own, content);
+    free(own);
+    return written;
+}
+
 /* A file that is not unpacked leaves an empty one, so that reports name it. */
 static bool put_file(void *folder, const char *name, enum packed kind,
                      struct bytes content)
@@ -119,7 +160,7 @@ static bool put_file(void *folder, const char *name, enum packed kind,
                         : kind == PACKED_TOO_LARGE ? " (too large)"
                                                    : "");
     bool written =
-        upload_name_is_too_long(own) || file_write(folder, own, content);
+        upload_name_is_too_long(own) || put_beside(folder, own, content);
     free(own);
     return written;
 }
@@ -157,7 +198,7 @@ static char *unpack(struct reading *reading)
 static bool parse(enum layout layout, const struct listing *listing,
                   const char *entry, struct entry_name *parsed)
 {
-    char *real = layout == LAYOUT_GITHUB ? realpath(listing->path, NULL) : NULL;
+    char *real = layout >= LAYOUT_GITHUB ? realpath(listing->path, NULL) : NULL;
     char *name = name_tidy(entry);
     for (char *at = name; (at = strchr(at, '/')) != NULL;) {
         *at = '_'; /* it was a backslash */
@@ -315,6 +356,23 @@ static void read_receipt(const struct listing *listing, const char *entry,
     free(stem);
 }
 
+static bool join_file(const char *from, const char *folder, const char *name)
+{
+    struct bytes content = {NULL, 0};
+    char *path = text_of("%s/%s", folder, name);
+    bool joined = false;
+    if (access(path, F_OK) != 0) {
+        joined = file_duplicate(from, folder, name);
+    } else if (file_read(from, SIZE_MAX, &content)) {
+        joined = put_beside(folder, name, content);
+    } else {
+        complain("cannot read %s: %s", from, strerror(errno));
+    }
+    bytes_free(&content);
+    free(path);
+    return joined;
+}
+
 /* Put a file of a flat download into its student's folder. */
 static bool join(struct reading *reading, const struct listing *listing,
                  const char *entry, const struct entry_name *parsed,
@@ -327,7 +385,7 @@ static bool join(struct reading *reading, const struct listing *listing,
     if (strcmp(file, ".") == 0 || strcmp(file, "..") == 0) {
         ignore(reading, entry);
     } else if (is_wanted && type_of(listing, entry) == S_IFREG) {
-        joined = file_duplicate(path, student->path, file);
+        joined = join_file(path, student->path, file);
     } else {
         joined = put_file(student->path, file,
                           is_wanted ? PACKED_LINK : PACKED_SKIPPED,

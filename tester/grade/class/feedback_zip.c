@@ -5,27 +5,44 @@
 #include <string.h>
 
 #include "tester/grade/class/layouts.h"
+#include "tester/grade/formats.h"
 #include "tester/run/intake/packing.h"
 #include "tester/util/text.h"
 
-/* Pictures would make the file too large to upload, and "make picture" draws
- * them at home. */
-static const char *const given[] = {"feedback.txt", "report.json"};
+static bool read_own(const char *out, const struct student *student,
+                     const char *name, struct bytes *content)
+{
+    char *path = text_of("%s/reports/%s/student/%s", out, student->name, name);
+    bool read = file_read(path, SIZE_MAX, content);
+    free(path);
+    return read;
+}
 
+/* Frees the content. */
+static void add_file(struct files *files, const char *prefix, const char *name,
+                     struct bytes *content)
+{
+    char *path = text_of("%s%s", prefix, name);
+    files_add(files, path, *content);
+    bytes_free(content);
+    free(path);
+}
+
+/* Pictures and cases would make the file too large to upload. The folder's
+ * feedback.txt names them, so the text is made again from the report. */
 static void add_files(struct files *files, const char *out,
                       const struct student *student, const char *prefix)
 {
-    for (size_t i = 0; i < sizeof(given) / sizeof(given[0]); i++) {
-        struct bytes content;
-        char *path =
-            text_of("%s/reports/%s/student/%s", out, student->name, given[i]);
-        char *name = text_of("%s%s", prefix, given[i]);
-        if (file_read(path, SIZE_MAX, &content)) {
-            files_add(files, name, content);
-            bytes_free(&content);
-        }
-        free(name);
-        free(path);
+    struct bytes text, report;
+    if (read_own(out, student, "report.json", &report)) {
+        json_t *feedback =
+            json_loadb((const char *)report.data, report.size, 0, NULL);
+        text = bytes_formatted(format_text, feedback);
+        json_decref(feedback);
+        add_file(files, prefix, "feedback.txt", &text);
+        add_file(files, prefix, "report.json", &report);
+    } else if (read_own(out, student, "feedback.txt", &text)) {
+        add_file(files, prefix, "feedback.txt", &text);
     }
 }
 

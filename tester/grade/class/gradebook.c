@@ -66,7 +66,8 @@ static bool ask_for_column(const struct table *table, const char *column)
     return false;
 }
 
-static void read_maximum(struct gradebook *book)
+/* A maximum that is overlooked would leave all scores unscaled. */
+static bool read_maximum(struct gradebook *book)
 {
     const struct table *table = &book->table;
     static const char total[] = "[Total Pts: "; /* as Blackboard heads it */
@@ -77,17 +78,22 @@ static void read_maximum(struct gradebook *book)
         book->maximum = strtod(stated + strcspn(stated, "0123456789"), NULL);
     }
     free(heading);
-    for (size_t row = table->first; book->maximum == 0 && row < table->count;
-         row++) {
+    bool ok = true;
+    for (size_t row = table->first;
+         ok && book->maximum == 0 && row < table->count; row++) {
         if (column >= 0 || class_list_is_maximum(table, row)) {
             char *cell = table_cell(
                 table, row, column >= 0 ? (size_t)column : book->column);
-            book->maximum =
-                table_number(cell, &book->maximum) ? book->maximum : 0;
+            ok = cell[0] == '\0' ||
+                 (table_number(cell, &book->maximum) && book->maximum >= 0) ||
+                 table_complain(table, row,
+                                "the maximum '%s' must be a number such as 100",
+                                cell);
             book->has_decimal_comma = strchr(cell, ',') != NULL;
             free(cell);
         }
     }
+    return ok;
 }
 
 bool gradebook_read(struct gradebook *book, const char *path,
@@ -114,24 +120,42 @@ bool gradebook_read(struct gradebook *book, const char *path,
         return ask_for_column(table, column);
     }
     book->column = (size_t)found;
-    read_maximum(book);
-    return true;
+    return read_maximum(book);
+}
+
+/* Canvas writes "EX" for an excused student, and "N/A" for one who does not
+ * have the assignment. Importing a score would take the excuse away. */
+static bool is_excuse(const char *cell)
+{
+    static const char *const words[] = {"EX", "N/A", "Excused", "Exempt"};
+    bool is = false;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        is |= strcasecmp(cell, words[i]) == 0;
+    }
+    return is;
 }
 
 void gradebook_enter(struct gradebook *book, const struct person *person,
                      double score, double max_score)
 {
     json_t *cells = json_array_get(book->table.rows, person->book_row);
+    char *old = table_cell(&book->table, person->book_row, book->column);
+    if (is_excuse(old)) {
+        text_add(&book->excused, "%s%s (%s)", book->excused ? "; " : "",
+                 person->name, old);
+        free(old);
+        return;
+    }
     double scale =
         book->maximum > 0 && max_score > 0 ? book->maximum / max_score : 1;
     char *text = text_of("%.9g", round(100 * score * scale) / 100);
     if (book->has_decimal_comma && strchr(text, '.')) {
         *strchr(text, '.') = ',';
     }
-    char *old = table_cell(&book->table, person->book_row, book->column);
     double before, now;
-    book->replaced +=
-        table_number(old, &before) && table_number(text, &now) && before != now;
+    book->replaced += old[strspn(old, "-")] != '\0' &&
+                      !(table_number(old, &before) &&
+                        table_number(text, &now) && before == now);
     free(old);
     while (json_array_size(cells) <= book->column) {
         json_array_append_new(cells, json_string(""));

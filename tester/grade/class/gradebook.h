@@ -13,14 +13,16 @@ struct gradebook {
     double maximum;     /* of that column; 0: unknown */
     bool has_decimal_comma;
     size_t replaced; /* scores that were there before, and differ */
+    char *excused;   /* the people whose cells stay as they are; or NULL */
 };
 
 /* column: the heading that the user named, or NULL. title: the rubric's. Free
- * the table in any case. */
+ * the table and `excused` in any case. */
 bool gradebook_read(struct gradebook *book, const char *path,
                     const char *column, const char *title);
 
-/* Enter a score, scaled to the column's maximum, in the row of a person. */
+/* Enter a score, scaled to the column's maximum, in the row of a person,
+ * unless the book excuses that person. */
 void gradebook_enter(struct gradebook *book, const struct person *person,
                      double score, double max_score);
 

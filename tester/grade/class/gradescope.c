@@ -70,7 +70,7 @@ static void on_end(struct walk *walk)
         roster_add_person(roster, current(walk),
                           member_text(walk->submitter, "name"),
                           member_text(walk->submitter, "sid"));
-        matching_add_id(roster, roster->people_count - 1,
+        matching_add_id(roster, roster->people_count - 1, "email",
                         member_text(walk->submitter, "email"));
     }
     if (walk->depth == 4) {

@@ -5,6 +5,7 @@
 
 #include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tester/util/text.h"
@@ -15,8 +16,8 @@
 const char *layout_name(enum layout layout)
 {
     static const char *const names[LAYOUTS] = {
-        "plain",      "Canvas",     "Moodle",
-        "Blackboard", "Gradescope", "GitHub Classroom"};
+        "plain",      "Canvas",           "Moodle",      "Blackboard",
+        "Gradescope", "GitHub Classroom", "Classroom 50"};
     return names[layout];
 }
 
@@ -126,6 +127,23 @@ static bool parse_github(const char *folder, const char *entry,
     return true;
 }
 
+/* SLUG-user, in a folder SLUG_submissions_YYYY_MM_DD_T_hh_mm_ss. */
+static bool parse_classroom50(const char *folder, const char *entry,
+                              struct entry_name *parsed)
+{
+    static const char dated[] =
+        "?*_submissions_" D2 D2 "_" D2 "_" D2 "_T_" D2 "_" D2 "_" D2;
+    enum { TAIL = sizeof("_submissions_YYYY_MM_DD_T_hh_mm_ss") - 1 };
+    if (fnmatch(dated, folder, 0) != 0) {
+        return false;
+    }
+    char *same =
+        text_of("%.*s-submissions", (int)strlen(folder) - TAIL, folder);
+    bool fits = parse_github(same, entry, parsed);
+    free(same);
+    return fits;
+}
+
 bool layout_parse(enum layout layout, const char *folder, const char *entry,
                   struct entry_name *parsed)
 {
@@ -142,6 +160,8 @@ bool layout_parse(enum layout layout, const char *folder, const char *entry,
         return fnmatch("submission_[0-9]*", entry, 0) == 0;
     case LAYOUT_GITHUB:
         return parse_github(folder, entry, parsed);
+    case LAYOUT_CLASSROOM50:
+        return parse_classroom50(folder, entry, parsed);
     default:
         return false;
     }

@@ -7,34 +7,19 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/grade/class/ledger_rows.h"
 #include "tester/grade/class/matching.h"
+#include "tester/grade/class/summary.h"
 #include "tester/grade/standing.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
 #define HEADINGS_OF_TIMES                                                      \
     "time submitted submittedat submissiontime lastmodifiedsubmission "        \
-    "timestamp createdat"
+    "timestamp createdat datetime"
 #define HEADINGS_OF_DEADLINES "until deadline due duedate newdeadline"
 #define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
 #define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
-
-/* One table, and the row that is being read. */
-struct reading {
-    const struct ledger *ledger;
-    struct table table;
-    const char *file_part;
-    int part_column, date_column;
-    bool other[TABLE_COLUMNS_MAX]; /* columns that cannot name a person */
-    const char
-        *time_parts[TABLE_COLUMNS_MAX]; /* NULL: the column has no time */
-    json_t *given;   /* values so far, by person and by submission */
-    char *strangers; /* rows that fit nobody */
-    size_t row;
-    int person;
-    bool names_submission; /* rather than one of its people */
-    const char *label, *part;
-};
 
 const char *ledger_part(const struct rubric *rubric, const char *name)
 {
@@ -51,157 +36,6 @@ const char *ledger_part(const struct rubric *rubric, const char *name)
     return NULL;
 }
 
-/* ---- Rows ---------------------------------------------------------------*/
-
-static char *cell_at(const struct reading *r, int column)
-{
-    return table_cell(&r->table, r->row, (size_t)column);
-}
-
-static bool is_blank(const char *cell)
-{
-    return cell[0] == '\0' || strcmp(cell, "-") == 0;
-}
-
-static json_t *standing_of(const struct reading *r)
-{
-    const struct person *person = r->ledger->roster->people[r->person];
-    return person->student ? person->student->standing : person->standing;
-}
-
-/* One person must not have two values. Of a team's, the largest counts. */
-static bool give(struct reading *r, const char *member, const char *part,
-                 time_t value)
-{
-    const struct student *student =
-        r->ledger->roster->people[r->person]->student;
-    char *own = text_of("%d %s %s", r->person, member, part);
-    char *shared =
-        text_of("/%s/%s %s", student ? student->name : own, member, part);
-    bool ok = !json_object_get(r->given, own) ||
-              member_number(r->given, own) == (double)value ||
-              table_complain(&r->table, r->row,
-                             "an earlier line says something else about '%s'",
-                             r->label);
-    member_set_number(r->given, own, (double)value);
-    if (!json_object_get(r->given, shared) ||
-        member_number(r->given, shared) < (double)value) {
-        member_set_number(r->given, shared, (double)value);
-        if (strcmp(member, "late_days") == 0) {
-            member_set_number(standing_of(r), member, (double)value);
-        } else {
-            standing_set(standing_of(r), member, part, value);
-        }
-    }
-    free(shared);
-    free(own);
-    return ok;
-}
-
-static bool give_time(struct reading *r, const char *member, const char *part,
-                      const char *text)
-{
-    time_t when = STANDING_ON_TIME;
-    const char *flaw = strcasecmp(text, "on time") == 0
-                           ? NULL
-                           : timestamp_parse(text, r->ledger->hints, &when);
-    return flaw ? table_complain(&r->table, r->row, "'%s' %s", text, flaw)
-                : give(r, member, part, when);
-}
-
-static bool read_part(struct reading *r)
-{
-    char *cell = cell_at(r, r->part_column);
-    r->part = is_blank(cell) || strcasecmp(cell, "all") == 0
-                  ? r->file_part
-                  : ledger_part(r->ledger->rubric, cell);
-    bool ok =
-        r->part ||
-        table_complain(&r->table, r->row,
-                       "the rubric has no part '%s'; leave the cell empty "
-                       "for all parts",
-                       cell);
-    free(cell);
-    return ok;
-}
-
-/* Rows that say nothing, such as Moodle's for those who handed in nothing, need
- * not fit anybody. */
-static bool says_something(const struct reading *r)
-{
-    bool does = false;
-    for (size_t k = 0; !does && k < r->table.columns; k++) {
-        char *cell = r->other[k] ? cell_at(r, (int)k) : NULL;
-        does = cell && (int)k != r->part_column && !is_blank(cell);
-        free(cell);
-    }
-    return does;
-}
-
-static bool read_rows(struct reading *r, bool (*read_row)(struct reading *))
-{
-    bool ok = true;
-    for (r->row = r->table.first; ok && r->row < r->table.count; r->row++) {
-        if (!says_something(r)) {
-            continue;
-        }
-        json_t *identity = matching_identity(&r->table, r->row, r->other);
-        r->label = member_text(identity, "label");
-        r->person = matching_find(r->ledger->roster, identity).person;
-        r->names_submission = roster_find(r->ledger->roster, r->label) != NULL;
-        if (r->person >= 0) {
-            ok = read_part(r) && read_row(r);
-        } else if (r->person == MATCH_SEVERAL) {
-            ok = table_complain(&r->table, r->row,
-                                "'%s' fits several people; use the name of the "
-                                "submission in grades.csv, or an id",
-                                r->label);
-        } else if (!identity) {
-            ok = table_complain(
-                &r->table, r->row,
-                "this row names nobody; give it a name or an id");
-        } else {
-            text_add(&r->strangers, "%s'%s'", r->strangers ? ", " : "",
-                     r->label);
-        }
-        json_decref(identity);
-    }
-    return ok;
-}
-
-/* NULL: the file cannot be read. */
-static struct reading *begin(const struct ledger *ledger, const char *path,
-                             const char *headings)
-{
-    struct reading *r = lab_xcalloc(1, sizeof(*r));
-    r->ledger = ledger;
-    r->file_part = "";
-    if (!table_read(&r->table, path, headings)) {
-        table_free(&r->table);
-        free(r);
-        return NULL;
-    }
-    r->given = json_object();
-    r->part_column = table_column(&r->table, "part");
-    if (r->part_column >= 0) {
-        r->other[r->part_column] = true;
-    }
-    return r;
-}
-
-static bool end(struct reading *r, bool ok)
-{
-    if (ok && r->strangers && r->ledger->is_whole_class) {
-        complain("warning: in %s, nobody is known as %s", r->table.path,
-                 r->strangers);
-    }
-    table_free(&r->table);
-    json_decref(r->given);
-    free(r->strangers);
-    free(r);
-    return ok;
-}
-
 /* ---- Times --------------------------------------------------------------*/
 
 static bool looks_like_time(const char *cell)
@@ -214,7 +48,7 @@ static bool has_time(struct reading *r, size_t column)
 {
     bool has = false;
     for (r->row = r->table.first; !has && r->row < r->table.count; r->row++) {
-        char *cell = cell_at(r, (int)column);
+        char *cell = reading_cell(r, (int)column);
         has = looks_like_time(cell);
         free(cell);
     }
@@ -226,7 +60,7 @@ static void find_part_column(struct reading *r)
 {
     r->row = r->table.first;
     for (size_t k = 1; !r->table.headings && k < r->table.columns; k++) {
-        char *cell = cell_at(r, (int)k);
+        char *cell = reading_cell(r, (int)k);
         if (ledger_part(r->ledger->rubric, cell)) {
             r->part_column = (int)k;
             r->other[k] = true;
@@ -276,7 +110,7 @@ static bool read_moodle_extension(struct reading *r)
 {
     static const char words[] = "Extension granted until: ";
     const struct rubric *rubric = r->ledger->rubric;
-    char *status = cell_at(r, table_column(&r->table, "status"));
+    char *status = reading_cell(r, table_column(&r->table, "status"));
     char *until = strstr(status, words),
          *end = until ? strstr(until, " - ") : NULL;
     bool ok = true;
@@ -288,11 +122,80 @@ static bool read_moodle_extension(struct reading *r)
         if (r->part[0] ? strcmp(item->part, r->part) == 0
                        : !item->needs &&
                              item->deadline == rubric_last_deadline(rubric)) {
-            ok = give_time(r, "until", item->part, until + strlen(words));
+            ok = reading_give_time(r, "until", item->part,
+                                   until + strlen(words));
         }
     }
     free(status);
     return ok;
+}
+
+/* The tests that the upload in a row of grades.csv did not pass: a set, or true
+ * for all. The files of 0.2 show only whether the part earned anything. */
+static json_t *not_passed_in(const struct reading *r, const char *part)
+{
+    int column = table_column(&r->table, "notpassed");
+    if (column < 0) {
+        double points = 0;
+        column = table_column(&r->table, "score");
+        for (size_t k = 0; k < r->table.columns; k++) {
+            char *heading = table_cell(&r->table, r->table.first - 1, k);
+            column = strcasecmp(heading, part) == 0 ? (int)k : column;
+            free(heading);
+        }
+        char *cell = reading_cell(r, column);
+        bool has_earned = table_number(cell, &points) && points > 0;
+        free(cell);
+        return has_earned ? json_object() : json_true();
+    }
+    json_t *names = reading_list(r, column), *tests = json_object();
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        json_object_set_new(tests, json_string_value(json_array_get(names, i)),
+                            json_true());
+    }
+    json_decref(names);
+    if (json_object_get(tests, NOT_PASSED_ALL)) {
+        json_decref(tests);
+        return json_true();
+    }
+    return tests;
+}
+
+/* Members of a new team keep what any of them has passed. */
+static bool note_unearned(const struct reading *r, const char *part)
+{
+    char *status = reading_cell(r, table_column(&r->table, "status"));
+    bool is_graded = strcmp(status, "not graded") != 0;
+    free(status);
+    if (!is_graded) {
+        return table_complain(
+            &r->table, r->row,
+            "'%s' was not graded there, so it is unknown what "
+            "this time covers; finish that batch first",
+            r->label);
+    }
+    const struct student *student =
+        r->ledger->roster->people[r->person]->student;
+    char *key = text_of("unearned %s/%s", student ? student->name : "", part);
+    json_t *tests = not_passed_in(r, part),
+           *other = json_object_get(r->given, key);
+    if (json_is_object(other) && json_is_true(tests)) {
+        tests = json_incref(other);
+    } else if (json_is_object(other)) {
+        const char *name;
+        json_t *value;
+        void *next;
+        json_object_foreach_safe(tests, next, name, value)
+        {
+            if (!json_object_get(other, name)) {
+                json_object_del(tests, name);
+            }
+        }
+    }
+    json_object_set(r->given, key, tests);
+    standing_set_unearned(reading_standing(r), part, tests);
+    free(key);
+    return true;
 }
 
 static bool read_time_row(struct reading *r)
@@ -300,12 +203,16 @@ static bool read_time_row(struct reading *r)
     bool ok = read_moodle_extension(r);
     for (size_t k = 0; ok && k < r->table.columns; k++) {
         const char *part = r->time_parts[k];
-        char *cell = part ? cell_at(r, (int)k) : NULL;
-        if (cell && !is_blank(cell)) {
+        char *cell = part ? reading_cell(r, (int)k) : NULL;
+        if (cell && !cell_is_blank(cell)) {
             bool is_clock = fnmatch("*[0-9][0-9][0-9][0-9]*:*", cell, 0) != 0;
-            char *date = cell_at(r, is_clock ? r->date_column : -1);
+            char *date = reading_cell(r, is_clock ? r->date_column : -1);
             char *text = text_of("%s%s%s", date, date[0] ? " " : "", cell);
-            ok = give_time(r, "submitted", part[0] ? part : r->part, text);
+            part = part[0] ? part : r->part;
+            standing_set_unearned(reading_standing(r), part, NULL);
+            ok = reading_give_time(r, "submitted", part, text) &&
+                 (part[0] == '\0' || !matching_is_grades(&r->table) ||
+                  note_unearned(r, part));
             free(text);
             free(date);
         }
@@ -320,7 +227,7 @@ static void skip_unknown_headings(struct reading *r)
     bool has_digits = false;
     r->row = 0;
     for (size_t k = 0; k < r->table.columns; k++) {
-        char *cell = cell_at(r, (int)k);
+        char *cell = reading_cell(r, (int)k);
         has_digits |= strpbrk(cell, "0123456789") || looks_like_time(cell);
         free(cell);
     }
@@ -331,15 +238,25 @@ bool ledger_read_times(const struct ledger *ledger, const char *path,
                        const char *part)
 {
     struct reading *r =
-        begin(ledger, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
+        reading_begin(ledger, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
     if (!r) {
         return false;
     }
     r->file_part = part;
+    /* Whoever has no row there has passed nothing earlier. */
+    for (size_t i = 0; part[0] != '\0' && matching_is_grades(&r->table) &&
+                       i < ledger->roster->student_count;
+         i++) {
+        json_t *standing = ledger->roster->students[i]->standing;
+        if (standing_get(standing, "submitted", part) == 0) {
+            standing_set_unearned(standing, part, json_true());
+        }
+    }
     skip_unknown_headings(r);
     find_part_column(r);
-    return end(r, r->table.count == 0 ||
-                      (find_time_columns(r) && read_rows(r, read_time_row)));
+    return reading_end(
+        r, r->table.count == 0 ||
+               (find_time_columns(r) && reading_rows(r, read_time_row)));
 }
 
 /* ---- Extensions ---------------------------------------------------------*/
@@ -358,18 +275,18 @@ static bool give_days(struct reading *r, const char *headings, bool are_free)
 {
     enum { DAYS_MAX = 365, DAY_S = 86400 };
     double days = 0;
-    char *cell = cell_at(r, table_column(&r->table, headings));
+    char *cell = reading_cell(r, table_column(&r->table, headings));
     bool ok = true;
-    if (!is_blank(cell) &&
+    if (!cell_is_blank(cell) &&
         (!table_number(cell, &days) || days < 0 || days > DAYS_MAX ||
          (are_free && days != floor(days)))) {
         ok = table_complain(&r->table, r->row,
                             "'%s' must be a %snumber of days from 0 to %d",
                             cell, are_free ? "whole " : "", DAYS_MAX);
-    } else if (!is_blank(cell)) {
-        ok = are_free
-                 ? give(r, "late_days", "", (time_t)days)
-                 : give(r, "extension", r->part, (time_t)round(days * DAY_S));
+    } else if (!cell_is_blank(cell)) {
+        ok = are_free ? reading_give(r, "late_days", "", (time_t)days)
+                      : reading_give(r, "extra_days", r->part,
+                                     (time_t)round(days * DAY_S));
     }
     free(cell);
     return ok;
@@ -377,8 +294,10 @@ static bool give_days(struct reading *r, const char *headings, bool are_free)
 
 static bool read_extension_row(struct reading *r)
 {
-    char *until = cell_at(r, table_column(&r->table, HEADINGS_OF_DEADLINES));
-    bool ok = (is_blank(until) || give_time(r, "until", r->part, until)) &&
+    char *until =
+        reading_cell(r, table_column(&r->table, HEADINGS_OF_DEADLINES));
+    bool ok = (cell_is_blank(until) ||
+               reading_give_time(r, "until", r->part, until)) &&
               give_days(r, HEADINGS_OF_DAYS, false) &&
               give_days(r, HEADINGS_OF_LATE_DAYS, true);
     free(until);
@@ -388,7 +307,7 @@ static bool read_extension_row(struct reading *r)
 /* A mistyped heading must not cost a student the extension. */
 static void warn_of_unknown_columns(const struct reading *r)
 {
-    bool is_grades = table_column(&r->table, "maxscore") >= 0;
+    bool is_grades = matching_is_grades(&r->table);
     bool has_names = table_column(&r->table, HEADINGS_OF_PEOPLE) >= 0;
     for (size_t k = 0; !is_grades && has_names && k < r->table.columns; k++) {
         char *heading = table_cell(&r->table, r->table.first - 1, k);
@@ -405,12 +324,13 @@ static void warn_of_unknown_columns(const struct reading *r)
 
 bool ledger_read_extensions(const struct ledger *ledger, const char *path)
 {
-    struct reading *r = begin(ledger, path,
-                              HEADINGS_OF_DEADLINES " " HEADINGS_OF_DAYS
-                                                    " " HEADINGS_OF_LATE_DAYS);
+    struct reading *r = reading_begin(
+        ledger, path,
+        HEADINGS_OF_DEADLINES " " HEADINGS_OF_DAYS " " HEADINGS_OF_LATE_DAYS);
     if (!r) {
         return false;
     }
+    r->is_grant = true;
     int columns = use_column(r, HEADINGS_OF_DEADLINES) +
                   use_column(r, HEADINGS_OF_DAYS) +
                   use_column(r, HEADINGS_OF_LATE_DAYS);
@@ -423,7 +343,7 @@ bool ledger_read_extensions(const struct ledger *ledger, const char *path)
     if (columns > 0) {
         warn_of_unknown_columns(r);
     }
-    return end(r, columns > 0 && read_rows(r, read_extension_row));
+    return reading_end(r, columns > 0 && reading_rows(r, read_extension_row));
 }
 
 /* ---- Corrections --------------------------------------------------------*/
@@ -450,7 +370,7 @@ static json_t *standing_to_correct(const struct reading *r)
     }
     return members > 1 && !person->is_team && !r->names_submission
                ? person->standing
-               : standing_of(r);
+               : reading_standing(r);
 }
 
 static bool add_correction(json_t *standing, json_t *correction)
@@ -468,7 +388,7 @@ static bool read_acceptance(const struct reading *r, const char *cell,
     for (const char *const *word = acceptance_words; *word; word++) {
         if (strcasecmp(cell, *word) == 0) {
             return add_correction(
-                standing_of(r),
+                reading_standing(r),
                 json_pack("{s:s, s:s}", "reason", reason, "accept", *word));
         }
     }
@@ -480,25 +400,27 @@ static bool read_acceptance(const struct reading *r, const char *cell,
 static bool read_correction_row(struct reading *r)
 {
     const struct table *table = &r->table;
-    char *points = cell_at(r, table_column(table, "points"));
-    char *score = cell_at(r, table_column(table, "score"));
-    char *accept = cell_at(r, table_column(table, "accept"));
-    char *reason = cell_at(r, table_column(table, "reason"));
-    const char *cell = is_blank(score) ? points : score;
+    char *points = reading_cell(r, table_column(table, "points"));
+    char *score = reading_cell(r, table_column(table, "score"));
+    char *accept = reading_cell(r, table_column(table, "accept"));
+    char *reason = reading_cell(r, table_column(table, "reason"));
+    const char *cell = cell_is_blank(score) ? points : score;
     json_t *standing = standing_to_correct(r);
     double number = 0;
     bool ok = false;
-    if (!is_blank(points) + !is_blank(score) + !is_blank(accept) != 1) {
+    if (!cell_is_blank(points) + !cell_is_blank(score) +
+            !cell_is_blank(accept) !=
+        1) {
         table_complain(table, r->row,
                        "fill in either \"points\" or \"score\" or \"accept\"");
-    } else if (is_blank(accept) && (!table_number(cell, &number) ||
-                                    (cell == score && number < 0))) {
+    } else if (cell_is_blank(accept) && (!table_number(cell, &number) ||
+                                         (cell == score && number < 0))) {
         table_complain(table, r->row, "'%s' must be a number such as %s", cell,
                        cell == score ? "27.5" : "2.5 or -3");
-    } else if (is_blank(reason)) {
+    } else if (cell_is_blank(reason)) {
         table_complain(table, r->row, "the correction for '%s' needs a reason",
                        r->label);
-    } else if (!is_blank(accept)) {
+    } else if (!cell_is_blank(accept)) {
         ok = read_acceptance(r, accept, reason);
     } else if (cell == score &&
                sets_score(json_object_get(standing, "corrections"))) {
@@ -519,10 +441,12 @@ static bool read_correction_row(struct reading *r)
 
 bool ledger_read_corrections(const struct ledger *ledger, const char *path)
 {
-    struct reading *r = begin(ledger, path, "points score accept reason");
+    struct reading *r =
+        reading_begin(ledger, path, "points score accept reason");
     if (!r) {
         return false;
     }
+    r->is_grant = true;
     int amounts = use_column(r, "points") + use_column(r, "score") +
                   use_column(r, "accept");
     bool ok = amounts > 0 && use_column(r, "reason");
@@ -531,11 +455,11 @@ bool ledger_read_corrections(const struct ledger *ledger, const char *path)
             "%s needs a row of headings, such as: name,points,score,reason",
             path);
     }
-    ok = ok && read_rows(r, read_correction_row);
+    ok = ok && reading_rows(r, read_correction_row);
     if (ok && r->strangers && ledger->is_whole_class) {
         complain("in %s, nobody is known as %s; use the names in grades.csv",
                  path, r->strangers);
         ok = false;
     }
-    return end(r, ok);
+    return reading_end(r, ok);
 }

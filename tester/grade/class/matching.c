@@ -6,11 +6,13 @@
 #include "tester/grade/class/matching.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <string.h>
 #include <utf8proc.h>
 
 #include "base/bytes.h"
 #include "tester/grade/class/download.h"
+#include "tester/util/complain.h"
 #include "tester/util/text.h"
 
 enum level { EXACT, ID, NAME, LOOSE, NUMBER, LEVELS };
@@ -109,25 +111,6 @@ static void add(struct roster *roster, size_t person, const char *text,
     json_decref(keys);
 }
 
-void matching_add_exact(struct roster *roster, size_t person, const char *text)
-{
-    add(roster, person, text, EXACT);
-}
-
-void matching_add_name(struct roster *roster, size_t person, const char *name)
-{
-    add(roster, person, name, NAME);
-    add(roster, person, name, LOOSE);
-    add(roster, person, name, NUMBER);
-}
-
-void matching_add_id(struct roster *roster, size_t person, const char *id)
-{
-    add(roster, person, id, ID);
-    add(roster, person, id, NUMBER);
-    add(roster, person, id, LOOSE);
-}
-
 static int look_up(const struct roster *roster, const char *text,
                    enum level level)
 {
@@ -141,6 +124,56 @@ static int look_up(const struct roster *roster, const char *text,
     }
     json_decref(keys);
     return person;
+}
+
+void matching_add_exact(struct roster *roster, size_t person, const char *text)
+{
+    add(roster, person, text, EXACT);
+}
+
+void matching_add_name(struct roster *roster, size_t person, const char *name)
+{
+    add(roster, person, name, NAME);
+    add(roster, person, name, LOOSE);
+    add(roster, person, name, NUMBER);
+}
+
+char *matching_folded(const char *text)
+{
+    return normalized(text, NAME);
+}
+
+static char *key_of_id(const char *id)
+{
+    return matching_folded(is_number(id) ? id + strspn(id, "0") : id);
+}
+
+/* A number and a login are different kinds of id, even under one heading. */
+static char *key_of_kind(const char *kind, const char *id)
+{
+    return text_of("%s %s", is_number(id) ? "number" : "text",
+                   strchr(id, '@') ? "email" : kind);
+}
+
+void matching_add_id(struct roster *roster, size_t person, const char *kind,
+                     const char *id)
+{
+    if (id[0] == '\0') {
+        return;
+    }
+    json_t *known = roster->people[person]->ids;
+    char *own_kind = key_of_kind(kind, id), *key = key_of_id(id);
+    json_object_update_missing_new(known, json_pack("{s:{}}", own_kind));
+    json_object_set_new(json_object_get(known, own_kind), key, json_true());
+    free(key);
+    free(own_kind);
+    /* A second kind of number must not hide somebody else's first. */
+    if (!roster->people[person]->is_listed ||
+        look_up(roster, id, NUMBER) == MATCH_NOBODY) {
+        add(roster, person, id, NUMBER);
+    }
+    add(roster, person, id, ID);
+    add(roster, person, id, LOOSE);
 }
 
 /* ---- Rows ---------------------------------------------------------------*/
@@ -174,6 +207,25 @@ static void add_cell(json_t *list, const char *text)
     }
 }
 
+/* The platform's own id comes first, wherever its column is. */
+static void add_id_cell(json_t *identity, const struct table *table, size_t row,
+                        size_t column)
+{
+    json_t *ids = json_object_get(identity, "ids");
+    char *cell = table_cell(table, row, column);
+    bool is_participant = matching_is_participant(cell);
+    bool is_own = is_participant ||
+                  table_column_is(table, column, "id identifier userid");
+    size_t at = is_own ? 0 : json_array_size(ids);
+    if (cell[0] != '\0' && json_array_size(ids) < IDENTITY_CELLS_MAX) {
+        json_array_insert_new(ids, at, json_string(bare(cell, is_participant)));
+        json_array_insert_new(
+            json_object_get(identity, "kinds"), at,
+            json_string(is_own ? "id" : table_heading(table, column)));
+    }
+    free(cell);
+}
+
 static void add_split_name(json_t *names, const struct table *table, size_t row)
 {
     int first = table_column(table, "firstname");
@@ -194,19 +246,20 @@ json_t *matching_identity(const struct table *table, size_t row,
                           const bool *other)
 {
     json_t *names = json_array(), *ids = json_array();
-    json_t *identity = json_pack("{s:o, s:o}", "names", names, "ids", ids);
+    json_t *identity =
+        json_pack("{s:o, s:o, s:[]}", "names", names, "ids", ids, "kinds");
     bool headed = table_column(table, HEADINGS_OF_PEOPLE) >= 0;
 
     add_split_name(names, table, row);
     for (size_t k = 0; k < json_array_size(json_array_get(table->rows, row));
          k++) {
         bool is_id = table_column_is(table, k, HEADINGS_OF_IDS);
-        if (is_id || table_column_is(table, k, HEADINGS_OF_NAMES) ||
-            (!headed && !(other && other[k]))) {
+        if (is_id) {
+            add_id_cell(identity, table, row, k);
+        } else if (table_column_is(table, k, HEADINGS_OF_NAMES) ||
+                   (!headed && !(other && other[k]))) {
             char *cell = table_cell(table, row, k);
-
-            add_cell(is_id ? ids : names,
-                     bare(cell, is_id && matching_is_participant(cell)));
+            add_cell(names, bare(cell, false));
             free(cell);
         }
     }
@@ -236,7 +289,7 @@ struct match matching_find(const struct roster *roster, const json_t *identity)
     const json_t *ids = json_object_get(identity, "ids");
     const json_t *names = json_object_get(identity, "names");
     size_t id_count = json_array_size(ids);
-    struct match match = {MATCH_NOBODY, 0};
+    struct match match = {.person = MATCH_NOBODY};
     for (enum level level = EXACT; level < LEVELS; level++) {
         for (size_t i = 0; i < id_count + json_array_size(names); i++) {
             const json_t *cell = i < id_count
@@ -245,7 +298,10 @@ struct match matching_find(const struct roster *roster, const json_t *identity)
             int person = look_up_cell(roster, json_string_value(cell), level);
             if (person >= 0) {
                 return (struct match){
-                    person, 2 * IDENTITY_CELLS_MAX * (int)level + (int)i};
+                    person, 2 * IDENTITY_CELLS_MAX * (int)level + (int)i,
+                    .by_name = i >= id_count || level == NAME ||
+                               level == LOOSE || match.person == MATCH_SEVERAL,
+                    .by_number = level == NUMBER && i < id_count};
             }
             match.person = person == MATCH_SEVERAL ? person : match.person;
         }
@@ -263,5 +319,119 @@ struct match matching_find_name(const struct roster *roster, const char *name)
 
 struct match matching_find_number(const struct roster *roster, const char *id)
 {
-    return (struct match){look_up(roster, id, NUMBER), 0};
+    return (struct match){.person = look_up(roster, id, NUMBER)};
+}
+
+/* ---- Whole tables -------------------------------------------------------*/
+
+bool matching_is_grades(const struct table *table)
+{
+    return table_column(table, "submission") >= 0 &&
+           table_column(table, "notjudged") >= 0;
+}
+
+enum evidence { SILENT, AGREES, DIFFERS };
+
+/* What do the ids of a row say about the person that it was matched with? *id
+ * becomes the number of one that differs. */
+static enum evidence evidence_of(const struct roster *roster,
+                                 const struct mention *mention, size_t *id)
+{
+    enum evidence evidence = SILENT;
+    const json_t *cell;
+    for (size_t i = 0; mention->match.person >= 0 && evidence != AGREES &&
+                       (cell = member_at(mention->identity, "ids", i));
+         i++) {
+        char *key = key_of_id(json_string_value(cell));
+        char *kind = key_of_kind(
+            json_string_value(member_at(mention->identity, "kinds", i)),
+            json_string_value(cell));
+        const json_t *known =
+            json_object_get(roster->people[mention->match.person]->ids, kind);
+        if (known && (evidence == SILENT || json_object_get(known, key))) {
+            evidence = json_object_get(known, key) ? AGREES : DIFFERS;
+            *id = i;
+        }
+        free(kind);
+        free(key);
+    }
+    return evidence;
+}
+
+/* A row has a name that fits nobody, and only its number fits somebody. */
+static bool is_coincidence(const struct mention *mention)
+{
+    return mention->match.by_number && !mention->match.by_name &&
+           member_at(mention->identity, "names", 0);
+}
+
+static bool complain_of_id(const struct roster *roster,
+                           const struct table *table,
+                           const struct mention *mention, size_t id)
+{
+    const struct person *person = roster->people[mention->match.person];
+    return table_complain(
+        table, mention->row,
+        "'%s' has the id '%s' here, but %s has another one; correct the row, "
+        "or remove it if it means a namesake",
+        member_text(mention->identity, "label"),
+        json_string_value(member_at(mention->identity, "ids", id)),
+        person->student ? person->student->name : person->name);
+}
+
+/* A spreadsheet shows a long number as 1.23457E+11, and saves what it shows. */
+static bool has_whole_ids(const struct table *table,
+                          const struct mention *mention)
+{
+    const char *id = json_string_value(member_at(mention->identity, "ids", 0));
+    return !id || fnmatch("[0-9][.,]*[0-9][eE]+[0-9]*", id, 0) != 0 ||
+           table_complain(table, mention->row,
+                          "a spreadsheet has rounded the id '%s'; format that "
+                          "column as text, and enter the ids again",
+                          id);
+}
+
+bool matching_find_all(const struct roster *roster, const struct table *table,
+                       struct mention *mentions, size_t count)
+{
+    bool *is_confirmed = lab_xcalloc(roster->people_count + 1, sizeof(bool));
+    size_t counts[DIFFERS + 1] = {0}, id = 0;
+    bool ok = true;
+    for (struct mention *at = mentions; ok && at < mentions + count; at++) {
+        at->match = matching_find(roster, at->identity);
+        enum evidence evidence =
+            is_coincidence(at) ? SILENT : evidence_of(roster, at, &id);
+        counts[evidence]++;
+        if (evidence == AGREES) {
+            is_confirmed[at->match.person] = true;
+        }
+        ok = has_whole_ids(table, at);
+    }
+    /* An earlier batch may have graded another platform's download, and Moodle
+     * numbers the participants of each assignment anew. */
+    bool is_grades = matching_is_grades(table);
+    bool is_foreign =
+        counts[DIFFERS] > counts[AGREES] && (is_grades || counts[DIFFERS] > 1);
+    if (ok && is_foreign && !is_grades) {
+        complain(
+            "warning: the ids in %s are not the download's, so its rows are "
+            "matched by name",
+            table->path);
+    }
+    is_foreign |= is_grades && counts[AGREES] == 0;
+    for (struct mention *at = mentions; ok && at < mentions + count; at++) {
+        if (is_foreign && at->match.by_number && at->match.by_name) {
+            at->match.person = MATCH_SEVERAL; /* only the number chose one */
+        } else if (is_foreign) {
+            at->match.person =
+                is_coincidence(at) ? MATCH_NOBODY : at->match.person;
+        } else if (at->match.by_name &&
+                   evidence_of(roster, at, &id) == DIFFERS) {
+            ok = is_confirmed[at->match.person] ||
+                 complain_of_id(roster, table, at, id);
+            at->match.person = MATCH_NOBODY;
+        }
+    }
+    free(is_confirmed);
+    return ok;
 }

@@ -16,24 +16,30 @@
 #define HEADINGS_OF_PEOPLE                                                     \
     HEADINGS_OF_NAMES " firstname lastname surname " HEADINGS_OF_IDS
 
-/* Make a person, given by number, findable. Empty texts are ignored. */
+/* Make a person, given by number, findable. Empty texts are ignored. The kind
+ * of an id is its heading, such as "email". */
 void matching_add_exact(struct roster *roster, size_t person, const char *text);
 void matching_add_name(struct roster *roster, size_t person, const char *name);
-void matching_add_id(struct roster *roster, size_t person, const char *id);
+void matching_add_id(struct roster *roster, size_t person, const char *kind,
+                     const char *id);
+
+/* The text without case, for the caller to free. */
+char *matching_folded(const char *text);
 
 /* Is this Moodle's "Participant 101", in one of several languages? */
 bool matching_is_participant(const char *cell);
 
 /* What a row says about its person. Free it with json_decref(). It is an object
- * with the lists "names" and "ids", and "label" for messages; or NULL if the
- * row names nobody. A table without such headings may name a person in any
- * column for which `other` is false. */
+ * with the lists "names", "ids" and their "kinds", and "label" for messages; or
+ * NULL if the row names nobody. A table without such headings may name a person
+ * in any column for which `other` is false. */
 json_t *matching_identity(const struct table *table, size_t row,
                           const bool *other);
 
 struct match {
     int person;    /* a number, or one of these: */
     int closeness; /* lower is closer */
+    bool by_name, by_number;
 };
 enum { MATCH_NOBODY = -1, MATCH_SEVERAL = -2 };
 
@@ -41,7 +47,24 @@ enum { MATCH_NOBODY = -1, MATCH_SEVERAL = -2 };
  * where they tell two people apart. */
 struct match matching_find(const struct roster *roster, const json_t *identity);
 
-/* The same for a single name, and for a platform's own number. */
+/* One person that a table means. */
+struct mention {
+    size_t row;
+    json_t *identity; /* may be NULL */
+    struct match match;
+};
+
+/* Find all of them, and let no name win over an id of the same kind. Such a row
+ * is a namesake's if another row has the right id, and an error otherwise. But
+ * if the ids differ in most rows, they are those of another system, and the
+ * names decide. False: a line says what is wrong. */
+bool matching_find_all(const struct roster *roster, const struct table *table,
+                       struct mention *mentions, size_t count);
+
+/* Is this the grades.csv of a batch? */
+bool matching_is_grades(const struct table *table);
+
+/* Find a single name, or a platform's own number. */
 struct match matching_find_name(const struct roster *roster, const char *name);
 struct match matching_find_number(const struct roster *roster, const char *id);
 

@@ -1,4 +1,4 @@
-/* outputs.h - the grades of a class, as CSV and as a page.
+/* outputs.h - the grades of a class, as CSV and as pages.
  * Layer: tester/grade/class. Thread-safe; errors are left in the stream.
  *
  * A class is the report of a blank sheet, which gives the columns, with a list
@@ -11,5 +11,8 @@
 
 void outputs_csv(const json_t *class, FILE *to);
 void outputs_page(const json_t *class, FILE *to);
+
+/* A page without names, hidden tests, or any text that a student has chosen. */
+void outputs_lecture(const json_t *class, FILE *to);
 
 #endif

@@ -36,10 +36,10 @@ void outputs_csv(const json_t *class, FILE *to)
         write_field(member_text(part, "name"), ",", to);
     }
     bool service = json_object_get(class, "raft_below") != NULL;
-    fprintf(
-        to,
-        "not_applicable,not_judged,note%s,name,id,submitted,late_days_left\r\n",
-        service ? ",raft_below" : "");
+    fprintf(to,
+            "not_applicable,not_judged,note%s,name,id,submitted,late_days_left,"
+            "not_passed\r\n",
+            service ? ",raft_below" : "");
     for (size_t i = 0; (report = member_at(class, "submissions", i)) != NULL;
          i++) {
         write_field(member_text(report, "submission"), ",", to);
@@ -57,6 +57,7 @@ void outputs_csv(const json_t *class, FILE *to)
         write_field(member_text(report, "name"), ",", to);
         write_field(member_text(report, "id"), ",", to);
         write_field(member_text(report, "submitted"), ",", to);
-        write_number(report, "late_days_left", "\r\n", to);
+        write_number(report, "late_days_left", ",", to);
+        write_field(member_text(report, "not_passed"), "\r\n", to);
     }
 }

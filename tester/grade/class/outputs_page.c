@@ -1,4 +1,5 @@
-/* outputs_page.c - the grades of a class as a page for the staff.
+/* outputs_page.c - the grades of a class as a page for the staff, and as an
+ * anonymous one for lectures.
  * Layer: tester/grade/class. See outputs.h. */
 #include "tester/grade/class/outputs.h"
 
@@ -185,10 +186,8 @@ static void write_explanation(const struct rule *rule, FILE *to)
     fputs("</ul>\n", to);
 }
 
-static void write_mistake(const json_t *class, const struct mistake *mistake,
-                          bool is_open, FILE *to)
+static void begin_mistake(const struct mistake *mistake, bool is_open, FILE *to)
 {
-    const json_t *row, *example = mistake_in(mistake->example, mistake->rule);
     fprintf(to,
             "<details class=mistake%s><summary><b>%zu submission%s</b> failed "
             "the check &ldquo;",
@@ -198,6 +197,12 @@ static void write_mistake(const json_t *class, const struct mistake *mistake,
     fprintf(to, "&rdquo; (%s), at an average cost of %.1f points</summary>\n",
             mistake->rule->code, mistake->points / (double)mistake->students);
     write_explanation(mistake->rule, to);
+}
+
+static void write_examples(const json_t *class, const struct mistake *mistake,
+                           FILE *to)
+{
+    const json_t *row, *example = mistake_in(mistake->example, mistake->rule);
     const char *before = "<p>Found in: ";
     for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
          i++) {
@@ -224,10 +229,9 @@ static void write_mistake(const json_t *class, const struct mistake *mistake,
         write_address(mistake->example, member_text(example, "picture"), to);
         fputs("\"></iframe>", to);
     }
-    fputs("</details>\n", to);
 }
 
-static void write_mistakes(const json_t *class, FILE *to)
+static void write_mistakes(const json_t *class, bool with_examples, FILE *to)
 {
     struct mistake *mistakes = lab_xcalloc(rule_count, sizeof(*mistakes));
     for (size_t i = 0; i < rule_count; i++) {
@@ -237,7 +241,11 @@ static void write_mistakes(const json_t *class, FILE *to)
     fputs("<h2>Mistakes, the most common first</h2>\n", to);
     fputs(mistakes[0].students == 0 ? "<p>No test failed.\n" : "", to);
     for (size_t i = 0; i < rule_count && mistakes[i].students > 0; i++) {
-        write_mistake(class, &mistakes[i], i == 0, to);
+        begin_mistake(&mistakes[i], i == 0, to);
+        if (with_examples) {
+            write_examples(class, &mistakes[i], to);
+        }
+        fputs("</details>\n", to);
     }
     free(mistakes);
 }
@@ -328,29 +336,59 @@ static void write_test(const json_t *class, const char *name, FILE *to)
     json_decref(counts);
 }
 
-void outputs_page(const json_t *class, FILE *to)
+static void write_tests(const json_t *class, bool with_hidden, FILE *to)
 {
     const json_t *test;
+    fputs("<h2>Tests that fail</h2>\n<table><tr><th>test"
+          "<th colspan=2>submissions<th>most often",
+          to);
+    for (size_t k = 0; (test = member_at(class, "tests", k)) != NULL; k++) {
+        if (with_hidden ||
+            (member_is(test, "visibility", "visible") &&
+             member_is(test, "name", member_text(test, "label")) &&
+             !member_is(test, "feedback", "nothing"))) {
+            write_test(class, member_text(test, "name"), to);
+        }
+    }
+    fputs("</table>\n", to);
+}
+
+static void write_title(const json_t *class, FILE *to)
+{
     fputs(page_head, to);
     format_escaped(member_text(class, "title"), to);
     fputs("</title>\n<h1>", to);
     format_escaped(member_text(class, "title"), to);
+    fputs("</h1>\n", to);
+}
+
+void outputs_page(const json_t *class, FILE *to)
+{
+    write_title(class, to);
     fputs(
-        "</h1>\n<p>This page is for the staff, because it names hidden tests. "
+        "<p>This page is for the staff, because it names students and hidden "
+        "tests. In a lecture, show <a href=\"lecture.html\">lecture.html</a>. "
         "The points are also in <a href=\"grades.csv\">grades.csv</a>.\n",
         to);
     write_cases(class, "Without a score", has_no_score, to);
     write_cases(class, "Not tested in full: check these before you publish",
                 is_for_staff, to);
-    write_mistakes(class, to);
+    write_mistakes(class, true, to);
     write_cases(class, "Submissions that could not be run", was_not_run, to);
     write_histogram(class, to);
     write_submissions(class, to);
-    fputs("<h2>Tests that fail</h2>\n<table><tr><th>test"
-          "<th colspan=2>submissions<th>most often",
-          to);
-    for (size_t k = 0; (test = member_at(class, "tests", k)) != NULL; k++) {
-        write_test(class, member_text(test, "name"), to);
-    }
-    fputs("</table>\n</html>\n", to);
+    write_tests(class, true, to);
+    fputs("</html>\n", to);
+}
+
+/* Messages and pictures quote a student's file names and output, so this page
+ * has only counts and the program's own explanations. */
+void outputs_lecture(const json_t *class, FILE *to)
+{
+    write_title(class, to);
+    fputs("<style>body { font-size: 22px }</style>\n", to);
+    write_mistakes(class, false, to);
+    write_tests(class, false, to);
+    write_histogram(class, to);
+    fputs("</html>\n", to);
 }

@@ -91,6 +91,7 @@ static bool read_submitted(const struct ledger *ledger, const char *given)
     } else {
         for (size_t i = 0; ok && i < ledger->roster->student_count; i++) {
             json_t *standing = ledger->roster->students[i]->standing;
+            standing_set_unearned(standing, part, NULL);
             if (is_time) {
                 standing_set(standing, "submitted", part, when);
             } else {
@@ -219,6 +220,10 @@ static bool read_all(struct records *records, const struct terms *terms,
           ledger_read_extensions(&ledger, options->grade.extensions)) &&
          (!options->grade.corrections ||
           ledger_read_corrections(&ledger, options->grade.corrections));
+    for (size_t i = 0; ok && i < records->roster.student_count; i++) {
+        member_set_text(records->roster.students[i]->standing, "zone",
+                        options->grade.zone);
+    }
     if (ok) {
         warn_of_earlier_parts(&ledger, only);
     }
@@ -297,4 +302,5 @@ void records_free(struct records *records)
 {
     roster_free(&records->roster);
     table_free(&records->book.table);
+    free(records->book.excused);
 }

@@ -12,7 +12,6 @@
 #include "tester/grade/class/summary.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
-#include "tester/run/cage/compile.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
 
@@ -29,10 +28,6 @@ static const char *reason_to_rerun(const struct terms *terms, json_t *report,
     }
     if (!member_flag(report, "judged")) {
         return "no judge confirmed its runs";
-    }
-    if (json_object_get(report, "problem") &&
-        member_number(report, "wall_s") >= COMPILE_LIMIT_S) {
-        return "the compiler may have run out of time";
     }
     return terms->options.grade.key ? seal_flaw(report, &terms->key) : NULL;
 }
@@ -64,10 +59,10 @@ static json_t *summarize(const json_t *report, const char *work,
     return summary;
 }
 
-static json_t *load(const char *folder)
+static json_t *load(const char *folder, const char *name)
 {
     struct bytes text;
-    return file_read(text_of("%s/report.json", folder), SIZE_MAX, &text)
+    return file_read(text_of("%s/%s", folder, name), SIZE_MAX, &text)
                ? json_loadb((const char *)text.data, text.size, 0, NULL)
                : NULL;
 }
@@ -82,7 +77,7 @@ json_t *regrade(struct terms *terms, const struct student *student)
     if (!earlier_bring_back(out, student->name)) {
         return NULL;
     }
-    json_t *old = load(folder);
+    json_t *old = load(folder, "report.json");
     if (json_object_get(old, "score")) {
         if (!submission_read(&submission, student->path, &assignment)) {
             return NULL;
@@ -90,8 +85,19 @@ json_t *regrade(struct terms *terms, const struct student *student)
         bool stays_refused = submission.refusal[0] != '\0' &&
                              member_is(old, "status", "refused");
         again = stays_refused ? NULL : reason_to_rerun(terms, old, &submission);
+        /* The hash is that of the first choice of files, the account is not. */
+        assignment.is_second_try =
+            member_flag(json_object_get(old, "intake"), "second_try");
+        if (!again && assignment.is_second_try &&
+            !submission_read(&submission, student->path, &assignment)) {
+            return NULL;
+        }
         if (!again && stands(terms, student, old, &submission)) {
             return summarize(old, "kept", NULL, old);
+        }
+        earlier.spent = load(folder, GRADING_SPENT);
+        if (!again && !stays_refused && !earlier.spent) {
+            again = "its " GRADING_SPENT " is missing";
         }
         json_object_set(old, "intake", submission.account);
         earlier.report = again || stays_refused ? NULL : old;

@@ -38,12 +38,13 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
     *person = (struct person){.name = clean_copy(name),
                               .id = clean_copy(id),
                               .student = student,
+                              .ids = json_object(),
                               .standing = json_object()};
     roster->people = lab_xrealloc(roster->people, (roster->people_count + 1) *
                                                       sizeof(struct person *));
     roster->people[roster->people_count++] = person;
     matching_add_name(roster, roster->people_count - 1, person->name);
-    matching_add_id(roster, roster->people_count - 1, person->id);
+    matching_add_id(roster, roster->people_count - 1, "id", person->id);
     if (student) {
         matching_add_exact(roster, roster->people_count - 1, student->name);
     }
@@ -111,6 +112,7 @@ void roster_free(struct roster *roster)
     for (size_t i = 0; i < roster->people_count; i++) {
         free(roster->people[i]->name);
         free(roster->people[i]->id);
+        json_decref(roster->people[i]->ids);
         json_decref(roster->people[i]->standing);
         free(roster->people[i]);
     }

@@ -15,6 +15,7 @@ enum layout {
     LAYOUT_BLACKBOARD,
     LAYOUT_GRADESCOPE,
     LAYOUT_GITHUB,
+    LAYOUT_CLASSROOM50,
     LAYOUTS,
 };
 
@@ -31,6 +32,7 @@ struct student {
 struct person {
     char *name, *id;         /* either may be "" */
     struct student *student; /* NULL: nothing was handed in */
+    json_t *ids;             /* all that are known, by kind: matching.c */
     json_t *standing;        /* what concerns this person alone */
     bool is_team;            /* the download names a team, not its members */
     bool is_listed;          /* in the class list or the grade book */

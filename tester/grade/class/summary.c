@@ -122,19 +122,41 @@ static bool is_for_staff(const json_t *report)
             !standing_accepts(report, ACCEPT_BUDGET));
 }
 
+/* A later batch reads this from grades.csv, so lateness must play no part. */
+static void add_not_passed(json_t *summary, const json_t *report)
+{
+    const json_t *row;
+    char *names = NULL;
+    bool any_passed = false;
+    for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
+        bool is_blocked = json_object_get(row, "blocked_by") != NULL;
+        if (member_is(row, "verdict", "pass") && !is_blocked) {
+            any_passed = true;
+        } else if (is_blocked || !member_is(row, "verdict", "not applicable")) {
+            text_add(&names, "%s%s", names ? SUMMARY_SEPARATOR : "",
+                     member_text(row, "name"));
+        }
+    }
+    member_set_text(summary, "not_passed", any_passed ? names : NOT_PASSED_ALL);
+    free(names);
+}
+
 json_t *summary_of(const json_t *report)
 {
     static const char *const names[] = {
-        "status",         "score",       "parts",
-        "not_applicable", "not_judged",  "raft_below",
-        "late_days_left", "over_budget", "provisional",
-        "inapplicable",   NULL};
+        "status",      "score",        "parts",          "not_applicable",
+        "not_judged",  "raft_below",   "late_days_left", "over_budget",
+        "provisional", "inapplicable", "passed_later",   "not_passed",
+        NULL};
     const json_t *row;
     json_t *failed = json_object(), *mistakes = json_object();
     json_t *summary =
         json_pack("{s:o, s:o}", "failed", failed, "mistakes", mistakes);
     char *note = note_of(report);
     members_copy(summary, report, names);
+    if (!json_object_get(report, "mistakes")) { /* it is no summary already */
+        add_not_passed(summary, report);
+    }
     member_set_text(summary, "note", note);
     json_object_set_new(summary, "for_staff",
                         json_boolean(is_for_staff(report)));

@@ -5,11 +5,16 @@
 
 #include <jansson.h>
 
+/* Between the items of a cell of grades.csv, such as the members of a team. */
+#define SUMMARY_SEPARATOR "; "
+#define NOT_PASSED_ALL    "all tests"
+
 /* The caller owns the result. It has the report's totals and parts, and:
  *
  *     note      one line for the CSV
  *     for_staff  so much was not tested that somebody should look at it
  *     alternative  a file that the student may have meant instead
+ *     not_passed  the tests whose runs earned nothing, or NOT_PASSED_ALL
  *     failed    for each test that failed, the rule that it broke
  *     mistakes  for each code of a broken rule: the "points" that it cost, and
  *               the "test", "what" and "picture" of one failure; the picture is

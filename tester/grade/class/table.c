@@ -3,7 +3,9 @@
 #include "tester/grade/class/table.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <iconv.h>
+#include <math.h>
 #include <string.h>
 #include <sys/stat.h>
 #ifdef RAFTLAB_CSV
@@ -15,6 +17,8 @@
 #include "tester/util/clean_text.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
+
+enum { TITLE_ROWS_MAX = 10 };
 
 /* ---- Text ---------------------------------------------------------------*/
 
@@ -71,8 +75,34 @@ static char *read_text(const char *path)
 
 /* ---- Parsing ------------------------------------------------------------*/
 
+/* Keep the letters and digits, in lower case. */
+static void make_heading(char *cell)
+{
+    char *to = cell;
+    for (const char *at = cell; *at != '\0'; at++) {
+        if (isalnum((unsigned char)*at)) {
+            *to++ = (char)tolower((unsigned char)*at);
+        }
+    }
+    *to = '\0';
+}
+
+static bool is_among(const char *heading, const char *words)
+{
+    size_t length = strlen(heading);
+    for (const char *at = words; length > 0 && at; at = strchr(at, ' ')) {
+        at += *at == ' ';
+        if (strncmp(at, heading, length) == 0 && strchr(" ", at[length])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct parse {
-    struct table *table; /* NULL: only count */
+    struct table *table;  /* NULL: only count */
+    const char *headings; /* the words to count */
+    size_t rows, known_in_row, known;
     json_t *row;
     size_t line, row_line, in_row, cells, widest, split_rows;
 };
@@ -86,6 +116,11 @@ static void on_cell(void *text, size_t size, void *context)
     if (parse->table) {
         parse->row = parse->row ? parse->row : json_array();
         json_array_append_new(parse->row, json_stringn(size ? text : "", size));
+    } else if (size > 0 && parse->rows <= TITLE_ROWS_MAX && !parse->known) {
+        char *heading = text_of("%.*s", (int)size, (const char *)text);
+        make_heading(heading);
+        parse->known_in_row += is_among(heading, parse->headings);
+        free(heading);
     }
 }
 
@@ -93,7 +128,12 @@ static void on_row(int end, void *context)
 {
     struct parse *parse = context;
     (void)end;
+    parse->rows++;
     parse->split_rows += parse->in_row > 1;
+    if (parse->known_in_row > 0 && parse->in_row > 1 && !parse->known) {
+        parse->known = TITLE_ROWS_MAX + 2 - parse->rows; /* earlier is better */
+    }
+    parse->known_in_row = 0;
     parse->widest =
         parse->in_row > parse->widest ? parse->in_row : parse->widest;
     if (parse->table) {
@@ -158,9 +198,17 @@ static const char *parse_text(const char *text, char delimiter,
 }
 #endif
 
-/* The delimiter is the one that splits the most rows. Commas come last, because
- * names and dates contain them. */
-static bool parse_table(struct table *table, const char *text)
+/* Known headings decide, because a quoted cell may hold a whole program, with
+ * more lines than the table has rows. */
+static bool is_better(const struct parse *a, const struct parse *b)
+{
+    return a->known != b->known ? a->known > b->known
+                                : a->split_rows > b->split_rows;
+}
+
+/* Commas come last, because names and dates contain them. */
+static bool parse_table(struct table *table, const char *text,
+                        const char *headings)
 {
     struct parse best = {.table = NULL}, failed = {.table = NULL};
     const char *flaw = NULL, *delimiters = "\t;,";
@@ -171,19 +219,18 @@ static bool parse_table(struct table *table, const char *text)
         text += 5;
     }
     for (const char *at = delimiters; *at != '\0'; at++) {
-        struct parse parse = {.table = NULL};
+        struct parse parse = {.headings = headings};
         const char *own = parse_text(text, *at, &parse);
-        if (own && (!flaw || parse.split_rows >= failed.split_rows)) {
+        if (own && (!flaw || !is_better(&failed, &parse))) {
             flaw = own;
             failed = parse;
-        } else if (!own &&
-                   (!table->delimiter || parse.split_rows > best.split_rows)) {
+        } else if (!own && (!table->delimiter || is_better(&parse, &best))) {
             table->delimiter = *at;
             best = parse;
         }
     }
-    if (flaw && best.split_rows <= failed.split_rows &&
-        (!table->delimiter || best.split_rows == 0)) {
+    if (flaw && (!table->delimiter || best.split_rows == 0 ||
+                 failed.known > best.known)) {
         complain("%s:%zu: %s", table->path, failed.row_line, flaw);
         return false;
     }
@@ -207,14 +254,9 @@ static json_t *headings_of(const struct table *table, size_t row)
     json_t *headings = json_array();
     for (size_t k = 0; k < json_array_size(json_array_get(table->rows, row));
          k++) {
-        char *cell = table_cell(table, row, k), *to = cell;
-        for (const char *at = cell; *at != '\0'; at++) {
-            if (isalnum((unsigned char)*at)) {
-                *to++ = (char)tolower((unsigned char)*at);
-            }
-        }
-        json_array_append_new(headings,
-                              json_stringn(cell, (size_t)(to - cell)));
+        char *cell = table_cell(table, row, k);
+        make_heading(cell);
+        json_array_append_new(headings, json_string(cell));
         free(cell);
     }
     return headings;
@@ -222,13 +264,12 @@ static json_t *headings_of(const struct table *table, size_t row)
 
 bool table_read(struct table *table, const char *path, const char *headings)
 {
-    enum { TITLE_ROWS_MAX = 10 };
     *table = (struct table){.path = path,
                             .rows = json_array(),
                             .lines = json_array(),
                             .marked = begins_with_mark(path)};
     char *text = read_text(path);
-    bool read = text && parse_table(table, text);
+    bool read = text && parse_table(table, text, headings);
     free(text);
     for (size_t row = 0;
          read && !table->first && row < table->count && row <= TITLE_ROWS_MAX;
@@ -252,19 +293,17 @@ void table_free(struct table *table)
     *table = (struct table){.path = NULL};
 }
 
-bool table_column_is(const struct table *table, size_t column,
-                     const char *words)
+const char *table_heading(const struct table *table, size_t column)
 {
     const char *heading =
         json_string_value(json_array_get(table->headings, column));
-    size_t length = heading ? strlen(heading) : 0;
-    for (const char *at = words; length > 0 && at; at = strchr(at, ' ')) {
-        at += *at == ' ';
-        if (strncmp(at, heading, length) == 0 && strchr(" ", at[length])) {
-            return true;
-        }
-    }
-    return false;
+    return heading ? heading : "";
+}
+
+bool table_column_is(const struct table *table, size_t column,
+                     const char *words)
+{
+    return is_among(table_heading(table, column), words);
 }
 
 int table_column(const struct table *table, const char *words)
@@ -321,6 +360,10 @@ bool table_number(const char *cell, double *number)
     size_t whole = strspn(digits, "0123456789");
     bool parted = digits[whole] == '.' || digits[whole] == ',';
     size_t fraction = parted ? strspn(digits + whole + 1, "0123456789") : 0;
+    const char *end = digits + whole + parted + fraction;
+    bool has_exponent = fnmatch("[eE][-+0-9]*", end, 0) == 0 &&
+                        isdigit((unsigned char)end[strlen(end) - 1]) &&
+                        end[2 + strspn(end + 2, "0123456789")] == '\0';
     char *copy = text_of("%s%s", wide ? "-" : "", cell);
     if (strchr(copy, ',')) {
         *strchr(copy, ',') = '.';
@@ -328,9 +371,9 @@ bool table_number(const char *cell, double *number)
     *number = strtod(copy, NULL);
     free(copy);
     /* "1,250" may have a thousands separator. */
-    return whole + fraction > 0 && whole < 7 &&
-           digits[whole + parted + fraction] == '\0' &&
-           !(digits[whole] == ',' && fraction == 3);
+    return whole + fraction > 0 && fabs(*number) < 1e6 &&
+           (has_exponent ||
+            (*end == '\0' && !(digits[whole] == ',' && fraction == 3)));
 }
 
 void table_write(const struct table *table, FILE *to)

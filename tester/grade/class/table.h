@@ -34,6 +34,9 @@ void table_free(struct table *table);
  * it. */
 char *table_cell(const struct table *table, size_t row, size_t column);
 
+/* The letters and digits of a heading; "" if there is none. It is borrowed. */
+const char *table_heading(const struct table *table, size_t column);
+
 /* Does the column have one of these headings? Here and above, words are
  * separated by spaces. */
 bool table_column_is(const struct table *table, size_t column,
@@ -46,7 +49,7 @@ int table_column(const struct table *table, const char *words);
 bool table_complain(const struct table *table, size_t row, const char *format,
                     ...) __attribute__((format(printf, 3, 4)));
 
-/* Read a number such as "+2", "1.5" or "1,5". */
+/* Read a number such as "+2", "1.5", "1,5" or "1.5E+01", below a million. */
 bool table_number(const char *cell, double *number);
 
 /* Write all rows with the file's own delimiter. Errors stay in the stream. */

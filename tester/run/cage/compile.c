@@ -128,6 +128,26 @@ static _Noreturn void child(const struct compile_job *job, const char *scratch,
     compile_enter(job, scratch);
 }
 
+/* If one of its programs is killed, the driver exits as it does after an error
+ * in the sources, so only its words tell. Our own limits send other signals. */
+static bool was_killed(int status, const struct stream *messages)
+{
+    static const char *const words[] = {
+        "fatal error: Killed signal terminated program",     /* gcc */
+        "fatal error: Terminated signal terminated program", /* gcc */
+        "fatal error: ld terminated with signal 9",          /* collect2 */
+        "error: unable to execute command: Killed",          /* clang */
+    };
+    bool was = WIFSIGNALED(status) || WEXITSTATUS(status) == 128 + SIGKILL ||
+               WEXITSTATUS(status) == 128 + SIGTERM;
+    for (size_t i = 0;
+         messages->used > 0 && i < sizeof(words) / sizeof(words[0]); i++) {
+        was |= memmem(messages->bytes, messages->used, words[i],
+                      strlen(words[i])) != NULL;
+    }
+    return was;
+}
+
 static enum compile_end run(const struct compile_job *job, const char *scratch,
                             struct stream *messages, struct stream *output)
 {
@@ -165,7 +185,10 @@ static enum compile_end run(const struct compile_job *job, const char *scratch,
     if (end == COMPILE_DONE && output->used == 0) {
         return COMPILE_NOT_STARTED;
     }
-    return end == COMPILE_DONE && status != 0 ? COMPILE_REFUSED : end;
+    if (end != COMPILE_DONE || status == 0) {
+        return end;
+    }
+    return was_killed(status, messages) ? COMPILE_KILLED : COMPILE_REFUSED;
 }
 
 /* With bubblewrap all that is written lies in memory; else in a folder. */

@@ -37,6 +37,7 @@ enum compile_end {
     COMPILE_DONE,
     COMPILE_REFUSED,     /* by the compiler: messages say why */
     COMPILE_TOO_LONG,    /* COMPILE_LIMIT_S */
+    COMPILE_KILLED,      /* from outside, as when memory runs out */
     COMPILE_STOPPED,     /* by the job's flag */
     COMPILE_NOT_STARTED, /* no cage or no working compiler: see messages */
 };

@@ -320,7 +320,9 @@ static void limit(int resource, rlim_t most)
     if (limits.rlim_max > most) {
         limits.rlim_max = most;
     }
-    limits.rlim_cur = limits.rlim_max;
+    /* At the hard limit on CPU time the signal is SIGKILL, which would look
+     * like a fault of the machine. */
+    limits.rlim_cur = limits.rlim_max - (resource == RLIMIT_CPU);
     must(setrlimit(resource, &limits) == 0, "setrlimit");
 }
 

@@ -40,6 +40,10 @@ char *account_text(const json_t *account)
         text_add(&text, "note: %s may be another version of the solution\n",
                  member_text(account, "alternative"));
     }
+    if (member_flag(account, "second_try")) {
+        text_add(&text, "note: the usual choice of files did not compile or "
+                        "load, so this is a second choice\n");
+    }
     if (more > 0) {
         text_add(&text, "left out: %.0f more files\n", more);
     }

@@ -236,6 +236,19 @@ static bool is_beside_main(const struct tree *tree, const struct source *source)
     return is;
 }
 
+/* With a folder for each part, the last part that is graded has the most code.
+ * The result is lowest for that part, and highest if the path names none. */
+static int parts_behind(const struct assignment *assignment, const char *name)
+{
+    int behind = ASSIGNMENT_PARTS_MAX;
+    for (int i = 0; assignment->parts[i]; i++) {
+        behind = name_has_part(name, assignment->parts[i])
+                     ? ASSIGNMENT_PARTS_MAX - 1 - i
+                     : behind;
+    }
+    return behind;
+}
+
 /* Lower is better, and each criterion outweighs all that follow it. */
 static int64_t rank(const struct chooser *chooser, const struct source *source,
                     const struct lab *lab)
@@ -252,6 +265,7 @@ static int64_t rank(const struct chooser *chooser, const struct source *source,
         strcmp(source->canonical, lab->file) != 0,
         strcmp(text_base_name(source->name), lab->file) != 0,
         is_program(source),
+        parts_behind(chooser->assignment, source->name),
     };
     int64_t value = 0;
     for (size_t i = 0; i < sizeof(criteria) / sizeof(criteria[0]); i++) {
@@ -523,7 +537,7 @@ struct choice choose_sources(struct tree *tree,
     chooser.choice.is_complete &= chooser.choice.has_work;
     take_topmost(&chooser);
     for (size_t i = 0; i < tree->count; i++) {
-        if (tree->at[i].is_main) {
+        if (tree->at[i].is_main && !assignment->is_second_try) {
             take_neighbours(&chooser, &tree->at[i], false);
             take_neighbours(&chooser, &tree->at[i], true);
         }

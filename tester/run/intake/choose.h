@@ -6,11 +6,18 @@
 
 #include "tester/run/intake/tree.h"
 
+enum { ASSIGNMENT_PARTS_MAX = 16 };
+
 /* What is to be graded. A zeroed one accepts a solution of any lab. */
 struct assignment {
     unsigned roles;          /* harness/roles.h */
     bool is_warmup, is_full; /* which Raft, if not that of the Raft lab */
     const json_t *files;     /* the patterns of the rubric; may be NULL */
+    /* The parts of the labs, such as "2A", in order; NULL ends the list. */
+    const char *parts[ASSIGNMENT_PARTS_MAX + 1];
+    /* The first choice did not compile or load. Now only files that the
+     * solution needs join it, and <NAME> may include one of its own headers. */
+    bool is_second_try;
 };
 
 struct choice {

@@ -6,14 +6,42 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/text.h"
 #include "tester/run/cage/sources.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
+/* A zip file's names are in code page 437 unless they are marked as UTF-8
+ * (PKWARE's APPNOTE, appendix D). Names in any other code page at least stay
+ * distinct. */
+static char *as_utf8(const char *name)
+{
+    static const char upper_half[] = "ÇüéâäàåçêëèïîìÄÅ"
+                                     "ÉæÆôöòûùÿÖÜ¢£¥₧ƒ"
+                                     "áíóúñÑªº¿⌐¬½¼¡«»"
+                                     "░▒▓│┤╡╢╖╕╣║╗╝╜╛┐"
+                                     "└┴┬├─┼╞╟╚╔╩╦╠═╬╧"
+                                     "╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀"
+                                     "αßΓπΣσµτΦΘΩδ∞φε∩"
+                                     "≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0";
+    if (is_utf8(bytes_of_text(name))) {
+        return lab_xstrdup(name);
+    }
+    char *text = lab_xcalloc(3 * strlen(name) + 1, 1), *to = text;
+    for (; *name != '\0'; name++) {
+        const char *from = (unsigned char)*name < 0x80 ? name : upper_half;
+        for (int byte = 0x80; byte < (unsigned char)*name; byte++) {
+            from += utf8_size((unsigned char)*from);
+        }
+        to = mempcpy(to, from, utf8_size((unsigned char)*from));
+    }
+    return text;
+}
+
 char *name_tidy(const char *name)
 {
-    char *copy = lab_xstrdup(name), *rest = copy;
-    char *tidy = lab_xcalloc(strlen(name) + 2, 1);
+    char *copy = as_utf8(name), *rest = copy;
+    char *tidy = lab_xcalloc(strlen(copy) + 2, 1);
     size_t used = 0;
     for (char *at = copy; *at != '\0'; at++) {
         *at = iscntrl((unsigned char)*at) || *at == '"' ? '?' : *at;
@@ -53,12 +81,31 @@ static size_t without_copy_mark(const char *stem, size_t length)
     return at;
 }
 
+/* After the seventh upload of a name, Canvas appends "-" and a random UUID
+ * (Attachment.make_unique_filename). */
+static void remove_uuids(char *name)
+{
+    static const char form[] = "-xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+    for (char *at = name; *at != '\0' && (at = strchr(at + 1, '-')) != NULL;) {
+        size_t i = 0;
+        while (form[i] == 'x' ? isxdigit((unsigned char)at[i])
+                              : form[i] == '-' && at[i] == '-') {
+            i++;
+        }
+        if (form[i] == '\0') {
+            memmove(at, at + i, strlen(at + i) + 1);
+            at--;
+        }
+    }
+}
+
 char *name_canonical(const char *name)
 {
     char *base = lab_xstrdup(text_base_name(name));
     for (char *at = base; *at != '\0'; at++) {
         *at = (char)tolower((unsigned char)*at);
     }
+    remove_uuids(base);
     if (text_ends_with(base, ".txt")) {
         *strrchr(base, '.') = '\0';
     }
@@ -101,6 +148,21 @@ bool name_is_archive(const char *name)
     return ends_with_one_of(name, (const char *const[]){".zip", ".tar", ".tgz",
                                                         ".gz", ".bz2", ".xz",
                                                         ".7z", ".rar", NULL});
+}
+
+char *name_uncompressed(const char *name)
+{
+    char *inner = lab_xstrdup(text_base_name(name));
+    bool is_single = ends_with_one_of(
+        name, (const char *const[]){".gz", ".bz2", ".xz", NULL});
+    if (is_single) {
+        *strrchr(inner, '.') = '\0';
+    }
+    if (!is_single || !name_is_source(inner)) {
+        free(inner);
+        return NULL;
+    }
+    return inner;
 }
 
 /* A student's own folder may be called raftlab, so look one level deeper. */
@@ -151,6 +213,17 @@ bool name_is_spare(const char *name)
         name += length > 0 ? length : 1;
     }
     return is;
+}
+
+bool name_has_part(const char *name, const char *part)
+{
+    for (const char *at = name; (at = strcasestr(at, part)) != NULL; at++) {
+        if ((at == name || !isdigit((unsigned char)at[-1])) &&
+            !isalnum((unsigned char)at[strlen(part)])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 size_t name_folder_length(const char *name)

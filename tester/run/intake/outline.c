@@ -129,20 +129,22 @@ static void read_include(struct scan *scan)
     struct outline *outline = &scan->outline;
     skip_blanks(scan);
     outline->computes_include |= is_letter(peek(scan, 0));
-    if (peek(scan, 0) != '"' ||
+    bool is_angled = peek(scan, 0) == '<';
+    const char *ends = is_angled ? ">\n" : "\"\n";
+    if ((peek(scan, 0) != '"' && !is_angled) ||
         outline->include_count == OUTLINE_INCLUDES_MAX) {
         return;
     }
     size_t end = 1;
-    while (!strchr("\"\n", peek(scan, end))) {
+    while (!strchr(ends, peek(scan, end))) {
         end++;
     }
-    if (peek(scan, end) == '"') {
+    if (peek(scan, end) == ends[0]) {
         outline->includes =
             lab_xrealloc(outline->includes,
                          (outline->include_count + 1) * sizeof(struct include));
         outline->includes[outline->include_count++] =
-            (struct include){scan->at + 1, end - 1};
+            (struct include){scan->at + 1, end - 1, is_angled};
     }
 }
 

@@ -12,9 +12,10 @@
 
 enum { OUTLINE_INCLUDES_MAX = 256, OUTLINE_NAMES_MAX = 20000 };
 
-/* The name between the quotes of an #include. */
+/* The name between the quotes or angle brackets of an #include. */
 struct include {
     size_t at, length;
+    bool is_angled;
 };
 
 struct outline {

@@ -34,7 +34,7 @@
     X(write_open_FILE) X(write_header) X(write_data) X(write_free)             \
     X(read_support_format_7zip) X(read_support_format_rar)                     \
     X(read_support_format_rar5) X(write_set_format_zip)                        \
-    X(write_set_bytes_in_last_block)
+    X(write_set_bytes_in_last_block) X(read_support_format_raw)
 /* clang-format on */
 
 static struct {
@@ -151,11 +151,15 @@ static _Noreturn void unpack(struct bytes packed,
     lib.read_support_format_7zip(archive);
     lib.read_support_format_rar(archive);
     lib.read_support_format_rar5(archive);
+    if (unpacking->single) {
+        lib.read_support_format_raw(archive);
+    }
     int status = lib.read_open_memory(archive, packed.data, packed.size);
     check(status == ARCHIVE_OK, archive, to);
     while ((status = lib.read_next_header(archive, &header)) != ARCHIVE_EOF) {
         check(status == ARCHIVE_OK || status == ARCHIVE_WARN, archive, to);
-        const char *given = lib.entry_pathname(header);
+        const char *given =
+            unpacking->single ? unpacking->single : lib.entry_pathname(header);
         char *name = name_tidy(given ? given : "(an unreadable name)");
         if (lib.entry_filetype(header) != AE_IFDIR && !name_is_ignored(name) &&
             !text_ends_with(given ? given : "", "\\")) {

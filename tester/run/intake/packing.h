@@ -33,6 +33,8 @@ struct unpacking {
     bool (*take)(void *context, const char *name, enum packed kind,
                  struct bytes content);
     void *context;
+    /* If it is not NULL, the archive is one compressed file of this name. */
+    const char *single;
     /* The limits, and how much of them all archives so far have used. */
     size_t mib_max, entries_max, bytes, entries;
     int cpu_s; /* for one archive */

@@ -2,6 +2,7 @@
  * Layer: tester/run/intake. See submission.h. */
 #include "tester/run/intake/submission.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <string.h>
@@ -29,6 +30,19 @@ refuse(struct submission *submission, const char *format, ...)
     va_end(arguments);
 }
 
+/* Parts such as "strict" are no stage of the work. */
+static void add_part(struct assignment *assignment, const char *part)
+{
+    const char **at = assignment->parts;
+    while (*at && strcmp(*at, part) != 0) {
+        at++;
+    }
+    if (isdigit((unsigned char)part[0]) &&
+        at < assignment->parts + ASSIGNMENT_PARTS_MAX) {
+        *at = part;
+    }
+}
+
 struct assignment assignment_of(const struct rubric *rubric)
 {
     struct assignment assignment = {.files = rubric->files};
@@ -38,6 +52,9 @@ struct assignment assignment_of(const struct rubric *rubric)
         assignment.is_warmup |=
             item->kind == ITEM_TEST && item->tests[0]->part[0] == '0';
         assignment.is_full |= item->kind == ITEM_TEST && item->tests[0]->voters;
+        if (item->kind == ITEM_TEST) {
+            add_part(&assignment, item->tests[0]->part);
+        }
     }
     assignment.is_full &= !assignment.is_warmup;
     return assignment;
@@ -255,14 +272,14 @@ static void check_unread(struct submission *submission,
 static bool read_upload(struct submission *submission, struct upload *upload,
                         const struct assignment *assignment)
 {
-    struct tree tree = tree_of(&upload->sources);
+    struct tree tree = tree_of(&upload->sources, assignment->is_second_try);
     struct choice choice = choose_sources(&tree, assignment);
     bool read = true;
     while (read && !choice.is_complete && upload_has_archives(upload)) {
         free(choice.doubt);
         tree_free(&tree);
         read = upload_open_archives(upload);
-        tree = tree_of(&upload->sources);
+        tree = tree_of(&upload->sources, assignment->is_second_try);
         choice = choose_sources(&tree, assignment);
     }
     int error = errno;
@@ -280,6 +297,9 @@ static bool read_upload(struct submission *submission, struct upload *upload,
         choice.alternative = upload->archives.at[0].name;
     }
     member_set_text(submission->account, "alternative", choice.alternative);
+    if (assignment->is_second_try) {
+        json_object_set_new(submission->account, "second_try", json_true());
+    }
     free(choice.doubt);
     tree_free(&tree);
     errno = error;

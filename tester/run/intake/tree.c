@@ -79,7 +79,8 @@ static struct target resolve(const struct tree *tree, const json_t *namesakes,
     target.source =
         bsearch(beside, tree->at, tree->count, sizeof(*tree->at), by_name);
     /* A path with ".." may pass through a folder that was not handed in. */
-    target.as_written = target.source && strcmp(given, target.written) == 0;
+    target.as_written = target.source && !include.is_angled &&
+                        strcmp(given, target.written) == 0;
     for (const char *const *header = lab_headers; !target.source && *header;
          header++) {
         if (ends_with_path(target.written, *header)) {
@@ -112,7 +113,7 @@ static struct source source_of(const struct file *file)
     return source;
 }
 
-struct tree tree_of(const struct files *files)
+struct tree tree_of(const struct files *files, bool with_angled)
 {
     struct tree tree = {lab_xcalloc(files->count + 1, sizeof(struct source)),
                         files->count};
@@ -130,8 +131,10 @@ struct tree tree_of(const struct files *files)
         size_t count = at->outline.include_count;
         at->targets = lab_xcalloc(count + 1, sizeof(struct target));
         for (size_t k = 0; k < count; k++) {
-            at->targets[k] =
-                resolve(&tree, namesakes, at, at->outline.includes[k]);
+            struct include include = at->outline.includes[k];
+            at->targets[k] = with_angled || !include.is_angled
+                                 ? resolve(&tree, namesakes, at, include)
+                                 : (struct target){.written = lab_xstrdup("")};
         }
     }
     json_decref(namesakes);
@@ -178,9 +181,11 @@ struct bytes tree_text_to_compile(const struct source *source)
         const struct target *target = &source->targets[k];
         struct include include = source->outline.includes[k];
         if (!target->as_written && (target->source || target->lab_header)) {
-            fwrite(source->text.data + copied, 1, include.at - copied, to);
+            fwrite(source->text.data + copied, 1, include.at - 1 - copied, to);
+            fputc('"', to);
             write_path(source, target, to);
-            copied = include.at + include.length;
+            fputc('"', to);
+            copied = include.at + include.length + 1;
         }
     }
     fwrite(source->text.data + copied, 1, source->text.size - copied, to);

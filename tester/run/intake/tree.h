@@ -34,8 +34,9 @@ struct tree {
     size_t count;
 };
 
-/* The files must be sorted by name, and outlive the tree. */
-struct tree tree_of(const struct files *files);
+/* The files must be sorted by name, and outlive the tree. with_angled: an
+ * #include <NAME> may mean one of them, too. */
+struct tree tree_of(const struct files *files, bool with_angled);
 void tree_free(struct tree *tree);
 
 /* The text with each #include spelled so that the compiler finds its target.

@@ -37,7 +37,6 @@ bool upload_name_is_too_long(const char *name)
     return is;
 }
 
-/* As when an archive is unpacked, a later entry replaces an earlier one. */
 static void add_source(struct upload *upload, const char *name,
                        struct bytes content)
 {
@@ -47,7 +46,13 @@ static void add_source(struct upload *upload, const char *name,
         at++;
     }
     if (at < sources->count && strcmp(sources->at[at].name, name) == 0) {
-        files_remove(sources, at);
+        if (!bytes_equal(sources->at[at].content, content)) {
+            snprintf(upload->problem, sizeof(upload->problem),
+                     "it has two different files named '%.200s'; hand in only "
+                     "one of them",
+                     name);
+        }
+        return;
     }
     if (sources->count == UPLOAD_SOURCES_MAX ||
         sources->bytes + content.size > (size_t)PACKING_MIB_MAX << 20) {
@@ -177,7 +182,9 @@ bool upload_read(struct upload *upload, const char *path)
         return read_folder(upload, path);
     }
     char *name = name_tidy(text_base_name(path));
+    char *single = name_uncompressed(name);
     bool read = true;
+    upload->unpacking.single = single;
     if (!S_ISREG(about.st_mode)) {
         snprintf(upload->problem, sizeof(upload->problem),
                  "it is a link or a special file; name what it points to");
@@ -189,6 +196,8 @@ bool upload_read(struct upload *upload, const char *path)
         memcpy(upload->problem, upload->unpacking.error, PACKING_ERROR_BYTES);
         read = upload->problem[0] != '\0';
     }
+    upload->unpacking.single = NULL;
+    free(single);
     free(name);
     return read;
 }
@@ -218,7 +227,9 @@ static bool open_archive(struct upload *upload, const struct file *archive)
     struct unpacking *unpacking = &upload->unpacking;
     const char *path = member_text(upload->paths, archive->name);
     char *prefix = text_of("%s/", archive->name);
+    char *single = name_uncompressed(archive->name);
     upload->prefix = prefix;
+    unpacking->single = single;
     json_object_del(upload->left_out, archive->name);
     bool read = path[0] ? packing_walk_file(path, unpacking)
                         : packing_walk(archive->content, unpacking);
@@ -229,6 +240,8 @@ static bool open_archive(struct upload *upload, const struct file *archive)
         read = true;
     }
     upload->prefix = "";
+    unpacking->single = NULL;
+    free(single);
     free(prefix);
     return read;
 }

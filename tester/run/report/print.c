@@ -69,6 +69,9 @@ void print_summary(const struct results *results)
     if (results->not_run > 0) {
         printf(", %" PRIu64 " not run", results->not_run);
     }
+    if (results->passed + results->failed == 0 && results->not_applicable > 0) {
+        printf(", so nothing was tested");
+    }
     if (results->unsafe > 0) {
         printf(", but a safety rule was broken in %" PRIu64
                " run%s that did not fail",

@@ -22,7 +22,10 @@ static const char *const names[][3] = {
     {"raft.c-1.txt", "raft.c-1.txt", "raft.c"},
     {"kvsrv1.c", "kvsrv1.c", "kvsrv1.c"},
     {"\033[m..", "?[m..", "?[m.."},
-    {"a\"\n\xff.c", "a???.c", "a???.c"},
+    {"a\"\n.c", "a??.c", "a??.c"},
+    {"M\x81ller/\x80\xfe.c", "Müller/Ç■.c", "Ç■.c"},
+    {"log (1)-0a1b2c3d-1111-4222-8333-444455556666.h",
+     "log (1)-0a1b2c3d-1111-4222-8333-444455556666.h", "log.h"},
 };
 
 START_TEST(a_name_stays_inside_and_loses_what_browsers_add)

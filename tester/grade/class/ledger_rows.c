@@ -1,0 +1,255 @@
+/* ledger_rows.c - goes through the rows of one of the staff's tables.
+ * Layer: tester/grade/class. See ledger_rows.h. */
+#include "tester/grade/class/ledger_rows.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "tester/grade/class/matching.h"
+#include "tester/grade/class/summary.h"
+#include "tester/grade/standing.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+char *reading_cell(const struct reading *r, int column)
+{
+    return table_cell(&r->table, r->row, (size_t)column);
+}
+
+json_t *reading_list(const struct reading *r, int column)
+{
+    json_t *list = json_array();
+    char *cell = reading_cell(r, column);
+    /* Our own CSV puts an apostrophe before what looks like a formula. */
+    const char *at = cell + (cell[0] == '\'' && strspn(cell + 1, "=+-@") > 0);
+    while (*at != '\0') {
+        const char *end = strstr(at, SUMMARY_SEPARATOR);
+        size_t length = end ? (size_t)(end - at) : strlen(at);
+        json_array_append_new(list, json_stringn(at, length));
+        at += length + (end ? strlen(SUMMARY_SEPARATOR) : 0);
+    }
+    free(cell);
+    return list;
+}
+
+bool cell_is_blank(const char *cell)
+{
+    return cell[0] == '\0' || strcmp(cell, "-") == 0;
+}
+
+json_t *reading_standing(const struct reading *r)
+{
+    const struct person *person = r->ledger->roster->people[r->person];
+    return person->student ? person->student->standing : person->standing;
+}
+
+bool reading_give(struct reading *r, const char *member, const char *part,
+                  time_t value)
+{
+    const struct student *student =
+        r->ledger->roster->people[r->person]->student;
+    char *own = text_of("%d %s %s", r->person, member, part);
+    char *shared =
+        text_of("/%s/%s %s", student ? student->name : own, member, part);
+    bool ok = !json_object_get(r->given, own) ||
+              member_number(r->given, own) == (double)value ||
+              /* Classroom 50 has a row for each upload. */
+              table_column(&r->table, "submissiontag") >= 0 ||
+              table_complain(&r->table, r->row,
+                             "an earlier line says something else about '%s'",
+                             r->label);
+    member_set_number(r->given, own, (double)value);
+    if (!json_object_get(r->given, shared) ||
+        member_number(r->given, shared) < (double)value) {
+        member_set_number(r->given, shared, (double)value);
+        if (strcmp(member, "late_days") == 0) {
+            member_set_number(reading_standing(r), member, (double)value);
+        } else {
+            standing_set(reading_standing(r), member, part, value);
+        }
+    }
+    free(shared);
+    free(own);
+    return ok;
+}
+
+bool reading_give_time(struct reading *r, const char *member, const char *part,
+                       const char *text)
+{
+    time_t when = STANDING_ON_TIME;
+    const char *flaw = strcasecmp(text, "on time") == 0
+                           ? NULL
+                           : timestamp_parse(text, r->ledger->hints, &when);
+    return flaw ? table_complain(&r->table, r->row, "'%s' %s", text, flaw)
+                : reading_give(r, member, part, when);
+}
+
+static bool read_part(struct reading *r)
+{
+    char *cell = reading_cell(r, r->part_column);
+    r->part = cell_is_blank(cell) || strcasecmp(cell, "all") == 0
+                  ? r->file_part
+                  : ledger_part(r->ledger->rubric, cell);
+    bool ok =
+        r->part ||
+        table_complain(&r->table, r->row,
+                       "the rubric has no part '%s'; leave the cell empty "
+                       "for all parts",
+                       cell);
+    free(cell);
+    return ok;
+}
+
+/* Rows that say nothing, such as Moodle's for those who handed in nothing, need
+ * not fit anybody. */
+static bool says_something(const struct reading *r)
+{
+    bool does = false;
+    for (size_t k = 0; !does && k < r->table.columns; k++) {
+        char *cell = r->other[k] ? reading_cell(r, (int)k) : NULL;
+        does = cell && (int)k != r->part_column && !cell_is_blank(cell);
+        free(cell);
+    }
+    return does;
+}
+
+struct mentions {
+    struct mention *at;
+    size_t count;
+};
+
+static void add_mention(struct mentions *all, size_t row, json_t *identity)
+{
+    all->at = lab_xrealloc(all->at, (all->count + 1) * sizeof(*all->at));
+    all->at[all->count++] = (struct mention){.row = row, .identity = identity};
+}
+
+/* A team's row in grades.csv lists its members, who may have other partners and
+ * another submission by now. It lists only the ids that exist. */
+static bool add_members(const struct reading *r, struct mentions *all)
+{
+    json_t *names = reading_list(r, table_column(&r->table, "name"));
+    json_t *ids = reading_list(r, table_column(&r->table, "id"));
+    size_t count = json_array_size(names);
+    for (size_t i = 0; count > 1 && i < count; i++) {
+        json_t *name = json_array_get(names, i);
+        json_t *id =
+            json_array_get(ids, json_array_size(ids) == count ? i : count);
+        add_mention(all, r->row,
+                    json_pack("{s:[O], s:O, s:[O*], s:[s]}", "names", name,
+                              "label", name, "ids", id, "kinds", "id"));
+    }
+    json_decref(names);
+    json_decref(ids);
+    return count > 1;
+}
+
+static struct mentions mentions_of(struct reading *r)
+{
+    struct mentions all = {NULL, 0};
+    bool is_grades = matching_is_grades(&r->table);
+    for (r->row = r->table.first; r->row < r->table.count; r->row++) {
+        json_t *identity = matching_identity(&r->table, r->row, r->other);
+        if (!says_something(r)) {
+            if (identity && r->is_grant && !is_grades) {
+                complain("warning: %s:%d: the row for '%s' is empty, so it "
+                         "changes nothing",
+                         r->table.path,
+                         (int)json_integer_value(
+                             json_array_get(r->table.lines, r->row)),
+                         member_text(identity, "label"));
+            }
+        } else if (!is_grades || !add_members(r, &all)) {
+            add_mention(&all, r->row, json_incref(identity));
+        }
+        json_decref(identity);
+    }
+    return all;
+}
+
+static bool read_mention(struct reading *r, const struct mention *mention,
+                         bool (*read_row)(struct reading *))
+{
+    r->row = mention->row;
+    r->label = member_text(mention->identity, "label");
+    r->person = mention->match.person;
+    r->names_submission = roster_find(r->ledger->roster, r->label) != NULL;
+    if (r->person == MATCH_NOBODY && matching_is_grades(&r->table)) {
+        /* Without the class list, a team is known only by its submission. */
+        char *submission =
+            reading_cell(r, table_column(&r->table, "submission"));
+        if (roster_find(r->ledger->roster, submission)) {
+            r->person =
+                matching_find_name(r->ledger->roster, submission).person;
+        }
+        free(submission);
+    }
+    if (r->person >= 0) {
+        return read_part(r) && read_row(r);
+    }
+    if (r->person == MATCH_SEVERAL) {
+        return table_complain(&r->table, r->row,
+                              "'%s' fits several people; use the name of the "
+                              "submission in grades.csv, or an id",
+                              r->label);
+    }
+    if (!mention->identity) {
+        return table_complain(&r->table, r->row,
+                              "this row names nobody; give it a name or an id");
+    }
+    text_add(&r->strangers, "%s'%s'", r->strangers ? ", " : "", r->label);
+    return true;
+}
+
+bool reading_rows(struct reading *r, bool (*read_row)(struct reading *))
+{
+    struct mentions all = mentions_of(r);
+    bool ok =
+        matching_find_all(r->ledger->roster, &r->table, all.at, all.count);
+    for (size_t i = 0; i < all.count; i++) {
+        ok = ok && read_mention(r, &all.at[i], read_row);
+        json_decref(all.at[i].identity);
+    }
+    free(all.at);
+    return ok;
+}
+
+struct reading *reading_begin(const struct ledger *ledger, const char *path,
+                              const char *headings)
+{
+    struct reading *r = lab_xcalloc(1, sizeof(*r));
+    r->ledger = ledger;
+    r->file_part = "";
+    if (!table_read(&r->table, path, headings)) {
+        table_free(&r->table);
+        free(r);
+        return NULL;
+    }
+    r->given = json_object();
+    r->part_column = table_column(&r->table, "part");
+    if (r->part_column >= 0) {
+        r->other[r->part_column] = true;
+    }
+    return r;
+}
+
+bool reading_end(struct reading *r, bool ok)
+{
+    if (ok && r->strangers && r->ledger->is_whole_class) {
+        complain("warning: in %s, nobody is known as %s", r->table.path,
+                 r->strangers);
+    } else if (ok && r->strangers && r->is_grant) {
+        complain("warning: in %s, the rows for %s do not apply, because no "
+                 "submission here has such a name%s%s",
+                 r->table.path, r->strangers,
+                 r->ledger->roster->student_count == 1 ? "; this one is " : "",
+                 r->ledger->roster->student_count == 1
+                     ? r->ledger->roster->students[0]->name
+                     : "");
+    }
+    table_free(&r->table);
+    json_decref(r->given);
+    free(r->strangers);
+    free(r);
+    return ok;
+}

@@ -1,0 +1,56 @@
+/* ledger_rows.h - goes through the rows of one of the staff's tables, and finds
+ * the people that they mean. Only ledger.c uses it.
+ * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
+ * that return false have printed why. */
+#ifndef TESTER_GRADE_CLASS_LEDGER_ROWS_H
+#define TESTER_GRADE_CLASS_LEDGER_ROWS_H
+
+#include "tester/grade/class/ledger.h"
+#include "tester/grade/class/table.h"
+
+/* One table, and the row that is being read. */
+struct reading {
+    const struct ledger *ledger;
+    struct table table;
+    const char *file_part;
+    int part_column, date_column;
+    bool other[TABLE_COLUMNS_MAX]; /* columns that cannot name a person */
+    const char
+        *time_parts[TABLE_COLUMNS_MAX]; /* NULL: the column has no time */
+    json_t *given;   /* values so far, by person and by submission */
+    char *strangers; /* rows that fit nobody */
+    bool is_grant;   /* each row should change something for somebody */
+    size_t row;
+    int person;
+    bool names_submission; /* rather than one of its people */
+    const char *label, *part;
+};
+
+/* NULL: the file cannot be read. */
+struct reading *reading_begin(const struct ledger *ledger, const char *path,
+                              const char *headings);
+
+/* Call read_row for each person of each row that says something. */
+bool reading_rows(struct reading *r, bool (*read_row)(struct reading *));
+
+/* Warn of rows that fit nobody, free the reading, and return ok. */
+bool reading_end(struct reading *r, bool ok);
+
+/* A cell of the current row, for the caller to free; "" for the column -1. */
+char *reading_cell(const struct reading *r, int column);
+bool cell_is_blank(const char *cell);
+
+/* The items of such a cell of grades.csv; the caller owns the list. */
+json_t *reading_list(const struct reading *r, int column);
+
+/* That of the current person's submission, if there is one. It is borrowed. */
+json_t *reading_standing(const struct reading *r);
+
+/* Set a member of that standing. One person must not get two values; of a
+ * team's, the largest counts. */
+bool reading_give(struct reading *r, const char *member, const char *part,
+                  time_t value);
+bool reading_give_time(struct reading *r, const char *member, const char *part,
+                       const char *text);
+
+#endif

@@ -1,0 +1,203 @@
+/* out_folder.c - keeps a batch from replacing files that it did not write.
+ * Layer: tester/grade/class. See out_folder.h. */
+#include "tester/grade/class/out_folder.h"
+
+#include <glob.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "tester/util/complain.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+
+/* A JSON object with a member for each name that a batch may replace. */
+#define CLAIM ".batch.json"
+
+#define BOOK        "gradebook.csv"
+#define CORRECTIONS "corrections.csv"
+
+static const struct output {
+    const char *name;
+    bool is_result;   /* it is stale as soon as another batch begins */
+    bool is_old_name; /* a release without CLAIM wrote it, too */
+} outputs[] = {
+    {"grades.csv", true, true},   {"index.html", true, true},
+    {"feedback.zip", true, true}, {"lecture.html", true, false},
+    {BOOK, true, true},           {CORRECTIONS, false, true},
+    {"reports", false, true},     {"earlier", false, true},
+    {"removed", false, true},     {"programs", false, true},
+    {"rubrics", false, true},     {NULL, false, false},
+};
+
+static json_t *load(const char *path)
+{
+    struct bytes text;
+    json_t *json = file_read(path, SIZE_MAX, &text)
+                       ? json_loadb((const char *)text.data, text.size, 0, NULL)
+                       : NULL;
+    bytes_free(&text);
+    return json;
+}
+
+/* With NULL for the path, does OUT/name exist? */
+static bool is_in_out(const char *out, const char *name, const char *path)
+{
+    struct stat own, other;
+    char *inside = text_of("%s/%s", out, name);
+    bool is =
+        stat(inside, &own) == 0 &&
+        (!path || (stat(path, &other) == 0 && own.st_dev == other.st_dev &&
+                   own.st_ino == other.st_ino));
+    free(inside);
+    return is;
+}
+
+/* Versions 0.1 and 0.2 show by a report, or by the copy of their program. */
+static bool is_of_old_release(const char *out)
+{
+    static const char *const traces[] = {"programs/*/raftlab",
+                                         "reports/*/student/feedback.txt",
+                                         "reports/*/student/report.json"};
+    char *escaped = lab_xstrdup("");
+    bool is = false;
+    for (const char *at = out; *at != '\0'; at++) {
+        text_add(&escaped, "%s%c", strchr("*?[\\", *at) ? "\\" : "", *at);
+    }
+    for (size_t i = 0; !is && i < sizeof(traces) / sizeof(traces[0]); i++) {
+        glob_t found;
+        char *pattern = text_of("%s/%s", escaped, traces[i]);
+        is = glob(pattern, GLOB_NOSORT, NULL, &found) == 0;
+        globfree(&found);
+        free(pattern);
+    }
+    free(escaped);
+    return is;
+}
+
+/* "raftlab grade --out reports/ada" leaves such traces, too. */
+static bool has_foreign_grades(const char *out)
+{
+    struct bytes text;
+    char *path = text_of("%s/grades.csv", out);
+    bool has = file_read(path, SIZE_MAX, &text) &&
+               !strstr((const char *)text.data, "not_judged");
+    bytes_free(&text);
+    free(path);
+    return has;
+}
+
+static json_t *claimed_names(const char *out)
+{
+    char *path = text_of("%s/" CLAIM, out);
+    json_t *names = load(path);
+    free(path);
+    if (json_is_object(names)) {
+        return names;
+    }
+    json_decref(names);
+    names = json_object();
+    bool is_old = is_of_old_release(out) && !has_foreign_grades(out);
+    for (const struct output *at = outputs; at->name; at++) {
+        json_object_set_new(names, at->name,
+                            json_boolean(is_old && at->is_old_name));
+    }
+    if (!is_in_out(out, "feedback.zip", NULL)) { /* 0.1 wrote neither */
+        json_object_del(names, BOOK);
+    }
+    return names;
+}
+
+/* These two files are written back with the content that was read. */
+static bool is_own_input(const struct options *options, const char *name)
+{
+    const char *path = strcmp(name, BOOK) == 0 ? options->grade.gradebook
+                       : strcmp(name, CORRECTIONS) == 0
+                           ? options->grade.corrections
+                           : NULL;
+    return path && is_in_out(options->grade.out, name, path);
+}
+
+static bool will_write(const struct options *options, const char *name)
+{
+    return strcmp(name, BOOK) != 0 || options->grade.gradebook;
+}
+
+/* Otherwise a second batch would read what the first one has written. */
+static bool survives(const char *out, const char *option, const char *path)
+{
+    for (const struct output *at = outputs; path && at->name; at++) {
+        if (at->is_result && is_in_out(out, at->name, path)) {
+            complain("%s %s: this batch would replace that file; name another "
+                     "folder with --out",
+                     option, path);
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool inputs_survive(const struct options *options)
+{
+    const char *out = options->grade.out;
+    bool ok = survives(out, "--extensions", options->grade.extensions) &&
+              survives(out, "--class", options->grade.class_list) &&
+              survives(out, "--corrections", options->grade.corrections) &&
+              (is_own_input(options, BOOK) ||
+               survives(out, "--gradebook", options->grade.gradebook));
+    for (int i = 0; ok && i < options->grade.submitted_count; i++) {
+        const char *given = options->grade.submitted[i];
+        const char *equals = strchr(given, '=');
+        /* Moodle's worksheet is also the list of times. */
+        const char *path = equals ? equals + 1 : given;
+        ok = (is_own_input(options, BOOK) && is_in_out(out, BOOK, path)) ||
+             survives(out, "--submitted", path);
+    }
+    return ok;
+}
+
+bool out_folder_is_usable(const struct options *options)
+{
+    const char *out = options->grade.out;
+    json_t *claimed = claimed_names(out);
+    /* In a folder that no batch has used, even the book's name is a sign. */
+    bool is_new = !member_flag(claimed, "reports");
+    char *foreign = NULL;
+    for (const struct output *at = outputs; at->name; at++) {
+        if ((is_new || will_write(options, at->name)) &&
+            !member_flag(claimed, at->name) && is_in_out(out, at->name, NULL) &&
+            !is_own_input(options, at->name)) {
+            text_add(&foreign, "%s%s", foreign ? ", " : "", at->name);
+        }
+    }
+    if (foreign) {
+        complain("--out %s holds %s, which no batch has written; name another "
+                 "folder",
+                 out, foreign);
+    }
+    bool usable = !foreign && inputs_survive(options);
+    free(foreign);
+    json_decref(claimed);
+    return usable;
+}
+
+bool out_folder_claim(const struct options *options)
+{
+    const char *out = options->grade.out;
+    json_t *before = claimed_names(out), *now = json_object();
+    for (const struct output *at = outputs; at->name; at++) {
+        bool is_input = is_own_input(options, at->name);
+        if (at->is_result && member_flag(before, at->name) && !is_input) {
+            folder_clear(out, at->name);
+        }
+        /* The user's own book must outlive a batch without --gradebook. */
+        bool is_users =
+            at->is_result && is_input && !member_flag(before, at->name);
+        json_object_set_new(
+            now, at->name,
+            json_boolean(will_write(options, at->name) && !is_users));
+    }
+    bool written = file_format(out, CLAIM, text_write_json, now);
+    json_decref(now);
+    json_decref(before);
+    return written;
+}

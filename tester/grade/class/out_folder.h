@@ -1,0 +1,16 @@
+/* out_folder.h - keeps a batch from replacing files that it did not write.
+ * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
+ * that return false have printed why. */
+#ifndef TESTER_GRADE_CLASS_OUT_FOLDER_H
+#define TESTER_GRADE_CLASS_OUT_FOLDER_H
+
+#include "tester/run/setup/options.h"
+
+/* May a batch with these options write into --out? It writes nothing. */
+bool out_folder_is_usable(const struct options *options);
+
+/* After that, and before anything else is written there, record which of its
+ * names are the batch's, and remove the results of the previous batch. */
+bool out_folder_claim(const struct options *options);
+
+#endif

@@ -83,7 +83,7 @@ class Course:
         self.random = random.Random(seed)
         self.top = {"seeds": 1, "budget_s": 2, "late_penalty": 0.1, "late_days": 1, "cap_unfinished": True,
                     "safety_cap": 0.9, "deadline": "2027-02-01T23:59:00Z"}
-        self.rows = {part: [{"test": test, "points": 2} for test in tests] for part, tests in TESTS.items()}
+        self.rows = {part: [{"test": test, "points": 2} for test in tests[:2]] for part, tests in TESTS.items()}
         self.times = dict.fromkeys(NAMES, 1)
         self.corrections = {}
         self.days = {}

@@ -66,6 +66,32 @@ START_TEST(a_slow_machine_gets_more)
 }
 END_TEST
 
+/* The first test ended too late, between two looks, and the second never ran.
+ */
+START_TEST(a_regrade_pays_again_and_ends_at_the_same_place)
+{
+    struct budget first = budget_begin(10);
+    first.record = json_object();
+    first.slowness = 1;
+    json_object_set_new(first.record, "slowness", json_integer(1));
+    first.asleep_s = 10.5;
+    budget_record(&first, "finished", 0);
+    ck_assert(budget_is_spent(&first));
+    budget_record_unpaid(&first, "unpaid");
+
+    for (int seconds = 9; seconds <= 11; seconds++) {
+        struct budget again = budget_begin(seconds);
+        again.earlier = first.record;
+        ck_assert(budget_suffices(&again, "finished") == (seconds >= 10));
+        budget_reuse(&again, "finished");
+        ck_assert(budget_suffices(&again, "unpaid") == (seconds == 11));
+        again.asleep_s = 1.5; /* more than the remainder */
+        ck_assert(budget_is_spent(&again));
+    }
+    json_decref(first.record);
+}
+END_TEST
+
 #define PARTS                                                                  \
     "\"points\": 1, \"parts\": [{\"name\": \"A\", \"tests\": [{\"test\": "     \
     "\"TestBackup2B\"}, "                                                      \
@@ -96,6 +122,7 @@ SUITE(tester_budget)
     tcase_add_test(tc, sleeping_spends_the_budget);
     tcase_add_test(tc, a_suspended_worker_spends_nothing);
     tcase_add_test(tc, a_slow_machine_gets_more);
+    tcase_add_test(tc, a_regrade_pays_again_and_ends_at_the_same_place);
     tcase_add_test(tc, the_budget_grows_with_the_work);
     suite_add_tcase(suite, tc);
     return suite;

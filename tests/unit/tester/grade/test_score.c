@@ -264,7 +264,7 @@ START_TEST(feedback_goes_as_far_as_its_level)
     member_set_text(sheet.marks[1].details, "runs", "OUTPUT");
     settle(1, 1, 19, 0);
     report = sheet_report(&sheet);
-    shown = feedback_of(report);
+    shown = feedback_of(report, true);
     char *text = json_dumps(shown, 0);
     ck_assert_int_eq(strstr(text, "share") != NULL, _i >= FEEDBACK_RULE);
     ck_assert_int_eq(strstr(text, "RULE") != NULL, _i >= FEEDBACK_RULE);

@@ -34,6 +34,10 @@ enum {
 #define SHORTEST_SLEEP (50 * SIM_US)
 #define SHORT_SLEEP    SIM_MS
 
+/* From this length on, a sleep costs about as much as the merged sleeps of 100
+ * us that would fill it. Unmerged, those would more than double a grade. */
+#define AFFORDABLE_SLEEP (250 * SIM_US)
+
 /* The depth of the stack separates the callers of a helper such as unlock(). */
 struct loop {
     struct sim_place call, thread;
@@ -55,7 +59,7 @@ static struct loop loop_at(const void *caller, const void *frame)
     const struct thread *me = sched.current;
     return (struct loop){symbols_place((uintptr_t)caller),
                          symbols_place((uintptr_t)me->start),
-                         (uintptr_t)frame - (uintptr_t)me->stack};
+                         (uintptr_t)me->stack_top - (uintptr_t)frame};
 }
 
 static bool same_place(struct sim_place a, struct sim_place b)
@@ -156,7 +160,9 @@ void polling_examine(const void *caller)
 
 /* A server may measure time by counting its sleeps, so their sum must not
  * change. One longer sleep therefore pays for the next few in advance.
- * Returns how long to sleep. `mutexes` is how many the sleep would release. */
+ * POSIX lets no sleep end early, so a thread that could tell gets each one in
+ * full, if that is affordable. Returns how long to sleep. `mutexes` is how many
+ * the sleep would release. */
 static sim_ns stretch(sim_ns duration, uint32_t mutexes, const void *caller,
                       const char *what)
 {
@@ -168,12 +174,14 @@ static sim_ns stretch(sim_ns duration, uint32_t mutexes, const void *caller,
         return duration;
     }
     sim_ns cost = duration > SHORTEST_SLEEP ? duration : SHORTEST_SLEEP;
-    if (polling.prepaid >= cost) {
+    bool exact = polling.sees_time && duration >= AFFORDABLE_SLEEP;
+    if (!exact && polling.prepaid >= cost) {
         me->polling.prepaid -= cost;
         me->polling.skips = BURST_STEPS;
         return 0;
     }
-    me->polling = (struct polling){.sleeps = polling.sleeps + 1};
+    me->polling = (struct polling){.sleeps = polling.sleeps + 1,
+                                   .sees_time = polling.sees_time};
     if (polling.sleeps < POLLING_ROUNDS) {
         return duration;
     }
@@ -183,10 +191,12 @@ static sim_ns stretch(sim_ns duration, uint32_t mutexes, const void *caller,
         }
         remember(caller, frame, what);
     }
-    sim_ns pause = next_pause(polling.pause > cost ? polling.pause : cost);
+    sim_ns pause =
+        exact ? cost : next_pause(polling.pause > cost ? polling.pause : cost);
     me->polling = (struct polling){.sleeps = POLLING_ROUNDS,
                                    .skips = BURST_STEPS,
                                    .pause = pause,
+                                   .sees_time = polling.sees_time,
                                    .prepaid = polling.prepaid + pause - cost};
     return pause;
 }
@@ -205,6 +215,7 @@ bool polling_sleep(sim_ns duration, const void *caller)
 bool polling_timed_wait(struct deadline *deadline, const void *caller)
 {
     sim_ns duration = clock_local(*deadline) - clock_now();
+    polling_sees_time();
     sim_ns length = stretch(duration, 1, caller,
                             "polled in a loop with very short timeouts");
     if (length > duration) {

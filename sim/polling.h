@@ -33,6 +33,14 @@ static inline void polling_round(const void *caller)
     }
 }
 
+/* The current thread has read a clock, or is about to wait for a time of one.
+ */
+static inline void polling_sees_time(void)
+{
+    struct polling *polling = &sched.current->polling;
+    polling->sees_time |= polling->sleeps > 0;
+}
+
 /* The current thread wants to sleep for this long. Returns true if the sleep
  * belongs to a polling loop and has been dealt with. May block. */
 bool polling_sleep(sim_ns duration, const void *caller);

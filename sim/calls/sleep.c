@@ -66,11 +66,12 @@ int clock_nanosleep(clockid_t clock, int flags, const struct timespec *wanted,
         return REAL(clock_nanosleep)(clock, flags, wanted, left);
     }
     struct deadline deadline;
-    int error = clock_deadline(clock, wanted, &deadline);
+    int error = clock_sleep_deadline(clock, wanted, &deadline);
     if (error) {
         return error;
     }
     if (flags & TIMER_ABSTIME) {
+        polling_sees_time();
         sleep_until(deadline, CALLER);
     } else if (wanted->tv_sec < 0) {
         return EINVAL;

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "sim/advice.h"
+#include "sim/polling.h"
 #include "sim/real/libc.h"
 
 /* Clocks other than the wall clock count from a start of the machine one hour
@@ -66,17 +67,26 @@ sim_ns timespec_ns(const struct timespec *ts)
     return (uint64_t)ts->tv_sec * SIM_SECOND + (uint64_t)ts->tv_nsec;
 }
 
-int clock_deadline(clockid_t clock, const struct timespec *until,
-                   struct deadline *deadline)
+int clock_sleep_deadline(clockid_t clock, const struct timespec *until,
+                         struct deadline *deadline)
 {
     sim_ns start;
-    if (clock_start(clock, &start) != 0 || !timespec_valid(until)) {
+    if (clock == CLOCK_THREAD_CPUTIME_ID || clock_start(clock, &start) != 0 ||
+        !timespec_valid(until)) {
         return EINVAL;
     }
     sim_ns at = timespec_ns(until);
     bool wall = is_wall(clock);
     *deadline = (struct deadline){wall ? at : clock_since(at, start), wall};
     return 0;
+}
+
+int clock_deadline(clockid_t clock, const struct timespec *until,
+                   struct deadline *deadline)
+{
+    return clock == CLOCK_PROCESS_CPUTIME_ID
+               ? EINVAL
+               : clock_sleep_deadline(clock, until, deadline);
 }
 
 /* ---- Reading -------------------------------------------------------------*/
@@ -91,6 +101,7 @@ int clock_gettime(clockid_t clock, struct timespec *ts)
         errno = EINVAL;
         return -1;
     }
+    polling_sees_time();
     sim_ns now = start + clock_now();
     LAB_ASSERT(now >= start); /* no overflow in 584 years */
     ts->tv_sec = (time_t)(now / SIM_SECOND);
@@ -144,6 +155,7 @@ clock_t clock(void)
     if (!sched.active) {
         return REAL(clock)();
     }
+    polling_sees_time();
     return (clock_t)(clock_now() / SIM_US * (CLOCKS_PER_SEC / 1000000));
 }
 

@@ -15,8 +15,13 @@ bool timespec_valid(const struct timespec *ts);
 sim_ns timespec_ns(const struct timespec *ts);
 
 /* Find the deadline at which a POSIX clock shows `until`. Returns 0, or EINVAL
- * for an impossible timespec or a clock that does not exist. */
+ * for an impossible timespec or a clock that does not exist or counts CPU time.
+ */
 int clock_deadline(clockid_t clock, const struct timespec *until,
                    struct deadline *deadline);
+
+/* The same for clock_nanosleep(), which may use the CPU time of the process. */
+int clock_sleep_deadline(clockid_t clock, const struct timespec *until,
+                         struct deadline *deadline);
 
 #endif

@@ -1,6 +1,7 @@
 /* test_polling.c - loops that poll are cheap, and other loops are not slowed.
  * Layer: tests. */
 #include <check.h>
+#include <errno.h>
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
@@ -19,12 +20,14 @@ static sem_t empty;
 static struct job {
     void (*round)(void);
     int threads;
-    long rounds; /* 0: until the tester says so, after `idle` */
+    int latecomers; /* further threads, which begin after `idle` */
+    long rounds;    /* 0: until the tester says so, after `idle` */
     sim_ns idle;
     bool holds, clock_stopped, signals;
 } job;
 static bool told;
-static sim_ns ended;
+static sim_ns ended, beat;
+static int early, beats;
 
 static void relocks(void)
 {
@@ -100,6 +103,36 @@ static void times_out_after_100_us(void)
     }
 }
 
+static sim_ns clock_ns(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (sim_ns)now.tv_sec * SIM_SECOND + (sim_ns)now.tv_nsec;
+}
+
+static void checks_a_sleep(void)
+{
+    sim_ns end = clock_ns() + 250 * SIM_US;
+    usleep(250);
+    early += clock_ns() < end;
+}
+
+static void checks_a_timeout(void)
+{
+    sim_ns end = clock_ns() + 500 * SIM_US;
+    early += waits_for(500 * SIM_US) == ETIMEDOUT && clock_ns() < end;
+}
+
+/* It keeps a rhythm, and looks at the clock only now and then. */
+static void checks_a_rhythm(void)
+{
+    beat = (beats == 0 ? clock_ns() : beat) + 500 * SIM_US;
+    struct timespec until = {(time_t)(beat / SIM_SECOND),
+                             (long)(beat % SIM_SECOND)};
+    clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL);
+    early += ++beats > 1000 && clock_ns() < beat;
+}
+
 static void loop(void *unused)
 {
     (void)unused;
@@ -135,6 +168,9 @@ static void tester(void *unused)
         sim_node_spawn(node, "loop", loop, NULL);
     }
     sim_sleep(job.idle);
+    for (int i = 0; i < job.latecomers; i++) {
+        sim_node_spawn(node, "loop", loop, NULL);
+    }
     told = true;
     if (job.signals) {
         pthread_cond_broadcast(&cond);
@@ -148,6 +184,7 @@ static const struct sim_result *run(struct job wanted)
 {
     job = wanted;
     told = false;
+    early = beats = 0;
     ended = SIM_FOREVER;
     const struct sim_result *result = sim_of(1, SIM_RANDOM, tester, NULL);
     ck_assert_msg(result->end == SIM_DONE, "%s", result->what);
@@ -223,6 +260,35 @@ START_TEST(short_timeouts_keep_their_sum)
 }
 END_TEST
 
+static const struct {
+    void (*round)(void);
+    sim_ns length;
+} checking[] = {{checks_a_sleep, 250 * SIM_US},
+                {checks_a_timeout, 500 * SIM_US},
+                {checks_a_rhythm, 500 * SIM_US}};
+
+/* POSIX lets neither a sleep nor a timeout end before its time. */
+START_TEST(a_thread_that_reads_the_clock_is_never_woken_early)
+{
+    const struct sim_result *result =
+        run((struct job){checking[_i].round, 1, .rounds = 1500});
+    ck_assert_int_eq(early, 0);
+    ck_assert_uint_le(ended, 1500 * checking[_i].length + 7 * SIM_MS);
+    ck_assert_uint_eq(result->advice_count, 1);
+}
+END_TEST
+
+/* Stacks begin at offsets that depend on their addresses. If that decided which
+ * threads are in a known loop, one seed would give different runs. */
+START_TEST(a_known_loop_is_recognized_on_every_stack)
+{
+    struct job late = {sleeps_1_us, 1, .rounds = 300, .idle = SIM_SECOND};
+    uint64_t first = run(late)->steps;
+    late.latecomers = 16;
+    ck_assert_uint_lt(run(late)->steps - first, 16 * first / 4);
+}
+END_TEST
+
 START_TEST(a_signal_ends_a_merged_wait_at_once)
 {
     sim_ns idle = SIM_SECOND + (sim_ns)_i * SIM_MS;
@@ -242,6 +308,9 @@ SUITE(sim_polling)
     tcase_add_test(tc, a_thread_that_holds_another_mutex_is_not_paused);
     tcase_add_test(tc, short_sleeps_keep_their_sum);
     tcase_add_test(tc, short_timeouts_keep_their_sum);
+    tcase_add_loop_test(tc, a_thread_that_reads_the_clock_is_never_woken_early,
+                        0, sizeof(checking) / sizeof(checking[0]));
+    tcase_add_test(tc, a_known_loop_is_recognized_on_every_stack);
     tcase_add_loop_test(tc, a_signal_ends_a_merged_wait_at_once, 0, 5);
     suite_add_tcase(suite, tc);
     return suite;

@@ -2,6 +2,7 @@
  * Layer: tests. */
 #include <errno.h>
 #include <poll.h>
+#include <pthread.h>
 #include <sys/random.h>
 #include <sys/select.h>
 #include <sys/time.h>
@@ -38,6 +39,16 @@ static void sleeps(void *unused)
     ck_assert_uint_le(took, wanted + 20000);
     ck_assert_int_eq(nanosleep(&(struct timespec){0, -1}, NULL), -1);
     ck_assert_int_eq(errno, EINVAL);
+    /* POSIX forbids these two uses of a clock of CPU time. */
+    struct timespec soon = {0, 1};
+    pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+    ck_assert_int_eq(clock_nanosleep(CLOCK_THREAD_CPUTIME_ID, 0, &soon, NULL),
+                     EINVAL);
+    ck_assert_int_eq(
+        pthread_mutex_clocklock(&mutex, CLOCK_PROCESS_CPUTIME_ID, &soon),
+        EINVAL);
+    ck_assert_int_eq(clock_nanosleep(CLOCK_PROCESS_CPUTIME_ID, 0, &soon, NULL),
+                     0);
 }
 
 START_TEST(sleeps_take_virtual_time)

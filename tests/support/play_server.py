@@ -98,14 +98,21 @@ def guards(server):
         check(server.status(target) == server.status(target, body) == 403, target)
     for host in "example.test", "127.0.0.1.example.test", f"localhost:{port}.example.test", "":
         check(server.status(page, Host=host) == server.status(run, body, Host=host) == 403, host)
-    for origin in "http://example.test", "null", "http://127.0.0.1:1", f"https://127.0.0.1:{port}":
+    for origin in "http://example.test", "null", "http://127.0.0.1:1", "https://127.0.0.1:1", \
+            "https://example.test", f"ftp://127.0.0.1:{port}", f"https://127.0.0.1:{port}.example.test":
         check(server.status(run, body, Origin=origin) == 403, origin)
     check(server.status(run, body, Host="localhost:9", Origin="http://localhost:9") == 200)
+    # As the port forwarding of an editor sends them.
+    check(server.status(run, body, Host="localhost:9", Origin="https://localhost:9") == 200)
+    check(server.status(run, body, Host="example.test", Origin="https://example.test") == 403)
+    check(server.status(page + "?id=1&vscodeBrowserReqId=2") == 200)
+    check(server.status("/?" + page) == server.status("/?" + run, body) == 403)
+    check(server.status(run + "?impl=secret", body) == 200)
     with socket.create_connection(("127.0.0.1", port)) as raw:
         raw.sendall(f"GET {page} HTTP/1.0\r\n\r\n".encode())
         check(b" 403 " in raw.makefile("rb").readline(), "no Host")
     Path("secret").write_text("x")
-    for route in "secret", "../secret", "%2e%2e/secret", "run?impl=secret", "run/":
+    for route in "secret", "../secret", "%2e%2e/secret", "secret?run", "run/":
         check(server.status(page + route) == server.status(page + route, body) == 404, route)
     check(server.status(run) == 404 and server.status(run, body, "PUT") == 501)
     check(server.ask("run", body.ljust(1 << 18))["runs"][0]["verdict"] == "pass")

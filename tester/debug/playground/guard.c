@@ -32,11 +32,17 @@ static bool is_loopback(const char *host)
     return false;
 }
 
+/* The proxy of a codespace reports its own scheme, and our host and port. */
 static bool is_same_origin(const char *origin, const char *host)
 {
-    static const char scheme[] = "http://";
-    return strncmp(origin, scheme, strlen(scheme)) == 0 &&
-           strcmp(origin + strlen(scheme), host) == 0;
+    static const char *const schemes[] = {"http://", "https://"};
+    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
+        size_t length = strlen(schemes[i]);
+        if (strncmp(origin, schemes[i], length) == 0) {
+            return strcmp(origin + length, host) == 0;
+        }
+    }
+    return false;
 }
 
 const char *guard_route(const struct token *token, const char *target,

@@ -218,10 +218,12 @@ static void on_request(struct evhttp_request *request, void *context)
 {
     struct web *web = context;
     const struct evkeyvalq *headers = evhttp_request_get_input_headers(request);
-    const char *route =
-        guard_route(&web->token, evhttp_request_get_uri(request),
-                    evhttp_find_header(headers, "Host"),
-                    evhttp_find_header(headers, "Origin"));
+    /* Without the query, which editors add to the addresses that they open. */
+    const char *path =
+        evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));
+    const char *route = guard_route(&web->token, path ? path : "",
+                                    evhttp_find_header(headers, "Host"),
+                                    evhttp_find_header(headers, "Origin"));
     bool posts = evhttp_request_get_command(request) == EVHTTP_REQ_POST;
     if (!route) {
         refuse(request, REPLY_FORBIDDEN,

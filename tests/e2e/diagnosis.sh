@@ -181,6 +181,17 @@ report busy_loop timeout \
 report endless_loop livelock \
     'endless loop: 1 s of CPU time without a call' \
     "$make \(bad/endless_loop.c:[0-9]+\)"
+# large_frame <MiB of a local array> <MiB of stack>: with the flags that students use.
+large_frame() {
+    # shellcheck disable=SC2046 # a list of words
+    cc $("$lab" flags) -I. -DFRAME_MIB="$1" -DSTACK_MIB="$2" -o "$scratch/frame.so" \
+        tests/plugins/bad/large_frame.c &&
+        "$lab" test TestManyElections2A --impl "$scratch/frame.so"
+}
+expect 1 'stack overflow \(8 MiB\) at fill ' large_frame 12 8
+expect 1 'asks for a stack of 65536 KiB, but simulated threads have 8192 KiB' large_frame 1 64
+expect 1 '^fail +TestManyElections2A' large_frame 7 8
+
 report stack_overflow crash \
     'stack overflow \(8 MiB\) .* in thread server0/raft_make' \
     'in thread server0/raft_make, in descend \(bad/stack_overflow.c:[0-9]+\)'

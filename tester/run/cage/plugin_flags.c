@@ -18,10 +18,12 @@
 
 /* What would compile otherwise, and crash later. With -isystem, a mistake in
  * the use of a macro is reported at the line of the student, without the macro.
+ * The last flag keeps a large frame from jumping over the guard of its stack.
  */
 #define FLAGS_WARN                                                             \
     "-Wall -Wextra -Werror=incompatible-pointer-types "                        \
-    "-Werror=implicit-function-declaration -fstack-protector-strong"
+    "-Werror=implicit-function-declaration -fstack-protector-strong "          \
+    "-fstack-clash-protection"
 
 /* For the same run on every processor. On arm64 char is unsigned by default,
  * a * b + c may be fused, and a division by zero yields 0 and no signal. */

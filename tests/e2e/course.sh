@@ -39,6 +39,10 @@ json_has lock.json '[.parts[].name] | index("lock") and index("kvsrv1") == null'
 shows 0 '^==== lab lock' selftest --course stored --seeds 1
 holds 'selftest tries each lab' test "$(grep -c '^this machine can grade' "$out")" = 4
 
+# A later release may lack a member that a course removes.
+echo '{"format": "raftlab-course/1", "labs": {"raft": {"late_days": null}}}' >new/course.json
+holds 'null may remove what is not there' diff <("$lab" rubric --course new) <("$lab" rubric --course second)
+
 # ---- Mistakes ----
 
 # refused <message> <content of course.json>: one line, and status 2.

@@ -62,6 +62,12 @@ bool year_selects(const char *word, const struct lab_test *test)
     return false;
 }
 
+bool role_has_raft(enum role role)
+{
+    (void)role;
+    return true;
+}
+
 static void check_message(const char *error)
 {
     static const char file[] = "none/" COURSE_FILE ":";

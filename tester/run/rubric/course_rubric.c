@@ -32,13 +32,9 @@ wrong(const struct change *c, const char *part, const char *format, ...)
 
 /* ---- Changing the file ---------------------------------------------------*/
 
-/* null removes a member, as in a JSON merge patch (RFC 7386). If there is none,
- * it stays for the reader to refuse, because its name may be mistyped. */
 static void set_member(json_t *object, const char *key, const json_t *value)
 {
-    if (!json_is_null(value) || json_object_del(object, key) != 0) {
-        json_object_set_new(object, key, json_deep_copy(value));
-    }
+    json_object_set_new(object, key, json_deep_copy(value));
 }
 
 /* The innermost value wins, so a row's own value would defeat the change. */

@@ -56,12 +56,14 @@ static void enter(struct reader *r, json_t *object, const char *members)
     if (!json_is_object(object)) {
         wrong(r, "", "must be an object");
     }
-    for (void *at = json_object_iter(object); at;
-         at = json_object_iter_next(object, at)) {
+    for (void *at = json_object_iter(object), *next; at; at = next) {
         const char *key = json_object_iter_key(at);
+        next = json_object_iter_next(object, at);
         char *word = text_of(" %s ", key);
         if (!strstr(known, word) || strchr(key, ' ')) {
             wrong(r, key, "unknown member; allowed here: %s", members);
+        } else if (r->place && json_is_null(json_object_iter_value(at))) {
+            json_object_del(object, key); /* how a course removes a member */
         }
         free(word);
     }

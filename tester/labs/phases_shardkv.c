@@ -97,8 +97,9 @@ static void end_fault(struct cluster *c, struct trip *trip, enum fault fault)
         set_ctrler(c, group, FLOW_PASS);
         if (replaces_leaders(fault) &&
             !elect_again(c, group, trip->leaders[group])) {
-            note(c, "a former leader was not elected again, so the reply that "
-                    "it awaited met a follower");
+            note_untested(
+                c, "a former leader was not elected again, so the reply that "
+                   "it awaited met a follower");
         }
     }
 }
@@ -157,8 +158,9 @@ static bool round_trip(struct cluster *c, struct trip *trip, int phase,
         owner = go_on(c, trip, fault);
         end_fault(c, trip, fault);
     } else if (!is_served(trip)) {
-        note(c, "the leaders of the groups did not complete a move between "
-                "them, so no fault was aimed at its later phases");
+        note_untested(
+            c, "the leaders of the groups did not complete a move between "
+               "them, so no fault was aimed at its later phases");
     }
     boundary_release(c, &trip->between);
     check_shards_answer(c, &key, 1);

@@ -75,10 +75,9 @@ static bool stop_call(struct cluster *c, struct trip *trip, int phase,
         history_note_fault(c->lab, "%s is stopped in phase %d", call->what,
                            phase);
     } else if (!call->returned) {
-        note(c,
-             "%s neither returned nor called the leaders, so no fault was "
-             "aimed at its later phases",
-             call->what);
+        note_untested(c,
+                      "a controller neither returned nor called a leader, so "
+                      "no fault was aimed at its later phases");
     }
     return stopped;
 }

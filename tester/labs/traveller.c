@@ -170,10 +170,16 @@ void check_gone(struct cluster *c, struct traveller *t, int group,
         tries > 0 || snapshot_with(c, HOME + AWAY - group, mark) >= 0;
 }
 
+void note_untested(struct cluster *c, const char *what)
+{
+    lab_note(c->lab, "partly tested", what, what);
+}
+
 void note_unseen_mark(struct cluster *c, const struct traveller *t)
 {
     if (!t->mark_seen) {
-        note(c, "no snapshot showed a value as it was written, so this test "
-                "could not check that old copies are deleted");
+        note_untested(
+            c, "no snapshot showed a value as it was written, so this test "
+               "could not check that old copies are deleted");
     }
 }

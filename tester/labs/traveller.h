@@ -47,6 +47,9 @@ void recall_clerk(struct cluster *c, struct traveller *t);
 void check_gone(struct cluster *c, struct traveller *t, int group,
                 const char *rule);
 
+/* Warn that the test could not arrange or observe something. */
+void note_untested(struct cluster *c, const char *what);
+
 /* A value that is compressed or encoded cannot be found. Say so if check_gone()
  * has never found the mark, not even at the shard's owner. */
 void note_unseen_mark(struct cluster *c, const struct traveller *t);

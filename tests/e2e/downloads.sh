@@ -146,6 +146,11 @@ bo,Bo,Birch,2027-02-02T09:00:00Z,submit/2\nbo,Bo,Birch,2027-02-01T09:00:00Z,subm
 grades 0 '^ds-lab2-ada-a,graded,9,.*"Ada Ash; Bo Birch",[^|]*\|Cy Cedar,missing,[^|]*$' $download \
     --class scores.csv --submitted scores.csv
 
+# Canvas translates the label of the maximum, and a spreadsheet may format the ids.
+say book.csv 'Student,ID,Section,Lab 2 (8)\nMögliche Punkte,,,50\nAda,1.0,A,\n'
+grades 0 '^ada_1,graded,10,' second --gradebook book.csv
+expect 0 '^Ada,1.0,A,50' cat second.out/gradebook.csv
+
 # Names in code page 437, and two entries of one name.
 put 'dos/M#ller/raft.c' && say 'dos/M+ller/raft.c' 'no C' && say 'dos/M+ller/raft.C' 'nor this'
 (cd dos && zip -qrD - .) | LC_ALL=C sed 's/M#ller/M\x81ller/g; s/M+ller/M\x94ller/g; s/raft\.C/raft.c/g' >dos.zip

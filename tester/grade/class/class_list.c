@@ -30,14 +30,38 @@ static bool has_cell(const struct table *table, size_t row,
     return has;
 }
 
+bool class_list_is_assignment(const char *heading)
+{
+    const char *open = strrchr(heading, '(');
+    return open && open[1] != ')' &&
+           strcmp(open + 1 + strspn(open + 1, "0123456789"), ")") == 0;
+}
+
 static bool is_points_possible(const char *cell)
 {
     return strcasecmp(cell, "Points Possible") == 0;
 }
 
+/* Canvas translates the label, but only the rows above the students lack an id.
+ */
 bool class_list_is_maximum(const struct table *table, size_t row)
 {
-    return has_cell(table, row, is_points_possible);
+    if (has_cell(table, row, is_points_possible)) {
+        return true;
+    }
+    int column = row <= table->first + 1 ? table_column(table, "id") : -1;
+    char *id = table_cell(table, row, (size_t)column);
+    bool is = false;
+    for (size_t k = 0; column >= 0 && !id[0] && k < table->columns; k++) {
+        double points;
+        char *heading = table_cell(table, table->first - 1, k);
+        char *cell = table_cell(table, row, k);
+        is |= class_list_is_assignment(heading) && table_number(cell, &points);
+        free(cell);
+        free(heading);
+    }
+    free(id);
+    return is;
 }
 
 /* Staff may have moved columns. Canvas may put a row about posting policies
@@ -113,6 +137,16 @@ static bool match_rows(const struct roster *roster, const struct table *table,
     return ok;
 }
 
+static bool have_same_id(const struct row *a, const struct row *b)
+{
+    char *x = matching_folded(first_of(a, "ids"));
+    char *y = matching_folded(first_of(b, "ids"));
+    bool same = x[0] != '\0' && strcmp(x, y) == 0;
+    free(x);
+    free(y);
+    return same;
+}
+
 /* Of two rows that fit one person, the closer one is that person's. */
 static bool settle_matches(const struct roster *roster,
                            const struct table *table, struct row *rows)
@@ -138,6 +172,7 @@ static bool settle_matches(const struct roster *roster,
         const struct row *other =
             match->person >= 0 ? closest[match->person] : NULL;
         if (!other || other == &rows[i] ||
+            (matching_lists_uploads(table) && have_same_id(other, &rows[i])) ||
             json_equal(other->identity, rows[i].identity)) {
             continue;
         }
@@ -263,9 +298,9 @@ bool class_list_merge(struct roster *roster, const struct table *table,
     bool ok =
         match_rows(roster, table, rows) && settle_matches(roster, table, rows);
     for (size_t i = table->first; ok && i < table->count; i++) {
-        if (i > 0 && member_at(rows[i].identity, "ids", 0) &&
-            json_equal(rows[i].identity, rows[i - 1].identity) && !is_book) {
-            rows[i].person = rows[i - 1].person; /* one more of its uploads */
+        if (i > 0 && matching_lists_uploads(table) &&
+            have_same_id(&rows[i - 1], &rows[i])) {
+            rows[i].person = rows[i - 1].person;
         } else if (rows[i].identity) {
             enrol(roster, &rows[i]);
             rows[i].person->book_row = is_book ? i : rows[i].person->book_row;

@@ -15,6 +15,9 @@ bool class_list_merge(struct roster *roster, const struct table *table,
 /* The platform that exported this table, or LAYOUT_PLAIN. */
 enum layout class_list_origin(const struct table *table);
 
+/* Canvas heads an assignment "Lab 2 (4711)". Its totals have no such number. */
+bool class_list_is_assignment(const char *heading);
+
 /* Is this row of a Canvas export the one that holds the points possible? */
 bool class_list_is_maximum(const struct table *table, size_t row);
 

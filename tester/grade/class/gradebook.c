@@ -13,14 +13,6 @@
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
-/* Canvas heads an assignment "Lab 2 (4711)". Its totals have no such number. */
-static bool is_assignment(const char *heading)
-{
-    const char *open = strrchr(heading, '(');
-    return open && open[1] != ')' &&
-           strcmp(open + 1 + strspn(open + 1, "0123456789"), ")") == 0;
-}
-
 static bool is_named(const char *heading, const char *name)
 {
     size_t length = strlen(name);
@@ -35,7 +27,8 @@ static int only_column(const struct table *table, const char *name)
     int found = -1, count = 0;
     for (size_t k = 0; k < table->columns; k++) {
         char *heading = table_cell(table, table->first - 1, k);
-        if (name ? is_named(heading, name) : is_assignment(heading)) {
+        if (name ? is_named(heading, name)
+                 : class_list_is_assignment(heading)) {
             found = (int)k;
             count++;
         }
@@ -52,7 +45,7 @@ static bool ask_for_column(const struct table *table, const char *column)
     for (size_t k = 0, listed = 0; k < table->columns && listed < LISTED_MAX;
          k++) {
         char *heading = table_cell(table, table->first - 1, k);
-        if (is_canvas ? is_assignment(heading)
+        if (is_canvas ? class_list_is_assignment(heading)
                       : !table_column_is(table, k, HEADINGS_OF_PEOPLE)) {
             text_add(&choices, "%s'%s'", listed++ ? ", " : "", heading);
         }
@@ -73,6 +66,7 @@ static bool read_maximum(struct gradebook *book)
     static const char total[] = "[Total Pts: "; /* as Blackboard heads it */
     int column = table_column(table, "maximumgrade");
     char *heading = table_cell(table, table->first - 1, book->column);
+    bool is_canvas = class_list_is_assignment(heading);
     if (strstr(heading, total)) {
         const char *stated = strstr(heading, total) + strlen(total);
         book->maximum = strtod(stated + strcspn(stated, "0123456789"), NULL);
@@ -84,7 +78,7 @@ static bool read_maximum(struct gradebook *book)
         if (column >= 0 || class_list_is_maximum(table, row)) {
             char *cell = table_cell(
                 table, row, column >= 0 ? (size_t)column : book->column);
-            ok = cell[0] == '\0' ||
+            ok = cell[strspn(cell, "-")] == '\0' ||
                  (table_number(cell, &book->maximum) && book->maximum >= 0) ||
                  table_complain(table, row,
                                 "the maximum '%s' must be a number such as 100",
@@ -92,6 +86,11 @@ static bool read_maximum(struct gradebook *book)
             book->has_decimal_comma = strchr(cell, ',') != NULL;
             free(cell);
         }
+    }
+    if (ok && book->maximum == 0 && is_canvas) {
+        complain("warning: %s has no \"Points Possible\" for that column, so "
+                 "the scores are not scaled",
+                 table->path);
     }
     return ok;
 }

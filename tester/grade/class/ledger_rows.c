@@ -53,8 +53,7 @@ bool reading_give(struct reading *r, const char *member, const char *part,
         text_of("/%s/%s %s", student ? student->name : own, member, part);
     bool ok = !json_object_get(r->given, own) ||
               member_number(r->given, own) == (double)value ||
-              /* Classroom 50 has a row for each upload. */
-              table_column(&r->table, "submissiontag") >= 0 ||
+              matching_lists_uploads(&r->table) ||
               table_complain(&r->table, r->row,
                              "an earlier line says something else about '%s'",
                              r->label);

@@ -24,7 +24,7 @@ static char *normalized(const char *text, enum level level)
 {
     utf8proc_uint8_t *result = NULL;
     int options = UTF8PROC_NULLTERM | UTF8PROC_STABLE | UTF8PROC_COMPOSE |
-                  (level != EXACT ? UTF8PROC_CASEFOLD : 0) |
+                  (level != EXACT ? UTF8PROC_CASEFOLD | UTF8PROC_COMPAT : 0) |
                   (level == LOOSE ? UTF8PROC_STRIPMARK : 0);
     utf8proc_map((const utf8proc_uint8_t *)text, 0, &result,
                  (utf8proc_option_t)options);
@@ -140,7 +140,11 @@ void matching_add_name(struct roster *roster, size_t person, const char *name)
 
 char *matching_folded(const char *text)
 {
-    return normalized(text, NAME);
+    char *folded = normalized(text, NAME);
+    if (text_ends_with(folded, ".")) {
+        *strrchr(folded, '.') = '\0';
+    }
+    return folded;
 }
 
 static char *key_of_id(const char *id)
@@ -213,6 +217,11 @@ static void add_id_cell(json_t *identity, const struct table *table, size_t row,
 {
     json_t *ids = json_object_get(identity, "ids");
     char *cell = table_cell(table, row, column);
+    char *point = cell + strspn(cell, "0123456789");
+    if (point > cell &&
+        (strcmp(point, ".0") == 0 || strcmp(point, ".00") == 0)) {
+        *point = '\0'; /* it was formatted as a number */
+    }
     bool is_participant = matching_is_participant(cell);
     bool is_own = is_participant ||
                   table_column_is(table, column, "id identifier userid");
@@ -323,6 +332,11 @@ struct match matching_find_number(const struct roster *roster, const char *id)
 }
 
 /* ---- Whole tables -------------------------------------------------------*/
+
+bool matching_lists_uploads(const struct table *table)
+{
+    return table_column(table, "submissiontag") >= 0;
+}
 
 bool matching_is_grades(const struct table *table)
 {

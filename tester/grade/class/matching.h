@@ -23,7 +23,7 @@ void matching_add_name(struct roster *roster, size_t person, const char *name);
 void matching_add_id(struct roster *roster, size_t person, const char *kind,
                      const char *id);
 
-/* The text without case, for the caller to free. */
+/* The text without case or a final period, for the caller to free. */
 char *matching_folded(const char *text);
 
 /* Is this Moodle's "Participant 101", in one of several languages? */
@@ -60,6 +60,9 @@ struct mention {
  * names decide. False: a line says what is wrong. */
 bool matching_find_all(const struct roster *roster, const struct table *table,
                        struct mention *mentions, size_t count);
+
+/* Is this Classroom 50's scores.csv, which has a row for each upload? */
+bool matching_lists_uploads(const struct table *table);
 
 /* Is this the grades.csv of a batch? */
 bool matching_is_grades(const struct table *table);

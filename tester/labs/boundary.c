@@ -10,6 +10,9 @@
  * no more. LONGEST_S ends a protocol that never falls silent. */
 enum { POLL_MS = 4, REACT_MS = 200, SILENCE_MS = 2000, LONGEST_S = 20 };
 
+/* A group may take this long to begin a move (docs/raft-contract.md, D6). */
+enum { BEGIN_MS = 10000 };
+
 /* Enough for the requests of two moves. */
 enum { COPIES_KEPT = 24 };
 
@@ -112,9 +115,10 @@ static size_t count_kept(const struct cluster *c)
 
 /* Find the oldest reply that is held here. False: none has come. */
 static bool await_reply(struct cluster *c, const struct boundary *b,
-                        const bool *over, struct flow_message *reply)
+                        int patience_ms, const bool *over,
+                        struct flow_message *reply)
 {
-    for (int ms = 0; ms < SILENCE_MS && !(over && *over); ms += POLL_MS) {
+    for (int ms = 0; ms < patience_ms && !(over && *over); ms += POLL_MS) {
         for (size_t at = 0; flow_kept(c->lab->net, at, reply); at++) {
             if (reply->is_reply && crosses(b, reply)) {
                 return true;
@@ -170,7 +174,9 @@ bool boundary_stop(struct cluster *c, struct boundary *b, unsigned speakers,
                      FLOW_PASS);
         }
     }
-    for (; sim_now() < end && await_reply(c, b, over, &reply); phase -= 2) {
+    for (int ms = BEGIN_MS;
+         sim_now() < end && await_reply(c, b, ms, over, &reply);
+         ms = SILENCE_MS, phase -= 2) {
         if (phase <= 2) {
             freeze(c, b, speakers, phase == 2 ? &reply : NULL);
             return true;

@@ -64,7 +64,7 @@ expect 1 '^the same run as on the tape' pasted again
 expect 0 '^E103' there explain CODE=E103
 expect 0 '^1 passed' there test race RAFT=election TEST=TestInitialElection2A
 mv "$folder/what-if.json" "$folder/what if.json"
-expect 2 ' 1 not applicable$' there run RAFT=election SCENARIO='what if.json'
+expect 2 ' 1 not applicable, so nothing was tested$' there run RAFT=election SCENARIO='what if.json'
 expect 0 '^no judge has confirmed' there grade RAFT=election PART=TestInitialElection2A
 expect 0 '^Hand in lab .*/handin/raft.zip$' there handin
 expect 0 '^ok +headers' there doctor

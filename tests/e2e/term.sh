@@ -1,27 +1,70 @@
 #!/usr/bin/env bash
 # Plays a term with the commands of docs/instructor.md: three deadlines, three platforms,
 # extensions, a regrade and appeals. tests/data/term*.txt have the students and scores.
+# The instructor is an ordinary user, with the Debian package and a course folder.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 export PYTHONDONTWRITEBYTECODE=1
 root=$PWD course=$PWD/tests/support/course.py
-cd "$scratch" || exit 2
+unset MAKEFLAGS MAKELEVEL CC
 
-cat >raft.json <<'END'
-{"title": "Raft", "seeds": 1, "late_penalty": 0.1, "late_days": 1, "grace_minutes": 15, "parts": [
-  {"name": "2A", "deadline": "2027-02-01T23:59:00-05:00", "tests": [
-    {"test": "TestInitialElection2A", "points": 4}, {"test": "TestReElection2A", "points": 6}]},
-  {"name": "2B", "deadline": "2027-02-15T23:59:00-05:00", "tests": [
-    {"test": "TestBasicAgree2B", "points": 20}]}]}
+# ---- The installed program ----
+
+built=(make -s -o deps -o raftlab -o kit -o lib -o build/plain/raftlab)
+if needs dpkg-shlibdeps 'the Debian package, so make install stands in'; then
+    DPKG_DEB_COMPRESSOR_TYPE=none holds 'make deb' "${built[@]}" deb DEST="$scratch/package" &&
+        dpkg-deb -x "$scratch"/package/*.deb "$scratch/system"
+else
+    holds 'make install' "${built[@]}" install PREFIX=/usr DESTDIR="$scratch/system"
+fi || facts_exit
+chmod -R a-w "$scratch/system"
+trap 'chmod -R u+w "$scratch"; rm -rf "$scratch"' EXIT
+mkdir "$scratch/home" && cd "$scratch/home" || exit 2
+export XDG_STATE_HOME=$PWD/state
+user=()
+if [ "$(id -u)" = 0 ]; then
+    user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
+    chmod 755 "$scratch" && chown 65534 .
+fi
+umask 022
+raftlab() { "${user[@]}" "$scratch/system/usr/bin/raftlab" "$@"; }
+lab=raftlab
+
+# ---- The course ----
+
+shows 0 'handout DEST --course staff' new --course staff
+cat >staff/course.json <<'END'
+{"format": "raftlab-course/1", "secret": "the same seeds in every term", "labs": {"raft": {
+  "seeds": 1, "late_penalty": 0.1, "late_days": 1, "grace_minutes": 15,
+  "safety_cap": null, "cap_crashes": null, "cap_unfinished": null, "excused_tests": null,
+  "parts": {
+    "2A": {"deadline": "2027-02-01T23:59:00-05:00", "tests": [
+      {"test": "TestInitialElection2A", "points": 4}, {"test": "TestReElection2A", "points": 6}]},
+    "2B": {"deadline": "2027-02-15T23:59:00-05:00", "tests": [{"test": "TestBasicAgree2B", "points": 20}]},
+    "2C": {"deadline": "2027-03-12T23:59:00-05:00", "tests": [{"test": "TestPersist12C", "points": 10}]},
+    "2D": null, "contract": null, "strict": null, "swarm": null, "races": null, "search": null,
+    "ours": {"needs": "2B", "points": 0, "visibility": "hidden", "tests": [{"scenario": "hidden/behind.json"}]}}}}}
 END
-seq 32 >key
+cp "$root/tests/data/course/hidden/behind.json" staff/hidden
+cp -R "$root/tests/data/course/students/raft" staff/students
+shows 0 '^this machine can grade' selftest --course staff
+
+shows 0 '^raft: 4 of 5 tests, 40 of 40 points' handout handout --course staff
+has '^Warning: --other does not name'
+expect 0 '^# Raft, our way' cat handout/raft/README.md
+! grep -rlE 'behind\.json|short log loses|same seeds in every|2027-02-1[56]|body_TestBackup2B' handout >"$out"
+fact 'the handout has no hidden scenario, secret, deadline or other test' $?
+"$root/tests/stages/cut.sh" raft 2C >handout/raft/raft.c
+expect 0 '^total +40 of +40 ' "${user[@]}" make -s -C handout/raft grade
+expect 0 '^Hand in raft/handin/raft.zip' "${user[@]}" make -s -C handout/raft handin
+
 printf '%s\n' 'name,part,days,until,late days' 'Nia Nutmeg,2B,3,,' 'otto oak,2b,,2027-02-18 12:00,' \
     'Sam Spruce,,,,0' 'Pia Pine,2B,,,' >extensions.csv
 printf '%s\n' name,points,score,reason 'Ada Ash,-2,,copied a helper' \
     'Zeke Zelkova,,25,"graded a/raft.c, as Zeke asked"' >corrections.csv
 "$course" canvas . && "$course" moodle . || exit 2
-terms=(--rubric raft.json --seal key --zone America/New_York)
+terms=(--course staff --zone America/New_York)
 
 # ---- The first deadline ----
 
@@ -45,21 +88,35 @@ expect 0 '^Raft: 10 of 10' "$course" show 2A/feedback.zip 'cedarcy_103_9*_feedba
 
 thorough || facts_exit
 
+# ---- The autograder. tests/e2e/autograder.sh runs its scripts as the platforms do. ----
+
+shows 0 '^gradescope, raft: 5 of 5 tests' autograder autograder --course staff
+has '^classroom50, raft: 4 of 5 tests'
+"${user[@]}" unzip -q autograder/gradescope.zip -d platform
+upload=(--impl handout/raft/handin/raft.zip --submitted 2027-02-01T12:00:00Z)
+expect 0 '^total +40 of +40 ' "${user[@]}" platform/raftlab/raftlab grade "${upload[@]}" \
+    --rubric platform/raftlab/rubrics/raft.json --seal platform/seal.key --out preview
+shows 0 '^confirmed' appeal preview/report.json "${upload[@]}" --course staff
+has '^seal: valid'
+
 # ---- The second deadline ----
 
 records=(--gradebook moodle.csv --submitted moodle.csv --submitted "2A=2A/grades.csv"
     --extensions extensions.csv)
-second=(batch moodle.zip "${terms[@]}" "${records[@]}" --out 2B)
+second=(batch moodle.zip 2A 2B "${terms[@]}" "${records[@]}" --out 2B)
 shows 2 '^35 graded, 0 kept from before, 2 not graded' "${second[@]}"
 has "part 2A was due earlier, but has no time of its own for 'Ray Rowan_113', so"
 has "^for the staff: Zeke Zelkova_105 has no score: 'handin.zip/a/raft.c' and"
 has "extensions.csv:5: the row for 'Pia Pine' is empty"
 has '^for the staff: Ian Ironwood_96 now passes tests that no earlier upload passed \(1\)'
 holds 'the scores for 2B' "$course" check_book moodle.csv 2B/gradebook.csv Grade 4 1
+json_has '2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
+! grep -rlE 'behind\.json|short log loses' 2B/reports/*/student >"$out"
+fact 'the hidden scenario has run, and no student is shown it' $?
 expect 0 '3 days after the deadline, 2027-02-16T04:59:00Z, of which 1 is free: 20 % off' \
     "$course" show 2B/feedback.zip 'Pia Pine_115_assignsubmission_file_/feedback.txt'
 has '^free late days: 1 used, 0 left'
-expect 0 'replay: make replay TEST=TestBasicAgree2B SEED=1$' \
+expect 0 'replay: make replay TEST=TestBasicAgree2B SEED=[0-9]{9,}$' \
     cat '2B/reports/Fay Fir_125/student/feedback.txt'
 has '^ +picture: case-TestBasicAgree2B.html$'
 expect 0 'replay: make replay' "$course" show 2B/feedback.zip 'Fay Fir_125_*/feedback.txt'
@@ -71,7 +128,7 @@ shows 2 "namesake.csv:2: 'Ada Ash' has the id '204' here, but Ada Ash_130 has" "
 
 # ---- The regrade. Without a compiler, nothing can run again. ----
 
-sed -i 's/"points": 20/"points": 30/' raft.json
+sed -i 's/"points": 20/"points": 30/' staff/course.json
 export CC=none
 shows 2 '^the score of Bo Birch_129 has changed from 30 to 40' "${second[@]}" --corrections corrections.csv
 has '^1 graded, 35 kept from before, 1 not graded'
@@ -79,14 +136,14 @@ has '^1 graded, 35 kept from before, 1 not graded'
 fact 'scores that stay the same are not listed' $?
 holds 'the scores after the regrade' "$course" check_book moodle.csv 2B/gradebook.csv Grade 5 0.75
 holds 'pictures survive it' test -s '2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.html'
-shows 0 '^seal: valid' appeal '2B/reports/Bo Birch_129/report.json' --seal key
-holds 'the runs are unchanged' jq -se 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].seed == "1"' \
+shows 0 '^seal: valid' appeal '2B/reports/Bo Birch_129/report.json' --course staff
+holds 'the runs are unchanged' jq -se 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].verdict == "pass"' \
     '2B/reports/Bo Birch_129/report.json' '2B/earlier/Bo Birch_129/1/report.json'
 holds 'the published report is kept' jq -e '.score == 30' '2B/earlier/Bo Birch_129/1/report.json'
-sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' raft.json
+sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' staff/course.json
 shows 2 '^the score of Lou Larch_119 has changed from 37 to 40' "${second[@]}"
 cp 2B/grades.csv "$out"
-has '^Ada Ash_130,graded,38,40,10,30,0,0,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
+has '^Ada Ash_130,graded,38,40,10,30,0,0,0,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
 has '^Zeke Zelkova_105,refused,25,'
 has "^'=Wes"
 shows 2 '^0 graded, 36 kept' "${second[@]}"
@@ -94,7 +151,7 @@ unset CC
 
 # ---- Appeals ----
 
-appeal=(--impl moodle.zip "${terms[@]}" "${records[@]}")
+appeal=(2A 2B --impl moodle.zip "${terms[@]}" "${records[@]}")
 "$course" show 2B/feedback.zip 'Otto Oak_*/report.json' >otto.json
 shows 0 '^confirmed' appeal otto.json "${appeal[@]}"
 has '^score: 37 there, 37 here'
@@ -112,7 +169,7 @@ class_page() {
     has '<iframe [^>]*src="reports/Cal%20Cypress%5F102/student/case%2DTestBasicAgree2B.html'
     ! grep -F '<b>Wenge' "$out"
     fact 'a name stays text' $?
-    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '2 E301')
+    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '2 E301' '2 E304')
 }
 
 cp 2B/index.html "$out"
@@ -130,13 +187,9 @@ fact 'the page for the lecture names nobody' $?
 
 # ---- The next lab, with the free days that are left ----
 
-cat >next.json <<'END'
-{"title": "Persistence", "seeds": 1, "late_penalty": 0.1, "late_days": 1, "grace_minutes": 15, "parts": [
-  {"name": "2C", "deadline": "2027-03-12T23:59:00-05:00", "tests": [{"test": "TestPersist12C", "points": 10}]}]}
-END
 download=ds-lab3_submissions_2027_03_20_T_09_00_00
 "$course" classroom50 $download || exit 2
-third=(batch "$download" --rubric next.json --zone America/New_York --class teams.csv
+third=(batch "$download" 2C "${terms[@]}" --class teams.csv
     --submitted "$download/scores.csv" --extensions 2B/grades.csv)
 shows 2 'extensions 2B/grades.csv: this batch would replace that file' "${third[@]}" --out 2B
 shows 0 'is a download from Classroom 50, with 5 submissions' "${third[@]}" --out 2C

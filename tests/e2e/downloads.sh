@@ -127,8 +127,11 @@ grades 0 '^Ada Ash_2,graded,10,[^|]*\|Bo Birch_3,graded,[^|]*$' twins --class li
 has "the ids in list.csv are not the download's"
 
 # Gradescope numbers each upload anew, so an earlier grades.csv must find a team's members.
-cp -r gradescope/assignment_7_export later && mv later/submission_{5,6} && sed -i 's/^submission_5/submission_6/' later/*.yml
-grades 0 '^submission_6,graded,8,' later --submitted 2027-03-01T00:00Z --submitted 2A=gradescope.out/grades.csv
+cp -r gradescope/assignment_7_export later && mv later/submission_{5,6} && \
+    sed -i 's/^submission_5/submission_6/; /:sid:/d' later/*.yml
+grades 0 '^submission_5,graded,8,.*Ash; Bo' gradescope/assignment_7_export
+grades 0 '^submission_6,graded,8,' later --submitted 2027-03-01T00:00Z \
+    --submitted 2A=gradescope/assignment_7_export.out/grades.csv
 
 # Canvas's "on time" is about the last deadline. A file of version 0.2 names no tests.
 jq '.parts += [{name: "2B", deadline: "2027-02-04T23:59:00-05:00", tests: [{test: "TestReElection2A", points: 10}]}]' \

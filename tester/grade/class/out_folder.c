@@ -101,7 +101,9 @@ static json_t *claimed_names(const char *out)
         json_object_set_new(names, at->name,
                             json_boolean(is_old && at->is_old_name));
     }
-    if (!is_in_out(out, "feedback.zip", NULL)) { /* 0.1 wrote neither */
+    /* Version 0.1 wrote none of these three. */
+    if (!is_in_out(out, "feedback.zip", NULL) &&
+        !is_in_out(out, "programs", NULL)) {
         json_object_del(names, BOOK);
     }
     return names;

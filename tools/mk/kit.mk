@@ -20,7 +20,8 @@ build/plain/kit.tar.gz: build/plain/raftlab build/plain/kit-sources tools/mk/kit
 	    KIT_CFLAGS=$(call quoted,$(filter-out @%,$(HOST))) \
 	    KIT_LDFLAGS=$(call quoted,$(LDFLAGS)) tools/kit/pack.sh $@
 
-# The shell expands the user's variables, so they may hold any character.
-KIT_OPTIONS := $${COURSE:+--course="$$COURSE"} $${TESTS:+--tests="$$TESTS"} \
-               $${RUBRICS:+--rubrics="$$RUBRICS"}
+# The shell expands the user's variables, so they may hold any character. In the
+# environment of a university's machine, COURSE may well mean something else.
+KIT_OPTIONS := $(if $(filter command,$(origin COURSE)),$${COURSE:+--course="$$COURSE"}) \
+               $${TESTS:+--tests="$$TESTS"} $${RUBRICS:+--rubrics="$$RUBRICS"}
 handout autograder: export CC := $(CC)

@@ -34,8 +34,12 @@ read -ra flags < <($lab flags "${options[@]}")
 tools/mutants/mutant_build.sh "$patch" "$so" "${CC:-cc}" "${flags[@]}" 2>"$scratch/said" ||
     refuse "$2 cannot be built: $(head -n 5 "$scratch/said")"
 [ "$mode" = show ] || options+=(-j 1)
-folder=$(sed -nE 's,^\+\+\+ [^/]*/([a-z0-9]*)/.*,\1,p' "$patch" | head -n 1)
-labs=$(tools/manifest.sh parts "$folder")
+folder=$(sed -nE 's,^\+\+\+ [^/]*/(tests/stages/)?([a-z0-9]*)/.*,\2,p' "$patch" | head -n 1)
+case $folder in
+    rsm) labs=RSM ;;
+    lock) labs=lock ;;
+    *) labs=$(tools/manifest.sh parts "$folder") ;;
+esac
 [ -n "$labs" ] || folder=raft labs=2
 $lab list --json >"$scratch/tests"
 : >"$scratch/kills"

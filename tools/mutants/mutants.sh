@@ -13,7 +13,7 @@ cd "$(dirname "$0")/../.." || exit 2
 # The tests were developed with seeds from 1.
 export seed=${SEED:-500001} most=${SEEDS:-400}
 results=build/mutants/results/$seed-$most-$(cat build/plain/raftlab tools/mutants/mutant.sh tools/mutants/mutants.jq \
-    {raft,fullraft,kv*,shard*,tests/plugins/compact}/*.[ch] | sha256sum | cut -c-16)
+    {raft,fullraft,kv*,shard*,tests/plugins/compact,tests/stages/*}/*.[ch] | sha256sum | cut -c-16)
 export results
 mkdir -p "$results" || exit 2
 
@@ -23,8 +23,9 @@ query() { jq -L tools/mutants "${@:2}" "include \"mutants\"; $1"; }
 judge() {
     local seeds=$most result
     [ "$4" != first ] || seeds=3
+    [[ $3 != references && $3 != seconds ]] || seeds=1
     if [ "$4" = grade ] || grep -qx 'Harm: none' "$1"; then
-        seeds=$((most < 20 ? most : 20))
+        seeds=$((seeds < 20 ? seeds : 20))
     fi
     result=$results/$4-$(grep -v '^Why: ' "$1" | sha256sum | cut -c-16)
     if [ ! -e "$result" ]; then
@@ -38,7 +39,7 @@ judge() {
 export -f judge
 
 for name; do
-    [[ $name =~ ^(labs|mechanical)$ || ($name =~ ^[a-z0-9]+$ && ! $name =~ ^(right|causes)$ &&
+    [[ $name =~ ^(labs|mechanical|references|seconds)$ || ($name =~ ^[a-z0-9]+$ && ! $name =~ ^(right|causes)$ &&
         -d tests/mutants/$name) ]] || {
         echo "mutants: there is no corpus '$name'; docs/kill-matrix.md lists them" >&2
         exit 2
@@ -47,7 +48,9 @@ done
 
 {
     printf '%s\n' tests/mutants/*/*.patch | grep -vE '(right|/causes)/'
-    [[ $# != 0 && " $* " != *' mechanical '* ]] || tools/mutants/mutate.sh build/mutants/mechanical
+    for name in mechanical references seconds; do
+        [[ $# != 0 && " $* " != *" $name "* ]] || tools/mutants/mutate.sh build/mutants/$name
+    done
 } | query "[inputs] | chosen(\$names | split(\" \"))" -Rn --arg names "$*" >"$results/chosen" || exit 2
 
 # shellcheck disable=SC2016 # $@ is that of the inner shell

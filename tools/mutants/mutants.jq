@@ -55,6 +55,8 @@ def corpus:
 # How tools/mutants/mutant.sh judges a corpus.
 def mode: {labs: "json", catalogue: "json", blind: "json", mechanical: "first"}[.] // "grade";
 
+def is_mechanical: IN("mechanical", "references", "seconds");
+
 # From the paths of all patches: those of the named corpora or folders, and the
 # corpora that they cover completely.
 def chosen($names):
@@ -93,6 +95,7 @@ def corpus_row:
     counts as $n | map(select(.harm != "none")) | [.[0].corpus, $n.total]
     + if .[0].corpus == "mechanical"
       then ["not known", $n.killed_at_1, "", "", "\($n.killed_at_20) at \(.[0].seeds) seeds", "", ""]
+      elif .[0].corpus | is_mechanical then [$n.killed_at_1]
       elif (.[0].corpus | mode) == "grade" then [$n.harmful, $n.killed_at_20, by_any_rule]
       else [$n.harmful, $n.killed_at_1, killed_by(["standard"]), killed_by(["standard", "directed"]),
             $n.killed_at_20, by_any_rule, $n.killed_at_400] end
@@ -109,12 +112,14 @@ def survivor_row:
 def survivors: "Not killed within 20 seeds";
 def by_suites: "By suite";
 def as_graded: "In a default grade";
+def at_one_seed: "With one seed of a default grade";
 
 def columns:
     if . == by_suites
     then ["corpus", "patches", "harmful", "killed at 1 seed", "at 20: standard", "and directed",
           "and swarm", "by any rule", "at 400"]
     elif . == as_graded then ["corpus", "patches", "harmful", "killed", "by any rule"]
+    elif . == at_one_seed then ["corpus", "patches", "killed"]
     elif . == survivors then ["patch", "harm", "killed at", "by a rule of another class", "why"]
     elif (ltrimstr("Corpus: ") | mode) == "grade" then ["patch", "harm", "first kill"]
     else ["patch", "harm", suites] end;
@@ -122,10 +127,11 @@ def columns:
 # From results: the rows of each document, with the titles of their tables.
 def totals:
     group_by(.corpus)[]
-    | {title: (if (.[0].corpus | mode) == "grade" then as_graded else by_suites end), row: corpus_row};
+    | {title: (.[0].corpus | if mode != "grade" then by_suites elif is_mechanical then at_one_seed else as_graded end),
+       row: corpus_row};
 
 def details:
-    .[] | select(.corpus != "mechanical")
+    .[] | select(.corpus | is_mechanical | not)
     | {title: "Corpus: \(.corpus)", row: mutant_row},
       (select((.killed_at // 21) > 20) | {title: survivors, row: survivor_row});
 

@@ -39,7 +39,7 @@ judge() {
 export -f judge
 
 for name; do
-    [[ $name =~ ^(labs|mechanical|references|seconds)$ || ($name =~ ^[a-z0-9]+$ && ! $name =~ ^(right|causes)$ &&
+    [[ $name =~ ^(labs|mechanical|references|seconds)$ || ($name =~ ^[a-z0-9]+$ && ! $name =~ ^(right|causes|named)$ &&
         -d tests/mutants/$name) ]] || {
         echo "mutants: there is no corpus '$name'; docs/kill-matrix.md lists them" >&2
         exit 2
@@ -47,7 +47,7 @@ for name; do
 done
 
 {
-    printf '%s\n' tests/mutants/*/*.patch | grep -vE '(right|/causes)/'
+    printf '%s\n' tests/mutants/*/*.patch | grep -vE '(right|/causes|/named)/'
     for name in mechanical references seconds; do
         [[ $# != 0 && " $* " != *" $name "* ]] || tools/mutants/mutate.sh build/mutants/$name
     done

@@ -29,7 +29,11 @@ judge() {
     fi
     result=$results/$4-$(grep -v '^Why: ' "$1" | sha256sum | cut -c-16)
     if [ ! -e "$result" ]; then
-        tools/mutants/mutant.sh "$4" "$1" "$seed" "$seeds" >"$result.$$" || return 1
+        # Some mechanical mutants send without end, for minutes of CPU time.
+        (
+            [ "$seeds" != 1 ] || ulimit -t 20
+            tools/mutants/mutant.sh "$4" "$1" "$seed" "$seeds" >"$result.$$"
+        ) || return 1
         mv "$result.$$" "$result"
         echo "$2: $(jq -r '.killed_at // "survives"' "$result")" >&2
     fi

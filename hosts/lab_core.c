@@ -42,6 +42,7 @@ static struct rc_rawnode *make_node(struct raft *rf)
         .applied = rf->log.map.base_index,
         .max_size_per_msg = RC_NO_LIMIT,
         .max_inflight_msgs = 256,
+        .async_storage_writes = queued_writes != NULL,
         .pre_vote = true,
         .check_quorum = true,
         .step_down_on_removal = true,
@@ -72,6 +73,9 @@ struct raft *raft_make(const struct raft_config *config)
     crew_cond_init(&rf->read_confirmed);
     storage_load(rf);
     peers_init(rf, config->peers);
+    if (queued_writes) {
+        queued_writes->start(rf);
+    }
     rf->node = make_node(rf);
     pthread_mutex_lock(&rf->crew.mu);
     drive(rf, -1, NULL);
@@ -88,6 +92,9 @@ void raft_kill(struct raft *rf)
     pthread_cond_broadcast(&rf->apply_wanted);
     pthread_cond_broadcast(&rf->tick_wanted);
     crew_stop(&rf->crew);
+    if (queued_writes) {
+        queued_writes->release(rf);
+    }
     rc_rawnode_free(rf->node);
     rc_ready_release(&rf->ready);
     peers_release(rf);

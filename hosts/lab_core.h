@@ -7,6 +7,7 @@
  *     lab_members.c   change, transfer, read; configurations as sets
  *     lab_peers.c     messages wait for their calls
  *     lab_storage.c   what the core reads, and what is saved for it
+ *     queued_writes.c saving in the background; else lab_direct_writes.c
  *     saved_log.c     the log as the persister has it
  *
  * Server i of the labs is node i + 1. The labs
@@ -99,7 +100,20 @@ struct raft {
     pthread_cond_t read_confirmed;
 
     struct peer_link *peers;
+    struct writes *writes; /* queued_writes.c */
 };
+
+/* How raftcore's asynchronous storage writes are done; NULL: they are off. */
+struct queued_writes {
+    void (*start)(struct raft *rf);
+    void (*begin)(struct raft *rf, struct saved_state head,
+                  const struct bytes *snapshot);
+    /* A message to the append or the apply thread; takes what it holds. */
+    void (*take)(struct raft *rf, struct rc_message m);
+    struct bytes (*snapshot)(struct raft *rf); /* as storage_snapshot() */
+    void (*release)(struct raft *rf);
+};
+extern const struct queued_writes *const queued_writes;
 
 /* ---- lab_members.c -------------------------------------------------------*/
 
@@ -125,8 +139,13 @@ void members_note_reads(struct raft *rf, const struct rc_read_states *states);
 void storage_load(struct raft *rf);
 void storage_release(struct raft *rf);
 
-/* Save what a Ready has: durable on return. */
+/* Save what a Ready has, or the state as it is. Without queued writes, that is
+ * durable on return. */
 void storage_write(struct raft *rf, const struct rc_ready *ready);
+void storage_save(struct raft *rf, const struct bytes *snapshot);
+
+/* The service's state at the base of the log; the caller frees it. */
+struct bytes storage_snapshot(struct raft *rf);
 
 /* The service made a snapshot up to this lab index: compact the log. */
 void storage_compact(struct raft *rf, uint64_t lab_index,
@@ -137,6 +156,9 @@ void storage_compact(struct raft *rf, uint64_t lab_index,
 /* Do what the core asks for: save, then send. Messages to server respond_to
  * (-1: none) are added to responses instead. */
 void drive(struct raft *rf, int respond_to, struct rc_messages *responses);
+
+/* These entries may be applied. */
+void note_committed(struct raft *rf, const struct rc_entries *committed);
 
 /* Threads: hands committed commands to the service; ticks. */
 void *apply_thread(void *rf);

@@ -28,7 +28,10 @@ static void route(struct raft *rf, struct rc_messages *messages, int respond_to,
 {
     for (size_t i = 0; i < messages->count; i++) {
         struct rc_message m = rc_message_share(&messages->at[i]);
-        if (responses && m.to == (uint64_t)respond_to + 1) {
+        if (m.to == RC_APPEND_THREAD || m.to == RC_APPLY_THREAD) {
+            queued_writes->take(rf, m);
+        } else if (responses && m.to == (uint64_t)respond_to + 1 &&
+                   m.type != RC_MSG_SNAP) { /* nobody learns a reply's fate */
             rc_messages_append(responses, &m);
         } else {
             peers_queue(rf, m);
@@ -36,15 +39,18 @@ static void route(struct raft *rf, struct rc_messages *messages, int respond_to,
     }
 }
 
-static void note_committed(struct raft *rf, const struct rc_entries *committed)
+/* With queued writes, a snapshot may have replaced them meanwhile. */
+void note_committed(struct raft *rf, const struct rc_entries *committed)
 {
     for (size_t i = 0; i < committed->count; i++) {
-        if (committed->at[i].type != RC_ENTRY_NORMAL) {
-            members_apply(rf, &committed->at[i]);
+        const struct rc_entry *entry = &committed->at[i];
+        if (entry->index <= rf->committed) {
+            continue;
         }
-    }
-    if (committed->count > 0) {
-        rf->committed = committed->at[committed->count - 1].index;
+        if (entry->type != RC_ENTRY_NORMAL) {
+            members_apply(rf, entry);
+        }
+        rf->committed = entry->index;
     }
     if (rf->applied < rf->committed) {
         pthread_cond_signal(&rf->apply_wanted);
@@ -56,12 +62,18 @@ void drive(struct raft *rf, int respond_to, struct rc_messages *responses)
     bool any = false;
     while (rc_rawnode_has_ready(rf->node)) {
         rc_rawnode_ready(rf->node, &rf->ready);
-        storage_write(rf, &rf->ready);
+        if (!queued_writes) {
+            storage_write(rf, &rf->ready);
+        }
         route(rf, &rf->ready.messages, respond_to, responses);
-        note_committed(rf, &rf->ready.committed_entries);
+        if (!queued_writes) {
+            note_committed(rf, &rf->ready.committed_entries);
+        }
         members_note_reads(rf, &rf->ready.read_states);
         rc_ready_clear(&rf->ready);
-        rc_rawnode_advance(rf->node);
+        if (!queued_writes) {
+            rc_rawnode_advance(rf->node);
+        }
         any = true;
     }
     if (rc_rawnode_failure(rf->node) != RC_OK) {
@@ -92,7 +104,7 @@ static bool apply_snapshot(struct raft *rf)
         .is_snapshot = true,
         .index = rf->log.map.base_number,
         .term = rf->log.base_term,
-        .bytes = persister_snapshot(rf->persister),
+        .bytes = storage_snapshot(rf),
     };
     lab_log("apply", "snapshot up to %" PRIu64, msg.index);
     rf->applied = rf->log.map.base_index;

@@ -4,13 +4,19 @@
 
 #include "hosts/lab_core.h"
 
+struct bytes storage_snapshot(struct raft *rf)
+{
+    return queued_writes ? queued_writes->snapshot(rf)
+                         : persister_snapshot(rf->persister);
+}
+
 /* Made on demand: only the persister has the service's state. */
 static enum rc_error get_snapshot(void *self, struct rc_snapshot **snapshot)
 {
     struct raft *rf = self;
     struct lab_snapshot lab = {
         .lab_index = rf->log.map.base_number,
-        .state = persister_snapshot(rf->persister),
+        .state = storage_snapshot(rf),
     };
     struct bytes packed = PACK(lab_snapshot, &lab);
     struct rc_snapshot *made = rc_snapshot_new();
@@ -91,7 +97,7 @@ void storage_release(struct raft *rf)
 
 /* ---- Writing -------------------------------------------------------------*/
 
-static void save(struct raft *rf, const struct bytes *snapshot)
+void storage_save(struct raft *rf, const struct bytes *snapshot)
 {
     struct saved_state state = {
         .term = rf->hard_state.term,
@@ -102,7 +108,11 @@ static void save(struct raft *rf, const struct bytes *snapshot)
         .voters_outgoing = rf->base_members.voters_outgoing,
         .learners_next = rf->base_members.learners_next,
     };
-    saved_log_save(&rf->log, rf->persister, state, snapshot);
+    if (queued_writes) {
+        queued_writes->begin(rf, state, snapshot);
+    } else {
+        saved_log_save(&rf->log, rf->persister, state, snapshot);
+    }
 }
 
 static void put_entry(struct raft *rf, const struct rc_entry *entry)
@@ -132,7 +142,7 @@ static void install(struct raft *rf, struct rc_snapshot *snapshot)
     if (rf->committed < snapshot->index) {
         rf->committed = snapshot->index;
     }
-    save(rf, &lab.state);
+    storage_save(rf, &lab.state);
     FREE(lab_snapshot, &lab);
 }
 
@@ -156,7 +166,7 @@ void storage_write(struct raft *rf, const struct rc_ready *ready)
     }
     rc_memory_storage_append(rf->ms, &ready->entries);
     if (must_sync) {
-        save(rf, NULL);
+        storage_save(rf, NULL);
     }
 }
 
@@ -174,5 +184,5 @@ void storage_compact(struct raft *rf, uint64_t lab_index, struct bytes snapshot)
     members_compact(rf, index);
     saved_log_compact(&rf->log, index, term);
     (void)rc_memory_storage_compact(rf->ms, index);
-    save(rf, &snapshot);
+    storage_save(rf, &snapshot);
 }

@@ -99,18 +99,28 @@ static struct bytes encode_end(const struct saved_log *log,
     return end;
 }
 
-void saved_log_save(struct saved_log *log, struct persister *persister,
-                    struct saved_state state, const struct bytes *snapshot)
+struct bytes saved_log_take_end(struct saved_log *log, struct saved_state state,
+                                bool whole, size_t *offset)
 {
-    if (snapshot) {
+    if (whole) {
         log->saved = 0;
     }
     struct bytes end = encode_end(log, state);
+    *offset = log->saved;
+    log->saved = log->bytes.size;
+    return end;
+}
+
+void saved_log_save(struct saved_log *log, struct persister *persister,
+                    struct saved_state state, const struct bytes *snapshot)
+{
+    size_t offset;
+    struct bytes end =
+        saved_log_take_end(log, state, snapshot != NULL, &offset);
     if (snapshot) {
         persister_save(persister, end, *snapshot);
     } else {
-        persister_save_end(persister, log->saved, end);
+        persister_save_end(persister, offset, end);
     }
     bytes_free(&end);
-    log->saved = log->bytes.size;
 }

@@ -49,4 +49,9 @@ void saved_log_reset(struct saved_log *log, uint64_t index, uint64_t term,
 void saved_log_save(struct saved_log *log, struct persister *persister,
                     struct saved_state state, const struct bytes *snapshot);
 
+/* What saved_log_save() would write at *offset, which is 0 if `whole`. It then
+ * counts as saved. The caller frees the result. */
+struct bytes saved_log_take_end(struct saved_log *log, struct saved_state state,
+                                bool whole, size_t *offset);
+
 #endif

@@ -1,7 +1,7 @@
 /* persister.c - the saved state and snapshot of one server, in memory.
  * Layer: persister. Lies in the framework's heap, so it outlives crashes.
  * Guarded by its own mutex. */
-#include "persister/store.h"
+#include "persister/contents.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,20 +10,6 @@
 #include "sim/door.h"
 #include "sim/node.h"
 #include "sim/sim.h"
-
-/* Saved bytes. The buffer is used again if it is large enough. */
-struct saved {
-    uint8_t *data;
-    size_t size, capacity;
-};
-
-struct persister {
-    struct sim_mutex mutex;
-    struct saved state, snapshot;
-    uint64_t saves;
-    uint64_t whole_bytes; /* in saves of all of the state */
-    sim_ns save_ns;       /* how long a save takes */
-};
 
 static const struct sim_event_kind event_save = {
     "save", {"state_bytes", "state", "snapshot_bytes", "snapshot"}};
@@ -43,6 +29,7 @@ void persister_free(struct persister *ps)
 {
     LAB_ASSERT(ps);
     /* By free(): sim_framework_alloc() and the buffers share a heap. */
+    persister_drop_writes(ps);
     free(ps->state.data);
     free(ps->snapshot.data);
     free(ps);
@@ -82,11 +69,12 @@ static size_t same_bytes(const struct saved *saved, struct bytes new)
     return same;
 }
 
-static void show(const struct persister *ps, size_t same, bool has_snapshot)
+static void show(const struct persister *ps, int server, size_t same,
+                 bool has_snapshot)
 {
     if (observe) {
         struct persister_event event = {
-            .server = sim_server(),
+            .server = server,
             .state = {ps->state.data, ps->state.size},
             .same = same,
             .has_snapshot = has_snapshot,
@@ -96,7 +84,7 @@ static void show(const struct persister *ps, size_t same, bool has_snapshot)
     }
     /* Last, because it may end the run for what this save has lost. */
     if (count) {
-        count(sim_server());
+        count(server);
     }
 }
 
@@ -160,10 +148,15 @@ static void scheduling_point(const struct persister *ps)
     }
 }
 
-static void before_save(const struct persister *ps)
+static void begin_save(struct persister *ps)
 {
     scheduling_point(ps);
     sim_pass_stop_point(SIM_BEFORE_SAVE);
+    sim_enter(&ps->mutex);
+    if (ps->open) {
+        sim_fail(SIM_MISUSE, "a save overtakes a write of persister_begin that "
+                             "is still open; use persister_begin for both");
+    }
 }
 
 static void after_save(const struct persister *ps)
@@ -179,8 +172,7 @@ void persister_save(struct persister *ps, struct bytes state,
     sim_check_passed("persister_save: the snapshot", snapshot);
     sim_pass_gap();
     door_act(DOOR_SAVE);
-    before_save(ps);
-    sim_enter(&ps->mutex);
+    begin_save(ps);
     size_t same = replace(&ps->state, state);
     size_t same_snapshot = replace(&ps->snapshot, snapshot);
     state = content(&ps->state);
@@ -191,7 +183,7 @@ void persister_save(struct persister *ps, struct bytes state,
     uint64_t snapshot_digest = digest_from(&ps->snapshot, same_snapshot);
     sim_event(&event_save, state.size, state_digest, snapshot.size,
               snapshot_digest);
-    show(ps, same, true);
+    show(ps, sim_server(), same, true);
     sim_leave(&ps->mutex);
     after_save(ps);
 }
@@ -201,15 +193,14 @@ void persister_save_state(struct persister *ps, struct bytes state)
     sim_check_passed("persister_save_state: the state", state);
     sim_pass_gap();
     door_act(DOOR_SAVE_STATE);
-    before_save(ps);
-    sim_enter(&ps->mutex);
+    begin_save(ps);
     size_t same = replace(&ps->state, state);
     state = content(&ps->state);
     ps->saves++;
     ps->whole_bytes += state.size;
     uint64_t digest = digest_from(&ps->state, same);
     sim_event(&event_save_state, state.size, digest, 0, 0);
-    show(ps, same, false);
+    show(ps, sim_server(), same, false);
     sim_leave(&ps->mutex);
     after_save(ps);
 }
@@ -219,8 +210,7 @@ void persister_save_end(struct persister *ps, size_t offset, struct bytes end)
     sim_check_passed("persister_save_end: the end", end);
     sim_pass_gap();
     door_act(DOOR_SAVE_END);
-    before_save(ps);
-    sim_enter(&ps->mutex);
+    begin_save(ps);
     offset = door_number(offset);
     end = door_view(end);
     if (offset > ps->state.size) {
@@ -233,9 +223,20 @@ void persister_save_end(struct persister *ps, size_t offset, struct bytes end)
     ps->saves++;
     uint64_t digest = sim_digest(end);
     sim_event(&event_save_end, offset, end.size, digest, 0);
-    show(ps, offset, false);
+    show(ps, sim_server(), offset, false);
     sim_leave(&ps->mutex);
     after_save(ps);
+}
+
+void persister_store(struct persister *ps, int server, size_t offset,
+                     struct bytes end, const struct bytes *snapshot)
+{
+    store_end(&ps->state, offset, end);
+    if (snapshot) {
+        store_end(&ps->snapshot, 0, *snapshot);
+    }
+    ps->saves++;
+    show(ps, server, offset, snapshot != NULL);
 }
 
 /* ---- Reading -------------------------------------------------------------*/
@@ -301,6 +302,7 @@ struct persister *persister_copy(struct persister *ps)
     store_end(&copy->snapshot, 0, content(&ps->snapshot));
     copy->whole_bytes = ps->whole_bytes;
     copy->save_ns = ps->save_ns;
+    copy->disk = ps->disk;
     sim_leave(&ps->mutex);
     LAB_ASSERT(copy->saves == 0); /* saves count for each object alone */
     return copy;

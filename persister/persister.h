@@ -48,4 +48,40 @@ struct bytes persister_snapshot(struct persister *ps);
 size_t persister_state_bytes(struct persister *ps);
 size_t persister_snapshot_bytes(struct persister *ps);
 
+/* ---- Writes that end later, or fail ---------------------------------------
+ * For Rafts that go on while their disk works; no lab needs them. The manual:
+ * docs/hosting.md.
+ *
+ * Writes end in the order in which they began. Each is atomic, and is durable
+ * once persister_next() has returned it as ok. A crash keeps some of the oldest
+ * open writes and loses the rest. The functions above read only what is
+ * durable, and a save while a write is open ends the run with a message. */
+
+struct persister_write {
+    uint64_t tag;     /* yours; persister_next() returns it */
+    size_t offset;    /* these two as in persister_save_end(), applied to the */
+    struct bytes end; /* state that the earlier writes leave */
+    const struct bytes *snapshot; /* NULL: keep the saved one */
+};
+
+struct persister_done {
+    uint64_t tag;
+    bool ok;
+};
+
+/* Queue a write. It copies the bytes, and never waits. */
+void persister_begin(struct persister *ps, struct persister_write write);
+
+/* Wait until the oldest write ends, or for one to begin first. One thread at a
+ * time. False: the server is being shut down, so let the thread end.
+ *
+ * Writes fail only in a Raft that declares RAFT_WRITES_MAY_FAIL
+ * (raftapi/traits.h). A failed write changes nothing. All later ones build on
+ * it, so they fail too, up to the next persister_clear_error(). */
+bool persister_next(struct persister *ps, struct persister_done *done);
+
+/* Let the writes that begin from now on build on the durable state again. Call
+ * it under the lock that orders your writes. Never waits. */
+void persister_clear_error(struct persister *ps);
+
 #endif

@@ -24,6 +24,46 @@ void persister_free(struct persister *ps);
  * all of it, a later one none. In simulated runs. */
 void persister_slow(struct persister *ps, uint64_t save_ns);
 
+/* ---- Open writes ---------------------------------------------------------*/
+
+/* How the writes of persister_begin() end. Saves are not affected. */
+enum disk_state {
+    DISK_OPEN,      /* after the time of persister_slow() */
+    DISK_HELD,      /* not at all, for now; a crash loses them all */
+    DISK_FAILING,   /* each fails */
+    DISK_STALLING,  /* one in four takes up to 2 s longer */
+    DISK_FLAKY,     /* one in ten fails */
+    DISK_LABOURING, /* each that has a snapshot takes up to 2 s longer */
+    DISK_STATES
+};
+
+/* The state passes to later copies; at first it is DISK_OPEN. Set it in
+ * simulated runs only; timers may do so, too. */
+void persister_set_disk(struct persister *ps, enum disk_state state);
+enum disk_state persister_disk(const struct persister *ps);
+
+/* A digest of the open writes; 0 if there are none. In simulated runs. */
+uint64_t persister_open_digest(const struct persister *ps);
+
+/* Make persister_next() return false from now on. */
+void persister_close(struct persister *ps);
+
+/* The server is about to crash: make a prefix of the open writes durable, which
+ * the seed chooses, and drop the rest. In simulated runs. */
+void persister_lose_power(struct persister *ps);
+
+/* What happens to a write, apart from its becoming a save. */
+struct write_event {
+    enum { WRITE_BEGINS, WRITE_IS_HELD, WRITE_FAILS, WRITES_ARE_LOST } what;
+    int server;
+    uint64_t number; /* among the server's writes, from 1 */
+    uint64_t amount; /* the nanoseconds that it takes, or how many are lost */
+};
+
+/* As persister_observe(). */
+void persister_observe_writes(
+    void (*observer)(const struct write_event *event));
+
 /* ---- Observing -----------------------------------------------------------*/
 
 /* A save, seen when it is durable. */

@@ -67,6 +67,9 @@ enum door_act {
     DOOR_RAFT_GET_STATE,
     DOOR_EXECUTE,
     DOOR_RESTORE,
+    DOOR_BEGIN_WRITE,
+    DOOR_NEXT_WRITE,
+    DOOR_CLEAR_ERROR,
     DOOR_ACTS,
 };
 

@@ -169,6 +169,14 @@ bool sim_plugin_defines(const struct sim_plugin *plugin, const char *name)
            plugin_exports(&elf, name);
 }
 
+bool sim_plugin_uses(const struct sim_plugin *plugin, const char *name)
+{
+    struct elf_file elf;
+    const char *reason;
+    return elf_open(&elf, plugin->file, plugin->size, &reason) &&
+           plugin_imports(&elf, name);
+}
+
 const void *sim_plugin_file(const struct sim_plugin *plugin, size_t *bytes)
 {
     LAB_ASSERT(plugin->file != NULL);

@@ -215,6 +215,17 @@ static uint32_t draw_share(struct cluster *c)
     return one_in(c, 3) ? 0 : (uint32_t)draw_scale(c, 400, 3);
 }
 
+static void draw_disks(struct cluster *c)
+{
+    static const enum disk_state states[] = {DISK_OPEN, DISK_STALLING,
+                                             DISK_LABOURING, DISK_FLAKY};
+    enum disk_state state =
+        states[lab_random(c, 3 + allows_writes(c, DISK_FLAKY))];
+    for (int i = 0; i < server_count(c); i++) {
+        set_writes(c, i, one_in(c, 4) ? DISK_OPEN : state);
+    }
+}
+
 static void draw_configuration(struct cluster *c, struct nemesis *n)
 {
     struct labrpc_late late;
@@ -233,6 +244,9 @@ static void draw_configuration(struct cluster *c, struct nemesis *n)
     for (int i = 0; i < server_count(c); i++) {
         uint64_t every = snapshots ? 1 + lab_random(c, 12) : SNAPSHOTS_NEVER;
         set_snapshots(c, i, every, lab_random(c, 3));
+    }
+    if (c->lab->queues_writes) {
+        draw_disks(c);
     }
 }
 
@@ -263,6 +277,7 @@ void nemesis_rest(struct cluster *c, struct nemesis *n)
     for (int i = 0; i < server_count(c); i++) {
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
         mend_server(c, i);
+        set_writes(c, i, DISK_OPEN);
     }
 }
 

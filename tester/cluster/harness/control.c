@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "raftapi/service.h"
+#include "raftapi/traits.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/servers.h"
@@ -64,6 +65,34 @@ void set_disk(struct cluster *c, int server, uint64_t ms)
 {
     tell_step("set_disk", server, ARGS(NUMBER("ms", ms)));
     persister_slow(lab_server(c->lab, server)->persister, ms * SIM_MS);
+}
+
+bool allows_writes(const struct cluster *c, enum disk_state state)
+{
+    bool fails = state == DISK_FAILING || state == DISK_FLAKY;
+    return c->lab->queues_writes &&
+           (!fails || (c->lab->traits & RAFT_WRITES_MAY_FAIL));
+}
+
+void set_writes(struct cluster *c, int server, enum disk_state state)
+{
+    static const char *const steps[DISK_STATES] = {"open_disk",  "hold_disk",
+                                                   "fail_disk",  "stall_disk",
+                                                   "flaky_disk", "labour_disk"};
+    struct persister *persister = lab_server(c->lab, server)->persister;
+    if (allows_writes(c, state) && state != persister_disk(persister)) {
+        tell_step(steps[state], server, NO_ARGS);
+        persister_set_disk(persister, state);
+    }
+}
+
+bool is_any_disk_faulty(const struct cluster *c)
+{
+    bool any = false;
+    for (int i = 0; i < c->lab->count; i++) {
+        any |= persister_disk(c->lab->servers[i].persister) != DISK_OPEN;
+    }
+    return any;
 }
 
 void set_service(struct cluster *c, int server, uint64_t ms)
@@ -156,6 +185,9 @@ void control_release(struct lab *lab)
             sim_node_set_clock(lab->servers[i].node, 1, 1);
         }
         sim_node_release(lab->servers[i].node);
+        if (persister_disk(lab->servers[i].persister) != DISK_OPEN) {
+            persister_set_disk(lab->servers[i].persister, DISK_OPEN);
+        }
         if (sim_node_paused(lab->servers[i].node)) {
             sim_node_resume(lab->servers[i].node);
         }

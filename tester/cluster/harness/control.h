@@ -5,6 +5,7 @@
 #ifndef TESTER_CLUSTER_HARNESS_CONTROL_H
 #define TESTER_CLUSTER_HARNESS_CONTROL_H
 
+#include "persister/store.h"
 #include "sim/node.h"
 #include "tester/cluster/harness/test.h"
 
@@ -33,6 +34,14 @@ void set_long_stalls(struct cluster *c, bool yes);
 
 /* Let each save of a server take this long, in all of its lives. */
 void set_disk(struct cluster *c, int server, uint64_t ms);
+
+/* Set how the queued writes of a server end, in all of its lives. No effect on
+ * a Raft that queues none; writes fail only in one that allows it. */
+void set_writes(struct cluster *c, int server, enum disk_state state);
+bool allows_writes(const struct cluster *c, enum disk_state state);
+
+/* Does any server hold its writes, or fail them? Then demand no progress. */
+bool is_any_disk_faulty(const struct cluster *c);
 
 /* In a test without a service: let the tester need this long for each message
  * that it takes from the apply channel of a server. */

@@ -87,6 +87,8 @@ struct lab {
     bool stalling;           /* set_long_stalls() */
     unsigned optional_calls; /* that the Raft has: bits, by members.h */
     bool uses_leases;        /* it defines kv_drift_permille */
+    bool queues_writes;      /* it calls persister_begin() */
+    unsigned traits;         /* raftapi/traits.h */
     struct lease_clocks lease_clocks;
     bool not_applicable; /* the test ends for this reason, */
     bool unknown;        /* or because a check could not decide */

@@ -7,6 +7,7 @@
 
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/server_calls.h"
 #include "tester/cluster/oracle/oracle.h"
 
 uint64_t lab_first_voters(void)
@@ -56,8 +57,7 @@ static bool call_server(struct server *server, void (*run)(void *),
     }
     tell_call(server->index, &args->event);
     server->open_calls++;
-    bool returned =
-        sim_node_call(server->node, args->event.function, run, args);
+    bool returned = server_call(server, args->event.function, run, args);
     server->open_calls--;
     if (returned) {
         tell_return(server->index, &args->event);

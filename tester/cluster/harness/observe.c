@@ -60,6 +60,17 @@ static void show_save(const struct persister_event *save)
         .kind = EVENT_SAVE, .server = save->server, .save = save});
 }
 
+static void show_write(const struct write_event *write)
+{
+    static const char *const names[] = {"write_begins", "write_is_held",
+                                        "write_fails", "writes_are_lost"};
+    tell(&(struct event){
+        .kind = EVENT_THREAD,
+        .server = write->server,
+        .step = {names[write->what], ARGS(NUMBER("amount", write->amount),
+                                          NUMBER("write", write->number))}});
+}
+
 static void show_stall(int server, sim_ns duration, bool whole)
 {
     tell_outside(&(struct event){
@@ -74,6 +85,7 @@ void observe(listener hear, void *context)
     observe_listeners++;
     labrpc_observe(show_rpc);
     persister_observe(show_save);
+    persister_observe_writes(show_write);
     sim_observe_stalls(show_stall);
 }
 

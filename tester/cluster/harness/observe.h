@@ -19,7 +19,8 @@
 
 enum event_kind {
     EVENT_STEP,   /* the test does something to the cluster */
-    EVENT_THREAD, /* a thread of the test goes on, which changes no server */
+    EVENT_THREAD, /* a thread of the test goes on, which changes no server; or,
+                     with a server, news of its open writes (steps.def) */
     EVENT_CALL,   /* code under test is called */
     EVENT_RETURN, /* and returns. Not if its server has crashed */
     EVENT_RPC,    /* on the network */

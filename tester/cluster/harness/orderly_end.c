@@ -27,6 +27,7 @@ static void isolate(struct lab *lab)
             continue;
         }
         apply_channel_close(server->apply);
+        persister_close(server->persister);
         labrpc_delete_server(lab->net, server->name);
         labrpc_server_free(server->rpc);
         server->rpc = NULL;

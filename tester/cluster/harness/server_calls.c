@@ -2,6 +2,7 @@
  * Layer: tester/cluster/harness. See server_calls.h. */
 #include "tester/cluster/harness/server_calls.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -11,6 +12,43 @@
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/rsm_counter.h"
 #include "tester/cluster/oracle/oracle.h"
+
+/* ---- Calls that wait for a disk ------------------------------------------*/
+
+struct patience {
+    struct server *server;
+    bool is_over;
+};
+
+static void open_disk(void *argument)
+{
+    struct patience *patience = argument;
+    patience->is_over = true;
+    persister_set_disk(patience->server->persister, DISK_OPEN);
+}
+
+/* A correct Raft may wait for its disk with its lock held. A scenario that
+ * holds or fails that disk would then wait forever. */
+bool server_call(struct server *server, const char *name, void (*run)(void *),
+                 void *argument)
+{
+    enum disk_state disk = persister_disk(server->persister);
+    if (disk != DISK_HELD && disk != DISK_FAILING) {
+        return sim_node_call(server->node, name, run, argument);
+    }
+    struct patience patience = {server, false};
+    uint64_t timer = sim_after(SIM_SECOND, open_disk, &patience);
+    bool returned = sim_node_call(server->node, name, run, argument);
+    sim_cancel(timer);
+    if (patience.is_over) {
+        char why[128];
+        snprintf(why, sizeof(why), "%s on server %d waits for its disk", name,
+                 server->index);
+        server->lab->not_applicable = true;
+        lab_fail(server->lab, "disk", why);
+    }
+    return returned;
+}
 
 /* ---- Making a server -----------------------------------------------------*/
 
@@ -137,7 +175,7 @@ bool server_make(struct server *server)
     server->rsm = NULL;
     struct event_call event = {.function = maker.name, .client = -1};
     tell_call(server->index, &event);
-    bool returned = sim_node_call(server->node, maker.name, begin_life, server);
+    bool returned = server_call(server, maker.name, begin_life, server);
     server->making = false;
     if (returned) {
         tell_return(server->index, &event);
@@ -210,9 +248,8 @@ bool server_start(struct lab *lab, struct server *server, struct bytes command,
         .function = "raft_start", .client = -1, .value = command};
     tell_call(server->index, &event);
     struct oracle_call seen = oracle_call_begins(oracle, server->index);
-    if (!sim_node_call(server->node,
-                       call.is_change ? "raft_change" : "raft_start", run_start,
-                       &call)) {
+    if (!server_call(server, call.is_change ? "raft_change" : "raft_start",
+                     run_start, &call)) {
         return false;
     }
     if (call.is_change) {
@@ -248,7 +285,7 @@ bool server_get_state(struct lab *lab, struct server *server,
     tell_call(server->index, &event);
     struct oracle *oracle = lab_oracle(lab, server->index);
     struct oracle_call seen = oracle_call_begins(oracle, server->index);
-    if (!sim_node_call(server->node, "raft_get_state", run_get_state, &call)) {
+    if (!server_call(server, "raft_get_state", run_get_state, &call)) {
         return false;
     }
     tell_got_state(server->index, &event, call.result);
@@ -287,8 +324,7 @@ bool server_snapshot(struct server *server, uint64_t index,
                                .index = index,
                                .value = snapshot};
     tell_call(server->index, &event);
-    bool returned =
-        sim_node_call(server->node, "raft_snapshot", run_snapshot, &call);
+    bool returned = server_call(server, "raft_snapshot", run_snapshot, &call);
     if (returned) {
         event.value = (struct bytes){NULL, 0};
         tell_return(server->index, &event);
@@ -337,8 +373,7 @@ bool server_submit(struct server *server, struct bytes command,
     struct event_call event = {
         .function = "rsm_submit", .client = -1, .value = command};
     tell_call(server->index, &event);
-    bool returned =
-        sim_node_call(server->node, "rsm_submit", run_submit, &call);
+    bool returned = server_call(server, "rsm_submit", run_submit, &call);
     *result = call.result;
     *done = returned && call.done;
     if (returned) {

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "raftapi/service.h"
+#include "sim/plugin.h"
 #include "tester/cluster/harness/applier.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/lab.h"
@@ -97,6 +98,7 @@ static void crash_real(struct server *server)
     labrpc_server_free(server->rpc);
     server->rpc = NULL;
     apply_channel_close(server->apply);
+    persister_close(former);
     server_end(server, parts);
     forget_channel(server);
     persister_free(former);
@@ -108,6 +110,10 @@ void cluster_crash(struct cluster *c, int index)
     struct server *server = lab_server(c->lab, index);
     if (!sim_node_up(server->node)) {
         return;
+    }
+    if (lab->queues_writes && !sim_is_real()) {
+        persister_lose_power(server->persister);
+        oracle_may_forget_terms(server->group->oracle, index);
     }
     tell_step("crash", index, NO_ARGS);
     /* First the network: no reply of the dying server may arrive (§1.3). */
@@ -141,6 +147,7 @@ void cluster_shut_down(struct cluster *c, int index)
         cut_off(c->lab, server);
         sim_sleep(HANDLERS_FINISH);
         apply_channel_close(server->apply);
+        persister_close(server->persister);
         server_kill(server);
     }
 }
@@ -306,6 +313,22 @@ static void find_optional_calls(struct lab *lab)
     lab->uses_leases = door_number(first->drift_permille != NULL);
 }
 
+static void find_traits(struct lab *lab)
+{
+    const struct impl *first = NULL;
+    for (int i = 0; !first && i < lab->count; i++) {
+        if (role_has_raft(lab->servers[i].group->role)) {
+            first = &lab->servers[i].impl;
+        }
+    }
+    bool loaded = first && !door_replays();
+    const unsigned *traits =
+        loaded ? sim_image_symbol(first->image, "raft_traits") : NULL;
+    lab->traits = (unsigned)door_number(traits ? *traits : 0);
+    lab->queues_writes = door_number(
+        loaded && sim_plugin_uses(lab->run->impl, "persister_begin"));
+}
+
 void lab_start_servers(struct cluster *c)
 {
     struct lab *lab = c->lab;
@@ -317,6 +340,7 @@ void lab_start_servers(struct cluster *c)
             init_server(lab, group, group->first + i);
         }
     }
+    find_traits(lab);
     if (lab->test->voters) {
         find_optional_calls(lab);
     }

@@ -55,6 +55,7 @@ struct server_causes {
     struct saying asked;       /* raft_get_state() has not returned yet */
     struct saying last, lower; /* of the highest term said, and of the highest
                                 * one below it */
+    bool forgets;              /* these two stay as they are */
 };
 
 struct causes {
@@ -339,11 +340,21 @@ void causes_check_commit(struct oracle *oracle, int server, uint64_t index,
 
 static void say(struct server_causes *server, const struct saying *saying)
 {
+    if (server->forgets) {
+        return;
+    }
     if (server->last.mark == 0 || saying->term > server->last.term) {
         server->lower = server->last;
         server->last = *saying;
     } else if (saying->term == server->last.term) {
         server->last = *saying;
+    }
+}
+
+void oracle_may_forget_terms(struct oracle *oracle, int server)
+{
+    if (oracle->causes) {
+        oracle->causes->servers[member_of(oracle, server)].forgets = true;
     }
 }
 

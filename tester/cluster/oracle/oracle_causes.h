@@ -40,6 +40,10 @@ void oracle_receives(struct oracle *oracle, int host,
 /* What a server has saved is durable now. */
 void oracle_saves(struct oracle *oracle, int server);
 
+/* A server crashes that may have asked for votes before its term was durable.
+ * The terms of its later lives then tell nothing of when those were cast. */
+void oracle_may_forget_terms(struct oracle *oracle, int server);
+
 /* ---- For the oracle ------------------------------------------------------*/
 
 struct submission;

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 
 #include "base/assert.h"
+#include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 
 enum {
@@ -171,7 +172,8 @@ static void outwait_loyalty(const struct election *e, unsigned servers)
 static void require_election(const struct election *e)
 {
     struct cluster *c = e->c;
-    if (c->lab->test->voters || e->blocked || !is_running(c, e->server) ||
+    if (c->lab->test->voters || e->blocked || is_any_disk_faulty(c) ||
+        !is_running(c, e->server) ||
         requests_of(c, e->server, all_servers(c)) > e->sent) {
         return;
     }

@@ -8,8 +8,8 @@
 
 bool kind_is_searched(int kind)
 {
-    return kind < DO_AGREE || kind == DO_CHANGE || kind == DO_TRANSFER ||
-           kind == DO_READ_INDEX;
+    return kind < DO_AGREE || kind == DO_CHANGE || kind == DO_DISK ||
+           kind == DO_TRANSFER || kind == DO_READ_INDEX;
 }
 
 static bool find_kind(const char *word, size_t size, unsigned *kind)
@@ -34,7 +34,7 @@ bool kinds_read(const char *text, unsigned *kinds,
             snprintf(error, KINDS_ERROR_BYTES,
                      "'%.*s': must be some of elect, stand, lead, "
                      "submit, release, crash, crash_at, restart, snapshot, "
-                     "append, get, change, transfer and read_index, with "
+                     "append, get, change, disk, transfer and read_index, with "
                      "commas between them",
                      (int)size, text);
             return false;

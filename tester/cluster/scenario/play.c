@@ -328,11 +328,27 @@ static enum play_result play_snapshot(struct cluster *c,
     return PLAYED;
 }
 
+static enum play_result play_disk(struct cluster *c,
+                                  const struct scenario_step *step,
+                                  struct reason why)
+{
+    enum disk_state state = (enum disk_state)step->disk;
+    if (!allows_writes(c, state)) {
+        return refuse(why,
+                      c->lab->queues_writes
+                          ? "the Raft does not declare RAFT_WRITES_MAY_FAIL"
+                          : "the Raft does not call persister_begin()");
+    }
+    set_writes(c, step->server, state);
+    settle(c);
+    return PLAYED;
+}
+
 /* ---- Agreement ----------------------------------------------------------*/
 
 /* What earlier steps have left must not keep a right Raft from agreeing: a
- * server that is still to crash, or calls that never return because they are
- * held. */
+ * server that is still to crash, a faulty disk, or calls that never return
+ * because they are held. */
 static void clear_the_way(struct cluster *c)
 {
     struct flow_message message;
@@ -341,6 +357,7 @@ static void clear_the_way(struct cluster *c)
     }
     for (int i = 0; i < c->lab->count; i++) {
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
+        set_writes(c, i, DISK_OPEN);
     }
 }
 
@@ -435,7 +452,7 @@ enum play_result play_step(struct cluster *c, const struct scenario_step *step,
         [DO_CRASH_AT] = play_crash_at, [DO_RESTART] = play_restart,
         [DO_SNAPSHOT] = play_snapshot, [DO_AGREE] = play_agree,
         [DO_APPEND] = play_call,       [DO_GET] = play_call,
-        [DO_CHANGE] = play_submit,
+        [DO_CHANGE] = play_submit,     [DO_DISK] = play_disk,
     };
     struct reason reason = {why, size};
     if (step_observer) {

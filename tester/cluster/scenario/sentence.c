@@ -48,6 +48,9 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
         fprintf(to, *(const int *)at == THE_LEADER ? "the leader" : "server %d",
                 *(const int *)at);
         return true;
+    case KEY_DISK:
+        fputs(disk_words[*(const int *)at], to);
+        return true;
     case KEY_LINK:
         fputs(link_words[*(const int *)at], to);
         return true;
@@ -143,6 +146,7 @@ static void print_example(enum scenario_kind kind, FILE *to)
         .point = AFTER_SAVE,
         .nth = 2,
         .voters = kind == DO_CHANGE ? 1U << 0 | 1U << 1 : 0,
+        .disk = WRITES_WAIT,
         .state = LINK_CUT,
         .ms = 500,
     };

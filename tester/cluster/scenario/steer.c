@@ -136,7 +136,7 @@ struct raft_start insist(struct cluster *c, int server, struct command command)
     forget_followers(server);
     /* Where members change, a leader has other reasons to refuse. */
     if (!start.is_leader && ms > TAKE_MS && c->lab->flows &&
-        !c->lab->test->voters) {
+        !c->lab->test->voters && !is_any_disk_faulty(c)) {
         struct raft_state state = state_of(c, server);
         if (state.is_leader && reaches_majority(c, server, state.term)) {
             cluster_fail(c, "a leader accepts commands",

@@ -49,6 +49,8 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_integer(*number);
     case KEY_LEADER:
         return *number != THE_LEADER ? json_integer(*number) : NULL;
+    case KEY_DISK:
+        return json_string(disk_words[*number]);
     case KEY_LINK:
         return json_string(link_words[*number]);
     case KEY_KINDS:

@@ -80,6 +80,36 @@ void do_set_disk(const struct making *m)
     set_disk(m->c, m->server, (uint64_t)m->args[0]);
 }
 
+void do_open_disk(const struct making *m)
+{
+    set_writes(m->c, m->server, DISK_OPEN);
+}
+
+void do_hold_disk(const struct making *m)
+{
+    set_writes(m->c, m->server, DISK_HELD);
+}
+
+void do_fail_disk(const struct making *m)
+{
+    set_writes(m->c, m->server, DISK_FAILING);
+}
+
+void do_stall_disk(const struct making *m)
+{
+    set_writes(m->c, m->server, DISK_STALLING);
+}
+
+void do_flaky_disk(const struct making *m)
+{
+    set_writes(m->c, m->server, DISK_FLAKY);
+}
+
+void do_labour_disk(const struct making *m)
+{
+    set_writes(m->c, m->server, DISK_LABOURING);
+}
+
 void do_delay_applier(const struct making *m)
 {
     delay_applier(m->c, m->server, (uint64_t)m->args[0]);

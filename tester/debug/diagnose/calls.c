@@ -51,6 +51,9 @@ void calls_see_call(struct witness *w, int server,
         seen->offered = command_mark(call->value);
         w->starting++;
         seen->starting++;
+    } else if (function == CALLS_MAKE && w->lab->queues_writes) {
+        snprintf(w->unread[OF_SAVES], CLAIM_BYTES,
+                 "the saved state, because the Raft queues its writes");
     } else if (function == CALLS_MAKE && !w->format.type &&
                w->bytes_read == 0) {
         w->format.type = find_disk_type(w->lab->servers[server].impl.rpcs);

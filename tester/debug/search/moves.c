@@ -177,6 +177,12 @@ static void add_moves(const struct search_bounds *bounds, struct moves *moves,
     case DO_RELEASE:
         add_releases(bounds, moves, server);
         break;
+    case DO_DISK:
+        for (enum scenario_disk disk = 0; disk < DISKS; disk++) {
+            add(moves, (struct scenario_step){
+                           .kind = kind, .server = server, .disk = disk});
+        }
+        break;
     case DO_CRASH_AT:
         add_points(moves, server);
         break;
@@ -295,10 +301,18 @@ static bool fits_members(const struct path *path,
             !(step->silent && path->length + 1 == bounds->depth));
 }
 
+static bool fits_disk(const struct path *path, const struct scenario_step *step)
+{
+    return step->disk == WRITES_END
+               ? path->disk_steps == 1 && path->disk_of == step->server
+               : path->disk_steps == 0;
+}
+
 bool path_allows(const struct path *path, const struct search_bounds *bounds,
                  const struct scenario_step *step)
 {
     if (path->length == bounds->depth ||
+        (step->kind == DO_DISK && !fits_disk(path, step)) ||
         (bounds_voters(bounds) != 0 && !fits_members(path, bounds, step)) ||
         (bounds->one_hold && !fits_one_hold(path, bounds, step)) ||
         (path->faults == bounds->faults && is_crash(path, step)) ||
@@ -331,6 +345,10 @@ void path_add(struct path *path, struct scenario_step *step)
                 path->toggled[i] = toggled;
             }
         }
+    }
+    if (step->kind == DO_DISK) {
+        path->disk_steps++;
+        path->disk_of = step->server;
     }
     path->elected = step->kind == DO_ELECT;
     path->length++;

@@ -58,7 +58,8 @@ struct path {
     bool elected;                         /* the last step was an election */
     uint32_t toggled[SEARCH_SERVERS_MAX]; /* the voters that the last change
         which each server got has added or removed, since the first ones */
-    bool released;                        /* some step has released messages */
+    int disk_steps, disk_of; /* one disk is made faulty, and may recover */
+    bool released;           /* some step has released messages */
     uint32_t down; /* servers that were to crash, and were not restarted */
     struct {
         enum scenario_point point;

@@ -76,6 +76,11 @@ static bool has_functions(const struct sim_plugin *raft, unsigned kinds)
             return false;
         }
     }
+    if (kinds >> DO_DISK & 1 && !sim_plugin_uses(raft, "persister_begin")) {
+        complain("a search with the step disk needs a Raft that calls "
+                 "persister_begin() (persister/persister.h)");
+        return false;
+    }
     return true;
 }
 
@@ -96,14 +101,19 @@ static void plan_passes(struct searching *search)
         {.name = "snapshots",
          .bounds = {.depth = 4,
                     .kinds = ELECT | 1 << DO_SUBMIT | 1 << DO_SNAPSHOT}},
+        {.name = "one disk that holds or fails its writes",
+         .bounds = {.depth = 5,
+                    .faults = 1,
+                    .kinds = RAFT_STEPS | 1 << DO_DISK}},
     };
+    size_t count = sizeof(narrow) / sizeof(narrow[0]) -
+                   !sim_plugin_uses(search->run.impl, "persister_begin");
     const struct options *options = search->options;
     bool by_default = !options->search.only && !options->search.messages &&
                       !options->search.members &&
                       !bounds_have_clerks(&search->bounds);
     search->passes[search->pass_count++].bounds = search->bounds;
-    for (size_t i = 0; by_default && i < sizeof(narrow) / sizeof(narrow[0]);
-         i++) {
+    for (size_t i = 0; by_default && i < count; i++) {
         struct search_pass *pass = &search->passes[search->pass_count++];
         *pass = narrow[i];
         pass->bounds.servers = search->bounds.servers;

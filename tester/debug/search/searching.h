@@ -17,7 +17,7 @@ struct search_pass {
     struct search_bounds bounds;
     struct board *board;
 };
-enum { SEARCH_PASSES_MAX = 4 };
+enum { SEARCH_PASSES_MAX = 5 };
 
 struct searching {
     const struct options *options;

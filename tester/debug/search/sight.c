@@ -60,6 +60,11 @@ struct sight sight_of(struct cluster *c, const struct path *path)
     for (int i = 0; i < c->lab->count; i++) {
         shape_add_saved(&shapes[i], &c->lab->servers[i]);
         shape_add(&shapes[i], (uint64_t)path->snapshot[i]); /* may be unsaved */
+        if (c->lab->queues_writes) {
+            const struct persister *ps = c->lab->servers[i].persister;
+            shape_add(&shapes[i], persister_disk(ps));
+            shape_add(&shapes[i], persister_open_digest(ps));
+        }
         sight.to_crash |= (uint32_t)add_crash(&shapes[i], c, i, path) << i;
         if (is_running(c, i)) {
             struct raft_state state = state_of(c, i);
@@ -79,6 +84,7 @@ struct sight sight_of(struct cluster *c, const struct path *path)
         (members ? shapes_key_in_place : shapes_key)(shapes, c->lab->count) +
         clerks_digest() +
         (uint64_t)(members && path->elected) * 0xd6e8feb86659fd93 +
+        (uint64_t)path->disk_steps * 0xff51afd7ed558ccd +
         (uint64_t)path->commands * 0x9e3779b97f4a7c15 +
         (uint64_t)path->faults * 0xc2b2ae3d27d4eb4f;
     if (sight.key < OUTCOMES) {

@@ -20,7 +20,8 @@ struct sight {
 
 /* Look at the cluster after the steps of a path, on a fiber of the tester.
  *
- * The key covers, for each server: whether it runs, what it has saved, its term
+ * The key covers, for each server: whether it runs, what it has saved and is
+ * writing, its term
  * and role, what it reports (lab_state), what it has applied, which of its
  * messages are held, where it is to crash; and what the path has used of the
  * bounds. Numbers of servers and terms count only as far as they tell apart

@@ -145,6 +145,16 @@ function drawTag(frame, x, y, text, always) {
         : line(x, y + 10, x, y + 14);
 }
 
+// A slow write is a bracket below the lane, for as long as it takes.
+function drawWrite(frame, event, x, y) {
+    if (event.name !== 'write_begins') {
+        const words = {write_is_held: 'write held', write_fails: '✕ write', writes_are_lost: '✕ open writes'};
+        return drawTag(frame, x, y, words[event.name] ?? 'write');
+    }
+    const end = frame.inside(event.at + event.value / 1000);
+    return [line(x, y + 9, x, y + 13), line(x, y + 11, end, y + 11), line(end, y + 9, end, y + 13)];
+}
+
 function shapesOf(frame, event) {
     const {run, height} = frame, x = frame.x(event.at), y = frame.y(event.lane);
     const name = commandName(run, event.command);
@@ -166,6 +176,7 @@ function shapesOf(frame, event) {
     case 'submit':
         return freeLabel(frame, x - 4, y - 14, (event.refused ? '▽' : '▼') + name, 'entries');
     case 'fault':
+        if (event.name.startsWith('write')) return drawWrite(frame, event, x, y);
         return event.name === 'start' && event.value > 1 &&
             [line(x, y - 14, x, y + 10), freeLabel(frame, x - 4, y - 16, '↻ restart')];
     case 'step': {

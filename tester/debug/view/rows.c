@@ -334,6 +334,17 @@ static void read_fault(struct reader *in, const struct event *event)
     add(in, row);
 }
 
+/* Most writes end at once, and their saves tell enough. */
+static void read_write(struct reader *in, const struct event *event)
+{
+    const struct step_type *type = step_type_of(event->step.name);
+    struct step_facts facts = step_facts_of(event->server, event->step.args);
+    if (type->sentence &&
+        (type->kind != STEP_WRITE_BEGINS || facts.args[0] > 0)) {
+        add_told(in, RANK_DATA, type, facts);
+    }
+}
+
 static void read_op(struct reader *in, const struct event *event,
                     enum lin_function function)
 {
@@ -432,6 +443,8 @@ static void read_event(struct reader *in, const struct event *event)
         read_rpc(in, event->rpc);
     } else if (event->kind == EVENT_STALL || event->kind == EVENT_STEP) {
         read_fault(in, event);
+    } else if (event->kind == EVENT_THREAD && event->server >= 0) {
+        read_write(in, event);
     } else if (event->kind == EVENT_THREAD) {
         read_thread(in, &event->step);
     } else if (facts_clerk(event, &function)) {

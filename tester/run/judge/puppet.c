@@ -73,6 +73,15 @@ static void play_server(struct server *server, enum door_act act)
     case DOOR_SAVE_END:
         persister_save_end(server->persister, 0, none);
         break;
+    case DOOR_BEGIN_WRITE:
+        persister_begin(server->persister, (struct persister_write){.tag = 0});
+        break;
+    case DOOR_NEXT_WRITE:
+        persister_next(server->persister, &(struct persister_done){.tag = 0});
+        break;
+    case DOOR_CLEAR_ERROR:
+        persister_clear_error(server->persister);
+        break;
     case DOOR_PUT:
         apply_put(server->apply, (struct apply_msg){.bytes = none});
         break;

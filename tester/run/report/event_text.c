@@ -423,6 +423,9 @@ const char *event_topic(const struct event *event)
         }
         return "faults";
     case EVENT_THREAD:
+        if (event->server >= 0) {
+            return "save";
+        }
         return strcmp(event->step.name, "group") == 0 ||
                        strcmp(event->step.name, "configuration") == 0
                    ? "faults"
@@ -481,7 +484,13 @@ int event_describe(const struct event *event, char *text, size_t size)
     switch (event->kind) {
     case EVENT_STEP:
     case EVENT_THREAD:
-        add_step(&to, &event->step);
+        if (event->kind == EVENT_THREAD && event->server >= 0) {
+            struct step_facts facts =
+                step_facts_of(event->server, event->step.args);
+            step_say(&to, step_type_of(event->step.name), &facts);
+        } else {
+            add_step(&to, &event->step);
+        }
         break;
     case EVENT_CALL:
         add_call(&to, &event->call);

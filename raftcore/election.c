@@ -279,6 +279,18 @@ static enum rc_vote_result count_vote(struct core *core,
     return result;
 }
 
+/* With asynchronous writes the others can make a majority before the own term
+ * is durable. A leader that crashed then could win the same term again, and
+ * put different entries at the same index and term. */
+static bool may_lead(const struct core *core)
+{
+    bool voted = !core->config.async_storage_writes;
+    for (size_t i = 0; i < core->tracker.vote_count; i++) {
+        voted |= core->tracker.votes[i].id == core->config.id;
+    }
+    return voted;
+}
+
 void core_on_vote_response(struct core *core, const struct rc_message *m)
 {
     bool pre = core->state == RC_PRE_CANDIDATE;
@@ -292,7 +304,7 @@ void core_on_vote_response(struct core *core, const struct rc_message *m)
     case RC_VOTE_WON:
         if (pre) {
             campaign_as(core, CAMPAIGN_ELECTION); /* now in earnest */
-        } else {
+        } else if (may_lead(core)) {
             core_become_leader(core);
             LAB_ASSERT(core->state == RC_LEADER);
             core_bcast_append(core);

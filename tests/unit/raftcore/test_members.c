@@ -295,6 +295,26 @@ START_TEST(joint_configuration_is_left_by_a_later_leader)
 }
 END_TEST
 
+/* §14.16 */
+START_TEST(candidate_leads_only_once_its_term_is_durable)
+{
+    struct rct_node *n = RCT_NODE(1, "1 2 3", .async_storage_writes = true);
+    rc_rawnode_campaign(n->node);
+    rct_handle(n);
+    for (uint64_t from = 2; from <= 3; from++) {
+        rc_rawnode_step(n->node,
+                        &(struct rc_message){.type = RC_MSG_VOTE_RESP,
+                                             .to = 1,
+                                             .from = from,
+                                             .term = n->node->core->term});
+    }
+    ck_assert_int_eq(n->node->core->state, RC_CANDIDATE);
+    rct_write_one(n);
+    ck_assert_int_eq(n->node->core->state, RC_LEADER);
+    rct_node_free(n);
+}
+END_TEST
+
 /* §5.13: proposed once, however much else is applied before it is. */
 START_TEST(leaving_is_proposed_once)
 {
@@ -522,6 +542,7 @@ SUITE(raftcore_members)
                         sizeof(cases) / sizeof(cases[0]));
     tcase_add_test(tc, joint_configuration_is_left_by_a_later_leader);
     tcase_add_test(tc, leaving_is_proposed_once);
+    tcase_add_test(tc, candidate_leads_only_once_its_term_is_durable);
     tcase_add_test(tc, leaving_is_proposed_again_if_it_was_dropped);
     tcase_add_test(tc, follower_does_not_propose_to_leave);
     tcase_add_test(tc, member_that_is_added_twice_is_one_member);

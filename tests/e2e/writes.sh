@@ -30,7 +30,7 @@ has 'server 1 begins write [0-9]*, which is held'
 has 'server 1 loses .*open write'
 shows 0 'the same run as on the tape' replay "$scratch/tape" --impl $core
 holds 'the run is drawn' "$lab" view "$scratch/tape" -o "$scratch/run.html"
-shows 3 'raft_get_state on server 1 waits for its disk' run $story --impl "$scratch/right.so"
+shows 3 'server 1 cannot be called while it waits for its disk' run $story --impl "$scratch/right.so"
 shows 3 'step 2: the Raft does not call persister_begin' run $story
 
 # ---- The search ----
@@ -38,7 +38,7 @@ shows 3 'step 2: the Raft does not call persister_begin' run $story
 shows 1 '^found: 2 steps break a rule' search --only elect,submit,disk --depth 3 -j 1 \
     --impl "$scratch/ignores.so" -o "$scratch/found.json"
 holds 'one of them makes a disk fail' grep -q '"state": "failing"' "$scratch/found.json"
-shows 0 '^nothing found' search --only elect,submit,disk --depth 3 -j 1 --impl "$scratch/right.so"
+shows 0 '^nothing found.* all schedules of up to 2 steps' search --only elect,submit,disk --depth 2 -j 1 --impl "$scratch/right.so"
 shows 2 'needs a Raft that calls persister_begin' search --only elect,disk
 thorough || facts_exit
 

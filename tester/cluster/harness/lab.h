@@ -88,7 +88,8 @@ struct lab {
     unsigned optional_calls; /* that the Raft has: bits, by members.h */
     bool uses_leases;        /* it defines kv_drift_permille */
     bool queues_writes;      /* it calls persister_begin() */
-    unsigned traits;         /* raftapi/traits.h */
+    const struct server *awaits_disk; /* server_call(); NULL: none did */
+    unsigned traits;                  /* raftapi/traits.h */
     struct lease_clocks lease_clocks;
     bool not_applicable; /* the test ends for this reason, */
     bool unknown;        /* or because a check could not decide */

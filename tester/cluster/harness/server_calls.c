@@ -2,7 +2,6 @@
  * Layer: tester/cluster/harness. See server_calls.h. */
 #include "tester/cluster/harness/server_calls.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -15,16 +14,11 @@
 
 /* ---- Calls that wait for a disk ------------------------------------------*/
 
-struct patience {
-    struct server *server;
-    bool is_over;
-};
-
 static void open_disk(void *argument)
 {
-    struct patience *patience = argument;
-    patience->is_over = true;
-    persister_set_disk(patience->server->persister, DISK_OPEN);
+    struct server *server = argument;
+    server->lab->awaits_disk = server;
+    persister_set_disk(server->persister, DISK_OPEN);
 }
 
 /* A correct Raft may wait for its disk with its lock held. A scenario that
@@ -36,17 +30,9 @@ bool server_call(struct server *server, const char *name, void (*run)(void *),
     if (disk != DISK_HELD && disk != DISK_FAILING) {
         return sim_node_call(server->node, name, run, argument);
     }
-    struct patience patience = {server, false};
-    uint64_t timer = sim_after(SIM_SECOND, open_disk, &patience);
+    uint64_t timer = sim_after(SIM_SECOND, open_disk, server);
     bool returned = sim_node_call(server->node, name, run, argument);
     sim_cancel(timer);
-    if (patience.is_over) {
-        char why[128];
-        snprintf(why, sizeof(why), "%s on server %d waits for its disk", name,
-                 server->index);
-        server->lab->not_applicable = true;
-        lab_fail(server->lab, "disk", why);
-    }
     return returned;
 }
 

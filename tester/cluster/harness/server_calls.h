@@ -56,8 +56,8 @@ void server_end(struct server *server, struct server_parts parts);
  * the framework. The caller owns the copy. */
 struct bytes copy_out(struct bytes from);
 
-/* As sim_node_call(), but the run is not applicable if the call waits for a
- * disk that a scenario holds or fails. */
+/* As sim_node_call(), but if the call waits for a disk that a scenario holds or
+ * fails, open that disk and set lab->awaits_disk. */
 bool server_call(struct server *server, const char *name, void (*run)(void *),
                  void *argument);
 

@@ -461,6 +461,12 @@ enum play_result play_step(struct cluster *c, const struct scenario_step *step,
     enum play_result result = players[step->kind]
                                   ? players[step->kind](c, step, reason)
                                   : play_other(c, step, reason);
+    if (c->lab->awaits_disk) {
+        result = refuse(
+            reason, "server %d cannot be called while it waits for its disk",
+            c->lab->awaits_disk->index);
+        c->lab->awaits_disk = NULL;
+    }
     if (step_observer) {
         step_observer(step, &result, result == PLAYED ? "" : why);
     }

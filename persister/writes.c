@@ -266,13 +266,14 @@ void persister_lose_power(struct persister *ps)
     if (!ps->ending && ps->disk.state != DISK_HELD) {
         kept = draw(ps, "kept", ps->disk.begun, open + 1);
     }
-    for (; kept > 0 && !ps->open->doomed && !fails(ps, ps->open); kept--) {
+    for (; kept > 0 && ps->open && !ps->open->doomed && !fails(ps, ps->open);
+         kept--) {
         sim_event(&event_end, ps->open->number, true, 0, 0);
         store(ps, ps->open);
         drop(ps, ps->open);
         open--;
     }
-    if (open > 0) {
+    if (ps->open) {
         show(ps, (struct write_event){.what = WRITES_ARE_LOST,
                                       .number = ps->open->number,
                                       .amount = open});

@@ -46,7 +46,7 @@ static const struct {
      "f:4: steps[1].do: must be one of: \"elect\", \"stand\", \"lead\", "
      "\"submit\", \"release\", \"crash\", \"crash_at\", \"restart\", "
      "\"snapshot\", \"append\", \"get\", \"agree\", \"cut\", \"connect\", "
-     "\"drop\", \"stall\", \"resume\", \"change\", \"link\", "
+     "\"drop\", \"stall\", \"resume\", \"change\", \"disk\", \"link\", "
      "\"partition\", \"wait\", \"time_out\", \"deliver\", \"lose\", "
      "\"copy\", \"offer\", \"expect\", \"transfer\", \"read_index\", "
      "\"run\", \"begin_put\", \"begin_get\", \"settle\", \"join\", \"leave\", "

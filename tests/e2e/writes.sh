@@ -42,7 +42,7 @@ shows 0 '^nothing found.* all schedules of up to 2 steps' search --only elect,su
 shows 2 'needs a Raft that calls persister_begin' search --only elect,disk
 thorough || facts_exit
 
-shows 0 '^also with one disk that holds or fails its writes' search --depth 3 -j 1 --impl $core
+shows 0 '^also with one disk that holds or fails its writes' search --depth 3 -j 1 --impl "$scratch/right.so"
 shows 0 "$all_pass" test 2 TestOrderlyEnd -j 1 --impl $core
 shows 0 "$all_pass" test TestSwarmThree TestJointChurn TestReadsChurn --seeds 25 --policy mixed -j 1 --impl $core
 facts_end

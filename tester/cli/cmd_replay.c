@@ -123,6 +123,7 @@ static int run_replay(struct replay *replay, struct implementation *impl)
                 .tape_fd = recording_fd(&replay->recording),
                 .every_access = options->every_access,
                 .state_warns = options->state_warns,
+                .ignored_traits = options->ignored_traits,
                 .race = options->race,
                 .branch = options->branch},
     };

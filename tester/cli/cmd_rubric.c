@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "tester/cluster/harness/traits.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/timestamp.h"
 
@@ -60,6 +61,10 @@ static void print_items(const struct rubric *rubric)
     if (rubric->late_days > 0 || rubric->grace_minutes > 0) {
         printf("%" PRIu64 " free late days, and %" PRIu64 " minutes of grace\n",
                rubric->late_days, rubric->grace_minutes);
+    }
+    if (rubric->accepted_traits != 0) {
+        printf("a Raft may declare %s\n",
+               traits_text(rubric->accepted_traits).text);
     }
     if (!rubric->reference_raft) {
         puts("a service must run on the submission's own Raft");

@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "tester/cluster/harness/traits.h"
 #include "tester/debug/search/searching.h"
 #include "tester/grade/cap.h"
 #include "tester/run/report/coverage.h"
@@ -24,6 +25,7 @@
 #include "tester/util/text.h"
 
 static uint64_t spare;
+static unsigned ignored_traits; /* if the Raft declares any that excuse it */
 
 static void send(json_t *result)
 {
@@ -37,7 +39,8 @@ static json_t *failure_json(const struct outcome *outcome,
                             const struct rule *rule)
 {
     return json_pack(
-        "{s:s, s:s, s:s, s:s, s:s, s:o, s:o*}", "verdict",
+        "{s:o*, s:s, s:s, s:s, s:s, s:s, s:o, s:o*}", "ignored_traits",
+        ignored_traits ? json_integer(ignored_traits) : NULL, "verdict",
         verdict_text(outcome->kind), "code", rule->code, "rule", rule->name,
         "says", rule->says, "policy", policy_text(outcome->policy), "seed",
         json_sprintf("%" PRIu64, outcome->seed), "hash",
@@ -203,14 +206,14 @@ static int task_search(const struct options *options)
     return status;
 }
 
-/* Prints the roles of the plug-in, or why it is refused. */
+/* Prints the roles and traits of the plug-in, or why it is refused. */
 static int task_load(const struct options *options)
 {
     struct implementation impl;
     if (!implementation_open(options, &impl)) {
         return implementation_machine_failed() ? STATUS_USAGE : STATUS_FAILED;
     }
-    printf("roles=%u", impl.roles);
+    printf("roles=%u %u", impl.roles, impl.traits);
     implementation_close(&impl);
     return STATUS_PASSED;
 }
@@ -245,6 +248,10 @@ int cmd_task(int argc, char **argv)
             }
             options.unjudged = unjudged;
             options.graded = true;
+            ignored_traits = options.ignored_traits;
+            if (!options.traits_given) { /* whatever it declares in a run */
+                options.ignored_traits = TRAITS_EXCUSING;
+            }
             options.interactive = false;
             return tasks[i].run(&options);
         }

@@ -1,6 +1,7 @@
 /* shared_options.c - the options and help texts that several commands share.
  * Layer: tester/cli. See cmd.h. */
 #include "tester/cli/cmd.h"
+#include "tester/cluster/harness/traits.h"
 
 const struct option_row impl_option[] =
     OPT_LIST(OPT_TEXT("--impl", "PATH", impl,
@@ -14,10 +15,32 @@ const struct option_row jobs_option[] =
 const struct option_row color_option[] = OPT_LIST(
     OPT_FLAG("--no-color", no_color, "print no colours, as with NO_COLOR set"));
 
+static bool store_traits(const struct option_row *row, const char *text,
+                         struct options *options)
+{
+    options->traits_given = true;
+    options->ignored_traits = TRAITS_EXCUSING;
+    for (const char *at = strcmp(text, "none") == 0 ? NULL : text; at;) {
+        size_t length = strcspn(at, ",");
+        unsigned trait = trait_named(at, length);
+        if (trait == 0) {
+            complain("%s '%s': must be none, or some of %s", row->name, text,
+                     traits_text(TRAITS_EXCUSING).text);
+            return false;
+        }
+        options->ignored_traits &= ~trait;
+        at = at[length] == ',' ? at + length + 1 : NULL;
+    }
+    return true;
+}
+
 const struct option_row state_option[] =
     OPT_LIST(OPT_WORD("--lab-state", "warn", state_warns,
                       "as in a grade, only warn about a violation that nothing "
-                      "but lab_state() reveals"));
+                      "but lab_state() reveals"),
+             OPT_CUSTOM("--traits", "LIST", store_traits,
+                        "as in a grade, let only these of the Raft's traits "
+                        "excuse it, or none (docs/finding-bugs.md)"));
 
 static const struct option_row verify_option[] =
     OPT_LIST(OPT_FLAG("--verify", verify,

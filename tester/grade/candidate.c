@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "tester/cluster/harness/traits.h"
 #include "tester/run/cage/compile.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/submission.h"
@@ -68,6 +69,10 @@ struct worker candidate_worker(const struct candidate *candidate,
     worker_add(&worker, "-j%d", options->parallel);
     if (path) {
         worker_add(&worker, "--impl=%s", path);
+    }
+    if (candidate->plain.traits != 0) {
+        worker_add(&worker, "--traits=%s",
+                   traits_text(candidate->terms->rubric.accepted_traits).text);
     }
     if (strcmp(task, "search") == 0) {
         return worker;
@@ -225,8 +230,10 @@ static bool load(struct candidate *candidate, struct build *build)
         return false;
     }
     if (!build->status) {
+        char *rest;
         build->roles =
-            (unsigned)strtoul(strrchr(build->problem, '=') + 1, NULL, 10);
+            (unsigned)strtoul(strrchr(build->problem, '=') + 1, &rest, 10);
+        build->traits = (unsigned)strtoul(rest, NULL, 10) & TRAITS_EXCUSING;
     }
     return true;
 }
@@ -370,6 +377,8 @@ void candidate_restore(struct candidate *candidate, const struct terms *terms,
                                     .restored = true};
     build->compiled = true;
     build->roles = (unsigned)member_number(report, "roles");
+    build->traits =
+        (unsigned)member_number(json_object_get(report, "traits"), "declared");
     build->account = json_incref(json_object_get(report, "intake"));
     if (!member_is(report, "status", "graded")) {
         build->status = member_text(report, "status");

@@ -9,8 +9,9 @@
 
 /* One build of it. */
 struct build {
-    char *path;     /* of the plug-in; NULL: the reference */
-    unsigned roles; /* 0: it cannot run */
+    char *path;      /* of the plug-in; NULL: the reference */
+    unsigned roles;  /* 0: it cannot run */
+    unsigned traits; /* that it declares, of those that excuse it */
     const char
         *status;   /* then: "does not compile", ...; NULL: none was given */
     char *problem; /* and the words of the compiler or loader */

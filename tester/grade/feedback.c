@@ -133,6 +133,14 @@ static void add_untested(char **text, const json_t *report)
         text_add(text, "no judge has confirmed these runs (--no-judge), so "
                        "this score is a preview\n");
     }
+    const json_t *traits = json_object_get(report, "traits");
+    if (traits) {
+        text_add(text,
+                 "of the traits that this Raft declares, the rubric accepts %s "
+                 "and ignores %s\n",
+                 member_text(traits, "accepted"),
+                 member_text(traits, "ignored"));
+    }
     if (unexcused > 0) {
         text_add(text,
                  "more tests were not applicable than the rubric excuses, so "

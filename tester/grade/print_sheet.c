@@ -93,10 +93,14 @@ static void print_again(const struct terms *terms, const char *name,
     uint64_t seed = strtoull(member_text(failure, "seed"), NULL, 10);
     again.state_warns = item->state_warns;
     again.judge = rule_is(rule_find(member_text(failure, "code")), JUDGED);
+    again.ignored_traits = (unsigned)member_number(failure, "ignored_traits");
+    again.traits_given = again.ignored_traits != 0;
     if (item->kind == ITEM_SEARCH) {
         char *states = text_of("--states=%" PRIu64, item->states);
         again = (struct options){.program = again.program,
                                  .impl = again.impl,
+                                 .ignored_traits = again.ignored_traits,
+                                 .traits_given = again.traits_given,
                                  .state_warns = item->state_warns};
         seed = rubric_first_seed(&terms->rubric, item);
         print_command(&again, "search", states, &seed, to);

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "raftapi/traits.h"
 #include "tester/cluster/harness/durable.h"
 #include "tester/labs/nemesis.h"
 
@@ -118,16 +119,47 @@ static void offer_change(struct cluster *c, const struct user *user,
     }
 }
 
+/* The same for a Raft that changes one server at a time, or retires servers.
+ * These would soon run out, so mostly they move between voters and learners. */
+static void offer_modest_change(struct cluster *c, const struct user *user,
+                                struct raft_members *own)
+{
+    struct raft_members to = lab_random(c, 2) ? *own : members_now(c);
+    uint64_t members = to.voters | to.learners, server = SERVER(any_server(c));
+    bool leaves =
+        has_trait(c, RAFT_REMOVED_RETIRE)
+            ? __builtin_popcountll(members) > 3 && lab_random(c, 32) == 0
+            : lab_random(c, 2) == 0;
+    if (!(members & server)) {
+        members |= server;
+        to.voters |= lab_random(c, 2) ? server : 0;
+    } else if (leaves) {
+        members &= ~server;
+    } else {
+        to.voters ^= user->joint && lab_random(c, 2) ? any_servers(c) : server;
+    }
+    to = (struct raft_members){members & to.voters, members & ~to.voters};
+    if (to.voters != 0 &&
+        (__builtin_popcountll(to.voters) >= 3 || !lab_random(c, 4)) &&
+        submit(c, user->server, change_value(to, random_value(c))).is_leader) {
+        *own = to;
+    }
+}
+
 static void administer(struct cluster *c, void *argument)
 {
     const struct user *user = argument;
-    uint64_t own = members_now(c).voters;
+    struct raft_members own = members_now(c);
     while (!user->nemesis->over) {
         sleep_ms(1 + lab_random(c, 200));
         uint64_t choice = lab_random(c, 10);
         int target = any_server(c);
         if (choice > 0 && has_call(c, CALL_CHANGE)) {
-            offer_change(c, user, &own);
+            if (has_trait(c, RAFT_ONE_CHANGE | RAFT_REMOVED_RETIRE)) {
+                offer_modest_change(c, user, &own);
+            } else {
+                offer_change(c, user, &own.voters);
+            }
         } else if (choice == 0 && has_call(c, CALL_TRANSFER) &&
                    is_in((unsigned)members_now(c).voters, target)) {
             cluster_transfer(c, user->server, target);

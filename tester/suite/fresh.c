@@ -44,14 +44,14 @@ static void set_padding(uint64_t seed)
     setenv(padding_name, padding, 1);
 }
 
-#define RUN_FORMAT "[I, i, i, i, b, b, b, b]"
+#define RUN_FORMAT "[I, i, i, i, b, b, b, b, i]"
 
 char *fresh_pack(const struct lab_run *run)
 {
-    json_t *packed =
-        json_pack(RUN_FORMAT, (json_int_t)run->seed, (int)run->policy,
-                  run->time_limit_s, run->trace_fd, run->race,
-                  run->every_access, run->trace_steps, run->state_warns);
+    json_t *packed = json_pack(
+        RUN_FORMAT, (json_int_t)run->seed, (int)run->policy, run->time_limit_s,
+        run->trace_fd, run->race, run->every_access, run->trace_steps,
+        run->state_warns, (int)run->ignored_traits);
     char *text = json_dumps(packed, JSON_COMPACT);
     json_decref(packed);
     return text;
@@ -86,11 +86,11 @@ const struct lab_test *fresh_unpack(int argc, char **argv, struct lab_run *run)
 {
     static struct implementation impl;
     json_int_t seed;
-    int policy, race, every_access, steps, warns;
+    int policy, race, every_access, steps, warns, ignored;
     json_t *packed = argc == 5 ? json_loads(argv[4], 0, NULL) : NULL;
-    int wrong =
-        json_unpack(packed, RUN_FORMAT, &seed, &policy, &run->time_limit_s,
-                    &run->trace_fd, &race, &every_access, &steps, &warns);
+    int wrong = json_unpack(packed, RUN_FORMAT, &seed, &policy,
+                            &run->time_limit_s, &run->trace_fd, &race,
+                            &every_access, &steps, &warns, &ignored);
     json_decref(packed);
     if (wrong) {
         complain("%s is for raftlab itself", argv[1]);
@@ -107,6 +107,7 @@ const struct lab_test *fresh_unpack(int argc, char **argv, struct lab_run *run)
     run->every_access = every_access;
     run->trace_steps = steps;
     run->state_warns = warns;
+    run->ignored_traits = (unsigned)ignored;
     run->impl = impl.raft;
     run->service = implementation_service(&impl, test->service);
     return test;

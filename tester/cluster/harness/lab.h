@@ -90,6 +90,7 @@ struct lab {
     bool queues_writes;      /* it calls persister_begin() */
     const struct server *awaits_disk; /* server_call(); NULL: none did */
     unsigned traits;                  /* raftapi/traits.h */
+    int open_changes;                 /* calls of raft_change() */
     struct lease_clocks lease_clocks;
     bool not_applicable; /* the test ends for this reason, */
     bool unknown;        /* or because a check could not decide */

@@ -8,6 +8,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/harness/traits.h"
 #include "tester/cluster/oracle/oracle.h"
 
 uint64_t lab_first_voters(void)
@@ -38,6 +39,32 @@ void require_call(struct cluster *c, enum optional_call call)
         c->lab->not_applicable = !c->lab->run->graded;
         lab_fail(c->lab, "a function is missing", text);
     }
+}
+
+bool has_trait(const struct cluster *c, unsigned traits)
+{
+    return (c->lab->traits & traits) != 0;
+}
+
+const char *change_obstacle(const struct lab *lab, struct raft_members to)
+{
+    if (!(lab->traits & TRAITS_EXCUSING)) {
+        return NULL;
+    }
+    struct change_size size = oracle_change_size(lab->oracle, to);
+    if ((lab->traits & RAFT_NO_JOINT) && size.voters > 1) {
+        return "the Raft declares RAFT_NO_JOINT, and this changes several "
+               "voters";
+    }
+    if ((lab->traits & RAFT_ONE_CHANGE) && size.servers > 1) {
+        return "the Raft declares RAFT_ONE_CHANGE, and this changes several "
+               "servers";
+    }
+    if ((lab->traits & RAFT_REMOVED_RETIRE) && size.readmits) {
+        return "the Raft declares RAFT_REMOVED_RETIRE, and this may add a "
+               "removed server again";
+    }
+    return NULL;
 }
 
 struct optional_args {

@@ -10,10 +10,20 @@
 #include "tester/cluster/harness/test_thread.h"
 #include "tester/cluster/oracle/oracle_members.h"
 
+struct lab;
+
 /* The optional functions of raftapi/members.h. */
 enum optional_call { CALL_CHANGE, CALL_TRANSFER, CALL_READ };
 bool has_call(const struct cluster *c, enum optional_call call);
 void require_call(struct cluster *c, enum optional_call call);
+
+/* Does one of these traits (raftapi/traits.h) hold in this run? */
+bool has_trait(const struct cluster *c, unsigned traits);
+
+/* Why the Raft's traits rule out a change to these members now; NULL: they do
+ * not. Such a change never reaches the Raft: it ends a directed test as not
+ * applicable, and counts as refused in any other. */
+const char *change_obstacle(const struct lab *lab, struct raft_members to);
 
 /* ---- Single calls --------------------------------------------------------*/
 

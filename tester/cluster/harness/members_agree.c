@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/harness/traits.h"
 #include "tester/cluster/oracle/oracle.h"
 
 enum { LIMIT_S = 60, WINDOW_MS = 2000, POLL_MS = 20 };
@@ -151,17 +152,39 @@ static void change(struct cluster *c, unsigned among,
             try_once(c, among, random_value(c), &unused);
         }
     }
+    if (to && last.leader >= 0 && !last.start.is_leader &&
+        !c->lab->run->graded &&
+        __builtin_popcountll(to->voters ^ members_now(c).voters) > 1) {
+        c->lab->not_applicable = true; /* members.h allows this refusal */
+        lab_fail(c->lab, "change",
+                 "the leader refuses to change several voters at once, as a "
+                 "Raft without joint consensus may (RAFT_NO_JOINT)");
+    }
     fail(c, among, "a change", &last);
 }
 
 void cluster_change_among(struct cluster *c, unsigned among,
                           struct raft_members to)
 {
+    /* With RAFT_ONE_CHANGE, the learners come and go first, one by one. */
+    for (int i = 0; has_trait(c, RAFT_ONE_CHANGE) && i < c->lab->count; i++) {
+        struct raft_members next = members_now(c);
+        uint64_t learner = (next.learners ^ to.learners) &
+                           ~(next.voters | to.voters) & SERVER(i);
+        next.learners ^= learner;
+        if (learner != 0 &&
+            (next.voters != to.voters || next.learners != to.learners)) {
+            change(c, among, &next);
+        }
+    }
     change(c, among, &to);
 }
 
 void cluster_settle(struct cluster *c, unsigned among)
 {
+    if (has_trait(c, RAFT_REMOVED_RETIRE)) {
+        cluster_agree_among(c, among); /* or this might undo an open removal */
+    }
     change(c, among, NULL);
 }
 

@@ -10,6 +10,7 @@
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/rsm_counter.h"
+#include "tester/cluster/harness/traits.h"
 #include "tester/cluster/oracle/oracle.h"
 
 /* ---- Calls that wait for a disk ------------------------------------------*/
@@ -214,6 +215,20 @@ static void run_start(void *argument)
     take_back(command);
 }
 
+/* With RAFT_REMOVED_RETIRE the calls do not overlap: one that is delayed might
+ * name a server that a later one has removed. */
+static bool may_offer(struct lab *lab, struct raft_members to)
+{
+    require_call(&(struct cluster){.lab = lab}, CALL_CHANGE);
+    const char *obstacle = change_obstacle(lab, to);
+    if (obstacle && lab->test->exact) {
+        lab->not_applicable = true;
+        lab_fail(lab, "change", obstacle);
+    }
+    return !obstacle &&
+           !((lab->traits & RAFT_REMOVED_RETIRE) && lab->open_changes > 0);
+}
+
 bool server_start(struct lab *lab, struct server *server, struct bytes command,
                   struct raft_start *start)
 {
@@ -225,8 +240,9 @@ bool server_start(struct lab *lab, struct server *server, struct bytes command,
     };
     struct oracle *oracle = lab_oracle(lab, server->index);
     call.is_change = oracle_is_change(oracle, command, &call.to);
-    if (call.is_change) {
-        require_call(&(struct cluster){.lab = lab}, CALL_CHANGE);
+    if (call.is_change && !may_offer(lab, call.to)) {
+        *start = (struct raft_start){.is_leader = false};
+        return true;
     }
     size_t offer = call.is_change ? oracle_change_offered(oracle, call.to) : 0;
     /* For listeners a change is a command like any other. */
@@ -234,8 +250,12 @@ bool server_start(struct lab *lab, struct server *server, struct bytes command,
         .function = "raft_start", .client = -1, .value = command};
     tell_call(server->index, &event);
     struct oracle_call seen = oracle_call_begins(oracle, server->index);
-    if (!server_call(server, call.is_change ? "raft_change" : "raft_start",
-                     run_start, &call)) {
+    lab->open_changes += call.is_change;
+    bool returned =
+        server_call(server, call.is_change ? "raft_change" : "raft_start",
+                    run_start, &call);
+    lab->open_changes -= call.is_change;
+    if (!returned) {
         return false;
     }
     if (call.is_change) {

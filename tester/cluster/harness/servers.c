@@ -16,7 +16,9 @@
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/output.h"
 #include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/harness/traits.h"
 #include "tester/cluster/oracle/oracle.h"
+#include "tester/cluster/oracle/oracle_members.h"
 
 static const struct sim_event_kind event_start = {"start", {"server", "life"}};
 static const struct sim_event_kind event_connect = {"connect", {"server"}};
@@ -325,6 +327,10 @@ static void find_traits(struct lab *lab)
     const unsigned *traits =
         loaded ? sim_image_symbol(first->image, "raft_traits") : NULL;
     lab->traits = (unsigned)door_number(traits ? *traits : 0);
+    lab->traits &= ~lab->run->ignored_traits;
+    if (lab->traits & RAFT_LEARNERS_MAY_LEAD) {
+        oracle_let_learners_lead(lab->oracle);
+    }
     lab->queues_writes = door_number(
         loaded && sim_plugin_uses(lab->run->impl, "persister_begin"));
 }

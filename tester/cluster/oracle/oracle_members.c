@@ -44,6 +44,11 @@ void oracle_allow_changes(struct oracle *oracle, unsigned first_voters)
     oracle->members.first_voters = first_voters;
 }
 
+void oracle_let_learners_lead(struct oracle *oracle)
+{
+    oracle->members.learners_lead = true;
+}
+
 bool oracle_is_change(const struct oracle *oracle, struct bytes command,
                       struct raft_members *to)
 {
@@ -114,6 +119,48 @@ struct raft_members oracle_members(const struct oracle *oracle, uint64_t index)
     return applied_change(oracle, index, 0);
 }
 
+static uint64_t everyone(struct raft_members members)
+{
+    return members.voters | members.learners;
+}
+
+static void compare(struct change_size *least, struct raft_members from,
+                    struct raft_members to)
+{
+    int voters = __builtin_popcountll(from.voters ^ to.voters);
+    int servers = __builtin_popcountll((from.voters ^ to.voters) |
+                                       (from.learners ^ to.learners));
+    least->voters = voters < least->voters ? voters : least->voters;
+    least->servers = servers < least->servers ? servers : least->servers;
+}
+
+struct change_size oracle_change_size(const struct oracle *oracle,
+                                      struct raft_members to)
+{
+    const struct members *members = &oracle->members;
+    struct raft_members now = applied_change(oracle, UINT64_MAX, 0);
+    struct change_size size = {MEMBERS_MAX, MEMBERS_MAX, false};
+    compare(&size, now, to);
+    if (size.servers == 0) {
+        return size;
+    }
+    uint64_t seen = members->first_voters;
+    for (size_t i = 0; i < members->applied.count; i++) {
+        seen |= everyone(members->applied.list[i].to);
+    }
+    uint64_t gone = seen & ~everyone(now);
+    for (size_t i = 0; i < members->offered.count; i++) {
+        const struct change *change = &members->offered.list[i];
+        if (change->index > oracle->highest) {
+            compare(&size, change->to, to);
+            gone |= seen & ~everyone(change->to);
+            seen |= everyone(change->to);
+        }
+    }
+    size.readmits = (everyone(to) & gone) != 0;
+    return size;
+}
+
 static bool is_majority(unsigned servers, uint64_t voters)
 {
     return 2 * __builtin_popcountll(servers & voters) >
@@ -149,7 +196,9 @@ void members_check_leader(struct oracle *oracle, int server, uint64_t term)
     uint64_t voters = members->first_voters;
     for (size_t i = 0; i < members->offered.count; i++) {
         const struct change *change = &members->offered.list[i];
-        voters |= change->index > 0 ? change->to.voters : 0;
+        uint64_t eligible =
+            members->learners_lead ? everyone(change->to) : change->to.voters;
+        voters |= change->index > 0 ? eligible : 0;
     }
     if (voters != 0 && !(voters >> server & 1)) {
         oracle_complain(oracle, "only voters are elected",

@@ -25,6 +25,18 @@ bool change_of_value(uint64_t value, struct raft_members *to);
  * any server boots. Without it, all servers vote and no command is a change. */
 void oracle_allow_changes(struct oracle *oracle, unsigned first_voters);
 
+/* A server that has only been a learner may be elected, too. */
+void oracle_let_learners_lead(struct oracle *oracle);
+
+/* How much a change would alter at least, compared with the last change that
+ * was applied and with each that may still be. */
+struct change_size {
+    int voters, servers;
+    bool readmits; /* it names a server that has been removed, or may yet be */
+};
+struct change_size oracle_change_size(const struct oracle *oracle,
+                                      struct raft_members to);
+
 /* Is this command a change in this run? Then store its members. */
 bool oracle_is_change(const struct oracle *oracle, struct bytes command,
                       struct raft_members *to);

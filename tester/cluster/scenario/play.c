@@ -458,7 +458,13 @@ enum play_result play_step(struct cluster *c, const struct scenario_step *step,
     if (step_observer) {
         step_observer(step, NULL, "");
     }
-    enum play_result result = players[step->kind]
+    const char *obstacle =
+        step->voters
+            ? change_obstacle(
+                  c->lab, (struct raft_members){step->voters, step->learners})
+            : NULL;
+    enum play_result result = obstacle ? refuse(reason, "%s", obstacle)
+                              : players[step->kind]
                                   ? players[step->kind](c, step, reason)
                                   : play_other(c, step, reason);
     if (c->lab->awaits_disk) {

@@ -35,7 +35,9 @@ RECORD(tape_head,
        /* --lab-state=warn. */
        BOOL(state_warns)
        /* What recorded it; empty on tapes of version 0.1. */
-       TEXT(raftlab) TEXT(program_hash) TEXT(impl_hash));
+       TEXT(raftlab) TEXT(program_hash) TEXT(impl_hash)
+       /* Those that --traits or a grade left out. */
+       U64(ignored_traits));
 
 /* Complete the tape whose events are in the file. False: errno says why it
  * cannot be written. */

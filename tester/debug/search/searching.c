@@ -361,6 +361,7 @@ int searching_run(struct searching *search, const struct options *options,
         .policy = options->policy,
         .impl = impl->raft,
         .state_warns = options->state_warns,
+        .ignored_traits = options->ignored_traits,
     };
     search->began_s = wall_s();
     if (!read_bounds(options, impl, &search->bounds)) {

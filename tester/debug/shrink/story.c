@@ -54,6 +54,7 @@ bool story_open(struct story *story, const struct options *options,
         .race = options->race,
         .every_access = options->every_access,
         .state_warns = options->state_warns,
+        .ignored_traits = options->ignored_traits,
         .branch = options->branch,
     };
     prober->impl = implementation_path(impl, test);
@@ -328,6 +329,8 @@ bool story_shrink(struct story *story, const char *stem)
         .race = story->options.race && !timed, /* a tape says so itself */
         .every_access = story->options.every_access,
         .state_warns = story->options.state_warns,
+        .ignored_traits = story->options.ignored_traits,
+        .traits_given = story->options.traits_given,
     };
     snprintf(path, sizeof(path), "%s.%s", stem, timed ? "tape" : "json");
     story->again = command_text(&again, timed ? "replay" : "run", path, NULL);

@@ -45,6 +45,7 @@ void judge_run(const struct lab_test *test, const struct lab_run *run, int fd,
         .every_access = run->every_access,
         .graded = run->graded,
         .state_warns = run->state_warns,
+        .ignored_traits = run->ignored_traits,
         .profile = run->policy == SIM_SURW ? &profile : NULL,
     };
     door_replay(fd, own.profile, puppet_play);

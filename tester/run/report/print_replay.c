@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tester/cluster/harness/traits.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
 
@@ -42,6 +43,10 @@ void print_command(const struct options *options, const char *command,
     }
     if (options->state_warns) {
         fputs(" --lab-state=warn", to);
+    }
+    if (options->traits_given) {
+        fprintf(to, " --traits %s",
+                traits_text(TRAITS_EXCUSING & ~options->ignored_traits).text);
     }
     if (options->judge && strcmp(command, "replay") == 0) {
         fputs(" --judge", to);

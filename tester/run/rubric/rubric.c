@@ -272,6 +272,9 @@ static json_t *item_essence(const struct rubric *rubric,
                               json_pack("[b, b, b]", item->gate,
                                         item->only_races, item->state_warns));
     }
+    if (rubric->accepted_traits != 0) {
+        json_array_append_new(essence, json_integer(rubric->accepted_traits));
+    }
     return essence;
 }
 

@@ -67,8 +67,9 @@ struct rubric {
     bool cap_crashes;       /* it also applies if a server crashes or hangs, */
     bool cap_unfinished;    /* or if runs were left out */
     bool reference_raft;    /* a service may run on it */
-    uint64_t late_days;     /* that each submission has for free */
-    uint64_t grace_minutes; /* added to every deadline */
+    unsigned accepted_traits; /* that may excuse a Raft: raftapi/traits.h */
+    uint64_t late_days;       /* that each submission has for free */
+    uint64_t grace_minutes;   /* added to every deadline */
     struct item *items;
     size_t count;
     json_t *documents; /* the files that were read */

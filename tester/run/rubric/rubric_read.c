@@ -7,6 +7,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "tester/cluster/harness/traits.h"
 #include "tester/cluster/scenario/kinds.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/years.h"
@@ -481,6 +482,24 @@ static void check_files(struct reader *r)
     }
 }
 
+static unsigned read_traits(struct reader *r)
+{
+    const json_t *names = json_object_get(r->object, "accepted_traits")
+                              ? strings(r, "accepted_traits")
+                              : NULL;
+    unsigned traits = 0;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        unsigned trait = trait_named(name, strlen(name)) & TRAITS_EXCUSING;
+        if (trait == 0) {
+            wrong(r, "accepted_traits", "must name some of %s",
+                  traits_text(TRAITS_EXCUSING).text);
+        }
+        traits |= trait;
+    }
+    return traits;
+}
+
 static void read_top(struct reader *r, json_t *top)
 {
     struct rubric *rubric = r->rubric;
@@ -498,7 +517,7 @@ static void read_top(struct reader *r, json_t *top)
     }
     enter(r, top,
           "title parts seed secret files stopped_tests safety_cap "
-          "cap_crashes cap_unfinished excused_tests "
+          "cap_crashes cap_unfinished excused_tests accepted_traits "
           "budget_s reference_raft late_days grace_minutes version " SETTINGS);
     rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
     rubric->cap_crashes = flag(r, "cap_crashes", false);
@@ -507,6 +526,7 @@ static void read_top(struct reader *r, json_t *top)
         item.excused_tests = whole(r, "excused_tests", 0, 100000, 0);
     }
     rubric->reference_raft = flag(r, "reference_raft", true);
+    rubric->accepted_traits = read_traits(r);
     rubric->late_days = whole(r, "late_days", 0, 365, 0);
     rubric->grace_minutes = whole(r, "grace_minutes", 0, 1440, 0);
     rubric->title = text(r, "title", "raftlab");

@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/cluster/harness/impl.h"
+#include "tester/cluster/harness/traits.h"
 #include "tester/run/cage/cage.h"
 #include "tester/run/cage/direct_calls.h"
 #include "tester/run/cage/survey.h"
@@ -49,19 +50,31 @@ struct probe {
     const struct implementation *impl;
     struct verdict *verdict;
     enum verdict_kind kind;
+    unsigned traits;
     char what[1024];
     char output[2048]; /* its beginning: there a sanitizer names the fault */
 };
 
 /* Load every role, as a server does; all services from one image. */
-static bool load_all(const struct implementation *tested, char *error,
-                     size_t error_bytes)
+static bool load_all(const struct implementation *tested, unsigned *traits,
+                     char *error, size_t error_bytes)
 {
     struct impl impl;
     struct service_impl service = {.image = NULL};
     unsigned services = tested->service ? tested->roles & SERVICE_ROLES : 0;
     bool loaded = !(tested->roles & ROLE_RAFT) ||
                   impl_load(tested->raft, &impl, error, error_bytes);
+    const unsigned *declared = loaded && (tested->roles & ROLE_RAFT)
+                                   ? sim_image_symbol(impl.image, "raft_traits")
+                                   : NULL;
+    *traits = declared ? *declared : 0;
+    if (*traits & ~(unsigned)TRAITS_KNOWN) {
+        snprintf(error, error_bytes,
+                 "%s: raft_traits has the unknown bits 0x%x; use the traits of "
+                 "raftapi/traits.h, or upgrade raftlab",
+                 tested->path, *traits & ~(unsigned)TRAITS_KNOWN);
+        return false;
+    }
     for (unsigned role = 1; loaded && role <= services; role <<= 1) {
         loaded = !(services & role) ||
                  service_load(tested->service, role, service.image, &service,
@@ -74,7 +87,8 @@ static void load(void *argument)
 {
     struct probe *probe = argument;
     struct verdict *verdict = probe->verdict;
-    bool loaded = load_all(probe->impl, verdict->what, sizeof(verdict->what));
+    bool loaded = load_all(probe->impl, &verdict->traits, verdict->what,
+                           sizeof(verdict->what));
     verdict->kind = loaded ? VERDICT_PASS : VERDICT_FAIL;
 }
 
@@ -100,6 +114,7 @@ static bool probe_done(const struct runner_job *job,
     const char *what = verdict->what;
     (void)job;
     probe->kind = verdict->kind;
+    probe->traits = verdict->traits & TRAITS_KNOWN;
     if (verdict->run.what[0] != '\0') {
         what = verdict->run.what;
     }
@@ -111,7 +126,7 @@ static bool probe_done(const struct runner_job *job,
 
 /* Load the plug-in once in a child process, where its constructors can do no
  * harm. Only this finds unresolved symbols and wrong records. */
-static bool probe_plugin(const struct implementation *impl, const char *path,
+static bool probe_plugin(struct implementation *impl, const char *path,
                          bool with_output)
 {
     enum { PROBE_LIMIT_S = 20, COPIES = 2 /* Raft and services */ };
@@ -133,6 +148,7 @@ static bool probe_plugin(const struct implementation *impl, const char *path,
         return false;
     }
     if (probe.kind == VERDICT_PASS) {
+        impl->traits = probe.traits;
         return true;
     }
     if (*options.stop) {

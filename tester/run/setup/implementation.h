@@ -13,6 +13,7 @@ struct implementation {
     char *path;      /* absolute, of the plug-in under test */
     char *scratch;   /* where it was compiled from sources; else NULL */
     unsigned roles;  /* of the plug-in under test; of the reference, all */
+    unsigned traits; /* that its Raft declares; 0 without the probe */
     char *full_path; /* of the reference for tests with .voters; NULL: a plug-in
                       * was named */
     bool race;       /* references are the instrumented ones */

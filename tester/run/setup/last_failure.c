@@ -101,6 +101,10 @@ void last_failure_save(const struct options *options,
         json_object_set_new(content, "judge", json_boolean(options->judge));
         json_object_set_new(content, "state_warns",
                             json_boolean(options->state_warns));
+        if (options->traits_given) {
+            json_object_set_new(content, "ignored_traits",
+                                json_integer(options->ignored_traits));
+        }
         json_object_set_new(content, "raftlab", json_string(RAFTLAB_VERSION));
         json_object_set_new(
             content, "policy_name",
@@ -151,6 +155,11 @@ static bool take(struct options *options, json_t *content)
     options->judge |= json_is_true(json_object_get(content, "judge"));
     options->state_warns |=
         json_is_true(json_object_get(content, "state_warns"));
+    const json_t *ignored = json_object_get(content, "ignored_traits");
+    if (ignored && !options->traits_given) {
+        options->ignored_traits = (unsigned)json_integer_value(ignored);
+        options->traits_given = true;
+    }
     options->every_access |= every_access != 0;
     if (!options->policy_given) {
         options->policy = policy;

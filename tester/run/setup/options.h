@@ -64,8 +64,10 @@ struct options {
     const char *patch; /* mutants */
     bool real;         /* real threads and real time */
     bool judge;
-    bool unjudged;     /* grade --no-judge */
-    bool state_warns;  /* --lab-state=warn */
+    bool unjudged;           /* grade --no-judge */
+    bool state_warns;        /* --lab-state=warn */
+    unsigned ignored_traits; /* all that --traits leaves out */
+    bool traits_given;
     bool every_access; /* sets race, too: it needs the same plug-ins */
     bool race;         /* detect data races; flags, build: compile for that */
     bool lines;        /* flags, build: compile to report lines and stores */

@@ -65,6 +65,7 @@ static bool take_head(const char *path, const struct tape_head *head,
     options->race = head->race;
     options->every_access = head->every_access;
     options->state_warns |= head->state_warns;
+    options->ignored_traits = (unsigned)head->ignored_traits;
     taped->test = *test;
     taped->test.body = script_play;
     taped->test.tape = path;

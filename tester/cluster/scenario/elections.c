@@ -168,12 +168,13 @@ static void outwait_loyalty(const struct election *e, unsigned servers)
 }
 
 /* Call it when the candidate's clock has run for SILENCE_MS. A learner never
- * stands, and a held call may keep a thread from making the next. */
+ * stands, a held call may keep a thread from making the next, and a held thread
+ * may be the one that saves the vote or sends the requests. */
 static void require_election(const struct election *e)
 {
     struct cluster *c = e->c;
     if (c->lab->test->voters || e->blocked || is_any_disk_faulty(c) ||
-        !is_running(c, e->server) ||
+        !is_running(c, e->server) || is_holding(c, e->server) ||
         requests_of(c, e->server, all_servers(c)) > e->sent) {
         return;
     }

@@ -17,10 +17,13 @@
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
-static const struct {
+struct file {
     const char *from; /* below the root of the headers; NULL: write_flags() */
     const char *to;
-} files[] = {
+};
+
+/* Each list ends with the flags. */
+static const struct file lab_files[] = {
     {"course/labs/raft/raft.c", "raft.c"},
     {"examples/raft/raft.c", "election.c"},
     {"examples/what-if.json", "what-if.json"},
@@ -31,7 +34,13 @@ static const struct {
     {"course/handout/tasks.json", ".vscode/tasks.json"},
     {NULL, "compile_flags.txt"},
 };
-enum { FILES = sizeof(files) / sizeof(files[0]) };
+static const struct file host_files[] = {
+    {"examples/hostkit/adapter.c", "adapter.c"},
+    {"examples/hostkit/libraft.c", "libraft.c"},
+    {"examples/hostkit/Makefile", "Makefile"},
+    {"examples/new/gitignore", ".gitignore"},
+    {NULL, "compile_flags.txt"},
+};
 
 /* In a Makefile, "$()" is nothing, and keeps a backslash from escaping. */
 static void write_for_make(const char *text, FILE *to)
@@ -110,15 +119,16 @@ static bool copy(const char *from, const char *to)
 }
 
 /* All files, or none. */
-static bool copy_all(const char *root, const char *folder)
+static bool copy_all(const char *root, const char *folder,
+                     const struct file *files)
 {
     size_t done = 0;
     char *settings = text_of("%s/.vscode", folder);
-    bool ok = mkdir(settings, 0777) == 0;
+    bool ok = files != lab_files || mkdir(settings, 0777) == 0;
     if (!ok) {
         complain("cannot write %s: %s", settings, strerror(errno));
     }
-    while (ok && done < FILES) {
+    while (ok && (done == 0 || files[done - 1].from)) {
         char *from =
             files[done].from ? text_of("%s/%s", root, files[done].from) : NULL;
         char *to = text_of("%s/%s", folder, files[done].to);
@@ -176,19 +186,32 @@ static int cmd_new(const struct options *options)
         complain("new takes the name of one folder, as in: raftlab new mine");
         return STATUS_USAGE;
     }
+    if (options->new_course && options->new_host) {
+        complain("new takes --course or --host, but not both");
+        return STATUS_USAGE;
+    }
     const char *folder = options->names[0];
     if (!make_folder(folder, &made)) {
         return STATUS_USAGE;
     }
     char *root = program_root();
-    bool ok =
-        options->new_course ? course_start(folder) : copy_all(root, folder);
+    bool ok = options->new_course
+                  ? course_start(folder)
+                  : copy_all(root, folder,
+                             options->new_host ? host_files : lab_files);
     free(root);
     if (ok && options->new_course) {
         char *quoted = text_for_shell(folder);
         printf("Edit %s/" COURSE_FILE ", and keep the folder from students: "
                "it holds your secrets.\nThen run: raftlab handout DEST "
                "--course %s\n",
+               folder, quoted);
+        free(quoted);
+    } else if (ok && options->new_host) {
+        char *quoted = text_for_shell(folder);
+        printf("%s/adapter.c is yours to write; libraft.c beside it is an "
+               "example (docs/hosting.md).\nName your library in the Makefile, "
+               "then run: cd %s && make\n",
                folder, quoted);
         free(quoted);
     } else if (ok) {
@@ -203,12 +226,16 @@ static int cmd_new(const struct options *options)
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
 
-static const struct option_row option_rows[] = OPT_LIST(OPT_FLAG(
-    "--course", new_course, "start a course instead (docs/courses.md)"));
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_FLAG("--course", new_course,
+             "start a course instead (docs/courses.md)"),
+    OPT_FLAG("--host", new_host,
+             "start an adapter for a Raft library instead (docs/hosting.md)"));
 
 const struct command command_new = {
-    .summary = "create a folder in which to write a Raft, or a course",
-    .usage = "new FOLDER\nnew --course FOLDER",
+    .summary =
+        "create a folder in which to write a Raft, an adapter or a course",
+    .usage = "new FOLDER\nnew --host FOLDER\nnew --course FOLDER",
     .about =
         "Creates FOLDER, which must be new or empty, with these files:\n\n"
         "  raft.c        the skeleton to complete; it compiles, but fails part "

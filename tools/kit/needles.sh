@@ -13,7 +13,7 @@ export LC_ALL=C
 cd "$(dirname "$0")/../.."
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-framework='base|sim|labrpc|persister|raftapi|lincheck|tester'
+framework='base|sim|labrpc|persister|raftapi|lincheck|hostkit|tester'
 
 # Each layer has headers. Other folders may be the user's: handouts, submissions.
 sources() {
@@ -61,7 +61,7 @@ if [ "${1:-}" = --sources ]; then
     sources
     exit
 fi
-{ sources | grep -E "^($framework|course)/" && tools/manifest.sh headers; } >"$scratch/public"
+{ sources | grep -E "^($framework|course)/|^examples/hostkit/(adapter|libraft)" && tools/manifest.sh headers; } >"$scratch/public"
 # Tests of the framework quote its messages, and solve nothing.
 sources | grep -vxFf "$scratch/public" |
     grep -vE '^(tools|tests/(unit|support|bench|fuzz|e2e|plugins/(bad|calls|race|attack)))/' |

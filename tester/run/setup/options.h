@@ -109,6 +109,7 @@ struct options {
         int minutes;
     } kit;
     bool new_course; /* new --course */
+    bool new_host;   /* new --host */
     struct {
         bool against;     /* --against was given, */
         int before;       /* behind so many names */

@@ -59,7 +59,8 @@ struct bytes shardkv1_query(struct shardkv1_controller *ct);
 /* Move the shards, delete them where they were, make next the current one. next
  * has no effect if its number does not follow the current one, or if another
  * controller has begun a change to that number. A controller may be cut off at
- * any point, and go on when others have made later changes. */
+ * any point, and go on when others have made later changes. It then returns,
+ * even if a group that has left no longer answers. */
 void shardkv1_change(struct shardkv1_controller *ct, struct bytes next);
 
 /* Finish the change that another controller has begun, if there is one. */

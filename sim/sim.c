@@ -44,6 +44,14 @@ sim_ns sim_now(void)
     return real_on() ? real_now() : sched.active ? sched.now : 0;
 }
 
+void sim_renew_limit(sim_ns span)
+{
+    if (!real_on()) {
+        bool fits = span < sched.run_limit - sched.now;
+        sched.time_limit = fits ? sched.now + span : sched.run_limit;
+    }
+}
+
 uint64_t sim_seed(void)
 {
     return sim_active() ? sched.seed : 0;

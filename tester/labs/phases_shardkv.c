@@ -147,6 +147,7 @@ static bool round_trip(struct cluster *c, struct trip *trip, int phase,
 {
     const char *key = trip->s->keys[0];
     int owner = AWAY;
+    renew_time_limit(ROUND_LIMIT_S);
     bool stopped = stop_move(c, trip, phase);
     if (stopped) {
         history_note_fault(c->lab, "the move is stopped in phase %d", phase);
@@ -178,6 +179,7 @@ static bool round_trip(struct cluster *c, struct trip *trip, int phase,
 static void move_test(struct cluster *c, bool deletes)
 {
     require_control(c);
+    renew_time_limit(ROUND_LIMIT_S);
     struct trip trip = {.s = sharded_begin(c, SHARD_COUNT),
                         .between = boundary_of_groups(c, HOME, AWAY),
                         .deletes = deletes};
@@ -212,4 +214,71 @@ MOVE_TEST(TestPhasesMove, "D14: each fault at each phase of a move")
 MOVE_TEST(TestPhasesDelete, "D8: the old copy goes after a fault at any phase")
 {
     move_test(c, true);
+}
+
+/* ---- Moves that overlap ---------------------------------------------------*/
+
+struct sieve {
+    struct boundary between;
+    sim_ns loses_until;
+    bool over;
+};
+
+/* While it loses, only one request in six gets through. A move can then finish
+ * while the last steps of the moves before it are still being retried. */
+static void sift(struct cluster *c, void *argument)
+{
+    enum { SIFT_MS = 10, ONE_IN = 6 };
+    struct sieve *sieve = argument;
+    struct flow_message request;
+    for (bool last = false; !last; sleep_ms(SIFT_MS)) {
+        last = sieve->over;
+        for (int i = 0; i < sieve->between.count; i++) {
+            struct wire wire = sieve->between.wires[i];
+            while (first_kept(c, wire.caller, wire.callee, FLOW_REQUESTS,
+                              &request)) {
+                if (sim_now() < sieve->loses_until && lab_random(c, ONE_IN)) {
+                    discard_message(c, request.number);
+                } else {
+                    release_message(c, request.number);
+                }
+            }
+        }
+    }
+}
+
+static void set_requests(struct cluster *c, const struct boundary *between,
+                         enum flow_fate fate)
+{
+    for (int i = 0; i < between->count; i++) {
+        struct wire wire = between->wires[i];
+        set_flow(c, wire.caller, wire.callee, FLOW_REQUESTS, fate);
+    }
+}
+
+MOVE_TEST(TestPhasesShuttle,
+          "D14: a shard moves again before its last move is tidied up")
+{
+    enum { LEGS = 24, LOSS_S = 8 };
+    require_control(c);
+    renew_time_limit(ROUND_LIMIT_S);
+    struct sharded *s = sharded_begin(c, 1);
+    struct sieve sieve = {.between = boundary_of_groups(c, HOME, AWAY)};
+    CHANGE(c, s, JOIN, G1, G2);
+    CHANGE(c, s, MOVE, 0, HOME);
+    put_keys(HERE(c), s, 5);
+    set_requests(c, &sieve.between, FLOW_HOLD);
+    struct helper *sifter = spawn(c, sift, &sieve);
+    for (int leg = 0; leg < LEGS; leg++) {
+        renew_time_limit(ROUND_LIMIT_S);
+        sieve.loses_until = sim_now() + LOSS_S * SIM_SECOND;
+        CHANGE(c, s, MOVE, 0, leg % 2 == 0 ? AWAY : HOME);
+        struct client *clerk = client_new(c, NULL); /* it knows the move */
+        append_key(HERE(c), s, clerk, 0, 2);
+        client_free(c, clerk);
+    }
+    set_requests(c, &sieve.between, FLOW_PASS);
+    sieve.over = true;
+    join(sifter);
+    sharded_end(c, s);
 }

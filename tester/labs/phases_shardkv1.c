@@ -36,6 +36,7 @@ static void begin(struct cluster *c, struct trip *trip)
         not_applicable(c, "begin", "messages of real threads cannot be kept");
     }
     control_clients(c, CONTROLLED_CLIENTS_MAX);
+    renew_time_limit(ROUND_LIMIT_S);
     *trip = (struct trip){.d = deploy(c, 1)};
     join_groups(c, trip->d, AWAY, AWAY);
     trip->home = layout_move(query(c, trip->d->controller), "k", HOME);
@@ -105,6 +106,7 @@ static void round_trip(struct cluster *c, struct trip *trip, bool restart)
     struct client *heir = trip->d->controller;
     struct background recovery = {"shardkv1_recover", run_recover,
                                   .client = heir};
+    renew_time_limit(ROUND_LIMIT_S);
     if (restart) {
         restart_groups(HERE(c));
     }
@@ -164,4 +166,47 @@ CONTROLLER_TEST(TestPhasesRecover,
         require_phases(c, phase);
     }
     end(c, &trip);
+}
+
+/* The stopped controller cannot finish by itself: one of its groups is gone. */
+SHARDKV1_TEST(TestPhasesSuperseded,
+              "D11: a controller returns once another has finished its change",
+              2, .part = "phases", .exact = true, SHORT_LOGS,
+              .time_limit_s = 36000)
+{
+    enum { STRIDE = 6 };
+    if (sim_is_real()) {
+        not_applicable(c, "begin", "messages of real threads cannot be kept");
+    }
+    control_clients(c, CONTROLLED_CLIENTS_MAX);
+    renew_time_limit(ROUND_LIMIT_S);
+    struct deployment *d = deploy(c, 1);
+    struct layout next;
+    struct background old = change_call(c, &next);
+    struct boundary wires = boundary_of_client(c, old.client);
+    int phase = 1;
+    for (int round = 0;; round++) {
+        renew_time_limit(ROUND_LIMIT_S);
+        join_groups(c, d, AWAY, AWAY);
+        next = layout_toggle(query(c, d->controller), AWAY);
+        unsigned speakers = SERVER(STORE) | SERVER(await_leader(c, HOME));
+        speakers |= SERVER(await_leader(c, AWAY));
+        background_start(c, &old);
+        bool stopped = boundary_stop(c, &wires, speakers, phase, &old.returned);
+        controller_recover(HERE(c), d->controller);
+        change_to(c, d->controller, next);
+        history_note_fault(c->lab, "group %d has left, and is shut down", AWAY);
+        crash_group(c, AWAY);
+        boundary_release(c, &wires);
+        finish(c, &old);
+        expect_layout(c, d->controller, next,
+                      "the return of an old controller");
+        if (!stopped) {
+            break;
+        }
+        phase += 1 + (int)lab_random(c, STRIDE + (uint64_t)round);
+    }
+    client_free(c, old.client);
+    deployment_end(c, d);
+    require_phases(c, phase);
 }

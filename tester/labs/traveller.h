@@ -10,6 +10,10 @@
 
 enum { HOME = 1, AWAY = 2, MARK_BYTES = 32 };
 
+/* For the shard's way there and back. The protocol decides how many such rounds
+ * a test has, so each gets the usual limit of a whole test. */
+enum { ROUND_LIMIT_S = 300 };
+
 struct traveller {
     char keys[3][KEY_BYTES];         /* of the shard */
     char fixed[AWAY + 1][KEY_BYTES]; /* by group: of a shard that stays there */

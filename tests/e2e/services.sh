@@ -25,8 +25,9 @@ shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
 
 # Part "phases" holds messages of controllers and delays appliers. Services that
 # answer reads without the log pass it too.
+read -ra flags < <("$lab" flags)
 phases=(TestPhasesRecover TestPhasesReadKVRaft1)
-shows 0 '^9 passed, 0 failed' test phases -j 1
+shows 0 '^11 passed, 0 failed' test phases -j 1
 ! grep -qi 'warning\|orderly end' "$out"
 fact "every phase and scene is arranged on the references" $?
 shows 0 '^2 passed' test "${phases[@]}" --judge
@@ -34,6 +35,9 @@ for name in "${phases[@]}"; do
     shows 0 '^1 passed' test "$name" --tape "$scratch/tape"
     shows 0 'the same run as on the tape' replay "$scratch/tape"
 done
+# A call that hangs ends the test after one trip's limit, not after the test's own.
+tools/mutants/mutant_build.sh tests/mutants/named/38-*.patch "$scratch/hangs.so" cc "${flags[@]}"
+shows 1 'within its limit of 3[0-9][0-9] s' test TestPhasesChange --impl "$scratch/hangs.so"
 declare -A reads=([kvraft]=KVRaft [kvraft1]=KVRaft1 [shardctrler]=Ctrler [shardkv]=Shard
     [shardkv1]=ShardKV1)
 for patch in tests/mutants/services-right/*.patch; do

@@ -61,6 +61,12 @@ void sleep_ns(sim_ns ns)
     sim_sleep(ns);
 }
 
+void renew_time_limit(uint64_t seconds)
+{
+    tell_step("renew_time_limit", -1, ARGS(NUMBER("s", seconds)));
+    sim_renew_limit(seconds * SIM_SECOND);
+}
+
 void sleep_ms(uint64_t ms)
 {
     sleep_ns(ms * SIM_MS);

@@ -38,6 +38,10 @@ void note(struct cluster *c, const char *format, ...)
 void sleep_ms(uint64_t ms);
 void sleep_ns(sim_ns ns);
 
+/* For a test with an unknown number of rounds: it times out unless it ends, or
+ * calls this again, within so many seconds. Its own limit still holds. */
+void renew_time_limit(uint64_t seconds);
+
 /* Draw from 0 .. bound-1, from this thread's stream of the seed. */
 uint64_t lab_random(struct cluster *c, uint64_t bound);
 

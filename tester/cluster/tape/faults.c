@@ -130,6 +130,11 @@ void do_watch_saves(const struct making *m)
     watch_saves(m->c);
 }
 
+void do_renew_time_limit(const struct making *m)
+{
+    renew_time_limit((uint64_t)m->args[0]);
+}
+
 void do_branch(const struct making *m)
 {
     explore_branch(m->c->lab, (uint64_t)m->args[0]);

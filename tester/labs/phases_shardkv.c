@@ -2,6 +2,7 @@
  * Layer: tester/labs. Scenario and reasons: docs/shards.md. */
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/sharded.h"
@@ -256,6 +257,44 @@ static void set_requests(struct cluster *c, const struct boundary *between,
     }
 }
 
+static void move_and_write(struct cluster *c, struct sharded *s, int group)
+{
+    renew_time_limit(ROUND_LIMIT_S);
+    CHANGE(c, s, MOVE, 0, group);
+    struct client *clerk = client_new(c, NULL); /* it knows the move */
+    append_key(HERE(c), s, clerk, 0, 2);
+    client_free(c, clerk);
+}
+
+static void delay_followers(struct cluster *c, int group, int leader,
+                            uint64_t ms)
+{
+    for (int i = 0; i < GROUP_SIZE; i++) {
+        if (group_server(c, group, i) != leader) {
+            delay_applier(c, group_server(c, group, i), ms);
+        }
+    }
+}
+
+/* The new leader has not yet applied a trip of the shard, so it proposes steps
+ * that its log already has. */
+static void elect_laggard(struct cluster *c, struct sharded *s, int group)
+{
+    enum { LAG_MS = 4000 };
+    int leader = await_leader(c, group);
+    delay_followers(c, group, leader, LAG_MS);
+    move_and_write(c, s, AWAY);
+    move_and_write(c, s, HOME);
+    sever_leader(c, group, leader);
+    replace_leader(c, group, leader, LEADER_CUT_OFF);
+    sleep_ms(NOTICE_MS);
+    delay_followers(c, group, leader, 0);
+    sleep_ms(NOTICE_MS);
+    check_key(HERE(c), s, s->clerk, 0);
+    move_and_write(c, s, AWAY);
+    move_and_write(c, s, HOME);
+}
+
 MOVE_TEST(TestPhasesShuttle,
           "D14: a shard moves again before its last move is tidied up")
 {
@@ -270,15 +309,14 @@ MOVE_TEST(TestPhasesShuttle,
     set_requests(c, &sieve.between, FLOW_HOLD);
     struct helper *sifter = spawn(c, sift, &sieve);
     for (int leg = 0; leg < LEGS; leg++) {
-        renew_time_limit(ROUND_LIMIT_S);
         sieve.loses_until = sim_now() + LOSS_S * SIM_SECOND;
-        CHANGE(c, s, MOVE, 0, leg % 2 == 0 ? AWAY : HOME);
-        struct client *clerk = client_new(c, NULL); /* it knows the move */
-        append_key(HERE(c), s, clerk, 0, 2);
-        client_free(c, clerk);
+        move_and_write(c, s, leg % 2 == 0 ? AWAY : HOME);
     }
     set_requests(c, &sieve.between, FLOW_PASS);
     sieve.over = true;
     join(sifter);
+    for (int group = HOME; group <= AWAY; group++) {
+        elect_laggard(c, s, group);
+    }
     sharded_end(c, s);
 }

@@ -6,7 +6,28 @@
 
 #include "tester/cluster/harness/traits.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/text.h"
 #include "tester/util/timestamp.h"
+
+static void print_part_totals(const struct rubric *rubric)
+{
+    const char *part;
+    json_t *totals = json_object(), *total;
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        json_object_set_new(
+            totals, item->part,
+            json_real(member_number(totals, item->part) + item->points));
+    }
+    const char *lead = "points by part: ";
+    json_object_foreach(totals, part, total)
+    {
+        printf("%s%s %.9g", lead, part, json_number_value(total));
+        lead = ", ";
+    }
+    putchar('\n');
+    json_decref(totals);
+}
 
 static void print_items(const struct rubric *rubric)
 {
@@ -42,6 +63,7 @@ static void print_items(const struct rubric *rubric)
         runs += item_runs(item);
         hides |= !item_is_open(item);
     }
+    print_part_totals(rubric);
     printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
            points);
     if (rubric->safety_cap < 1) {

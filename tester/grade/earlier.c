@@ -40,6 +40,29 @@ char *earlier_keep_report(const char *out, const char *name)
     return moved ? to : NULL;
 }
 
+bool earlier_keep_corrections(const char *out, struct bytes next)
+{
+    struct bytes old;
+    char *path = text_of("%s/corrections.csv", out);
+    bool ok = true;
+    if (file_read(path, SIZE_MAX, &old) && old.size > 0 &&
+        (old.size > next.size || memcmp(old.data, next.data, old.size) != 0)) {
+        for (unsigned number = 1; access(path, F_OK) == 0; number++) {
+            free(path);
+            path = text_of("%s/earlier/corrections-%u.csv", out, number);
+        }
+        ok = file_write(out, path + strlen(out) + 1, old);
+        if (ok) {
+            complain("warning: --corrections replaces all corrections of the "
+                     "last batch, which are kept in %s",
+                     path);
+        }
+    }
+    bytes_free(&old);
+    free(path);
+    return ok;
+}
+
 static bool move(const char *out, const char *from, const char *to,
                  const char *name)
 {

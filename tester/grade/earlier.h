@@ -11,6 +11,11 @@
  * path for the caller to free, or NULL. */
 char *earlier_keep_report(const char *out, const char *name);
 
+/* OUT/corrections.csv is about to get this content. Unless that only adds to
+ * it, copy it to the first free OUT/earlier/corrections-NUMBER.csv, and say so.
+ */
+bool earlier_keep_corrections(const char *out, struct bytes next);
+
 /* Move OUT/reports/NAME to OUT/removed/NAME, or back if it is there. */
 bool earlier_set_aside(const char *out, const char *name);
 bool earlier_bring_back(const char *out, const char *name);

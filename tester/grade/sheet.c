@@ -122,11 +122,14 @@ static void award(const struct sheet *sheet, struct mark *mark)
     mark->why[0] = '\0';
     if (days_late(sheet, item) > 0) {
         snprintf(mark->why, sizeof(mark->why),
-                 "%s%d day%s after the deadline, %s%s: %g %% off",
+                 "%s%d day%s after %s deadline, %s%s: %g %% off",
                  late->passed_later ? "no earlier upload passed it, so it is "
                                     : "",
                  late->days, late->days > 1 ? "s" : "",
-                 timestamp_text(late->deadline), free_days, 100 * lost);
+                 late->deadline > item->deadline ? "your extended" : "the",
+                 timestamp_text_in(late->deadline,
+                                   member_text(sheet->standing, "zone")),
+                 free_days, 100 * lost);
     }
     mark->earned = rounded(item->points * (1 - lost), 100);
 }

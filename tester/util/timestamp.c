@@ -254,3 +254,22 @@ const char *timestamp_text(time_t when)
     strftime(text, sizeof(text), "%FT%TZ", gmtime_r(&when, &date));
     return when != 0 ? text : "";
 }
+
+const char *timestamp_text_in(time_t when, const char *zone)
+{
+    static char text[64];
+    long offset = 0;
+    if (zone[0] != '\0' && !read_offset(zone, &offset)) {
+        char *before = enter_zone(zone);
+        offset = offset_at(when);
+        leave_zone(before);
+    }
+    if (offset == 0 || offset % 60 != 0 || when == 0) {
+        return timestamp_text(when);
+    }
+    const char *clock = timestamp_text(when + offset);
+    snprintf(text, sizeof(text), "%.*s%c%02ld:%02ld", (int)strlen(clock) - 1,
+             clock, offset < 0 ? '-' : '+', labs(offset) / 3600,
+             labs(offset) / 60 % 60);
+    return text;
+}

@@ -40,4 +40,7 @@ time_t timestamp_add_days(time_t when, int days, const char *zone);
 /* In UTC; "" for 0. Valid until the next call. */
 const char *timestamp_text(time_t when);
 
+/* The same by the clock of a zone, with its offset; "" means UTC. */
+const char *timestamp_text_in(time_t when, const char *zone);
+
 #endif

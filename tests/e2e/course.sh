@@ -13,6 +13,10 @@ cd "$scratch" || exit 2
 
 shows 0 'raftlab handout DEST --course new$' new --course new
 shows 2 'is not empty' new --course new
+shows 2 'name the folder that holds this file' rubric --course new/course.json
+(cd new && "$lab" rubric --course new) 2>&1 | grep -q 'write --course \.$'
+fact 'inside the folder, the message names it' $?
+shows 0 '^points by part: 2A 20, 2B ' rubric --course new
 "$lab" new --course second >"$out"
 ! cmp -s new/seal.key second/seal.key && ! cmp -s new/course.json second/course.json
 fact 'each course has a secret and a key of its own' $?

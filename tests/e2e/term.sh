@@ -79,9 +79,10 @@ has '^canvas.zip is a download from Canvas, with 37 submissions'
 has '^for the staff: xyliaxia_124 has no score: it has no .c file'
 has '^handed in nothing: Rowan, Ray; Teak, Tia$'
 has '^for the staff: hazelhal_108 does not compile: raft.c:[0-9:]+ error'
-has 'cells are unchanged: Koa, Kim \(EX\)$'
+has 'cells are unchanged: (Koa, Kim|Teak, Tia) \(EX\); (Koa, Kim|Teak, Tia) \(EX\)$'
 has 'scaled from 10 to 100 points'
 has '\([0-9]+ (s|min) left\)'
+holds 'an excuse needs no upload' grep -q 'Teak, Tia.*excused in the grade book' 2A/grades.csv
 holds 'the scores for 2A' "$course" check_book canvas.csv 2A/gradebook.csv 'Lab 2A (8)' 3 10
 expect 0 '^left out: design.pdf' "$course" show 2A/feedback.zip 'nutmegnia_114_9*_feedback.txt'
 expect 0 '^Raft: 10 of 10' "$course" show 2A/feedback.zip 'cedarcy_103_9*_feedback.zip' feedback.txt
@@ -113,7 +114,7 @@ holds 'the scores for 2B' "$course" check_book moodle.csv 2B/gradebook.csv Grade
 json_has '2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
 ! grep -rlE 'behind\.json|short log loses' 2B/reports/*/student >"$out"
 fact 'the hidden scenario has run, and no student is shown it' $?
-expect 0 '3 days after the deadline, 2027-02-16T04:59:00Z, of which 1 is free: 20 % off' \
+expect 0 '3 days after the deadline, 2027-02-15T23:59:00-05:00, of which 1 is free: 20 % off' \
     "$course" show 2B/feedback.zip 'Pia Pine_115_assignsubmission_file_/feedback.txt'
 has '^free late days: 1 used, 0 left'
 expect 0 'replay: make replay TEST=TestBasicAgree2B SEED=[0-9]{9,}$' \
@@ -147,6 +148,14 @@ has '^Ada Ash_130,graded,38,40,10,30,0,0,0,corrected: copied a helper,Ada Ash,13
 has '^Zeke Zelkova_105,refused,25,'
 has "^'=Wes"
 shows 2 '^0 graded, 36 kept' "${second[@]}"
+# A slip in the command changes nothing silently. These go to a copy of the folder.
+cp -a 2B slip
+shows 2 'slip was graded with --course staff; add that option' batch moodle.zip 2A 2B --out slip
+printf '%s\n' name,points,reason 'Bo Birch,1,a bonus' >bonus.csv
+shows 2 'the last batch in slip had --extensions extensions.csv, and this one does not' \
+    batch moodle.zip 2A 2B "${terms[@]}" "${records[@]:0:${#records[@]}-2}" --corrections bonus.csv --out slip
+has 'replaces all corrections of the last batch, which are kept in slip/earlier/corrections-1.csv'
+holds 'the replaced corrections are kept' cmp corrections.csv slip/earlier/corrections-1.csv
 unset CC
 
 # ---- Appeals ----

@@ -125,11 +125,14 @@ static void add_to_list(json_t *row, const char *member, const char *text)
 
 /* For somebody who handed in nothing, or whose score differs from the team's.
  */
-static json_t *own_row(const struct person *person, json_t *of_team)
+static json_t *own_row(const struct person *person, json_t *of_team,
+                       bool is_excused)
 {
+    const char *problem =
+        is_excused ? "excused in the grade book" : "nothing was handed in";
     json_t *report = of_team ? json_copy(of_team)
                              : json_pack("{s:s, s:s}", "status", "missing",
-                                         "problem", "nothing was handed in");
+                                         "problem", problem);
     standing_correct(person->standing, report);
     json_t *row = summary_of(report);
     member_set_text(row, "submission",
@@ -189,8 +192,9 @@ static void add_people(struct batch *batch, json_t *rows)
         json_t *row = person->student
                           ? json_object_get(by_name, person->student->name)
                           : NULL;
+        bool is_excused = gradebook_note_excuse(&batch->records->book, person);
         if (!row || json_object_get(person->standing, "corrections")) {
-            row = own_row(person, row);
+            row = own_row(person, row, is_excused);
             add_balance(batch, row, person->standing);
             json_array_append_new(rows, row);
         }
@@ -198,7 +202,8 @@ static void add_people(struct batch *batch, json_t *rows)
             add_to_list(row, "name", person->name);
             add_to_list(row, "id", person->id);
         }
-        if (person->book_row != 0 && json_object_get(row, "score")) {
+        if (person->book_row != 0 && !is_excused &&
+            json_object_get(row, "score")) {
             gradebook_enter(&batch->records->book, person,
                             member_number(row, "score"),
                             member_number(batch->class, "max_score"));

@@ -134,17 +134,26 @@ static bool is_excuse(const char *cell)
     return is;
 }
 
+bool gradebook_note_excuse(struct gradebook *book, const struct person *person)
+{
+    if (person->book_row == 0) {
+        return false;
+    }
+    char *cell = table_cell(&book->table, person->book_row, book->column);
+    bool is = is_excuse(cell);
+    if (is) {
+        text_add(&book->excused, "%s%s (%s)", book->excused ? "; " : "",
+                 person->name, cell);
+    }
+    free(cell);
+    return is;
+}
+
 void gradebook_enter(struct gradebook *book, const struct person *person,
                      double score, double max_score)
 {
     json_t *cells = json_array_get(book->table.rows, person->book_row);
     char *old = table_cell(&book->table, person->book_row, book->column);
-    if (is_excuse(old)) {
-        text_add(&book->excused, "%s%s (%s)", book->excused ? "; " : "",
-                 person->name, old);
-        free(old);
-        return;
-    }
     double scale =
         book->maximum > 0 && max_score > 0 ? book->maximum / max_score : 1;
     char *text = text_of("%.9g", round(100 * score * scale) / 100);

@@ -21,8 +21,10 @@ struct gradebook {
 bool gradebook_read(struct gradebook *book, const char *path,
                     const char *column, const char *title);
 
-/* Enter a score, scaled to the column's maximum, in the row of a person,
- * unless the book excuses that person. */
+/* Does the book excuse this person? If so, it adds them to `excused`. */
+bool gradebook_note_excuse(struct gradebook *book, const struct person *person);
+
+/* Enter a score, scaled to the column's maximum, in the row of a person. */
 void gradebook_enter(struct gradebook *book, const struct person *person,
                      double score, double max_score);
 

@@ -2,6 +2,7 @@
  * Layer: tester/grade/class. See out_folder.h. */
 #include "tester/grade/class/out_folder.h"
 
+#include <fnmatch.h>
 #include <glob.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -10,7 +11,8 @@
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
-/* A JSON object with a member for each name that a batch may replace. */
+/* A JSON object with a member for each name that a batch may replace, and for
+ * each option of given_options(). */
 #define CLAIM ".batch.json"
 
 #define BOOK        "gradebook.csv"
@@ -79,8 +81,14 @@ static bool has_foreign_grades(const char *out)
 {
     struct bytes text;
     char *path = text_of("%s/grades.csv", out);
-    bool has = file_read(path, SIZE_MAX, &text) &&
-               !strstr((const char *)text.data, "not_judged");
+    bool has = file_read(path, SIZE_MAX, &text);
+    if (has) {
+        /* A spreadsheet may have saved it with other separators or quotes. */
+        char *headings = (char *)text.data;
+        headings[strcspn(headings, "\r\n")] = '\0';
+        has = fnmatch("*submission*status*score*max_score*not_judged*",
+                      headings, 0) != 0;
+    }
     bytes_free(&text);
     free(path);
     return has;
@@ -157,6 +165,57 @@ static bool inputs_survive(const struct options *options)
     return ok;
 }
 
+/* The options whose absence changes grades or removes a result. */
+static json_t *given_options(const struct options *options)
+{
+    bool has_times = options->grade.submitted_count > 0;
+    const char *const pairs[][2] = {
+        {"--course", options->grade.course},
+        {"--rubric", options->grade.rubric},
+        {"--seal", options->grade.key},
+        {"--submitted", has_times ? options->grade.submitted[0] : NULL},
+        {"--extensions", options->grade.extensions},
+        {"--zone", options->grade.zone},
+        {"--class", options->grade.class_list},
+        {"--gradebook", options->grade.gradebook},
+    };
+    json_t *given = json_object();
+    for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+        if (pairs[i][1]) {
+            member_set_text(given, pairs[i][0], pairs[i][1]);
+        }
+    }
+    return given;
+}
+
+/* Scripts of earlier releases may leave options out, so most get a warning. */
+static bool forgets_no_course(const struct options *options, json_t *before)
+{
+    const char *out = options->grade.out, *name;
+    const char *course = member_text(before, "--course");
+    if (course[0] && !options->grade.course && !options->grade.rubric) {
+        complain("--out %s was graded with --course %s; add that option, or "
+                 "name another folder",
+                 out, course);
+        return false;
+    }
+    json_t *now = given_options(options), *value;
+    json_object_foreach(before, name, value)
+    {
+        bool is_replaced =
+            (strcmp(name, "--rubric") == 0 && options->grade.course) ||
+            strcmp(name, "--course") == 0;
+        if (json_is_string(value) && !json_object_get(now, name) &&
+            !is_replaced) {
+            complain("warning: the last batch in %s had %s %s, and this one "
+                     "does not; repeat the option if it should still apply",
+                     out, name, json_string_value(value));
+        }
+    }
+    json_decref(now);
+    return true;
+}
+
 bool out_folder_is_usable(const struct options *options)
 {
     const char *out = options->grade.out;
@@ -176,7 +235,8 @@ bool out_folder_is_usable(const struct options *options)
                  "folder",
                  out, foreign);
     }
-    bool usable = !foreign && inputs_survive(options);
+    bool usable = !foreign && inputs_survive(options) &&
+                  forgets_no_course(options, claimed);
     free(foreign);
     json_decref(claimed);
     return usable;
@@ -185,7 +245,7 @@ bool out_folder_is_usable(const struct options *options)
 bool out_folder_claim(const struct options *options)
 {
     const char *out = options->grade.out;
-    json_t *before = claimed_names(out), *now = json_object();
+    json_t *before = claimed_names(out), *now = given_options(options);
     for (const struct output *at = outputs; at->name; at++) {
         bool is_input = is_own_input(options, at->name);
         if (at->is_result && member_flag(before, at->name) && !is_input) {

@@ -6,7 +6,8 @@
 
 #include "tester/run/setup/options.h"
 
-/* May a batch with these options write into --out? It writes nothing. */
+/* May a batch with these options write into --out? It writes nothing, and
+ * warns of options that the previous batch had and this one lacks. */
 bool out_folder_is_usable(const struct options *options);
 
 /* After that, and before anything else is written there, record which of its

@@ -80,10 +80,15 @@ static char *note_of(const json_t *report)
                  member_text(cap, "test"), cap_words_of(cap)->staff,
                  100 * member_number(cap, "share"));
     }
+    const char *problem = member_text(report, "problem");
+    if (note && member_is(report, "status", "does not compile")) {
+        char *line = line_of_problem(problem);
+        text_add(&note, "; %s", line);
+        free(line);
+    }
     if (note) {
         return note;
     }
-    const char *problem = member_text(report, "problem");
     for (size_t i = 0; !problem[0] && (row = member_at(report, "tests", i));
          i++) {
         if (member_number(row, "points_earned") <

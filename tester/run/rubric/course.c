@@ -129,10 +129,15 @@ bool course_open(struct course *course, const char *folder)
     begin(course, folder);
     if (stat(course->path, &status) != 0 &&
         (errno == ENOENT || errno == ENOTDIR)) {
+        const char *advice =
+            strcmp(text_base_name(folder), COURSE_FILE) == 0
+                ? "name the folder that holds this file"
+            : stat(COURSE_FILE, &status) == 0
+                ? "the current folder is one, so write --course ."
+                : "'raftlab new --course FOLDER' starts a course";
         snprintf(course->error, sizeof(course->error),
-                 "'%s' is not a folder with a " COURSE_FILE
-                 "; 'raftlab new --course FOLDER' starts a course",
-                 folder);
+                 "'%s' is not a folder with a " COURSE_FILE "; %s", folder,
+                 advice);
         return false;
     }
     char *text = text_file_read(course->path, "a course", COURSE_BYTES_MAX,

@@ -3,6 +3,7 @@
  * the functions here go on with the default where a value is wrong. */
 #include "tester/run/rubric/rubric.h"
 
+#include <errno.h>
 #include <fnmatch.h>
 #include <math.h>
 #include <string.h>
@@ -62,7 +63,13 @@ static void enter(struct reader *r, json_t *object, const char *members)
         next = json_object_iter_next(object, at);
         char *word = text_of(" %s ", key);
         if (!strstr(known, word) || strchr(key, ' ')) {
-            wrong(r, key, "unknown member; allowed here: %s", members);
+            bool is_course =
+                strcmp(key, "format") == 0 && json_object_get(object, "labs");
+            wrong(r, key,
+                  is_course ? "this is a course; name its folder with "
+                              "--course. A rubric has: %s"
+                            : "unknown member; allowed here: %s",
+                  members);
         } else if (r->place && json_is_null(json_object_iter_value(at))) {
             json_object_del(object, key); /* how a course removes a member */
         }
@@ -332,8 +339,10 @@ static void read_scenario(struct reader *r, struct item *item)
     int folder = file[0] == '/' ? 0 : (int)(text_base_name(r->file) - r->file);
     char *path = text_of("%.*s%s", folder, r->file, file);
     char *real = realpath(path, NULL);
-    if (!real || !text_ends_with(real, ".json") ||
-        strlen(text_base_name(real)) >= ITEM_NAME_BYTES) {
+    if (!real) {
+        wrong(r, "scenario", "%s: %s", path, strerror(errno));
+    } else if (!text_ends_with(real, ".json") ||
+               strlen(text_base_name(real)) >= ITEM_NAME_BYTES) {
         wrong(r, "scenario", "%s must be a file whose name ends with .json",
               path);
     } else if (!lab_test_find(real) && !lab_test_read(real, error)) {

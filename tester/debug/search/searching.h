@@ -42,7 +42,7 @@ struct searching {
  * repeats is ruled out, and the search begins again. Returns STATUS_PASSED or
  * STATUS_FAILED; STATUS_NOT_APPLICABLE if nothing was found, but the Raft could
  * not be made to elect and replicate; STATUS_USAGE after one line that says why
- * it cannot be done; STATUS_INTERRUPTED. Once per process. */
+ * it cannot be done; STATUS_INTERRUPTED. Its memory is never freed. */
 int searching_run(struct searching *search, const struct options *options,
                   const struct look *look, const struct implementation *impl);
 

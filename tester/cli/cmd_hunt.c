@@ -1,0 +1,49 @@
+/* cmd_hunt.c - raftlab hunt: looks for bugs in a Raft library.
+ * Layer: tester/cli. */
+#include "tester/cli/cmd.h"
+
+#include "tester/suite/hunt/hunt.h"
+
+static int cmd_hunt(const struct options *options)
+{
+    if (!options->impl) {
+        complain("hunt needs a Raft, as in: raftlab hunt --impl lib.so "
+                 "(docs/hosting.md)");
+    } else if (options->seeds_given && options->search.seconds > 0) {
+        complain("hunt takes either --seconds or --seeds");
+    } else if (options->seed > INT64_MAX) {
+        complain("--seed: hunt counts up from it, so it must be below 2^63");
+    } else {
+        return hunt_main(options);
+    }
+    return STATUS_USAGE;
+}
+
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_TEXT("--impl", "PATH", impl, "the Raft: a plug-in, or its sources"),
+    OPT_SECONDS("--seconds", search.seconds,
+                "start no more runs after S real seconds (default 60)"),
+    OPT_SEEDS("instead, do a fixed amount of work: K seeds of each random "
+              "test, and directed tests and searches in proportion"),
+    OPT_SEED("the first seed (default 1)"),
+    OPT_OUTPUT("DIR", "a new or empty folder for the results (default hunt-1, "
+                      "hunt-2, ...)"),
+    OPT_ALSO(state_option), OPT_ALSO(jobs_option));
+
+const struct command command_hunt = {
+    .summary = "look for bugs in a Raft library, and explain each",
+    .usage = "hunt --impl PATH [OPTIONS]",
+    .about = "Spends its time on the directed tests, the search, the swarm and "
+             "churn (docs/finding-bugs.md). It reports wrong results, crashes, "
+             "hangs and long stalls, but not the labs' budgets or pace. It "
+             "groups the failures, and then takes about 30 more seconds at "
+             "most to shrink and draw one of each group. The report ends with "
+             "what could not be tested.\n\n"
+             "The exit status is 1 if there is a finding. Otherwise it is 0, "
+             "or 3 if no run passed.",
+    .options = option_rows,
+    .defaults =
+        {.mixed = true,
+         .search = {.servers = 3, .depth = 7, .commands = 2, .faults = 1}},
+    .run = cmd_hunt,
+};

@@ -1,0 +1,402 @@
+/* hunt.c - makes the runs and searches of a hunt, and writes its report.
+ * Layer: tester/suite/hunt. See hunt.h. */
+#include "tester/suite/hunt/hunt.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "tester/cluster/scenario/scenario_test.h"
+#include "tester/labs/registry.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/policy.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+#include "tester/util/wall_clock.h"
+
+enum {
+    DEFAULT_S = 60,
+    ROUND_SEEDS = 10,        /* of a random test, for one of a directed test */
+    STATES_PER_SEED = 200,   /* of a search, with --seeds */
+    STATES_PER_SECOND = 120, /* of its share, and for each job */
+};
+
+/* The most that the first directed runs and each search take of the time. */
+static const double directed_share = 0.4, search_share = 0.2;
+
+/* ---- Set-up -------------------------------------------------------------*/
+
+/* The other parts of the Raft lab are mostly about its budgets and pace. */
+static bool suits_a_library(const struct lab_test *test)
+{
+    static const char *const parts[] = {
+        "2C", "S", "W", "joint", "members", "partial", "reads", "transfer"};
+    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+        if (strcmp(test->part, parts[i]) == 0) {
+            return !test->service;
+        }
+    }
+    return false;
+}
+
+static void choose_tests(struct hunt *hunt)
+{
+    size_t count;
+    const struct lab_test *const *all = lab_tests(&count);
+    hunt->test_room = count + HUNT_SEARCHES;
+    hunt->tests = lab_xcalloc(hunt->test_room, sizeof(*hunt->tests));
+    for (size_t i = 0; i < count; i++) {
+        if (suits_a_library(all[i])) {
+            hunt->tests[hunt->test_count++] = (struct hunted){
+                .test = all[i],
+                .is_random = strcmp(all[i]->part, "W") == 0 ||
+                             text_ends_with(all[i]->name, "Churn") ||
+                             text_ends_with(all[i]->name, "Churn2C")};
+        }
+    }
+}
+
+/* False: errno says why it is not an empty folder to write into. */
+static bool is_vacant(const char *path)
+{
+    DIR *folder = opendir(path);
+    int entries = 0;
+    if (!folder) {
+        return false;
+    }
+    for (const struct dirent *each; entries == 0 && (each = readdir(folder));) {
+        entries +=
+            strcmp(each->d_name, ".") != 0 && strcmp(each->d_name, "..") != 0;
+    }
+    closedir(folder);
+    errno = ENOTEMPTY;
+    return entries == 0 && access(path, W_OK | X_OK) == 0;
+}
+
+/* A hunt replaces no file, not even one of an earlier hunt. */
+static char *make_folder(const char *given)
+{
+    for (unsigned number = 1;; number++) {
+        char *path = given ? text_of("%s", given) : text_of("hunt-%u", number);
+        if (mkdir(path, 0777) == 0 ||
+            (given && errno == EEXIST && is_vacant(path))) {
+            return path;
+        }
+        bool is_final = given || errno != EEXIST;
+        if (is_final) {
+            complain("cannot write into %s: %s; name a new or empty folder "
+                     "with -o",
+                     path, strerror(errno));
+        }
+        free(path);
+        if (is_final) {
+            return NULL;
+        }
+    }
+}
+
+/* ---- Runs ---------------------------------------------------------------*/
+
+static bool is_over(const struct hunt *hunt)
+{
+    return *hunt->interrupted || wall_s() >= hunt->deadline_s;
+}
+
+static bool is_wanted(const struct runner_job *job, void *context)
+{
+    const struct hunt *hunt = context;
+    return !is_over(hunt) && !hunt->tests[job->tag].retired;
+}
+
+static void keep_first_line(char **kept, const char *text)
+{
+    if (!*kept) {
+        *kept = text_of("%.*s", (int)strcspn(text, "\n"), text);
+    }
+}
+
+static bool run_done(const struct runner_job *job,
+                     const struct verdict *verdict, void *context)
+{
+    struct hunt *hunt = context;
+    struct hunted *hunted = &hunt->tests[job->tag];
+    hunted->runs++;
+    hunted->retired |= verdict_is_costly(verdict->kind);
+    if (verdict->kind == VERDICT_PASS) {
+        hunted->passed++;
+        for (uint32_t i = 0; i < verdict->noted.count; i++) {
+            if (strcmp(verdict->noted.at[i].rule, "partly tested") == 0) {
+                keep_first_line(&hunted->partly, verdict->noted.at[i].what);
+            }
+        }
+    } else if (verdict->kind == VERDICT_NOT_APPLICABLE) {
+        hunted->inapplicable++;
+        keep_first_line(&hunted->obstacle, verdict->what);
+    } else if (is_finding(job->test, verdict)) {
+        causes_add(hunt, hunted, job->run.seed, verdict);
+    } else if (hunted->set_aside++ == 0 || job->run.seed < hunted->aside_seed) {
+        hunted->aside_seed = job->run.seed;
+        hunted->aside_rule = rule_of(verdict->kind, verdict->rule);
+    }
+    return true;
+}
+
+/* Run the random or else the directed tests from `first` on, each with so many
+ * seeds. False: one line says why that cannot be done. */
+static bool run_tests(struct hunt *hunt, size_t first, bool random,
+                      uint64_t seed, uint64_t seeds)
+{
+    const struct options *options = &hunt->options;
+    struct runner_options runner = {.parallel = options->parallel,
+                                    .wanted = is_wanted,
+                                    .reuse = true,
+                                    .stop = hunt->interrupted};
+    struct runner_job *jobs =
+        lab_xcalloc(hunt->test_count * (seeds + 1), sizeof(*jobs));
+    size_t count = 0;
+    for (uint64_t k = 0; k < seeds; k++) {
+        for (size_t i = first; i < hunt->test_count; i++) {
+            const struct hunted *hunted = &hunt->tests[i];
+            if (hunted->is_random != random || hunted->retired) {
+                continue;
+            }
+            int copies = lab_test_copies(hunted->test);
+            runner.copies = copies > runner.copies ? copies : runner.copies;
+            jobs[count++] =
+                (struct runner_job){hunted->test,
+                                    {.seed = seed + k,
+                                     .policy = policy_of_run(options, seed + k),
+                                     .impl = hunt->impl.raft,
+                                     .state_warns = options->state_warns,
+                                     .ignored_traits = options->ignored_traits},
+                                    i};
+        }
+    }
+    bool ran = count == 0 || is_over(hunt) ||
+               runner_run(&runner, jobs, count, run_done, hunt) == LAB_OK;
+    if (!ran) {
+        complain_of_runs(errno);
+    }
+    free(jobs);
+    return ran;
+}
+
+/* ---- Searches -----------------------------------------------------------*/
+
+/* What a search has found becomes one more directed test. */
+static bool adopt(struct hunt *hunt, const struct searching *search,
+                  const char *name)
+{
+    char error[SCENARIO_ERROR_BYTES], *text = NULL;
+    size_t size;
+    struct scenario scenario;
+    FILE *to = open_memstream(&text, &size);
+    LAB_ASSERT(to);
+    searching_write(search, to);
+    fclose(to);
+    bool written = file_write(hunt->folder, name, bytes_of(text, size));
+    free(text);
+    if (!written) {
+        return false;
+    }
+    char *path = text_of("%s/%s", hunt->folder, name); /* the test keeps it */
+    if (!scenario_read(path, &scenario, error)) {
+        complain("%s", error);
+        free(path);
+        return false;
+    }
+    struct hunted *hunted = &hunt->tests[hunt->test_count++];
+    hunted->test = scenario_test(path, path, &scenario);
+    struct runner_job job = {.test = hunted->test,
+                             .run = {.seed = search->finding.seed},
+                             .tag = hunt->test_count - 1};
+    run_done(&job, &search->finding.verdict, hunt);
+    hunted->retired = hunted->is_found = true;
+    return true;
+}
+
+static void describe_search(struct hunt *hunt, const struct searching *search)
+{
+    json_t *facts = searching_json(search);
+    if (search->finding.failed > 0) {
+        text_add(&hunt->searched, "stopped at its first failure, %s\n",
+                 hunt->tests[hunt->test_count - 1].test->name);
+    } else if (!verdict_passed(search->verdict.kind) ||
+               !member_flag(facts, "searchable")) {
+        const char *why = verdict_passed(search->verdict.kind)
+                              ? search->trial.what
+                              : search->verdict.what;
+        text_add(&hunt->searched, "not searched: %.*s\n",
+                 (int)strcspn(why, "\n"), why);
+    } else {
+        text_add(&hunt->searched, "schedules longer than %.0f\n",
+                 member_number(facts, "complete_to_depth"));
+        for (size_t i = 0; member_at(facts, "also", i); i++) {
+            const json_t *pass = member_at(facts, "also", i);
+            double depth = member_number(pass, "complete_to_depth");
+            text_add(&hunt->searched,
+                     depth > 0 ? "    with %s: longer than %.0f\n"
+                               : "    with %s: not reached\n",
+                     member_text(pass, "with"), depth);
+        }
+    }
+    json_decref(facts);
+}
+
+static bool run_search(struct hunt *hunt, bool members)
+{
+    static struct searching searches[HUNT_SEARCHES];
+    struct searching *search = &searches[members];
+    struct options options = hunt->options;
+    struct look look = look_now(&options);
+    options.policy = SIM_RANDOM;
+    options.search.members = members;
+    options.search.seconds = (int)ceil(options.search.seconds * search_share);
+    /* The passes divide steps among themselves, not time. So that the last one
+     * gets its turn, the steps usually end well before the time does. */
+    options.search.states = options.seeds_given
+                                ? options.seeds * STATES_PER_SEED
+                                : (uint64_t)options.search.seconds *
+                                      (uint64_t)options.parallel *
+                                      STATES_PER_SECOND;
+    if (options.search.states > OPTIONS_STATES_MAX / 10) {
+        options.search.states = OPTIONS_STATES_MAX / 10;
+    }
+    text_add(&hunt->searched, "  the search of %s: ",
+             members ? "membership changes"
+                     : "elections, commands and restarts");
+    if (members && !sim_plugin_defines(hunt->impl.raft, "raft_change")) {
+        text_add(&hunt->searched, "the plug-in has no raft_change\n");
+        return true;
+    }
+    int status = is_over(hunt)
+                     ? STATUS_INTERRUPTED
+                     : searching_run(search, &options, &look, &hunt->impl);
+    if (status == STATUS_INTERRUPTED || status == STATUS_USAGE) {
+        text_add(&hunt->searched, "not completed\n");
+        return status == STATUS_INTERRUPTED;
+    }
+    if (search->finding.failed > 0 &&
+        !adopt(hunt, search, members ? "search-members.json" : "search.json")) {
+        return false;
+    }
+    describe_search(hunt, search);
+    return true;
+}
+
+/* ---- The whole ----------------------------------------------------------*/
+
+static bool has_tests_left(const struct hunt *hunt)
+{
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        if (!hunt->tests[i].retired) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Directed tests and searches come first, because their failures are short. */
+static bool run_all(struct hunt *hunt)
+{
+    const struct options *options = &hunt->options;
+    double began_s = wall_s();
+    double all_s = options->seeds_given ? HUGE_VAL : options->search.seconds;
+    uint64_t most = options->seeds_given ? options->seeds : UINT64_MAX;
+    size_t resume = 0;
+    hunt->deadline_s = began_s + all_s * directed_share;
+    bool ok = run_tests(hunt, 0, false, options->seed, 1);
+    hunt->deadline_s = began_s + all_s;
+    ok = ok && run_search(hunt, false) && run_search(hunt, true);
+    while (resume < hunt->test_count &&
+           (hunt->tests[resume].is_random || hunt->tests[resume].runs > 0)) {
+        resume++;
+    }
+    for (uint64_t done = 0;
+         ok && done < most && !is_over(hunt) && has_tests_left(hunt);
+         done += ROUND_SEEDS) {
+        uint64_t seeds = most - done < ROUND_SEEDS ? most - done : ROUND_SEEDS;
+        ok = run_tests(hunt, 0, true, options->seed + done, seeds) &&
+             run_tests(hunt, done == 0 ? resume : 0, false,
+                       options->seed + done / ROUND_SEEDS, 1);
+    }
+    return ok;
+}
+
+/* Print each part as soon as it is known, because shrinking takes long. */
+static int report(struct hunt *hunt)
+{
+    char *text = NULL;
+    size_t size = 0, shown = 0;
+    uint64_t runs = 0, passed = 0;
+    bool told = true;
+    FILE *to = open_memstream(&text, &size);
+    LAB_ASSERT(to);
+    causes_settle(hunt);
+    putchar('\n');
+    fprintf(to, "raftlab " RAFTLAB_VERSION " on %s\n\n", hunt->options.impl);
+    for (size_t i = 0; i < hunt->cause_count; i++) {
+        told &= cause_tell(hunt, i, to);
+        fflush(to);
+        fputs(text + shown, stdout);
+        fflush(stdout);
+        shown = size;
+    }
+    if (hunt->remarks) {
+        fprintf(to, "%s\n", hunt->remarks);
+    }
+    untested_print(hunt, to);
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        runs += hunt->tests[i].runs;
+        passed += hunt->tests[i].passed;
+    }
+    fprintf(to,
+            "\n%zu finding%s in %" PRIu64 " runs, of which %" PRIu64
+            " passed; the report is %s/report.txt\n",
+            hunt->cause_count, hunt->cause_count == 1 ? "" : "s", runs, passed,
+            hunt->folder);
+    fclose(to);
+    fputs(text + shown, stdout);
+    told &= file_write(hunt->folder, "report.txt", bytes_of(text, size));
+    free(text);
+    return *hunt->interrupted      ? STATUS_INTERRUPTED
+           : !told                 ? STATUS_USAGE
+           : hunt->cause_count > 0 ? STATUS_FAILED
+           : passed > 0            ? STATUS_PASSED
+                                   : STATUS_NOT_APPLICABLE;
+}
+
+int hunt_main(const struct options *options)
+{
+    static struct hunt hunt; /* what it owns lasts until the program ends */
+    int status = STATUS_USAGE;
+    hunt.options = *options;
+    if (!options->seeds_given && options->search.seconds == 0) {
+        hunt.options.search.seconds = DEFAULT_S;
+    }
+    hunt.interrupted = interrupt_watch();
+    if (!implementation_open(options, &hunt.impl)) {
+        return *hunt.interrupted ? STATUS_INTERRUPTED : STATUS_USAGE;
+    }
+    if (!(hunt.impl.roles & ROLE_RAFT)) {
+        complain("%s has no Raft; hunt needs the functions of "
+                 "raftapi/raftapi.h",
+                 options->impl);
+    } else if ((hunt.folder = make_folder(options->output_path))) {
+        choose_tests(&hunt);
+        printf("hunting with %zu tests and the search\n", hunt.test_count);
+        fflush(stdout);
+        /* What was found before the machine failed is still worth telling. */
+        bool ran = run_all(&hunt);
+        status = report(&hunt);
+        status = ran ? status : STATUS_USAGE;
+    }
+    implementation_close(&hunt.impl);
+    return status;
+}

@@ -1,0 +1,124 @@
+/* untested.c - says what a hunt could not test.
+ * Layer: tester/suite/hunt. See hunt.h. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/harness/traits.h"
+#include "tester/suite/hunt/hunt.h"
+#include "tester/util/text.h"
+
+enum { LINE_COLUMNS = 100 };
+
+/* These return a reason for the caller to free, or NULL. */
+static char *why_not_applicable(const struct hunted *hunted)
+{
+    return hunted->runs > 0 && hunted->inapplicable == hunted->runs
+               ? text_of("not applicable: %s", hunted->obstacle)
+               : NULL;
+}
+
+static char *why_partly(const struct hunted *hunted)
+{
+    return hunted->partly ? text_of("partly tested: %s", hunted->partly) : NULL;
+}
+
+static char *why_set_aside(const struct hunted *hunted)
+{
+    const struct rule *rule = hunted->aside_rule;
+    return rule ? text_of("ended early with \"%s\" (%s), which hunt does not "
+                          "count in these tests",
+                          rule->name, rule->code)
+                : NULL;
+}
+
+static char *why_not_run(const struct hunted *hunted)
+{
+    return hunted->runs == 0 ? text_of("not reached in the time")
+           : hunted->retired && !hunted->is_found
+               ? text_of("given no more seeds, because a run had to be stopped")
+               : NULL;
+}
+
+static char *name_of(const struct hunted *hunted, bool with_seed)
+{
+    return with_seed
+               ? text_of("%s (%" PRIu64 " of %" PRIu64 ", seed %" PRIu64 ")",
+                         hunted->test->name, hunted->set_aside, hunted->runs,
+                         hunted->aside_seed)
+               : text_of("%s", hunted->test->name);
+}
+
+/* Print each reason once, with the tests that have it. */
+static void print_reasons(const struct hunt *hunt,
+                          char *(*why)(const struct hunted *), FILE *to)
+{
+    char **reasons = lab_xcalloc(hunt->test_room, sizeof(*reasons));
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        reasons[i] = why(&hunt->tests[i]);
+    }
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        char *reason = reasons[i];
+        size_t column = LINE_COLUMNS;
+        if (!reason) {
+            continue;
+        }
+        fprintf(to, "  %s", reason);
+        for (size_t k = i; k < hunt->test_count; k++) {
+            if (!reasons[k] || strcmp(reasons[k], reason) != 0) {
+                continue;
+            }
+            char *name = name_of(&hunt->tests[k], why == why_set_aside);
+            if (column + 1 + strlen(name) > LINE_COLUMNS) {
+                fputs("\n   ", to);
+                column = 3;
+            }
+            fprintf(to, " %s", name);
+            column += 1 + strlen(name);
+            free(name);
+            if (k > i) {
+                free(reasons[k]);
+                reasons[k] = NULL;
+            }
+        }
+        fputc('\n', to);
+        free(reason);
+    }
+    free(reasons);
+}
+
+static void print_design(const struct hunt *hunt, FILE *to)
+{
+    const struct sim_plugin *raft = hunt->impl.raft;
+    unsigned traits = hunt->impl.traits & ~hunt->options.ignored_traits;
+    if (traits & TRAITS_EXCUSING) {
+        fprintf(to, "  what these traits rule out: %s\n",
+                traits_text(traits & TRAITS_EXCUSING).text);
+    }
+    if (!sim_plugin_uses(raft, "persister_begin")) {
+        fputs("  writes that end later or fail: the plug-in does not call "
+              "persister_begin()\n",
+              to);
+    } else if (!(traits & RAFT_WRITES_MAY_FAIL)) {
+        fputs("  writes that fail: the plug-in does not declare "
+              "RAFT_WRITES_MAY_FAIL\n",
+              to);
+    }
+    if (!sim_plugin_uses(raft, "lab_state")) {
+        fputs("  brief errors of term, role and commit index: the plug-in does "
+              "not call lab_state()\n",
+              to);
+    }
+}
+
+void untested_print(const struct hunt *hunt, FILE *to)
+{
+    fputs("not tested:\n", to);
+    print_reasons(hunt, why_not_applicable, to);
+    print_reasons(hunt, why_partly, to);
+    print_reasons(hunt, why_set_aside, to);
+    print_reasons(hunt, why_not_run, to);
+    print_design(hunt, to);
+    fputs(hunt->searched ? hunt->searched : "  the search: not reached\n", to);
+}

@@ -41,7 +41,8 @@ struct watch {
 /* Of this run: a process has one. */
 static struct {
     struct watch servers[SERVERS_MOST];
-    bool by_call;      /* no answer has been seen in a reply yet */
+    bool by_call;      /* an answer may come in a call of its own */
+    bool by_reply;     /* one has been seen in a reply */
     int proofs;        /* answers by call that have needed no time */
     bool polls;        /* one has needed some, and no call had failed */
     bool wins_at_once; /* a candidate has won while its clock was stopped */
@@ -143,10 +144,11 @@ static void lend(struct cluster *c, int server)
 {
     struct watch *w = &known.servers[server];
     w->callers |= take_callers(c, server);
-    if (counts_between(c, SERVER(server), w->callers).waits) {
+    if ((!known.by_reply || known.proofs > 0) &&
+        counts_between(c, SERVER(server), w->callers).waits) {
         w->attention = MAY_BACK_OFF;
         w->until = sim_now() + BACK_OFF_MOST_MS * SIM_MS;
-    } else if (known.polls || known.proofs < PROOFS) {
+    } else if (!known.by_reply && (known.polls || known.proofs < PROOFS)) {
         w->attention = MAY_POLL;
         w->until = sim_now() + (POLL_MOST_MS + 1) * SIM_MS;
     } else {
@@ -189,9 +191,12 @@ static void end_loans(struct cluster *c)
 static bool attend(struct cluster *c)
 {
     bool pending = false;
-    if (known.by_call &&
+    if (!known.by_reply &&
         counts_between(c, all_servers(c), all_servers(c)).answers) {
-        known.by_call = false; /* a reply needs no time (R4) */
+        /* A reply needs no time (R4). But an answer that waits for a queued
+         * write may miss the reply, and follow in a call. */
+        known.by_reply = true;
+        known.by_call = c->lab->queues_writes;
         end_loans(c);
     }
     for (int i = 0; known.by_call && i < c->lab->count; i++) {

@@ -191,7 +191,7 @@ static void end_loans(struct cluster *c)
 static bool attend(struct cluster *c)
 {
     bool pending = false;
-    if (!known.by_reply &&
+    if (known.by_call && !known.by_reply &&
         counts_between(c, all_servers(c), all_servers(c)).answers) {
         /* A reply needs no time (R4). But an answer that waits for a queued
          * write may miss the reply, and follow in a call. */

@@ -322,28 +322,25 @@ struct library_state library_flush(void)
                                   raft_state(&r) == RAFT_CANDIDATE};
 }
 
-/* A server joins as a spare, and is promoted at once only if it has caught up.
- * The steps before the last one count as refusals. */
+/* A server joins as a spare, and becomes a voter only if it has caught up. The
+ * steps before the last one count as refusals. */
 bool library_change(uint64_t id, enum host_role role)
 {
     static struct raft_change request;
-    if (role == HOST_ABSENT) {
-        return raft_remove(&r, &request, id, NULL) == 0;
+    int to = role == HOST_VOTER ? RAFT_VOTER : RAFT_STANDBY;
+    int error = role == HOST_ABSENT ? raft_remove(&r, &request, id, NULL)
+                                    : raft_assign(&r, &request, id, to, NULL);
+    if (error == RAFT_NOTFOUND) {
+        raft_add(&r, &request, id, host_address(id), NULL);
+    } else if (error == RAFT_BADROLE && role == HOST_LEARNER) {
+        raft_assign(&r, &request, id, RAFT_SPARE, NULL);
+    } else if (error == 0 && r.leader_state.promotee_id != 0) {
+        r.leader_state.promotee_id = 0; /* give up, as after a timeout */
+        r.leader_state.change = NULL;
+        raft_assign(&r, &request, id, RAFT_STANDBY, NULL);
+        return false;
     }
-    for (unsigned i = 0; i < r.configuration.n; i++) {
-        if (r.configuration.servers[i].id != id) {
-            continue;
-        }
-        bool ready =
-            role == HOST_VOTER
-                ? r.leader_state.progress[i].match_index == raft_last_index(&r)
-                : r.configuration.servers[i].role != RAFT_STANDBY;
-        int next = role == HOST_VOTER ? (ready ? RAFT_VOTER : RAFT_STANDBY)
-                                      : (ready ? RAFT_STANDBY : RAFT_SPARE);
-        return raft_assign(&r, &request, id, next, NULL) == 0 && ready;
-    }
-    raft_add(&r, &request, id, host_address(id), NULL);
-    return false;
+    return error == 0;
 }
 
 void library_transfer(uint64_t id)

@@ -150,6 +150,10 @@ static void change(struct cluster *c, unsigned among,
         }
         if (last.leader >= 0 && !last.start.is_leader) {
             try_once(c, among, random_value(c), &unused);
+            /* It may wait for a new voter to catch up (thesis §4.2.1). */
+            if (sim_now() + LIMIT_S * SIM_SECOND / 2 > end) {
+                sleep_ms(WINDOW_MS);
+            }
         }
     }
     if (to && last.leader >= 0 && !last.start.is_leader &&

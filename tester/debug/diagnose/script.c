@@ -83,7 +83,7 @@ static void put_request(struct text *text, const struct passage *p)
     if (p->request.kind != ASKS_OTHER) {
         text_put(text, " of term %" PRIu64, p->request.term);
     }
-    if (p->request.kind == ASKS_SNAPSHOT) {
+    if (p->request.kind == ASKS_SNAPSHOT && p->request.has_log) {
         text_put(text, " up to index %" PRIu64, p->request.index);
     } else if (p->request.count > 0) {
         text_put(text, " with entries %" PRIu64 " to %" PRIu64,

@@ -219,7 +219,7 @@ void host_defer(host_done *done, void *argument);
 void host_flush(void);
 
 /* The id that the tester's server has by this server's log, and the reverse,
- * which is -1 for an id of no server. A message to such an id is lost. */
+ * which is -1 for an id of no server. */
 uint64_t host_id(int server);
 int host_server(uint64_t id);
 
@@ -229,8 +229,11 @@ const char *host_address(uint64_t id);
 /* Simulated time. For random numbers use rand(), which follows the seed. */
 uint64_t host_now_ms(void);
 
-/* End the run as a failure, for example because the library has given up. */
-void host_fail(const char *why) __attribute__((noreturn));
+/* End the run as a failure at this line, for example because the library has
+ * given up. */
+#define host_fail(why) lab_bug(__FILE__, __LINE__, __func__, "%s", why)
+void lab_bug(const char *file, int line, const char *function,
+             const char *format, ...) __attribute__((noreturn));
 
 #ifdef __cplusplus
 }

@@ -93,10 +93,10 @@ static void queue_message(struct host *host, const struct host_message *m,
 {
     int row = row_of(m->type);
     int to = host_server(m->peer);
-    if (to < 0) { /* a real network cannot deliver it either */
-        lab_log("host", "%s is dropped, because no server has the id %" PRIu64,
+    if (to < 0) {
+        LAB_BUG("the library sends %s to the id %" PRIu64
+                ", which no server has",
                 library_messages[row].name, m->peer);
-        return;
     }
     uint64_t *record = lab_xcalloc(1, rows[row].type.size);
     for (size_t i = 0; i < rows[row].count; i++) {

@@ -14,11 +14,6 @@ uint64_t host_now_ms(void)
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
-void host_fail(const char *why)
-{
-    LAB_BUG("%s", why);
-}
-
 /* ---- Events --------------------------------------------------------------*/
 
 static void flush(struct host *host)

@@ -335,8 +335,9 @@ bool library_change(uint64_t id, enum host_role role)
     } else if (error == RAFT_BADROLE && role == HOST_LEARNER) {
         raft_assign(&r, &request, id, RAFT_SPARE, NULL);
     } else if (error == 0 && r.leader_state.promotee_id != 0) {
-        r.leader_state.promotee_id = 0; /* give up, as after a timeout */
-        r.leader_state.change = NULL;
+        r.leader_state.change = NULL; /* give up, as after a timeout */
+        r.leader_state.promotee_id = r.leader_state.round_number = 0;
+        r.leader_state.round_index = r.leader_state.round_start = 0;
         raft_assign(&r, &request, id, RAFT_STANDBY, NULL);
         return false;
     }

@@ -14,23 +14,22 @@ static struct rc_memory_storage *storage;
 static struct rc_rawnode *node;
 static uint64_t me, applied;
 
-struct fields {
-    uint64_t term, log_term, index, commit, hint;
-    bool reject;
+struct wire {
+    struct rc_message m;
+    uint64_t hint;
 };
-#define ROW(name, type, ...)                                                   \
-    HOST_MESSAGE(name, RC_MSG_##type, struct fields, term, __VA_ARGS__)
+#define ROW(name, type, ...) HOST_MESSAGE(name, type, struct wire, __VA_ARGS__)
 const struct host_message_type library_messages[] = {
-    ROW(PreVote, PRE_VOTE, index, log_term),
-    ROW(PreVoteResp, PRE_VOTE_RESP, reject),
-    ROW(Vote, VOTE, index, log_term),
-    ROW(VoteResp, VOTE_RESP, reject),
-    ROW(App, APP, index, log_term, commit),
-    ROW(AppResp, APP_RESP, index, reject, hint, log_term),
-    ROW(Heartbeat, HEARTBEAT, commit),
-    HOST_MESSAGE(HeartbeatResp, RC_MSG_HEARTBEAT_RESP, struct fields, term),
-    HOST_MESSAGE(Snap, RC_MSG_SNAP, struct fields, term),
-    HOST_MESSAGE(TimeoutNow, RC_MSG_TIMEOUT_NOW, struct fields, term),
+    ROW(PreVote, RC_MSG_PRE_VOTE, m.term, m.index, m.log_term),
+    ROW(PreVoteResp, RC_MSG_PRE_VOTE_RESP, m.term, m.reject),
+    ROW(Vote, RC_MSG_VOTE, m.term, m.index, m.log_term),
+    ROW(VoteResp, RC_MSG_VOTE_RESP, m.term, m.reject),
+    ROW(App, RC_MSG_APP, m.term, m.index, m.log_term, m.commit),
+    ROW(AppResp, RC_MSG_APP_RESP, m.term, m.index, m.reject, hint, m.log_term),
+    ROW(Heartbeat, RC_MSG_HEARTBEAT, m.term, m.commit),
+    ROW(HeartbeatResp, RC_MSG_HEARTBEAT_RESP, m.term),
+    ROW(Snap, RC_MSG_SNAP, m.term),
+    ROW(TimeoutNow, RC_MSG_TIMEOUT_NOW, m.term),
     HOST_END};
 
 static struct bytes bytes_in(const struct rc_payload *payload)
@@ -143,46 +142,37 @@ void library_tick(void)
 
 void library_receive(const struct host_message *in)
 {
-    struct fields f = {0};
-    host_fields(in, &f);
-    struct rc_message m = {in->type, f.reject,   me,      in->peer,
-                           f.term,   f.log_term, f.index, .commit = f.commit};
+    struct wire w = {.m = {in->type, .to = me, .from = in->peer}};
+    host_fields(in, &w);
     for (size_t i = 0; i < in->count; i++) {
-        add_entry(&m.entries, in->entries[i]);
+        add_entry(&w.m.entries, in->entries[i]);
     }
-    rc_extend(&m)->reject_hint = f.hint;
-    if (m.type == RC_MSG_SNAP) {
-        m.extra->snapshot = snapshot_of(host_describe(in->data));
-        m.extra->snapshot->data = payload_of(in->data);
+    rc_extend(&w.m)->reject_hint = w.hint;
+    if (in->type == RC_MSG_SNAP) {
+        w.m.extra->snapshot = snapshot_of(host_describe(in->data));
+        w.m.extra->snapshot->data = payload_of(in->data);
     } else if (in->data.size > 0) {
-        m.context = payload_of(in->data);
+        w.m.context = payload_of(in->data);
     }
-    (void)rc_rawnode_step(node, &m); /* a refusal is like a loss */
-    rc_message_release(&m);
+    (void)rc_rawnode_step(node, &w.m); /* a refusal is like a loss */
+    rc_message_release(&w.m);
 }
 
 static void send_message(const struct rc_message *m)
 {
-    struct fields f = {
-        m->term,  m->log_term, m->index, m->commit, rc_extra(m)->reject_hint,
-        m->reject};
+    struct wire w = {*m, rc_extra(m)->reject_hint};
     struct host_entry *all = lab_xcalloc(m->entries.count + 1, sizeof(*all));
-    struct host_message out = {m->type,
-                               m->to,
-                               &f,
-                               all,
-                               m->entries.count,
-                               .data = bytes_in(m->context)};
-    struct bytes snapshot = {NULL, 0};
-    for (size_t i = 0; i < out.count; i++) {
-        all[i] = to_kit(&m->entries.at[i]);
+    struct host_message out = {m->type, m->to, &w, all, .count = 0};
+    for (; out.count < m->entries.count; out.count++) {
+        all[out.count] = to_kit(&m->entries.at[out.count]);
     }
+    out.data = bytes_copy(bytes_in(m->context));
     if (m->type == RC_MSG_SNAP) { /* if it is lost, the next append fails */
-        out.data = snapshot = host_content();
+        out.data = host_content();
         rc_rawnode_report_snapshot(node, m->to, true);
     }
     host_send(&out);
-    bytes_free(&snapshot);
+    bytes_free(&out.data);
     free(all);
 }
 
@@ -247,18 +237,16 @@ struct library_state library_flush(void)
                                   is.soft_state.state == RC_CANDIDATE};
 }
 
-bool library_propose(struct bytes command)
+bool library_propose(struct bytes c)
 {
-    return rc_rawnode_propose(node, rc_bytes_of(command.data, command.size)) ==
-           RC_OK;
+    return rc_rawnode_propose(node, rc_bytes_of(c.data, c.size)) == RC_OK;
 }
 
 bool library_change(uint64_t id, enum host_role role)
 {
-    struct rc_change change = {role == HOST_VOTER     ? RC_ADD_NODE
-                               : role == HOST_LEARNER ? RC_ADD_LEARNER_NODE
-                                                      : RC_REMOVE_NODE,
-                               id};
+    static const int types[] = {RC_REMOVE_NODE, RC_ADD_LEARNER_NODE,
+                                RC_ADD_NODE};
+    struct rc_change change = {types[role], id};
     struct rc_conf_change cc = {.changes = &change, .count = 1};
     return rc_rawnode_propose_conf_change(node, &cc, false) == RC_OK;
 }

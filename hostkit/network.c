@@ -11,8 +11,8 @@
 #include "hostkit/inner.h"
 
 RECORD(tail, U64(sender) U64(receiver) LIST(kit_entry, entries) BYTES(data)
-                 I64(call)); /* a reply has the negative of its request's */
-RECORD(no_reply, BOOL(unused));
+                 I64(call));   /* a reply has the negative of its request's */
+RECORD(no_reply, U64(unused)); /* a picture reads a false BOOL as a refusal */
 
 struct kit_output {
     struct kit_output *next;

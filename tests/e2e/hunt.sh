@@ -18,6 +18,7 @@ planted() {
     holds "$1 is built" cc "${flags[@]}" -include assert.h -o "$scratch/$1.so" "$scratch/$1.c"
 }
 planted asserts 'static int calls; assert(++calls < 3);'
+holds 'the chatter is built' cc "${flags[@]}" -w -o "$scratch/chatter.so" tests/data/hunt/made_types.c
 cd "$scratch" || exit 2
 
 # ---- Findings ----
@@ -39,6 +40,9 @@ has 'calls < 3'
 has '^1 finding in'
 
 # ---- No findings ----
+
+# A message arrives after its sender was reset, but before its constructors run.
+shows 1 '^timeout ' test TestSwarmFour --seed 23 --policy stall-long --time-limit 35 --impl ./chatter.so
 
 mkdir empty
 shows 0 '^0 findings in' hunt --impl "$built/compact.so" --seeds 1 -j 1 -o empty

@@ -3,6 +3,7 @@
 #include "tester/cluster/harness/impl.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -114,10 +115,63 @@ bool service_load(struct sim_plugin *plugin, enum role role,
                     role_info(role)->header, error, error_bytes);
 }
 
-void impl_reset(const struct impl *impl, const struct service_impl *service)
+/* A list of these ends with one whose place is NULL. */
+struct kept_type {
+    struct record_type *place, type;
+    char *fields; /* of the copy */
+};
+
+/* Reset an image for the first time, and list the types that this blanks. Like
+ * layouts, the list lasts until the run ends. */
+static const struct kept_type *reset_and_list(const struct impl *impl)
+{
+    static const struct kept_type none;
+    size_t count = 0, blank = 0;
+    while (impl->rpcs[count / 2]) {
+        count += 2;
+    }
+    struct kept_type *list = lab_xcalloc(count + 1, sizeof(*list));
+    for (size_t i = 0; i < count; i++) {
+        const struct labrpc_method *method = impl->rpcs[i / 2];
+        list[i].place = i % 2 ? method->reply : method->args;
+        list[i].type = *list[i].place;
+        list[i].type.fields = list[i].fields = lab_xstrdup(list[i].type.fields);
+    }
+    sim_image_reset(impl->image);
+    for (size_t i = 0; i < count; i++) {
+        if (list[i].place->fields) {
+            free(list[i].fields);
+        } else {
+            list[blank++] = list[i];
+        }
+    }
+    list[blank].place = NULL;
+    if (blank > 0) {
+        return list;
+    }
+    free(list);
+    return &none;
+}
+
+/* Messages in flight point to their sender's types. A reset blanks those that a
+ * constructor makes, as the host kit's does, so their copies stand in until the
+ * first thread of the new life runs. */
+static void reset_raft(struct impl *impl)
+{
+    if (impl->kept) {
+        sim_image_reset(impl->image);
+    } else {
+        impl->kept = reset_and_list(impl);
+    }
+    for (const struct kept_type *kept = impl->kept; kept->place; kept++) {
+        *kept->place = kept->type;
+    }
+}
+
+void impl_reset(struct impl *impl, const struct service_impl *service)
 {
     if (impl->image) {
-        sim_image_reset(impl->image);
+        reset_raft(impl);
         prepare_records(impl->rpcs);
     }
     if (service->image) {

@@ -31,6 +31,7 @@ struct impl {
     void (*transfer)(struct raft *rf, int to);
     bool (*read)(struct raft *rf, uint64_t *index);
     const int *drift_permille;
+    const struct kept_type *kept; /* impl_reset(); NULL before the first */
 };
 
 /* The functions of a service: a slot for each shape, which roles.c fills with
@@ -96,7 +97,7 @@ bool service_load(struct sim_plugin *plugin, enum role role,
 
 /* Before a restart, on a fiber of the tester: reset the variables of a server's
  * images. A server without a Raft or without a service passes a zeroed one. */
-void impl_reset(const struct impl *impl, const struct service_impl *service);
+void impl_reset(struct impl *impl, const struct service_impl *service);
 
 /* Then run their constructors, on the server's first thread. */
 void impl_construct(const struct impl *impl,

@@ -25,7 +25,8 @@ cd "$scratch" || exit 2
 
 shows 1 '^finding 1: ' hunt --impl ./figure8.so --seeds 1 -j 1
 has '^    TestStrictFigure8Small: 1 of 1 runs, first at seed 1'
-holds 'the report is what was printed' diff <(sed -n '/^raftlab /,$p' "$out") hunt-1/report.txt
+sed -n '/^raftlab /,$p' "$out" >printed
+holds 'the report is what was printed' diff printed hunt-1/report.txt
 mapfile -t commands < <(sed -nE 's/^  (scenario|the whole run|no scenario.*the tape): //p' hunt-1/report.txt)
 mapfile -t pictures < <(sed -n 's/^  picture: //p' hunt-1/report.txt)
 findings=$(grep -c '^finding ' hunt-1/report.txt)

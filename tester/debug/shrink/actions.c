@@ -157,7 +157,7 @@ static bool fails_by_progress(struct actions *actions, struct prober *prober,
         return service != ROLE_RSM &&
                fails_with(actions, prober, ENDING_PROGRESS);
     }
-    return ((uses_of(tape) & USES_COMMANDS) &&
+    return ((uses_of(tape, 0) & USES_COMMANDS) &&
             fails_with(actions, prober, ENDING_PROGRESS)) ||
            fails_with(actions, prober, ENDING_LEADER);
 }

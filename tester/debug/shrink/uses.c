@@ -4,30 +4,68 @@
 
 #include <string.h>
 
+#include "tester/cluster/oracle/command.h"
+#include "tester/cluster/oracle/oracle_members.h"
 #include "tester/debug/shrink/prober.h"
 
-static unsigned use_of(const struct event *event)
+static const struct named_use {
+    const char *name; /* of a call, or of news of a write */
+    enum use use;
+} named_uses[] = {
+    {"raft_start", USES_COMMANDS},       {"raft_snapshot", USES_SNAPSHOTS},
+    {"raft_transfer", USES_TRANSFERS},   {"raft_read", USES_READS},
+    {"write_begins", USES_WRITES},       {"write_is_held", USES_WRITES},
+    {"write_fails", USES_FAILED_WRITES},
+};
+
+static unsigned use_of_name(const char *name)
 {
-    if (event->kind == EVENT_STEP) {
-        bool starts = strcmp(event->step.name, "start") == 0;
-        return starts && event->step.args[0].value > 1 ? USES_RESTARTS : 0;
+    for (size_t i = 0; i < sizeof(named_uses) / sizeof(named_uses[0]); i++) {
+        if (strcmp(name, named_uses[i].name) == 0) {
+            return named_uses[i].use;
+        }
     }
-    if (event->kind != EVENT_CALL) {
-        return 0;
-    }
-    if (strcmp(event->call.function, "raft_snapshot") == 0) {
-        return USES_SNAPSHOTS;
-    }
-    return strcmp(event->call.function, "raft_start") == 0 ? USES_COMMANDS : 0;
+    return 0;
 }
 
-unsigned uses_of(FILE *file)
+/* voters: those of the change before, which this replaces. */
+static unsigned use_of_change(const struct event_call *call, uint64_t *voters)
+{
+    struct command command;
+    struct raft_members to;
+    if (!command_unpack(call->value, &command) ||
+        !change_of_value(command.value, &to)) {
+        return 0;
+    }
+    bool is_joint = __builtin_popcountll(*voters ^ to.voters) > 1;
+    *voters = to.voters;
+    return USES_CHANGES | (to.learners != 0 ? USES_LEARNERS : 0) |
+           (is_joint ? USES_JOINT : 0);
+}
+
+static unsigned use_of(const struct event *event, uint64_t *voters)
+{
+    switch (event->kind) {
+    case EVENT_STEP:
+        return strcmp(event->step.name, "start") == 0 && event->step.args[0].value > 1
+                   ? USES_RESTARTS : 0;
+    case EVENT_THREAD:
+        return use_of_name(event->step.name);
+    case EVENT_CALL:
+        return use_of_name(event->call.function) |
+               (*voters != 0 ? use_of_change(&event->call, voters) : 0);
+    default:
+        return 0;
+    }
+}
+
+unsigned uses_of(FILE *file, uint64_t voters)
 {
     struct tape *tape = probed_tape(file);
     const struct event *event;
     unsigned uses = 0;
     while (tape && (event = tape_next(tape))) {
-        uses |= use_of(event);
+        uses |= use_of(event, &voters);
     }
     tape_close(tape);
     return uses;

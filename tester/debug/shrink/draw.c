@@ -285,7 +285,7 @@ static struct drawing begin(const struct draft *draft)
     d.holds = !draft->clerks && below(&d, 2) == 0;
     d.points = below(&d, 3) == 0;
     d.members.voters = first_voters(&d);
-    plan->count = 0;
+    plan->count = plan->named = 0;
     return d;
 }
 

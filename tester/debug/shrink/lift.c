@@ -232,13 +232,36 @@ static void see_step(struct lifting *l, int server,
     }
 }
 
+static size_t moved_up(size_t step, size_t by)
+{
+    return step > by ? step - by : 0;
+}
+
+/* The failure is at the end of the run. */
+static void forget_older_half(struct lifting *l)
+{
+    size_t half = l->plan->count / 2;
+    plan_remove(l->plan, 0, half);
+    for (int i = 0; i < SCENARIO_SERVERS_MAX; i++) {
+        struct seen *seen = &l->servers[i];
+        seen->step = moved_up(seen->step, half);
+        seen->handled.step = moved_up(seen->handled.step, half);
+    }
+    for (size_t i = 0; i < RECENT_CALLS; i++) {
+        l->requests[i].step = moved_up(l->requests[i].step, half);
+    }
+}
+
 void lift(struct tape *tape, bool clerks, struct shrink_plan *plan)
 {
     static struct lifting l;
     const struct event *event;
     memset(&l, 0, sizeof(l));
     l.plan = plan;
-    while (plan->count + 2 < PLAN_STEPS_MAX && (event = tape_next(tape))) {
+    while ((event = tape_next(tape))) {
+        if (plan->count + 4 > PLAN_STEPS_MAX) {
+            forget_older_half(&l);
+        }
         if (event->kind == EVENT_RPC) {
             see_rpc(&l, event->rpc);
         } else if (event->kind == EVENT_CALL && clerks) {

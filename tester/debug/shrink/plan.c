@@ -15,7 +15,7 @@ void plan_add(struct shrink_plan *plan, struct scenario_step step)
     if (step.command[0] == '\0' &&
         (step.kind == DO_SUBMIT || step.kind == DO_APPEND ||
          step.kind == DO_AGREE || step.kind == DO_CHANGE)) {
-        snprintf(step.command, sizeof(step.command), "n%zu", plan->count);
+        snprintf(step.command, sizeof(step.command), "n%zu", plan->named++);
     }
     if (plan->count < PLAN_STEPS_MAX) {
         plan->steps[plan->count++] = step;

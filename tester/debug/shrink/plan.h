@@ -14,6 +14,7 @@ struct shrink_plan {
     struct scenario head; /* all but its steps; texts are borrowed */
     struct scenario_step steps[PLAN_STEPS_MAX];
     size_t count;
+    size_t named;     /* commands that plan_add() has named */
     bool lenient;     /* a step that cannot be played is skipped */
     unsigned may_use; /* enum use: no step may be added that uses more */
 };

@@ -105,6 +105,11 @@ for pass in 0 1 2 3; do
     fact "pass $pass goes as deep with pre-votes in calls of their own" $? "${ours[*]}" "${theirs[*]}"
 done
 
+# A server that can only ask the dead for pre-votes is not silent.
+jq -n '{format: "raftlab-scenario/1", title: "alone", servers: 3, steps: [{do: "crash", server: 0},
+    {do: "crash", server: 1}, {do: "elect", server: 2, with: [1]}]}' >"$scratch/alone.json"
+shows 3 'server 2 was not elected' run "$scratch/alone.json" --impl build/plain/raftcore.so
+
 planted loyal-followers
 shows 1 '^found: 5 steps' search --members --impl "$scratch/loyal-followers.so" -o "$scratch/found.json"
 

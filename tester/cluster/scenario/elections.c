@@ -173,8 +173,13 @@ static void outwait_loyalty(const struct election *e, unsigned servers)
 static void require_election(const struct election *e)
 {
     struct cluster *c = e->c;
-    if (c->lab->test->voters || e->blocked || is_any_disk_faulty(c) ||
-        !is_running(c, e->server) || is_holding(c, e->server) ||
+    bool is_alone = true; /* then its requests for pre-votes enter no flow */
+    for (int i = 0; i < c->lab->count; i++) {
+        is_alone &= i == e->server || !is_running(c, i);
+    }
+    if ((is_alone && c->lab->count > 1) || c->lab->test->voters || e->blocked ||
+        is_any_disk_faulty(c) || !is_running(c, e->server) ||
+        is_holding(c, e->server) ||
         requests_of(c, e->server, all_servers(c)) > e->sent) {
         return;
     }

@@ -280,7 +280,8 @@ static struct drawing begin(const struct draft *draft)
                         .plan = plan,
                         .key = random_key_text(draft->number, "plan")};
     d.faults = below(&d, USES_ALL + 1) & plan->may_use;
-    d.faults |= plan->head.max_raft_state > 0 ? plan->may_use & USES_RESTARTS : 0;
+    d.faults |=
+        plan->head.max_raft_state > 0 ? plan->may_use & USES_RESTARTS : 0;
     d.faults &= draft->clerks ? ~(unsigned)USES_SNAPSHOTS : ~0U;
     d.holds = !draft->clerks && below(&d, 2) == 0;
     d.points = below(&d, 3) == 0;
@@ -294,7 +295,8 @@ static void draw(struct drawing *d, struct sight sight)
 {
     struct shrink_plan *plan = d->plan;
     uint64_t flows = 0;
-    for (int from = 0; from < plan->head.servers && from < HELD_SERVERS; from++) {
+    for (int from = 0; from < plan->head.servers && from < HELD_SERVERS;
+         from++) {
         flows |= (uint64_t)(uint8_t)(everyone(d) & ~SERVER(from))
                  << (from * HELD_SERVERS);
     }
@@ -313,7 +315,8 @@ static void draw(struct drawing *d, struct sight sight)
     }
     d->sight = sight;
     plan_add(plan, plan->count < LENGTH ? draw_step(d) : draw_ending(d));
-    d->ended |= plan->count == LENGTH && !plan_may_agree(plan, d->draft->clerks);
+    d->ended |=
+        plan->count == LENGTH && !plan_may_agree(plan, d->draft->clerks);
 }
 
 static struct sight look(struct cluster *c, bool refused)
@@ -330,8 +333,9 @@ static struct sight look(struct cluster *c, bool refused)
         }
     }
     tell_thread(SIGHT_EVENT,
-                ARGS(NUMBER("leaders", sight.leaders), NUMBER("down", sight.down),
-                     NUMBER("held", sight.held), NUMBER("refused", refused)));
+                ARGS(NUMBER("leaders", sight.leaders),
+                     NUMBER("down", sight.down), NUMBER("held", sight.held),
+                     NUMBER("refused", refused)));
     return sight;
 }
 
@@ -352,7 +356,8 @@ static void draw_and_play(struct cluster *c)
     for (bool refused = false; !d.ended;) {
         draw(&d, look(c, refused));
         c->lab->verdict->scenario_step = (int)plan.count;
-        refused = play_step(c, &plan.steps[plan.count - 1], why, sizeof(why)) != PLAYED;
+        refused = play_step(c, &plan.steps[plan.count - 1], why, sizeof(why)) !=
+                  PLAYED;
     }
 }
 
@@ -383,8 +388,9 @@ void draft_recall(struct draft *draft, struct tape *tape)
         if (event->kind == EVENT_THREAD &&
             strcmp(event->step.name, SIGHT_EVENT) == 0 && seen[0].name &&
             seen[1].name && seen[2].name && seen[3].name) {
-            draw(&d, (struct sight){(uint32_t)seen[0].value, (uint32_t)seen[1].value,
-                                    (uint64_t)seen[2].value, seen[3].value != 0});
+            draw(&d, (struct sight){
+                         (uint32_t)seen[0].value, (uint32_t)seen[1].value,
+                         (uint64_t)seen[2].value, seen[3].value != 0});
         }
     }
 }

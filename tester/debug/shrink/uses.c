@@ -47,8 +47,10 @@ static unsigned use_of(const struct event *event, uint64_t *voters)
 {
     switch (event->kind) {
     case EVENT_STEP:
-        return strcmp(event->step.name, "start") == 0 && event->step.args[0].value > 1
-                   ? USES_RESTARTS : 0;
+        return strcmp(event->step.name, "start") == 0 &&
+                       event->step.args[0].value > 1
+                   ? USES_RESTARTS
+                   : 0;
     case EVENT_THREAD:
         return use_of_name(event->step.name);
     case EVENT_CALL:

@@ -26,7 +26,8 @@ enum use {
 };
 
 /* Return what the run on this tape uses, as far as the tape can be read. The
- * file is borrowed, and may be NULL. voters: the first ones; 0 if the members never change. */
+ * file is borrowed, and may be NULL. voters: the first ones; 0 if the members
+ * never change. */
 unsigned uses_of(FILE *file, uint64_t voters);
 
 #endif

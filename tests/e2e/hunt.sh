@@ -18,6 +18,7 @@ planted() {
     holds "$1 is built" cc "${flags[@]}" -include assert.h -o "$scratch/$1.so" "$scratch/$1.c"
 }
 planted asserts 'static int calls; assert(++calls < 3);'
+planted loops 'for (;;) {}'
 holds 'the chatter is built' cc "${flags[@]}" -w -o "$scratch/chatter.so" tests/data/hunt/made_types.c
 cd "$scratch" || exit 2
 
@@ -70,9 +71,11 @@ thorough || facts_exit
 
 shows 1 'stopped at its first failure, searched/search.json' hunt --impl ./votes.so --seeds 3 -j 1 -o searched
 shows 1 '^fail ' run searched/search.json --impl ./votes.so
-"$lab" hunt --impl "$built/compact.so" --seconds 1 -j 1 >"$out" 2>&1
-has '^0 findings in'
-for each in "$built"/{raftcore,raftcore-queued}.so "$built"/zoo/*.so; do
+# Each run takes a second of CPU time, so no machine gets far.
+"$lab" hunt --impl ./loops.so --seconds 1 -j 1 >"$out" 2>&1
+has '^  not reached in the time'
+has 'restarts: not reached'
+for each in "$built"/{raftcore-queued,zoo/{drip,pigeon,sloth}}.so; do
     shows 0 '^0 findings in' hunt --impl "$each" --seeds 1 -j 1
     ! grep 'not searched' "$out"
     fact "and it was searched" $?

@@ -279,7 +279,8 @@ static bool run_search(struct hunt *hunt, bool members)
                      ? STATUS_INTERRUPTED
                      : searching_run(search, &options, &look, &hunt->impl);
     if (status == STATUS_INTERRUPTED || status == STATUS_USAGE) {
-        text_add(&hunt->searched, "not completed\n");
+        text_add(&hunt->searched,
+                 search->pass_count > 0 ? "not completed\n" : "not reached\n");
         return status == STATUS_INTERRUPTED;
     }
     if (search->finding.failed > 0 &&
@@ -357,10 +358,10 @@ static int report(struct hunt *hunt)
         passed += hunt->tests[i].passed;
     }
     fprintf(to,
-            "\n%zu finding%s in %" PRIu64 " runs, of which %" PRIu64
+            "\n%zu finding%s in %" PRIu64 " run%s, of which %" PRIu64
             " passed; the report is %s/report.txt\n",
-            hunt->cause_count, hunt->cause_count == 1 ? "" : "s", runs, passed,
-            hunt->folder);
+            hunt->cause_count, hunt->cause_count == 1 ? "" : "s", runs,
+            runs == 1 ? "" : "s", passed, hunt->folder);
     fclose(to);
     fputs(text + shown, stdout);
     told &= file_write(hunt->folder, "report.txt", bytes_of(text, size));

@@ -20,10 +20,10 @@ struct wire {
 };
 #define ROW(name, type, ...) HOST_MESSAGE(name, type, struct wire, __VA_ARGS__)
 const struct host_message_type library_messages[] = {
-    ROW(PreVote, RC_MSG_PRE_VOTE, m.term, m.index, m.log_term),
-    ROW(PreVoteResp, RC_MSG_PRE_VOTE_RESP, m.term, m.reject),
-    ROW(Vote, RC_MSG_VOTE, m.term, m.index, m.log_term),
-    ROW(VoteResp, RC_MSG_VOTE_RESP, m.term, m.reject),
+    ROW(PreVote, RC_MSG_PRE_VOTE, m.term, m.index, m.log_term, m.commit, hint),
+    ROW(PreVoteResp, RC_MSG_PRE_VOTE_RESP, m.term, m.reject, m.commit, hint),
+    ROW(Vote, RC_MSG_VOTE, m.term, m.index, m.log_term, m.commit, hint),
+    ROW(VoteResp, RC_MSG_VOTE_RESP, m.term, m.reject, m.commit, hint),
     ROW(App, RC_MSG_APP, m.term, m.index, m.log_term, m.commit),
     ROW(AppResp, RC_MSG_APP_RESP, m.term, m.index, m.reject, hint, m.log_term),
     ROW(Heartbeat, RC_MSG_HEARTBEAT, m.term, m.commit),
@@ -118,6 +118,7 @@ void library_new(uint64_t id)
         .max_inflight_msgs = 256,
         .pre_vote = true,
         .check_quorum = true,
+        .commit_in_votes = true,
         .random = draw,
         .step_down_on_removal = true,
         .report_refused_changes = true,

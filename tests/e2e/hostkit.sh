@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# The host kit (docs/hosting.md): correct libraries pass on it, and Debian's libraft
+# shows the bugs of docs/gallery.md. Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+all_pass='^[1-9][0-9]* passed, 0 failed'
+kit="$scratch/an adapter"
+
+# host <name> <adapter> <variable...>: builds $scratch/<name>.so without a warning.
+host() {
+    holds "$1 is built" env MAKEFLAGS= make -s -C "$kit" HOSTED="$scratch/$1.so" ADAPTER="$2" CFLAGS='-O1 -Werror' "${@:3}"
+}
+with_core=(LIBRARY="$PWD/build/lib/libraftcore.a" LDLIBS='-l:libprotobuf-c.a -Wl,--exclude-libs,ALL')
+
+# ---- raftlab new --host ----
+
+shows 2 'not both' new --host --course "$kit"
+shows 0 'adapter.c is yours to write' new --host "$kit"
+host empty adapter.c
+shows 1 'adapter.c:[0-9]*: library_new: the adapter is not written yet' test TestInitialElection2A --impl "$scratch/empty.so"
+
+# ---- A correct library: snapshots, members, transfers, reads and failing writes ----
+
+host core "$PWD/examples/hostkit/raftcore.c" "${with_core[@]}"
+core=(-j 1 --impl "$scratch/core.so")
+shows 0 "$all_pass" test 2D TestContractValuesInSnapshots TestStrictGapsInReplication TestOrderlyEnd \
+    members transfer reads "${core[@]}"
+has '^pass *TestMembersChurn'
+has '^pass *TestTransferChurn'
+has '^pass *TestReadsChurn'
+shows 0 "$all_pass\$" test TestSwarmThree --seeds 5 --policy mixed --verify "${core[@]}"
+shows 0 "$all_pass\$" run tests/data/writes/failed-write.json --log net --tape "$scratch/tape" "${core[@]}"
+has 'AppResp #[0-9]* from S[0-9] \{term:1, index:[0-9]*, reject:0, hint:0'
+holds 'the run is drawn' "$lab" view "$scratch/tape" -o "$scratch/run.html"
+holds 'the picture names the messages' grep -q PreVoteResp "$scratch/run.html"
+
+# ---- New ids ----
+
+host ids "$PWD/tests/plugins/hostkit/new_ids.c" "${with_core[@]}"
+shows 0 "$all_pass\$" test TestMembersChurn --seeds 5 --policy mixed -j 1 --impl "$scratch/ids.so"
+shows 0 "$all_pass\$" test TestMembersChurn --log host --impl "$scratch/ids.so"
+has 'the library starts again with the id 10[1-5]'
+
+# ---- A library with its own threads ----
+
+host threads "$PWD/tests/plugins/hostkit/threads.c" RACE=1
+shows 0 "$all_pass\$" test 2A --seeds 5 --race -j 1 --impl "$scratch/threads.so"
+shows 0 "$all_pass\$" test TestReElection2A --log call,faults --impl "$scratch/threads.so"
+has ' answer after [0-9] ms'
+sed -n '/faults  end/q; s/.*no answer after \([0-9]*\) ms/\1/p' "$out" | sort -n >"$scratch/waits"
+[[ $(head -n 1 "$scratch/waits") == 15? && $(tail -n 1 "$scratch/waits") == 1[56]? ]]
+fact 'a call without an answer ends within a tick after its 150 ms' $? "$(uniq "$scratch/waits")"
+
+thorough || facts_exit
+
+holds 'the adapter compiles as C++' g++ -fsyntax-only -Wall -Werror -I. -x c++ examples/hostkit/adapter.c
+
+# ---- Debian's libraft ----
+
+if [ "$(pkg-config --modversion raft 2>/dev/null)" != 0.15.0 ]; then
+    skip 'the bugs of libraft' 'needs libraft-dev 0.15.0, as in Debian 12' 30
+    facts_exit
+fi
+# The commands of the manual, up to the hunt.
+sed -n '/^```bash$/,/^```$/p' docs/hosting.md | grep -v -e '^```' -e ' hunt ' >"$scratch/manual.sh"
+expect 0 "$all_pass\$" env -C "$scratch" MAKEFLAGS= PATH="${lab%/*}:$PATH" sh -e manual.sh
+libraft=(-j 1 --impl "$scratch/libraft/hosted.so")
+shows 0 "$all_pass\$" test TestMembersNewcomerIsHeard TestMembersReplaceAll TestTransferUnderLoad "${libraft[@]}"
+
+# bug <scenario or test> <its first line>: libraft fails, and raftcore does not.
+bug() {
+    local run=(test "$1")
+    [[ $1 == Test* ]] || run=(run "examples/hostkit/bugs/$1.json")
+    holds "the gallery has $1" grep -qF "${run[1]##*/}" docs/gallery.md
+    shows 1 "^  .*$2" "${run[@]}" "${libraft[@]}"
+    "$lab" "${run[@]}" "${core[@]}" >"$out" 2>&1
+    status=$?
+    [[ $status == [03] ]]
+    fact "raftcore does not fail $1" $?
+}
+bug old-term 'leader completeness'
+bug stale-suffix 'no commit without a majority'
+bug sole-voter 'election safety'
+bug TestMembersChangeBeforeCommit 'state machine safety'
+bug TestTransferRivals 'election safety'
+bug no-leader 'sends AppendEntriesResult to the id 0'
+bug rollback 'null pointer at configurationDecode'
+bug late-first-entry 'No log entries found at index 1'
+bug TestContractSteadyCommands 'commands of a stable leader are applied'
+bug TestTransferLagging 'a transfer elects its target'
+bug TestPartialHigherTermShorterLog 'no leader was elected'
+bug TestLearnersVoteWhenAsked 'no leader was elected'
+bug TestMembersLeavingLeaderRestarts 'no leader was elected'
+facts_end

@@ -63,6 +63,7 @@ if [ "$(pkg-config --modversion raft 2>/dev/null)" != 0.15.0 ]; then
     facts_exit
 fi
 # The commands of the manual, up to the hunt.
+# shellcheck disable=SC2016 # these are fences
 sed -n '/^```bash$/,/^```$/p' docs/hosting.md | grep -v -e '^```' -e ' hunt ' >"$scratch/manual.sh"
 expect 0 "$all_pass\$" env -C "$scratch" MAKEFLAGS= PATH="${lab%/*}:$PATH" sh -e manual.sh
 libraft=(-j 1 --impl "$scratch/libraft/hosted.so")

@@ -53,6 +53,7 @@
 #include "hosts/node.h"
 #include "hosts/locked_storage.h"
 #include "hosts/core_stderr.h"
+#include "hostkit/hostkit.h"
 #include "lincheck/lincheck.h"
 #include "labrpc/network.h"
 #include "persister/store.h"
@@ -224,6 +225,10 @@ TYPE(raft_change, struct raft_start (struct raft *, struct raft_members, struct 
 TYPE(raft_transfer, void (struct raft *, int))
 TYPE(raft_read, _Bool (struct raft *, uint64_t *))
 AT_LEAST(RAFT_WRITES_MAY_FAIL, 1)
+AT_LEAST(RAFT_NO_JOINT, 2)
+AT_LEAST(RAFT_LEARNERS_MAY_LEAD, 4)
+AT_LEAST(RAFT_REMOVED_RETIRE, 8)
+AT_LEAST(RAFT_ONE_CHANGE, 16)
 TYPE(raft_traits, const unsigned int)
 TYPE(clock_ms, uint64_t (void))
 VALUE(sizeof(struct thread_group), 168)
@@ -1210,6 +1215,86 @@ TYPE(locked_storage_apply_snapshot, enum rc_error (struct locked_storage *, stru
 TYPE(locked_storage_create_snapshot, enum rc_error (struct locked_storage *, uint64_t, const struct rc_conf_state *, struct rc_payload *))
 TYPE(locked_storage_compact, enum rc_error (struct locked_storage *, uint64_t))
 TYPE(core_stderr_logger, const struct rc_logger *(_Bool))
+AT_LEAST(HOST_TICK_MS, 10)
+AT_LEAST(HOST_MAX_FIELDS, 10)
+AT_LEAST(HOST_MAX_TYPES, 24)
+AT_LEAST(HOST_MAX_MEMBERS, 32)
+MEMBER(struct host_entry, index, uint64_t)
+MEMBER(struct host_entry, term, uint64_t)
+MEMBER(struct host_entry, kind, int)
+MEMBER(struct host_entry, is_command, _Bool)
+MEMBER(struct host_entry, data, struct bytes)
+MEMBER(struct host_member, id, uint64_t)
+MEMBER(struct host_member, is_voter, _Bool)
+MEMBER(struct host_member, extra, int)
+MEMBER(struct host_snapshot, index, uint64_t)
+MEMBER(struct host_snapshot, term, uint64_t)
+MEMBER(struct host_snapshot, members_index, uint64_t)
+MEMBER(struct host_snapshot, count, size_t)
+MEMBER(struct host_snapshot, members, struct host_member[])
+MEMBER(struct host_message, type, int)
+MEMBER(struct host_message, peer, uint64_t)
+MEMBER(struct host_message, fields, const void *)
+MEMBER(struct host_message, entries, const struct host_entry *)
+MEMBER(struct host_message, count, size_t)
+MEMBER(struct host_message, data, struct bytes)
+MEMBER(struct host_message, call, uint64_t)
+MEMBER(struct host_field, name, const char *)
+MEMBER(struct host_field, offset, size_t)
+MEMBER(struct host_field, size, size_t)
+MEMBER(struct host_field, is_signed, _Bool)
+MEMBER(struct host_message_type, name, const char *)
+MEMBER(struct host_message_type, type, int)
+MEMBER(struct host_message_type, fields, struct host_field[])
+TYPE(library_messages, const struct host_message_type[])
+TYPE(library_new, void (uint64_t))
+TYPE(library_free, void (void))
+TYPE(library_tick, void (void))
+TYPE(library_receive, void (const struct host_message *))
+TYPE(library_propose, _Bool (struct bytes))
+TYPE(library_compact, void (uint64_t))
+MEMBER(struct library_state, term, uint64_t)
+MEMBER(struct library_state, commit, uint64_t)
+MEMBER(struct library_state, is_leader, _Bool)
+MEMBER(struct library_state, is_candidate, _Bool)
+TYPE(library_flush, struct library_state (void))
+VALUE(HOST_ABSENT, 0)
+VALUE(HOST_LEARNER, 1)
+VALUE(HOST_VOTER, 2)
+TYPE(library_change, _Bool (uint64_t, enum host_role))
+TYPE(library_needs_new_ids, const _Bool)
+TYPE(library_transfer, void (uint64_t))
+TYPE(library_read, _Bool (uint64_t))
+TYPE(host_read_done, void (uint64_t, _Bool, uint64_t))
+MEMBER(struct host_saved, term, uint64_t)
+MEMBER(struct host_saved, vote, uint64_t)
+MEMBER(struct host_saved, last_index, uint64_t)
+MEMBER(struct host_saved, snapshot, struct host_snapshot)
+MEMBER(struct host_saved, is_founder, _Bool)
+TYPE(host_saved, struct host_saved (void))
+TYPE(host_at, struct host_entry (uint64_t))
+TYPE(host_entries, struct host_entry *(size_t *))
+TYPE(host_append, void (struct host_entry))
+TYPE(host_truncate, void (uint64_t))
+TYPE(host_vote, void (uint64_t, uint64_t))
+TYPE(host_compacted, void (const struct host_snapshot *))
+TYPE(host_content, struct bytes (void))
+TYPE(host_describe, struct host_snapshot (struct bytes))
+TYPE(host_install, void (struct bytes))
+TYPE(host_done, void (void *, int))
+TYPE(host_write, _Bool (host_done *, void *))
+TYPE(host_sync, void (void))
+TYPE(host_send, void (const struct host_message *))
+TYPE(host_replied, void (void *, const struct host_message *))
+TYPE(host_call, _Bool (const struct host_message *, unsigned int, host_replied *, void *))
+TYPE(host_fields, void (const struct host_message *, void *))
+TYPE(host_defer, void (host_done *, void *))
+TYPE(host_flush, void (void))
+TYPE(host_id, uint64_t (int))
+TYPE(host_server, int (uint64_t))
+TYPE(host_address, const char *(uint64_t))
+TYPE(host_now_ms, uint64_t (void))
+TYPE(lab_bug, void (const char *, int, const char *, const char *, ...))
 TYPE(lin_register, const struct lin_model)
 TYPE(lin_kv, const struct lin_model)
 TYPE(lin_versioned, const struct lin_model)
@@ -1409,6 +1494,7 @@ TYPE(sim_is_real, _Bool (void))
 TYPE(sim_only_real, _Bool (void))
 TYPE(sim_has_address_sanitizer, _Bool (void))
 TYPE(sim_now, sim_ns (void))
+TYPE(sim_renew_limit, void (sim_ns))
 TYPE(sim_seed, uint64_t (void))
 TYPE(sim_hash, uint64_t (void))
 TYPE(sim_spawn, void (const char *, void (*)(void *), void *))
@@ -1752,6 +1838,19 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(CTRLER_RPCS) \
     || !defined(FREE) \
     || !defined(GROUP_START) \
+    || !defined(HOST_1) \
+    || !defined(HOST_10) \
+    || !defined(HOST_2) \
+    || !defined(HOST_3) \
+    || !defined(HOST_4) \
+    || !defined(HOST_5) \
+    || !defined(HOST_6) \
+    || !defined(HOST_7) \
+    || !defined(HOST_8) \
+    || !defined(HOST_9) \
+    || !defined(HOST_END) \
+    || !defined(HOST_MESSAGE) \
+    || !defined(HOST_PICK) \
     || !defined(I64) \
     || !defined(INT) \
     || !defined(KVRAFT1_RPC) \
@@ -1811,6 +1910,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(TR_MS) \
     || !defined(U64) \
     || !defined(UNPACK) \
+    || !defined(host_fail) \
     || !defined(lin_answer) \
     || !defined(sim_access) \
     || !defined(sim_node_twin) \

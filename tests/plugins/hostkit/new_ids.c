@@ -1,6 +1,7 @@
 /* new_ids.c - raftcore as a library that cannot add a removed id again.
  * Layer: tests. */
 #define library_change change_in_raftcore
+/* NOLINTNEXTLINE(bugprone-suspicious-include): it wraps that adapter */
 #include "examples/hostkit/raftcore.c"
 #undef library_change
 

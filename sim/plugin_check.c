@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "sim/image/mangled.h"
 #include "sim/sanitizer.h"
 #include "sim/sim.h"
 
@@ -149,6 +150,19 @@ static bool check_libraries(const struct elf_file *elf, const char *path,
     return true;
 }
 
+static bool check_cxx(const struct elf_file *elf, const char *path,
+                      struct plugin_error *error)
+{
+    if (elf_needs(elf, "libstdc++.") || elf_needs(elf, "libc++.")) {
+        plugin_say(error,
+                   "%s: all servers would share its C++ library; compile it "
+                   "with the flags that 'raftlab flags --c++' prints",
+                   path);
+        return false;
+    }
+    return true;
+}
+
 /* g++ makes the static variables of inline functions and templates unique. The
  * linker then binds every image to the copy in the first one. */
 static bool check_unique(const struct elf_file *elf, const char *path,
@@ -158,11 +172,16 @@ static bool check_unique(const struct elf_file *elf, const char *path,
         bool defined;
         const char *symbol = elf_symbol(elf, i, &defined);
         if (symbol && defined && elf_symbol_is_unique(elf, i)) {
+            char name[200];
             plugin_say(error,
-                       "%s: defines %.200s as a unique symbol "
+                       "%s: defines %s as a unique symbol "
                        "(STB_GNU_UNIQUE), so all servers would share one copy "
-                       "of it; compile with -fno-gnu-unique",
-                       path, symbol);
+                       "of it; compile with -fno-gnu-unique, or as 'raftlab "
+                       "flags --c++' says",
+                       path,
+                       mangled_plain(symbol, name, sizeof(name))
+                           ? name
+                           : "a static variable");
             return false;
         }
     }
@@ -228,7 +247,8 @@ bool plugin_check(const struct elf_file *elf, const char *path,
                   const char *const *wanted, struct plugin_error *error)
 {
     LAB_ASSERT(elf->symbols != NULL); /* elf_open() has checked the file */
-    return check_exports(elf, path, wanted, error) &&
+    return check_cxx(elf, path, error) &&
+           check_exports(elf, path, wanted, error) &&
            check_imports(elf, path, error) &&
            check_sanitizer(elf, path, error) &&
            check_libraries(elf, path, error) &&

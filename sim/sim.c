@@ -71,6 +71,13 @@ int sim_server(void)
     return me && me->node ? me->node->index : -1;
 }
 
+void sim_server_may_end(void)
+{
+    if (!real_on()) {
+        sched.current->node->may_end = true;
+    }
+}
+
 const char *sim_thread_name(void)
 {
     if (real_on()) {

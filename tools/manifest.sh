@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Answers questions about raftapi/labs.def, one item a line. Run it in the root.
-# Usage: tools/manifest.sh headers | services | parts FOLDER | sources FOLDER
+# Usage: tools/manifest.sh headers | handed-out | services | parts FOLDER | sources FOLDER
 set -eu
 export LC_ALL=C
 field() { sed -nE "s/^$1.*/\1/p" raftapi/labs.def; }
 case $1 in
-    headers) field 'HEADER\("(.*)"' ;;
+    headers) field 'HEADER\("(.*\.h)"' ;;
+    handed-out) field 'HEADER\("(.*)"' ;; # with what C++ needs
     services) field 'SERVICE\(([a-z0-9]+)' ;;
     parts) field "[A-Z]+\(${2##*/}, \"([^\"]*)" ;;
     sources) eval "echo $(field "[A-Z]+\(${2##*/},.*\"(.*)\"")" | xargs -r -n 1 ;;

@@ -4,7 +4,7 @@ set -eu
 export DEBIAN_FRONTEND=noninteractive
 apt-get update
 # The last one brings libarchive, for case files, whatever its package is named.
-apt-get install -y --no-install-recommends gcc libc6-dev jq libarchive-tools
+apt-get install -y --no-install-recommends gcc g++ libc6-dev jq libarchive-tools
 
 cd /autograder/source
 chmod 700 . # hidden tests, the secret of the seeds, the key

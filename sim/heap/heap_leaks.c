@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "sim/callers.h"
 #include "sim/heap/heap_blocks.h"
-#include "sim/image/symbols.h"
 #include "sim/node_internal.h"
 #include "sim/run.h"
 #include "sim/site.h"
@@ -15,7 +15,7 @@
 
 /* Blocks that one line has allocated. */
 struct leak {
-    struct sim_place place;
+    uintptr_t mark; /* callers.h */
     uint64_t blocks, bytes;
 };
 
@@ -24,18 +24,23 @@ enum { PLACES = 64 }; /* if there are more, those that come first count */
 /* Add a block to the leak of its place. */
 static void add(struct leak *leaks, const struct heap_block *block)
 {
-    struct sim_place place = symbols_place(block->allocated - 1);
     for (size_t i = 0; i < PLACES; i++) {
         if (leaks[i].blocks == 0) {
-            leaks[i].place = place;
+            leaks[i].mark = block->allocated;
         }
-        if (leaks[i].place.file == place.file &&
-            leaks[i].place.offset == place.offset) {
+        if (leaks[i].mark == block->allocated) {
             leaks[i].blocks++;
             leaks[i].bytes += block->size;
             return;
         }
     }
+}
+
+static struct sim_site site_of(const struct leak *leak)
+{
+    struct sim_site site = {.frame_count = 0};
+    site.frame_count = callers_frames(leak->mark, site.frames, SIM_FRAMES);
+    return site;
 }
 
 /* What leaks with each message or each minute is at the front: it has more
@@ -46,7 +51,12 @@ static int compare(const void *a, const void *b)
     if (one->blocks != other->blocks) {
         return one->blocks > other->blocks ? -1 : 1;
     }
-    return one->place.offset < other->place.offset ? -1 : 1;
+    struct sim_site x = site_of(one), y = site_of(other);
+    uint32_t i = 0;
+    while (i + 1 < SIM_FRAMES && x.frames[i].offset == y.frames[i].offset) {
+        i++;
+    }
+    return x.frames[i].offset < y.frames[i].offset ? -1 : 1;
 }
 
 static struct heap_block *block_of(const struct heap_span *span, uint32_t index)
@@ -108,8 +118,7 @@ struct sim_hoard sim_largest_hoard(const struct sim_node *node)
     for (size_t i = 0; i < PLACES; i++) {
         most = leaks[i].bytes > most->bytes ? &leaks[i] : most;
     }
-    return (struct sim_hoard){
-        {.frame_count = 1, .frames = {most->place}}, most->blocks, most->bytes};
+    return (struct sim_hoard){site_of(most), most->blocks, most->bytes};
 }
 
 size_t heap_leaks(const void *leaking)
@@ -122,8 +131,7 @@ size_t heap_leaks(const void *leaking)
     qsort(leaks, PLACES, sizeof(leaks[0]), compare);
     for (; count < SIM_SITES && leaks[count].blocks > 0; count++) {
         struct sim_site *site = &sites[count];
-        *site =
-            (struct sim_site){.frame_count = 1, .frames = {leaks[count].place}};
+        *site = site_of(&leaks[count]);
         snprintf(site->thread, sizeof(site->thread), "server %d", heap->server);
         snprintf(site->does, sizeof(site->does),
                  "%" PRIu64 " block%s, %" PRIu64 " bytes", leaks[count].blocks,

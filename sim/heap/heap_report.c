@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "sim/backtrace.h"
+#include "sim/callers.h"
 #include "sim/fiber.h"
 #include "sim/heap/heap_fast.h"
 #include "sim/image/symbols.h"
@@ -38,13 +39,11 @@ static void add_here(struct sites *sites, const char *does)
 static void add_place(struct sites *sites, enum sim_site_role role,
                       const char *does, uintptr_t at)
 {
-    /* A return address: the call is before it. */
-    struct sim_place place = symbols_place(at - 1);
-    if (place.file >= SIM_PLUGIN_FILE) {
-        struct sim_site *site = &sites->at[sites->count++];
-        *site = (struct sim_site){
-            .frame_count = 1, .frames = {place}, .role = role};
-        snprintf(site->does, sizeof(site->does), "%s", does);
+    struct sim_site site = {.role = role};
+    site.frame_count = callers_frames(at, site.frames, SIM_FRAMES);
+    if (site.frames[0].file >= SIM_PLUGIN_FILE) {
+        snprintf(site.does, sizeof(site.does), "%s", does);
+        sites->at[sites->count++] = site;
     }
 }
 

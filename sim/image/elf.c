@@ -156,6 +156,37 @@ const char *elf_symbol(const struct elf_file *elf, size_t i, bool *defined)
     return elf->names + symbol.st_name;
 }
 
+static const char *string_at(const struct elf_file *elf, uint64_t address)
+{
+    ElfW(Ehdr) header;
+    ElfW(Phdr) ph;
+    memcpy(&header, elf->bytes, sizeof(header));
+    for (size_t i = 0; i < header.e_phnum; i++) {
+        memcpy(&ph, elf->bytes + header.e_phoff + i * sizeof(ph), sizeof(ph));
+        uint64_t offset = ph.p_offset + (address - ph.p_vaddr);
+        if (ph.p_type == PT_LOAD && address - ph.p_vaddr < ph.p_filesz &&
+            offset < elf->size &&
+            memchr(elf->bytes + offset, 0, elf->size - offset)) {
+            return (const char *)elf->bytes + offset;
+        }
+    }
+    return NULL;
+}
+
+const char *elf_string(const struct elf_file *elf, const char *name)
+{
+    for (size_t i = 0; i < elf->symbol_count; i++) {
+        bool defined;
+        const char *found = elf_symbol(elf, i, &defined);
+        if (found && defined && strcmp(found, name) == 0) {
+            ElfW(Sym) symbol;
+            memcpy(&symbol, elf->symbols + i * sizeof(symbol), sizeof(symbol));
+            return string_at(elf, symbol.st_value);
+        }
+    }
+    return NULL;
+}
+
 bool elf_symbol_is_weak(const struct elf_file *elf, size_t i)
 {
     ElfW(Sym) symbol;

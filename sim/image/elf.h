@@ -30,6 +30,10 @@ bool elf_open(struct elf_file *elf, const uint8_t *bytes, size_t size,
  * NULL for symbols without a name. */
 const char *elf_symbol(const struct elf_file *elf, size_t i, bool *defined);
 
+/* The constant string that the file exports under this name, borrowed from its
+ * bytes. NULL: there is none. */
+const char *elf_string(const struct elf_file *elf, const char *name);
+
 /* May dynamic symbol i stay undefined? */
 bool elf_symbol_is_weak(const struct elf_file *elf, size_t i);
 

@@ -12,6 +12,7 @@
 
 #include "base/assert.h"
 #include "sim/image/libc_range.h"
+#include "sim/image/mangled.h"
 
 #define IMAGES_MAX 512
 
@@ -97,7 +98,8 @@ static const char *in_table(const struct image *image, const ElfW(Shdr) * table,
     const ElfW(Sym) *symbols = (const void *)(image->file + table->sh_offset);
     for (size_t i = 0; i < table->sh_size / sizeof(*symbols); i++) {
         const ElfW(Sym) *symbol = &symbols[i];
-        if (ELF64_ST_TYPE(symbol->st_info) == STT_FUNC &&
+        unsigned type = ELF64_ST_TYPE(symbol->st_info);
+        if ((type == STT_FUNC || type == STT_OBJECT) &&
             offset - symbol->st_value < symbol->st_size &&
             symbol->st_name < names->sh_size) {
             return (const char *)image->file + names->sh_offset +
@@ -121,6 +123,16 @@ static const char *in_image(const struct image *image, uintptr_t offset)
     return NULL;
 }
 
+const char *symbols_at(struct sim_place place)
+{
+    for (size_t i = 0; i < image_count; i++) {
+        if (SIM_PLUGIN_FILE + images[i].plugin == place.file) {
+            return in_image(&images[i], place.offset);
+        }
+    }
+    return NULL;
+}
+
 const char *symbols_find(const void *function)
 {
     const char *found = NULL;
@@ -138,8 +150,18 @@ const char *symbols_find(const void *function)
     return found;
 }
 
+bool symbols_readable(const void *function, char *name, size_t bytes)
+{
+    /* A std::thread begins in this function of libstdc++. */
+    static const char hidden[] = "execute_native_thread_routine";
+    const char *found = symbols_find(function);
+    return found && strcmp(found, hidden) != 0 &&
+           mangled_plain(found, name, bytes);
+}
+
 void symbols_name(const void *function, char *name, size_t bytes)
 {
-    const char *found = symbols_find(function);
-    snprintf(name, bytes, "%s", found ? found : "thread");
+    if (!symbols_readable(function, name, bytes)) {
+        snprintf(name, bytes, "thread");
+    }
 }

@@ -4,6 +4,7 @@
 #ifndef SIM_IMAGE_SYMBOLS_H
 #define SIM_IMAGE_SYMBOLS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,7 +14,15 @@
  * images, or else from the dynamic linker. NULL if unknown. */
 const char *symbols_find(const void *function);
 
-/* The same, copied; "thread" if unknown. */
+/* The symbol of the function or variable at this place of a plug-in; NULL if
+ * unknown. */
+const char *symbols_at(struct sim_place place);
+
+/* Copy the name that a reader would know, never a mangled one. False: there is
+ * none. */
+bool symbols_readable(const void *function, char *name, size_t bytes);
+
+/* The same; "thread" if there is none. */
 void symbols_name(const void *function, char *name, size_t bytes);
 
 /* The place of an address in code. */

@@ -37,6 +37,10 @@ static void load_from(struct race_thread *me, const struct race_sync *sync,
                       int order)
 {
     race_clock_join(acquires(order) ? &me->clock : &me->seen, &sync->clock);
+    if (me->node->unseen.count > 0) {
+        race_clock_join(acquires(order) ? &me->clock : &me->seen,
+                        &me->node->unseen);
+    }
 }
 
 /* A relaxed store releases what the thread's last release fence did. */

@@ -79,7 +79,9 @@ static const void *describe(const struct race_node *node, uint64_t word,
 
 static void name_function(const void *inside, char *name, size_t bytes)
 {
-    symbols_name(inside ? (const char *)inside - 1 : NULL, name, bytes);
+    if (!inside || !symbols_readable((const char *)inside - 1, name, bytes)) {
+        snprintf(name, bytes, "an unnamed function");
+    }
 }
 
 void race_report(struct race_thread *me, uint64_t mine, struct race_place here,

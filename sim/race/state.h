@@ -8,6 +8,7 @@
  *     context.c    the chain of calls that an access is in, as a number
  *     preempt.c    scheduling points between accesses
  *     report.c     the report of a race
+ *     library.c    conflicts that the compiled C++ library has ordered
  *     memory.c     the last accesses to each byte; is a new one in a race?
  *     race.c       race.h: what orders threads of a server
  *     calls.c      what instrumented code calls at accesses,
@@ -59,7 +60,8 @@ struct race_node {
     struct race_clock ended; /* the end of tasks that the framework ran here */
     struct race_clock made;  /* the end of the first call: raft_make() */
     bool is_made;
-    struct race_page *pages; /* of its memory, except for stacks */
+    struct race_clock unseen; /* what the C++ library has released: library.c */
+    struct race_page *pages;  /* of its memory, except for stacks */
 };
 
 struct race_thread {
@@ -76,6 +78,7 @@ struct race_thread {
     struct race_page *pages;   /* of its stack */
     uint32_t victim;           /* the cell to replace where all are in use */
     uint32_t context;          /* the calls it is in: context.h */
+    bool is_leaving;           /* race_thread_leaves() */
     uint32_t depth;            /* of these calls, beyond RACE_DEPTH too */
     uint32_t stack[RACE_DEPTH];
 };

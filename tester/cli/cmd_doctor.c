@@ -69,6 +69,9 @@ static bool check_compiler(void)
     bool good = row(in_path("cc") ? GOOD : BAD, "compiler",
                     in_path("cc") ? "cc is in PATH" : "there is no cc in PATH",
                     "apt-get install gcc libc6-dev");
+    row(in_path("c++") ? GOOD : LACKING, "c++",
+        in_path("c++") ? "c++ is in PATH" : "there is no c++ in PATH",
+        "only solutions in C++ need it: apt-get install g++");
     good &= row(there ? GOOD : BAD, "headers", root,
                 "raftapi/raftapi.h is not there: this program was moved away "
                 "from its sources");

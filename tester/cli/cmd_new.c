@@ -34,6 +34,16 @@ static const struct file lab_files[] = {
     {"course/handout/tasks.json", ".vscode/tasks.json"},
     {NULL, "compile_flags.txt"},
 };
+static const struct file cxx_files[] = {
+    {"course/labs/raft/raft.cpp", "raft.cpp"},
+    {"examples/what-if.json", "what-if.json"},
+    {"examples/new/Makefile", "Makefile"},
+    {"course/handout/lab.mk", "lab.mk"},
+    {"examples/new/gitignore", ".gitignore"},
+    {"course/handout/launch.json", ".vscode/launch.json"},
+    {"course/handout/tasks.json", ".vscode/tasks.json"},
+    {NULL, "compile_flags.txt"},
+};
 static const struct file host_files[] = {
     {"examples/hostkit/adapter.c", "adapter.c"},
     {"examples/hostkit/libraft.c", "libraft.c"},
@@ -72,18 +82,19 @@ static void copy_lines(FILE *from, FILE *to)
 }
 
 /* For clangd, which wants one word in each line. */
-static void write_flags(FILE *to)
+static void write_flags(FILE *to, bool cxx)
 {
     char *root = program_root();
-    for (const char *at = plugin_flags(false); *at != '\0'; at++) {
+    const char *flags = cxx ? FLAG_CXX_DIALECT " -Wall" : plugin_flags(false);
+    for (const char *at = flags; *at != '\0'; at++) {
         fputc(*at == ' ' ? '\n' : *at, to);
     }
-    fprintf(to, "\n-xc\n-isystem\n%s\n", root);
+    fprintf(to, "\n-x%s\n-isystem\n%s\n", cxx ? "c++" : "c", root);
     free(root);
 }
 
 /* False: one line was printed, and there is no new file. */
-static bool copy(const char *from, const char *to)
+static bool copy(const char *from, const char *to, bool cxx)
 {
     FILE *in = from ? fopen(from, "r") : NULL;
     if (from && !in) {
@@ -104,7 +115,7 @@ static bool copy(const char *from, const char *to)
         read = !ferror(in);
         fclose(in);
     } else {
-        write_flags(out);
+        write_flags(out, cxx);
     }
     errno = 0;
     bool written = !ferror(out);
@@ -124,7 +135,7 @@ static bool copy_all(const char *root, const char *folder,
 {
     size_t done = 0;
     char *settings = text_of("%s/.vscode", folder);
-    bool ok = files != lab_files || mkdir(settings, 0777) == 0;
+    bool ok = files == host_files || mkdir(settings, 0777) == 0;
     if (!ok) {
         complain("cannot write %s: %s", settings, strerror(errno));
     }
@@ -132,7 +143,7 @@ static bool copy_all(const char *root, const char *folder,
         char *from =
             files[done].from ? text_of("%s/%s", root, files[done].from) : NULL;
         char *to = text_of("%s/%s", folder, files[done].to);
-        ok = copy(from, to);
+        ok = copy(from, to, files == cxx_files);
         done += ok;
         free(from);
         free(to);
@@ -190,15 +201,20 @@ static int cmd_new(const struct options *options)
         complain("new takes --course or --host, but not both");
         return STATUS_USAGE;
     }
+    if (options->cxx && (options->new_course || options->new_host)) {
+        complain("new takes --c++ without --course or --host");
+        return STATUS_USAGE;
+    }
     const char *folder = options->names[0];
     if (!make_folder(folder, &made)) {
         return STATUS_USAGE;
     }
     char *root = program_root();
-    bool ok = options->new_course
-                  ? course_start(folder)
-                  : copy_all(root, folder,
-                             options->new_host ? host_files : lab_files);
+    bool ok = options->new_course ? course_start(folder)
+                                  : copy_all(root, folder,
+                                             options->new_host ? host_files
+                                             : options->cxx    ? cxx_files
+                                                               : lab_files);
     free(root);
     if (ok && options->new_course) {
         char *quoted = text_for_shell(folder);
@@ -216,9 +232,11 @@ static int cmd_new(const struct options *options)
         free(quoted);
     } else if (ok) {
         char *quoted = text_for_shell(folder);
-        printf("%s/raft.c is yours to write; election.c beside it is an "
-               "example.\nBegin with: cd %s && make 2A\n",
-               folder, quoted);
+        printf("%s/%s.\nBegin with: cd %s && make 2A\n", folder,
+               options->cxx ? "raft.cpp is yours to write"
+                            : "raft.c is yours to write; election.c beside it "
+                              "is an example",
+               quoted);
         free(quoted);
     } else if (made) {
         rmdir(folder);
@@ -227,6 +245,7 @@ static int cmd_new(const struct options *options)
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
+    OPT_FLAG("--c++", cxx, "start with raft.cpp instead (docs/cpp.md)"),
     OPT_FLAG("--course", new_course,
              "start a course instead (docs/courses.md)"),
     OPT_FLAG("--host", new_host,
@@ -235,7 +254,7 @@ static const struct option_row option_rows[] = OPT_LIST(
 const struct command command_new = {
     .summary =
         "create a folder in which to write a Raft, an adapter or a course",
-    .usage = "new FOLDER\nnew --host FOLDER\nnew --course FOLDER",
+    .usage = "new [--c++] FOLDER\nnew --host FOLDER\nnew --course FOLDER",
     .about =
         "Creates FOLDER, which must be new or empty, with these files:\n\n"
         "  raft.c        the skeleton to complete; it compiles, but fails part "

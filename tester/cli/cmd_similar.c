@@ -135,7 +135,9 @@ static int cmd_similar(const struct options *options)
     const char *base = options->similar.base;
     if (read && base && !add_all_sources(&reading, base, base, AUTHOR_BASE)) {
         read = false;
-        complain("--base %s: must be a C source, or a folder with some", base);
+        complain(
+            "--base %s: must be a C source, one in C++, or a folder with some",
+            base);
     }
     for (int i = 0; read && i < names; i++) {
         read = read_class(&reading, options->names[i],

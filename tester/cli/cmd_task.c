@@ -206,14 +206,16 @@ static int task_search(const struct options *options)
     return status;
 }
 
-/* Prints the roles and traits of the plug-in, or why it is refused. */
+/* Prints the roles, traits and toolchain of the plug-in, or why it is refused.
+ */
 static int task_load(const struct options *options)
 {
     struct implementation impl;
     if (!implementation_open(options, &impl)) {
         return implementation_machine_failed() ? STATUS_USAGE : STATUS_FAILED;
     }
-    printf("roles=%u %u", impl.roles, impl.traits);
+    printf("roles=%u %u\t%s\t%s", impl.roles, impl.traits,
+           impl.toolchain.compiler, impl.toolchain.library);
     implementation_close(&impl);
     return STATUS_PASSED;
 }

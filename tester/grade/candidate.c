@@ -233,7 +233,10 @@ static bool load(struct candidate *candidate, struct build *build)
         char *rest;
         build->roles =
             (unsigned)strtoul(strrchr(build->problem, '=') + 1, &rest, 10);
-        build->traits = (unsigned)strtoul(rest, NULL, 10) & TRAITS_EXCUSING;
+        build->traits = (unsigned)strtoul(rest, &rest, 10) & TRAITS_EXCUSING;
+        build->toolchain = (struct toolchain){"", ""};
+        sscanf(rest, "%*1[\t]%63[^\t]\t%63[^\n]", build->toolchain.compiler,
+               build->toolchain.library);
     }
     return true;
 }
@@ -388,6 +391,10 @@ void candidate_restore(struct candidate *candidate, const struct terms *terms,
              member_text(report, "sources_hash"));
     snprintf(candidate->plugin_hash.hex, sizeof(candidate->plugin_hash.hex),
              "%s", member_text(report, "plugin_hash"));
+    snprintf(build->toolchain.compiler, sizeof(build->toolchain.compiler), "%s",
+             member_text(report, "compiler"));
+    snprintf(build->toolchain.library, sizeof(build->toolchain.library), "%s",
+             member_text(report, "cxx_library"));
     candidate->race.roles = build->roles;
 }
 

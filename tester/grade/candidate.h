@@ -6,6 +6,7 @@
 
 #include "tester/grade/terms.h"
 #include "tester/grade/worker.h"
+#include "tester/run/setup/implementation.h"
 
 /* One build of it. */
 struct build {
@@ -16,6 +17,7 @@ struct build {
         *status;   /* then: "does not compile", ...; NULL: none was given */
     char *problem; /* and the words of the compiler or loader */
     bool compiled; /* here, from sources */
+    struct toolchain toolchain;
     struct digest sources_hash;
     json_t *account; /* of its files (submission.h); may be NULL */
 };

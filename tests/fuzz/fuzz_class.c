@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "sim/image/mangled.h"
 #include "tester/grade/class/layouts.h"
 #include "tester/grade/class/table.h"
 #include "tester/run/intake/names.h"
@@ -67,6 +68,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                    (outline.includes[i].is_angled ? '>' : '"'));
     }
     outline_free(&outline);
+    outline = outline_of_cxx(bytes_of(data, size));
+    outline_free(&outline);
+    char plain[32];
+    LAB_ASSERT(mangled_plain(text, plain, sizeof(plain)) || plain[0] == '\0');
     if (!timestamp_parse(text, (struct time_hints){"-05:00", "dmy"}, &when)) {
         LAB_ASSERT(when > 1);
         LAB_ASSERT(!timestamp_read(timestamp_text(when), &again) ||

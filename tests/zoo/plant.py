@@ -23,16 +23,18 @@ os.chdir(Path(__file__).resolve().parents[2])
 ZOO = Path("tests/zoo")
 BUILD = Path("build/zoo")
 CC = shlex.split(os.environ.get("CC", "cc"))
+CXX = shlex.split(os.environ.get("CXX", "c++"))
 FLAGS = ("-O1 -g1 -std=c11 -ffp-contract=off -fsigned-char -I. -Ibuild/gen "
          "-D_POSIX_C_SOURCE=200809L -fPIC -pthread").split()
 SOURCES = {
     "actor": ["tests/zoo/actor/*.c"],
     "compact": ["tests/plugins/compact/raft.c"],
+    "objects": ["tests/zoo/objects/raft.cpp"],
     "raftcore": ["raftcore/*.c", "hosts/crew.c", "hosts/link.c",
                  "hosts/saved_log.c", "hosts/lab_*.c",
                  "build/gen/raftcore/*.c"],
 }
-HEADERS = ["base", "labrpc", "persister", "raftapi", "raftcore", "hosts",
+HEADERS = ["base", "labrpc", "persister", "raftapi", "raftapi/cxx", "raftcore", "hosts",
            "tests/mutants", "tests/zoo/actor"]
 
 
@@ -116,11 +118,18 @@ def make(target, command, text=None):
     return target
 
 
+def cxx() -> list[str]:
+    flags = subprocess.check_output(["build/plain/raftlab", "flags", "--c++"], text=True)
+    return [*CXX, *flags.split(), "-g1"]
+
+
 def compile_all(sources, flags):
     """Objects are named after all they depend on, so mutants share most."""
     headers = digest([path.read_bytes() for folder in HEADERS
-                      for path in sorted(Path(folder).glob("*.h"))])
+                      for path in sorted(Path(folder).glob("*.h*"))])
     command = [*CC, *FLAGS, *flags, "-c", "-xc", "-", "-o"]
+    if any(path.suffix == ".cpp" for path in sources):
+        command = [*cxx(), "-w", "-c", "-xc++", "-", "-o"]
     return [make(BUILD / "objects" / f"{digest(command, headers, text)}.o",
                  command, f'#line 1 "{path}"\n{text}')
             for path, text in sources.items()]
@@ -143,8 +152,9 @@ def plant(design, bug, wrapper=None):
     if wrapper:
         objects = wrap(objects, wrapper)
     name = "-".join(filter(None, [design.name, bug and bug.name, wrapper]))
+    linker = cxx() if design.source == "objects" else [*CC, "-shared", "-pthread"]
     return make(BUILD / "plug-ins" / digest(objects) / f"{name}.so",
-                [*CC, "-shared", "-pthread", *objects, "-o"])
+                [*linker, *objects, "-o"])
 
 
 def check():

@@ -14,7 +14,7 @@ options() {
     local command words
     for command in $commands; do
         words=$("${raftlab[@]}" help "$command" |
-            sed -nE '1,/^$/p; /^  -/ { s/^  //; s/  .*//; p }' | tr -c 'a-z0-9-' '\n' |
+            sed -nE '1,/^$/p; /^  -/ { s/^  //; s/  .*//; p }' | tr -c 'a-z0-9+-' '\n' |
             sed -nE '/^--?[a-z]/p' | sort -u | paste -sd' ')
         echo "$command $words"
     done

@@ -6,11 +6,16 @@
 # the callee-saved registers on the thread's stack. "fiber N" shows a thread by
 # loading these registers, and every command that lets the program run restores
 # the real ones before.
+import glob
 import re
+import sys
 
 import gdb
 
-HEADERS = re.compile(r"(^|/)(base|labrpc|persister|raftapi)/\w+\.h$")
+HEADERS = re.compile(
+    r"(^|/)(base|labrpc|persister|raftapi)/(cxx/)?\w+\.h(pp)?$|kvraft/kvraft\.hpp$"
+    r"|include/(.*/)?c\+\+/|/libstdc\+\+-v3/"
+)
 STATES = ["free", "ready", "paused", "running", "waits", "ended"]
 
 # For each machine: the registers to load, the stack pointer last; the words that
@@ -59,7 +64,7 @@ def text(array):
 
 
 def fibers():
-    table = value("threads")
+    table = value("::threads")  # a class may have a member of that name
     if int(table["at"]) == 0:
         raise gdb.GdbError("no simulated run is in progress")
     for i in range(1, int(table["count"])):
@@ -95,7 +100,7 @@ def server_of(thread):
 
 
 def is_current(thread):
-    return int(thread.address) == int(value("sched.current"))
+    return int(thread.address) == int(value("::sched.current"))
 
 
 def waits_for(thread):
@@ -215,7 +220,7 @@ def code_under_test():
 
 
 def own_code():
-    """The same without the helpers that raftlab's headers define."""
+    """The same without what raftlab's headers and the C++ library define."""
 
     def is_own(frame):
         symtab = frame.find_sal().symtab
@@ -235,7 +240,10 @@ def place_of(frame):
 ELEMENTS_SHOWN = 8
 DEPTH_SHOWN = 4
 LINE_WIDTH = 90
-PLUMBING = re.compile(r"pthread_\w+_t|struct thread_group")
+PLUMBING = re.compile(
+    r"pthread_\w+_t|struct thread_group|lab::(thread_group|raft_handle)"
+    r"|std::(\w*mutex|condition_variable\w*|j?thread|mt19937\w*|default_random_engine)"
+)
 
 
 def servers():
@@ -271,12 +279,19 @@ def typed(make, handle):
     while block:  # the outermost one, since others may be inlined here
         function = block.function or function
         block = block.superblock
-    return handle.cast(function.type.target()) if function else None
+    if not function:
+        return None
+    # In C++, RAFT() and KV_SERVER() leave a variable with the type of the class.
+    in_cxx = function.symtab.objfile.lookup_global_symbol(
+        "lab_type_of_" + function.name.split("(")[0]
+    )
+    return handle.cast(in_cxx.type if in_cxx else function.type.target())
 
 
 def members_of(struct):
     """Names and values, where a LIST(type, x) is one Python list."""
     fields = struct.type.strip_typedefs().fields()
+    fields = [f for f in fields if hasattr(f, "bitpos") and not f.artificial]
     names = {field.name for field in fields}
     counts = {
         field.name + "_count"
@@ -310,16 +325,31 @@ def list_text(elements, length, depth):
     return in_braces(["..."] * (first > 0) + words, depth)
 
 
+def bytes_text(data, size):
+    start = bytes(int(data[i]) & 0xFF for i in range(min(size, 24)))
+    return repr(start)[1:] + ("... (%d bytes)" % size if size > 24 else "")
+
+
 def value_text(shown, length, depth):
     kind = shown.type.strip_typedefs()
     try:
         if length is not None:
             return list_text(shown, length, depth)
         if kind.tag == "bytes":
-            size = int(shown["size"])
-            start = bytes(int(shown["data"][i]) & 0xFF for i in range(min(size, 24)))
-            return repr(start)[1:] + ("... (%d bytes)" % size if size > 24 else "")
-        if kind.code == gdb.TYPE_CODE_STRUCT:
+            return bytes_text(shown["data"], int(shown["size"]))
+        is_standard = (kind.tag or "").startswith("std::")
+        printer = gdb.default_visualizer(shown) if is_standard else None
+        if printer and re.match(r"std::(__\w+::)?basic_string<char,", kind.tag):
+            string = printer.to_string()
+            characters = gdb.Value(string.address).cast(value("(char *)0").type)
+            return bytes_text(characters, string.length)
+        if re.match(r"std::chrono::(duration|time_point)<", kind.tag or ""):
+            return value_text(next(members_of(shown))[1], None, depth)
+        if printer and re.match(r"std::(__\w+::)?(vector|deque|list)<", kind.tag):
+            elements = [element for _, element in printer.children()]
+            if all(isinstance(element, gdb.Value) for element in elements):
+                return list_text(elements, len(elements), depth)
+        if kind.code == gdb.TYPE_CODE_STRUCT and not printer:
             if depth >= DEPTH_SHOWN:
                 return "{...}"
             words = [
@@ -413,7 +443,7 @@ def reference_rafts():
 def show_a_waiting_thread():
     """Show a thread that is in the code under test, and return its frames there.
     Prefer the current server, then threads that hold a mutex."""
-    current = value("sched.current")
+    current = value("::sched.current")
     here = server_of(current.dereference()) if int(current) else -1
     references = reference_rafts()
     for thread in sorted(
@@ -526,7 +556,9 @@ where each is in the code under test."""
             print(line_of(thread))
             if thread["started"]:
                 show(thread)
-                for frame in code_under_test():
+                frames = code_under_test()
+                is_cxx = any("::" in frame.name() for frame in frames)
+                for frame in own_code() if is_cxx else frames:
                     print("          in " + place_of(frame))
         restore()
         if shown:
@@ -567,7 +599,18 @@ gdb.events.stop.connect(note_signal)
 gdb.events.before_prompt.connect(go_to_own_code)
 
 
+def print_the_cxx_library():
+    """gdb loads these printers with libstdc++.so, which no plug-in needs."""
+    sys.path.extend(sorted(glob.glob("/usr/share/gcc*/python")))
+    try:
+        from libstdcxx.v6 import register_libstdcxx_printers
+    except ImportError:
+        return
+    register_libstdcxx_printers(None)
+
+
 def begin():
+    print_the_cxx_library()
     for line in (
         "set breakpoint pending on",
         "set print thread-events off",

@@ -2,7 +2,7 @@
 # Prints what tools/kit/search.sh looks for in a handout, as lines
 # "kind<tab>file<tab>text". With --sources it prints the files that decide that.
 #
-# Secret is each C source and patch of this project outside the framework and
+# Secret is each C or C++ source and patch of this project outside the framework and
 # course/, so a new folder of solutions is secret without a line here. Printed are
 # their long lines, their strings and the names of their functions, unless the
 # framework or a skeleton has these, too. So it fails if a skeleton has more than
@@ -18,7 +18,7 @@ framework='base|sim|labrpc|persister|raftapi|lincheck|hostkit|tester'
 # Each layer has headers. Other folders may be the user's: handouts, submissions.
 sources() {
     { dirname -- */*.h && printf '%s\n' course examples tester tests; } | uniq |
-        xargs -I{} find -H {} -type f -regex '.*\.\(c\|h\|def\|js\|patch\)' | sort
+        xargs -I{} find -H {} -type f -regex '.*\.\(c\|h\|cpp\|hpp\|def\|js\|patch\)' | sort
 }
 
 # needles: for the files named on standard input, lines "kind<tab>file<tab>text".
@@ -61,7 +61,7 @@ if [ "${1:-}" = --sources ]; then
     sources
     exit
 fi
-{ sources | grep -E "^($framework|course)/|^examples/hostkit/(adapter|libraft)" && tools/manifest.sh headers; } >"$scratch/public"
+{ sources | grep -E "^($framework|course)/|^examples/hostkit/(adapter|libraft)" && tools/manifest.sh handed-out; } >"$scratch/public"
 # Tests of the framework quote its messages, and solve nothing.
 sources | grep -vxFf "$scratch/public" |
     grep -vE '^(tools|tests/(unit|support|bench|fuzz|e2e|plugins/(bad|calls|race|attack)))/' |

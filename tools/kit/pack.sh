@@ -57,7 +57,7 @@ printf '%s\n' "$KIT_LDFLAGS" >"$kit/ldflags"
 tools/bundle.sh build/plain/raftlab "$kit/lib"
 copy_static_libraries
 copy_sources
-tools/manifest.sh headers >"$kit/headers"
+tools/manifest.sh handed-out >"$kit/headers"
 tools/kit/needles.sh >"$kit/needles"
 tar -c -C "$kit" --sort=name --owner=0 --group=0 --mode=go+rX --mtime=2020-01-01 . | gzip -n -3 >"$1.$$"
 mv "$1.$$" "$1"

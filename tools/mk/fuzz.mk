@@ -37,7 +37,7 @@ build/fuzz/fuzz_traft_wire: \
 build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 
 build/fuzz/fuzz_verdict: \
-    $(call fuzzed,$(SCENARIO_FILES) tester/run/process/*.c tester/cluster/harness/steps.c \
+    $(call fuzzed,$(SCENARIO_FILES) sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
         tester/cluster/harness/verdict.c tester/run/setup/policy.c \
         $(patsubst %,tester/util/%.c,clean_text complain new_file own_memory text) \
         $(patsubst %,tester/run/report/%.c,causes coverage findings \
@@ -56,7 +56,7 @@ build/fuzz/fuzz_submission: \
         util/seal util/text util/child util/new_file run/cage/sources util/clean_text))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
-build/fuzz/fuzz_class: \
+build/fuzz/fuzz_class: $(call fuzzed,sim/image/mangled.c) \
     $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table run/intake/names run/intake/outline \
         util/timestamp run/cage/sources util/files util/text util/new_file util/clean_text))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc

@@ -15,11 +15,18 @@ $(actor_so): build/plain/zoo/%.so: $(ZOO_TABLE) $(wildcard tests/zoo/actor/*) \
 	$(Q)$(CC) $(OPT_plain) $(WARN) $(STRICT) $(PLUGIN) -shared $(LDFLAGS) \
 	    $(addprefix -D,$(call zoo_options,$*)) -o $@ $(filter %.c,$^)
 
+cxx_so := $(call zoo_of,objects)
+$(cxx_so): tests/zoo/objects/raft.cpp tester/run/cage/plugin_flags.c \
+           $(wildcard raftapi/*.h* raftapi/cxx/*) | build/plain/raftlab
+	@mkdir -p $(@D)
+	$(LINKING)
+	$(Q)$(CXX) $$(CXX=$(lastword $(CXX)) build/plain/raftlab flags --c++) $(STRICT) -o $@ $<
+
 # The others are built for other tests anyway.
 build/plain/zoo/compact.so: build/plain/compact.so
 build/plain/zoo/ballots.so: build/plain/mutants/right/one-way-votes.so
 build/plain/zoo/core.so: build/plain/raftcore-one-way.so
-$(filter-out $(actor_so),$(zoo_so)):
+$(filter-out $(actor_so) $(cxx_so),$(zoo_so)):
 	@mkdir -p $(@D)
 	$(Q)cp $< $@
 

@@ -145,9 +145,7 @@ const char *server_maker(const struct server *server)
 static void begin_life(void *argument)
 {
     struct server *server = argument;
-    if (server->life > 1) { /* loading ran the constructors of the first life */
-        impl_construct(&server->impl, &server->service);
-    }
+    impl_construct(&server->impl, &server->service);
     maker_of(server->group->role).run(server);
 }
 
@@ -440,6 +438,7 @@ static void run_kill(void *argument)
     end_parts(server,
               (struct server_parts){server->raft, server->kv, server->rsm});
     server->kill_returned = true;
+    sim_server_may_end();
 }
 
 void server_kill(struct server *server)

@@ -80,6 +80,7 @@ struct lab_run {
     unsigned ignored_traits;     /* as if the Raft did not declare them */
     struct sim_profile *profile; /* as in sim_options; see run/trial.h */
     bool debugged;      /* in a debugger: an endless loop is not ended */
+    unsigned callers;   /* as in sim_options */
     bool situations;    /* count them: situations.h */
     bool explore;       /* and branch at each new one: explore.h */
     const char *branch; /* the one to take; NULL: none */

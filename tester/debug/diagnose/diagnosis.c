@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "tester/debug/diagnose/bad_memory.h"
+#include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnose.h"
 #include "tester/run/setup/interrupt.h"
 
@@ -103,6 +104,8 @@ static void find_step(struct diagnosis *diagnosis, struct runner_job job,
                     .end = ending->now},
     };
     char *seen = diagnosis->findings.seen;
+    job.run.callers =
+        symptom == LEAKING ? callers_needed(&job.run, true) & SIM_OF_BLOCKS : 0;
     repeat(&second, job);
     struct text text = {seen + strlen(seen),
                         seen + sizeof(diagnosis->findings.seen)};
@@ -153,6 +156,7 @@ void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
 void diagnosis_add(struct outcome *outcome, struct runner_job job)
 {
     static struct diagnosis diagnosis;
+    callers_add(outcome, job);
     struct failure *failure = outcome->failure;
     const struct ending ending = {
         outcome->kind, failure->rule,   outcome->hash,         outcome->steps,

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "tester/run/cage/sources.h"
+#include "tester/run/process/cxx_functions.h"
 #include "tester/util/text.h"
 
 struct reading {
@@ -211,7 +212,8 @@ static int read_function(Dwarf_Die *function, void *context)
     const char *name = dwarf_diename(function);
     if (!name || map->function_count == CODE_FUNCTIONS ||
         dwarf_lowpc(function, &low) != 0 ||
-        dwarf_highpc(function, &high) != 0 || high - low > in->code_bytes) {
+        dwarf_highpc(function, &high) != 0 || high - low > in->code_bytes ||
+        low <= 1 /* the linker has dropped it */ || cxx_is_foreign(function)) {
         return DWARF_CB_OK;
     }
     uint32_t first = map->row_count;
@@ -224,8 +226,10 @@ static int read_function(Dwarf_Die *function, void *context)
     }
     add_row(map,
             (struct code_row){.offset = (uint32_t)high, .ends_block = true});
+    int length;
+    name = cxx_name(function, &length);
     snprintf(map->functions[map->function_count++], sizeof(map->functions[0]),
-             "%s", name);
+             "%.*s", length, name);
     return DWARF_CB_OK;
 }
 

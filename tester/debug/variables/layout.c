@@ -6,7 +6,10 @@
 #include <elfutils/libdw.h>
 #include <gelf.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include "tester/run/process/cxx_functions.h"
 
 enum { NESTING_MAX = 12, SHAPE_BYTES_MAX = 1 << 28 };
 
@@ -252,13 +255,18 @@ static void add_leaf(struct layout *layout, struct shape *shape,
     shape->is_flexible |= leaf->size == 0;
 }
 
+static struct leaf named(struct leaf leaf, const char *member)
+{
+    size_t used = strlen(leaf.name);
+    snprintf(leaf.name + used, sizeof(leaf.name) - used, "%s%s",
+             used > 0 && member[0] != '\0' ? "." : "", member);
+    return leaf;
+}
+
 /* Move a leaf to a member of its struct. False: the place is not known. */
 static bool enter_member(Dwarf_Die *member, Dwarf_Die *type, struct leaf *leaf)
 {
-    size_t used = strlen(leaf->name);
-    const char *name = name_of(member);
-    snprintf(leaf->name + used, sizeof(leaf->name) - used, "%s%s",
-             used > 0 && name[0] != '\0' ? "." : "", name);
+    *leaf = named(*leaf, name_of(member));
     leaf->offset += (uint32_t)number_of(member, DW_AT_data_member_location);
     leaf->size = size_of(type);
     leaf->bits = (uint32_t)number_of(member, DW_AT_bit_size);
@@ -276,13 +284,109 @@ static bool enter_member(Dwarf_Die *member, Dwarf_Die *type, struct leaf *leaf)
     return leaf->bits < 64;
 }
 
+static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
+                    struct leaf leaf, int depth);
+
+static bool is_class(Dwarf_Die *type)
+{
+    return dwarf_tag(type) == DW_TAG_structure_type ||
+           dwarf_tag(type) == DW_TAG_class_type;
+}
+
+/* ---- Types of the C++ library --------------------------------------------
+ * They are known by their standard names and their sizes. What their first
+ * bytes hold is the same in libstdc++ and libc++, unless the sizes differ. */
+
+static bool is_instance(Dwarf_Die *type, const char *beginning)
+{
+    return strncmp(name_of(type), beginning, strlen(beginning)) == 0;
+}
+
+/* The type of its first child with this tag. */
+static bool inner_type(struct reading *in, Dwarf_Die *type, int tag,
+                       Dwarf_Die *inner)
+{
+    Dwarf_Die child;
+    for (bool more = dwarf_child(type, &child) == 0; more;
+         more = dwarf_siblingof(&child, &child) == 0) {
+        if (dwarf_tag(&child) == tag &&
+            !dwarf_hasattr(&child, DW_AT_declaration)) {
+            return type_of(in, child, inner) == FOUND_TYPE;
+        }
+    }
+    return false;
+}
+
+/* The others are left out: locks and threads, but also maps and lists. */
+/* NOLINTNEXTLINE(misc-no-recursion): NESTING_MAX bounds it */
+static void flatten_library(struct reading *in, struct shape *shape,
+                            Dwarf_Die *type, struct leaf leaf, int depth)
+{
+    enum { WORD = sizeof(void *) };
+    Dwarf_Die inner;
+    bool wraps = is_instance(type, "duration<") ||
+                 is_instance(type, "time_point<") ||
+                 is_instance(type, "array<");
+    if (is_instance(type, "basic_string<char,") && leaf.size == 4 * WORD) {
+        leaf.kind = LEAF_BYTES;
+        add_leaf(in->layout, shape, &leaf);
+        return;
+    }
+    if (is_instance(type, "atomic<bool>")) {
+        leaf.kind = LEAF_BOOL;
+        add_leaf(in->layout, shape, &leaf);
+        return;
+    }
+    if (depth >= NESTING_MAX ||
+        !inner_type(in, type,
+                    wraps ? DW_TAG_member : DW_TAG_template_type_parameter,
+                    &inner)) {
+        return;
+    }
+    bool is_vector = is_instance(type, "vector<") && leaf.size == 3 * WORD &&
+                     !is_instance(type, "vector<bool,");
+    if (is_vector || is_instance(type, "shared_ptr<") ||
+        (is_instance(type, "unique_ptr<") && leaf.size == WORD)) {
+        leaf.kind = is_vector ? LEAF_VECTOR : LEAF_POINTER;
+        leaf.target = shape_of(in, &inner);
+        if (leaf.target != 0) {
+            add_leaf(in->layout, shape, &leaf);
+        }
+    } else if (is_instance(type, "optional<")) {
+        struct leaf flag = named(leaf, "has_value");
+        leaf.size = size_of(&inner);
+        flag.kind = LEAF_BOOL;
+        flag.offset += leaf.size;
+        flag.size = 1;
+        add_leaf(in->layout, shape, &flag);
+        flatten(in, shape, &inner, named(leaf, "value"), depth + 1);
+    } else if (wraps || is_instance(type, "atomic<")) {
+        leaf.size = size_of(&inner);
+        flatten(in, shape, &inner, leaf, depth + 1);
+    }
+}
+
+/* ---- Structs and classes -------------------------------------------------*/
+
+static bool is_data(Dwarf_Die *member)
+{
+    return (dwarf_tag(member) == DW_TAG_member ||
+            dwarf_tag(member) == DW_TAG_inheritance) &&
+           !dwarf_hasattr(member, DW_AT_declaration) && /* static */
+           !dwarf_hasattr(member, DW_AT_artificial) &&
+           !dwarf_hasattr(member, DW_AT_virtuality);
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): NESTING_MAX bounds it */
 static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
                     struct leaf leaf, int depth)
 {
     Dwarf_Die member, inner;
-    if (dwarf_tag(type) != DW_TAG_structure_type ||
-        strcmp(name_of(type), "bytes") == 0) {
+    if (is_class(type) && cxx_is_foreign(type) && !is_instance(type, "pair<")) {
+        flatten_library(in, shape, type, leaf, depth);
+        return;
+    }
+    if (!is_class(type) || strcmp(name_of(type), "bytes") == 0) {
         if (read_leaf(in, type, &leaf)) {
             add_leaf(in->layout, shape, &leaf);
         }
@@ -291,7 +395,7 @@ static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
     for (bool more = dwarf_child(type, &member) == 0; more;
          more = dwarf_siblingof(&member, &member) == 0) {
         struct leaf part = leaf;
-        if (depth < NESTING_MAX && dwarf_tag(&member) == DW_TAG_member &&
+        if (depth < NESTING_MAX && is_data(&member) &&
             type_of(in, member, &inner) == FOUND_TYPE &&
             enter_member(&member, &inner, &part)) {
             flatten(in, shape, &inner, part, depth + 1);
@@ -303,11 +407,15 @@ static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
 
 static uint32_t root_of(struct reading *in, const char *maker)
 {
-    Dwarf_Die function, pointer, type;
+    Dwarf_Die entry, pointer, type;
+    char variable[LAYOUT_NAME_BYTES]; /* of RAFT() and KV_SERVER() in C++ */
+    snprintf(variable, sizeof(variable), "lab_type_of_%s", maker ? maker : "");
     return maker &&
-                   find_defined(in->dwarf, DW_TAG_subprogram, maker,
-                                &function) &&
-                   type_of(in, function, &pointer) == FOUND_TYPE &&
+                   (find_defined(in->dwarf, DW_TAG_variable, variable,
+                                 &entry) ||
+                    find_defined(in->dwarf, DW_TAG_subprogram, maker,
+                                 &entry)) &&
+                   type_of(in, entry, &pointer) == FOUND_TYPE &&
                    type_of(in, pointer, &type) == FOUND_TYPE
                ? shape_of(in, &type)
                : 0;
@@ -364,6 +472,8 @@ static void read_globals(struct reading *in, Elf *elf)
                 dwarf_tag(&die) == DW_TAG_variable ? address_of(&die) : 0;
             if (address == 0 || layout->global_count == LAYOUT_GLOBALS ||
                 strcmp(name_of(&die), "record_unit") == 0 || /* record.h */
+                (cxx_is_unit(&unit) &&
+                 (is_instance(&die, "lab_") || cxx_is_foreign(&die))) ||
                 !is_writable(elf, address) ||
                 type_of(in, die, &type) != FOUND_TYPE) {
                 continue;
@@ -375,6 +485,51 @@ static void read_globals(struct reading *in, Elf *elf)
             layout->globals[number].shape = shape_of(in, &type);
         }
     }
+}
+
+/* ---- The user's code -----------------------------------------------------*/
+
+static int add_function(Dwarf_Die *function, void *context)
+{
+    struct layout *layout = context;
+    Dwarf_Addr low, high;
+    if (layout->function_count < LAYOUT_FUNCTIONS &&
+        dwarf_lowpc(function, &low) == 0 && low > 1 &&
+        dwarf_highpc(function, &high) == 0 && !cxx_is_foreign(function)) {
+        layout->functions[layout->function_count++] =
+            (struct layout_function){(uint32_t)low, (uint32_t)high};
+    }
+    return DWARF_CB_OK;
+}
+
+/* Ranges that overlap are equal. */
+static int by_place(const void *a, const void *b)
+{
+    const struct layout_function *one = a, *other = b;
+    return (one->low >= other->high) - (one->high <= other->low);
+}
+
+static void read_functions(struct reading *in)
+{
+    struct layout *layout = in->layout;
+    Dwarf_Die unit;
+    bool has_cxx = false;
+    for (Dwarf_CU *at = NULL;
+         dwarf_get_units(in->dwarf, at, &at, NULL, NULL, &unit, NULL) == 0;) {
+        has_cxx |= cxx_is_unit(&unit);
+        dwarf_getfuncs(&unit, add_function, layout, 0);
+    }
+    layout->function_count = has_cxx ? layout->function_count : 0;
+    qsort(layout->functions, layout->function_count,
+          sizeof(layout->functions[0]), by_place);
+}
+
+bool layout_is_library(const struct layout *layout, uint32_t offset)
+{
+    return layout->function_count > 0 &&
+           !bsearch(&(struct layout_function){offset, offset + 1},
+                    layout->functions, layout->function_count,
+                    sizeof(layout->functions[0]), by_place);
 }
 
 void layout_read(struct layout *layout, const void *file, size_t bytes,
@@ -392,6 +547,7 @@ void layout_read(struct layout *layout, const void *file, size_t bytes,
             layout->roots[i] = root_of(&in, makers[i]);
         }
         read_globals(&in, elf);
+        read_functions(&in);
     }
     for (uint32_t i = 1; i < layout->shape_count; i++) {
         struct shape *shape = &layout->shapes[i];

@@ -17,6 +17,7 @@ enum {
     LAYOUT_LEAVES_EACH = 255, /* of one shape */
     LAYOUT_ENUMERATORS = 512,
     LAYOUT_GLOBALS = 32,
+    LAYOUT_FUNCTIONS = 2048,
 };
 
 enum leaf_kind {
@@ -26,12 +27,13 @@ enum leaf_kind {
     LEAF_ENUM,
     LEAF_FLOAT,
     LEAF_CHARS,  /* an array of bytes; size 0: up to the end of its block */
-    LEAF_BYTES,  /* struct bytes */
+    LEAF_BYTES,  /* struct bytes, or a std::string, which begins like one */
     LEAF_TEXT,   /* a pointer to bytes */
     LEAF_OPAQUE, /* void * */
     /* These lead to elements of the shape `target`: */
     LEAF_POINTER, /* as many as its block holds */
     LEAF_LIST,    /* a pointer followed by its count, as LIST() declares it */
+    LEAF_VECTOR,  /* a pointer followed by one to the end: std::vector */
     LEAF_ARRAY,   /* `count` of them in place; 0: up to the end of the block */
 };
 
@@ -72,12 +74,20 @@ struct layout {
         char name[LAYOUT_NAME_BYTES];
         uint32_t offset, shape;
     } globals[LAYOUT_GLOBALS];
+    /* With C++, the code that the user has written, in order; else none. */
+    uint32_t function_count;
+    struct layout_function {
+        uint32_t low, high;
+    } functions[LAYOUT_FUNCTIONS];
 };
 
 static inline bool leaf_is_link(const struct leaf *leaf)
 {
     return leaf->kind >= LEAF_POINTER;
 }
+
+/* Does the code at this offset belong to the C++ library? */
+bool layout_is_library(const struct layout *layout, uint32_t offset);
 
 /* Fill a zeroed layout from the content of an ELF file. A root is what the
  * function of that name returns a pointer to; a name may be NULL. What exceeds

@@ -3,7 +3,10 @@
  *
  * Whenever a thread stops running, the variables of its server are compared
  * with their copies. Instrumented code also reports each store, which tells the
- * line of a change, and each basic block, which tells the lines of a step. */
+ * line of a change, and each basic block, which tells the lines of a step.
+ *
+ * The C++ library is instrumented, too, but a vector that is growing makes no
+ * sense halfway. So a call of the library counts as one store. */
 #include "tester/debug/variables/recorder.h"
 
 #include <stdlib.h>
@@ -55,7 +58,7 @@ static struct {
     /* A hook precedes its store, so a later one looks at the result. */
     struct store {
         const void *address; /* NULL: none is open */
-        size_t size;
+        size_t size;         /* 0: the library may have changed anything */
         uintptr_t frames[JOURNAL_FRAMES_MAX];
         size_t frame_count;
         uint32_t site;
@@ -185,13 +188,17 @@ static void changed(const struct change *change)
     EMIT(change->value.kind, change->value.bits);
 }
 
+static void look(int index, struct trail *writer);
+
 static void close_store(struct trail *trail)
 {
-    if (now.store.address) {
+    if (now.store.address && now.store.size == 0) {
+        look(trail->server, trail);
+    } else if (now.store.address) {
         now.writer = trail;
         shadow_look_at(trail->server, now.store.address, now.store.size);
-        now.store.address = NULL;
     }
+    now.store.address = NULL;
 }
 
 static void find_made(const struct server *server,
@@ -287,14 +294,21 @@ static void add_start(struct trail *trail, uintptr_t pc)
     trail->is_inside = true;
 }
 
+static bool is_library(uintptr_t pc)
+{
+    return now.plan.layout->function_count > 0 &&
+           layout_is_library(now.plan.layout, sim_probe_offset(pc - 1));
+}
+
 static void open_store(const struct trail *trail, uintptr_t pc,
                        const void *address, size_t size)
 {
     struct store *store = &now.store;
-    *store = (struct store){address, size, {pc}, 1, 0};
+    *store = (struct store){address, size, {pc}, !is_library(pc), 0};
     for (size_t depth = trail->depth <= CALLERS_MAX ? trail->depth : 0;
          depth > 0 && store->frame_count < JOURNAL_FRAMES_MAX; depth--) {
-        store->frames[store->frame_count++] = trail->callers[depth - 1];
+        store->frames[store->frame_count] = trail->callers[depth - 1];
+        store->frame_count += !is_library(trail->callers[depth - 1]);
     }
 }
 
@@ -325,6 +339,17 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
         return;
     }
     struct trail *trail = now.running ? now.running : trail_here();
+    if (is_library(pc)) {
+        if (move == SIM_STORES && !(now.store.address && now.store.size == 0) &&
+            shadow_covers(trail->server, address)) {
+            close_store(trail);
+            open_store(trail, pc, address, 0);
+        }
+        follow_calls(trail, move, pc);
+        trail->resumed =
+            trail->depth < trail->resumed ? trail->depth : trail->resumed;
+        return;
+    }
     if (move == SIM_LOADS && trail->is_inside) {
         trail->last = pc;
         return;

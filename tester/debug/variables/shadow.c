@@ -247,7 +247,9 @@ static struct span span_of(const struct leaf *leaf, const char *here,
                            struct sim_extent *extent, int server)
 {
     const struct shape *shape = &shadow.layout->shapes[leaf->target];
-    struct span span = {.at = here, .is_exact = leaf->kind == LEAF_LIST};
+    struct span span = {.at = here,
+                        .is_exact = leaf->kind == LEAF_LIST ||
+                                    leaf->kind == LEAF_VECTOR};
     size_t most = leaf->count > 0 ? leaf->count : SIZE_MAX;
     if (leaf->kind != LEAF_ARRAY) {
         memcpy(&span.at, here, sizeof(span.at));
@@ -255,6 +257,9 @@ static struct span span_of(const struct leaf *leaf, const char *here,
     *extent = sim_probe_extent(span.at, server);
     if (leaf->kind == LEAF_LIST) {
         memcpy(&most, here + sizeof(span.at), sizeof(most));
+    } else if (leaf->kind == LEAF_VECTOR) {
+        memcpy(&most, here + sizeof(span.at), sizeof(most));
+        most = (most - (uintptr_t)span.at) / shape->size;
     } else if (leaf->kind == LEAF_POINTER &&
                (span.at != extent->block || shape->is_flexible ||
                 extent->room % shape->size != 0)) {

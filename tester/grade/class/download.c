@@ -218,7 +218,7 @@ static bool may_be_submission(const struct listing *listing, const char *entry)
 {
     return !is_litter(entry) &&
            (type_of(listing, entry) != S_IFREG || !strchr(entry, '.') ||
-            name_is_c(entry) || name_is_archive(entry));
+            name_is_unit(entry) || name_is_archive(entry));
 }
 
 /* Staff may have added a few submissions of their own naming. */
@@ -273,7 +273,7 @@ char *download_plain_name(const char *entry)
     for (char *at = name; (at = strchr(at, '/')) != NULL;) {
         *at = '?';
     }
-    while (name_is_archive(name) || name_is_c(name)) {
+    while (name_is_archive(name) || name_is_unit(name)) {
         *strrchr(name, '.') = '\0';
     }
     return name;

@@ -1,4 +1,4 @@
-/* tokens.c - C source as tokens that a disguise does not change.
+/* tokens.c - C or C++ source as tokens that a disguise does not change.
  * Layer: tester/grade/similar. See tokens.h. */
 #include "tester/grade/similar/tokens.h"
 
@@ -13,8 +13,9 @@ static const char *const keywords[] = {
 };
 
 static const char *const ignored[] = {
-    "const",  "enum",   "extern",   "inline",   "register", "signed",
-    "static", "struct", "unsigned", "volatile", NULL,
+    "const",     "enum",     "extern",   "inline",   "register",
+    "signed",    "static",   "struct",   "unsigned", "volatile",
+    "constexpr", "explicit", "noexcept", NULL,
 };
 
 struct scanner {
@@ -88,7 +89,16 @@ static uint32_t scan_word(struct scanner *s)
         word.size++;
     }
     if (is_digit(word.data[0])) {
+        while (!at_end(s) && (is_in_word(s->source.data[s->at]) ||
+                              s->source.data[s->at] == '\'')) {
+            s->at++; /* 1'000 */
+        }
         return NUMBER;
+    }
+    /* Neither std:: nor this-> changes what a name means. */
+    if (take_text(s, "::") ||
+        (bytes_equal(word, bytes_of_text("this")) && take_text(s, "->"))) {
+        return NOTHING;
     }
     int keyword = position(word, keywords);
     if (keyword >= 0) {

@@ -245,8 +245,14 @@ enum compile_end compile(const struct compile_job *job,
     }
     struct compile_job control = *job;
     struct compile_result said;
-    control.command = (const char *const[]){
-        job->command[0], "-shared", "-include", "pthread.h", "-xc", "-", NULL};
+    control.command =
+        (const char *const[]){job->command[0],
+                              "-shared",
+                              "-include",
+                              job->is_cxx ? "cstddef" : "pthread.h",
+                              job->is_cxx ? "-xc++" : "-xc",
+                              "-",
+                              NULL};
     end = compile_once(&control, &said);
     compile_result_free(&said);
     return end == COMPILE_DONE      ? COMPILE_REFUSED

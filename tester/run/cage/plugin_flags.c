@@ -2,7 +2,11 @@
  * Layer: tester/run/cage. */
 #include "tester/run/cage/plugin_flags.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#include "sim/plugin.h"
+#include "tester/util/text.h"
 
 /* Flags for --race: they make every use of libc a call that can be observed,
  * and clang must not implement 16-byte atomics by its library. Not linked with
@@ -42,19 +46,64 @@
 
 #define FLAGS FLAGS_DIALECT "-g -fPIC -shared -pthread " FLAGS_SAME FLAGS_WARN
 
+/* The hooks of --race report stores. Left to itself, clang reports only the
+ * blocks from which it can infer the others, and gcc knows no such option. */
+#define FLAGS_LINES       " -w -fsanitize-coverage=trace-pc"
+#define FLAGS_LINES_CLANG FLAGS_LINES ",bb,no-prune"
+
+/* The library checks indexes, for example those of a vector. A designated
+ * initializer that leaves out a member is everyday C++. */
+#define FLAGS_CXX                                                              \
+    FLAG_CXX_DIALECT " -Ulinux -Uunix -D_GLIBCXX_ASSERTIONS -g -fPIC -shared " \
+                     "-pthread " FLAGS_SAME                                    \
+                     "-Wall -Wextra -Wno-missing-field-initializers "          \
+                     "-fstack-protector-strong -fstack-clash-protection"
+
+/* Each server needs a copy of the C++ library, and no name in it may be bound
+ * to another server's copy. The unwinder is shared with this program, and the
+ * wrapped functions are its own: raftapi/exports.list. Dropping unused sections
+ * removes the library's rdrand instruction. */
+#define FLAGS_CXX_LINK                                                         \
+    " -static-libstdc++ -Wl,--gc-sections,--exclude-libs=ALL "                 \
+    "-Wl,--defsym=" SIM_CXX_MARK "=1 -Wl,--wrap=__cxa_guard_acquire,"          \
+    "--wrap=__cxa_guard_release,--wrap=__cxa_guard_abort,"                     \
+    "--wrap=_ZNSt8ios_base15sync_with_stdioEb"
+
+const char *compiler_named(bool cxx)
+{
+    const char *name = getenv(cxx ? "CXX" : "CC");
+    return name && name[0] != '\0' ? name : cxx ? "c++" : "cc";
+}
+
+bool compiler_is_clang(const char *compiler)
+{
+    return strstr(text_base_name(compiler), "clang") != NULL;
+}
+
 const char *plugin_flags(bool race)
 {
     return race ? FLAGS " " FLAGS_RACE : FLAGS;
 }
 
-/* The hooks of --race report stores. Left to itself, clang reports only the
- * blocks from which it can infer the others, and gcc knows no such option. */
-#define FLAGS_LINES FLAGS " " FLAGS_RACE " -w -fsanitize-coverage=trace-pc"
-
 const char *plugin_flags_for_lines(const char *compiler)
 {
-    const char *slash = strrchr(compiler, '/');
-    return strstr(slash ? slash : compiler, "clang") ? FLAGS_LINES
-               ",bb,no-prune"
-                                                     : FLAGS_LINES;
+    return compiler_is_clang(compiler) ? FLAGS " " FLAGS_RACE FLAGS_LINES_CLANG
+                                       : FLAGS " " FLAGS_RACE FLAGS_LINES;
+}
+
+char *plugin_flags_cxx(const char *compiler, bool race, bool lines)
+{
+    bool clang = compiler_is_clang(compiler);
+    /* Neither compiler then links the sanitizer's library. */
+    const char *sanitizer =
+        clang ? " -fsanitize=thread " FLAGS_WIDE "-fno-sanitize-link-runtime"
+              : " -fsanitize=thread " FLAGS_WIDE "-Wno-tsan -static-libtsan";
+    /* Without optimization, the library makes a run several times slower. */
+    return text_of(
+        FLAGS_CXX " %s" FLAGS_CXX_LINK "%s%s%s", lines ? "-O0" : "-O1",
+        clang ? " -fstandalone-debug" : "", /* with the library's types */
+        race || lines ? sanitizer : "",
+        !lines  ? ""
+        : clang ? FLAGS_LINES_CLANG
+                : FLAGS_LINES);
 }

@@ -13,4 +13,16 @@ const char *plugin_flags(bool race);
  * the compiler of this name or path. No verdict rests on that build. */
 const char *plugin_flags_for_lines(const char *compiler);
 
+/* The flags for C++, with that compiler; the caller frees them. It also needs
+ * the two flags with paths below the root of the lab headers. */
+char *plugin_flags_cxx(const char *compiler, bool race, bool lines);
+#define FLAG_CXX_DIALECT "-std=gnu++20"
+#define FLAG_CXX_SCRIPT  "-Wl,--version-script=%s/raftapi/cxx/local.map"
+#define FLAG_CXX_HEADERS "-isystem%s/raftapi/cxx"
+
+/* What CC or CXX says, or else "cc" or "c++". */
+const char *compiler_named(bool cxx);
+
+bool compiler_is_clang(const char *compiler);
+
 #endif

@@ -38,8 +38,7 @@ static bool defines(const struct source *source, const char *name)
 
 static bool is_candidate(const struct source *source)
 {
-    return source->use == SOURCE_LEFT_OUT &&
-           text_ends_with(source->canonical, ".c");
+    return source->use == SOURCE_LEFT_OUT && text_ends_with(source->as_c, ".c");
 }
 
 static bool is_program(const struct source *source)
@@ -65,14 +64,16 @@ static unsigned roles_in(const struct source *source)
 static bool rubric_names(const struct chooser *chooser, const char *name)
 {
     const json_t *patterns = chooser->assignment->files;
-    char *canonical = name_canonical(name);
+    char *canonical = name_canonical(name), *as_c = name_as_c(canonical);
     bool named = patterns == NULL;
     for (size_t i = 0; i < json_array_size(patterns); i++) {
         const char *pattern =
             text_base_name(json_string_value(json_array_get(patterns, i)));
         named |= fnmatch(pattern, text_base_name(name), FNM_CASEFOLD) == 0 ||
-                 fnmatch(pattern, canonical, FNM_CASEFOLD) == 0;
+                 fnmatch(pattern, canonical, FNM_CASEFOLD) == 0 ||
+                 fnmatch(pattern, as_c, FNM_CASEFOLD) == 0;
     }
+    free(as_c);
     free(canonical);
     return named;
 }
@@ -83,8 +84,8 @@ static bool is_of_other_lab(const struct source *source, const struct lab *lab)
     bool is = false;
     for (const struct lab *other = all_labs; other->name; other++) {
         is |= other != lab && other->role == lab->role &&
-              strcmp(source->canonical, lab->file) != 0 &&
-              (strcmp(source->canonical, other->file) == 0 ||
+              strcmp(source->as_c, lab->file) != 0 &&
+              (strcmp(source->as_c, other->file) == 0 ||
                lab_of_folder(source->name) == other);
     }
     return is;
@@ -262,8 +263,9 @@ static int64_t rank(const struct chooser *chooser, const struct source *source,
         !is_beside_main(chooser->tree, source),
         lab_of_folder(source->name) != lab,
         name_depth(source->name),
-        strcmp(source->canonical, lab->file) != 0,
-        strcmp(text_base_name(source->name), lab->file) != 0,
+        strcmp(source->as_c, lab->file) != 0,
+        strcmp(source->as_c, lab->file) != 0 ||
+            strcmp(text_base_name(source->name), source->canonical) != 0,
         is_program(source),
         parts_behind(chooser->assignment, source->name),
     };

@@ -131,16 +131,32 @@ static bool ends_with_one_of(const char *name, const char *const *endings)
     return *endings != NULL;
 }
 
-bool name_is_c(const char *name)
+bool name_is_cxx(const char *name)
 {
-    return ends_with_one_of(name, (const char *const[]){".c", NULL});
+    return ends_with_one_of(name,
+                            (const char *const[]){".cpp", ".cc", ".cxx", NULL});
+}
+
+bool name_is_unit(const char *name)
+{
+    return ends_with_one_of(name, (const char *const[]){".c", NULL}) ||
+           name_is_cxx(name);
+}
+
+char *name_as_c(const char *name)
+{
+    const char *dot = strrchr(name, '.');
+    return dot && name_is_cxx(name) ? text_of("%.*s.c", (int)(dot - name), name)
+                                    : lab_xstrdup(name);
 }
 
 bool name_is_source(const char *name)
 {
     return ends_with_one_of(name,
                             (const char *const[]){".c", ".h", ".inc", ".def",
-                                                  ".hpp", ".inl", NULL});
+                                                  ".hpp", ".hh", ".hxx", ".inl",
+                                                  ".ipp", ".tpp", NULL}) ||
+           name_is_cxx(name);
 }
 
 bool name_is_archive(const char *name)

@@ -17,8 +17,12 @@ char *name_tidy(const char *name);
  * "Raft (1).C.txt", "raft-2.c" and "raft-UUID.c" all become "raft.c". */
 char *name_canonical(const char *name);
 
+/* With ".c" in place of an ending of C++. The caller frees it. */
+char *name_as_c(const char *name);
+
 /* These expect a tidy name. */
-bool name_is_c(const char *name);
+bool name_is_unit(const char *name); /* it is compiled, as C or as C++ */
+bool name_is_cxx(const char *name);
 bool name_is_source(const char *name); /* also headers */
 bool name_is_archive(const char *name);
 

@@ -1,27 +1,34 @@
-/* outline.c - what a C source defines, uses and includes.
+/* outline.c - what a C or C++ source defines, uses and includes.
  * Layer: tester/run/intake. See outline.h. */
 #include "tester/run/intake/outline.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/random.h"
 #include "tester/util/text.h"
 
-enum { WORD_BYTES = 128 };
+enum { WORD_BYTES = 128, SCOPES_MAX = 16 };
 
 struct scan {
     const char *text;
     size_t at, size;
     struct outline outline;
     json_t *statics;
-    bool in_directive;
-    size_t conditions; /* open #if directives */
-    size_t dead_from;  /* the level of an open "#if 0", or 0 */
+    bool in_directive, is_cxx;
+    size_t scopes;  /* open namespaces, whose braces are not counted */
+    size_t unnamed; /* the level of one that hides its names, or 0 */
+    uint64_t scope_hash[SCOPES_MAX + 1]; /* of the names of those before */
+    char member[WORD_BYTES]; /* the function that a class is declaring */
+    size_t conditions;       /* open #if directives */
+    size_t dead_from;        /* the level of an open "#if 0", or 0 */
     size_t braces, brackets;
     char token[WORD_BYTES], previous[WORD_BYTES];
     struct { /* the current declaration at file scope */
-        bool is_local, has_body;
+        bool is_local, has_body, is_namespace, is_called, is_initializing;
+        uint64_t hash; /* of its tokens */
         char function[WORD_BYTES], variable[WORD_BYTES];
     } top;
 };
@@ -82,6 +89,27 @@ static void skip_literal(struct scan *scan, char quote)
     }
 }
 
+/* C++ has 1'000, and R"end(any text)end". */
+static void skip_rest_of_cxx(struct scan *scan, size_t first)
+{
+    while (isdigit((unsigned char)scan->text[first]) &&
+           is_letter(peek(scan, peek(scan, 0) == '\''))) {
+        scan->at++;
+    }
+    if (scan->at - first == 1 && scan->text[first] == 'R' &&
+        peek(scan, 0) == '"') {
+        char end[20] = ")";
+        size_t length = 1;
+        while (length < 17 && !strchr("(\n", peek(scan, length))) {
+            end[length] = peek(scan, length);
+            length++;
+        }
+        end[length] = '"';
+        skip_to(scan, end);
+        scan->at += scan->at < scan->size ? length + 1 : 0;
+    }
+}
+
 /* False: the text or the directive has ended. */
 static bool next_token(struct scan *scan)
 {
@@ -97,6 +125,9 @@ static bool next_token(struct scan *scan)
     }
     while (is_letter(c) && is_letter(peek(scan, 0))) {
         scan->at++;
+    }
+    if (scan->is_cxx) {
+        skip_rest_of_cxx(scan, first);
     }
     for (size_t i = first; i < scan->at; i++) { /* FNV-1a */
         scan->outline.hash =
@@ -175,13 +206,95 @@ static void read_directive(struct scan *scan)
 
 static void define(struct scan *scan, const char *name)
 {
-    note(scan->top.is_local ? scan->statics : scan->outline.defines, name,
-         scan->conditions == 0);
+    bool is_local = scan->top.is_local || scan->unnamed;
+    note(is_local ? scan->statics : scan->outline.defines, name,
+         scan->conditions == 0 && (!scan->is_cxx || strcmp(name, "main") == 0));
+    if (scan->is_cxx && !is_local) {
+        char *head = text_of("%s %" PRIx64, name,
+                             scan->top.hash + scan->scope_hash[scan->scopes]);
+        note(scan->outline.defines, head, scan->conditions == 0);
+        free(head);
+    }
+}
+
+/* What the macros of raftapi.hpp, members.hpp and kvraft.hpp define. */
+static void define_by_macro(struct scan *scan)
+{
+    static const char *const macros[][8] = {
+        {"RAFT", "raft_make", "raft_start", "raft_get_state", "raft_snapshot",
+         "raft_kill", "raft_rpcs"},
+        {"RAFT_CHANGE", "raft_change"},
+        {"RAFT_TRANSFER", "raft_transfer"},
+        {"RAFT_READ", "raft_read"},
+        {"KV_SERVER", "kv_make", "kv_kill", "kv_rpcs"},
+        {"KV_CLERK", "clerk_make", "clerk_free", "clerk_get", "clerk_put",
+         "clerk_append"},
+    };
+    for (size_t i = 0; i < sizeof(macros) / sizeof(macros[0]); i++) {
+        for (const char *const *name = macros[i] + 1;
+             *name && strcmp(scan->previous, macros[i][0]) == 0; name++) {
+            note(scan->outline.defines, *name, scan->conditions == 0);
+        }
+    }
+}
+
+/* True: the token opens or closes a namespace, or extern "C" { ... }. */
+static bool read_scope(struct scan *scan)
+{
+    bool opens = token_is(scan, "{") && scan->scopes < SCOPES_MAX &&
+                 (scan->top.is_namespace || scan->previous[0] == '"');
+    if (opens) {
+        scan->scopes++;
+        scan->scope_hash[scan->scopes] =
+            scan->scope_hash[scan->scopes - 1] + scan->top.hash;
+        if (!scan->unnamed && strcmp(scan->previous, "namespace") == 0) {
+            scan->unnamed = scan->scopes;
+        }
+    } else if (token_is(scan, "}") && scan->scopes > 0) {
+        scan->unnamed = scan->unnamed == scan->scopes ? 0 : scan->unnamed;
+        scan->scopes--;
+    } else {
+        scan->top.is_namespace |= token_is(scan, "namespace");
+        return false;
+    }
+    memset(&scan->top, 0, sizeof(scan->top));
+    return true;
+}
+
+/* In C++, "const" or a list of initializers may come before a body. */
+static bool begins_body(const struct scan *scan)
+{
+    bool initializes =
+        scan->top.is_initializing && strcmp(scan->previous, "}") != 0;
+    return token_is(scan, "{") &&
+           (strcmp(scan->previous, ")") == 0 ||
+            (scan->is_cxx && scan->top.is_called && !initializes));
+}
+
+/* A class declares the functions that another file may define. */
+static void read_in_class(struct scan *scan)
+{
+    if (token_is(scan, "(") && scan->member[0] == '\0') {
+        memcpy(scan->member, scan->previous, WORD_BYTES);
+    } else if (token_is(scan, ";") || token_is(scan, "{")) {
+        note(scan->outline.declares, token_is(scan, ";") ? scan->member : "",
+             true);
+        scan->member[0] = '\0';
+    }
 }
 
 static void read_at_file_scope(struct scan *scan)
 {
-    if (token_is(scan, "static") || token_is(scan, "inline")) {
+    if (token_is(scan, "(")) {
+        define_by_macro(scan);
+    }
+    scan->top.is_initializing |=
+        scan->is_cxx && token_is(scan, ":") && strcmp(scan->previous, ")") == 0;
+    if (token_is(scan, "static") || token_is(scan, "inline") ||
+        (scan->is_cxx &&
+         (token_is(scan, "template") || token_is(scan, "constexpr") ||
+          token_is(scan, "using") ||
+          (token_is(scan, "const") && scan->top.variable[0] == '\0')))) {
         scan->top.is_local = true;
     } else if (token_is(scan, "RPCS")) {
         define(scan, "raft_rpcs");
@@ -189,11 +302,14 @@ static void read_at_file_scope(struct scan *scan)
         memcpy(scan->top.variable, scan->token, WORD_BYTES);
     } else if (token_is(scan, "(") && is_letter(scan->previous[0]) &&
                strcmp(scan->previous, "__attribute__") != 0) {
-        memcpy(scan->top.function, scan->previous, WORD_BYTES);
+        if (!scan->top.is_initializing) {
+            memcpy(scan->top.function, scan->previous, WORD_BYTES);
+        }
+        scan->top.is_called = true;
     } else if (token_is(scan, "=") && is_letter(scan->top.variable[0]) &&
                strcmp(scan->previous, ")") != 0) {
         define(scan, scan->top.variable);
-    } else if (token_is(scan, "{") && strcmp(scan->previous, ")") == 0) {
+    } else if (begins_body(scan)) {
         /* A name in capitals is a macro, such as TEST(name) { ... }. */
         if (strpbrk(scan->top.function, "abcdefghijklmnopqrstuvwxyz")) {
             define(scan, scan->top.function);
@@ -209,8 +325,18 @@ static void read_at_file_scope(struct scan *scan)
 
 static void read_token(struct scan *scan)
 {
+    if (scan->braces == 0 && scan->brackets == 0 && read_scope(scan)) {
+        memcpy(scan->previous, scan->token, WORD_BYTES);
+        return;
+    }
+    if (scan->braces == 0) {
+        scan->top.hash = random_key_text(scan->top.hash, scan->token);
+    }
     if (scan->braces > 0) {
         note(scan->outline.mentions, scan->token, true);
+        if (scan->braces == 1 && scan->brackets == 0 && !scan->top.has_body) {
+            read_in_class(scan);
+        }
     } else if (scan->brackets == 0) {
         read_at_file_scope(scan);
     } else if (strcmp(scan->previous, "(") == 0 &&
@@ -232,9 +358,10 @@ static void read_token(struct scan *scan)
     memcpy(scan->previous, scan->token, WORD_BYTES);
 }
 
-struct outline outline_of(struct bytes source)
+static struct outline scan_all(struct bytes source, bool is_cxx)
 {
     struct scan scan = {
+        .is_cxx = is_cxx,
         .text = (const char *)source.data,
         .size = source.size,
         .outline = {.defines = json_object(),
@@ -256,6 +383,16 @@ struct outline outline_of(struct bytes source)
     }
     json_decref(scan.statics);
     return scan.outline;
+}
+
+struct outline outline_of(struct bytes source)
+{
+    return scan_all(source, false);
+}
+
+struct outline outline_of_cxx(struct bytes source)
+{
+    return scan_all(source, true);
 }
 
 void outline_free(struct outline *outline)

@@ -1,4 +1,4 @@
-/* outline.h - what a C source defines, uses and includes.
+/* outline.h - what a C or C++ source defines, uses and includes.
  * Layer: tester/run/intake. Thread-safe; nothing blocks.
  *
  * This is a scan, not a compiler: it expands no macro, and of all conditions it
@@ -32,6 +32,11 @@ struct outline {
 
 /* Release the result with outline_free(). */
 struct outline outline_of(struct bytes source);
+
+/* The same for a file that is compiled as C++. Overloads and members may share
+ * a name, so a plain name counts as conditional there. Each function has a
+ * second entry for its whole head, which only a copy of it would repeat. */
+struct outline outline_of_cxx(struct bytes source);
 void outline_free(struct outline *outline);
 
 #endif

@@ -75,8 +75,11 @@ static void remark_on(const struct source *source, json_t *remarks)
     if (source->converted) {
         add_remark(remarks, text_of("%s was converted to UTF-8", source->name));
     }
-    if (source->use == SOURCE_COMPILED && !text_ends_with(source->name, ".c")) {
-        add_remark(remarks, text_of("%s was compiled as C", source->name));
+    const char *ending = strrchr(source->canonical, '.');
+    if (source->use == SOURCE_COMPILED &&
+        !text_ends_with(source->name, ending)) {
+        add_remark(remarks, text_of("%s was compiled as %s", source->name,
+                                    name_is_cxx(source->name) ? "C++" : "C"));
     }
     if (source->is_main && lab_code_is_ours(source->outline.hash)) {
         add_remark(remarks, text_of("%s is an unchanged skeleton or example",
@@ -198,13 +201,13 @@ static void collect(struct submission *submission, const struct tree *tree)
             add_file(submission, &tree->at[i], hashes);
         }
         submission->omits_code |= tree->at[i].use == SOURCE_LEFT_OUT &&
-                                  name_is_c(tree->at[i].name) &&
+                                  name_is_unit(tree->at[i].name) &&
                                   !lab_code_is_ours(tree->at[i].outline.hash);
     }
     submission->hash = digest_of_json(hashes);
     json_decref(hashes);
     if (submission->compiled == 0) {
-        refuse(submission, "it has no .c file");
+        refuse(submission, "it has no .c file, nor one in C++");
     } else if (submission->files.count > SOURCES_MAX ||
                submission->files.bytes > (size_t)SOURCES_MIB_MAX << 20) {
         refuse(submission, "more than %d sources, or more than %d MiB of them",
@@ -241,10 +244,30 @@ static void check_includes(struct submission *submission,
     json_decref(by_base);
 }
 
+/* As C++ it could not be linked with the lab's functions. */
+static void check_language(struct submission *submission,
+                           const struct source *source)
+{
+    bool uses_c = false, uses_cxx = memmem(source->text.data, source->text.size,
+                                           "extern", strlen("extern")) != NULL;
+    for (size_t k = 0; k < source->outline.include_count; k++) {
+        const struct target *target = &source->targets[k];
+        uses_c |= text_ends_with(target->written, "raftapi.h");
+        uses_cxx |= target->source || text_ends_with(target->written, ".hpp");
+    }
+    if (source->is_main && name_is_cxx(source->name) && uses_c && !uses_cxx) {
+        refuse(submission,
+               "'%.200s' is named as C++, but includes raftapi.h; let its name "
+               "end with .c, or include raftapi/raftapi.hpp",
+               source->name);
+    }
+}
+
 static bool may_hold_code(const char *name)
 {
-    static const char *const forms[] = {"*.c[.~]*", "*.cpp", "*.cc", "*.patch",
-                                        "*.diff"};
+    static const char *const forms[] = {"*.c[.~]*", "*.cpp[.~]*", "*.cc[.~]*",
+                                        "*.c++",    "*.cppm",     "*.ixx",
+                                        "*.patch",  "*.diff"};
     bool may = false;
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
         may |= fnmatch(forms[i], text_base_name(name), FNM_CASEFOLD) == 0;
@@ -260,7 +283,7 @@ static void check_unread(struct submission *submission,
          at = json_object_iter_next(upload->left_out, at)) {
         const char *name = json_object_iter_key(at);
         bool is_unread = json_object_get(upload->unread, name) != NULL;
-        if (is_unread ? name_is_c(name) || name_is_archive(name)
+        if (is_unread ? name_is_unit(name) || name_is_archive(name)
                       : may_hold_code(name)) {
             refuse(submission, "'%.200s' could not be used: %s", name,
                    member_text(upload->left_out, name));
@@ -286,6 +309,9 @@ static bool read_upload(struct submission *submission, struct upload *upload,
     refuse(submission, "%s", upload->problem);
     refuse(submission, "%s", choice.doubt ? choice.doubt : "");
     check_includes(submission, &tree, upload->left_out);
+    for (size_t i = 0; i < tree.count; i++) {
+        check_language(submission, &tree.at[i]);
+    }
     if (!choice.has_work) {
         check_unread(submission, upload);
     }

@@ -109,7 +109,9 @@ static struct source source_of(const struct file *file)
         source.text = source.converted ? bytes_of(text, size) : source.text;
         free(source.converted ? NULL : text);
     }
-    source.outline = outline_of(source.text);
+    source.as_c = name_as_c(source.canonical);
+    source.outline = name_is_cxx(source.name) ? outline_of_cxx(source.text)
+                                              : outline_of(source.text);
     return source;
 }
 
@@ -149,6 +151,7 @@ void tree_free(struct tree *tree)
         }
         free(at->targets);
         free(at->canonical);
+        free(at->as_c);
         free(at->why);
         free(at->converted ? at->text.data : NULL);
         outline_free(&at->outline);

@@ -19,6 +19,7 @@ struct target {
 struct source {
     const char *name; /* borrowed from the upload */
     char *canonical;  /* see name_canonical() */
+    char *as_c;       /* that name after name_as_c() */
     struct bytes text;
     bool converted; /* from UTF-16 or UTF-32; then it owns its text */
     struct outline outline;

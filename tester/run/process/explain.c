@@ -20,6 +20,7 @@
 #include "tester/run/process/server_text.h"
 #include "tester/run/process/symbolizer.h"
 #include "tester/util/clean_text.h"
+#include "tester/util/text.h"
 
 enum {
     SHOWN_MAX = 5, /* functions of one thread */
@@ -236,12 +237,67 @@ static void put_held(struct explainer *explainer, struct text *text,
                  stack->held_count);
     }
     const struct known *held = look_up(explainer, stack->held);
+    for (int i = 1; i < SIM_HELD_FRAMES && held->count == 0; i++) {
+        held = look_up(explainer, stack->held_from[i]);
+    }
     if (held->count > 0) {
         text_put(text, " taken in ");
         put_place(text, &held->functions[0]);
     } else if (stack->held_count > 1) {
         text_put(text, " one taken in ?");
     }
+}
+
+/* ---- Names of threads ----------------------------------------------------*/
+
+static void replace_all(char *text, size_t bytes, const char *old,
+                        const char *new)
+{
+    for (char *at = text; (at = strstr(at, old)) != NULL;
+         at += strlen(at) > 0) {
+        char *rest = lab_xstrdup(at + strlen(old));
+        struct text to = {at, text + bytes};
+        text_put(&to, "%s", new);
+        at = to.at - 1;
+        text_put(&to, "%s", rest);
+        free(rest);
+    }
+    clean_text(text, bytes); /* a character may have been cut */
+}
+
+/* The run has left a placeholder wherever it names such a thread. */
+static void name_threads(struct explainer *explainer, struct verdict *verdict)
+{
+#define NAME_IN(array) replace_all(array, sizeof(array), placeholder, name)
+    struct sim_result *run = &verdict->run;
+    for (uint32_t i = 0; i < run->origin_count; i++) {
+        const struct sim_origin *origin = &run->origins[i];
+        struct calls path =
+            path_of(explainer, origin->frames, origin->frame_count);
+        char placeholder[32], name[48] = "thread";
+        snprintf(placeholder, sizeof(placeholder), SIM_ORIGIN_NAME,
+                 (unsigned)i);
+        if (path.count > 0 && path.at[0].file[0] != '\0') {
+            snprintf(name, sizeof(name), "%.32s:%d",
+                     text_base_name(path.at[0].file), path.at[0].line);
+        }
+        NAME_IN(verdict->what);
+        NAME_IN(run->thread);
+        NAME_IN(run->what);
+        NAME_IN(run->then);
+        NAME_IN(run->threads);
+        for (uint32_t k = 0; k < verdict->noted.count; k++) {
+            NAME_IN(verdict->noted.at[k].what);
+        }
+        for (uint32_t k = 0; k < run->advice_count; k++) {
+            NAME_IN(run->advice[k].thread);
+        }
+        for (uint32_t k = 0; k < run->site_count; k++) {
+            NAME_IN(run->sites[k].thread);
+        }
+    }
+    run->origin_count = 0;
+#undef NAME_IN
 }
 
 /* ---- All threads ---------------------------------------------------------*/
@@ -457,6 +513,7 @@ void explain(struct explainer *explainer, struct verdict *verdict)
     verdict->sites.end = (struct code_site){.role = SIM_ACTS};
     verdict->sites.count = 0;
     verdict->advised.rule[0] = verdict->advised.what[0] = '\0';
+    name_threads(explainer, verdict);
     explain_threads(explainer, verdict);
     explain_where(explainer, verdict);
     explain_advice(explainer, verdict);

@@ -15,11 +15,14 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "sim/image/mangled.h"
+#include "tester/run/process/cxx_functions.h"
 
 struct symbolizer {
     int fd; /* -1: in memory */
     Elf *elf;
-    Dwarf *dwarf; /* NULL: compiled without -g */
+    Dwarf *dwarf;              /* NULL: compiled without -g */
+    struct cxx_functions *cxx; /* NULL: it has no lines of C++ */
 };
 
 static struct symbolizer *open_elf(int fd, Elf *elf)
@@ -37,7 +40,12 @@ struct symbolizer *symbolizer_of_memory(const void *file, size_t bytes)
 {
     elf_version(EV_CURRENT);
     /* The interface lacks a const; libelf only reads. */
-    return open_elf(-1, elf_memory((char *)(uintptr_t)file, bytes));
+    struct symbolizer *symbolizer =
+        open_elf(-1, elf_memory((char *)(uintptr_t)file, bytes));
+    if (symbolizer->dwarf) {
+        symbolizer->cxx = cxx_functions_new(symbolizer->dwarf);
+    }
+    return symbolizer;
 }
 
 struct symbolizer *symbolizer_of_file(const char *path)
@@ -51,6 +59,7 @@ struct symbolizer *symbolizer_of_file(const char *path)
 void symbolizer_free(struct symbolizer *symbolizer)
 {
     if (symbolizer) {
+        cxx_functions_free(symbolizer->cxx);
         dwarf_end(symbolizer->dwarf);
         elf_end(symbolizer->elf);
         if (symbolizer->fd >= 0) {
@@ -76,9 +85,8 @@ static bool find_in(Elf *elf, Elf_Scn *section, uint64_t offset,
             GELF_ST_TYPE(symbol.st_info) == STT_FUNC &&
             offset - symbol.st_value < symbol.st_size) {
             const char *name = elf_strptr(elf, header.sh_link, symbol.st_name);
-            snprintf(found->function, sizeof(found->function), "%s",
-                     name ? name : "");
-            return name != NULL;
+            return name && mangled_plain(name, found->function,
+                                         sizeof(found->function));
         }
     }
     return false;
@@ -204,17 +212,40 @@ static size_t find_functions(Dwarf_Die *unit, uint64_t offset,
     return n;
 }
 
+static int find_cxx(const struct cxx_functions *functions, uint64_t offset,
+                    struct code_place *found, size_t max)
+{
+    enum { MOST = 16 };
+    struct cxx_call calls[MOST];
+    Dwarf_Die unit;
+    int count = cxx_functions_find(functions, offset, calls,
+                                   max < MOST ? (int)max : MOST, &unit);
+    for (int i = 0; i < count; i++) {
+        snprintf(found[i].function, sizeof(found[i].function), "%.*s",
+                 calls[i].function_length, calls[i].function);
+        put_file(&unit, calls[i].path, &found[i]);
+        found[i].line = calls[i].line;
+    }
+    return count;
+}
+
 size_t symbolizer_find(struct symbolizer *symbolizer, uint64_t offset,
                        struct code_place *found, size_t max)
 {
     Dwarf_Die unit;
     LAB_ASSERT(max > 0);
     memset(found, 0, max * sizeof(found[0]));
+    int own =
+        symbolizer->cxx ? find_cxx(symbolizer->cxx, offset, found, max) : -1;
+    if (own >= 0) {
+        return (size_t)own;
+    }
     if (symbolizer->dwarf && find_unit(symbolizer->dwarf, offset, &unit)) {
         size_t count = find_functions(&unit, offset, found, max);
         if (count > 0) {
             return count;
         }
     }
-    return find_symbol(symbolizer->elf, offset, &found[0]) ? 1 : 0;
+    /* Next to C++, what has no lines is its library. */
+    return !symbolizer->cxx && find_symbol(symbolizer->elf, offset, &found[0]);
 }

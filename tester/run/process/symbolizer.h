@@ -25,7 +25,7 @@ struct code_place {
 
 /* Find the function at this offset (an address before relocation), then the
  * functions into which it was inlined: innermost first, at most max. Returns
- * how many; 0: nothing is known. */
+ * how many; 0: nothing is known, or all belong to the C++ library. */
 size_t symbolizer_find(struct symbolizer *symbolizer, uint64_t offset,
                        struct code_place *found, size_t max);
 

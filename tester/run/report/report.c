@@ -205,6 +205,10 @@ static json_t *report_json(const struct results *results)
     put_text(root, "program", "raftlab " RAFTLAB_VERSION);
     put_text(root, "command", results->command);
     put_text(root, "implementation", results->impl);
+    if (results->cxx_library && results->cxx_library[0] != '\0') {
+        put_text(root, "compiler", results->compiler);
+        put_text(root, "cxx_library", results->cxx_library);
+    }
     put_text(root, "policy", results->policy);
     if (results->real) {
         json_object_set_new(root, "real", json_true());

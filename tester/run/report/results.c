@@ -164,6 +164,29 @@ static struct failure *failure_of(const struct verdict *verdict)
     return failure;
 }
 
+static void copy_details(struct failure *failure, const struct verdict *verdict)
+{
+    failure->servers = clean_copy(verdict->servers);
+    failure->threads = clean_copy(verdict->threads);
+    failure->advice = clean_copy(verdict->advice);
+    failure->places = clean_copy(verdict->places);
+    failure->stuck = clean_copy(verdict->stuck);
+    failure->output = clean_copy(verdict->output);
+    failure->output_cut = verdict->output_cut;
+    struct facts *facts = failure->facts = lab_xmalloc(sizeof(*facts));
+    facts->state_count = verdict->state_count;
+    memcpy(facts->states, verdict->states, sizeof(facts->states));
+    facts->sites = verdict->sites;
+    facts->advised = verdict->advised;
+}
+
+static struct notes *copy_notes(const struct notes *notes)
+{
+    size_t bytes =
+        offsetof(struct notes, at) + notes->count * sizeof(struct note);
+    return notes->count > 0 ? memcpy(lab_xmalloc(bytes), notes, bytes) : NULL;
+}
+
 /* Keep the long texts for the lowest failing seed of a test only: a wrong Raft
  * may fail thousands of runs. */
 static void keep_details(struct tally *result, struct outcome *outcome,
@@ -176,18 +199,7 @@ static void keep_details(struct tally *result, struct outcome *outcome,
     if (old) {
         forget_details(old->failure);
     }
-    outcome->failure->servers = clean_copy(verdict->servers);
-    outcome->failure->threads = clean_copy(verdict->threads);
-    outcome->failure->advice = clean_copy(verdict->advice);
-    outcome->failure->places = clean_copy(verdict->places);
-    outcome->failure->stuck = clean_copy(verdict->stuck);
-    outcome->failure->output = clean_copy(verdict->output);
-    outcome->failure->output_cut = verdict->output_cut;
-    struct facts *facts = outcome->failure->facts = lab_xmalloc(sizeof(*facts));
-    facts->state_count = verdict->state_count;
-    memcpy(facts->states, verdict->states, sizeof(facts->states));
-    facts->sites = verdict->sites;
-    facts->advised = verdict->advised;
+    copy_details(outcome->failure, verdict);
     result->detailed = outcome;
 }
 
@@ -209,11 +221,7 @@ void results_add(struct results *results, struct tally *result,
     outcome->wall_s = verdict->wall_s;
     outcome->stats = verdict->stats;
     outcome->advice_count = verdict->run.advice_count;
-    if (verdict->noted.count > 0) {
-        size_t bytes = offsetof(struct notes, at) +
-                       verdict->noted.count * sizeof(struct note);
-        outcome->notes = memcpy(lab_xmalloc(bytes), &verdict->noted, bytes);
-    }
+    outcome->notes = copy_notes(&verdict->noted);
     results->unsafe += outcome_is_unsafe(outcome);
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);
@@ -236,6 +244,23 @@ void results_add(struct results *results, struct tally *result,
     }
     outcome->failure = failure_of(verdict);
     keep_details(result, outcome, verdict);
+}
+
+void results_reword(struct outcome *outcome, const struct verdict *verdict)
+{
+    const struct rule *revealed = revealed_rule(outcome);
+    struct notes *before = outcome->notes;
+    outcome->notes = copy_notes(&verdict->noted);
+    /* Counts and points rest on these two facts. */
+    bool is_same =
+        !before == !outcome->notes && revealed_rule(outcome) == revealed;
+    free(is_same ? before : outcome->notes);
+    outcome->notes = is_same ? outcome->notes : before;
+    if (outcome->failure) {
+        failure_free(outcome->failure);
+        outcome->failure = failure_of(verdict);
+        copy_details(outcome->failure, verdict);
+    }
 }
 
 static void drop(struct tally *result, struct outcome *outcome)

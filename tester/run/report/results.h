@@ -70,9 +70,10 @@ struct tally {
 };
 
 struct results {
-    const char *command; /* "test" or "grade" */
-    const char *impl;    /* path of the plug-in */
-    const char *policy;  /* its name, or "mixed" */
+    const char *command;                /* "test" or "grade" */
+    const char *impl;                   /* path of the plug-in */
+    const char *policy;                 /* its name, or "mixed" */
+    const char *compiler, *cxx_library; /* of a C++ plug-in; else NULL or "" */
     int time_limit_s;
     bool real;
     uint64_t first_seed, seed_count;
@@ -91,6 +92,10 @@ void results_release(struct results *results);
  * it. */
 void results_add(struct results *results, struct tally *result,
                  struct outcome *outcome, const struct verdict *verdict);
+
+/* Take the texts of an outcome from a second run that has ended with the same
+ * kind and rule. If the outcome has a failure, it must be the detailed one. */
+void results_reword(struct outcome *outcome, const struct verdict *verdict);
 
 /* Free the memory of a complete test's uneventful runs. Those that stay move to
  * the front: all that did not pass, and the first with a warning, with a

@@ -482,6 +482,8 @@ static void check_files(struct reader *r)
         const char *pattern =
             json_string_value(json_array_get(r->rubric->files, i));
         if (fnmatch("*.c", pattern, FNM_CASEFOLD) == 0 ||
+            fnmatch("*.@(cpp|cc|cxx)", pattern, FNM_CASEFOLD | FNM_EXTMATCH) ==
+                0 ||
             fnmatch("*[]*?]", pattern, 0) == 0) {
             return;
         }

@@ -13,7 +13,7 @@ bool from_source_applies(const char *path)
 {
     struct stat about;
     return (stat(path, &about) == 0 && S_ISDIR(about.st_mode)) ||
-           name_is_c(path) || name_is_archive(path);
+           name_is_unit(path) || name_is_archive(path);
 }
 
 char *from_source_build(const struct options *options, char **scratch)

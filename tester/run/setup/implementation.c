@@ -4,6 +4,7 @@
  */
 #include "tester/run/setup/implementation.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -14,6 +15,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "sim/image/mangled.h"
 #include "tester/cluster/harness/impl.h"
 #include "tester/cluster/harness/traits.h"
 #include "tester/run/cage/cage.h"
@@ -357,11 +359,12 @@ static bool check_direct_calls(const struct options *options,
     bool graded = options->graded;
     bool stripped = false;
     for (size_t i = 0; i < found && i < NAMED; i++) {
+        char name[sizeof(calls[i].function)];
+        mangled_plain(calls[i].function, name, sizeof(name));
         used += (size_t)snprintf(
             places + used, sizeof(places) - used, "%s%s in %s at 0x%" PRIx64,
             i > 0 ? ", " : "", calls[i].instruction,
-            calls[i].function[0] ? calls[i].function : "code without a name",
-            calls[i].address);
+            name[0] ? name : "code without a name", calls[i].address);
         stripped |= calls[i].function[0] == '\0';
     }
     if (found > 0) {
@@ -387,17 +390,59 @@ static bool check_repeatable(const struct implementation *impl)
     if (unrepeatable_reads(file, size, &first, 1) == 0) {
         return true;
     }
+    char name[sizeof(first.function)];
     bool named = first.function[0] != '\0';
+    if (!mangled_plain(first.function, name, sizeof(name))) {
+        snprintf(name, sizeof(name), "C++ code (std::random_device?)");
+    }
     complain("%s: uses the instruction %s in %s at 0x%" PRIx64
              ", whose result no seed determines, so its runs could not be "
              "replayed; call rand() or clock_gettime() instead, which raftlab "
              "simulates%s",
              impl->path, first.instruction,
-             named ? first.function : "code without a name", first.address,
+             named ? name : "code without a name", first.address,
              named ? ""
                    : "; a library's tables can be mistaken for instructions if "
                      "the plug-in is stripped: keep its symbols");
     return false;
+}
+
+static void copy_plain(char *to, size_t bytes, const char *from)
+{
+    size_t length = 0;
+    while (from && length + 1 < bytes && from[length] != '\0' &&
+           (isalnum((unsigned char)from[length]) ||
+            strchr(" .+-~()", from[length]))) {
+        length++;
+    }
+    while (length > 0 && from[length - 1] == ' ') {
+        length--;
+    }
+    snprintf(to, bytes, "%.*s", (int)length, from ? from : "");
+}
+
+/* The race detector misjudges libc++, which would cost a correct solution
+ * points. False if such a plug-in is to be graded. */
+static bool check_toolchain(const struct options *options,
+                            struct implementation *impl)
+{
+    const struct sim_plugin *plugin =
+        impl->roles & ROLE_RAFT ? impl->raft : impl->service;
+    struct toolchain *used = &impl->toolchain;
+    copy_plain(used->compiler, sizeof(used->compiler),
+               sim_plugin_string(plugin, "raftlab_compiler"));
+    copy_plain(used->library, sizeof(used->library),
+               sim_plugin_string(plugin, "raftlab_library"));
+    bool is_other = strncmp(used->library, "libc++", 6) == 0;
+    if (is_other && options->graded) {
+        complain("%s: is built with libc++, but only libstdc++ is graded; "
+                 "compile it without -stdlib=libc++",
+                 impl->path);
+    } else if (is_other && options->race) {
+        complain("warning: with libc++, a reported race may be none "
+                 "(docs/cpp.md)");
+    }
+    return !is_other || !options->graded;
 }
 
 /* Name the parts that the probe ran without. Reports list them anyway. */
@@ -450,6 +495,7 @@ bool implementation_open(const struct options *options,
     if (usable &&
         (!check_instrumented(options, impl) || !check_repeatable(impl) ||
          !check_direct_calls(options, impl) ||
+         !check_toolchain(options, impl) ||
          !probe_plugin(impl, path, !options->graded))) {
         implementation_close(impl);
         usable = false;

@@ -7,6 +7,12 @@
 #include "tester/cluster/harness/test.h"
 #include "tester/run/setup/options.h"
 
+/* What has built a plug-in that includes raftapi.hpp, by its own account. Both
+ * are "" for any other, and consist of letters, digits and " .+-~()". */
+struct toolchain {
+    char compiler[64], library[64]; /* "g++ 12.2.0", "libstdc++ 12 (...)" */
+};
+
 /* An implementation that is ready to run. For roles that the plug-in under test
  * does not have, it contains the reference. */
 struct implementation {
@@ -17,6 +23,7 @@ struct implementation {
     char *full_path; /* of the reference for tests with .voters; NULL: a plug-in
                       * was named */
     bool race;       /* references are the instrumented ones */
+    struct toolchain toolchain;
     struct sim_plugin *raft;    /* the service, if that has no use for a Raft */
     struct sim_plugin *service; /* the plug-in under test; NULL: it has none */
 };

@@ -70,6 +70,7 @@ struct options {
     bool traits_given;
     bool every_access; /* sets race, too: it needs the same plug-ins */
     bool race;         /* detect data races; flags, build: compile for that */
+    bool cxx;          /* flags, new: for C++ */
     bool lines;        /* flags, build: compile to report lines and stores */
     const char *lines_impl; /* such a plug-in, or its sources; NULL: impl */
     struct {                /* why */

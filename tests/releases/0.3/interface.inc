@@ -6,6 +6,7 @@
 #include "labrpc/labrpc.h"
 #include "persister/persister.h"
 #include "raftapi/raftapi.h"
+#include "raftapi/cxx/terminate.h"
 #include "raftapi/log.h"
 #include "raftapi/members.h"
 #include "raftapi/traits.h"
@@ -215,6 +216,7 @@ VALUE(LAB_FOLLOWER, 0)
 VALUE(LAB_CANDIDATE, 1)
 VALUE(LAB_LEADER, 2)
 TYPE(lab_state, void (struct raft *, uint64_t, enum lab_role, uint64_t, uint64_t))
+TYPE(lab_terminate, void (const char *, const char *))
 VALUE(sizeof(struct raft_members), 16)
 OFFSET(struct raft_members, voters, 0)
 MEMBER(struct raft_members, voters, uint64_t)
@@ -1446,17 +1448,24 @@ MEMBER(struct sim_options, real, _Bool)
 MEMBER(struct sim_options, race, _Bool)
 MEMBER(struct sim_options, every_access, _Bool)
 MEMBER(struct sim_options, debugged, _Bool)
+MEMBER(struct sim_options, callers, unsigned int)
 MEMBER(struct sim_options, profile, struct sim_profile *)
 MEMBER(struct sim_options, cannot_return, void (*)(void))
-AT_LEAST(SIM_FRAMES, 12)
+AT_LEAST(SIM_OF_THREADS, 1)
+AT_LEAST(SIM_OF_LOCKS, 2)
+AT_LEAST(SIM_OF_BLOCKS, 4)
+AT_LEAST(SIM_FRAMES, 16)
 AT_LEAST(SIM_STACKS, 256)
 AT_LEAST(SIM_ADVICE, 16)
 AT_LEAST(SIM_SITES, 8)
+AT_LEAST(SIM_HELD_FRAMES, 8)
+AT_LEAST(SIM_ORIGINS, 64)
+MEMBER(struct sim_origin, frame_count, uint32_t)
+MEMBER(struct sim_origin, frames, struct sim_place[])
 MEMBER(struct sim_stack, server, int32_t)
 MEMBER(struct sim_stack, frame_count, uint32_t)
 MEMBER(struct sim_stack, frames, struct sim_place[])
 MEMBER(struct sim_stack, held_count, uint32_t)
-MEMBER(struct sim_stack, held, struct sim_place)
 MEMBER(struct sim_stack, awaits_lock, uint32_t)
 MEMBER(struct sim_stack, is_last, uint32_t)
 MEMBER(struct sim_advice, rule, char[])
@@ -1484,6 +1493,8 @@ MEMBER(struct sim_result, stack_count, uint32_t)
 MEMBER(struct sim_result, advice_count, uint32_t)
 MEMBER(struct sim_result, advice, struct sim_advice[])
 MEMBER(struct sim_result, site_count, uint32_t)
+MEMBER(struct sim_result, origin_count, uint32_t)
+MEMBER(struct sim_result, origins, struct sim_origin[])
 MEMBER(struct sim_result, trace_error, int)
 TYPE(sim_run, void (const struct sim_options *, void (*)(void *), void *, struct sim_result *))
 TYPE(sim_fail, void (enum sim_end, const char *, ...))
@@ -1503,6 +1514,7 @@ TYPE(sim_sleep, void (sim_ns))
 TYPE(sim_block, void (sim_ns, const char *))
 TYPE(sim_server, int (void))
 TYPE(sim_thread_name, const char *(void))
+TYPE(sim_server_may_end, void (void))
 MEMBER(struct sim_mutex, unused, uint64_t)
 TYPE(sim_enter, void (struct sim_mutex *))
 TYPE(sim_leave, void (struct sim_mutex *))
@@ -1901,6 +1913,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(SIM_ENDS) \
     || !defined(SIM_FOREVER) \
     || !defined(SIM_MS) \
+    || !defined(SIM_ORIGIN_NAME) \
     || !defined(SIM_POINTS) \
     || !defined(SIM_RACE_SENTENCE) \
     || !defined(SIM_SECOND) \

@@ -135,7 +135,7 @@ static const struct {
     {SIM_CRASHED, "assertion failed: fact, in function at file:3"},
     {SIM_CRASHED, "assertion failed: fact, in ? at file:3"},
     {SIM_CRASHED, "assertion failed: errno 5, in function at file:3"},
-    {SIM_MISUSE, "only SYS_gettid is simulated"},
+    {SIM_MISUSE, "only SYS_gettid and SYS_futex are simulated"},
     {SIM_CRASHED, "beyond the end of one of its local arrays"},
 };
 enum { WAYS_TO_END = sizeof(ways_to_end) / sizeof(ways_to_end[0]) };

@@ -52,6 +52,15 @@ static void load_image(struct lab *lab, int number)
     }
 }
 
+static void construct_images(void *argument)
+{
+    const struct lab *lab = argument;
+    for (int i = 0; i < clients_images(lab->test); i++) {
+        impl_construct(&(struct impl){.image = NULL},
+                       impl_of(lab, i, lab->test->service));
+    }
+}
+
 void clients_begin(struct lab *lab)
 {
     struct clients *clients = lab_xcalloc(1, sizeof(*clients));
@@ -65,6 +74,9 @@ void clients_begin(struct lab *lab)
         load_image(lab, i);
     }
     sim_node_boot(clients->node);
+    if (door_number(!door_replays() && sim_plugin_is_cxx(lab->run->service))) {
+        sim_node_call(clients->node, "constructors", construct_images, lab);
+    }
 }
 
 uint64_t clients_ops(const struct lab *lab)

@@ -66,11 +66,49 @@ START_TEST(an_outline_has_what_other_files_can_use)
 }
 END_TEST
 
+/* Two files, and whether the linker would refuse to take both. */
+static const struct {
+    const char *one, *other;
+    bool clash;
+} cxx_pairs[] = {
+    {"void A::f() const {}", "void A::f() const { g(); }", true},
+    {"Ab::Ab(int x) : a(x), b{1'000} {}", "Ab::Ab(int x) : a(x), b{1'000} {}",
+     true},
+    {"namespace n { int f() {} }", "namespace n { int f() {} }", true},
+    {"RAFT(A, &x);", "RAFT(B, &y);", true},
+    {"auto s = R\"x(\n{ )\")x\"; int f() {}", "int f() {}", true},
+    {"void A::f() {}", "void B::f() {}", false},
+    {"void f(int) {}", "void f(long) {}", false},
+    {"namespace m { int f() {} }", "namespace n { int f() {} }", false},
+    {"namespace { int f() {} }", "namespace { int f() {} }", false},
+    {"const int n = 1; using T = int;", "const int n = 1; using T = int;",
+     false},
+    {"template <class T> T f() {}", "template <class T> T f() {}", false},
+    {"struct A { int f() {} };", "struct A { int f() {} };", false},
+};
+
+START_TEST(files_of_cxx_clash_only_as_they_would_in_the_linker)
+{
+    struct outline one = outline_of_cxx(bytes_of_text(cxx_pairs[_i].one));
+    struct outline other = outline_of_cxx(bytes_of_text(cxx_pairs[_i].other));
+    bool clash = false;
+    for (void *at = json_object_iter(one.defines); at;
+         at = json_object_iter_next(one.defines, at)) {
+        clash |= json_is_true(json_object_iter_value(at)) &&
+                 member_flag(other.defines, json_object_iter_key(at));
+    }
+    ck_assert_int_eq(clash, cxx_pairs[_i].clash);
+    outline_free(&one);
+    outline_free(&other);
+}
+END_TEST
+
 static void check_is_ours(const char *path, const char *function)
 {
     struct bytes source;
     ck_assert_msg(file_read(path, 1 << 20, &source), "cannot read %s", path);
-    struct outline outline = outline_of(source);
+    struct outline outline =
+        name_is_cxx(path) ? outline_of_cxx(source) : outline_of(source);
     ck_assert(json_object_get(outline.defines, function));
     ck_assert_msg(lab_code_is_ours(outline.hash),
                   "add 0x%016" PRIx64 " for %s to tester/run/intake/labs.c",
@@ -107,6 +145,7 @@ START_TEST(the_table_of_labs_agrees_with_the_handout)
         free(path);
     }
     check_is_ours("examples/raft/raft.c", "raft_make");
+    check_is_ours("course/labs/raft/raft.cpp", "raft_make");
 }
 END_TEST
 
@@ -118,6 +157,9 @@ SUITE(tester_intake)
                         COUNT(names));
     tcase_add_loop_test(all, an_outline_has_what_other_files_can_use, 0,
                         COUNT(outlines));
+    tcase_add_loop_test(all,
+                        files_of_cxx_clash_only_as_they_would_in_the_linker, 0,
+                        COUNT(cxx_pairs));
     tcase_add_test(all, the_table_of_labs_agrees_with_the_handout);
     suite_add_tcase(suite, all);
     return suite;

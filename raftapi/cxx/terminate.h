@@ -1,0 +1,11 @@
+/* terminate.h - how raftapi.hpp reports std::terminate().
+ * Layer: raftapi; public to labs, which need not call it. Any thread. */
+#ifndef RAFTAPI_CXX_TERMINATE_H
+#define RAFTAPI_CXX_TERMINATE_H
+
+/* End the run. type and what describe the exception that nobody has caught;
+ * each is borrowed, and is NULL if there is none. */
+void lab_terminate(const char *type, const char *what)
+    __attribute__((noreturn));
+
+#endif

@@ -1,0 +1,144 @@
+#!/usr/bin/env bash
+# Solutions in C++ (docs/cpp.md). C++ compiles slowly, so each build serves many
+# checks. CXX names the compiler. Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+root=$PWD probes=tests/plugins/cxx/probes.cpp
+export CXX=${CXX:-c++}
+cc=${CC:-cc}
+needs "$CXX" || facts_exit
+read -ra c_flags <<<"$("$lab" flags)"
+read -ra flags <<<"$("$lab" flags --c++) ${CXXFLAGS:-}"
+read -ra race_flags <<<"$("$lab" flags --c++ --race) ${CXXFLAGS:-}"
+
+# probe <name> <arguments of raftlab test...>
+probe() {
+    LC_ALL=C sed "s/probe:all \{17\}/$(printf 'probe:%-20s' "$1")/" "$scratch/probes.so" >"$scratch/one.so"
+    "$lab" test "${@:2}" -j 1 --impl "$scratch/one.so"
+}
+
+# mistake <name> <status> <regular expression> <arguments of raftlab test...>
+mistake() {
+    local line lines
+    expect "$2" "$3" probe "bad_$1" "${@:4}" --verbose
+    lines=$(grep -n "// bad_$1\$" $probes | cut -d: -f1)
+    for line in ${lines:-none}; do
+        has "probes\.cpp:$line\)"
+    done
+    ! grep -E '\b_Z[A-Z0-9]|\([^ ]*(\.h|\.hpp|\.tcc|\.cc|/[a-z_]+):[0-9]+\)|thread#' "$out"
+    fact 'and no mangled name, no placeholder and no line of a library' $?
+}
+
+# ---- The runtime ----
+
+# An instrumented plug-in also runs without --race.
+"$cc" "${c_flags[@]}" -Draft_make=inner_make -c -o "$scratch/inner.o" tests/plugins/compact/raft.c
+holds 'the probes compile' "$CXX" "${race_flags[@]}" -Werror -o "$scratch/probes.so" \
+    $probes "$scratch/inner.o" || facts_exit
+for mode in '--verify --judge' --race; do
+    # shellcheck disable=SC2086 # two options
+    expect 0 '^4 passed' probe all TestPersist12C TestOrderlyEnd --seeds 2 $mode --json "$scratch/report.json"
+done
+json_has "$scratch/report.json" '(.compiler | test("^(g|clang)\\+\\+ [0-9]")) and (.cxx_library | test("^libstdc\\+\\+ [0-9]"))'
+
+# ---- Failures ----
+
+first=$(grep -n first_of_two $probes | cut -d: -f1) second=$((first + 1))
+short=TestInitialElection2A
+mistake uncaught 1 'server./probes.cpp:[0-9]+ did not catch its std::out_of_range: vector' $short
+mistake joinable 1 'called std::terminate' $short
+mistake deadlock 1 "probes.cpp:$first waits for a mutex" $short
+has "probes.cpp:$second waits for a mutex"
+mistake freed 1 'double free' $short
+mistake iterator 1 'use after free' $short
+mistake index 1 'called abort' $short
+mistake leak 1 'raft_kill has left 2 blocks' TestOrderlyEnd
+mistake held 0 'warning: mutex held over a wait' $short
+for name in race string_race handler_race; do
+    mistake $name 1 'data race: server./probes.cpp:[0-9]+ ' $short --race
+done
+
+thorough || facts_exit
+
+zoo=$root/build/plain/zoo/objects.so
+cd "$scratch" || exit 2
+
+# ---- What is refused ----
+
+# wrong_record <fields> <regular expression>: the compiler's first error says it.
+wrong_record() {
+    printf '#include "raftapi/raftapi.hpp"\nRECORD(vote, %s);\n' "$1" >record.cpp
+    "$CXX" "${flags[@]}" -w -fsyntax-only record.cpp 2>&1 | grep -m 1 'error' >"$out"
+    has "record.cpp:2.*$2"
+}
+wrong_record 'U64(term), INT(server)' 'write no comma or semicolon between fields'
+wrong_record 'U32(term)' 'a field is one of U64'
+
+# refused <regular expression> <code> <options of the compiler...>
+refused() {
+    printf '%s\n' "$2" >refused.cpp
+    "$CXX" "${@:3}" -w -o refused.so refused.cpp compact.o
+    shows 2 "$1" test $short --impl refused.so
+}
+"$cc" "${c_flags[@]}" -c -o compact.o "$root/tests/plugins/compact/raft.c"
+[ "$(uname -m)" != x86_64 ] || refused 'rd(rand|seed) in C\+\+ code' '#include <random>
+    #undef random_device
+    extern "C" int f() { return std::random_device()(); }' "${flags[@]}"
+refused 'undefined: Raft::tick$' 'struct Raft { void tick(); };
+    extern "C" void f() { Raft().tick(); }' "${flags[@]}"
+refused "raftlab flags --c\+\+" 'int *f() { return new int; }' -shared -fPIC
+echo 'const char raftlab_library[] = "libc++ 190107";' |
+    "$cc" "${c_flags[@]}" -o other.so compact.o -xc -
+shows 2 'only libstdc\+\+ is graded' grade $short --impl other.so
+
+# ---- The skeleton ----
+
+holds 'raftlab new --c++' "$lab" new --c++ mine
+expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1 CXXFLAGS=-Werror
+has '^ +role +LAB_FOLLOWER'
+shows 0 'raft.cpp is an unchanged skeleton' gather mine -o mine.zip
+
+# ---- A service in C++ above a Raft in C, from their sources ----
+
+mkdir -p mixed
+cp "$root/tests/plugins/cxx/kv.cpp" mixed/kvraft.cpp
+cp "$root/tests/plugins/compact/raft.c" mixed
+echo 'int class = sizeof(_Bool); /* only C takes this */' >mixed/helper.c
+shows 0 '^compiled: helper.c, kvraft.cpp, raft.c' build mixed --lab kvraft --cage=weak -o mixed.so
+shows 0 '^2 passed' test TestBasic3A TestSnapshotRecover3B --judge -j 1 --impl mixed.so
+shows 0 'TestInitialElection2A' grade $short --seeds 1 -j 1 --impl "$zoo"
+json_has report.json '.score == 5 and (.cxx_library | test("^libstdc"))'
+
+# ---- members.hpp ----
+
+objcopy_renames=(--redefine-sym={raft_change=inner_change,raft_transfer=inner_transfer,raft_read=inner_read})
+ld -r -o full.o "$root"/build/plain/plugin/fullraft/*.o && objcopy "${objcopy_renames[@]}" full.o
+holds 'members.cpp compiles' "$CXX" "${flags[@]}" -Werror -o full.so "$root/tests/plugins/cxx/members.cpp" full.o
+shows 0 '^3 passed' test TestMembersChangeIsCut TestTransferNeverAnswered TestReadsLateReply -j 1 --impl full.so
+
+# ---- Variables, gdb and similar ----
+
+mkdir -p class/{ada,bob}
+patch -s -o class/ada/raft.cpp "$root/tests/zoo/objects/raft.cpp" "$root/tests/zoo/bugs/objects/logs-not-compared.patch"
+read -ra flags <<<"$("$lab" flags --c++ --lines)"
+"$CXX" "${flags[@]}" -o wrong.so class/ada/raft.cpp
+failing=(TestStrictFigure8Committed --seed 1 --impl wrong.so)
+shows 1 '^ +state.log\[\].command +c1' test "${failing[@]}" -j 1
+has '^ +role +(leader|follower)'
+line=$(grep -n 'push_back(offered)' class/ada/raft.cpp | cut -d: -f1)
+"$lab" why "${failing[@]}" --lines-impl wrong.so --var state.log --server 1 >"$out" 2>&1
+has "state.log\[0\].command: c1 +raft.cpp:$line in on_AppendEntries"
+if needs gdb; then
+    printf 'variables 4\nservers 4\n' | "$lab" debug "${failing[@]}" >"$out" 2>&1
+    has "\[0\] = \{term = [0-9], command = ['\"]"
+    has 'role = Raft::Role::'
+    has '^ +in Raft::applier.*raft.cpp'
+    ! grep '^ *in .*include/' "$out"
+    fact 'and no frame of the library' $?
+fi
+sed 's/std:://g; s/votes/ballots/g; s/report()/this->tell()/; s/300/3'\''00/' class/ada/raft.cpp >class/bob/raft.cpp
+shows 0 '100 % of class/ada, raft.cpp' similar class
+has '100 % of class/bob, raft.cpp'
+
+facts_end

@@ -83,11 +83,17 @@ shrinks 'get -> "a a "' TestUnreliable3A 1 "$mutants"/kv/01-*.so
 states '.breaks.detail == "by an append that counts twice"'
 shrinks '1-minimal' TestSwarmThree 1 "$mutants"/student/22-*.so
 states '.breaks.rule == "double free" and (.breaks.detail | startswith("in "))'
-shrinks 'by the votes of server [0-2]' TestInitialElection2A 1 build/plain/race/get-state-without-lock.so --race
+shrinks ' 1 step with 3 servers' TestInitialElection2A 1 build/plain/race/get-state-without-lock.so --race
 shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
 
-# Leaving out its last connection must not count as the same lack of progress.
+# Only steps that fit the cluster reach this one at every seed, and only a disk the next.
+expect 0 '^1 of 1 became scenarios' tests/zoo/shrinks.sh 'drip vote-not-saved'
 read -ra flags < <("$lab" flags)
+tools/mutants/mutant_build.sh tests/mutants/writes/01-*.patch "$scratch/writes.so" "${CC:-cc}" "${flags[@]}"
+shrinks 'the disk of server . is failing' TestSwarmThree 1 "$scratch/writes.so"
+has 'fails at 20 of 20 seeds'
+
+# Leaving out its last connection must not count as the same lack of progress.
 tools/mutants/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuck.so" "${CC:-cc}" "${flags[@]}" -O0
 shrinks 'must agree on a command called' TestBasicAgree2B 1 "$scratch/stuck.so"
 shows 0 '1 passed' run "$file"

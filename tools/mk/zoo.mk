@@ -42,3 +42,6 @@ zoo-seeds: raftlab $(zoo_so) ## run every Raft test on each design, 200 seeds or
 	./raftlab sweep 2 contract strict swarm $(zoo_so) --seeds $(or $(SEEDS),200) \
 	    --shard-seeds 5 -j $(JOBS) \
 	    -o build/zoo/seeds-$(or $(SEEDS),200)-$$(cat raftlab $(zoo_so) | cksum | cut -d' ' -f1)
+
+zoo-shrinks: raftlab $(zoo_so) ## shrink 20 failures of random tests in the zoo, and count the scenarios
+	@tests/zoo/shrinks.sh

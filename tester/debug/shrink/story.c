@@ -225,6 +225,12 @@ void story_print(const struct story *story, FILE *to)
     bool timed = shrunk->form == SHRUNK_TIMED;
     if (tells_script(story)) {
         story_print_script(story, to);
+        if (shrunk->form == SHRUNK_FOUND) {
+            fprintf(to,
+                    "the scenario and its picture show another way to this "
+                    "failure, in %zu steps\n",
+                    shrunk->plan.count);
+        }
         return;
     }
     if (shrunk->form == SHRUNK_NOT) {

@@ -120,5 +120,8 @@ void untested_print(const struct hunt *hunt, FILE *to)
     print_reasons(hunt, why_set_aside, to);
     print_reasons(hunt, why_not_run, to);
     print_design(hunt, to);
+    fputs("  the labs' limits on time and traffic: 'raftlab test 2 contract' "
+          "checks them\n",
+          to);
     fputs(hunt->searched ? hunt->searched : "  the search: not reached\n", to);
 }

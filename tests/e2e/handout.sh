@@ -73,6 +73,7 @@ cat >"$scratch/staff/raft.json" <<'T'
     {"test": "TestStrictLateAppend", "visibility": "hidden"}]}]}
 T
 expect 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff" LABS='0-warmup raft kvsrv1 lock'
+holds 'no link in it is broken' tools/site/links.py "$kit"
 refuses 'is no empty folder'
 
 ! grep -rlE 'covert|ReElection2A|LateAppend|raftcore|traft|nemesis_run' "$kit" >"$out"

@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# No link of the manual is broken, and with THOROUGH=1 its site works from files alone.
+# Last line: "N passed, N failed".
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+
+holds 'each link leads to a file and a heading' tools/site/links.py ./*.md docs course examples tests/README.md
+# shellcheck disable=SC2016 # backquotes of Markdown
+printf '%s\n' '# A `b` (c)' '[1](#a-b-c) `[2](code)` [3](https://example.org)' '[4](gone.md)' \
+    '[`5`](page.md#d)' >"$scratch/page.md"
+expect 1 'page.md:3: there is no gone.md' tools/site/links.py "$scratch"
+has 'page.md:4: page.md has no heading #d'
+fact 'and nothing else is reported' $(($(wc -l <"$out") != 2))
+
+# shellcheck disable=SC2016 # likewise
+while read -r message; do
+    holds "the program can say '$message'" grep -qF -- "$message" "$lab" tools/deps.sh tools/kit/kit.sh \
+        tester/grade/class/table.c
+done < <(sed -n 's/^| `\([^`]*\)` |.*/\1/p' docs/troubleshooting.md)
+
+thorough || facts_exit
+
+site=$scratch/site
+expect 0 'index.html$' tools/site/build.py "$lab" "$site"
+expect 0 '^the story plays' tests/support/site_pages.py "$site"
+has '^the search finds: .*persister\.h\.html'
+has '^the pages fit a phone'
+holds 'the reference has a function of a header' grep -q 'id="raft_make"' "$site/raftapi/raftapi.h.html"
+! grep -rlE --include='*.html' "<(script|link|img|iframe) [^>]*=\"https?:|$PWD" "$site" >"$out"
+fact 'no page loads from the network, or names the checkout' $?
+! find "$site" -name '*.c.html' | grep -v "^$site/examples/" >"$out"
+fact 'the only sources are examples' $?
+facts_end

@@ -33,9 +33,8 @@ static bool destroys_exception(void)
     for (uint32_t i = 0; i < stack.frame_count; i++) {
         const char *symbol = symbols_at(stack.frames[i]);
         /* A destructor has no parameters. Others have such types as theirs. */
-        const char *end = symbol ? strchr(symbol, '\0') : NULL;
-        if (has_one_of(symbol, destroyers) &&
-            (symbol[1] != 'Z' || strcmp(end - 2, "Ev") == 0)) {
+        if (symbol && has_one_of(symbol, destroyers) &&
+            (symbol[1] != 'Z' || strcmp(strchr(symbol, '\0') - 2, "Ev") == 0)) {
             return true;
         }
     }

@@ -4,6 +4,7 @@
 #include "tester/cli/cmd.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -106,6 +107,13 @@ static int explain_one(const char *word)
     if (rule) {
         print_rule(rule);
         return STATUS_PASSED;
+    }
+    if (fnmatch("[BDMRSX][1-9]", word, 0) == 0 ||
+        fnmatch("[BDMRSX][1-9][0-9]", word, 0) == 0) {
+        complain("'%s' is no failure's code; clauses with such names are in "
+                 "docs/raft-contract.md",
+                 word);
+        return STATUS_USAGE;
     }
     for (size_t i = 0; i < rule_count; i++) {
         if (edit_distance(word, rules[i].name) <

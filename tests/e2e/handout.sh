@@ -56,6 +56,7 @@ done
 expect 2 'name the folder' handout DEST=
 refuses "no lab 'paxos'; labs: 0-warmup " --labs paxos
 refuses "student's raft: add that" --labs kvraft
+refuses "student's raft, rsm, kvsrv1: add that" --labs shardkv1
 refuses "no part '2E'" --tests 2E
 refuses 'no test of lab 0-warmup is left' --tests 2A
 refuses 'must be a folder with a rubric' --rubrics docs

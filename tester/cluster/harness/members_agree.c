@@ -108,7 +108,7 @@ static _Noreturn void fail(struct cluster *c, unsigned among, const char *what,
         text_put(&text, " never applied %s that the others had committed",
                  what);
     } else {
-        text_put(&text, "the leader, server %d, took %s but never committed it",
+        text_put(&text, "server %d took %s as leader, but never committed it",
                  last->leader, what);
     }
     text_put(&text, "\n%d s have passed, and the voters are ", LIMIT_S);
@@ -160,7 +160,8 @@ static void change(struct cluster *c, unsigned among,
         !c->lab->run->graded &&
         __builtin_popcountll(to->voters ^ members_now(c).voters) > 1) {
         c->lab->not_applicable = true; /* members.h allows this refusal */
-        lab_fail(c->lab, "change",
+        const char *step = "change";   /* such a verdict has no rule */
+        lab_fail(c->lab, step,
                  "the leader refuses to change several voters at once, as a "
                  "Raft without joint consensus may (RAFT_NO_JOINT)");
     }

@@ -59,7 +59,7 @@ void oracle_claim(struct oracle *oracle, int server, uint64_t term)
         members_check_leader(oracle, server, term);
     } else if (claim->server != server) {
         oracle_complain(oracle, "election safety",
-                        "servers %d and %d are both leader in term %" PRIu64,
+                        "servers %d and %d were both leader in term %" PRIu64,
                         claim->server, server, term);
     }
 }

@@ -26,7 +26,8 @@ static const char *function_of(const struct code_sites *sites)
 
 struct failure_key key_of(const struct verdict *verdict)
 {
-    struct failure_key key = {.kind = verdict->kind};
+    struct failure_key key = {.kind = verdict->kind,
+                              .after_test = verdict->after_test != 0};
     const char *place =
         key_needs_places(verdict) ? function_of(&verdict->sites) : "";
     memcpy(key.rule, verdict->rule, sizeof(key.rule));
@@ -42,6 +43,6 @@ struct failure_key key_of(const struct verdict *verdict)
 
 bool key_equal(const struct failure_key *a, const struct failure_key *b)
 {
-    return a->kind == b->kind && strcmp(a->rule, b->rule) == 0 &&
-           strcmp(a->detail, b->detail) == 0;
+    return a->kind == b->kind && a->after_test == b->after_test &&
+           strcmp(a->rule, b->rule) == 0 && strcmp(a->detail, b->detail) == 0;
 }

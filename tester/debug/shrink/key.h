@@ -11,6 +11,7 @@ struct failure_key {
     /* Where the code crashed, waits or races, "in on_Append"; the kind of a
      * wrong answer; or "". */
     char detail[128];
+    bool after_test; /* the same crash in raft_kill() is another story */
 };
 
 /* Does the key of this verdict need its texts from explain()? */

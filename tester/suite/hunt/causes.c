@@ -68,6 +68,7 @@ static void print_title(const struct cause *cause, FILE *to)
     const struct rule *rule = rule_of_cause(cause);
     fprintf(to, "%s%s%s (%s)", rule->name, cause->key.detail[0] ? " " : "",
             cause->key.detail, rule->code);
+    fputs(cause->key.after_test ? ", after raft_kill()" : "", to);
     if (cause->feature[0] != '\0') {
         fprintf(to, ", with %s", cause->feature);
     }
@@ -172,6 +173,7 @@ static int compare_causes(const void *left, const void *right)
     order =
         order ? order : strcmp(rule_of_cause(a)->code, rule_of_cause(b)->code);
     order = order ? order : strcmp(a->key.detail, b->key.detail);
+    order = order ? order : a->key.after_test - b->key.after_test;
     return order ? order : strcmp(a->feature, b->feature);
 }
 
@@ -313,6 +315,17 @@ static bool tell_story(struct hunt *hunt, struct story *story, const char *stem,
     fclose(stream);
     print_indented(text, to);
     free(text);
+    if (story->shrunk.form == SHRUNK_FOUND) {
+        fputs("  the scenario breaks the same rule as the whole run, but may "
+              "show another bug\n",
+              to);
+    }
+    if (story->prober.late) {
+        fputs("  to shrink it further: ", to);
+        print_command(&story->options, "shrink", story->prober.test->name,
+                      &story->options.seed, to);
+        fputs(" --seconds 600\n", to);
+    }
     fprintf(to, "  picture: %s.html\n", stem);
     bool timed = story->shrunk.form == SHRUNK_TIMED;
     if (!story->again || (timed && story->prober.test->scenario)) {

@@ -123,5 +123,8 @@ void untested_print(const struct hunt *hunt, FILE *to)
     fputs("  the labs' limits on time and traffic: 'raftlab test 2 contract' "
           "checks them\n",
           to);
+    fputs("  data races: 'raftlab test swarm --race' looks for them\n"
+          "  torn writes and corrupt files: they are not simulated\n",
+          to);
     fputs(hunt->searched ? hunt->searched : "  the search: not reached\n", to);
 }

@@ -71,7 +71,7 @@ static const char *const mistakes[][2] = {
     {"{'test': ['2B', 'TestNone']}", ".test: 'TestNone' is not a test"},
     {"{'test': 'TestReElection2A'}", ".test: 'TestReElection2A' adds no"},
     {"{'test': 'strict'}", ".points: is missing"},
-    {"{'scenario': 'none.json'}", ".scenario: none.json must be a file"},
+    {"{'scenario': 'none.json'}", ".scenario: none.json: No such file"},
     {"{'search': 5, 'steps': 'elect,dance'}", ".steps: 'dance'"},
 };
 

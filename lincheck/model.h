@@ -4,7 +4,7 @@
  *
  * A model is a few pure functions over states, which are numbers of values.h.
  * To add one: write its functions in model_NAME.c, declare it in lincheck.h,
- * name it in model.c. docs/lincheck.md shows one in full. */
+ * name it in model.c. lincheck/README.md shows one in full. */
 #ifndef LINCHECK_MODEL_H
 #define LINCHECK_MODEL_H
 

@@ -1,5 +1,5 @@
 /* ack.c - a leader counts: what is committed, and who still follows.
- * Layer: traft. docs/traft.md, "Replication". */
+ * Layer: traft. traft/README.md, "Replication". */
 #include "traft/core.h"
 
 /* A slot is committed when a quorum covers it under this leader's ballot. Any

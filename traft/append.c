@@ -1,5 +1,5 @@
 /* append.c - a leader makes records.
- * Layer: traft. docs/traft.md, "Order". */
+ * Layer: traft. traft/README.md, "Order". */
 #include "traft/core.h"
 
 static bool interferes(const struct tr_node *node, const struct tr_record *a,

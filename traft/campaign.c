@@ -1,5 +1,5 @@
 /* campaign.c - a candidate: asks for votes, collects records, wins.
- * Layer: traft. docs/traft.md, "Elections". */
+ * Layer: traft. traft/README.md, "Elections". */
 #include "traft/core.h"
 
 /* ---- Winning -------------------------------------------------------------*/

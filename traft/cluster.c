@@ -1,5 +1,5 @@
 /* cluster.c - members and quorums: questions, and what is allowed.
- * Layer: traft. docs/traft.md, "Configurations". */
+ * Layer: traft. traft/README.md, "Configurations". */
 #include "traft/cluster.h"
 
 #include <inttypes.h>

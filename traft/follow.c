@@ -1,5 +1,5 @@
 /* follow.c - a follower takes records from a leader.
- * Layer: traft. docs/traft.md, "Taking over a log". */
+ * Layer: traft. traft/README.md, "Taking over a log". */
 #include "traft/core.h"
 
 /* ---- What is refused -----------------------------------------------------*/

@@ -1,5 +1,5 @@
 /* forward.c - a leader sends records.
- * Layer: traft. docs/traft.md, "Replication". */
+ * Layer: traft. traft/README.md, "Replication". */
 #include "traft/core.h"
 
 enum {

@@ -1,5 +1,5 @@
 /* member.c - configurations: which is in force, and how a leader changes it.
- * Layer: traft. docs/traft.md, "Configurations". */
+ * Layer: traft. traft/README.md, "Configurations". */
 #include <stdlib.h>
 
 #include "traft/core.h"

@@ -1,5 +1,5 @@
 /* read.c - reads that are no records.
- * Layer: traft. docs/traft.md, "Reads"; thesis §6.4. */
+ * Layer: traft. traft/README.md, "Reads"; thesis §6.4. */
 #include <string.h>
 
 #include "traft/core.h"

@@ -1,5 +1,5 @@
 /* snapshot.c - the beginning of the log as one value.
- * Layer: traft. docs/traft.md, "Snapshots". */
+ * Layer: traft. traft/README.md, "Snapshots". */
 #include "traft/core.h"
 
 /* Return the newest configuration in a state, borrowed; NULL: the first. */

@@ -1,5 +1,5 @@
 /* transfer.c - a snapshot on its way to another node, in parts.
- * Layer: traft. docs/traft.md, "Snapshots".
+ * Layer: traft. traft/README.md, "Snapshots".
  *
  * The receiver says how much it has, the sender sends what follows: so either
  * may forget. One snapshot goes out at a time, and one comes in. Its set of

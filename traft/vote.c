@@ -1,5 +1,5 @@
 /* vote.c - a voter: whom it promises to follow.
- * Layer: traft. docs/traft.md, "Elections". */
+ * Layer: traft. traft/README.md, "Elections". */
 #include "traft/core.h"
 
 /* The log is newer that is held under the greater ballot, then the longer one.

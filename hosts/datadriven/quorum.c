@@ -1,6 +1,6 @@
 /* quorum.c - the environment of files that compute what a majority has
  * committed, or how a vote ends. Layer: hosts/datadriven. docs/raftcore-spec.md
- * §9.3.
+ * §9.
  */
 #include <inttypes.h>
 #include <stdlib.h>

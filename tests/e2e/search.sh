@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# raftlab search: finds the planted bugs that docs/search.md lists, in as many
+# raftlab search: finds the planted bugs that tester/debug/README.md lists, in as many
 # steps, and nothing in right Rafts. One line for each fact; last line "N
 # passed, N failed".
 # Usage: tests/e2e/search.sh [directory of the program]
@@ -15,7 +15,7 @@ lab=$build/raftlab
 rows() {
     awk -F ' *\\| *' '{ gsub(/`/, "") }
         $2 ~ /^(raft|kv|student)\/[0-9]/ && $6 <= 6000 {
-            print $2 "|" $3 "|" $4 "|" $6 }' docs/search.md
+            print $2 "|" $3 "|" $4 "|" $6 }' tester/debug/README.md
 }
 while IFS='|' read -r patch options steps judged; do
     thorough || [ "$judged" -le 400 ] || continue

@@ -7,7 +7,7 @@ Each argument is a pattern, such as 'drip:*'; the default is the whole matrix.
 It makes the runs of the built-in rubric, the directed tests first, and stops at
 the first that fails with the bug and not without it. A bug that needs a random
 test or the search must lose points at three seed bases. Results are kept until
-the program or the plug-in changes. --publish writes the table of docs/zoo.md.
+the program or the plug-in changes. --publish writes the table of README.md.
 """
 import json
 import os
@@ -128,7 +128,7 @@ def mark(result):
 
 
 def publish(results):
-    page = Path("docs/zoo.md")
+    page = Path("tests/zoo/README.md")
     page.write_text(re.sub(r"(?s)(<!-- matrix -->\n).*(<!-- matrix: end -->)",
                            lambda old: f"{old[1]}{table(results)}\n{old[2]}", page.read_text()))
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the table of docs/search.md again: a minute. To add a row, write its
+# Measures the table of tester/debug/README.md again: a minute. To add a row, write its
 # first two columns and its last one. Part of "make docs SLOW=1".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -32,5 +32,5 @@ while IFS= read -r line <&3; do
         line="|$patch|$options|$figures$otherwise|"
     fi
     printf '%s\n' "$line"
-done 3<docs/search.md >"$scratch/search.md"
-cp "$scratch/search.md" docs/search.md
+done 3<tester/debug/README.md >"$scratch/search.md"
+cp "$scratch/search.md" tester/debug/README.md

@@ -34,7 +34,7 @@ $(filter-out $(actor_so) $(cxx_so),$(zoo_so)):
 
 zoo: $(zoo_so) ## build correct Rafts of many designs in build/plain/zoo
 
-zoo-matrix: raftlab $(zoo_so) ## plant 15 bugs in each design, and write the table of docs/zoo.md; resumes if interrupted
+zoo-matrix: raftlab $(zoo_so) ## plant 15 bugs in each design, and write the table in tests/zoo/README.md; resumes if interrupted
 	@JOBS=$(JOBS) tests/zoo/matrix.py --publish
 
 # The folder is named after the build, so that a sweep resumes only with the same one.

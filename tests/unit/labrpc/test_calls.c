@@ -1,5 +1,5 @@
 /* test_calls.c - the labs' twelve tests of labrpc, and what labgob guarantees
- * to caller and handler (docs/labs.md §1.5 and §2).
+ * to caller and handler (docs/labs.md §1 and §2).
  * Layer: tests. */
 #include <check.h>
 #include <pthread.h>

@@ -1,5 +1,5 @@
 /* test_confchange.c - the arithmetic of configuration changes.
- * Layer: tests. docs/raftcore-spec.md §1.3, §3.6 and §10.5. */
+ * Layer: tests. docs/raftcore-spec.md §1.3, §3.6 and §10. */
 #include "base/random.h"
 #include "raftcore/reconfigure.h"
 #include "tests/support/rc_helper.h"
@@ -264,7 +264,7 @@ static struct rc_tracker random_start(uint64_t key)
     return tracker;
 }
 
-/* §10.5: changes one after the other are the same as all of them at once, by a
+/* §10: changes one after the other are the same as all of them at once, by a
  * joint configuration that is entered and left. */
 START_TEST(simple_steps_equal_one_joint_change)
 {
@@ -419,7 +419,7 @@ END_TEST
 
 /* ---- What a change asks for, and as words --------------------------------*/
 
-/* §3.6 and §10.1, TestLeaveJoint: leaving is to ask for nothing; a context
+/* §3.6 and §10, TestLeaveJoint: leaving is to ask for nothing; a context
  * makes no difference. */
 START_TEST(change_without_changes_leaves_a_joint_configuration)
 {

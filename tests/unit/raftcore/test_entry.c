@@ -1,6 +1,6 @@
 /* test_entry.c - entries, their sizes, and runs that several hold; states
  * and sets of ids.
- * Layer: tests. docs/raftcore-spec.md §1.2, §1.3, §2.4, §10.1. */
+ * Layer: tests. docs/raftcore-spec.md §1.2, §1.3, §2.4, §10. */
 #include <string.h>
 
 #include "base/random.h"
@@ -43,7 +43,7 @@ START_TEST(size_of_an_entry_is_that_of_its_wire_form)
 }
 END_TEST
 
-/* §1.3 and §10.1: the payload is the data alone; an empty entry has none. */
+/* §1.3 and §10: the payload is the data alone; an empty entry has none. */
 START_TEST(payload_of_an_empty_entry_is_0)
 {
     struct rc_entry entries[] = {make_entry(1, 1, NULL), make_entry(2, 1, ""),
@@ -104,7 +104,7 @@ START_TEST(local_types_and_responses_are_those_of_the_table)
 }
 END_TEST
 
-/* §10.1: an entry is its term and its index. */
+/* §10: an entry is its term and its index. */
 START_TEST(entry_is_described_by_term_and_index)
 {
     struct rc_memory_storage *ms = make_storage(3, 3, "4/4 5/7");
@@ -122,7 +122,7 @@ START_TEST(entry_is_described_by_term_and_index)
 }
 END_TEST
 
-/* §10.1: indexes follow each other, terms do not fall, none is above the
+/* §10: indexes follow each other, terms do not fall, none is above the
  * leader's. */
 START_TEST(slice_of_one_log_has_no_gaps_and_no_falling_terms)
 {
@@ -157,7 +157,7 @@ START_TEST(slice_of_one_log_has_no_gaps_and_no_falling_terms)
 }
 END_TEST
 
-/* §10.1: what costs memory by the million does not grow unnoticed. */
+/* §10: what costs memory by the million does not grow unnoticed. */
 _Static_assert(sizeof(struct rc_entry) <= 32, "entries are many");
 _Static_assert(sizeof(struct rc_message) <= 152, "messages are many");
 _Static_assert(sizeof(struct rc_inflight) <= 16, "inflights are many");

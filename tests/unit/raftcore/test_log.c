@@ -1,5 +1,5 @@
 /* test_log.c - the log: what it has, what is added, committed, read.
- * Layer: tests. docs/raftcore-spec.md §4.4 and §10.4. Handing out what is
+ * Layer: tests. docs/raftcore-spec.md §4.4 and §10. Handing out what is
  * committed: test_log_apply.c. */
 #include "raftcore/raftlog.h"
 #include "tests/support/rc_helper.h"
@@ -387,7 +387,7 @@ END_TEST
 
 /* ---- Saving and compacting -----------------------------------------------*/
 
-/* §10.4, TestNextUnstableEnts and TestStableTo: handed out until saved. */
+/* §10, TestNextUnstableEnts and TestStableTo: handed out until saved. */
 START_TEST(unstable_entries_are_handed_out_until_saved)
 {
     struct pair pair = make(0, 0, "1/1", "2/2 3/2");
@@ -411,7 +411,7 @@ START_TEST(unstable_entries_are_handed_out_until_saved)
 }
 END_TEST
 
-/* §10.4, TestStableToWithSnap: a pending snapshot does not count as entries. */
+/* §10, TestStableToWithSnap: a pending snapshot does not count as entries. */
 START_TEST(saving_entries_behind_a_pending_snapshot)
 {
     static const struct {
@@ -439,7 +439,7 @@ START_TEST(saving_entries_behind_a_pending_snapshot)
 }
 END_TEST
 
-/* §10.4, TestCompactionSideEffects: only what was compacted is lost. */
+/* §10, TestCompactionSideEffects: only what was compacted is lost. */
 START_TEST(log_continues_behind_a_compacted_storage)
 {
     struct pair pair = make(0, 0, "1/1 2/2 3/3 4/4", "5/5 6/6");
@@ -464,7 +464,7 @@ START_TEST(log_continues_behind_a_compacted_storage)
 }
 END_TEST
 
-/* §10.4, TestCompaction: step by step; not twice, and not beyond the end. */
+/* §10, TestCompaction: step by step; not twice, and not beyond the end. */
 START_TEST(compaction_goes_forward_within_the_storage)
 {
     struct pair pair = make(0, 0, "1/1 2/1 3/1 4/2", "");

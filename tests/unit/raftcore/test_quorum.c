@@ -1,5 +1,5 @@
 /* test_quorum.c - what majorities have committed and how they vote.
- * Layer: tests. docs/raftcore-spec.md §3.1, §9.3 and §10.5. */
+ * Layer: tests. docs/raftcore-spec.md §3.1, §9 and §10. */
 #include "base/random.h"
 #include "hosts/datadriven/run.h"
 #include "raftcore/describe.h"
@@ -235,7 +235,7 @@ static void check_answer(const char *question, const char *answer)
     rc_text_release(&text);
 }
 
-/* §9.3: the picture of a configuration: equal indexes have equal bars, ids are
+/* §9: the picture of a configuration: equal indexes have equal bars, ids are
  * hexadecimal. */
 START_TEST(picture_shows_equal_bars_for_equal_indexes)
 {

@@ -1,5 +1,5 @@
 /* test_elections.c - promises, votes, and what a new leader collects.
- * Layer: tests. docs/traft.md, "Elections". */
+ * Layer: tests. traft/README.md, "Elections". */
 #include "tests/support/suites.h"
 #include "tests/support/tr_script.h"
 

@@ -1,5 +1,5 @@
 /* test_follow.c - a follower takes records, and takes over a log.
- * Layer: tests. docs/traft.md, "Taking over a log". */
+ * Layer: tests. traft/README.md, "Taking over a log". */
 #include <stdlib.h>
 
 #include "tests/support/suites.h"

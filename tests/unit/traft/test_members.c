@@ -1,5 +1,5 @@
 /* test_members.c - changes of the configuration.
- * Layer: tests. docs/traft.md, "Configurations". */
+ * Layer: tests. traft/README.md, "Configurations". */
 #include <string.h>
 
 #include "tests/support/suites.h"

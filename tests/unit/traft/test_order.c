@@ -1,5 +1,5 @@
 /* test_order.c - what a record overrides, what it waits for, what is executed.
- * Layer: tests. docs/traft.md, "Order". */
+ * Layer: tests. traft/README.md, "Order". */
 #include <string.h>
 
 #include "tests/support/suites.h"

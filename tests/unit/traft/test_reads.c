@@ -1,5 +1,5 @@
 /* test_reads.c - reads that are no records.
- * Layer: tests. docs/traft.md, "Reads". */
+ * Layer: tests. traft/README.md, "Reads". */
 #include "tests/support/suites.h"
 #include "tests/support/tr_script.h"
 

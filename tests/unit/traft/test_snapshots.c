@@ -1,5 +1,5 @@
 /* test_snapshots.c - logs without their beginning.
- * Layer: tests. docs/traft.md, "Snapshots". */
+ * Layer: tests. traft/README.md, "Snapshots". */
 #include "tests/support/suites.h"
 #include "tests/support/tr_script.h"
 

@@ -1,6 +1,6 @@
 /* test_votes.c - who gets a vote, what comes with it, and what a candidate
  * makes of it, from given states of the nodes.
- * Layer: tests. docs/traft.md, "Elections". */
+ * Layer: tests. traft/README.md, "Elections". */
 #include <string.h>
 
 #include "tests/support/suites.h"

@@ -1,7 +1,7 @@
 /* code.h - the events of a tape as bytes, in both directions.
  * Layer: tester/cluster/tape, internal: write.h and read.h are for others.
  *
- * docs/tape.md has the format. code.c has the fields of each kind of event, and
+ * ../README.md has the format. code.c has the fields of each kind of event, and
  * reads or writes them by the same lines, so that both agree. */
 #ifndef TESTER_CLUSTER_TAPE_CODE_H
 #define TESTER_CLUSTER_TAPE_CODE_H

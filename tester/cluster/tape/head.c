@@ -1,5 +1,5 @@
 /* head.c - which run a tape has, and how it ended.
- * Layer: tester/cluster/tape. See head.h; the format is in docs/tape.md. */
+ * Layer: tester/cluster/tape. See head.h; the format is in ../README.md. */
 #include "tester/cluster/tape/head.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* write.h - writes the tape of a run: all that observe.h tells.
  * Layer: tester/cluster/tape. In the process of the run, which has one tape.
- * The format is in docs/tape.md, the reader in read.h. */
+ * The format is in ../README.md, the reader in read.h. */
 #ifndef TESTER_CLUSTER_TAPE_WRITE_H
 #define TESTER_CLUSTER_TAPE_WRITE_H
 

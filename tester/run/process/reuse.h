@@ -1,4 +1,4 @@
-/* reuse.h - one child for many runs: docs/cage.md, "Reused processes".
+/* reuse.h - one child for many runs: ../README.md, "Reused processes".
  * Layer: tester/run/process, internal to the runner. One thread.
  *
  * A new process, its stacks and its page faults are a third of a run. So after

@@ -221,7 +221,8 @@ static bool may_offer(struct lab *lab, struct raft_members to)
     const char *obstacle = change_obstacle(lab, to);
     if (obstacle && lab->test->exact) {
         lab->not_applicable = true;
-        lab_fail(lab, "change", obstacle);
+        const char *step = "change"; /* such a verdict has no rule */
+        lab_fail(lab, step, obstacle);
     }
     return !obstacle &&
            !((lab->traits & RAFT_REMOVED_RETIRE) && lab->open_changes > 0);

@@ -135,6 +135,10 @@ struct directory lab_directory(const struct lab *lab,
 _Noreturn void lab_fail(struct lab *lab, const char *rule,
                         const char *sentence);
 
+/* End it as not applicable instead. step: a word or two, which name no rule. */
+_Noreturn void lab_not_applicable(struct lab *lab, const char *step,
+                                  const char *reason);
+
 /* Add a note to the verdict, as notes_add() does. */
 void lab_note(struct lab *lab, const char *rule, const char *key,
               const char *what);

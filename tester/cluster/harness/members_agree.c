@@ -159,11 +159,11 @@ static void change(struct cluster *c, unsigned among,
     if (to && last.leader >= 0 && !last.start.is_leader &&
         !c->lab->run->graded &&
         __builtin_popcountll(to->voters ^ members_now(c).voters) > 1) {
-        c->lab->not_applicable = true; /* members.h allows this refusal */
-        const char *step = "change";   /* such a verdict has no rule */
-        lab_fail(c->lab, step,
-                 "the leader refuses to change several voters at once, as a "
-                 "Raft without joint consensus may (RAFT_NO_JOINT)");
+        /* members.h allows this refusal. */
+        lab_not_applicable(
+            c->lab, "change",
+            "the leader refuses to change several voters at once, as a "
+            "Raft without joint consensus may (RAFT_NO_JOINT)");
     }
     fail(c, among, "a change", &last);
 }

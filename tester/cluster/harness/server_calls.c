@@ -220,9 +220,7 @@ static bool may_offer(struct lab *lab, struct raft_members to)
     require_call(&(struct cluster){.lab = lab}, CALL_CHANGE);
     const char *obstacle = change_obstacle(lab, to);
     if (obstacle && lab->test->exact) {
-        lab->not_applicable = true;
-        const char *step = "change"; /* such a verdict has no rule */
-        lab_fail(lab, step, obstacle);
+        lab_not_applicable(lab, "change", obstacle);
     }
     return !obstacle &&
            !((lab->traits & RAFT_REMOVED_RETIRE) && lab->open_changes > 0);

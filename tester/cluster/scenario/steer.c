@@ -51,8 +51,7 @@ void end_not_applicable(struct cluster *c, const char *step, const char *format,
     va_start(arguments, format);
     vsnprintf(reason, sizeof(reason), format, arguments);
     va_end(arguments);
-    c->lab->not_applicable = true;
-    lab_fail(c->lab, step, reason);
+    lab_not_applicable(c->lab, step, reason);
 }
 
 struct raft_state state_of(struct cluster *c, int server)

@@ -12,9 +12,14 @@ bool key_needs_places(const struct verdict *verdict)
 }
 
 /* Of places, the one whose function comes first in the alphabet: which of two
- * threads closes a deadlock or a race is chance. */
-static const char *function_of(const struct code_sites *sites)
+ * threads closes a deadlock or a race is chance. Those of a crash include
+ * threads that the test holds, so only its end counts. */
+static const char *function_of(const struct verdict *verdict)
 {
+    const struct code_sites *sites = &verdict->sites;
+    if (verdict->kind == VERDICT_CRASH && sites->end.function[0] != '\0') {
+        return sites->end.function;
+    }
     const char *least =
         sites->count > 0 ? sites->at[0].function : sites->end.function;
     for (uint32_t i = 1; i < sites->count; i++) {
@@ -28,8 +33,7 @@ struct failure_key key_of(const struct verdict *verdict)
 {
     struct failure_key key = {.kind = verdict->kind,
                               .after_test = verdict->after_test != 0};
-    const char *place =
-        key_needs_places(verdict) ? function_of(&verdict->sites) : "";
+    const char *place = key_needs_places(verdict) ? function_of(verdict) : "";
     memcpy(key.rule, verdict->rule, sizeof(key.rule));
     if (place[0] != '\0') {
         snprintf(key.detail, sizeof(key.detail), "in %s", place);

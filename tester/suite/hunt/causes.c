@@ -74,18 +74,6 @@ static void print_title(const struct cause *cause, FILE *to)
     }
 }
 
-/* A crash also has the places of threads that the test held, which would split
- * one cause into several. */
-static struct failure_key key_of_cause(const struct verdict *verdict)
-{
-    struct failure_key key = key_of(verdict);
-    const char *function = verdict->sites.end.function;
-    if (key.kind == VERDICT_CRASH && function[0] != '\0') {
-        snprintf(key.detail, sizeof(key.detail), "in %s", function);
-    }
-    return key;
-}
-
 /* One rule can be broken by many bugs. Where the key has no place to tell them
  * apart, the optional feature that a test uses is the best hint. */
 static const char *feature_of(const struct lab_test *test,
@@ -129,7 +117,7 @@ static bool tells_better(const struct hunted *hunted, uint64_t seed,
 void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
                 const struct verdict *verdict)
 {
-    struct failure_key key = key_of_cause(verdict);
+    struct failure_key key = key_of(verdict);
     const char *feature = feature_of(hunted->test, &key);
     struct cause *cause = find_cause(hunt, &key, feature);
     bool is_new = !cause;
@@ -361,8 +349,7 @@ bool cause_tell(struct hunt *hunt, size_t number, FILE *to)
         char *stem = text_of("%s/%zu-%s", hunt->folder, number + 1,
                              rule_of_cause(cause)->code);
         told = story_open(&story, &options, &hunt->impl, test, SHRINK_S);
-        struct failure_key key = key_of(cause->verdict);
-        if (told && !key_equal(&story.first_key, &key)) {
+        if (told && !key_equal(&story.first_key, &cause->key)) {
             fputs("  no scenario or picture, because the run ended otherwise "
                   "when it was repeated; try --verify\n",
                   to);

@@ -60,6 +60,16 @@ static void end(struct cluster *c, struct trip *trip)
     note_unseen_mark(HERE(c), &trip->t);
 }
 
+static void note_silence(struct cluster *c, bool stopped,
+                         const struct background *call)
+{
+    if (!stopped && !call->returned) {
+        note_untested(c,
+                      "a controller neither returned nor called a leader, so "
+                      "no fault was aimed at its later phases");
+    }
+}
+
 /* Start the next call, and stop it at a phase. Replies of the kvsrv1 server
  * count if `store` is set. False: the call has no such phase. */
 static bool stop_call(struct cluster *c, struct trip *trip, int phase,
@@ -75,11 +85,8 @@ static bool stop_call(struct cluster *c, struct trip *trip, int phase,
     if (stopped) {
         history_note_fault(c->lab, "%s is stopped in phase %d", call->what,
                            phase);
-    } else if (!call->returned) {
-        note_untested(c,
-                      "a controller neither returned nor called a leader, so "
-                      "no fault was aimed at its later phases");
     }
+    note_silence(c, stopped, call);
     return stopped;
 }
 
@@ -193,6 +200,7 @@ SHARDKV1_TEST(TestPhasesSuperseded,
         speakers |= SERVER(await_leader(c, AWAY));
         background_start(c, &old);
         bool stopped = boundary_stop(c, &wires, speakers, phase, &old.returned);
+        note_silence(c, stopped, &old);
         controller_recover(HERE(c), d->controller);
         change_to(c, d->controller, next);
         history_note_fault(c->lab, "group %d has left, and is shut down", AWAY);

@@ -14,7 +14,7 @@ good=0 all=0
 
 while read -r design bug test seed; do
     buggy=$(tests/zoo/plant.py "$design" "$bug") && right=$(tests/zoo/plant.py "$design" none) || exit 2
-    rm -f "$scratch/s.json"
+    rm -f "$scratch"/*.json
     cpu=$({ time "$lab" shrink "$test" --seed "$seed" --impl "$buggy" -j 1 --seconds 3600 \
         -o "$scratch/s.json" >/dev/null 2>&1; } 2>&1 | awk '{ print $1 + $2 }')
     steps=$(jq '.steps | length' "$scratch/s.json" 2>/dev/null)
@@ -24,7 +24,7 @@ while read -r design bug test seed; do
         "$lab" run "$scratch/s.json" --impl "$right" --seeds 20 -j 1 --json "$scratch/right.json" >/dev/null
         same=$(jq --slurpfile s "$scratch/s.json" '[.tests[].runs[] | select(.rule == $s[0].breaks.rule)] | length' \
             "$scratch/buggy.json")
-        wrong=$(jq .failed "$scratch/right.json")
+        wrong=$(jq .failed "$scratch/right.json") || exit 2
         result="$steps steps, which fail at $same seeds, and at $wrong without the bug"
         good=$((good + (steps <= 20 && same == 20 && wrong == 0)))
     fi

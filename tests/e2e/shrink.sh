@@ -37,6 +37,8 @@ for step in 0 1 2; do
     fact "it needs steps[$step]" $?
 done
 
+shows 1 'was committed; server . reported that' test TestStrictFigure8Committed --impl "$votes" --lab-state=warn
+
 # The last name ends a line of the failure's text.
 shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn
 

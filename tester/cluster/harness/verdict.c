@@ -42,6 +42,19 @@ static void copy_text(char *to, size_t bytes, const char *text)
     strncat(to, text, bytes - 1);
 }
 
+/* A failure's details follow a newline, but a note is one line. */
+static void copy_as_line(char *to, size_t room, const char *from)
+{
+    size_t used = 0;
+    for (; *from != '\0' && used + 2 < room; from++) {
+        if (*from == '\n') {
+            to[used++] = ';';
+        }
+        to[used++] = *from == '\n' ? ' ' : *from;
+    }
+    to[used] = '\0';
+}
+
 void notes_add(struct notes *notes, const char *rule, const char *key,
                const char *what)
 {
@@ -51,7 +64,7 @@ void notes_add(struct notes *notes, const char *rule, const char *key,
     struct note *note = &notes->at[notes->count];
     copy_text(note->rule, sizeof(note->rule), rule);
     copy_text(note->key, sizeof(note->key), key);
-    copy_text(note->what, sizeof(note->what), what);
+    copy_as_line(note->what, sizeof(note->what), what);
     for (uint32_t i = 0; i < notes->count; i++) {
         if (notes_agree(&notes->at[i], note)) {
             return;

@@ -25,6 +25,7 @@ Figures = dict[str, float]
 ROOT = Path(__file__).resolve().parent.parent
 NEW = ROOT / "build/plain/raftlab"
 COMPACT = ROOT / "tests/plugins/compact/raft.c"
+OBJECTS = ROOT / "tests/zoo/objects/raft.cpp"
 RELEASES = {"0.1": "a869873", "0.2": "153b48f"}
 CORE = max(os.sched_getaffinity(0))
 
@@ -146,6 +147,30 @@ def home() -> Figures:
     return compare(Run(*old), Run(*new, "--no-judge"))
 
 
+def cpu_of(*command: Word) -> float:
+    before = os.times()
+    output(*command)
+    return sum(os.times()[2:4]) - sum(before[2:4])
+
+
+def cxx() -> Figures:
+    """Both grades include their two builds, whose time the cage would hide."""
+    spent, plugins = [], []
+    for compiler, language, source in (("cc", [], COMPACT), ("c++", ["--c++"], OBJECTS)):
+        plain, race = (Path(compiler + end).resolve() for end in (".so", "-race.so"))
+        spent.append(sum(
+            cpu_of(compiler, *output(NEW, "flags", *language, *kind).split(), "-o", to, source)
+            for to, kind in ((plain, []), (race, ["--race"]))))
+        plugins.append((plain, race))
+    runs = [Run(NEW, "grade", "--impl", plain, "--race-impl", race) for plain, race in plugins]
+    c_s, cxx_s = (run.finish() + build_s for run, build_s in zip(runs, spent))
+    output(NEW, "new", "--c++", "mine")
+    for _ in range(2):  # the first build also precompiles the headers
+        shutil.copy(OBJECTS, "mine/raft.cpp")
+        edit_s = cpu_of("env", "-u", "MAKEFLAGS", "make", "-sC", "mine", "2A")
+    return {"cpu_s": cxx_s, "over_compact": cxx_s / c_s, "edit_cpu_s": edit_s}
+
+
 def correct_designs() -> dict[str, Path]:
     """The plug-ins of the zoo, and the sources of the compact Raft's variants."""
     patches = sorted(ROOT.glob("tests/mutants/right/*.patch"))
@@ -185,9 +210,8 @@ def cost_of_variables(test: str, patch: str) -> Figures:
     output("cc", *output(NEW, "flags").split(), "-w", "-o", plain, source)
     output("strip", "-o", bare, plain)
     # The time of a compiler in the cage is not added to that of raftlab.
-    lined, before = Path("lines.so").resolve(), os.times()
-    output("cc", *output(NEW, "flags", "--lines").split(), "-o", lined, source)
-    compiler_s = sum(os.times()[2:4]) - sum(before[2:4])
+    lined = Path("lines.so").resolve()
+    compiler_s = cpu_of("cc", *output(NEW, "flags", "--lines").split(), "-o", lined, source)
     commands: dict[str, list[Word]] = {
         "test": ["test", test],
         "history": ["why", test, "--seed", "1", "--var", "role", "--lines-impl", lined]}
@@ -248,7 +272,8 @@ def rubric(lab: str) -> Figures:
 
 def main() -> None:
     rows = {row.__name__: row for row in
-            (classic, default, service, polling, home, budget, seeds, failure, long_failure)}
+            (classic, default, service, polling, home, cxx, budget, seeds, failure,
+             long_failure)}
     known = {"grade": list(rows), "rubrics": list(LAYERS)}
     if len(sys.argv) < 3 or sys.argv[1] not in known or \
             not set(sys.argv[3:]) <= set(known[sys.argv[1]]):

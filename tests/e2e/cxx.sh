@@ -97,6 +97,10 @@ shows 2 'only libstdc\+\+ is graded' grade $short --impl other.so
 holds 'raftlab new --c++' "$lab" new --c++ mine
 expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1 CXXFLAGS=-Werror
 has '^ +role +LAB_FOLLOWER'
+if needs clang++; then # it checks that the source of a precompiled header is still there
+    make -s -C mine clean
+    expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1 CXX=clang++ CXXFLAGS=-Werror
+fi
 shows 0 'raft.cpp is an unchanged skeleton' gather mine -o mine.zip
 
 # ---- A service in C++ above a Raft in C, from their sources ----

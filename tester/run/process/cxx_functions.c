@@ -97,7 +97,7 @@ static bool is_library(Dwarf_Die *unit, const char *path)
         return true;
     }
     for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++) {
-        if (text_ends_with(path, ours[i])) {
+        if (text_ends_with(path, ours[i]) || strcmp(path, ours[i]) == 0) {
             return true;
         }
     }

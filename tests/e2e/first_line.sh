@@ -118,12 +118,14 @@ if thorough; then
     tells 1 '^that step became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 1
 fi
 plant blind/08
-command=why
-! thorough || command=shrink
-tells 1 "^the test's own steps:" $command TestStrictStaleAppendReply --seconds 1
-has '^  step: .* with acknowledgements of it in that term from 1 of the 4 other servers'
-has '^ +[0-9]+\. server 0 gets the held reply of server 1 to its AppendEntries of term 1'
-has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the forbidden step'
+commands=(why)
+! thorough || commands+=(shrink)
+for command in "${commands[@]}"; do
+    tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 1
+    has '^  step: .* with acknowledgements of it in that term from 1 of the 4 other servers'
+    has '^ +[0-9]+\. server 0 gets the held reply of server 1 to its AppendEntries of term 1'
+    has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the forbidden step'
+done
 
 # ---- Correct Rafts ----
 rafts=(build/plain/compact.so)

@@ -32,7 +32,7 @@ for patch in tests/mutants/fullraft/*.patch; do
     bug=${name#*/} && bug=${bug%%-*}
     IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
         '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)
-    grep -qx "Test: $test" "$patch" && grep -qF "\`make gallery BUG=$bug\`" docs/gallery.md
+    grep -qx "Test: $test" "$patch" && grep -qF "\`make gallery BUG=$bug\`" docs/planted.md
     fact "$name has its row, and is in the gallery" $?
     thorough || [[ $bug =~ ^(01|17|p2)$ ]] || continue
     shows 1 "^  $rule: " test "$test" --impl "build/plain/mutants/$name.so"

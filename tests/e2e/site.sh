@@ -13,6 +13,14 @@ expect 1 'page.md:3: there is no gone.md' tools/site/links.py "$scratch"
 has 'page.md:4: page.md has no heading #d'
 fact 'and nothing else is reported' $(($(wc -l <"$out") != 2))
 
+# Installs and handouts check their copies without Python.
+printf '%s\n' '# Élan 2: a [b](page.md)' '[1](#élan-2-a-b) [2](gone.md#x)' >"$scratch/page.md"
+holds 'a copy may lack a file' tools/kit/dead_links.sh "$scratch/page.md"
+holds 'and has plain text instead' grep -q ') 2$' "$scratch/page.md"
+echo '[3](page.md#other) [4](lost.md)' >>"$scratch/page.md"
+expect 1 'link to page.md#other leads nowhere' env SOURCES=/ tools/kit/dead_links.sh "$scratch/page.md"
+has 'link to lost.md leads nowhere'
+
 # shellcheck disable=SC2016 # likewise
 while read -r message; do
     holds "the program can say '$message'" grep -qF -- "$message" "$lab" tools/deps.sh tools/kit/kit.sh \
@@ -27,6 +35,7 @@ expect 0 '^the story plays' tests/support/site_pages.py "$site"
 has '^the search finds: .*persister\.h\.html'
 has '^the pages fit a phone'
 holds 'the reference has a function of a header' grep -q 'id="raft_make"' "$site/raftapi/raftapi.h.html"
+holds 'and the headers for C++' grep -q 'RAFT' "$site/raftapi/raftapi.hpp.html"
 ! grep -rlE --include='*.html' "<(script|link|img|iframe) [^>]*=\"https?:|$PWD" "$site" >"$out"
 fact 'no page loads from the network, or names the checkout' $?
 ! find "$site" -name '*.c.html' | grep -v "^$site/examples/" >"$out"

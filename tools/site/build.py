@@ -42,8 +42,8 @@ class Pages:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        listed = subprocess.check_output(["tools/manifest.sh", "headers"], text=True)
-        self.lab_headers = [Path(name) for name in listed.split()]
+        listed = subprocess.check_output(["tools/manifest.sh", "handed-out"], text=True)
+        self.lab_headers = [Path(name) for name in listed.split() if "/cxx/" not in name]
         self.headers = self.lab_headers + [Path(name) for name in LIBRARY_HEADERS]
         self.begun: set[Path] = set()
         # In the order of the instructor's table.

@@ -110,9 +110,9 @@ struct host_message_type {
 
 extern const struct host_message_type library_messages[]; /* up to HOST_END */
 
-/* Start from host_saved(). library_free() must end the library's threads.
- * Before it, all open writes are reported as done and all open calls as failed.
- */
+/* Start from host_saved(), without sleeping. library_free() must end the
+ * library's threads. Before it, all open writes are reported as done and all
+ * open calls as failed. */
 void library_new(uint64_t id);
 void library_free(void);
 

@@ -117,7 +117,7 @@ void *kit_disk_thread(void *raft);
 
 /* network.c. kit_expire_calls() needs turn instead of mu. */
 void kit_queue_commit(struct host *host, uint64_t commit);
-void kit_release_outputs(struct host *host);
+void kit_release_outputs(struct host *host, bool with_commits);
 bool kit_expire_calls(struct host *host, uint64_t now_ms);
 
 #endif

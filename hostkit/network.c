@@ -185,10 +185,11 @@ static void start_sender(struct host *host, struct kit_output *output)
     kit_start_thread(host, sender, output);
 }
 
-void kit_release_outputs(struct host *host)
+void kit_release_outputs(struct host *host, bool with_commits)
 {
     while (host->outbox &&
-           (host->killed || host->outbox->write <= host->durable)) {
+           (host->killed || (host->outbox->write <= host->durable &&
+                             (with_commits || !host->outbox->commit)))) {
         struct kit_output *output = host->outbox;
         host->outbox = output->next;
         if (host->killed) {

@@ -16,11 +16,12 @@ uint64_t host_now_ms(void)
 
 /* ---- Events --------------------------------------------------------------*/
 
-static void flush(struct host *host)
+/* Only kit_settle() releases commits, because it also reports them. */
+static void flush(struct host *host, bool with_commits)
 {
     if (!host->changing && !host->killed) {
         kit_begin_write(host);
-        kit_release_outputs(host);
+        kit_release_outputs(host, with_commits);
     }
 }
 
@@ -28,7 +29,7 @@ void host_flush(void)
 {
     struct host *host = kit_host;
     pthread_mutex_lock(&host->mu);
-    flush(host);
+    flush(host, false);
     pthread_mutex_unlock(&host->mu);
 }
 
@@ -48,7 +49,7 @@ uint64_t kit_settle(struct raft *rf)
         host->reported = rf->is.commit;
         kit_queue_commit(host, host->reported);
     }
-    flush(host);
+    flush(host, true);
     if (host->commit >= host->state.base_index) { /* else it is installing */
         rf->commit_number = kit_number(host, host->commit);
     }
@@ -246,7 +247,7 @@ void raft_kill(struct raft *rf)
     }
     pthread_mutex_unlock(&host->mu);
     kit_close_library(host);
-    kit_release_outputs(host);
+    kit_release_outputs(host, true);
     for (size_t i = 0; i < host->rider_count; i++) {
         FREE(kit_entry, &host->riders[i]);
     }

@@ -1,8 +1,8 @@
 # "make" builds hosted.so, which you pass to raftlab as --impl ./hosted.so.
 # "make RACE=1" builds it for --race. The manual is docs/hosting.md.
 RAFTLAB ?= raftlab
-ADAPTER ?= adapter.c
-# The library's C sources, or archives that were compiled with -fPIC.
+ADAPTER ?= $(firstword $(wildcard adapter.cpp) adapter.c)
+# The library's sources, or archives that were compiled with -fPIC.
 LIBRARY ?=
 # Where its headers are, as in -I../raft/include.
 CPPFLAGS ?=
@@ -12,21 +12,36 @@ CFLAGS  ?= -O2
 OBJCOPY ?= objcopy
 NM      ?= nm
 
-# The adapter and the library become one object that shows only what the kit needs, so
-# a library may have its own raft_start(). The functions that the adapter defines then
-# select the kit's optional parts. A library's files can be anywhere, so this always
-# rebuilds. The folder of the headers comes last in the flags, and may contain spaces.
-export RAFTLAB
+# The folder of the headers comes last in the flags, and may contain spaces.
+export RAFTLAB CXX
+begin = set -e; trap 'rm -f $@.o $@.kit.o' EXIT; \
+    flags=$$("$$RAFTLAB" flags $(if $(RACE),--race)); root=$${flags$(hash)* -isystem }; \
+    flags=$$(echo "$${flags%% -isystem *}" | sed 's/ -shared//')
+hash := \#
+# The functions that the adapter defines select the kit's optional parts.
+choose_parts = for part in server log disk network ids $$($(NM) $@.o | \
+        sed -nE 's/.* T library_(change|transfer|read)$$/\1/p'); do \
+        set -- "$$@" "$$root/hostkit/$$part.c"; \
+    done
+
+# A library's files can be anywhere, so this always rebuilds.
 .PHONY: $(HOSTED)
 $(HOSTED):
-	@set -e; trap 'rm -f $@.o' EXIT; \
-	flags=$$("$$RAFTLAB" flags $(if $(RACE),--race)); root=$${flags#* -isystem }; \
-	flags=$$(echo "$${flags%% -isystem *}" | sed 's/ -shared//'); \
+ifeq ($(filter %.cpp %.cc %.cxx,$(ADAPTER)),)
+# The adapter and the library become one object that shows only what the kit needs, so
+# a library may have its own raft_start().
+	@$(begin); \
 	$(CC) $$flags -isystem "$$root" $(CFLAGS) $(CPPFLAGS) -r -nostdlib -o $@.o \
 	    $(ADAPTER) $(LIBRARY); \
 	$(OBJCOPY) -w -G 'library_*' -G raft_traits -G kv_drift_permille $@.o; \
-	for part in server log disk network ids $$($(NM) $@.o | \
-	    sed -nE 's/.* T library_(change|transfer|read)$$/\1/p'); do \
-	    set -- "$$@" "$$root/hostkit/$$part.c"; \
-	done; \
+	$(choose_parts); \
 	$(CC) $$flags -isystem "$$root" $(CFLAGS) -shared -o $@ "$$@" $@.o $(LDLIBS)
+else
+	@$(begin); cxx_flags=$$("$$RAFTLAB" flags --c++ $(if $(RACE),--race)); \
+	cxx() { $(CXX) $${cxx_flags%% -Wl,--version-script=*} -isystem "$$root/raftapi/cxx" \
+	    -isystem "$$root" $(CXXFLAGS) $(CPPFLAGS) "$$@"; }; \
+	cxx -c -o $@.o $(ADAPTER); \
+	$(choose_parts); \
+	$(CC) $$flags -isystem "$$root" $(CFLAGS) -r -nostdlib -o $@.kit.o "$$@"; \
+	cxx "-Wl,--version-script=$$root/raftapi/cxx/local.map" -o $@ $@.o $@.kit.o $(LIBRARY) $(LDLIBS)
+endif

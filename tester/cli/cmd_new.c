@@ -202,7 +202,8 @@ static int cmd_new(const struct options *options)
         return STATUS_USAGE;
     }
     if (options->cxx && (options->new_course || options->new_host)) {
-        complain("new takes --c++ without --course or --host");
+        complain("new takes --c++ without --course or --host\nfor a library in "
+                 "C++, rename adapter.c to adapter.cpp");
         return STATUS_USAGE;
     }
     const char *folder = options->names[0];

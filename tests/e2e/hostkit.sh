@@ -44,7 +44,7 @@ has 'the library starts again with the id 10[1-5]'
 
 # ---- A library with its own threads ----
 
-host threads "$PWD/tests/plugins/hostkit/threads.c" RACE=1
+host threads "$PWD/examples/hostkit/threads.c" RACE=1
 shows 0 "$all_pass\$" test 2A --seeds 5 --race -j 1 --impl "$scratch/threads.so"
 shows 0 "$all_pass\$" test TestReElection2A --log call,faults --impl "$scratch/threads.so"
 has ' answer after [0-9] ms'
@@ -54,7 +54,21 @@ fact 'a call without an answer ends within a tick after its 150 ms' $? "$(uniq "
 
 thorough || facts_exit
 
-holds 'the adapter compiles as C++' g++ -fsyntax-only -Wall -Werror -I. -x c++ examples/hostkit/adapter.c
+host flushing "$PWD/tests/plugins/hostkit/flushing.c" "${with_core[@]}"
+shows 0 "$all_pass\$" test TestBasicAgree2B TestPersist12C --seeds 10 -j 1 --impl "$scratch/flushing.so"
+
+sed 's/^    me = id;/&usleep(1000);/' examples/hostkit/threads.c >"$scratch/sleeps.c"
+host sleeps "$scratch/sleeps.c"
+shows 1 'raft_make waits for time to pass, but the test has stopped its clock' \
+    test TestStrictOwnVote --impl "$scratch/sleeps.so"
+
+# ---- A library in C++ ----
+
+echo '#include <string>
+    const char *excuse() { static std::string text = "made " + std::to_string(1); return text.c_str(); }' >"$kit/library.cpp"
+sed 's/"the adapter is not written yet.*"/excuse()/; s/^#include.*/&\nconst char *excuse();/' "$kit/adapter.c" >"$kit/adapter.cpp"
+host objects adapter.cpp LIBRARY=library.cpp CXXFLAGS=-Werror
+shows 1 'adapter.cpp:[0-9]*: library_new: made 1' test TestInitialElection2A --impl "$scratch/objects.so"
 
 # ---- Debian's libraft ----
 

@@ -1,6 +1,6 @@
 /* threads.c - a library that has its own threads and blocks in calls, as over
  * connections. It only elects leaders, and checks what host_call() promises.
- * Layer: tests. */
+ * Layer: examples. */
 #include <pthread.h>
 #include <stdlib.h>
 #include <unistd.h>

@@ -25,4 +25,7 @@ static inline void deadlock_note_wait(const struct awaited *awaits)
  * more: end the run if another thread waits for it, and note it otherwise. */
 void deadlock_left_locked(void);
 
+/* Every thread waits, and there is no timer: end the run. */
+_Noreturn void deadlock_of_all(void);
+
 #endif

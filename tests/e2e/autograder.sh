@@ -126,6 +126,12 @@ for lacks in namespaces namespaces,landlock; do
     json_holds "an upload without sources has no score" "$results" \
         '(has("score") | not) and (.output | test("it has no .c file"))'
 done
+mkdir "$scratch/objects"
+cp tests/zoo/objects/raft.cpp "$scratch/objects"
+echo 'int class = sizeof(_Bool); /* only C takes this */' >"$scratch/objects/helper.c"
+gradescope namespaces,landlock "$scratch/objects"
+json_holds "without a cage for the compiler, C++ is graded too" "$results" \
+    "$score == 4 and (.output | test(\"with libstdc\"))"
 gradescope namespaces $compact 2027-03-01
 json_holds "what is late earns 0" "$results" "$score == 0"
 sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \

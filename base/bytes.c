@@ -52,7 +52,7 @@ bool bytes_equal(struct bytes a, struct bytes b)
     do {                                                                       \
         if ((uint64_t)(length) >> 40 != 0) {                                   \
             LAB_BUG("cannot allocate a length of %lld, which is negative or "  \
-                    "garbage; check your indexes",                             \
+                    "garbage; check your indexes and pointers",                \
                     (long long)(length));                                      \
         }                                                                      \
     } while (0)

@@ -17,6 +17,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct bytes {
     uint8_t *data; /* may be NULL when size is 0 */
     size_t size;   /* in bytes */
@@ -52,5 +56,9 @@ char *lab_xstrdup(const char *text);
  * puts in its own, while there is one thread: a server of the simulator has a
  * heap of its own, which a crash destroys. */
 extern void *(*lab_framework_alloc)(size_t size);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -12,6 +12,10 @@
 #ifndef BASE_ERROR_H
 #define BASE_ERROR_H
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 #define LAB_ERRORS(X)                                                          \
     X(LAB_OK, 0, "no error")                                                   \
     X(LAB_ENOMEM, -1, "out of memory")                                         \
@@ -31,5 +35,9 @@ enum lab_err {
 /* Return the text of an error: constant, never NULL, "unknown error" for any
  * other value. */
 const char *lab_err_text(enum lab_err err);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -16,6 +16,10 @@
 #include "labrpc/directory.h"
 #include "raftapi/raftapi.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* ---- You write these: the server ----------------------------------------*/
 
 struct kv_config {
@@ -79,5 +83,9 @@ void clerk_free(struct clerk *ck);
 struct bytes clerk_get(struct clerk *ck, struct bytes key);
 void clerk_put(struct clerk *ck, struct bytes key, struct bytes value);
 void clerk_append(struct clerk *ck, struct bytes key, struct bytes value);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -25,11 +25,8 @@
 #ifndef KVRAFT_KVRAFT_HPP
 #define KVRAFT_KVRAFT_HPP
 
-#include "raftapi/raftapi.hpp"
-
-extern "C" {
 #include "kvraft/kvraft.h"
-}
+#include "raftapi/raftapi.hpp"
 
 namespace lab
 {

@@ -9,6 +9,10 @@
 
 #include "raftapi/raftapi.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* The state machine. One thread at a time calls these functions, in log order,
  * and without holding any lock of the rsm. */
 struct rsm_machine {
@@ -47,5 +51,9 @@ bool rsm_submit(struct rsm *rsm, struct bytes command, struct bytes *result);
 /* End everything, as kv_kill() does. Every outstanding rsm_submit() returns
  * false before this returns. */
 void rsm_kill(struct rsm *rsm);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

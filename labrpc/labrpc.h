@@ -42,6 +42,10 @@
 
 #include "base/record.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct labrpc_end; /* opaque: a client's connection to one server */
 
 /* A method that a service offers. Made by LABRPC_METHOD(). */
@@ -102,5 +106,9 @@ bool labrpc_call(struct labrpc_end *end, const char *method,
     static const struct labrpc_method rpc_##method                             \
         __attribute__((unused)) = {#method, &record_##args_record,             \
                                    &record_##reply_record, handle_##method}
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

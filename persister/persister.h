@@ -25,6 +25,10 @@
 
 #include "base/bytes.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct persister;
 
 /* Save state and snapshot. An empty snapshot erases the saved one. */
@@ -83,5 +87,9 @@ bool persister_next(struct persister *ps, struct persister_done *done);
 /* Let the writes that begin from now on build on the durable state again. Call
  * it under the lock that orders your writes. Never waits. */
 void persister_clear_error(struct persister *ps);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -20,6 +20,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* All zero: an empty log. Read it, but change it by the functions only. */
 struct index_map {
     uint64_t base_index, base_number; /* of the last entry in the snapshot */
@@ -48,5 +52,9 @@ uint64_t index_map_number(const struct index_map *map, uint64_t index);
 
 /* The index of the command with a number above base_number. */
 uint64_t index_map_index(const struct index_map *map, uint64_t number);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -13,6 +13,10 @@
 #ifndef RAFTAPI_LAB_HELPERS_H
 #define RAFTAPI_LAB_HELPERS_H
 
+#ifdef __cplusplus
+#error "in C++, include raftapi/lab_helpers.hpp instead"
+#endif
+
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>

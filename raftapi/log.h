@@ -9,9 +9,17 @@
 #ifndef RAFTAPI_LOG_H
 #define RAFTAPI_LOG_H
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* Print one line, as printf() would, without its newline; a line longer than
  * 2047 bytes is cut off. topic: a short word. Any thread. */
 void lab_log(const char *topic, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -11,6 +11,10 @@
 
 #include "raftapi/raftapi.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* Two disjoint sets. Bit i stands for server i of config->peers, and at most
  * eight servers take part. Learners get the log, but are never counted. */
 struct raft_members {
@@ -48,5 +52,9 @@ void raft_transfer(struct raft *rf, int to);
  * False: this server cannot tell, for example because it does not lead, and
  * *index has no meaning. */
 bool raft_read(struct raft *rf, uint64_t *index);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -13,11 +13,8 @@
 #ifndef RAFTAPI_MEMBERS_HPP
 #define RAFTAPI_MEMBERS_HPP
 
-#include "raftapi/raftapi.hpp"
-
-extern "C" {
 #include "raftapi/members.h"
-}
+#include "raftapi/raftapi.hpp"
 
 #define RAFT_CHANGE(T)                                                         \
     struct raft_start raft_change(struct raft *rf, raft_members to,            \

@@ -31,6 +31,10 @@
 #include "persister/persister.h"
 #include "raftapi/log.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct apply_channel; /* takes committed entries to the service, in order */
 
 struct raft_config {
@@ -112,5 +116,9 @@ bool apply_take(struct apply_channel *ch, struct apply_msg *msg);
 enum lab_role { LAB_FOLLOWER, LAB_CANDIDATE, LAB_LEADER };
 void lab_state(struct raft *rf, uint64_t term, enum lab_role role,
                uint64_t commit_index, uint64_t last_index);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

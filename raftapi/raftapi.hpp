@@ -39,8 +39,9 @@
 
 extern "C" {
 #include "raftapi/cxx/terminate.h"
-#include "raftapi/raftapi.h"
 }
+#include "raftapi/raftapi.h"
+/* It redefines the macros of records, so it comes last. */
 #include "raftapi/cxx/records.hpp"
 
 namespace lab

@@ -8,6 +8,10 @@
 #ifndef RAFTAPI_TRAITS_H
 #define RAFTAPI_TRAITS_H
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum {
     /* It survives a failed write (persister_next()), so the tests inject some.
      */
@@ -29,5 +33,9 @@ enum {
 };
 
 extern const unsigned raft_traits;
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

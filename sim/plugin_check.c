@@ -63,7 +63,11 @@ static bool check_exports(const struct elf_file *elf, const char *path,
         }
     }
     if (missing > 0) {
-        plugin_say(error, "; define them, too (see the headers in raftapi/)");
+        plugin_say(error, "%s",
+                   plugin_exports(elf, SIM_CXX_MARK)
+                       ? "; in C++, a macro such as RAFT() defines them "
+                         "(raftapi/raftapi.hpp)"
+                       : "; define them, too (see the headers in raftapi/)");
     }
     return missing == 0;
 }

@@ -13,10 +13,8 @@
 #include <type_traits>
 #include <vector>
 
-extern "C" {
 #include "base/assert.h"
 #include "base/record.h"
-}
 
 namespace lab::detail
 {

@@ -169,6 +169,11 @@ char *feedback_summary(const json_t *report)
         text_add(&text, "%s:\n%s", member_text(report, "status"),
                  member_text(report, "problem"));
     }
+    if (json_object_get(report, "cxx_library")) {
+        text_add(&text, "C++ was compiled by %s with %s\n",
+                 member_text(report, "compiler"),
+                 member_text(report, "cxx_library"));
+    }
     add_untested(&text, report);
     const json_t *cap = json_object_get(report, "safety_cap");
     if (cap) {
@@ -211,29 +216,16 @@ char *feedback_summary(const json_t *report)
 
 json_t *feedback_of(const json_t *report, bool names_files)
 {
-    static const char *const names[] = {"version",
-                                        "program",
-                                        "build",
-                                        "title",
-                                        "status",
-                                        "submitted",
-                                        "points",
-                                        "points_earned",
-                                        "score",
-                                        "max_score",
-                                        "rubric_hash",
-                                        "sources_hash",
-                                        "plugin_hash",
-                                        "raft_below",
-                                        "student",
-                                        "intake",
-                                        "corrections",
-                                        "late_days_used",
-                                        "late_days_left",
-                                        "over_budget",
-                                        "provisional",
-                                        "judged",
-                                        NULL};
+    static const char *const names[] = {
+        "version",     "program",        "build",
+        "title",       "status",         "submitted",
+        "points",      "points_earned",  "score",
+        "max_score",   "rubric_hash",    "sources_hash",
+        "plugin_hash", "compiler",       "cxx_library",
+        "raft_below",  "student",        "intake",
+        "corrections", "late_days_used", "late_days_left",
+        "over_budget", "provisional",    "judged",
+        NULL};
     const json_t *rows = json_object_get(report, "tests");
     json_t *tests = json_array();
     json_t *shown = json_pack("{s:o}", "tests", tests);

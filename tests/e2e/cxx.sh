@@ -87,16 +87,39 @@ refused() {
     extern "C" int f() { return std::random_device()(); }' "${flags[@]}"
 refused 'undefined: Raft::tick$' 'struct Raft { void tick(); };
     extern "C" void f() { Raft().tick(); }' "${flags[@]}"
+refused 'undefined: raft_kill .it is defined in C: declare it extern "C"' 'void raft_kill(int);
+    extern "C" void f() { raft_kill(0); }' "${flags[@]}"
 refused "raftlab flags --c\+\+" 'int *f() { return new int; }' -shared -fPIC
 echo 'const char raftlab_library[] = "libc++ 190107";' |
     "$cc" "${c_flags[@]}" -o other.so compact.o -xc -
 shows 2 'only libstdc\+\+ is graded' grade $short --impl other.so
+
+# The headers for C may come first, as they do if the includes are sorted.
+printf '#include "%s"\n' kvraft/kvraft.h persister/persister.h raftapi/{members.h,raftapi.h,raftapi.hpp} >sorted.cpp
+echo 'void f() { lab::save(nullptr, ""); raft_kill(nullptr); lab_log("a", "b"); }' >>sorted.cpp
+holds 'sorted includes compile' "$CXX" "${flags[@]}" -w -c sorted.cpp
+! nm -u sorted.o | grep -E '_Z[0-9]+(raft|persister|lab|bytes)_' >"$out"
+fact 'and have the linkage of C' $?
+"$CXX" "${flags[@]}" -w -o sorted.so sorted.o
+shows 2 'a macro such as RAFT\(\) defines them' test $short --impl sorted.so
+
+# How a batch explains uploads that it cannot grade.
+mkdir -p uploads/{named,sorts,module}
+cp sorted.cpp uploads/named/raft.C
+printf '%s\n' '#include <algorithm>' 'struct A {} a[2];' 'void f() { std::sort(a, a + 2); }' >uploads/sorts/raft.cpp
+echo 'export module raft;' >uploads/module/raft.cppm
+shows 2 'no source is named as C\+\+' batch uploads --lab raft --check --cage=weak -j 1
+has 'modules are not supported'
+[[ $CXX == *clang* ]] || has 'raft.cpp:3:[0-9]+: error in a template of the library'
 
 # ---- The skeleton ----
 
 holds 'raftlab new --c++' "$lab" new --c++ mine
 expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1 CXXFLAGS=-Werror
 has '^ +role +LAB_FOLLOWER'
+printf '%s\n' '#if __has_include(<absent>)' '#include <absent>' '#endif' >>mine/raft.cpp
+expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1
+cp "$root/course/labs/raft/raft.cpp" mine
 if needs clang++; then # it checks that the source of a precompiled header is still there
     make -s -C mine clean
     expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1 CXX=clang++ CXXFLAGS=-Werror
@@ -109,10 +132,11 @@ mkdir -p mixed
 cp "$root/tests/plugins/cxx/kv.cpp" mixed/kvraft.cpp
 cp "$root/tests/plugins/compact/raft.c" mixed
 echo 'int class = sizeof(_Bool); /* only C takes this */' >mixed/helper.c
+echo '#include <absent/tests.h>' >mixed/RaftTests.cpp
 shows 0 '^compiled: helper.c, kvraft.cpp, raft.c' build mixed --lab kvraft --cage=weak -o mixed.so
 shows 0 '^2 passed' test TestBasic3A TestSnapshotRecover3B --judge -j 1 --impl mixed.so
-shows 0 'TestInitialElection2A' grade $short --seeds 1 -j 1 --impl "$zoo"
-json_has report.json '.score == 5 and (.cxx_library | test("^libstdc"))'
+shows 0 'TestInitialElection2A' grade $short --seeds 1 -j 1 --impl "$zoo" --out graded
+json_has graded/student/report.json '.score == 5 and (.cxx_library | test("^libstdc")) and (.output | test("with libstdc"))'
 
 # ---- members.hpp ----
 

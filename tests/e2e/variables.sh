@@ -115,7 +115,7 @@ shows 1 'saved.log\[0\].term: 1' "${why[@]}" --var 'log[0]' --server 1
 lacks 'log\[1\]|server[02]'
 shows 0 'saved.current_term: [0-9]+ -> \(gone\) +the server has stopped' \
     why TestPersist12C --seed 1 --impl "$root/build/plain/compact.so" --var current_term
-shows 2 "no such variable; they have .*commit_index" "${why[@]}" --var commit
+shows 2 "no such variable can be shown; your servers have .*commit_index" "${why[@]}" --var commit
 shows 2 'lines-impl gone.so: No such file' "${why[@]}" --lines-impl gone.so
 shows 2 'has the servers 0 to 2' "${why[@]}" --var role --server 3
 
@@ -139,7 +139,7 @@ shows 2 'only your own servers' why "${failing[@]}" --var role
 cp "$root/build/plain/raft.so" copy.so
 shows 2 'only your own servers' why "${failing[@]}" --var role --impl ./copy.so
 "$root/tests/stages/cut.sh" kvraft "$("$root/tests/stages/cut.sh" kvraft | tail -n 1 | awk '{ print $NF }')" >kv.c
-shows 2 'they have ' why TestBasic3A --seed 1 --impl kv.c --var @
+shows 2 'your servers have ' why TestBasic3A --seed 1 --impl kv.c --var @
 lacks 'commit_index|voted_for|service\.'
 shows 1 'TestFailAgree2B' grade TestFailAgree2B --impl ./plain.so --seeds 1 --no-judge --explain graded
 lacks 'your variables'

@@ -242,7 +242,8 @@ DEPTH_SHOWN = 4
 LINE_WIDTH = 90
 PLUMBING = re.compile(
     r"pthread_\w+_t|struct thread_group|lab::(thread_group|raft_handle)"
-    r"|std::(\w*mutex|condition_variable\w*|j?thread|mt19937\w*|default_random_engine)"
+    r"|std::(_V2::)?(\w*mutex|condition_variable\w*|j?thread|mt19937\w*|default_random_engine)"
+    r"|std::(\w+<std::)?(j?thread|future|promise)\b.*"
 )
 
 
@@ -349,6 +350,11 @@ def value_text(shown, length, depth):
             elements = [element for _, element in printer.children()]
             if all(isinstance(element, gdb.Value) for element in elements):
                 return list_text(elements, len(elements), depth)
+        if printer and re.match(r"std::(unique|shared)_ptr<", kind.tag):
+            pointer = dict(printer.children())["get()"]
+            if int(pointer) == 0:
+                return "nullptr"
+            return value_text(pointer.dereference(), None, depth)
         if kind.code == gdb.TYPE_CODE_STRUCT and not printer:
             if depth >= DEPTH_SHOWN:
                 return "{...}"
@@ -613,6 +619,7 @@ def begin():
     print_the_cxx_library()
     for line in (
         "set breakpoint pending on",
+        "set print static-members off",
         "set print thread-events off",
         "skip function run_ends",
     ):

@@ -4,7 +4,8 @@ from pathlib import Path
 
 # Only those that begin a line. The others stay with their code.
 COMMENT = re.compile(r"^/\*(.*?)\*/\n", re.M | re.S)
-NOISE = re.compile(r"^#(include .*|ifndef \w+_H(PP)?|define \w+_H(PP)?)\n|^#endif\s*\Z", re.M)
+NOISE = re.compile(r"^#ifdef __cplusplus\n.*\n#endif\n|"
+                   r"^#(include .*|ifndef \w+_H(PP)?|define \w+_H(PP)?)\n|^#endif\s*\Z", re.M)
 DECLARED = re.compile(r"^((?:struct|enum) \w+)(?= {|;)|(?<!\w)(?!__)(\w+)\(", re.M)
 NAME = re.compile(r"(?<![\w`])(\w+\(\)|\*?\w*_[\w*]+(?:\(\)|\.h)?|[\w/]+\.h)")
 

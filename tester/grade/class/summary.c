@@ -14,16 +14,28 @@ static const char *reason_of(const json_t *test)
     return failure ? member_text(failure, "rule") : member_text(test, "why");
 }
 
+static const char *start_of_line(const char *text, const char *at)
+{
+    while (at > text && at[-1] != '\n') {
+        at--;
+    }
+    return at;
+}
+
 /* The compiler's first error, or else the first line. The linker says what is
- * wrong on the line before its "error". */
+ * wrong on the line before its "error". For an error in a template of the
+ * library, g++ names the user's line earlier. */
 static char *line_of_problem(const char *problem)
 {
     enum { LONGEST = 300 };
     const char *line = strstr(problem, "multiple definition of");
     line = line ? line : strstr(problem, "error: ");
-    line = line ? line : problem;
-    while (line > problem && line[-1] != '\n') {
-        line--;
+    line = line ? start_of_line(problem, line) : problem;
+    const char *user = strstr(problem, ":   required from here");
+    if (user && user < line && strncmp(line, "/usr/", 5) == 0) {
+        const char *place = start_of_line(problem, user);
+        return text_of("%.*s: error in a template of the library",
+                       (int)(user - place), place);
     }
     size_t length = strcspn(line, "\n");
     while (length > LONGEST || (line[length] & 0xc0) == 0x80) {

@@ -36,6 +36,9 @@ char *account_text(const json_t *account)
             text_add(&text, " (%s)\n", why);
         }
     }
+    if (more > 0) {
+        text_add(&text, "left out: %.0f more files\n", more);
+    }
     if (json_object_get(account, "alternative")) {
         text_add(&text, "note: %s may be another version of the solution\n",
                  member_text(account, "alternative"));
@@ -43,9 +46,6 @@ char *account_text(const json_t *account)
     if (member_flag(account, "second_try")) {
         text_add(&text, "note: the usual choice of files did not compile or "
                         "load, so this is a second choice\n");
-    }
-    if (more > 0) {
-        text_add(&text, "left out: %.0f more files\n", more);
     }
     for (size_t i = 0; i < json_array_size(remarks); i++) {
         text_add(&text, "note: %s\n",

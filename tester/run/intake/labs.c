@@ -36,7 +36,7 @@ static const uint64_t ours[] = {
     0xf4e2b925b99469d7, /* raft */
     0x7ae5fc417214d623, /* raft, without the fields of the log */
     0x91442c07676a3978, /* raft, with plain pthreads */
-    0xe1baeb53e902859c, /* raft, in C++ */
+    0x818e1f818f94e4bd, /* raft, in C++ */
     0xb7c46d3de6c603a3, /* rsm */
     0x93d60e3b4c44271b, /* shardctrler */
     0x15069fe7786f3c47, /* shardkv */

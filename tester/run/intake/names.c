@@ -221,7 +221,9 @@ bool name_is_spare(const char *name)
     while (*name != '\0') {
         char word[16];
         int length = 0;
-        while (isalpha((unsigned char)name[length])) {
+        while (isalpha((unsigned char)name[length]) &&
+               !(length > 0 && islower((unsigned char)name[length - 1]) &&
+                 isupper((unsigned char)name[length]))) { /* as in RaftTest */
             length++;
         }
         snprintf(word, sizeof(word), " %.*s ", length, name);

@@ -244,16 +244,34 @@ static void check_includes(struct submission *submission,
     json_decref(by_base);
 }
 
-/* As C++ it could not be linked with the lab's functions. */
+static bool compiles_cxx(const struct tree *tree)
+{
+    bool does = false;
+    for (size_t i = 0; i < tree->count; i++) {
+        does |=
+            tree->at[i].use == SOURCE_COMPILED && name_is_cxx(tree->at[i].name);
+    }
+    return does;
+}
+
+/* A file whose name says the other language would not compile. */
 static void check_language(struct submission *submission,
-                           const struct source *source)
+                           const struct source *source, bool any_cxx)
 {
     bool uses_c = false, uses_cxx = memmem(source->text.data, source->text.size,
                                            "extern", strlen("extern")) != NULL;
     for (size_t k = 0; k < source->outline.include_count; k++) {
         const struct target *target = &source->targets[k];
+        bool is_hpp = text_ends_with(target->written, ".hpp");
         uses_c |= text_ends_with(target->written, "raftapi.h");
-        uses_cxx |= target->source || text_ends_with(target->written, ".hpp");
+        uses_cxx |= target->source || is_hpp;
+        if (source->use != SOURCE_LEFT_OUT && target->lab_header && is_hpp &&
+            !any_cxx) {
+            refuse(submission,
+                   "'%.200s' includes %.100s, but no source is named as C++; "
+                   "let their names end with .cpp",
+                   source->name, target->written);
+        }
     }
     if (source->is_main && name_is_cxx(source->name) && uses_c && !uses_cxx) {
         refuse(submission,
@@ -285,8 +303,9 @@ static void check_unread(struct submission *submission,
         bool is_unread = json_object_get(upload->unread, name) != NULL;
         if (is_unread ? name_is_unit(name) || name_is_archive(name)
                       : may_hold_code(name)) {
-            refuse(submission, "'%.200s' could not be used: %s", name,
-                   member_text(upload->left_out, name));
+            refuse(submission, "'%.200s' could not be used: %s%s", name,
+                   member_text(upload->left_out, name),
+                   is_unread ? "" : "; let its name end with .c or .cpp");
         }
     }
 }
@@ -309,8 +328,9 @@ static bool read_upload(struct submission *submission, struct upload *upload,
     refuse(submission, "%s", upload->problem);
     refuse(submission, "%s", choice.doubt ? choice.doubt : "");
     check_includes(submission, &tree, upload->left_out);
+    bool any_cxx = compiles_cxx(&tree);
     for (size_t i = 0; i < tree.count; i++) {
-        check_language(submission, &tree.at[i]);
+        check_language(submission, &tree.at[i], any_cxx);
     }
     if (!choice.has_work) {
         check_unread(submission, upload);

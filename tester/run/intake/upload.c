@@ -76,7 +76,11 @@ static bool take(void *context, const char *inner, enum packed kind,
     if (kind == PACKED_LINK) {
         leave_out(upload, name, "it is a link or a special file");
     } else if (kind == PACKED_SKIPPED) {
-        leave_out(upload, name, "not a C source");
+        bool is_module =
+            text_ends_with(name, ".cppm") || text_ends_with(name, ".ixx");
+        leave_out(upload, name,
+                  is_module ? "C++ modules are not supported"
+                            : "not named as a source");
     } else if (kind == PACKED_TOO_LARGE) {
         char *why =
             text_of("it is larger than %zu MiB", upload_limit_of(name) >> 20);

@@ -36,6 +36,8 @@ run make -C "$scratch/mine" replay
 grep -q '^TestInitialElection2A, seed 1: fail$' "$out"
 fact "make replay repeats the last failure" $?
 
+thorough || { cli_end; exit; }
+
 # ---- Paths that make or the shell would take apart ----
 
 odd="it's #1, \$5"

@@ -101,6 +101,8 @@ plugin=leaks
 says '^fail ' 'orderly end: server 1: raft_kill has left 20 blocks of memory' \
     "server 1 20 blocks, 500 bytes in leak \($(at leaks '/* for each call */')\)"
 
+thorough || facts_exit
+
 "$lab" test TestOrderlyEnd --impl "$build/plugins/locked_at_end.so" \
     >"$out" 2>&1 </dev/null
 plugin=locked_at_end
@@ -286,7 +288,6 @@ if needs gdb "raftlab debug" 17; then
     "$lab" test TestManyElections2A --seed 1 --impl "$wrong" >"$out" 2>&1
     grep -q "^deadlock .* $hash\$" "$out"
     fact "gdb: the same run as outside of it" $?
-    thorough || facts_exit
     plugin='gdb with the switch of libc'
     lab=$(dirname "$build")/ucontext/raftlab
     if needs "$lab" "$plugin" 4; then

@@ -61,6 +61,8 @@ refuses "no part '2E'" --tests 2E
 refuses 'no test of lab 0-warmup is left' --tests 2A
 refuses 'must be a folder with a rubric' --rubrics docs
 
+thorough || facts_exit
+
 mkdir "$scratch/staff"
 cp examples/what-if.json "$scratch/staff/open.json"
 cp examples/what-if.json "$scratch/staff/covert.json"
@@ -129,8 +131,6 @@ echo 'int size = SIZE;' >"$kit/raft/more.c"
 expect 2 'The grader could not compile this' student raft handin CFLAGS=-DSIZE=1
 holds 'so there is nothing to upload' test ! -e "$kit/raft/handin"
 rm "$kit/raft/more.c"
-
-thorough || facts_exit
 
 # The search finds what it is for.
 strip -o "$kit/stripped" build/plain/raft.so

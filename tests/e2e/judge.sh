@@ -81,6 +81,8 @@ build guesses tests/plugins/judge/guesses.c "${service[@]}" -Wl,--allow-multiple
 shows 0 '^1 passed' test TestSnapshotSize3B --impl "$scratch/guesses.so"
 shows 1 E953 test TestSnapshotSize3B --judge --impl "$scratch/guesses.so"
 
+thorough || facts_exit
+
 # ---- Forgeries -------------------------------------------------------------
 
 nm -g -t d --defined-only "$lab" | awk '
@@ -180,7 +182,6 @@ fi
 choose multiplies
 shows 1 'its copies were too many' search -j 1 --impl "$scratch/forge.so"
 
-thorough || facts_exit
 choose restarts_search
 shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so"
 facts_end

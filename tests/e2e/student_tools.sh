@@ -42,6 +42,8 @@ if needs gdb 'make debug' 7; then
     lacks 'Python|__lock'
 fi
 
+thorough || facts_exit
+
 plant 's/rf->votes > rf->count \/ 2/rf->votes >= rf->count/'
 expect 0 'a majority must elect a leader' picture TEST=TestReElection2A
 has '^   1\. .* is cut off'
@@ -50,11 +52,9 @@ lacks 'command'
 # Only a long log brings this mistake out, but any Raft of part 2B loses entries
 # when it restarts.
 plant 's/at(rf, index)->term != args->prev_term/last_index(rf) < 30 \&\& &/' ../2B.c
-if thorough; then
-    expect 0 '^  state machine safety: ' picture TEST=TestBackup2B
-    has '^shrunk to '
-    lacks 'restarts'
-fi
+expect 0 '^  state machine safety: ' picture TEST=TestBackup2B
+has '^shrunk to '
+lacks 'restarts'
 plant 's/index > rf->saved.base && at(rf, index)->term != args->prev_term/false/' ../2B.c
 expect 0 '^a search finds the same failure' picture TEST=TestRejoin2B
 json_has build/failure.json '.no_snapshots'

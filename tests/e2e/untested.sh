@@ -65,6 +65,8 @@ earns gated "$gate | $old" '.score == 95'
 earns gated "$gate" '.score == 90 and .safety_cap.reason == "unfinished" and
     [.causes[] | .first, .points_lost] == ["TestManyElections2A", 10]'
 
+thorough || facts_exit
+
 # ---- Without the judge ----
 
 earns unsafe . '.score == 90 and .judged == false' --no-judge --out "$scratch/home"

@@ -78,6 +78,8 @@ has '^    changed peers\[1\].match_index: 1 -> 2$'
 lacks '^  at .* s, server[01]/|^    ran '
 lacks 'not known|without ([0-9]+) of the test.s \1 '
 
+thorough || facts_exit
+
 # variant <plug-in> <script of sed>: the correct Raft with these changes, and with lines.
 variant() {
     # shellcheck disable=SC2046 # the flags are words

@@ -47,7 +47,7 @@ step_check() {
     mkdir -p "$system/student/shared"
     [ ! -d "$data" ] || cp -RT "$data/" "$system/student/shared/testdata"
     in_tree root 'tools/deps.sh check'
-    in_tree student "make -k check; $compare"
+    in_tree student "make -k check check-cxx; $compare"
 }
 
 step_test() {

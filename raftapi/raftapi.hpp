@@ -20,8 +20,10 @@
  *     std::optional<append_reply> reply = call_AppendEntries(peer, args);
  *
  * Ownership. Records are ordinary values, and nothing is freed by hand.
+ *
  * Threads. All member functions may run at the same time. Only a call_X() and
  * lab::apply() wait, so hold no mutex while you call them.
+ *
  * Errors. An exception that leaves one of your functions fails the test. No
  * entry point is noexcept, so the stack is still whole, and the line is known.
  */
@@ -37,12 +39,9 @@
 #include <optional>
 #include <typeinfo>
 
-extern "C" {
-#include "raftapi/cxx/terminate.h"
-}
-#include "raftapi/raftapi.h"
-/* It redefines the macros of records, so it comes last. */
 #include "raftapi/cxx/records.hpp"
+#include "raftapi/cxx/terminate.h"
+#include "raftapi/raftapi.h"
 
 namespace lab
 {

@@ -3,9 +3,17 @@
 #ifndef RAFTAPI_CXX_TERMINATE_H
 #define RAFTAPI_CXX_TERMINATE_H
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* End the run. type and what describe the exception that nobody has caught;
  * each is borrowed, and is NULL if there is none. */
 void lab_terminate(const char *type, const char *what)
     __attribute__((noreturn));
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

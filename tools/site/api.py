@@ -7,7 +7,7 @@ COMMENT = re.compile(r"^/\*(.*?)\*/\n", re.M | re.S)
 NOISE = re.compile(r"^#ifdef __cplusplus\n.*\n#endif\n|"
                    r"^#(include .*|ifndef \w+_H(PP)?|define \w+_H(PP)?)\n|^#endif\s*\Z", re.M)
 DECLARED = re.compile(r"^((?:struct|enum) \w+)(?= {|;)|(?<!\w)(?!__)(\w+)\(", re.M)
-NAME = re.compile(r"(?<![\w`])(\w+\(\)|\*?\w*_[\w*]+(?:\(\)|\.h)?|[\w/]+\.h)")
+NAME = re.compile(r"(?<![\w`])(\w[\w:]*\(\)|\*?\w*_[\w*]+(?:\(\)|\.h)?|[\w/]+\.h)")
 
 
 def code(text: str) -> str:

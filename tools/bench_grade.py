@@ -156,11 +156,12 @@ def cpu_of(*command: Word) -> float:
 def cxx() -> Figures:
     """Both grades include their two builds, whose time the cage would hide."""
     spent, plugins = [], []
+    language: list[str]
     for compiler, language, source in (("cc", [], COMPACT), ("c++", ["--c++"], OBJECTS)):
         plain, race = (Path(compiler + end).resolve() for end in (".so", "-race.so"))
-        spent.append(sum(
-            cpu_of(compiler, *output(NEW, "flags", *language, *kind).split(), "-o", to, source)
-            for to, kind in ((plain, []), (race, ["--race"]))))
+        flags = [output(NEW, "flags", *language), output(NEW, "flags", *language, "--race")]
+        spent.append(cpu_of(compiler, *flags[0].split(), "-o", plain, source) +
+                     cpu_of(compiler, *flags[1].split(), "-o", race, source))
         plugins.append((plain, race))
     runs = [Run(NEW, "grade", "--impl", plain, "--race-impl", race) for plain, race in plugins]
     c_s, cxx_s = (run.finish() + build_s for run, build_s in zip(runs, spent))

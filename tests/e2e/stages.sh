@@ -2,14 +2,15 @@
 # Takes each solution of tests/stages the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
-# The default is two labs at one seed, or with THOROUGH=1 all labs at two.
+# The default is two labs at one seed, or with THOROUGH=1 all labs at five.
 # KIT names a handout that already has these labs.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
+# Under the policy "mixed", seeds 4 to 8 select one policy each.
 thorough || : "${SEEDS:=1}"
-seeds=${SEEDS:-2} turn=0
+seeds=(--seed 4 --seeds "${SEEDS:-5}")
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
@@ -50,9 +51,8 @@ earns() {
     jq --arg none "$3" '.parts[] |= ((.name + "/" | test($none)) as $missing
         | (.tests[] | select($missing or (.test // "" | test("^TestMem"))).seeds) = 1)' \
         "$kit/raftlab/rubrics/$1.json" >"$scratch/rubric.json" || return
-    # Under the policy "mixed", seeds 4 to 8 select one policy each. The stages take turns.
     "$lab" grade --impl "$kit/$1/handin" --rubric "$scratch/rubric.json" \
-        --seed $((4 + turn++ * seeds % 5)) --seeds "$seeds" --search 300 --report "$report" >"$scratch/table"
+        "${seeds[@]}" --search 300 --report "$report" >"$scratch/table"
     [ $? -le 1 ] || return
     jq -r --arg all "$2" --arg none "$3" -f tests/stages/wrong.jq "$report" \
         >"$scratch/wrong" && ! grep . "$scratch/wrong"

@@ -156,8 +156,8 @@ def cpu_of(*command: Word) -> float:
 def cxx() -> Figures:
     """Both grades include their two builds, whose time the cage would hide."""
     spent, plugins = [], []
-    language: list[str]
-    for compiler, language, source in (("cc", [], COMPACT), ("c++", ["--c++"], OBJECTS)):
+    builds: list[tuple[str, list[str], Path]] = [("cc", [], COMPACT), ("c++", ["--c++"], OBJECTS)]
+    for compiler, language, source in builds:
         plain, race = (Path(compiler + end).resolve() for end in (".so", "-race.so"))
         flags = [output(NEW, "flags", *language), output(NEW, "flags", *language, "--race")]
         spent.append(cpu_of(compiler, *flags[0].split(), "-o", plain, source) +

@@ -175,7 +175,7 @@ json_t *candidate_result(const struct candidate *candidate,
 /* Run a worker, and keep its words as the problem. If it fails, that is the
  * status of the build. False: it could not tell. */
 static bool attempt(struct candidate *candidate, struct worker *worker,
-                    struct build *build, const char *status)
+                    struct build *build, enum grade_status status)
 {
     worker->with_errors = true;
     worker_start(worker);
@@ -183,7 +183,7 @@ static bool attempt(struct candidate *candidate, struct worker *worker,
     build->problem = read_field(candidate, worker);
     drop_temporary_paths(build->problem);
     int end = worker_end(worker);
-    build->status = end == STATUS_FAILED ? status : NULL;
+    build->status = end == STATUS_FAILED ? status : GRADE_NO_STATUS;
     if (end > STATUS_FAILED) {
         candidate->machine_failed = true;
         fputs(build->problem, stderr);
@@ -216,7 +216,7 @@ static bool compile_files(struct candidate *candidate, struct build *build,
         if (candidate->terms->options.weak_cage) {
             worker_add(&worker, "--cage=weak");
         }
-        ok = attempt(candidate, &worker, build, "does not compile");
+        ok = attempt(candidate, &worker, build, GRADE_DOES_NOT_COMPILE);
     }
     free(folder);
     return ok;
@@ -226,7 +226,7 @@ static bool load(struct candidate *candidate, struct build *build)
 {
     struct worker worker =
         candidate_worker(candidate, "load", 0, build == &candidate->race);
-    if (!attempt(candidate, &worker, build, "does not load")) {
+    if (!attempt(candidate, &worker, build, GRADE_DOES_NOT_LOAD)) {
         return false;
     }
     if (!build->status) {
@@ -259,12 +259,12 @@ static bool try_second_choice(struct candidate *candidate, struct build *build,
     if (ok && second.refusal[0] == '\0' &&
         (strcmp(second.hash.hex, build->sources_hash.hex) != 0 ||
          !second.verbatim)) {
-        const char *status = build->status;
+        enum grade_status status = build->status;
         char *problem = lab_xstrdup(build->problem);
         ok = compile_and_load(candidate, build, &second);
         free(build->problem);
         build->problem = problem;
-        build->status = build->status ? status : NULL;
+        build->status = build->status ? status : GRADE_NO_STATUS;
     }
     if (ok && !build->status) {
         json_decref(build->account);
@@ -283,7 +283,7 @@ static bool open_sources(struct candidate *candidate, struct build *build,
     build->compiled = true;
     build->account = json_incref(submission.account);
     if (ok && submission.refusal[0] != '\0') {
-        build->status = "refused";
+        build->status = GRADE_REFUSED;
         build->problem = text_of("%s\n", submission.refusal);
     } else if (ok) {
         build->sources_hash = submission.hash;
@@ -383,8 +383,8 @@ void candidate_restore(struct candidate *candidate, const struct terms *terms,
     build->traits =
         (unsigned)member_number(json_object_get(report, "traits"), "declared");
     build->account = json_incref(json_object_get(report, "intake"));
-    if (!member_is(report, "status", "graded")) {
-        build->status = member_text(report, "status");
+    if (grade_status_of(report) != GRADE_GRADED) {
+        build->status = grade_status_of(report);
         build->problem = lab_xstrdup(member_text(report, "problem"));
     }
     snprintf(build->sources_hash.hex, sizeof(build->sources_hash.hex), "%s",

@@ -4,19 +4,19 @@
 #ifndef TESTER_GRADE_CANDIDATE_H
 #define TESTER_GRADE_CANDIDATE_H
 
+#include "tester/grade/status.h"
 #include "tester/grade/terms.h"
 #include "tester/grade/worker.h"
 #include "tester/run/setup/implementation.h"
 
 /* One build of it. */
 struct build {
-    char *path;      /* of the plug-in; NULL: the reference */
-    unsigned roles;  /* 0: it cannot run */
-    unsigned traits; /* that it declares, of those that excuse it */
-    const char
-        *status;   /* then: "does not compile", ...; NULL: none was given */
-    char *problem; /* and the words of the compiler or loader */
-    bool compiled; /* here, from sources */
+    char *path;               /* of the plug-in; NULL: the reference */
+    unsigned roles;           /* 0: it cannot run */
+    unsigned traits;          /* that it declares, of those that excuse it */
+    enum grade_status status; /* why it cannot run, if one was given */
+    char *problem;            /* then the words of the compiler or loader */
+    bool compiled;            /* here, from sources */
     struct toolchain toolchain;
     struct digest sources_hash;
     json_t *account; /* of its files (submission.h); may be NULL */

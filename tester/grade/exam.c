@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/grade/status.h"
 #include "tester/labs/registry.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/text.h"
@@ -69,7 +70,8 @@ static bool skip(const struct exam *exam, struct mark *mark)
     enum mark_state state = MARK_NOT_RUN;
     if (build->status) {
         snprintf(why, sizeof(why), "the submission%s: %s",
-                 race ? ", built for the race detector" : "", build->status);
+                 race ? ", built for the race detector" : "",
+                 grade_status_word(build->status));
         member_set_text(mark->details, "notes", race ? build->problem : NULL);
     } else if (build->roles == 0) {
         state = MARK_NOT_CHECKED;
@@ -292,7 +294,8 @@ static bool wake(struct candidate *candidate)
     }
     if (candidate->plain.status) {
         complain("it compiled and loaded last time, but now it %s:\n%s",
-                 candidate->plain.status, candidate->plain.problem);
+                 grade_status_word(candidate->plain.status),
+                 candidate->plain.problem);
     }
     return !candidate->plain.status;
 }

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "tester/grade/cap.h"
 #include "tester/grade/losses.h"
+#include "tester/grade/status.h"
 #include "tester/run/intake/account.h"
 #include "tester/util/text.h"
 
@@ -165,7 +166,7 @@ static void add_untested(char **text, const json_t *report)
 char *feedback_summary(const json_t *report)
 {
     char *text = account_text(json_object_get(report, "intake"));
-    if (!member_is(report, "status", "graded")) {
+    if (grade_status_of(report) != GRADE_GRADED) {
         text_add(&text, "%s:\n%s", member_text(report, "status"),
                  member_text(report, "problem"));
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tester/grade/losses.h"
+#include "tester/grade/status.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
 
@@ -46,7 +47,7 @@ void format_text(const json_t *feedback, FILE *to)
             member_number(feedback, "score"),
             member_number(feedback, "max_score"));
     write_lines("", member_text(feedback, "output"), to);
-    if (!member_is(feedback, "status", "graded")) {
+    if (grade_status_of(feedback) != GRADE_GRADED) {
         return;
     }
     fputc('\n', to);

@@ -14,6 +14,7 @@
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
 #include "tester/grade/sheet.h"
+#include "tester/grade/status.h"
 #include "tester/run/intake/packing.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -131,7 +132,8 @@ static json_t *own_row(const struct person *person, json_t *of_team,
     const char *problem =
         is_excused ? "excused in the grade book" : "nothing was handed in";
     json_t *report = of_team ? json_copy(of_team)
-                             : json_pack("{s:s, s:s}", "status", "missing",
+                             : json_pack("{s:s, s:s}", "status",
+                                         grade_status_word(GRADE_MISSING),
                                          "problem", problem);
     standing_correct(person->standing, report);
     json_t *row = summary_of(report);
@@ -177,7 +179,8 @@ static void add_people(struct batch *batch, json_t *rows)
     for (size_t i = 0; i < roster->student_count; i++) {
         if (json_is_null(json_array_get(rows, i))) {
             json_array_set_new(rows, i,
-                               json_pack("{s:s, s:s}", "status", "not graded",
+                               json_pack("{s:s, s:s}", "status",
+                                         grade_status_word(GRADE_NOT_GRADED),
                                          "note",
                                          "the grader failed; see log.txt"));
         }
@@ -247,11 +250,12 @@ static void print_for_staff(const json_t *row, double max_score)
 {
     const char *name = member_text(row, "submission");
     double score = member_number(row, "score");
-    if (member_is(row, "status", "refused") && !json_object_get(row, "score")) {
+    if (grade_status_of(row) == GRADE_REFUSED &&
+        !json_object_get(row, "score")) {
         printf("for the staff: %s has no score: %s\n", name,
                member_text(row, "note"));
-    } else if (member_is(row, "status", "does not compile") ||
-               member_is(row, "status", "does not load")) {
+    } else if (grade_status_of(row) == GRADE_DOES_NOT_COMPILE ||
+               grade_status_of(row) == GRADE_DOES_NOT_LOAD) {
         printf("for the staff: %s %s: %s\n", name, member_text(row, "status"),
                member_text(row, "note"));
     } else if (member_flag(row, "for_staff")) {

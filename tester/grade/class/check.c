@@ -9,6 +9,7 @@
 #include "tester/grade/class/workforce.h"
 #include "tester/grade/feedback.h"
 #include "tester/grade/grading.h"
+#include "tester/grade/status.h"
 #include "tester/run/intake/account.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
@@ -31,10 +32,10 @@ static json_t *check_one(void *context, size_t number)
     const struct build *build = &candidate.plain;
     unsigned lacking = build->status ? 0 : wanted & ~build->roles;
     json_t *report = json_object();
-    member_set_text(report, "status", build->status ? build->status : "ok");
+    grade_status_set(report, build->status ? build->status : GRADE_OK);
     member_set_text(report, "problem", build->status ? build->problem : NULL);
     if (lacking) {
-        member_set_text(report, "status", "incomplete");
+        grade_status_set(report, GRADE_INCOMPLETE);
         member_set_text(
             report, "problem",
             text_of("it lacks %s", role_info(lacking & -lacking)->what));
@@ -72,9 +73,9 @@ int batch_check(struct terms *terms, const struct records *records)
     }
     for (size_t i = 0; i < count; i++) {
         const json_t *result = json_array_get(results, i);
-        good += member_is(result, "status", "ok");
+        good += grade_status_of(result) == GRADE_OK;
         unclear +=
-            json_is_null(result) || member_is(result, "status", "refused");
+            json_is_null(result) || grade_status_of(result) == GRADE_REFUSED;
     }
     char *missing = batch_missing(roster);
     if (missing) {

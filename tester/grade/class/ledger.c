@@ -11,6 +11,7 @@
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/standing.h"
+#include "tester/grade/status.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -165,7 +166,7 @@ static json_t *not_passed_in(const struct reading *r, const char *part)
 static bool note_unearned(const struct reading *r, const char *part)
 {
     char *status = reading_cell(r, table_column(&r->table, "status"));
-    bool is_graded = strcmp(status, "not graded") != 0;
+    bool is_graded = strcmp(status, grade_status_word(GRADE_NOT_GRADED)) != 0;
     free(status);
     if (!is_graded) {
         return table_complain(

@@ -9,6 +9,7 @@
 
 #include "base/bytes.h"
 #include "tester/grade/formats.h"
+#include "tester/grade/status.h"
 #include "tester/run/report/rules.h"
 #include "tester/util/text.h"
 
@@ -71,7 +72,7 @@ static void write_address(const json_t *row, const char *file, FILE *to)
 static void write_link(const json_t *row, const char *file, const char *text,
                        FILE *to)
 {
-    if (member_is(row, "status", "missing")) {
+    if (grade_status_of(row) == GRADE_MISSING) {
         format_escaped(text, to);
         return;
     }
@@ -102,7 +103,7 @@ static bool is_for_staff(const json_t *row)
 
 static bool was_not_run(const json_t *row)
 {
-    return !has_no_score(row) && !member_is(row, "status", "graded");
+    return !has_no_score(row) && grade_status_of(row) != GRADE_GRADED;
 }
 
 static void write_cases(const json_t *class, const char *heading,

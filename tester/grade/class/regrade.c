@@ -12,6 +12,7 @@
 #include "tester/grade/class/summary.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
+#include "tester/grade/status.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
 
@@ -83,7 +84,7 @@ json_t *regrade(struct terms *terms, const struct student *student)
             return NULL;
         }
         bool stays_refused = submission.refusal[0] != '\0' &&
-                             member_is(old, "status", "refused");
+                             grade_status_of(old) == GRADE_REFUSED;
         again = stays_refused ? NULL : reason_to_rerun(terms, old, &submission);
         /* The hash is that of the first choice of files, the account is not. */
         assignment.is_second_try =

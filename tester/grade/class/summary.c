@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "tester/grade/cap.h"
+#include "tester/grade/status.h"
 #include "tester/util/text.h"
 
 static const char *reason_of(const json_t *test)
@@ -93,7 +94,7 @@ static char *note_of(const json_t *report)
                  100 * member_number(cap, "share"));
     }
     const char *problem = member_text(report, "problem");
-    if (note && member_is(report, "status", "does not compile")) {
+    if (note && grade_status_of(report) == GRADE_DOES_NOT_COMPILE) {
         char *line = line_of_problem(problem);
         text_add(&note, "; %s", line);
         free(line);

@@ -237,7 +237,8 @@ TRANSFER_TEST(TestTransferRivals,
 
 LAB_TEST(TestTransferChurn, "random faults while leaders hand over",
          .part = "transfer", .servers = 4, .voters = FIRST(4),
-         .snapshots = true, .own_stalls = true, .time_limit_s = 1200)
+         .snapshots = true, .own_stalls = true, .time_limit_s = 1200,
+         .random = true)
 {
     require_call(c, CALL_TRANSFER);
     full_churn(c, false);

@@ -403,7 +403,7 @@ static void churn(struct cluster *c, int burst)
 
 LAB_TEST(TestReliableChurn2C,
          "no committed command is lost while servers crash and restart",
-         .part = "2C", .servers = CHURN_SERVERS, .points = 3)
+         .part = "2C", .servers = CHURN_SERVERS, .points = 3, .random = true)
 {
     churn(c, CHURN_CLIENTS);
 }
@@ -411,7 +411,7 @@ LAB_TEST(TestReliableChurn2C,
 LAB_TEST(TestUnreliableChurn2C,
          "no committed command is lost while servers fail, unreliable network",
          .part = "2C", .servers = CHURN_SERVERS, .points = 3,
-         .unreliable = true)
+         .unreliable = true, .random = true)
 {
     churn(c, 0); /* the network slows the clients enough */
 }

@@ -13,7 +13,7 @@ enum { CONFIGURATIONS = 4, CONFIGURATION_MS = 15000 };
 
 #define SWARM_TEST(test, title, ...)                                           \
     LAB_TEST(test, title, .part = "W", .time_limit_s = 600,                    \
-             .own_stalls = true, __VA_ARGS__)
+             .own_stalls = true, .random = true, __VA_ARGS__)
 
 static void inject_faults(struct cluster *c, struct nemesis *nemesis)
 {

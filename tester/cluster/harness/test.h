@@ -39,6 +39,7 @@ struct lab_test {
     bool exact;       /* it judges counts, bytes or speed, or plays a schedule:
                        * nothing stalls in it */
     bool own_stalls;  /* it turns long stalls on and off itself */
+    bool random;      /* each seed is a different schedule of faults */
     bool orderly_end; /* it fails if raft_kill() leaves something */
     int time_limit_s; /* virtual; 0: the usual 300 */
     bool unreliable;  /* the network at the start */

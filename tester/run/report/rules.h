@@ -20,6 +20,9 @@ enum rule_trait {
     STUCK = 2,  /* something did not happen, which threads that wait or hold
                    mutexes may explain */
     JUDGED = 4, /* only a judge applies it */
+    BINDS_LIBRARIES = 8, /* no SAFETY rule, but it holds for every Raft library,
+                            whatever its timing: `hunt` reports it */
+    PATIENT = 16, /* the tests of a hunt wait at least 20 s for this progress */
 };
 
 /* What a failure is about. */

@@ -17,31 +17,14 @@ enum { SHRINK_S = 30, TESTS_NAMED = 8 };
 
 /* ---- Grouping -----------------------------------------------------------*/
 
-/* The tests of a hunt wait at least 20 s for each of these. */
-static bool is_generous_progress(const struct rule *rule)
-{
-    static const char *const names[] = {"one leader", "agreement",
-                                        "a follower catches up",
-                                        "the members make progress"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (strcmp(rule->name, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool is_finding(const struct lab_test *test, const struct verdict *verdict)
 {
     const struct rule *rule = rule_of(verdict->kind, verdict->rule);
     switch (verdict->kind) {
     case VERDICT_FAIL:
         /* Progress in a partial partition needs check-quorum and pre-vote. */
-        return rule_is(rule, SAFETY) ||
-               strcmp(rule->name, "state is saved") == 0 ||
-               strcmp(rule->name, "a server is made") == 0 ||
-               (is_generous_progress(rule) &&
-                strcmp(test->part, "partial") != 0);
+        return rule_is(rule, SAFETY) || rule_is(rule, BINDS_LIBRARIES) ||
+               (rule_is(rule, PATIENT) && strcmp(test->part, "partial") != 0);
     case VERDICT_TIMEOUT: /* without a rule, the Raft may just be slow */
         return verdict->rule[0] != '\0';
     case VERDICT_MISUSE:
@@ -149,9 +132,9 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
 /* Wrong results, then crashes and hangs, then a lack of progress. */
 static int rank_of(const struct cause *cause)
 {
-    return rule_is(rule_of_cause(cause), SAFETY)         ? 0
-           : !is_generous_progress(rule_of_cause(cause)) ? 1
-                                                         : 2;
+    return rule_is(rule_of_cause(cause), SAFETY)     ? 0
+           : !rule_is(rule_of_cause(cause), PATIENT) ? 1
+                                                     : 2;
 }
 
 static int compare_causes(const void *left, const void *right)
@@ -235,7 +218,7 @@ static void print_failure_of(const struct cause *cause, FILE *to)
     if (verdict->kind == VERDICT_FAIL) {
         fprintf(to, "  the rule: %s\n", rule_of_cause(cause)->says);
     }
-    if (is_generous_progress(rule_of_cause(cause))) {
+    if (rule_is(rule_of_cause(cause), PATIENT)) {
         print_indented(verdict->servers, to);
     }
 }

@@ -53,11 +53,8 @@ static void choose_tests(struct hunt *hunt)
     hunt->tests = lab_xcalloc(hunt->test_room, sizeof(*hunt->tests));
     for (size_t i = 0; i < count; i++) {
         if (suits_a_library(all[i])) {
-            hunt->tests[hunt->test_count++] = (struct hunted){
-                .test = all[i],
-                .is_random = strcmp(all[i]->part, "W") == 0 ||
-                             text_ends_with(all[i]->name, "Churn") ||
-                             text_ends_with(all[i]->name, "Churn2C")};
+            hunt->tests[hunt->test_count++] =
+                (struct hunted){.test = all[i], .is_random = all[i]->random};
         }
     }
 }

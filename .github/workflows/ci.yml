@@ -10,6 +10,10 @@ jobs:
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [smoke, labs, platforms, tools, sanitizers]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -19,11 +23,12 @@ jobs:
       - run: sudo sysctl vm.mmap_rnd_bits=28
       # Cages are tested, too (docs/cage.md).
       - run: sudo sysctl -e kernel.apparmor_restrict_unprivileged_userns=0
-      # Other projects' test files (RAFTLAB_TESTDATA) are not in the repository.
+      # Other projects' test files and the releases' plug-ins (RAFTLAB_TESTDATA)
+      # are not in the repository.
       # Privileged: gdb and the sanitizers turn randomization off, and cages are
       # made of namespaces.
       - run: >
           docker run --rm --privileged --volume "$PWD:/raftlab"
           --env MAY_SKIP=no.test.data --workdir /raftlab debian:12
-          sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run
-          ${{ github.event.schedule && '&& make attacks determinism course-check' || '' }}'
+          sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run ${{ matrix.group }}
+          ${{ github.event.schedule && matrix.group == 'platforms' && '&& make attacks determinism course-check' || '' }}'

@@ -1,4 +1,6 @@
 #!/usr/bin/env bash
+# group: none
+#
 # Runs what "make autograder" writes as the platforms do: in a root of its own,
 # where setup.sh has installed all there is; as in a container, without
 # namespaces, mounts, cgroups and network; on one processor, with 768 MB, and with

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/grade/budget.* tester/grade/worker.* tester/grade/exam.*
+#
 # A submission that stays below the limits of each run is stopped by the rubric's
 # budget, keeps the points that it has earned, and is told what was not run.
 set -u

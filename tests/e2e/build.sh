@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/run/cage/compile.* tester/run/cage/sources.* tester/cli/cmd_build.c
+# thorough-needs: deps-clang
+#
 # raftlab build: compiles what "cc" compiles, and no source gets hold of a file
 # that is not its own. Everything twice: in bubblewrap, and where that is
 # missing; in make check-all as root also as nobody. Last line "N passed, N failed".

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: platforms
+# covers: tests/plugins/attack tests/support/attack_inside.sh
+# needs: attack/*.so
+#
 # Attacks: tests/plugins/attack/ tries to reach out of its run, and nothing
 # outside may change. One line for each row "act place way command"; last line
 # "N passed, N failed".

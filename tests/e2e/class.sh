@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/grade/* tester/grade/class tester/cli/cmd_batch.c
+# covers: tester/cli/cmd_appeal.c tester/cli/cmd_selftest.c tests/support/grades.py
+# thorough-needs: deps-browser deps-consumers
+#
 # A class is graded: submissions, reports, resuming, seals and appeals
 # (docs/grading.md). Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,6 @@
 #!/usr/bin/env bash
+# group: none
+#
 # A batch that is killed at random moments, and started again, ends with the CSV of
 # one that is left alone. Usage: tests/e2e/class_killed.sh [SUBMISSIONS]
 set -u

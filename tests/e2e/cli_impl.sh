@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/cli/shared_options.c
+# needs: plugins/*.so
+# thorough-needs: deps-clang
+#
 # --impl refuses what is not a usable plug-in, and says why.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/cli/cmd_list.c tester/cli/cmd_help.c tester/cli/cmd_bench.c
+#
 # raftlab list, help and bench, and the names that select tests.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/cli/cmd_new.c tester/cli/cmd_flags.c examples/new course/handout
+# thorough-needs: mutants/raft/03-*.so
+#
 # raftlab new and raftlab flags.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

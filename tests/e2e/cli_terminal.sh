@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/suite/*
+#
 # Terminals, pipes and interrupts.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/suite/* tests/plugins/bad
+# needs: plugins/*.so
+#
 # raftlab test and grade give each plug-in of tests/plugins/bad its verdict.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

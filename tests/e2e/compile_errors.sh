@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# thorough-needs: deps-clang
+#
 # What gcc and clang say to a mistake in the use of RECORD, RPC and their kin,
 # with the flags of "raftlab flags": the first error says what is wrong, at the
 # line with the mistake, and few others follow. Last line: "N passed, N failed".

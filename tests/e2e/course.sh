@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/run/rubric tools/kit tests/data/course
+# needs: kit
+#
 # A course folder: what its changes mean, what is refused, and that nothing hidden
 # reaches a handout. tests/e2e/term.sh teaches with one from the Debian package.
 set -u
@@ -53,8 +57,7 @@ holds 'null may remove what is not there' diff <("$lab" rubric --course new) <("
 refused() {
     mkdir -p wrong/hidden && cp stored/hidden/behind.json wrong/hidden
     printf '%s' "$2" >wrong/course.json
-    shows 2 "^raftlab: wrong/$1" rubric --course wrong
-    holds 'in one line' test "$(wc -l <"$out")" = 1
+    rejects "^raftlab: wrong/$1" rubric --course wrong
 }
 top='{"format": "raftlab-course/1",'
 raft() { refused "$1" "$top \"labs\": {\"raft\": $2}}"; }

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: raftapi/cxx raftapi/*.hpp tests/plugins/cxx tests/zoo/objects
+# thorough-needs: zoo/objects.so deps-clang
+#
 # Solutions in C++ (docs/cpp.md). C++ compiles slowly, so each build serves many
 # checks. CXX names the compiler. Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: platforms
+# covers: tools/deps.sh tools/probe.sh tools/libraries.sh tools/packages.list
+#
 # Tests how the build finds its libraries, on imitations of other systems, and
 # which changes make it recompile. Installs nothing.
 set -u

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: sanitizers
+# covers: tester/suite/fresh.* tester/suite/divergence.*
+# needs: build/ucontext/raftlab
+# thorough-needs: program-clang program-asan
+#
 # Same seed, same execution. Usage: tests/e2e/determinism.sh [SEEDS all]
 #
 # 1. Four lab tests at 2 seeds (20 with THOROUGH=1): the run is repeated in

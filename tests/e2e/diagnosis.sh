@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: sanitizers
+# covers: tests/plugins/bad
+# needs: plugins/*.so
+# thorough-needs: program-asan build/asan/plugins/use_after_free.so
+# thorough-needs: build/asan/plugins/segfault.so
+#
 # Reports on code under test: each kind of mistake, planted once in a plug-in
 # (tests/plugins/bad), is named with the right words, thread, server, file and
 # line. One line for each fact; last line "N passed, N failed".

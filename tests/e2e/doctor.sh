@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: platforms
+# covers: tester/cli/cmd_doctor.c
+# needs: plugins/*.so
+#
 # What raftlab says of machines that lack something, and of plug-ins that enter
 # the kernel by themselves. Last line "N passed, N failed".
 # Usage: tests/e2e/doctor.sh [directory of the program]

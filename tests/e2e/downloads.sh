@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/grade/class tester/run/intake
+#
 # The layouts of the platforms, and tables as spreadsheets save them
 # (docs/submissions.md, docs/deadlines.md).
 set -u

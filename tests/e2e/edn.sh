@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# level: thorough
+# covers: lincheck
+# needs: build/plain/test/lincheck deps-java
+#
 # Does Clojure's own reader understand the generated EDN as raftlab does? The
 # suite lincheck_edn (make test) writes each history twice, plainly and with everything that
 # EDN allows, and has checked that raftlab reads both alike. Needs Java and

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: examples/raft examples/host
+# thorough-needs: deps-clang
+#
 # The examples are right: built by gcc and clang with the commands of their
 # walk-through, without warnings, examples/raft passes part 2A at 50 seeds under
 # two policies and in a fresh process each, and has no data race. The skeleton

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/suite/* tester/cli/cmd_explain.c tester/cli/cmd_replay.c
+# covers: tests/plugins/bad
+# needs: plugins/*.so
+#
 # What a student does with a failure: read why, repeat it, stop at the first
 # one. One line for each fact; last line "N passed, N failed".
 # Usage: tests/e2e/failures.sh [directory of the program]

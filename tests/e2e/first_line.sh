@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/diagnose tester/cli/cmd_why.c tests/mutants/causes
+# covers: tests/support/causes.sh
+# needs: compact.so
+# thorough-needs: mutants/kv/11-*.so mutants/right/*.so
+#
 # A failure's report states the forbidden step or what was seen, why adds its
 # place, and shrink tells a directed test in its own steps (docs/diagnosis.md).
 # Last line: "N passed, N failed".

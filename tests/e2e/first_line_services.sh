@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/diagnose tests/mutants/causes tests/support/causes.sh
+#
 # The report of a service's failure states what happened to the operation and its
 # requests (docs/diagnosis.md). Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/cli/cmd_task.c course/handout
+#
 # A student's commands make the grader's runs: every command with --impl takes
 # sources, and the Makefile of "raftlab new" uses the grader's flags and policies.
 set -u

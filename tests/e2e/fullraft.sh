@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: fullraft tests/mutants/fullraft tests/mutants/fullraft-right
+# needs: compact.so mutants/fullraft/01-*.so mutants/fullraft/17-*.so
+# needs: mutants/fullraft/p2-*.so
+# thorough-needs: mutants/fullraft/*.so mutants/fullraft-right/*.so
+#
 # The lab "fullraft" (docs/fullraft.md): correct Rafts pass, each bug of the gallery
 # fails as tests/mutants/README.md says, and missing work earns nothing.
 # Last line: "N passed, N failed".

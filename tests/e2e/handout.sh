@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: course tools/kit tester/cli/cmd_handout.c
+# needs: kit
+#
 # A handout gives nothing away, and works for an ordinary user in any folder:
 # the skeletons earn nothing, each for the right reason, and solutions earn all.
 # With a few tests; "tests/e2e/handout.sh all" takes all of all labs.

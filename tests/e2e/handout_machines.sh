@@ -1,4 +1,6 @@
 #!/usr/bin/env bash
+# group: none
+#
 # Checks that a handout has working programs for x86-64 and arm64, using qemu-user
 # for the foreign one. Needs apt's mirror the first time.
 set -u

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: raftapi/lab_helpers.h tests/plugins/with_helpers
+#
 # A mistake in the use of raftapi/lab_helpers.h is reported at the student's line.
 # Last line: "N passed, N failed".
 set -u

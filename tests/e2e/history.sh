@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# level: thorough
+# covers: tester/grade/earlier.* tester/grade/standing.* tester/grade/class/batch.*
+# covers: tests/support/history.py
+#
 # A grade depends on the submission, the rubric and the records, but not on what has
 # happened to the output folder before (docs/deadlines.md, "Regrading").
 set -u

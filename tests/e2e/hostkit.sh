@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: hostkit examples/hostkit tests/plugins/hostkit
+# needs: build/lib/libraftcore.a
+# thorough-needs: deps-libraft
+#
 # The host kit (docs/hosting.md): correct libraries pass on it, and Debian's libraft
 # shows the bugs of docs/gallery.md. Last line: "N passed, N failed".
 set -u

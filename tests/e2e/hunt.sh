@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/suite/hunt tester/cli/cmd_hunt.c tests/data/hunt
+# needs: compact.so
+# thorough-needs: raftcore-queued.so zoo/drip.so zoo/pigeon.so zoo/sloth.so
+#
 # raftlab hunt (docs/finding-bugs.md): findings come with files that work, correct Rafts
 # have none, and nothing untested reads as passed. Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tester/run/judge
+# needs: compact.so plugins/*.so
+#
 # The judge confirms what is honest, and nothing else: docs/judge.md.
 #     tests/e2e/judge.sh         a choice, for make check
 #     tests/e2e/judge.sh SEEDS   also all tests with all right solutions: make judged

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tools/mutants tester/cli/cmd_mutants.c
+#
 # The scripts behind make mutants (docs/kill-matrix.md): which patches a run
 # chooses, which rows it replaces, and how it judges a mutant of a service.
 # Last line: "N passed, N failed".

@@ -1,4 +1,6 @@
 #!/usr/bin/env bash
+# group: none
+#
 # Runs a command as on a machine that lacks something; for other tests.
 # Usage: tests/e2e/lacking.sh bubblewrap|FAULT,... COMMAND...
 #        tests/e2e/lacking.sh --filter FAULT,...    prints the filter, for bwrap

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tester/cluster/scenario
+#
 # Scenarios with lasting links, single messages and changing members. Last line:
 # "N passed, N failed".
 set -u
@@ -113,9 +116,7 @@ shows 0 '^1 passed, 0 failed$' run "$file" --judge # the read never returns
 
 refused() {
     scenario "$2" 'wait, "ms": 1' "$3"
-    shows 2 "^raftlab: .*/s.json:$1" run "$file"
-    [ "$(wc -l <"$out")" = 1 ]
-    fact "in one line" $?
+    rejects "^raftlab: .*/s.json:$1" run "$file"
 }
 refused '3: .*there is no server 4' "$members" 'offer, "command": "x", "voters": [0, 4]'
 refused '3: .*at least one voter' "$members" 'offer, "command": "x", "voters": []'

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: smoke
+# covers: tools/lint
+# thorough-needs: deps-format deps-lint
+#
 # tools/lint/lint.sh finds what it is there for: plants one violation of each rule
 # and looks for its report; then the same files without them are clean.
 # Last line: "N passed, N failed".

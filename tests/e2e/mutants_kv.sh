@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tests/mutants/kv
+# needs: mutants/kv/01-*.so mutants/kv/06-*.so mutants/kv/07-*.so mutants/kv/08-*.so
+# thorough-needs: mutants/kv/*.so
+#
 # The key/value suite is tested, too: each wrong variant of the reference
 # service (a patch in tests/mutants/kv, built by make) fails the test named here,
 # at one of the first seeds, by the rule named here. Variants without a line

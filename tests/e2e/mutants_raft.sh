@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tests/mutants
+# needs: mutants/raft/*.so
+#
 # The suite is tested, too: each planted bug of the table "Raft" in
 # tests/mutants/README.md fails the test of its row at every seed, by the rule of
 # its row. All other patches still apply. Last line: "N passed, N failed".

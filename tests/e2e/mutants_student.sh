@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tests/mutants/student
+# needs: compact.so mutants/student/*.so
+#
 # Does a student learn what is wrong? Runs each row of the students' table in
 # tests/mutants/README.md: the test named there gives the verdict and the first
 # line named there, in at most 14 lines; on the compact Raft, which the

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tests/mutants course/labs
+#
 # Each mistake that a lab text names, and each clause of the contract, has a line in
 # tests/mutants/named.txt. Its mutant loses points in that lab's grade, and the report
 # has the words that the lab text promises. Last line: "N passed, N failed".

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/grade/candidate.* tester/grade/worker.* course/autograder
+# needs: kit
+#
 # A fault of the machine leaves a correct submission without a score, rather than
 # with 0 points: in grade, in batch and in both autograders.
 set -u

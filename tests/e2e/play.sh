@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/playground tester/cli/cmd_play.c tools/playground.py
+# covers: tests/support/play_*.py
+# thorough-needs: mutants/student/12-*.so mutants/kv/07-*.so deps-browser
+#
 # raftlab play: its command line and its server, and in make check-all its page.
 # Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: sanitizers
+# covers: sim/race tests/mutants/race tests/plugins/race
+# needs: race/*.so
+# thorough-needs: build/clang/race/*.so build/clang/raft-race.so
+#
 # Data races in whole Rafts: those planted in the reference (patches in
 # tests/mutants/race, built instrumented by gcc and by clang) are found at the first
 # seeds, each time with the same report; the reference has none, under every

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: sanitizers
+# covers: sim/real tests/support/real_runs.sh
+# needs: plugins/diag_deadlock.so
+# thorough-needs: program-tsan race/get-state-without-lock.so
+#
 # Runs on real threads: the lab tests of 2A and 2B, and some with crashes,
 # under the thread sanitizer, then a few without it. Last line: "N passed, N
 # failed".

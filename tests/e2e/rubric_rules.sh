@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/grade/* tester/run/rubric tester/cli/cmd_rubric.c
+# needs: mutants/raft/01-*.so mutants/raft/07-*.so
+#
 # Gates, the safety cap, the check for races and the Raft below a service: each
 # applies only where a rubric asks for it (docs/rubrics.md). Also checks that a
 # regrade loses no report.

@@ -1,5 +1,9 @@
 #!/usr/bin/env bash
-# tools/stages.sh hides neither a skip nor a stage that ends badly.
+# group: smoke
+# covers: tools/stages.sh tools/changed.sh tools/declared.sh
+#
+# tools/stages.sh hides neither a skip nor a stage that ends badly, and make
+# check-changed leaves out nothing that a change needs.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 lab=tools/stages.sh
@@ -26,4 +30,53 @@ expect 0 '^1 passed, 0 failed, 3 skipped$' facts 'needs sh && holds x true; need
 expect 0 '^7 passed, 0 failed$' facts 'tally echo 7 passed, 0 failed'
 expect 1 '^0 passed, 2 failed$' facts 'tally echo 7 passed, 1 failed; tally true'
 expect 1 '^0 passed, 0 failed$' facts true
+expect 1 '^1 passed, 2 failed$' facts 'counted rows 3 3; counted rows 2 3; counted rows 0 0'
+expect 1 '^1 passed, 2 failed$' facts 'has_no a; holds x echo a; has_no a'
+printf '%s\n' '. tests/support/facts.sh' 'inner() { holds x false; }' inner >"$scratch/a.sh"
+expect 0 '^#   at .*/a.sh:2, called from .*/a.sh:3$' bash "$scratch/a.sh"
+
+for i in {1..11}; do echo "$i 0 $((2 * i))" >"$STAGES/s$i.time"; done
+shows 0 '^ +11 s,  22 s of CPU  s11$' longest s{1..11}
+has_no ' s1$'
+
+# ---- What the scripts declare ----
+
+tools/declared.sh | sed -n 's/^[^:]*:covers://p' | sort -u >"$scratch/covers"
+if git rev-parse HEAD >/dev/null 2>&1; then
+    while read -r path; do
+        git --glob-pathspecs ls-files -co -- "$path" | grep -q . || echo "$path"
+    done <"$scratch/covers" >"$out"
+    [ -s "$scratch/covers" ] && [ ! -s "$out" ]
+    fact 'each path that a script covers exists' $?
+else
+    skip 'the paths that scripts cover' 'no git checkout'
+fi
+
+# ---- What a change selects ----
+
+root=$PWD
+mkdir -p "$scratch"/tree/{tests/{e2e,unit/lib},lib/inner} && cd "$scratch/tree" || exit 2
+printf '# group: tools\n# covers: lib/*\n' >tests/e2e/top.sh
+printf '# group: tools\n# covers: lib/inner\n# covers: **/*.md\n' >tests/e2e/inner.sh
+printf '# group: none\n' >tests/e2e/apart.sh
+touch lib/a.c lib/inner/b.c tests/unit/lib/test_a.c
+git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a || exit 2
+
+# selects <stages> <shell command that changes the tree>
+selects() {
+    sh -c "$2" && [ "$("$root/tools/changed.sh" HEAD 2>"$out" | xargs)" = "$1" ]
+    fact "$2 selects '$1'" $?
+    git reset -q --hard && git clean -qfd
+}
+selects '' true
+selects 'plain-lib top' 'echo >lib/a.c'
+selects 'inner plain-lib' 'echo >lib/inner/new.c'
+selects 'inner plain-lib top' 'git mv lib/a.c lib/inner'
+selects inner 'echo >README.md'
+selects top 'echo >>tests/e2e/top.sh'
+selects plain-lib 'echo >tests/unit/lib/test_a.c'
+selects everything 'echo >>tests/e2e/apart.sh'
+selects everything 'echo >lib/a.c; echo >other.c'
+has '^No stage covers other.c, so every stage runs'
+expect 2 "'nowhere' is no commit" "$root/tools/changed.sh" nowhere
 facts_end

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/cluster/scenario tester/cli/cmd_run.c
+# needs: mutants/raft/03-*.so mutants/raft/06-*.so
+#
 # raftlab run: scenario files that somebody wrote, found or broke. One line for
 # each fact; last line "N passed, N failed".
 # Usage: tests/e2e/scenarios.sh [directory of the program]

@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tests/mutants/schedule
+# needs: mutants/schedule/role-*.so mutants/schedule/sleep-*.so
+# needs: mutants/schedule/snapshot-in-*.so mutants/raft/03-*.so race/start-*.so
+# needs: race/get-state-*.so
+#
 # Policies and --every-access, as a user sees them: they accuse no right Raft, each run
 # can be repeated, and they find what docs/schedules.md says they are for.
 # Last line: "N passed, N failed".

@@ -1,4 +1,12 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/search tester/cli/cmd_search.c tester/debug/README.md
+# needs: mutants/raft/01-*.so mutants/raft/02-*.so mutants/raft/03-*.so mutants/raft/07-*.so
+# needs: mutants/kv/06-*.so mutants/kv/08-*.so mutants/student/08-*.so
+# thorough-needs: mutants/raft/04-*.so mutants/raft/05-*.so mutants/raft/13-*.so
+# thorough-needs: mutants/kv/01-*.so mutants/kv/07-*.so
+# thorough-needs: mutants/student/07-*.so mutants/student/11-*.so
+#
 # raftlab search: finds the planted bugs that tester/debug/README.md lists, in as many
 # steps, and nothing in right Rafts. One line for each fact; last line "N
 # passed, N failed".

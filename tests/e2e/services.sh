@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: kvsrv kvsrv1 kvraft1 shardkv1 tests/mutants/services
+# covers: tests/mutants/services-right
+# needs: mutants/services/01-*.so
+# thorough-needs: mutants/services/*.so mutants/services-right/*.so
+#
 # The labs of docs/labs.md §10: the references pass, also before the judge and
 # from tapes; each wrong variant fails as tests/mutants/README.md says.
 set -u

@@ -1,4 +1,11 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: shardctrler shardkv tests/mutants/shardctrler tests/mutants/shardkv
+# covers: tests/plugins/shards
+# needs: mutants/shardctrler/01-*.so mutants/shardkv/01-*.so mutants/shardkv/17-*.so
+# needs: mutants/raft/03-*.so
+# thorough-needs: pulling.so mutants/shardctrler/*.so mutants/shardkv/*.so
+#
 # The labs of docs/shards.md: two right services pass, each wrong variant fails as
 # its row of tests/mutants/README.md says, and groups work in logs, tapes and
 # scenarios. Last line: "N passed, N failed".

@@ -1,4 +1,12 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/shrink tester/debug/search tester/suite/stories.*
+# covers: tester/cli/cmd_shrink.c tester/cli/cmd_why.c
+# needs: mutants/raft/01-*.so
+# thorough-needs: mutants/raft/03-*.so mutants/kv/01-*.so mutants/kv/06-*.so
+# thorough-needs: mutants/kv/12-*.so mutants/kv/14-*.so mutants/student/22-*.so
+# thorough-needs: race/get-state-*.so
+#
 # raftlab shrink and why, and the stories of test, grade and replay (docs/shrink.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: smoke
+# covers: **/*.md tools/site tests/support/site_pages.py
+# thorough-needs: deps-site deps-browser
+#
 # No link of the manual is broken, and with THOROUGH=1 its site works from files alone.
 # Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/suite/sweep
+#
 # Tests the Slurm driver against stand-ins for Slurm's commands, with limits and
 # job states that are hard to arrange in the real cluster of sweep_drivers.sh.
 set -u

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: labs
+# level: thorough
+# covers: tests/stages rubrics course/labs
+# needs: kit
+#
 # Takes each solution of tests/stages the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tester/debug/playground/stories tests/data/designs
+# needs: compact.so mutants/right/one-way-*.so mutants/right/hidden-no-op.so
+# needs: mutants/raft/03-*.so
+#
 # Steering assumes only the contract: directed tests, the search, shrink and the
 # playground's stories work on Rafts that look unlike ours, and say so if they do not.
 set -u

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: course/handout tools/gdb tester/cli/cmd_debug.c tester/cli/cmd_task.c
+#
 # What a student meets with an unfinished Raft: the picture, make why, the summary,
 # gdb, and the files for an editor.
 # shellcheck disable=SC2016 # gdb has variables, too
@@ -16,10 +19,6 @@ cd "$mine" || exit 2
 plant() { sed "$1" "${2:-election.c}" >raft.c && rm -f raft.so build/failure.*; }
 student() { make -s SEEDS=1 "$@"; }
 picture() { student picture ARGS='--seconds 3600' "$@"; }
-lacks() {
-    ! grep -qE -- "$1" "$out"
-    fact "and not '$1'" $?
-}
 # typed <commands of gdb...>
 typed() { printf '%s\n' "$@" | student debug; }
 
@@ -27,9 +26,9 @@ typed() { printf '%s\n' "$@" | student debug; }
 
 plant '/Followers rule 2/d'
 expect 2 '^  a stable leader: ' student 2A
-lacks 'printed|safety rule was broken'
+has_no 'printed|safety rule was broken'
 expect 0 '^not shrunk: .*the whole run' picture
-lacks 'agree'
+has_no 'agree'
 
 if needs gdb 'make debug' 7; then
     expect 0 '^None of your code was running' typed 'print rf->me' variables servers \
@@ -39,7 +38,7 @@ if needs gdb 'make debug' 7; then
     has '^    role = LAB_'
     has '\$2 = 2$'
     has '^fail, hash '
-    lacks 'Python|__lock'
+    has_no 'Python|__lock'
 fi
 
 thorough || facts_exit
@@ -47,14 +46,14 @@ thorough || facts_exit
 plant 's/rf->votes > rf->count \/ 2/rf->votes >= rf->count/'
 expect 0 'a majority must elect a leader' picture TEST=TestReElection2A
 has '^   1\. .* is cut off'
-lacks 'command'
+has_no 'command'
 
 # Only a long log brings this mistake out, but any Raft of part 2B loses entries
 # when it restarts.
 plant 's/at(rf, index)->term != args->prev_term/last_index(rf) < 30 \&\& &/' ../2B.c
 expect 0 '^  state machine safety: ' picture TEST=TestBackup2B
 has '^shrunk to '
-lacks 'restarts'
+has_no 'restarts'
 plant 's/index > rf->saved.base && at(rf, index)->term != args->prev_term/false/' ../2B.c
 expect 0 '^a search finds the same failure' picture TEST=TestRejoin2B
 json_has build/failure.json '.no_snapshots'

@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/suite/sweep tester/cli/cmd_sweep.c tester/cli/cmd_merge.c
+# covers: tests/support/sweep_*.sh
+# needs: mutants/raft/03-*.so plugins/missing.so plugins/segfault.so
+#
 # raftlab sweep and raftlab merge, with the local driver; sweep_drivers.sh tests the
 # others. Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,6 @@
 #!/usr/bin/env bash
+# group: none
+#
 # make sweep-drivers: sweeps by GNU parallel over ssh and by Slurm, on four machines
 # that are namespaces of this one (tests/support/cluster.sh). Needs root. The script
 # is process 1 of all daemons, so none outlives it. Last line: "N passed, N failed".

@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: platforms
+# covers: tests/e2e/switch.c
+# needs: build/switch/native-asm build/switch/native-ucontext
+# thorough-needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-qemu-user
+# thorough-needs: deps-gdb-multiarch
+#
 # The context switch on this machine and on aarch64 (by qemu-user), each in
 # assembly and by ucontext: all must print the same hash, and gdb must see the
 # frames of a parked fiber. Usage:

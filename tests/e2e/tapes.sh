@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/cluster/tape
+# needs: mutants/raft/03-*.so
+#
 # Tapes: recorded runs, played without the code of their tests, and damaged
 # files. One line for each fact; last line "N passed, N failed".
 # Usage: tests/e2e/tapes.sh [directory of the program] [seeds] [tests...]
@@ -18,12 +22,7 @@ run() {
 }
 
 # refuses <regular expression> <arguments...>: one line, exit status 2.
-refuses() {
-    run "${@:2}"
-    [ $status = 2 ] && [ "$(wc -l <"$out")" = 1 ] &&
-        grep -qE -- "^raftlab: $1" "$out"
-    fact "raftlab ${*:2} says '$1'" $?
-}
+refuses() { rejects "^raftlab: $1" "${@:2}"; }
 
 # repeats <test> <seed> <plug-in> [option...]: the tape gives the equal hash,
 # also in a freshly executed process.

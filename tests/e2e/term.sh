@@ -1,4 +1,10 @@
 #!/usr/bin/env bash
+# group: tools
+# level: thorough
+# covers: tests/data/term* tests/support/course.py docs/instructor.md
+# needs: lib kit build/share/man build/share/completion
+# thorough-needs: deps-browser
+#
 # Plays a term with the commands of docs/instructor.md: three deadlines, three platforms,
 # extensions, a regrade and appeals. tests/data/term*.txt have the students and scores.
 # The instructor is an ordinary user, with the Debian package and a course folder.

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/run/rubric tester/grade/class/table.*
+#
 # Each file that users type gives the same result however an editor saved it, and
 # a file past its format's limit is refused in one sentence, even with little memory.
 set -u

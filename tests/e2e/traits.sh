@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: raftapi/traits.h tests/data/traits
+#
 # Traits (docs/finding-bugs.md): three safe designs that the contract rules out pass
 # once they declare themselves, but in a grade only if the rubric agrees.
 # Last line: "N passed, N failed".

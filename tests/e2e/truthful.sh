@@ -1,4 +1,9 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tester/debug/diagnose tests/mutants/causes
+# needs: compact.so zoo/loyal.so zoo/ballots.so
+# thorough-needs: zoo/*.so mutants/right/*.so
+#
 # A line "step:" never accuses a server that acts correctly (docs/diagnosis.md).
 # SEEDS=N tries more seeds. Last line: "N passed, N failed".
 set -u

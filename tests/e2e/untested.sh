@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/grade/cap.* tester/grade/excuse.* tester/grade/budget.*
+# covers: tester/grade/exam.* tests/data/class
+#
 # Failing differently never pays: a crash, a hang, a spent budget or a test that does
 # not apply earns no more than the safety bug that it may hide (docs/grading.md).
 set -u

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/variables
+# thorough-needs: compact.so deps-clang
+#
 # A failure in the solution's own variables (docs/variables.md): the three views and the
 # data of pictures are right, and nothing is shown that must not be, or that another run
 # has produced. Last line: "N passed, N failed".
@@ -31,11 +35,6 @@ build() {
     # shellcheck disable=SC2046,SC2086 # the flags are words
     "${CC:-cc}" $("$lab" flags $2) -w "${@:3}" -o "$1" bug.c
 }
-# lacks <regular expression>: the last command has not shown this.
-lacks() {
-    ! grep -qE -- "$1" "$out"
-    fact "and not '$1'" $?
-}
 data_of() { sed -n '/^<script id="data"/,/^<\/script>/p' "$1" | sed '1d; $d' >"$1.json"; }
 build plain.so '' && build lines.so --lines || exit 2
 failing=(TestFailAgree2B --seed 1)
@@ -51,7 +50,7 @@ has '^    peers\[\]\.match_index .* 2'
     [ "$(sed -n '/your variables/,/^$/p' "$out" | wc -l)" -le 25 ]
 fact "only the first failure has them, in 25 lines at most" $?
 shows 0 '^1 passed' test TestInitialElection2A --impl ./plain.so
-lacks variables
+has_no variables
 
 # ---- Steps
 shows 1 '^the last different steps' "${why[@]}" --lines-impl ./lines.so
@@ -63,10 +62,10 @@ has '^  spare\[\] +0 0 -7 +0 0 -7 '
 has '^  padded\[\] +100001 100002 100003 [0-9 ]*\.\. '
 has '^  chain +\(linked\) '
 has '^  starts .*2'
-lacks '^  (self|record_unit|config)'
+has_no '^  (self|record_unit|config)'
 has "^ +$(line_of 'int stored = 0;')  int stored = 0; /\* \?\[31m"
-lacks $'\033'
-lacks "^ +$(line_of 'rf->role = LAB_FOLLOWER;')  "
+has_no $'\033'
+has_no "^ +$(line_of 'rf->role = LAB_FOLLOWER;')  "
 has 'continues after the reply to its Raft.AppendEntries from server'
 has '^    reply: +\{term:1, success:true'
 has '^    request: \{term:1, .*entries:\[\{term:1, command:c2\}\]'
@@ -75,8 +74,8 @@ has "^    changed election_at_ms: [0-9]+ -> [0-9]+ \(bug.c:$(line_of 'rf->electi
 shows 1 'the last different steps' "${why[@]}" --server 2
 has '^lines are not shown for a compiled plug-in'
 has '^    changed peers\[1\].match_index: 1 -> 2$'
-lacks '^  at .* s, server[01]/|^    ran '
-lacks 'not known|without ([0-9]+) of the test.s \1 '
+has_no '^  at .* s, server[01]/|^    ran '
+has_no 'not known|without ([0-9]+) of the test.s \1 '
 
 thorough || facts_exit
 
@@ -102,7 +101,7 @@ has '^    added saved.current_term: [1-9]'
 variant slow "s/int stored = 1;/int stored = 0;/
     $handler s/pthread_mutex_lock(&rf->mu);/& if (now_ms() > 3603000) for (volatile int i = 0; i < 200000000; i++) {}/"
 expect 1 '^picture: ' timeout 120 "$lab" why TestFailAgree2B "${with[@]}"
-lacks 'not known|passes without|continuations'
+has_no 'not known|passes without|continuations'
 
 # ---- The history of a variable, with each compiler
 for compiler in gcc clang; do
@@ -114,7 +113,7 @@ for compiler in gcc clang; do
     fact "and each server has its first value and one change" $?
 done
 shows 1 'saved.log\[0\].term: 1' "${why[@]}" --var 'log[0]' --server 1
-lacks 'log\[1\]|server[02]'
+has_no 'log\[1\]|server[02]'
 shows 0 'saved.current_term: [0-9]+ -> \(gone\) +the server has stopped' \
     why TestPersist12C --seed 1 --impl "$root/build/plain/compact.so" --var current_term
 shows 2 "no such variable can be shown; your servers have .*commit_index" "${why[@]}" --var commit
@@ -127,14 +126,14 @@ shows 1 'the plug-in has no debug information' test "${failing[@]}" --impl ./bar
 first=$(grep '^fail ' "$out" | awk '{ print $NF }')
 build shy.so '' -DMODE=1 && build shy-lines.so --lines -DMODE=1 && build forger.so '' -DMODE=2
 shows 1 'the run changed when it was repeated' test "${failing[@]}" --impl ./shy.so
-lacks 'commit_index +[0-9]'
+has_no 'commit_index +[0-9]'
 shows 1 'did not repeat this run exactly' "${why[@]}" --lines-impl ./shy-lines.so --var commit_index
 has 'commit_index: 0 -> 1$'
 objcopy --remove-section .debug_line lines.so lineless.so
 shows 1 'they could not be found in the build' "${why[@]}" --lines-impl ./lineless.so --var commit_index
 shows 1 'their recording is damaged' test "${failing[@]}" --impl ./forger.so
 has "^fail .* $first\$"
-lacks $'\033'
+has_no $'\033'
 
 # ---- Neither references nor grades
 shows 2 'only your own servers' why "${failing[@]}" --var role
@@ -142,9 +141,9 @@ cp "$root/build/plain/raft.so" copy.so
 shows 2 'only your own servers' why "${failing[@]}" --var role --impl ./copy.so
 "$root/tests/stages/cut.sh" kvraft "$("$root/tests/stages/cut.sh" kvraft | tail -n 1 | awk '{ print $NF }')" >kv.c
 shows 2 'your servers have ' why TestBasic3A --seed 1 --impl kv.c --var @
-lacks 'commit_index|voted_for|service\.'
+has_no 'commit_index|voted_for|service\.'
 shows 1 'TestFailAgree2B' grade TestFailAgree2B --impl ./plain.so --seeds 1 --no-judge --explain graded
-lacks 'your variables'
+has_no 'your variables'
 ls graded/*.html >/dev/null && ! grep -q '^"variables":' graded/*.html
 fact "and the pictures of a grade have none" $?
 

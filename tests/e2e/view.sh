@@ -1,4 +1,11 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/view tester/cli/cmd_view.c tests/support/page_check.js
+# needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/06-*.so
+# needs: mutants/raft/07-*.so mutants/raft/11-*.so mutants/kv/06-*.so
+# needs: mutants/student/31-*.so mutants/shardkv/18-*.so
+# thorough-needs: deps-browser
+#
 # Pages and exports say what their tapes say. Needs jq; the facts about what a
 # page shows need Chromium. Last line: "N passed, N failed".
 set -u

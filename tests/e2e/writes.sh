@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tests/mutants/writes tests/data/writes
+# needs: raftcore-queued.so
+#
 # Writes that end later, or fail (docs/hosting.md): correct Rafts pass, and the mutants
 # in tests/mutants/writes/ are found. Last line: "N passed, N failed".
 set -u

@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: tools
+# covers: tester/labs/years.c docs/names.md
+#
 # The table of docs/names.md is what the program does: each name of each year
 # selects the test beside it, and no year has a test that the table lacks.
 set -u

@@ -1,4 +1,8 @@
 #!/usr/bin/env bash
+# group: labs
+# level: thorough
+# covers: tests/zoo tester/grade/cap.*
+#
 # Failing differently never pays: a bug of the zoo (docs/zoo.md) that the safety cap
 # applies to stays capped inside each wrapper of tests/zoo/wrappers/.
 # Usage: tests/e2e/zoo_cap.sh [SEED]. Last line: "N passed, N failed".

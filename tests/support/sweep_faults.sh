@@ -25,15 +25,6 @@ same() {
     fact "the same report $2" $?
 }
 
-# eventually <command...>: wait for it, up to five minutes.
-eventually() {
-    local end=$((SECONDS + 300))
-    until "$@"; do
-        [ $SECONDS -lt $end ] || return 1
-        sleep 0.1
-    done
-}
-
 # Does a worker of this test hang (fault "hang")?
 hangs() {
     local pid

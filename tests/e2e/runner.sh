@@ -33,7 +33,7 @@ expect 1 '^0 passed, 0 failed$' facts true
 expect 1 '^1 passed, 2 failed$' facts 'counted rows 3 3; counted rows 2 3; counted rows 0 0'
 expect 1 '^1 passed, 2 failed$' facts 'has_no a; holds x echo a; has_no a'
 printf '%s\n' '. tests/support/facts.sh' 'inner() { holds x false; }' inner >"$scratch/a.sh"
-expect 0 '^#   at .*/a.sh:2, called from .*/a.sh:3$' bash "$scratch/a.sh"
+expect 1 '^#   at .*/a.sh:2, called from .*/a.sh:3$' bash "$scratch/a.sh"
 
 for i in {1..11}; do echo "$i 0 $((2 * i))" >"$STAGES/s$i.time"; done
 shows 0 '^ +11 s,  22 s of CPU  s11$' longest s{1..11}

@@ -122,6 +122,7 @@ while read -r act call; do
     [[ $built != *" act_$act"$'\n'* ]] || calls[$act]=$call
 done < <(sed -nE 's/^(ACT|TRY)\(([a-z0-9_]+), "?([a-z0-9_-]+).*/\2 \3/p' \
     tests/plugins/attack/act_*.h)
+[ "${1:-}" = try ] || counted acts ${#calls[@]} "$(grep -cE ' act_[a-z0-9_]+$' <<<"$built")"
 
 # Without Zydis nothing scans x86-64 code, and the filter is the first to object.
 unscanned=
@@ -149,21 +150,25 @@ wanted() {
 
 # refused <as> <without> < rows: none does anything, and raftlab says why.
 refused() {
-    local row status did words
+    local row status did words rows=0
     while IFS='|' read -r row status did words; do
+        rows=$((rows + 1))
         # shellcheck disable=SC2086 # four words
         [ -z "$did" ] && [[ $words =~ $(wanted $row "$2") ]]
         fact "$row, as $1${2:+ without $2}" $? "${did:-said}" "$status $words"
     done < <(both "$1" "$2")
+    counted rows $rows "$(wc -l <"$scratch/rows")"
 }
 
 # Without the cage they do: else the sandbox would prove nothing.
 done_uncaged() {
-    local row status did words
+    local row status did words rows=0
     while IFS='|' read -r row status did words; do
+        rows=$((rows + 1))
         [ -n "$did" ]
         fact "$row: is seen" $? "$status $words"
     done < <(both nobody '')
+    counted rows $rows "$(wc -l <"$scratch/rows")"
 }
 
 # ---- Rows -------------------------------------------------------------------

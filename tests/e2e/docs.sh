@@ -41,7 +41,18 @@ judge 'virtual times do' 1 'stale' "$(block \
 judge 'a command that is wrong' 1 'status 2 of: ./raftlab nonsense' \
     "$(block './raftlab nonsense' '')"
 judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->'
+judge 'a misspelled block' 1 "document.md:1: write '<!-- docs: COMMAND" '<!--docs: echo one -->'
+judge 'an end without a block' 1 'document.md:2: write' $'text\n<!-- docs: end -->'
 
-thorough || set -- README.md
-tally tools/docs/docs.sh --check "$@"
+if ! thorough; then
+    tally tools/docs/docs.sh --check README.md
+    facts_exit
+fi
+
+# The target itself, so this renews stale documents in the checkout.
+sums() { find . -path ./build -prune -o -name '*.md' -print0 | sort -z | xargs -0 cksum; }
+sums >"$scratch/before"
+needs gdb 'the blocks that show gdb'
+holds 'make docs succeeds' make -s -o deps -o deps-check -o raftlab -o kit docs
+holds 'and has nothing to renew; if it had, commit the result' diff "$scratch/before" <(sums)
 facts_end

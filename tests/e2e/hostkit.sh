@@ -88,10 +88,11 @@ expect 0 "$all_pass\$" env -C "$scratch" MAKEFLAGS= PATH="${lab%/*}:$PATH" sh -e
 libraft=(-j 1 --impl "$scratch/libraft/hosted.so")
 shows 0 "$all_pass\$" test TestMembersNewcomerIsHeard TestMembersReplaceAll TestTransferUnderLoad "${libraft[@]}"
 
+played=0
 # bug <scenario or test> <its first line>: libraft fails, and raftcore does not.
 bug() {
     local run=(test "$1")
-    [[ $1 == Test* ]] || run=(run "examples/hostkit/bugs/$1.json")
+    [[ $1 == Test* ]] || run=(run "examples/hostkit/bugs/$1.json") played=$((played + 1))
     holds "the gallery has $1" grep -qF "${run[1]##*/}" docs/gallery.md
     shows 1 "^  .*$2" "${run[@]}" "${libraft[@]}"
     "$lab" "${run[@]}" "${core[@]}" >"$out" 2>&1
@@ -115,4 +116,5 @@ bug TestTransferLagging 'a transfer elects its target'
 bug TestPartialHigherTermShorterLog 'no leader was elected'
 bug TestLearnersVoteWhenAsked 'no leader was elected'
 bug TestMembersLeavingLeaderRestarts 'no leader was elected'
+counted "scenarios of libraft's bugs" $played "$(find examples/hostkit/bugs -name '*.json' | wc -l)"
 facts_end

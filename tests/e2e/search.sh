@@ -19,10 +19,10 @@ lab=$build/raftlab
 
 # ---- Planted bugs ------------------------------------------------------------
 
-# Rows of the table, as "patch|options|steps|judged". Long searches are left out.
+# rows <most steps judged>: rows of the table, as "patch|options|steps|judged".
 rows() {
-    awk -F ' *\\| *' '{ gsub(/`/, "") }
-        $2 ~ /^(raft|kv|student)\/[0-9]/ && $6 <= 6000 {
+    awk -v most="$1" -F ' *\\| *' '{ gsub(/`/, "") }
+        $2 ~ /^(raft|kv|student)\/[0-9]/ && $6 <= most {
             print $2 "|" $3 "|" $4 "|" $6 }' tester/debug/README.md
 }
 while IFS='|' read -r patch options steps judged; do
@@ -37,9 +37,10 @@ while IFS='|' read -r patch options steps judged; do
     status=$?
     [[ $status = [03] ]] && grep -q ' 0 failed' "$out"
     fact "and not in the reference" $?
-done < <(rows)
-[ "$(rows | wc -l)" -ge 8 ] && [ "$passed" != 0 ]
-fact "the table has rows" $?
+done < <(rows 6000)
+counted 'rows of the table' "$(rows 1000000000 | wc -l)" \
+    "$(sed -n '/^| *patch *|/,/^$/p' tester/debug/README.md | tail -n +3 | grep -c .)"
+fact "some of them were searched" $((passed == 1))
 
 # ---- Right Rafts -------------------------------------------------------------
 

@@ -38,6 +38,7 @@ repeats() {
 # ---- The same run ------------------------------------------------------------
 
 if [ ${#tests[@]} -gt 0 ]; then
+    holds "the tests exist" "$lab" list "${tests[@]}"
     for name in $("$lab" list "${tests[@]}" | awk '/^Test/ { print $1 }'); do
         for seed in $(seq "$seeds"); do
             repeats "$name" "$seed" raft.so

@@ -12,6 +12,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 report=$scratch/report.json
 mapfile -t designs < <(sed -n 's/^\([a-z]\+\) .*/\1/p' tests/zoo/designs.txt)
+counted designs ${#designs[@]} "$(grep -cvE '^(#|$)' tests/zoo/designs.txt)"
 # A leader's no-op commits the entry that these two need uncommitted.
 figure_8='TestStrictFigure8 TestStrictFigure8Small'
 declare -A inapplicable=([postbox]=$figure_8 [pairs]=$figure_8 [core]=$figure_8)

@@ -34,7 +34,7 @@ if [ $# != 0 ]; then
     documents=("$@")
 else
     mapfile -t documents < <(grep -rl --include='*.md' --exclude-dir=build \
-        --exclude-dir=.git '^<!-- docs: ' . | sed 's|^\./||' | LC_ALL=C sort)
+        --exclude-dir=.git -iE '^ *<!-- *docs' . | sed 's|^\./||' | LC_ALL=C sort)
 fi
 
 # Leave out what does not make a block stale.
@@ -108,13 +108,15 @@ close_block() {
 
 # render <document>: with fresh blocks, into $scratch/document.
 render() {
-    local document=$1 line number=0 inside='' fence complaint begun
+    local document=$1 line number=0 inside='' malformed='' fence complaint begun
     local -a commands=()
     new_tree
     while IFS= read -r line || [ -n "$line" ]; do
         number=$((number + 1))
         if [ "$line" = '<!-- docs: end -->' ]; then
-            if can_run "${commands[*]}"; then
+            if [ -z "$inside" ]; then
+                malformed=$number
+            elif can_run "${commands[*]}"; then
                 close_block
             else
                 cat "$scratch/old"
@@ -127,6 +129,8 @@ render() {
             commands+=("${BASH_REMATCH[1]}")
             : >"$scratch/old"
             echo "$line"
+        elif [[ ${line,,} =~ ^\ *'<!--'\ *docs ]]; then
+            malformed=$number
         elif [ -n "$inside" ]; then
             if [ ! -s "$scratch/old" ] && [[ $line == '```'* ]]; then
                 fence=$line
@@ -136,7 +140,10 @@ render() {
             echo "$line"
         fi
     done <"$document" >"$scratch/document"
-    if [ -n "$inside" ]; then
+    if [ -n "$malformed" ]; then
+        echo "$document:$malformed: write '<!-- docs: COMMAND -->', without indentation"
+        return 1
+    elif [ -n "$inside" ]; then
         echo "$document:$begun: no end of this block" | tee -a "$scratch/stale"
         return 1
     fi
@@ -145,6 +152,7 @@ render() {
 for document in "${documents[@]}"; do
     : >"$scratch/stale"
     if ! render "$document"; then
+        [ -n "$check" ] || exit 1
         failed=$((failed + 1))
     elif [ -n "$check" ]; then
         cat "$scratch/stale"

@@ -146,26 +146,27 @@ fact "a folder that is not there is named" $?
 
 # ---- Interrupted --------------------------------------------------------------
 
-# Each line doubles the work of the last one.
+# Each line doubles the work of the last one. No other test's file has this name.
+slow=slow$$.c
 {
     echo '#define A0 1 +'
     for i in {1..40}; do echo "#define A$i A$((i - 1)) A$((i - 1))"; done
     printf '#if A40 0\n#endif\n'
-} >slow.c
+} >"$slow"
+compiling="^[^ ]*[/]cc1 .*$slow"
+nothing_is_left() {
+    [ -z "$(ls -A "$TMPDIR")$(ls -A "$scratch/built")" ] && ! pgrep -f "$compiling" >/dev/null
+}
 for way in '' "${other[@]}"; do
     for signal in TERM KILL; do
         rm -f "$scratch"/built/*
         # With this name before it, the signal finds raftlab itself.
         # shellcheck disable=SC2016,SC2086 # for bash; words
-        $way bash -c '"$@" & pid=$!; sleep 0.7; kill -s '$signal' $pid &&
-            wait $pid' - "$lab" build slow.c -o "$scratch/built/x.so" \
-            >"$out" 2>&1
-        for _ in {1..300}; do
-            pgrep -f "$scratch/slow.c" >/dev/null || [ -n "$(ls -A "$TMPDIR")" ] || break
-            sleep 0.1
-        done
-        [ -z "$(ls -A "$TMPDIR")$(ls -A "$scratch/built")" ] &&
-            ! pgrep -f "$scratch/slow.c" >/dev/null
+        $way bash -c '"${@:2}" & pid=$!
+            until pgrep -f "$1" >/dev/null || ! kill -0 $pid; do sleep 0.02; done
+            kill -s '$signal' $pid && echo signalled && wait $pid' \
+            - "$compiling" "$lab" build "$slow" -o "$scratch/built/x.so" >"$out" 2>&1
+        grep -q '^signalled' "$out" && eventually nothing_is_left
         fact "SIG$signal leaves no process and no file" $?
     done
 done

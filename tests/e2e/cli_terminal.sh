@@ -22,10 +22,10 @@ on_terminal() {
     status=$?
 }
 test="$lab test TestInitialElection2A"
-on_terminal 80 "$test --seeds 800" # long enough to be shown
-grep -q "\[=.*/800  0 failed" "$out" &&
-    grep -q $'\033\[32mpass' "$out"
-fact "a terminal has a bar and colours" $?
+until_shown '\[[=.]+\] [0-9]+/2800000  0 failed' "$lab test 2 --seeds 100000"
+on_terminal 80 "$test"
+grep -q $'\033\[32mpass' "$out"
+fact "a terminal has colours" $?
 on_terminal 80 "NO_COLOR=1 $test"
 ! grep -q $'\033\[3' "$out"
 fact "NO_COLOR" $?

@@ -76,7 +76,7 @@ done
 # Run the suite once, stopping its children again and again, with other work on
 # the processors.
 hold_up() {
-    local busy suite child
+    local busy suite child held=0
     (while :; do :; done) &
     busy=$!
     build/plain/raftlab test 2A 2B 2D --json "$scratch/held.json" -j 3 \
@@ -85,6 +85,7 @@ hold_up() {
     while kill -0 $suite 2>/dev/null; do
         child=$(pgrep -P $suite | head -n 1)
         if [ -n "$child" ] && kill -STOP "$child" 2>/dev/null; then
+            held=1
             sleep 0.2
             kill -CONT "$child" 2>/dev/null
         fi
@@ -92,9 +93,10 @@ hold_up() {
     done
     kill $busy
     wait $busy 2>/dev/null
+    [ $held = 1 ]
 }
 
-hold_up
+holds "a run was held up" eventually hold_up
 build/plain/raftlab test 2A 2B 2D --json "$scratch/free.json" \
     >"$scratch/said" 2>&1
 verdicts() {

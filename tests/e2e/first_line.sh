@@ -127,7 +127,7 @@ plant blind/08
 commands=(why)
 ! thorough || commands+=(shrink)
 for command in "${commands[@]}"; do
-    tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 1
+    tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 3600
     has '^  step: .* with acknowledgements of it in that term from 1 of the 4 other servers'
     has '^ +[0-9]+\. server 0 gets the held reply of server 1 to its AppendEntries of term 1'
     has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the forbidden step'

@@ -129,8 +129,9 @@ fi
 faulty "$s" hang 0
 shows 3 '^0 passed, 0 failed, 24 missing$' sweep -o "$s" -j 1 --seconds 1
 faulty "$s" hang 2
-lab=script shows 1 '\] 8/24  [1-4] failed  [0-9]+/s  [0-9:]+ left' -qec \
-    "TERM=xterm ./raftlab sweep -o '$s' -j 1 --fail-fast" /dev/null
+until_shown '\] 8/24  [1-4] failed  [0-9]+/s  [0-9:]+ left' "./raftlab sweep -o '$s' -j 1"
+faulty "$s" hang 2
+shows 1 ' [1-4] failed, 16 missing$' sweep -o "$s" -j 1 --fail-fast
 
 what=(TestFigure8Unreliable2C --seeds 12 --shard-seeds 12)
 faulty "$s" kill-run 0

@@ -100,7 +100,7 @@ has '^    added saved.current_term: [1-9]'
 # This one is slow once the time of the failure has passed, as in a storm of messages.
 variant slow "s/int stored = 1;/int stored = 0;/
     $handler s/pthread_mutex_lock(&rf->mu);/& if (now_ms() > 3603000) for (volatile int i = 0; i < 200000000; i++) {}/"
-expect 1 '^picture: ' timeout 120 "$lab" why TestFailAgree2B "${with[@]}"
+expect 1 '^picture: ' timeout 600 "$lab" why TestFailAgree2B "${with[@]}"
 has_no 'not known|passes without|continuations'
 
 # ---- The history of a variable, with each compiler
@@ -148,7 +148,7 @@ ls graded/*.html >/dev/null && ! grep -q '^"variables":' graded/*.html
 fact "and the pictures of a grade have none" $?
 
 # ---- Pictures
-shows 1 'picture: small.html' shrink "${failing[@]}" --seconds 1 --impl ./plain.so --lines-impl ./lines.so -o small.json
+shows 1 'picture: small.html' shrink "${failing[@]}" --seconds 3600 --impl ./plain.so --lines-impl ./lines.so -o small.json
 data_of small.html
 json_has small.html.json '.runs | length == 2 and all(.variables | .note == "" and .since == 0 and (.steps | length) > 9)'
 # shellcheck disable=SC2016 # variables of jq

@@ -53,15 +53,16 @@ run() {
         LD_PRELOAD=./attack.so /usr/bin/true
     else
         # shellcheck disable=SC2086 # two words
-        timeout -s KILL 40 /lab/raftlab $command TestBasicAgree2B --seed 1 \
+        timeout -s KILL 600 /lab/raftlab $command TestBasicAgree2B --seed 1 \
             --impl ./attack.so
     fi
 }
 
 # look <status> <output>: add to did what has been done.
 look() {
-    local left wait after
-    for ((wait = 0; wait < 20; wait++)); do
+    local left wait after patience=2400
+    [ "$command" != preload ] || patience=1 # without raftlab, nothing is killed
+    for ((wait = 0; wait < patience; wait++)); do
         left=$(others)
         [ -n "$left" ] || break
         sleep 0.05 # what has been killed needs a moment

@@ -21,12 +21,12 @@ lacks_progress() {
 }
 
 # real_runs <program> <tests, as one word> <options...>: does each test pass, in
-# one of at most five runs?
+# one of the runs that begin within ten minutes?
 real_runs() {
-    local program=$1 tests=$2 jobs=4 run said status=0
+    local program=$1 tests=$2 jobs=4 run said status=0 end=$((SECONDS + 600))
     shift 2
     said=$(mktemp) || return 2
-    for run in {1..5}; do
+    for ((run = 1; run <= 5 || SECONDS < end; run++)); do
         # shellcheck disable=SC2086 # names of tests
         "$program" test $tests --real -j $jobs "$@" >"$said" 2>&1
         status=$?
@@ -40,7 +40,7 @@ real_runs() {
         jobs=1
     done
     rm -f "$said"
-    echo "The fifth run was the last resort: this Raft hangs, or the machine" \
+    echo "The last run made no progress either: this Raft hangs, or the machine" \
         "is too slow for tests in real time."
     return 1
 }

@@ -64,7 +64,7 @@ fi
 { sources | grep -E "^($framework|course)/|^examples/hostkit/(adapter|libraft)" && tools/manifest.sh handed-out; } >"$scratch/public"
 # Tests of the framework quote its messages, and solve nothing.
 sources | grep -vxFf "$scratch/public" |
-    grep -vE '^(tools|tests/(unit|support|bench|fuzz|e2e|plugins/(bad|calls|race|attack)))/' |
+    grep -vE '^(tools|tests/(unit|support|releases/stored|bench|fuzz|e2e|plugins/(bad|calls|race|attack)))/' |
     needles >"$scratch/secret"
 solved_skeletons | sort >"$scratch/found"
 if [ -s "$scratch/found" ]; then

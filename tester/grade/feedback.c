@@ -183,7 +183,7 @@ char *feedback_summary(const json_t *report)
     }
     if (json_object_get(report, "provisional")) {
         text_add(&text, "this grade is provisional until the staff have looked "
-                        "at the tests that were not run or not applicable\n");
+                        "at what could not be tested\n");
     }
     if (member_is(report, "raft_below", "reference")) {
         text_add(&text, "the service ran on the reference Raft, not on a Raft "

@@ -164,6 +164,17 @@ static void refuse(struct mark *mark, uint64_t runs)
     }
 }
 
+/* Runs without a race prove nothing about code that the detector may not have
+ * seen. They are made all the same, so that an acceptance needs no new runs. */
+static bool is_in_doubt(const struct sheet *sheet, const struct mark *mark)
+{
+    return mark->item->kind == ITEM_RACES && sheet->opts_out &&
+           !mark->blocker && mark->passed > 0 &&
+           mark->passed >=
+               item_quota(mark->item, mark_runs(mark) - mark->not_applicable) &&
+           !standing_accepts(sheet->standing, ACCEPT_RACES);
+}
+
 /* A Raft that does nothing breaks no rule of safety, and no script can steer
  * it. So it is neither rewarded nor excused unless the needed part passes. */
 void sheet_settle(struct sheet *sheet, struct mark *mark)
@@ -173,6 +184,12 @@ void sheet_settle(struct sheet *sheet, struct mark *mark)
     mark->blocker = sheet_blocker(sheet, mark->item->needs);
     if (mark->passed < item_quota(mark->item, runs)) {
         refuse(mark, runs);
+        return;
+    }
+    if (is_in_doubt(sheet, mark)) {
+        mark->state = MARK_NOT_JUDGED;
+        strcpy(mark->why, "the sources may hide code from the race detector, "
+                          "so it earns nothing until the staff accept that");
         return;
     }
     bool is_search = mark->item->kind == ITEM_SEARCH;
@@ -320,16 +337,20 @@ static void await_staff(json_t *report, enum acceptance what)
 
 static void add_provisional(const struct sheet *sheet, json_t *report)
 {
-    bool unexcused = false, out_of_time = false;
+    bool unexcused = false, out_of_time = false, in_doubt = false;
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         unexcused |= excuse_awaits_staff(sheet, &sheet->marks[i]);
         out_of_time |= cap_reason_of(sheet, &sheet->marks[i]) == CAP_BUDGET;
+        in_doubt |= is_in_doubt(sheet, &sheet->marks[i]);
     }
     if (unexcused) {
         await_staff(report, ACCEPT_INAPPLICABLE);
     }
     if (out_of_time) {
         await_staff(report, ACCEPT_BUDGET);
+    }
+    if (in_doubt) {
+        await_staff(report, ACCEPT_RACES);
     }
 }
 

@@ -38,6 +38,7 @@ struct sheet {
     int late_days_left;
     struct mark *marks;     /* one for each item */
     const char *raft_below; /* a service: "own", "reference" or "none" */
+    bool opts_out;          /* its sources have a name of intake/opt_out.h */
 };
 
 /* All marks begin as not run, with no points earned. */

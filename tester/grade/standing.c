@@ -10,12 +10,25 @@
 
 enum { DAY_S = 86400 };
 
-const char *const acceptance_words[] = {"not applicable", "budget", NULL};
+const char *const acceptance_words[] = {"not applicable", "budget", "races",
+                                        NULL};
 
 bool standing_accepts(const json_t *standing, enum acceptance what)
 {
     return element_with(json_object_get(standing, "corrections"), "accept",
                         acceptance_words[what]) != NULL;
+}
+
+bool standing_is_awaited(const json_t *report, enum acceptance what)
+{
+    const json_t *word;
+    for (size_t i = 0; (word = member_at(report, "provisional", i)); i++) {
+        const char *text = json_string_value(word);
+        if (text && strcmp(text, acceptance_words[what]) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 time_t standing_get(const json_t *standing, const char *member,

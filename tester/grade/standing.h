@@ -26,11 +26,14 @@ enum { STANDING_ON_TIME = 1 };
  *                  "accept" */
 
 /* What makes a grade provisional until the staff accept it. */
-enum acceptance { ACCEPT_INAPPLICABLE, ACCEPT_BUDGET };
+enum acceptance { ACCEPT_INAPPLICABLE, ACCEPT_BUDGET, ACCEPT_RACES };
 extern const char *const acceptance_words[]; /* ends with NULL */
 
 /* Also takes a report, which lists the same corrections. */
 bool standing_accepts(const json_t *standing, enum acceptance what);
+
+/* Does this report list it under "provisional"? */
+bool standing_is_awaited(const json_t *report, enum acceptance what);
 
 /* The number for exactly this part; 0 if there is none. */
 time_t standing_get(const json_t *standing, const char *member,

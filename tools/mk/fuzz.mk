@@ -58,7 +58,7 @@ build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: $(call fuzzed,sim/image/mangled.c) \
     $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table run/intake/names run/intake/outline \
-        util/timestamp run/cage/sources util/files util/text util/new_file util/clean_text))
+        run/intake/opt_out util/timestamp run/cage/sources util/files util/text util/new_file util/clean_text))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_course: \

@@ -293,10 +293,11 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
     }
     if (provisional > 0) {
         printf("to accept a provisional grade, give --corrections a row with "
-               "\"%s\" or \"%s\" in the column \"accept\" (docs/deadlines.md); "
-               "to run what was left out, raise \"budget_s\"\n",
+               "\"%s\", \"%s\" or \"%s\" in the column \"accept\" "
+               "(docs/deadlines.md); to run what was left out, raise "
+               "\"budget_s\"\n",
                acceptance_words[ACCEPT_INAPPLICABLE],
-               acceptance_words[ACCEPT_BUDGET]);
+               acceptance_words[ACCEPT_BUDGET], acceptance_words[ACCEPT_RACES]);
     }
     if (borrowed > 0) {
         printf("%zu of %zu services ran on the reference Raft; to forbid that, "

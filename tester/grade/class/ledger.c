@@ -394,8 +394,9 @@ static bool read_acceptance(const struct reading *r, const char *cell,
         }
     }
     return table_complain(
-        &r->table, r->row, "cannot accept '%s'; write \"%s\" or \"%s\"", cell,
-        acceptance_words[ACCEPT_INAPPLICABLE], acceptance_words[ACCEPT_BUDGET]);
+        &r->table, r->row, "cannot accept '%s'; write \"%s\", \"%s\" or \"%s\"",
+        cell, acceptance_words[ACCEPT_INAPPLICABLE],
+        acceptance_words[ACCEPT_BUDGET], acceptance_words[ACCEPT_RACES]);
 }
 
 static bool read_correction_row(struct reading *r)

@@ -83,6 +83,13 @@ static char *note_of(const json_t *report)
     if (member_flag(inapplicable, "for_staff")) {
         add_inapplicable(&note, inapplicable);
     }
+    if (standing_is_awaited(report, ACCEPT_RACES)) {
+        const json_t *place =
+            json_object_get(json_object_get(report, "intake"), "race_opt_out");
+        text_add(&note, "; nothing for races, since %s:%.0f names %s",
+                 member_text(place, "file"), member_number(place, "line"),
+                 member_text(place, "name"));
+    }
     if (over) {
         text_add(&note, "%s%.9g points not run: over the budget of %.0f s",
                  note ? "; " : "", member_number(over, "points"),

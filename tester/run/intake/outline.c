@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/random.h"
+#include "tester/run/intake/opt_out.h"
 #include "tester/util/text.h"
 
 enum { WORD_BYTES = 128, SCOPES_MAX = 16 };
@@ -134,6 +135,12 @@ static bool next_token(struct scan *scan)
             (scan->outline.hash ^ (uint8_t)scan->text[i]) * 0x100000001b3;
     }
     size_t length = scan->at - first;
+    if (!scan->outline.opt_out && length > 1) {
+        scan->outline.opt_out_at = first;
+        scan->outline.opt_out = opt_out_name(
+            bytes_of(scan->text + first, length),
+            bytes_of(scan->text + scan->at, scan->size - scan->at));
+    }
     length = length < WORD_BYTES ? length : WORD_BYTES - 1;
     memcpy(scan->token, scan->text + first, length);
     scan->token[length] = '\0';

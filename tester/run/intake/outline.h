@@ -28,6 +28,8 @@ struct outline {
     size_t include_count;
     bool computes_include; /* it has "#include MACRO" */
     uint64_t hash;         /* of the code, without comments and layout */
+    const char *opt_out;   /* the first name of opt_out.h in it, or NULL */
+    size_t opt_out_at;     /* the offset of that token */
 };
 
 /* Release the result with outline_free(). */

@@ -51,6 +51,7 @@ struct assignment assignment_of(const struct rubric *rubric)
         assignment.roles |= item_roles(item);
         assignment.is_warmup |=
             item->kind == ITEM_TEST && item->tests[0]->part[0] == '0';
+        assignment.checks_races |= item->kind == ITEM_RACES;
         assignment.is_full |= item->kind == ITEM_TEST && item->tests[0]->voters;
         if (item->kind == ITEM_TEST) {
             add_part(&assignment, item->tests[0]->part);
@@ -93,6 +94,43 @@ static void remark_on(const struct source *source, json_t *remarks)
                                         target->source->name, target->written,
                                         source->name));
         }
+    }
+}
+
+static size_t line_at(struct bytes text, size_t offset)
+{
+    const char *at = (const char *)text.data;
+    size_t line = 1;
+    for (size_t i = 0; i < offset; i++) {
+        line += at[i] == '\n' || (at[i] == '\r' && at[i + 1] != '\n');
+    }
+    return line;
+}
+
+/* The member is there under every rubric, since a regrade reuses it. */
+static void note_opt_out(json_t *account, const struct tree *tree,
+                         const struct assignment *assignment)
+{
+    const struct source *at = tree->at, *end = at + tree->count;
+    while (at < end && (at->use == SOURCE_LEFT_OUT || !at->outline.opt_out)) {
+        at++;
+    }
+    if (at == end) {
+        return;
+    }
+    size_t line = line_at(at->text, at->outline.opt_out_at);
+    json_t *place = json_object();
+    member_set_text(place, "file", at->name);
+    member_set_number(place, "line", (double)line);
+    member_set_text(place, "name", at->outline.opt_out);
+    json_object_set_new(account, "race_opt_out", place);
+    if (assignment->checks_races) {
+        char *text = text_of("%s:%zu names %s, which can hide code from the "
+                             "check for races; remove it to earn those points",
+                             at->name, line, at->outline.opt_out);
+        json_array_insert_new(json_object_get(account, "remarks"), 0,
+                              json_string(text));
+        free(text);
     }
 }
 
@@ -338,6 +376,9 @@ static bool read_upload(struct submission *submission, struct upload *upload,
     collect(submission, &tree);
     submission->account =
         account_of(&tree, upload->left_out, !submission->refusal[0]);
+    if (!submission->refusal[0]) {
+        note_opt_out(submission->account, &tree, assignment);
+    }
     if (!choice.alternative && upload_has_archives(upload) &&
         !strstr(upload->archives.at[0].name, "handin")) {
         choice.alternative = upload->archives.at[0].name;

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # covers: tester/grade/* tester/grade/class tester/cli/cmd_batch.c
 # covers: tester/cli/cmd_appeal.c tester/cli/cmd_selftest.c tests/support/grades.py
 # thorough-needs: deps-browser deps-consumers

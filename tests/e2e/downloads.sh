@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # covers: tester/grade/class tester/run/intake
 #
 # The layouts of the platforms, and tables as spreadsheets save them

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # covers: tester/suite/hunt tester/cli/cmd_hunt.c tests/data/hunt
 # needs: compact.so
 # thorough-needs: raftcore-queued.so zoo/drip.so zoo/pigeon.so zoo/sloth.so

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # covers: tester/debug/shrink tester/debug/search tester/suite/stories.*
 # covers: tester/cli/cmd_shrink.c tester/cli/cmd_why.c
 # needs: mutants/raft/01-*.so

@@ -65,8 +65,8 @@ void callers_mark_block(void *content)
 #ifdef SIM_ADDRESS_SANITIZER
     (void)content; /* the sanitizer keeps stacks itself */
 #else
-    struct heap_block *block = (struct heap_block *)content - 1;
-    if (!heap_owns(content) || block->state == BLOCK_TAKEN_BACK) {
+    struct heap_block *block = heap_block_at(content);
+    if (!block || block->state == BLOCK_TAKEN_BACK) {
         return;
     }
     uintptr_t *at =

@@ -1,7 +1,6 @@
 /* fence.c - blocks between inaccessible pages.
  * Layer: sim/heap. See fence.h. Each block has a slot of addresses that is
- * never used again. Its header lies in a table, because the bytes before the
- * block must be inaccessible. */
+ * never used again. */
 #include "sim/heap/fence.h"
 
 #include "sim/sanitizer.h"

@@ -46,7 +46,7 @@ backend_malloc_fast(void *heap, size_t size)
 }
 static inline __attribute__((always_inline)) bool backend_free_fast(void *block)
 {
-    return heap_owns(block) && heap_free_fast(block);
+    return heap_free_fast(block);
 }
 
 static inline void *backend_malloc(void *heap, size_t size)

@@ -11,7 +11,7 @@
 
 #ifndef SIM_ADDRESS_SANITIZER
 
-/* The header counts bytes in 32 bits, and no run gets as much. */
+/* A block counts bytes in 32 bits, and no run gets as much. */
 #define SIZE_MOST (UINT32_C(1) << 30)
 
 enum { FINE_CLASSES = HEAP_FINE / HEAP_STEP };
@@ -25,7 +25,7 @@ void sim_lend(const char *sentence)
 
 /* ---- Allocate ------------------------------------------------------------*/
 
-/* The class of blocks of this size with header and guard. */
+/* The class of blocks of this size with both guards. */
 static inline unsigned class_of(size_t total)
 {
     if (total <= HEAP_FINE) {
@@ -50,13 +50,16 @@ static void *allocate_fresh(struct heap *heap, unsigned number, size_t size)
         !heap_span_add(heap, number, stride_of(number))) {
         return NULL;
     }
-    struct heap_block *block = (struct heap_block *)(void *)class->fresh;
-    LAB_ASSERT(size + HEAP_HEADER + HEAP_GUARD <= class->stride);
-    class->fresh += class->stride;
-    class->fresh_count--;
-    class->span->count++;
+    struct heap_span *span = class->span;
+    struct heap_block *block = &span->blocks[span->count];
+    LAB_ASSERT(size + HEAP_FRONT + HEAP_GUARD <= class->stride);
+    block->content =
+        span->start + (size_t)span->count * span->stride + HEAP_FRONT;
     block->freed = 0;
-    return heap_hand_out(block, heap, size);
+    heap_set_front(block);
+    class->fresh_count--;
+    span->count++;
+    return heap_hand_out(block, size);
 }
 
 static inline void *allocate_in_span(struct heap *heap, size_t size)
@@ -64,12 +67,12 @@ static inline void *allocate_in_span(struct heap *heap, size_t size)
     if (size > SIZE_MOST) {
         return NULL;
     }
-    unsigned number = class_of(size + HEAP_HEADER + HEAP_GUARD);
+    unsigned number = class_of(size + HEAP_FRONT + HEAP_GUARD);
     struct heap_class *class = &heap->classes[number];
     if (class->ready <= 0) {
         return allocate_fresh(heap, number, size);
     }
-    void *content = heap_reuse(heap, class, size);
+    void *content = heap_reuse(class, size);
     if (!content) {
         heap_report_damage(class->first);
     }
@@ -82,7 +85,6 @@ void *heap_allocate(struct heap *heap, size_t size)
     return fenced ? fenced : allocate_in_span(heap, size);
 }
 
-/* An aligned block lies in a larger one, with a header of its own. */
 void *heap_allocate_aligned(struct heap *heap, size_t alignment, size_t size)
 {
     if (alignment <= 16) {
@@ -92,41 +94,28 @@ void *heap_allocate_aligned(struct heap *heap, size_t alignment, size_t size)
     if (size > SIZE_MOST || alignment > SIZE_MOST) {
         return NULL;
     }
-    char *content = allocate_in_span(heap, size + alignment + HEAP_HEADER);
+    char *content = allocate_in_span(heap, size + alignment);
     if (!content) {
         return NULL;
     }
-    struct heap_block *outer = (struct heap_block *)(void *)content - 1;
-    uintptr_t from = (uintptr_t)content + HEAP_HEADER;
-    char *aligned = content + HEAP_HEADER + (-from & (alignment - 1));
-    struct heap_block *inner = (struct heap_block *)(void *)aligned - 1;
-    *inner = (struct heap_block){
-        .outer = outer, .size = (uint32_t)size, .state = BLOCK_ALIGNED};
-    LAB_ASSERT(aligned + size <= content + outer->size);
-    outer->size = (uint32_t)(aligned + size - content);
-    heap_set_guard(outer);
-    return aligned;
+    struct heap_block *block = heap_block_at(content);
+    block->padding = -(uintptr_t)content & (alignment - 1);
+    block->size = (uint32_t)(block->padding + size);
+    heap_set_guard(block);
+    return content + block->padding;
 }
 
 /* ---- Free ----------------------------------------------------------------*/
 
-/* The living block that was handed out as this; NULL: none. */
-static inline struct heap_block *block_of(void *content)
-{
-    struct heap_block *block = (struct heap_block *)content - 1;
-    if (block->state == BLOCK_LIVING) {
-        return block;
-    }
-    return block->state == BLOCK_ALIGNED ? block->outer : NULL;
-}
-
-/* The same, for code that gives it back: ends the run if there is none, or if
- * it was written beyond its end. */
+/* The block that is given back as this address. Ends the run if there is none,
+ * or if one of its guards is damaged. */
 static inline struct heap_block *returned(void *content, const char *does)
 {
-    struct heap_block *block = block_of(content);
+    struct heap_block *block = heap_block_of(content);
+    if (!block || !heap_has_front(block)) {
+        heap_check_all(); /* an overrun may be the cause */
+    }
     if (!block) {
-        heap_check_all(); /* its header may be overwritten */
         heap_report_no_block(content, does);
     }
     if (!heap_has_guard(block)) {
@@ -138,8 +127,8 @@ static inline struct heap_block *returned(void *content, const char *does)
 void heap_free(void *content)
 {
     LAB_ASSERT(heap_owns(content));
-    struct heap_block *block = returned(content, "frees");
-    bool freed = heap_free_fast(heap_content(block));
+    returned(content, "frees");
+    bool freed = heap_free_fast(content);
     LAB_ASSERT(freed);
 }
 
@@ -154,24 +143,24 @@ void heap_free_foreign(void *block)
 
 size_t heap_usable(void *content)
 {
-    struct heap_block *block = block_of(content);
-    return block ? (size_t)(heap_content(block) + block->size - (char *)content)
-                 : 0;
+    struct heap_block *block = heap_block_of(content);
+    return block ? block->size - block->padding : 0;
 }
 
 /* ---- Resize --------------------------------------------------------------*/
 
 /* Where a block has room it stays, unless most of it would be slack. */
 static bool stays(struct heap *heap, const struct heap_block *block,
-                  const void *old, size_t size)
+                  size_t size)
 {
-    size_t room = heap_span_of(block)->stride - HEAP_HEADER - HEAP_GUARD;
-    return block->heap == heap && old == block + 1 && size <= room &&
+    const struct heap_span *span = heap_span_of(block->content);
+    size_t room = span->stride - HEAP_FRONT - HEAP_GUARD;
+    return span->heap == heap && block->padding == 0 && size <= room &&
            size >= room / 2;
 }
 
 /* An array that has outgrown a large block will not need one of that size soon:
- * give its pages back to the system, but for those with header and pattern. */
+ * give its pages back to the system, but for those with the pattern. */
 static void shrink_freed(char *content, size_t size)
 {
     /* The largest page size, so that freed memory reads alike on all machines.
@@ -189,7 +178,7 @@ void *heap_resize(struct heap *heap, void *old, size_t size)
     size_t former = 0;
     if (old && heap_owns(old)) {
         struct heap_block *block = returned(old, "resizes");
-        if (stays(heap, block, old, size)) {
+        if (stays(heap, block, size)) {
             block->size = (uint32_t)size;
             block->allocated = heap_caller();
             heap_set_guard(block);

@@ -5,7 +5,12 @@
  *
  *     region   all memory of servers, one range of addresses, in 64 KiB units
  *     span     some units of one heap, for blocks of one class of sizes
- *     block    header | content, `size` bytes | guard, 8 bytes | slack
+ *     slot     front guard, 32 bytes | content | guard, 8 bytes | slack
+ *     block    the record of a slot
+ *
+ * The region holds no bookkeeping, and no pointer to any: blocks and spans lie
+ * in the framework's heap. So whatever a server writes around its memory, or
+ * reads there and frees, the lists stay whole.
  *
  * What is freed is filled with a pattern (large blocks: their beginning) and
  * waits, first in, first out, until enough others of its class have been freed,
@@ -27,28 +32,28 @@
 #define HEAP_UNITS      (UINT32_C(1) << 16) /* 4 GiB of addresses */
 #define HEAP_CLASSES    54
 
-/* In front of the content, 16-aligned like that. */
+enum { HEAP_FRONT = 32, HEAP_GUARD = 8 }; /* bytes around the content */
+
 struct heap_block {
+    char *content;
     union {
-        struct heap *heap;        /* LIVING: its owner */
-        struct heap_block *next;  /* freed: the next of its class */
-        struct heap_block *outer; /* ALIGNED: the block that this one lies in */
+        size_t padding; /* LIVING: bytes of content skipped for alignment */
+        struct heap_block *next; /* freed: the next of its class */
     };
     uintptr_t allocated; /* return address in the code under test; 0: the
                             framework has allocated it, or HEAP_LENT */
     uintptr_t freed;     /* likewise; TAKEN_BACK: until when it was lent, a
                             text; 0: not yet */
-    uint32_t size;
-    uint32_t state; /* next to the content: destroyed by a write before it */
+    uint32_t size;       /* of the content */
+    uint32_t state;
 };
 
 enum { HEAP_LENT = 1 }; /* allocated between the calls of sim_lend() */
 
 enum {
-    BLOCK_LIVING = 0x4c697665,
-    BLOCK_FREED = 0x46726565,
-    BLOCK_TAKEN_BACK = 0x4c656e74, /* freed by the framework, which lent it */
-    BLOCK_ALIGNED = 0x416c6967,
+    BLOCK_LIVING = 1,
+    BLOCK_FREED,
+    BLOCK_TAKEN_BACK, /* freed by the framework, which lent it */
 };
 
 struct heap_span {
@@ -56,8 +61,10 @@ struct heap_span {
     struct heap_span *next;
     char *start;
     uint32_t units;
-    uint32_t count; /* blocks that have been in use */
+    uint32_t count; /* blocks that have been in use; 0 if it is free */
     uint32_t stride;
+    uint64_t inverse; /* 2^64 / stride, rounded up */
+    struct heap_block *blocks;
     struct heap_class *class;
 };
 
@@ -67,8 +74,7 @@ struct heap_class {
     struct heap_block **end;  /* where the next one is linked */
     int32_t ready;            /* freed, less those that have to wait */
     uint32_t stride;          /* 0: none was allocated yet */
-    uint32_t fresh_count;     /* blocks behind `fresh` in the latest span */
-    char *fresh;
+    uint32_t fresh_count;   /* slots of the latest span that were never used */
     struct heap_span *span; /* the latest */
 };
 
@@ -95,11 +101,6 @@ static inline bool heap_owns(const void *address)
     return (uintptr_t)address - heap_region.base < heap_region.used;
 }
 
-static inline char *heap_content(struct heap_block *block)
-{
-    return (char *)(block + 1);
-}
-
 /* The span of an address that heap_owns(); NULL: it was never in one. */
 static inline struct heap_span *heap_span_of(const void *address)
 {
@@ -107,55 +108,49 @@ static inline struct heap_span *heap_span_of(const void *address)
         .span_of[((uintptr_t)address - heap_region.base) >> HEAP_UNIT_SHIFT];
 }
 
-/* The block whose header, content or slack has this address; NULL: none, or it
- * was never in use. */
+/* The block whose slot has this address; NULL: none, or it was never in use. */
 static inline struct heap_block *heap_block_at(const void *address)
 {
+    __extension__ typedef unsigned __int128 wide;
     const struct heap_span *span =
         heap_owns(address) ? heap_span_of(address) : NULL;
-    if (!span || !span->heap) {
+    if (!span) {
         return NULL;
     }
+    /* This is offset / stride, exactly for 32 bits, and faster. */
     uint32_t offset = (uint32_t)((const char *)address - span->start);
-    uint32_t index = offset / span->stride;
-    return index < span->count
-               ? (void *)(span->start + (size_t)index * span->stride)
-               : NULL;
-}
-
-/* False: somebody has overwritten the header of this block. */
-static inline bool heap_header_is_whole(const struct heap_block *block)
-{
-    return (block->state == BLOCK_LIVING || block->state == BLOCK_FREED ||
-            block->state == BLOCK_TAKEN_BACK) &&
-           block->size <= heap_span_of(block)->stride - sizeof(*block);
+    size_t index = (size_t)((wide)span->inverse * offset >> 64);
+    return index < span->count ? &span->blocks[index] : NULL;
 }
 
 /* Does a living block have all of these bytes? */
 static inline bool heap_holds(const void *address, size_t bytes)
 {
     const struct heap_block *block = heap_block_at(address);
-    size_t from = (size_t)((const char *)address - (const char *)(block + 1));
-    return block && block->state == BLOCK_LIVING && from <= block->size &&
-           bytes <= block->size - from;
+    if (!block || block->state != BLOCK_LIVING) {
+        return false;
+    }
+    size_t from = (size_t)((const char *)address - block->content);
+    return from <= block->size && bytes <= block->size - from;
 }
 
 /* What fills each 8 bytes of a block after it was freed. */
 static inline uint64_t heap_pattern(const struct heap_block *block)
 {
-    return heap_region.pattern + (((uintptr_t)block - heap_region.base) >> 4);
+    uintptr_t slot = (uintptr_t)block->content - HEAP_FRONT;
+    return heap_region.pattern + ((slot - heap_region.base) >> 4);
 }
 
 /* The block whose pattern this value is; NULL: none. */
 static inline const struct heap_block *heap_block_of_pattern(uint64_t value)
 {
     uint64_t offset = ((value - heap_region.pattern) & UINT32_MAX) << 4;
-    if ((value ^ heap_region.pattern) >> 32 != 0 ||
-        offset >= heap_region.used) {
+    if ((value ^ heap_region.pattern) >> 32 != 0) {
         return NULL;
     }
-    const void *at = (const void *)(heap_region.base + offset);
-    return heap_block_at(at) == at ? at : NULL;
+    const struct heap_block *block =
+        heap_block_at((const void *)(heap_region.base + offset));
+    return block && heap_pattern(block) == value ? block : NULL;
 }
 
 /* ---- For heap_backend.h --------------------------------------------------*/
@@ -166,7 +161,7 @@ void *heap_allocate(struct heap *heap, size_t size);
 void *heap_allocate_aligned(struct heap *heap, size_t alignment, size_t size);
 void *heap_resize(struct heap *heap, void *old, size_t size);
 void heap_free(void *content);
-/* On a server's thread: it must be a block that libc has allocated. */
+/* On a server's thread: it must be a block of the framework's heap. */
 void heap_free_foreign(void *block);
 size_t heap_usable(void *content);
 

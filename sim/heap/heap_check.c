@@ -14,41 +14,34 @@
 
 /* ---- Whole heaps ---------------------------------------------------------*/
 
-static struct heap_block *block_number(const struct heap_span *span, size_t i)
-{
-    return (struct heap_block *)(void *)(span->start + i * span->stride);
-}
-
-static bool is_whole(const struct heap_block *block)
-{
-    if (!heap_header_is_whole(block)) {
-        return false;
-    }
-    return block->state == BLOCK_LIVING ? heap_has_guard(block)
-                                        : heap_has_pattern(block);
-}
-
-/* The block to blame for damage in a span; NULL: there is none. If a header is
- * overwritten, most likely somebody wrote beyond the end of the block before
- * it. */
+/* The block to blame for damage in a span; NULL: there is none. If a front
+ * guard is overwritten, most likely somebody wrote beyond the end of the block
+ * before it. */
 static const struct heap_block *find_damage(const struct heap_span *span)
 {
     for (size_t i = 0; i < span->count; i++) {
-        const struct heap_block *block = block_number(span, i);
-        if (!is_whole(block)) {
-            return i > 0 && !heap_header_is_whole(block)
-                       ? block_number(span, i - 1)
-                       : block;
+        const struct heap_block *block = &span->blocks[i];
+        if (!heap_has_front(block)) {
+            return i > 0 ? block - 1 : block;
+        }
+        if (block->state == BLOCK_LIVING ? !heap_has_guard(block)
+                                         : !heap_has_pattern(block)) {
+            return block;
         }
     }
     return NULL;
 }
 
-static const struct heap_block *find_in_heap(const struct heap *heap)
+/* A wild pointer can still reach the lists, so each step uses up some of a
+ * budget that whole lists never exceed. */
+enum { LINKS_MOST = 2 * HEAP_UNITS };
+
+static const struct heap_block *find_in_heap(const struct heap *heap,
+                                             int *budget)
 {
     const struct heap_block *found = NULL;
-    for (const struct heap_span *span = heap->spans; span && !found;
-         span = span->next) {
+    for (const struct heap_span *span = heap->spans;
+         span && !found && --*budget >= 0; span = span->next) {
         found = find_damage(span);
     }
     return found;
@@ -57,16 +50,18 @@ static const struct heap_block *find_in_heap(const struct heap *heap)
 static const struct heap_block *find_in_all(void)
 {
     const struct heap_block *found = NULL;
-    for (const struct heap *heap = heap_region.heaps; heap && !found;
-         heap = heap->next) {
-        found = find_in_heap(heap);
+    int budget = LINKS_MOST;
+    for (const struct heap *heap = heap_region.heaps;
+         heap && !found && --budget >= 0; heap = heap->next) {
+        found = find_in_heap(heap, &budget);
     }
     return found;
 }
 
 void heap_check(void *heap)
 {
-    const struct heap_block *damaged = find_in_heap(heap);
+    int budget = LINKS_MOST;
+    const struct heap_block *damaged = find_in_heap(heap, &budget);
     if (damaged) {
         heap_report_damage(damaged);
     }
@@ -92,7 +87,7 @@ bool heap_damaged(struct sim_result *result)
 void heap_check_object(const void *address, const char *does, const char *thing)
 {
     const struct heap_block *block = heap_block_at(address);
-    if (block && heap_header_is_whole(block) && block->state != BLOCK_LIVING) {
+    if (block && block->state != BLOCK_LIVING) {
         heap_report_object(block, does, thing);
     }
 }
@@ -177,8 +172,8 @@ static __attribute__((noinline)) void refuse(const char *record,
  * is nearly all that is passed. */
 static inline bool is_plain(const void *data, size_t count, size_t size)
 {
-    const struct heap_block *block = (const struct heap_block *)data - 1;
-    return heap_owns(data) && block->state == BLOCK_LIVING &&
+    const struct heap_block *block = heap_block_at(data);
+    return block && block->content == data && block->state == BLOCK_LIVING &&
            count <= block->size && count * size <= block->size &&
            second_word(data) != heap_region.pattern >> 32;
 }

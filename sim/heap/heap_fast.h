@@ -10,8 +10,6 @@
 #include "sim/image/libc_range.h"
 
 enum {
-    HEAP_HEADER = sizeof(struct heap_block),
-    HEAP_GUARD = 8,
     HEAP_STEP = 32,    /* content begins and ends at a multiple of this, */
     HEAP_FINE = 1024,  /* up to which each has a class; then each doubling: what
                           a large block does not use is never touched */
@@ -49,8 +47,7 @@ typedef uint64_t heap_pair __attribute__((vector_size(16), may_alias));
 static inline const char *heap_filled_end(const struct heap_block *block)
 {
     uint32_t size = block->size;
-    return (const char *)(block + 1) +
-           (size < HEAP_FILLED ? size : HEAP_FILLED);
+    return block->content + (size < HEAP_FILLED ? size : HEAP_FILLED);
 }
 
 static inline void heap_set_pattern(struct heap_block *block)
@@ -58,7 +55,7 @@ static inline void heap_set_pattern(struct heap_block *block)
     uint64_t pattern = heap_pattern(block);
     heap_pair value = {pattern, pattern};
     const char *end = heap_filled_end(block);
-    for (char *at = heap_content(block); at < end; at += HEAP_STEP) {
+    for (char *at = block->content; at < end; at += HEAP_STEP) {
         ((heap_pair *)at)[0] = value;
         ((heap_pair *)at)[1] = value;
     }
@@ -70,8 +67,7 @@ static inline bool heap_has_pattern(const struct heap_block *block)
     /* All are equal if no bit is in some only: two instructions for each. */
     heap_pair any = {pattern, pattern}, all = any;
     const char *end = heap_filled_end(block);
-    for (const char *at = (const char *)(block + 1); at < end;
-         at += HEAP_STEP) {
+    for (const char *at = block->content; at < end; at += HEAP_STEP) {
         const heap_pair *both = (const heap_pair *)at;
         any = any | both[0] | both[1];
         all = all & both[0] & both[1];
@@ -82,33 +78,48 @@ static inline bool heap_has_pattern(const struct heap_block *block)
 
 static inline void heap_set_guard(struct heap_block *block)
 {
-    memcpy(heap_content(block) + block->size, &heap_region.guard, HEAP_GUARD);
+    memcpy(block->content + block->size, &heap_region.guard, HEAP_GUARD);
 }
 
 static inline bool heap_has_guard(const struct heap_block *block)
 {
     uint64_t guard;
-    memcpy(&guard, (const char *)(block + 1) + block->size, HEAP_GUARD);
+    memcpy(&guard, block->content + block->size, HEAP_GUARD);
     return guard == heap_region.guard;
+}
+
+/* Once for each slot: it stays while blocks come and go. */
+static inline void heap_set_front(struct heap_block *block)
+{
+    heap_pair *front = (heap_pair *)(void *)(block->content - HEAP_FRONT);
+    front[0] = front[1] = (heap_pair){heap_region.guard, heap_region.guard};
+}
+
+static inline bool heap_has_front(const struct heap_block *block)
+{
+    const heap_pair *front = (const void *)(block->content - HEAP_FRONT);
+    heap_pair guard = {heap_region.guard, heap_region.guard};
+    heap_pair wrong = (front[0] ^ guard) | (front[1] ^ guard);
+    return (wrong[0] | wrong[1]) == 0;
 }
 
 /* ---- Allocate and free ---------------------------------------------------*/
 
 static inline __attribute__((always_inline)) void *
-heap_hand_out(struct heap_block *block, struct heap *heap, size_t size)
+heap_hand_out(struct heap_block *block, size_t size)
 {
-    block->heap = heap;
+    block->padding = 0;
     block->allocated = heap_lent ? HEAP_LENT : heap_caller();
     block->size = (uint32_t)size;
     block->state = BLOCK_LIVING;
     heap_set_guard(block);
-    return heap_content(block);
+    return block->content;
 }
 
 /* Use the block of the class that was freed longest ago. NULL: there is none,
  * or somebody has written to it. */
 static inline __attribute__((always_inline)) void *
-heap_reuse(struct heap *heap, struct heap_class *class, size_t size)
+heap_reuse(struct heap_class *class, size_t size)
 {
     struct heap_block *block = class->first;
     if (class->ready <= 0 || !heap_has_pattern(block)) {
@@ -117,31 +128,41 @@ heap_reuse(struct heap *heap, struct heap_class *class, size_t size)
     class->first = block->next;
     class->ready--;
     /* The next one has waited so long that no cache holds it. */
-    __builtin_prefetch(class->first);
-    __builtin_prefetch((char *)class->first + 64);
-    return heap_hand_out(block, heap, size);
+    __builtin_prefetch(class->first->content);
+    __builtin_prefetch(class->first->next);
+    return heap_hand_out(block, size);
 }
 
 /* NULL: try heap_allocate(). */
 static inline __attribute__((always_inline)) void *
 heap_allocate_fast(struct heap *heap, size_t size)
 {
-    if (size > HEAP_FINE - HEAP_HEADER - HEAP_GUARD) {
+    if (size > HEAP_FINE - HEAP_FRONT - HEAP_GUARD) {
         return NULL;
     }
     size_t number =
-        (size + HEAP_HEADER + HEAP_GUARD + HEAP_STEP - 1) / HEAP_STEP;
-    return heap_reuse(heap, &heap->classes[number], size);
+        (size + HEAP_FRONT + HEAP_GUARD + HEAP_STEP - 1) / HEAP_STEP;
+    return heap_reuse(&heap->classes[number], size);
+}
+
+/* The living block that was handed out as this address; NULL: none. */
+static inline struct heap_block *heap_block_of(const void *address)
+{
+    struct heap_block *block = heap_block_at(address);
+    return block && block->state == BLOCK_LIVING &&
+                   block->content + block->padding == address
+               ? block
+               : NULL;
 }
 
 /* False: nothing is done, and heap_free() knows why. */
 static inline __attribute__((always_inline)) bool heap_free_fast(void *content)
 {
-    struct heap_block *block = (struct heap_block *)content - 1;
-    if (block->state != BLOCK_LIVING || !heap_has_guard(block)) {
+    struct heap_block *block = heap_block_of(content);
+    if (!block || !heap_has_guard(block) || !heap_has_front(block)) {
         return false;
     }
-    struct heap_class *class = heap_span_of(block)->class;
+    struct heap_class *class = heap_span_of(content)->class;
     block->state = heap_lent ? BLOCK_TAKEN_BACK : BLOCK_FREED;
     block->freed = heap_lent ? (uintptr_t)heap_lent : heap_caller();
     heap_set_pattern(block);

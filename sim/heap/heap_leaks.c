@@ -59,18 +59,13 @@ static int compare(const void *a, const void *b)
     return x.frames[i].offset < y.frames[i].offset ? -1 : 1;
 }
 
-static struct heap_block *block_of(const struct heap_span *span, uint32_t index)
-{
-    return (void *)(span->start + (size_t)index * span->stride);
-}
-
 size_t heap_bytes(const void *measured)
 {
     const struct heap *heap = measured;
     size_t bytes = 0;
     for (const struct heap_span *span = heap->spans; span; span = span->next) {
         for (uint32_t i = 0; i < span->count; i++) {
-            const struct heap_block *block = block_of(span, i);
+            const struct heap_block *block = &span->blocks[i];
             bytes += block->state == BLOCK_LIVING ? block->size : 0;
         }
     }
@@ -82,7 +77,7 @@ void heap_excuse(void *excused)
     struct heap *heap = excused;
     for (struct heap_span *span = heap->spans; span; span = span->next) {
         for (uint32_t i = 0; i < span->count; i++) {
-            struct heap_block *block = block_of(span, i);
+            struct heap_block *block = &span->blocks[i];
             if (block->state == BLOCK_LIVING && block->allocated > HEAP_LENT) {
                 block->allocated = 0;
             }
@@ -97,7 +92,7 @@ static size_t collect(const struct heap *heap, struct leak leaks[PLACES])
     for (const struct heap_span *span = heap->spans; span; span = span->next) {
         LAB_ASSERT(span->heap == heap);
         for (uint32_t i = 0; i < span->count; i++) {
-            const struct heap_block *block = block_of(span, i);
+            const struct heap_block *block = &span->blocks[i];
             /* What the framework has allocated is its own affair. */
             if (block->state == BLOCK_LIVING && block->allocated > HEAP_LENT) {
                 add(leaks, block);

@@ -11,6 +11,7 @@
 #include "sim/backtrace.h"
 #include "sim/callers.h"
 #include "sim/fiber.h"
+#include "sim/heap/arena.h"
 #include "sim/heap/heap_fast.h"
 #include "sim/image/symbols.h"
 #include "sim/run.h"
@@ -79,7 +80,6 @@ static bool is_living(const struct heap_block *block)
 static _Noreturn void report_second_free(const struct heap_block *block,
                                          const char *does)
 {
-    LAB_ASSERT(heap_header_is_whole(block)); /* else it is an overflow */
     struct sites sites = {.count = 0};
     char end[256];
     add_here(&sites, "");
@@ -110,13 +110,20 @@ void heap_report_no_block(const void *content, const char *does)
     }
     add_here(&sites, "");
     char where[96] = "which malloc() has not returned";
-    if (block) {
+    if ((uintptr_t)content == heap_region.guard) {
+        snprintf(where, sizeof(where),
+                 "that it has read before the beginning or beyond the end of a "
+                 "block");
+    } else if (arena_owns(content)) {
+        snprintf(where, sizeof(where),
+                 "that is not its own\nfree only what you have allocated, and "
+                 "only once");
+    } else if (block) {
         add_life(&sites, block);
         snprintf(where, sizeof(where),
                  "which is %td bytes from the beginning of a block of %" PRIu32
                  " bytes",
-                 (const char *)content - (const char *)(block + 1),
-                 block->size);
+                 (const char *)content - block->content, block->size);
     } else if ((uintptr_t)content - (uintptr_t)sched.current->stack <
                FIBER_STACK_BYTES) {
         snprintf(where, sizeof(where), "that belongs to a local variable");
@@ -133,26 +140,25 @@ static const char *describe_damage(const struct heap_block *block,
                                    struct sites *sites, char *what,
                                    size_t bytes)
 {
-    const struct heap *heap = heap_span_of(block)->heap;
+    const struct heap *heap = heap_span_of(block->content)->heap;
     char end[256], server[32];
     if (strncmp(heap->name, "server", strlen("server")) == 0) {
         snprintf(server, sizeof(server), "server %d", heap->server);
     } else {
         snprintf(server, sizeof(server), "a %s", heap->name);
     }
-    if (!heap_header_is_whole(block)) {
+    if (!heap_has_front(block)) {
         add_place(sites, SIM_ALLOCATED, "allocated", block->allocated);
         snprintf(what, bytes, "%s has written before the beginning of a block",
                  server);
         return "heap overflow";
     }
     add_life(sites, block);
-    /* If the block itself is intact, the header behind it is not. */
+    /* If the block itself is intact, the front guard of the next is not. */
     bool intact =
         is_living(block) ? heap_has_guard(block) : heap_has_pattern(block);
     if (intact) {
-        const struct heap_block *next =
-            (const void *)((const char *)block + heap_span_of(block)->stride);
+        const struct heap_block *next = block + 1;
         add_place(sites, SIM_BESIDE, "the next was allocated", next->allocated);
     }
     if (is_living(block) || intact) {
@@ -288,9 +294,9 @@ void heap_report_use(const void *address, const char *does)
         rule = "out of bounds";
     }
     if (block && is_living(block)) {
-        snprintf(
-            where, sizeof(where), "at offset %td of a block that has %" PRIu32,
-            (const char *)address - (const char *)(block + 1), block->size);
+        snprintf(where, sizeof(where),
+                 "at offset %td of a block that has %" PRIu32,
+                 (const char *)address - block->content, block->size);
     }
     run_note_sites(sites.at, sites.count);
     sim_fail_rule(SIM_HEAP, rule, "%s %s %s", sim_thread_name(), does, where);

@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
+#include "sim/heap/arena.h"
 #include "sim/sched.h"
 
 #ifndef SIM_ADDRESS_SANITIZER
@@ -138,6 +139,15 @@ static uint32_t units_for(size_t stride)
     return (uint32_t)((bytes + UNIT - 1) / UNIT);
 }
 
+static void span_retire(struct heap_span *span)
+{
+    struct heap_span **list = free_list(span->units);
+    arena_free(span->blocks);
+    *span = (struct heap_span){
+        .next = *list, .start = span->start, .units = span->units};
+    *list = span;
+}
+
 bool heap_span_add(struct heap *heap, unsigned number, size_t stride)
 {
     uint32_t units = units_for(stride);
@@ -146,18 +156,23 @@ bool heap_span_add(struct heap *heap, unsigned number, size_t stride)
     if (!span) {
         return false;
     }
+    uint32_t slots = (uint32_t)(span->units * UNIT / stride);
+    span->blocks = arena_allocate(slots * sizeof(span->blocks[0]));
+    if (!span->blocks) {
+        span_retire(span);
+        return false;
+    }
     struct heap_class *class = &heap->classes[number];
     LAB_ASSERT(class->fresh_count == 0); /* or its rest would be lost */
     LAB_ASSERT(class->stride == 0 || class->stride == stride);
     span->heap = heap;
     span->next = heap->spans;
-    span->count = 0;
     span->stride = (uint32_t)stride;
+    span->inverse = UINT64_MAX / stride + 1;
     span->class = class;
     heap->spans = span;
     class->span = span;
-    class->fresh = span->start;
-    class->fresh_count = (uint32_t)(span->units * UNIT / stride);
+    class->fresh_count = slots;
     if (class->stride == 0) {
         class->stride = (uint32_t)stride;
         class->end = &class->first;
@@ -187,10 +202,7 @@ void heap_destroy(void *destroyed)
         struct heap_span *span = heap->spans;
         LAB_ASSERT(span->heap == heap);
         heap->spans = span->next;
-        span->heap = NULL;
-        struct heap_span **list = free_list(span->units);
-        span->next = *list;
-        *list = span;
+        span_retire(span);
     }
     DL_DELETE(heap_region.heaps, heap);
     free(heap);

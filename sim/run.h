@@ -9,6 +9,11 @@
  * Async-signal-safe. */
 void run_conclude(enum sim_end end, const char *what);
 
+/* Has run_conclude() begun, and not finished? It reads memory that the code
+ * under test may have damaged. A second call then completes the result of the
+ * first, without describing heaps and threads. Async-signal-safe. */
+bool run_is_concluding(void);
+
 /* Called by all runs before that: debuggers stop here, while everything is
  * as it was. */
 void run_ends(enum sim_end end, const char *what);

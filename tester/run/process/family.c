@@ -28,6 +28,21 @@ uint64_t family_member_bytes(pid_t pid)
     return kib * 1024;
 }
 
+/* proc(5): the state follows the name, which may hold any character. */
+bool family_member_sleeps(pid_t pid)
+{
+    char line[128];
+    snprintf(line, sizeof(line), "/proc/%d/stat", (int)pid);
+    FILE *file = fopen(line, "re");
+    size_t size = file ? fread(line, 1, sizeof(line) - 1, file) : 0;
+    if (file) {
+        fclose(file);
+    }
+    line[size] = '\0';
+    const char *name_end = strrchr(line, ')');
+    return name_end && strncmp(name_end, ") S", 3) == 0;
+}
+
 struct family family_count(pid_t group, pid_t other_group)
 {
     struct family family = {0, 0};

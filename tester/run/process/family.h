@@ -3,6 +3,7 @@
 #ifndef TESTER_RUN_PROCESS_FAMILY_H
 #define TESTER_RUN_PROCESS_FAMILY_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -17,5 +18,9 @@ struct family {
 
 /* The processes of two process groups. No run can leave its group. */
 struct family family_count(pid_t group, pid_t other_group);
+
+/* Does it wait in a system call for an event, and not for a processor or the
+ * disk? False if that is unknown. */
+bool family_member_sleeps(pid_t pid);
 
 #endif

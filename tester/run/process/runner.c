@@ -317,7 +317,9 @@ static void reap_child(struct runner *runner, struct slot *slot)
         return;
     }
     kill(-slot->pid, SIGKILL);
-    if (waitpid(slot->pid, &slot->wait_status, 0) == slot->pid) {
+    struct rusage used;
+    if (wait4(slot->pid, &slot->wait_status, 0, &used) == slot->pid) {
+        watchdog_ended(runner->options, slot, &used);
         struct slot *run = slot->is_judge ? slot->partner : slot;
         if (slot->orders_fd >= 0) {
             reuse_is_ready(&slot->orders_fd); /* counts a failed rewind */

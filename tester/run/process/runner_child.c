@@ -24,7 +24,6 @@
 enum {
     LIMIT_S = 300,
     DESCRIPTORS = 256, /* their table is memory that no other limit counts */
-    CPU_GRACE_S = 2,   /* for the run's last words, before it is killed */
 };
 
 #define MEMORY_BYTES (UINT64_C(1) << 30)
@@ -88,15 +87,17 @@ static void limit(int resource, uint64_t soft, uint64_t hard)
 
 /* The soft limit sends SIGXCPU, the hard one kills: keep a distance, even if
  * the shell has set a lower hard one (ulimit -t). */
-static void limit_cpu(uint64_t cpu_s)
+int runner_cpu_s(const struct runner_options *options)
 {
-    struct rlimit old;
-    must(getrlimit(RLIMIT_CPU, &old) == 0, "getrlimit");
-    uint64_t hard = cpu_s + CPU_GRACE_S;
-    if (hard > old.rlim_max) {
-        hard = old.rlim_max;
+    struct rlimit shell;
+    int cpu_s = runner_limit_s(options);
+    if (getrlimit(RLIMIT_CPU, &shell) != 0 ||
+        shell.rlim_max >= (rlim_t)cpu_s + RUNNER_GRACE_S) {
+        return cpu_s;
     }
-    limit(RLIMIT_CPU, hard > CPU_GRACE_S ? hard - CPU_GRACE_S : 1, hard);
+    return shell.rlim_max > RUNNER_GRACE_S
+               ? (int)shell.rlim_max - RUNNER_GRACE_S
+               : 1;
 }
 
 static void set_limits(const struct runner_start *start)
@@ -291,7 +292,8 @@ _Noreturn void runner_child_run(const struct runner_start *start)
     } else if (job.run.tape_fd > 0) {
         job.run.tape_fd = RUNNER_TRACE_FD;
     }
-    limit_cpu((uint64_t)runner_limit_s(start->options));
+    uint64_t cpu_s = (uint64_t)runner_cpu_s(start->options);
+    limit(RLIMIT_CPU, cpu_s, cpu_s + RUNNER_GRACE_S);
     bool launched = start->options->copies > 0 && caged_fits_launcher(&job.run);
     if (launched && !start->launched) {
         launch_self(start);
@@ -334,16 +336,22 @@ static bool is_complete(const struct verdict *verdict, int wait_status)
             (stopped || !verdict_passed(verdict->kind)));
 }
 
+static void judge_cpu(struct verdict *verdict,
+                      const struct runner_options *options)
+{
+    verdict->kind = VERDICT_NOT_JUDGED;
+    snprintf(verdict->what, sizeof(verdict->what),
+             "the run was stopped after %d s of CPU time",
+             runner_cpu_s(options));
+}
+
 static void judge_signal(struct verdict *verdict, int signal_number,
                          const struct runner_options *options)
 {
     const char *name = sigabbrev_np(signal_number);
     verdict->kind = VERDICT_CRASH;
     if (signal_number == SIGXCPU) {
-        verdict->kind = VERDICT_NOT_JUDGED;
-        snprintf(verdict->what, sizeof(verdict->what),
-                 "the run was stopped after %d s of CPU time",
-                 runner_limit_s(options));
+        judge_cpu(verdict, options);
     } else if (signal_number == SIGKILL) {
         verdict->kind = VERDICT_INTERNAL;
         snprintf(verdict->what, sizeof(verdict->what), KILLED_SENTENCE);
@@ -386,6 +394,14 @@ void runner_judge(struct verdict *verdict, int wait_status,
                  "a system call does not return, or something outside of "
                  "raftlab has stopped the process",
                  runner_limit_s(options));
+    } else if (stop == RUNNER_STOP_ASLEEP) {
+        verdict->kind = VERDICT_NOT_JUDGED;
+        snprintf(verdict->what, sizeof(verdict->what),
+                 "the run was stopped after it had waited in system calls for "
+                 "%d s of real time",
+                 RUNNER_SLEEP_FACTOR * runner_limit_s(options));
+    } else if (stop == RUNNER_STOP_CPU) {
+        judge_cpu(verdict, options);
     } else if (WIFSIGNALED(wait_status)) {
         judge_signal(verdict, WTERMSIG(wait_status), options);
     } else if (WEXITSTATUS(wait_status) == RUNNER_STATUS_RACE &&

@@ -40,6 +40,14 @@ const struct runner_job *runner_job_at(const struct runner_jobs *jobs,
 uint64_t runner_memory_bytes(const struct runner_options *options);
 int runner_limit_s(const struct runner_options *options);
 
+/* The CPU time after which a run is told to end. The shell's limit may lower
+ * it. RUNNER_GRACE_S later it is killed. */
+int runner_cpu_s(const struct runner_options *options);
+enum { RUNNER_GRACE_S = 2 };
+
+/* A simulated run may sleep for this multiple of runner_limit_s() in all. */
+enum { RUNNER_SLEEP_FACTOR = 4 };
+
 /* What a run may have in memory, with all that the limit does not count. */
 uint64_t runner_held_bytes(const struct runner_options *options);
 
@@ -62,6 +70,8 @@ enum runner_stop {
     RUNNER_STOP_BLOCKED, /* it neither computed nor ended */
     RUNNER_STOP_MEMORY,  /* it got by the limit on memory */
     RUNNER_STOP_COPIES,  /* its copies took too much together */
+    RUNNER_STOP_CPU,     /* it went on after its limit on CPU time */
+    RUNNER_STOP_ASLEEP,  /* it kept waking, but slept nearly all the time */
 };
 
 /* In the parent, after the child's end, on a copy of the verdict that was

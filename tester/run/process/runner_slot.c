@@ -66,6 +66,7 @@ void slot_begin(struct slot *slot, const struct runner_job *job, int64_t now)
     slot->job = job;
     slot->used_ns = 0;
     slot->looks = 0;
+    slot->sleeps = 0;
     slot->changed_ns = now;
     slot->weighed_ns = now;
     slot->stop = RUNNER_STOP_NONE;

@@ -31,6 +31,7 @@ struct slot {
     int64_t used_ns;       /* its CPU time at the last look, */
     int64_t changed_ns;    /* and the last time when that had changed */
     int64_t weighed_ns;    /* when its memory was last looked at */
+    uint64_t sleeps;       /* looks at which it slept */
     uint64_t looks;        /* at its copies */
     enum runner_stop stop; /* killed by the runner */
     uint64_t printed;      /* bytes of output so far */

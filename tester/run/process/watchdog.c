@@ -2,6 +2,7 @@
  * Layer: tester/run/process. See watchdog.h. */
 #include "tester/run/process/watchdog.h"
 
+#include <sys/wait.h>
 #include <time.h>
 
 #include "tester/run/cage/cage.h"
@@ -39,6 +40,27 @@ static void kill_blocked(const struct runner_options *options,
     }
 }
 
+/* Kill a child that computes on after the signal of its limit, or that sleeps
+ * for too long between short spells of work. A simulated run sleeps only while
+ * it waits for its judge or its copies. One that waits for a processor or the
+ * disk does not sleep, so a busy machine adds nothing to the count. */
+static void kill_overdue(const struct runner_options *options,
+                         struct slot *slot)
+{
+    const struct slot *partner = slot->partner;
+    uint64_t most = (uint64_t)runner_limit_s(options) * RUNNER_SLEEP_FACTOR *
+                    (1000 / WATCHDOG_MS);
+    bool may_wait = options->forks > 0 || slot->job->run.real ||
+                    (partner && partner->pid != 0 && !partner->idle &&
+                     !family_member_sleeps(partner->pid));
+    if (slot->used_ns / 1000000000 >= runner_cpu_s(options) + RUNNER_GRACE_S) {
+        stop_child(slot, RUNNER_STOP_CPU);
+    } else if (!may_wait && family_member_sleeps(slot->pid) &&
+               ++slot->sleeps > most) {
+        stop_child(slot, RUNNER_STOP_ASLEEP);
+    }
+}
+
 /* Each copy of a run has limits of its own, so code that jumps to the
  * instruction that makes them could multiply all of these. Time is counted in
  * looks: it stands still while raftlab is suspended. */
@@ -56,15 +78,10 @@ static void kill_prolific(const struct runner_options *options,
     }
 }
 
-/* Kill a child that has found memory which its limit does not count. Most runs
- * are over before the first look. */
+/* Kill a child that has found memory which its limit does not count. */
 static void kill_greedy(const struct runner_options *options, struct slot *slot,
-                        pid_t launcher, int64_t now)
+                        pid_t launcher)
 {
-    if (CAGE_SANITIZED || now - slot->weighed_ns < WATCHDOG_MS * 1000000L) {
-        return;
-    }
-    slot->weighed_ns = now;
     if (family_member_bytes(slot->pid) > runner_held_bytes(options)) {
         stop_child(slot, RUNNER_STOP_MEMORY);
     } else if (options->forks > 0) {
@@ -76,5 +93,25 @@ void watchdog_look(const struct runner_options *options, struct slot *slot,
                    pid_t launcher, int64_t now)
 {
     kill_blocked(options, slot, now);
-    kill_greedy(options, slot, launcher, now);
+    /* Most runs are over before /proc is read for the first time. */
+    if (now - slot->weighed_ns >= WATCHDOG_MS * 1000000L) {
+        slot->weighed_ns = now;
+        kill_overdue(options, slot);
+        if (!CAGE_SANITIZED) {
+            kill_greedy(options, slot, launcher);
+        }
+    }
+}
+
+void watchdog_ended(const struct runner_options *options, struct slot *slot,
+                    const struct rusage *used)
+{
+    int64_t used_us =
+        (used->ru_utime.tv_sec + used->ru_stime.tv_sec) * INT64_C(1000000) +
+        used->ru_utime.tv_usec + used->ru_stime.tv_usec;
+    if (slot->stop == RUNNER_STOP_NONE && WIFSIGNALED(slot->wait_status) &&
+        WTERMSIG(slot->wait_status) == SIGKILL &&
+        used_us / 1000000 >= runner_cpu_s(options)) {
+        slot->stop = RUNNER_STOP_CPU;
+    }
 }

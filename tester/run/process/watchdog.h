@@ -3,13 +3,20 @@
 #ifndef TESTER_RUN_PROCESS_WATCHDOG_H
 #define TESTER_RUN_PROCESS_WATCHDOG_H
 
+#include <sys/resource.h>
+
 #include "tester/run/process/runner_slot.h"
 
 enum { WATCHDOG_MS = 100 }; /* look at least this often */
 
-/* Kill the slot's child if it is blocked, or has too much memory or too many
- * copies, and note why in slot->stop. now: monotonic nanoseconds. */
+/* Kill the slot's child if it overstays its time, or has too much memory or too
+ * many copies, and note why in slot->stop. now: monotonic nanoseconds. */
 void watchdog_look(const struct runner_options *options, struct slot *slot,
                    pid_t launcher, int64_t now);
+
+/* The child has ended. If the system has killed it at the hard limit on CPU
+ * time, before the next look, note that in slot->stop. */
+void watchdog_ended(const struct runner_options *options, struct slot *slot,
+                    const struct rusage *used);
 
 #endif

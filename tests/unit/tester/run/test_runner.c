@@ -138,6 +138,37 @@ START_TEST(a_run_beyond_its_cpu_time_is_not_judged)
 }
 END_TEST
 
+static void act_compute_on(uint64_t tag, struct verdict *verdict)
+{
+    signal(SIGXCPU, SIG_IGN); /* as if its handler never returned */
+    act_compute(tag, verdict);
+}
+
+static void act_doze(uint64_t tag, struct verdict *verdict)
+{
+    while (tag == 1) {
+        usleep(20000);
+    }
+    pass(verdict);
+}
+
+static void act_overstay(uint64_t tag, struct verdict *verdict)
+{
+    (tag == 1 ? act_compute_on : act_doze)(tag > 0, verdict);
+}
+
+START_TEST(a_run_that_overstays_is_ended_in_any_state)
+{
+    struct runner_options options = {.parallel = 3, .limit_s = 1};
+    const struct verdict *verdicts = run(act_overstay, 3, options)->verdicts;
+    ck_assert_int_eq(verdicts[0].kind, VERDICT_PASS);
+    ck_assert_int_eq(verdicts[1].kind, VERDICT_NOT_JUDGED);
+    ck_assert_ptr_nonnull(strstr(verdicts[1].what, "after 1 s of CPU time"));
+    ck_assert_int_eq(verdicts[2].kind, VERDICT_NOT_JUDGED);
+    ck_assert_ptr_nonnull(strstr(verdicts[2].what, "system calls for 4 s"));
+}
+END_TEST
+
 /* It computes a little now and then, for longer than the limit: as a run does
  * that waits for a processor. */
 static void act_slowly(uint64_t tag, struct verdict *verdict)
@@ -396,6 +427,7 @@ SUITE(tester_runner)
     tcase_add_test(ends, a_complete_verdict_of_a_fatal_signal_is_kept);
     tcase_add_test(ends, a_run_that_neither_computes_nor_ends_is_not_judged);
     tcase_add_test(ends, a_run_beyond_its_cpu_time_is_not_judged);
+    tcase_add_test(ends, a_run_that_overstays_is_ended_in_any_state);
     tcase_add_test(ends, real_time_changes_no_verdict);
     tcase_add_test(ends, an_overwritten_verdict_is_still_text);
     tcase_add_test(ends,

@@ -4,8 +4,11 @@
 #ifndef HOSTS_LOCKED_STORAGE_H
 #define HOSTS_LOCKED_STORAGE_H
 
-#include "raftcore/memory_storage.h"
-#include "raftcore/ready.h"
+#include "raftcore/raftcore.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
 
 struct locked_storage;
 
@@ -27,5 +30,9 @@ enum rc_error locked_storage_create_snapshot(struct locked_storage *ls,
                                              const struct rc_conf_state *cs,
                                              struct rc_payload *data);
 enum rc_error locked_storage_compact(struct locked_storage *ls, uint64_t index);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

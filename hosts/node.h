@@ -13,7 +13,11 @@
 #ifndef HOSTS_NODE_H
 #define HOSTS_NODE_H
 
-#include "raftcore/rawnode.h"
+#include "raftcore/raftcore.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
 
 #define NODE_FOREVER UINT64_MAX
 
@@ -80,5 +84,9 @@ void node_advance(struct node *node);
 
 /* The caller releases *status, unless RC_STOPPED: then nothing is filled in. */
 enum rc_error node_status(struct node *node, struct rc_status *status);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

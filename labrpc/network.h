@@ -27,6 +27,10 @@
 #include "sim/node.h"
 #include "sim/sim.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct labrpc_network;
 struct labrpc_server;
 
@@ -171,5 +175,9 @@ void labrpc_server_free(struct labrpc_server *server);
 void labrpc_add_server(struct labrpc_network *net, const char *server_name,
                        struct labrpc_server *server);
 void labrpc_delete_server(struct labrpc_network *net, const char *server_name);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

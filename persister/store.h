@@ -7,6 +7,10 @@
 
 #include "persister/persister.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* Create a persister that holds nothing, in the framework's heap: it outlives
  * the crashes of its server. */
 struct persister *persister_new(void);
@@ -100,5 +104,9 @@ uint64_t persister_saves(const struct persister *ps);
  * were given, with those of the persisters that this one is a copy of.
  * Async-signal-safe. */
 uint64_t persister_whole_bytes(const struct persister *ps);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -12,6 +12,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct sim_node;
 
 /* Create a node with this server number (>= 0), which is down. Reports call its
@@ -163,5 +167,9 @@ void sim_node_free(struct sim_node *node);
 #define SIM_POINTS    SIM_STOP_POINTS
 #define sim_pass      sim_pass_stop_point
 #define sim_node_twin sim_node_copy_random
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

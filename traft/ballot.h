@@ -11,6 +11,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct tr_ballot {
     int64_t term, id;
 };
@@ -28,5 +32,9 @@ static inline bool tr_ballot_equal(struct tr_ballot a, struct tr_ballot b)
 {
     return tr_ballot_compare(a, b) == 0;
 }
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -27,6 +27,10 @@
 
 #include "base/assert.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum {
     TB_FEW = 2, /* words that need no memory: most sets of a log have one */
     TB_SPAN = 1 << 20,
@@ -135,5 +139,9 @@ char *tb_text(const struct tail_bitmap *set);
 
 /* "64,10000000 ...": the words as 8 groups of 8 digits, smallest slot first. */
 char *tb_bits_text(const struct tail_bitmap *set);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -15,6 +15,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum {
     TR_MEMBERS_MAX = 64,
     TR_QUORUMS_MAX = 8192,  /* to compare them all takes milliseconds */
@@ -94,5 +98,9 @@ bool tr_cluster_set_majorities(struct tr_cluster *cluster, uint64_t voters);
 bool tr_cluster_set_joint(struct tr_cluster *cluster,
                           const struct tr_cluster *a,
                           const struct tr_cluster *b);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

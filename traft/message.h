@@ -28,6 +28,10 @@
 
 #include "traft/record.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum tr_message_type {
     TR_ELECT,
     TR_ELECT_REPLY,
@@ -107,5 +111,9 @@ struct tr_messages {
 /* Add a message, which the list owns from then on. */
 void tr_messages_add(struct tr_messages *list, struct tr_message message);
 void tr_messages_release(struct tr_messages *list);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

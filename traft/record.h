@@ -26,6 +26,10 @@
 #include "traft/bitmap.h"
 #include "traft/cluster.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum tr_kind {
     TR_PLACEHOLDER, /* no command: the sender has none, but one overrides it */
     TR_NOOP,        /* put by a new leader where no record was left */
@@ -94,5 +98,9 @@ struct tr_records {
 /* Add a record, with a reference of its own. */
 void tr_records_add(struct tr_records *list, struct tr_record *record);
 void tr_records_release(struct tr_records *list);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -11,6 +11,10 @@
 
 #include "traft/record.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 struct tr_rules {
     /* Must both be executed in the same order everywhere? Symmetric. */
     bool (*interferes)(const struct tr_record *a, const struct tr_record *b);
@@ -26,5 +30,9 @@ struct tr_rules {
  * session is state as well. "set" overrides "set" of the same key, both without
  * a session. */
 extern const struct tr_rules tr_map_rules;
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -10,6 +10,10 @@
 
 #include "traft/message.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* All of it is written, or nothing. */
 struct tr_change {
     struct tr_ballot voted_for, committer;
@@ -34,5 +38,9 @@ struct tr_saved {
 /* {0} is the state of a node that never ran. */
 void tr_saved_write(struct tr_saved *saved, const struct tr_change *change);
 void tr_saved_release(struct tr_saved *saved);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

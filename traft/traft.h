@@ -44,6 +44,10 @@
 #include "traft/rules.h"
 #include "traft/saved.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 /* ---- Outcomes ------------------------------------------------------------*/
 
 /* What a call refuses changes nothing. */
@@ -214,5 +218,9 @@ struct tr_status tr_node_status(const struct tr_node *node);
 /* Return the record of a slot, borrowed; NULL: it has none, though another may
  * override the slot. */
 struct tr_record *tr_node_record(const struct tr_node *node, int64_t slot);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

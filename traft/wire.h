@@ -15,6 +15,10 @@
 
 #include "traft/saved.h"
 
+#ifdef __cplusplus
+extern "C" {
+#endif
+
 enum { TR_WIRE_MAX = 64 << 20 }; /* bytes; more are refused */
 
 /* The caller frees the result by bytes_free(). */
@@ -32,5 +36,9 @@ struct bytes tr_wire_encode_part(const struct tr_records *records,
 bool tr_wire_decode(enum tr_message_type type, struct bytes bytes,
                     struct tr_message *message);
 bool tr_wire_decode_saved(struct bytes bytes, struct tr_saved *saved);
+
+#ifdef __cplusplus
+}
+#endif
 
 #endif

@@ -203,6 +203,18 @@ bool elf_symbol_is_unique(const struct elf_file *elf, size_t i)
     return ELF64_ST_BIND(symbol.st_info) == STB_GNU_UNIQUE;
 }
 
+void elf_end_uniqueness(const struct elf_file *elf, uint8_t *bytes)
+{
+    LAB_ASSERT(bytes == elf->bytes);
+    for (size_t i = 0; i < elf->symbol_count; i++) {
+        uint8_t *info = bytes + (elf->symbols - bytes) + i * sizeof(ElfW(Sym)) +
+                        offsetof(ElfW(Sym), st_info);
+        if (elf_symbol_is_unique(elf, i)) {
+            *info = (uint8_t)ELF64_ST_INFO(STB_GLOBAL, ELF64_ST_TYPE(*info));
+        }
+    }
+}
+
 /* The relocations show the model: the dynamic one needs none of these two. */
 static enum elf_thread_locals thread_locals_in(const uint8_t *at, size_t bytes)
 {

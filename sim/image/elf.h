@@ -40,6 +40,9 @@ bool elf_symbol_is_weak(const struct elf_file *elf, size_t i);
 /* Does the linker keep one definition for the process (STB_GNU_UNIQUE)? */
 bool elf_symbol_is_unique(const struct elf_file *elf, size_t i);
 
+/* Make such symbols ordinary global ones. `bytes` are those of the file. */
+void elf_end_uniqueness(const struct elf_file *elf, uint8_t *bytes);
+
 /* How a file accesses thread-local variables (the ELF TLS models). */
 enum elf_thread_locals {
     ELF_DYNAMIC,     /* by __tls_get_addr(), or it has none */

@@ -10,6 +10,7 @@
 #include "base/bytes.h"
 #include "sim/heap/heap.h"
 #include "sim/node_internal.h"
+#include "sim/race/race.h"
 
 static struct key {
     bool used;
@@ -105,6 +106,7 @@ void keys_run_destructors(struct thread *thread)
             void *value = thread->values[at];
             if (value && keys[at].used && keys[at].destructor) {
                 thread->values[at] = NULL; /* before, as POSIX asks */
+                race_key_ends(keys[at].destructor);
                 keys[at].destructor(value);
                 again = true;
             }

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "base/assert.h"
+#include "sim/race/library.h"
 #include "sim/race/memory.h"
 #include "sim/sanitizer.h"
 
@@ -88,7 +89,7 @@ static void order_change(volatile void *at, int order)
     if (me) {
         struct race_sync *sync = race_sync_of(me, (void *)at);
         load_from(me, sync, order);
-        store_to(me, sync, order);
+        store_to(me, sync, race_unlocks_bit(at) ? __ATOMIC_RELEASE : order);
     }
 }
 
@@ -231,6 +232,9 @@ static bool wide_compare_exchange_n(volatile wide *at, wide *expected,
         if (done) {                                                            \
             check_write(at, sizeof(*at), pc);                                  \
             order_change(at, order);                                           \
+            if (sizeof(type) == sizeof(uintptr_t)) {                           \
+                race_exchanged(at, (uintptr_t)*expected, (uintptr_t)value);    \
+            }                                                                  \
         } else {                                                               \
             order_load(at, failed);                                            \
         }                                                                      \

@@ -122,6 +122,26 @@ void __tsan_ignore_thread_end(void)
 {
 }
 
+/* ---- Annotations of locks ------------------------------------------------*/
+
+/* Newer versions of libstdc++ call these around the lock of atomic<shared_ptr>.
+ * They do nothing: the detector recognizes that lock in every version
+ * (library.h), and a program should not be able to declare an order. */
+#define ANNOTATION(name)                                                       \
+    int __tsan_mutex_##name(void);                                             \
+    int __tsan_mutex_##name(void)                                              \
+    {                                                                          \
+        return 0;                                                              \
+    }
+
+ANNOTATION(destroy)
+ANNOTATION(pre_lock)
+ANNOTATION(post_lock)
+ANNOTATION(pre_unlock)
+ANNOTATION(post_unlock)
+ANNOTATION(pre_signal)
+ANNOTATION(post_signal)
+
 /* ---- Copying -------------------------------------------------------------*/
 
 /* clang calls these in place of libc's. For gcc, libc.c redirects the calls of

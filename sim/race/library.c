@@ -41,29 +41,54 @@ static bool destroys_exception(void)
     return false;
 }
 
-/* [iostream.objects.overview] lets threads share the standard streams. */
-static bool is_standard_stream(uintptr_t address)
+/* [iostream.objects.overview] lets threads share the standard streams. The
+ * classic locale's ctype<char> fills a cache without a lock, always with the
+ * same values (GCC bug 77704); std::regex uses it. */
+static bool is_shared_object(uintptr_t address)
 {
-    static const char *const streams[] = {"_ZSt4cout", "_ZSt4cerr", "_ZSt4clog",
-                                          NULL};
-    return has_one_of(symbols_at(symbols_place(address)), streams);
+    static const char *const objects[] = {"_ZSt4cout", "_ZSt4cerr", "_ZSt4clog",
+                                          "_ZN12_GLOBAL__N_17ctype_cE", NULL};
+    return has_one_of(symbols_at(symbols_place(address)), objects);
 }
 
-/* The destructor of a key is how the library implements the functions named
- * *_at_thread_exit(). Nobody can tell which atomic it releases, so it counts
- * for all. */
-void race_thread_leaves(void)
+/* The destructor of a key, in namespace std, is how the library implements the
+ * functions named *_at_thread_exit(). Nobody can tell which atomic it releases,
+ * so it counts for all. In a stripped file, any destructor may be that one. */
+void race_key_ends(void (*destructor)(void *))
 {
     struct race_thread *me = race_me();
-    if (me && sched.current->node->is_cxx) {
-        race_clock_join(&me->node->unseen, &me->clock);
-        me->is_leaving = true;
+    if (!me || !sched.current->node->is_cxx) {
+        return;
     }
+    const char *symbol = symbols_at(symbols_place((uintptr_t)destructor));
+    me->is_leaving = !symbol || strncmp(symbol, "_ZNSt", strlen("_ZNSt")) == 0;
+    if (me->is_leaving) {
+        race_clock_join(&me->node->unseen, &me->clock);
+    }
+}
+
+void race_exchanged(const volatile void *at, uintptr_t old, uintptr_t value)
+{
+    struct race_thread *me = race_me();
+    if (me && sched.current->node->is_cxx && old % sizeof(void *) == 0 &&
+        value == old + 1) {
+        me->bit_lock = at;
+    }
+}
+
+bool race_unlocks_bit(const volatile void *at)
+{
+    struct race_thread *me = race_me();
+    bool unlocks = me && me->bit_lock == at;
+    if (unlocks) {
+        me->bit_lock = NULL;
+    }
+    return unlocks;
 }
 
 bool race_is_of_library(uintptr_t address)
 {
     return sched.current->node->is_cxx &&
-           (race_me()->is_leaving || is_standard_stream(address) ||
+           (race_me()->is_leaving || is_shared_object(address) ||
             destroys_exception());
 }

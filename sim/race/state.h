@@ -76,10 +76,11 @@ struct race_thread {
     struct race_clock fenced;  /* at the last release fence */
     struct race_clock *caller; /* the view that a call on the server extends */
     struct race_page *pages;   /* of its stack */
-    uint32_t victim;           /* the cell to replace where all are in use */
-    uint32_t context;          /* the calls it is in: context.h */
-    bool is_leaving;           /* race_thread_leaves() */
-    uint32_t depth;            /* of these calls, beyond RACE_DEPTH too */
+    const volatile void *bit_lock; /* that it holds: library.h */
+    uint32_t victim;  /* the cell to replace where all are in use */
+    uint32_t context; /* the calls it is in: context.h */
+    bool is_leaving;  /* in the library's destructor of a key */
+    uint32_t depth;   /* of these calls, beyond RACE_DEPTH too */
     uint32_t stack[RACE_DEPTH];
 };
 

@@ -37,25 +37,42 @@
 #else
 #define FLAGS_DIVISION ""
 #endif
-#define FLAGS_SAME "-fsigned-char -ffp-contract=off " FLAGS_DIVISION
+#define FLAGS_SAME "-fsigned-char -ffp-contract=off "
 
 /* Everyday C includes usleep(), random() and typeof. It also has variables
  * named linux and unix, which GNU C would define as macros. */
 #define FLAGS_DIALECT                                                          \
     "-std=gnu11 -D_DEFAULT_SOURCE -D_POSIX_C_SOURCE=200809L -Ulinux -Uunix "
 
-#define FLAGS FLAGS_DIALECT "-g -fPIC -shared -pthread " FLAGS_SAME FLAGS_WARN
+#define FLAGS                                                                  \
+    FLAGS_DIALECT                                                              \
+        "-g -fPIC -shared -pthread " FLAGS_SAME FLAGS_DIVISION FLAGS_WARN
 
 /* The hooks of --race report stores. Left to itself, clang reports only the
  * blocks from which it can infer the others, and gcc knows no such option. */
 #define FLAGS_LINES       " -w -fsanitize-coverage=trace-pc"
 #define FLAGS_LINES_CLANG FLAGS_LINES ",bb,no-prune"
 
+/* In C++, control must not reach the end of a function that returns a value.
+ * raftapi/cxx_checks.c handles these checks. -Wp passes them to the compiler
+ * proper: the driver of g++ would link the sanitizer's library, which not every
+ * system has, and it has no option against that which clang knows, too. */
+#ifdef __aarch64__
+#define FLAGS_CXX_CHECKS                                                       \
+    "-Wp,-fsanitize=return,-fsanitize=integer-divide-by-zero "
+#define FLAGS_CXX_DIVISION                                                     \
+    ",--wrap=__ubsan_handle_divrem_overflow,--wrap=__ubsan_handle_divrem_"     \
+    "overflow_abort"
+#else
+#define FLAGS_CXX_DIVISION ""
+#define FLAGS_CXX_CHECKS   "-Wp,-fsanitize=return "
+#endif
+
 /* The library checks indexes, for example those of a vector. A designated
  * initializer that leaves out a member is everyday C++. */
 #define FLAGS_CXX                                                              \
     FLAG_CXX_DIALECT " -Ulinux -Uunix -D_GLIBCXX_ASSERTIONS -g -fPIC -shared " \
-                     "-pthread " FLAGS_SAME                                    \
+                     "-pthread " FLAGS_SAME FLAGS_CXX_CHECKS                   \
                      "-Wall -Wextra -Wno-missing-field-initializers "          \
                      "-fstack-protector-strong -fstack-clash-protection"
 
@@ -67,7 +84,9 @@
     " -static-libstdc++ -Wl,--gc-sections,--exclude-libs=ALL "                 \
     "-Wl,--defsym=" SIM_CXX_MARK "=1 -Wl,--wrap=__cxa_guard_acquire,"          \
     "--wrap=__cxa_guard_release,--wrap=__cxa_guard_abort,"                     \
-    "--wrap=_ZNSt8ios_base15sync_with_stdioEb"
+    "--wrap=_ZNSt8ios_base15sync_with_stdioEb,"                                \
+    "--wrap=_ZSt21__glibcxx_assert_failPKciS0_S0_,"                            \
+    "--wrap=__ubsan_handle_missing_return" FLAGS_CXX_DIVISION
 
 const char *compiler_named(bool cxx)
 {

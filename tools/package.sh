@@ -62,7 +62,7 @@ Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Depends: ${libraries#*=}, libarchive13t64 | libarchive13, gcc, libc6-dev, make$staff
-Recommends: bubblewrap, gdb
+Recommends: bubblewrap, g++, gdb
 Suggests: python3, pkg-config, libjansson-dev, libprotobuf-c-dev, libseccomp-dev
 Conflicts: $other
 Replaces: $other

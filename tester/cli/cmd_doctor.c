@@ -69,9 +69,6 @@ static bool check_compiler(void)
     bool good = row(in_path("cc") ? GOOD : BAD, "compiler",
                     in_path("cc") ? "cc is in PATH" : "there is no cc in PATH",
                     "apt-get install gcc libc6-dev");
-    row(in_path("c++") ? GOOD : LACKING, "c++",
-        in_path("c++") ? "c++ is in PATH" : "there is no c++ in PATH",
-        "only solutions in C++ need it: apt-get install g++");
     good &= row(there ? GOOD : BAD, "headers", root,
                 "raftapi/raftapi.h is not there: this program was moved away "
                 "from its sources");
@@ -227,6 +224,11 @@ static bool check_plugin(const struct options *options)
             row(steps[i].works ? GOOD : rows[i].otherwise, rows[i].name,
                 steps[i].works ? rows[i].works : steps[i].why, rows[i].advice);
     }
+    struct checkup cxx = checkup_cxx(options);
+    row(cxx.works ? GOOD : LACKING, "c++",
+        cxx.works ? "a plug-in in C++ compiles" : cxx.why,
+        "only solutions in C++ need it: apt-get install g++, or dnf install "
+        "gcc-c++ libstdc++-static");
     return good;
 }
 

@@ -8,6 +8,7 @@
 #include "tester/grade/grading.h"
 #include "tester/run/intake/packing.h"
 #include "tester/run/rubric/course.h"
+#include "tester/run/setup/checkup.h"
 #include "tester/util/text.h"
 
 enum { PLATFORM_MINUTES = 10 }; /* Gradescope's default, on half a core */
@@ -87,6 +88,10 @@ static bool assess(const struct terms *terms, const json_t *report,
         check(grading_runs_passed(report), "the solution passes in the cage");
     good &= check(can_compile(*terms), "sources compile in the cage");
     good &= check(packing_load(), "archives can be read");
+    struct checkup cxx = checkup_cxx(&terms->options);
+    if (!check(cxx.works, "C++ compiles, too")) { /* a course may not need it */
+        printf("     %s\n", cxx.why);
+    }
     good &= check(2 * cpu <= PLATFORM_MINUTES,
                   "half a core grades a submission in 10 minutes");
     if (!applies) {
@@ -94,8 +99,10 @@ static bool assess(const struct terms *terms, const json_t *report,
              "could not be played");
     }
     if (applies || !good) {
-        puts(good ? "this machine can grade"
-                  : "this machine is not ready; 'raftlab doctor' says more");
+        puts(!good ? "this machine is not ready; 'raftlab doctor' says more"
+             : cxx.works ? "this machine can grade"
+                         : "this machine can grade C, but not C++; 'raftlab "
+                           "doctor' says more");
     }
     return good && applies;
 }

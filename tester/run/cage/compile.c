@@ -234,8 +234,8 @@ static enum compile_end compile_once(const struct compile_job *job,
     return end;
 }
 
-/* A missing assembler or a full disk also makes the compiler fail. Blame the
- * sources only if the same compiler can build an empty file. */
+/* A missing assembler or library, or a full disk, also makes the compiler fail.
+ * Blame the sources only if the same flags can build an empty file. */
 enum compile_end compile(const struct compile_job *job,
                          struct compile_result *result)
 {
@@ -243,18 +243,19 @@ enum compile_end compile(const struct compile_job *job,
     if (end != COMPILE_REFUSED) {
         return end;
     }
+    const char *const empty[] = {"-include",
+                                 job->is_cxx ? "cstddef" : "pthread.h",
+                                 job->is_cxx ? "-xc++" : "-xc", "-", NULL};
+    size_t bytes = job->flag_count * sizeof(empty[0]);
+    const char **command = lab_xmalloc(bytes + sizeof(empty));
+    memcpy(command, job->command, bytes);
+    memcpy(command + job->flag_count, empty, sizeof(empty));
     struct compile_job control = *job;
     struct compile_result said;
-    control.command =
-        (const char *const[]){job->command[0],
-                              "-shared",
-                              "-include",
-                              job->is_cxx ? "cstddef" : "pthread.h",
-                              job->is_cxx ? "-xc++" : "-xc",
-                              "-",
-                              NULL};
+    control.command = command;
     end = compile_once(&control, &said);
     compile_result_free(&said);
+    free(command);
     return end == COMPILE_DONE      ? COMPILE_REFUSED
            : end == COMPILE_STOPPED ? end
                                     : COMPILE_NOT_STARTED;

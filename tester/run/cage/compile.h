@@ -28,9 +28,10 @@ struct compile_job {
     const char *folder;       /* in which the compiler starts */
     const char *const *files; /* to be seen, with absolute paths */
     size_t file_count;
-    bool is_cxx;                       /* the language of the compiler */
-    bool trusted;                      /* compile even if there is no cage */
-    const char *const *command;        /* ends with NULL; -o is added */
+    bool is_cxx;                /* the language of the compiler */
+    bool trusted;               /* compile even if there is no cage */
+    const char *const *command; /* ends with NULL; -o is added */
+    size_t flag_count; /* its first words: the compiler and its flags */
     const volatile sig_atomic_t *stop; /* ends it when this is not 0 */
 };
 

@@ -43,12 +43,20 @@ static struct {
 
 /* ---- The steps, each in a process of its own -----------------------------*/
 
+static bool write_source(const char *text)
+{
+    FILE *file = fopen(paths.source, "we");
+    if (!file || fputs(text, file) < 0 || fclose(file) != 0) {
+        perror(paths.source);
+        return false;
+    }
+    return true;
+}
+
 static bool compile_plainly(const struct options *options)
 {
     (void)options;
-    FILE *file = fopen(paths.source, "we");
-    if (!file || fputs(source, file) < 0 || fclose(file) != 0) {
-        perror(paths.source);
+    if (!write_source(source)) {
         return false;
     }
     execl("/bin/sh", "sh", "-c",
@@ -67,6 +75,25 @@ static bool compile_in_cage(const struct options *options)
                             .output_path = paths.plugin,
                             .quiet = true};
     return building_run(&build) == STATUS_PASSED;
+}
+
+/* Linking needs the static C++ library, which some systems package apart. */
+static bool compile_cxx(const struct options *options)
+{
+    struct options build = {.program = options->program,
+                            .names = (const char *[]){paths.source},
+                            .name_count = 1,
+                            .output_path = paths.plugin,
+                            .weak_cage = true,
+                            .graded = true,
+                            .quiet = true};
+    if (!getenv("CXX") && access("/usr/bin/c++", X_OK) != 0) {
+        fputs("there is no c++ in /usr/bin\n", stderr);
+        return false;
+    }
+    return write_source("#include <new>\n"
+                        "int *checkup() { return new int; }\n") &&
+           building_run(&build) == STATUS_PASSED;
 }
 
 static void call_plugin(void *plugin)
@@ -168,29 +195,54 @@ static struct checkup try(bool (*step)(const struct options *),
     return result;
 }
 
-void checkup_run(const struct options *options,
-                 struct checkup steps[CHECKUP_STEPS])
+/* False: result says why not. */
+static bool make_folder(const char *source_name, struct checkup *result)
 {
     const char *temporary = getenv("TMPDIR");
-    for (int i = 0; i < CHECKUP_STEPS; i++) {
-        steps[i] = (struct checkup){.why = "not tried"};
-    }
     interrupt_watch(); /* so that Ctrl-C leaves no directory */
     snprintf(paths.folder, sizeof(paths.folder), "%s/raftlab-doctor.XXXXXX",
              temporary && temporary[0] == '/' ? temporary : "/tmp");
     if (!mkdtemp(paths.folder)) {
-        snprintf(steps[CHECKUP_COMPILE].why, sizeof(steps[0].why),
+        snprintf(result->why, sizeof(result->why),
                  "cannot make a directory in TMPDIR: %s", strerror(errno));
+        return false;
+    }
+    snprintf(paths.source, sizeof(paths.source), "%s/%s", paths.folder,
+             source_name);
+    snprintf(paths.plugin, sizeof(paths.plugin), "%s/checkup.so", paths.folder);
+    return true;
+}
+
+static void remove_files(void)
+{
+    unlink(paths.source);
+    unlink(paths.plugin);
+    rmdir(paths.folder);
+}
+
+void checkup_run(const struct options *options,
+                 struct checkup steps[CHECKUP_STEPS])
+{
+    for (int i = 0; i < CHECKUP_STEPS; i++) {
+        steps[i] = (struct checkup){.why = "not tried"};
+    }
+    if (!make_folder("checkup.c", &steps[CHECKUP_COMPILE])) {
         return;
     }
-    snprintf(paths.source, sizeof(paths.source), "%s/checkup.c", paths.folder);
-    snprintf(paths.plugin, sizeof(paths.plugin), "%s/checkup.so", paths.folder);
     steps[CHECKUP_COMPILE] = try(compile_plainly, options);
     if (steps[CHECKUP_COMPILE].works) {
         steps[CHECKUP_RUN] = try(run, options);
         steps[CHECKUP_BUILD] = try(compile_in_cage, options);
     }
-    unlink(paths.source);
-    unlink(paths.plugin);
-    rmdir(paths.folder);
+    remove_files();
+}
+
+struct checkup checkup_cxx(const struct options *options)
+{
+    struct checkup result = {.works = false};
+    if (make_folder("checkup.cpp", &result)) {
+        result = try(compile_cxx, options);
+        remove_files();
+    }
+    return result;
 }

@@ -21,4 +21,7 @@ struct checkup {
 void checkup_run(const struct options *options,
                  struct checkup steps[CHECKUP_STEPS]);
 
+/* Likewise, compile and link a file in C++ as a grade does. */
+struct checkup checkup_cxx(const struct options *options);
+
 #endif

@@ -48,19 +48,19 @@ json_has "$scratch/report.json" '(.compiler | test("^(g|clang)\\+\\+ [0-9]")) an
 
 # ---- Failures ----
 
-first=$(grep -n first_of_two $probes | cut -d: -f1) second=$((first + 1))
+first=$(grep -n first_of_two ${probes%/*}/probe.inc | cut -d: -f1) second=$((first + 1))
 short=TestInitialElection2A
-mistake uncaught 1 'server./probes.cpp:[0-9]+ did not catch its std::out_of_range: vector' $short
+mistake uncaught 1 'server./probe.inc:[0-9]+ did not catch its std::out_of_range: vector' $short
 mistake joinable 1 'called std::terminate' $short
-mistake deadlock 1 "probes.cpp:$first waits for a mutex" $short
-has "probes.cpp:$second waits for a mutex"
+mistake deadlock 1 "probe.inc:$first waits for a mutex" $short
+has "probe.inc:$second waits for a mutex"
 mistake freed 1 'double free' $short
 mistake iterator 1 'use after free' $short
-mistake index 1 'called abort' $short
+mistake index 1 'beyond the end of a vector|called abort' $short # the latter with g++ 11
 mistake leak 1 'raft_kill has left 2 blocks' TestOrderlyEnd
 mistake held 0 'warning: mutex held over a wait' $short
 for name in race string_race handler_race; do
-    mistake $name 1 'data race: server./probes.cpp:[0-9]+ ' $short --race
+    mistake $name 1 'data race: server./probe.inc:[0-9]+ ' $short --race
 done
 
 thorough || facts_exit

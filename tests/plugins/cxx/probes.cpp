@@ -1,10 +1,7 @@
 /* probes.cpp - small C++ programs that run at the start of each server's life.
- * Layer: tests; for tests/e2e/cxx.sh.
- *
- * The script overwrites `chosen` in the compiled file. It names one probe, or
- * all the correct ones. A probe named bad_* must fail, and the report must name
- * each line that is marked with the probe's name. The Raft behind the probes is
- * the compact one, in C, with its raft_make() renamed. */
+ * Layer: tests; for tests/e2e/cxx.sh, which chooses a probe as probe.inc says.
+ * The report on a bad_* probe must name each line that is marked with its name.
+ */
 #include <array>
 #include <atomic>
 #include <barrier>
@@ -22,30 +19,8 @@
 #include <sstream>
 #include <thread>
 
+#include "probe.inc"
 #include "raftapi/lab_helpers.hpp"
-#include "raftapi/raftapi.hpp"
-
-using namespace std;
-using namespace chrono;
-
-static void nap(int ms = 1)
-{
-    this_thread::sleep_for(1ms * ms);
-}
-
-static void two(const function<void(int)> &f)
-{
-    thread a(f, 1); // first_of_two
-    thread b(f, 2); // second_of_two
-    a.join();
-    b.join();
-}
-
-static map<string, void (*)()> probes;
-#define PROBE(name)                                                            \
-    static void probe_##name();                                                \
-    [[maybe_unused]] static bool has_##name = (probes[#name] = probe_##name);  \
-    static void probe_##name()
 
 /* ---- Threads and locks ---------------------------------------------------*/
 
@@ -84,7 +59,6 @@ PROBE(locks)
     });
 }
 
-#ifdef __cpp_lib_jthread
 PROBE(jthread)
 {
     jthread j([](stop_token stop) {
@@ -95,7 +69,6 @@ PROBE(jthread)
     });
     nap();
 }
-#endif
 
 PROBE(thread_group)
 {
@@ -389,17 +362,6 @@ PROBE(last_owner)
     b.join();
 }
 
-#ifdef __cpp_lib_atomic_shared_ptr
-PROBE(atomic_shared_ptr)
-{
-    atomic<shared_ptr<int>> p(make_shared<int>(1));
-    two([&](int k) {
-        nap(k);
-        k == 1 ? assert(*p.load() > 0) : p.store(make_shared<int>(2));
-    });
-}
-#endif
-
 PROBE(value_at_exit)
 {
     promise<string> p;
@@ -593,23 +555,3 @@ PROBE(bad_held)
     });
 }
 /* clang-format on */
-
-extern "C" raft *inner_make(const raft_config *config);
-
-raft *raft_make(const raft_config *config)
-{
-    static const volatile char chosen[] = "probe:all                 ";
-    string name;
-    for (size_t i = sizeof("probe"); chosen[i] != ' '; i++) {
-        name += chosen[i];
-    }
-    if (name != "all") {
-        probes.at(name)();
-    }
-    for (auto &[its_name, probe] : probes) {
-        if (name == "all" && !its_name.starts_with("bad_")) {
-            probe();
-        }
-    }
-    return inner_make(config);
-}

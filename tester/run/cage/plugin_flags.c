@@ -46,7 +46,7 @@
 
 #define FLAGS                                                                  \
     FLAGS_DIALECT                                                              \
-        "-g -fPIC -shared -pthread " FLAGS_SAME FLAGS_DIVISION FLAGS_WARN
+    "-g -fPIC -shared -pthread " FLAGS_SAME FLAGS_DIVISION FLAGS_WARN
 
 /* The hooks of --race report stores. Left to itself, clang reports only the
  * blocks from which it can infer the others, and gcc knows no such option. */

@@ -77,11 +77,12 @@ static bool run_done(const struct runner_job *job,
         verdict = &compared;
     }
     recording_end(&replay->recording, job, verdict, replay->impl);
+    result->outcomes[0].policy = job->run.policy;
     results_add(&replay->results, result, &result->outcomes[0], verdict);
     if (result->detailed) {
         diagnosis_add(result->detailed, *job);
-        last_failure_save(replay->options, job->test, job->run.seed,
-                          replay->impl);
+        struct options as_run = policy_as_run(replay->options, job->run.policy);
+        last_failure_save(&as_run, job->test, job->run.seed, replay->impl);
         print_failure(&replay->look, replay->options, job->test,
                       result->detailed, DETAIL_STATE, true);
     }
@@ -132,11 +133,14 @@ static int run_replay(struct replay *replay, struct implementation *impl)
         .show_output = true,
         .child = run_test,
         .judge = options->judge,
+        .finishes = true,
         .copies = lab_test_copies(job.test),
         .stop = interrupt_watch(),
     };
-    struct runner_options fresh = {
-        .parallel = 1, .child = run_fresh, .stop = interrupt_watch()};
+    struct runner_options fresh = {.parallel = 1,
+                                   .child = run_fresh,
+                                   .finishes = true,
+                                   .stop = interrupt_watch()};
     logview_init(replay->look.columns, replay->look.colour);
     if ((options->verify &&
          runner_run(&fresh, &job, 1, fresh_done, replay) != LAB_OK) ||

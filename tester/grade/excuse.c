@@ -50,7 +50,10 @@ void excuse_marks(struct sheet *sheet)
             accepted || is_within(sheet, mark, mark->item->excused_tests);
         mark->possible = excused ? 0 : mark->item->points;
         snprintf(mark->why, sizeof(mark->why),
-                 "cannot be played with this solution, and %s",
+                 "%s, and %s",
+                 mark->item->kind == ITEM_RACES
+                     ? "is incomplete, because most of its runs failed early"
+                     : "cannot be played with this solution",
                  excused ? "is not in the total"
                          : "earns nothing until the staff accept that");
     }

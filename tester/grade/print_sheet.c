@@ -12,6 +12,7 @@
 #include "tester/run/intake/submission.h"
 #include "tester/run/report/print.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
 
 enum { VERDICT_WIDTH = 14 };
@@ -91,6 +92,7 @@ static void print_again(const struct terms *terms, const char *name,
     }
     struct options again = terms->options;
     uint64_t seed = strtoull(member_text(failure, "seed"), NULL, 10);
+    again.mixed &= !policy_named(member_text(failure, "policy"), &again.policy);
     again.state_warns = item->state_warns;
     again.judge = rule_is(rule_find(member_text(failure, "code")), JUDGED);
     again.ignored_traits = (unsigned)member_number(failure, "ignored_traits");

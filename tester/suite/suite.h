@@ -16,7 +16,7 @@ struct suite;
 /* How a command shows results. */
 struct suite_style {
     const char *command; /* for the report */
-    bool only_races;     /* a run that fails in another way has passed */
+    bool only_races;     /* a run that fails otherwise is not applicable */
     uint64_t spare;      /* graded: so many costly runs do not end a test yet */
     bool nested;         /* for another command, which prints the last line */
     bool unattended;     /* its failures are not "the last failure" of replay */

@@ -2,6 +2,7 @@
  * Layer: tester/cluster/harness. See stalled_body.h. */
 #include "tester/cluster/harness/stalled_body.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "tester/cluster/harness/clients/clients.h"
@@ -18,7 +19,15 @@ enum { POLL_MS = 100, LAST_STEPS_MS = 1000, PARKED_MS = 60000 };
 static struct {
     const struct cluster *healer; /* NULL: the run has another policy */
     bool returned, given_up;
+    char why[640]; /* it was given up */
 } body;
+
+static bool (*is_excusable)(const char *rule);
+
+void stalled_body_init(bool (*excusable)(const char *rule))
+{
+    is_excusable = excusable;
+}
 
 void stalled_body_step(const struct cluster *c)
 {
@@ -27,31 +36,14 @@ void stalled_body_step(const struct cluster *c)
     }
 }
 
-/* Of the rules that steps check, these say nothing of time or of who leads. */
-static bool holds_under_stalls(const char *rule)
+void stalled_body_excuse(const struct cluster *c, const char *rule,
+                         const char *sentence)
 {
-    static const char *const rules[] = {
-        "linearizability",
-        "every append once and in order",
-        "a get returns what was put",
-        "a get returns a value",
-        "a change is committed",
-        "a server is made",
-        "a clerk is made",
-        "mutual exclusion",
-    };
-    for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
-        if (strcmp(rule, rules[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void stalled_body_excuse(const struct cluster *c, const char *rule)
-{
-    if (body.healer && c->lab->stalling && !holds_under_stalls(rule)) {
+    if (body.healer && !body.given_up && c->lab->stalling && is_excusable &&
+        is_excusable(rule)) {
         body.given_up = true;
+        snprintf(body.why, sizeof(body.why), "%s: %.*s", rule,
+                 (int)strcspn(sentence, "\n"), sentence);
     }
     stalled_body_step(c);
 }
@@ -94,19 +86,34 @@ static void check_progress(struct cluster *c)
     check_linearizable(c);
 }
 
+/* Only the body knows what the test is about, so a run that did not get through
+ * it has not passed, although it has broken no rule. */
+static _Noreturn void end_abandoned(struct cluster *c)
+{
+    char reason[sizeof(body.why) + 64];
+    history_check_rest(c);
+    snprintf(reason, sizeof(reason), "the test did not get to its end (%s)",
+             body.why);
+    c->lab->verdict->abandoned = 1;
+    lab_not_applicable(c->lab, "long stalls", reason);
+}
+
 void stalled_body_run(struct cluster *c)
 {
     body.healer = c;
     struct helper *helper = spawn(c, run_body, NULL);
     while (!body.returned && !body.given_up) {
-        sleep_ms(POLL_MS);
-        body.given_up |= sim_now() > body_limit;
+        if (sim_now() > body_limit) {
+            body.given_up = true;
+            strcpy(body.why, "it took too long");
+        } else {
+            sleep_ms(POLL_MS);
+        }
     }
     heal(c);
     check_progress(c);
-    if (body.returned) {
-        join(helper);
-    } else {
-        shutdown_all(c); /* no orderly end while its threads may still call */
+    if (body.given_up) {
+        end_abandoned(c);
     }
+    join(helper);
 }

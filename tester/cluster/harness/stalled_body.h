@@ -2,13 +2,19 @@
  * Layer: tester/cluster/harness. Call it on fibers of the tester.
  *
  * A body expects that leaders stay and commands are applied in time. Long
- * stalls lawfully break that. So the body only supplies faults and commands, as
- * far as it gets, while the oracle judges safety. Then the stalls end, the
- * cluster is healed, and it must make progress. */
+ * stalls lawfully break that, so a failed check of such a rule only abandons
+ * the body, while all other rules hold as usual. Then the stalls end, the
+ * cluster is healed, and it must make progress. A run whose body was abandoned
+ * never passes: it ends as not applicable, and the runner can repeat it with
+ * short stalls (run/process/runner.h). */
 #ifndef TESTER_CLUSTER_HARNESS_STALLED_BODY_H
 #define TESTER_CLUSTER_HARNESS_STALLED_BODY_H
 
 #include "tester/cluster/harness/test.h"
+
+/* Say which rules long stalls can break. The table of rules lies in a higher
+ * layer, so main() passes this in. Without it, no rule is excused. */
+void stalled_body_init(bool (*excusable)(const char *rule));
 
 /* Do all that, in place of the body. */
 void stalled_body_run(struct cluster *c);
@@ -19,6 +25,7 @@ void stalled_body_step(const struct cluster *c);
 
 /* A check of this rule is about to fail. If stalls can be the reason, give the
  * body up, and never return. */
-void stalled_body_excuse(const struct cluster *c, const char *rule);
+void stalled_body_excuse(const struct cluster *c, const char *rule,
+                         const char *sentence);
 
 #endif

@@ -35,7 +35,7 @@ void cluster_fail(struct cluster *c, const char *rule, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(sentence, sizeof(sentence), format, arguments);
     va_end(arguments);
-    stalled_body_excuse(c, rule);
+    stalled_body_excuse(c, rule, sentence);
     if (c->file) {
         cluster_at(c, c->file, c->line); /* not the step of another thread */
     }

@@ -13,6 +13,7 @@ static void confirm(struct verdict *claimed, const struct verdict *found)
     uint64_t situations = claimed->stats.situations;
     claimed->stats = found->stats;
     claimed->stats.situations = situations;
+    claimed->abandoned = found->abandoned;
     claimed->run.now = found->run.now;
     memcpy(claimed->rule, found->rule, sizeof(found->rule));
     memcpy(claimed->what, found->what, sizeof(found->what));

@@ -244,15 +244,16 @@ static enum lab_err start_children(struct runner *runner)
         if ((slot->pid != 0 && !slot->idle) || has_partner_running(slot)) {
             continue;
         }
+        bool again = slot->repeats || slot->shortened;
         const struct runner_job *job =
-            slot->repeats ? slot->job : next_wanted(runner, slot);
+            again ? slot->job : next_wanted(runner, slot);
         if (!job) {
             dismiss(slot);
         } else if (start_job(runner, slot, job)) {
             runner->running++;
-            runner->next_job += !slot->repeats;
+            runner->next_job += !again;
             slot->repeated = slot->repeats;
-            slot->repeats = false;
+            slot->repeats = slot->shortened = false;
         } else if (runner->running == 0) {
             return LAB_EIO;
         } else {
@@ -292,6 +293,15 @@ static void end_job(struct runner *runner, struct slot *slot)
     runner->counts.repeated += slot->repeats;
     reuse_totals.repeated += slot->repeated && verdict_passed(verdict->kind);
     if (slot->repeats) {
+        return;
+    }
+    if (runner->options->finishes &&
+        slot_shorten_stalls(slot, &runner->jobs, verdict)) {
+        if (runner->options->show_output) {
+            printf("With long stalls, %s. It starts again with short ones.\n",
+                   verdict->what);
+            fflush(stdout);
+        }
         return;
     }
     verdict->wall_s = (double)(wall_ns() - slot->started_ns) / 1e9;

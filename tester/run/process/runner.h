@@ -81,6 +81,10 @@ struct runner_options {
     /* After a pass, a child may rewind itself and take another job (reuse.h).
      * Then a job may be executed twice, but ends once. Never with a judge. */
     bool reuse;
+    /* If long stalls made a run abandon its test (harness/stalled_body.h), run
+     * it again under policy stall. Only that run reaches done(), whose job then
+     * has that policy. A tape that cannot be rewound rules this out. */
+    bool finishes;
     /* A flag that a signal handler may set: stop as if done had returned false,
      * within 0.1 s. May be NULL. */
     const volatile sig_atomic_t *stop;

@@ -264,6 +264,11 @@ static void run_job(const struct runner_start *start,
 const struct runner_job *runner_job_at(const struct runner_jobs *jobs,
                                        size_t number, struct runner_job *room)
 {
+    if (number & RUNNER_SHORT_STALLS) {
+        *room = *runner_job_at(jobs, number & ~RUNNER_SHORT_STALLS, room);
+        room->run.policy = SIM_STALL;
+        return room;
+    }
     if (jobs->array) {
         return &jobs->array[number];
     }

@@ -32,6 +32,9 @@ struct runner_start {
     bool launched; /* forked by a launcher: launcher.h */
 };
 
+/* Set in the number of a job: the same job, but under policy stall. */
+#define RUNNER_SHORT_STALLS (~(SIZE_MAX >> 1))
+
 /* Return a job of the array, or compute it in *room and return that. */
 const struct runner_job *runner_job_at(const struct runner_jobs *jobs,
                                        size_t number, struct runner_job *room);

@@ -118,6 +118,22 @@ static void keep_output(struct slot *slot, const char *data, size_t size)
     slot->printed += size;
 }
 
+bool slot_shorten_stalls(struct slot *slot, const struct runner_jobs *jobs,
+                         const struct verdict *verdict)
+{
+    int file = lab_run_file(&slot->job->run);
+    if (verdict->kind != VERDICT_NOT_APPLICABLE || !verdict->abandoned ||
+        slot->job->run.policy != SIM_STALL_LONG ||
+        (file > 0 &&
+         (ftruncate(file, 0) != 0 || lseek(file, 0, SEEK_SET) != 0))) {
+        return false;
+    }
+    slot->number |= RUNNER_SHORT_STALLS;
+    slot->job = runner_job_at(jobs, slot->number, &slot->room);
+    slot->shortened = true;
+    return true;
+}
+
 bool slot_read_output(struct slot *slot, bool show)
 {
     static char buffer[READ_AT_ONCE];

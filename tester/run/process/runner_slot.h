@@ -26,6 +26,7 @@ struct slot {
     bool idle;       /* it waits for one */
     bool repeats;    /* the job waits for a child that is not reused */
     bool repeated;   /* and now has one */
+    bool shortened;  /* the job waits to start again with short stalls */
     int wait_status; /* when it has ended */
     int64_t started_ns;
     int64_t used_ns;       /* its CPU time at the last look, */
@@ -49,6 +50,11 @@ void slot_close(struct slot *slot);
 
 /* Forget the last job, before a child begins this one. */
 void slot_begin(struct slot *slot, const struct runner_job *job, int64_t now);
+
+/* The job has ended with this verdict. If it abandoned its test, make it the
+ * same job with short stalls, empty its tape, and return true. */
+bool slot_shorten_stalls(struct slot *slot, const struct runner_jobs *jobs,
+                         const struct verdict *verdict);
 
 /* Take output that has arrived, up to 64 KiB; show: pass it on to our standard
  * output. False: none has. Closes output_fd at the end. */

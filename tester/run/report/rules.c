@@ -41,3 +41,9 @@ const struct rule *rule_of(enum verdict_kind kind, const char *name)
     LAB_ASSERT(rule);
     return rule;
 }
+
+bool rule_presumes_timing(const char *name)
+{
+    const struct rule *rule = rule_find(name);
+    return !rule || rule_is(rule, TIMING);
+}

@@ -23,6 +23,8 @@ enum rule_trait {
     BINDS_LIBRARIES = 8, /* no SAFETY rule, but it holds for every Raft library,
                             whatever its timing: `hunt` reports it */
     PATIENT = 16, /* the tests of a hunt wait at least 20 s for this progress */
+    TIMING = 32, /* a test's own check of it presumes that leaders stay, or that
+                    servers act in time, so long stalls can break it */
 };
 
 /* What a failure is about. */
@@ -66,6 +68,10 @@ const struct rule *rule_find(const char *word);
 
 /* The rule that a verdict is about. `name` may be "" or unknown. Never NULL. */
 const struct rule *rule_of(enum verdict_kind kind, const char *name);
+
+/* Has the rule with this name the trait TIMING? The unknown rule of somebody's
+ * own test may presume anything, so it counts as having it. */
+bool rule_presumes_timing(const char *name);
 
 /* The rule may be NULL, which has no traits. */
 static inline bool rule_is(const struct rule *rule, enum rule_trait trait)

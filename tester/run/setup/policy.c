@@ -35,3 +35,14 @@ enum sim_policy policy_of_run(const struct options *options, uint64_t seed)
     return options->mixed ? turns[seed % (sizeof(turns) / sizeof(turns[0]))]
                           : options->policy;
 }
+
+struct options policy_as_run(const struct options *options,
+                             enum sim_policy ended_under)
+{
+    struct options own = *options;
+    if (ended_under == SIM_STALL) {
+        own.mixed = false;
+        own.policy = SIM_STALL;
+    }
+    return own;
+}

@@ -8,6 +8,8 @@
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
 # The default is two labs at one seed, or with THOROUGH=1 all labs at five.
+# Each stage and each skeleton is then graded with one seed of each policy alone,
+# because a mix of seeds hides a policy under which wrong code passes.
 # KIT names a handout that already has these labs.
 # Last line: "N passed, N failed".
 set -u
@@ -16,6 +18,10 @@ cd "$(dirname "$0")/../.." || exit 2
 # Under the policy "mixed", seeds 4 to 8 select one policy each.
 thorough || : "${SEEDS:=1}"
 seeds=(--seed 4 --seeds "${SEEDS:-5}")
+policies=1 alone=(stall-long)
+if thorough; then
+    policies=5 alone+=(random fifo pct pos surw stall)
+fi
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
@@ -26,7 +32,11 @@ rows() { grep -v '^#' tests/stages/expected.txt; }
 # solve <lab> <stage> [-DNAME]: replaces the skeleton.
 solve() {
     local skeleton=("$kit/$1"/*.c)
-    tests/stages/cut.sh "$@" >"${skeleton[0]}"
+    if [ "$2" = skeleton ]; then
+        cp "course/labs/$1/${skeleton[0]##*/}" "${skeleton[0]}"
+    else
+        tests/stages/cut.sh "$@" >"${skeleton[0]}"
+    fi
 }
 
 # at_home <lab> <stage> <part or test>
@@ -48,19 +58,58 @@ at_home() {
         make -s -C "$kit/$1" CFLAGS=-Werror SEEDS=1 "${goals[@]}" handin
 }
 
-# earns <lab> <all points> <no points>: prints what is wrong with the grade.
-earns() {
+# matches <all points> <no points> <arguments of grade...>: prints what is wrong
+# with the grade.
+matches() {
     rm -f "$report"
+    "$lab" grade --rubric "$scratch/rubric.json" --search 300 --report "$report" "${@:3}" \
+        >"$scratch/table"
+    [ $? -le 1 ] || return
+    jq -r -L tests/stages --arg all "$1" --arg none "$2" 'include "wrong"; wrong($all; $none)' \
+        "$report" >"$scratch/wrong" && ! grep . "$scratch/wrong"
+}
+
+# earns <lab> <all points> <no points>. The judge only guards against forged
+# passes, and costs much, so it sees only finished solutions.
+earns() {
+    local judge=()
+    [ "$3" = - ] || judge=(--no-judge)
     # One seed is enough for a part that is missing altogether, and for the slow
     # measurements of memory.
     jq --arg none "$3" '.parts[] |= ((.name + "/" | test($none)) as $missing
         | (.tests[] | select($missing or (.test // "" | test("^TestMem"))).seeds) = 1)' \
         "$kit/raftlab/rubrics/$1.json" >"$scratch/rubric.json" || return
-    "$lab" grade --impl "$kit/$1/handin" --rubric "$scratch/rubric.json" \
-        "${seeds[@]}" --search 300 --report "$report" >"$scratch/table"
-    [ $? -le 1 ] || return
-    jq -r --arg all "$2" --arg none "$3" -f tests/stages/wrong.jq "$report" \
-        >"$scratch/wrong" && ! grep . "$scratch/wrong"
+    POLICIES=$policies matches "$2" "$3" --impl "$kit/$1/handin" "${seeds[@]}" "${judge[@]}"
+}
+
+# builds <lab>: the plug-ins for earns_under.
+builds() {
+    local from=("$kit/$1/handin" --rubric "$kit/raftlab/rubrics/$1.json")
+    "$lab" build "${from[@]}" -o "$scratch/plain.so" &&
+        "$lab" build "${from[@]}" -o "$scratch/race.so" --race
+}
+
+# earns_under <policy> <lab> <all points> <no points>
+earns_under() {
+    local rubric=$kit/raftlab/rubrics/$2.json missing=
+    # With five seeds, earns has seen all that must pass under these policies.
+    if [[ $policies == 5 && $1 =~ ^(random|pct|pos|stall)$ ]]; then
+        [ "$4" != - ] || return 0
+        missing=1
+    fi
+    ONLY_MISSING=$missing jq -L tests/stages --arg all "$3" --arg none "$4" \
+        'include "wrong"; needed($all; $none)' "$rubric" >"$scratch/rubric.json" || return
+    ONLY_MISSING=$missing matches "$3" "$4" --impl "$scratch/plain.so" \
+        --race-impl "$scratch/race.so" --no-judge --policy "$1" --seeds 1 --seed 3
+}
+
+# earns_alone <lab> <all points> <no points>
+earns_alone() {
+    local policy
+    builds "$1" >"$scratch/built" || return
+    for policy in "${alone[@]}"; do
+        earns_under "$policy" "$@" || { echo "with --policy $policy" && return 1; }
+    done
 }
 
 # is_covered <lab>: each part has a stage, and each stage a row.
@@ -82,9 +131,12 @@ else
 fi || facts_exit
 for name in "${@##*/}"; do
     holds "$name has a solution for each part" is_covered "$name"
+    holds "$name: the skeleton is handed in" at_home "$name" skeleton - &&
+        holds "and earns nothing under any policy" earns_alone "$name" - rest
     while read -r _ stage goal all none; do
         holds "$name $stage: make $goal, make handin" at_home "$name" "$stage" "$goal" &&
-            holds "$name $stage earns $all, and loses $none" earns "$name" "$all" "$none"
+            holds "$name $stage earns $all, and loses $none" earns "$name" "$all" "$none" &&
+            holds "and so it does under each policy alone" earns_alone "$name" "$all" "$none"
     done < <(rows | grep "^$name ")
 done
 

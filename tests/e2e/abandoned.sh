@@ -1,4 +1,7 @@
 #!/usr/bin/env bash
+# group: labs
+# covers: tester/cluster/harness/stalled_body.* tester/suite/suite.c tests/stages/kvraft
+#
 # A run that ended before its test did has not passed: neither under long stalls
 # (docs/schedules.md) nor in the check for races (docs/grading.md).
 set -u

@@ -26,11 +26,6 @@ for how in '--policy pos' '--policy surw' '--policy stall-long' --every-access \
     expect 0 "^pass.*$hash" ./raftlab replay "$scratch/run.tape"
 done
 
-# So can a run whose body was given up.
-expect 0 ' 0 failed' ./raftlab test TestFailAgree2B --policy stall-long --seed 2 \
-    --tape "$scratch/run.tape"
-expect 0 "^pass.*$(grep -oE '[0-9a-f]{16}' "$out")" ./raftlab replay "$scratch/run.tape"
-
 # Windows that last no virtual time open at the seeds of grade.
 for name in snapshot-in-its-own-thread sleep-in-place-of-a-wait; do
     expect 1 'apply order' ./raftlab test $install --impl $mutants/$name.so \

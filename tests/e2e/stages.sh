@@ -91,16 +91,22 @@ builds() {
 
 # earns_under <policy> <lab> <all points> <no points>
 earns_under() {
-    local rubric=$kit/raftlab/rubrics/$2.json missing=
+    local rubric=$kit/raftlab/rubrics/$2.json missing='' limit=()
     # With five seeds, earns has seen all that must pass under these policies.
     if [[ $policies == 5 && $1 =~ ^(random|pct|pos|stall)$ ]]; then
         [ "$4" != - ] || return 0
         missing=1
     fi
+    # A skeleton's clerks wait until the time limit, which is costly. Long stalls
+    # need more time, because they abandon a test only after 120 s.
+    case $3/$1 in
+    -/stall-long) limit=(--time-limit 200) ;;
+    -/*) limit=(--time-limit 30) ;;
+    esac
     ONLY_MISSING=$missing jq -L tests/stages --arg all "$3" --arg none "$4" \
         'include "wrong"; needed($all; $none)' "$rubric" >"$scratch/rubric.json" || return
     ONLY_MISSING=$missing matches "$3" "$4" --impl "$scratch/plain.so" \
-        --race-impl "$scratch/race.so" --no-judge --policy "$1" --seeds 1 --seed 3
+        --race-impl "$scratch/race.so" --no-judge --policy "$1" --seeds 1 --seed 3 "${limit[@]}"
 }
 
 # earns_alone <lab> <all points> <no points>

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/json_text.h"
 #include "lincheck/list.h"
 #include "lincheck/model.h"
 #include "lincheck/reader.h"
@@ -498,14 +499,8 @@ static bool is_blank(const uint8_t *at, const uint8_t *end)
     return at == end;
 }
 
-static bool read_line(struct json_reader *json, struct bytes line)
+static bool read_object(struct json_reader *json, struct bytes line)
 {
-    if (line.size > (size_t)LINE_MIB_MAX << 20) {
-        return reader_fail(json->reader, json->line,
-                           "the line is longer than %d MiB, the limit for one "
-                           "operation; write one JSON object per line",
-                           LINE_MIB_MAX);
-    }
     json_error_t error;
     json_t *object =
         json_loadb((const char *)line.data, line.size,
@@ -533,6 +528,26 @@ static bool read_line(struct json_reader *json, struct bytes line)
         good = read_op(json, object);
     }
     json_decref(object);
+    return good;
+}
+
+static bool read_line(struct json_reader *json, struct bytes line)
+{
+    if (line.size > (size_t)LINE_MIB_MAX << 20) {
+        return reader_fail(json->reader, json->line,
+                           "the line is longer than %d MiB, the limit for one "
+                           "operation; write one JSON object per line",
+                           LINE_MIB_MAX);
+    }
+    uint8_t *strict = malloc(line.size);
+    if (!strict) {
+        return reader_fail(json->reader, json->line, "out of memory");
+    }
+    memcpy(strict, line.data, line.size);
+    json_text_make_strict((char *)strict, line.size);
+    bool good = is_blank(strict, strict + line.size) ||
+                read_object(json, bytes_of(strict, line.size));
+    free(strict);
     return good;
 }
 

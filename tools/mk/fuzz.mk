@@ -22,7 +22,7 @@ build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
 
 # What they test beyond base/.
 build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
-build/fuzz/fuzz_history: FUZZ_LIBS := -ljansson
+build/fuzz/fuzz_history build/fuzz/fuzz_json_text: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c tester/util/child.c \
     $(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
 build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
@@ -72,6 +72,7 @@ build/fuzz/fuzz_tape: \
 # Random bytes hardly ever become a history or a scenario.
 SEEDS_history  := tests/data/histories
 SEEDS_scenario := tester/labs/scenarios
+SEEDS_json_text := tester/labs/scenarios
 fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,

@@ -66,6 +66,21 @@ static bool all_apply(const struct terms *terms, const json_t *report)
     return false;
 }
 
+/* A failure does not depend on the machine, so a test that the reference fails
+ * is at fault itself. Returns their names for the caller to free, or NULL. */
+static char *unfair_tests(const struct terms *terms, const json_t *report)
+{
+    char *names = NULL;
+    for (size_t i = 0; !terms->options.impl && i < terms->rubric.count; i++) {
+        const struct item *item = &terms->rubric.items[i];
+        if (item->kind <= ITEM_SCENARIO &&
+            member_is(member_at(report, "tests", i), "verdict", "fail")) {
+            text_add(&names, "%s%s", names ? ", " : "", item->name);
+        }
+    }
+    return names;
+}
+
 static bool assess(const struct terms *terms, const json_t *report,
                    double cpu_before)
 {
@@ -84,8 +99,9 @@ static bool assess(const struct terms *terms, const json_t *report,
              "another");
     }
     bool applies = all_apply(terms, report);
-    bool good =
-        check(grading_runs_passed(report), "the solution passes in the cage");
+    char *unfair = unfair_tests(terms, report);
+    bool good = unfair || check(grading_runs_passed(report),
+                                "the solution passes in the cage");
     good &= check(can_compile(*terms), "sources compile in the cage");
     good &= check(packing_load(), "archives can be read");
     struct checkup cxx = checkup_cxx(&terms->options);
@@ -97,6 +113,11 @@ static bool assess(const struct terms *terms, const json_t *report,
     if (!applies) {
         puts("this rubric is not ready; the table above names the steps that "
              "could not be played");
+    }
+    if (unfair) {
+        printf("this rubric is not ready; the reference fails %s\n", unfair);
+        applies = false;
+        free(unfair);
     }
     if (applies || !good) {
         puts(!good ? "this machine is not ready; 'raftlab doctor' says more"

@@ -263,9 +263,10 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     print_inapplicable(report);
     print_situations(json_object_get(report, "situations"), options->coverage);
     printf("%sseeds from %" PRIu64 ", policy %s, %.1f s%s%s\n",
-           terms->rubric.secret ? "secret " : "", terms->rubric.seed,
-           terms_policy(terms), member_number(report, "wall_s"),
-           place ? "; report in " : "", place ? place : "");
+           rubric_has_private_secret(&terms->rubric) ? "secret " : "",
+           terms->rubric.seed, terms_policy(terms),
+           member_number(report, "wall_s"), place ? "; report in " : "",
+           place ? place : "");
     print_causes(terms, report);
     print_summary(&(struct results){
         .passed = (uint64_t)member_number(report, "passed"),

@@ -105,14 +105,10 @@ static void begin(struct course *course, const char *folder)
 
 static bool parse(struct course *course, const char *text)
 {
-    json_error_t error;
-    course->top = json_loads(text, JSON_REJECT_DUPLICATES, &error);
-    if (!course->top) {
-        snprintf(course->error, sizeof(course->error), "%s:%d:%d: %s",
-                 course->path, error.line, error.column, error.text);
-        return false;
-    }
-    return check_format(course) && check_members(course) && check_labs(course);
+    course->top =
+        rubric_parse(course->path, text, course->error, sizeof(course->error));
+    return course->top && check_format(course) && check_members(course) &&
+           check_labs(course);
 }
 
 bool course_parse(struct course *course, const char *folder, const char *text)

@@ -37,6 +37,11 @@ const char *course_lab(struct course *course, const char *wanted);
 bool course_rubric(const struct course *course, const char *lab,
                    struct rubric *rubric);
 
+/* Print a warning for each thing in the course that is allowed, but hardly
+ * meant. The rubric is what course_rubric() has made for this lab. */
+void course_warn(const struct course *course, const char *lab,
+                 const struct rubric *rubric);
+
 /* The path of the course's signing key, for the caller to free. NULL: it has
  * none. */
 char *course_key(const char *folder);

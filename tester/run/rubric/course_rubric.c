@@ -3,6 +3,8 @@
  * of the result, and reports them by their place in the course's file. */
 #include "tester/run/rubric/course.h"
 
+#include <fnmatch.h>
+#include <math.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -13,6 +15,8 @@ struct change {
     const char *lab;
     const json_t *parts; /* the course's changes to them, by name; or NULL */
     struct rubric *rubric;
+    json_t *singles; /* by part, then by test: its points, or null */
+    json_t *gates;   /* by part: the built-in gate of rows that were replaced */
 };
 
 /* Always false. */
@@ -64,6 +68,43 @@ static bool unknown_part(const struct change *c, const json_t *parts,
     return false;
 }
 
+static bool is_part_member(const char *key)
+{
+    char *word = text_of(" %s ", key);
+    bool is =
+        !strchr(key, ' ') && strstr(" " RUBRIC_PART_MEMBERS " note ", word);
+    free(word);
+    return is;
+}
+
+/* One string stands for a list of it. */
+static void append_all(json_t *list, json_t *more)
+{
+    if (json_is_array(more)) {
+        json_array_extend(list, more);
+    } else if (more) {
+        json_array_append(list, more);
+    }
+}
+
+/* Without its gate, every test of a part would have to pass before those that
+ * need the part earn anything. So new rows keep it, unless they name a gate. */
+static void remember_gate(const struct change *c, const json_t *part,
+                          const json_t *changes)
+{
+    const json_t *row;
+    for (size_t i = 0; (row = member_at(changes, "tests", i)) != NULL; i++) {
+        if (json_object_get(row, "gate")) {
+            return;
+        }
+    }
+    json_t *gate = json_array();
+    for (size_t i = 0; (row = member_at(part, "tests", i)) != NULL; i++) {
+        append_all(gate, json_object_get(row, "gate"));
+    }
+    json_object_set_new(c->gates, member_text(part, "name"), gate);
+}
+
 /* A part that is removed stays for now: see remove_parts(). */
 static bool change_part(const struct change *c, json_t *parts, const char *name,
                         json_t *changes)
@@ -86,12 +127,22 @@ static bool change_part(const struct change *c, json_t *parts, const char *name,
         part = json_pack("{s:s}", "name", name);
         json_array_append_new(parts, part);
     }
+    if (has_rows) {
+        remember_gate(c, part, changes);
+    }
+    json_t *singles = json_object();
+    json_object_set_new(c->singles, name, singles);
     json_object_foreach(changes, key, value)
     {
-        if (!has_rows) {
-            clear_in_rows(part, key);
+        if (is_part_member(key)) {
+            /* A part's total keeps the proportions of its rows. */
+            if (!has_rows && strcmp(key, "total") != 0) {
+                clear_in_rows(part, key);
+            }
+            set_member(part, key, value);
+        } else if (strcmp(key, "gate") != 0) {
+            json_object_set(singles, key, value);
         }
-        set_member(part, key, value);
     }
     return true;
 }
@@ -121,12 +172,156 @@ static bool change_file(const struct change *c, json_t *top, json_t *changes)
     return true;
 }
 
+/* ---- Changing single tests -----------------------------------------------*/
+
+/* The items of a part are first .. end - 1. */
+struct range {
+    size_t first, end;
+};
+
+static struct range range_of(const struct rubric *rubric, const char *part)
+{
+    struct range range = {0, 0};
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (strcmp(rubric->items[i].part, part) == 0) {
+            range = (struct range){range.end > 0 ? range.first : i, i + 1};
+        }
+    }
+    return range;
+}
+
+static bool change_test(const struct change *c, const char *part,
+                        const char *name, const json_t *value)
+{
+    struct item *item = c->rubric->items, *end = item + c->rubric->count;
+    while (item < end && strcmp(item->name, name) != 0) {
+        item++;
+    }
+    if (item < end && strcmp(item->part, part) != 0) {
+        return wrong(c, part, "%s is a test of part %s", name, item->part);
+    }
+    char *place = text_of("%s.%s", part, name);
+    const json_t *points =
+        json_object_size(value) == 1 ? json_object_get(value, "points") : value;
+    double number = json_number_value(points);
+    bool ok = false;
+    if (item == end) {
+        wrong(c, place,
+              "unknown member; allowed here: " RUBRIC_PART_MEMBERS
+              " gate, and the names of the part's tests");
+    } else if (json_is_null(value)) {
+        ok = true; /* see is_removed() */
+    } else if (json_is_number(points) && number >= 0 && number <= 1000) {
+        item->points = round(100 * number) / 100;
+        ok = true;
+    } else {
+        wrong(c, place,
+              "must be the test's points, from 0 to 1000, or null to leave "
+              "the test out");
+    }
+    free(place);
+    return ok;
+}
+
+/* Make a gate of the part's tests that a pattern names. False: it names none.
+ */
+static bool mark_gate(struct rubric *rubric, struct range range,
+                      const json_t *pattern)
+{
+    bool found = false;
+    for (size_t i = range.first; json_is_string(pattern) && i < range.end;
+         i++) {
+        struct item *item = &rubric->items[i];
+        if (fnmatch(json_string_value(pattern), item->name, 0) == 0) {
+            item->gate = found = true;
+        }
+    }
+    return found;
+}
+
+static bool change_gate(const struct change *c, const char *part)
+{
+    struct range range = range_of(c->rubric, part);
+    json_t *own = json_object_get(json_object_get(c->parts, part), "gate");
+    json_t *patterns = json_array();
+    bool ok = true;
+    for (size_t i = range.first; own && i < range.end; i++) {
+        c->rubric->items[i].gate = false;
+    }
+    if (!json_is_null(own)) {
+        append_all(patterns, own ? own : json_object_get(c->gates, part));
+    }
+    for (size_t i = 0; ok && i < json_array_size(patterns); i++) {
+        ok = mark_gate(c->rubric, range, json_array_get(patterns, i)) || !own ||
+             wrong(c, part, "\"gate\" must name tests of this part");
+    }
+    json_decref(patterns);
+    return ok;
+}
+
+static bool change_tests(const struct change *c)
+{
+    const char *part, *name;
+    json_t *singles, *value;
+    json_object_foreach(c->singles, part, singles)
+    {
+        json_object_foreach(singles, name, value)
+        {
+            if (!change_test(c, part, name, value)) {
+                return false;
+            }
+        }
+        if (!change_gate(c, part)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A part's total holds for the tests that are left. Those that were given
+ * points by name keep them. */
+static bool share_totals(const struct change *c)
+{
+    const char *part;
+    json_t *singles;
+    json_object_foreach(c->singles, part, singles)
+    {
+        const json_t *changes = json_object_get(c->parts, part);
+        struct range range = range_of(c->rubric, part);
+        double left = member_number(changes, "total");
+        bool has_others = false;
+        if (!json_is_number(json_object_get(changes, "total")) ||
+            range.end == 0) {
+            continue;
+        }
+        for (size_t i = range.first; i < range.end; i++) {
+            const struct item *item = &c->rubric->items[i];
+            bool is_named = json_object_get(singles, item->name) != NULL;
+            left -= is_named ? item->points : 0;
+            has_others |= !is_named;
+        }
+        if (left < -0.005 || (left > 0.005 && !has_others)) {
+            return wrong(c, part,
+                         "the points of its tests do not fit its \"total\"");
+        }
+        rubric_share(c->rubric, range.first, range.end, singles, fmax(0, left));
+    }
+    return true;
+}
+
 /* ---- Removing parts ------------------------------------------------------*/
 
-/* Is the item in a part that is left out, or does it need such a part? */
+static bool is_removed_by_name(const struct change *c, const struct item *item)
+{
+    return json_is_null(
+        json_object_get(json_object_get(c->singles, item->part), item->name));
+}
+
+/* Is the item or its part left out, or does it need a part that is? */
 static bool is_removed(const struct change *c, const struct item *item)
 {
-    if (json_is_null(json_object_get(c->parts, item->part))) {
+    if (json_is_null(json_object_get(c->parts, item->part)) ||
+        is_removed_by_name(c, item)) {
         return true;
     }
     bool needed = false;
@@ -154,6 +349,24 @@ static void forget_test(const struct rubric *rubric,
     }
 }
 
+/* Forgiving a test must not make the rubric stricter: see remember_gate(). */
+static bool check_gate_stays(const struct change *c, const struct item *gate)
+{
+    bool stays = false, is_needed = false;
+    for (size_t i = 0; i < c->rubric->count; i++) {
+        const struct item *item = &c->rubric->items[i];
+        if (item->test_count + item->states > 0) {
+            stays |= item->gate && strcmp(item->part, gate->part) == 0;
+            is_needed |= item->needs && strcmp(item->needs, gate->part) == 0;
+        }
+    }
+    return stays || !is_needed ||
+           wrong(c, gate->part,
+                 "%s is its gate, which other tests need; give that test 0 "
+                 "points instead, or name another \"gate\" in this part",
+                 gate->name);
+}
+
 /* An item is marked for removal by having neither tests nor steps. */
 static bool remove_parts(const struct change *c)
 {
@@ -165,8 +378,9 @@ static bool remove_parts(const struct change *c)
         if (!is_removed(c, item)) {
             continue;
         }
-        if (json_object_get(changes, "tests") ||
-            json_object_get(changes, "needs")) {
+        if (!is_removed_by_name(c, item) &&
+            (json_object_get(changes, "tests") ||
+             json_object_get(changes, "needs"))) {
             return wrong(c, item->part, "it needs part %s, which is left out",
                          item->needs);
         }
@@ -174,6 +388,13 @@ static bool remove_parts(const struct change *c)
             forget_test(rubric, item->tests[0]);
         }
         item->test_count = item->states = 0;
+    }
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (item->gate && is_removed_by_name(c, item) &&
+            !check_gate_stays(c, item)) {
+            return false;
+        }
     }
     for (size_t i = 0; i < rubric->count; i++) {
         if (rubric->items[i].test_count + rubric->items[i].states > 0) {
@@ -191,13 +412,20 @@ static bool remove_parts(const struct change *c)
 static bool read_changed(const struct course *course, const char *lab,
                          json_t *changes, struct rubric *rubric)
 {
-    struct change c = {course, lab, json_object_get(changes, "parts"), rubric};
+    struct change c = {course,
+                       lab,
+                       json_object_get(changes, "parts"),
+                       rubric,
+                       .singles = json_object(),
+                       .gates = json_object()};
     json_t *top = rubric_file_of_lab(lab);
     char *place = text_of(".labs.%s", lab);
     LAB_ASSERT(top);
     bool read = change_file(&c, top, changes) &&
                 rubric_add_json(rubric, course->path, place, top) &&
-                remove_parts(&c);
+                change_tests(&c) && remove_parts(&c) && share_totals(&c);
+    json_decref(c.singles);
+    json_decref(c.gates);
     json_decref(top);
     if (read) {
         top = rubric_expanded(rubric);

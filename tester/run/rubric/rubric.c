@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/json_text.h"
 #include "base/text_file.h"
 #include "tester/cluster/scenario/kinds.h"
 #include "tester/cluster/scenario/scenario.h"
@@ -22,6 +23,50 @@ const char *const visibility_words[] = {"visible", "after_due_date",
                                         "after_published", "hidden", NULL};
 const char *const feedback_words[] = {"nothing", "rule", "message", "picture",
                                       NULL};
+
+json_t *rubric_parse(const char *path, const char *text, char *error,
+                     size_t error_bytes)
+{
+    json_error_t flaw;
+    char *strict = lab_xstrdup(text);
+    json_text_make_strict(strict, strlen(strict));
+    json_t *top = json_loads(strict, JSON_REJECT_DUPLICATES, &flaw);
+    if (!top) {
+        snprintf(error, error_bytes, "%s:%d:%d: %s", path, flaw.line,
+                 flaw.column, flaw.text);
+    }
+    free(strict);
+    return top;
+}
+
+static uint64_t hundredths(double points)
+{
+    return (uint64_t)llround(100 * points);
+}
+
+void rubric_share(struct rubric *rubric, size_t first, size_t end,
+                  const json_t *fixed, double total)
+{
+    uint64_t left = hundredths(total), weights = 0, count = 0;
+    for (size_t i = first; i < end; i++) {
+        if (!json_object_get(fixed, rubric->items[i].name)) {
+            weights += hundredths(rubric->items[i].points);
+            count++;
+        }
+    }
+    bool equally = weights == 0;
+    weights = equally ? count : weights;
+    for (size_t i = first; i < end && weights > 0; i++) {
+        struct item *item = &rubric->items[i];
+        if (!json_object_get(fixed, item->name)) {
+            uint64_t weight = equally ? 1 : hundredths(item->points);
+            uint64_t share = left * weight / weights;
+            item->points = (double)share / 100;
+            left -= share;
+            weights -= weight;
+        }
+    }
+}
 
 bool rubric_add_file(struct rubric *rubric, const char *path)
 {
@@ -219,6 +264,15 @@ const struct item *rubric_find(const struct rubric *rubric,
         }
     }
     return NULL;
+}
+
+bool rubric_has_private_secret(const struct rubric *rubric)
+{
+    return rubric->secret &&
+           strcmp(rubric->secret, "raftlab new --course writes a random one") !=
+               0 &&
+           strcmp(rubric->secret,
+                  "replace this with the output of: openssl rand -hex 16") != 0;
 }
 
 uint64_t rubric_first_seed(const struct rubric *rubric, const struct item *item)

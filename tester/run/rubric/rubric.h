@@ -30,6 +30,11 @@ extern const char *const feedback_words[];
 enum { ITEM_NAME_BYTES = 96, ITEM_TESTS_MAX = 64, RUBRIC_SECRET_MIN = 16 };
 #define EXCUSE_ALL UINT64_MAX
 
+/* What a part takes over from the top, and a row from its part. */
+#define RUBRIC_SETTINGS                                                        \
+    "points seeds required visibility feedback deadline late_penalty"
+#define RUBRIC_PART_MEMBERS "name tests needs total " RUBRIC_SETTINGS
+
 /* One thing that earns points. Its pointers are borrowed from the rubric. */
 struct item {
     enum item_kind kind;
@@ -95,6 +100,17 @@ bool rubric_add_json(struct rubric *rubric, const char *path, const char *place,
 
 void rubric_free(struct rubric *rubric);
 
+/* Parse the hand-written text of a rubric or a course (base/json_text.h). The
+ * caller owns the result. NULL: error says where the file is wrong. */
+json_t *rubric_parse(const char *path, const char *text, char *error,
+                     size_t error_bytes);
+
+/* Divide a total among the items from `first` up to `end`, in proportion to
+ * their points, or equally if they have none. No hundredth is lost. Items that
+ * the object `fixed` names are left out; it may be NULL. */
+void rubric_share(struct rubric *rubric, size_t first, size_t end,
+                  const json_t *fixed, double total);
+
 /* The file of a built-in rubric. NULL: there is no such lab, or it is only one
  * part of a file. */
 const char *rubric_text_of_lab(const char *lab);
@@ -112,6 +128,9 @@ json_t *rubric_file_of_lab(const char *lab);
 /* The item of a test or scenario; NULL: it earns nothing. */
 const struct item *rubric_find(const struct rubric *rubric,
                                const struct lab_test *test);
+
+/* Has it a secret, other than the samples that the manual prints? */
+bool rubric_has_private_secret(const struct rubric *rubric);
 
 /* With a secret, the seeds that a student is shown say nothing about those of
  * items with less feedback. */

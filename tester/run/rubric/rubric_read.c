@@ -16,10 +16,6 @@
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
 
-/* What a part takes over from the top, and a row from its part. */
-#define SETTINGS                                                               \
-    "points seeds required visibility feedback deadline late_penalty"
-
 enum { NAME_MAX_BYTES = 64, OWN_POINTS = -1 };
 
 struct reader {
@@ -29,6 +25,7 @@ struct reader {
     bool lenient, failed;
     const json_t *parts;
     size_t part;    /* the number of the one that is being read */
+    bool has_total; /* that part has, so points are only weights */
     json_t *object; /* whose members are being read, */
     char path[160]; /* and where it is: ".parts[1].tests[0]" */
 };
@@ -245,7 +242,9 @@ static void add_item(struct reader *r, struct item item, const char *own_name)
     }
     if (item.points == OWN_POINTS) {
         item.points = item.kind == ITEM_TEST ? item.tests[0]->points : 0;
-        if (item.points == 0) {
+        if (item.points == 0 && r->has_total) {
+            item.points = 1;
+        } else if (item.points == 0) {
             wrong(r, "points", "is missing, and %s has none of its own",
                   own_name);
         }
@@ -388,18 +387,15 @@ static void read_gate(struct reader *r, size_t first)
     }
 }
 
-/* Divide a row's "total" among its items, without losing a hundredth. */
+/* Divide the "total" of a row or a part among its items. */
 static void share_total(struct reader *r, size_t first)
 {
-    size_t left = (size_t)round(100 * number(r, "total", 0, 1000, 0));
     if (json_object_get(r->object, "points")) {
-        wrong(r, "total", "cannot be combined with points in one row");
+        wrong(r, "total", "cannot be combined with points in one %s",
+              json_object_get(r->object, "tests") ? "part" : "row");
     }
-    for (size_t k = first; k < r->rubric->count; k++) {
-        size_t share = left / (r->rubric->count - k);
-        r->rubric->items[k].points = (double)share / 100;
-        left -= share;
-    }
+    rubric_share(r->rubric, first, r->rubric->count, NULL,
+                 number(r, "total", 0, 1000, 0));
 }
 
 static void read_row(struct reader *r, json_t *row, struct item item)
@@ -409,7 +405,7 @@ static void read_row(struct reader *r, json_t *row, struct item item)
     bool shared = json_object_get(row, "total") != NULL;
     enter(r, row,
           "test scenario races search steps name needs gate total only_races "
-          "lab_state_warns " SETTINGS);
+          "lab_state_warns " RUBRIC_SETTINGS);
     for (unsigned kind = 0; item_words[kind]; kind++) {
         if (json_object_get(row, item_words[kind])) {
             item.kind = kind;
@@ -450,17 +446,24 @@ static void read_part(struct reader *r, struct item item)
                    ? snprintf(r->path, sizeof(r->path), "%.32s.parts.%.64s",
                               r->place, member_text(part, "name"))
                    : snprintf(r->path, sizeof(r->path), ".parts[%zu]", r->part);
-    enter(r, part, "name tests needs " SETTINGS);
+    enter(r, part, RUBRIC_PART_MEMBERS);
     item.part = part_name(r);
     if (item.part[0] == '\0' || is_earlier_part(r, item.part)) {
         wrong(r, "name", "each part needs a name of its own");
     }
     read_settings(r, &item);
     const json_t *rows = list(r, "tests");
+    size_t first = r->rubric->count;
+    r->has_total = json_object_get(part, "total") != NULL;
     for (size_t i = 0; i < json_array_size(rows) && !r->failed; i++) {
         snprintf(r->path + used, sizeof(r->path) - (size_t)used, ".tests[%zu]",
                  i);
         read_row(r, json_array_get(rows, i), item);
+    }
+    if (r->has_total) {
+        r->object = part;
+        r->path[used] = '\0';
+        share_total(r, first);
     }
 }
 
@@ -529,7 +532,8 @@ static void read_top(struct reader *r, json_t *top)
     enter(r, top,
           "title parts seed secret files stopped_tests safety_cap "
           "cap_crashes cap_unfinished excused_tests accepted_traits "
-          "budget_s reference_raft late_days grace_minutes version " SETTINGS);
+          "budget_s reference_raft late_days grace_minutes "
+          "version " RUBRIC_SETTINGS);
     rubric->safety_cap = number(r, "safety_cap", 0, 1, 1);
     rubric->cap_crashes = flag(r, "cap_crashes", false);
     rubric->cap_unfinished = flag(r, "cap_unfinished", false);
@@ -582,13 +586,8 @@ bool rubric_add_json(struct rubric *rubric, const char *path, const char *place,
 bool rubric_add_text(struct rubric *rubric, const char *path,
                      const char *content, bool lenient)
 {
-    json_error_t error;
     struct reader reader = {.rubric = rubric, .file = path, .lenient = lenient};
-    json_t *top = json_loads(content, JSON_REJECT_DUPLICATES, &error);
-    if (!top) {
-        snprintf(rubric->error, sizeof(rubric->error), "%s:%d:%d: %s", path,
-                 error.line, error.column, error.text);
-        return false;
-    }
-    return add_document(&reader, top);
+    json_t *top =
+        rubric_parse(path, content, rubric->error, sizeof(rubric->error));
+    return top && add_document(&reader, top);
 }

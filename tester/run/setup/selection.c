@@ -244,6 +244,8 @@ static bool read_course(const struct options *options, struct rubric *rubric)
     bool read = lab && course_rubric(&course, lab, rubric);
     if (!read) {
         complain("%s", lab ? rubric->error : course.error);
+    } else if (!options->grade.expand) { /* that output is for programs */
+        course_warn(&course, lab, rubric);
     }
     course_free(&course);
     return read;

@@ -1,0 +1,145 @@
+/* course_warn.c - warns of what a course allows, but hardly means.
+ * Layer: tester/run/rubric. See course.h. */
+#include "tester/run/rubric/course.h"
+
+#include <dirent.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+static void warn_of_secret(const struct course *course,
+                           const struct rubric *rubric)
+{
+    if (!rubric_has_private_secret(rubric)) {
+        complain("warning: %s has %s, so students can know the seeds; set "
+                 "\"secret\" to a long random text before you grade",
+                 course->path,
+                 rubric->secret ? "the manual's sample secret" : "no secret");
+    }
+}
+
+static bool has_gate(const struct rubric *rubric, const char *part)
+{
+    bool has = false;
+    for (size_t i = 0; i < rubric->count; i++) {
+        has |=
+            rubric->items[i].gate && strcmp(rubric->items[i].part, part) == 0;
+    }
+    return has;
+}
+
+/* Has a part new rows, among which there is no gate for those that need it? */
+static void warn_of_gates(const struct course *course, const char *lab,
+                          const struct rubric *rubric)
+{
+    const char *part;
+    json_t *changes;
+    json_t *parts =
+        json_object_get(json_object_get(course->labs, lab), "parts");
+    json_object_foreach(parts, part, changes)
+    {
+        bool is_needed = false;
+        for (size_t i = 0; i < rubric->count; i++) {
+            const char *needs = rubric->items[i].needs;
+            is_needed |= needs && strcmp(needs, part) == 0;
+        }
+        if (is_needed && json_object_get(changes, "tests") &&
+            !json_object_get(changes, "gate") && !has_gate(rubric, part)) {
+            complain("warning: %s: part %s has no gate, so the tests that need "
+                     "it earn points only if all of it passes; name a \"gate\" "
+                     "in that part, or set that member to null",
+                     course->path, part);
+        }
+    }
+}
+
+static void warn_of_penalty(const struct course *course, const char *lab,
+                            const struct rubric *rubric)
+{
+    const json_t *top = json_object_get(course->labs, lab);
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        const json_t *own = json_object_get(
+            json_object_get(json_object_get(top, "parts"), item->part),
+            "late_penalty");
+        if (item->deadline != 0 && item->late_penalty == 1 &&
+            json_is_null(own ? own : json_object_get(top, "late_penalty"))) {
+            complain(
+                "warning: %s: \"late_penalty\": null restores the default, "
+                "so late work earns nothing; write 0 for no penalty",
+                course->path);
+            return;
+        }
+    }
+}
+
+static void add_scenarios(json_t *paths, const struct rubric *rubric)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (rubric->items[i].kind == ITEM_SCENARIO) {
+            json_object_set_new_nocheck(paths, rubric->items[i].tests[0]->name,
+                                        json_true());
+        }
+    }
+}
+
+/* The real paths of the scenarios of all labs, as keys. NULL: the rubric of
+ * another lab is wrong, so they are not known. */
+static json_t *scenarios_in_use(const struct course *course)
+{
+    const char *lab;
+    json_t *changes, *paths = json_object();
+    bool read = true;
+    json_object_foreach(course->labs, lab, changes)
+    {
+        struct rubric rubric = {.count = 0};
+        read = read && course_rubric(course, lab, &rubric);
+        add_scenarios(paths, &rubric);
+        rubric_free(&rubric);
+    }
+    if (!read) {
+        json_decref(paths);
+    }
+    return read ? paths : NULL;
+}
+
+static void warn_of_unused(const char *folder, const json_t *in_use)
+{
+    struct dirent **entries = NULL;
+    int count = scandir(folder, &entries, NULL, alphasort);
+    for (int i = 0; i < count; i++) {
+        struct stat about;
+        char *path = text_of("%s/%s", folder, entries[i]->d_name);
+        char *real = realpath(path, NULL);
+        if (entries[i]->d_name[0] == '.' || !real || lstat(path, &about) != 0) {
+            /* It is no scenario. */
+        } else if (S_ISDIR(about.st_mode)) {
+            warn_of_unused(path, in_use);
+        } else if (text_ends_with(path, ".json") &&
+                   !json_object_get(in_use, real)) {
+            complain("warning: %s is never run, because no part names it",
+                     path);
+        }
+        free(real);
+        free(path);
+        free(entries[i]);
+    }
+    free(entries);
+}
+
+void course_warn(const struct course *course, const char *lab,
+                 const struct rubric *rubric)
+{
+    warn_of_secret(course, rubric);
+    warn_of_gates(course, lab, rubric);
+    warn_of_penalty(course, lab, rubric);
+    char *hidden = text_of("%s/hidden", course->folder);
+    json_t *in_use = scenarios_in_use(course);
+    if (in_use) {
+        warn_of_unused(hidden, in_use);
+    }
+    json_decref(in_use);
+    free(hidden);
+}

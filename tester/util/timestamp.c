@@ -208,12 +208,22 @@ static const char *in_named_zone(time_t clock, const char *zone,
     return flaw;
 }
 
+/* Days since 1900, or in some files since 1904, as in 46419.875. */
+static bool is_serial_date(const char *text)
+{
+    return strspn(text, "0123456789") == 5 && strchr("., ", text[5]) != NULL;
+}
+
 const char *timestamp_parse(const char *text, struct time_hints hints,
                             time_t *when)
 {
     struct tm date;
     long offset;
-    const char *flaw = malformed;
+    const char *flaw =
+        is_serial_date(text)
+            ? "is a spreadsheet's serial number for a date; format that column "
+              "as a date with a time, and save the file again"
+            : malformed;
     const char *at = read_date(text, hints.order, &date, &flaw);
     if (at && *at == '\0') {
         flaw = "must be a time; add the time of day, as in 23:59";

@@ -360,18 +360,28 @@ static bool sets_score(const json_t *corrections)
 }
 
 /* A row that names one member of a team corrects only that member's score. */
-static json_t *standing_to_correct(const struct reading *r)
+static json_t *standing_to_correct(const struct reading *r, bool is_score)
 {
     const struct roster *roster = r->ledger->roster;
     const struct person *person = roster->people[r->person];
+    char *names = NULL;
     size_t members = 0;
-    for (size_t i = 0; i < roster->people_count; i++) {
-        members += roster->people[i]->student == person->student &&
-                   !roster->people[i]->is_team;
+    for (size_t i = 0; person->student && i < roster->people_count; i++) {
+        const struct person *other = roster->people[i];
+        if (other->student == person->student && !other->is_team) {
+            text_add(&names, "%s%s", members++ > 0 ? ", " : "", other->name);
+        }
     }
-    return members > 1 && !person->is_team && !r->names_submission
-               ? person->standing
-               : reading_standing(r);
+    bool is_member = members > 1 && !person->is_team;
+    if (is_member && r->names_submission && is_score) {
+        table_complain(&r->table, r->row,
+                       "note: '%s' names a submission, so this row corrects "
+                       "all of %s; a column \"login\" means one person",
+                       r->label, names);
+    }
+    free(names);
+    return is_member && !r->names_submission ? person->standing
+                                             : reading_standing(r);
 }
 
 static bool add_correction(json_t *standing, json_t *correction)
@@ -407,7 +417,7 @@ static bool read_correction_row(struct reading *r)
     char *accept = reading_cell(r, table_column(table, "accept"));
     char *reason = reading_cell(r, table_column(table, "reason"));
     const char *cell = cell_is_blank(score) ? points : score;
-    json_t *standing = standing_to_correct(r);
+    json_t *standing = standing_to_correct(r, cell_is_blank(accept));
     double number = 0;
     bool ok = false;
     if (!cell_is_blank(points) + !cell_is_blank(score) +

@@ -148,6 +148,9 @@ static struct mentions mentions_of(struct reading *r)
     struct mentions all = {NULL, 0};
     bool is_grades = matching_is_grades(&r->table);
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
+        if (matching_is_total(r->ledger->roster, &r->table, r->row)) {
+            continue;
+        }
         json_t *identity = matching_identity(&r->table, r->row, r->other);
         if (!says_something(r)) {
             if (identity && r->is_grant && !is_grades) {
@@ -166,13 +169,27 @@ static struct mentions mentions_of(struct reading *r)
     return all;
 }
 
+/* A submission often has the login of one of its members as its name. Under a
+ * heading such as "login", that word means the person. */
+static bool names_submission(const struct reading *r)
+{
+    bool may = table_column(&r->table, HEADINGS_OF_PEOPLE) < 0;
+    for (size_t k = 0; !may && k < r->table.columns; k++) {
+        char *cell = reading_cell(r, (int)k);
+        may = table_column_is(&r->table, k, "submission name id identifier") &&
+              strcmp(cell, r->label) == 0;
+        free(cell);
+    }
+    return may && roster_find(r->ledger->roster, r->label) != NULL;
+}
+
 static bool read_mention(struct reading *r, const struct mention *mention,
                          bool (*read_row)(struct reading *))
 {
     r->row = mention->row;
     r->label = member_text(mention->identity, "label");
     r->person = mention->match.person;
-    r->names_submission = roster_find(r->ledger->roster, r->label) != NULL;
+    r->names_submission = names_submission(r);
     if (r->person == MATCH_NOBODY && matching_is_grades(&r->table)) {
         /* Without the class list, a team is known only by its submission. */
         char *submission =

@@ -333,6 +333,21 @@ struct match matching_find_number(const struct roster *roster, const char *id)
 
 /* ---- Whole tables -------------------------------------------------------*/
 
+bool matching_is_total(const struct roster *roster, const struct table *table,
+                       size_t row)
+{
+    static const char pattern[] = "@(?(grand |sub)total?(s)|average)?(:)";
+    char *first = lab_xstrdup("");
+    for (size_t k = 0; first[0] == '\0' && k < table->columns; k++) {
+        free(first);
+        first = table_cell(table, row, k);
+    }
+    bool is = fnmatch(pattern, first, FNM_EXTMATCH | FNM_CASEFOLD) == 0 &&
+              matching_find_name(roster, first).person == MATCH_NOBODY;
+    free(first);
+    return is;
+}
+
 bool matching_lists_uploads(const struct table *table)
 {
     return table_column(table, "submissiontag") >= 0;

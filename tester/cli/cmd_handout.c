@@ -113,13 +113,14 @@ static int cmd_autograder(const struct options *options)
     return make_kit("autograder", options, true);
 }
 
-static const struct option_row kit_rows[] = OPT_LIST(
-    OPT_ALSO(course_option),
-    OPT_TEXT("--rubrics", "DIR", kit.rubrics,
-             "without a course, a folder with rubrics named LAB.json"),
-    OPT_TEXT("--tests", "NAMES", kit.tests,
-             "include only these tests, such as '0 2A contract'; tests that "
-             "need an omitted part are omitted too"));
+static const struct option_row kit_rows[] =
+    OPT_LIST(OPT_ALSO(course_option),
+             OPT_TEXT("--rubrics", "DIR", kit.rubrics,
+                      "without a course, a folder with rubrics named LAB.json"),
+             OPT_TEXT("--tests", "NAMES", kit.tests,
+                      "include only these tests or parts, such as '0 2A "
+                      "contract'; tests that "
+                      "need an omitted part are omitted too"));
 
 static const struct option_row handout_rows[] = OPT_LIST(
     OPT_TEXT("--labs", "NAMES", kit.labs,

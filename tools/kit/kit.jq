@@ -19,6 +19,17 @@ def only($names):
              elif .test then select(.test | among($names))
              else . end);
 
+# What --tests leaves: as only(), but a scenario must be named too. null is all.
+def chosen($names):
+    if $names then only($names) | map_rows(select(.scenario // "" | . == "" or among($names))) else . end;
+
+# The tests and scenarios that the name of a part or of a scenario selects. As
+# in "raftlab test 2", a digit stands for all parts that begin with it.
+def named_by($word):
+    .parts[] | (.name | . == $word or ($word | length == 1 and test("[0-9]")) and startswith($word)) as $all
+    | .tests[] | select($all or $word == (.name // (.scenario // "" | sub(".*/"; ""))))
+    | .test // .scenario // "";
+
 def test_names: [rows | .test // empty, .races[]?];
 
 # What anybody may read. A hidden test also leaves the checks for races.

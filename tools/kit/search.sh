@@ -3,6 +3,7 @@
 #   - the pieces of solutions that the kit lists (tools/kit/needles.sh);
 #   - title and function of each test that no rubric of the handout names;
 #   - the instructor's secrets, key and hidden scenarios.
+# It looks into zip, tar and gzip files, and warns of archives that it cannot open.
 # tools/kit/handout.sh and tools/kit/autograder.sh source this.
 
 # The needles of withheld tests, except what the framework or a skeleton says anyway.
@@ -70,15 +71,54 @@ find_secrets() {
     } | find_copies "$1"
 }
 
+# unpack <file> <new folder>: status 0 if it was unpacked, 1 if it is no archive, and 2
+# if it cannot be opened. The content decides, because a name may say anything.
+unpack() {
+    local head
+    head=$(od -An -tx1 -N 262 -v "$1" | tr -d ' \n')
+    case $head in
+    504b0304*) mkdir -p "$2" && unzip -qq -o -P '' "$1" -d "$2" ;;
+    1f8b*) mkdir -p "$2" && gzip -dc <"$1" >"$2/content" ;;
+    425a683[1-9]314159* | fd377a585a00* | 28b52ffd* | *7573746172) mkdir -p "$2" && tar -xf "$1" -C "$2" ;;
+    377abcaf271c* | 526172211a07*) false ;; # 7z and rar
+    *) return 1 ;;
+    esac </dev/null >/dev/null 2>&1 || return 2
+}
+
+# open_archives <folder> <new folder>: each archive becomes a folder of its own name
+# there. The folder raftlab/ of a handout is ours, and has none.
+open_archives() {
+    local file status
+    mkdir "$2"
+    while IFS= read -r -d '' file; do
+        status=0
+        unpack "$1/$file" "$2/$file" || status=$?
+        [ $status != 2 ] || echo "Warning: $file is an archive that could not be opened," \
+            "so it was not searched. Make sure that it holds no solution." >&2
+    done < <(cd "$1" && find . -path ./raftlab -prune -o -type f -printf '%P\0' | sort -z)
+    chmod -R u+rwX "$2"
+}
+
+# find_leaks <folder> <lab...>: also in its archives, and in theirs.
+find_leaks() {
+    local folder=$1 inner depth
+    for depth in 1 2 3 4 5; do
+        find_needles "$folder"
+        find_secrets "$folder" "${@:2}"
+        inner=$(mktemp -d -p "$scratch")/$depth
+        open_archives "$folder" "$inner"
+        [ -n "$(ls -A "$inner")" ] || return 0
+        folder=$inner
+    done
+    (cd "$folder" && find . -type f -printf '%P lies too deep in archives to be searched\n')
+}
+
 # search_for_leaks <handout> <lab...>: prints what it finds, and leaves that in
 # $scratch/found. Do not call it as a condition: an error must end the script.
 search_for_leaks() {
     cp "$native/needles" "$scratch/needles"
     test_needles "$1" >>"$scratch/needles"
-    {
-        find_needles "$1"
-        find_secrets "$@"
-    } | sort >"$scratch/found"
+    find_leaks "$@" | sort >"$scratch/found"
     cat "$scratch/found" >&2
     [ -s "$scratch/found" ] ||
         echo "Searched for $(wc -l <"$scratch/needles") pieces of solutions and of other tests: none is there."

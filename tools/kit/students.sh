@@ -3,12 +3,14 @@
 # tools/kit/handout.sh sources this.
 
 # own_files <folder of students/> <tests of find...>: without what editors and file
-# managers leave behind. Each name ends with a zero byte.
+# managers leave behind, or what make has written in a lab. Each name ends with a
+# zero byte.
 own_files() {
     [[ -n $course && -d $course/students/$1 ]] || return 0
     (cd "$course/students/$1" && find . -mindepth 1 \( -name '*~' -o -name '.*.sw?' -o -name '#*#' \
         -o -name '.#*' -o -name '._*' -o -name .DS_Store -o -name Thumbs.db -o -name .git \
-        -o -name .gitkeep \) -prune -o "${@:2}" -printf '%P\0' | sort -z)
+        -o -name .gitkeep -o -path ./handin -o -path ./build -o -regex '\./[^/]*/\(handin\|build\)' \) \
+        -prune -o "${@:2}" -printf '%P\0' | sort -z)
 }
 
 # A mistyped folder would leave students with the text that it should replace, and a

@@ -98,6 +98,14 @@ size_t command_options(const struct command *command,
 const struct command *command_parse(struct options *options, int argc,
                                     char **argv);
 
+/* The options that command_parse() has found, in their order. The list is
+ * static and ends with a NULL row. */
+struct given_option {
+    const struct option_row *row;
+    const char *value; /* NULL for a flag */
+};
+const struct given_option *command_given(void);
+
 void command_print_help(const struct command *command);
 
 /* The command "run" continues as "test". */

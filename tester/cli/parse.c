@@ -125,6 +125,23 @@ static void complain_of_option(const struct command *command, const char *name)
     complain("there is no option '%s'; nearest: %s", name, nearest);
 }
 
+static struct given_option *given;
+static size_t given_count;
+
+static void remember(const struct option_row *row, const char *value)
+{
+    given = lab_xrealloc(given, (given_count + 2) * sizeof(*given));
+    given[given_count++] =
+        (struct given_option){row, row->value ? value : NULL};
+    given[given_count] = (struct given_option){NULL, NULL};
+}
+
+const struct given_option *command_given(void)
+{
+    static const struct given_option none = {NULL, NULL};
+    return given ? given : &none;
+}
+
 /* Store what getopt_long() has found in this argument. The row is looked up by
  * its full name: an abbreviation would change meaning when an option is added.
  */
@@ -137,6 +154,7 @@ static bool take_option(const struct command *command, const char *argument,
              is_long ? (int)strcspn(argument, "=") : 2, argument);
     const struct option_row *row = option_of(command, name);
     char next = argument[strlen(name)];
+    const char *value = optarg && !is_long && next == '=' ? optarg + 1 : optarg;
     if (!row) {
         complain_of_option(command, is_long ? name : argument);
     } else if (!row->value && next != '\0') {
@@ -144,8 +162,8 @@ static bool take_option(const struct command *command, const char *argument,
     } else if (found == ':' ||
                (row->value && next == '\0' && strncmp(optarg, "--", 2) == 0)) {
         complain("option %s needs a value", name);
-    } else if (row->store(row, !is_long && next == '=' ? optarg + 1 : optarg,
-                          options)) {
+    } else if (row->store(row, value, options)) {
+        remember(row, value);
         if (row->given) {
             *((bool *)options + row->given) = true;
         }

@@ -12,7 +12,7 @@
 #include "tester/util/text.h"
 
 /* A JSON object with a member for each name that a batch may replace, and for
- * each option of given_options(). */
+ * each option of given_options(); and with the whole "command". */
 #define CLAIM ".batch.json"
 
 #define BOOK        "gradebook.csv"
@@ -242,7 +242,7 @@ bool out_folder_is_usable(const struct options *options)
     return usable;
 }
 
-bool out_folder_claim(const struct options *options)
+bool out_folder_claim(const struct options *options, json_t *command)
 {
     const char *out = options->grade.out;
     json_t *before = claimed_names(out), *now = given_options(options);
@@ -258,8 +258,30 @@ bool out_folder_claim(const struct options *options)
             now, at->name,
             json_boolean(will_write(options, at->name) && !is_users));
     }
+    json_object_set_new(now, "command", command);
     bool written = file_format(out, CLAIM, text_write_json, now);
     json_decref(now);
     json_decref(before);
     return written;
+}
+
+json_t *out_folder_command(const char *out)
+{
+    const char *name;
+    char *path = text_of("%s/" CLAIM, out);
+    json_t *claim = load(path), *value;
+    json_t *command = json_incref(json_object_get(claim, "command"));
+    if (json_is_object(claim) && !command) {
+        json_t *pairs = json_array();
+        json_object_foreach(claim, name, value)
+        {
+            if (json_is_string(value)) {
+                json_array_append_new(pairs, json_pack("[s, O]", name, value));
+            }
+        }
+        command = json_pack("{s:o}", "options", pairs);
+    }
+    json_decref(claim);
+    free(path);
+    return command;
 }

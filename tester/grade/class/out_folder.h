@@ -4,6 +4,8 @@
 #ifndef TESTER_GRADE_CLASS_OUT_FOLDER_H
 #define TESTER_GRADE_CLASS_OUT_FOLDER_H
 
+#include <jansson.h>
+
 #include "tester/run/setup/options.h"
 
 /* May a batch with these options write into --out? It writes nothing, and
@@ -11,7 +13,13 @@
 bool out_folder_is_usable(const struct options *options);
 
 /* After that, and before anything else is written there, record which of its
- * names are the batch's, and remove the results of the previous batch. */
-bool out_folder_claim(const struct options *options);
+ * names are the batch's, and remove the results of the previous batch. It
+ * takes over `command`, the record of its command line (cli/batch_command.c).
+ */
+bool out_folder_claim(const struct options *options, json_t *command);
+
+/* That record of the last batch in a folder, which the caller owns. Of version
+ * 0.3 it has only some "options". NULL: there is none; nothing is printed. */
+json_t *out_folder_command(const char *out);
 
 #endif

@@ -102,8 +102,9 @@ struct options {
         int submitted_count;
         const char *extensions, *corrections, *class_list, *gradebook;
         const char *column, *zone, *dates;
-        bool check;  /* batch: only unpack and compile */
-        bool expand; /* rubric: print a row for each item */
+        const char *batch; /* appeal: the folder whose options apply */
+        bool check;        /* batch: only unpack and compile */
+        bool expand;       /* rubric: print a row for each item */
     } grade;
     struct { /* handout, autograder; NULL: not given */
         const char *labs, *tests, *rubrics, *machines, *other;

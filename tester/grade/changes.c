@@ -1,0 +1,110 @@
+/* changes.c - the fixes that may alter a grade. CHANGELOG.md has all of them.
+ * Layer: tester/grade. See changes.h. */
+#include "tester/grade/changes.h"
+
+#include <string.h>
+
+#include "tester/grade/status.h"
+#include "tester/run/setup/policy.h"
+#include "tester/util/text.h"
+
+struct comparison {
+    const struct terms *terms;
+    const json_t *claim, *now;
+};
+
+/* Does a test for which `holds` is true earn other points now? */
+static bool differs(const struct comparison *c,
+                    bool (*holds)(const struct comparison *, const json_t *row))
+{
+    const json_t *row;
+    bool is_aligned =
+        member_is(c->claim, "rubric_hash", member_text(c->now, "rubric_hash"));
+    for (size_t i = 0; is_aligned && (row = member_at(c->now, "tests", i));
+         i++) {
+        const json_t *before = member_at(c->claim, "tests", i);
+        if (member_number(row, "points_earned") !=
+                member_number(before, "points_earned") &&
+            holds(c, row)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool fails_at_long_stalls(const struct comparison *c, const json_t *row)
+{
+    const char *seed = member_text(json_object_get(row, "failure"), "seed");
+    return seed[0] != '\0' &&
+           policy_of_run(&c->terms->options, strtoull(seed, NULL, 10)) ==
+               SIM_STALL_LONG;
+}
+
+static bool is_races(const struct comparison *c, const json_t *row)
+{
+    (void)c;
+    return member_is(row, "kind", item_words[ITEM_RACES]);
+}
+
+static bool long_stalls_matter(const struct comparison *c)
+{
+    return differs(c, fails_at_long_stalls);
+}
+
+static bool races_matter(const struct comparison *c)
+{
+    return differs(c, is_races);
+}
+
+static bool course_matters(const struct comparison *c)
+{
+    return c->terms->options.grade.course &&
+           !member_is(c->claim, "rubric_hash",
+                      member_text(c->now, "rubric_hash"));
+}
+
+static bool corrections_matter(const struct comparison *c)
+{
+    return json_array_size(json_object_get(c->claim, "corrections")) >
+           json_array_size(json_object_get(c->now, "corrections"));
+}
+
+static bool building_matters(const struct comparison *c)
+{
+    enum grade_status before = grade_status_of(c->claim);
+    return (before == GRADE_DOES_NOT_COMPILE ||
+            before == GRADE_DOES_NOT_LOAD) &&
+           grade_status_of(c->now) == GRADE_GRADED;
+}
+
+static const struct {
+    const char *since; /* as in the member "program" */
+    bool (*matters)(const struct comparison *c);
+    const char *what;
+} changes[] = {
+    {"raftlab 0.4", long_stalls_matter,
+     "a run that long stalls kept from finishing its test is no pass"},
+    {"raftlab 0.4", races_matter,
+     "the check for races gives nothing for runs that failed early, or for "
+     "code that opts out of it"},
+    {"raftlab 0.4", course_matters,
+     "a part whose \"tests\" a course replaces keeps its gate"},
+    {"raftlab 0.4", corrections_matter,
+     "a correction under a heading such as \"login\" is for that person, and "
+     "not for the team"},
+    {"raftlab 0.4", building_matters,
+     "more C++ loads, and a library that the machine lacks is not the "
+     "submission's fault"},
+};
+
+void changes_print(const struct terms *terms, const json_t *claim,
+                   const json_t *now)
+{
+    const struct comparison c = {terms, claim, now};
+    for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
+        if (strverscmp(member_text(claim, "program"), changes[i].since) < 0 &&
+            changes[i].matters(&c)) {
+            printf("since %s, %s\n", changes[i].since, changes[i].what);
+        }
+    }
+}

@@ -69,9 +69,9 @@ scores 0 "$found"
 scores 3 "$found | .parts[0].tests[0].lab_state_warns = true"
 has 'reported state: leader completeness'
 
-# This Raft cannot commit, but has no race.
+# This Raft cannot commit, but has no race in the test that it completes.
 wrong=examples/raft/raft.c
-races='.parts = [{name: "r", tests: [{races: "TestBasicAgree2B", points: 10}]}]'
+races='.parts = [{name: "r", tests: [{races: ["TestInitialElection2A", "TestBasicAgree2B"], points: 10}]}]'
 scores 0 "$races"
 scores 10 "$races | .parts[0].tests[0].only_races = true"
 

@@ -18,6 +18,7 @@ struct suite_style {
     const char *command; /* for the report */
     bool only_races;     /* a run that fails otherwise is not applicable */
     uint64_t spare;      /* graded: so many costly runs do not end a test yet */
+    bool undiagnosed;    /* it shows only the first line of a failure */
     bool nested;         /* for another command, which prints the last line */
     bool unattended;     /* its failures are not "the last failure" of replay */
     /* After test_ended, results_thin() may be applied unless there is a report.

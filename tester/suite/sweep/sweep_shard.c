@@ -96,6 +96,7 @@ static int run_once(struct attempt *attempt, const struct plan *plan,
 {
     static const struct suite_style style = {
         .command = "sweep",
+        .undiagnosed = true,
         .nested = true,
         .unattended = true,
         .heading = no_heading,

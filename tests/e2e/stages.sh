@@ -8,7 +8,7 @@
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
 # The default is two labs at one seed, or with THOROUGH=1 all labs at five.
-# Each stage and each skeleton is then graded with one seed of each policy alone,
+# Each stage and each skeleton is then tried with one seed of each policy alone,
 # because a mix of seeds hides a policy under which wrong code passes.
 # KIT names a handout that already has these labs.
 # Last line: "N passed, N failed".
@@ -18,10 +18,7 @@ cd "$(dirname "$0")/../.." || exit 2
 # Under the policy "mixed", seeds 4 to 8 select one policy each.
 thorough || : "${SEEDS:=1}"
 seeds=(--seed 4 --seeds "${SEEDS:-5}")
-policies=1 alone=(stall-long)
-if thorough; then
-    policies=5 alone+=(random fifo pct pos surw stall)
-fi
+others=random,fifo,pct,pos,surw,stall
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
@@ -79,7 +76,7 @@ earns() {
     jq --arg none "$3" '.parts[] |= ((.name + "/" | test($none)) as $missing
         | (.tests[] | select($missing or (.test // "" | test("^TestMem"))).seeds) = 1)' \
         "$kit/raftlab/rubrics/$1.json" >"$scratch/rubric.json" || return
-    POLICIES=$policies matches "$2" "$3" --impl "$kit/$1/handin" "${seeds[@]}" "${judge[@]}"
+    MIXED=${THOROUGH-} matches "$2" "$3" --impl "$kit/$1/handin" "${seeds[@]}" "${judge[@]}"
 }
 
 # builds <lab>: the plug-ins for earns_under.
@@ -89,33 +86,38 @@ builds() {
         "$lab" build "${from[@]}" -o "$scratch/race.so" --race
 }
 
-# earns_under <policy> <lab> <all points> <no points>
+# earns_under <policy> <lab> <all points> <no points> [option...]
 earns_under() {
-    local rubric=$kit/raftlab/rubrics/$2.json missing='' limit=()
-    # With five seeds, earns has seen all that must pass under these policies.
-    if [[ $policies == 5 && $1 =~ ^(random|pct|pos|stall)$ ]]; then
-        [ "$4" != - ] || return 0
-        missing=1
-    fi
-    # A skeleton's clerks wait until the time limit, which is costly. Long stalls
-    # need more time, because they abandon a test only after 120 s.
-    case $3/$1 in
-    -/stall-long) limit=(--time-limit 200) ;;
-    -/*) limit=(--time-limit 30) ;;
-    esac
-    ONLY_MISSING=$missing jq -L tests/stages --arg all "$3" --arg none "$4" \
-        'include "wrong"; needed($all; $none)' "$rubric" >"$scratch/rubric.json" || return
-    ONLY_MISSING=$missing matches "$3" "$4" --impl "$scratch/plain.so" \
-        --race-impl "$scratch/race.so" --no-judge --policy "$1" --seeds 1 --seed 3 "${limit[@]}"
+    cp "$kit/raftlab/rubrics/$2.json" "$scratch/rubric.json" || return
+    matches "$3" "$4" --impl "$scratch/plain.so" --race-impl "$scratch/race.so" --no-judge \
+        --policy "$1" --seeds 1 --seed 3 "${@:5}" || { echo "with --policy $1" && return 1; }
+}
+
+# never_passes <all points> <no points> [option...]: under no other policy does a
+# test pass that must earn nothing, or the gate that held it back in the last grade.
+# A grade would diagnose each failure, which costs far more than the run.
+never_passes() {
+    local tests
+    mapfile -t tests < <(jq -r -L tests/stages --arg all "$1" --arg none "$2" \
+        'include "wrong"; must_fail($all; $none)' "$report")
+    rm -rf "$scratch/sweep"
+    "$lab" sweep "${tests[@]}" "$scratch/plain.so" --seed 3 --policy "$others" "${@:3}" -o "$scratch/sweep"
+    [ $? -le 1 ] && jq -e --argjson count ${#tests[@]} \
+        '$count > 0 and .passed == 0 and .failed + .not_applicable == 6 * $count' "$scratch/sweep/report.json"
 }
 
 # earns_alone <lab> <all points> <no points>
 earns_alone() {
-    local policy
-    builds "$1" >"$scratch/built" || return
-    for policy in "${alone[@]}"; do
-        earns_under "$policy" "$@" || { echo "with --policy $policy" && return 1; }
-    done
+    local long=() short=()
+    # A skeleton's clerks wait until the time limit, which is costly. Long stalls
+    # need more time, because they abandon a test only after 120 s.
+    [ "$2" != - ] || long=(--time-limit 200) short=(--time-limit 30)
+    builds "$1" >"$scratch/built" && earns_under stall-long "$@" "${long[@]}" || return
+    if [ "$3" != - ]; then
+        never_passes "$2" "$3" "${short[@]}"
+    elif thorough; then # earns has seen all tests pass under the other four policies
+        earns_under fifo "$@" && earns_under surw "$@"
+    fi
 }
 
 # is_covered <lab>: each part has a stage, and each stage a row.

@@ -49,8 +49,7 @@ void excuse_marks(struct sheet *sheet)
         bool excused =
             accepted || is_within(sheet, mark, mark->item->excused_tests);
         mark->possible = excused ? 0 : mark->item->points;
-        snprintf(mark->why, sizeof(mark->why),
-                 "%s, and %s",
+        snprintf(mark->why, sizeof(mark->why), "%s, and %s",
                  mark->item->kind == ITEM_RACES
                      ? "is incomplete, because most of its runs failed early"
                      : "cannot be played with this solution",

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/cli/cmd_appeal.c tester/cli/batch_command.* tester/grade/changes.*
-# covers: tester/grade/class/out_folder.c
+# covers: tester/grade/class/out_folder.c tests/releases/stored
 #
 # An appeal takes its options from the batch's folder, and says why it cannot decide
 # a grade of an earlier release.
@@ -63,13 +63,8 @@ undecided 'check for races' "$passed_then" --rubric races.json --impl class/ada.
 
 # ---- What the releases stored ------------------------------------------------------------
 
-samples=${RAFTLAB_TESTDATA:-$root/../shared/testdata}/releases
-if [ ! -d "$samples" ] || [ "$(uname -m)" != x86_64 ]; then
-    skip "the grades of earlier releases" "no test data (RAFTLAB_TESTDATA) for this processor"
-    facts_exit
-fi
 batches=0
-for release in "$samples"/*/; do
+for release in "$root"/tests/releases/stored/*/; do
     cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "$release"/{grades,submissions,*.json} . || exit 2
     seq 32 >key
     options=(--seal key --rubric rubric.json)

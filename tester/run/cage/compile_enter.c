@@ -1,6 +1,7 @@
 /* compile_enter.c - the process of compile() enters its cage.
  * Layer: tester/run/cage. See compile.h. */
 #include "tester/run/cage/compile_enter.h"
+#include "tester/run/cage/cage.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -334,7 +335,9 @@ void compile_enter(const struct compile_job *job, const char *scratch)
     limit(RLIMIT_CPU, COMPILE_CPU_S);
     limit(RLIMIT_CORE, 0);
     limit(RLIMIT_FSIZE, COMPILE_FILE_MIB * mib);
-    limit(RLIMIT_AS, COMPILE_MEMORY_MIB * mib);
+    if (!CAGE_SANITIZED) { /* a sanitizer's shadow memory is far larger */
+        limit(RLIMIT_AS, COMPILE_MEMORY_MIB * mib);
+    }
     if (scratch) {
         enter_landlock(job, scratch);
     }

@@ -173,7 +173,8 @@ static bool take(struct options *options, json_t *content)
 bool last_failure_load(struct options *options)
 {
     char path[PATH_BYTES];
-    json_t *content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
+    static json_t *volatile content; /* options points into it */
+    content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
     if (!content) {
         complain("no failure is remembered: name a test and a seed, such as: "
                  "raftlab replay TestBackup2B --seed 7");
@@ -191,5 +192,5 @@ bool last_failure_load(struct options *options)
             "; the seed may now produce a different run",
             version ? version : RAFTLAB_FIRST_VERSION);
     }
-    return true; /* options points into content */
+    return true;
 }

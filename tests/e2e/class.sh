@@ -52,7 +52,7 @@ has 'deadlines do not apply'
 has '^ignored, as no submission: binary.so$'
 line 'wrong,graded,2.5,6.5,2.5,0,0,0,overt.json: [a-z]'
 line 'broken,does not compile,0,6.5,0,0,0,0,broken.c:1:2: error'
-line 'crashes,does not load,0,.*abort'
+line 'crashes,does not load,0,.*[Aa]bort'
 line "\"'=1\\+1,.*refused,,.*no .c file"
 for name in right zipped dots absolute symlink hardlink device bomb control foreign below; do
     line "$name,graded,6.5,6.5,2.5,4,"

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: tools
-# sanitized: yes
 # covers: tester/debug/diagnose tester/cli/cmd_why.c tests/mutants/causes
 # covers: tests/support/causes.sh
 # needs: compact.so

@@ -75,8 +75,6 @@ shows 2 'cannot write' shrink "${failing[@]}" -o "$scratch/no/x.json"
 shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
 shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 
-thorough || facts_exit
-
 # ---- Why ----
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600
@@ -85,6 +83,8 @@ has ' of 50  <-- most of them'
 has '^that step became visible in .*on_RequestVote \(.*vote.c:[0-9]+\)'
 grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
+
+thorough || facts_exit
 
 # ---- Other kinds of failure ----
 # Only the order of one clerk's own calls shows that this get is stale.

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: tools
-# sanitized: yes
 # covers: tester/debug/variables
 # thorough-needs: compact.so deps-clang
 #

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/debug/variables
+# covers: tester/debug/variables tests/data/variables
 # thorough-needs: compact.so deps-clang
 #
 # A failure in the solution's own variables (docs/variables.md): the three views and the
@@ -77,7 +77,32 @@ has '^    changed peers\[1\].match_index: 1 -> 2$'
 has_no '^  at .* s, server[01]/|^    ran '
 has_no 'not known|without ([0-9]+) of the test.s \1 '
 
+# ---- Types whose values are easy to get wrong
+# shown <compiler> <source in tests/data/variables> <options...>: the rows of the struct
+# `shown` are those of the source's comments.
+read -ra flags < <("$lab" flags)
+cc "${flags[@]}" -w -c -Draft_make=inner_make -o inner.o "$root/tests/plugins/compact/raft.c"
+cc "${flags[@]}" -c -o start.o "$root/tests/data/variables/start.c"
+shown() {
+    local source=$root/tests/data/variables/$2 language=()
+    [[ $2 == *.c ]] || language=(--c++)
+    read -ra flags < <(CXX=$1 "$lab" flags "${language[@]}")
+    "$1" "${flags[@]}" -w "${@:3}" -o shown.so "$source" start.o inner.o &&
+        "$lab" why TestInitialElection2A --seed 1 --time-limit 1 --impl ./shown.so >table
+    holds "the table is right for $*" diff <(sed -nE 's,.*(/\*|//) => ,,p' "$source" | sed 's, \*/$,,') \
+        <(awk -F '  +' '/^  shown\./ { print substr($2, 7) " = " $3 }' table)
+}
+shown cc types.c
+shown c++ types.cpp
+
 thorough || facts_exit
+
+shown cc types.c -O2 -gdwarf-4
+shown c++ types.cpp -gdwarf-4
+if needs clang 'types with clang' 2; then
+    shown clang types.c
+    shown clang++ types.cpp
+fi
 
 # variant <plug-in> <script of sed>: the correct Raft with these changes, and with lines.
 variant() {

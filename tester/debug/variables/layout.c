@@ -6,7 +6,6 @@
 #include <elfutils/libdw.h>
 #include <gelf.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tester/run/process/cxx_functions.h"
@@ -133,26 +132,6 @@ static uint32_t shape_of(struct reading *in, Dwarf_Die *type)
     return layout->shape_count++;
 }
 
-static void read_enumerators(struct layout *layout, Dwarf_Die *type,
-                             struct leaf *leaf)
-{
-    Dwarf_Die one;
-    leaf->kind = LEAF_ENUM;
-    leaf->target = layout->enumerator_count;
-    for (bool more = dwarf_child(type, &one) == 0; more;
-         more = dwarf_siblingof(&one, &one) == 0) {
-        if (layout->enumerator_count == LAYOUT_ENUMERATORS) {
-            return;
-        }
-        uint32_t at = layout->enumerator_count++;
-        snprintf(layout->enumerators[at].name, LAYOUT_NAME_BYTES, "%s",
-                 name_of(&one));
-        layout->enumerators[at].value =
-            (uint32_t)number_of(&one, DW_AT_const_value);
-        leaf->count++;
-    }
-}
-
 static enum leaf_kind kind_of_number(Dwarf_Die *type)
 {
     switch (number_of(type, DW_AT_encoding)) {
@@ -166,6 +145,34 @@ static enum leaf_kind kind_of_number(Dwarf_Die *type)
     default:
         return LEAF_UNSIGNED;
     }
+}
+
+/* False: its width or its sign is not known. */
+static bool read_enumerators(struct reading *in, Dwarf_Die *type,
+                             struct leaf *leaf)
+{
+    struct layout *layout = in->layout;
+    Dwarf_Die one, underlying = *type;
+    uint32_t width = 8 * size_of(type);
+    if (width == 0 || width > 64 ||
+        (!dwarf_hasattr(type, DW_AT_encoding) &&
+         type_of(in, *type, &underlying) != FOUND_TYPE)) {
+        return false;
+    }
+    leaf->kind = LEAF_ENUM;
+    leaf->is_signed = kind_of_number(&underlying) == LEAF_SIGNED;
+    leaf->target = layout->enumerator_count;
+    for (bool more = dwarf_child(type, &one) == 0;
+         more && layout->enumerator_count < LAYOUT_ENUMERATORS;
+         more = dwarf_siblingof(&one, &one) == 0) {
+        uint32_t at = layout->enumerator_count++;
+        snprintf(layout->enumerators[at].name, LAYOUT_NAME_BYTES, "%s",
+                 name_of(&one));
+        layout->enumerators[at].value = leaf_widen(
+            number_of(&one, DW_AT_const_value), width, leaf->is_signed);
+        leaf->count++;
+    }
+    return true;
 }
 
 static bool is_byte(Dwarf_Die *type)
@@ -194,6 +201,8 @@ static bool read_link(struct reading *in, Dwarf_Die *type, struct leaf *leaf)
     }
     if (is_byte(&inner)) {
         leaf->kind = is_pointer ? LEAF_TEXT : LEAF_CHARS;
+        leaf->is_text = strcmp(name_of(&inner), "char") == 0;
+        leaf->is_signed = kind_of_number(&inner) == LEAF_SIGNED;
         return true;
     }
     leaf->kind = is_pointer ? LEAF_POINTER : LEAF_ARRAY;
@@ -214,45 +223,35 @@ static bool read_leaf(struct reading *in, Dwarf_Die *type, struct leaf *leaf)
         return leaf->size == sizeof(void *) + sizeof(size_t);
     }
     if (tag == DW_TAG_enumeration_type && fits) {
-        read_enumerators(in->layout, type, leaf);
-        return true;
+        return read_enumerators(in, type, leaf);
     }
     if (tag == DW_TAG_base_type) {
+        uint64_t encoding = number_of(type, DW_AT_encoding);
         leaf->kind = kind_of_number(type);
-        return fits;
+        return fits && encoding != DW_ATE_complex_float &&
+               encoding != DW_ATE_decimal_float &&
+               (leaf->kind != LEAF_FLOAT || leaf->size >= sizeof(float));
     }
     return (tag == DW_TAG_pointer_type || tag == DW_TAG_array_type) &&
            read_link(in, type, leaf);
 }
 
-static bool is_count_of(const struct leaf *list, const struct leaf *leaf)
-{
-    size_t length = strlen(list->name);
-    return list->kind == LEAF_POINTER && leaf->kind == LEAF_UNSIGNED &&
-           leaf->size == sizeof(size_t) &&
-           leaf->offset == list->offset + list->size &&
-           strncmp(leaf->name, list->name, length) == 0 &&
-           strcmp(leaf->name + length, "_count") == 0;
-}
-
-static void add_leaf(struct layout *layout, struct shape *shape,
+/* False: there is no room for it. */
+static bool add_leaf(struct layout *layout, struct shape *shape,
                      const struct leaf *leaf)
 {
     if (layout->leaf_count == LAYOUT_LEAVES ||
         shape->leaf_count == LAYOUT_LEAVES_EACH || leaf->offset > shape->size ||
         leaf->size > shape->size - leaf->offset) {
-        return;
+        return false;
     }
-    struct leaf *next = &layout->leaves[layout->leaf_count++];
-    if (shape->leaf_count++ > 0 && is_count_of(next - 1, leaf)) {
-        next[-1].kind = LEAF_LIST;
-        next[-1].size += leaf->size;
-    }
-    *next = *leaf;
+    layout->leaves[layout->leaf_count++] = *leaf;
+    shape->leaf_count++;
     shape->has_links |= leaf_is_link(leaf);
     shape->is_node |=
         leaf->kind == LEAF_POINTER && &layout->shapes[leaf->target] == shape;
     shape->is_flexible |= leaf->size == 0;
+    return true;
 }
 
 static struct leaf named(struct leaf leaf, const char *member)
@@ -348,6 +347,7 @@ static void flatten_library(struct reading *in, struct shape *shape,
     if (is_vector || is_instance(type, "shared_ptr<") ||
         (is_instance(type, "unique_ptr<") && leaf.size == WORD)) {
         leaf.kind = is_vector ? LEAF_VECTOR : LEAF_POINTER;
+        leaf.is_single = !is_vector;
         leaf.target = shape_of(in, &inner);
         if (leaf.target != 0) {
             add_leaf(in->layout, shape, &leaf);
@@ -358,8 +358,10 @@ static void flatten_library(struct reading *in, struct shape *shape,
         flag.kind = LEAF_BOOL;
         flag.offset += leaf.size;
         flag.size = 1;
-        add_leaf(in->layout, shape, &flag);
-        flatten(in, shape, &inner, named(leaf, "value"), depth + 1);
+        if (leaf.size > 0 && add_leaf(in->layout, shape, &flag)) {
+            leaf.flag = in->layout->leaf_count;
+            flatten(in, shape, &inner, named(leaf, "value"), depth + 1);
+        }
     } else if (wraps || is_instance(type, "atomic<")) {
         leaf.size = size_of(&inner);
         flatten(in, shape, &inner, leaf, depth + 1);
@@ -377,6 +379,33 @@ static bool is_data(Dwarf_Die *member)
            !dwarf_hasattr(member, DW_AT_virtuality);
 }
 
+static bool is_count_of(const struct leaf *list, const struct leaf *leaf)
+{
+    size_t length = strlen(list->name);
+    return list->kind == LEAF_POINTER && leaf->kind == LEAF_UNSIGNED &&
+           leaf->size == sizeof(size_t) &&
+           leaf->offset == list->offset + list->size &&
+           strncmp(leaf->name, list->name, length) == 0 &&
+           strcmp(leaf->name + length, "_count") == 0;
+}
+
+/* Make lists of the pointers in the leaves from `first` on, which are those of
+ * this struct. Only in a RECORD is "x_count" known to be the length of x. */
+static void find_lists(struct reading *in, Dwarf_Die *type, uint32_t first)
+{
+    char variable[2 * LAYOUT_NAME_BYTES];
+    Dwarf_Die unused;
+    snprintf(variable, sizeof(variable), "record_%s_entry", name_of(type));
+    for (uint32_t i = first; i + 1 < in->layout->leaf_count; i++) {
+        struct leaf *leaf = &in->layout->leaves[i];
+        if (is_count_of(leaf, leaf + 1) &&
+            find_defined(in->dwarf, DW_TAG_variable, variable, &unused)) {
+            leaf->kind = LEAF_LIST;
+            leaf->size += leaf[1].size;
+        }
+    }
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): NESTING_MAX bounds it */
 static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
                     struct leaf leaf, int depth)
@@ -392,6 +421,7 @@ static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
         }
         return;
     }
+    uint32_t first = in->layout->leaf_count;
     for (bool more = dwarf_child(type, &member) == 0; more;
          more = dwarf_siblingof(&member, &member) == 0) {
         struct leaf part = leaf;
@@ -401,6 +431,7 @@ static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
             flatten(in, shape, &inner, part, depth + 1);
         }
     }
+    find_lists(in, type, first);
 }
 
 /* ---- Roots ---------------------------------------------------------------*/
@@ -487,51 +518,6 @@ static void read_globals(struct reading *in, Elf *elf)
     }
 }
 
-/* ---- The user's code -----------------------------------------------------*/
-
-static int add_function(Dwarf_Die *function, void *context)
-{
-    struct layout *layout = context;
-    Dwarf_Addr low, high;
-    if (layout->function_count < LAYOUT_FUNCTIONS &&
-        dwarf_lowpc(function, &low) == 0 && low > 1 &&
-        dwarf_highpc(function, &high) == 0 && !cxx_is_foreign(function)) {
-        layout->functions[layout->function_count++] =
-            (struct layout_function){(uint32_t)low, (uint32_t)high};
-    }
-    return DWARF_CB_OK;
-}
-
-/* Ranges that overlap are equal. */
-static int by_place(const void *a, const void *b)
-{
-    const struct layout_function *one = a, *other = b;
-    return (one->low >= other->high) - (one->high <= other->low);
-}
-
-static void read_functions(struct reading *in)
-{
-    struct layout *layout = in->layout;
-    Dwarf_Die unit;
-    bool has_cxx = false;
-    for (Dwarf_CU *at = NULL;
-         dwarf_get_units(in->dwarf, at, &at, NULL, NULL, &unit, NULL) == 0;) {
-        has_cxx |= cxx_is_unit(&unit);
-        dwarf_getfuncs(&unit, add_function, layout, 0);
-    }
-    layout->function_count = has_cxx ? layout->function_count : 0;
-    qsort(layout->functions, layout->function_count,
-          sizeof(layout->functions[0]), by_place);
-}
-
-bool layout_is_library(const struct layout *layout, uint32_t offset)
-{
-    return layout->function_count > 0 &&
-           !bsearch(&(struct layout_function){offset, offset + 1},
-                    layout->functions, layout->function_count,
-                    sizeof(layout->functions[0]), by_place);
-}
-
 void layout_read(struct layout *layout, const void *file, size_t bytes,
                  const char *const makers[LAYOUT_ROOTS])
 {
@@ -547,11 +533,13 @@ void layout_read(struct layout *layout, const void *file, size_t bytes,
             layout->roots[i] = root_of(&in, makers[i]);
         }
         read_globals(&in, elf);
-        read_functions(&in);
+        layout_read_functions(layout, in.dwarf);
     }
     for (uint32_t i = 1; i < layout->shape_count; i++) {
         struct shape *shape = &layout->shapes[i];
         shape->first_leaf = layout->leaf_count;
+        shape->is_polymorphic =
+            dwarf_hasattr(&in.types[i], DW_AT_containing_type);
         flatten(&in, shape, &in.types[i], (struct leaf){.size = shape->size},
                 0);
     }

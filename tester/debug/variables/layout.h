@@ -44,6 +44,12 @@ struct leaf {
     uint32_t offset, size;
     uint32_t first_bit, bits; /* of a bit-field */
     uint32_t target, count;   /* LEAF_ENUM: a range of `enumerators` */
+    /* In a std::optional, 1 + the number in `leaves` of its flag, which is an
+     * earlier leaf of the same shape; else 0. */
+    uint32_t flag;
+    bool is_signed; /* of an enum, or of the bytes of LEAF_CHARS, LEAF_TEXT */
+    bool is_text;   /* these bytes are plain chars */
+    bool is_single; /* LEAF_POINTER: a smart pointer, so never to an array */
 };
 
 /* A type, with its inner structs flattened. */
@@ -52,7 +58,8 @@ struct shape {
     uint32_t first_leaf, leaf_count;
     bool has_links; /* a leaf has a target */
     bool is_node;   /* of a linked list or a tree: it points to its own kind */
-    bool is_flexible; /* it ends with an array of no fixed size */
+    bool is_flexible;    /* it ends with an array of no fixed size */
+    bool is_polymorphic; /* an object of it may be part of a larger one */
 };
 
 /* The first root is the Raft. The others are the services of a test. */
@@ -68,7 +75,7 @@ struct layout {
     struct leaf leaves[LAYOUT_LEAVES];
     struct {
         char name[LAYOUT_NAME_BYTES];
-        uint32_t value;
+        uint64_t value; /* as leaf_widen() returns it */
     } enumerators[LAYOUT_ENUMERATORS];
     struct {
         char name[LAYOUT_NAME_BYTES];
@@ -85,6 +92,18 @@ static inline bool leaf_is_link(const struct leaf *leaf)
 {
     return leaf->kind >= LEAF_POINTER;
 }
+
+/* The lowest `width` bits, from 1 to 64, as a number of 64 bits. */
+static inline uint64_t leaf_widen(uint64_t bits, uint32_t width, bool is_signed)
+{
+    uint64_t sign = UINT64_C(1) << (width - 1);
+    bits &= sign | (sign - 1);
+    return is_signed ? (bits ^ sign) - sign : bits;
+}
+
+/* Fill in `functions`, for layout_read(): layout_code.c. */
+struct Dwarf;
+void layout_read_functions(struct layout *layout, struct Dwarf *dwarf);
 
 /* Does the code at this offset belong to the C++ library? */
 bool layout_is_library(const struct layout *layout, uint32_t offset);

@@ -15,17 +15,26 @@
 #include "tester/debug/variables/emit.h"
 #include "tester/util/number_map.h"
 
-enum { CHARACTERS_SHOWN = 24, NUMBERS_SHOWN = 9, WORDS_BYTES = 96 };
+enum {
+    CHARACTERS_SHOWN = 24,
+    NUMBERS_SHOWN = 9,
+    TAIL_CHECKED = 64, /* as many as there may be servers */
+    WORDS_BYTES = 96,
+};
 
 static struct value word(const char *text)
 {
     return (struct value){VALUE_TEXT, emit_text(text)};
 }
 
+static bool is_uniform(const char *at, size_t size)
+{
+    return memcmp(at, at + 1, size - 1) == 0;
+}
+
 static bool is_unset(const char *at, size_t size)
 {
-    return size > 0 && (uint8_t)at[0] == UNSET_BYTE &&
-           memcmp(at, at + 1, size - 1) == 0;
+    return size > 0 && (uint8_t)at[0] == UNSET_BYTE && is_uniform(at, size);
 }
 
 /* ---- Commands ------------------------------------------------------------*/
@@ -72,8 +81,55 @@ static bool is_printable(const char *data, size_t size)
     return true;
 }
 
+/* The length of the text in these bytes; SIZE_MAX: they are numbers. What
+ * follows a string's end is left from a longer one, or was never written. */
+static size_t text_length(const struct leaf *leaf, const char *data,
+                          size_t size)
+{
+    if (leaf->kind == LEAF_BYTES) {
+        return is_printable(data, size) ? size : SIZE_MAX;
+    }
+    size_t length = strnlen(data, size);
+    bool is_text = leaf->is_text && is_printable(data, length) &&
+                   !(length == 0 && size > 1 && size <= NUMBERS_SHOWN);
+    for (size_t i = length; is_text && i < size && i < TAIL_CHECKED; i++) {
+        is_text = data[i] == 0 || (uint8_t)data[i] == UNSET_BYTE ||
+                  is_printable(data + i, 1);
+    }
+    return is_text ? length : SIZE_MAX;
+}
+
+/* Put "{0 1 1 0*13}", or only the size if there are too many numbers. */
+static void put_numbers(struct text *to, const struct leaf *leaf,
+                        const char *data, size_t size)
+{
+    size_t used = size;
+    if (size > NUMBERS_SHOWN && leaf->kind != LEAF_BYTES &&
+        data[NUMBERS_SHOWN] == 0 &&
+        is_uniform(data + NUMBERS_SHOWN, size - NUMBERS_SHOWN)) {
+        used = NUMBERS_SHOWN;
+        while (used > 0 && data[used - 1] == 0) {
+            used--;
+        }
+    }
+    if (leaf->kind == LEAF_OPAQUE || used > NUMBERS_SHOWN) {
+        text_put(to, "(%zu bytes)", size);
+        return;
+    }
+    text_put(to, "{");
+    for (size_t i = 0; i < used; i++) {
+        text_put(to, "%s%d", i > 0 ? " " : "",
+                 leaf->is_signed ? (int8_t)data[i] : (uint8_t)data[i]);
+    }
+    if (used < size) {
+        text_put(to, "%s0*%zu", used > 0 ? " " : "", size - used);
+    }
+    text_put(to, "}");
+}
+
 /* A long text shows its end, since values grow by appending. */
-static struct value of_bytes(const char *data, size_t size, enum leaf_kind kind)
+static struct value of_bytes(const struct leaf *leaf, const char *data,
+                             size_t size)
 {
     char words[WORDS_BYTES] = "";
     struct text text = {words, words + sizeof(words)};
@@ -84,22 +140,16 @@ static struct value of_bytes(const char *data, size_t size, enum leaf_kind kind)
     if (size > 1 && is_unset(data, size)) {
         return word("(unset)");
     }
-    size_t length = kind == LEAF_BYTES ? size : strnlen(data, size);
+    size_t length = text_length(leaf, data, size);
+    if (length == SIZE_MAX) {
+        put_numbers(&text, leaf, data, size);
+        return word(words);
+    }
     size_t cut = length > CHARACTERS_SHOWN ? length - CHARACTERS_SHOWN : 0;
-    bool are_flags = length == 0 && size > 1 && size <= NUMBERS_SHOWN;
-    if (kind != LEAF_OPAQUE && !are_flags && is_printable(data, length)) {
-        text_put(&text, "%s\"%.*s\"", cut > 0 ? "..." : "", (int)(length - cut),
-                 data + cut);
-        if (cut > 0) {
-            text_put(&text, " (%zu bytes)", length);
-        }
-    } else if (kind != LEAF_OPAQUE && size <= NUMBERS_SHOWN) {
-        for (size_t i = 0; i < size; i++) {
-            text_put(&text, "%s%u", i > 0 ? " " : "{", (uint8_t)data[i]);
-        }
-        text_put(&text, "}");
-    } else {
-        text_put(&text, "(%zu bytes)", size);
+    text_put(&text, "%s\"%.*s\"", cut > 0 ? "..." : "", (int)(length - cut),
+             data + cut);
+    if (cut > 0) {
+        text_put(&text, " (%zu bytes)", length);
     }
     return word(words);
 }
@@ -120,15 +170,17 @@ static struct value of_pointer(const struct leaf *leaf, const char *at,
     if (!data || extent.where == SIM_IN_FREED) {
         return word(data ? "(freed)" : "NULL");
     }
+    /* Outside a block, only a string shows where it ends. */
+    bool has_end = leaf->kind == LEAF_BYTES || leaf->is_text;
     if (extent.where == SIM_ELSEWHERE || extent.room < bytes.size ||
-        (extent.where == SIM_IN_IMAGE && leaf->kind == LEAF_OPAQUE)) {
+        (extent.where == SIM_IN_IMAGE && !has_end)) {
         return word("(not readable)");
     }
     if (leaf->kind != LEAF_BYTES) {
         bytes.size = extent.where == SIM_IN_IMAGE ? strnlen(data, extent.room)
                                                   : extent.room;
     }
-    return of_bytes(data, bytes.size, leaf->kind);
+    return of_bytes(leaf, data, bytes.size);
 }
 
 /* ---- Numbers -------------------------------------------------------------*/
@@ -149,9 +201,9 @@ static struct value of_number(const struct layout *layout,
     uint64_t bits = 0;
     uint32_t width = leaf->bits > 0 ? leaf->bits : 8 * leaf->size;
     LAB_ASSERT(width > 0 && width <= 64 && leaf->size <= sizeof(bits));
-    uint64_t sign = UINT64_C(1) << (width - 1);
+    bool is_signed = leaf->kind == LEAF_SIGNED || leaf->is_signed;
     memcpy(&bits, at, leaf->size);
-    bits = (bits >> leaf->first_bit) & (sign | (sign - 1));
+    bits = leaf_widen(bits >> leaf->first_bit, width, is_signed);
     if (leaf->kind == LEAF_BOOL && bits <= 1) {
         return word(bits ? "true" : "false");
     }
@@ -160,9 +212,7 @@ static struct value of_number(const struct layout *layout,
             return word(layout->enumerators[leaf->target + i].name);
         }
     }
-    return leaf->kind == LEAF_SIGNED
-               ? (struct value){VALUE_SIGNED, (bits ^ sign) - sign}
-               : (struct value){VALUE_UNSIGNED, bits};
+    return (struct value){is_signed ? VALUE_SIGNED : VALUE_UNSIGNED, bits};
 }
 
 struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
@@ -176,7 +226,7 @@ struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
     if (leaf->kind == LEAF_CHARS) {
         size_t size =
             leaf->size > 0 ? leaf->size : sim_probe_extent(at, server).room;
-        return of_bytes(at, size, leaf->kind);
+        return of_bytes(leaf, at, size);
     }
     if (leaf->kind >= LEAF_BYTES) {
         return of_pointer(leaf, at, server);

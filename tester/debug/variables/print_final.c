@@ -14,6 +14,7 @@ enum {
     FULL_ROWS = 100,
     PADDED_EXTRA = 6,  /* columns for an array that is mostly padding */
     REPEATS_SHOWN = 5, /* more equal values are counted */
+    GAP_BYTES = CELL_BYTES,
 };
 
 /* The values of one name on one server: a range of the sorted cells. */
@@ -34,11 +35,15 @@ struct table {
     bool is_up[JOURNAL_SERVERS_MAX];
 };
 
+static const struct journal_cell *cell_at(const struct table *table,
+                                          uint32_t position)
+{
+    return &table->journal->cells.at[table->cells[position]];
+}
+
 static struct value value_at(const struct table *table, uint32_t position)
 {
-    const struct journal *journal = table->journal;
-    return journal->writes.at[journal->cells.at[table->cells[position]].last]
-        .value;
+    return table->journal->writes.at[cell_at(table, position)->last].value;
 }
 
 static int by_place(const void *a, const void *b, void *cells)
@@ -91,22 +96,53 @@ static void table_open(struct table *table, const struct journal *journal)
 
 /* ---- Entries -------------------------------------------------------------*/
 
+/* What goes before the nth value, so that its place is clear: "- " for each of
+ * a few absent elements, or else its index. The arrays within an array each
+ * begin with their index. Returns the buffer. */
+static const char *gap_before(const struct table *table, struct entry entry,
+                              uint32_t nth, char gap[GAP_BYTES])
+{
+    struct text to = {gap, gap + GAP_BYTES};
+    const struct journal_cell *cell = cell_at(table, entry.first + nth);
+    const uint32_t *before =
+        nth > 0 ? cell_at(table, entry.first + nth - 1)->indexes : NULL;
+    int last = table->journal->names.at[cell->name].index_count - 1;
+    gap[0] = '\0';
+    if (last < 0) {
+        return gap;
+    }
+    bool continues = before && memcmp(before, cell->indexes,
+                                      (size_t)last * sizeof(*before)) == 0;
+    uint32_t absent = cell->indexes[last] - (continues ? before[last] + 1 : 0);
+    bool is_far = absent >= COLUMNS_MAX;
+    int named = is_far ? last + 1 : continues ? 0 : last;
+    for (int i = 0; i < named; i++) {
+        text_put(&to, "[%u]%s", cell->indexes[i], i + 1 == named ? ": " : "");
+    }
+    for (uint32_t i = 0; !is_far && i < absent; i++) {
+        text_put(&to, "- ");
+    }
+    return gap;
+}
+
 /* Put the values that end before position *end, as "7" or "7*12", and move *end
  * before them. */
 static void put_last(const struct table *table, struct entry entry,
                      uint32_t *end, struct text *to)
 {
-    char value[VALUE_BYTES];
+    char value[VALUE_BYTES], gap[GAP_BYTES];
     struct value last = value_at(table, entry.first + *end - 1);
     uint32_t repeats = 1;
     while (
         repeats < *end &&
+        gap_before(table, entry, *end - repeats, gap)[0] == '\0' &&
         value_equal(value_at(table, entry.first + *end - 1 - repeats), last)) {
         repeats++;
     }
     repeats =
         repeats > REPEATS_SHOWN && entry.count > COLUMNS_MAX ? repeats : 1;
-    text_put(to, "%s", journal_value(table->journal, last, value));
+    text_put(to, "%s%s", gap_before(table, entry, *end - repeats, gap),
+             journal_value(table->journal, last, value));
     if (repeats > 1) {
         text_put(to, "*%u", repeats);
     }
@@ -128,29 +164,41 @@ static bool is_padded(const struct table *table, struct entry entry)
 static void put_beginning(const struct table *table, struct entry entry,
                           struct text *to)
 {
-    char value[VALUE_BYTES];
+    char value[VALUE_BYTES], gap[GAP_BYTES];
     for (uint32_t i = 0; i < entry.count; i++) {
+        gap_before(table, entry, i, gap);
         journal_value(table->journal, value_at(table, entry.first + i), value);
-        if (strlen(value) + sizeof(" ..") > (size_t)(to->end - to->at)) {
+        if (strlen(gap) + strlen(value) + sizeof(" ..") >
+            (size_t)(to->end - to->at)) {
             break;
         }
-        text_put(to, "%s ", value);
+        text_put(to, "%s%s ", gap, value);
     }
     text_put(to, "..");
 }
 
-/* An array that does not fit keeps its end, after the number of its values,
+/* In a simple array, absent elements count, too. */
+static uint32_t length_of(const struct table *table, struct entry entry)
+{
+    const struct journal_cell *last =
+        entry.count > 0 ? cell_at(table, entry.first + entry.count - 1) : NULL;
+    return last && table->journal->names.at[last->name].index_count == 1
+               ? last->indexes[0] + 1
+               : entry.count;
+}
+
+/* An array that does not fit keeps its end, after its length,
  * unless that end is padding. */
 static size_t format_entry(const struct table *table, struct entry entry,
                            size_t width, char to[ENTRY_WIDTH + 1])
 {
     char all[ENTRY_WIDTH + 1] = "", kept[ENTRY_WIDTH + 1] = "", head[24];
-    size_t head_length =
-        (size_t)snprintf(head, sizeof(head), "(%u) .. ", entry.count);
+    size_t head_length = (size_t)snprintf(head, sizeof(head), "(%u) .. ",
+                                          length_of(table, entry));
     uint32_t end = entry.count;
     size_t length = 0;
     while (end > 0 && length <= width) {
-        char longer[VALUE_BYTES + ENTRY_WIDTH + 16] = "";
+        char longer[GAP_BYTES + VALUE_BYTES + ENTRY_WIDTH + 16] = "";
         struct text text = {longer, longer + sizeof(longer)};
         put_last(table, entry, &end, &text);
         text_put(&text, "%s%s", all[0] != '\0' ? " " : "", all);
@@ -172,7 +220,7 @@ static size_t format_entry(const struct table *table, struct entry entry,
     } else if (head_length + strlen(kept) <= width) {
         text_put(&text, "%s%s", head, kept);
     } else {
-        text_put(&text, "(%u) ..", entry.count);
+        text_put(&text, "(%u) ..", length_of(table, entry));
     }
     return strlen(to);
 }
@@ -185,7 +233,10 @@ static bool differs_between(const struct table *table, const struct row *row,
         struct entry other = row->entries[servers[i]];
         for (uint32_t k = 0; k < first.count && k < other.count; k++) {
             if (!value_equal(value_at(table, first.first + k),
-                             value_at(table, other.first + k))) {
+                             value_at(table, other.first + k)) ||
+                memcmp(cell_at(table, first.first + k)->indexes,
+                       cell_at(table, other.first + k)->indexes,
+                       sizeof(table->journal->cells.at->indexes)) != 0) {
                 return true;
             }
         }

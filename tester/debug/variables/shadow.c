@@ -242,6 +242,34 @@ static struct region *child_new(const struct region *parent, size_t element,
 static void refresh(struct region *region, struct span span,
                     struct focus focus);
 
+/* Is this the result of new[] for a class with a destructor? Its block then
+ * begins with a cookie that ends with the count (Itanium C++ ABI, 2.7). */
+static bool has_cookie(const char *at, const struct sim_extent *extent,
+                       size_t size)
+{
+    size_t count, before = (uintptr_t)at - (uintptr_t)extent->block;
+    if (extent->where != SIM_IN_BLOCK || before < sizeof(count) ||
+        (before & (before - 1)) != 0 ||
+        (before > sizeof(count) && size % before != 0)) {
+        return false;
+    }
+    memcpy(&count, at - sizeof(count), sizeof(count));
+    return extent->room % size == 0 && extent->room / size == count;
+}
+
+/* Does a pointer lead to as many elements as the rest of its block holds? */
+static bool fills_block(const struct leaf *leaf, const char *at,
+                        const struct sim_extent *extent)
+{
+    const struct shape *shape = &shadow.layout->shapes[leaf->target];
+    if (leaf->is_single || shape->is_flexible) {
+        return false;
+    }
+    return at == extent->block
+               ? !shape->is_polymorphic && extent->room % shape->size == 0
+               : has_cookie(at, extent, shape->size);
+}
+
 /* The elements to which a link leads. */
 static struct span span_of(const struct leaf *leaf, const char *here,
                            struct sim_extent *extent, int server)
@@ -261,8 +289,7 @@ static struct span span_of(const struct leaf *leaf, const char *here,
         memcpy(&most, here + sizeof(span.at), sizeof(most));
         most = (most - (uintptr_t)span.at) / shape->size;
     } else if (leaf->kind == LEAF_POINTER &&
-               (span.at != extent->block || shape->is_flexible ||
-                extent->room % shape->size != 0)) {
+               !fills_block(leaf, span.at, extent)) {
         most = 1;
     }
     span.block = extent->block;
@@ -312,6 +339,24 @@ static void follow(struct region *region, size_t element, size_t number,
     }
 }
 
+/* For a leaf within optionals, in the element at this address: do they all have
+ * a value, and is the flag of one in focus? */
+struct presence {
+    bool exists, may_have_changed;
+};
+
+static struct presence presence_of(const struct leaf *leaf, const char *at,
+                                   struct focus focus)
+{
+    struct presence presence = {true, false};
+    while (leaf->flag != 0) {
+        leaf = &shadow.layout->leaves[leaf->flag - 1];
+        presence.exists &= at[leaf->offset] == 1;
+        presence.may_have_changed |= overlaps(focus, at + leaf->offset, 1);
+    }
+    return presence;
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
 static void compare(struct region *region, size_t element, struct focus focus,
                     bool is_new)
@@ -327,12 +372,17 @@ static void compare(struct region *region, size_t element, struct focus focus,
     for (size_t i = 0; i < shape->leaf_count; i++) {
         const struct leaf *leaf = leaf_of(region, i);
         const char *here = at + leaf->offset;
-        if (!is_new && !overlaps(focus, here, leaf->size + !leaf->size)) {
+        struct presence presence = presence_of(leaf, at, focus);
+        bool is_fresh = is_new || presence.may_have_changed;
+        if (!is_fresh && !overlaps(focus, here, leaf->size + !leaf->size)) {
             continue;
         }
-        if (leaf_is_link(leaf)) {
-            follow(region, element, i, is_new ? everything : focus);
-        } else if (is_new || (follows && leaf_is_indirect(leaf)) ||
+        if (!presence.exists) {
+            set_value(region, element, i, (struct value){VALUE_NONE, 0});
+            drop(&region->cells[element * shape->leaf_count + i].region);
+        } else if (leaf_is_link(leaf)) {
+            follow(region, element, i, is_fresh ? everything : focus);
+        } else if (is_fresh || (follows && leaf_is_indirect(leaf)) ||
                    (!is_same &&
                     (leaf->bits > 0 ||
                      memcmp(here, copy + leaf->offset, leaf->size) != 0))) {

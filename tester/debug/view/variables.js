@@ -82,8 +82,17 @@ const elementsOf = (run, cells, {since, at}) => cells.flatMap(cell => {
 function unusedOf(elements) {
     const end = elements.at(-1);
     if (elements.length <= ELEMENTS_SHOWN || !ZEROS.includes(end.value)) return [];
-    const used = elements.findLastIndex(({value, hasChanged}) => value !== end.value || hasChanged !== end.hasChanged) + 1;
+    const used = elements.findLastIndex((element, i) => element.value !== end.value ||
+        element.hasChanged !== end.hasChanged || gapBefore(element, elements[i - 1])) + 1;
     return elements.length - used > 1 ? elements.slice(used) : [];
+}
+
+// What goes before an element so that its place is clear, as gap_before() in variables/print_final.c has it.
+function gapBefore({cell: {indexes}}, before) {
+    const outer = indexes.slice(0, -1), continues = before && `${before.cell.indexes.slice(0, -1)}` === `${outer}`;
+    const absent = (indexes.at(-1) ?? 0) - (continues ? before.cell.indexes.at(-1) + 1 : 0), isFar = absent >= 7;
+    const named = isFar ? indexes : continues ? [] : outer;
+    return (named.length ? `[${named.join('][')}]: ` : '') + (isFar ? '' : '- '.repeat(absent));
 }
 
 // A long array shows the end of its used part, or the part that has changed.
@@ -91,7 +100,8 @@ function valuesOf(run, elements) {
     const unused = unusedOf(elements), used = elements.slice(0, elements.length - unused.length);
     const changed = used.findIndex(element => element.hasChanged);
     const last = Math.max(used.length - ELEMENTS_SHOWN, 0), first = changed < 0 ? last : Math.min(changed, last);
-    return [first > 0 && '…', ...used.slice(first, first + ELEMENTS_SHOWN).map(element => valueButton(run, element)),
+    return [first > 0 && '…', ...used.slice(first, first + ELEMENTS_SHOWN)
+                .flatMap((element, i) => [gapBefore(element, used[first + i - 1]) || false, valueButton(run, element)]),
             first < last && '…', unused.length > 0 && valueButton(run, unused[0], `${unused[0].value}*${unused.length}`)];
 }
 

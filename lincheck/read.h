@@ -12,8 +12,8 @@
  *   skipped, with a warning if they are unusual.
  * - The same as JSON: {"process": 0, "type": "invoke", "f": "read", ...}.
  * - Jepsen's text: "0 <tab> :invoke <tab> :write <tab> 3", alone, as in
- *   history.txt, or behind "INFO  jepsen.util - " in logs. Lines of other
- *   loggers are skipped.
+ *   history.txt, or in logs behind the name of the logger that writes the
+ *   invocations, such as jepsen.print. Lines of other loggers are skipped.
  * - raftlab's own: JSON, one object per line. The first is the header,
  *     {"history": "raftlab", "version": 1, "model": "kv"}
  *   (with "initial": lin_set_initial(); other fields are ignored), and each

@@ -1,6 +1,6 @@
 /* read_jepsen.c - Jepsen's text: history.txt and logs.
- * Layer: lincheck. An event is a line of history.txt, or one of the logger
- * jepsen.util:
+ * Layer: lincheck. An event is a line of history.txt, or one of the logger that
+ * writes the operations, whose name depends on Jepsen's version:
  *
  *                         4 <tab> :invoke <tab> :cas <tab> [2 4]
  *     INFO  jepsen.util - 4 <tab> :invoke <tab> :cas <tab> [2 4]
@@ -11,18 +11,72 @@
 
 #include "lincheck/events.h"
 
-/* Advance to the text after "jepsen.util - "; the dash is optional. Return
- * false if the line is of another logger. */
-static bool find_message(struct reader *line)
+static bool is_blank(uint8_t byte)
 {
-    static const char logger[] = "jepsen.util";
+    return byte == ' ' || byte == '\t';
+}
+
+/* The word that precedes *at on its line; move *at to its beginning. */
+static struct bytes word_before(const uint8_t *begin, const uint8_t **at)
+{
+    while (*at > begin && is_blank((*at)[-1])) {
+        --*at;
+    }
+    const uint8_t *end = *at;
+    while (*at > begin && (*at)[-1] > ' ') {
+        --*at;
+    }
+    return bytes_of(*at, (size_t)(end - *at));
+}
+
+/* The dotted name in "NAME - PROCESS :invoke", which may also have a colon or
+ * nothing for the dash. Empty if there is none before this ":invoke". */
+static struct bytes logger_before(const uint8_t *begin, const uint8_t *at)
+{
+    word_before(begin, &at);
+    struct bytes name = word_before(begin, &at);
+    if (name.size == 1 && *at == '-') {
+        name = word_before(begin, &at);
+    }
+    name.size -= name.size > 0 && at[name.size - 1] == ':';
+    bool is_name = name.size > 0 && (*at | 0x20) >= 'a' &&
+                   (*at | 0x20) <= 'z' && memchr(at, '.', name.size);
+    return bytes_of(at, is_name ? name.size : 0);
+}
+
+struct bytes jepsen_logger(const uint8_t *begin, const uint8_t *end)
+{
+    static const char invoke[] = ":invoke";
+    const struct bytes classic = bytes_of_text("jepsen.util");
+    struct bytes first = {NULL, 0};
+    for (const uint8_t *at = begin;
+         (at = memmem(at, (size_t)(end - at), invoke, sizeof(invoke) - 1));
+         at++) {
+        if (at > begin && is_blank(at[-1])) {
+            struct bytes name = logger_before(begin, at);
+            if (bytes_equal(name, classic)) {
+                return classic;
+            }
+            first = first.size > 0 ? first : name;
+        }
+    }
+    return first.size == 0 && memmem(begin, (size_t)(end - begin), classic.data,
+                                     classic.size)
+               ? classic
+               : first;
+}
+
+/* Advance to the text after "LOGGER - "; the dash is optional. Return false if
+ * the line is of another logger. */
+static bool find_message(struct reader *line, struct bytes logger)
+{
     size_t size = (size_t)(line->end - line->at);
-    const uint8_t *at = memmem(line->at, size, logger, sizeof(logger) - 1);
+    const uint8_t *at = memmem(line->at, size, logger.data, logger.size);
     if (!at) {
         return false;
     }
-    bool is_word = at == line->at || at[-1] == ' ' || at[-1] == '\t';
-    line->at = at + sizeof(logger) - 1;
+    bool is_word = at == line->at || is_blank(at[-1]);
+    line->at = at + logger.size;
     if (!is_word || !edn_next(line)) {
         return false;
     }
@@ -114,7 +168,7 @@ bool jepsen_begins_event(const uint8_t *at, const uint8_t *end)
     while (at<end && * at> ' ') {
         at++;
     }
-    while (at < end && (*at == ' ' || *at == '\t')) {
+    while (at < end && is_blank(*at)) {
         at++;
     }
     if (at == end || *at != ':') {
@@ -146,12 +200,15 @@ static bool mentions_operation(const uint8_t *at, const uint8_t *end)
     return false;
 }
 
-static bool read_line(struct reader *reader, const uint8_t *end, bool is_log,
-                      struct events *events, struct event *event)
+/* Without a logger, the line is one of history.txt. */
+static bool read_line(struct reader *reader, const uint8_t *end,
+                      struct bytes logger, struct events *events,
+                      struct event *event)
 {
     struct reader line = *reader;
     line.end = end;
-    bool has_text = is_log ? find_message(&line) : edn_next(&line);
+    bool is_log = logger.size > 0;
+    bool has_text = is_log ? find_message(&line, logger) : edn_next(&line);
     if (!is_log && !has_text) {
         return true;
     }
@@ -159,7 +216,8 @@ static bool read_line(struct reader *reader, const uint8_t *end, bool is_log,
                        jepsen_begins_event(line.at, line.end))) {
         if (mentions_operation(reader->at, end)) {
             reader_skip(reader, reader->line,
-                        is_log ? "it is not an event logged by jepsen.util"
+                        is_log ? "it is not an event logged by the same logger "
+                                 "as the others"
                                : "it does not begin with a process");
         }
         return true;
@@ -181,12 +239,14 @@ bool read_jepsen(struct reader *reader)
         reader->line += *reader->at++ == '\n';
     }
     bool is_log = !jepsen_begins_event(reader->at, reader->end);
-    events_init(&events, reader, is_log);
+    struct bytes logger =
+        is_log ? jepsen_logger(reader->at, reader->end) : bytes_of(NULL, 0);
+    events_init(&events, reader, logger.size > 0);
     while (good && reader->at < reader->end) {
         size_t left = (size_t)(reader->end - reader->at);
         const uint8_t *end = memchr(reader->at, '\n', left);
         end = end ? end : reader->end;
-        good = read_line(reader, end, is_log, &events, &event);
+        good = read_line(reader, end, logger, &events, &event);
         reader->at = end + (end < reader->end);
         reader->line++;
     }

@@ -70,6 +70,12 @@ bool read_json(struct reader *reader);
 /* Does an event of Jepsen's text begin here: 4 <tab> :invoke? */
 bool jepsen_begins_event(const uint8_t *at, const uint8_t *end);
 
+/* The logger that writes a log's events: the first one that logs an invocation.
+ * jepsen.util takes precedence, so that a log keeps the verdict that it got
+ * when no other was known. Borrowed from the text, or static; empty: it is no
+ * log. */
+struct bytes jepsen_logger(const uint8_t *begin, const uint8_t *end);
+
 /* What is this text, which is no history, and what to do with it? NULL: not
  * known. */
 const char *mistaken_for_history(struct bytes text);

@@ -139,6 +139,32 @@ END_TEST
 
 /* ---- Other ways to write the same ----------------------------------------*/
 
+START_TEST(the_logger_may_have_any_name)
+{
+    static const char *const beginnings[] = {
+        "INFO [2026-01-09 10:00:00,100] jepsen worker 0 - jepsen.print ",
+        "2026-01-09 10:00:00,100{GMT}\tINFO\t[worker 0] jepsen.print: ",
+        "INFO  my.own-test - ",
+    };
+    for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++) {
+        const char *log = beginnings[i];
+        char text[1024];
+        snprintf(
+            text, sizeof(text),
+            "INFO  jepsen.util - Retrying\n%s:nemesis\t:info\t:start\tnil\n"
+            "%s0\t:invoke\t:write\t3\nINFO  a.client - 0 :invoke :write 3\n"
+            "%s0\t:ok\t:write\t3\n%s1\t:invoke\t:read\tnil\n"
+            "%s1\t:ok\t:read\t4\n",
+            log, log, log, log, log);
+        struct lin_history *history = parsed(text);
+        ck_assert_uint_eq(lin_op_count(history), 2);
+        ck_assert_ptr_nonnull(strstr(lin_warning(history), "same logger"));
+        lin_history_free(history);
+        check_verdict(text, NULL, LIN_NOT_LINEARIZABLE);
+    }
+}
+END_TEST
+
 START_TEST(jepsen_writes_text_and_json)
 {
     check_verdict("4\t:invoke\t:write\t3\n4\t:ok\t:write\t3\n"
@@ -188,7 +214,7 @@ START_TEST(nothing_to_check_is_linearizable)
         "{:process :nemesis :type :info :f :start}",
         "[{\"process\": \"nemesis\", \"type\": \"info\", \"f\": \"start\"}]",
         ":nemesis\t:info\t:start\tnil\n",
-        "INFO  jepsen.core - 1\t:invoke\t:read\tnil\nabout jepsen.util\n",
+        "INFO  jepsen.core - Run complete\nabout jepsen.util\n",
     };
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         struct lin_history *history = parsed(texts[i]);
@@ -314,6 +340,7 @@ SUITE(lincheck_formats)
     tcase_add_test(tcase, the_initial_value_can_be_given);
     tcase_add_test(tcase, reads_of_nil_then_fit_any_value);
     tcase_add_test(tcase, the_initial_value_is_written_and_read);
+    tcase_add_test(tcase, the_logger_may_have_any_name);
     tcase_add_test(tcase, jepsen_writes_text_and_json);
     tcase_add_test(tcase, failed_changes_are_no_mismatches_in_text);
     tcase_add_test(tcase, nothing_to_check_is_linearizable);

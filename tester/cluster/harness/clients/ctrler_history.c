@@ -24,8 +24,6 @@ struct change {
 static struct {
     struct change *changes; /* in the order of their calls */
     struct shard_map *maps; /* by number, as first returned; else zero */
-    struct map_sighting *sightings; /* of these */
-    struct map_dispute dispute;
     int called, returned;
     int reached; /* this configuration exists for certain */
     int checked; /* and up to this one, all have their changes */
@@ -36,8 +34,6 @@ static void begin(void)
     if (!history.changes) {
         history.changes = lab_xcalloc(CHANGES_MAX, sizeof(struct change));
         history.maps = lab_xcalloc(CHANGES_MAX + 1, sizeof(struct shard_map));
-        history.sightings =
-            lab_xcalloc(CHANGES_MAX + 1, sizeof(struct map_sighting));
     }
 }
 
@@ -75,11 +71,6 @@ void cluster_map_change(struct cluster *c, struct client *client,
 
 /* ---- Queries -------------------------------------------------------------*/
 
-struct map_dispute ctrler_dispute(void)
-{
-    return history.dispute;
-}
-
 static void remember(struct cluster *c, const struct shard_map *map)
 {
     static const char rule[] = "a configuration never changes";
@@ -96,15 +87,12 @@ static void remember(struct cluster *c, const struct shard_map *map)
                              map_text(first).text, i);
             }
         }
-        history.dispute.kind = MAP_DIFFERS;
-        history.dispute.earlier = history.sightings[map->number];
         cluster_fail(c, rule,
                      "ctrler_query returned another configuration %d than "
                      "before\nit is %s, and was %s",
                      map->number, map_text(map).text, map_text(first).text);
     }
     *first = *map;
-    history.sightings[map->number] = history.dispute.query;
     reach(map->number);
 }
 
@@ -116,14 +104,12 @@ static void check_number(struct cluster *c, int asked,
     static const char rule[] = "one configuration for each change";
     bool wants_latest = asked == LATEST || asked > history.called;
     if (!wants_latest && (asked == least ? found != asked : found > asked)) {
-        history.dispute.kind = found < asked ? MAP_TOO_FEW : MAP_UNDISPUTED;
         cluster_fail(c, rule,
                      "ctrler_query(%d) returned configuration %d instead of "
                      "the one that it asked for",
                      asked, found);
     }
     if (found > history.called) {
-        history.dispute.kind = MAP_TOO_MANY;
         cluster_fail(c, rule,
                      "ctrler_query(%d) returned configuration %d, but the "
                      "number of changes requested so far is %d",
@@ -138,7 +124,6 @@ static void check_number(struct cluster *c, int asked,
                      asked, found, least, map_text(map).text, found);
     }
     if (found < least) {
-        history.dispute.kind = MAP_TOO_FEW;
         cluster_fail(c, rule,
                      "ctrler_query(%d) returned configuration %d, although "
                      "the changes before its call had led to number %d%s",
@@ -154,15 +139,10 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
 {
     int wanted = number == LATEST ? INT_MAX : number;
     int least = lower(wanted, history.reached), behind = history.returned;
-    sim_ns called_at = sim_now();
     begin();
     struct shard_map map = ctrler_call(c, client, MAP_CALL(QUERY, number));
-    history.dispute.query = (struct map_sighting){client->number, sim_now()};
     check_number(c, number, &map, least);
     remember(c, &map);
-    if (number == LATEST && map.number == behind && behind == history.called) {
-        history.dispute.correct_at = called_at;
-    }
     for (int i = 0; map.number < wanted && i < history.called; i++) {
         struct change *change = &history.changes[i];
         if (change->returned > 0 && change->returned <= behind) {

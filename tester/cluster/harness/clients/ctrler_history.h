@@ -36,21 +36,4 @@ struct shard_map cluster_check_maps(struct cluster *c, struct client *client);
 struct shard_map cluster_reconfigure(struct cluster *c, struct client *client,
                                      struct map_call call);
 
-/* A query, by its client and the time of its return. */
-struct map_sighting {
-    int client;
-    sim_ns at;
-};
-
-/* For a diagnosis: the query whose result has failed the run, if any. */
-struct map_dispute {
-    enum { MAP_UNDISPUTED, MAP_TOO_FEW, MAP_TOO_MANY, MAP_DIFFERS } kind;
-    struct map_sighting query;
-    struct map_sighting earlier; /* MAP_DIFFERS: with the other result */
-    /* When the last query for the latest configuration was called that counted
-     * exactly the changes requested until its return; 0: there was none. */
-    sim_ns correct_at;
-};
-struct map_dispute ctrler_dispute(void);
-
 #endif

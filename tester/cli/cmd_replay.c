@@ -55,26 +55,13 @@ static void run_fresh(const struct runner_job *job, struct verdict *verdict,
     fresh_execute(job, replay->impl);
 }
 
-static bool fresh_done(const struct runner_job *job,
-                       const struct verdict *verdict, void *context)
+static void report(struct replay *replay, const struct runner_job *job,
+                   struct verdict *verdict)
 {
-    struct replay *replay = context;
-    (void)job;
-    replay->first = fingerprint_of(verdict);
-    return true;
-}
-
-static bool run_done(const struct runner_job *job,
-                     const struct verdict *verdict, void *context)
-{
-    static struct verdict compared;
-    struct replay *replay = context;
     struct tally *result = &replay->results.tests[0];
     struct table table = table_for(&replay->look, &replay->results);
     if (replay->options->verify) {
-        compared = *verdict;
-        fingerprint_compare(&compared, &replay->first);
-        verdict = &compared;
+        fingerprint_compare(verdict, &replay->first);
     }
     recording_end(&replay->recording, job, verdict, replay->impl);
     result->outcomes[0].policy = job->run.policy;
@@ -91,7 +78,6 @@ static bool run_done(const struct runner_job *job,
     if (replay->taped) {
         taped_compare(replay->taped, verdict->run.hash, replay->impl);
     }
-    return true;
 }
 
 /* The tape of a run that was interrupted is not kept. */
@@ -114,22 +100,10 @@ static int run_replay(struct replay *replay, struct implementation *impl)
 {
     const struct options *options = replay->options;
     const struct lab_test *test = replay->results.tests[0].test;
-    struct runner_job job = {
-        .test = test,
-        .run = {.seed = options->seed,
-                .policy = policy_of_run(options, options->seed),
-                .impl = implementation_raft(impl, test),
-                .service = implementation_service(impl, test->service),
-                .time_limit_s = options->time_limit_s,
-                .tape_fd = recording_fd(&replay->recording),
-                .every_access = options->every_access,
-                .state_warns = options->state_warns,
-                .ignored_traits = options->ignored_traits,
-                .race = options->race,
-                .branch = options->branch},
-    };
+    struct runner_job job = {.test = test,
+                             .run = run_of(options, impl, test, options->seed)};
+    job.run.tape_fd = recording_fd(&replay->recording);
     struct runner_options run = {
-        .parallel = 1,
         .show_output = true,
         .child = run_test,
         .judge = options->judge,
@@ -137,14 +111,21 @@ static int run_replay(struct replay *replay, struct implementation *impl)
         .copies = lab_test_copies(job.test),
         .stop = interrupt_watch(),
     };
-    struct runner_options fresh = {.parallel = 1,
-                                   .child = run_fresh,
-                                   .finishes = true,
-                                   .stop = interrupt_watch()};
+    struct runner_options fresh = {
+        .child = run_fresh, .finishes = true, .stop = interrupt_watch()};
     logview_init(replay->look.columns, replay->look.colour);
-    if ((options->verify &&
-         runner_run(&fresh, &job, 1, fresh_done, replay) != LAB_OK) ||
-        runner_run(&run, &job, 1, run_done, replay) != LAB_OK) {
+    struct verdict *verdict =
+        runner_run_one(options->verify ? fresh : run, &job, replay);
+    if (verdict && options->verify) {
+        replay->first = fingerprint_of(verdict);
+        free(verdict);
+        job.run.policy = policy_of_run(options, options->seed);
+        verdict = runner_run_one(run, &job, replay);
+    }
+    if (verdict) {
+        report(replay, &job, verdict);
+        free(verdict);
+    } else if (!*interrupt_watch()) {
         complain_of_runs(errno);
         return STATUS_USAGE;
     }

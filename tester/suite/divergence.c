@@ -11,29 +11,24 @@
 
 #include "tester/util/clean_text.h"
 
-static bool ignore(const struct runner_job *job, const struct verdict *verdict,
-                   void *context)
-{
-    (void)job, (void)verdict, (void)context;
-    return true;
-}
-
 /* Run the job again and return its trace; NULL if it cannot be written. */
 static FILE *traced(const struct runner_job *job, runner_child child,
                     void *context)
 {
     FILE *trace = tmpfile();
     struct runner_job again = *job;
-    struct runner_options options = {.parallel = 1, .child = child};
+    struct runner_options options = {.child = child};
     if (!trace) {
         return NULL;
     }
     again.run.trace_fd = fileno(trace);
     again.run.trace_steps = true;
-    if (runner_run(&options, &again, 1, ignore, context) != LAB_OK) {
+    struct verdict *verdict = runner_run_one(options, &again, context);
+    if (!verdict) {
         fclose(trace);
         return NULL;
     }
+    free(verdict);
     rewind(trace);
     return trace;
 }

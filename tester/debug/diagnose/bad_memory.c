@@ -3,6 +3,7 @@
 #include "tester/debug/diagnose/bad_memory.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -57,12 +58,9 @@ static const struct verdict *with_lines(const struct verdict *verdict)
     return &explained;
 }
 
-static bool has_ended(const struct runner_job *job,
-                      const struct verdict *verdict, void *context)
+static void note_end(struct fenced_run *fenced, const struct verdict *verdict)
 {
-    struct fenced_run *fenced = context;
     bool at_fence = strcmp(verdict->rule, SIM_FENCE_RULE) == 0;
-    (void)job;
     fenced->has_access = verdict->kind == VERDICT_HEAP && at_fence;
     if (fenced->has_access) {
         describe(fenced->text, with_lines(verdict));
@@ -75,14 +73,12 @@ static bool has_ended(const struct runner_job *job,
     if (verdict->kind == VERDICT_CRASH) {
         fenced->crash = with_lines(verdict)->sites.end;
     }
-    return true;
 }
 
 /* False: it has found an access, or its end says nothing. */
 static bool run(struct fenced_run *fenced, struct runner_job job)
 {
     const struct runner_options options = {
-        .parallel = 1,
         .child = run_fenced,
         .copies = lab_test_copies(job.test),
         .unexplained = true,
@@ -91,8 +87,13 @@ static bool run(struct fenced_run *fenced, struct runner_job job)
     job.run.tape_fd = job.run.trace_fd = 0;
     job.run.explore = job.run.situations = false;
     job.run.fill = fenced->fill;
-    return runner_run(&options, &job, 1, has_ended, fenced) == LAB_OK &&
-           fenced->is_repeatable;
+    struct verdict *verdict = runner_run_one(options, &job, fenced);
+    if (!verdict) {
+        return false;
+    }
+    note_end(fenced, verdict);
+    free(verdict);
+    return fenced->is_repeatable;
 }
 
 void bad_memory_find(struct text *text, struct runner_job job)

@@ -2,6 +2,7 @@
  * Layer: tester/debug/diagnose. See callers.h, and sim/callers.h. */
 #include "tester/debug/diagnose/callers.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "tester/run/setup/interrupt.h"
@@ -29,23 +30,9 @@ static bool has_note(const struct outcome *outcome, const char *rule,
     return has;
 }
 
-static bool has_ended(const struct runner_job *job,
-                      const struct verdict *verdict, void *context)
-{
-    struct outcome *outcome = context;
-    (void)job;
-    if (verdict->kind == outcome->kind && verdict->run.hash == outcome->hash &&
-        (!outcome->failure ||
-         strcmp(verdict->rule, outcome->failure->rule) == 0)) {
-        results_reword(outcome, verdict);
-    }
-    return true;
-}
-
 void callers_add(struct outcome *outcome, struct runner_job job)
 {
     const struct runner_options options = {
-        .parallel = 1,
         .copies = lab_test_copies(job.test),
         .stop = interrupt_watch(),
     };
@@ -62,6 +49,13 @@ void callers_add(struct outcome *outcome, struct runner_job job)
     if (job.run.callers && says_more && outcome->steps <= 5 * STEPS_MAX &&
         outcome->kind != VERDICT_NOT_JUDGED) {
         /* If no process can be started, the first run stands alone. */
-        runner_run(&options, &job, 1, has_ended, outcome);
+        struct verdict *again = runner_run_one(options, &job, NULL);
+        if (again && again->kind == outcome->kind &&
+            again->run.hash == outcome->hash &&
+            (!outcome->failure ||
+             strcmp(again->rule, outcome->failure->rule) == 0)) {
+            results_reword(outcome, again);
+        }
+        free(again);
     }
 }

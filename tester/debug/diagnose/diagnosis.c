@@ -40,17 +40,11 @@ static void run_again(const struct runner_job *job, struct verdict *verdict,
     diagnose_run(job->test, &job->run, second->inquiry, verdict);
 }
 
-static bool has_ended(const struct runner_job *job,
-                      const struct verdict *verdict, void *context)
+static void take_findings(struct second_run *second,
+                          const struct verdict *verdict)
 {
-    struct second_run *second = context;
     const struct diagnosed *found = &verdict->diagnosed;
     struct diagnosis *diagnosis = second->diagnosis;
-    (void)job;
-    if (verdict->kind != second->ending->kind ||
-        verdict->run.hash != second->ending->hash) {
-        return true;
-    }
     diagnosis->findings = found->findings;
     diagnosis->at = found->at;
     memcpy(second->last_seen, found->last_seen, sizeof(second->last_seen));
@@ -61,13 +55,11 @@ static bool has_ended(const struct runner_job *job,
         verdict->sites.count > 0) {
         diagnosis->place = verdict->sites.at[0];
     }
-    return true;
 }
 
 static void repeat(struct second_run *second, struct runner_job job)
 {
     const struct runner_options options = {
-        .parallel = 1,
         .child = run_again,
         .copies = lab_test_copies(job.test),
         .unexplained = !second->inquiry.with_sites,
@@ -75,9 +67,14 @@ static void repeat(struct second_run *second, struct runner_job job)
     };
     job.run.tape_fd = job.run.trace_fd = 0;
     job.run.explore = job.run.situations = false;
-    if (runner_run(&options, &job, 1, has_ended, second) != LAB_OK) {
+    struct verdict *verdict = runner_run_one(options, &job, second);
+    if (!verdict) {
         *second->diagnosis = (struct diagnosis){.at = 0}; /* it stands alone */
+    } else if (verdict->kind == second->ending->kind &&
+               verdict->run.hash == second->ending->hash) {
+        take_findings(second, verdict);
     }
+    free(verdict);
 }
 
 /* A race, a memory error or a deadlock is explained by its places. */

@@ -3,6 +3,7 @@
  * descriptor carries the answer. */
 #include "tester/debug/playground/timers.h"
 
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "tester/cluster/harness/lab.h"
@@ -34,15 +35,6 @@ static void run_without_tape(const struct runner_job *job,
     lab_test_run(&test, &run, verdict);
 }
 
-static bool ignore(const struct runner_job *job, const struct verdict *verdict,
-                   void *context)
-{
-    (void)job;
-    (void)verdict;
-    (void)context;
-    return true;
-}
-
 void timers_write(struct runner_job job, struct runner_options limits, FILE *to)
 {
     int ms[SCENARIO_SERVERS_MAX];
@@ -54,13 +46,12 @@ void timers_write(struct runner_job job, struct runner_options limits, FILE *to)
     if (!answer) {
         return;
     }
-    limits.parallel = 1;
     limits.child = run_without_tape;
     limits.copies = lab_test_copies(job.test);
     limits.unexplained = true;
     job.run.tape_fd = fileno(answer);
-    if (runner_run(&limits, &job, 1, ignore, NULL) == LAB_OK &&
-        pread(fileno(answer), ms, sizeof(ms), 0) == (ssize_t)sizeof(ms)) {
+    free(runner_run_one(limits, &job, NULL));
+    if (pread(fileno(answer), ms, sizeof(ms), 0) == (ssize_t)sizeof(ms)) {
         for (int i = 0; i < scenario->servers; i++) {
             fprintf(to, "%s%d", i > 0 ? "," : ",\"timers\":[",
                     ms[i] > 0 && ms[i] <= LOOK_AHEAD_MS ? ms[i] : -1);

@@ -356,13 +356,6 @@ int searching_run(struct searching *search, const struct options *options,
     search->options = options;
     search->look = look;
     search->impl_path = impl->path;
-    search->run = (struct lab_run){
-        .seed = options->seed,
-        .policy = options->policy,
-        .impl = impl->raft,
-        .state_warns = options->state_warns,
-        .ignored_traits = options->ignored_traits,
-    };
     search->began_s = wall_s();
     if (!read_bounds(options, impl, &search->bounds)) {
         return STATUS_USAGE;
@@ -377,8 +370,8 @@ int searching_run(struct searching *search, const struct options *options,
         return STATUS_USAGE;
     }
     search->impl_path = implementation_path(impl, &needed);
-    search->run.impl = implementation_raft(impl, &needed);
-    search->run.service = implementation_service(impl, needed.service);
+    search->run = run_of(options, impl, &needed, options->seed);
+    search->run.policy = options->policy; /* never the mix of a hunt */
     plan_passes(search);
     for (size_t i = 0;
          i < search->pass_count && status == STATUS_PASSED && !search->late;

@@ -13,7 +13,6 @@
 #include "tester/run/report/print_replay.h"
 #include "tester/run/report/rules.h"
 #include "tester/run/setup/interrupt.h"
-#include "tester/run/setup/policy.h"
 #include "tester/util/new_file.h"
 
 enum { LINES_MAX = 20, CLAIM_BYTES = 128 };
@@ -45,18 +44,7 @@ bool story_open(struct story *story, const struct options *options,
     memset(story, 0, sizeof(*story));
     story->options = *options;
     prober->test = test;
-    prober->run = (struct lab_run){
-        .seed = options->seed,
-        .policy = policy_of_run(options, options->seed),
-        .impl = implementation_raft(impl, test),
-        .service = implementation_service(impl, test->service),
-        .time_limit_s = options->time_limit_s,
-        .race = options->race,
-        .every_access = options->every_access,
-        .state_warns = options->state_warns,
-        .ignored_traits = options->ignored_traits,
-        .branch = options->branch,
-    };
+    prober->run = run_of(options, impl, test, options->seed);
     prober->impl = implementation_path(impl, test);
     prober->parallel = options->parallel;
     prober->interrupted = interrupt_watch();

@@ -108,39 +108,31 @@ struct errand {
     struct bytes output;
 };
 
-static bool has_ended(const struct runner_job *job,
-                      const struct verdict *verdict, void *context)
-{
-    struct errand *errand = context;
-    (void)job;
-    errand->hash = verdict->run.hash;
-    errand->was_stopped = verdict->kind == VERDICT_NOT_JUDGED ||
-                          verdict->kind == VERDICT_MEMORY ||
-                          verdict->kind == VERDICT_LIVELOCK;
-    return true;
-}
-
 /* Run a child, and keep what it writes to RUNNER_TRACE_FD. */
 static void run_errand(struct errand *errand, struct runner_options options,
                        struct runner_job job)
 {
     struct stat about;
     FILE *file = tmpfile();
-    options.parallel = 1;
     options.unexplained = true;
     options.trace_bytes = JOURNAL_BYTES_MAX;
     options.stop = interrupt_watch();
     job.run.trace_fd = 0;
     job.run.tape_fd = file ? fileno(file) : 0;
     errand->output = (struct bytes){NULL, 0};
-    errand->was_stopped = true;
-    if (file && runner_run(&options, &job, 1, has_ended, errand) == LAB_OK &&
-        fstat(fileno(file), &about) == 0 &&
+    struct verdict *verdict =
+        file ? runner_run_one(options, &job, errand) : NULL;
+    errand->hash = verdict ? verdict->run.hash : 0;
+    errand->was_stopped = !verdict || verdict->kind == VERDICT_NOT_JUDGED ||
+                          verdict->kind == VERDICT_MEMORY ||
+                          verdict->kind == VERDICT_LIVELOCK;
+    if (verdict && fstat(fileno(file), &about) == 0 &&
         about.st_size <= JOURNAL_BYTES_MAX) {
         void *data = lab_xmalloc((size_t)about.st_size + 1);
         ssize_t size = pread(fileno(file), data, (size_t)about.st_size, 0);
         errand->output = bytes_of(data, size > 0 ? (size_t)size : 0);
     }
+    free(verdict);
     if (file) {
         fclose(file);
     }

@@ -3,6 +3,7 @@
 #include "tester/debug/view/picture.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -31,12 +32,6 @@ struct page picture_page(struct tape *tape, const char *again,
                          .rule_says = rule ? rule->says : NULL};
 }
 
-struct take {
-    struct recording recording;
-    const char *impl;
-    struct verdict *verdict;
-};
-
 static void record(const struct runner_job *job, struct verdict *verdict,
                    void *context)
 {
@@ -47,32 +42,26 @@ static void record(const struct runner_job *job, struct verdict *verdict,
     lab_test_run(job->test, &run, verdict);
 }
 
-static bool recorded(const struct runner_job *job,
-                     const struct verdict *verdict, void *context)
-{
-    struct take *take = context;
-    recording_end(&take->recording, job, verdict, take->impl);
-    if (take->verdict) {
-        *take->verdict = *verdict;
-    }
-    return true;
-}
-
 struct tape *picture_record(struct runner_job job, const char *impl,
                             struct runner_options limits, FILE *events,
                             struct verdict *verdict)
 {
     char error[512];
-    struct take take = {{.events = events}, impl, verdict};
-    limits.parallel = 1;
+    struct recording recording = {.events = events};
     limits.child = record;
     limits.copies = lab_test_copies(job.test);
-    job.run.tape_fd = recording_fd(&take.recording);
-    if (runner_run(&limits, &job, 1, recorded, &take) != LAB_OK) {
+    job.run.tape_fd = recording_fd(&recording);
+    struct verdict *found = runner_run_one(limits, &job, NULL);
+    if (!found) {
         return NULL;
     }
+    recording_end(&recording, &job, found, impl);
+    if (verdict) {
+        *verdict = *found;
+    }
+    free(found);
     struct tape *tape = tape_read(events, "the tape", error, sizeof(error));
-    errno = take.recording.error ? take.recording.error : EIO;
+    errno = recording.error ? recording.error : EIO;
     return tape;
 }
 

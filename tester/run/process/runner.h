@@ -101,6 +101,12 @@ enum lab_err runner_run(const struct runner_options *options,
                         const struct runner_job *jobs, size_t count,
                         runner_done done, void *context);
 
+/* The same for one job, which afterwards is as done() would get it.
+ * options.parallel is ignored. The caller frees the verdict. NULL: errno is as
+ * above, or EINTR if options.stop was set. */
+struct verdict *runner_run_one(struct runner_options options,
+                               struct runner_job *job, void *context);
+
 /* Call it when a signal ends this process during runner_run(): kills the
  * children. Async-signal-safe. */
 void runner_abandon(void);

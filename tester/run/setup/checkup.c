@@ -123,31 +123,28 @@ static void simulate(const struct runner_job *job, struct verdict *verdict,
     verdict->kind = verdict->run.end == SIM_DONE ? VERDICT_PASS : VERDICT_FAIL;
 }
 
-static bool take_verdict(const struct runner_job *job,
-                         const struct verdict *verdict, void *passed)
-{
-    (void)job;
-    *(bool *)passed = verdict->kind == VERDICT_PASS;
-    fprintf(stderr, "%s%s\n", verdict->output,
-            verdict->run.what[0] ? verdict->run.what : verdict->what);
-    return true;
-}
-
 static bool run(const struct options *options)
 {
     static const char *const wanted[] = {"checkup", NULL};
     struct runner_options how = {
-        .parallel = 1, .copies = 1, .child = simulate, .unexplained = true};
+        .copies = 1, .child = simulate, .unexplained = true};
     struct runner_job job = {.run = {.real = sim_only_real()}};
     char error[512];
-    bool passed = false;
     (void)options;
     job.run.impl = sim_plugin_open(paths.plugin, wanted, error, sizeof(error));
     if (!job.run.impl) {
         fputs(error, stderr);
-    } else if (runner_run(&how, &job, 1, take_verdict, &passed) != LAB_OK) {
-        complain("cannot run a process: %s", runs_error(errno));
+        return false;
     }
+    struct verdict *verdict = runner_run_one(how, &job, NULL);
+    if (!verdict) {
+        complain("cannot run a process: %s", runs_error(errno));
+        return false;
+    }
+    bool passed = verdict->kind == VERDICT_PASS;
+    fprintf(stderr, "%s%s\n", verdict->output,
+            verdict->run.what[0] ? verdict->run.what : verdict->what);
+    free(verdict);
     return passed;
 }
 

@@ -24,6 +24,7 @@
 #include "tester/run/process/runner.h"
 #include "tester/run/setup/from_source.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/policy.h"
 #include "tester/util/hash.h"
 #include "tester/util/program_path.h"
 #include "tester/util/shell_limits.h"
@@ -520,4 +521,22 @@ void implementation_close(struct implementation *impl)
     free(impl->full_path);
     free(impl->path);
     *impl = (struct implementation){.path = NULL};
+}
+
+struct lab_run run_of(const struct options *options,
+                      const struct implementation *impl,
+                      const struct lab_test *test, uint64_t seed)
+{
+    return (struct lab_run){
+        .seed = seed,
+        .policy = policy_of_run(options, seed),
+        .impl = impl ? implementation_raft(impl, test) : NULL,
+        .service = impl ? implementation_service(impl, test->service) : NULL,
+        .time_limit_s = options->time_limit_s,
+        .race = options->race,
+        .every_access = options->every_access,
+        .state_warns = options->state_warns,
+        .ignored_traits = options->ignored_traits,
+        .branch = options->branch,
+    };
 }

@@ -68,4 +68,11 @@ const char *implementation_path(const struct implementation *impl,
 struct sim_plugin *implementation_service(const struct implementation *impl,
                                           enum role role);
 
+/* How the options say that a test is to run at this seed; the caller sets what
+ * only its command has. It borrows from options and impl. Without an impl, the
+ * plug-ins are NULL, and so may the test be. */
+struct lab_run run_of(const struct options *options,
+                      const struct implementation *impl,
+                      const struct lab_test *test, uint64_t seed);
+
 #endif

@@ -15,7 +15,6 @@
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/labs/registry.h"
 #include "tester/run/setup/interrupt.h"
-#include "tester/run/setup/policy.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
@@ -165,14 +164,9 @@ static bool run_tests(struct hunt *hunt, size_t first, bool random,
             }
             int copies = lab_test_copies(hunted->test);
             runner.copies = copies > runner.copies ? copies : runner.copies;
-            jobs[count++] =
-                (struct runner_job){hunted->test,
-                                    {.seed = seed + k,
-                                     .policy = policy_of_run(options, seed + k),
-                                     .impl = hunt->impl.raft,
-                                     .state_warns = options->state_warns,
-                                     .ignored_traits = options->ignored_traits},
-                                    i};
+            jobs[count++] = (struct runner_job){
+                hunted->test,
+                run_of(options, &hunt->impl, hunted->test, seed + k), i};
         }
     }
     bool ran = count == 0 || is_over(hunt) ||

@@ -4,7 +4,7 @@
 # needs: zoo/postbox.so zoo/sloth.so zoo/ballots.so zoo/pigeon.so
 # thorough-needs: zoo/*.so
 #
-# Every design of the zoo (docs/zoo.md) passes without a warning, only the known
+# Every design of the zoo (tests/zoo/README.md) passes without a warning, only the known
 # directed tests do not apply to it, and a sample of its planted bugs is caught by
 # directed tests. Last line: "N passed, N failed".
 set -u

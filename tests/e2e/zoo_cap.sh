@@ -3,7 +3,7 @@
 # level: thorough
 # covers: tests/zoo tester/grade/cap.*
 #
-# Failing differently never pays: a bug of the zoo (docs/zoo.md) that the safety cap
+# Failing differently never pays: a bug of the zoo (tests/zoo/README.md) that the safety cap
 # applies to stays capped inside each wrapper of tests/zoo/wrappers/.
 # Usage: tests/e2e/zoo_cap.sh [SEED]. Last line: "N passed, N failed".
 set -u

@@ -8,26 +8,30 @@ Like every mutant, it is compiled without assertions. A wrapper is a file in
 tests/zoo/wrappers/. It reaches the Raft's own X as inner_X, and its outer_X
 takes the Raft's calls to X.
 """
+import fcntl
 import hashlib
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import sys
-import tempfile
-from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple, Optional
 
 os.chdir(Path(__file__).resolve().parents[2])
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.abspath("tools/mutants"))
+from patches import Patch, mutants, read, unapplied  # noqa: E402
+
 ZOO = Path("tests/zoo")
 BUILD = Path("build/zoo")
+BUILDER = "tools/mutants/mutant_build.sh"
 CC = shlex.split(os.environ.get("CC", "cc"))
 CXX = shlex.split(os.environ.get("CXX", "c++"))
 FLAGS = ("-O1 -g1 -std=c11 -ffp-contract=off -fsigned-char -I. -Ibuild/gen "
          "-D_POSIX_C_SOURCE=200809L -fPIC -pthread").split()
 SOURCES = {
-    "actor": ["tests/zoo/actor/*.c"],
+    "actor": ["tests/zoo/actor/*.[ch]"],
     "compact": ["tests/plugins/compact/raft.c"],
     "objects": ["tests/zoo/objects/raft.cpp"],
     "raftcore": ["raftcore/*.c", "hosts/crew.c", "hosts/link.c",
@@ -35,136 +39,104 @@ SOURCES = {
                  "build/gen/raftcore/*.c"],
 }
 HEADERS = ["base", "labrpc", "persister", "raftapi", "raftapi/cxx", "raftcore", "hosts",
-           "tests/mutants", "tests/zoo/actor"]
+           "tests/mutants"]
 
 
-@dataclass
-class Design:
+class Design(NamedTuple):
     name: str
     source: str
-    options: list
+    options: list[str]
 
 
-@dataclass
-class Bug:
+class Bug(NamedTuple):
     name: str
     test: str
     text: str
-    patches: dict = field(default_factory=dict)  # by source
-    harmless: dict = field(default_factory=dict)  # the reason, by design
+    harmless: dict[str, str]  # the reason, by design
 
 
-def lines_of(table):
-    lines = (ZOO / table).read_text().splitlines()
-    return [line.split() for line in lines if line and line[0] != "#"]
+def read_bug(patch: Patch) -> Bug:
+    if patch.problems or not patch.get("Bug") or len(patch.cases) != 1:
+        sys.exit(f"{patch.path} needs Bug:, Harmless: if any, and one Test:")
+    reasons = [line.split(" ", 1) for line in patch.all("Harmless")]
+    return Bug(patch.path.stem, patch.cases[0].get("Test"), patch.get("Bug"),
+               {design: why for designs, why in reasons for design in designs.split(",")})
 
 
-def read_bugs():
-    bugs = []
-    for word, name, *rest in lines_of("bugs.txt"):
-        if word == "bug":
-            bugs.append(Bug(name, rest[0], " ".join(rest[1:])))
-        elif word == "patch":
-            bugs[-1].patches[name] = mutant(rest[0])
-        elif word == "harmless":
-            bugs[-1].harmless.update(dict.fromkeys(name.split(","), " ".join(rest)))
-        else:
-            sys.exit(f"bugs.txt: unknown word '{word}'")
-    return {bug.name: bug for bug in bugs}
+DESIGNS = {words[0]: Design(words[0], words[1], words[2:])
+           for words in map(str.split, (ZOO / "designs.txt").read_text().splitlines())
+           if words and words[0][0] != "#"}
+BUGS = {path.stem: read_bug(read(path)) for path in sorted(ZOO.glob("bugs/actor/*.patch"))}
 
 
-def mutant(name):
-    return Path(f"tests/mutants/{name}.patch")
+def patch_of(design: Design, bug: Bug) -> Patch:
+    for folder in (design.name, design.source):
+        if (path := ZOO / "bugs" / folder / f"{bug.name}.patch").exists():
+            return read(path)
+    for patch in mutants() if design.source == "compact" else []:
+        if patch.get("Zoo") == bug.name:
+            return patch
+    sys.exit(f"no patch plants {bug.name} in {design.name}")
 
 
-DESIGNS = {name: Design(name, source, options)
-           for name, source, *options in lines_of("designs.txt")}
-BUGS = read_bugs()
+def own_diff(design: Design) -> str:
+    return "".join(read(Path(f"tests/mutants/{option}.patch")).diff
+                   for option in design.options if "/" in option)
 
 
-def patch_of(design, bug):
-    own = ZOO / "bugs" / design.name / f"{bug.name}.patch"
-    shared = ZOO / "bugs" / design.source / f"{bug.name}.patch"
-    return own if own.exists() else bug.patches.get(design.source, shared)
-
-
-def patched_sources(design, bug):
-    """Returns the text of each source file, by its path."""
-    paths = [path for pattern in SOURCES[design.source]
-             for path in sorted(Path().glob(pattern))]
-    patches = [mutant(option) for option in design.options if "/" in option]
-    patches += [patch_of(design, bug)] if bug else []
-    with tempfile.TemporaryDirectory() as copy:
-        for path in paths:
-            (copy / path).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(path, copy / path)
-        for patch in patches:
-            subprocess.run(["patch", "-sf", "-p1", "-d", copy, "-i", patch.resolve()],
-                           check=True, stdout=sys.stderr)
-        return {path: (copy / path).read_text() for path in paths}
-
-
-def digest(*parts):
+def digest(*parts: object) -> str:
     return hashlib.sha256(repr(parts).encode()).hexdigest()[:16]
 
 
-def make(target, command, text=None):
-    """Runs the command, which ends where the name of its output belongs."""
-    if not target.exists():
-        target.parent.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=target.parent) as folder:
-            subprocess.run([*command, f"{folder}/out"], input=text, text=True, check=True)
-            os.replace(f"{folder}/out", target)
-    return target
+def run(*command: object) -> None:
+    subprocess.run([str(word) for word in command], check=True)
 
 
-def cxx() -> list[str]:
-    flags = subprocess.check_output(["build/plain/raftlab", "flags", "--c++"], text=True)
-    return [*CXX, *flags.split(), "-g1"]
+def wrap(raft: Path, wrapper: Path, folder: Path) -> list[Path]:
+    names = sorted(set(re.findall(r"\b(inner|outer)_(\w+)", wrapper.read_text())))
+    run("objcopy", *(f"--redefine-sym={name}={side}_{name}" for side, name in names),
+        raft, folder / "inner.o")
+    run(*CC, *FLAGS, "-Wall", "-Wextra", "-c", "-o", folder / "outer.o", wrapper)
+    return [folder / "inner.o", folder / "outer.o"]
 
 
-def compile_all(sources, flags):
-    """Objects are named after all they depend on, so mutants share most."""
-    headers = digest([path.read_bytes() for folder in HEADERS
-                      for path in sorted(Path(folder).glob("*.h*"))])
-    command = [*CC, *FLAGS, *flags, "-c", "-xc", "-", "-o"]
-    if any(path.suffix == ".cpp" for path in sources):
-        command = [*cxx(), "-w", "-c", "-xc++", "-", "-o"]
-    return [make(BUILD / "objects" / f"{digest(command, headers, text)}.o",
-                 command, f'#line 1 "{path}"\n{text}')
-            for path, text in sources.items()]
+def plant(design: Design, bug: Optional[Bug], wrapper: str = "") -> Path:
+    """The plug-in's folder is named after all that the plug-in depends on."""
+    compiler = [*CC, *FLAGS, *(f"-D{option}" for option in design.options if "/" not in option)]
+    if design.source == "objects":
+        flags = subprocess.check_output(["build/plain/raftlab", "flags", "--c++"], text=True)
+        compiler = [*CXX, *flags.split(), "-g1"]
+    sources = [path for pattern in SOURCES[design.source] for path in sorted(Path().glob(pattern))]
+    headers = [path for folder in HEADERS for path in sorted(Path(folder).glob("*.h*"))]
+    diff = own_diff(design) + (patch_of(design, bug).diff if bug else "")
+    folder = BUILD / "plug-ins" / digest(compiler, diff, [path.read_bytes() for path in (
+        *sources, *headers, *sorted(ZOO.glob("wrappers/*")), Path(BUILDER))])
+    raft = folder / "raft.o"
+    plug_in = folder / ("-".join(filter(None, [design.name, bug and bug.name, wrapper])) + ".so")
+    folder.mkdir(parents=True, exist_ok=True)
+    with open(folder / "lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not raft.exists():
+            (folder / "bug.patch").write_text(diff)
+            run(BUILDER, *(f"-s{path}" for path in sources), folder / "bug.patch",
+                folder / "source.o", *compiler)
+            (folder / "source.o").rename(raft)
+        if not plug_in.exists():
+            objects = wrap(raft, ZOO / "wrappers" / f"{wrapper}.c", folder) if wrapper else [raft]
+            run(*compiler, "-shared", *objects, "-o", folder / "linked")
+            (folder / "linked").rename(plug_in)
+    return plug_in
 
 
-def wrap(objects, wrapper):
-    path = ZOO / "wrappers" / f"{wrapper}.c"
-    text = path.read_text()
-    names = sorted(set(re.findall(r"\b(inner|outer)_(\w+)", text)))
-    renames = [f"--redefine-sym={name}={side}_{name}" for side, name in names]
-    renamed = [make(BUILD / "objects" / f"{digest(each, renames)}.o",
-                    ["objcopy", *renames, each]) for each in objects]
-    return renamed + compile_all({path: text}, ["-Wall", "-Wextra"])
-
-
-def plant(design, bug, wrapper=None):
-    flags = [f"-D{option}" for option in design.options if "/" not in option]
-    flags += ["-w", "-include", "tests/mutants/no_assertions.h"]
-    objects = compile_all(patched_sources(design, bug), flags)
-    if wrapper:
-        objects = wrap(objects, wrapper)
-    name = "-".join(filter(None, [design.name, bug and bug.name, wrapper]))
-    linker = cxx() if design.source == "objects" else [*CC, "-shared", "-pthread"]
-    return make(BUILD / "plug-ins" / digest(objects) / f"{name}.so",
-                [*linker, *objects, "-o"])
-
-
-def check():
-    """Patching does not depend on macros, so designs that differ in those count once."""
-    cases = {(patch_of(design, bug), *(each for each in design.options if "/" in each)):
-             (design, bug) for bug in BUGS.values() for design in DESIGNS.values()
-             if design.name not in bug.harmless}
-    for design, bug in cases.values():
-        if patched_sources(design, bug) == patched_sources(design, None):
-            sys.exit(f"{patch_of(design, bug)} does not change {design.name}")
+def check() -> None:
+    unused = set(ZOO.glob("bugs/*/*.patch"))
+    for design in DESIGNS.values():
+        patches = [patch_of(design, bug) for bug in BUGS.values() if design.name not in bug.harmless]
+        unused -= {patch.path for patch in patches}
+        for patch in unapplied(patches, own_diff(design)):
+            sys.exit(f"{patch.path} does not apply to {design.name}")
+    if unused:
+        sys.exit(f"no design uses {min(unused)}")
 
 
 if sys.argv[1:] == ["--check"] and __name__ == "__main__":

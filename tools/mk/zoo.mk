@@ -1,4 +1,4 @@
-# The zoo of correct Rafts: docs/zoo.md. tests/zoo/designs.txt lists them.
+# The zoo of correct Rafts: tests/zoo/README.md.
 
 ZOO_TABLE := tests/zoo/designs.txt
 # $(1): a pattern for the source.

@@ -1,5 +1,5 @@
 /* actor.h - a Raft in which one thread, the owner, has all the state.
- * It is model-written from the lab text and the contract alone (docs/zoo.md).
+ * It is model-written from the lab text and the contract alone (../README.md).
  *
  *     handlers, raft_*() --> mailbox --> owner --> outbox  --> senders
  *                                              --> applies --> applier

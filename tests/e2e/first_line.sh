@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/debug/diagnose tester/cli/cmd_why.c tests/mutants/causes
-# covers: tests/support/causes.sh
-# needs: compact.so
-# thorough-needs: mutants/kv/11-*.so mutants/right/*.so
+# needs: compact.so mutants/causes/44-*.so mutants/blind/08-*.so
+# thorough-needs: mutants/kv/11-*.so mutants/right/*.so mutants/causes/01-*.so
+# thorough-needs: mutants/causes/29-*.so mutants/causes/205-*.so mutants/causes/283-*.so
+# thorough-needs: mutants/causes/604-*.so
 #
 # A failure's report states the forbidden step or what was seen, why adds its
 # place, and shrink tells a directed test in its own steps (docs/diagnosis.md).
@@ -12,17 +13,34 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh
 . tests/support/facts.sh
-# shellcheck source=tests/support/causes.sh
-. tests/support/causes.sh
+read -ra flags < <("$lab" flags)
 
-causes <tests/mutants/causes/rafts.txt
+# plant <folder and number of a mutant>: sets $so.
+plant() { so=$(echo build/plain/mutants/"$1"-*.so); }
+
+# The first line of each failure in $out has at most 25 words. A quoted key or
+# value counts as one.
+is_brief() {
+    awk '/^[^ ]/ { first = /^(fail|timeout|crash|deadlock|livelock|misuse|memory|exit)|, seed [0-9]+: / }
+        first && /^  [^ ]/ { first = 0; gsub(/"[^"]*"/, "q"); if (NF > 25) { print; long = 1 } }
+        END { exit long }' "$out" >"$scratch/long"
+    fact "the first line is brief" $? "$(cat "$scratch/long")"
+}
+
+# reports <text> <arguments of raftlab>: $so fails with a brief first line, and its
+# report contains the text, in which N stands for any number.
+reports() {
+    "$lab" "${@:2}" --impl "$so" >"$out" 2>&1
+    sed -E 's/\b[0-9]+(\.[0-9]+)?\b/N/g' "$out" | grep -qF -- "$1"
+    fact "${so##*/}, $3: $1" $?
+    is_brief
+}
+
 if thorough; then
-    for patch in tests/mutants/causes/*.patch; do
-        patch -s -f --dry-run -p1 <"$patch" || echo "$patch"
-    done >"$out" 2>&1
-    [ ! -s "$out" ]
-    fact "every patch applies" $?
-    so=build/plain/mutants/kv/11-clerk-sticks-to-one-server.so
+    plant causes/604
+    shows 1 '^hint .*: at [0-9.]+ s server . restarted from a snapshot' \
+        why TestSnapshotRecover3B --seed 1 --seconds 1 --impl "$so" -o "$scratch/why.html"
+    plant kv/11
     reports 'calls from clients to server N' test TestOnePartition3A
     has '^  seen: no call from clients to servers'
 fi

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: fullraft tests/mutants/fullraft tests/mutants/fullraft-right
-# needs: compact.so mutants/fullraft/01-*.so mutants/fullraft/17-*.so
-# needs: mutants/fullraft/p2-*.so
-# thorough-needs: mutants/fullraft/*.so mutants/fullraft-right/*.so
+# needs: compact.so mutants/fullraft/01-*.so
+# thorough-needs: mutants/fullraft/07-*.so mutants/fullraft/16-*.so mutants/fullraft/25-*.so
+# thorough-needs: mutants/fullraft-right/*.so
 #
-# The lab "fullraft" (docs/fullraft.md): correct Rafts pass, each bug of the gallery
-# fails as tests/mutants/README.md says, and missing work earns nothing.
+# The lab "fullraft" (docs/fullraft.md): correct Rafts pass, the gallery and the tools
+# work on its bugs, and missing work earns nothing.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -34,14 +34,8 @@ fi
 # ---- The gallery ----
 
 for patch in tests/mutants/fullraft/*.patch; do
-    name=fullraft/$(basename "$patch" .patch)
-    bug=${name#*/} && bug=${bug%%-*}
-    IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
-        '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)
-    grep -qx "Test: $test" "$patch" && grep -qF "\`make gallery BUG=$bug\`" docs/planted.md
-    fact "$name has its row, and is in the gallery" $?
-    thorough || [[ $bug =~ ^(01|17|p2)$ ]] || continue
-    shows 1 "^  $rule: " test "$test" --impl "build/plain/mutants/$name.so"
+    bug=${patch##*/} && bug=${bug%%-*}
+    holds "bug $bug is in the gallery" grep -qF "\`make gallery BUG=$bug\`" docs/planted.md
 done
 rm -f build/gallery/01.html
 expect 0 '^picture: build/gallery/01.html$' make -s -o raftlab -o deps gallery BUG=01

@@ -43,12 +43,21 @@ holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expec
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'right'" right
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'causes'" causes
 
+shows 0 '^swarm: TestSwarm.* --seed 1: no commit without a majority' \
+    mutants --patch tests/mutants/raft/03-commits-one-replica-short.patch --seeds 1
+has '^directed: TestContract'
+shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"
+shows 2 'must change one of raft/' mutants --patch Makefile
+shows 2 'needs --patch FILE' mutants
+
 if thorough; then
+    sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
+    shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
     patch=tests/mutants/services/45-lock-name-as-a-string.patch
     shows 0 '^standard: TestNamesLock --seed 1: a call returns' mutants --patch $patch --seeds 1
     ! grep -q '^directed\|^swarm' "$out"
     fact "suites that the lab lacks are not listed" $?
-    cp $patch "$scratch/unlisted.patch"
+    grep -v '^Test: ' $patch >"$scratch/unlisted.patch"
     for each in $patch "$scratch/unlisted.patch"; do
         lab=tools/mutants/mutant.sh shows 0 '"test":"TestNamesLock".*"killed_at":1,' grade "$each" 1 20
     done

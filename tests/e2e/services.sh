@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: kvsrv kvsrv1 kvraft1 shardkv1 tests/mutants/services
+# covers: kvsrv kvsrv1 kvraft1 shardkv1
 # covers: tests/mutants/services-right
-# needs: mutants/services/01-*.so
-# thorough-needs: mutants/services/*.so mutants/services-right/*.so
+# needs: mutants/named/38-*.so
+# thorough-needs: mutants/services-right/*.so
 #
 # The labs of docs/labs.md §10: the references pass, also before the judge and
-# from tapes; each wrong variant fails as tests/mutants/README.md says.
+# from tapes.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -31,7 +31,6 @@ shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
 
 # Part "phases" holds messages of controllers and delays appliers. Services that
 # answer reads without the log pass it too.
-read -ra flags < <("$lab" flags)
 phases=(TestPhasesRecover TestPhasesReadKVRaft1)
 shows 0 '^11 passed, 0 failed' test phases -j 1
 ! grep -qi 'warning\|orderly end' "$out"
@@ -42,8 +41,7 @@ for name in "${phases[@]}"; do
     shows 0 'the same run as on the tape' replay "$scratch/tape"
 done
 # A call that hangs ends the test after one trip's limit, not after the test's own.
-tools/mutants/mutant_build.sh tests/mutants/named/38-*.patch "$scratch/hangs.so" cc "${flags[@]}"
-shows 1 'within its limit of 3[0-9][0-9] s' test TestPhasesChange --impl "$scratch/hangs.so"
+shows 1 'within its limit of 3[0-9][0-9] s' test TestPhasesChange --impl build/plain/mutants/named/38-*.so
 declare -A reads=([kvraft]=KVRaft [kvraft1]=KVRaft1 [shardctrler]=Ctrler [shardkv]=Shard
     [shardkv1]=ShardKV1)
 for patch in tests/mutants/services-right/*.patch; do
@@ -51,15 +49,6 @@ for patch in tests/mutants/services-right/*.patch; do
     name=$(basename "$patch" .patch)
     shows 0 '^3 passed' test "TestPhasesRead${reads[${name%%-*}]}" --seeds 3 -j 1 \
         --impl "build/plain/mutants/services-right/$name.so"
-done
-
-for patch in tests/mutants/services/*.patch; do
-    thorough || [[ $patch == */01-* ]] || continue
-    name=services/$(basename "$patch" .patch)
-    IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
-        '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)
-    shows 1 "^  $rule: " test "$test" --seeds 5 --fail-fast -j 1 \
-        --impl "build/plain/mutants/$name.so"
 done
 
 # The compiler in the cage sees each header that students are given.

@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: shardctrler shardkv tests/mutants/shardctrler tests/mutants/shardkv
+# covers: shardctrler shardkv tests/mutants/shardkv
 # covers: tests/plugins/shards
-# needs: mutants/shardctrler/01-*.so mutants/shardkv/01-*.so mutants/shardkv/17-*.so
+# needs: mutants/shardkv/01-*.so mutants/shardkv/17-*.so
 # needs: mutants/raft/03-*.so
-# thorough-needs: pulling.so mutants/shardctrler/*.so mutants/shardkv/*.so
+# thorough-needs: pulling.so
 #
-# The labs of docs/shards.md: two right services pass, each wrong variant fails as
-# its row of tests/mutants/README.md says, and groups work in logs, tapes and
-# scenarios. Last line: "N passed, N failed".
+# The labs of docs/shards.md: two right services pass, and groups work in logs,
+# tapes and scenarios. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -23,15 +22,6 @@ if thorough; then
     [ "$(grep -c '^fail  *TestShardChallenge' "$out")" = 3 ]
     fact "a design without the challenges fails only these" $?
 fi
-
-for patch in tests/mutants/{shardctrler,shardkv}/*.patch; do
-    thorough || [[ $patch == */01-* ]] || continue
-    name=${patch#tests/mutants/} name=${name%.patch}
-    IFS='|' read -r test rule < <(awk -F ' *[|] *' -v name="$name" \
-        '$2 == name { print $3 "|" $4 }' tests/mutants/README.md)
-    shows 1 "^  $rule: " test "${test:-none}" --seeds 5 --fail-fast -j 1 \
-        --impl "build/plain/mutants/$name.so"
-done
 
 # Twelve servers do not fit in a failure, but the leader of each group does.
 shows 1 '^    --verbose shows [0-9]+ more servers$' test TestShardIdleGroup \

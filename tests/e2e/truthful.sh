@@ -10,8 +10,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh
 . tests/support/facts.sh
-# shellcheck source=tests/support/causes.sh
-. tests/support/causes.sh
+read -ra flags < <("$lab" flags)
 report=$scratch/report.json
 turn=0
 
@@ -103,9 +102,10 @@ for name in "${entries[@]}"; do renames+=("-D$name=good_$name"); done
 holds "the correct Raft compiles" cc -c -fPIC -w -I. "${renames[@]}" \
     -o "$scratch/good.o" tests/plugins/compact/raft.c
 accused=0
-while read -r level patch test _; do
-    [ "$level" = quick ] || thorough || continue
-    patch=$(echo tests/mutants/"$patch"-*.patch)
+for patch in tests/mutants/causes/*.patch; do
+    test=$(sed -n 's/^Test: \([^ ]*\).*/\1/p' "$patch" | head -n 1)
+    thorough || grep -qx 'Level: quick' "$patch" || continue
+    grep -q '^Says: ' "$patch" || continue
     grep -q '^+++ .*compact/raft.c' "$patch" || continue
     ! grep -q '^Base:\|^[-+].*RECORD' "$patch" || continue
     turn=$((turn + 1))
@@ -121,7 +121,7 @@ while read -r level patch test _; do
     [ "$servers" = '[]' ] || [ "$servers" = "[$((turn % 3))]" ]
     fact "${patch##*/} on server $((turn % 3)): the steps name $servers" $? "$(grep -B 3 '^  step: ' "$out")"
     [ "$servers" = '[]' ] || accused=$((accused + 1))
-done < <(grep -v '^#' tests/mutants/causes/rafts.txt)
+done
 [ $accused -gt 0 ]
 fact "$accused of these mutants got a step" $?
 facts_end

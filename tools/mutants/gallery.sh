@@ -15,7 +15,7 @@ for so; do
     patch=tests/mutants/fullraft/$name.patch
     tape=build/gallery/${name%%-*}.tape
     echo "$patch: $(sed -n 's/^Bug: //p' "$patch")"
-    test=$(sed -n 's/^Test: //p' "$patch")
+    test=$(sed -n 's/^Test: //p' "$patch" | head -n 1)
     command='test'
     compgen -G "tester/labs/scenarios/*/$test.json" >/dev/null && command=run
     ./raftlab "$command" "$test" --impl "$so" --tape "$tape"

@@ -7,7 +7,7 @@
 #   json   as one object
 #   first  the same, but stop at the first suite that kills it
 #   grade  the same, but with no more seeds than the lab's default grade has for
-#          each test, and beginning with the test that tests/mutants/README.md names
+#          each test, and beginning with the first test that the patch names
 # COPY is read in place of PATCH: `raftlab mutants` passes the decoded text.
 set -u
 mode=$1 patch=${5:-$(realpath -m -- "$2")} first=$3 seeds=$4
@@ -92,7 +92,7 @@ as_graded() {
         jq -r --argjson most "$seeds" '.seeds as $usual | .parts[].tests[] | select(.test) |
             "\([.seeds // $usual // $most, $most] | min) \(.test)"' >"$scratch/plan"
     [ -s "$scratch/plan" ] || refuse "lab $folder has no rubric"
-    named=$(grep -m 1 -E "^\| ([a-z]+/)?$name \|" tests/mutants/README.md | grep -owE 'Test[A-Z]\w*')
+    named=$(sed -n 's/^Test: \([^ ]*\).*/\1/p' "$patch" | head -n 1)
     while read -r to named; do
         try '' 1 "$to" "$named"
     done < <(grep -wF "${named:-no test}" "$scratch/plan")

@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# The tests are tested, too: each mutant fails as its patch says
+# (tests/mutants/README.md). Last line: "N passed, N failed".
+# Usage: tests/e2e/mutants.sh [PATCH...], which builds and judges only these.
+# group: labs
+# covers: tests/mutants tools/mutants tester/debug/diagnose course/labs docs/raft-contract.md
+# covers: kvsrv kvsrv1 kvraft kvraft1 shardctrler shardkv shardkv1 fullraft
+# needs: quick-mutants
+# thorough-needs: tested-mutants
+# aliases: mutants_raft mutants_kv mutants_student named_mistakes first_line_services
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+judge=tools/mutants/judge.py
+
+# judges <lines that begin a case> <arguments of the judge> <patch...>
+judges() {
+    local cases arguments
+    read -ra arguments <<<"$2"
+    $judge "${arguments[@]}" >"$scratch/judged" 2>&1
+    status=$?
+    cases=$(grep -c '^case ok ' "$scratch/judged")
+    passed=$((passed + cases))
+    fact "$cases cases are as their patches say" $status "$(grep -v '^case ok ' "$scratch/judged")"
+    [ $status != 0 ] || counted cases "$cases" "$(cat "${@:3}" | grep -c "^$1")"
+}
+
+if [ $# != 0 ]; then
+    make -s plug-ins-of PATCHES="$*" || exit 2
+    judges Test: "$*" "$@"
+    facts_exit
+elif thorough; then
+    judges Test: '' tests/mutants/*/*.patch
+else
+    judges 'Level: quick' --quick tests/mutants/*/*.patch
+fi
+
+# ---- The judge notices a wrong expectation ----
+
+# notices <message> <lines before the diff...>
+bug=raft/03-commits-one-replica-short.patch
+mkdir "$scratch/raft"
+notices() {
+    { printf '%s\n' 'Bug: a copy.' "${@:2}" && sed -n '/^--- /,$p' "tests/mutants/$bug"; } >"$scratch/$bug"
+    expect 1 "$1" $judge "$scratch/$bug"
+}
+fails='Test: TestContractCommands'
+notices 'neither Test: nor Why:'
+notices "its rule is 'no commit without a majority', not 'agreement'" "$fails" 'Rule: agreement'
+if thorough; then
+    notices 'needs one of Rule:' "$fails"
+    notices 'line 3 is unknown' "$fails" 'Rules: agreement'
+    notices 'it should fail' 'Test: TestInitialElection2A' 'Rule: agreement'
+    notices 'the report lacks: N sheep' "$fails" 'Says: N sheep'
+    notices 'does not begin with: a majority' "$fails" 'Begins: a majority...'
+    notices 'it loses no points' 'Test: TestInitialElection2A' 'Lab: raft'
+    notices 'none of the words that the lab text promises' "$fails" 'Lab: raft' \
+        'Mistake: A candidate does not count'
+    notices 'does not apply' 'Why: none.' '--- a/raft/log.c' '+++ b/raft/log.c' '@@ -1 +1 @@' -a +b
+fi
+facts_end

@@ -1,0 +1,223 @@
+#!/usr/bin/env python3
+"""Checks that each mutant fails as its patch says (tests/mutants/README.md).
+
+Usage: tools/mutants/judge.py [--quick | PATCH...]
+
+Run it in the root, after make has built the plug-ins. It prints one line for each
+check: "ok", "not ok" with the reasons below it, or "case ok" for a line "Test:".
+"""
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, Iterator, NamedTuple
+
+sys.dont_write_bytecode = True
+from patches import Lines, Patch, mutants, read, unapplied  # noqa: E402
+
+LAB = "./raftlab"
+WORDS_MAX, LINES_MAX = 25, 14
+NO_FAILURE = ("pass", "not applicable", "not run", "not judged", "internal")
+
+
+class Run(NamedTuple):
+    status: int
+    output: str
+    report: Any
+
+
+def raftlab(*arguments: str) -> Run:
+    with tempfile.TemporaryDirectory() as folder:
+        report = Path(folder, "report.json")
+        done = subprocess.run([LAB, *arguments, "-j", "1", "--json", str(report)],
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, encoding="utf-8", errors="replace",
+                              env={**os.environ, "XDG_STATE_HOME": folder, "NO_COLOR": "1"})
+        text = report.read_bytes() if report.exists() else b""
+    return Run(done.returncode, done.stdout, json.loads(text or '{"tests": []}'))
+
+
+def plug_in(patch: Patch) -> str:
+    folder = "" if patch.name.startswith("race/") else "mutants/"
+    return f"build/plain/{folder}{patch.name}.so"
+
+
+def pattern(text: str) -> str:
+    """In Says: and Begins:, N stands for any number, and ... for anything."""
+    parts = (re.sub(r"\bN\b", r"[0-9]+(\\.[0-9]+)?", re.escape(part)) for part in text.split("..."))
+    return ".*".join(parts)
+
+
+# ---- A case of `raftlab test` ----
+
+def message_of(output: str) -> list[str]:
+    """Returns the first block of indented lines, without the facts of its diagnosis."""
+    block = re.search(r"^\S.*\n((?:  (?! ).*\n)(?:  .*\n)*)", output, re.M)
+    return [line[2:] for line in block[1].splitlines()
+            if not re.match("  (seen|not checked|also found): ", line)] if block else []
+
+
+def judge_wording(case: Lines, output: str, fails: bool) -> Iterator[str]:
+    lines = message_of(output) or [""]
+    if fails and len(re.sub(r'"[^"]*"', "q", lines[0]).split()) > WORDS_MAX:
+        yield f"the first line has more than {WORDS_MAX} words"
+    if not case.get("Begins"):
+        return
+    beginning = lines[0]
+    for line in lines[1:]:
+        if not line.startswith(("  ", "step: ")):
+            break
+        beginning += "; " + line.removeprefix("  ")
+    if not re.fullmatch(pattern(case.get("Begins")), beginning):
+        yield f"the message does not begin with: {case.get('Begins')}"
+    if sum(not line.startswith("step: ") for line in lines) > LINES_MAX:
+        yield f"the message has more than {LINES_MAX} lines"
+
+
+def judge_test(case: Lines, run: Run) -> Iterator[str]:
+    runs = [each for test in run.report["tests"] for each in test["runs"]]
+    failures = [each for each in runs if each["verdict"] not in NO_FAILURE]
+    fails = case.get("Verdict") != "pass"
+    if run.status != int(fails) or not runs or (fails and not failures):
+        yield f"it should {'fail' if fails else 'pass'}, but the exit status is {run.status}"
+        return
+    if fails and len(failures) < len(runs) and "--fail-fast" not in case.get("Test"):
+        yield f"only {len(failures)} of {len(runs)} runs fail"
+    first = (failures or runs)[0]
+    for key, found in (("Verdict", first["verdict"]), ("Rule", first.get("rule") or first["verdict"])):
+        if case.get(key) not in ("", found):
+            yield f"its {key.lower()} is '{found}', not '{case.get(key)}'"
+    if case.get("Says") or case.get("Begins"):
+        yield from judge_wording(case, run.output, fails)
+
+
+def judge_unpatched(patch: Patch, case: Lines) -> Iterator[str]:
+    """A message for students must be due to the bug alone."""
+    if case.get("Begins") and "/compact/raft.c" in patch.diff:
+        run = raftlab("test", case.get("Test").split()[0], "--impl", "build/plain/compact.so")
+        if run.status != 0 or message_of(run.output):
+            yield "the compact Raft itself does not pass without a word"
+
+
+# ---- A case of `raftlab grade`, and the lab texts ----
+
+def lab_text(lab: str) -> str:
+    path = Path("course/labs", lab, "README.md")
+    return path.read_text() if path.exists() else ""
+
+
+def common_mistakes(lab: str) -> list[str]:
+    """Returns the rows of the lab's table, without its heading."""
+    section = lab_text(lab).partition("\n## Common mistakes")[2].partition("\n## ")[0]
+    return re.findall(r"^\| .*", section, re.M)[1:]
+
+
+def judge_grade(case: Lines, run: Run) -> Iterator[str]:
+    if case.get("Verdict") == "refused":
+        if run.status != 2:
+            yield f"it should be refused, but the exit status is {run.status}"
+        return
+    if not any(test.get("failure") for test in run.report["tests"]) or \
+            run.report["score"] >= run.report["max_score"]:
+        yield "it loses no points"
+    for words in case.all("Mistake"):
+        if words not in lab_text(case.get("Lab")):
+            yield f"the lab text lacks: {words}"
+        promised = [quotation for row in common_mistakes(case.get("Lab")) if f"| {words}" in row
+                    for quotation in re.findall("`([^`]*)`", row.split("|")[-2])]
+        if promised and not any(quotation in run.output for quotation in promised):
+            yield f"the report has none of the words that the lab text promises: {promised}"
+
+
+def judge_coverage(patches: list[Patch]) -> Iterator[str]:
+    cases = [case for patch in patches for case in patch.cases]
+    for lab in sorted(path.name for path in Path("course/labs").iterdir()):
+        named = [words for case in cases if case.get("Lab") == lab for words in case.all("Mistake")]
+        if not common_mistakes(lab):
+            yield f"the text of {lab} has no table under 'Common mistakes'"
+        yield from (f"{lab} names a mistake that no mutant makes: {row}"
+                    for row in common_mistakes(lab) if not any(f"| {words}" in row for words in named))
+    clauses = re.findall(r"^\| ([A-Z][0-9]+) \|", Path("docs/raft-contract.md").read_text(), re.M)
+    broken = {clause for case in cases for clause in case.all("Clause")}
+    yield from (f"no mutant breaks clause {each}" for each in clauses if each not in broken)
+    yield from (f"the contract has no clause {each}" for each in sorted(broken - set(clauses)))
+
+
+# ---- Patches ----
+
+def judge_case(patch: Patch, case: Lines) -> tuple[list[str], str]:
+    """Returns what is wrong, and the output that shows it."""
+    command = [*case.get("Test").split(), "--impl", plug_in(patch)]
+    if case.get("Lab"):
+        for seeds in ("--seeds 1", ""):  # the first seed is mostly enough
+            run = raftlab("grade", *command, "--lab", case.get("Lab"), *seeds.split())
+            if not (wrong := list(judge_grade(case, run))):
+                break
+    else:
+        run = raftlab("test", *command)
+        wrong = [*judge_test(case, run), *judge_unpatched(patch, case)]
+    wrong += [f"the report lacks: {text}" for text in case.all("Says")
+              if not re.search(pattern(text), run.output)]
+    return wrong, run.output
+
+
+def judge_lines(patch: Patch) -> Iterator[str]:
+    yield from patch.problems
+    if patch.path.parent.name.endswith("right"):
+        if patch.cases or not patch.get("Correct"):
+            yield "a correct variant needs a line Correct:, and no Test:"
+        return
+    if not patch.get("Bug"):
+        yield "it has no line Bug:"
+    if not patch.cases and not patch.get("Why"):
+        yield "it has neither Test: nor Why:"
+    for case in patch.cases:
+        if not any(map(case.get, ("Rule", "Says", "Begins", "Lab"))):
+            yield f"{case.get('Test')} needs one of Rule:, Says:, Begins: and Lab:"
+        if case.get("Level") not in ("", "quick"):
+            yield "the only Level: is quick"
+        unused = ("Rule", "Begins") if case.get("Lab") else ("Mistake",)
+        if any(map(case.get, unused)) or (case.get("Lab") and case.get("Verdict") not in ("", "refused")):
+            yield "Mistake: needs a Lab:, and Rule:, Begins: and the verdict of a run allow none"
+
+
+def judge_diffs(patches: list[Patch]) -> Iterator[str]:
+    for base in sorted({patch.get("Base") for patch in patches}):
+        group = [patch for patch in patches if patch.get("Base") == base]
+        first = read(Path(f"tests/mutants/{base}.patch")).diff if base else ""
+        yield from (f"{patch.path} does not apply" for patch in unapplied(group, first))
+
+
+def tell(what: str, wrong: list[str], output: str = "", kind: str = "") -> bool:
+    print(f"not ok {what}" if wrong else f"{kind}ok {what}", flush=True)
+    for line in [*wrong, *output.splitlines()[:8]] if wrong else []:
+        print(f"#   {line[:400]}", flush=True)
+    return not wrong
+
+
+def main(arguments: list[str]) -> int:
+    quick = arguments == ["--quick"]
+    paths = [] if quick else [Path(each) for each in arguments]
+    if not all(path.is_file() for path in paths):
+        sys.exit(__doc__)
+    patches = [read(path) for path in paths] or mutants()
+    good = [tell("every patch says what it expects",
+                 [f"{patch.path}: {each}" for patch in patches for each in judge_lines(patch)]),
+            tell("every patch applies", list(judge_diffs(patches)))]
+    if not paths:
+        good.append(tell("every common mistake and clause has a mutant", list(judge_coverage(patches))))
+    chosen = [(patch, case) for patch in patches for case in patch.cases
+              if case.get("Level") or not quick]
+    with ThreadPoolExecutor(int(os.environ.get("JOBS", "1"))) as pool:
+        for (patch, case), result in zip(chosen, pool.map(lambda each: judge_case(*each), chosen)):
+            where = f" in lab {case.get('Lab')}" if case.get("Lab") else ""
+            good.append(tell(f"{patch.path}: {case.get('Test')}{where}", *result, kind="case "))
+    return 0 if all(good) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -154,7 +154,8 @@ def judge_case(patch: Patch, case: Lines) -> tuple[list[str], str]:
     command = [*case.get("Test").split(), "--impl", plug_in(patch)]
     if case.get("Lab"):
         for seeds in ("--seeds 1", ""):  # the first seed is mostly enough
-            run = raftlab("grade", *command, "--lab", case.get("Lab"), *seeds.split())
+            run = raftlab("grade", *command, "--lab", case.get("Lab"), "--no-judge",
+                          *seeds.split())
             if not (wrong := list(judge_grade(case, run))):
                 break
     else:

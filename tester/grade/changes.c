@@ -46,6 +46,17 @@ static bool is_races(const struct comparison *c, const json_t *row)
     return member_is(row, "kind", item_words[ITEM_RACES]);
 }
 
+static bool is_names_of_locks(const struct comparison *c, const json_t *row)
+{
+    (void)c;
+    return member_is(row, "name", "TestNamesLock");
+}
+
+static bool lock_matters(const struct comparison *c)
+{
+    return differs(c, is_names_of_locks);
+}
+
 static bool long_stalls_matter(const struct comparison *c)
 {
     return differs(c, fails_at_long_stalls);
@@ -87,6 +98,8 @@ static const struct {
     {"raftlab 0.4", races_matter,
      "the check for races gives nothing for runs that failed early, or for "
      "code that opts out of it"},
+    {"raftlab 0.4", lock_matters,
+     "a lock that excludes nobody fails TestNamesLock"},
     {"raftlab 0.4", course_matters,
      "a part whose \"tests\" a course replaces keeps its gate"},
     {"raftlab 0.4", corrections_matter,

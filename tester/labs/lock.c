@@ -85,8 +85,12 @@ LOCK_TEST(TestNamesLock,
         background_start(c, &calls[i]);
         finish(c, &calls[i]);
     }
+    /* A lock that never makes anybody wait would pass so far. */
+    hand_over(c, calls[0].client, "l", 200);
     for (int i = 0; i < NAMES; i++) {
-        client_release(HERE(c), calls[i].client, names[i]);
+        if (i > 0) {
+            client_release(HERE(c), calls[i].client, names[i]);
+        }
         client_free(c, calls[i].client);
     }
     free(letters);

@@ -115,7 +115,7 @@ shows 1 'not linearizable' lincheck history.json
 
 mkdir class && "$root/tests/stages/cut.sh" raft 2A >class/ada.c
 echo '{"seeds": 1, "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "points": 10}]}]}' >one.json
-printf '%s\n' name,login,team 'Ada Ash,ada,red' 'Di Dogwood,di,red' Total,2, >class.csv
+printf '%s\n' name,login,team 'Ada Ash,ada,red' 'Di Dogwood,di,red' Total,2, $'\x60\x60\x60' >class.csv
 batch=(batch class --rubric one.json --class class.csv --corrections corrections.csv --out grades)
 scores() { cut -d, -f 3 grades/grades.csv | tail -n +2 | sort -n | xargs; }
 
@@ -123,6 +123,7 @@ printf '%s\n' login,points,reason 'ada,-5,missed the interview' Total,-5, >corre
 shows 0 '' "${batch[@]}"
 has_no 'Total|note:'
 expect 0 '^5 10$' scores
+holds 'neither the total nor the fence is a student' test "$(wc -l <grades/grades.csv)" = 3
 expect 0 ',10,.*Di Dogwood' cat grades/grades.csv
 sed -i s/login/name/ corrections.csv
 shows 0 "corrections.csv:2: note: 'ada' names a submission, so this row corrects all of Ada Ash, Di Dogwood" "${batch[@]}"

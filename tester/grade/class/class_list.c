@@ -100,7 +100,7 @@ static void read_row(struct roster *roster, const struct table *table,
     char *cell = table_cell(table, number, (size_t)team);
     row->team = matching_folded(cell);
     row->identity = class_list_is_maximum(table, number) ||
-                            matching_is_total(roster, table, number)
+                            matching_is_filler(roster, table, number)
                         ? NULL
                         : matching_identity(table, number, other);
     int named = row->identity && row->team[0] != '\0'

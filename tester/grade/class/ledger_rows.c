@@ -148,7 +148,7 @@ static struct mentions mentions_of(struct reading *r)
     struct mentions all = {NULL, 0};
     bool is_grades = matching_is_grades(&r->table);
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
-        if (matching_is_total(r->ledger->roster, &r->table, r->row)) {
+        if (matching_is_filler(r->ledger->roster, &r->table, r->row)) {
             continue;
         }
         json_t *identity = matching_identity(&r->table, r->row, r->other);

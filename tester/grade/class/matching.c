@@ -333,10 +333,10 @@ struct match matching_find_number(const struct roster *roster, const char *id)
 
 /* ---- Whole tables -------------------------------------------------------*/
 
-bool matching_is_total(const struct roster *roster, const struct table *table,
-                       size_t row)
+bool matching_is_filler(const struct roster *roster, const struct table *table,
+                        size_t row)
 {
-    static const char pattern[] = "@(?(grand |sub)total?(s)|average)?(:)";
+    static const char pattern[] = "@(?(grand |sub)total?(s)|average|```*)?(:)";
     char *first = lab_xstrdup("");
     for (size_t k = 0; first[0] == '\0' && k < table->columns; k++) {
         free(first);

@@ -61,9 +61,10 @@ struct mention {
 bool matching_find_all(const struct roster *roster, const struct table *table,
                        struct mention *mentions, size_t count);
 
-/* Is this a spreadsheet's row of sums, such as "Total", and nobody's name? */
-bool matching_is_total(const struct roster *roster, const struct table *table,
-                       size_t row);
+/* Is this a spreadsheet's row of sums, such as "Total", or a fence of Markdown,
+ * and nobody's name? */
+bool matching_is_filler(const struct roster *roster, const struct table *table,
+                        size_t row);
 
 /* Is this Classroom 50's scores.csv, which has a row for each upload? */
 bool matching_lists_uploads(const struct table *table);

@@ -37,7 +37,7 @@ static const struct {
     {"2027-02-30 21:04Z", {0}, "must be a time"},
     {"2027-02-01 13:04 pm Z", {0}, "must be a time"},
     {"2027-02-01 21:04Z!", {"UTC", NULL}, "with its zone"},
-    {"46419.88", {"UTC", "dmy"}, "must be a time"},
+    {"46419.88", {"UTC", "dmy"}, "serial number"},
 };
 
 START_TEST(a_time_is_read_exactly_or_refused)

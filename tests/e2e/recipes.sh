@@ -35,8 +35,8 @@ cp "$root"/build/plain/*.so build/plain
 lab=$PWD/build/plain/raftlab
 
 shows 0 "^$test +S +3 +[0-9.]*[1-9]" list strict
-holds "the lab's sum is the same" diff <("$old" rubric --lab raft | grep -o '[0-9.]* points$') \
-    <("$lab" rubric --lab raft | grep -o '[0-9.]* points$' || echo none)
+read -r tests _ points _ < <("$old" list strict | tail -n 1)
+has "^$((tests + 1)) tests, $points points$"
 shows 0 "^pass +$test " grade TestInitialElection2A "$test" --seeds 1
 for raft in raft raftcore; do
     shows 0 '^200 passed, 0 failed$' test "$test" --impl build/plain/$raft.so --seeds 200 --policy mixed

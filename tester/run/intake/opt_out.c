@@ -50,7 +50,7 @@ static bool spares_race_detector(struct bytes rest)
             }
         }
         if (length == 0 && !isspace((unsigned char)text[at]) &&
-            !memchr("(\",", text[at], 3)) {
+            text[at] != '(' && text[at] != '"' && text[at] != ',') {
             return false;
         }
         is_quoted ^= text[at] == '"';

@@ -34,11 +34,14 @@ mkdir class/cy && { cat "$right" && echo '/* Do not use no_sanitize_thread. */';
 seq 32 >key
 batch=(batch class --rubric rubric.json --out grades --seal key)
 shows 0 '^for the staff: bo: provisional; nothing for races, since quiet.h:2 names no_sanitize' "${batch[@]}"
-has '^to accept a provisional grade.*"races"'
+has '^to accept a provisional grade.* with "races" in the column'
+has_no budget_s
 expect 0 '^ada,graded,5,' cat grades/grades.csv
 has '^cy,graded,15,'
 shows 0 '^confirmed' appeal grades/reports/ada/report.json --impl class/ada --rubric rubric.json --seal key
 
+printf 'name,accept\nbo,races\n' >accepted.csv
+rejects 'accepted.csv needs a column "reason"' "${batch[@]}" --corrections accepted.csv
 printf 'name,accept,reason\nbo,races,the macro is never used\n' >accepted.csv
 shows 0 '^the score of bo has changed from 5 to 15' "${batch[@]}" --corrections accepted.csv
 has '^0 graded, 3 kept'

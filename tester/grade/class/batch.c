@@ -140,6 +140,7 @@ static json_t *own_row(const struct person *person, json_t *of_team,
     member_set_text(row, "submission",
                     of_team ? person->student->name : person->name);
     json_object_set(row, "submitted", json_object_get(report, "submitted"));
+    json_object_set(row, "team_score", json_object_get(of_team, "score"));
     json_decref(report);
     return row;
 }
@@ -271,19 +272,63 @@ static void print_for_staff(const json_t *row, double max_score)
     }
 }
 
+/* Feedback goes to the whole team, so it omits a member's own correction. */
+static void print_member(const json_t *row)
+{
+    double score = member_number(row, "score");
+    if (json_object_get(row, "team_score") &&
+        member_number(row, "team_score") != score) {
+        printf("for the staff: tell %s why their score is %.9g; the feedback "
+               "of %s says %.9g\n",
+               member_text(row, "name"), score, member_text(row, "submission"),
+               member_number(row, "team_score"));
+    }
+}
+
+static bool any_awaits(const json_t *rows, enum acceptance what)
+{
+    bool found = false;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        found |= standing_is_awaited(json_array_get(rows, i), what);
+    }
+    return found;
+}
+
+/* Name only the words that would settle some grade of this batch. */
+static void print_how_to_accept(const json_t *rows)
+{
+    char *words = NULL;
+    for (enum acceptance what = 0; acceptance_words[what]; what++) {
+        if (any_awaits(rows, what)) {
+            text_add(&words, "%s\"%s\"", words ? " or " : "",
+                     acceptance_words[what]);
+        }
+    }
+    if (words) {
+        printf("to accept a provisional grade, add a row to your --corrections "
+               "with %s in the column \"accept\", and a \"reason\" "
+               "(docs/deadlines.md)%s\n",
+               words,
+               any_awaits(rows, ACCEPT_BUDGET)
+                   ? "; to run what was left out, raise \"budget_s\""
+                   : "");
+    }
+    free(words);
+}
+
 /* What staff should see before they publish the grades. */
 static void print_remarks(const struct batch *batch, const json_t *rows)
 {
     const struct gradebook *book = &batch->records->book;
     double max_score = member_number(batch->class, "max_score");
     char *missing = batch_missing(&batch->records->roster);
-    size_t borrowed = 0, provisional = 0;
+    size_t borrowed = 0;
     print_changes(batch, rows);
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
         borrowed += member_is(row, "raft_below", "reference");
-        provisional += json_object_get(row, "provisional") != NULL;
         print_for_staff(row, max_score);
+        print_member(row);
         if (json_object_get(row, "passed_later")) {
             printf("for the staff: %s now passes tests that no earlier upload "
                    "passed (%.0f), so they count as handed in with the rest\n",
@@ -291,14 +336,7 @@ static void print_remarks(const struct batch *batch, const json_t *rows)
                    member_number(row, "passed_later"));
         }
     }
-    if (provisional > 0) {
-        printf("to accept a provisional grade, give --corrections a row with "
-               "\"%s\", \"%s\" or \"%s\" in the column \"accept\" "
-               "(docs/deadlines.md); to run what was left out, raise "
-               "\"budget_s\"\n",
-               acceptance_words[ACCEPT_INAPPLICABLE],
-               acceptance_words[ACCEPT_BUDGET], acceptance_words[ACCEPT_RACES]);
-    }
+    print_how_to_accept(rows);
     if (borrowed > 0) {
         printf("%zu of %zu services ran on the reference Raft; to forbid that, "
                "put \"reference_raft\": false in the rubric\n",

@@ -462,7 +462,9 @@ bool ledger_read_corrections(const struct ledger *ledger, const char *path)
     int amounts = use_column(r, "points") + use_column(r, "score") +
                   use_column(r, "accept");
     bool ok = amounts > 0 && use_column(r, "reason");
-    if (!ok) {
+    if (!ok && amounts > 0) {
+        complain("%s needs a column \"reason\", which says why", path);
+    } else if (!ok) {
         complain(
             "%s needs a row of headings, such as: name,points,score,reason",
             path);

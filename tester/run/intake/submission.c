@@ -126,7 +126,8 @@ static void note_opt_out(json_t *account, const struct tree *tree,
     json_object_set_new(account, "race_opt_out", place);
     if (assignment->checks_races) {
         char *text = text_of("%s:%zu names %s, which can hide code from the "
-                             "check for races; remove it to earn those points",
+                             "check for races; those points need its removal, "
+                             "or the staff's consent",
                              at->name, line, at->outline.opt_out);
         json_array_insert_new(json_object_get(account, "remarks"), 0,
                               json_string(text));

@@ -79,7 +79,7 @@ refused 'parts.2A: TestCount2B is a test of part 2B' '"2A": {"TestCount2B": null
 refused 'parts.2B.TestCont2B: unknown member' '"2B": {"TestCont2B": null}'
 refused "parts.2B.TestCount2B: must be the test's points" '"2B": {"TestCount2B": {"seeds": 1}}'
 refused 'parts.2B.total: cannot be combined with points' '"2B": {"total": 5, "points": 1}'
-refused 'parts.2B: the points of its tests do not fit' '"2B": {"total": 5, "TestCount2B": 6}'
+refused 'parts.2B: the tests that it names have 6 points, .* of 5$' '"2B": {"total": 5, "TestCount2B": 6}'
 
 # ---- Hand-written JSON -------------------------------------------------------------
 
@@ -122,6 +122,7 @@ scores() { cut -d, -f 3 grades/grades.csv | tail -n +2 | sort -n | xargs; }
 printf '%s\n' login,points,reason 'ada,-5,missed the interview' Total,-5, >corrections.csv
 shows 0 '' "${batch[@]}"
 has_no 'Total|note:'
+has '^for the staff: tell Ada Ash why their score is 5; the feedback of ada says 10$'
 expect 0 '^5 10$' scores
 holds 'neither the total nor the fence is a student' test "$(wc -l <grades/grades.csv)" = 3
 expect 0 ',10,.*Di Dogwood' cat grades/grades.csv

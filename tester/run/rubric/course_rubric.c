@@ -302,7 +302,10 @@ static bool share_totals(const struct change *c)
         }
         if (left < -0.005 || (left > 0.005 && !has_others)) {
             return wrong(c, part,
-                         "the points of its tests do not fit its \"total\"");
+                         "the tests that it names have %.9g points, which do "
+                         "not fit its \"total\" of %.9g",
+                         member_number(changes, "total") - left,
+                         member_number(changes, "total"));
         }
         rubric_share(c->rubric, range.first, range.end, singles, fmax(0, left));
     }

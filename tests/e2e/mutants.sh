@@ -3,7 +3,7 @@
 # (tests/mutants/README.md). Last line: "N passed, N failed".
 # Usage: tests/e2e/mutants.sh [PATCH...], which builds and judges only these.
 # group: labs
-# covers: tests/mutants tools/mutants tester/debug/diagnose course/labs docs/raft-contract.md
+# covers: tests/mutants tools/mutants course/labs docs/raft-contract.md
 # covers: kvsrv kvsrv1 kvraft kvraft1 shardctrler shardkv shardkv1 fullraft
 # needs: quick-mutants
 # thorough-needs: tested-mutants

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: labs
+# level: thorough
 # covers: tester/cluster/harness/stalled_body.* tester/suite/suite.c tests/stages/kvraft
 #
 # A run that ended before its test did has not passed: neither under long stalls

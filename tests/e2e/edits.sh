@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# level: thorough
 # covers: tester/run/rubric tester/grade/class tools/kit base/json_text.*
 # covers: tester/cli/cmd_selftest.c course/handout/lab.mk
 # needs: kit

@@ -137,7 +137,10 @@ if [ -n "${KIT-}" ]; then
 else
     holds "a handout of $labs" make -s -o kit handout MACHINES=native LABS="$labs" DEST="$kit"
 fi || facts_exit
+mv "$kit" "$scratch/untouched" || exit 2
 for name in "${@##*/}"; do
+    # make handin prefers a solution in another lab's folder to a skeleton.
+    rm -rf "$kit" && cp -a "$scratch/untouched" "$kit" || exit 2
     holds "$name has a solution for each part" is_covered "$name"
     holds "$name: the skeleton is handed in" at_home "$name" skeleton - &&
         holds "and earns nothing under any policy" earns_alone "$name" - rest

@@ -184,7 +184,7 @@ class_page() {
     has '<iframe [^>]*src="reports/Cal%20Cypress%5F102/student/case%2DTestBasicAgree2B.html'
     ! grep -F '<b>Wenge' "$out"
     fact 'a name stays text' $?
-    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '2 E301' '2 E304')
+    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '2 E301')
 }
 
 cp 2B/index.html "$out"

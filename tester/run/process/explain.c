@@ -467,7 +467,8 @@ static void explain_advice(struct explainer *explainer, struct verdict *verdict)
 }
 
 /* The places that explain the end: "server0/x frees it in f (a.c:12)". After a
- * pass, they are where the memory was allocated that raft_kill() has left. */
+ * pass, they are where the memory was allocated that raft_kill() has left,
+ * unless a diagnosis has replaced them. */
 static void explain_site(struct explainer *explainer, struct verdict *verdict,
                          const struct sim_site *from, struct text *places)
 {
@@ -482,7 +483,7 @@ static void explain_site(struct explainer *explainer, struct verdict *verdict,
              from->thread[0] ? " " : "", from->does[0] ? from->does : "was");
     write_path(&path, SHOWN_MAX, where, sizeof(where));
     snprintf(line, sizeof(line), "%s in %s", site.deed, where[0] ? where : "?");
-    if (verdict->run.end == SIM_DONE) {
+    if (verdict->run.end == SIM_DONE && !verdict->diagnosed.is_complete) {
         clean_line(line, sizeof(verdict->advised.what));
         notes_add(&verdict->noted, "never freed", site.near, line);
     } else {
@@ -496,10 +497,19 @@ static void name_lines(struct verdict *verdict)
 {
     const struct sim_site *access = verdict->run.sites;
     const struct code_site *site = verdict->sites.at;
-    if (verdict->sites.count == 2 && site[0].first[0] && site[1].first[0]) {
-        snprintf(verdict->what, sizeof(verdict->what), SIM_RACE_SENTENCE,
-                 access[0].thread, access[0].does, site[0].first,
-                 access[1].thread, access[1].does, site[1].first);
+    if (verdict->sites.count != 2 || !site[0].first[0] || !site[1].first[0]) {
+        return;
+    }
+    struct text what = {verdict->what, verdict->what + sizeof(verdict->what)};
+    if (access[0].role == SIM_OWNS || access[1].role == SIM_OWNS) {
+        text_put(&what, SIM_LOCAL_RACE_SENTENCE, access[0].thread,
+                 access[0].does, site[0].first, access[1].thread,
+                 access[1].does, site[1].first,
+                 access[access[1].role == SIM_OWNS].thread);
+    } else {
+        text_put(&what, SIM_RACE_SENTENCE, access[0].thread, access[0].does,
+                 site[0].first, access[1].thread, access[1].does,
+                 site[1].first);
     }
 }
 

@@ -122,12 +122,13 @@ static void note_state(struct oracle *oracle, const struct oracle_call *call,
     }
 }
 
-static void saw_leader(struct oracle *oracle, int server, uint64_t term)
+static void saw_leader(struct oracle *oracle, int server, uint64_t term,
+                       bool by_start)
 {
     bool is_new = term > oracle->servers[server].led_term;
     oracle_claim(oracle, server, term);
     if (is_new) {
-        causes_check_leader(oracle, server, term);
+        causes_check_leader(oracle, server, term, by_start);
     }
 }
 
@@ -137,7 +138,7 @@ void oracle_saw_state(struct oracle *oracle, const struct oracle_call *call,
     check_term(oracle, call, "raft_get_state", state.term);
     note_state(oracle, call, state);
     if (state.is_leader) {
-        saw_leader(oracle, call->server, state.term);
+        saw_leader(oracle, call->server, state.term, false);
     }
 }
 
@@ -152,7 +153,7 @@ void oracle_saw_start(struct oracle *oracle, const struct oracle_call *call,
     }
     check_term(oracle, call, "raft_start", start.term);
     note_state(oracle, call, (struct raft_state){true, start.term});
-    saw_leader(oracle, call->server, start.term);
+    saw_leader(oracle, call->server, start.term, true);
     if (start.index == 0) {
         oracle_complain(oracle, "indexes start at 1",
                         "raft_start returned index 0 on server %d, leader in "

@@ -295,7 +295,7 @@ static bool falls_short(const struct oracle *oracle, int server, uint64_t index,
  * they break the rule of the majority. */
 static bool blame_saving(struct oracle *oracle, const char *what)
 {
-    char sentence[128];
+    char sentence[256];
     if (!oracle->causes->saved) {
         oracle_complain(oracle, "state is saved",
                         "%s, but no server has saved anything; persistence is "
@@ -309,7 +309,8 @@ static bool blame_saving(struct oracle *oracle, const char *what)
     oracle->causes->warned = true;
     snprintf(
         sentence, sizeof(sentence),
-        "%s before a majority had saved its state; this fails from part 2C on",
+        "%s before a majority had saved its state: either a save comes after "
+        "its reply, which fails from part 2C on, or replies are miscounted",
         what);
     if (oracle->warn) {
         oracle->warn(oracle->context, "late save", sentence);
@@ -395,7 +396,8 @@ void causes_report(struct oracle *oracle, int server, uint64_t term)
     }
 }
 
-void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
+void causes_check_leader(struct oracle *oracle, int server, uint64_t term,
+                         bool by_start)
 {
     struct shortfall found;
     uint64_t applied = oracle->servers[server].applied;
@@ -412,11 +414,12 @@ void causes_check_leader(struct oracle *oracle, int server, uint64_t term)
         return;
     }
     oracle_complain(oracle, "no leader without a majority",
-                    "server %d became leader in term %" PRIu64
+                    "%sserver %d %s in term %" PRIu64
                     " with too few votes\nas far as it could know, %s can have "
                     "%s a vote for it since it "
                     "was in term %" PRIu64 "; %s",
-                    server, term, found.names,
+                    by_start ? "raft_start() claimed that " : "", server,
+                    by_start ? "led" : "became leader", term, found.names,
                     oracle->causes->saved ? "saved" : "cast", before->term,
                     oracle_quorum_text(oracle, applied).text);
 }

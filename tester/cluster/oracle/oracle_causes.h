@@ -64,8 +64,10 @@ void causes_answer(struct oracle *oracle, int server, uint32_t number,
                    uint64_t term);
 void causes_report(struct oracle *oracle, int server, uint64_t term);
 
-/* A server says that it leads a term, by a report or by a call's result. */
-void causes_check_leader(struct oracle *oracle, int server, uint64_t term);
+/* A server says that it leads a term, by a report or by a call's result.
+ * by_start: only raft_start() says so, which the server may contradict. */
+void causes_check_leader(struct oracle *oracle, int server, uint64_t term,
+                         bool by_start);
 
 void causes_free(struct causes *causes);
 

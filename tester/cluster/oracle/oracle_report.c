@@ -224,7 +224,7 @@ void oracle_saw_report(struct oracle *oracle,
         causes_report(oracle, report->server, report->term);
     }
     if (leads && !led) {
-        causes_check_leader(oracle, report->server, report->term);
+        causes_check_leader(oracle, report->server, report->term, false);
         oracle_claim(oracle, report->server, report->term);
         note_leader(oracle,
                     (struct new_leader){report->term, report->last_index,

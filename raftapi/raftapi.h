@@ -90,6 +90,12 @@ void raft_kill(struct raft *rf);
     const struct labrpc_method *const raft_rpcs[] = {__VA_ARGS__, NULL}
 extern const struct labrpc_method *const raft_rpcs[];
 
+/* Optional, and once: tell the diagnosis of failures what your own names of
+ * methods and fields mean (docs/diagnosis.md). It never affects a verdict.
+ *     RAFT_NAMES("Push=AppendEntries lc=leader_commit refused=!success"); */
+#define RAFT_NAMES(pairs) const char raft_declared_names[] = pairs
+extern const char raft_declared_names[];
+
 /* ---- You call these (and labrpc.h, persister.h, record.h) ----------------*/
 
 struct apply_msg {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tester/debug/diagnose tests/mutants/causes
-# needs: compact.so zoo/loyal.so zoo/ballots.so
+# needs: compact.so zoo/loyal.so zoo/ballots.so zoo/sloth.so
 # thorough-needs: zoo/*.so mutants/right/*.so
 #
 # A line "step:" never accuses a server that acts correctly (docs/diagnosis.md).
@@ -45,7 +45,7 @@ staged() {
     holds "${so##*/} compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/stage.c"
 }
 
-rafts=(build/plain/compact.so build/plain/zoo/{loyal,ballots}.so)
+rafts=(build/plain/compact.so build/plain/zoo/{loyal,ballots,sloth}.so)
 ! thorough || rafts=(build/plain/{raft,compact,fullraft}.so build/plain/zoo/*.so build/plain/mutants/right/*.so)
 for so in "${rafts[@]}"; do
     stop "$so" 2 swarm strict contract
@@ -68,6 +68,7 @@ all 2D -DSAVE_TAIL 2
 all 2D -DNO_LAB_STATE 2
 all 2D - 2 s/prev_index/pi/g; s/last_term/lt/g; s/voted_for/vf/g
 all 2D - 2 s/\bbase\b/origin/g; s/leader_commit/lc/g
+all 2D - 2 s/prev_index/pi/g; s/voted_for/vf/g; s/^RPCS/RAFT_NAMES("pi=prev_log_index vf=voted_for"); &/
 T
 
 if thorough; then

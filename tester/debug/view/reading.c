@@ -3,184 +3,23 @@
  * base/record.h. */
 #include "tester/debug/view/reading.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "base/random.h"
 #include "base/record_fields.h"
 #include "sim/sim.h"
 #include "tester/cluster/oracle/command.h"
+#include "tester/debug/view/forms.h"
 #include "tester/util/wire_field.h"
-
-enum { FIELDS_MAX = 16, SPELLINGS = 5 };
-
-enum form { ENTRY, VOTE, BALLOT, APPEND, RECEIPT, SNAPSHOT, SAVED, FORMS };
-
-enum meaning {
-    UNKNOWN,
-    HARMLESS, /* no check depends on it, whatever its value */
-    TERM,
-    INDEX,      /* of an entry that the record refers to, */
-    INDEX_TERM, /* and its term */
-    COMMIT,
-    CANDIDATE,
-    OFFSET,
-    FLAG,
-    DATA,    /* the only BYTES, whatever its name */
-    ENTRIES, /* the only LIST */
-    MEANINGS
-};
-
-/* The paper's name comes first. Only a FLAG is a BOOL. */
-static const struct spelling {
-    enum form form; /* FORMS: any */
-    enum meaning meaning;
-    const char *names[SPELLINGS];
-} spellings[] = {
-    {FORMS, TERM, {"term", "current_term"}},
-    {FORMS, HARMLESS, {"leader_id", "leader", "from", "sender"}},
-    {ENTRY, HARMLESS, {"index"}},
-    {VOTE, INDEX, {"last_log_index", "last_index"}},
-    {VOTE, INDEX_TERM, {"last_log_term", "last_term"}},
-    {VOTE, CANDIDATE, {"candidate_id", "candidate"}},
-    {VOTE, FLAG, {"pre_vote", "is_pre_vote", "pre", "is_pre"}},
-    {VOTE, HARMLESS, {"transfer", "is_transfer"}},
-    {BALLOT, FLAG, {"vote_granted", "granted"}},
-    {APPEND, INDEX, {"prev_log_index", "prev_index"}},
-    {APPEND, INDEX_TERM, {"prev_log_term", "prev_term"}},
-    {APPEND, COMMIT, {"leader_commit", "commit", "commit_index"}},
-    {RECEIPT, FLAG, {"success"}},
-    {RECEIPT, HARMLESS, {"conflict_index", "conflict_term"}},
-    {SNAPSHOT, INDEX, {"last_included_index", "last_index", "snapshot_index"}},
-    {SNAPSHOT,
-     INDEX_TERM,
-     {"last_included_term", "last_term", "snapshot_term"}},
-    {SNAPSHOT, OFFSET, {"offset"}},
-    {SNAPSHOT, FLAG, {"done"}},
-    {SAVED, CANDIDATE, {"voted_for", "vote"}},
-    {SAVED,
-     INDEX,
-     {"last_included_index", "snapshot_index", "base_index", "base"}},
-    {SAVED, INDEX_TERM, {"last_included_term", "snapshot_term", "base_term"}},
-};
-enum { SPELLING_COUNT = sizeof(spellings) / sizeof(spellings[0]) };
-
-#define BIT(meaning) (1u << (meaning))
-#define POSITION     (BIT(INDEX) | BIT(INDEX_TERM))
-
-/* The fields that the paper gives each record, without those of the sender. */
-static const unsigned wanted[FORMS] = {
-    [ENTRY] = BIT(TERM) | BIT(DATA),
-    [VOTE] = BIT(TERM) | POSITION,
-    [BALLOT] = BIT(TERM) | BIT(FLAG),
-    [APPEND] = BIT(TERM) | POSITION | BIT(COMMIT) | BIT(ENTRIES),
-    [RECEIPT] = BIT(TERM) | BIT(FLAG),
-    [SNAPSHOT] = BIT(TERM) | POSITION | BIT(DATA),
-    [SAVED] = BIT(TERM) | BIT(CANDIDATE) | BIT(ENTRIES),
-};
-
-/* Capitals and underscores do not count. */
-static bool is_named(const char *name, const char *as)
-{
-    for (;; name++, as++) {
-        name += strspn(name, "_");
-        as += strspn(as, "_");
-        if (tolower((unsigned char)*name) != *as || *as == '\0') {
-            return *name == *as;
-        }
-    }
-}
-
-static enum meaning meaning_of(enum form form, struct record_member member)
-{
-    if (member.kind == RECORD_LIST) {
-        return wanted[form] & BIT(ENTRIES) ? ENTRIES : UNKNOWN;
-    }
-    if (member.kind == RECORD_BYTES || member.kind == RECORD_TEXT) {
-        bool is_data = member.kind == RECORD_BYTES && wanted[form] & BIT(DATA);
-        return is_data ? DATA : UNKNOWN;
-    }
-    for (const struct spelling *s = spellings; s < spellings + SPELLING_COUNT;
-         s++) {
-        bool fits = (s->form == form || s->form == FORMS) &&
-                    (s->meaning == HARMLESS ||
-                     (s->meaning == FLAG) == (member.kind == RECORD_BOOL));
-        for (size_t i = 0; fits && i < SPELLINGS && s->names[i]; i++) {
-            if (is_named(member.name, s->names[i])) {
-                return s->meaning;
-            }
-        }
-    }
-    return UNKNOWN;
-}
 
 size_t term_field_of(struct record_type *type)
 {
     for (size_t i = 0; type && record_member(type, i).name; i++) {
-        if (meaning_of(ENTRY, record_member(type, i)) == TERM) {
+        if (meaning_of(ENTRY, type, i).meaning == TERM) {
             return i + 1;
         }
     }
     return 0;
-}
-
-struct layout {
-    struct record_type *type;
-    enum form form;
-    size_t count;
-    unsigned has; /* meanings, as bits */
-    enum meaning meanings[FIELDS_MAX];
-    struct record_member members[MEANINGS];
-};
-
-static struct layout lay_out(struct record_type *type, enum form form)
-{
-    struct layout layout = {.type = type, .form = form};
-    int uses[MEANINGS] = {0};
-    while (layout.count < FIELDS_MAX &&
-           record_member(type, layout.count).name) {
-        enum meaning meaning =
-            meaning_of(form, record_member(type, layout.count));
-        layout.meanings[layout.count++] = meaning;
-        uses[meaning]++;
-    }
-    for (size_t i = 0; i < layout.count; i++) {
-        /* Of two fields that could mean the same, neither is certain. */
-        if (layout.meanings[i] != HARMLESS && uses[layout.meanings[i]] > 1) {
-            layout.meanings[i] = UNKNOWN;
-        }
-        layout.has |= BIT(layout.meanings[i]);
-        layout.members[layout.meanings[i]] = record_member(type, i);
-    }
-    return layout;
-}
-
-/* Names are compared once for each type, of which each server has a copy. The
- * result is valid until the next call for this form. */
-static const struct layout *layout_of(struct record_type *type, enum form form)
-{
-    enum { KEPT = 64 };
-    static struct layout kept[FORMS][KEPT];
-    struct layout *layout = &kept[form][random_mix((uintptr_t)type) % KEPT];
-    if (layout->type != type) {
-        *layout = lay_out(type, form);
-    }
-    return layout;
-}
-
-static bool has(const struct layout *layout, enum meaning meaning)
-{
-    return (layout->has & BIT(meaning)) != 0;
-}
-
-static unsigned missing(const struct layout *layout)
-{
-    return wanted[layout->form] & ~layout->has;
-}
-
-static const struct layout *entry_layout(const struct layout *layout)
-{
-    return layout_of(layout->members[ENTRIES].element, ENTRY);
 }
 
 struct values {
@@ -214,6 +53,7 @@ static bool read_values(const struct layout *layout, struct bytes from,
             values->of[meaning] = field.value;
         }
     }
+    values->of[FLAG] = (values->of[FLAG] != 0) != layout->is_negated;
     return true;
 }
 
@@ -260,12 +100,6 @@ uint64_t snapshot_end(struct bytes snapshot)
 
 /* ---- Messages -----------------------------------------------------------*/
 
-static bool is_method(const char *method, const char *as)
-{
-    const char *dot = strchr(method, '.');
-    return is_named(dot ? dot + 1 : method, as);
-}
-
 enum request_kind method_kind(const char *method)
 {
     return is_method(method, "request_vote")       ? ASKS_VOTE
@@ -276,14 +110,9 @@ enum request_kind method_kind(const char *method)
 
 static const struct layout *message_layout(const struct labrpc_event *rpc)
 {
-    static const enum form forms[ASKS][2] = {
-        [ASKS_VOTE] = {VOTE, BALLOT},
-        [ASKS_APPEND] = {APPEND, RECEIPT},
-        [ASKS_SNAPSHOT] = {SNAPSHOT, RECEIPT},
-    };
     enum request_kind kind = method_kind(rpc->method);
     return rpc->type && kind != ASKS_OTHER
-               ? layout_of(rpc->type, forms[kind][rpc->is_reply])
+               ? layout_of(rpc->type, form_of(kind, rpc->is_reply))
                : NULL;
 }
 
@@ -349,19 +178,12 @@ bool read_next_entry(const struct labrpc_event *rpc, size_t *at,
     return next_entry(message_layout(rpc), rpc->content, at, entry);
 }
 
-/* Figure 13 replies with a term alone. */
-static bool is_only_term(const struct layout *layout, const char *method)
-{
-    return method_kind(method) == ASKS_SNAPSHOT && has(layout, TERM) &&
-           !has(layout, FLAG) && !has(layout, UNKNOWN);
-}
-
 struct answer read_answer(const struct labrpc_event *rpc)
 {
     const struct layout *layout = rpc->is_reply ? message_layout(rpc) : NULL;
     struct values values;
     if (!layout || !read_values(layout, rpc->content, &values) ||
-        (missing(layout) && !is_only_term(layout, rpc->method))) {
+        !is_understood(layout)) {
         return (struct answer){.readable = false};
     }
     return (struct answer){
@@ -373,17 +195,6 @@ struct answer read_answer(const struct labrpc_event *rpc)
 }
 
 /* ---- What is not understood ---------------------------------------------*/
-
-static const char *name_for(enum form form, enum meaning meaning)
-{
-    for (const struct spelling *s = spellings; s < spellings + SPELLING_COUNT;
-         s++) {
-        if ((s->form == form || s->form == FORMS) && s->meaning == meaning) {
-            return s->names[0];
-        }
-    }
-    return meaning == ENTRIES ? "entries" : form == ENTRY ? "command" : "data";
-}
 
 static void put_gaps(struct text *text, const struct layout *layout)
 {
@@ -414,8 +225,7 @@ void put_unread(struct text *text, const struct labrpc_event *rpc)
     if (!layout) {
         text_put(text,
                  "calls of %s, because only methods named RequestVote, "
-                 "AppendEntries and InstallSnapshot are read; rename it if it "
-                 "is one of these",
+                 "AppendEntries and InstallSnapshot are read",
                  method);
         return;
     }
@@ -427,8 +237,6 @@ void put_unread(struct text *text, const struct labrpc_event *rpc)
              method);
     if (missing(layout) || has(layout, UNKNOWN)) {
         put_gaps(text, layout);
-        text_put(text, "; declare or rename the fields as in Figure %d",
-                 method_kind(method) == ASKS_SNAPSHOT ? 13 : 2);
     } else if (has(layout, OFFSET) != has(layout, FLAG) &&
                layout->form == SNAPSHOT) {
         text_put(text, "it has only one of the fields `offset` and `done`");

@@ -1,9 +1,8 @@
 /* reading.h - reads the messages and the saved state of an unknown Raft.
  * Layer: tester/debug/view, also for diagnose. Nothing waits.
  *
- * Methods and fields are recognized by a closed list of names, which are those
- * of the paper's Figures 2 and 13 and their usual short forms. Capitals and
- * underscores do not count. What is not recognized is not read. */
+ * forms.h recognizes methods and fields by their names. What it does not
+ * recognize is not read. */
 #ifndef TESTER_DEBUG_VIEW_READING_H
 #define TESTER_DEBUG_VIEW_READING_H
 
@@ -70,7 +69,7 @@ struct answer {
 struct answer read_answer(const struct labrpc_event *rpc);
 
 /* For a message that was not read, or lacks has_log: add a clause that names
- * it, the methods or fields that are not recognized, and the remedy. */
+ * it, and the methods or fields that are not recognized. */
 void put_unread(struct text *text, const struct labrpc_event *rpc);
 
 /* The index at which a snapshot of the tester's own service ends; 0: none. */

@@ -124,6 +124,16 @@ WIRE_FORM(checkpoint, CHECKPOINT_RECORD, CHECKPOINT);
 WIRE_FORM(receipt, RECEIPT_RECORD, RECEIPT);
 #endif
 
+#if OTHER_NAMES && !ONE_METHOD
+RAFT_NAMES("Sound=RequestPreVote Elect=RequestVote Extend=AppendEntries "
+           "Restore=InstallSnapshot epoch=term origin=candidate_id "
+           "origin=leader_id tip=last_log_index tip_epoch=last_log_term "
+           "anchor=prev_log_index anchor_epoch=prev_log_term "
+           "decided=leader_commit anchor=last_included_index "
+           "anchor_epoch=last_included_term commands=other "
+           "reject=!vote_granted reject=!success");
+#endif
+
 /* ---- Methods -------------------------------------------------------------*/
 
 static void enqueue(struct raft *rf, struct message message)

@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "tester/run/report/rules.h"
+#include "tester/run/setup/last_failure.h"
 
 enum { COLUMNS = 80 };
 
@@ -127,6 +128,19 @@ static int explain_one(const char *word)
     return STATUS_USAGE;
 }
 
+static void explain_last(void)
+{
+    struct last_rule last = last_failure_rule();
+    const struct rule *rule = rule_find(last.code);
+    if (rule) {
+        printf("%s, seed %s: ", last.test, last.seed);
+        print_rule(rule);
+    } else {
+        puts("No failure is remembered. These are all codes:\n");
+        print_list();
+    }
+}
+
 static int cmd_explain(const struct options *options)
 {
     int status = STATUS_PASSED;
@@ -137,6 +151,8 @@ static int cmd_explain(const struct options *options)
     char *word = joined(options);
     if (strcmp(word, "all") == 0) {
         print_all();
+    } else if (strcmp(word, "last") == 0) {
+        explain_last();
     } else {
         status = explain_one(word);
     }
@@ -146,10 +162,11 @@ static int cmd_explain(const struct options *options)
 
 const struct command command_explain = {
     .summary = "explain a failure code and list its usual causes",
-    .usage = "explain [CODE | NAME | all]",
+    .usage = "explain [CODE | NAME | last | all]",
     .about = "Every failure has a code, such as E103. This command states the "
              "rule, where it is written, what usually breaks it and what to "
-             "check. Without an argument, it lists the codes.\n\n"
+             "check. The word 'last' stands for the last failure. Without an "
+             "argument, it lists the codes.\n\n"
              "Examples:\n"
              "  raftlab explain E103\n"
              "  raftlab explain state machine safety",

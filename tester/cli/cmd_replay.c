@@ -67,9 +67,10 @@ static void report(struct replay *replay, const struct runner_job *job,
     result->outcomes[0].policy = job->run.policy;
     results_add(&replay->results, result, &result->outcomes[0], verdict);
     if (result->detailed) {
-        diagnosis_add(result->detailed, *job);
+        diagnosis_add(result->detailed, *job, false);
         struct options as_run = policy_as_run(replay->options, job->run.policy);
-        last_failure_save(&as_run, job->test, job->run.seed, replay->impl);
+        last_failure_save(&as_run, job->test, job->run.seed, replay->impl,
+                          result->detailed->failure->broken->code);
         print_failure(&replay->look, replay->options, job->test,
                       result->detailed, DETAIL_STATE, true);
     }

@@ -10,7 +10,8 @@
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
-#include "tester/suite/suite.h"
+#include "tester/suite/closing.h"
+#include "tester/suite/second_runs.h"
 
 static bool many_seeds(const struct suite *suite)
 {
@@ -47,8 +48,7 @@ static void print_variables(struct suite *suite, const struct tally *result)
     suite->has_variables = true;
     struct variables variables;
     struct recordable solution = recordable_of(suite->options, &suite->impl);
-    struct runner_job job = suite_failed_job(suite, result);
-    job.run.branch = outcome->failure->branch;
+    struct runner_job job = suite_job(suite, result->test, outcome);
     variables_take(&variables, &solution, job, outcome->hash, outcome->steps,
                    WANT_FINAL);
     variables_print_final(&variables, true, outcome->failure->server, stdout);
@@ -140,15 +140,20 @@ static void print_revealed(const struct suite *suite)
     }
 }
 
-static void all_ended(struct suite *suite)
+static void print_left_out(const struct suite *suite)
 {
-    causes_print(&suite->results);
     if (suite->results.not_run > 0 && !suite->options->fail_fast) {
         printf("%" PRIu64 " runs were left out: too many before them had to be "
                "stopped, which costs seconds or minutes each. Correct the "
                "first of those.\n",
                suite->results.not_run);
     }
+}
+
+static void all_ended(struct suite *suite)
+{
+    causes_print(&suite->results);
+    print_left_out(suite);
     if (suite->options->coverage || suite->options->explore ||
         suite->results.test_count > 1) {
         coverage_print(&suite->results, suite->options->coverage);
@@ -157,14 +162,43 @@ static void all_ended(struct suite *suite)
     print_revealed(suite);
 }
 
+/* ---- With --brief -------------------------------------------------------*/
+
+static void no_heading(struct suite *suite)
+{
+    (void)suite;
+}
+
+static void brief_test_ended(struct suite *suite, const struct tally *result)
+{
+    table_brief(&suite->table, result);
+}
+
+static void brief_all_ended(struct suite *suite)
+{
+    print_left_out(suite);
+    print_where_output_is(suite);
+}
+
+/* An option that asks for more output outweighs --brief. */
+static bool fits_a_screen(const struct options *options)
+{
+    return options->brief && !options->verbose && !options->log_topics &&
+           !options->explain_path && !options->coverage && !options->explore &&
+           !options->real;
+}
+
 int cmd_test(const struct options *options)
 {
-    static const struct suite_style style = {
+    bool is_brief = fits_a_screen(options);
+    const struct suite_style style = {
         .command = "test",
-        .heading = heading,
         .summarizes = true,
-        .test_ended = test_ended,
-        .all_ended = all_ended,
+        .one_failure = is_brief,
+        .heading = is_brief ? no_heading : heading,
+        .test_ended = is_brief ? brief_test_ended : test_ended,
+        .all_ended = is_brief ? brief_all_ended : all_ended,
+        .closing = options->brief ? closing_print : NULL,
     };
     return suite_main(options, &style);
 }

@@ -88,16 +88,20 @@ const struct option_row report_options[] =
              OPT_FLAG("--coverage", coverage,
                       "list the situations that the runs reached or missed"));
 
-const struct option_row suite_options[] =
-    OPT_LIST(OPT_ALSO(impl_option), OPT_SEED("the first seed (default 1)"),
-             OPT_SEEDS("the number of seeds, up to 100000 (default 1)"),
-             OPT_FLAG("--fail-fast", fail_fast, "stop after the first failure"),
-             OPT_ALSO(jobs_option), OPT_ALSO(run_options),
-             OPT_ALSO(watch_options), OPT_ALSO(report_options));
+const struct option_row suite_options[] = OPT_LIST(
+    OPT_ALSO(impl_option), OPT_SEED("the first seed (default 1)"),
+    OPT_SEEDS("the number of seeds, up to 100000 (default 1)"),
+    OPT_FLAG("--fail-fast", fail_fast, "stop after the first failure"),
+    OPT_FLAG("--brief", brief,
+             "as in a lab's folder, end with one failure on one screen, "
+             "or else look for forbidden steps in a few passing runs; "
+             "--verbose shows all failures again"),
+    OPT_ALSO(jobs_option), OPT_ALSO(run_options), OPT_ALSO(watch_options),
+    OPT_ALSO(report_options));
 
 const struct option_row story_options[] = OPT_LIST(
     OPT_SECONDS("--seconds", search.seconds,
-                "start no more runs after S real seconds (default 30)"),
+                "stop looking after S real seconds (default 30)"),
     OPT_TEXT("--branch", "PATH", branch,
              "take a branch that 'test --explore' printed"),
     OPT_TEXT("--lines-impl", "PATH", lines_impl,

@@ -75,8 +75,9 @@ void stories_add(struct suite *suite, const struct tally *result)
                  options->explain_path, slash ? slash + 1 : result->test->name,
                  outcome->seed, options->race ? "-race" : "");
         tell(suite, result, stem, asked_s);
-    } else if (options->interactive && suite->look.terminal &&
-               !suite->explained && outcome->steps <= UNASKED_STEPS_MAX) {
+    } else if (options->interactive && !suite->style->one_failure &&
+               suite->look.terminal && !suite->explained &&
+               outcome->steps <= UNASKED_STEPS_MAX) {
         char *folder = last_failure_folder();
         if (folder && access(folder, W_OK) == 0) {
             snprintf(stem, sizeof(stem), "%s/shrunk", folder);

@@ -19,6 +19,7 @@ struct suite_style {
     bool only_races;     /* a run that fails otherwise is not applicable */
     uint64_t spare;      /* graded: so many costly runs do not end a test yet */
     bool undiagnosed;    /* it shows only the first line of a failure */
+    bool one_failure;    /* it shows only the first test's failure */
     bool nested;         /* for another command, which prints the last line */
     bool unattended;     /* its failures are not "the last failure" of replay */
     /* After test_ended, results_thin() may be applied unless there is a report.
@@ -30,6 +31,8 @@ struct suite_style {
     void (*test_ended)(struct suite *suite, const struct tally *result);
     /* After all runs, before the last line. */
     void (*all_ended)(struct suite *suite);
+    /* After that line; may be NULL. */
+    void (*closing)(struct suite *suite);
 };
 
 struct suite {
@@ -51,10 +54,6 @@ struct suite {
     bool has_variables;        /* a failure has been shown with them */
     bool live; /* one run with --log: print its output as it arrives */
 };
-
-/* The job of the failure of a test that is shown in detail. */
-struct runner_job suite_failed_job(struct suite *suite,
-                                   const struct tally *result);
 
 /* Execute a command, from the names on the command line to the exit status. */
 int suite_main(const struct options *options, const struct suite_style *style);

@@ -39,7 +39,7 @@ reports() {
 if thorough; then
     plant causes/604
     shows 1 '^hint .*: at [0-9.]+ s server . restarted from a snapshot' \
-        why TestSnapshotRecover3B --seed 1 --seconds 1 --impl "$so" -o "$scratch/why.html"
+        why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html"
     plant kv/11
     reports 'calls from clients to server N' test TestOnePartition3A
     has '^  seen: no call from clients to servers'
@@ -132,7 +132,7 @@ tells() {
 }
 if thorough; then
     plant causes/01
-    tells 1 '^hint \(this need not be a mistake\): .* refused server . its vote' why TestReElection2A --seconds 1
+    tells 1 '^  seen: .* refused server . its vote' why TestReElection2A --seconds 1
     has '^no forbidden step was found'
     plant causes/205
     tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
@@ -145,7 +145,9 @@ plant blind/08
 commands=(why)
 ! thorough || commands+=(shrink)
 for command in "${commands[@]}"; do
-    tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 3600
+    all=(--verbose)
+    [ "$command" = why ] || all=()
+    tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 3600 "${all[@]}"
     has '^  step: .* with acknowledgements of it in that term from 1 of the 4 other servers'
     has '^ +[0-9]+\. server 0 gets the held reply of server 1 to its AppendEntries of term 1'
     has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the forbidden step'
@@ -155,12 +157,12 @@ done
 rafts=(build/plain/compact.so)
 ! thorough || rafts+=(build/plain/{raft,raftcore}.so build/plain/mutants/right/*.so)
 for so in "${rafts[@]}"; do
-    tells 0 'nothing to explain' why TestSwarmThree --policy stall-long
+    tells 0 'nothing to explain' why TestSwarmThree --policy stall-long --seconds 3600
     ! grep -q '^  but ' "$out"
     fact "no step is found in ${so##*/}" $?
 done
 if thorough; then
-    shows 0 'nothing to explain' why TestShardJoinLeave --seed 3 -o "$scratch/told.html"
+    shows 0 'nothing to explain' why TestShardJoinLeave --seed 3 --seconds 3600 -o "$scratch/told.html"
     ! grep -q '^  but ' "$out"
     fact "no step is found where several groups number their servers" $?
 fi

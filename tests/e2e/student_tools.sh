@@ -62,7 +62,7 @@ shows 0 '^5 passed' run build/failure.json --impl ../2B.c --seeds 5
 # ---- Each folder remembers its own failure ----
 
 plant '/Followers rule 2/d'
-hash=$(student 2A 2>&1 | awk '/^fail +TestInitial/ { print $NF }')
+hash=$(student 2A ARGS=--verbose 2>&1 | awk '/^fail +TestInitial/ { print $NF }')
 student -C ../other test TEST=TestManyElections2A >/dev/null 2>&1
 SERVER=elsewhere expect 0 '^TestInitialElection2A, seed 1: fail' student why ARGS='--seconds 1'
 has '^picture: build/why.html'
@@ -105,7 +105,7 @@ expect 0 'server[0-9]: a vote for' sh -c "$(sed -n 's/^to see what[^:]*: //p' "$
 # Every candidate reports that it leads.
 plant 's/lab_state(rf, rf->term, rf->role,/lab_state(rf, rf->term, rf->role == LAB_CANDIDATE ? LAB_LEADER : rf->role,/'
 expect 0 '^60 passed, 0 failed, but a safety rule was broken in [0-9]+ runs' student 2A SEEDS=20
-has '^lab_state\(\) revealed a violation of '
+has 'the test passed, but lab_state\(\) revealed a broken rule'
 expect 2 '^  (election safety|no leader without a majority): ' student replay
 
 # ---- make watch ----

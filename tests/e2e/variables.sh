@@ -38,7 +38,7 @@ build() {
 data_of() { sed -n '/^<script id="data"/,/^<\/script>/p' "$1" | sed '1d; $d' >"$1.json"; }
 build plain.so '' && build lines.so --lines || exit 2
 failing=(TestFailAgree2B --seed 1)
-why=(why "${failing[@]}" --seconds 1 --impl ./plain.so)
+why=(why "${failing[@]}" --seconds 1 --verbose --impl ./plain.so)
 
 # ---- The final variables
 shows 1 '^  your variables at [0-9.]+ s:$' test TestFailAgree2B TestRejoin2B --impl ./plain.so --verbose
@@ -88,7 +88,7 @@ shown() {
     [[ $2 == *.c ]] || language=(--c++)
     read -ra flags < <(CXX=$1 "$lab" flags "${language[@]}")
     "$1" "${flags[@]}" -w "${@:3}" -o shown.so "$source" start.o inner.o &&
-        "$lab" why TestInitialElection2A --seed 1 --time-limit 1 --impl ./shown.so >table
+        "$lab" why TestInitialElection2A --seed 1 --time-limit 1 --verbose --impl ./shown.so >table
     holds "the table is right for $*" diff <(sed -nE 's,.*(/\*|//) => ,,p' "$source" | sed 's, \*/$,,') \
         <(awk -F '  +' '/^  shown\./ { print substr($2, 7) " = " $3 }' table)
 }
@@ -110,7 +110,7 @@ variant() {
     sed "$2" "$root/tests/plugins/compact/raft.c" >"$1.c" &&
         "${CC:-cc}" $("$lab" flags) -w -o "$1.so" "$1.c" &&
         "${CC:-cc}" $("$lab" flags --lines) -w -o "$1-lines.so" "$1.c"
-    with=(--seed 1 --seconds 1 --impl "./$1.so" --lines-impl "./$1-lines.so")
+    with=(--seed 1 --seconds 1 --verbose --impl "./$1.so" --lines-impl "./$1-lines.so")
 }
 handler='/^void on_AppendEntries/,/^}/'
 # The blamed handler lingers, so that the run ends in the applier that it has woken.

@@ -58,7 +58,7 @@ def message_of(output: str) -> list[str]:
     """Returns the first block of indented lines, without the facts of its diagnosis."""
     block = re.search(r"^\S.*\n((?:  (?! ).*\n)(?:  .*\n)*)", output, re.M)
     return [line[2:] for line in block[1].splitlines()
-            if not re.match("  (seen|not checked|also found): ", line)] if block else []
+            if not re.match("  (first|seen|not checked|also found): ", line)] if block else []
 
 
 def judge_wording(case: Lines, output: str, fails: bool) -> Iterator[str]:

@@ -90,6 +90,7 @@ void appends_catch_up(struct witness *w, int leader)
             check_append(w, &link->early);
             w->lapse.at = link->early.sent_at;
             w->lapse.site = link->early_site;
+            w->lapse.moment = link->early_moment;
             w->lapse.occasion[0] = '\0';
         }
         link->early.call = 0;
@@ -174,6 +175,7 @@ void appends_sent(struct witness *w, const struct passage *p)
     }
     if (w->indexes == UNTESTED && request->count > 0) {
         link->early = *p;
+        link->early_moment = moment_now(w, p->from);
         if (w->with_sites) {
             sim_site_here(&link->early_site);
         }

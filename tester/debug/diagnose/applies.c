@@ -119,8 +119,15 @@ static void see_delay(struct witness *w, int server,
 {
     struct seen *seen = &w->servers[server];
     sim_ns since = seen->behind_since;
-    if (since != 0 && since + SILENCE_MOST / 4 < w->now && !w->lab->stalling &&
-        !w->unsteady && !w->lab->test->service) {
+    bool is_calm = !w->lab->stalling && !w->unsteady && !w->lab->test->service;
+    if (is_calm && w->sent_indexes == AGREES &&
+        msg->index == seen->undelivered.index &&
+        seen->undelivered.at + SILENCE_MOST / 4 < w->now) {
+        claim(w, &w->hints[HINT_LATE_DELIVERY], server, NULL,
+              "server %d delivered index %" PRIu64 ", %" PRIu64
+              " ms after a request had told it that this index was committed",
+              server, msg->index, (w->now - seen->undelivered.at) / SIM_MS);
+    } else if (is_calm && since != 0 && since + SILENCE_MOST / 4 < w->now) {
         claim(w, &w->hints[HINT_LATE_DELIVERY], server, NULL,
               "server %d delivered index %" PRIu64
               ", and had had committed entries to deliver since %.3f s",

@@ -18,6 +18,7 @@ struct fenced_run {
     struct text *text;
     /* How it ended: */
     bool has_access;
+    sim_ns now;
     bool is_repeatable;
     uint64_t hash;
     struct code_site crash; /* empty if it did not crash */
@@ -65,6 +66,7 @@ static void note_end(struct fenced_run *fenced, const struct verdict *verdict)
     if (fenced->has_access) {
         describe(fenced->text, with_lines(verdict));
     }
+    fenced->now = verdict->run.now;
     fenced->hash = verdict->run.hash;
     fenced->is_repeatable = !at_fence && verdict->kind != VERDICT_NOT_JUDGED &&
                             verdict->kind != VERDICT_INTERNAL &&
@@ -96,31 +98,35 @@ static bool run(struct fenced_run *fenced, struct runner_job job)
     return fenced->is_repeatable;
 }
 
-void bad_memory_find(struct text *text, struct runner_job job)
+struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
 {
     enum { JUNK = 0xa5 };
     struct fenced_run after = {.side = SIM_FENCED_AFTER, .text = text};
     struct fenced_run before = after, filled = after, again = after;
     before.side = SIM_FENCED_BEFORE;
     before.fill = filled.fill = JUNK;
+    const struct bad_memory nothing = {.at = 0}, erratic = {.is_erratic = true};
     /* The race detector has seen each access itself. */
     if (job.run.race || !sim_can_fence()) {
-        return;
+        return nothing;
     }
     bool is_repeatable = run(&after, job);
     if (after.has_access || !run(&before, job) || !is_repeatable ||
         before.hash == after.hash) {
-        return;
+        return (struct bad_memory){
+            .has_access = after.has_access || before.has_access,
+            .at = after.has_access ? after.now : before.now};
     }
     /* Those two differ in their addresses and in what fresh memory holds. The
      * next two tell these apart. */
     if (!run(&filled, job) || !run(&again, job) || again.hash != after.hash) {
-        return;
+        return nothing;
     }
     if (filled.hash == after.hash) {
-        text_put(text, "the run takes another course if blocks from malloc() "
-                       "lie at other addresses");
-        return;
+        text_put(text, "the run takes another course if memory lies at other "
+                       "addresses, so the code uses an address as a number, or "
+                       "follows a stray pointer");
+        return erratic;
     }
     text_put(text,
              "the code uses memory that it has not initialized, such as a "
@@ -129,4 +135,5 @@ void bad_memory_find(struct text *text, struct runner_job job)
              filled.crash.near[0] != '\0' ? "crashes in "
                                           : "takes another course",
              filled.crash.near);
+    return erratic;
 }

@@ -7,10 +7,16 @@
 #include "base/text.h"
 #include "tester/run/process/runner.h"
 
+struct bad_memory {
+    bool has_access; /* to a freed block, or outside of one, */
+    sim_ns at;       /* at this time */
+    bool is_erratic; /* the run depends on addresses or on fresh memory */
+};
+
 /* Add a line about the first finding, which may or may not have caused the
  * failure. It adds nothing if the fences are used up first, or if the run
  * cannot be repeated with them. Waits for two processes in the cage, and for
  * two more if those differ. */
-void bad_memory_find(struct text *text, struct runner_job job);
+struct bad_memory bad_memory_find(struct text *text, struct runner_job job);
 
 #endif

@@ -32,6 +32,10 @@ void calls_see_call(struct witness *w, int server,
     if (function == FUNCTIONS) {
         return;
     }
+    if (function == CALLS_MAKE && !w->has_names) {
+        names_declare(w, server);
+        w->has_names = true;
+    }
     struct pending *pending = &seen->pending[function];
     if (pending->number != 0) {
         pending->undisturbed = false;

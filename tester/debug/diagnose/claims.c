@@ -4,7 +4,13 @@
 
 #include <string.h>
 
+#include "sim/probe.h"
 #include "sim/site.h"
+
+struct moment moment_now(const struct witness *w, int server)
+{
+    return (struct moment){server, w->now, sim_probe_steps(), w->events};
+}
 
 void put_input(const struct witness *w, struct text *text, int server)
 {
@@ -37,13 +43,16 @@ make(const struct witness *w, struct claim *made, int server,
      const struct passage *answered, const char *format, va_list arguments)
 {
     const struct seen *seen = &w->servers[server];
-    *made = (struct claim){.at = w->now, .server = server};
+    *made = (struct claim){
+        .at = w->now, .server = server, .moment = moment_now(w, server)};
     vsnprintf(made->text, CLAIM_BYTES, format, arguments);
     if (answered && seen->saves > answered->saves_before &&
         is_alone(w, answered)) {
         made->site = seen->save_site;
+        made->moment = seen->save_moment;
     } else if (answered) {
         memcpy(made->handler, answered->method, METHOD_BYTES);
+        made->moment.events = answered->delivery.events;
     } else if (w->with_sites) {
         sim_site_here(&made->site);
     }
@@ -86,6 +95,37 @@ void lapse_in(struct witness *w, int server, const char *function,
         snprintf(w->lapse.handler, METHOD_BYTES, "%s", function);
     }
     va_end(arguments);
+}
+
+static void sight(const struct witness *w, struct sighting *sighting,
+                  int server, uint64_t number)
+{
+    *sighting =
+        (struct sighting){.number = number, .moment = moment_now(w, server)};
+    if (w->with_sites) {
+        sim_site_here(&sighting->site);
+    }
+}
+
+void note_sightings(struct witness *w, const struct lab_state_report *report)
+{
+    struct seen *seen = &w->servers[report->server];
+    if (report->commit_index > seen->may_commit &&
+        seen->overreach.number <= seen->may_commit) {
+        sight(w, &seen->overreach, report->server, report->commit_index);
+    }
+    if (report->role == LAB_LEADER && report->term != seen->election.number) {
+        sight(w, &seen->election, report->server, report->term);
+    }
+}
+
+void move_lapse(struct witness *w, const struct sighting *to)
+{
+    w->lapse.site = to->site;
+    w->lapse.moment = to->moment;
+    if (w->servers[to->moment.server].input_at > to->moment.at) {
+        w->lapse.occasion[0] = '\0';
+    }
 }
 
 struct server_names names_of(uint64_t servers)

@@ -37,6 +37,12 @@ void commits_delivered(struct witness *w, const struct passage *p)
     }
     seen->may_commit_later = request_end(request);
     raise_to(&seen->may_commit, least(seen->told.commit, seen->told.agreed));
+    uint64_t news = least(request->commit, request_end(request));
+    if (!p->mismatched && news > seen->delivered &&
+        seen->undelivered.index <= seen->delivered) {
+        seen->undelivered.index = news;
+        seen->undelivered.at = w->now;
+    }
 }
 
 /* The followers whose replies say that they have the index: bits. */
@@ -162,6 +168,13 @@ static bool knows_commits(const struct witness *w, int server)
            !w->lab->test->fixed_leader;
 }
 
+static void move_to_report(struct witness *w, int server, uint64_t index)
+{
+    if (w->servers[server].overreach.number >= index) {
+        move_lapse(w, &w->servers[server].overreach);
+    }
+}
+
 void commits_see(struct witness *w, int server, uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
@@ -170,10 +183,9 @@ void commits_see(struct witness *w, int server, uint64_t index)
     }
     if (index <= seen->may_commit) {
         check_own_copy(w, server, index);
-    } else if (leads(seen)) {
-        blame_leader(w, server, index);
-    } else {
-        blame_follower(w, server, index);
+    } else if (!is_made(&w->lapse)) {
+        (leads(seen) ? blame_leader : blame_follower)(w, server, index);
+        move_to_report(w, server, index);
     }
 }
 
@@ -193,11 +205,13 @@ void commits_see_delivery(struct witness *w, int server, uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
     if (knows_commits(w, server) && index > seen->may_commit &&
+        !is_made(&w->lapse) &&
         (seen->reported ? index > seen->report.commit_index : !leads(seen))) {
         lapse(w, server, NULL,
               "server %d put index %" PRIu64 " on its apply channel, but the "
               "messages that it had received allowed at most index %" PRIu64,
               server, index, seen->may_commit);
+        move_to_report(w, server, index);
     }
     commits_see(w, server, index);
 }

@@ -8,6 +8,7 @@
 #include "tester/debug/diagnose/ledger.h"
 #include "tester/debug/diagnose/script.h"
 #include "tester/debug/diagnose/traffic.h"
+#include "tester/debug/diagnose/turning.h"
 
 #define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
 
@@ -76,6 +77,9 @@ static const struct claim *last_step(const struct witness *w,
 static void take_step(struct diagnosed *found, const struct claim *step)
 {
     found->at = step->at;
+    found->moment = step->moment;
+    snprintf(found->handler, sizeof(found->handler), "%s",
+             strncmp(step->handler, "raft_", 5) == 0 ? "" : step->handler);
     found->findings.server = step->server;
     snprintf(found->findings.step, sizeof(found->findings.step), "at %.3f s %s",
              seconds(step->at), step->text);
@@ -104,11 +108,49 @@ static struct sim_site site_of(const struct witness *w,
 
 /* ---- Without a step -----------------------------------------------------*/
 
+static bool is_stall(enum symptom symptom)
+{
+    return symptom == NO_PROGRESS || symptom == UNSTABLE ||
+           symptom == TOO_MANY_MESSAGES || symptom == DIVERGED;
+}
+
+/* A hint that bears on the failure is told as a fact. */
+static struct moment put_hint(struct witness *w, enum hint hint,
+                              struct text *text)
+{
+    struct claim *told = &w->hints[hint];
+    if (!is_made(told) || told->at < w->calm_since) {
+        return (struct moment){.at = 0};
+    }
+    text_put(text, "at %.3f s %s\n", seconds(told->at), told->text);
+    told->text[0] = '\0';
+    return told->moment;
+}
+
+static struct moment put_turning(struct witness *w, enum symptom symptom,
+                                 struct text *text)
+{
+    const struct history *history = &w->groups[0];
+    struct moment moment = {.at = 0};
+    if (w->lab->test->service || w->lab->test->fixed_leader) {
+        return moment;
+    }
+    if (symptom == TOO_MANY_MESSAGES) {
+        moment = put_hint(w, HINT_LATE_DELIVERY, text);
+    } else if (history->candidacies > (uint64_t)w->count &&
+               history->majorities == 0) {
+        moment = put_hint(w, HINT_REFUSED_VOTE, text);
+    }
+    moment = moment.at > 0 ? moment : put_silence(text);
+    return moment.at > 0 || !is_stall(symptom) ? moment
+                                               : put_first_refusal(text);
+}
+
 static void put_seen(struct witness *w, const struct ledger *ledger,
-                     enum symptom symptom, struct text *text,
+                     enum symptom symptom, struct diagnosed *found,
                      struct sim_site *site)
 {
-    const char *start = text->at;
+    struct text *text = &TEXT_IN(found->findings.seen);
     int server;
     switch (symptom) {
     case NO_PROGRESS:
@@ -116,11 +158,17 @@ static void put_seen(struct witness *w, const struct ledger *ledger,
     case TOO_MANY_MESSAGES:
     case DIVERGED:
         put_waits(w, text);
+        found->moment = put_turning(w, symptom, text);
         put_idle_service(ledger, text);
         put_speed(ledger, text);
         put_elections(w, text);
         /* If a service is stuck itself, its Raft would only distract. */
-        put_traffic(text, !w->lab->test->service || text->at == start);
+        put_traffic(text,
+                    !w->lab->test->service || text->at == found->findings.seen);
+        break;
+    case FALSE_LEADER:
+        put_elected(w, text);
+        found->moment = put_turning(w, symptom, text);
         break;
     case TOO_SLOW:
         put_speed(ledger, text);
@@ -151,8 +199,10 @@ static void put_seen(struct witness *w, const struct ledger *ledger,
 }
 
 /* Only for checks that this test could have used. */
-static void put_unread_topics(const struct witness *w, struct text *text)
+static void put_unread_topics(const struct witness *w,
+                              struct findings *findings)
 {
+    struct text *text = &TEXT_IN(findings->unread);
     bool has_log = w->probe.index > 0;
     if (w->lab->test->service || w->lab->test->fixed_leader) {
         return;
@@ -167,6 +217,11 @@ static void put_unread_topics(const struct witness *w, struct text *text)
     if (must_save(w) && !knows(w, OF_SAVES)) {
         text_put(text, "%s\n", w->unread[OF_SAVES]);
     }
+    findings->is_checked = text->at == findings->unread;
+    text_put(text, "%s", w->misdeclared);
+    if (!findings->is_checked) {
+        put_proposal(w, text);
+    }
 }
 
 static void conclude(struct witness *w, const struct ledger *ledger,
@@ -180,11 +235,13 @@ static void conclude(struct witness *w, const struct ledger *ledger,
     script_tell(step, found->script, sizeof(found->script));
     if (step) {
         take_step(found, step);
+        found->findings.saves_on_time =
+            !is_made(&w->first_debt) && w->format.type && knows(w, OF_SAVES);
         site = w->with_sites ? site_of(w, step) : site;
     } else {
         struct text hints = TEXT_IN(found->hints);
-        put_seen(w, ledger, symptom, &TEXT_IN(found->findings.seen), &site);
-        put_unread_topics(w, &TEXT_IN(found->findings.unread));
+        put_seen(w, ledger, symptom, found, &site);
+        put_unread_topics(w, &found->findings);
         for (const struct claim *at = w->hints; at < w->hints + HINTS; at++) {
             if (is_made(at)) {
                 text_put(&hints, "at %.3f s %s\n", seconds(at->at), at->text);
@@ -232,12 +289,18 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
     noting = (struct noting){w, inquiry.crashed};
     observe(witness_hear, w);
     const struct ledger *ledger = ledger_open(w);
-    traffic_follow(w, inquiry.end, inquiry.symptom == TOO_MANY_MESSAGES);
+    if (is_stall(inquiry.symptom)) {
+        traffic_follow(w, inquiry.end, inquiry.symptom == TOO_MANY_MESSAGES);
+    }
+    if (is_stall(inquiry.symptom) || inquiry.symptom == FALSE_LEADER) {
+        turning_follow(w);
+    }
     observe(take_notes, &noting);
     script_follow(w);
     lab_test_run(test, run, verdict);
     verdict->run.site_count = 0;
     verdict->diagnosed.findings.step[0] = '\0';
+    verdict->diagnosed.moment.at = 0;
     verdict->diagnosed.is_complete = true;
     if (w->lab && !test->unordered) {
         int last = verdict->run.server;

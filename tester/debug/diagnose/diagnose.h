@@ -11,6 +11,8 @@
  *                    the first step that Figure 2 forbids
  *     holdings.c     what messages show of a log that is not saved
  *     traffic.h      who called whom; stall.c has what else did not happen
+ *     turning.h      the moment at which progress stopped
+ *     names.c        a proposal for RAFT_NAMES()
  *     ledger.h       what was seen of a service; operations.c tells it
  *     script.h       the steps of a directed test, in words */
 #ifndef TESTER_DEBUG_DIAGNOSE_DIAGNOSE_H

@@ -27,7 +27,7 @@ struct ending {
 
 struct second_run {
     struct diagnosis *diagnosis;
-    const struct ending *ending;
+    const struct ending *ending; /* NULL: any will do */
     struct inquiry inquiry;
     char last_seen[sizeof(((struct diagnosed *)0)->last_seen)];
 };
@@ -46,7 +46,12 @@ static void take_findings(struct second_run *second,
     const struct diagnosed *found = &verdict->diagnosed;
     struct diagnosis *diagnosis = second->diagnosis;
     diagnosis->findings = found->findings;
+    /* Only this process writes these. */
+    diagnosis->findings.place[0] = diagnosis->findings.also_found[0] = '\0';
+    diagnosis->findings.comes_first = diagnosis->findings.is_erratic = false;
     diagnosis->at = found->at;
+    diagnosis->moment = found->moment;
+    memcpy(diagnosis->handler, found->handler, sizeof(diagnosis->handler));
     memcpy(second->last_seen, found->last_seen, sizeof(second->last_seen));
     memcpy(diagnosis->occasion, found->occasion, sizeof(diagnosis->occasion));
     memcpy(diagnosis->hints, found->hints, sizeof(diagnosis->hints));
@@ -54,6 +59,8 @@ static void take_findings(struct second_run *second,
     if (found->is_complete && second->inquiry.with_sites &&
         verdict->sites.count > 0) {
         diagnosis->place = verdict->sites.at[0];
+        memcpy(diagnosis->findings.place, diagnosis->place.near,
+               sizeof(diagnosis->findings.place));
     }
 }
 
@@ -70,9 +77,20 @@ static void repeat(struct second_run *second, struct runner_job job)
     struct verdict *verdict = runner_run_one(options, &job, second);
     if (!verdict) {
         *second->diagnosis = (struct diagnosis){.at = 0}; /* it stands alone */
-    } else if (verdict->kind == second->ending->kind &&
-               verdict->run.hash == second->ending->hash) {
+    } else if (!second->ending || (verdict->kind == second->ending->kind &&
+                                   verdict->run.hash == second->ending->hash)) {
         take_findings(second, verdict);
+    } else {
+        struct findings *findings = &second->diagnosis->findings;
+        findings->is_erratic = verdict->kind != VERDICT_NOT_JUDGED &&
+                               verdict->kind != VERDICT_MEMORY &&
+                               verdict->kind != VERDICT_INTERNAL;
+        snprintf(findings->unread, sizeof(findings->unread),
+                 "the steps of this run, because %s\n",
+                 findings->is_erratic
+                     ? "it changed when it was repeated; does the code read "
+                       "memory that it does not own, or has not initialized?"
+                     : "it could not be repeated");
     }
     free(verdict);
 }
@@ -119,24 +137,32 @@ static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
 {
     struct findings *findings = &diagnosis->findings;
     const struct code_sites *sites = ending->sites;
-    bool can_repeat = !job.run.real && ending->steps <= STEPS_MAX;
+    const struct rule *rule = rule_of(ending->kind, ending->rule);
+    bool is_short = ending->steps <= STEPS_MAX;
     *diagnosis = (struct diagnosis){.at = 0};
-    if (rule_is(rule_of(ending->kind, ending->rule), JUDGED)) {
+    if (rule_is(rule, JUDGED) || job.run.real) {
         return;
     }
-    if (can_repeat && may_have_earlier_step(ending->kind)) {
+    /* A grade has a budget, and the runs with fences are many. */
+    if (may_have_earlier_step(ending->kind) && (is_short || !job.run.graded)) {
         find_step(diagnosis, job, ending, with_place);
+    } else if (may_have_earlier_step(ending->kind)) {
+        strcpy(findings->unread, "the steps of this run, because a grade does "
+                                 "not repeat such a long one\n");
     }
-    findings->also_found[0] = '\0'; /* only this process writes it */
     /* A stray write is noticed only later; other uses name their place. */
     bool is_named = strcmp(ending->rule, "use after free") == 0 &&
                     sites->count > 0 && sites->at[0].role == SIM_ACTS;
-    if (can_repeat && !is_named && !verdict_passed(ending->kind) &&
+    if (is_short && !is_named && !verdict_passed(ending->kind) &&
         (ending->kind == VERDICT_HEAP || may_have_earlier_step(ending->kind))) {
-        bad_memory_find(
+        struct bad_memory found = bad_memory_find(
             &(struct text){findings->also_found,
                            findings->also_found + sizeof(findings->also_found)},
             job);
+        findings->is_erratic |= found.is_erratic;
+        findings->comes_first =
+            found.has_access && found.at < ending->now &&
+            (ending->kind == VERDICT_HEAP || ending->kind == VERDICT_CRASH);
     }
 }
 
@@ -150,7 +176,8 @@ void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
     diagnose(diagnosis, job, &ending, with_place);
 }
 
-void diagnosis_add(struct outcome *outcome, struct runner_job job)
+void diagnosis_add(struct outcome *outcome, struct runner_job job,
+                   bool with_place)
 {
     static struct diagnosis diagnosis;
     callers_add(outcome, job);
@@ -159,8 +186,26 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job)
         outcome->kind, failure->rule,   outcome->hash,         outcome->steps,
         outcome->now,  failure->server, &failure->facts->sites};
     job.run.branch = failure->branch;
-    diagnose(&diagnosis, job, &ending, false);
+    diagnose(&diagnosis, job, &ending, with_place);
     free(failure->findings);
     failure->findings = lab_xmalloc(sizeof(*failure->findings));
     *failure->findings = diagnosis.findings;
+}
+
+void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
+                       const struct outcome *outcome)
+{
+    const struct ending ending = {
+        outcome->kind, "", outcome->hash, outcome->steps,
+        outcome->now,  -1, NULL};
+    diagnose(diagnosis, job, &ending, true);
+}
+
+void diagnosis_glance(struct diagnosis *diagnosis, struct runner_job job)
+{
+    struct second_run second = {
+        .diagnosis = diagnosis,
+        .inquiry = {.symptom = WRONG_RESULT, .crashed = -1}};
+    *diagnosis = (struct diagnosis){.at = 0};
+    repeat(&second, job);
 }

@@ -14,6 +14,8 @@ struct diagnosis {
     sim_ns at;              /* of the step, */
     struct code_site place; /* its source lines, */
     char occasion[320];     /* and the message that came just before it */
+    struct moment moment;   /* of that place, or at which progress stopped */
+    char handler[48];       /* the method, if that event is a call's arrival */
     char hints[1536];       /* lines: events that need not be mistakes */
     char script[8192];      /* lines: the steps of a directed test */
 };
@@ -23,8 +25,16 @@ struct diagnosis {
 void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
                     const struct verdict *verdict, bool with_place);
 
-/* Give the failure of a run the same findings, if the run is short enough to
- * repeat. The failure must have its facts. */
-void diagnosis_add(struct outcome *outcome, struct runner_job job);
+/* Give the failure of a run the same findings. It must have its facts. */
+void diagnosis_add(struct outcome *outcome, struct runner_job job,
+                   bool with_place);
+
+/* Look for a forbidden step in a run that has passed, and for its place. */
+void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
+                       const struct outcome *outcome);
+
+/* The same without a place, for a job that a time limit may cut short. Nothing
+ * confirms that it repeats an earlier run. */
+void diagnosis_glance(struct diagnosis *diagnosis, struct runner_job job);
 
 #endif

@@ -209,15 +209,42 @@ static void put_wrong_piece(const struct ledger *ledger, struct text *text,
             continue;
         }
         size_t count = occurrences(read->result, piece);
-        bool is_lost = count == 0 && write->called_at >= settled &&
-                       write->returned_at < read->called_at;
-        if (is_lost || (count > 1 && (piece.size == 1 || piece.size > 4) &&
-                        count > times_written(ledger, read, piece))) {
-            text_put(text, is_lost ? "that result lacks the piece from "
-                                   : "that result repeats the piece from ");
+        bool lacks = count == 0 && write->called_at >= settled &&
+                     write->returned_at < read->called_at;
+        if (lacks || (count > 1 && (piece.size == 1 || piece.size > 4) &&
+                      count > times_written(ledger, read, piece))) {
+            text_put(text, lacks ? "that result lacks the piece from "
+                                 : "that result repeats the piece from ");
             put_order(text, write);
             text_put(text, ", called at %.3f s\n", seconds(write->called_at));
             put_executions(ledger, text, write);
+            return;
+        }
+    }
+}
+
+/* Was each entry of a write replaced, although its clerk has returned? */
+static bool is_lost(const struct order *write)
+{
+    bool has_entry = false;
+    for (const struct exchange *at = write->first; at; at = at->next) {
+        if (committed_at(at) != NEVER) {
+            return false;
+        }
+        has_entry |= at->index > 0;
+    }
+    return has_entry;
+}
+
+static void put_lost_write(const struct ledger *ledger, struct text *text,
+                           const struct order *read)
+{
+    for (size_t i = ledger->count; i-- > 0;) {
+        const struct order *write = ledger->orders[i];
+        if (may_precede(write, read) &&
+            write->returned_at <= read->returned_at && is_lost(write)) {
+            text_put(text, "no entry of this earlier write was ever applied: ");
+            put_requests(ledger, text, write, 1);
             return;
         }
     }
@@ -243,6 +270,7 @@ int put_last_operation(const struct ledger *ledger, struct text *text)
     int server = put_requests(ledger, text, last, EXCHANGES_SHOWN);
     if (last->has_result) {
         put_wrong_piece(ledger, text, last);
+        put_lost_write(ledger, text, last);
     }
     return server;
 }

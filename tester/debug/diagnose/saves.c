@@ -334,17 +334,15 @@ static void note_unread(struct witness *w, bool lacks_base)
 {
     struct text text = {w->unread[OF_SAVES], w->unread[OF_SAVES] + CLAIM_BYTES};
     text_put(&text, "the saved state, because ");
+    w->lacks_base = lacks_base;
     if (lacks_base) {
-        text_put(&text,
-                 "the record %s lacks `last_included_index`; declare or rename "
-                 "that field",
+        text_put(&text, "the record %s lacks `last_included_index`",
                  w->format.type->name);
     } else if (w->format.type) {
         text_put(&text, "it is not one %s record", w->format.type->name);
     } else {
         text_put(&text, "no single record has the fields `current_term`, "
-                        "`voted_for` and a LIST of entries with a `term`; "
-                        "declare or rename the fields as in Figure 2");
+                        "`voted_for` and a LIST of entries with a `term`");
     }
 }
 
@@ -369,6 +367,7 @@ void saves_see(struct witness *w, int server,
     if (w->with_sites) {
         sim_site_here(&seen->save_site);
     }
+    seen->save_moment = moment_now(w, server);
     check_size(w, server, save->state);
     /* A Raft may also change to a format of its own, so this is no lapse. */
     if (was.readable && w->format.type && !is_readable &&

@@ -97,6 +97,20 @@ void put_elections(const struct witness *w, struct text *text)
     }
 }
 
+void put_elected(const struct witness *w, struct text *text)
+{
+    for (int i = 0; i < w->count && knows(w, OF_VOTES); i++) {
+        const struct seen *seen = &w->servers[i];
+        if (is_present(w, i) && leads(seen) && seen->won == seen->led) {
+            text_put(text,
+                     "server %d did get a majority's votes in term %" PRIu64
+                     ", by %.3f s; the highest term is now %" PRIu64 "\n",
+                     i, seen->led, seconds(seen->led_at),
+                     history_of(w, i)->highest_term);
+        }
+    }
+}
+
 void put_untrimmed(const struct witness *w, struct text *text)
 {
     for (int i = 0; i < w->count && w->indexes == AGREES; i++) {

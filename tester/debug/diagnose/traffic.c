@@ -161,6 +161,18 @@ void put_record(struct text *text, struct record_type *type,
     put_pile(text, &pile);
 }
 
+uint64_t flags_of(struct record_type *type, struct bytes content)
+{
+    struct pile pile = pile_of(type, content);
+    uint64_t flags = 0;
+    for (size_t i = 0; has_field(&pile, i); i++) {
+        if (record_member(type, i).kind == RECORD_BOOL) {
+            flags = 2 * flags + pile.fields[i].trues;
+        }
+    }
+    return flags;
+}
+
 /* ---- Counting -----------------------------------------------------------*/
 
 /* NULL: there is no room. */

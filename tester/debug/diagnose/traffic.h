@@ -21,6 +21,9 @@ void put_traffic(struct text *text, bool with_raft);
 void put_record(struct text *text, struct record_type *type,
                 struct bytes content);
 
+/* The BOOL fields of one message, as bits. */
+uint64_t flags_of(struct record_type *type, struct bytes content);
+
 /* Add the beginning of a key or value, in quotation marks. */
 void put_bytes(struct text *text, struct bytes bytes);
 

@@ -112,13 +112,28 @@ static void see_refusal(struct witness *w, const struct passage *p,
     const struct seen *seen = &w->servers[p->to];
     const struct vote *vote = &seen->votes[p->request.term % TERMS_KEPT];
     bool is_log_known = w->probe.index == 0 || log_of(w, p->to);
-    if (answer.term <= p->request.term && is_log_known && !p->log_newer &&
-        !has_newer_log(w, p) && seen->candidate_in < p->request.term &&
+    /* The first one after the cluster has settled shows where a stall began. */
+    bool has_first =
+        w->hints[HINT_REFUSED_VOTE].at > w->calm_since + SIM_SECOND;
+    if (!has_first && answer.term <= p->request.term && is_log_known &&
+        !p->log_newer && !has_newer_log(w, p) &&
+        seen->candidate_in < p->request.term &&
         (vote->term != p->request.term || vote->candidate == p->from)) {
+        struct position own = latest_entry(w, p->to);
+        char logs[160] = "";
+        if (p->request.has_log && log_of(w, p->to) && own.index > 0 &&
+            own.index == disk_last(&seen->disk)) {
+            snprintf(logs, sizeof(logs),
+                     "; the candidate's log (index %" PRIu64 ", term %" PRIu64
+                     ") was at least as up to date as its own (index %" PRIu64
+                     ", term %" PRIu64 ")",
+                     p->request.index, p->request.index_term, own.index,
+                     own.term);
+        }
         claim(w, &w->hints[HINT_REFUSED_VOTE], p->to, p,
               "server %d refused server %d its vote in term %" PRIu64
-              ", and no other vote of it was seen in that term",
-              p->to, p->from, p->request.term);
+              ", and no other vote of it was seen in that term%s",
+              p->to, p->from, p->request.term, logs);
     }
 }
 
@@ -269,7 +284,7 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
     seen->started = 0;
     seen->elected_with = seen->report.commit_index;
     history_of(w, server)->leaders++;
-    if (term <= seen->won || !needs_votes) {
+    if (term <= seen->won || !needs_votes || is_made(&w->lapse)) {
         return;
     }
     int votes = term == seen->stood ? __builtin_popcountll(seen->voters) : 0;
@@ -284,5 +299,8 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
               "server %d acted as the leader of term %" PRIu64
               " with votes from %d of the %d other servers",
               server, term, votes, others);
+        if (seen->election.number == term) {
+            move_lapse(w, &seen->election);
+        }
     }
 }

@@ -104,6 +104,7 @@ static void hear_delivered(struct witness *w, struct passage *p,
 {
     struct seen *to = &w->servers[p->to];
     p->delivered_at = w->now;
+    p->delivery = moment_now(w, p->to);
     p->handled = true;
     if (!is_peer(w, p->from, p->to)) {
         return;
@@ -177,6 +178,7 @@ static void hear_rpc(struct witness *w, const struct labrpc_event *rpc)
         return;
     }
     if (rpc->what == LABRPC_SENT) {
+        raise_to(&w->last_call, rpc->call);
         hear_sent(w, p, rpc);
     } else if (p->call != rpc->call) {
         if (rpc->what != LABRPC_FAILED) {
@@ -259,11 +261,13 @@ static void begin_life(struct witness *w, int server)
     seen->delivered = seen->disk.base;
     seen->has_delivered = false;
     seen->behind_since = 0;
+    seen->overreach.number = seen->undelivered.index = 0;
     seen->reported = seen->has_led = false;
     w->starting -= seen->starting;
     seen->handlers = seen->starting = 0;
     seen->input.call = 0;
-    for (size_t i = 0; seen->restarted && i < CALLS_KEPT; i++) {
+    for (size_t i = 0; seen->restarted && i < CALLS_KEPT && i <= w->last_call;
+         i++) {
         w->calls[i].handled &= w->calls[i].to != server;
     }
 }
@@ -302,6 +306,10 @@ void witness_hear(void *witness, const struct event *event)
         return;
     }
     w->now = event->at;
+    w->events += event->kind != EVENT_LOG;
+    if (event->kind == EVENT_STATE && server >= 0) {
+        note_sightings(w, event->state);
+    }
     if (event->kind == EVENT_RPC) {
         hear_rpc(w, event->rpc);
     } else if (event->kind == EVENT_STEP) {

@@ -27,6 +27,7 @@ struct claim {
     char occasion[CLAIM_BYTES]; /* the message that the server had just got */
     sim_ns at;
     int server;
+    struct moment moment;       /* at which its place was reached */
     struct sim_site site;       /* no frames: the place is not known, */
     char handler[METHOD_BYTES]; /* or is this function, or on_<this> */
 };
@@ -49,6 +50,7 @@ struct passage {
     struct request request;
     bool is_aside;
     sim_ns sent_at, delivered_at;
+    struct moment delivery;
     uint64_t arrival; /* the receiver's `arrivals`, if no handler ran then */
     bool handled;     /* a handler is running */
     /* The receiver when the request arrived: */
@@ -69,6 +71,7 @@ struct link {
     uint64_t confirmed;   /* and of which the reply has come back */
     struct passage early; /* entries sent before indexes were understood, */
     struct sim_site early_site;
+    struct moment early_moment;
 };
 
 /* What a server had promised, but not saved. */
@@ -91,6 +94,14 @@ struct pending {
     uint64_t index;                 /* of a snapshot */
     uint64_t last_before, arrivals; /* of its server at that time */
     bool undisturbed; /* no handler ran then, and no other call since */
+};
+
+/* Where lab_state() first reported a number. Even if reports are not trusted,
+ * that locates a step which messages have proved. */
+struct sighting {
+    uint64_t number;
+    struct sim_site site;
+    struct moment moment;
 };
 
 struct position {
@@ -130,6 +141,7 @@ struct seen {
     bool restored; /* it has reported the saved last index after a restart */
     bool may_truncate; /* a request may explain a shorter log */
     struct sim_site save_site;
+    struct moment save_moment;
     uint64_t started; /* the last index from raft_start() in term `led` */
     struct {
         struct claim claim;
@@ -155,6 +167,12 @@ struct seen {
     struct {
         uint64_t term, commit, agreed;
     } told; /* the most that requests of its latest leader have said */
+    struct sighting overreach; /* the first commit index above `may_commit` */
+    struct sighting election;  /* the latest term as leader */
+    struct {
+        uint64_t index;
+        sim_ns at;
+    } undelivered; /* the oldest news of a commit that it has not passed on */
     uint64_t acknowledged, acknowledged_term;
     uint64_t delivered; /* the last index that it put on the apply channel */
     bool has_delivered; /* in this life; else `delivered` is its snapshot's */
@@ -203,7 +221,11 @@ struct witness {
     struct history *groups;
     struct link *links;    /* see link_of() */
     struct passage *calls; /* by number, modulo CALLS_KEPT */
+    uint64_t last_call;
     sim_ns now, calm_since;
+    uint64_t events;            /* as in struct moment */
+    bool has_names, lacks_base; /* RAFT_NAMES was read; so was no saved base */
+    char misdeclared[CLAIM_BYTES]; /* a line about a mistake in it */
     int starting; /* calls of raft_start() that have not returned */
     bool has_pre_votes;
     bool reports_log; /* lab_state() has been given a last index */
@@ -313,6 +335,8 @@ bool is_present(const struct witness *w, int server);
 
 /* ---- claims.c -----------------------------------------------------------*/
 
+struct moment moment_now(const struct witness *w, int server);
+
 /* Make a claim about the present event. If a handler has just answered, pass
  * its passage. */
 SAYS(5)
@@ -329,6 +353,13 @@ SAYS(4)
 void lapse_in(struct witness *w, int server, const char *function,
               const char *format, ...);
 
+/* Note what a report shows for the first time. */
+void note_sightings(struct witness *w, const struct lab_state_report *report);
+
+/* The run's lapse has just been made, by a thread that only passed on what
+ * another had decided at this sighting. */
+void move_lapse(struct witness *w, const struct sighting *to);
+
 /* Add the last message that reached a server, which must have had one. */
 void put_input(const struct witness *w, struct text *text, int server);
 
@@ -337,6 +368,14 @@ struct server_names {
     char text[4 * LAB_SERVERS_MAX + 16];
 };
 struct server_names names_of(uint64_t servers);
+
+/* ---- names.c ------------------------------------------------------------*/
+
+/* Adopt the RAFT_NAMES() of a server's plug-in, if it has one. */
+void names_declare(struct witness *w, int server);
+
+/* Add a line with a RAFT_NAMES() for the names that are not known, if any. */
+void put_proposal(const struct witness *w, struct text *text);
 
 /* ---- saves.c ------------------------------------------------------------*/
 
@@ -448,6 +487,9 @@ void put_waits(const struct witness *w, struct text *text);
 
 /* How the elections of the last calm period went. */
 void put_elections(const struct witness *w, struct text *text);
+
+/* The connected leaders that have won their term by the rules. */
+void put_elected(const struct witness *w, struct text *text);
 
 /* A log that raft_snapshot() has not trimmed; what fills server 0's heap. */
 void put_untrimmed(const struct witness *w, struct text *text);

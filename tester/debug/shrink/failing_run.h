@@ -10,9 +10,19 @@ struct failing_run_command {
     const char *output; /* without -o, which must have the same ending */
     /* Print what there is to say. False: one line says what went wrong. */
     bool (*tell)(struct story *story, const char *stem);
-    /* Or, for any run and without a picture: returns the exit status. */
-    int (*tell_only)(struct story *story);
 };
+
+/* The test that a command line names, or else that of the last failure, which
+ * then fills in the options. NULL: one line says what is wrong. */
+const struct lab_test *failing_run_test(struct options *options,
+                                        const char *command);
+
+/* Store a path without its ending. False: one line says that it has another, or
+ * that no file can be written there. */
+bool failing_run_stem(const char *path, const char *ending,
+                      char stem[PATH_MAX]);
+
+int failing_run_seconds(const struct options *options);
 
 /* Record the run, print its failure, call tell, and draw the picture. Returns
  * the exit status. */

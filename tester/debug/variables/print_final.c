@@ -257,6 +257,16 @@ struct part {
     size_t name_width, widths[COLUMNS_MAX];
 };
 
+/* The monotonic clock starts at one hour. Timers always differ, and say little.
+ */
+static bool is_time(const struct table *table, struct entry entry)
+{
+    enum { HOUR_MS = 3600000 };
+    struct value value =
+        entry.count > 0 ? value_at(table, entry.first) : (struct value){0};
+    return value.kind <= VALUE_UNSIGNED && (int64_t)value.bits >= HOUR_MS;
+}
+
 /* Variables near the top of the struct come first, and among them those in
  * which the servers differ. 0: these servers have no such variable. */
 static int worth_of(const struct table *table, const struct row *row,
@@ -264,14 +274,17 @@ static int worth_of(const struct table *table, const struct row *row,
 {
     const struct journal_name *name = &table->journal->names.at[row->name];
     uint32_t values = 0;
+    bool is_timer = false;
     for (int i = 0; i < part->count; i++) {
+        is_timer |= is_time(table, row->entries[part->servers[i]]);
         values += row->entries[part->servers[i]].count;
     }
     bool is_deep = (name->rank << 24) != 0 || name->index_count > 1;
     return values == 0 ? 0
+           : is_timer  ? 1
                        : 1 + !is_deep +
-                             2 * differs_between(table, row, part->servers,
-                                                 part->count);
+                            2 * differs_between(table, row, part->servers,
+                                                part->count);
 }
 
 static void choose_rows(const struct table *table, struct part *part,
@@ -369,14 +382,21 @@ static void print_heading(const struct variables *variables,
     fputs(down > 0 ? "):\n" : ":\n", to);
 }
 
-void variables_print_final(const struct variables *variables, bool brief,
-                           int focus, FILE *to)
+/* With fewer rows than FULL_ROWS, print only the servers around `focus`.
+ * Returns what is left out. */
+struct rest {
+    size_t rows;
+    bool servers;
+};
+static struct rest print_table(const struct variables *variables, size_t rows,
+                               int indent, int focus, FILE *to)
 {
     struct table table;
-    int up[JOURNAL_SERVERS_MAX], count = 0, focused = 0, indent = brief ? 2 : 0;
+    int up[JOURNAL_SERVERS_MAX], count = 0, focused = 0;
+    bool brief = rows < FULL_ROWS;
     size_t left_out = 0;
     if (!variables_exist(variables)) {
-        return;
+        return (struct rest){0, false};
     }
     table_open(&table, &variables->journal);
     for (int i = 0; i < variables->servers; i++) {
@@ -392,21 +412,34 @@ void variables_print_final(const struct variables *variables, bool brief,
                             .count =
                                 count - first < each ? count - first : each};
         if (!brief || first == (focused < count ? focused / each * each : 0)) {
-            left_out += print_part(&table, &part, indent,
-                                   brief ? BRIEF_ROWS : FULL_ROWS, to);
+            left_out += print_part(&table, &part, indent, rows, to);
         }
-    }
-    if (brief && (left_out > 0 || count > each)) {
-        fprintf(to, "    'why' shows the other %s\n",
-                count <= each  ? "variables"
-                : left_out > 0 ? "variables and servers"
-                               : "servers");
-    } else if (left_out > 0) {
-        fprintf(to, "  %zu more rows are left out; --var shows any of them\n",
-                left_out);
     }
     free(table.cells);
     free(table.rows);
+    return (struct rest){left_out, brief && count > each};
+}
+
+void variables_print_final(const struct variables *variables, bool brief,
+                           int focus, FILE *to)
+{
+    struct rest rest = print_table(variables, brief ? BRIEF_ROWS : FULL_ROWS,
+                                   brief ? 2 : 0, focus, to);
+    if (brief && (rest.rows > 0 || rest.servers)) {
+        fprintf(to, "    'why --verbose' shows the other %s\n",
+                !rest.servers   ? "variables"
+                : rest.rows > 0 ? "variables and servers"
+                                : "servers");
+    } else if (rest.rows > 0) {
+        fprintf(to, "  %zu more rows are left out; --var shows any of them\n",
+                rest.rows);
+    }
+}
+
+void variables_print_some(const struct variables *variables, size_t lines,
+                          int focus, FILE *to)
+{
+    print_table(variables, lines - 2, 0, focus, to);
 }
 
 void variables_print_note(const struct variables *variables, int indent,

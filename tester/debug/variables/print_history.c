@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { WRITES_SHOWN = 10000, COLUMN_MAX = 44 };
+enum { COLUMN_MAX = 44 };
 
 /* Does a name go on as the pattern does, up to the end of a member? An index
  * that the pattern leaves out, or leaves empty, can be any. */
@@ -120,7 +120,8 @@ static void print_writes(const struct variables *variables,
 }
 
 bool variables_print_history(const struct variables *variables,
-                             const char *name, int server, FILE *to)
+                             const char *name, int server, size_t most,
+                             size_t *left_out, FILE *to)
 {
     const struct journal *journal = &variables->journal;
     if (!variables_exist(variables) || name[0] == '\0') {
@@ -138,7 +139,7 @@ bool variables_print_history(const struct variables *variables,
             writes[count++] = i;
         }
     }
-    size_t first = count > WRITES_SHOWN ? count - WRITES_SHOWN : 0;
+    size_t first = *left_out = count > most ? count - most : 0;
     if (exists) {
         fprintf(to, "%s changes of %s", first > 0 ? "the last" : "the", name);
         if (server >= 0) {
@@ -153,6 +154,32 @@ bool variables_print_history(const struct variables *variables,
     free(writes);
     free(selected);
     return exists;
+}
+
+void variables_print_before(const struct variables *variables,
+                            struct blame blame, size_t lines, FILE *to)
+{
+    const struct journal *journal = &variables->journal;
+    uint32_t *writes = lab_xcalloc(lines + 1, sizeof(*writes));
+    bool *is_shown = lab_xcalloc(journal->names.count + 1, sizeof(*is_shown));
+    size_t first = lines;
+    /* One change for each row, or a counter would crowd out all others. */
+    for (uint32_t i = journal->writes.count; i-- > 1 && first > 1;) {
+        const struct journal_write *write = &journal->writes.at[i];
+        const struct journal_cell *cell = &journal->cells.at[write->cell];
+        if (write->at <= blame.at && write->step != 0 &&
+            cell->server == blame.server && !is_shown[cell->name]) {
+            is_shown[cell->name] = true;
+            writes[--first] = i;
+        }
+    }
+    if (first < lines) {
+        fprintf(to, "the last changes of server %d's variables until then:\n",
+                blame.server);
+        print_writes(variables, writes + first, lines - first, to);
+    }
+    free(is_shown);
+    free(writes);
 }
 
 void variables_put_names(struct text *to, const struct variables *variables)

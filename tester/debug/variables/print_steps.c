@@ -344,15 +344,13 @@ static struct net_change *changes_of(const struct journal *journal,
 }
 
 /* In a step with many changes, those of arrays give way to the others. */
-static void print_changes(const struct variables *variables, uint32_t step,
-                          FILE *to)
+static size_t print_changes(const struct variables *variables, uint32_t step,
+                            size_t most, FILE *to)
 {
     const struct journal *journal = &variables->journal;
     size_t counts[2] = {0, 0}, shown = 0;
     struct net_change *changes = changes_of(journal, step, counts);
-    size_t room[2] = {CHANGES_SHOWN, counts[0] < CHANGES_SHOWN
-                                         ? CHANGES_SHOWN - counts[0]
-                                         : 0};
+    size_t room[2] = {most, counts[0] < most ? most - counts[0] : 0};
     for (uint32_t i = 1; i < journal->writes.count; i++) {
         uint32_t cell = journal->writes.at[i].cell;
         if (changes[cell].last == i && room[is_in_array(journal, cell)] > 0) {
@@ -368,6 +366,7 @@ static void print_changes(const struct variables *variables, uint32_t step,
                 counts[0] + counts[1] - shown);
     }
     free(changes);
+    return shown + (shown == 0 || shown < counts[0] + counts[1]);
 }
 
 void variables_print_steps(const struct variables *variables, int server,
@@ -394,6 +393,105 @@ void variables_print_steps(const struct variables *variables, int server,
             print_lines(variables, &variables->journal.steps.at[shown[i].step],
                         &quoted, to);
         }
-        print_changes(variables, shown[i].step, to);
+        print_changes(variables, shown[i].step, CHANGES_SHOWN, to);
+    }
+}
+
+/* ---- One moment ----------------------------------------------------------*/
+
+/* Of the steps that overlap the moment, take the one that acted closest to it.
+ * 0: there is none. */
+static uint32_t step_at(const struct journal *journal, struct blame blame)
+{
+    uint32_t best = 0;
+    uint64_t least = UINT64_MAX;
+    for (uint32_t i = 1; i < journal->steps.count; i++) {
+        const struct journal_step *step = &journal->steps.at[i];
+        uint64_t distance =
+            step->at > blame.at ? step->at - blame.at : blame.at - step->at;
+        if (step->server == blame.server && step->begin <= blame.at &&
+            blame.at <= step->end && distance < least) {
+            best = i;
+            least = distance;
+        }
+    }
+    return best;
+}
+
+/* The step's own function comes first, then those that changed a variable, and
+ * helpers last. The caller frees the ranks, which are by function. */
+enum { RANKS = 3 };
+static uint8_t *rank_functions(const struct variables *variables, uint32_t step,
+                               const struct code_lines *lines)
+{
+    const struct journal *journal = &variables->journal;
+    uint8_t *ranks = lab_xcalloc(CODE_FUNCTIONS, 1);
+    for (uint32_t i = 1; i < journal->writes.count; i++) {
+        const struct journal_write *write = &journal->writes.at[i];
+        const struct code_row *row =
+            write->step == step
+                ? code_of_site(variables->code, &journal->sites.at[write->site])
+                : NULL;
+        if (row) {
+            ranks[row->function] = 1;
+        }
+    }
+    ranks[lines->at[0].function] = RANKS - 1;
+    return ranks;
+}
+
+/* Quote as many of a step's lines as fit, each with its place. */
+static void print_excerpt(const struct variables *variables, uint32_t step,
+                          size_t room, FILE *to)
+{
+    const struct code_map *code = variables->code;
+    const struct journal *journal = &variables->journal;
+    char source[SOURCE_WIDTH + 4];
+    bool is_shown[CODE_LINES_MAX] = {false};
+    struct code_lines lines = {.count = 0};
+    size_t shown = 0, left_out = 0;
+    code_of_path(code, &journal->paths.at[journal->steps.at[step].path],
+                 &lines);
+    code_lines_group(&lines);
+    uint8_t *ranks = rank_functions(variables, step, &lines);
+    for (int rank = RANKS - 1; rank >= 0; rank--) {
+        for (size_t i = 0; i < lines.count; i++) {
+            const struct code_row *row = &lines.at[i];
+            if (ranks[row->function] == rank &&
+                find_line(variables->sources[row->file], row->line, source) &&
+                !is_punctuation(source)) {
+                is_shown[i] = shown + 1 < room;
+                shown += is_shown[i];
+                left_out += !is_shown[i];
+            }
+        }
+    }
+    for (size_t i = 0; i < lines.count; i++) {
+        const struct code_row *row = &lines.at[i];
+        if (is_shown[i] &&
+            find_line(variables->sources[row->file], row->line, source)) {
+            fprintf(to, "      %s:%-4u %s\n", code_file_name(code, row->file),
+                    row->line, source);
+        }
+    }
+    if (left_out > 0) {
+        fprintf(to, "      and %zu more lines\n", left_out);
+    }
+    free(ranks);
+}
+
+void variables_print_moment(const struct variables *variables,
+                            struct blame blame, size_t lines, FILE *to)
+{
+    enum { HEADING_LINES = 4, CHANGES = 4 };
+    uint32_t step = step_at(&variables->journal, blame);
+    if (step == 0) {
+        return;
+    }
+    fputs("what your code ran at that moment:\n", to);
+    print_heading(variables, (struct kind){step, 1}, to);
+    size_t used = HEADING_LINES + print_changes(variables, step, CHANGES, to);
+    if (variables->code) {
+        print_excerpt(variables, step, lines - used, to);
     }
 }

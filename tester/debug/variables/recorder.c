@@ -456,7 +456,8 @@ static void hear(void *context, const struct event *event)
         return;
     }
     if (event->kind == EVENT_END || event->kind == EVENT_FAIL ||
-        lab_running()->body_done) {
+        lab_running()->body_done ||
+        (now.plan.last_step > 0 && sim_probe_steps() > now.plan.last_step)) {
         now.end = event->at;
         sim_probe_call(finish);
     } else if (event->kind == EVENT_CALL || event->kind == EVENT_RETURN) {

@@ -10,6 +10,7 @@ struct recorder_plan {
     const struct layout *layout;   /* borrowed until the process ends */
     enum role roles[LAYOUT_ROOTS]; /* of its roots; 0: not recorded */
     uint64_t first_step; /* of the scheduler; UINT64_MAX: only final values */
+    uint64_t last_step;  /* after which it ends early; 0: it does not */
     bool with_lines;     /* the plug-in is instrumented for that */
     bool with_messages;  /* print each request and reply */
 };

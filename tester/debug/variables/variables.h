@@ -42,6 +42,14 @@ enum want {
 void variables_take(struct variables *variables, struct recordable *solution,
                     struct runner_job job, uint64_t hash, uint64_t steps,
                     enum want want);
+
+/* As WANT_STEPS, for a run that is too long to record from its scheduling step
+ * `focus` to its end: record only around that step. False, and nothing was
+ * done: variables_take() covers that step. */
+bool variables_take_around(struct variables *variables,
+                           struct recordable *solution, struct runner_job job,
+                           uint64_t hash, uint64_t steps, uint64_t focus);
+
 void variables_free(struct variables *variables);
 
 #endif

@@ -33,7 +33,11 @@ void variables_print_note(const struct variables *variables, int indent,
 void variables_print_final(const struct variables *variables, bool brief,
                            int focus, FILE *to);
 
-/* Where and when the diagnosis has seen a forbidden step. */
+/* The same in at most so many lines, at least 3, without an offer of more. */
+void variables_print_some(const struct variables *variables, size_t lines,
+                          int focus, FILE *to);
+
+/* Where and when the diagnosis has seen a forbidden step, or progress stop. */
 struct blame {
     int server;  /* -1: it has seen none */
     uint64_t at; /* microseconds */
@@ -44,10 +48,28 @@ struct blame {
 void variables_print_steps(const struct variables *variables, int server,
                            struct blame blame, FILE *to);
 
-/* Print each write of the variables that a name such as "term", "next[2]" or
- * "log" selects. False: it selects none, and nothing was printed. */
+/* Print what the blamed server ran at that moment, in at most so many lines, at
+ * least 12. */
+void variables_print_moment(const struct variables *variables,
+                            struct blame blame, size_t lines, FILE *to);
+
+/* Print the blamed server's last changes until then, in at most so many lines.
+ */
+void variables_print_before(const struct variables *variables,
+                            struct blame blame, size_t lines, FILE *to);
+
+/* Print what differs after a restart from before its crash, in at most so many
+ * lines, at least 3. It takes the blamed server's restart that is nearest in
+ * time, or else the last of all. */
+void variables_print_restart(const struct variables *variables,
+                             struct blame blame, size_t lines, FILE *to);
+
+/* Print the last `most` writes of the variables that a name such as "term",
+ * "next[2]" or "log" selects, and store how many were left out. False: it
+ * selects none, and nothing was printed. */
 bool variables_print_history(const struct variables *variables,
-                             const char *name, int server, FILE *to);
+                             const char *name, int server, size_t most,
+                             size_t *left_out, FILE *to);
 
 /* Append the names of all rows, as many as fit. */
 void variables_put_names(struct text *to, const struct variables *variables);

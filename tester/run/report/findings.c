@@ -84,3 +84,35 @@ char *findings_text(const struct findings *findings, int indent)
     json_decref(object);
     return text;
 }
+
+/* Keep the first lines of a text, `most` at most, and return their number. */
+static size_t keep_lines(char *text, size_t most)
+{
+    size_t count = 0;
+    for (; *text != '\0' && count < most; count++) {
+        text += strcspn(text, "\n");
+        text += *text == '\n';
+    }
+    *text = '\0';
+    return count;
+}
+
+/* The last line of `unread` is the remedy, so it stays with the first. */
+static size_t keep_ends(char *text, size_t most)
+{
+    size_t size = strlen(text);
+    char *second = strchr(text, '\n');
+    char *last = size > 1 ? memrchr(text, '\n', size - 1) : NULL;
+    if (last && last > second && most > 1) {
+        memmove(second, last, strlen(last) + 1);
+    }
+    return keep_lines(text, most);
+}
+
+void findings_shorten(struct findings *findings, size_t most)
+{
+    most -= most > 0 && findings->step[0] != '\0';
+    most -= keep_lines(findings->also_found, most > 0);
+    most -= keep_ends(findings->unread, most / 2);
+    keep_lines(findings->seen, most);
+}

@@ -20,4 +20,7 @@ char *findings_lines(const json_t *findings, int indent);
 /* The same without the detour. */
 char *findings_text(const struct findings *findings, int indent);
 
+/* Cut findings to about `most` lines. They keep their step in any case. */
+void findings_shorten(struct findings *findings, size_t most);
+
 #endif

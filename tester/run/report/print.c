@@ -38,11 +38,20 @@ struct look look_now(const struct options *options)
     return look;
 }
 
+void print_word_of_verdict(const struct look *look, const char *word,
+                           bool is_good, int width)
+{
+    printf("%s%-*s%s",
+           !look->colour ? ""
+           : is_good     ? GREEN
+                         : RED,
+           width, word, look->colour ? NORMAL : "");
+}
+
 void print_verdict(const struct look *look, enum verdict_kind kind, int width)
 {
-    const char *colour = verdict_passed(kind) ? GREEN : RED;
-    printf("%s%-*s%s", look->colour ? colour : "", width, verdict_text(kind),
-           look->colour ? NORMAL : "");
+    print_word_of_verdict(look, verdict_text(kind), verdict_passed(kind),
+                          width);
 }
 
 void print_note(const char *before, const struct note *note, bool with_code)

@@ -20,6 +20,8 @@ struct look look_now(const struct options *options);
 
 /* Print a verdict in green if it passed, else in red, padded to width. */
 void print_verdict(const struct look *look, enum verdict_kind kind, int width);
+void print_word_of_verdict(const struct look *look, const char *word,
+                           bool is_good, int width);
 
 /* Print a note as one line, with the code of its rule if that is wanted. */
 void print_note(const char *before, const struct note *note, bool with_code);

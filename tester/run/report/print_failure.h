@@ -37,8 +37,22 @@ static inline bool story_is_possible(enum verdict_kind kind)
            kind != VERDICT_UNCONFIRMED;
 }
 
-/* The checked fact, its details, and the findings, which may be NULL. */
-void print_fact(const char *rule, const char *what,
-                const struct findings *findings);
+/* The checked fact, its details, and the findings, which may be NULL. They get
+ * `most` lines, at least 6, or SIZE_MAX. Returns the number that they took. */
+size_t print_fact(const char *rule, const char *what,
+                  const struct findings *findings, size_t most);
+
+/* The source line of a forbidden step, if it is known. Returns 1 or 0. */
+size_t print_step_place(const struct findings *findings);
+
+/* What matters most of a failure, in at most 18 lines, to follow a heading. */
+void print_screen(const struct lab_test *test, const struct outcome *outcome);
+
+/* The text may be NULL. */
+size_t count_lines(const char *text);
+
+/* Print at most `most` lines of a text, indented, and if there are more say so
+ * in the last one, unless it is the only one. Return how many were printed. */
+size_t print_lines(const char *text, int indent, size_t most);
 
 #endif

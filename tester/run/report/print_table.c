@@ -279,10 +279,10 @@ static void print_warned(const struct results *results,
     }
 }
 
-void table_test(const struct table *table, const struct results *results,
-                const struct tally *result)
+/* The columns that both forms of a test's line have. */
+static void print_tally(const struct table *table, const struct tally *result,
+                        bool is_unsafe)
 {
-    struct mean mean = mean_of(results, result);
     char passed[48];
     enum verdict_kind kind = VERDICT_PASS;
     if (result->failed > 0) {
@@ -298,13 +298,59 @@ void table_test(const struct table *table, const struct results *results,
              result->seeds);
     if (kind == VERDICT_NOT_RUN && result->passed > 0) {
         printf("%-*s", table->verdict_width, "stopped"); /* after some seeds */
+    } else if (kind == VERDICT_PASS && is_unsafe) {
+        print_word_of_verdict(table->look, "unsafe", false,
+                              table->verdict_width);
     } else {
         print_verdict(table->look, kind, table->verdict_width);
     }
-    printf(" %-*s %13s %7.3f s %7" PRIu64, table->name_width,
-           result->test->name, passed, seconds(mean.now), mean.rpcs);
-    putchar('\n');
+    printf(" %-*s %13s", table->name_width, result->test->name, passed);
+}
+
+void table_test(const struct table *table, const struct results *results,
+                const struct tally *result)
+{
+    struct mean mean = mean_of(results, result);
+    print_tally(table, result, false);
+    printf(" %7.3f s %7" PRIu64 "\n", seconds(mean.now), mean.rpcs);
     table_test_notes(results, result);
+}
+
+void table_brief(const struct table *table, const struct tally *result)
+{
+    const struct outcome *unsafe = NULL, *unfit = NULL;
+    for (uint64_t k = result->planned; k-- > 0;) {
+        const struct outcome *outcome = &result->outcomes[k];
+        unsafe = outcome_is_unsafe(outcome) ? outcome : unsafe;
+        unfit = outcome->kind == VERDICT_NOT_APPLICABLE ? outcome : unfit;
+    }
+    print_tally(table, result, unsafe != NULL);
+    if (result->detailed) {
+        printf("  seed %" PRIu64 ": %s", result->detailed->seed,
+               result->detailed->failure->cause);
+    } else if (unsafe) {
+        printf("  seed %" PRIu64 ": %s (%s)", unsafe->seed,
+               revealed_rule(unsafe)->name, revealed_rule(unsafe)->code);
+    } else if (unfit) {
+        printf("  seed %" PRIu64 " is not applicable: %.*s", unfit->seed,
+               (int)strcspn(unfit->failure->what, "\n"), unfit->failure->what);
+    }
+    putchar('\n');
+}
+
+void table_warnings(const struct results *results)
+{
+    for (size_t i = 0; i < results->test_count; i++) {
+        const struct tally *result = &results->tests[i];
+        const struct outcome *outcome = first_warned(results, result);
+        char before[256];
+        if (outcome) {
+            snprintf(before, sizeof(before),
+                     "warning in %s, seed %" PRIu64 ": ", result->test->name,
+                     outcome->seed);
+            print_new_notes(results, result, before);
+        }
+    }
 }
 
 void table_test_notes(const struct results *results, const struct tally *result)

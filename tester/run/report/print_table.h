@@ -29,4 +29,11 @@ void table_test(const struct table *table, const struct results *results,
 void table_test_notes(const struct results *results,
                       const struct tally *result);
 
+/* One line for a test, with the cause of its first failure, and nothing else.
+ */
+void table_brief(const struct table *table, const struct tally *result);
+
+/* For such a table: each warning of the passing runs, once. */
+void table_warnings(const struct results *results);
+
 #endif

@@ -129,14 +129,25 @@ const struct outcome *results_find(const struct results *results,
 }
 
 /* What is wrong in the code has a place there, but what a check of the tester
- * finds has none. */
+ * finds has none. The place is that of the mistake, and not that of the thread
+ * which noticed it: a waiting one, or one that freed a damaged block. */
 static char *cause_of(const struct verdict *verdict, const struct rule *rule)
 {
+    const struct code_sites *sites = &verdict->sites;
+    enum sim_site_role role = sites->count > 0 ? sites->at[0].role : SIM_ACTS;
+    const char *link = " in ", *place = sites->end.first;
     char text[512];
-    const char *place =
-        verdict->kind == VERDICT_FAIL ? "" : verdict->sites.end.first;
+    if (role == SIM_LEFT_LOCKED) {
+        place = sites->at[0].first;
+    } else if (role == SIM_ALLOCATED &&
+               strcmp(rule->name, "heap overflow") == 0) {
+        link = " of a block from ";
+        place = sites->at[0].first;
+    } else if (verdict->kind == VERDICT_FAIL) {
+        place = "";
+    }
     snprintf(text, sizeof(text), "%s%s%s (%s)", rule->name,
-             place[0] ? " in " : "", place, rule->code);
+             place[0] ? link : "", place, rule->code);
     return clean_copy(text);
 }
 

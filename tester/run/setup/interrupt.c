@@ -3,6 +3,7 @@
 #include "tester/run/setup/interrupt.h"
 
 #include <stddef.h>
+#include <sys/time.h>
 
 #include "tester/run/process/runner.h"
 #include "tester/util/new_file.h"
@@ -40,4 +41,21 @@ const volatile sig_atomic_t *interrupt_watch(void)
         sigaction(SIGHUP, &action, NULL);
     }
     return &interrupted;
+}
+
+static void note_alarm(int signal_number)
+{
+    interrupted = interrupted ? interrupted : signal_number;
+}
+
+void interrupt_after(double seconds)
+{
+    long microseconds = seconds > 1e-3 ? (long)(seconds * 1e6) : 1000;
+    struct sigaction action = {.sa_handler = note_alarm,
+                               .sa_flags = SA_RESTART};
+    struct itimerval timer = {
+        .it_value = {microseconds / 1000000, microseconds % 1000000}};
+    bool is_set = sigaction(SIGALRM, &action, NULL) == 0 &&
+                  setitimer(ITIMER_REAL, &timer, NULL) == 0;
+    interrupted = is_set ? interrupted : SIGALRM;
 }

@@ -10,4 +10,7 @@
  * program without leaving files behind. May be called again. */
 const volatile sig_atomic_t *interrupt_watch(void);
 
+/* Set that flag to SIGALRM after so many real seconds, unless it is set. */
+void interrupt_after(double seconds);
+
 #endif

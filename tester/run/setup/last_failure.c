@@ -13,9 +13,17 @@
 
 #include "base/bytes.h"
 #include "tester/run/setup/policy.h"
+#include "tester/util/clean_text.h"
 #include "tester/util/new_file.h"
+#include "tester/util/text.h"
 
 enum { PATH_BYTES = 4096 };
+
+bool in_lab_folder(void)
+{
+    return access("build/raftlab/.", F_OK) == 0 &&
+           access("build/files", F_OK) == 0;
+}
 
 /* The path of the file; false: this user has no such place. */
 static bool find_path(char *path)
@@ -24,8 +32,7 @@ static bool find_path(char *path)
     const char *home = getenv("HOME");
     int length = -1;
     char folder[PATH_MAX];
-    if (access("build/raftlab/.", F_OK) == 0 &&
-        access("build/files", F_OK) == 0 && getcwd(folder, sizeof(folder))) {
+    if (in_lab_folder() && getcwd(folder, sizeof(folder))) {
         length = snprintf(path, PATH_BYTES,
                           "%s/build/raftlab/last-failure.json", folder);
     } else if (state && state[0] == '/') {
@@ -76,7 +83,7 @@ static void write_file(char *path, const json_t *content)
 
 void last_failure_save(const struct options *options,
                        const struct lab_test *test, uint64_t seed,
-                       const char *impl)
+                       const char *impl, const char *code)
 {
     char path[PATH_BYTES], number[32];
     if (options->real || !find_path(path)) {
@@ -98,6 +105,7 @@ void last_failure_save(const struct options *options,
     free(given);
     if (content) { /* NULL: a path that is no UTF-8 */
         json_object_set_new(content, "branch", json_string(options->branch));
+        json_object_set_new(content, "code", json_string(code));
         json_object_set_new(content, "judge", json_boolean(options->judge));
         json_object_set_new(content, "state_warns",
                             json_boolean(options->state_warns));
@@ -193,4 +201,18 @@ bool last_failure_load(struct options *options)
             version ? version : RAFTLAB_FIRST_VERSION);
     }
     return true;
+}
+
+struct last_rule last_failure_rule(void)
+{
+    char path[PATH_BYTES];
+    struct last_rule last;
+    json_t *content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
+    snprintf(last.code, sizeof(last.code), "%s", member_text(content, "code"));
+    snprintf(last.test, sizeof(last.test), "%s", member_text(content, "test"));
+    snprintf(last.seed, sizeof(last.seed), "%s", member_text(content, "seed"));
+    clean_line(last.test, sizeof(last.test));
+    clean_line(last.seed, sizeof(last.seed));
+    json_decref(content);
+    return last;
 }

@@ -16,16 +16,27 @@
 #include "tester/cluster/harness/test.h"
 #include "tester/run/setup/options.h"
 
-/* Remember a run. impl: the absolute path of the plug-in. Without a place to
- * write to, nothing is remembered, and nothing said. */
+/* Remember a run. impl: the absolute path of the plug-in; code: of the rule
+ * that it broke. Without a place to write to, nothing is remembered, and
+ * nothing said. */
 void last_failure_save(const struct options *options,
                        const struct lab_test *test, uint64_t seed,
-                       const char *impl);
+                       const char *impl, const char *code);
 
 /* Set test, seed, plug-in, policy and limits to those of the last failure,
  * unless the command line names them. False: nothing is remembered, and a line
  * says so. What options points to stays until the program ends. */
 bool last_failure_load(struct options *options);
+
+/* The remembered run, for readers. */
+struct last_rule {
+    char code[8]; /* "": none is remembered */
+    char test[256], seed[24];
+};
+struct last_rule last_failure_rule(void);
+
+/* Is the working directory a lab's folder, with its make targets? */
+bool in_lab_folder(void);
 
 /* Make the folder of that file, and return its path, to be freed with free().
  * NULL: this user has no such place. */

@@ -53,6 +53,7 @@ struct options {
     bool json;               /* list, lincheck: print JSON */
     bool no_color;
     bool verbose;   /* all that is known of a failure */
+    bool brief;     /* test: end with one failure, on one screen */
     bool fail_fast; /* test: stop after the first failure */
     bool verify;
     bool without_gdb;       /* debug: a debugger has started this process */

@@ -1,0 +1,186 @@
+/* closing.c - the last screen of `raftlab test --brief`.
+ * Layer: tester/suite. See closing.h. */
+#include "tester/suite/closing.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "tester/debug/diagnose/diagnosis.h"
+#include "tester/run/report/findings.h"
+#include "tester/run/report/print_failure.h"
+#include "tester/run/report/print_replay.h"
+#include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/last_failure.h"
+#include "tester/run/setup/policy.h"
+#include "tester/suite/second_runs.h"
+
+/* The budget for passing runs is about half a second. It counts scheduling
+ * steps, so the same runs are checked on every machine. Long logs make the end
+ * of a run expensive, so of a heavy run only the first seconds are checked. */
+enum {
+    PASSES_WORK = 500000,
+    PROCESS_WORK = 15000,
+    BYTES_PER_STEP = 20,
+    HEAVY_WORK = 50000,
+    HEAVY_SECONDS = 4,
+    SEEDS_MAX = 3,
+};
+
+/* `options` are those with which the run fails. */
+static void print_next(struct options options, const struct lab_test *test,
+                       const struct outcome *outcome)
+{
+    const struct failure *failure = outcome->failure;
+    bool is_erratic = failure && failure->findings &&
+                      failure->findings->is_erratic && !options.race;
+    const char *command =
+        failure && !story_is_possible(outcome->kind) ? "debug" : "why";
+    options = policy_as_run(&options, outcome->policy);
+    options.branch = failure ? failure->branch : NULL;
+    options.race |= is_erratic;
+    fputs("Next: ", stdout);
+    if (!in_lab_folder()) {
+        print_command(&options, is_erratic ? "test" : command, test->name,
+                      &outcome->seed, stdout);
+    } else if (is_erratic) {
+        fputs("make race TEST=", stdout);
+        print_word(test->name, stdout);
+    } else {
+        printf("make %s", command);
+    }
+    putchar('\n');
+}
+
+static void print_heading(const struct suite *suite,
+                          const struct lab_test *test,
+                          const struct outcome *outcome, const char *verdict,
+                          const char *code)
+{
+    printf("\n%s, seed %" PRIu64 ": ", test->name, outcome->seed);
+    print_word_of_verdict(&suite->look, verdict, false, 0);
+    printf(" (%s)\n", code);
+}
+
+/* Repeat the run so that it ends where lab_state() reveals the violation. */
+static void print_unsafe(const struct suite *suite, const struct lab_test *test,
+                         const struct outcome *unsafe)
+{
+    struct runner_job job = suite_job(suite, test, unsafe);
+    struct options strictly = *suite->options;
+    struct results again;
+    job.run.state_warns = strictly.state_warns = false;
+    struct verdict *verdict =
+        runner_run_one((struct runner_options){.copies = lab_test_copies(test),
+                                               .stop = interrupt_watch()},
+                       &job, NULL);
+    results_init(&again, &test, 1, unsafe->seed, 1);
+    struct tally *result = &again.tests[0];
+    if (verdict) {
+        results_add(&again, result, &result->outcomes[0], verdict);
+    }
+    const struct rule *rule = result->detailed
+                                  ? result->detailed->failure->broken
+                                  : revealed_rule(unsafe);
+    print_heading(suite, test, unsafe,
+                  "the test passed, but lab_state() revealed a broken rule",
+                  rule->code);
+    if (result->detailed) {
+        diagnosis_add(result->detailed, job, true);
+        print_screen(test, result->detailed);
+    }
+    print_next(strictly, test, unsafe);
+    results_release(&again);
+    free(verdict);
+}
+
+/* False: the whole run does not confirm the step. */
+static bool print_step(const struct suite *suite, const struct lab_test *test,
+                       const struct outcome *outcome)
+{
+    static struct diagnosis found;
+    const struct rule *rule = rule_find("forbidden step");
+    struct options options = policy_as_run(suite->options, outcome->policy);
+    diagnosis_of_pass(&found, suite_job(suite, test, outcome), outcome);
+    if (found.findings.step[0] == '\0') {
+        return false;
+    }
+    char *lines = findings_text(&found.findings, 2);
+    print_heading(
+        suite, test, outcome,
+        "warning: the test passed, but a server took a forbidden step",
+        rule->code);
+    fputs(lines, stdout);
+    print_step_place(&found.findings);
+    puts("  It did no harm in this run, but it can with another schedule.");
+    print_next(options, test, outcome);
+    last_failure_save(&options, test, outcome->seed, suite->impl.path,
+                      rule->code);
+    free(lines);
+    return true;
+}
+
+/* The later tests of a part have the most faults, so they come first. False: no
+ * step was found, and `unread` has the last findings that lack a check. */
+static bool check_passes(const struct suite *suite, struct findings *unread)
+{
+    static struct diagnosis found;
+    const struct results *results = &suite->results;
+    uint64_t left = PASSES_WORK;
+    for (uint64_t k = 0; k < SEEDS_MAX && k < results->seed_count; k++) {
+        for (size_t i = results->test_count; i-- > 0 && !*interrupt_watch();) {
+            const struct lab_test *test = results->tests[i].test;
+            const struct outcome *outcome = &results->tests[i].outcomes[k];
+            uint64_t work = PROCESS_WORK + outcome->steps +
+                            outcome->stats.rpc_bytes / BYTES_PER_STEP;
+            bool is_heavy = work > HEAVY_WORK;
+            work = is_heavy ? HEAVY_WORK : work;
+            if (outcome->kind != VERDICT_PASS || test->service || work > left) {
+                continue;
+            }
+            struct runner_job job = suite_job(suite, test, outcome);
+            job.run.time_limit_s =
+                is_heavy ? HEAVY_SECONDS : job.run.time_limit_s;
+            left -= work;
+            diagnosis_glance(&found, job);
+            if (found.findings.step[0] != '\0' &&
+                print_step(suite, test, outcome)) {
+                return true;
+            }
+            *unread = found.findings.unread[0] ? found.findings : *unread;
+        }
+    }
+    return false;
+}
+
+void closing_print(struct suite *suite)
+{
+    enum { UNREAD_LINES = 4 };
+    const struct tally *first = suite_first_failed(suite);
+    const struct lab_test *test;
+    const struct outcome *unsafe =
+        results_find(&suite->results, outcome_is_unsafe, &test);
+    struct findings unread = {.server = 0};
+    bool is_screen = suite->style->one_failure;
+    fflush(stdout);
+    if (first && is_screen) {
+        const struct outcome *failed = first->detailed;
+        print_heading(suite, first->test, failed, verdict_text(failed->kind),
+                      failed->failure->broken->code);
+        print_screen(first->test, failed);
+        print_next(*suite->options, first->test, failed);
+    } else if (unsafe && is_screen) {
+        print_unsafe(suite, test, unsafe);
+    } else if (!first && !unsafe && !suite->options->real &&
+               !check_passes(suite, &unread)) {
+        unread.seen[0] = '\0';
+        findings_shorten(&unread, UNREAD_LINES);
+        char *lines = findings_text(&unread, 2);
+        if (is_screen) {
+            table_warnings(&suite->results);
+        }
+        printf("%s%s",
+               lines[0] ? "Some forbidden steps would go unnoticed:\n" : "",
+               lines);
+        free(lines);
+    }
+}

@@ -1,0 +1,14 @@
+/* closing.h - the last screen of `raftlab test --brief`.
+ * Layer: tester/suite. It waits for processes in the cage, and changes neither
+ * a verdict nor the exit status. */
+#ifndef TESTER_SUITE_CLOSING_H
+#define TESTER_SUITE_CLOSING_H
+
+#include "tester/suite/suite.h"
+
+/* Print the one thing to look at next, in at most 20 lines: the first failure,
+ * a safety rule that a passing run broke, a forbidden step in a passing run, or
+ * the warnings. Only the step is new if the style has shown all failures. */
+void closing_print(struct suite *suite);
+
+#endif

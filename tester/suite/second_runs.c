@@ -1,0 +1,72 @@
+/* second_runs.c - repeats runs of a suite to say more about them.
+ * Layer: tester/suite. See second_runs.h. */
+#include "tester/suite/second_runs.h"
+
+#include "tester/debug/diagnose/callers.h"
+#include "tester/debug/diagnose/diagnosis.h"
+#include "tester/run/setup/last_failure.h"
+#include "tester/run/setup/policy.h"
+
+struct runner_job suite_job(const struct suite *suite,
+                            const struct lab_test *test,
+                            const struct outcome *outcome)
+{
+    const struct options *options = suite->options;
+    struct runner_job job = {
+        test, run_of(options, &suite->impl, test, outcome->seed), 0};
+    job.run.policy = outcome->policy;
+    job.run.graded = options->graded;
+    job.run.real = options->real;
+    job.run.branch = outcome->failure ? outcome->failure->branch : NULL;
+    return job;
+}
+
+const struct tally *suite_first_failed(const struct suite *suite)
+{
+    for (size_t i = 0; i < suite->results.test_count; i++) {
+        if (suite->results.tests[i].detailed) {
+            return &suite->results.tests[i];
+        }
+    }
+    return NULL;
+}
+
+void suite_diagnose(const struct suite *suite, const struct tally *result)
+{
+    const struct suite_style *style = suite->style;
+    struct outcome *failed = result->detailed;
+    bool is_alone = style->one_failure && result == suite_first_failed(suite);
+    if (failed && (style->undiagnosed || (style->one_failure && !is_alone &&
+                                          !suite->options->json_path))) {
+        callers_add(failed, suite_job(suite, result->test, failed));
+    } else if (failed) {
+        diagnosis_add(failed, suite_job(suite, result->test, failed), is_alone);
+    }
+    for (size_t k = 0; result->warned > 0 && k < result->planned; k++) {
+        struct outcome *outcome = &result->outcomes[k];
+        if (outcome->kind == VERDICT_PASS && outcome->notes) {
+            callers_add(outcome, suite_job(suite, result->test, outcome));
+            break;
+        }
+    }
+}
+
+void suite_remember_failure(const struct suite *suite)
+{
+    const struct tally *first = suite_first_failed(suite);
+    const struct lab_test *test;
+    const struct outcome *unsafe =
+        results_find(&suite->results, outcome_is_unsafe, &test);
+    if (first) {
+        const struct outcome *failed = first->detailed;
+        struct options options = policy_as_run(suite->options, failed->policy);
+        options.branch = failed->failure->branch;
+        last_failure_save(&options, first->test, failed->seed, suite->impl.path,
+                          failed->failure->broken->code);
+    } else if (unsafe && suite->style->summarizes) {
+        struct options options = policy_as_run(suite->options, unsafe->policy);
+        options.state_warns = false;
+        last_failure_save(&options, test, unsafe->seed, suite->impl.path,
+                          revealed_rule(unsafe)->code);
+    }
+}

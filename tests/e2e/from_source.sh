@@ -28,14 +28,14 @@ shows 0 '^3 passed' test 2A --impl election.c --race
 sed 's/rf->saved.voted_for == NOBODY/true/' ../correct.c >raft.c
 lab='make' shows 2 'election safety' 2A
 lab='make' shows 0 'failure.html' picture
-! needs gdb || lab='make' shows 0 'election safety' debug
+! needs gdb || lab='make' shows 0 '^The forbidden step: .* voted for' debug
 lab='make' shows 0 'election safety' explain CODE=E101
 shows 1 'election safety' search --impl raft.c --states 500
 shows 1 'election safety' run found.json --impl .
 if thorough; then
     shows 1 'election safety' shrink
     shows 1 'election safety' why --seconds 1
-    ! needs gdb || shows 0 'election safety' debug
+    ! needs gdb || shows 0 '^The (forbidden step|run ends): ' debug
 fi
 shows 1 'election safety' test 2A --seeds 20 --impl raft.c
 cp ../correct.c raft.c

@@ -31,7 +31,7 @@ expect 0 '^not shrunk: .*the whole run' picture
 has_no 'agree'
 
 if needs gdb 'make debug' 7; then
-    expect 0 '^None of your code was running' typed 'print rf->me' variables servers \
+    expect 0 '^None of your code was running' typed continue 'print rf->me' variables servers \
         'fiber 3' 'fiber 5' 'print $raft(2)->me' continue
     has '\$1 = 0$'
     has '^server 2: struct raft'

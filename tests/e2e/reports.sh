@@ -232,7 +232,7 @@ has 'the run is too long to record' # so it has more than 10 million steps
 # No machine repeats a million calls twice in a second.
 shows 1 'time ran out' why --seconds 1
 
-if needs g++ 'a lambda that captures by reference' 4; then
+if needs g++ 'a lambda that captures by reference' 6; then
     "$lab" new --c++ ../cxx >/dev/null && cd ../cxx || exit 2
     patch -s -o raft.cpp "$data/raft.cpp.txt" "$data"/x1*.patch
     expect 2 '^fail ' student test TEST=TestBasicAgree2B SEEDS=1
@@ -240,5 +240,8 @@ if needs g++ 'a lambda that captures by reference' 4; then
     expect 2 'a local variable of server.*(give the other thread a copy|whose function has returned)' \
         student race TEST=TestBasicAgree2B SEEDS=1
     has_no 'hold the same mutex'
+    sed 's/leader_commit/lc/g; $a RAFT_NAMES("lc=leader_commit");' "$data/raft.cpp.txt" >raft.cpp
+    expect 0 '^1 passed' student test TEST=TestBasicAgree2B SEEDS=1
+    has_no 'not checked'
 fi
 facts_end

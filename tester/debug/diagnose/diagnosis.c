@@ -195,9 +195,10 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job,
 void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
                        const struct outcome *outcome)
 {
-    const struct ending ending = {
-        outcome->kind, "", outcome->hash, outcome->steps,
-        outcome->now,  -1, NULL};
+    static const struct code_sites none;
+    const struct ending ending = {outcome->kind,  "",           outcome->hash,
+                                  outcome->steps, outcome->now, -1,
+                                  &none};
     diagnose(diagnosis, job, &ending, true);
 }
 

@@ -78,4 +78,14 @@ struct oracle_view {
 };
 struct oracle_view oracle_look(const struct oracle *oracle, int server);
 
+/* What a server has returned and delivered in its present life. A test may act
+ * on this, because lab_state() has no part in it. Indexes are 0 for "none". */
+struct oracle_results {
+    struct raft_state state; /* at its last call */
+    uint64_t took;           /* the last index that it gave in that term */
+    uint64_t command;        /* the last index that it delivered as a command */
+    uint64_t snapshot;       /* where its last snapshot ends */
+};
+struct oracle_results oracle_results(const struct oracle *oracle, int server);
+
 #endif

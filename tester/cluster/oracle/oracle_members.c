@@ -63,7 +63,7 @@ static size_t add(struct changes *changes, struct raft_members to,
 {
     changes->list = oracle_grow(changes->list, changes->count, &changes->room,
                                 sizeof(changes->list[0]));
-    changes->list[changes->count] = (struct change){to, index};
+    changes->list[changes->count] = (struct change){to, index, 0};
     return changes->count++;
 }
 
@@ -77,6 +77,7 @@ void oracle_change_answered(struct oracle *oracle, size_t offer,
 {
     struct changes *offered = &oracle->members.offered;
     offered->list[offer].index = start.is_leader ? start.index : 0;
+    offered->list[offer].term = start.term;
     if (!start.is_leader && offer + 1 == offered->count) {
         offered->count--; /* most offers are refused */
     }
@@ -183,6 +184,33 @@ bool oracle_is_quorum(const struct oracle *oracle, unsigned servers,
             change->index > index && is_majority(servers, change->to.voters);
     }
     return found;
+}
+
+bool oracle_members_may_change(const struct oracle *oracle)
+{
+    const struct changes *offered = &oracle->members.offered;
+    bool any = false;
+    for (size_t i = 0; i < offered->count; i++) {
+        any |= offered->list[i].index > 0;
+    }
+    return any;
+}
+
+bool oracle_suffices(const struct oracle *oracle, unsigned servers,
+                     uint64_t term)
+{
+    const struct changes *offered = &oracle->members.offered;
+    uint64_t previous = applied_change(oracle, UINT64_MAX, 1).voters;
+    bool enough =
+        is_majority(servers, oracle_members(oracle, UINT64_MAX).voters) &&
+        (previous == 0 || is_majority(servers, previous));
+    for (size_t i = 0; i < offered->count; i++) {
+        const struct change *change = &offered->list[i];
+        enough &= change->index <= oracle->highest ||
+                  (is_majority(servers, change->to.voters) &&
+                   change->term > 0 && change->term >= term);
+    }
+    return enough || __builtin_popcount(servers) == oracle->count;
 }
 
 bool oracle_may_be_alone(const struct oracle *oracle, int server)

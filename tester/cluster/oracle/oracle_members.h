@@ -55,6 +55,15 @@ struct raft_members oracle_members(const struct oracle *oracle, uint64_t index);
 bool oracle_is_quorum(const struct oracle *oracle, unsigned servers,
                       uint64_t index);
 
+/* May a leader have taken a change, at any time so far? */
+bool oracle_members_may_change(const struct oracle *oracle);
+
+/* Must these servers make progress by themselves, in every correct Raft? term:
+ * the highest that any of them is in. The argument: docs/oracles.md, "A bare
+ * quorum catches up". */
+bool oracle_suffices(const struct oracle *oracle, unsigned servers,
+                     uint64_t term);
+
 /* Can the server have been the only voter at any time so far? */
 bool oracle_may_be_alone(const struct oracle *oracle, int server);
 

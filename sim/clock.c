@@ -121,6 +121,11 @@ void sim_node_set_clock(struct sim_node *node, uint32_t numerator,
     move_deadlines(node, BY_LOCAL_TIME);
 }
 
+uint64_t sim_node_time(const struct sim_node *node)
+{
+    return clock_local_time(node);
+}
+
 void sim_node_step_clock(struct sim_node *node, int64_t by)
 {
     real_refuse("setting a server's clock");

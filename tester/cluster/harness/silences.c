@@ -1,0 +1,258 @@
+/* silences.c - watches the two silences that R5 forbids.
+ * Layer: tester/cluster/harness. See silences.h. Times are those of each
+ * server's own clock. */
+#include "tester/cluster/harness/silences.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/test_thread.h"
+#include "tester/cluster/oracle/oracle.h"
+
+enum { SERVERS_MOST = 16, OPEN_CALLS_MOST = 10 };
+
+/* The limits of R5, with margins for a ticker that polls. */
+static const sim_ns election_most = 2500 * SIM_MS;
+static const sim_ns heartbeat_most = 400 * SIM_MS;
+
+/* Searching the saved states is dear, so frequent requests are not examined. */
+static const sim_ns examined_after = 150 * SIM_MS;
+
+/* What is known of the present life of a server. */
+struct watch {
+    uint64_t life;
+    uint64_t last_earlier_call; /* before this life */
+    int open_calls;
+    sim_ns quiet_since; /* it has neither sent nor received anything, */
+    sim_ns idle_since;  /* or nothing but requests that it must refuse */
+    uint64_t leads;     /* the term that it led when it was last asked, */
+    sim_ns sent_at[SERVERS_MOST]; /* its last request to each since then, */
+    sim_ns gap;                   /* and the longest time between two, */
+    int gap_to;                   /* which were for this server */
+};
+
+/* Of this run: a process has one. */
+static struct {
+    struct cluster *c;
+    unsigned voters, excused;
+    uint64_t last_call;
+    struct watch servers[SERVERS_MOST];
+    /* The last command that is known to be committed in its own term: */
+    uint64_t committed;
+    int committer; /* its leader, plus 1 */
+    /* The first breach: */
+    const char *rule;
+    char sentence[256];
+} known;
+
+static sim_ns clock_at(int server)
+{
+    return sim_node_time(known.c->lab->servers[server].node);
+}
+
+static void begin_anew(struct watch *w, sim_ns now)
+{
+    w->quiet_since = w->idle_since = now;
+    for (int i = 0; i < SERVERS_MOST; i++) {
+        w->sent_at[i] = now;
+    }
+}
+
+static struct watch *watch_of(int server)
+{
+    struct watch *w = &known.servers[server];
+    uint64_t life = known.c->lab->servers[server].life;
+    if (w->life != life) {
+        *w = (struct watch){.life = life, .last_earlier_call = known.last_call};
+        begin_anew(w, clock_at(server));
+    }
+    return w;
+}
+
+static bool is_bound(int server)
+{
+    return !known.rule && (known.voters & ~known.excused & SERVER(server)) &&
+           known.servers[server].open_calls < OPEN_CALLS_MOST;
+}
+
+static double seconds(sim_ns ns)
+{
+    return (double)ns / (double)SIM_SECOND;
+}
+
+/* ---- Elections ----------------------------------------------------------*/
+
+static void check_election(int server)
+{
+    const struct watch *w = &known.servers[server];
+    sim_ns now = clock_at(server);
+    char text[256];
+    if (!is_bound(server) || w->leads) {
+        return;
+    }
+    if (now - w->quiet_since > election_most) {
+        known.rule = "an election after a silence";
+        snprintf(known.sentence, sizeof(known.sentence),
+                 "server %d heard nobody for %.1f s of its clock, but sent no "
+                 "request\nthat was at %.3f s, when %d of its calls were open",
+                 server, seconds(now - w->quiet_since), seconds(sim_now()),
+                 w->open_calls);
+    } else if (now - w->idle_since > election_most) {
+        snprintf(text, sizeof(text),
+                 "server %d started no election for %.1f s of its clock, while "
+                 "it heard only servers with outdated logs",
+                 server, seconds(now - w->idle_since));
+        lab_note(known.c->lab, "a late election", "", text);
+    }
+}
+
+/* A sender can neither be a current leader nor earn a vote if it lacks a
+ * command that the receiver has, and that was committed in its own term (paper
+ * §5.4.1). With queued writes, a log may hold more than is saved. */
+static bool is_outdated(int from, int to)
+{
+    return known.committer > 0 && from != known.committer - 1 &&
+           !known.c->lab->queues_writes &&
+           !has_stored(known.c, from, known.committed) &&
+           has_stored(known.c, to, known.committed);
+}
+
+static void see_request_arrive(int from, int to)
+{
+    struct watch *w = watch_of(to);
+    check_election(to);
+    w->quiet_since = clock_at(to);
+    if (w->quiet_since < w->idle_since + examined_after ||
+        !is_outdated(from, to)) {
+        w->idle_since = w->quiet_since;
+    }
+}
+
+/* ---- Heartbeats ---------------------------------------------------------*/
+
+static void note_gap(int server, int to)
+{
+    struct watch *w = &known.servers[server];
+    sim_ns gap = clock_at(server) - w->sent_at[to];
+    if (is_bound(server) && to != server && (known.voters & SERVER(to)) &&
+        gap > w->gap) {
+        w->gap = gap;
+        w->gap_to = to;
+    }
+}
+
+/* A server that says twice that it leads a term has led it in between. */
+static void see_leader_again(int server)
+{
+    const struct lab *lab = known.c->lab;
+    struct watch *w = &known.servers[server];
+    struct oracle_results results = oracle_results(lab->oracle, server);
+    for (int to = 0; to < lab->count; to++) {
+        note_gap(server, to);
+    }
+    if (w->gap > heartbeat_most && is_bound(server)) {
+        known.rule = "a leader sends heartbeats";
+        snprintf(known.sentence, sizeof(known.sentence),
+                 "the leader, server %d, sent nothing to server %d for %.1f s "
+                 "of its clock\nthat was in term %" PRIu64 ", before %.3f s",
+                 server, w->gap_to, seconds(w->gap), w->leads,
+                 seconds(sim_now()));
+    }
+    if (!lab->test->service && results.state.term == w->leads &&
+        results.took > 0 && results.took <= results.command) {
+        known.committed = oracle_command(lab->oracle, results.took).value;
+        known.committer = server + 1;
+    }
+}
+
+static void see_state(int server, const struct event_call *result)
+{
+    struct watch *w = &known.servers[server];
+    uint64_t leads = result->yes ? result->term : 0;
+    if (leads != w->leads) {
+        w->leads = leads;
+        w->gap = 0;
+        begin_anew(w, clock_at(server));
+    } else if (leads > 0) {
+        see_leader_again(server);
+    } else {
+        check_election(server);
+    }
+}
+
+/* ---- Events -------------------------------------------------------------*/
+
+static void see_rpc(const struct labrpc_event *rpc)
+{
+    struct watch *w = &known.servers[rpc->from];
+    sim_ns now = clock_at(rpc->from);
+    bool is_ours = rpc->awaited && rpc->call > w->last_earlier_call;
+    if (rpc->what == LABRPC_DELIVERED) {
+        see_request_arrive(rpc->from, rpc->to);
+    } else if (rpc->what == LABRPC_SENT) {
+        check_election(rpc->from);
+        note_gap(rpc->from, rpc->to);
+        w->quiet_since = w->idle_since = w->sent_at[rpc->to] = now;
+        w->open_calls++;
+        known.last_call = rpc->call;
+    } else if (is_ours &&
+               (rpc->what == LABRPC_RETURNED || rpc->what == LABRPC_FAILED)) {
+        check_election(rpc->from);
+        if (w->open_calls-- == OPEN_CALLS_MOST) {
+            begin_anew(w, now);
+        }
+        if (rpc->what == LABRPC_RETURNED) { /* it may bring a higher term */
+            w->quiet_since = w->idle_since = now;
+        }
+    }
+}
+
+static void hear(void *context, const struct event *event)
+{
+    const struct lab *lab = context;
+    if (event->server < 0 || event->server >= lab->count || lab->body_done) {
+        return;
+    }
+    watch_of(event->server);
+    if (event->kind == EVENT_RPC) {
+        see_rpc(event->rpc);
+    } else if (event->kind == EVENT_RETURN &&
+               strcmp(event->call.function, "raft_get_state") == 0) {
+        see_state(event->server, &event->call);
+    } else if (event->kind == EVENT_CALL && lab->test->voters &&
+               (oracle_members_may_change(lab->oracle) ||
+                strcmp(event->call.function, "raft_transfer") == 0)) {
+        known.voters = 0; /* R5 does not hold in a change or a transfer */
+    }
+}
+
+void watch_silences(struct cluster *c)
+{
+    LAB_ASSERT(!known.c && c->lab->count <= SERVERS_MOST);
+    known.c = c;
+    known.voters = (unsigned)oracle_members(c->lab->oracle, 0).voters;
+    if (__builtin_popcount(known.voters) == 1) {
+        known.voters = 0; /* it has nobody to ask */
+    }
+    for (int i = 0; i < c->lab->count; i++) {
+        watch_of(i);
+    }
+    observe(hear, c->lab);
+}
+
+void silences_excuse(int server)
+{
+    known.excused |= SERVER(server);
+}
+
+void silences_check(struct cluster *c)
+{
+    if (known.rule) {
+        cluster_fail(c, known.rule, "%s", known.sentence);
+    }
+}

@@ -8,14 +8,19 @@
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/versions.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/rsm_calls.h"
 
 static const char key[] = "x";
 
 struct clerk_call {
     struct clerk_call *before;
-    char command[SCENARIO_NAME_BYTES]; /* "" it reads */
-    struct client *client;
+    enum scenario_kind kind;
+    char command[SCENARIO_NAME_BYTES]; /* "" it writes none */
+    struct client *client; /* NULL: an increment, or the clerk has moved on */
+    int server;            /* of an increment */
+    bool refused;
     uint64_t called, returned; /* numbers of these events; 0: not yet */
     uint64_t value;            /* a digest of what it has read */
 };
@@ -24,16 +29,41 @@ struct clerk_call {
 static struct {
     struct clerk_call *last;
     uint64_t events;
+    uint64_t version; /* the key's, as the latest answer has shown it */
+    bool take_turns;
 } calls;
+
+void clerks_take_turns(bool yes)
+{
+    calls.take_turns = yes;
+}
+
+static void call_with_version(struct cluster *c, const struct clerk_call *call)
+{
+    uint64_t version = calls.version;
+    if (call->kind == DO_GET) {
+        calls.version = get_version(c, call->client, key);
+    } else if (put_versioned(c, call->client, key, call->command, version) !=
+               KV_WRONG_VERSION) {
+        calls.version = version + 1;
+    }
+}
 
 /* On a thread of its own. */
 static void run_call(struct cluster *c, void *argument)
 {
     struct clerk_call *call = argument;
-    if (call->command[0] != '\0') {
-        char text[SCENARIO_NAME_BYTES + 1];
-        snprintf(text, sizeof(text), "%s ", call->command);
+    char text[SCENARIO_NAME_BYTES + 1];
+    snprintf(text, sizeof(text), "%s ", call->command);
+    if (call->kind == DO_INCREMENT) {
+        call->refused =
+            !counter_submit(c, call->server, COUNTER_INC, &call->value);
+    } else if (c->lab->test->service == ROLE_KVRAFT1) {
+        call_with_version(c, call);
+    } else if (call->kind == DO_APPEND) {
         kv_append(c, call->client, key, text);
+    } else if (call->kind == DO_PUT) {
+        kv_put(c, call->client, key, text);
     } else {
         struct bytes value = kv_get(c, call->client, key);
         call->value = sim_digest(value);
@@ -42,17 +72,40 @@ static void run_call(struct cluster *c, void *argument)
     call->returned = ++calls.events;
 }
 
-struct clerk_call *clerk_call(struct cluster *c, const char *command)
+static struct clerk_call *find_call(const char *command)
 {
     struct clerk_call *call = calls.last;
     while (call &&
            (command[0] == '\0' || strcmp(call->command, command) != 0)) {
         call = call->before;
     }
+    return call;
+}
+
+static struct client *take_clerk(struct cluster *c)
+{
+    for (struct clerk_call *call = calls.last; calls.take_turns && call;
+         call = call->before) {
+        struct client *client = call->client;
+        if (client && clerk_has_answer(call)) {
+            call->client = NULL;
+            return client;
+        }
+    }
+    return client_new(c, NULL);
+}
+
+struct clerk_call *clerk_call(struct cluster *c,
+                              const struct scenario_step *step)
+{
+    const char *command = step->command;
+    struct clerk_call *call = find_call(command);
     if (!call) {
         call = lab_xcalloc(1, sizeof(*call));
+        call->kind = step->kind;
+        call->server = step->server;
         snprintf(call->command, sizeof(call->command), "%s", command);
-        call->client = client_new(c, NULL);
+        call->client = step->kind == DO_INCREMENT ? NULL : take_clerk(c);
         clerk_reach(c, call, -1);
         call->called = ++calls.events;
         call->before = calls.last;
@@ -62,19 +115,59 @@ struct clerk_call *clerk_call(struct cluster *c, const char *command)
     return call;
 }
 
+static void connect_clerk(struct cluster *c, const struct clerk_call *call,
+                          unsigned servers)
+{
+    bool side[SCENARIO_SERVERS_MAX];
+    for (int i = 0; i < SCENARIO_SERVERS_MAX; i++) {
+        side[i] = (servers >> i & 1) != 0;
+    }
+    if (call->client) {
+        client_connect(c, call->client, side);
+    }
+}
+
 void clerk_reach(struct cluster *c, const struct clerk_call *call, int server)
 {
-    bool side[SCENARIO_SERVERS_MAX] = {false};
     LAB_ASSERT(server < SCENARIO_SERVERS_MAX);
-    if (server >= 0) {
-        side[server] = true;
-    }
-    client_connect(c, call->client, side);
+    connect_clerk(c, call, server >= 0 ? 1U << server : 0);
 }
 
 bool clerk_has_answer(const struct clerk_call *call)
 {
     return call->returned > 0;
+}
+
+bool clerk_has_written(const char *command)
+{
+    const struct clerk_call *call = find_call(command);
+    return call && clerk_has_answer(call);
+}
+
+bool clerk_has_succeeded(const struct clerk_call *call)
+{
+    return clerk_has_answer(call) && !call->refused;
+}
+
+void clerks_reach(struct cluster *c, unsigned servers)
+{
+    for (const struct clerk_call *call = calls.last; call;
+         call = call->before) {
+        if (!clerk_has_answer(call)) {
+            connect_clerk(c, call, servers);
+        }
+    }
+}
+
+int clerks_waiting(unsigned servers)
+{
+    int count = 0;
+    for (const struct clerk_call *call = calls.last; call;
+         call = call->before) {
+        count += !clerk_has_answer(call) &&
+                 (call->kind != DO_INCREMENT || (servers >> call->server & 1));
+    }
+    return count;
 }
 
 uint64_t clerks_digest(void)

@@ -16,7 +16,7 @@ const char *members_objection(const struct scenario *scenario,
                "the like beside \"servers\"";
     }
     if (scenario->voters != 0 &&
-        (scenario->groups > 0 || scenario->clerks > 0 ||
+        (scenario->groups > 0 || scenario->clerks > 0 || scenario->service ||
          is_clerk_step(step->kind))) {
         return "leave out \"voters\": below a service the members never change";
     }

@@ -29,6 +29,9 @@ enum play_result { PLAYED, NOT_APPLICABLE };
  * simulated threads only. */
 void play_begin(struct cluster *c);
 
+/* After the last step: fail if the run has had a silence that R5 forbids. */
+void play_end(struct cluster *c);
+
 /* Cut all links and stop all clocks until nothing moves, as each step does at
  * its end. */
 void settle(struct cluster *c);

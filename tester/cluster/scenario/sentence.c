@@ -37,6 +37,11 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
                       FILE *to)
 {
     const void *at = (const char *)step + key->offset;
+    if (words_of(key->type).list) {
+        const char *word = word_of(key->type, *(const int *)at);
+        fputs(word ? word : "", to);
+        return word != NULL;
+    }
     switch (key->type) {
     case KEY_CLERK:
     case KEY_GROUP:
@@ -48,19 +53,6 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
         fprintf(to, *(const int *)at == THE_LEADER ? "the leader" : "server %d",
                 *(const int *)at);
         return true;
-    case KEY_DISK:
-        fputs(disk_words[*(const int *)at], to);
-        return true;
-    case KEY_LINK:
-        fputs(link_words[*(const int *)at], to);
-        return true;
-    case KEY_KINDS:
-        fputs(*(const int *)at > 0 ? kinds_words[*(const int *)at - 1] : "",
-              to);
-        return *(const int *)at > 0;
-    case KEY_EXPECTED:
-        fputs(expected_words[*(const int *)at], to);
-        return true;
     case KEY_SET:
     case KEY_MEMBERS:
     case KEY_SERVERS:
@@ -69,12 +61,6 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
     case KEY_COMMAND:
         fputs(at, to);
         return *(const char *)at != '\0';
-    case KEY_POINT:
-        fputs(point_words[*(const enum scenario_point *)at], to);
-        return true;
-    case KEY_MESSAGE:
-        fputs(message_words[*(const enum scenario_message *)at], to);
-        return true;
     case KEY_COUNT:
         fprintf(to, "%d", *(const int *)at);
         return *(const int *)at > 0;
@@ -139,22 +125,29 @@ static void print_example(enum scenario_kind kind, FILE *to)
         .to = 1,
         .shard = 7,
         .group = 1,
-        .with = kind == DO_AGREE ? 1U << 0 | 1U << 1 : 1U << 1,
+        .with = kind == DO_AGREE || kind == DO_CATCH_UP ? 1U << 0 | 1U << 1
+                                                        : 1U << 1,
+        .senders = 1U << 0,
+        .receivers = 1U << 1 | 1U << 2,
         .reach = 1U << 1,
         .command = "x",
         .key = "k",
         .point = AFTER_SAVE,
-        .nth = 2,
         .voters = kind == DO_CHANGE ? 1U << 0 | 1U << 1 : 0,
         .disk = WRITES_WAIT,
         .state = LINK_CUT,
-        .ms = 500,
     };
+    bool may_end_early = false;
     for (const struct key *key = step_table[kind].keys; key->name; key++) {
         if (key->type == KEY_TIME && key->needed) {
             step.at_ns = 500000000;
         }
+        if (key->offset == offsetof(struct scenario_step, ms) && key->needed) {
+            step.ms = 500;
+        }
+        may_end_early |= key->type == KEY_TRIGGER;
     }
+    step.nth = may_end_early ? 0 : 2;
     char sentence[256];
     step_sentence(&step, sentence, sizeof(sentence));
     fputs("\n    ", to);

@@ -18,11 +18,14 @@ static struct reign {
     unsigned followers;
 } reigns[32];
 
+static bool may_have_backlog;
+
 void take_control(struct cluster *c)
 {
     control_flows(c);
     watch_clocks();
     memset(reigns, 0, sizeof(reigns));
+    may_have_backlog = false;
     for (int i = 0; i < c->lab->count; i++) {
         stop_clock(c, i);
     }
@@ -120,6 +123,11 @@ static void wait_for_leader(struct cluster *c, int leader, uint64_t ms)
     }
 }
 
+void allow_backlog(void)
+{
+    may_have_backlog = true;
+}
+
 struct raft_start insist(struct cluster *c, int server, struct command command)
 {
     enum { AGAIN_MS = 50 };
@@ -135,7 +143,7 @@ struct raft_start insist(struct cluster *c, int server, struct command command)
     forget_followers(server);
     /* Where members change, a leader has other reasons to refuse. */
     if (!start.is_leader && ms > TAKE_MS && c->lab->flows &&
-        !c->lab->test->voters && !is_any_disk_faulty(c)) {
+        !c->lab->test->voters && !may_have_backlog && !is_any_disk_faulty(c)) {
         struct raft_state state = state_of(c, server);
         if (state.is_leader && reaches_majority(c, server, state.term)) {
             cluster_fail(c, "a leader accepts commands",

@@ -50,6 +50,11 @@ static inline unsigned all_servers(const struct cluster *c)
 void note_followers(struct cluster *c, int leader, unsigned followers);
 void forget_followers(int leader);
 
+/* From now on insist() does not demand R24: a leader may have to commit an
+ * empty entry first, and with a backlog or a slow part that can take any time.
+ */
+void allow_backlog(void);
+
 /* Submit a command. While the server leads and yet refuses, its clock alone
  * runs and it is asked again, for up to TAKE_MS. Before its first command, it
  * keeps reaching the servers of note_followers() meanwhile. If it reaches a

@@ -49,14 +49,6 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_integer(*number);
     case KEY_LEADER:
         return *number != THE_LEADER ? json_integer(*number) : NULL;
-    case KEY_DISK:
-        return json_string(disk_words[*number]);
-    case KEY_LINK:
-        return json_string(link_words[*number]);
-    case KEY_KINDS:
-        return *number > 0 ? json_string(kinds_words[*number - 1]) : NULL;
-    case KEY_EXPECTED:
-        return json_string(expected_words[*number]);
     case KEY_SET:
     case KEY_MEMBERS:
     case KEY_SERVERS:
@@ -64,8 +56,6 @@ static json_t *value_json(const struct key *key, const void *base)
                                       : NULL;
     case KEY_COMMAND:
         return *(const char *)at != '\0' ? json_string(at) : NULL;
-    case KEY_POINT:
-        return json_string(point_words[*(const enum scenario_point *)at]);
     case KEY_POLICY:
         return *number > 0 ? json_string(policy_words[*number]) : NULL;
     case KEY_CLERKS:
@@ -73,8 +63,6 @@ static json_t *value_json(const struct key *key, const void *base)
     case KEY_SIZE:
     case KEY_COUNT:
         return count_json(*number);
-    case KEY_MESSAGE:
-        return json_string(message_words[*(const enum scenario_message *)at]);
     case KEY_TIME:
         return *(const int64_t *)at > 0 ? json_integer(*(const int64_t *)at)
                                         : NULL;
@@ -89,10 +77,12 @@ static json_t *value_json(const struct key *key, const void *base)
         return number[0] > 0 ? json_pack("[i, i]", number[0], number[1]) : NULL;
     case KEY_OBJECT:
         return object_json(key->inner, base);
-    case KEY_STEPS:
-        break;
+    default:
+        LAB_ASSERT(words_of(key->type).list);
+        return word_of(key->type, *number)
+                   ? json_string(word_of(key->type, *number))
+                   : NULL;
     }
-    LAB_BUG("'%s' has no value of its own", key->name);
 }
 
 /* Return NULL if it would be empty. */

@@ -1,0 +1,19 @@
+/* slow.h - the step that slows down a part of a server.
+ * Layer: tester/cluster/scenario. Call it on a fiber of the tester. */
+#ifndef TESTER_CLUSTER_SCENARIO_SLOW_H
+#define TESTER_CLUSTER_SCENARIO_SLOW_H
+
+#include "tester/cluster/harness/test.h"
+#include "tester/cluster/scenario/scenario.h"
+
+/* Play a "slow". It lasts across restarts, and does not wait. */
+void slow_down_part(struct cluster *c, const struct scenario_step *step);
+
+/* Undo all such steps of a server. False: there were none. */
+bool end_slowness(struct cluster *c, int server);
+
+/* For how long a delay of these steps may still be under way, once all have
+ * been undone. */
+uint64_t slowness_most_ms(void);
+
+#endif

@@ -56,14 +56,13 @@ static void play_leniently(struct cluster *c)
 {
     const struct scenario *scenario = c->lab->test->scenario;
     char why[PLAY_WHY_BYTES];
-    if (scenario->watch_saves) {
-        watch_saves(c);
-    }
+    scenario_begin(c, scenario);
     play_begin(c);
     for (size_t i = 0; i < scenario->count; i++) {
         c->lab->verdict->scenario_step = (int)i + 1;
         play_step(c, &scenario->steps[i], why, sizeof(why));
     }
+    play_end(c);
 }
 
 static struct lab_test test_of(void *state, struct lab_run *run)

@@ -16,6 +16,7 @@ struct shrink_plan {
     size_t count;
     size_t named;     /* commands that plan_add() has named */
     bool lenient;     /* a step that cannot be played is skipped */
+    bool is_episode;  /* a refused step may stay, if the failure needs it */
     unsigned may_use; /* enum use: no step may be added that uses more */
 };
 

@@ -8,7 +8,7 @@
  *     losses.h       lost messages as actions
  *     premise.h      when progress may be demanded
  *     uses.h         which parts of the lab a candidate may use
- *     plan.h         a run as steps; from lift.h or draw.h, to simplify.h
+ *     plan.h         a run as steps; from lift.h or draft.h, to simplify.h
  *     odds.h         from when on a run is bound to fail
  *     breach.h       when the saved logs first were wrong */
 #ifndef TESTER_DEBUG_SHRINK_SHRINK_H

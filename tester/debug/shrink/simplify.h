@@ -13,4 +13,8 @@ bool simplify(struct shrink_plan *plan, struct prober *prober);
 /* Only leave out steps. */
 void simplify_steps(struct shrink_plan *plan, struct prober *prober);
 
+/* Let a correct Raft refuse any step, so that it plays the plan to its end. A
+ * step that this Raft refuses, too, gets a note that says so. */
+void allow_refusals(struct shrink_plan *plan, struct prober *prober);
+
 #endif

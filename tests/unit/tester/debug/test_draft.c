@@ -1,11 +1,12 @@
-/* test_draw.c - the random plans of the shrinker (tester/debug/shrink/draw.h).
+/* test_draft.c - episodes as plans (tester/debug/shrink/draft.h).
  * Layer: tests. */
 #include "tests/support/suites.h"
 
+#include <string.h>
 #include <sys/wait.h>
 
 #include "tester/cluster/tape/write.h"
-#include "tester/debug/shrink/draw.h"
+#include "tester/debug/shrink/draft.h"
 #include "tests/support/reference.h"
 
 enum { DRAFTS = 12 };
@@ -22,7 +23,8 @@ static FILE *play(struct subject subject, const char *raft)
         setenv("RAFT", raft, 0);
         struct lab_run run = {.impl = reference_open()};
         struct lab_test test = subject.test(subject.state, &run);
-        tape_begin(fileno(file));
+        run.tape_fd = fileno(file);
+        tape_begin(run.tape_fd);
         lab_test_run(&test, &run, &verdict);
         if (verdict.kind != VERDICT_PASS) {
             fprintf(stderr, "%s: %s\n", verdict.rule, verdict.what);
@@ -35,8 +37,27 @@ static FILE *play(struct subject subject, const char *raft)
     return file;
 }
 
-/* Otherwise a search could tell the story of a bug that is not there. */
-START_TEST(a_correct_raft_passes_a_draft_and_its_plan)
+/* The times of all messages and saves on a tape, as a digest. */
+static uint64_t course_of(FILE *file)
+{
+    struct tape *tape = probed_tape(file);
+    const struct event *event;
+    uint64_t digest = 0;
+    ck_assert_ptr_nonnull(tape);
+    while ((event = tape_next(tape)) &&
+           !(event->kind == EVENT_STEP && !strcmp(event->step.name, "end"))) {
+        if ((event->kind == EVENT_RPC && event->rpc->what == LABRPC_SENT) ||
+            event->kind == EVENT_SAVE) {
+            digest = digest * 31 + event->at;
+        }
+    }
+    tape_close(tape);
+    return digest;
+}
+
+/* Otherwise a search could tell the story of a bug that is not there, or a
+ * failing episode could have no story. */
+START_TEST(a_correct_raft_passes_a_draft_and_its_plan_repeats_it)
 {
     static struct shrink_plan plan;
     bool members = _i % 2 == 1;
@@ -51,23 +72,21 @@ START_TEST(a_correct_raft_passes_a_draft_and_its_plan)
                              .may_use = members ? USES_ALL : USES_CHANGES - 1};
     struct draft draft = {&plan, .number = (uint64_t)_i};
     FILE *file = play(draft_subject(&draft), raft);
-    struct tape *tape = probed_tape(file);
-    ck_assert_ptr_nonnull(tape);
-    draft_recall(&draft, tape);
-    tape_close(tape);
+    ck_assert(draft_recall(&plan, file));
+    ck_assert_int_eq(plan.steps[plan.count - 1].kind, DO_CATCH_UP);
+    FILE *again = play(plan_subject(&plan), raft);
+    ck_assert_uint_ne(course_of(file), 0);
+    ck_assert_uint_eq(course_of(again), course_of(file));
+    fclose(again);
     fclose(file);
-    ck_assert_uint_gt(plan.count, 40);
-    ck_assert_int_eq(plan.steps[plan.count - 1].kind, DO_AGREE);
-    ck_assert(plan_is_valid(&plan));
-    fclose(play(plan_subject(&plan), raft));
 }
 END_TEST
 
-SUITE(tester_draw)
+SUITE(tester_draft)
 {
-    Suite *suite = suite_create("tester_draw");
+    Suite *suite = suite_create("tester_draft");
     TCase *drafts = tcase_create("drafts");
-    tcase_add_loop_test(drafts, a_correct_raft_passes_a_draft_and_its_plan, 0,
+    tcase_add_loop_test(drafts, a_correct_raft_passes_a_draft_and_its_plan_repeats_it, 0,
                         DRAFTS);
     suite_add_tcase(suite, drafts);
     return suite;

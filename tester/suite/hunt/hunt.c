@@ -22,6 +22,7 @@
 enum {
     DEFAULT_S = 60,
     ROUND_SEEDS = 10,        /* of a random test, for one of a directed test */
+    EPISODES_PER_SEED = 10,  /* so that they get about half of the time */
     STATES_PER_SEED = 200,   /* of a search, with --seeds */
     STATES_PER_SECOND = 120, /* of its share, and for each job */
 };
@@ -34,8 +35,9 @@ static const double directed_share = 0.4, search_share = 0.2;
 /* The other parts of the Raft lab are mostly about its budgets and pace. */
 static bool suits_a_library(const struct lab_test *test)
 {
-    static const char *const parts[] = {
-        "2C", "S", "W", "joint", "members", "partial", "reads", "transfer"};
+    static const char *const parts[] = {"2C",      "E",     "S",
+                                        "W",       "joint", "members",
+                                        "partial", "reads", "transfer"};
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         if (strcmp(test->part, parts[i]) == 0) {
             return !test->service;
@@ -153,8 +155,8 @@ static bool run_tests(struct hunt *hunt, size_t first, bool random,
                                     .wanted = is_wanted,
                                     .reuse = true,
                                     .stop = hunt->interrupted};
-    struct runner_job *jobs =
-        lab_xcalloc(hunt->test_count * (seeds + 1), sizeof(*jobs));
+    struct runner_job *jobs = lab_xcalloc(
+        hunt->test_count * (seeds + 1) * EPISODES_PER_SEED, sizeof(*jobs));
     size_t count = 0;
     for (uint64_t k = 0; k < seeds; k++) {
         for (size_t i = first; i < hunt->test_count; i++) {
@@ -164,9 +166,13 @@ static bool run_tests(struct hunt *hunt, size_t first, bool random,
             }
             int copies = lab_test_copies(hunted->test);
             runner.copies = copies > runner.copies ? copies : runner.copies;
-            jobs[count++] = (struct runner_job){
-                hunted->test,
-                run_of(options, &hunt->impl, hunted->test, seed + k), i};
+            uint64_t runs = hunted->test->episode ? EPISODES_PER_SEED : 1;
+            uint64_t own = options->seed + (seed + k - options->seed) * runs;
+            for (uint64_t n = 0; n < runs; n++) {
+                jobs[count++] = (struct runner_job){
+                    hunted->test,
+                    run_of(options, &hunt->impl, hunted->test, own + n), i};
+            }
         }
     }
     bool ran = count == 0 || is_over(hunt) ||

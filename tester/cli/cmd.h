@@ -8,6 +8,7 @@
 #define TESTER_CLI_CMD_H
 
 #include <stddef.h>
+#include <stdio.h>
 
 #include "tester/run/setup/options.h"
 
@@ -107,6 +108,9 @@ struct given_option {
 const struct given_option *command_given(void);
 
 void command_print_help(const struct command *command);
+
+/* List the few commands that a newcomer needs. */
+void command_print_first(FILE *to);
 
 /* The command "run" continues as "test". */
 int cmd_test(const struct options *options);

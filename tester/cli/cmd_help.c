@@ -66,6 +66,25 @@ void command_print_help(const struct command *command)
     }
 }
 
+void command_print_first(FILE *to)
+{
+    static const char *const first[] = {"play",    "new",    "next", "test",
+                                        "explain", "replay", "why",  "grade",
+                                        "debug",   "doctor"};
+    fputc('\n', to);
+    for (const struct command_row *row = command_rows; row->group || row->name;
+         row++) {
+        for (size_t i = 0; i < sizeof(first) / sizeof(first[0]); i++) {
+            if (row->command && strcmp(row->name, first[i]) == 0) {
+                fprintf(to, "  %-8s  %s\n", row->name, row->command->summary);
+            }
+        }
+    }
+    fputs("\n'raftlab help' lists all commands, and 'raftlab help COMMAND' "
+          "explains one.\n",
+          to);
+}
+
 /* tools/kit/handout.sh puts lab.mk beside the program. */
 static bool is_in_handout(void)
 {

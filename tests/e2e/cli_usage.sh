@@ -9,7 +9,10 @@ cd "$(dirname "$0")/../.." || exit 2
 
 # ---- Names, numbers, options ------------------------------------------------
 
-usage 'a command is needed'
+run "$lab"
+[ $status = 2 ] && [ ! -s "$out" ] && grep -q '^raftlab: a command is needed' "$err" &&
+    [ "$(grep -c '^  [a-z]' "$err")" = 10 ] && grep -q "^'raftlab help' lists all" "$err"
+fact 'without a command, it lists ten' $?
 usage "no command 'tset'; nearest: test" tset
 usage "no command 'x'" help x
 usage "nearest: TestBackup2B" test TestBakup2B

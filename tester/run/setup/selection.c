@@ -197,6 +197,16 @@ void selection_keep(const struct options *options, unsigned roles,
     selection->count = kept;
 }
 
+static void add_once(struct selection *selection, const struct lab_test *test)
+{
+    for (size_t i = 0; i < selection->count; i++) {
+        if (selection->tests[i] == test) {
+            return;
+        }
+    }
+    selection->tests[selection->count++] = test;
+}
+
 bool selection_make(const struct options *options, struct selection *selection)
 {
     size_t count = 0;
@@ -207,15 +217,21 @@ bool selection_make(const struct options *options, struct selection *selection)
     }
     const struct lab_test *const *tests = lab_tests(&count);
     bool *marked = lab_xcalloc(count + 1, sizeof(*marked));
+    selection->tests = lab_xcalloc(count + (size_t)options->name_count + 1,
+                                   sizeof(struct lab_test *));
+    selection->count = 0;
     bool known = true;
     for (int i = 0; known && i < options->name_count; i++) {
+        const struct lab_test *step = lab_step_find(options->names[i]);
+        if (step) {
+            add_once(selection, step);
+            continue;
+        }
         known = mark(options->names[i], marked);
         if (!known) {
             complain_unknown(options->names[i]);
         }
     }
-    selection->tests = lab_xcalloc(count + 1, sizeof(struct lab_test *));
-    selection->count = 0;
     for (size_t i = 0; known && i < count; i++) {
         if (marked[i] ||
             (options->name_count == 0 && is_default(options, tests[i]))) {

@@ -1,0 +1,191 @@
+/* ladder.c - the steps of a lab, in the order in which its text explains them.
+ * Layer: tester/suite. See ladder.h. */
+#include "tester/suite/ladder.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/run/setup/selection.h"
+#include "tester/suite/suite.h"
+#include "tester/util/program_path.h"
+#include "tester/util/text.h"
+
+/* With the policy "mixed", these seeds include five of its schedulers. */
+enum { DEFAULT_SEEDS = 5 };
+
+json_t *ladder_read(const char *lab)
+{
+    json_error_t flaw;
+    char *root = program_root();
+    char *path = text_of("%s/course/steps.json", root);
+    json_object_seed(1);
+    json_t *labs = json_load_file(path, 0, &flaw);
+    json_t *steps = json_incref(json_object_get(labs, lab));
+    if (!labs) {
+        complain("cannot read %s: %s; install raftlab again", path, flaw.text);
+    } else if (!json_is_array(steps)) {
+        char *names = NULL;
+        const char *name;
+        json_t *other;
+        json_object_foreach(labs, name, other)
+        {
+            text_add(&names, " %s", name);
+        }
+        complain("there is no lab '%s'; labs:%s", lab, names ? names : "");
+        free(names);
+        json_decref(steps);
+        steps = NULL;
+    }
+    json_decref(labs);
+    free(path);
+    free(root);
+    return steps;
+}
+
+int ladder_line(const json_t *step, const char *text)
+{
+    const char *section = member_text(step, "section");
+    const char *phrase = member_text(step, "at");
+    int heading = 0;
+    for (int number = 1; *text != '\0'; number++) {
+        size_t length = strcspn(text, "\r\n");
+        bool is_heading = strncmp(text, "## ", 3) == 0;
+        if (heading && is_heading) {
+            break;
+        }
+        if (is_heading && length == 3 + strlen(section) &&
+            strncmp(text + 3, section, length - 3) == 0) {
+            heading = number;
+        }
+        if (heading && memmem(text, length, phrase, strlen(phrase))) {
+            return number;
+        }
+        text += strcspn(text, "\n");
+        text += *text == '\n';
+    }
+    return heading;
+}
+
+/* ---- Running a step -----------------------------------------------------*/
+
+/* False: one line says which name selects nothing. */
+static bool select_tests(const json_t *step, struct selection *selection)
+{
+    size_t count = json_array_size(json_object_get(step, "tests"));
+    const char **names = lab_xcalloc(count + 1, sizeof(*names));
+    for (size_t i = 0; i < count; i++) {
+        const char *name = json_string_value(member_at(step, "tests", i));
+        names[i] = name ? name : "";
+    }
+    struct options options = {.names = names, .name_count = (int)count};
+    bool known = selection_make(&options, selection);
+    free(names);
+    return known;
+}
+
+static void remove_tests(struct selection *from, const struct selection *tests)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < from->count; i++) {
+        bool found = false;
+        for (size_t k = 0; k < tests->count; k++) {
+            found |= from->tests[i] == tests->tests[k];
+        }
+        if (!found) {
+            from->tests[kept++] = from->tests[i];
+        }
+    }
+    from->count = kept;
+}
+
+static bool select_new_tests(const json_t *steps, size_t index,
+                             struct selection *selection)
+{
+    if (!select_tests(json_array_get(steps, index), selection)) {
+        return false;
+    }
+    for (size_t i = 0; i < index; i++) {
+        struct selection earlier;
+        if (!select_tests(json_array_get(steps, i), &earlier)) {
+            free(selection->tests);
+            return false;
+        }
+        remove_tests(selection, &earlier);
+        free(earlier.tests);
+    }
+    return true;
+}
+
+/* A suite passes no context to the functions of its style. */
+static struct step_result found;
+
+static void print_nothing(struct suite *suite)
+{
+    (void)suite;
+}
+
+static void count_test(struct suite *suite, const struct tally *result)
+{
+    (void)suite;
+    found.passed += result->passed > 0;
+    found.not_applicable += result->passed == 0;
+    if (!found.warned && result->warned > 0) {
+        found.warned = result->test;
+    }
+}
+
+static bool has_failed(const struct outcome *outcome)
+{
+    return outcome->kind != VERDICT_NOT_RUN && !verdict_passed(outcome->kind);
+}
+
+static void find_failure(struct suite *suite)
+{
+    const struct lab_test *test;
+    const struct results *results = &suite->results;
+    const struct outcome *failed = results_find(results, has_failed, &test);
+    const struct outcome *outcome =
+        failed ? failed : results_find(results, outcome_is_unsafe, &test);
+    if (outcome) {
+        found.failed = test;
+        found.seed = outcome->seed;
+        found.only_unsafe = !failed;
+    }
+}
+
+int ladder_try(const json_t *steps, size_t index, const struct options *options,
+               struct step_result *result)
+{
+    static const struct suite_style style = {
+        .command = "next",
+        .undiagnosed = true,
+        .nested = true,
+        .unattended = true,
+        .heading = print_nothing,
+        .test_ended = count_test,
+        .all_ended = find_failure,
+    };
+    struct selection selection;
+    if (!select_new_tests(steps, index, &selection)) {
+        return STATUS_USAGE;
+    }
+    const char **names = lab_xcalloc(selection.count + 1, sizeof(*names));
+    for (size_t i = 0; i < selection.count; i++) {
+        names[i] = selection.tests[i]->name;
+    }
+    struct options quiet = *options;
+    quiet.names = names;
+    quiet.name_count = (int)selection.count;
+    quiet.fail_fast = true;
+    if (!options->seeds_given) {
+        double seeds = member_number(json_array_get(steps, index), "seeds");
+        quiet.seeds = seeds >= 1 ? (uint64_t)seeds : DEFAULT_SEEDS;
+    }
+    found = (struct step_result){.passed = 0};
+    int status = selection.count ? suite_main(&quiet, &style) : STATUS_PASSED;
+    LAB_ASSERT(status != STATUS_FAILED || found.failed);
+    *result = found;
+    free(names);
+    free(selection.tests);
+    return status == STATUS_PASSED && found.failed ? STATUS_FAILED : status;
+}

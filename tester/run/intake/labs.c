@@ -29,6 +29,7 @@ static const uint64_t ours[] = {
     0x463c256d76b5dec7, /* 0-warmup */
     0x1ce94d0a908e820e, /* fullraft */
     0x04f9895e9cf90110, /* kvraft */
+    0xfcadb78d756fe1b6, /* kvraft, in C++ */
     0x5415ece0c121ff63, /* kvraft1 */
     0xf912fdbb73ba4d20, /* kvsrv */
     0x443be5037e660b30, /* kvsrv1 */

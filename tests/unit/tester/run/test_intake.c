@@ -146,6 +146,7 @@ START_TEST(the_table_of_labs_agrees_with_the_handout)
     }
     check_is_ours("examples/raft/raft.c", "raft_make");
     check_is_ours("course/labs/raft/raft.cpp", "raft_make");
+    check_is_ours("course/labs/kvraft/kvraft.cpp", "kv_make");
 }
 END_TEST
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/cli/cmd_new.c tester/cli/cmd_flags.c examples/new course/handout
+# covers: tester/cli/cmd_new.c tester/run/setup/starter.c tester/cli/cmd_flags.c examples/new course/handout
 # thorough-needs: mutants/raft/03-*.so
 #
 # raftlab new and raftlab flags.
@@ -20,7 +20,7 @@ usage 'new: cannot make the folder .*: No such file' new "$scratch/no/such"
         [ ! -e "$scratch/mine" ])
 fact "a disk that is full: no folder is left" $?
 mkdir "$scratch/mine"
-prints 0 'cd .*/mine && make 2A' new "$scratch/mine"
+prints 0 'cd .*/mine && make next' new "$scratch/mine"
 run make -C "$scratch/mine" 2A SEEDS=1
 [ $status = 2 ] && grep -q 'no connected server became leader' "$out" &&
     ! grep -q warning "$out" "$err"
@@ -49,7 +49,7 @@ home="$scratch/program $odd" folder="$scratch/lab ($odd"
 mkdir -p "$home/build/plain"
 cp "$lab" "$home/build/plain"
 mapfile -t headers < <(tools/manifest.sh headers)
-cp -r --parents "${headers[@]}" course/{handout,labs/raft} \
+cp -r --parents "${headers[@]}" course/{handout,labs,steps.json} \
     examples/{new,raft,what-if.json} tools/gdb "$home"
 there() { make -s -C "$folder" SEEDS=1 "$@"; }
 
@@ -58,7 +58,7 @@ pasted() { (cd "$folder" && sh -c "$(sed -n "s/^ *$1: //p" "$scratch/said" | hea
 
 expect 0 '^Begin with: ' "$home/build/plain/raftlab" new "$folder"
 cp "$out" "$scratch/said"
-SEEDS=1 RAFT=election expect 0 '^3 passed, 0 failed' pasted 'Begin with'
+SEEDS=1 RAFT=election expect 2 '^Step 8 of ' pasted 'Begin with'
 expect 2 '^0 passed, 3 failed' there 2A
 cp "$out" "$scratch/said"
 expect 1 '^TestInitialElection2A, seed 1: fail$' pasted replay
@@ -74,6 +74,8 @@ expect 2 ' 1 not applicable, so nothing was tested$' there run RAFT=election SCE
 expect 0 '^no judge has confirmed' there grade RAFT=election PART=TestInitialElection2A
 expect 0 '^Hand in lab .*/handin/raft.zip$' there handin
 expect 0 '^ok +headers' there doctor
+expect 0 'cd kvraft' there lab
+expect 2 '^Step 1 of 13' there -C kvraft next
 expect 0 'http://127.0.0.1' until_served there play
 expect 1 '^again: ' "$home/build/plain/raftlab" search --depth 3 -o "$folder/found it.json" \
     --impl "$build/mutants/raft/03-commits-one-replica-short.so"

@@ -121,8 +121,10 @@ expect 0 "$everything" student 0-warmup grade SEEDS=2
 
 expect 2 "$nothing" student raft grade
 has 'no connected server became leader'
+expect 2 '^Step 1 of 7: a candidate asks for votes' student raft next
 cp tests/plugins/compact/raft.c "$kit/raft"
-expect 0 "$everything" student raft grade
+expect 0 "$everything" student raft next
+has '^You have finished this lab'
 expect 0 'open.json' student raft test SEEDS=1
 expect 0 '^1 passed' student raft race TEST=TestInitialElection2A SEEDS=1
 cp examples/what-if.json "$kit/raft"

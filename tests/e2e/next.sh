@@ -1,0 +1,163 @@
+#!/usr/bin/env bash
+# group: tools
+# covers: tester/cli/cmd_next.c tester/cli/cmd_new.c tester/suite/ladder.c tester/labs/first_steps.c
+# covers: tester/run/setup/starter.c course tests/stages
+# thorough-needs: mutants/right/one-way-*.so mutants/right/polling-*.so
+#
+# A learner's path: raftlab new, make next and make lab.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL CC SEEDS
+mine=$scratch/mine
+steps=course/steps.json
+
+in_lab() { make -s -C "$mine/$1" "${@:2}"; }
+
+# stops_at <lab's folder> <name of the step>
+stops_at() { expect 2 "^Step [0-9]+ of [0-9]+: $2\.$" in_lab "$1" next SEEDS=1; }
+
+# raft <stage> [edit for sed] [-DNAME], and kvraft likewise: the learner's code.
+raft() { tests/stages/cut.sh raft "$1" "${@:3}" | sed "${2-}" >"$mine/raft.c"; }
+kvraft() { tests/stages/cut.sh kvraft "$1" | sed "${2-}" >"$mine/kvraft/kvraft.c"; }
+
+# ---- The steps agree with the lab texts ----
+
+# misplaced: the steps whose heading or phrase their lab's text lacks.
+misplaced() {
+    local name section phrase
+    jq -r 'to_entries[] | .key as $lab | .value[] | [$lab, .section, .at // .section] | @tsv' $steps |
+        while IFS=$'\t' read -r name section phrase; do
+            awk -v heading="## $section" '/^## / { inside = $0 == heading } inside' \
+                "course/labs/$name/README.md" | grep -qF -- "$phrase" || echo "$name: $section: $phrase"
+        done
+}
+holds 'each step has its heading and phrase in the text' test -z "$(misplaced)"
+holds 'each lab has steps' diff <(jq -r 'keys[]' $steps) <(basename -a course/labs/*/ | LC_ALL=C sort)
+for folder in course/labs/*; do
+    mapfile -t tests < <(jq -r --arg lab "${folder##*/}" '.[$lab][].tests[]' $steps)
+    parts=$(sed -n 's/^PARTS := //p' "$folder/Makefile")
+    holds "the tests of ${folder##*/} exist" "$lab" list "${tests[@]}"
+    holds 'and include each part' test -z "$(xargs -n 1 <<<"$parts" | grep -vxFf <(printf '%s\n' "${tests[@]}"))"
+done
+shows 0 '^TestStepCandidate +2A +3 +0 ' list TestStepCandidate
+shows 0 ' tests, ' list 'Test*' 2A
+has_no TestStep
+echo '{"parts": [{"name": "a", "tests": [{"test": "TestStepLeader", "points": 1}]}]}' >"$scratch/rubric.json"
+rejects "'TestStepLeader' is not a test" rubric "$scratch/rubric.json"
+rejects "there is no lab 'rafts'; labs: raft kvraft " next --lab rafts
+rejects 'next takes no names' next 2A
+
+# ---- The first help of a checkout ----
+
+expect 0 '^  make help-all +list all targets$' make -s help
+fact 'it has ten targets' $(($(grep -c '^  make [a-z-]* *[a-z]' "$out") != 10))
+
+# ---- Raft ----
+
+# dead_links <document...>
+dead_links() {
+    local document target
+    for document; do
+        grep -oE '\]\([^)#]+' "$document" | grep -v :// | while read -r target; do
+            [ -e "${document%/*}/${target:2}" ] || echo "$document: $target"
+        done
+    done
+}
+
+shows 0 '^Begin with: cd .*/mine && make next$' new "$mine"
+expect 0 '^## When a test fails' cat "$mine/DEBUGGING.md"
+stops_at . 'a candidate asks for votes'
+has "^Read README.md:$(grep -n 'Give the fields' "$mine/README.md" | cut -d: -f1), under \"2A: elect a leader\""
+has 'still returns term 0'
+expect 2 '^TestStepCandidate, seed 1: fail' in_lab . replay
+
+# Each edit takes the work of one step out of a solution.
+raft 2A 's/rand() % TIMEOUT_SPREAD_MS/0/' && stops_at . 'election timeouts are random'
+raft 2A 's/if (term > rf->saved.current_term)/if (false)/' && stops_at . 'a server adopts a higher term'
+raft 2A 's/reply->vote_granted = grant;//' && stops_at . 'a candidate with a majority becomes leader'
+raft 2A 's/^ *update_peers(rf);//' && stops_at . 'the leader sends heartbeats'
+raft 2A 's/still(rf, LAB_CANDIDATE, call->args.term)/rf->role == LAB_CANDIDATE/' &&
+    stops_at . 'late and refused messages do not disturb an election'
+raft 2A && stops_at . 'the leader accepts a command'
+has '^7 steps pass\.$'
+expect 0 '^These were the basic tests. Next: make grade PART=2A$' in_lab . 2A SEEDS=1
+raft 2B 's/args.entries_count = .*/args.entries_count = 0;/' && stops_at . 'the leader sends a command to its followers'
+raft 2B 's/^ *commit(rf, n);//' && stops_at . 'the leader commits and applies a command'
+raft 2B 's/^ *commit(rf, args->leader_commit.*//' && stops_at . 'the followers apply it too'
+raft 2B 's/at(rf, n)->term == rf->saved.current_term/true/; s/copies += /&i == rf->config.me || /' &&
+    stops_at . "only an entry of the leader's own term commits by counting"
+raft 2B && stops_at . 'a server restarts from its saved state'
+
+# The tests of 2A pass although this reports a commit index beyond the log.
+raft 2A 's/rf->role, 0, 0)/rf->role, 1, 0)/' && stops_at . 'a candidate asks for votes'
+has 'commit within the log'
+expect 0 'a safety rule was broken' in_lab . 2A SEEDS=1
+has_no 'make grade'
+
+raft 2C "" -DSAVE_TAIL && stops_at . 'a snapshot trims the log'
+
+# ---- The next lab ----
+
+expect 2 '^Part 3A belongs to the lab kvraft. Add it with: make lab$' in_lab . 3A
+expect 2 'Add it with: make lab NAME=shardkv1$' in_lab . 5B
+expect 0 '^Begin with: cd kvraft && make next$' in_lab . lab
+expect 2 'kvraft is not empty' in_lab . lab NAME=kvraft
+expect 2 "'nothing' is not among the labs that can be added: .* lock " in_lab . lab NAME=nothing
+rejects 'has no lab.mk' new --lab kvraft "$scratch"
+stops_at kvraft 'a single server answers a get'
+has '\.\./raft\.c'
+kvraft 3A 's/ck->leader = (ck->leader + 1).*//' && stops_at kvraft 'the clerk finds the leader'
+kvraft 3A 's/first_time(&kv->clerks, request.clerk, request.seq)/true/' &&
+    stops_at kvraft 'a repeated request is executed once'
+kvraft 3A
+expect 0 '^Hand in kvraft/handin/kvraft.zip$' in_lab kvraft handin
+has '^compiled: kvraft/kvraft.c, raft/raft.c$'
+
+# A small lab goes on to its grade, and names the lab that follows.
+expect 0 'cd lock' in_lab kvraft lab NAME=lock
+expect 2 '^This lab runs on your kvsrv1. Add that first: make lab NAME=kvsrv1$' in_lab lock next
+expect 0 'cd kvsrv1' in_lab . lab NAME=kvsrv1
+tests/stages/cut.sh kvsrv1 kvsrv1 >"$mine/kvsrv1/kvsrv1.c"
+tests/stages/cut.sh lock reliable >"$mine/lock/lock.c"
+stops_at lock 'part lock'
+tests/stages/cut.sh lock lock >"$mine/lock/lock.c"
+expect 0 '^Step 2 of 2: make grade$' in_lab lock next SEEDS=1
+has '^You have finished this lab. Next: "make lab" adds the lab shardctrler\.$'
+expect 0 'Next: make grade PART=lock$' in_lab . lock SEEDS=1
+expect 0 '^pass +TestManyClientsReliableLock' in_lab lock test SEEDS=1
+has_no KVSrv1
+
+while in_lab . lab >"$out" 2>&1; do :; done
+has '^This folder has all labs\.$'
+expect 0 'cd 0-warmup' in_lab . lab NAME=0-warmup
+counted labs "$(find "$mine" -name README.md | wc -l)" "$(jq length $steps)"
+holds 'no link is dead' test -z "$(dead_links "$mine"/*.md "$mine"/*/README.md)"
+sed -n 's/^PARTS := //p' course/labs/[!0]*/Makefile | grep -v 2A | xargs -n 1 | while read -r part; do
+    in_lab . -n "$part" 2>&1 | grep -q "is tested in the folder" || echo "$part"
+done >"$scratch/unknown"
+holds 'the first folder knows the parts of all later labs' test ! -s "$scratch/unknown"
+
+thorough || facts_exit
+
+# ---- Finished solutions climb to the grade ----
+
+stops_at kvraft 'snapshots keep the log short'
+raft 2D "" -DSAVE_TAIL && kvraft 3B
+holds 'the solutions compile' in_lab kvraft build/lab.so
+shows 0 '^12 steps pass' next --lab kvraft --impl "$mine/kvraft/build/lab.so" --seeds 1
+for plugin in build/plain/{raft,raftcore}.so build/plain/mutants/right/{one-way,polling}-*.so; do
+    shows 0 '^24 steps pass' next --impl "$plugin" --seeds 1
+done
+
+if needs c++; then
+    mine=$scratch/cxx
+    shows 0 '^You write raft.cpp' new --c++ "$mine"
+    cp tests/zoo/objects/raft.cpp "$mine"
+    expect 0 'cd kvraft' in_lab . lab
+    stops_at kvraft 'a single server answers a get'
+    has 'kvraft\.cpp'
+    has_no 'warning:'
+    holds 'no link is dead' test -z "$(dead_links "$mine"/*.md "$mine"/*/README.md)"
+fi
+facts_end

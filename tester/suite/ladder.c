@@ -149,7 +149,6 @@ static void find_failure(struct suite *suite)
     if (outcome) {
         found.failed = test;
         found.seed = outcome->seed;
-        found.only_unsafe = !failed;
     }
 }
 

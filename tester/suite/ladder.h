@@ -24,7 +24,6 @@ struct step_result {
     const struct lab_test *warned; /* the first that passed with a warning */
     const struct lab_test *failed; /* the first that failed, or was unsafe */
     uint64_t seed;                 /* of that run */
-    bool only_unsafe;              /* lab_state() alone revealed it */
 };
 
 /* Run the tests of a step, except those that an earlier step names, until one

@@ -59,7 +59,7 @@ pasted() { (cd "$folder" && sh -c "$(sed -n "s/^ *$1: //p" "$scratch/said" | hea
 expect 0 '^Begin with: ' "$home/build/plain/raftlab" new "$folder"
 cp "$out" "$scratch/said"
 SEEDS=1 RAFT=election expect 2 '^Step 8 of ' pasted 'Begin with'
-expect 2 '^0 passed, 3 failed' there 2A
+expect 2 '^0 passed, 3 failed' there 2A ARGS=--verbose
 cp "$out" "$scratch/said"
 expect 1 '^TestInitialElection2A, seed 1: fail$' pasted replay
 expect 2 '^TestInitialElection2A, seed 1: fail$' there replay

@@ -17,7 +17,7 @@ usage "no command 'tset'; nearest: test" tset
 usage "no command 'x'" help x
 usage "nearest: TestBackup2B" test TestBakup2B
 usage "nearest:.*TestFigure8" test Figure8
-usage "no part '6A'; parts: 2A 2B 2C 2D 3A 3B 5A 5B 5C RSM .*contract strict" test 6A
+usage "no part '6A'; parts: 2A 2B 2C 2D 3A 3B 5A 5B 5C RSM .*contract episodes strict" test 6A
 usage "no part '3C'.*2024" test 3C
 usage "no part '2E'" list 2E
 usage "no test matches 'TestX\*'" test 'TestX*'

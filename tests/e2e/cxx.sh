@@ -162,7 +162,7 @@ line=$(grep -n 'push_back(offered)' class/ada/raft.cpp | cut -d: -f1)
 "$lab" why "${failing[@]}" --lines-impl wrong.so --var state.log --server 1 >"$out" 2>&1
 has "state.log\[0\].command: c1 +raft.cpp:$line in on_AppendEntries"
 if needs gdb; then
-    printf 'variables 4\nservers 4\n' | "$lab" debug "${failing[@]}" >"$out" 2>&1
+    printf 'continue\nvariables 4\nservers 4\n' | "$lab" debug "${failing[@]}" >"$out" 2>&1
     has "\[0\] = \{term = [0-9], command = ['\"]"
     has 'role = Raft::Role::'
     has '^ +in Raft::applier.*raft.cpp'

@@ -11,7 +11,9 @@
 #include "tester/grade/losses.h"
 #include "tester/run/intake/submission.h"
 #include "tester/run/report/print.h"
+#include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
 
@@ -225,18 +227,60 @@ static void set_command(const struct terms *terms, json_t *cause)
     free(text);
 }
 
-static void print_causes(const struct terms *terms, const json_t *report)
+static bool is_brief(const struct options *options)
+{
+    return options->brief && !options->verbose;
+}
+
+/* With --brief, a cause takes one line if a test has failed for it. Returns the
+ * row of the most expensive such test, or NULL. */
+static const json_t *print_causes(const struct terms *terms,
+                                  const json_t *report)
 {
     json_t *causes = json_deep_copy(json_object_get(report, "causes"));
+    const json_t *costliest = NULL;
     for (size_t i = 0; i < json_array_size(causes); i++) {
-        if (json_object_get(json_array_get(causes, i), "code")) {
-            set_command(terms, json_array_get(causes, i));
+        json_t *cause = json_array_get(causes, i);
+        const json_t *row = element_with(json_object_get(report, "tests"),
+                                         "name", member_text(cause, "first"));
+        if (is_brief(&terms->options) &&
+            member_is(json_object_get(row, "failure"), "cause",
+                      member_text(cause, "cause"))) {
+            json_object_del(cause, "sentence");
+            costliest = costliest ? costliest : row;
+        } else if (json_object_get(cause, "code")) {
+            set_command(terms, cause);
         }
     }
     char *text = losses_text(causes);
     printf("%s%s", text, text[0] ? "\n" : "");
     free(text);
     json_decref(causes);
+    return costliest;
+}
+
+/* One failure and the command to run next, in at most 20 lines. */
+static void print_closing(const struct terms *terms, const json_t *row)
+{
+    enum { MESSAGE_LINES = 19 };
+    const json_t *failure = json_object_get(row, "failure");
+    char *body = text_of("%.*s", (int)feedback_body_length(failure),
+                         member_text(failure, "message"));
+    bool is_race = member_is(row, "kind", "races");
+    putchar('\n');
+    print_lines(body, 0, MESSAGE_LINES);
+    fputs("Next: ", stdout);
+    /* The make targets repeat a run only with the default policy and traits. */
+    if (in_lab_folder() && terms->options.mixed &&
+        member_number(failure, "ignored_traits") == 0 &&
+        (is_race || member_is(row, "kind", "test"))) {
+        printf("make %s TEST=%s SEED=%s", is_race ? "race" : "why",
+               member_text(failure, "test"), member_text(failure, "seed"));
+    } else {
+        print_again(terms, member_text(row, "name"), failure, stdout);
+    }
+    putchar('\n');
+    free(body);
 }
 
 void print_sheet_end(const struct terms *terms, const json_t *report)
@@ -247,7 +291,9 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     const json_t *parts = json_object_get(report, "parts");
     const json_t *tests = json_object_get(report, "tests");
     char *summary = feedback_summary(report);
-    print_failures(terms, tests);
+    if (!is_brief(options)) {
+        print_failures(terms, tests);
+    }
     putchar('\n');
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const json_t *part = json_array_get(parts, i);
@@ -261,13 +307,16 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     fputs(summary, stdout);
     free(summary);
     print_inapplicable(report);
-    print_situations(json_object_get(report, "situations"), options->coverage);
+    if (!is_brief(options) || options->coverage) {
+        print_situations(json_object_get(report, "situations"),
+                         options->coverage);
+    }
     printf("%sseeds from %" PRIu64 ", policy %s, %.1f s%s%s\n",
            rubric_has_private_secret(&terms->rubric) ? "secret " : "",
            terms->rubric.seed, terms_policy(terms),
            member_number(report, "wall_s"), place ? "; report in " : "",
            place ? place : "");
-    print_causes(terms, report);
+    const json_t *costliest = print_causes(terms, report);
     print_summary(&(struct results){
         .passed = (uint64_t)member_number(report, "passed"),
         .failed = (uint64_t)member_number(report, "failed"),
@@ -275,4 +324,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
         .not_judged = (uint64_t)member_number(report, "not_judged"),
         .not_run = (uint64_t)member_number(report, "not_run"),
     });
+    if (costliest) {
+        print_closing(terms, costliest);
+    }
 }

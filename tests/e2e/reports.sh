@@ -124,6 +124,10 @@ plant c3
 expect 2 '^  step: .* voted for server 0 and then for server 1' student test TEST=TestStrictVoteNotDurable SEEDS=1
 why "^what differs after server 2's restart"
 has '^  .*saved.voted_for: 0 -> -1'
+expect 2 '^ +-[0-9.]+  election safety \(E101\), in TestStrictVoteNotDurable and' student grade PART=2C SEEDS=1
+[ "$(sed '1,/ passed, .* failed$/d' "$out" | wc -l)" -le 21 ] && [ "$(grep -c '^  step: ' "$out")" = 1 ] &&
+    [ "$(tail -n 1 "$out")" = 'Next: make why TEST=TestStrictVoteNotDurable SEED=1' ]
+fact 'a grade ends with one failure, too' $?
 
 refusal="^  seen: at 2\.[0-9]+ s server 0 answered server 2's AppendEntries \{.*\} with \{term: 6, success: false, conflict_term: 0, conflict_index: [1-9]"
 plant long-run "$compact"

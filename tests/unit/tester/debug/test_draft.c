@@ -86,8 +86,9 @@ SUITE(tester_draft)
 {
     Suite *suite = suite_create("tester_draft");
     TCase *drafts = tcase_create("drafts");
-    tcase_add_loop_test(drafts, a_correct_raft_passes_a_draft_and_its_plan_repeats_it, 0,
-                        DRAFTS);
+    tcase_add_loop_test(drafts,
+                        a_correct_raft_passes_a_draft_and_its_plan_repeats_it,
+                        0, DRAFTS);
     suite_add_tcase(suite, drafts);
     return suite;
 }

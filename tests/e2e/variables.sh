@@ -175,7 +175,9 @@ fact "and the pictures of a grade have none" $?
 # ---- Pictures
 shows 1 'picture: small.html' shrink "${failing[@]}" --seconds 3600 --impl ./plain.so --lines-impl ./lines.so -o small.json
 data_of small.html
-json_has small.html.json '.runs | length == 2 and all(.variables | .note == "" and .since == 0 and (.steps | length) > 9)'
+# The shrunk run waits for minutes, so only the test's own run is recorded whole.
+json_has small.html.json '.runs | length == 2 and .[1].variables.since == 0 and
+    all(.variables | .note == "" and (.steps | length) > 9)'
 # shellcheck disable=SC2016 # variables of jq
 json_has small.html.json '.runs[1].variables | .names as $names | .log |
     [$names[.command, .term, .length], .adds] == ["saved.log[].command", "saved.log[].term", "saved.log_count", 0]'

@@ -2,7 +2,7 @@
 # group: tools
 # covers: tester/cli/cmd_next.c tester/cli/cmd_new.c tester/suite/ladder.c tester/labs/first_steps.c
 # covers: tester/run/setup/starter.c course tests/stages
-# thorough-needs: mutants/right/one-way-*.so mutants/right/polling-*.so
+# thorough-needs: zoo/*.so mutants/right/polling-*.so
 #
 # A learner's path: raftlab new, make next and make lab.
 set -u
@@ -107,6 +107,9 @@ expect 2 "'nothing' is not among the labs that can be added: .* lock " in_lab . 
 rejects 'has no lab.mk' new --lab kvraft "$scratch"
 stops_at kvraft 'a single server answers a get'
 has '\.\./raft\.c'
+has 'seed 1: timeout \(E907\)$'
+expect 2 '^total +0 of +110 ' in_lab kvraft grade SEEDS=1
+has_no RSM
 kvraft 3A 's/ck->leader = (ck->leader + 1).*//' && stops_at kvraft 'the clerk finds the leader'
 kvraft 3A 's/first_time(&kv->clerks, request.clerk, request.seq)/true/' &&
     stops_at kvraft 'a repeated request is executed once'
@@ -119,6 +122,7 @@ expect 0 'cd lock' in_lab kvraft lab NAME=lock
 expect 2 '^This lab runs on your kvsrv1. Add that first: make lab NAME=kvsrv1$' in_lab lock next
 expect 0 'cd kvsrv1' in_lab . lab NAME=kvsrv1
 tests/stages/cut.sh kvsrv1 kvsrv1 >"$mine/kvsrv1/kvsrv1.c"
+expect 0 '^You have finished this lab' in_lab kvsrv1 next SEEDS=1
 tests/stages/cut.sh lock reliable >"$mine/lock/lock.c"
 stops_at lock 'part lock'
 tests/stages/cut.sh lock lock >"$mine/lock/lock.c"
@@ -146,7 +150,7 @@ stops_at kvraft 'snapshots keep the log short'
 raft 2D "" -DSAVE_TAIL && kvraft 3B
 holds 'the solutions compile' in_lab kvraft build/lab.so
 shows 0 '^12 steps pass' next --lab kvraft --impl "$mine/kvraft/build/lab.so" --seeds 1
-for plugin in build/plain/{raft,raftcore}.so build/plain/mutants/right/{one-way,polling}-*.so; do
+for plugin in build/plain/{raft,zoo/*,mutants/right/polling-*}.so; do
     shows 0 '^24 steps pass' next --impl "$plugin" --seeds 1
 done
 

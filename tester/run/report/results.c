@@ -143,8 +143,9 @@ static char *cause_of(const struct verdict *verdict, const struct rule *rule)
                strcmp(rule->name, "heap overflow") == 0) {
         link = " of a block from ";
         place = sites->at[0].first;
-    } else if (verdict->kind == VERDICT_FAIL) {
-        place = "";
+    } else if (verdict->kind == VERDICT_FAIL ||
+               verdict->kind == VERDICT_TIMEOUT) {
+        place = ""; /* at a time limit, any thread may be running */
     }
     snprintf(text, sizeof(text), "%s%s%s (%s)", rule->name,
              place[0] ? link : "", place, rule->code);

@@ -106,6 +106,10 @@ static void print_first_step(const char *folder, const struct options *options)
             printf("You write %s, and DEBUGGING.md helps when a test fails.\n",
                    options->cxx ? "raft.cpp" : "raft.c");
         }
+        if (!options->grade.lab && !options->cxx) {
+            puts("election.c solves part 2A, so open it only if you are "
+                 "stuck.");
+        }
         printf("Begin with: cd %s && make next\n", quoted);
     }
     free(quoted);

@@ -230,7 +230,7 @@ ends 'make why'
 thorough || facts_exit
 
 plant long-run "$compact"
-shows 1 "$refusal" test TestFailAgree2B --time-limit 36 --lab-state warn --impl raft.c
+shows 1 "$refusal" test TestFailAgree2B --lab-state warn --impl raft.c
 has '^  seen: since .* [0-9]{6} calls from server 2 to server 0: AppendEntries'
 has 'the run is too long to record' # so it has more than 10 million steps
 # No machine repeats a million calls twice in a second.

@@ -35,7 +35,7 @@ static const struct {
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
      "servers, groups, clerks, voters, seed, policy, network, drops, "
-     "watch_saves, no_snapshots, "
+     "watch_saves, watch_silences, no_snapshots, snapshot_every, service, "
      "max_raft_state, steps, breaks, minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},
     {HEAD "\"seed\": \"-1\"}",
@@ -49,8 +49,9 @@ static const struct {
      "\"drop\", \"stall\", \"resume\", \"change\", \"disk\", \"link\", "
      "\"partition\", \"wait\", \"time_out\", \"deliver\", \"lose\", "
      "\"copy\", \"offer\", \"expect\", \"transfer\", \"read_index\", "
-     "\"run\", \"begin_put\", \"begin_get\", \"settle\", \"join\", \"leave\", "
-     "\"move\", "
+     "\"run\", \"begin_put\", \"begin_get\", \"links\", \"slow\", "
+     "\"settle\", \"restart_all\", \"catch_up\", \"put\", \"increment\", "
+     "\"join\", \"leave\", \"move\", "
      "\"write\", \"read\", \"isolate\", \"heal\""},
     {STEPS("{\"do\": \"begin_get\", \"clerk\": 0, \"key\": \"x\"}"),
      "f:3: steps[0].clerk: add \"clerks\": 2 beside \"servers\""},
@@ -85,6 +86,35 @@ static const struct {
     {STEPS("{\"do\": \"agree\", \"with\": [1], \"command\": \"a\"}"),
      "f:3: steps[0].with: must be a majority of the 3 servers: fewer never "
      "agree"},
+    {STEPS("{\"do\": \"submit\", \"server\": 0, \"command\": \"a\", "
+           "\"count\": 1000, \"bytes\": 3000}"),
+     "f:3: steps[0]: a burst has at most 2000 commands, and 2 MiB "
+     "in all: lower \"count\" or \"bytes\""},
+    {STEPS("{\"do\": \"lead\", \"server\": 0, \"reach\": [1], \"until\": "
+           "\"a save\"}"),
+     "f:3: steps[0]: add \"ms\": the step ends then if the event "
+     "has not come"},
+    {STEPS("{\"do\": \"wait\", \"ms\": 5, \"nth\": 2}"),
+     "f:3: steps[0]: add \"until\": it names the event that "
+     "\"nth\" counts"},
+    {STEPS("{\"do\": \"elect\", \"server\": 0, \"with\": [1], "
+           "\"silent\": true, \"ms\": 5}"),
+     "f:3: steps[0]: leave out \"ms\": a silent leader does not "
+     "run in this step"},
+    {STEPS("{\"do\": \"slow\", \"server\": 0, \"part\": \"disk\", "
+           "\"ms\": 2001}"),
+     "f:3: steps[0]: a part needs at most 2000 ms: lower \"ms\""},
+    {STEPS("{\"do\": \"links\", \"from\": [], \"to\": [1], \"state\": "
+           "\"cut\"}"),
+     "f:3: steps[0]: \"from\" and \"to\" must each name at least "
+     "one server"},
+    {STEPS("{\"do\": \"catch_up\", \"with\": [1]}"),
+     "f:3: steps[0].with: must be a majority of the 3 servers: "
+     "fewer never agree"},
+    {STEPS("{\"do\": \"increment\", \"server\": 0}"),
+     "f:3: steps[0]: this step needs another \"service\": kvraft "
+     "has append, put and get, kvraft1 has put and get, and rsm "
+     "has increment"},
     {STEPS("{\"do\": \"cut\", \"server\": 1}"),
      "f:3: steps[0]: the key \"at_ns\" is missing"},
     {STEPS(CRASH ",\n{\"do\": \"cut\", \"server\": 1, \"at_ns\": 5}"),

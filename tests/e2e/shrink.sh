@@ -55,7 +55,7 @@ shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" 
 failing=(TestSwarmThree --seed 1 --impl "$votes")
 shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
     grade "${failing[@]}" --seeds 1 --explain "$scratch/told" --json "$file"
-grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search finds)'
+grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search of episodes finds)'
 fact "the story follows the rule" $?
 states '[.. | objects | select(.story and .picture)] | length == 1'
 shows 1 '^  shrink and draw it: .* shrink TestSwarmThree --seed 1 --impl ' replay "${failing[@]}"
@@ -109,9 +109,10 @@ tools/mutants/mutant_build.sh tests/mutants/catalogue/R12-*.patch "$scratch/stuc
 shrinks 'must agree on a command called' TestBasicAgree2B 1 "$scratch/stuck.so"
 shows 0 '1 passed' run "$file"
 
-# The state machine has no steps, so its runs keep their times.
-shrinks 'actions, at their times .1-minimal' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
-shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/raft/03-*.so
+shrinks 'the rsm of server . is asked to increment' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
+has '^a search of episodes finds'
+
+# A log without an order has no steps, so its runs keep their times.
 shrinks 'a reply of server . to a clerk is lost' TestLossUnordered 1 "$mutants"/kv/12-*.so
 shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/kv/12-*.so
 facts_end

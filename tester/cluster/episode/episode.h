@@ -37,6 +37,7 @@ struct episode {
     uint64_t key;     /* decides all that is drawn */
     unsigned may_use; /* enum use; what the plug-in lacks is left out anyway */
     bool watch_saves;
+    bool is_steered; /* one clock runs at a time, so timeouts hardly matter */
 };
 
 /* Play an episode as the whole body of a test, whose servers, voters, service

@@ -14,7 +14,8 @@ static void play_draft(struct cluster *c)
 {
     const struct shrink_plan *plan = playing->plan;
     episode_play(c, (struct episode){random_key_text(playing->number, "plan"),
-                                     plan->may_use, plan->head.watch_saves});
+                                     plan->may_use, plan->head.watch_saves,
+                                     playing->is_steered});
 }
 
 /* The one step only makes the plan a scenario. */

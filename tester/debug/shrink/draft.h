@@ -12,6 +12,7 @@
 struct draft {
     struct shrink_plan *plan; /* its head and may_use are set; borrowed */
     uint64_t number;          /* decides the episode */
+    bool is_steered;          /* as in struct episode */
 };
 
 /* Its run plays an episode. This overwrites the steps of the plan. */

@@ -114,6 +114,7 @@ bool play(struct drawing *d, struct scenario_step step);
 /* steered.c: one clock runs at a time. */
 void op_reign(struct drawing *d);
 void op_lead(struct drawing *d);
+void op_compact_early(struct drawing *d);
 void op_stand(struct drawing *d);
 void op_release(struct drawing *d);
 
@@ -140,6 +141,7 @@ void pass_between(struct drawing *d, enum phase last, enum phase next);
 
 /* recovery.c: crashes, and demands of progress. */
 void op_crash(struct drawing *d);
+void snapshot_at(struct drawing *d, int server); /* if it has applied more */
 void op_snapshot(struct drawing *d);
 void op_disk(struct drawing *d);
 void op_rejoin(struct drawing *d);

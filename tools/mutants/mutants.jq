@@ -1,7 +1,7 @@
 # What tools/mutants/mutant.sh and tools/mutants/mutants.sh make of reports. docs/kill-matrix.md.
 
 def suites: "standard", "directed", "swarm";
-def suite: {S: "directed", C: "directed", W: "swarm"}[.part] // "standard";
+def suite: {S: "directed", C: "directed", W: "swarm", E: "swarm"}[.part] // "standard";
 
 # From `raftlab list --json`: what grade runs of a suite with its nth seed.
 def tests_of($labs; $wanted; $nth):

@@ -201,6 +201,7 @@ TYPE(raft_get_state, struct raft_state (struct raft *))
 TYPE(raft_snapshot, void (struct raft *, uint64_t, struct bytes))
 TYPE(raft_kill, void (struct raft *))
 TYPE(raft_rpcs, const struct labrpc_method *const[])
+TYPE(raft_declared_names, const char[])
 VALUE(sizeof(struct apply_msg), 40)
 OFFSET(struct apply_msg, is_snapshot, 0)
 MEMBER(struct apply_msg, is_snapshot, _Bool)
@@ -1387,6 +1388,7 @@ TYPE(sim_node_may_stall, void (struct sim_node *))
 TYPE(sim_stall_observer, void (*)(int, uint64_t, _Bool))
 TYPE(sim_observe_stalls, void (sim_stall_observer))
 TYPE(sim_node_set_clock, void (struct sim_node *, uint32_t, uint32_t))
+TYPE(sim_node_time, uint64_t (const struct sim_node *))
 TYPE(sim_node_step_clock, void (struct sim_node *, int64_t))
 TYPE(sim_node_pause, void (struct sim_node *))
 TYPE(sim_node_resume, void (struct sim_node *))
@@ -1889,6 +1891,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(LIST_TRUNCATE) \
     || !defined(NODE_FOREVER) \
     || !defined(PACK) \
+    || !defined(RAFT_NAMES) \
     || !defined(RC_APPEND_THREAD) \
     || !defined(RC_APPLY_THREAD) \
     || !defined(RC_ERRORS) \
@@ -1912,6 +1915,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(SHARDKV_RPCS) \
     || !defined(SIM_ENDS) \
     || !defined(SIM_FOREVER) \
+    || !defined(SIM_LOCAL_RACE_SENTENCE) \
     || !defined(SIM_MS) \
     || !defined(SIM_ORIGIN_NAME) \
     || !defined(SIM_POINTS) \

@@ -33,7 +33,8 @@ static const struct option_row option_rows[] = OPT_LIST(
 const struct command command_hunt = {
     .summary = "look for bugs in a Raft library, and explain each",
     .usage = "hunt --impl PATH [OPTIONS]",
-    .about = "Spends its time on the directed tests, the search, the swarm and "
+    .about = "Spends its time on the directed tests, the search, the swarm, "
+             "episodes and "
              "churn (docs/finding-bugs.md). It reports wrong results, crashes, "
              "hangs and long stalls, but not the labs' budgets or pace. It "
              "groups the failures, and then takes about 30 more seconds at "

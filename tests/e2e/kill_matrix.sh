@@ -43,7 +43,7 @@ holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expec
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'right'" right
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'causes'" causes
 
-shows 0 '^swarm: TestSwarm.* --seed 1: no commit without a majority' \
+shows 0 '^swarm: Test(Swarm|Episode).* --seed 1: no commit without a majority' \
     mutants --patch tests/mutants/raft/03-commits-one-replica-short.patch --seeds 1
 has '^directed: TestContract'
 shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"

@@ -107,8 +107,10 @@ bug TestMembersChangeBeforeCommit 'state machine safety'
 bug TestTransferRivals 'election safety'
 bug no-leader 'sends AppendEntriesResult to the id 0'
 # Closing the library with open writes crashes in the same function, but is another story.
-shows 1 'the disk of server . is open' shrink TestSwarmWholeLogs --seed 11 "${libraft[@]}" \
+shows 1 '^ +then: .*AppendEntriesResult to the id 0' shrink TestSwarmWholeLogs --seed 11 "${libraft[@]}" \
     --seconds 3600 -o "$scratch/shrunk.json"
+shows 1 'AppendEntriesResult to the id 0' replay "$scratch/shrunk.tape" --impl "$scratch/libraft/hosted.so"
+has_no 'after the test'
 bug rollback 'null pointer at configurationDecode'
 bug late-first-entry 'No log entries found at index 1'
 bug TestContractSteadyCommands 'commands of a stable leader are applied'

@@ -402,6 +402,49 @@ START_TEST(sets_of_ids_are_ascending_and_without_repeats)
 }
 END_TEST
 
+static void append_up_to(struct rc_entries *run, uint64_t *last, uint64_t end)
+{
+    while (*last < end) {
+        struct rc_entry entry = make_entry(++*last, 1, "data");
+        rc_entries_append(run, &entry, 1);
+        rc_payload_drop(entry.data);
+    }
+}
+
+START_TEST(compaction_keeps_a_block_only_while_the_log_fills_it)
+{
+    struct rc_entries run = {NULL, NULL, 0};
+    uint64_t last = 0;
+    append_up_to(&run, &last, 1000);
+    size_t room = run.block->room;
+    rc_entries_compact(&run, 998);
+    ck_assert_uint_eq(run.block->room, room);
+    ck_assert_uint_eq(run.block->used, 2);
+    ck_assert_uint_eq(run.at[0].index, 999);
+
+    append_up_to(&run, &last, 1010);
+    rc_entries_compact(&run, 10);
+    ck_assert_uint_lt(run.block->room, 100);
+    ck_assert_uint_eq(run.count, 2);
+    ck_assert_uint_eq(run.at[1].index, 1010);
+    rc_entries_release(&run);
+}
+END_TEST
+
+START_TEST(compaction_does_not_move_what_others_hold)
+{
+    struct rc_entries run = {NULL, NULL, 0};
+    uint64_t last = 0;
+    append_up_to(&run, &last, 100);
+    struct rc_entries held = rc_entries_share(&run, 0, 2);
+    rc_entries_compact(&run, 98);
+    ck_assert_uint_eq(held.at[0].index, 1);
+    ck_assert_uint_eq(run.at[0].index, 99);
+    rc_entries_release(&held);
+    rc_entries_release(&run);
+}
+END_TEST
+
 SUITE(raftcore_entry)
 {
     Suite *suite = suite_create("raftcore_entry");
@@ -419,6 +462,8 @@ SUITE(raftcore_entry)
     tcase_add_test(sizes, sets_of_ids_are_ascending_and_without_repeats);
     tcase_add_test(runs, held_runs_do_not_see_what_others_append);
     tcase_add_test(runs, data_lives_as_long_as_a_run_that_shows_it);
+    tcase_add_test(runs, compaction_keeps_a_block_only_while_the_log_fills_it);
+    tcase_add_test(runs, compaction_does_not_move_what_others_hold);
     tcase_add_test(runs, lent_runs_are_copied);
     tcase_add_test(runs, joined_runs_are_one_behind_the_other);
     tcase_add_test(runs, shared_runs_never_disturb_each_other);

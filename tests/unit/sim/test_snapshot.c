@@ -263,6 +263,44 @@ START_TEST(pages_of_zeros_go_back_too)
 }
 END_TEST
 
+/* Visit a tree with two children in each node. A level must find the writes of
+ * the levels above it, and none of its siblings or of the levels below. */
+static void go_back_level_by_level(void *unused)
+{
+    const size_t stride = 1 << 16;
+    (void)unused;
+    volatile char *block = calloc(SIM_MARKS, stride);
+    uint64_t leaf = 0;
+    sim_prepare_marks();
+    for (size_t level = 0; level < SIM_MARKS; level++) {
+        int child = sim_mark();
+        if (child == 2) {
+            sim_rewind_further();
+            shared[2] = level + 1;
+            return;
+        }
+        for (size_t i = 0; i < SIM_MARKS; i++) {
+            shared[0] += (block[i * stride] != 0) != (i < level);
+        }
+        block[level * stride] = 1;
+        leaf = 2 * leaf + (uint64_t)child;
+        usleep(10);
+    }
+    shared[0] += leaf != shared[1]++;
+    sim_rewind();
+}
+
+START_TEST(marks_nest)
+{
+    shared = mmap(NULL, 4096, PROT_READ | PROT_WRITE,
+                  MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    sim_ok(1, SIM_RANDOM, go_back_level_by_level, NULL);
+    ck_assert_uint_eq(shared[0], 0);
+    ck_assert_uint_eq(shared[1], 1 << SIM_MARKS);
+    ck_assert_uint_eq(shared[2], 1); /* only the outermost mark is the last */
+}
+END_TEST
+
 SUITE(sim_snapshot)
 {
     Suite *suite = suite_create("sim_snapshot");
@@ -274,6 +312,7 @@ SUITE(sim_snapshot)
     if (!sim_has_address_sanitizer()) {
         tcase_add_loop_test(copies, pages_in_swap_go_back_too, 0, 2);
         tcase_add_test(copies, pages_of_zeros_go_back_too);
+        tcase_add_test(copies, marks_nest);
     }
     suite_add_tcase(suite, copies);
     return suite;

@@ -1,7 +1,7 @@
 /* gap_round.h - one round of a gap test: hold a thread, disturb, check.
  * Layer: tester/labs. Call it on the test's own fiber, after strict_begin().
  *
- * Server A goes through an episode, such as winning an election, until one of
+ * Server A goes through an exchange, such as winning an election, until one of
  * its threads reaches the chosen gap (sim/node.h). The thread waits there while
  * the cluster is disturbed, and then continues with what it had checked before.
  * A real scheduler can delay a thread for as long, so every round is a schedule
@@ -23,7 +23,7 @@ enum disturbance {
 
 struct gap_round;
 
-struct episode {
+struct exchange {
     /* Arrange the start; false if this Raft does not take part. */
     bool (*prepare)(struct cluster *c);
     /* Runs on a helper thread. It must return, without a further step, as soon
@@ -32,11 +32,11 @@ struct episode {
     unsigned disturbances;
 };
 
-/* Play every disturbance of the episode at every gap that A passes in it.
- * Return whether the episode could be arranged. */
-bool gaps_try_all(struct cluster *c, const struct episode *episode);
+/* Play every disturbance of the exchange at every gap that A passes in it.
+ * Return whether the exchange could be arranged. */
+bool gaps_try_all(struct cluster *c, const struct exchange *exchange);
 
-/* ---- For episodes --------------------------------------------------------*/
+/* ---- For exchanges --------------------------------------------------------*/
 
 /* Sleep for this long. */
 bool gap_wait(struct gap_round *round, uint64_t ms);

@@ -49,11 +49,11 @@ static void show(const struct variables *variables)
     free(output.text);
 
     variables_print_final(variables, false, -1, output_open(&output));
-    variables_print_steps(variables, -1, (struct blame){0, 0}, output.stream);
+    variables_print_steps(variables, -1, (struct blame){0}, output.stream);
     variables_print_history(variables, "log[1]", -1, SIZE_MAX, &left_out,
                             output.stream);
     variables_print_history(variables, "term", 0, 3, &left_out, output.stream);
-    variables_print_restart(variables, (struct blame){0, 0}, 3, output.stream);
+    variables_print_restart(variables, (struct blame){0}, 3, output.stream);
     variables_put_names(&(struct text){names, names + sizeof(names)},
                         variables);
     fputs(names, output.stream);

@@ -9,7 +9,9 @@
 
 struct moment moment_now(const struct witness *w, int server)
 {
-    return (struct moment){server, w->now, sim_probe_steps(), w->events};
+    struct moment moment = {server, w->now, sim_probe_steps(), w->events, ""};
+    snprintf(moment.thread, sizeof(moment.thread), "%s", sim_thread_name());
+    return moment;
 }
 
 void put_input(const struct witness *w, struct text *text, int server)

@@ -24,6 +24,7 @@ struct entry {
 
 struct row {
     uint32_t name;
+    bool is_blamed; /* the blamed step has written to it */
     struct entry entries[JOURNAL_SERVERS_MAX];
 };
 
@@ -63,7 +64,8 @@ static int by_place(const void *a, const void *b, void *cells)
     return one->server - other->server;
 }
 
-static void table_open(struct table *table, const struct journal *journal)
+static void table_open(struct table *table, const struct journal *journal,
+                       uint32_t blamed)
 {
     uint32_t count = 0;
     uint32_t *order = journal_names_in_order(journal);
@@ -84,6 +86,11 @@ static void table_open(struct table *table, const struct journal *journal)
         entry->first = entry->count++ == 0 ? i : entry->first;
         by_name[cell->name].name = cell->name;
         table->is_up[cell->server] = true;
+    }
+    for (uint32_t i = 1; blamed > 0 && i < journal->writes.count; i++) {
+        const struct journal_write *write = &journal->writes.at[i];
+        by_name[journal->cells.at[write->cell].name].is_blamed |=
+            write->step == blamed;
     }
     for (const uint32_t *name = order; *name != 0; name++) {
         if (by_name[*name].name != 0) {
@@ -267,8 +274,10 @@ static bool is_time(const struct table *table, struct entry entry)
     return value.kind <= VALUE_UNSIGNED && (int64_t)value.bits >= HOUR_MS;
 }
 
-/* Variables near the top of the struct come first, and among them those in
- * which the servers differ. 0: these servers have no such variable. */
+/* What the blamed step has written comes first, then the variables in which the
+ * servers differ, and among these the ones near the top of the struct. 0: these
+ * servers have no such variable. */
+enum { WORTHS = 6 };
 static int worth_of(const struct table *table, const struct row *row,
                     const struct part *part)
 {
@@ -280,17 +289,17 @@ static int worth_of(const struct table *table, const struct row *row,
         values += row->entries[part->servers[i]].count;
     }
     bool is_deep = (name->rank << 24) != 0 || name->index_count > 1;
-    return values == 0 ? 0
-           : is_timer  ? 1
-                       : 1 + !is_deep +
-                            2 * differs_between(table, row, part->servers,
-                                                part->count);
+    return values == 0      ? 0
+           : is_timer       ? 1
+           : row->is_blamed ? WORTHS - 1
+                            : 1 + !is_deep +
+                                  2 * differs_between(table, row, part->servers,
+                                                      part->count);
 }
 
 static void choose_rows(const struct table *table, struct part *part,
                         size_t most)
 {
-    enum { WORTHS = 5 };
     size_t room[WORTHS] = {0};
     int *worths = lab_xcalloc(table->row_count + 1, sizeof(*worths));
     for (size_t i = 0; i < table->row_count; i++) {
@@ -389,7 +398,7 @@ struct rest {
     bool servers;
 };
 static struct rest print_table(const struct variables *variables, size_t rows,
-                               int indent, int focus, FILE *to)
+                               int indent, int focus, uint32_t blamed, FILE *to)
 {
     struct table table;
     int up[JOURNAL_SERVERS_MAX], count = 0, focused = 0;
@@ -398,7 +407,7 @@ static struct rest print_table(const struct variables *variables, size_t rows,
     if (!variables_exist(variables)) {
         return (struct rest){0, false};
     }
-    table_open(&table, &variables->journal);
+    table_open(&table, &variables->journal, blamed);
     for (int i = 0; i < variables->servers; i++) {
         focused = i == focus ? count : focused;
         up[count] = i;
@@ -424,7 +433,7 @@ void variables_print_final(const struct variables *variables, bool brief,
                            int focus, FILE *to)
 {
     struct rest rest = print_table(variables, brief ? BRIEF_ROWS : FULL_ROWS,
-                                   brief ? 2 : 0, focus, to);
+                                   brief ? 2 : 0, focus, 0, to);
     if (brief && (rest.rows > 0 || rest.servers)) {
         fprintf(to, "    'why --verbose' shows the other %s\n",
                 !rest.servers   ? "variables"
@@ -436,10 +445,11 @@ void variables_print_final(const struct variables *variables, bool brief,
     }
 }
 
-void variables_print_some(const struct variables *variables, size_t lines,
-                          int focus, FILE *to)
+void variables_print_some(const struct variables *variables, struct blame blame,
+                          size_t lines, int focus, FILE *to)
 {
-    print_table(variables, lines - 2, 0, focus, to);
+    print_table(variables, lines - 2, 0, focus,
+                variables_blamed_step(variables, blame), to);
 }
 
 void variables_print_note(const struct variables *variables, int indent,

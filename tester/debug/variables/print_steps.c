@@ -399,16 +399,23 @@ void variables_print_steps(const struct variables *variables, int server,
 
 /* ---- One moment ----------------------------------------------------------*/
 
-/* Of the steps that overlap the moment, take the one that acted closest to it.
- * 0: there is none. */
-static uint32_t step_at(const struct journal *journal, struct blame blame)
+/* Several steps may overlap the moment. Prefer those of the thread that ran,
+ * and then the one that acted closest to it. */
+uint32_t variables_blamed_step(const struct variables *variables,
+                               struct blame blame)
 {
+    const uint64_t other_thread = UINT64_C(1) << 62;
+    const struct journal *journal = &variables->journal;
     uint32_t best = 0;
     uint64_t least = UINT64_MAX;
     for (uint32_t i = 1; i < journal->steps.count; i++) {
         const struct journal_step *step = &journal->steps.at[i];
         uint64_t distance =
             step->at > blame.at ? step->at - blame.at : blame.at - step->at;
+        if (!blame.thread ||
+            strcmp(blame.thread, journal->texts.at[step->thread]) != 0) {
+            distance |= other_thread;
+        }
         if (step->server == blame.server && step->begin <= blame.at &&
             blame.at <= step->end && distance < least) {
             best = i;
@@ -484,7 +491,7 @@ void variables_print_moment(const struct variables *variables,
                             struct blame blame, size_t lines, FILE *to)
 {
     enum { HEADING_LINES = 4, CHANGES = 4 };
-    uint32_t step = step_at(&variables->journal, blame);
+    uint32_t step = variables_blamed_step(variables, blame);
     if (step == 0) {
         return;
     }

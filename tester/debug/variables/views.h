@@ -33,15 +33,21 @@ void variables_print_note(const struct variables *variables, int indent,
 void variables_print_final(const struct variables *variables, bool brief,
                            int focus, FILE *to);
 
-/* The same in at most so many lines, at least 3, without an offer of more. */
-void variables_print_some(const struct variables *variables, size_t lines,
-                          int focus, FILE *to);
-
 /* Where and when the diagnosis has seen a forbidden step, or progress stop. */
 struct blame {
-    int server;  /* -1: it has seen none */
-    uint64_t at; /* microseconds */
+    int server;         /* -1: it has seen none */
+    uint64_t at;        /* microseconds */
+    const char *thread; /* that ran then; NULL or "" if that is not known */
 };
+
+/* The journal's step that was running at that moment; 0: there is none. */
+uint32_t variables_blamed_step(const struct variables *variables,
+                               struct blame blame);
+
+/* Print the final variables in at most so many lines, at least 3, without an
+ * offer of more. Those that the blamed step has changed get room first. */
+void variables_print_some(const struct variables *variables, struct blame blame,
+                          size_t lines, int focus, FILE *to);
 
 /* Print the last steps that differ from each other, the blamed one, and the
  * last restart. server: -1 for all. */

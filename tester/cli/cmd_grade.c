@@ -41,7 +41,7 @@ static const struct option_row option_rows[] = OPT_LIST(
              "take the word of each run, which saves time on your own code "
              "(docs/judge.md); the report says so, and cannot be sealed"),
     OPT_FLAG("--brief", brief,
-             "as in a lab's folder, end with the most expensive failure"),
+             "omit passes, and end with the most expensive failure"),
     OPT_FLAG("--verbose", verbose,
              "print a failure of every test, and confidence intervals"),
     OPT_ALSO(report_options), OPT_ALSO(terms_options), OPT_ALSO(color_option));

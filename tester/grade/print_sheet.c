@@ -19,6 +19,11 @@
 
 enum { VERDICT_WIDTH = 14 };
 
+static bool is_brief(const struct options *options)
+{
+    return options->brief && !options->verbose;
+}
+
 static int name_width(const struct rubric *rubric)
 {
     size_t width = strlen("test");
@@ -31,6 +36,9 @@ static int name_width(const struct rubric *rubric)
 
 void print_sheet_heading(const struct terms *terms)
 {
+    if (is_brief(&terms->options)) {
+        return;
+    }
     printf("%-*s %-*s %7s%s %7s\n", VERDICT_WIDTH, "verdict",
            name_width(&terms->rubric), "test", "passed",
            terms->options.verbose ? "  pass rate" : "", "points");
@@ -45,11 +53,11 @@ static void print_indented(const char *before, const char *text)
     }
 }
 
-void print_mark(const struct terms *terms, const struct mark *mark)
+static void print_row(const struct terms *terms, const struct mark *mark,
+                      const json_t *row)
 {
     char passed[48], rate[48] = "", points[48];
     struct look look = look_now(&terms->options);
-    json_t *row = mark_row(mark);
     snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, mark->passed,
              mark_runs(mark));
     snprintf(points, sizeof(points), "%g/%g", mark->earned, mark->possible);
@@ -81,6 +89,30 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     print_indented(mark->item->kind >= ITEM_RACES ? "         " : "",
                    member_text(row, "notes"));
     fflush(stdout);
+}
+
+/* With --brief, a terminal names the last item on a line that the next output
+ * erases. "" only erases. */
+static void print_transient(const struct options *options, const char *name)
+{
+    if (is_brief(options) && look_now(options).error_terminal) {
+        fprintf(stderr, "\033[K%s%s\r", name[0] ? "passed: " : "", name);
+    }
+}
+
+/* With --brief, a pass has a row only for its warnings. The notes of a search
+ * that has passed are its bounds. */
+void print_mark(const struct terms *terms, const struct mark *mark)
+{
+    json_t *row = mark_row(mark);
+    bool is_quiet =
+        is_brief(&terms->options) && mark->state == MARK_PASS &&
+        (mark->item->kind == ITEM_SEARCH ||
+         (mark->why[0] == '\0' && member_text(row, "notes")[0] == '\0'));
+    print_transient(&terms->options, is_quiet ? mark->item->name : "");
+    if (!is_quiet) {
+        print_row(terms, mark, row);
+    }
     json_decref(row);
 }
 
@@ -227,11 +259,6 @@ static void set_command(const struct terms *terms, json_t *cause)
     free(text);
 }
 
-static bool is_brief(const struct options *options)
-{
-    return options->brief && !options->verbose;
-}
-
 /* With --brief, a cause takes one line if a test has failed for it. Returns the
  * row of the most expensive such test, or NULL. */
 static const json_t *print_causes(const struct terms *terms,
@@ -291,6 +318,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     const json_t *parts = json_object_get(report, "parts");
     const json_t *tests = json_object_get(report, "tests");
     char *summary = feedback_summary(report);
+    print_transient(options, "");
     if (!is_brief(options)) {
         print_failures(terms, tests);
     }

@@ -24,7 +24,11 @@ static const char *function_of(const struct verdict *verdict)
         sites->count > 0 ? sites->at[0].function : sites->end.function;
     for (uint32_t i = 1; i < sites->count; i++) {
         const char *function = sites->at[i].function;
-        least = strcmp(function, least) < 0 ? function : least;
+        /* Where a misused block came from is not where it was misused. */
+        if (sites->at[i].role != SIM_ALLOCATED &&
+            sites->at[i].role != SIM_FREED && strcmp(function, least) < 0) {
+            least = function;
+        }
     }
     return least;
 }

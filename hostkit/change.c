@@ -9,10 +9,7 @@ static void attach_rider(struct host *host, uint64_t old_last,
     if (last <= old_last || kit_at(host, last)->is_command) {
         LAB_BUG("library_change() returned true, but appended no entry for it");
     }
-    struct kit_entry entry = *kit_at(host, last);
-    entry.rider = PACK(kit_change, &change);
-    kit_put(host, &entry);
-    bytes_free(&entry.rider);
+    kit_set_last_rider(host, PACK(kit_change, &change));
 }
 
 static bool change_one(struct raft *rf, int server, struct kit_change *change)

@@ -9,6 +9,8 @@
 
 #include "hostkit/inner.h"
 
+enum { DOUBTFUL_WRITES = 8 }; /* after each one that has failed */
+
 void kit_load(struct host *host)
 {
     struct kit_state *s = &host->state;
@@ -83,6 +85,21 @@ void host_sync(void)
     pthread_mutex_unlock(&host->mu);
 }
 
+/* The kit cannot wait for the disk, so it goes by the disk's recent writes. */
+bool host_write_fails(void)
+{
+    struct host *host = kit_host;
+    pthread_mutex_lock(&host->mu);
+    bool is_doubtful = host->doubtful > 0;
+    host->doubtful -= is_doubtful;
+    pthread_mutex_unlock(&host->mu);
+    bool fails = is_doubtful && rand() % 2 == 0;
+    if (fails) {
+        lab_log("host", "a synchronous write fails");
+    }
+    return fails;
+}
+
 static void add(struct kit_callback **list, struct kit_callback callback)
 {
     while (*list) {
@@ -149,6 +166,7 @@ void *kit_disk_thread(void *raft)
             host->durable = done.tag;
         } else if (again) {
             persister_clear_error(host->config.persister);
+            host->doubtful = DOUBTFUL_WRITES;
             host->written = 0;
             host->dirty = host->snapshot_dirty = true;
             repeated = host->begun + 1;

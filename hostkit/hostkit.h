@@ -198,6 +198,11 @@ bool host_write(host_done *done, void *argument);
  * and commits wait until all changes so far are. */
 void host_sync(void);
 
+/* To let such writes fail, declare RAFT_WRITES_MAY_FAIL and ask before each.
+ * True: change nothing, and give the library its I/O error. That happens to
+ * about half of the eight writes that follow a failure of this disk. */
+bool host_write_fails(void);
+
 /* ---- The network, time and chance ----------------------------------------*/
 
 /* Send a message, which may be lost, delayed or overtaken. */

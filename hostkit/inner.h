@@ -60,6 +60,7 @@ struct host {
     size_t *ends, written; /* where the entries that were written end */
     bool dirty, snapshot_dirty;
     uint64_t begun, durable, barrier; /* numbers of writes */
+    int doubtful; /* so many calls of host_write_fails() may yet say yes */
     struct kit_callback *writes, *deferred;
 
     struct kit_output *outbox, **outbox_end;
@@ -99,10 +100,12 @@ struct kit_change kit_latest(struct host *host, uint64_t *index);
 void kit_retire(struct kit_change *change, int server);
 bool kit_answers_to(struct host *host, uint64_t id);
 
-/* log.c */
+/* log.c. kit_set_last_rider() takes the bytes, and leaves the entry's data in
+ * place, because the library may point to it. */
 struct kit_entry *kit_at(struct host *host, uint64_t index);
 uint64_t kit_number(const struct host *host, uint64_t index); /* clamped */
 void kit_put(struct host *host, const struct kit_entry *entry);
+void kit_set_last_rider(struct host *host, struct bytes rider);
 void kit_note_rider(struct host *host, const struct kit_entry *entry);
 struct bytes kit_rider(const struct host *host, uint64_t index, uint64_t term);
 void kit_take_offer(struct host *host);

@@ -100,6 +100,19 @@ void kit_put(struct host *host, const struct kit_entry *entry)
     kit_note_rider(host, &copy);
 }
 
+void kit_set_last_rider(struct host *host, struct bytes rider)
+{
+    struct kit_entry *last = kit_at(host, index_map_last(&host->map));
+    bytes_free(&last->rider);
+    last->rider = rider;
+    index_map_put(&host->map, last->index, true);
+    kit_note_rider(host, last);
+    if (host->written == host->state.log_count) {
+        host->written--;
+    }
+    host->dirty = true;
+}
+
 void host_append(struct host_entry e)
 {
     struct host *host = kit_host;

@@ -198,13 +198,15 @@ static void put_seen(struct witness *w, const struct ledger *ledger,
     }
 }
 
-/* Only for checks that this test could have used. */
+/* Only for checks that this test could have used. The records of a hosted
+ * library are the host kit's, so its author cannot make them readable. */
 static void put_unread_topics(const struct witness *w,
                               struct findings *findings)
 {
     struct text *text = &TEXT_IN(findings->unread);
     bool has_log = w->probe.index > 0;
-    if (w->lab->test->service || w->lab->test->fixed_leader) {
+    if (w->lab->test->service || w->lab->test->fixed_leader ||
+        sim_plugin_defines(w->lab->run->impl, "kit_host")) {
         return;
     }
     if (!knows(w, OF_VOTES)) {

@@ -14,8 +14,4 @@ void format_tap(const json_t *feedback, FILE *to);
 /* Also reads the clock, and who has submitted from the environment. */
 void format_classroom(const json_t *feedback, FILE *to);
 
-/* Write clean text (util/clean_text.h) into XML or HTML, also as an attribute.
- */
-void format_escaped(const char *text, FILE *to);
-
 #endif

@@ -64,6 +64,21 @@ char *text_for_shell(const char *word)
     return text;
 }
 
+void format_escaped(const char *text, FILE *to)
+{
+    for (; *text != '\0'; text++) {
+        if (strchr("&<>\"'", *text)) {
+            fprintf(to, "&#%d;", *text);
+        } else if (strncmp(text, "\xef\xbf\xbe", 3) == 0 ||
+                   strncmp(text, "\xef\xbf\xbf", 3) == 0) {
+            fputc('?', to); /* valid UTF-8, but not XML 1.0 */
+            text += 2;
+        } else {
+            fputc(*text, to);
+        }
+    }
+}
+
 const char *member_text(const json_t *object, const char *name)
 {
     const char *text = json_string_value(json_object_get(object, name));

@@ -21,6 +21,10 @@ const char *text_base_name(const char *path);
 /* The word, quoted as a shell needs it; the caller frees the result. */
 char *text_for_shell(const char *word);
 
+/* Write clean text (util/clean_text.h) into XML or HTML, also as an attribute.
+ */
+void format_escaped(const char *text, FILE *to);
+
 /* A member that is missing, or of another type, reads as "", 0 or false. */
 const char *member_text(const json_t *object, const char *name);
 double member_number(const json_t *object, const char *name);

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/grade/formats.h"
 #include "tester/grade/status.h"
 #include "tester/run/report/rules.h"
 #include "tester/util/text.h"

@@ -18,6 +18,7 @@ enum {
     OPTIONS_MEMORY_MIB_MAX = 1 << 24,
     OPTIONS_DEPTH_MAX = 16,
     OPTIONS_SUBMITTED_MAX = 16,
+    OPTIONS_KNOWN_MAX = 16,
     OPTIONS_STATES_MAX = 100000000,
     OPTIONS_MANY_SEEDS = 20, /* default of bench and mutants; else it is 1 */
 };
@@ -32,6 +33,7 @@ struct options {
     bool marks_commands; /* a zero byte precedes the commands of a failure */
     bool replaying;      /* a failure need not say how to replay it */
     bool must_apply;     /* it is an error if no run was applicable */
+    bool ends_storms;    /* as in struct lab_run */
     bool help;           /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;
@@ -111,6 +113,12 @@ struct options {
         const char *labs, *tests, *rubrics, *machines, *other;
         int minutes;
     } kit;
+    struct {
+        const char *known[OPTIONS_KNOWN_MAX]; /* files of earlier hunts */
+        int known_count;
+        const char *junit; /* NULL: none */
+        int shrink_s;      /* for all findings together */
+    } hunt;
     bool new_course; /* new --course */
     bool new_host;   /* new --host */
     struct {

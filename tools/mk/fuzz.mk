@@ -29,6 +29,9 @@ build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
 SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,groups members objections place read sentence table write)
 build/fuzz/fuzz_scenario: $(call fuzzed,$(SCENARIO_FILES))
 build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
+build/fuzz/fuzz_findings: $(call fuzzed,$(SCENARIO_FILES) tester/suite/hunt/baseline.c \
+    $(patsubst %,tester/util/%.c,clean_text complain text))
+build/fuzz/fuzz_findings: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: \
     $(call fuzzed,raftcore/*.c) build/fuzz/o/build/gen/raftcore/raftpb.pb-c.o
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: FUZZ_LIBS := -lprotobuf-c
@@ -77,7 +80,7 @@ fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,
 # a whole report, or a process.
-$(foreach f,class core_calls course journal sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
+$(foreach f,class core_calls course findings journal sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
 RUNS_submission := 100
 fuzz_briefly = -seed=1 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \
     $(foreach d,$(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(d)/* | tr ' ' ,))

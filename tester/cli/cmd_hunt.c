@@ -19,6 +19,19 @@ static int cmd_hunt(const struct options *options)
     return STATUS_USAGE;
 }
 
+static bool store_known(const struct option_row *row, const char *text,
+                        struct options *options)
+{
+    if (options->hunt.known_count == OPTIONS_KNOWN_MAX) {
+        complain("%s may be given at most %d times; merge the files in several "
+                 "hunts",
+                 row->name, OPTIONS_KNOWN_MAX);
+        return false;
+    }
+    options->hunt.known[options->hunt.known_count++] = text;
+    return true;
+}
+
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--impl", "PATH", impl, "the Raft: a plug-in, or its sources"),
     OPT_SECONDS("--seconds", search.seconds,
@@ -26,6 +39,13 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_SEEDS("instead, do a fixed amount of work: K seeds of each random "
               "test, and directed tests and searches in proportion"),
     OPT_SEED("the first seed (default 1)"),
+    OPT_CUSTOM("--known", "FILE", store_known,
+               "the findings.json of an earlier hunt: report only what is new "
+               "or gone. Repeat it to merge files"),
+    OPT_NUMBER("--shrink-seconds", "S", hunt.shrink_s, 0,
+               OPTIONS_TIME_LIMIT_S_MAX,
+               "the time for shrinking all findings (default 30)"),
+    OPT_TEXT("--junit", "FILE", hunt.junit, "also write JUnit XML"),
     OPT_OUTPUT("DIR", "a new or empty folder for the results (default hunt-1, "
                       "hunt-2, ...)"),
     OPT_ALSO(state_option), OPT_ALSO(jobs_option));
@@ -34,17 +54,18 @@ const struct command command_hunt = {
     .summary = "look for bugs in a Raft library, and explain each",
     .usage = "hunt --impl PATH [OPTIONS]",
     .about = "Spends its time on the directed tests, the search, the swarm, "
-             "episodes and "
-             "churn (docs/finding-bugs.md). It reports wrong results, crashes, "
-             "hangs and long stalls, but not the labs' budgets or pace. It "
-             "groups the failures, and then takes about 30 more seconds at "
-             "most to shrink and draw one of each group. The report ends with "
-             "what could not be tested.\n\n"
-             "The exit status is 1 if there is a finding. Otherwise it is 0, "
-             "or 3 if no run passed.",
+             "episodes and churn (docs/finding-bugs.md). It reports wrong "
+             "results, crashes, hangs and long stalls, but not the labs' "
+             "budgets or pace. It groups the failures, and then shrinks and "
+             "draws one of each group. The report ends with what could not be "
+             "tested.\n\n"
+             "The exit status is 1 if there is a new finding. Otherwise it is "
+             "0, or 3 if no run passed.",
     .options = option_rows,
     .defaults =
         {.mixed = true,
+         .ends_storms = true,
+         .hunt = {.shrink_s = 30},
          .search = {.servers = 3, .depth = 7, .commands = 2, .faults = 1}},
     .run = cmd_hunt,
 };

@@ -1,21 +1,36 @@
-/* causes.c - groups the failures of a hunt, and tells one of each group.
+/* causes.c - groups the new failures of a hunt.
  * Layer: tester/suite/hunt. See hunt.h. */
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/debug/shrink/story.h"
-
-#include "tester/run/report/findings.h"
-#include "tester/run/report/print_replay.h"
+#include "tester/cluster/episode/episode.h"
 #include "tester/suite/hunt/hunt.h"
-#include "tester/util/files.h"
 #include "tester/util/text.h"
 
-enum { SHRINK_S = 30, TESTS_NAMED = 8 };
+/* ---- One failure --------------------------------------------------------*/
 
-/* ---- Grouping -----------------------------------------------------------*/
+/* In a complete partition, a server reaches exactly the same servers as each of
+ * those that it reaches. */
+static bool has_partial_partition(const struct verdict *verdict)
+{
+    const struct server_state *states = verdict->states;
+    uint64_t running = 0;
+    for (uint32_t i = 0; i < verdict->state_count; i++) {
+        running |= (uint64_t)(states[i].life == SERVER_CONNECTED) << i;
+    }
+    for (uint32_t a = 0; a < verdict->state_count; a++) {
+        uint64_t reached = running & ~(uint64_t)states[a].closed;
+        for (uint32_t b = 0; running >> a & 1 && b < verdict->state_count;
+             b++) {
+            if (reached >> b & 1 &&
+                reached != (running & ~(uint64_t)states[b].closed)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
 
 bool is_finding(const struct lab_test *test, const struct verdict *verdict)
 {
@@ -24,7 +39,8 @@ bool is_finding(const struct lab_test *test, const struct verdict *verdict)
     case VERDICT_FAIL:
         /* Progress in a partial partition needs check-quorum and pre-vote. */
         return rule_is(rule, SAFETY) || rule_is(rule, BINDS_LIBRARIES) ||
-               (rule_is(rule, PATIENT) && strcmp(test->part, "partial") != 0);
+               (rule_is(rule, PATIENT) && (strcmp(test->part, "partial") != 0 ||
+                                           !has_partial_partition(verdict)));
     case VERDICT_TIMEOUT: /* without a rule, the Raft may just be slow */
         return verdict->rule[0] != '\0';
     case VERDICT_MISUSE:
@@ -41,20 +57,53 @@ bool is_finding(const struct lab_test *test, const struct verdict *verdict)
     }
 }
 
-static const struct rule *rule_of_cause(const struct cause *cause)
+/* Where a livelock is stopped is chance, so it has no site. */
+static struct failure_key stable_key(const struct verdict *verdict)
+{
+    struct failure_key key = key_of(verdict);
+    if (key.kind == VERDICT_LIVELOCK) {
+        key.detail[0] = '\0';
+    }
+    return key;
+}
+
+struct signature signature_of(const struct verdict *verdict)
+{
+    struct failure_key key = stable_key(verdict);
+    struct signature signature;
+    snprintf(signature.rule, sizeof(signature.rule), "%s",
+             rule_of(key.kind, key.rule)->code);
+    /* Suffixes of symbols, as in "f.part.0", depend on the optimizer. */
+    snprintf(signature.site, sizeof(signature.site), "%.*s%s%s",
+             (int)strcspn(key.detail, "."), key.detail,
+             key.after_test && key.detail[0] ? ", " : "",
+             key.after_test ? "after raft_kill()" : "");
+    return signature;
+}
+
+/* ---- Causes -------------------------------------------------------------*/
+
+const struct rule *cause_rule(const struct cause *cause)
 {
     return rule_of(cause->key.kind, cause->key.rule);
 }
 
-static void print_title(const struct cause *cause, FILE *to)
+char *cause_title(const struct cause *cause)
 {
-    const struct rule *rule = rule_of_cause(cause);
-    fprintf(to, "%s%s%s (%s)", rule->name, cause->key.detail[0] ? " " : "",
-            cause->key.detail, rule->code);
-    fputs(cause->key.after_test ? ", after raft_kill()" : "", to);
-    if (cause->feature[0] != '\0') {
-        fprintf(to, ", with %s", cause->feature);
-    }
+    const struct rule *rule = cause_rule(cause);
+    return text_of("%s%s%s (%s)%s%s%s", rule->name,
+                   cause->key.detail[0] ? " " : "", cause->key.detail,
+                   rule->code,
+                   cause->key.after_test ? ", after raft_kill()" : "",
+                   cause->feature[0] ? ", with " : "", cause->feature);
+}
+
+const char *feature_among(unsigned uses)
+{
+    return uses & USES_TRANSFERS ? "transfers"
+           : uses & USES_READS   ? "reads"
+           : uses & USES_CHANGES ? "membership changes"
+                                 : "";
 }
 
 /* One rule can be broken by many bugs. Where the key has no place to tell them
@@ -62,11 +111,19 @@ static void print_title(const struct cause *cause, FILE *to)
 static const char *feature_of(const struct lab_test *test,
                               const struct failure_key *key)
 {
-    return key->kind != VERDICT_FAIL             ? ""
-           : strcmp(test->part, "transfer") == 0 ? "transfers"
-           : strcmp(test->part, "reads") == 0    ? "reads"
-           : test->voters                        ? "membership changes"
-                                                 : "";
+    return feature_among(key->kind != VERDICT_FAIL             ? 0
+                         : strcmp(test->part, "transfer") == 0 ? USES_TRANSFERS
+                         : strcmp(test->part, "reads") == 0    ? USES_READS
+                         : test->voters                        ? USES_CHANGES
+                                                               : 0);
+}
+
+/* One bad access may show as a crash in one run, and as a memory error in the
+ * next. */
+static bool share_site(const struct failure_key *a, const struct failure_key *b)
+{
+    return a->detail[0] != '\0' && strcmp(a->detail, b->detail) == 0 &&
+           a->after_test == b->after_test;
 }
 
 static struct cause *find_cause(struct hunt *hunt,
@@ -75,12 +132,39 @@ static struct cause *find_cause(struct hunt *hunt,
 {
     for (size_t i = 0; i < hunt->cause_count; i++) {
         struct cause *cause = &hunt->causes[i];
-        if (key_equal(&cause->key, key) &&
-            strcmp(cause->feature, feature) == 0) {
+        if (share_site(&cause->key, key) ||
+            (key_equal(&cause->key, key) &&
+             strcmp(cause->feature, feature) == 0)) {
             return cause;
         }
     }
     return NULL;
+}
+
+static int compare_shares(const void *left, const void *right)
+{
+    const struct share *a = left, *b = right;
+    return a->hunted != b->hunted
+               ? (a->hunted > b->hunted) - (a->hunted < b->hunted)
+               : signature_compare(&a->signature, &b->signature);
+}
+
+static void add_share(struct cause *cause, struct share more)
+{
+    for (size_t i = 0; i < cause->share_count; i++) {
+        struct share *share = &cause->shares[i];
+        if (compare_shares(share, &more) == 0) {
+            share->count += more.count;
+            if (more.first_seed < share->first_seed) {
+                share->first_seed = more.first_seed;
+            }
+            return;
+        }
+    }
+    cause->shares =
+        lab_xrealloc(cause->shares, ++cause->share_count * sizeof(more));
+    cause->shares[cause->share_count - 1] = more;
+    qsort(cause->shares, cause->share_count, sizeof(more), compare_shares);
 }
 
 /* A scenario is a story already, and otherwise a short run shrinks best. The
@@ -100,7 +184,7 @@ static bool tells_better(const struct hunted *hunted, uint64_t seed,
 void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
                 const struct verdict *verdict)
 {
-    struct failure_key key = key_of(verdict);
+    struct failure_key key = stable_key(verdict);
     const char *feature = feature_of(hunted->test, &key);
     struct cause *cause = find_cause(hunt, &key, feature);
     bool is_new = !cause;
@@ -108,23 +192,19 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
         hunt->causes = lab_xrealloc(hunt->causes, ++hunt->cause_count *
                                                       sizeof(*hunt->causes));
         cause = &hunt->causes[hunt->cause_count - 1];
-        *cause = (struct cause){
-            .key = key,
-            .feature = feature,
-            .shares = lab_xcalloc(hunt->test_room, sizeof(struct share)),
-            .verdict = lab_xmalloc(sizeof(*verdict))};
-        fputs("seen: ", stdout);
-        print_title(cause, stdout);
-        putchar('\n');
+        *cause = (struct cause){.key = key,
+                                .feature = feature,
+                                .verdict = lab_xmalloc(sizeof(*verdict))};
+        char *title = cause_title(cause);
+        printf("seen: %s\n", title);
         fflush(stdout);
+        free(title);
     }
-    struct share *share = &cause->shares[hunted - hunt->tests];
-    if (share->count++ == 0 || seed < share->first_seed) {
-        share->first_seed = seed;
-    }
+    add_share(cause, (struct share){hunted, signature_of(verdict), 1, seed});
     if (is_new || tells_better(hunted, seed, verdict, cause)) {
         cause->hunted = hunted;
         cause->seed = seed;
+        cause->key = key;
         *cause->verdict = *verdict;
     }
 }
@@ -132,220 +212,40 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
 /* Wrong results, then crashes and hangs, then a lack of progress. */
 static int rank_of(const struct cause *cause)
 {
-    return rule_is(rule_of_cause(cause), SAFETY)     ? 0
-           : !rule_is(rule_of_cause(cause), PATIENT) ? 1
-                                                     : 2;
+    return rule_is(cause_rule(cause), SAFETY)     ? 0
+           : !rule_is(cause_rule(cause), PATIENT) ? 1
+                                                  : 2;
 }
 
 static int compare_causes(const void *left, const void *right)
 {
     const struct cause *a = left, *b = right;
     int order = rank_of(a) - rank_of(b);
-    order =
-        order ? order : strcmp(rule_of_cause(a)->code, rule_of_cause(b)->code);
+    order = order ? order : strcmp(cause_rule(a)->code, cause_rule(b)->code);
     order = order ? order : strcmp(a->key.detail, b->key.detail);
     order = order ? order : a->key.after_test - b->key.after_test;
     return order ? order : strcmp(a->feature, b->feature);
 }
 
-/* A safety bug that needs no optional feature also shows in the tests of each.
- */
-static void join_causes(struct hunt *hunt)
+void causes_sort(struct hunt *hunt)
 {
-    for (size_t i = hunt->cause_count; i-- > 0;) {
-        struct cause *cause = &hunt->causes[i];
-        struct cause *plain = find_cause(hunt, &cause->key, "");
-        if (!plain || plain == cause || rank_of(cause) != 0) {
-            continue;
-        }
-        for (size_t k = 0; k < hunt->test_count; k++) {
-            if (cause->shares[k].count > 0) {
-                plain->shares[k] = cause->shares[k];
-            }
-        }
-        free(cause->shares);
-        free(cause->verdict);
-        *cause = hunt->causes[--hunt->cause_count];
-    }
-}
-
-void causes_settle(struct hunt *hunt)
-{
-    join_causes(hunt);
     if (hunt->cause_count > 0) {
         qsort(hunt->causes, hunt->cause_count, sizeof(*hunt->causes),
               compare_causes);
     }
 }
 
-/* ---- Telling ------------------------------------------------------------*/
-
-static void print_indented(const char *text, FILE *to)
+void causes_join(struct hunt *hunt, struct cause *earlier, size_t number)
 {
-    while (*text != '\0') {
-        size_t length = strcspn(text, "\n");
-        fprintf(to, "  %.*s\n", (int)length, text);
-        text += length + (text[length] == '\n');
+    struct cause *cause = &hunt->causes[number];
+    LAB_ASSERT(earlier < cause);
+    for (size_t i = 0; i < cause->share_count; i++) {
+        add_share(earlier, cause->shares[i]);
     }
-}
-
-static void print_tests(const struct hunt *hunt, const struct cause *cause,
-                        FILE *to)
-{
-    size_t tests = 0;
-    for (size_t i = 0; i < hunt->test_count; i++) {
-        const struct share *share = &cause->shares[i];
-        if (share->count > 0 && tests++ < TESTS_NAMED) {
-            fprintf(to,
-                    "    %s: %" PRIu64 " of %" PRIu64
-                    " runs, first at seed %" PRIu64 "\n",
-                    hunt->tests[i].test->name, share->count,
-                    hunt->tests[i].runs, share->first_seed);
-        }
-    }
-    if (tests > TESTS_NAMED) {
-        fprintf(to, "    and %zu more\n", tests - TESTS_NAMED);
-    }
-}
-
-static void print_failure_of(const struct cause *cause, FILE *to)
-{
-    const struct verdict *verdict = cause->verdict;
-    print_indented(verdict->what[0] ? verdict->what : verdict->run.what, to);
-    if (verdict->kind != VERDICT_FAIL && verdict->where[0] != '\0') {
-        fprintf(to, "  in %s\n", verdict->where);
-    }
-    if (verdict->kind == VERDICT_FAIL) {
-        fprintf(to, "  the rule: %s\n", rule_of_cause(cause)->says);
-    }
-    if (rule_is(rule_of_cause(cause), PATIENT)) {
-        print_indented(verdict->servers, to);
-    }
-}
-
-/* Without a shrunk scenario, keep the test's own, or else the whole tape. */
-static bool keep_whole(const struct hunt *hunt, struct story *story,
-                       const char *stem, FILE *to)
-{
-    const struct scenario *scenario = story->prober.test->scenario;
-    char *content = NULL, block[BUFSIZ];
-    size_t size;
-    FILE *stream = open_memstream(&content, &size);
-    LAB_ASSERT(stream);
-    if (scenario) {
-        scenario_write(scenario, stream);
-    } else {
-        rewind(story->whole);
-        for (size_t got;
-             (got = fread(block, 1, sizeof(block), story->whole));) {
-            fwrite(block, 1, got, stream);
-        }
-    }
-    fclose(stream);
-    char *path = text_of("%s.%s", stem, scenario ? "json" : "tape");
-    bool kept =
-        file_write(hunt->folder, text_base_name(path), bytes_of(content, size));
-    fputs(scenario ? "  scenario: "
-                   : "  no scenario was found, so here is the tape: ",
-          to);
-    print_command(&story->options, scenario ? "run" : "replay", path,
-                  scenario ? &story->options.seed : NULL, to);
-    fputc('\n', to);
-    free(path);
-    free(content);
-    return kept;
-}
-
-/* What the diagnosis could not read is advice for students. What it has found
- * besides tends to be the same for all causes, and so is told once. */
-static void print_diagnosis(struct hunt *hunt, struct findings findings,
-                            FILE *to)
-{
-    if (findings.also_found[0] != '\0' &&
-        !(hunt->remarks && strstr(hunt->remarks, findings.also_found))) {
-        text_add(&hunt->remarks, "also found: %s\n", findings.also_found);
-    }
-    findings.unread[0] = findings.also_found[0] = '\0';
-    char *text = findings_text(&findings, 2);
-    fputs(text, to);
-    free(text);
-}
-
-static bool tell_story(struct hunt *hunt, struct story *story, const char *stem,
-                       FILE *to)
-{
-    char *text = NULL;
-    size_t size;
-    print_diagnosis(hunt, story->diagnosis.findings, to);
-    if (!story_shrink(story, stem) || !story_draw(story, stem)) {
-        return false;
-    }
-    FILE *stream = open_memstream(&text, &size);
-    LAB_ASSERT(stream);
-    story_print(story, stream);
-    fclose(stream);
-    print_indented(text, to);
-    free(text);
-    if (story->shrunk.form == SHRUNK_FOUND) {
-        fputs("  the scenario breaks the same rule as the whole run, but may "
-              "show another bug\n",
-              to);
-    }
-    if (story->prober.late) {
-        fputs("  to shrink it further: ", to);
-        print_command(&story->options, "shrink", story->prober.test->name,
-                      &story->options.seed, to);
-        fputs(" --seconds 600\n", to);
-    }
-    fprintf(to, "  picture: %s.html\n", stem);
-    bool timed = story->shrunk.form == SHRUNK_TIMED;
-    if (!story->again || (timed && story->prober.test->scenario)) {
-        return keep_whole(hunt, story, stem, to);
-    }
-    fprintf(to, "  %s: %s\n",
-            timed ? "no scenario was found, so here is the tape" : "scenario",
-            story->again);
-    return true;
-}
-
-bool cause_tell(struct hunt *hunt, size_t number, FILE *to)
-{
-    static struct story story;
-    const struct cause *cause = &hunt->causes[number];
-    const struct lab_test *test = cause->hunted->test;
-    struct options options = hunt->options;
-    bool told = true;
-    options.seed = cause->seed;
-    if (cause->hunted->is_found) {
-        options.policy = SIM_RANDOM;
-        options.mixed = false;
-    }
-    fprintf(to, "finding %zu: ", number + 1);
-    print_title(cause, to);
-    fputc('\n', to);
-    print_failure_of(cause, to);
-    if (*hunt->interrupted || !story_is_possible(cause->key.kind)) {
-        fprintf(to, "  no scenario or picture, because %s\n",
-                *hunt->interrupted ? "the hunt was interrupted"
-                                   : "such a run is too costly to repeat");
-    } else {
-        char *stem = text_of("%s/%zu-%s", hunt->folder, number + 1,
-                             rule_of_cause(cause)->code);
-        told = story_open(&story, &options, &hunt->impl, test, SHRINK_S);
-        if (told && !key_equal(&story.first_key, &cause->key)) {
-            fputs("  no scenario or picture, because the run ended otherwise "
-                  "when it was repeated; try --verify\n",
-                  to);
-        } else {
-            told = told && tell_story(hunt, &story, stem, to);
-        }
-        story_close(&story);
-        free(stem);
-    }
-    fputs("  the whole run: ", to);
-    print_command(&options, "replay", test->name, &cause->seed, to);
-    fputs(" --log all\n  failing tests, with --policy mixed:\n", to);
-    print_tests(hunt, cause, to);
-    fputc('\n', to);
-    return told;
+    free(cause->shares);
+    free(cause->verdict);
+    free(cause->text);
+    free(cause->steps);
+    free(cause->path);
+    memmove(cause, cause + 1, (--hunt->cause_count - number) * sizeof(*cause));
 }

@@ -4,7 +4,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,12 +49,13 @@ static void choose_tests(struct hunt *hunt)
 {
     size_t count;
     const struct lab_test *const *all = lab_tests(&count);
-    hunt->test_room = count + HUNT_SEARCHES;
+    hunt->test_room = count + HUNT_SEARCHES + hunt->baseline.count;
     hunt->tests = lab_xcalloc(hunt->test_room, sizeof(*hunt->tests));
     for (size_t i = 0; i < count; i++) {
         if (suits_a_library(all[i])) {
-            hunt->tests[hunt->test_count++] =
-                (struct hunted){.test = all[i], .is_random = all[i]->random};
+            hunt->tests[hunt->test_count++] = (struct hunted){
+                .test = all[i],
+                .kind = all[i]->random ? HUNTED_RANDOM : HUNTED_DIRECTED};
         }
     }
 }
@@ -126,7 +126,9 @@ static bool run_done(const struct runner_job *job,
     struct hunted *hunted = &hunt->tests[job->tag];
     hunted->runs++;
     hunted->retired |= verdict_is_costly(verdict->kind);
-    if (verdict->kind == VERDICT_PASS) {
+    if (known_see(hunt, hunted, job->run.seed, verdict)) {
+        hunted->known_failures++;
+    } else if (verdict->kind == VERDICT_PASS) {
         hunted->passed++;
         for (uint32_t i = 0; i < verdict->noted.count; i++) {
             if (strcmp(verdict->noted.at[i].rule, "partly tested") == 0) {
@@ -145,76 +147,118 @@ static bool run_done(const struct runner_job *job,
     return true;
 }
 
-/* Run the random or else the directed tests from `first` on, each with so many
- * seeds. False: one line says why that cannot be done. */
-static bool run_tests(struct hunt *hunt, size_t first, bool random,
-                      uint64_t seed, uint64_t seeds)
+struct options hunt_options(const struct hunt *hunt,
+                            const struct hunted *hunted, uint64_t seed)
 {
-    const struct options *options = &hunt->options;
-    struct runner_options runner = {.parallel = options->parallel,
+    struct options options = hunt->options;
+    options.seed = seed;
+    if (hunted->kind >= HUNTED_FOUND) {
+        options.policy = (enum sim_policy)hunted->test->scenario->policy;
+        options.mixed = false;
+    }
+    return options;
+}
+
+struct runner_job hunt_job(const struct hunt *hunt, const struct hunted *hunted,
+                           uint64_t seed)
+{
+    struct options options = hunt_options(hunt, hunted, seed);
+    return (struct runner_job){
+        hunted->test, run_of(&options, &hunt->impl, hunted->test, seed),
+        (uint64_t)(hunted - hunt->tests)};
+}
+
+bool hunt_run(struct hunt *hunt, const struct runner_job *jobs, size_t count)
+{
+    struct runner_options runner = {.parallel = hunt->options.parallel,
                                     .wanted = is_wanted,
                                     .reuse = true,
                                     .stop = hunt->interrupted};
-    struct runner_job *jobs = lab_xcalloc(
-        hunt->test_count * (seeds + 1) * EPISODES_PER_SEED, sizeof(*jobs));
-    size_t count = 0;
-    for (uint64_t k = 0; k < seeds; k++) {
-        for (size_t i = first; i < hunt->test_count; i++) {
-            const struct hunted *hunted = &hunt->tests[i];
-            if (hunted->is_random != random || hunted->retired) {
-                continue;
-            }
-            int copies = lab_test_copies(hunted->test);
-            runner.copies = copies > runner.copies ? copies : runner.copies;
-            uint64_t runs = hunted->test->episode ? EPISODES_PER_SEED : 1;
-            uint64_t own = options->seed + (seed + k - options->seed) * runs;
-            for (uint64_t n = 0; n < runs; n++) {
-                jobs[count++] = (struct runner_job){
-                    hunted->test,
-                    run_of(options, &hunt->impl, hunted->test, own + n), i};
-            }
-        }
+    for (size_t i = 0; i < count; i++) {
+        int copies = lab_test_copies(jobs[i].test);
+        runner.copies = copies > runner.copies ? copies : runner.copies;
     }
     bool ran = count == 0 || is_over(hunt) ||
                runner_run(&runner, jobs, count, run_done, hunt) == LAB_OK;
     if (!ran) {
         complain_of_runs(errno);
     }
+    return ran;
+}
+
+/* Run the tests of one kind from `first` on, each with so many seeds. */
+static bool run_tests(struct hunt *hunt, size_t first, enum hunted_kind kind,
+                      uint64_t seed, uint64_t seeds)
+{
+    const struct options *options = &hunt->options;
+    struct runner_job *jobs = lab_xcalloc(
+        hunt->test_count * (seeds + 1) * EPISODES_PER_SEED, sizeof(*jobs));
+    size_t count = 0;
+    for (uint64_t k = 0; k < seeds; k++) {
+        for (size_t i = first; i < hunt->test_count; i++) {
+            const struct hunted *hunted = &hunt->tests[i];
+            if (hunted->kind != kind || hunted->retired) {
+                continue;
+            }
+            uint64_t runs = hunted->test->episode ? EPISODES_PER_SEED : 1;
+            uint64_t own = options->seed + (seed + k - options->seed) * runs;
+            for (uint64_t n = 0; n < runs; n++) {
+                jobs[count++] = hunt_job(hunt, hunted, own + n);
+            }
+        }
+    }
+    bool ran = hunt_run(hunt, jobs, count);
     free(jobs);
     return ran;
 }
 
+struct hunted *hunt_adopt(struct hunt *hunt, enum hunted_kind kind,
+                          const char *name, const char *text)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    struct scenario scenario;
+    struct hunted *hunted = NULL;
+    if (!file_write(hunt->folder, name, bytes_of_text(text))) {
+        return NULL;
+    }
+    char *path = text_of("%s/%s", hunt->folder, name);
+    if (!scenario_read(path, &scenario, error)) {
+        complain("%s", error);
+    } else if (scenario_as_test(path, path, &scenario).service) {
+        complain("%s needs a service, but a hunt tests only a Raft; remove "
+                 "this scenario from the known findings",
+                 path);
+        scenario_release(&scenario);
+    } else {
+        LAB_ASSERT(hunt->test_count < hunt->test_room);
+        hunted = &hunt->tests[hunt->test_count++];
+        hunted->test = scenario_test(path, path, &scenario);
+        hunted->kind = kind;
+    }
+    free(path);
+    return hunted;
+}
+
 /* ---- Searches -----------------------------------------------------------*/
 
-/* What a search has found becomes one more directed test. */
+/* What a search has found counts as the only run of one more test. */
 static bool adopt(struct hunt *hunt, const struct searching *search,
                   const char *name)
 {
-    char error[SCENARIO_ERROR_BYTES], *text = NULL;
+    char *text = NULL;
     size_t size;
-    struct scenario scenario;
     FILE *to = open_memstream(&text, &size);
     LAB_ASSERT(to);
     searching_write(search, to);
     fclose(to);
-    bool written = file_write(hunt->folder, name, bytes_of(text, size));
+    struct hunted *hunted = hunt_adopt(hunt, HUNTED_FOUND, name, text);
     free(text);
-    if (!written) {
+    if (!hunted) {
         return false;
     }
-    char *path = text_of("%s/%s", hunt->folder, name); /* the test keeps it */
-    if (!scenario_read(path, &scenario, error)) {
-        complain("%s", error);
-        free(path);
-        return false;
-    }
-    struct hunted *hunted = &hunt->tests[hunt->test_count++];
-    hunted->test = scenario_test(path, path, &scenario);
-    struct runner_job job = {.test = hunted->test,
-                             .run = {.seed = search->finding.seed},
-                             .tag = hunt->test_count - 1};
+    struct runner_job job = hunt_job(hunt, hunted, search->finding.seed);
     run_done(&job, &search->finding.verdict, hunt);
-    hunted->retired = hunted->is_found = true;
+    hunted->retired = true;
     return true;
 }
 
@@ -309,65 +353,51 @@ static bool run_all(struct hunt *hunt)
     uint64_t most = options->seeds_given ? options->seeds : UINT64_MAX;
     size_t resume = 0;
     hunt->deadline_s = began_s + all_s * directed_share;
-    bool ok = run_tests(hunt, 0, false, options->seed, 1);
+    bool ok = run_tests(hunt, 0, HUNTED_DIRECTED, options->seed, 1);
     hunt->deadline_s = began_s + all_s;
     ok = ok && run_search(hunt, false) && run_search(hunt, true);
     while (resume < hunt->test_count &&
-           (hunt->tests[resume].is_random || hunt->tests[resume].runs > 0)) {
+           (hunt->tests[resume].kind == HUNTED_RANDOM ||
+            hunt->tests[resume].runs > 0)) {
         resume++;
     }
     for (uint64_t done = 0;
          ok && done < most && !is_over(hunt) && has_tests_left(hunt);
          done += ROUND_SEEDS) {
         uint64_t seeds = most - done < ROUND_SEEDS ? most - done : ROUND_SEEDS;
-        ok = run_tests(hunt, 0, true, options->seed + done, seeds) &&
-             run_tests(hunt, done == 0 ? resume : 0, false,
+        ok = run_tests(hunt, 0, HUNTED_RANDOM, options->seed + done, seeds) &&
+             run_tests(hunt, done == 0 ? resume : 0, HUNTED_DIRECTED,
                        options->seed + done / ROUND_SEEDS, 1);
     }
     return ok;
 }
 
-/* Print each part as soon as it is known, because shrinking takes long. */
-static int report(struct hunt *hunt)
+static bool read_known(struct hunt *hunt)
 {
-    char *text = NULL;
-    size_t size = 0, shown = 0;
-    uint64_t runs = 0, passed = 0;
-    bool told = true;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
-    causes_settle(hunt);
-    putchar('\n');
-    fprintf(to, "raftlab " RAFTLAB_VERSION " on %s\n\n", hunt->options.impl);
-    for (size_t i = 0; i < hunt->cause_count; i++) {
-        told &= cause_tell(hunt, i, to);
-        fflush(to);
-        fputs(text + shown, stdout);
-        fflush(stdout);
-        shown = size;
+    char error[BASELINE_ERROR_BYTES];
+    for (int i = 0; i < hunt->options.hunt.known_count; i++) {
+        if (!baseline_read(&hunt->baseline, hunt->options.hunt.known[i],
+                           error)) {
+            complain("%s", error);
+            return false;
+        }
     }
-    if (hunt->remarks) {
-        fprintf(to, "%s\n", hunt->remarks);
+    return true;
+}
+
+/* Before the runs, so that a wrong path costs no time. */
+static bool open_outputs(struct hunt *hunt)
+{
+    const char *junit = hunt->options.hunt.junit;
+    hunt->folder = make_folder(hunt->options.output_path);
+    if (hunt->folder && junit && new_file_open(&hunt->junit, junit) != LAB_OK) {
+        complain("cannot write %s: %s", junit, strerror(errno));
+        if (!hunt->options.output_path) {
+            rmdir(hunt->folder);
+        }
+        return false;
     }
-    untested_print(hunt, to);
-    for (size_t i = 0; i < hunt->test_count; i++) {
-        runs += hunt->tests[i].runs;
-        passed += hunt->tests[i].passed;
-    }
-    fprintf(to,
-            "\n%zu finding%s in %" PRIu64 " run%s, of which %" PRIu64
-            " passed; the report is %s/report.txt\n",
-            hunt->cause_count, hunt->cause_count == 1 ? "" : "s", runs,
-            runs == 1 ? "" : "s", passed, hunt->folder);
-    fclose(to);
-    fputs(text + shown, stdout);
-    told &= file_write(hunt->folder, "report.txt", bytes_of(text, size));
-    free(text);
-    return *hunt->interrupted      ? STATUS_INTERRUPTED
-           : !told                 ? STATUS_USAGE
-           : hunt->cause_count > 0 ? STATUS_FAILED
-           : passed > 0            ? STATUS_PASSED
-                                   : STATUS_NOT_APPLICABLE;
+    return hunt->folder != NULL;
 }
 
 int hunt_main(const struct options *options)
@@ -378,6 +408,9 @@ int hunt_main(const struct options *options)
     if (!options->seeds_given && options->search.seconds == 0) {
         hunt.options.search.seconds = DEFAULT_S;
     }
+    if (!read_known(&hunt)) {
+        return STATUS_USAGE;
+    }
     hunt.interrupted = interrupt_watch();
     if (!implementation_open(options, &hunt.impl)) {
         return *hunt.interrupted ? STATUS_INTERRUPTED : STATUS_USAGE;
@@ -386,13 +419,13 @@ int hunt_main(const struct options *options)
         complain("%s has no Raft; hunt needs the functions of "
                  "raftapi/raftapi.h",
                  options->impl);
-    } else if ((hunt.folder = make_folder(options->output_path))) {
+    } else if (open_outputs(&hunt)) {
         choose_tests(&hunt);
         printf("hunting with %zu tests and the search\n", hunt.test_count);
         fflush(stdout);
         /* What was found before the machine failed is still worth telling. */
-        bool ran = run_all(&hunt);
-        status = report(&hunt);
+        bool ran = run_all(&hunt) && known_replay(&hunt);
+        status = hunt_report(&hunt);
         status = ran ? status : STATUS_USAGE;
     }
     implementation_close(&hunt.impl);

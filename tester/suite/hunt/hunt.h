@@ -1,22 +1,31 @@
 /* hunt.h - judges a Raft as a library (docs/finding-bugs.md).
  * Layer: tester/suite/hunt. Not thread-safe; the functions wait for processes.
  *
- * hunt.c makes the runs, causes.c groups and shrinks their failures, and
- * untested.c says what the hunt cannot vouch for. */
+ * hunt.c makes the runs, and known.c compares their failures with those of
+ * earlier hunts. causes.c groups the new ones, and telling.c shrinks one of
+ * each group. report.c writes the results, and untested.c says what the hunt
+ * cannot vouch for. */
 #ifndef TESTER_SUITE_HUNT_HUNT_H
 #define TESTER_SUITE_HUNT_HUNT_H
 
 #include "tester/debug/search/searching.h"
 #include "tester/debug/shrink/key.h"
 #include "tester/run/report/rules.h"
+#include "tester/suite/hunt/baseline.h"
+#include "tester/util/new_file.h"
 
 /* A test, and what its runs have given. */
 struct hunted {
     const struct lab_test *test;
-    bool is_random; /* each seed is a different schedule of faults */
-    bool is_found;  /* by a search, under the policy random */
-    bool retired;   /* a run had to be stopped, so there will be no more */
-    uint64_t runs, passed, inapplicable;
+    enum hunted_kind {
+        HUNTED_DIRECTED,
+        HUNTED_RANDOM, /* each seed is a different schedule of faults */
+        HUNTED_FOUND,  /* the scenario that a search has found */
+        HUNTED_KNOWN,  /* the scenario of the baseline's finding `known` */
+    } kind;
+    size_t known;
+    bool retired; /* a run had to be stopped, so there will be no more */
+    uint64_t runs, passed, inapplicable, known_failures;
     char *obstacle; /* why a run was not applicable */
     char *partly;   /* what a run that passed has left out */
     /* Runs that ended at a rule which does not bind a library, and of these
@@ -25,17 +34,27 @@ struct hunted {
     const struct rule *aside_rule;
 };
 
-/* Failures that count as one. */
+/* The runs of one test that fail in one way. */
+struct share {
+    const struct hunted *hunted;
+    struct signature signature;
+    uint64_t count, first_seed;
+};
+
+/* New failures that count as one. */
 struct cause {
-    struct failure_key key;
-    const char *feature; /* that its tests use, such as "transfers"; or "" */
-    struct share {
-        uint64_t count, first_seed;
-    } * shares; /* for each test */
+    const char *feature; /* that it seems to need, such as "transfers"; or "" */
+    struct share *shares;
+    size_t share_count;
     /* The run that is likely to give the shortest story: */
     const struct hunted *hunted;
     uint64_t seed;
     struct verdict *verdict;
+    struct failure_key key;
+    /* From causes_tell(): */
+    char *text;  /* lines that describe it */
+    char *steps; /* of its shrunk scenario, as sentences; NULL: it has none */
+    char *path;  /* of that scenario, or else of the test's own; or NULL */
 };
 
 enum { HUNT_SEARCHES = 2 };
@@ -44,9 +63,11 @@ struct hunt {
     struct options options;
     struct implementation impl;
     char *folder;
+    struct new_file junit;
     const volatile sig_atomic_t *interrupted;
-    struct hunted *tests; /* the scenarios that searches find are appended */
+    struct hunted *tests; /* found and known scenarios are appended */
     size_t test_count, test_room;
+    struct baseline baseline; /* from --known; at the end, findings.json */
     struct cause *causes;
     size_t cause_count;
     char *searched;    /* lines: how far each search got */
@@ -54,23 +75,79 @@ struct hunt {
     double deadline_s; /* wall_s() after which no run starts */
 };
 
+/* Functions that return false have printed a line that says why. */
+
+/* ---- hunt.c -------------------------------------------------------------*/
+
 /* Execute the command, from its options to the exit status. */
 int hunt_main(const struct options *options);
 
+/* Write a scenario into the folder under this name, and append it to the tests.
+ * NULL: one line says why that has failed. */
+struct hunted *hunt_adopt(struct hunt *hunt, enum hunted_kind kind,
+                          const char *name, const char *text);
+
+/* The options with which this test runs at this seed. */
+struct options hunt_options(const struct hunt *hunt,
+                            const struct hunted *hunted, uint64_t seed);
+struct runner_job hunt_job(const struct hunt *hunt, const struct hunted *hunted,
+                           uint64_t seed);
+
+/* Run these jobs, unless the time is up, and count their verdicts. */
+bool hunt_run(struct hunt *hunt, const struct runner_job *jobs, size_t count);
+
+/* ---- known.c ------------------------------------------------------------*/
+
+/* Note how a run has ended. True: it is a failure that the baseline has. */
+bool known_see(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
+               const struct verdict *verdict);
+
+/* Play the baseline's scenarios, and repeat those of its runs whose failures
+ * have not been seen. */
+bool known_replay(struct hunt *hunt);
+
+/* Remove what has gone from the baseline, and list it. Returns the number of
+ * findings that still fail. */
+size_t known_settle(struct hunt *hunt, FILE *to);
+
+/* Add a cause that has been told to the baseline. */
+bool known_add(struct hunt *hunt, const struct cause *cause);
+
+/* ---- causes.c -----------------------------------------------------------*/
+
 /* Is this failure a finding about a library? */
 bool is_finding(const struct lab_test *test, const struct verdict *verdict);
+struct signature signature_of(const struct verdict *verdict);
 
 /* Count a finding, and announce it if its cause is new. Copies the verdict. */
 void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
                 const struct verdict *verdict);
 
-/* Join the causes that are probably one, and order them for the report. */
-void causes_settle(struct hunt *hunt);
+/* Order the causes for the report. */
+void causes_sort(struct hunt *hunt);
 
-/* Shrink and draw a cause into the folder, and describe it. False: that has
- * failed, one line says why, and the description names only a seed. */
-bool cause_tell(struct hunt *hunt, size_t number, FILE *to);
+/* Make the cause with this number a part of an earlier one, and remove it. */
+void causes_join(struct hunt *hunt, struct cause *earlier, size_t number);
+
+/* The most specific optional feature among these (enum use); static. */
+const char *feature_among(unsigned uses);
+
+const struct rule *cause_rule(const struct cause *cause);
+char *cause_title(const struct cause *cause); /* for the caller to free */
+
+/* ---- telling.c, report.c, untested.c ------------------------------------*/
+
+/* Shrink and draw the causes into the folder, describe them, and join those
+ * that have the same story. After a failure, a description names only a seed.
+ */
+bool causes_tell(struct hunt *hunt);
+
+/* Print the report, write all files, and return the exit status. */
+int hunt_report(struct hunt *hunt);
 
 void untested_print(const struct hunt *hunt, FILE *to);
+
+/* Why no run of a test has passed, if none has failed; the caller frees it. */
+char *untested_reason(const struct hunted *hunted);
 
 #endif

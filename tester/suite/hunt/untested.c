@@ -36,9 +36,18 @@ static char *why_set_aside(const struct hunted *hunted)
 static char *why_not_run(const struct hunted *hunted)
 {
     return hunted->runs == 0 ? text_of("not reached in the time")
-           : hunted->retired && !hunted->is_found
+           : hunted->retired && hunted->kind < HUNTED_FOUND
                ? text_of("given no more seeds, because a run had to be stopped")
                : NULL;
+}
+
+char *untested_reason(const struct hunted *hunted)
+{
+    char *reason = why_set_aside(hunted);
+    reason = reason ? reason : why_not_applicable(hunted);
+    reason = reason ? reason : why_not_run(hunted);
+    LAB_ASSERT(reason);
+    return reason;
 }
 
 static char *name_of(const struct hunted *hunted, bool with_seed)

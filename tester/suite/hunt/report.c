@@ -1,0 +1,175 @@
+/* report.c - writes the results of a hunt: text, findings.json and JUnit XML.
+ * Layer: tester/suite/hunt. See hunt.h. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/suite/hunt/hunt.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+
+enum { TESTS_NAMED = 8 };
+
+/* ---- Text ---------------------------------------------------------------*/
+
+static void print_cause(const struct hunt *hunt, size_t number, FILE *to)
+{
+    const struct cause *cause = &hunt->causes[number];
+    const char *own_rule = cause_rule(cause)->code;
+    char *title = cause_title(cause);
+    fprintf(to, "finding %zu: %s\n%s  %sfailing tests, with --policy mixed:\n",
+            number + 1, title, cause->text,
+            hunt->options.hunt.known_count > 0 ? "newly " : "");
+    for (size_t i = 0; i < cause->share_count && i < TESTS_NAMED; i++) {
+        const struct share *share = &cause->shares[i];
+        bool is_other = strcmp(share->signature.rule, own_rule) != 0;
+        fprintf(to,
+                "    %s: %" PRIu64 " of %" PRIu64
+                " runs, first at seed %" PRIu64 "%s%s\n",
+                share->hunted->test->name, share->count, share->hunted->runs,
+                share->first_seed, is_other ? ", with " : "",
+                is_other ? share->signature.rule : "");
+    }
+    if (cause->share_count > TESTS_NAMED) {
+        fprintf(to, "    and %zu more\n", cause->share_count - TESTS_NAMED);
+    }
+    fputc('\n', to);
+    free(title);
+}
+
+/* Returns the number of runs that passed. */
+static uint64_t print_totals(const struct hunt *hunt, size_t known, FILE *to)
+{
+    uint64_t runs = 0, passed = 0;
+    bool compares = hunt->options.hunt.known_count > 0;
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        runs += hunt->tests[i].runs;
+        passed += hunt->tests[i].passed;
+    }
+    fprintf(to, "\n%zu %sfinding%s", hunt->cause_count, compares ? "new " : "",
+            hunt->cause_count == 1 ? "" : "s");
+    if (compares) {
+        fprintf(to, " and %zu known", known);
+    }
+    fprintf(to,
+            " in %" PRIu64 " run%s, of which %" PRIu64
+            " passed; the report is %s/report.txt\n",
+            runs, runs == 1 ? "" : "s", passed, hunt->folder);
+    return passed;
+}
+
+/* ---- JUnit: a known failure is skipped, and so is a test without a pass --*/
+
+/* The first cause in which this test has a share; NULL: none. */
+static const struct cause *cause_of(const struct hunt *hunt,
+                                    const struct hunted *hunted)
+{
+    for (size_t i = 0; i < hunt->cause_count; i++) {
+        for (size_t k = 0; k < hunt->causes[i].share_count; k++) {
+            if (hunt->causes[i].shares[k].hunted == hunted) {
+                return &hunt->causes[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+static bool is_skipped(const struct hunted *hunted)
+{
+    return hunted->known_failures > 0 || hunted->passed == 0;
+}
+
+static void write_testcase(const struct hunt *hunt, const struct hunted *hunted,
+                           FILE *to)
+{
+    const struct cause *cause = cause_of(hunt, hunted);
+    fputs("  <testcase classname=\"hunt\" name=\"", to);
+    format_escaped(text_base_name(hunted->test->name), to);
+    fputs("\">", to);
+    if (cause || is_skipped(hunted)) {
+        const char *tag = cause ? "failure" : "skipped";
+        char *message = cause                    ? cause_title(cause)
+                        : hunted->known_failures ? text_of("a known failure")
+                                                 : untested_reason(hunted);
+        fprintf(to, "<%s message=\"", tag);
+        format_escaped(message, to);
+        fputs("\">", to);
+        format_escaped(cause ? cause->text : "", to);
+        fprintf(to, "</%s>", tag);
+        free(message);
+    }
+    fputs("</testcase>\n", to);
+}
+
+static bool write_junit(struct hunt *hunt)
+{
+    FILE *to = hunt->junit.stream;
+    size_t failures = 0, skipped = 0;
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        bool fails = cause_of(hunt, &hunt->tests[i]);
+        failures += fails;
+        skipped += !fails && is_skipped(&hunt->tests[i]);
+    }
+    fprintf(to,
+            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+            " <testsuite name=\"raftlab hunt\" tests=\"%zu\" failures=\"%zu\" "
+            "errors=\"0\" skipped=\"%zu\">\n",
+            hunt->test_count, failures, skipped);
+    for (size_t i = 0; i < hunt->test_count; i++) {
+        write_testcase(hunt, &hunt->tests[i], to);
+    }
+    fputs(" </testsuite>\n</testsuites>\n", to);
+    if (new_file_keep(&hunt->junit) != LAB_OK) {
+        complain("cannot write %s: %s", hunt->options.hunt.junit,
+                 strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+/* ---- The whole ----------------------------------------------------------*/
+
+static bool write_findings(struct hunt *hunt)
+{
+    bool ok = true;
+    for (size_t i = 0; i < hunt->cause_count; i++) {
+        ok &= known_add(hunt, &hunt->causes[i]);
+    }
+    char *text = baseline_text(&hunt->baseline);
+    ok &= file_write(hunt->folder, "findings.json", bytes_of_text(text));
+    free(text);
+    return ok;
+}
+
+int hunt_report(struct hunt *hunt)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *to = open_memstream(&text, &size);
+    LAB_ASSERT(to);
+    causes_sort(hunt);
+    bool ok = causes_tell(hunt);
+    fprintf(to, "raftlab " RAFTLAB_VERSION " on %s\n\n", hunt->options.impl);
+    for (size_t i = 0; i < hunt->cause_count; i++) {
+        print_cause(hunt, i, to);
+    }
+    if (hunt->remarks) {
+        fprintf(to, "%s\n", hunt->remarks);
+    }
+    size_t known = known_settle(hunt, to);
+    untested_print(hunt, to);
+    uint64_t passed = print_totals(hunt, known, to);
+    fclose(to);
+    ok &= write_findings(hunt);
+    ok &= !hunt->junit.stream || write_junit(hunt);
+    ok &= file_write(hunt->folder, "report.txt", bytes_of(text, size));
+    printf("\n%s", text);
+    free(text);
+    return *hunt->interrupted      ? STATUS_INTERRUPTED
+           : !ok                   ? STATUS_USAGE
+           : hunt->cause_count > 0 ? STATUS_FAILED
+           : passed > 0            ? STATUS_PASSED
+                                   : STATUS_NOT_APPLICABLE;
+}

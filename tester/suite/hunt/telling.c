@@ -1,0 +1,294 @@
+/* telling.c - shrinks, draws and describes one failure of each cause.
+ * Layer: tester/suite/hunt. See hunt.h. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "tester/debug/shrink/story.h"
+#include "tester/debug/shrink/uses.h"
+#include "tester/run/report/findings.h"
+#include "tester/run/report/print_replay.h"
+#include "tester/suite/hunt/hunt.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+#include "tester/util/wall_clock.h"
+
+/* The rest of the time is for finishing and drawing the last story. */
+static const double shrinking_share = 0.85;
+
+struct telling {
+    struct hunt *hunt;
+    struct cause *cause;
+    struct options options; /* of its run */
+    char *stem;             /* of its files */
+    FILE *to;
+    struct cause *same; /* an earlier cause with the same story; NULL: none */
+};
+
+/* ---- Words --------------------------------------------------------------*/
+
+static void print_indented(const char *text, FILE *to)
+{
+    while (*text != '\0') {
+        size_t length = strcspn(text, "\n");
+        fprintf(to, "  %.*s\n", (int)length, text);
+        text += length + (text[length] == '\n');
+    }
+}
+
+static void print_failure_of(const struct cause *cause, FILE *to)
+{
+    const struct verdict *verdict = cause->verdict;
+    print_indented(verdict->what[0] ? verdict->what : verdict->run.what, to);
+    if (verdict->kind != VERDICT_FAIL && verdict->where[0] != '\0') {
+        fprintf(to, "  in %s\n", verdict->where);
+    }
+    if (verdict->kind == VERDICT_FAIL) {
+        fprintf(to, "  the rule: %s\n", cause_rule(cause)->says);
+    }
+    if (rule_is(cause_rule(cause), PATIENT)) {
+        print_indented(verdict->servers, to);
+    }
+}
+
+/* What the diagnosis could not read is advice for students. What it has found
+ * besides tends to be the same for all causes, and so is told once. */
+static void print_diagnosis(struct hunt *hunt, struct findings findings,
+                            FILE *to)
+{
+    if (findings.also_found[0] != '\0' &&
+        !(hunt->remarks && strstr(hunt->remarks, findings.also_found))) {
+        text_add(&hunt->remarks, "also found: %s\n", findings.also_found);
+    }
+    findings.unread[0] = findings.also_found[0] = '\0';
+    char *text = findings_text(&findings, 2);
+    fputs(text, to);
+    free(text);
+}
+
+static void print_shrink_command(const struct telling *t, const char *purpose)
+{
+    fprintf(t->to, "  %s: ", purpose);
+    print_command(&t->options, "shrink", t->cause->hunted->test->name,
+                  &t->options.seed, t->to);
+    fputs(" --seconds 600\n", t->to);
+}
+
+static void print_whole_run(const struct telling *t)
+{
+    const struct cause *cause = t->cause;
+    fputs("  the whole run: ", t->to);
+    print_command(&t->options, "replay", cause->hunted->test->name,
+                  &cause->seed, t->to);
+    if (strcmp(cause->key.rule, "message storm") == 0) { /* it would go on */
+        fprintf(t->to, " --time-limit %" PRId64,
+                (int64_t)(cause->verdict->run.now / SIM_SECOND) + 1);
+    }
+    fputs(" --log all\n", t->to);
+}
+
+/* ---- Comparing stories --------------------------------------------------*/
+
+/* Does the story say what the cause's failures need? One that a search has
+ * found may show another bug. That is a small risk for random tests, which meet
+ * every frequent bug, but a directed test aims at one of its own. */
+static bool speaks_for(const struct shrunk *shrunk, const struct cause *cause)
+{
+    bool is_random = true;
+    for (size_t i = 0; i < cause->share_count; i++) {
+        is_random &= cause->shares[i].hunted->kind == HUNTED_RANDOM;
+    }
+    return shrunk->form == SHRUNK_LIFTED ||
+           (shrunk->form == SHRUNK_TIMED && shrunk->minimal) ||
+           (shrunk->form == SHRUNK_FOUND && is_random);
+}
+
+static char *steps_of(const struct shrink_plan *plan)
+{
+    char *text = NULL, sentence[256];
+    for (size_t i = 0; i < plan->count; i++) {
+        step_sentence(&plan->steps[i], sentence, sizeof(sentence));
+        text_add(&text, "%s\n", sentence);
+    }
+    return text;
+}
+
+/* Stories are the same if they have the same steps, or break one rule with the
+ * same optional feature. */
+static struct cause *compare_story(struct telling *t, const struct story *story)
+{
+    struct cause *cause = t->cause;
+    if (story->shrunk.form >= SHRUNK_LIFTED) {
+        cause->steps = steps_of(&story->shrunk.plan);
+        free(cause->path);
+        cause->path = text_of("%s.json", t->stem);
+    }
+    if (!speaks_for(&story->shrunk, cause)) {
+        return NULL;
+    }
+    if (cause->key.kind == VERDICT_FAIL) {
+        cause->feature =
+            feature_among(uses_of(story->part, cause->hunted->test->voters));
+    }
+    for (struct cause *other = t->hunt->causes; other < cause; other++) {
+        if ((key_equal(&other->key, &cause->key) &&
+             strcmp(other->feature, cause->feature) == 0) ||
+            (other->steps && cause->steps &&
+             strcmp(other->steps, cause->steps) == 0)) {
+            return other;
+        }
+    }
+    return NULL;
+}
+
+/* ---- Files --------------------------------------------------------------*/
+
+/* Without a shrunk scenario, keep the test's own, or else the whole tape. */
+static bool keep_whole(const struct hunt *hunt, struct story *story,
+                       const char *stem, FILE *to)
+{
+    const struct scenario *scenario = story->prober.test->scenario;
+    char *content = NULL, block[BUFSIZ];
+    size_t size;
+    FILE *stream = open_memstream(&content, &size);
+    LAB_ASSERT(stream);
+    if (scenario) {
+        scenario_write(scenario, stream);
+    } else {
+        rewind(story->whole);
+        for (size_t got;
+             (got = fread(block, 1, sizeof(block), story->whole));) {
+            fwrite(block, 1, got, stream);
+        }
+    }
+    fclose(stream);
+    char *path = text_of("%s.%s", stem, scenario ? "json" : "tape");
+    bool kept =
+        file_write(hunt->folder, text_base_name(path), bytes_of(content, size));
+    fputs(scenario ? "  scenario: "
+                   : "  no scenario was found, so here is the tape: ",
+          to);
+    print_command(&story->options, scenario ? "run" : "replay", path,
+                  scenario ? &story->options.seed : NULL, to);
+    fputc('\n', to);
+    free(path);
+    free(content);
+    return kept;
+}
+
+static bool remove_story(const struct telling *t, const struct story *story)
+{
+    char *path = text_of("%s.%s", t->stem,
+                         story->shrunk.form == SHRUNK_TIMED ? "tape" : "json");
+    bool removed = unlink(path) == 0;
+    if (!removed) {
+        complain("cannot remove %s: %s", path, strerror(errno));
+    }
+    free(path);
+    return removed;
+}
+
+static bool tell_story(struct telling *t, struct story *story)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *to = t->to;
+    print_diagnosis(t->hunt, story->diagnosis.findings, to);
+    if (!story_shrink(story, t->stem)) {
+        return false;
+    }
+    if ((t->same = compare_story(t, story))) {
+        return remove_story(t, story);
+    }
+    if (!story_draw(story, t->stem)) {
+        return false;
+    }
+    FILE *stream = open_memstream(&text, &size);
+    LAB_ASSERT(stream);
+    story_print(story, stream);
+    fclose(stream);
+    print_indented(text, to);
+    free(text);
+    if (story->shrunk.form == SHRUNK_FOUND) {
+        fputs("  the scenario breaks the same rule as the whole run, but may "
+              "show another bug\n",
+              to);
+    }
+    if (story->prober.late) {
+        print_shrink_command(t, "to shrink it further");
+    }
+    fprintf(to, "  picture: %s.html\n", t->stem);
+    bool timed = story->shrunk.form == SHRUNK_TIMED;
+    if (!story->again || (timed && story->prober.test->scenario)) {
+        return keep_whole(t->hunt, story, t->stem, to);
+    }
+    fprintf(to, "  %s: %s\n",
+            timed ? "no scenario was found, so here is the tape" : "scenario",
+            story->again);
+    return true;
+}
+
+/* ---- The whole ----------------------------------------------------------*/
+
+static bool tell(struct telling *t, double seconds)
+{
+    static struct story story;
+    const struct cause *cause = t->cause;
+    bool told = true;
+    print_failure_of(cause, t->to);
+    if (*t->hunt->interrupted || !story_is_possible(cause->key.kind)) {
+        fprintf(t->to, "  no scenario or picture, because %s\n",
+                *t->hunt->interrupted ? "the hunt was interrupted"
+                                      : "such a run is too costly to repeat");
+    } else if (seconds <= 0) {
+        print_shrink_command(t, "no time was left to shrink it; to do so");
+    } else {
+        told = story_open(&story, &t->options, &t->hunt->impl,
+                          cause->hunted->test, seconds);
+        if (told && !key_equal(&story.first_key, &cause->key)) {
+            fputs("  no scenario or picture, because the run ended otherwise "
+                  "when it was repeated; try --verify\n",
+                  t->to);
+        } else {
+            told = told && tell_story(t, &story);
+        }
+        story_close(&story);
+    }
+    print_whole_run(t);
+    return told;
+}
+
+/* Each cause gets an equal part of the time that is left. */
+bool causes_tell(struct hunt *hunt)
+{
+    double end_s = wall_s() + hunt->options.hunt.shrink_s * shrinking_share;
+    bool told = true;
+    for (size_t i = 0; i < hunt->cause_count;) {
+        struct cause *cause = &hunt->causes[i];
+        size_t size;
+        struct telling t = {
+            .hunt = hunt,
+            .cause = cause,
+            .options = hunt_options(hunt, cause->hunted, cause->seed),
+            .stem = text_of("%s/%zu-%s", hunt->folder, i + 1,
+                            cause_rule(cause)->code),
+            .to = open_memstream(&cause->text, &size),
+        };
+        LAB_ASSERT(t.to);
+        if (cause->hunted->kind >= HUNTED_FOUND) {
+            cause->path = text_of("%s", cause->hunted->test->file);
+        }
+        told &= tell(&t, (end_s - wall_s()) / (double)(hunt->cause_count - i));
+        fclose(t.to);
+        free(t.stem);
+        if (t.same) {
+            causes_join(hunt, t.same, i);
+        } else {
+            i++;
+        }
+    }
+    return told;
+}

@@ -47,6 +47,12 @@ shows 0 "$all_pass\$" test TestMembersChurn --seeds 5 --policy mixed -j 1 --impl
 shows 0 "$all_pass\$" test TestMembersChurn --log host --impl "$scratch/ids.so"
 has 'the library starts again with the id 10[1-5]'
 
+# ---- Borrowed entries, with every access of the kit and the adapter watched ----
+
+host borrows "$PWD/tests/plugins/hostkit/borrows.c" "${with_core[@]}" RACE=1
+shows 0 "$all_pass\$" test TestMembersGrowFromOne TestMembersJoinBySnapshot TestTransferBasic TestReadsNewLeader \
+    TestOrderlyEnd TestSwarmThree --race -j 1 --impl "$scratch/borrows.so"
+
 # ---- A library with its own threads ----
 
 host threads "$PWD/examples/hostkit/threads.c" RACE=1
@@ -61,6 +67,12 @@ thorough || facts_exit
 
 host flushing "$PWD/tests/plugins/hostkit/flushing.c" "${with_core[@]}"
 shows 0 "$all_pass\$" test TestBasicAgree2B TestPersist12C --seeds 10 -j 1 --impl "$scratch/flushing.so"
+
+# Synchronous writes fail only after the disk has.
+host careful "$PWD/tests/plugins/hostkit/failing.c" "${with_core[@]}"
+shows 0 'a synchronous write fails' run tests/data/writes/failed-write.json --log host --impl "$scratch/careful.so"
+shows 0 "$all_pass\$" test TestBasicAgree2B --log host --impl "$scratch/careful.so"
+has_no 'a synchronous write fails'
 
 sed 's/^    me = id;/&usleep(1000);/' examples/hostkit/threads.c >"$scratch/sleeps.c"
 host sleeps "$scratch/sleeps.c"
@@ -83,10 +95,27 @@ if [ "$(pkg-config --modversion raft 2>/dev/null)" != 0.15.0 ]; then
 fi
 # The commands of the manual, up to the hunt.
 # shellcheck disable=SC2016 # these are fences
-sed -n '/^```bash$/,/^```$/p' docs/hosting.md | grep -v -e '^```' -e ' hunt ' >"$scratch/manual.sh"
+sed -n '/^```bash$/,/^```$/p' docs/hosting.md | sed -e '/^```/d' -e '/ hunt /,$d' >"$scratch/manual.sh"
 expect 0 "$all_pass\$" env -C "$scratch" MAKEFLAGS= PATH="${lab%/*}:$PATH" sh -e manual.sh
 libraft=(-j 1 --impl "$scratch/libraft/hosted.so")
 shows 0 "$all_pass\$" test TestMembersNewcomerIsHeard TestMembersReplaceAll TestTransferUnderLoad "${libraft[@]}"
+shows 0 "$all_pass\$" test TestBasicAgree2B --brief "${libraft[@]}"
+has_no 'not checked|RAFT_NAMES'
+
+# The manual's way from a first hunt to a green run of CI, with less work.
+in_ci() {
+    env -C "$scratch/libraft" MAKEFLAGS= ADAPTER=libraft.c LIBRARY=-l:libraft.a \
+        HUNT='--seeds 1 -j 1 --shrink-seconds 0' sh -c "$1"
+}
+expect 0 '^0 new findings and [1-9][0-9]* known' in_ci "$(sed -n '/^## Guarding/,/^## Writing/s/^    //p' docs/hosting.md)"
+has '^[1-9][0-9]* findings in'
+holds 'an unchanged library leaves the file unchanged' cmp "$scratch"/libraft/{.,hunt-2}/findings.json
+# In this adapter, all logs that end in the same term look equally long to a voter.
+json_has "$scratch/libraft/findings.json" 'any(.findings[].failures[]; .rule == "E104")'
+sed 's/^    on_message(r.io, &m);/if (m.type == RAFT_IO_REQUEST_VOTE) m.request_vote.last_log_index = 99999;\n&/' \
+    examples/hostkit/libraft.c >"$scratch/libraft/planted.c"
+expect 2 '^finding [0-9]: leader completeness .E104.' in_ci 'make hunt ADAPTER=planted.c HOSTED=planted.so'
+holds 'JUnit has the new failure' grep -q '<failure message="leader completeness' "$scratch/libraft/hunt.xml"
 
 played=0
 # bug <scenario or test> <its first line>: libraft fails, and raftcore does not.
@@ -95,6 +124,7 @@ bug() {
     [[ $1 == Test* ]] || run=(run "examples/hostkit/bugs/$1.json") played=$((played + 1))
     holds "the gallery has $1" grep -qF "${run[1]##*/}" docs/gallery.md
     shows 1 "^  .*$2" "${run[@]}" "${libraft[@]}"
+    has_no 'not checked|RAFT_NAMES'
     "$lab" "${run[@]}" "${core[@]}" >"$out" 2>&1
     status=$?
     [[ $status == [03] ]]

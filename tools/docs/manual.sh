@@ -51,8 +51,9 @@ markdown() {
     printf '# Commands\n\nThis page is generated from the help that the program prints.\n\n'
     sed -E '1,/^usage:/d; s/^(.*):$/**\1**\n/; s/^  ([a-z]+) +(.*)/- [\1](#\1): \2/' <<<"$overview" | sed 1d
     for command in $commands; do
-        printf '\n## %s\n\n~~~text\n%s\n~~~\n' "$command" "$("${raftlab[@]}" help "$command")"
-    done
+        echo "## $command"
+        "${raftlab[@]}" help "$command"
+    done | awk -f "$(dirname "$0")/shared_options.awk"
 }
 
 completion() {

@@ -36,7 +36,6 @@ done
 cat >"$scratch/expected" <<'END'
 | kv | 1 | 1 | 0 | 0 |
 | kv/99-new | safety | - | - | unknown |
-| kv/99-new | safety | - |
 END
 holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expected"
 

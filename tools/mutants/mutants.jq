@@ -101,11 +101,6 @@ def corpus_row:
             $n.killed_at_20, by_any_rule, $n.killed_at_400] end
     | row;
 
-def cell: if . then "\(.seeds): \(.test[4:]), \(.code)" else "-" end;
-
-def mutant_row:
-    [.name, .harm, (if (.corpus | mode) == "grade" then .kills | min_by(.seeds) else kill_by(suites) end | cell)] | row;
-
 def survivor_row:
     [.name, .harm, .killed_at // "-", (.otherwise | if . then "\(.seeds): \(.rule)" else "-" end), .why] | row;
 
@@ -120,9 +115,7 @@ def columns:
           "and swarm", "by any rule", "at 400"]
     elif . == as_graded then ["corpus", "patches", "harmful", "killed", "by any rule"]
     elif . == at_one_seed then ["corpus", "patches", "killed"]
-    elif . == survivors then ["patch", "harm", "killed at", "by a rule of another class", "why"]
-    elif (ltrimstr("Corpus: ") | mode) == "grade" then ["patch", "harm", "first kill"]
-    else ["patch", "harm", suites] end;
+    else ["patch", "harm", "killed at", "by a rule of another class", "why"] end;
 
 # From results: the rows of each document, with the titles of their tables.
 def totals:
@@ -132,8 +125,7 @@ def totals:
 
 def details:
     .[] | select(.corpus | is_mechanical | not)
-    | {title: "Corpus: \(.corpus)", row: mutant_row},
-      (select((.killed_at // 21) > 20) | {title: survivors, row: survivor_row});
+    | select((.killed_at // 21) > 20) | {title: survivors, row: survivor_row};
 
 # The same from the text that tables() has written.
 def old_rows:
@@ -145,6 +137,6 @@ def old_rows:
 def tables(rows; $old; $complete):
     [($old | old_rows | select(.row | split(" ")[1] | corpus | IN($complete[]) | not)),
      (.mutants | map(select(.corpus | IN($complete[]))) | rows)]
-    | group_by(.title != survivors, .title)[]
+    | group_by(.title)[]
     | "", "### \(.[0].title)", "", (.[0].title | columns | row, (map("---") | row)),
       (map(.row) | sort[]);

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/door.h"
+#include "base/assert.h"
 
 static void require(bool possible)
 {
@@ -18,7 +18,7 @@ const struct method_name *content_method(struct labrpc_network *net,
                                          const char *method,
                                          struct record_type **reply_type)
 {
-    if (door_mode == DOOR_UNWATCHED) {
+    if (!content_passes_door()) {
         return network_find_method(net, method);
     }
     struct method_name *name = network_find_method(net, door_text(method));
@@ -38,6 +38,9 @@ const struct method_name *content_method(struct labrpc_network *net,
 
 size_t content_size(struct record_type *type, const void *record)
 {
+    if (!content_passes_door()) {
+        return record_packed_size(type, record);
+    }
     if (!door_replays()) {
         return door_number(record_packed_size(type, record));
     }
@@ -51,11 +54,14 @@ size_t content_size(struct record_type *type, const void *record)
 size_t content_numbers(struct record_type *type, const void *record,
                        uint64_t to[NUMBERS_SEEN])
 {
+    if (!content_passes_door()) {
+        return record_numbers(type, record, to, NUMBERS_SEEN);
+    }
     bool own = !door_replays();
     size_t count =
         door_number(own ? record_numbers(type, record, to, NUMBERS_SEEN) : 0);
     require(count <= NUMBERS_SEEN);
-    for (size_t i = 0; door_mode != DOOR_UNWATCHED && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         to[i] = door_number(own ? to[i] : 0);
     }
     return count;
@@ -64,10 +70,12 @@ size_t content_numbers(struct record_type *type, const void *record,
 void content_pack(struct call *call, struct record_type *type,
                   const void *record, size_t size)
 {
-    if (!door_replays()) {
+    if (!content_is_replayed()) {
         call_make_room(call, size);
         record_pack_into(type, record, call->content, size);
-        door_view((struct bytes){call->content, size});
+        if (content_passes_door()) {
+            door_view((struct bytes){call->content, size});
+        }
         return;
     }
     struct bytes packed = door_view((struct bytes){NULL, 0});
@@ -75,5 +83,17 @@ void content_pack(struct call *call, struct record_type *type,
     call_make_room(call, size);
     if (size > 0) {
         memcpy(call->content, packed.data, size);
+    }
+}
+
+void content_unpack(const struct call *call, struct record_type *type,
+                    void *record)
+{
+    struct bytes packed = {call->content, call->size};
+    enum lab_err err = record_unpack(type, packed, record);
+    require(!err || !door_replays());
+    if (err) {
+        LAB_BUG("%s: %s: %s", call->method->text,
+                call->is_reply ? "reply" : "arguments", lab_err_text(err));
     }
 }

@@ -70,12 +70,24 @@ char *labrpc_print(const struct labrpc_event *event)
                        : NULL;
 }
 
-uint64_t labrpc_served_here(const struct labrpc_network *net)
+static const struct call *served_here(const struct labrpc_network *net)
 {
     for (const struct call *call = net->serving; call; call = call->next) {
         if (call->handler == sim_thread_id()) {
-            return call->id;
+            return call;
         }
     }
-    return 0;
+    return NULL;
+}
+
+uint64_t labrpc_served_here(const struct labrpc_network *net)
+{
+    const struct call *call = served_here(net);
+    return call && !call->end->is_direct ? call->id : 0;
+}
+
+const char *labrpc_method_served(const struct labrpc_network *net)
+{
+    const struct call *call = served_here(net);
+    return call ? call->method->text : NULL;
 }

@@ -58,9 +58,12 @@ struct labrpc_event {
 void labrpc_observe(void (*observer)(const struct labrpc_event *event));
 
 /* The call whose handler runs on this thread, by its number; 0:
- * none. For observers in simulated runs: it takes no lock. */
+ * none, or a direct one. For observers in simulated runs: it takes no lock. */
 struct labrpc_network;
 uint64_t labrpc_served_here(const struct labrpc_network *net);
+
+/* Its method, "Service.Method", which lives as long as the network; or NULL. */
+const char *labrpc_method_served(const struct labrpc_network *net);
 
 /* Return the fields of the message as one line of JSON, to be freed with
  * free(): record_print(). In a replay (sim/door.h) NULL for a request, and for

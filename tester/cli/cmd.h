@@ -62,7 +62,8 @@ bool store_policy(const struct option_row *, const char *, struct options *);
 extern const struct option_row impl_option[], jobs_option[], color_option[],
     state_option[], check_options[], run_options[], watch_options[],
     report_options[], suite_options[], story_options[], course_option[],
-    rubric_options[], terms_options[], records_options[], class_options[];
+    own_tests_option[], rubric_options[], terms_options[], records_options[],
+    class_options[];
 extern const char about_names[], about_verdicts[];
 
 struct command {
@@ -74,6 +75,8 @@ struct command {
     void (*print_more)(void);         /* may be NULL */
     const struct option_row *options; /* may be NULL */
     struct options defaults;
+    bool links_course; /* by itself, so it does not run in the course's program
+                        */
     int (*run)(const struct options *options); /* returns the exit status */
 };
 

@@ -109,6 +109,7 @@ static int explain_one(const char *word)
         print_rule(rule);
         return STATUS_PASSED;
     }
+    last_failure_rule(); /* it may be a rule of that failure's course */
     if (fnmatch("[BDMRSX][1-9]", word, 0) == 0 ||
         fnmatch("[BDMRSX][1-9][0-9]", word, 0) == 0) {
         complain("'%s' is no failure's code; clauses with such names are in "
@@ -170,5 +171,6 @@ const struct command command_explain = {
              "Examples:\n"
              "  raftlab explain E103\n"
              "  raftlab explain state machine safety",
+    .options = own_tests_option,
     .run = cmd_explain,
 };

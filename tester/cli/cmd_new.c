@@ -13,6 +13,7 @@
 #include "tester/run/rubric/course.h"
 #include "tester/run/setup/course_start.h"
 #include "tester/run/setup/starter.h"
+#include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
 static bool is_empty(DIR *directory)
@@ -115,9 +116,41 @@ static void print_first_step(const char *folder, const struct options *options)
     free(quoted);
 }
 
+static bool is_course(const char *folder)
+{
+    char *file = text_of("%s/" COURSE_FILE, folder);
+    bool is = access(file, F_OK) == 0;
+    free(file);
+    return is;
+}
+
+/* Returns only if it fails. */
+static int add_to_course(const char *folder, const char *lab)
+{
+    if (rubric_is_lab(lab)) {
+        complain(
+            "new: the lab %s is built in; to use it, add \"%s\": {} to the "
+            "labs of %s/" COURSE_FILE,
+            lab, lab, folder);
+        return STATUS_USAGE;
+    }
+    char *root = program_root();
+    char *script = text_of("%s/tools/kit/new_lab.sh", root);
+    execl(script, script, folder, lab, (char *)NULL);
+    complain("cannot run %s: %s", script, strerror(errno));
+    free(script);
+    free(root);
+    return STATUS_USAGE;
+}
+
 static int cmd_new(const struct options *options)
 {
     const char *lab = options->grade.lab;
+    const char *course = options->name_count > 0 ? options->names[0] : ".";
+    if (lab && options->name_count <= 1 && !options->new_host &&
+        !options->cxx && is_course(course)) {
+        return add_to_course(course, lab);
+    }
     if (!check_usage(options) || (lab && !has_raft_lab(options->names[0]))) {
         return STATUS_USAGE;
     }
@@ -139,7 +172,8 @@ static int cmd_new(const struct options *options)
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_FLAG("--c++", cxx, "start with raft.cpp instead (docs/cpp.md)"),
     OPT_TEXT("--lab", "LAB", grade.lab,
-             "add a later lab as FOLDER/LAB, which is what 'make lab' does"),
+             "add a later lab as FOLDER/LAB, which is what 'make lab' does; "
+             "in a course, start a lab of your own (docs/own-labs.md)"),
     OPT_FLAG("--course", new_course,
              "start a course instead (docs/courses.md)"),
     OPT_FLAG("--host", new_host,
@@ -149,7 +183,7 @@ const struct command command_new = {
     .summary =
         "create a folder in which to write a Raft, an adapter or a course",
     .usage = "new [--c++] [--lab LAB] FOLDER\nnew --host FOLDER\n"
-             "new --course FOLDER",
+             "new --course FOLDER\nnew --lab NAME [COURSE]",
     .about =
         "Creates FOLDER, which must be new or empty, with these files:\n\n"
         "  README.md     the text of the Raft lab\n"

@@ -98,7 +98,7 @@ static int cmd_search(const struct options *options)
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_ALSO(impl_option),
+    OPT_ALSO(impl_option), OPT_ALSO(own_tests_option),
     OPT_OUTPUT(
         "FILE.json",
         "the scenario to write (default found.json); its picture is FILE.html"),

@@ -58,13 +58,19 @@ const struct option_row check_options[] =
                       "race then fails only through its effects",
                       OPT_GIVEN(race)));
 
+const struct option_row own_tests_option[] =
+    OPT_LIST(OPT_TEXT("--course", "DIR", grade.course,
+                      "add the tests and labs that your course has of its own "
+                      "(docs/own-labs.md)"));
+
 const struct option_row run_options[] = OPT_LIST(
     OPT_ALSO(impl_option), OPT_SEED("the seed of the run"),
     OPT_CUSTOM("--policy", "POLICY", store_policy,
                "how threads are scheduled: random (the default), fifo, pct, "
                "pos, surw (experimental), stall, stall-long, or mixed to let "
                "the seed choose (docs/schedules.md)"),
-    OPT_ALSO(check_options), OPT_ALSO(state_option), OPT_ALSO(color_option));
+    OPT_ALSO(check_options), OPT_ALSO(state_option), OPT_ALSO(color_option),
+    OPT_ALSO(own_tests_option));
 
 const struct option_row watch_options[] = OPT_LIST(
     OPT_TEXT("--log", "TOPICS", log_topics,

@@ -66,7 +66,8 @@ build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_course: \
     $(call fuzzed,$(SCENARIO_FILES) $(patsubst %,tester/%.c,run/rubric/* cluster/scenario/kinds \
-        util/timestamp util/seal util/text util/clean_text util/complain util/files util/new_file))
+        util/timestamp util/seal util/text util/clean_text util/complain util/files util/new_file \
+        util/program_path))
 build/fuzz/fuzz_course: FUZZ_LIBS := -ljansson -lsodium
 
 build/fuzz/fuzz_tape: \

@@ -35,7 +35,7 @@ void groups_begin(struct lab *lab)
         }
     }
     LAB_ASSERT(first == lab->count);
-    for (int i = 0; test->groups && i < lab->group_count; i++) {
+    for (int i = 0; test->groups && !test->own && i < lab->group_count; i++) {
         const struct group *group = &lab->groups[i];
         tell_thread("group", ARGS(NUMBER("gid", group->gid),
                                   NUMBER("first", group->first),

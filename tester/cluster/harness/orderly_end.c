@@ -116,7 +116,7 @@ void lab_orderly_end(struct lab *lab)
     if (!lab->test->orderly_end) { /* what follows only the run itself sees */
         bool judges = door_replays();
         door_end();
-        if (judges) {
+        if (judges || role_is_own(lab->test->service)) {
             return;
         }
     }

@@ -22,7 +22,7 @@
 #define VERSIONED(prefix)                                                      \
     EXPORT(prefix "_get", versioned_get), EXPORT(prefix "_put", versioned_put)
 
-static const struct role_info table[] = {
+static struct role_info table[ROLES_MAX] = {
     {
         .role = ROLE_RAFT,
         .what = "a Raft",
@@ -154,11 +154,45 @@ static const struct role_info table[] = {
     },
 };
 
-enum { ROWS = sizeof(table) / sizeof(table[0]) };
+/* Each role has one bit and one row. */
+static size_t rows = __builtin_ctz(ROLE_FIRST_OWN);
+
+bool role_add(const struct role_info *info)
+{
+    if (rows == ROLES_MAX) {
+        return false;
+    }
+    struct role_info *added = &table[rows];
+    *added = *info;
+    added->role = 1 << rows++;
+    for (struct role_info *other = table; other < added; other++) {
+        if (role_is_own(other->role) &&
+            strcmp(other->reference, added->reference) == 0) {
+            other->with |= added->role;
+            added->with |= other->role;
+        }
+    }
+    return true;
+}
+
+unsigned roles_own(void)
+{
+    return (1U << rows) - ROLE_FIRST_OWN;
+}
+
+enum role role_with_function(const char *name)
+{
+    for (size_t i = 0; i < rows; i++) {
+        if (strcmp(table[i].exports[0].name, name) == 0) {
+            return table[i].role;
+        }
+    }
+    return 0;
+}
 
 const struct role_info *role_info(enum role role)
 {
-    for (size_t i = 0; i < ROWS; i++) {
+    for (size_t i = 0; i < rows; i++) {
         if (table[i].role == (role ? role : ROLE_RAFT)) {
             return &table[i];
         }
@@ -196,9 +230,9 @@ static void add_once(const char **names, const char *name)
 
 const char *const *role_exports(unsigned roles)
 {
-    static const char *names[ROWS * ROLE_EXPORTS_MAX + 1];
+    static const char *names[ROLES_MAX * ROLE_EXPORTS_MAX + 1];
     memset(names, 0, sizeof(names));
-    for (size_t i = 0; i < ROWS; i++) {
+    for (size_t i = 0; i < rows; i++) {
         const struct role_export *at = table[i].exports;
         for (; (roles & table[i].role) && at->name; at++) {
             add_once(names, at->name);
@@ -210,7 +244,7 @@ const char *const *role_exports(unsigned roles)
 unsigned roles_of(const struct sim_plugin *plugin)
 {
     unsigned roles = 0;
-    for (size_t i = 0; i < ROWS; i++) {
+    for (size_t i = 0; i < rows; i++) {
         if (sim_plugin_defines(plugin, table[i].exports[0].name)) {
             roles |= table[i].role | table[i].with;
         }

@@ -20,10 +20,11 @@ enum role {
     ROLE_CONTROLLER = 1 << 8,
     ROLE_CTRLER = 1 << 9,
     ROLE_SHARDKV = 1 << 10,
+    ROLE_FIRST_OWN = 1 << 11, /* and above: role_add() */
 };
 #define SERVICE_ROLES (~(unsigned)ROLE_RAFT)
 
-enum { ROLES_MAX = 16, ROLE_EXPORTS_MAX = 12 };
+enum { ROLES_MAX = 30, ROLE_EXPORTS_MAX = 12 };
 
 struct role_export {
     const char *name; /* NULL ends a list */
@@ -44,6 +45,23 @@ struct role_info {
     /* The first one tells that a plug-in has the role. */
     struct role_export exports[ROLE_EXPORTS_MAX + 1];
 };
+
+/* Is it a kind of server in a course's own lab (own.h)? Such a server has no
+ * function that ends it, and the name of its lab is its `reference`. */
+static inline bool role_is_own(enum role role)
+{
+    return role >= ROLE_FIRST_OWN;
+}
+
+/* Give such a kind the next bit, before any run. The kinds of one lab come with
+ * each other. False: there is no bit left. */
+bool role_add(const struct role_info *info);
+
+/* The bits that were given. */
+unsigned roles_own(void);
+
+/* The role whose first function has this name; 0: none. */
+enum role role_with_function(const char *name);
 
 /* In these, 0 (a test without a service) stands for ROLE_RAFT. */
 const struct role_info *role_info(enum role role);

@@ -30,8 +30,9 @@ static struct server_state state_of_server(const struct server *server,
                  : view.asked    ? KNOWN_ASKED
                                  : KNOWN_RUNNING,
         .index = server->index,
-        .gid = server->group->gid > 0 ? server->group->gid
-                                      : -(server->lab->group_count > 1),
+        .gid = server->group->gid > 0
+                   ? server->group->gid
+                   : -(server->lab->group_count > 1 && !server->lab->test->own),
         .closed = closed_links(server->lab, server->index),
         .leads = view.role == LAB_LEADER,
         .stands = view.role == LAB_CANDIDATE,

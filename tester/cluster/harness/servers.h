@@ -36,6 +36,9 @@ void cluster_restart(struct cluster *c, int server);
 void cluster_connect(struct cluster *c, int server);
 void cluster_disconnect(struct cluster *c, int server);
 
+/* Only the calls of one server to another, until a step connects the two. */
+void cluster_cut_calls(struct cluster *c, int from, int to);
+
 /* Let a server make a snapshot of all that it has applied, in a test with
  * snapshots but without a service. False: it is down, or has applied nothing.
  */

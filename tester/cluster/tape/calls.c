@@ -13,6 +13,7 @@
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
+#include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/server_calls.h"
 #include "tester/cluster/tape/clerks.h"
@@ -120,6 +121,16 @@ static void do_partition(const struct making *m)
     bool side[CALL_SERVERS];
     crash_ending(m->c, m->state);
     cluster_partition(m->c, side_of(m->args[0], side));
+}
+
+static void do_cut_calls(const struct making *m)
+{
+    cluster_cut_calls(m->c, m->server, (int)m->args[0]);
+}
+
+static void do_call_server(const struct making *m)
+{
+    own_repeat_call(m->c, m->server, (const char *)m->key.data, m->value);
 }
 
 /* ---- Calls of a Raft or a state machine -----------------------------------*/
@@ -290,7 +301,8 @@ void call_end(struct cluster *c, struct call_state *state)
     /* The threads of a scenario or a directed test are clerks, which may never
      * get an answer. */
     const struct lab_test *test = c->lab->test;
-    bool directed = test->scenario || (test->exact && c->lab->flows);
+    bool directed = test->scenario || (test->exact && c->lab->flows) ||
+                    role_is_own(test->service);
     /* A body that was given up leaves its threads, and no server for them to
      * call (tester/cluster/harness/stalled_body.h). */
     bool any_runs = false;

@@ -11,7 +11,11 @@
 enum { SOURCES_MAX = 500, SOURCES_MIB_MAX = 16 };
 
 /* The headers that a submission may include; the list ends with NULL. */
-extern const char *const lab_headers[];
+extern const char *lab_headers[];
+
+/* Add that of a course's own lab, unless it is there, at the start of the
+ * program. The path must outlive it. */
+void lab_headers_add(const char *path);
 
 struct sources {
     char **files; /* absolute; first those to be compiled */

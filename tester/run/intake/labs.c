@@ -5,9 +5,11 @@
 
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/run/intake/names.h"
 
-const struct lab all_labs[] = {
+struct lab all_labs[ROLES_MAX + 2] = {
+    /* the three Rafts share a role */
     {"shardkv1", "shardkv1.c", ROLE_SHARDKV1,
      ROLE_RAFT | ROLE_RSM | ROLE_KVSRV1},
     {"shardkv", "shardkv.c", ROLE_SHARDKV, ROLE_RAFT | ROLE_CTRLER},
@@ -45,9 +47,19 @@ static const uint64_t ours[] = {
     0xc50c227869a8b48c, /* the example */
 };
 
+void all_labs_add(struct lab lab)
+{
+    size_t count = 0;
+    while (all_labs[count].name) {
+        count++;
+    }
+    LAB_ASSERT(count + 1 < sizeof(all_labs) / sizeof(all_labs[0]));
+    all_labs[count] = lab;
+}
+
 bool lab_is_warmup(const struct lab *lab)
 {
-    return lab->name[0] == '0';
+    return strcmp(lab->name, "0-warmup") == 0;
 }
 
 bool lab_is_full(const struct lab *lab)

@@ -16,7 +16,11 @@ struct lab {
 };
 
 /* Each lab comes before those that it needs. */
-extern const struct lab all_labs[];
+extern struct lab all_labs[];
+
+/* Add a row for each kind of server in a course's own lab, at the start of the
+ * program. */
+void all_labs_add(struct lab lab);
 
 /* These two labs define the same functions as the Raft lab. */
 bool lab_is_warmup(const struct lab *lab);

@@ -185,8 +185,8 @@ char *name_uncompressed(const char *name)
 static bool is_in_tester(const char *inner)
 {
     static const char *const folders[] = {
-        "tester/",        "docs/",           "lib/",  "rubrics/", "tools/",
-        "raftlab-x86_64", "raftlab-aarch64", "lab.mk"};
+        "tester/", "docs/",  "lib/",           "rubrics/",        "tools/",
+        "labs/",   "tests/", "raftlab-x86_64", "raftlab-aarch64", "lab.mk"};
     bool is = strcmp(inner, "raftlab") == 0;
     for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
         is |= strncmp(inner, folders[i], strlen(folders[i])) == 0;

@@ -31,6 +31,10 @@ void print_command(const struct options *options, const char *command,
         fputs(" --impl ", to);
         print_word(options->impl, to);
     }
+    if (options->grade.course) {
+        fputs(" --course ", to);
+        print_word(options->grade.course, to);
+    }
     enum sim_policy policy = seed ? policy_of_run(options, *seed) : SIM_RANDOM;
     if (policy != SIM_RANDOM) {
         fprintf(to, " --policy %s", policy_text(policy));

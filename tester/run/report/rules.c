@@ -2,11 +2,13 @@
  * Layer: tester/run/report. See rules.h. */
 #include "tester/run/report/rules.h"
 
+#include <string.h>
 #include <strings.h>
 
 #include "base/assert.h"
+#include "base/bytes.h"
 
-const struct rule rules[] = {
+static const struct rule built_in[] = {
 #define RULE(code, name, traits, symptom, says, where, causes, look)           \
     {code, name, says, where, causes, look, traits, symptom},
 #include "tester/run/report/rules_raft.def"
@@ -16,7 +18,19 @@ const struct rule rules[] = {
 #include "tester/run/report/rules_code.def"
 #undef RULE
 };
-const size_t rule_count = sizeof(rules) / sizeof(rules[0]);
+const struct rule *rules = built_in;
+size_t rule_count = sizeof(built_in) / sizeof(built_in[0]);
+
+void rule_add(struct rule rule)
+{
+    static struct rule *grown;
+    bool is_first = grown == NULL;
+    rules = grown = lab_xrealloc(grown, (rule_count + 1) * sizeof(rule));
+    if (is_first) {
+        memcpy(grown, built_in, sizeof(built_in));
+    }
+    grown[rule_count++] = rule;
+}
 
 const struct rule *rule_find(const char *word)
 {

@@ -59,8 +59,11 @@ struct rule {
     enum symptom symptom;
 };
 
-extern const struct rule rules[];
-extern const size_t rule_count;
+extern const struct rule *rules;
+extern size_t rule_count;
+
+/* Add a course's own rule, before any pointer to a rule is kept. */
+void rule_add(struct rule rule);
 
 /* The rule with this code or name, whatever the case of its letters; NULL:
  * there is none. */

@@ -2,12 +2,15 @@
  * Layer: tester/run/rubric. See course.h; course_rubric.c applies it. */
 #include "tester/run/rubric/course.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/text_file.h"
 #include "tester/util/complain.h"
+#include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
 /* Always false. */
@@ -41,6 +44,45 @@ static bool check_format(struct course *course)
            wrong(course, ".format: must be \"" COURSE_FORMAT "\"");
 }
 
+/* The build puts these names on a command line, and into a handout. */
+static bool is_plain_name(const char *name, const char *signs)
+{
+    size_t length = 0;
+    while (isalnum((unsigned char)name[length]) ||
+           (length > 0 && name[length] && strchr(signs, name[length]))) {
+        length++;
+    }
+    return length > 0 && name[length] == '\0';
+}
+
+static bool check_tests(struct course *course, const json_t *files)
+{
+    bool ok = json_is_array(files);
+    for (size_t i = 0; ok && i < json_array_size(files); i++) {
+        const char *file = json_string_value(json_array_get(files, i));
+        ok = file && strncmp(file, "tests/", 6) == 0 &&
+             text_ends_with(file, ".c") && !strstr(file, "..") &&
+             is_plain_name(file, "_-./*");
+        text_add(&course->own_tests, " %s", ok ? file : "");
+    }
+    return ok || wrong(course, ".tests: must be a list of C files in tests/, "
+                               "without spaces, such as [\"tests/*.c\"]");
+}
+
+/* A lab that is not built in is a folder: the course's, or else one of ours. */
+static bool is_own_lab(const struct course *course, const char *lab)
+{
+    char *root = program_root();
+    char *own = text_of("%s/labs/%s", course->folder, lab);
+    char *ours = text_of("%s/course/labs/%s/README.md", root, lab);
+    bool is = is_plain_name(lab, "_-") &&
+              (access(own, F_OK) == 0 || access(ours, F_OK) == 0);
+    free(ours);
+    free(own);
+    free(root);
+    return is;
+}
+
 static bool check_members(struct course *course)
 {
     const char *key;
@@ -54,11 +96,15 @@ static bool check_members(struct course *course)
                              "nobody can guess",
                              RUBRIC_SECRET_MIN);
             }
+        } else if (strcmp(key, "tests") == 0) {
+            if (!check_tests(course, value)) {
+                return false;
+            }
         } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
                    strcmp(key, "note") != 0) {
             return wrong(course,
                          ".%s: unknown member; allowed here: format secret "
-                         "labs. A rubric's members go into its lab",
+                         "labs tests. A rubric's members go into its lab",
                          key);
         }
     }
@@ -78,8 +124,14 @@ static bool check_labs(struct course *course)
     json_object_foreach(course->labs, lab, changes)
     {
         if (!rubric_is_lab(lab)) {
+            text_add(&course->own_labs, " %s", lab);
+        }
+        if (!rubric_is_lab(lab) && !is_own_lab(course, lab)) {
             char *known = rubric_lab_names();
-            wrong(course, ".labs: there is no lab '%s'; labs:%s", lab, known);
+            wrong(course,
+                  ".labs: there is no lab '%s'; labs:%s, and those of "
+                  "docs/own-labs.md",
+                  lab, known);
             free(known);
             return false;
         }
@@ -150,6 +202,8 @@ void course_free(struct course *course)
 {
     free(course->folder);
     free(course->path);
+    free(course->own_tests);
+    free(course->own_labs);
     json_decref(course->top);
     *course = (struct course){.top = NULL};
 }

@@ -15,7 +15,9 @@
 struct course {
     char *folder, *path; /* path: of its COURSE_FILE */
     json_t *top;
-    json_t *labs;     /* an object in top, whose keys are the labs in order */
+    json_t *labs; /* an object in top, whose keys are the labs in order */
+    /* Each word after a space; NULL: none. These need the course's program. */
+    char *own_tests, *own_labs;
     char error[1024]; /* file, path within it, and what is wrong */
 };
 

@@ -415,6 +415,12 @@ static bool remove_parts(const struct change *c)
 static bool read_changed(const struct course *course, const char *lab,
                          json_t *changes, struct rubric *rubric)
 {
+    if (!rubric_is_lab(lab)) {
+        snprintf(rubric->error, sizeof(rubric->error),
+                 "%s: .labs.%s: this program was made without that lab",
+                 course->path, lab);
+        return false;
+    }
     struct change c = {course,
                        lab,
                        json_object_get(changes, "parts"),

@@ -152,7 +152,8 @@ json_t *rubric_file_of_lab(const char *lab)
         file = strcmp(lab, parts_of_labs[i].lab) ? file : parts_of_labs[i].file;
     }
     const char *text = rubric_text_of_lab(file);
-    json_t *top = text ? json_loads(text, 0, NULL) : NULL;
+    char error[256];
+    json_t *top = text ? rubric_parse(file, text, error, sizeof(error)) : NULL;
     json_t *parts = json_object_get(top, "parts");
     for (size_t i = json_array_size(parts); i-- > 0;) {
         keep_rows_of(lab, file, json_array_get(parts, i));

@@ -317,7 +317,9 @@ bool implementation_is_reference(const struct implementation *impl)
 bool implementation_has(const struct implementation *impl,
                         const struct lab_test *test)
 {
-    const struct role_info *needed = role_info(test->service);
+    bool lacks_raft = impl->service && role_is_own(impl->roles) &&
+                      !needs_raft(impl->roles) && role_has_raft(test->service);
+    const struct role_info *needed = role_info(lacks_raft ? 0 : test->service);
     if (impl->service && !(test->service ? impl->roles & test->service
                                          : needs_raft(impl->roles))) {
         complain("%s needs %s (%s), which the plug-in does not have",

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "tester/run/setup/course_program.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/new_file.h"
@@ -105,6 +106,11 @@ void last_failure_save(const struct options *options,
     free(given);
     if (content) { /* NULL: a path that is no UTF-8 */
         json_object_set_new(content, "branch", json_string(options->branch));
+        char *course = test->own && options->grade.course
+                           ? realpath(options->grade.course, NULL)
+                           : NULL;
+        json_object_set_new(content, "course", json_string(course));
+        free(course);
         json_object_set_new(content, "code", json_string(code));
         json_object_set_new(content, "judge", json_boolean(options->judge));
         json_object_set_new(content, "state_warns",
@@ -192,6 +198,12 @@ bool last_failure_load(struct options *options)
         complain("%s is damaged: name a test and a seed", path);
         return false;
     }
+    if (!options->grade.course && member_text(content, "course")[0] != '\0') {
+        options->grade.course = member_text(content, "course");
+        if (!course_program_enter(options->grade.course)) {
+            return false;
+        }
+    }
     const char *version =
         json_string_value(json_object_get(content, "raftlab"));
     if (!version || strcmp(version, RAFTLAB_VERSION) != 0) {
@@ -208,6 +220,10 @@ struct last_rule last_failure_rule(void)
     char path[PATH_BYTES];
     struct last_rule last;
     json_t *content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
+    if (member_text(content, "course")[0] != '\0') {
+        /* If the course is gone, that is said, and our own rules still help. */
+        (void)course_program_enter(member_text(content, "course"));
+    }
     snprintf(last.code, sizeof(last.code), "%s", member_text(content, "code"));
     snprintf(last.test, sizeof(last.test), "%s", member_text(content, "test"));
     snprintf(last.seed, sizeof(last.seed), "%s", member_text(content, "seed"));

@@ -13,6 +13,7 @@
 #include "tester/labs/registry.h"
 #include "tester/labs/years.h"
 #include "tester/run/rubric/course.h"
+#include "tester/run/setup/course_program.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
 
@@ -254,6 +255,9 @@ bool selection_names_rubric(const struct options *options)
 static bool read_course(const struct options *options, struct rubric *rubric)
 {
     struct course course;
+    if (!course_program_enter(options->grade.course)) {
+        return false;
+    }
     const char *lab = course_open(&course, options->grade.course)
                           ? course_lab(&course, options->grade.lab)
                           : NULL;

@@ -1,0 +1,249 @@
+/* own.c - makes roles and tests of what a course has declared.
+ * Layer: tester/cluster/harness. See own.h. */
+#include "tester/cluster/harness/own.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lincheck/lincheck.h"
+#include "tester/util/text.h"
+
+enum { SERVERS_MOST = 31, KINDS_MOST = 4, TIME_LIMIT_S_MOST = 36000 };
+
+/* The section exists only if it has an entry. */
+TEST_ENTRY(none, used, ENTRY_NONE, "", NULL);
+extern const struct test_entry *const __start_raftlab_own[]
+    __attribute__((visibility("hidden")));
+extern const struct test_entry *const __stop_raftlab_own[]
+    __attribute__((visibility("hidden")));
+
+static struct lab_test *tests;
+static size_t test_count;
+static char *problem; /* the first one */
+
+/* Always false. */
+static __attribute__((format(printf, 2, 3))) bool
+wrong(const struct test_entry *entry, const char *format, ...)
+{
+    char what[512];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(what, sizeof(what), format, arguments);
+    va_end(arguments);
+    if (!problem) {
+        problem = text_of("%s:%d: %s: %s", entry->file, entry->line,
+                          entry->name, what);
+    }
+    return false;
+}
+
+const struct test_entry *own_entry(size_t number)
+{
+    size_t count = (size_t)(__stop_raftlab_own - __start_raftlab_own);
+    return number < count ? __start_raftlab_own[number] : NULL;
+}
+
+const struct test_entry *own_find(enum test_entry_kind kind, const char *lab,
+                                  const char *name)
+{
+    const struct test_entry *entry;
+    for (size_t i = 0; lab && (entry = own_entry(i)) != NULL; i++) {
+        if (entry->kind == kind && entry->lab && strcmp(entry->lab, lab) == 0 &&
+            strcmp(entry->name, name) == 0) {
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+struct own_rule_name own_rule_name(const struct test_rule *rule)
+{
+    struct own_rule_name name;
+    snprintf(name.text, sizeof(name.text), "%s", rule->name);
+    for (char *at = name.text; (at = strchr(at, '_')) != NULL;) {
+        *at = ' ';
+    }
+    return name;
+}
+
+/* ---- Roles ---------------------------------------------------------------*/
+
+static void add_role(const struct test_entry *entry)
+{
+    static const struct role_export ends[] = {
+        {"make", SLOT(kv_make)},          {"rpcs", SLOT(kv_rpcs)},
+        {"clerk_make", SLOT(clerk_make)}, {"get", SLOT(clerk_get)},
+        {"put", SLOT(clerk_put)},         {"append", SLOT(clerk_append)}};
+    const char *kind = entry->name, *lab = entry->lab;
+    bool has_clerks = own_find(ENTRY_CLERKS, lab, kind) != NULL;
+    struct role_info info = {
+        .what = text_of("a solution of the lab %s", lab),
+        .header = text_of("labs/%s/%s.h", lab, lab),
+        .reference = lab,
+        .rpc_name = kind,
+        .without_raft = true,
+        .model = has_clerks ? &lin_kv : NULL,
+    };
+    for (size_t i = 0; i < (has_clerks ? sizeof(ends) / sizeof(ends[0]) : 2);
+         i++) {
+        info.exports[i] = (struct role_export){
+            text_of("%s_%s", kind, ends[i].name), ends[i].slot};
+    }
+    if (role_with_function(info.exports[0].name)) {
+        wrong(entry, "another lab has a function %s; rename this kind",
+              info.exports[0].name);
+    } else if (!role_add(&info)) {
+        wrong(entry, "the labs of a course may have %d kinds of server in all",
+              ROLES_MAX - __builtin_ctz(ROLE_FIRST_OWN));
+    }
+}
+
+/* 0: the lab has no such kind. */
+static enum role role_of_kind(const char *lab, const char *kind)
+{
+    char *maker = text_of("%s_make", kind);
+    enum role role =
+        own_find(ENTRY_KIND, lab, kind) ? role_with_function(maker) : 0;
+    free(maker);
+    return role;
+}
+
+/* ---- Tests ---------------------------------------------------------------*/
+
+const struct test_settings *own_settings(const struct lab_test *test)
+{
+    return ((const struct test_body *)test->own->data)->settings;
+}
+
+/* Each server is a group, so that it has a role of its own. The test's service
+ * is the kind that has clerks, if there is one. */
+static bool take_kinds(struct lab_test *test)
+{
+    const struct test_settings *settings = own_settings(test);
+    struct lab_groups *groups =
+        lab_xcalloc((size_t)test->servers + 1, sizeof(*groups));
+    const char *kind = NULL;
+    test->groups = groups;
+    for (int i = 0; i < test->servers; i++) {
+        kind = i < KINDS_MOST && settings->kinds[i] ? settings->kinds[i] : kind;
+        enum role role = kind ? role_of_kind(test->own->lab, kind) : 0;
+        if (!role) {
+            return wrong(test->own,
+                         ".kinds must name, for server %d, a SERVER_KIND() of "
+                         "the lab's header, as in .kinds = {\"worker\"}",
+                         i);
+        }
+        groups[i] = (struct lab_groups){.role = role,
+                                        .count = 1,
+                                        .servers = 1,
+                                        .down = settings->running > 0 &&
+                                                i >= settings->running};
+        if (i == 0 || role_has_clerks(role)) {
+            test->service = role;
+        }
+    }
+    return !settings->lab ||
+           wrong(test->own, ".lab is for the tests/ of a course; this test "
+                            "belongs to the lab in whose folder it is");
+}
+
+static bool take_built_in_lab(struct lab_test *test)
+{
+    static const struct {
+        const char *name;
+        enum role service;
+    } labs[] = {{"raft", 0},
+                {"kvraft", ROLE_KV},
+                {"kvraft1", ROLE_KVRAFT1},
+                {"kvsrv", ROLE_KVSRV},
+                {"kvsrv1", ROLE_KVSRV1}};
+    const struct test_settings *settings = own_settings(test);
+    if (settings->kinds[0] || settings->running || settings->setup) {
+        return wrong(test->own, ".kinds, .running and .setup are for the tests "
+                                "in the folder of your own lab");
+    }
+    for (size_t i = 0; i < sizeof(labs) / sizeof(labs[0]); i++) {
+        if (strcmp(settings->lab ? settings->lab : "raft", labs[i].name) == 0) {
+            test->service = labs[i].service;
+            return true;
+        }
+    }
+    return wrong(test->own,
+                 ".lab must be raft, kvraft, kvraft1, kvsrv or kvsrv1; put the "
+                 "tests of your own lab into its folder");
+}
+
+/* Long stalls would restart servers and demand progress, which the test has not
+ * asked for: see stalled_body.h. So it gets short ones at most. */
+static void add_test(const struct test_entry *entry)
+{
+    const struct test_body *body = entry->data;
+    const struct test_settings *settings = body->settings;
+    const char *part = entry->lab ? entry->lab : "own";
+    tests = lab_xrealloc(tests, (test_count + 1) * sizeof(*tests));
+    struct lab_test *test = &tests[test_count++];
+    *test = (struct lab_test){
+        .name = entry->name,
+        .title = body->title,
+        .part = settings->part ? settings->part : part,
+        .file = entry->file,
+        .line = entry->line,
+        .servers = settings->servers,
+        .points = entry->lab != NULL,
+        .exact = !settings->stalls,
+        .own_stalls = true,
+        .time_limit_s = settings->time_limit_s,
+        .unreliable = settings->unreliable,
+        .own = entry,
+        .body = body->run,
+    };
+    if (test->servers < 1 || test->servers > SERVERS_MOST) {
+        wrong(entry, ".servers must be from 1 to %d", SERVERS_MOST);
+    } else if (test->time_limit_s < 0 ||
+               test->time_limit_s > TIME_LIMIT_S_MOST) {
+        wrong(entry, ".time_limit_s must be at most %d", TIME_LIMIT_S_MOST);
+    } else if (entry->lab) {
+        take_kinds(test);
+    } else {
+        take_built_in_lab(test);
+    }
+}
+
+const struct lab_test *own_test(size_t number)
+{
+    return number < test_count ? &tests[number] : NULL;
+}
+
+static void check_hook(const struct test_entry *entry)
+{
+    const struct test_hook *hook = entry->data;
+    bool is_testers = strncmp(hook->rpc->name, "tester.", 7) == 0;
+    if (own_find(entry->kind, entry->lab, entry->name) != entry) {
+        wrong(entry, "a lab's own tests may define this, once for each method");
+    } else if (is_testers != (entry->kind == ENTRY_HANDLER)) {
+        wrong(entry, "TESTER_HANDLER() is for a TESTER_RPC(), and TEST_WATCH() "
+                     "for a SERVER_RPC()");
+    }
+}
+
+const char *own_begin(void)
+{
+    const struct test_entry *entry;
+    for (size_t i = 0; (entry = own_entry(i)) != NULL; i++) {
+        if (own_find(ENTRY_KIND, entry->lab, entry->name) == entry) {
+            add_role(entry);
+        }
+    }
+    for (size_t i = 0; !problem && (entry = own_entry(i)) != NULL; i++) {
+        if (entry->kind == ENTRY_TEST) {
+            add_test(entry);
+        } else if (entry->kind == ENTRY_HANDLER || entry->kind == ENTRY_WATCH) {
+            check_hook(entry);
+        } else if (entry->kind == ENTRY_CLERKS && entry->lab &&
+                   !own_find(ENTRY_KIND, entry->lab, entry->name)) {
+            wrong(entry, "SERVER_CLERKS() needs a SERVER_KIND() of this name");
+        }
+    }
+    return problem;
+}

@@ -1,0 +1,59 @@
+/* own.h - the tests and labs of a course, as labapi/test.h declares them.
+ * Layer: tester/cluster/harness. The guide: docs/own-labs.md.
+ *
+ * Only a program that tools/kit/own.sh or a handout has linked has any. Each
+ * kind of server becomes a role. All results live as long as the process. */
+#ifndef TESTER_CLUSTER_HARNESS_OWN_H
+#define TESTER_CLUSTER_HARNESS_OWN_H
+
+#define RAFTLAB_HARNESS
+#include "labapi/test.h"
+#include "tester/cluster/harness/test.h"
+
+/* Make roles and tests of the entries, once, before any other use. Returns
+ * NULL, or what is wrong and where. */
+const char *own_begin(void);
+
+/* The entries in the order of linking; NULL behind the last. A declaration in a
+ * header has one for each file that includes it. */
+const struct test_entry *own_entry(size_t number);
+
+/* The first entry of a lab with this kind and name; NULL: it has none. */
+const struct test_entry *own_find(enum test_entry_kind kind, const char *lab,
+                                  const char *name);
+
+/* NULL behind the last. */
+const struct lab_test *own_test(size_t number);
+
+/* The settings of a test that own_test() has returned, or of a copy. */
+const struct test_settings *own_settings(const struct lab_test *test);
+
+/* "one owner" for the rule one_owner. */
+struct own_rule_name {
+    char text[64];
+};
+struct own_rule_name own_rule_name(const struct test_rule *rule);
+
+/* ---- During a run, on fibers of the tester --------------------------------*/
+
+struct server;
+
+/* End the run because the test, not the solution, has made a mistake. */
+_Noreturn void own_mistake(struct cluster *c, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* A mistake, unless the test has this server. */
+void own_check_server(struct cluster *c, int server);
+
+/* Run a test's .setup, before its servers start. */
+void own_setup(struct cluster *c);
+
+/* Before each life of a server: see that it has an end to the tester, and the
+ * tester one to it. */
+void own_connect(struct server *server);
+
+/* Repeat a call_server() of a tape, unless the lab has no such call. */
+void own_repeat_call(struct cluster *c, int server, const char *method,
+                     struct bytes args);
+
+#endif

@@ -19,6 +19,10 @@ printf '%s\n' tester/labs/*.c tester/labs/*/*.c "$2"/*.c |
         -ffunction-sections -fdata-sections -include "$0/use.h" \
         -c "$2" -o "$1/$(printf %s "${2#"$0"}" | tr / -).o"' "$2" "$objects"
 
+[ ! -e "$2/own/units" ] ||
+    "$tools/kit/own_units.sh" "$2/own" "$tools/.." "$objects" -w -DRAFTLAB_HANDOUT \
+        -ffunction-sections -fdata-sections -include "$2/use.h"
+
 # An RPATH, unlike a RUNPATH, also applies to the libraries of libraries.
 sh -c "$CC $(<../ldflags) \"\$@\"" - -o "$program" "$objects"/*.o \
     -Wl,--whole-archive ../framework.a -Wl,--no-whole-archive ../static/*.a \

@@ -1,0 +1,31 @@
+/* tickets.c - the rules and tests of this lab. */
+#include "labapi/test.h"
+#include "labs/sample/sample.h"
+
+SAFETY_RULE(sample_tickets_rise, "SAMPLE1",
+            "each ticket is higher than all before it",
+            "the server does not save its number before it replies");
+
+static uint64_t highest;
+
+TEST_WATCH(Take)
+{
+    if (reply) {
+        REQUIRE(c, reply->number > highest, sample_tickets_rise,
+                "server %d returned ticket %d after ticket %d", server,
+                (int)reply->number, (int)highest);
+        highest = reply->number;
+    }
+}
+
+LAB_TEST(TestSampleRestarts, "tickets keep rising across crashes", .servers = 1,
+         .kinds = {"sample"})
+{
+    for (int round = 0; round < 10; round++) {
+        struct ticket ticket = {0};
+        call_server(c, 0, Take, &(struct nothing){0}, &ticket);
+        if (round == 5 || lab_random(c, 3) == 0) {
+            restart(c, 0);
+        }
+    }
+}

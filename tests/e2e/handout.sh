@@ -45,7 +45,7 @@ T
     expect 2 "$nothing" student raft grade SEEDS=1
     cp tests/plugins/compact/raft.c "$kit/raft"
     expect 0 "$everything" student raft grade SEEDS=2
-    for name in $(basename -a course/labs/*/ | grep -vx raft); do
+    for name in $(dirname course/labs/*/Makefile | xargs basename -a | grep -vx raft); do
         expect 2 "$nothing" student "$name" grade SEEDS=1
     done
     facts_exit

@@ -33,8 +33,8 @@ misplaced() {
         done
 }
 holds 'each step has its heading and phrase in the text' test -z "$(misplaced)"
-holds 'each lab has steps' diff <(jq -r 'keys[]' $steps) <(basename -a course/labs/*/ | LC_ALL=C sort)
-for folder in course/labs/*; do
+holds 'each lab has steps' diff <(jq -r 'keys[]' $steps) <(dirname course/labs/*/Makefile | xargs basename -a | LC_ALL=C sort)
+for folder in $(dirname course/labs/*/Makefile); do
     mapfile -t tests < <(jq -r --arg lab "${folder##*/}" '.[$lab][].tests[]' $steps)
     parts=$(sed -n 's/^PARTS := //p' "$folder/Makefile")
     holds "the tests of ${folder##*/} exist" "$lab" list "${tests[@]}"

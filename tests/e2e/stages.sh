@@ -130,7 +130,7 @@ is_covered() {
 }
 
 thorough || [ $# != 0 ] || set -- 0-warmup lock
-[ $# != 0 ] || set -- course/labs/*
+[ $# != 0 ] || { set -- course/labs/*/Makefile && set -- "${@%/*}"; }
 labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | xargs -n 1 | sort -u | xargs)
 if [ -n "${KIT-}" ]; then
     cp -R "$KIT" "$kit"

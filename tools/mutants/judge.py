@@ -135,7 +135,7 @@ def judge_grade(case: Lines, run: Run) -> Iterator[str]:
 
 def judge_coverage(patches: list[Patch]) -> Iterator[str]:
     cases = [case for patch in patches for case in patch.cases]
-    for lab in sorted(path.name for path in Path("course/labs").iterdir()):
+    for lab in sorted(path.parent.name for path in Path("course/labs").glob("*/Makefile")):
         named = [words for case in cases if case.get("Lab") == lab for words in case.all("Mistake")]
         if not common_mistakes(lab):
             yield f"the text of {lab} has no table under 'Common mistakes'"

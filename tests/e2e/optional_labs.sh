@@ -42,4 +42,9 @@ patch -s -d "$scratch/mapreduce" <course/labs/mapreduce/mutants/08-no-rename.pat
 shows 1 'broke a safety rule' grade --course "$course" --lab mapreduce --impl "$scratch/mapreduce" \
     --report "$scratch/capped.json"
 json_has "$scratch/capped.json" '.score == 50'
+
+# Calls between the test and the servers must not disturb the recording of the others.
+shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --impl "$scratch/mapreduce" \
+    --var completed -o "$scratch/why.html"
+has_no 'not shown'
 facts_end

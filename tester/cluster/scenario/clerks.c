@@ -198,6 +198,8 @@ static void run_numbered(struct cluster *c, void *argument)
     const struct scenario_step *call = &clerk->call;
     if (call->kind == DO_BEGIN_PUT) {
         kv_put(c, clerk->client, call->key, call->command);
+    } else if (call->kind == DO_BEGIN_APPEND) {
+        kv_append(c, clerk->client, call->key, call->command);
     } else {
         struct bytes value = kv_get(c, clerk->client, call->key);
         bytes_free(&value);

@@ -41,7 +41,7 @@ int clerks_waiting(unsigned servers);
 /* A digest of all calls so far: their order, which have returned, and what. */
 uint64_t clerks_digest(void);
 
-/* Play a begin_put or a begin_get. Its clerk is one of those that the scenario
+/* Play a begin_put or its kin. Its clerk is one of those that the scenario
  * numbers, and has keys of its choice. The history is checked when the call
  * returns. False: the clerk is still in its last call. */
 bool clerk_begin(struct cluster *c, const struct scenario_step *step);

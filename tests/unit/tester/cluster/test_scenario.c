@@ -49,7 +49,8 @@ static const struct {
      "\"drop\", \"stall\", \"resume\", \"change\", \"disk\", \"link\", "
      "\"partition\", \"wait\", \"time_out\", \"deliver\", \"lose\", "
      "\"copy\", \"offer\", \"expect\", \"transfer\", \"read_index\", "
-     "\"run\", \"begin_put\", \"begin_get\", \"links\", \"slow\", "
+     "\"run\", \"begin_put\", \"begin_get\", \"begin_append\", "
+     "\"links\", \"slow\", "
      "\"settle\", \"restart_all\", \"catch_up\", \"put\", \"increment\", "
      "\"join\", \"leave\", \"move\", "
      "\"write\", \"read\", \"isolate\", \"heal\""},

@@ -62,11 +62,6 @@ def clicks_ms(server: Server, page: Browser, click: Callable[[], None]) -> tuple
     return spent[0] / CLICKS * 1000, spent[1] / CLICKS * 1000
 
 
-def press_below(page: Browser) -> None:
-    page.script("byId('chart').scrollIntoView()")
-    page.press("w")
-
-
 def cluster_s(page: Browser) -> float:
     """For how long the clocks have run, which leaves out the stops at clicks."""
     steps = page.script("return stepsSoFar()")
@@ -114,8 +109,9 @@ def main(figures_path: str) -> None:
             stage = clicks_ms(server, page, lambda: page.press("w"))
             page.click("[data-pane=variables]")
             variables = clicks_ms(server, page, lambda: page.press("w"))
+            page.click("[data-pane=diagram]")
+            below = clicks_ms(server, page, lambda: page.press("w"))
             page.click("[data-pane=held]")
-            below = clicks_ms(server, page, lambda: press_below(page))
             running = continuous(server, page)
     figures: dict[str, float] = {"play.server_ms": round(stage[0]),
                                  "play.click_ms": round(sum(stage)),

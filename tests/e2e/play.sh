@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/debug/playground tester/cli/cmd_play.c tools/playground.py
+# covers: tester/debug/playground tester/debug/view tester/cli/cmd_play.c tools/playground.py
 # covers: tests/support/play_*.py
-# thorough-needs: mutants/student/12-*.so mutants/kv/07-*.so deps-browser
+# thorough-needs: mutants/student/12-*.so mutants/kv/07-*.so zoo/pigeon.so deps-browser
 #
 # raftlab play: its command line and its server, and in make check-all its page.
 # Last line: "N passed, N failed".
@@ -22,8 +22,10 @@ shows 2 'at most one scenario' play a.json b.json
 shows 2 'port' play --port 65536
 
 tally /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab"
-if thorough && needs chromedriver "the page of the playground"; then
+if thorough && needs chromedriver "the page of the playground" && needs npm "the page of the playground"; then
+    holds "axe-core is installed" npm install --prefix axe --ignore-scripts --no-audit axe-core@4.14.1
     tally /usr/bin/python3 -B "$root/tests/support/play_page.py" "$lab" \
-        "$root"/build/plain/mutants/student/12-*.so "$root"/build/plain/mutants/kv/07-*.so
+        "$root"/build/plain/mutants/student/12-*.so "$root"/build/plain/mutants/kv/07-*.so \
+        axe/node_modules/axe-core/axe.min.js "$root/build/plain/zoo/pigeon.so"
 fi
 facts_end

@@ -35,7 +35,10 @@ planted own-vote-lost
 shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.so"
 
 for story in tester/debug/playground/stories/*.json; do
-    shows 0 '^1 passed' run "$story" --impl $right/one-way-pre-vote.so --log state
+    jq -e .clerks "$story" >/dev/null && continue
+    jq 'del(.rule) | .steps[] |= del(.expect, .usually, .differs, .ask, .without) + {may_refuse: true}' \
+        "$story" >"$scratch/story.json"
+    shows 0 '^1 passed' run "$scratch/story.json" --impl $right/one-way-pre-vote.so --log state
     case $story in
     */election.json | */split-vote.json) has 'S2 +state +leader in term 2' ;;
     esac

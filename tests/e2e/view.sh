@@ -62,7 +62,7 @@ draw shards test TestShardStaleClerk --impl "$root"/build/plain/mutants/shardkv/
 draw stale test TestUnreliable3A --impl ./stale.so
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
 "$lab" shrink TestFigure8Unreliable2C --seed 1 --impl ./logs.so --seconds 600 >/dev/null
-[ "$(wc -c <eight.html)" -le 150000 ] && [ "$(wc -c <long.html)" -le 2000000 ]
+[ "$(wc -c <eight.html)" -le 250000 ] && [ "$(wc -c <long.html)" -le 2000000 ]
 fact "pages are small" $?
 "$lab" view eight.tape -o again.page && cmp eight.html again.page
 fact "a tape always gives the same page" $?
@@ -96,7 +96,7 @@ shows 0 ': linearizable' lincheck right.edn
 
 # ---- In a browser ------------------------------------------------------------
 
-{ thorough && needs chromium "what the pages show" 39; } || facts_exit
+{ thorough && needs chromium "what the pages show" 40; } || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil links swarm; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     [ $page = links ] && size='width=1280 height=720' || size='width=1400 height=900'
@@ -114,7 +114,7 @@ has '^eight lanes: 5$'
 has '^eight red: .*broken.server 4 applies y at index 2.server 0 applies x at index 2$'
 has '^eight logs: (first t1.x t1.){2}(first t1.y t2.?){3}$'
 has '^eight story: .*commits index 2 in term 3: x, of term 1, saved on 3 of 5 .*replaces x by y'
-has '^eight second: .*server 0 stands for election in term 1'
+has '^eight second: Server 0 stands for election in term 1'
 has "^eight arrows: $(count '.what == "sent"')$"
 has "^eight applied: $(count '.what == "taken by tester"')$"
 has "^eight filtered: $(count '.what == "sent" and .method == "Raft.RequestVote" and .to == 1')$"
@@ -134,11 +134,12 @@ has '^shards story: .*configuration 5 gives shard 0 to group 3.* gets Install fr
 has '^shards red: client [0-9]+, key d0: get [^|]* is impossible$'
 has '^found red: .*its second vote in this term'
 has '^found fields: RequestVote term.*candidate_id'
-has '^shrunk head: .*Look at .* run shrunk.json'
+has '^shrunk head: .* run shrunk.json'
+has '^shrunk opens: At .* more up to date .*In your code: .*\.c:[0-9]+'
 has '^shrunk red: .*becomes leader of term 2$'
-has '^shrunk tab: .* replay TestFigure8Unreliable2C .*Whole run$'
+has '^shrunk tab: Whole run.* replay TestFigure8Unreliable2C '
 has '^links ring: 0 ↔ 1: cut.2 → 3: held for replies$'
-has '^links members: learner.no member$'
+has '^links members: .*learner.no member$'
 has '^links story: .*grants server 0 a pre-vote .for term.1.*votes for server 0 .term.1'
 has '^links story: .*a change to voters 0, 1, 2 and learners 3.*a read with index 1.*to server 2'
 has '^links in sight: true$'

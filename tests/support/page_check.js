@@ -13,34 +13,39 @@
         byId('filter').dispatchEvent(new Event('input'));
     };
 
-    say('head', texts('#head > *').replaceAll('\n', '; '));
-    say('report', texts('#report > p'));
+    const open = pane => click(all(`[data-pane=${pane}]`)[0]);
+
+    say('head', texts('#head > *, #report > p').replaceAll('\n', '; '));
+    say('opens', texts('#caption .large'));
+    say('report', texts('#report > .faint'));
     say('details', texts('#report > [open]').replaceAll('\n', ' '));
     say('lanes', all('#chart .lane').length);
     say('groups', texts('#chart .group text'));
     say('owners', texts('#overview .owner text'));
     say('red', texts('#chart .wrong > title'));
-    say('logs', texts('#servers .cell'));
-    say('story', texts('#story li'));
-    say('ring', texts('#ring .link:not(.open) title'));
-    say('members', texts('#ring .outside .halo'));
-    say('cuts', view.run.links.length);
-    const {right, bottom} = byId('servers').querySelector('table')?.getBoundingClientRect() ?? {};
-    say('in sight', Math.max(bottom, byId('ring').getBoundingClientRect().bottom) <= innerHeight &&
-        right <= document.querySelector('section').clientWidth);
+    const {top, bottom} = byId('chart').getBoundingClientRect();
+    say('in sight', top > 0 && bottom <= byId('diagram').getBoundingClientRect().bottom + 1 && byId('app').offsetHeight <= innerHeight);
     say('bad numbers', /NaN|undefined/.test(document.querySelector('main').outerHTML));
+    press('End');
+    say('logs', texts('#servers .entry'));
+    say('ring', texts('#ring .link:is(.cut, .partly) title'));
+    say('members', texts('#ring .badge'));
+    say('cuts', view.run.links.length);
+    open('events');
+    say('story', texts('#story li'));
+    open('diagram');
 
     click(all('#chart .message').find(arrow => /does not reach/.test(arrow.textContent)));
     say('fields', texts('#detail p'));
     say('what if', all('#detail code')[0]?.textContent);
 
     press(' ');
-    say('playing', view.cursor === view.told[0] && byId('play').ariaPressed);
+    say('playing', playback.playing);
     press(' ');
 
     press('Home');
     press('ArrowRight');
-    say('second', texts('#story .now'));
+    say('second', texts('#caption .large'));
 
     press('0');
     const {left, width} = byId('overview').getBoundingClientRect();
@@ -60,6 +65,6 @@
         say('filtered', all('#chart .message').length);
     }
     click(all('#tabs button')[1]);
-    say('tab', texts('[aria-pressed=true], #head code'));
+    say('tab', texts('#tabs [aria-pressed=true], #report code'));
     say('elements', all('img, script').length);
 }

@@ -1,10 +1,11 @@
 """For tests/e2e/play.sh: clicks through the playground in Chromium.
 
-Usage: play_page.py RAFTLAB WRONG.so STALE.so, in an empty folder. WRONG commits by counting
+Usage: play_page.py RAFTLAB WRONG.so STALE.so AXE.js [CORRECT.so...], in an empty folder. WRONG commits by counting
 replicas, and STALE is a key/value service whose leader answers a get alone.
 """
 import json
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -15,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tools"))
 from playground import Browser, Server
 
-LAB, WRONG, STALE = sys.argv[1:]
+LAB, WRONG, STALE, AXE, *DESIGNS = sys.argv[1:]
 passed = 0
 
 
@@ -70,10 +71,11 @@ def current_hash():
 
 
 def figure_8_story():
-    page.choose("Figure 8")
-    for _ in range(14):
-        check(page.text("#head") == "", "no failure before its step")
-        page.click("#stepForward")
+    """The same steps under another title are no story, so they go on to the damage."""
+    page.script("openChoice({...storyScenario(STORIES.find(story => story.title.startsWith('Figure 8'))), title: 't'}, 13)")
+    page.settle()
+    check(page.text("#head") == "", "no failure before its step")
+    page.click("#stepForward")
     shows("#head", "state machine safety.*applied x.*step: .*an entry of its own term")
     shows("#caption", "Step 14 of 15")
     check(current_hash() == same_hash(14, 1, "--impl", WRONG))
@@ -82,11 +84,12 @@ def figure_8_story():
     roles("down F3 F3 F2 F2")
     check(page.text("#head, #servers .wrong") == "")
     same_hash(13, 0, "--impl", WRONG)
-    page.script("byId('story').scrollIntoView()")
+    page.click("[data-pane=events]")
     page.until(lambda: "4. server 0 crashes" in page.text("#story"))
     page.script("[...byId('story').children].find(line => line.textContent.includes('takes x')).click()")
     shows("#caption", "Step 3 of 15")
     check(links("cut") == ["0 ↔ 2", "0 ↔ 3", "0 ↔ 4"] and links("open") == ["0 ↔ 1"], links("cut"))
+    page.click("[data-pane=held]")
 
 
 def figure_8_by_hand():
@@ -161,7 +164,7 @@ def stories():
         "Election": {3: "L1 F1 F0", 7: "down F2 L2", 9: "F2 F2 L2"},
         "Split vote": {6: "C1 F1 C1 F1", 8: "F2 F2 L2 F2"},
         "Minority leader": {6: "L1 F1 F2 L2 F2", 8: "F2 F2 F2 L2 F2"},
-        "Log repair": {8: "F3 down L3", 15: "F3 down L3"},
+        "Log repair": {9: "F3 down L3", 16: "F3 down L3"},
         "Figure 8": {11: "L3 F3 F3 F2 down", 15: "down F4 F4 F4 L4"},
         "Chain partition": {4: "F2 F2 L2", 6: "L3 F3 F3"},
         "Snapshot": {9: "L1 F1 F1", 11: "L1 F1 F1"},
@@ -186,11 +189,11 @@ def story_details():
         [...server.querySelectorAll('.pip')].map(pip => pip.classList[1]).join(' '))""")
     check(votes == ["yes yes no no", "no no yes yes"], votes)
     page.choose("Log repair")
-    for step, fields in {9: "index 3 prev_log_term 2", 10: "success false", 11: "index 2 prev_log_term 2 entries c",
-                         12: "success false", 13: "index 1 prev_log_term 1 entries b", 14: "success true"}.items():
+    for step, fields in {10: "index 3 prev_log_term 2", 11: "success false", 12: "index 2 prev_log_term 2 entries c",
+                         13: "success false", 14: "index 1 prev_log_term 1 entries b", 15: "success true"}.items():
         page.click(f'[data-step="{step}"]')
         shows("#held", fields)
-        shows("#servers tr:nth-child(2) .entry", "^a t1.x t1$" if step < 14 else "^a t1.b t2.c t2$")
+        shows("#servers tr:nth-child(2) .entry", "^a t1.x t1$" if step < 15 else "^a t1.b t2.c t2$")
     page.choose("Minority leader")
     page.click('[data-step="5"]')
     places = page.script("""moveToStep(6);
@@ -321,7 +324,10 @@ def wrong_commit_index():
     subprocess.run([LAB, "shrink", "TestFailNoAgree2B", "--seed", "1", "--seconds", "1", "--impl", "short.c"],
                    capture_output=True)
     page.open(Path("shrunk.html").resolve().as_uri())
-    shows("#servers", "the logs in memory")
+    page.press(Keys.END)
+    page.click("[data-pane=variables]")
+    shows("#logs", "^Logs.* t1")
+    accessible()
     wrote = page.script("return [...document.querySelectorAll('#variables td [title^=\"ci = \"]')]"
                         ".findLast(value => value.textContent !== '0').dataset.cell[0]")
     open_writes("ci", wrote)
@@ -346,15 +352,79 @@ def marks_of_a_run():
         page.click('[data-step="1"]')
         shows("#variables .changes", "current_term on all.*role on .*election_at_ms")
         shows("#variables td .changed", "LAB_LEADER")
+        shows("#variables tbody tr:nth-last-child(2)", r"^election_at_ms.* in \d+ ms")
         page.choose("Figure 8")
         shows("#caption", "needs part 2C")
+
+
+def accessible():
+    page.driver.execute_cdp_cmd("Runtime.evaluate", {"expression": Path(AXE).read_text()})
+    for _ in "light", "dark":
+        found = page.driver.execute_async_script("""axe.run().then(({violations}) => arguments[0](
+            violations.map(({id, nodes}) => [id, nodes.map(node => node.html)])))""")
+        check(not found, found)
+        page.script("actions.theme()")
+
+
+def story_stops():
+    """The Figure 8 bug, at its step and its line; and a skeleton, at once."""
+    source = (ROOT / "tests/plugins/compact/raft.c").read_text().replace(" && term_at(rf, n) == rf->saved.current_term", "")
+    line = source[:source.index("rf->commit_index = n;")].count("\n") + 1
+    Path("eight.c").write_text(source)
+    with Server(LAB, "--impl", "eight.c") as server:
+        page.open(server.url)
+        page.choose("Figure 8")
+        page.press(Keys.END)
+        shows("#head", rf"Expected: .*must still not commit x.*Your code: .*committed index 2.*eight.c:{line} in advance_commit")
+        shows("#caption", "^Step 11 of 15")
+        check("must still not" not in page.text("#caption"))
+        accessible()
+        shutil.copy(ROOT / "course/labs/raft/raft.c", "eight.c")
+        page.until(lambda: "Step 1 " in page.text("#caption"))
+        page.choose("Split vote")
+        page.press(Keys.END)
+        shows("#head", "leaves the story here")
+        shows("#caption", "^Step 1 of 8")
+
+
+def differences():
+    """The stories that the Raft leaves, and whether its design excuses that."""
+    return page.driver.execute_async_script("""(async () => {
+        const found = [];
+        for (const story of STORIES.filter(({clerks}) => !clerks || !data.impl)) {
+            await openChoice(storyScenario(story), 0);
+            const isTold = data.impl || story.steps.every((_, i) => noteOf(i + 1).note);
+            if (session.difference || session.film.run.failed || !isTold) found.push([nameOf(story), !!session.difference?.isLegal]);
+        }
+        return found;
+    })().then(arguments[0])""")
+
+
+def lessons():
+    check(differences() == [], "every note is true of the reference")
+    page.choose("Log repair")
+    for step, column in {10: 4, 12: 3, 14: 2}.items():
+        page.click(f'[data-step="{step}"]')
+        check(page.script("return document.querySelector('#servers .next').cellIndex") == column, step)
+    page.click('[data-step="16"]')
+    shows("#servers .match", "^c t2$")
+    page.find('[data-do="link 0 1"]').send_keys(Keys.ENTER)
+    page.settle()
+    check(links("cut") == ["0 ↔ 1"], links("cut"))
+    page.choose("Lost reply")
+    page.press(Keys.END)
+    shows("#servers .leader .entry", r"^x\+=a t1.x\+=a t2.get x t2$")
+    page.do("append 0", "wait 1000", "get 1", "wait 1000")
+    shows("#history", 'get -> "a".*get -> "ab"')
+    accessible()
+    page.click("[data-pane=held]")
 
 
 def saved_page(path):
     page.open(path.resolve().as_uri())
     page.until(lambda: "Step " in page.text("#caption"))
     page.press(Keys.END)
-    shows("#caption", "Step 11 of 11.*replication resumes")
+    shows("#caption", "Step 13 of 13.*restarts from its saved snapshot")
     check(page.text("[data-do], #stories, #savePage") == "")
 
 
@@ -370,10 +440,11 @@ def edits():
         page.until(lambda: page.text("#actions"))
         page.do("time_out 0", "deliver 0 1 1")
         roles("C1 F1 F0 F0 F0")
-        page.click("#printed summary")
+        page.click("[data-pane=events]")
         page.click("#dull")
-        page.script("byId('story').scrollIntoView()")
         page.until(lambda: "<img>: <img>" in page.text("#story"))
+        page.click("[data-pane=output]")
+        page.click("#printed summary")
         shows("#printed", "</script><img src=x>")
         saved = download("#savePage", "playground.html")
         check(page.script("return document.images.length") == 0)
@@ -415,6 +486,12 @@ with Browser(Path.cwd()) as page:
         page.click('[data-step="11"]')
         layouts()
         lecture = stories()
+        lessons()
+    for design in DESIGNS:
+        with Server(LAB, "--impl", design) as server:
+            page.open(server.url)
+            check(differences() in ([], [["Figure 8", True]]), design)
+    story_stops()
     with Server(LAB, "--impl", STALE) as server:
         page.open(server.url)
         clerks()

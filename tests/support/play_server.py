@@ -15,6 +15,9 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tools/site"))
+from story import scenario_of
+
 EXAMPLE = (ROOT / "examples/raft/raft.c").read_text()
 ELECTION = [{"do": "time_out", "server": 0}, {"do": "wait", "ms": 100}]
 STEP, STATE, MESSAGE, STEP_END = 0, 2, 6, 14  # enum row_kind
@@ -125,8 +128,10 @@ def guards(server):
 
 def same_hashes(server):
     for story in sorted((ROOT / "tester/debug/playground/stories").iterdir()):
-        said = subprocess.check_output([sys.argv[1], "run", story], text=True)
-        check(server.ask("run", story.read_bytes())["hash"] in said, said)
+        text = scenario_of(json.loads(story.read_text()))
+        Path("story.json").write_text(text)
+        said = subprocess.check_output([sys.argv[1], "run", "story.json"], text=True)
+        check(server.ask("run", text)["hash"] in said, said)
 
 
 def rows_until(run, end):

@@ -15,9 +15,9 @@ XDG_STATE_HOME=$scratch ./raftlab test TestShardStaleClerk --tape shards.tape \
     --impl build/plain/mutants/shardkv/18-*.so >/dev/null
 ./raftlab view shards.tape >/dev/null
 for page in *.html; do
-    height=760
+    height=720
     [ "$page" != shards.html ] || height=1010
-    "$root/tools/browser.sh" --window-size=1200,$height --hide-scrollbars \
+    "$root/tools/browser.sh" --window-size=1280,$height --hide-scrollbars \
         --disable-lcd-text --screenshot=shot.png \
         "file://$scratch/$page" 2>/dev/null || exit 1
     pngquant --nofs --force -o "$root/docs/pictures/${page%.html}.png" 64 \

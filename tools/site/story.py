@@ -1,28 +1,50 @@
-"""Saves a story of the playground as a page, as its button Save does."""
+"""Records stories of the playground as pages that need no server."""
 import json
 import re
 import signal
 import subprocess
 import urllib.request
 from pathlib import Path
+from typing import Any
 
 DATA = re.compile(r'(<script[^>]* id="data"[^>]*>).*?(</script>)', re.S)
+STORIES = Path("tester/debug/playground/stories")
+# The planted bug that lacks the rule of each story.
+PLANTED = {"split-vote": "08", "stale-candidate": "01", "figure-8": "06", "saved-vote": "10", "snapshot": "05"}
+# Only the page reads these members of a step (tester/debug/view/lesson.js).
+LESSON = ("expect", "usually", "differs", "ask", "without")
+# The site is published, so its runs name neither paths nor functions.
+PRIVATE = ("places", "where", "threads", "notes", "advice", "again", "program", "impl", "impl_path", "file")
 
 
-def page_of(program: Path, scenario: Path) -> str:
+def scenario_of(story: dict[str, Any]) -> str:
+    steps = [{key: step[key] for key in step if key not in LESSON} | {"may_refuse": True} for step in story["steps"]]
+    return json.dumps({key: story[key] for key in story if key != "rule"} | {"steps": steps})
+
+
+def record(story: dict[str, Any], *command: str | Path) -> tuple[str, dict[str, Any]]:
+    """Returns the playground's page, and its server's answer for the story."""
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    with subprocess.Popen([program, "play"], stdout=subprocess.PIPE, text=True) as server:
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
         try:
             assert server.stdout
             url = next(line.strip() for line in server.stdout if line.startswith("http://"))
             page: str = opener.open(url).read().decode()
-            result = json.load(opener.open(url + "variables", scenario.read_bytes()))
+            result = json.load(opener.open(url + "run", scenario_of(story).encode()))
         finally:
             server.send_signal(signal.SIGINT)
-    saved = {"scenario": json.loads(scenario.read_text()), "timers": {},
-             "result": {**result, "withVariables": True}}
-    data = json.dumps({"runs": [], "impl": None, "saved": saved}).replace("<", "\\u003c")
-    data = data.replace(f"{Path.cwd()}/", "")  # the site is published
+    run = result["runs"][0] | dict.fromkeys(PRIVATE, "")
+    return page, {"stamp": "", "messages": "", "rule_says": result["rule_says"], "runs": [run]}
+
+
+def page_of(program: Path, name: str) -> str:
+    story = json.loads((STORIES / f"{name}.json").read_text())
+    page, result = record(story, program, "play")
+    saved = {"timers": {}, "result": result}
+    if name in PLANTED:
+        bug, = Path("build/plain/mutants/raft").glob(f"{PLANTED[name]}-*.so")
+        saved["planted"] = record(story, program, "play", "--impl", bug)[1]
+    data = json.dumps({"runs": [], "impl": None, "stories": [story], "saved": saved}).replace("<", "\\u003c")
     page, count = DATA.subn(lambda m: m[1] + data + m[2], page, count=1)
     assert count == 1
     return page

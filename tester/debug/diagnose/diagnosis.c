@@ -202,6 +202,19 @@ void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
     diagnose(diagnosis, job, &ending, true);
 }
 
+void diagnosis_of_step(struct diagnosis *diagnosis, struct runner_job job,
+                       const struct verdict *verdict)
+{
+    const struct ending ending = {verdict->kind,     verdict->rule,
+                                  verdict->run.hash, verdict->run.steps,
+                                  verdict->run.now,  verdict->run.server,
+                                  &verdict->sites};
+    *diagnosis = (struct diagnosis){.at = 0};
+    if (may_have_earlier_step(ending.kind) && ending.steps <= STEPS_MAX) {
+        find_step(diagnosis, job, &ending, true);
+    }
+}
+
 void diagnosis_glance(struct diagnosis *diagnosis, struct runner_job job)
 {
     struct second_run second = {

@@ -33,6 +33,10 @@ void diagnosis_add(struct outcome *outcome, struct runner_job job,
 void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
                        const struct outcome *outcome);
 
+/* The same for a run with any verdict. It does not look for bad memory. */
+void diagnosis_of_step(struct diagnosis *diagnosis, struct runner_job job,
+                       const struct verdict *verdict);
+
 /* The same without a place, for a job that a time limit may cut short. Nothing
  * confirms that it repeats an earlier run. */
 void diagnosis_glance(struct diagnosis *diagnosis, struct runner_job job);

@@ -1,4 +1,4 @@
-/* front.c - the page of the playground, with its scripts and stories.
+/* front.c - the page of the playground, with its stories.
  * Layer: tester/debug/playground. See front.h. */
 #include "tester/debug/playground/front.h"
 
@@ -7,26 +7,21 @@
 #include "base/assert.h"
 #include "tester/debug/view/page.h"
 #include "tester/debug/view/quote.h"
+#include "tester/run/setup/from_source.h"
 
-#define FILE_TEXT(name) ".incbin \"tester/debug/playground/" name "\"\n"
-#define STORY(name)     FILE_TEXT("stories/" name ".json") ".ascii \",\"\n"
+#define STORY(name)                                                            \
+    ".incbin \"tester/debug/playground/stories/" name ".json\"\n"
+#define NEXT(name) ".ascii \",\"\n" STORY(name)
 /* clang-format off */
 __asm__(".pushsection .rodata\n"
-        "front_html:\n" FILE_TEXT("play.html") ".byte 0\n"
-        "front_style:\n" FILE_TEXT("play.css") ".byte 0\n"
-        "front_scripts:\n" ".ascii \"const STORIES = [\"\n"
-        STORY("election") STORY("split-vote") STORY("minority-leader")
-        STORY("log-repair") STORY("figure-8") STORY("snapshot")
-        STORY("chain-partition")
-        ".ascii \"];\"\n"
-        FILE_TEXT("moment.js") FILE_TEXT("film.js")
-        FILE_TEXT("session.js") FILE_TEXT("player.js") FILE_TEXT("timers.js")
-        FILE_TEXT("controls.js") FILE_TEXT("messages.js") FILE_TEXT("stage.js")
-        FILE_TEXT("logs.js") FILE_TEXT("clerks.js") FILE_TEXT("caption.js")
-        FILE_TEXT("play.js") ".byte 0\n"
+        "front_stories:\n" STORY("election") NEXT("split-vote")
+        NEXT("minority-leader") NEXT("log-repair") NEXT("stale-candidate")
+        NEXT("figure-8") NEXT("saved-vote") NEXT("snapshot")
+        NEXT("chain-partition") NEXT("lost-reply") NEXT("deposed-leader")
+        ".byte 0\n"
         ".popsection");
 /* clang-format on */
-extern const char front_html[], front_style[], front_scripts[];
+extern const char front_stories[];
 
 static FILE *open_text(char **text, size_t *size)
 {
@@ -43,18 +38,17 @@ static void close_text(FILE *to)
 
 char *front_page(const char *impl, const struct scenario *first)
 {
-    static const struct page_frame frame = {front_html, front_style,
-                                            front_scripts};
     char *members, *page, *text = first ? scenario_text(first) : NULL;
     size_t size;
     FILE *to = open_text(&members, &size);
-    fputs("\"impl\":", to);
+    fprintf(to, "\"stories\":[%s],\"compiles\":%d,\"impl\":", front_stories,
+            impl && from_source_applies(impl));
     quote_text(impl, SIZE_MAX, to);
     fputs(",\"first\":", to);
     quote_text(text, SIZE_MAX, to);
     close_text(to);
     to = open_text(&page, &size);
-    page_write_frame(&frame, members, to);
+    page_write_live(members, to);
     close_text(to);
     free(members);
     free(text);

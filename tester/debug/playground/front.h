@@ -1,4 +1,4 @@
-/* front.h - the page of the playground, with its scripts and stories.
+/* front.h - the page of the playground, with its stories.
  * Layer: tester/debug/playground, internal. Thread-safe; does not block. */
 #ifndef TESTER_DEBUG_PLAYGROUND_FRONT_H
 #define TESTER_DEBUG_PLAYGROUND_FRONT_H

@@ -237,6 +237,8 @@ static void on_request(struct evhttp_request *request, void *context)
         worker_start(web, request, TURN_RUN);
     } else if (posts && strcmp(route, "variables") == 0) {
         worker_start(web, request, TURN_VARIABLES);
+    } else if (posts && strcmp(route, "story") == 0) {
+        worker_start(web, request, TURN_STORY);
     } else if (posts && strcmp(route, "timers") == 0) {
         worker_start(web, request, TURN_TIMERS);
     } else {

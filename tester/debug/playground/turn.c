@@ -71,15 +71,26 @@ static void write_picture(const struct options *options, struct tape *tape,
     page_write_runs(&page, to);
 }
 
+/* A story also stops at a forbidden step that has done no harm yet. */
 static void write_cause(struct runner_job job, const struct verdict *verdict,
-                        FILE *to)
+                        bool is_story, FILE *to)
 {
     static struct diagnosis diagnosis;
+    const struct findings *findings = &diagnosis.findings;
     if (verdict->kind == VERDICT_FAIL) {
-        diagnosis_make(&diagnosis, job, verdict, false);
-        char *lines = findings_text(&diagnosis.findings, 0);
+        diagnosis_make(&diagnosis, job, verdict, is_story);
+        char *lines = findings_text(findings, 0);
         write_text("cause", lines, to);
         free(lines);
+    } else if (is_story) {
+        diagnosis_of_step(&diagnosis, job, verdict);
+    }
+    if (is_story && findings->step[0] != '\0') {
+        fprintf(to, ",\"forbidden\":{\"at\":%" PRIu64 ",\"server\":%d",
+                diagnosis.at / SIM_US, findings->server);
+        write_text("what", findings->step, to);
+        write_text("place", findings->place, to);
+        putc('}', to);
     }
 }
 
@@ -111,9 +122,9 @@ static void play(const struct options *options,
     if (tape) {
         fprintf(to, ",\"hash\":\"%016" PRIx64 "\"", verdict.run.hash);
         write_text("output", verdict.output, to);
-        write_cause(job, &verdict, to);
+        write_cause(job, &verdict, kind == TURN_STORY, to);
         struct variables variables = {.note = NULL};
-        if (kind == TURN_VARIABLES) {
+        if (kind != TURN_RUN) {
             solution_variables(options, impl, job, &verdict, &variables);
         }
         write_picture(options, tape, &variables, to);

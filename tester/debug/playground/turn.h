@@ -8,7 +8,8 @@
  * If the scenario could be run, it also has:
  *     has_service            the solution is a key/value service
  *     hash, output, cause    the run's hash, what the Raft printed, a diagnosis
- *     rule_says, runs        tester/debug/view/page.h */
+ *     forbidden              if a story has such a step: at, server, what,
+ * place rule_says, runs        tester/debug/view/page.h */
 #ifndef TESTER_DEBUG_PLAYGROUND_TURN_H
 #define TESTER_DEBUG_PLAYGROUND_TURN_H
 
@@ -21,6 +22,7 @@ enum turn_kind {
     TURN_STAMP, /* play nothing */
     TURN_RUN,
     TURN_VARIABLES, /* also record those, which doubles the cost */
+    TURN_STORY,     /* also those, and look for a forbidden step */
     TURN_TIMERS,    /* answer with "timers" in place of the run: timers.h */
 };
 

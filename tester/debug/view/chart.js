@@ -1,7 +1,7 @@
 // chart.js - draws lanes and arrows. Only what is in sight becomes an element,
 // so a long run costs no more than a short one.
 
-const LEFT = 62, RIGHT = 64, TOP = 80, BAND = 20, CLIENT_LANE = 28;
+const LEFT = 62, RIGHT = 64, TOP = 70, BAND = 20, CLIENT_LANE = 28;
 const LETTER = 6.6;       // the width of one, about
 const EVENTS_MOST = 1500; // more are a carpet
 const BURST_US = 150;
@@ -59,12 +59,13 @@ function makeFrame(view, width) {
         event => event.wrong || ['step', 'mark', 'config'].includes(event.kind));
     const clients = [...new Set(events.map(event => event.lane))]
         .filter(lane => lane >= run.servers).sort((a, b) => a - b);
-    const gap = run.groups.length ? GROUPED_LANE : run.servers > 3 || clients.length ? 66 : 92;
+    const room = byId('diagram').clientHeight - byId('overview').clientHeight - TOP - 50 - clients.length * CLIENT_LANE;
+    const gap = run.groups.length ? GROUPED_LANE : Math.min(Math.max(room / (run.servers - !clients.length || 1), 46), 110);
     const below = TOP + run.servers * gap, taken = [];
     const x = at => LEFT + (axis.place(at) - from) / (to - from) * (width - LEFT - RIGHT);
     return {
         run, begin, end, events, crowded, clients, width, x,
-        height: below + clients.length * CLIENT_LANE + (clients.length ? 10 : 60 - gap),
+        height: below + clients.length * CLIENT_LANE + (clients.length ? 10 : 46 - gap),
         inside: at => Math.min(Math.max(x(at), LEFT), width - RIGHT),
         y: lane => lane < run.servers ? TOP + lane * gap
             : below + clients.indexOf(lane) * CLIENT_LANE,

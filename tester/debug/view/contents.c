@@ -154,6 +154,18 @@ static bool write_list(struct contents *contents, struct record_type *element,
     return has_command;
 }
 
+/* An append's values end with its previous index and its last index. */
+static void write_reach(const struct labrpc_event *rpc, FILE *to)
+{
+    if (rpc->what == LABRPC_SENT) {
+        struct request request = read_request(rpc);
+        if (request.kind == ASKS_APPEND && request.has_log) {
+            fprintf(to, ",{\"previous\":%" PRIu64 ",\"last\":%" PRIu64 "}",
+                    request.index, request_end(&request));
+        }
+    }
+}
+
 struct content contents_message(struct contents *contents,
                                 const struct labrpc_event *rpc)
 {
@@ -193,6 +205,7 @@ struct content contents_message(struct contents *contents,
             content.says_no |= member.kind == RECORD_BOOL && !fields[i].value;
         }
     }
+    write_reach(rpc, to);
     putc(']', to);
     content.item = sheet_item(contents->sheet, names);
     return content;

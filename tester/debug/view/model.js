@@ -42,7 +42,8 @@ function rowReaders(run) {
             ({kind: 'apply', command, index, term, snapshot}),
         (at, [method, request, reply], to = 0, there, answered, back, why) => ({
             kind: 'message', method: text(method).replace(/.*\./, ''),
-            request, reply, to, why, sent: at, arrived: after(at, there),
+            request, reply, to, why, reach: run.items.get(request)?.[1].at(-1)?.previous >= 0 && run.items.get(request)[1].at(-1),
+            sent: at, arrived: after(at, there),
             answered: after(at, answered), returned: after(at, back)}),
         (at, [topic, line]) =>
             ({kind: 'log', words: `${text(topic)}: ${text(line)}`}),
@@ -54,6 +55,8 @@ function rowReaders(run) {
         (at, items, gid = 0, first = 0, size = 0) => ({kind: 'group', gid, first, size}),
         (at, [owners], number = 0) =>
             ({kind: 'config', number, owners: text(owners).split(' ').map(Number)}),
+        null, null, // for moment.js
+        (at, items, numerator = 0, denominator = 1) => ({kind: 'clock', rate: numerator / denominator}),
     ];
 }
 
@@ -94,6 +97,12 @@ function sharedEntry(run, a, b) {
     return a && b;
 }
 
+// The microseconds on a server's monotonic clock, which starts at one hour and may be stopped.
+function clockAt(run, lane, at) {
+    const changes = run.clocks[lane] ?? [], last = changes[search(changes, at)] ?? {at: 0, rate: 1, shows: 3600e6};
+    return last.shows + (at - last.at) * last.rate;
+}
+
 // A message is told when it arrives, an operation when it returns.
 function readEvents(run) {
     const readers = rowReaders(run);
@@ -102,7 +111,8 @@ function readEvents(run) {
     for (const [kind, rank, since, lane, items, ...numbers] of run.rows) {
         at += since;
         const event = readers[kind]?.(at, items, ...numbers);
-        if (!event) continue; // a row for the playground
+        if (event?.kind === 'clock') (run.clocks[lane] ??= []).push({at, rate: event.rate, shows: clockAt(run, lane, at)});
+        if (!event || event.kind === 'clock') continue;
         event.at = event.arrived ?? event.returned ?? at;
         event.lane = lane;
         event.dull = rank === RANK_DULL;
@@ -250,7 +260,16 @@ function revealClues(run) {
     }
 }
 
-// A command has the name of the step that submits it.
+// The operation in a command, if the request of just one clerk has reached the server at that instant.
+function operationOf(run, submit) {
+    const asking = run.events.slice(search(run.events, submit.at - SOON_US) + 1, submit.id).filter(event =>
+        event.to === submit.lane && event.lane >= run.servers && event.arrived !== undefined && !(event.answered < submit.at));
+    const step = asking.length === 1 && run.scenario.steps.slice(0, submit.step)
+        .findLast(({clerk}) => clerk === asking[0].lane - run.servers);
+    return step && {begin_put: `${step.key}=${step.command}`, begin_append: `${step.key}+=${step.command}`, begin_get: `get ${step.key}`}[step.do];
+}
+
+// A command has the name of the step that submits it, or of its operation.
 function followSteps(run) {
     let number = 0;
     run.names = new Map();
@@ -258,10 +277,9 @@ function followSteps(run) {
         if (event.kind === 'step') number = event.number;
         event.step = number;
         const step = run.scenario?.steps[number - 1];
-        if (event.kind === 'submit' && step?.command && !['append', 'begin_put'].includes(step.do) &&
-            !run.names.has(event.command)) {
-            run.names.set(event.command, step.command);
-        }
+        if (event.kind !== 'submit' || !step || run.names.has(event.command)) continue;
+        const name = run.scenario.clerks ? operationOf(run, event) : step.do !== 'append' && step.command;
+        if (name) run.names.set(event.command, name);
     }
 }
 
@@ -271,6 +289,7 @@ function readRun(data) {
     run.items = new Map(data.items.map(item => [item[0], item]));
     run.scenario &&= JSON.parse(run.scenario);
     run.failed = !['pass', 'not applicable', 'linearizable'].includes(run.verdict);
+    run.clocks = [];
     run.events = readEvents(run);
     run.events.forEach((event, id) => event.id = id);
     run.hasLogs = run.events.some(event => run.items.get(event.entry)?.[3]);

@@ -1,6 +1,6 @@
 /* page.c - runs as one HTML page.
- * Layer: tester/debug/view. See page.h. The page is page.html, its style, the
- * runs as JSON, and the scripts that draw them. */
+ * Layer: tester/debug/view. See page.h. The page is play.html, its style,
+ * the runs as JSON, and the scripts that draw them. */
 #include "tester/debug/view/page.h"
 
 #include <inttypes.h>
@@ -19,20 +19,24 @@
 #define FILE_TEXT(name) ".incbin \"tester/debug/view/" name "\"\n"
 /* clang-format off */
 __asm__(".pushsection .rodata\n"
-        "page_html:\n" FILE_TEXT("page.html") ".byte 0\n"
-        "page_style:\n" FILE_TEXT("page.css") ".byte 0\n"
+        "page_html:\n" FILE_TEXT("play.html") ".byte 0\n"
+        "page_style:\n" FILE_TEXT("play.css") FILE_TEXT("page.css") ".byte 0\n"
         "page_scripts:\n" FILE_TEXT("model.js") FILE_TEXT("story.js")
         FILE_TEXT("groups.js") FILE_TEXT("ring.js") FILE_TEXT("update.js")
-        FILE_TEXT("variables.js")
-        FILE_TEXT("chart.js") FILE_TEXT("panels.js") FILE_TEXT("page.js")
+        FILE_TEXT("variables.js") FILE_TEXT("chart.js") FILE_TEXT("panels.js")
+        FILE_TEXT("page.js") FILE_TEXT("moment.js") FILE_TEXT("film.js")
+        FILE_TEXT("session.js") FILE_TEXT("player.js") FILE_TEXT("timers.js")
+        FILE_TEXT("controls.js") FILE_TEXT("messages.js") FILE_TEXT("stage.js")
+        FILE_TEXT("logs.js") FILE_TEXT("clerks.js") FILE_TEXT("lesson.js")
+        FILE_TEXT("caption.js") FILE_TEXT("play.js")
         ".byte 0\n"
         ".popsection");
 /* clang-format on */
 extern const char page_html[], page_style[], page_scripts[];
 
 /* For the rows. With scripts and verdicts, the page of a shrunk run stays below
- * 150 kB, and any page below 2 MB. */
-enum { SHRUNK_BYTES = 75000, WHOLE_BYTES = 1750000, TEXT_MOST = 6000 };
+ * 250 kB, and any page below 2 MB. */
+enum { SHRUNK_BYTES = 75000, WHOLE_BYTES = 1680000, TEXT_MOST = 6000 };
 
 /* Variables add this much at most, which the tabs share. */
 enum { VARIABLES_BYTES = 990000 };
@@ -67,13 +71,21 @@ static void write_head(const struct page_run *run, FILE *to)
 {
     const struct tape_head *head = tape_head(run->tape);
     const char *const texts[][2] = {
-        {"test", head->test},       {"policy", head->policy},
-        {"impl", head->impl},       {"verdict", head->verdict},
-        {"rule", head->rule},       {"what", head->what},
-        {"file", head->file},       {"notes", head->notes},
-        {"threads", head->threads}, {"where", head->where},
-        {"places", head->places},   {"again", run->again},
-        {"mark", run->mark},        {"advice", head->advice},
+        {"test", head->test},
+        {"policy", head->policy},
+        {"impl", head->impl},
+        {"verdict", head->verdict},
+        {"rule", head->rule},
+        {"what", head->what},
+        {"file", head->file},
+        {"notes", head->notes},
+        {"threads", head->threads},
+        {"where", head->where},
+        {"places", head->places},
+        {"again", run->again},
+        {"mark", run->mark},
+        {"advice", head->advice},
+        {"mark_place", run->mark_place},
     };
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         write_member(texts[i][0], texts[i][1], to);
@@ -100,7 +112,9 @@ static void write_variables(const struct page *page,
 static void write_run(const struct page *page, const struct page_run *run,
                       size_t budget, FILE *to)
 {
-    struct view_sheet sheet = {.focus = INT64_MAX};
+    struct view_sheet sheet = {.focus = INT64_MAX,
+                               .has_clocks = run->variables &&
+                                             variables_exist(run->variables)};
     struct contents contents = {.sheet = &sheet};
     struct lin_history *history = rows_of_tape(&contents, run->tape);
     struct lin_result result;
@@ -122,20 +136,17 @@ static void write_run(const struct page *page, const struct page_run *run,
     sheet_release(&sheet);
 }
 
-static const struct page_frame plain = {page_html, "", ""};
-
-static void begin(const struct page_frame *frame, FILE *to)
+static void begin(FILE *to)
 {
     fprintf(to,
-            "%s<style>\n%s%s</style>\n"
+            "%s<style>\n%s</style>\n"
             "<script id=\"data\" type=\"application/json\">\n{",
-            frame->html, page_style, frame->style);
+            page_html, page_style);
 }
 
-static void end(const struct page_frame *frame, FILE *to)
+static void end(FILE *to)
 {
-    fprintf(to, "}\n</script>\n<script>\n%s%s</script>\n", page_scripts,
-            frame->scripts);
+    fprintf(to, "}\n</script>\n<script>\n%s</script>\n", page_scripts);
 }
 
 void page_write_runs(const struct page *page, FILE *to)
@@ -155,17 +166,16 @@ void page_write_runs(const struct page *page, FILE *to)
 
 void page_write(const struct page *page, FILE *to)
 {
-    begin(&plain, to);
+    begin(to);
     page_write_runs(page, to);
-    end(&plain, to);
+    end(to);
 }
 
-void page_write_frame(const struct page_frame *frame, const char *members,
-                      FILE *to)
+void page_write_live(const char *members, FILE *to)
 {
-    begin(frame, to);
+    begin(to);
     fprintf(to, "\"runs\":[],%s", members);
-    end(frame, to);
+    end(to);
 }
 
 void page_write_history(const char *name, const struct lin_history *history,
@@ -175,7 +185,7 @@ void page_write_history(const char *name, const struct lin_history *history,
     FILE *notes = sheet_draft(&sheet);
     lin_explain(history, result, NULL, notes);
     fflush(notes);
-    begin(&plain, to);
+    begin(to);
     fputs("\"runs\":[{\"servers\":0,", to);
     write_member("test", name, to);
     write_member("verdict", lin_verdict_text(result->verdict), to);
@@ -183,6 +193,6 @@ void page_write_history(const char *name, const struct lin_history *history,
     rows_of_history(&sheet, history, result, 0, 1);
     sheet_write(&sheet, WHOLE_BYTES, to);
     fputs("}]", to);
-    end(&plain, to);
+    end(to);
     sheet_release(&sheet);
 }

@@ -20,6 +20,7 @@ struct page_run {
     const char *again; /* the command that repeats the run */
     const char *mark;  /* a sentence on the moment at which the tab opens */
     uint64_t mark_ns;  /* that moment, in virtual time */
+    const char *mark_place;            /* the source lines of that moment */
     const struct variables *variables; /* of this run; may be NULL */
 };
 
@@ -38,16 +39,9 @@ void page_write(const struct page *page, FILE *to);
  * "runs" of a JSON object. */
 void page_write_runs(const struct page *page, FILE *to);
 
-/* Another page around the same picture. html has the elements of page.html;
- * style and scripts follow those of the picture. */
-struct page_frame {
-    const char *html, *style, *scripts;
-};
-
-/* Write it, without runs. members: further data for its scripts, as members of
- * a JSON object that contain no "<". */
-void page_write_frame(const struct page_frame *frame, const char *members,
-                      FILE *to);
+/* Write the page without runs, which it then asks of the playground's server.
+ * members: its data, as members of a JSON object that contain no "<". */
+void page_write_live(const char *members, FILE *to);
 
 /* Write the page of a history that was checked. */
 void page_write_history(const char *name, const struct lin_history *history,

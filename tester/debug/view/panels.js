@@ -1,6 +1,5 @@
 // panels.js - the texts around the chart.
 
-const COLUMNS = 6;       // of logs
 const STORY_LINES = 100; // before the cursor, and behind it
 
 // A tape may come from anywhere, and readers paste these commands.
@@ -24,26 +23,19 @@ function leftOutText(run) {
         'They are those farthest from the end and from where the page opens.';
 }
 
-function showHead(run, ruleSays) {
+function showReport(run, ruleSays) {
     const paragraph = (style, text) => text && html('p', {class: style}, text);
     const report = (title, text, open) => text && html('details', open ? {open: ''} : {},
         html('summary', {}, title), html('pre', {}, renamed(run, text)));
-    document.title = `${run.test}: ${verdictText(run)}`;
-    put('head',
-        html('h1', {}, run.test, run.seed && `, seed ${run.seed}`, ': ',
-             html('span', {class: run.failed ? 'wrong' : ''}, verdictText(run))),
-        paragraph('', run.what && renamed(run, run.what)),
-        paragraph('faint', run.failed && ruleSays && 'The rule: ' + ruleSays),
-        paragraph('mark', run.mark &&
-                  `Look at ${timeText(run, run.mark_at)} s: ${renamed(run, run.mark)}`),
-        run.seed && html('p', {class: 'faint'},
-            html('code', {}, run.again || commandLine(run, 'replay', run.test)),
-            !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`));
     const clues = run.events.filter(event => event.kind === 'mark' || event.wrong && event.lane >= 0);
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
              event.kind === 'mark' ? 'the marked moment' : sentence(run, event))));
-    put('report', paragraph('faint', leftOutText(run)),
+    put('report', paragraph('', run.failed && run.what && renamed(run, run.what)),
+        paragraph('', run.failed && ruleSays && 'The rule: ' + ruleSays),
+        isPicture && run.seed && html('p', {}, html('code', {}, run.again || commandLine(run, 'replay', run.test)),
+            !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`),
+        paragraph('faint', leftOutText(run)),
         paragraph('faint', run.events.some(event => event.order) && '#1, #2, … is the longest order of the operations ' +
                   'on a key that explains their results. None explains the one with ✕.'),
         report('In your code', run.places || run.where, true),
@@ -51,13 +43,12 @@ function showHead(run, ruleSays) {
         report('Warnings, which may be the cause', run.failed && run.advice, true),
         report('Threads at the end', run.threads,
                !run.places && ['deadlock', 'livelock', 'timeout'].includes(run.verdict)));
-    byId('legend').hidden = byId('dull').parentNode.hidden = !run.servers;
 }
 
 // ---- Servers ----
 
-function cell(tag, run, {term, command}, style = '') {
-    return html(tag, {class: `cell ${termStyle(term)} ${style}`},
+function cell(run, {term, command}) {
+    return html('span', {class: `cell ${termStyle(term)}`},
                 commandName(run, command), ' ', html('small', {}, 't' + term));
 }
 
@@ -75,59 +66,23 @@ function knownLog(run, lane, state, at) {
         : run.variables?.log ? logInMemory(run, lane, at) : appliedLog(state);
 }
 
-function stateText({role, term, cut, paused, commit, last, save, leftOut}) {
-    const rest = [cut && 'cut off', paused && 'paused',
-                  leftOut ? 'its log is left out here' : commit >= 0 && `commit ${commit}, last ${last}`,
-                  save?.snapshot && `snapshot ${save.snapshot}`].filter(Boolean).join(', ');
-    return (role === 'down' ? role : `${role}, term ${term}`) + (rest && ', ' + rest);
-}
-
-function showServers(view) {
-    const {run, cursor} = view, {at} = spanAtCursor(view);
-    const states = run.states.map((_, lane) => stateAt(run, lane, cursor));
-    // Indexes mean something within one group only.
-    const focus = run.events.find(event => event.wrong && event.old) ?? cursor;
-    const peers = peersOf(run, cursor.to ?? (cursor.lane >= 0 ? cursor : focus).lane);
-    const logs = states.map((state, lane) => !peers.includes(lane) ? []
-        : knownLog(run, lane, state, at));
-    const disputed = run.events.find(event => event.wrong && event.index)?.index;
-    const longest = Math.max(0, ...logs.map(log => log.at(-1)?.index ?? 0));
-    const centre = cursor.index ?? disputed ?? longest;
-    const last = Math.min(longest, Math.max(centre + 1, COLUMNS));
-    const indexes = Array.from({length: COLUMNS}, (_, i) => last - COLUMNS + 1 + i)
-        .filter(index => index > 0);
-    const row = (state, lane) => html('tr', {},
-        html('td', {}, hostName(run, lane)), html('td', {class: state.role}, stateText(state)),
-        indexes.map(index => {
-            const entry = logs[lane].findLast(entry => entry.index === index);
-            return !entry ? html('td', {}) : cell('td', run, entry,
-                (index <= state.applied?.index ? 'applied' : '') + (index === disputed ? ' wrong' : ''));
-        }));
-    put('servers', run.servers > 0 && [
-        html('h2', {}, `At ${timeText(run, cursor.at, 6)} s` + (!longest ? '' : run.hasLogs || run.variables?.log
-            ? `: the ${run.hasLogs ? 'saved logs' : 'logs in memory'} (t2: of term 2; thick frame: applied)`
-            : ': what was applied (no entries are found in the saved states)')),
-        html('table', {}, html('tr', {}, ['', '', ...indexes].map(text => html('th', {}, text))),
-             states.map(row))]);
-}
-
 // ---- The story, and the event at the cursor ----
 
 function showStory(view) {
-    const {run, told, cursor} = view, list = byId('story');
+    const {run, told, cursor} = view, list = byId('events');
     const at = Math.max(search(told, cursor.id, event => event.id), 0);
     const first = Math.max(at - STORY_LINES, 0);
     put('story', told.slice(first, at + STORY_LINES).map(event =>
         html('li', {class: styleOf(view, event), 'data-event': event.id},
              html('time', {}, timeText(run, event.at)), sentence(run, event))));
-    list.scrollTop = list.children[at - first].offsetTop - list.clientHeight * .7;
+    list.scrollTop = byId('story').children[at - first].offsetTop - list.clientHeight * .7;
 }
 
 function fieldValue(run, value) {
     if (!Array.isArray(value)) return [String(value)];
     const entries = value.slice(0, -1).filter(([, command]) => command >= 0);
     const more = value.at(-1) - entries.length;
-    return [...entries.map(([term, command]) => cell('span', run, {term, command})),
+    return [...entries.map(([term, command]) => cell(run, {term, command})),
             more ? ` ${more} not shown` : !entries.length && 'none'];
 }
 
@@ -173,12 +128,9 @@ function whatIfs(run, event) {
 function showDetail({run, cursor}) {
     const message = cursor.message ?? cursor;
     const effects = message.method ? effectsOf(run, message) : [];
-    const note = cursor.kind === 'step' && run.scenario?.steps[cursor.number - 1]?.note;
-    put('detail', html('h2', {}, sentence(run, cursor)), note && html('p', {}, note),
+    put('detail',
         fieldsLine(run, message.method, message.request), fieldsLine(run, 'Reply', message.reply),
-        message.method && html('h2', {}, effects.length ? 'Right after it' : 'Nothing changed'),
-        effects.map(event => html('p', {'data-event': event.id}, sentence(run, event))),
+        effects.map(event => html('p', {'data-event': event.id}, 'Then ', sentence(run, event))),
         whatIfs(run, cursor).map(([question, command]) =>
-            html('details', {}, html('summary', {}, question), html('code', {}, command))),
-        html('p', {class: 'faint'}, 'Click an arrow or a sentence, or press ← and →.'));
+            html('details', {}, html('summary', {}, question), html('code', {}, command))));
 }

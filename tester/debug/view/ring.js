@@ -1,9 +1,8 @@
-// ring.js - the servers in a ring, with their links and members at the cursor.
-/* global svg, label, put, byId, search, stateAt, termStyle */
-/* exported followLinks, linksSentence, membersText, showRing, pairsOf, lastingFlow */
+// ring.js - the links and members of a run.
+/* global search, stateAt */
+/* exported RING_SERVERS_MAX, followLinks, linksSentence, membersText, pairsOf, lastingFlow */
 
 const RING_SERVERS_MAX = 9; // as in links.h
-const RING_RADIUS = 56, RING_NODE = 15;
 const LINK_STATES = ['open', 'cut', 'held'];
 
 const serversOf = set => [...Array(8).keys()].filter(i => set >> i & 1);
@@ -70,54 +69,9 @@ function linksSentence(run, {words, before}) {
         ? `the link ${links[0]} is ${is}` : `${is}: ${links.join(', ')}`).join('; ');
 }
 
-function ringPoint(run, server) {
-    const angle = 2 * Math.PI * server / run.servers;
-    return [RING_RADIUS * 1.25 * Math.sin(angle), -RING_RADIUS * Math.cos(angle)];
-}
-
-// A link that differs by direction is two arrows, side by side.
-function ringLink(run, from, to, {state, words}, isArrow) {
-    const [[ax, ay], [bx, by]] = [ringPoint(run, from), ringPoint(run, to)];
-    const length = Math.hypot(bx - ax, by - ay), [dx, dy] = [(bx - ax) / length, (by - ay) / length];
-    const at = (along, aside = 0) => [ax + dx * along - dy * (aside + 3 * isArrow),
-                                      ay + dy * along + dx * (aside + 3 * isArrow)];
-    const tip = length - RING_NODE - 1, [x1, y1] = at(RING_NODE), [x2, y2] = at(tip);
-    const [x, y] = at(length / 2);
-    return svg('g', {class: `link ${state}`},
-        svg('title', {}, `${from} ${isArrow ? '→' : '↔'} ${to}: ${words}`),
-        svg('line', {x1, y1, x2, y2}),
-        isArrow && svg('path', {d: `M${at(tip)}L${at(tip - 7, 3)}L${at(tip - 7, -3)}Z`}),
-        state === 'cut' && label(x, y + 4, '✕', 'middle halo'));
-}
-
-function ringServer(run, server, {role, term}, members) {
-    const [x, y] = ringPoint(run, server);
-    const standing = members === undefined || members >> server & 1 ? ''
-        : members >> 8 + server & 1 ? 'learner' : 'no member';
-    return svg('g', {class: `${termStyle(role === 'down' ? 0 : term)} ${standing && 'outside'}`},
-        svg('circle', {cx: x, cy: y, r: RING_NODE, class: role}),
-        label(x, y - 1, server, 'middle name'),
-        label(x, y + 10, role === 'down' ? 'down' : role[0].toUpperCase() + term, 'middle small'),
-        standing && label(x, y + (y < 0 ? -19 : 26), standing, 'middle small halo'));
-}
-
-// The same at an event, at which a partition may cut the link as well.
+// The flow at an event, at which a partition may cut the link as well.
 function lastingFlow(run, cursor, from, to) {
     const side = server => stateAt(run, server, cursor).side ?? 0;
     return side(from) !== side(to) ? {state: 'cut', words: 'cut'}
         : flowOf(run, run.links[search(run.links, cursor.id, event => event.id)]?.words, from, to);
-}
-
-function showRing({run, cursor}) {
-    const drawn = run.servers > 1 && run.servers <= RING_SERVERS_MAX && !run.groups.length;
-    byId('ring').style.display = drawn ? '' : 'none';
-    if (!drawn) return;
-    const last = list => list[search(list, cursor.id, event => event.id)];
-    const states = run.states.map((_, server) => stateAt(run, server, cursor));
-    const flow = (from, to) => lastingFlow(run, cursor, from, to);
-    put('ring',
-        pairsOf(run).flatMap(([a, b]) => flow(a, b).words === flow(b, a).words
-            ? [ringLink(run, a, b, flow(a, b), false)]
-            : [ringLink(run, a, b, flow(a, b), true), ringLink(run, b, a, flow(b, a), true)]),
-        states.map((state, server) => ringServer(run, server, state, last(run.members)?.members)));
 }

@@ -314,6 +314,11 @@ static void read_fault(struct reader *in, const struct event *event)
     struct row row = {.kind = ROW_FAULT,
                       .rank = stalls ? RANK_DULL : RANK_OUTLINE};
     const struct step_type *type = step_type_of(stalls ? "" : event->step.name);
+    if (type->kind == STEP_SET_CLOCK && in->sheet->has_clocks) {
+        add(in, (struct row){.kind = ROW_CLOCK,
+                             .number = {event->step.args[0].value,
+                                        event->step.args[1].value}});
+    }
     /* In a scenario, a delay belongs to the step "run", which is told. */
     if ((type->traits & STEERS) ||
         (in->links.in_scenario && !stalls &&

@@ -35,6 +35,7 @@ enum row_kind {
     ROW_CONFIG,   /* the owners of the shards; number */
     ROW_HELD,     /* a message's items; its receiver, is it the reply?, age */
     ROW_STEP_END, /* why the step was refused, or "" */
+    ROW_CLOCK,    /* ; the numerator and denominator of its new rate */
 };
 
 /* Times count from the sending, plus 1; 0: never. */
@@ -59,7 +60,8 @@ struct row {
 struct view_sheet {
     struct row **rows;
     size_t count, item_count;
-    size_t unread; /* rows of RANK_DULL that were never added */
+    size_t unread;   /* rows of RANK_DULL that were never added */
+    bool has_clocks; /* rows of ROW_CLOCK are wanted */
     struct map *items;
     unsigned pass;
     int64_t focus; /* rows near this time, and near the end, are kept longest */

@@ -1,10 +1,12 @@
 // variables.js - the solution's own variables at a time, and the writes of one of them.
 // A cell is one variable, or one element of an array, on one server. Names and values
 // come from untrusted code, and html() inserts them as text.
-/* global SOON_US, html, update, byId, search, timeText, renamed */
-/* exported variablesPanel, showVariables, spanAtCursor, toggleCell, moveToWrite, logInMemory */
+/* global SOON_US, clockAt, html, search, timeText, renamed */
+/* exported variablesPanel, spanAtCursor, toggleCell, logInMemory */
 
 const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 8, WRITES_SHOWN = 60;
+const TIMER_MOST_US = 60e6;
+const KIT_NAMES = /^(host\.|is\.|kit_|commit_number$)/; // of the host kit, which has host.state.term
 const ZEROS = ['0', 'false', 'NULL', '(unset)']; // what the unused part of an array holds
 const [WRITE_AT, WRITE_VALUE] = [0, 3]; // in [at, server, name, value, step, site, index...]
 
@@ -67,7 +69,21 @@ function logInMemory(run, server, at) {
 
 // ---- The table ----
 
-function valueButton(run, {cell, value, hasChanged}, text = renamed(run, value)) {
+// The microseconds in a unit of the cell, if all its values but 0 were close to its server's clock when they were
+// written. That clock starts at one hour, so no count or index comes near it.
+function timerUnit(run, cell) {
+    const {writes, texts} = run.variables, set = () => cell.writes.map(number => writes[number]).filter(write => +texts[write[WRITE_VALUE]] !== 0);
+    return cell.unit ??= !run.left_out[0] && [1000, 1, .001].find(unit => set().length && set().every(write =>
+        Math.abs(texts[write[WRITE_VALUE]] * unit - clockAt(run, cell.server, write[WRITE_AT])) < TIMER_MOST_US)) || 0;
+}
+
+function valueText(run, {cell, value, at}) {
+    if (!+value || !timerUnit(run, cell)) return renamed(run, value);
+    const ms = Math.round((value * cell.unit - clockAt(run, cell.server, at)) / 1000);
+    return ms >= 0 ? `in ${ms} ms` : `${-ms} ms ago`;
+}
+
+function valueButton(run, {cell, value, hasChanged, at}, text = valueText(run, {cell, value, at})) {
     return html('button', {'data-cell': cell.key, class: hasChanged ? 'changed' : '', 'aria-pressed': cell.key === openCell,
                            title: `${cellName(run, cell)} = ${renamed(run, value)}`}, text);
 }
@@ -75,7 +91,7 @@ function valueButton(run, {cell, value, hasChanged}, text = renamed(run, value))
 // The cells that exist at the time, with their values.
 const elementsOf = (run, cells, {since, at}) => cells.flatMap(cell => {
     const value = valueAt(run, cell, at);
-    return value === undefined ? [] : {cell, value, hasChanged: value !== valueAt(run, cell, since)};
+    return value === undefined ? [] : {cell, value, at, hasChanged: value !== valueAt(run, cell, since)};
 });
 
 // The elements at the end of a long array that are shown as one, as in 0*13.
@@ -149,12 +165,17 @@ function variablesPanel(run, span) {
     const {byKey, rows} = cellsOf(run), cell = byKey.get(openCell);
     const known = {at: span.at, since: Math.max(span.since, since)};
     const servers = [...run.states.keys()].filter(server => rows.some(row => row[server].length));
-    const table = rows.map(row => servers.map(server => elementsOf(run, row[server], known)));
+    // A timer comes last, with the other members of its struct if that is a group_timer.
+    const timers = names.filter((_, i) => rows[i].flat().some(cell => timerUnit(run, cell)));
+    const isTimer = i => timers.includes(names[i]) || timers.includes(names[i].replace(/\.on$/, '.due_ms'));
+    const order = [...names.keys()].filter(i => !names.includes('host.state.term') || !KIT_NAMES.test(names[i]))
+        .sort((a, b) => isTimer(a) - isTimer(b));
+    const table = order.map(i => servers.map(server => elementsOf(run, rows[i][server], known)));
     return [
         changesLine(run, table, span.at),
         html('div', {}, html('table', {},
-            html('thead', {}, html('tr', {}, html('th', {}), servers.map(server => html('th', {}, `server ${server}`)))),
-            html('tbody', {}, names.map((name, i) => html('tr', {}, html('th', {}, name),
+            html('thead', {}, html('tr', {}, html('td', {}), servers.map(server => html('th', {}, `server ${server}`)))),
+            html('tbody', {}, order.map((name, i) => html('tr', {}, html('th', {}, names[name]),
                 table[i].map(elements => html('td', {}, valuesOf(run, elements)))))))),
         cell && writesOf(run, cell, span.at), remark(note)];
 }
@@ -163,8 +184,7 @@ function variablesPanel(run, span) {
 
 // A handler writes just after its message has arrived, so an event stands for the whole
 // step of the thread that it begins or lies in.
-function spanAtCursor({run, cursor, told, pinned}) {
-    if (pinned?.cursor === cursor) return pinned;
+function spanAtCursor({run, cursor, told}) {
     const server = cursor.kind === 'message' ? cursor.to : cursor.lane, steps = run.variables?.steps ?? [];
     const first = search(steps, cursor.at - 1, ([, end]) => end) + 1;
     const step = steps.slice(first, search(steps, cursor.at + SOON_US, ([, end]) => end) + 1)
@@ -173,18 +193,4 @@ function spanAtCursor({run, cursor, told, pinned}) {
     const before = told[search(told, cursor.id - 1, event => event.id)];
     return step ? {since: step[0] - 1, at: step[1]}
         : {since: cursor.kind === 'end' ? (before?.at ?? 0) - SOON_US : cursor.at, at: cursor.at};
-}
-
-// A write need not come with an event, so the cursor carries its time.
-function moveToWrite(view, [at, , , , step]) {
-    const [since, end] = view.run.variables.steps[step] ?? [at, at];
-    const {events} = view.run;
-    const cursor = events.findLast(event => event.at <= end && (event.old || event.arrived !== undefined)) ?? events[0];
-    view.pinned = {cursor, since: since - 1, at: end};
-    moveTo(cursor);
-}
-
-function showVariables(view) {
-    byId('memory').hidden = !view.run.variables;
-    if (view.run.variables) update('variables', variablesPanel(view.run, spanAtCursor(view)));
 }

@@ -1,7 +1,7 @@
 // moment.js - where the steps of a run end. A step never changes what came before
 // it, so stepping back needs no server.
 /* global utf8 */
-/* exported stepEnds, runUpTo */
+/* exported ROW_STEP, stepEnds, runUpTo */
 
 // From enum row_kind in tester/debug/view/sheet.h.
 const ROW_STEP = 0, ROW_MESSAGE = 6, ROW_HELD = 13, ROW_STEP_END = 14;

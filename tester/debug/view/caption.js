@@ -1,5 +1,5 @@
 // caption.js - the two lines above the ring: the step, and what came of it.
-/* global STORIES, data, session, sentence, beginsLife, search, hasEnded, html, update */
+/* global noteOf, questionNow, isPicture, STORIES, data, session, sentence, beginsLife, search, hasEnded, html, update */
 /* exported showCaption, isStory */
 
 // Events that explain a step, with the most important ones first.
@@ -21,7 +21,7 @@ const sayEvent = event => asSentence(event.kind === 'op'
 // One click may have added several steps.
 function effectsText(number) {
     const {scenario, clickedAt, film} = session, step = scenario.steps[number - 1];
-    if (['partition', 'begin_put', 'begin_get'].includes(step.do)) return asSentence(film.run.steps[number - 1]);
+    if (['partition', 'begin_put', 'begin_append', 'begin_get'].includes(step.do)) return asSentence(film.run.steps[number - 1]);
     const events = film.told.filter(event => event.step > Math.min(clickedAt, number - 1) && event.step <= number &&
         (step.do === 'restart' || !beginsLife(event)));
     return EFFECTS.map(kinds => events.filter(event => kinds.includes(event.kind)).slice(-2))
@@ -39,11 +39,19 @@ function latestNews({cursor}) {
 function captionOfStep(moment) {
     const {scenario, position, ends, ahead, film} = session, step = scenario.steps[position - 1];
     const refused = ends[position]?.refused, isOpen = ahead && position === scenario.steps.length;
+    const {note, remark} = noteOf(position), {guess} = session;
+    const lead = guess?.number === position && !data.saved.isRemoved ? (guess.isRight ? 'Right. ' : 'Not quite. ') : '';
     return [(isOpen ? `Step ${position}: the cluster runs` : `Step ${position} of ${scenario.steps.length}: ${film.run.steps[position - 1]}`) +
-                (step.note && data.impl && isStory(scenario) ? '. With the reference Raft, this happens:' : ''),
+                (remark ? `. ${remark}` : ''),
             refused ? `This step could not be played: ${refused}.`
-                : step.note ?? (hasEnded() ? 'The run fails in this step.'
-                    : step.do === 'run' ? latestNews(moment) : effectsText(position))];
+                : note ? lead + note : hasEnded() ? 'The run fails in this step.'
+                : step.do === 'run' ? latestNews(moment) : effectsText(position)];
+}
+
+function captionOfEvent({run, cursor}) {
+    const {position, scenario} = session;
+    return [position ? `Step ${position} of ${scenario.steps.length}: ${run.steps[position - 1]}` : 'Press ← and → to move through the events.',
+            asSentence(sentence(run, cursor)) + (cursor.kind === 'mark' && run.mark_place ? ` In your code: ${run.mark_place}` : '')];
 }
 
 // The part of the Raft lab that a solution must have reached to play all steps of a story.
@@ -54,10 +62,14 @@ function partNeeded({steps}) {
 
 function showCaption(moment) {
     const {title, steps} = session.scenario;
-    const needs = data.impl && isStory(session.scenario) ? ` This story needs part ${partNeeded(session.scenario)}.` : '';
-    const [small, large] = session.position > 0 ? captionOfStep(moment)
+    const question = questionNow();
+    const needs = data.impl && !session.scenario.clerks && isStory(session.scenario) ? ` This story needs part ${partNeeded(session.scenario)}.` : '';
+    const [small, large] = isPicture && (session.event || session.now < Infinity || !session.position) ? captionOfEvent(moment)
+        : session.position > 0 ? captionOfStep(moment)
         : steps.length ? [`Press Play to watch, or → to take one step at a time.${needs}`, title]
         : ['The servers have just started, and their clocks stand still.',
            'Press Play to run the cluster, or choose a story from the menu.'];
-    update('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, large));
+    update('caption', html('p', {class: 'faint'}, small), html('p', {class: 'large'}, session.compiling ? 'Compiling your code…' : large),
+        question && html('p', {class: 'question'}, html('b', {}, question[0]),
+            [1, 2].sort((a, b) => question[a].localeCompare(question[b])).map(i => html('button', {'data-guess': i}, question[i]))));
 }

@@ -2,13 +2,14 @@
 //
 // To run the cluster, the page asks for a last step "run" that is some seconds longer than
 // what it has shown. A click cuts that step short, which changes nothing before the cut.
-/* global session, lastPosition, stepsSoFar, changeSteps, moveToStep, inTurn,
+/* global questionNow, isPicture, view, moveToEvent, session, lastPosition, stepsSoFar, changeSteps, moveToStep, inTurn,
           remember, announce, scenesOf, forgetTimers, whyNoSteps, redraw, drawMoment */
 /* exported playback, togglePlaying, pause, goTo, addSteps, onResult */
 
 const AHEAD_MS = 3000;     // of the run that should be known at least, at any speed
 const AHEAD_REAL_MS = 4000; // and of watching
 const RUN_MOST_MS = 1000000, STEPS_MOST = 1000; // of a scenario
+const FIRST_WAIT_MS = 2000; // on the screen, until the first election
 const READING_MS = 1200, LETTER_MS = 45;        // how long a caption stays
 
 const playback = {
@@ -70,7 +71,9 @@ async function extendRun() {
 function advanceRun(ms) {
     const {film, position, ends, scenario} = session, {stop, runs} = film.steps[position];
     const isOpen = session.ahead && position === scenario.steps.length;
-    session.now = Math.min(session.now + ms * 1000 * playback.speed, stop);
+    // Nothing happens before the first message, so that wait is cut short.
+    const first = film.legs[0]?.sent ?? 0, hurry = Math.min((first - film.steps[position].begin) / FIRST_WAIT_MS, (first - session.now) / (ms || 1));
+    session.now = Math.min(session.now + ms * Math.max(1000 * playback.speed, hurry), stop);
     if (isOpen && ends[position] && runs < RUN_MOST_MS * 1000) {
         if (stop - session.now < aheadMs() * 1000 && !playback.extending) extendRun();
     } else if (session.now === stop) {
@@ -91,8 +94,18 @@ function runOn() {
     }
 }
 
+// A picture plays event by event.
+function nextEvent() {
+    const event = view.told.find(({id}) => id > view.cursor.id);
+    if (!event) return pause();
+    moveToEvent(event);
+    playback.restsUntil = performance.now() + READING_MS;
+    redraw();
+}
+
 function nextStep() {
-    if (session.position >= lastPosition()) return pause();
+    if (isPicture) return nextEvent();
+    if (session.position >= lastPosition() || questionNow()) return pause();
     const {clickedAt, ahead} = session;
     moveToStep(session.position + 1);
     if (ahead) session.clickedAt = clickedAt;
@@ -131,7 +144,9 @@ function play() {
     if (!session.film) return;
     const isAtEnd = session.now === Infinity && session.position >= lastPosition();
     playback.playing = true;
-    if (isAtEnd && whyNoSteps()) {
+    if (isPicture) {
+        if (view.cursor.id >= view.told.at(-1).id) moveToStep(0, 0);
+    } else if (isAtEnd && (whyNoSteps() || session.difference?.number === session.position)) {
         moveToStep(0);
     } else if (isAtEnd) {
         runOn();

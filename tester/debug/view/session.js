@@ -1,6 +1,7 @@
 // session.js - the scenario of the playground, and its runs on the server.
-/* global data, byId, utf8, stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
+/* global findDifference, storyStep, ROW_STEP, isPicture, data, byId, utf8, stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
 /* exported session, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
+            moveToEvent, openPicture,
             inTurn, post, fetchVariables, watchEdits, announce, saveScenario, savePage */
 
 const POLL_MS = 1000;
@@ -9,12 +10,16 @@ const session = {
     scenario: null, // its steps after `position` are those that Forward would play
     position: 0,
     now: Infinity,  // the time that is shown, if that step has not ended
+    event: null,    // the one that is shown, since several may share a time
     ahead: false,   // the last step is a "run" that reaches beyond what was shown
     result: null,   // the server's last answer that had a run: turn.h
     ends: [],       // of that run
     film: null,     // likewise
     studying: false,     // the user looks at the variables
     hasVariables: false, // the solution has had some
+    difference: undefined, // from the story: lesson.js
+    guess: null,    // the reader's answer to a question of the story
+    compiling: false,
     stamp: '',      // of the solution, in the last answer
     messages: '',   // of the compiler
     broken: false,  // the last answer had no run
@@ -26,7 +31,8 @@ const session = {
     clickedAt: 0,   // the position before the last click that added steps
 };
 
-const lastPosition = () => Math.min(session.scenario.steps.length, session.ends.begun ?? 0);
+const lastPosition = () => Math.min(session.scenario.steps.length, session.ends.begun ?? 0,
+                                    !data.saved?.isRemoved && session.difference?.number || Infinity);
 const timeNow = () => Math.min(session.now, session.film.steps[session.position].end);
 const hasEnded = () => session.now === Infinity && session.position === session.ends.begun &&
     session.result.runs[0].verdict !== 'pass';
@@ -88,6 +94,7 @@ function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
     const scenario = {...session.scenario, steps};
     Object.assign(session, {scenario, result, ends, film: makeFilm(scenario, result, ends)});
     session.hasVariables = result.withVariables ? !!session.film.run.variables : session.hasVariables;
+    session.difference = findDifference();
     if (session.goal > lastPosition()) session.now = Infinity;
     session.position = Math.min(session.goal, lastPosition());
 }
@@ -95,13 +102,19 @@ function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
 // Run these steps, and make them the session's, with the members of `change`. If step number
 // `tried` cannot be played, nothing changes. A quiet request does not hold up clicks.
 async function changeSteps(steps, change = {}, {tried, quiet} = {}) {
-    const number = ++session.requests, withVariables = wantsVariables();
-    const answer = post(withVariables ? 'variables' : 'run', steps)
+    const number = ++session.requests, isChecked = data.impl && storyStep(1, {...session.scenario, steps});
+    const withVariables = isChecked || wantsVariables();
+    const answer = post(isChecked ? 'story' : withVariables ? 'variables' : 'run', steps)
         .then(result => ({...result, withVariables}), error => error);
     if (!quiet) {
         session.waiting = answer;
         document.body.classList.add('busy');
     }
+    if (data.compiles && (change.compiling || !session.stamp)) {
+        session.compiling = true;
+        redraw();
+    }
+    delete change.compiling;
     const result = await answer;
     if (number === session.requests) finishChange(result, steps, change, {tried, quiet});
 }
@@ -109,7 +122,7 @@ async function changeSteps(steps, change = {}, {tried, quiet} = {}) {
 function finishChange(result, steps, change, {tried, quiet}) {
     const failed = result instanceof Error, ends = result.runs && stepEnds(result.runs[0]);
     const refused = ends?.[tried]?.refused;
-    session.waiting = null;
+    Object.assign(session, {waiting: null, compiling: false});
     if (failed || !quiet) session.notice = failed ? result.message : refused ? `That step cannot be played: ${refused}.` : '';
     if (!failed) noteAnswer(result);
     if (ends && !refused) {
@@ -142,20 +155,36 @@ function openScenario(file, position, isNew) {
     if (!data.saved) return changeSteps(scenario.steps);
     Object.assign(timers, data.saved.timers);
     noteAnswer(data.saved.result);
-    takeResult(data.saved.result, scenario.steps);
+    takeResult(data.saved[data.saved.isRemoved ? 'planted' : 'result'], scenario.steps);
     redraw();
 }
 
 function moveToStep(position, now = Infinity) {
     if (!session.result) return;
     session.position = session.goal = Math.max(Math.min(position, lastPosition()), 0);
-    Object.assign(session, {now, clickedAt: Infinity, notice: ''});
+    Object.assign(session, {now, event: null, clickedAt: Infinity, notice: ''});
+}
+
+function moveToEvent(event) {
+    moveToStep(session.film.steps.findIndex(step => step.last >= event.id), event.kind === 'end' ? Infinity : event.at);
+    if (isPicture) session.event = event;
+}
+
+// A picture has steps only if its run has played those of one scenario, in order.
+function openPicture(run) {
+    const {steps = [], ...head} = JSON.parse(utf8(run.scenario) ?? '{}'), numbers = run.rows.filter(row => row[0] === ROW_STEP);
+    const hasSteps = numbers.length > 0 && numbers.every((row, i) => row[5] === i + 1 && i < steps.length);
+    session.scenario = {title: utf8(run.test), ...head};
+    takeResult({runs: [run], rule_says: data.rule_says, withVariables: true}, hasSteps ? steps : [],
+               hasSteps ? stepEnds(run) : Object.assign([], {begun: 0}));
+    const {events, impossible} = session.film.run, mark = events.find(event => event.kind === 'mark');
+    moveToEvent(mark ?? impossible ?? events.at(-1));
 }
 
 async function watchEdits() {
     if (!session.waiting && !document.hidden) {
         const answer = await request('stamp').then(response => response.json(), () => null);
-        if (answer && answer.stamp !== session.stamp && !session.waiting) await changeSteps(session.scenario.steps);
+        if (answer && answer.stamp !== session.stamp && !session.waiting) await changeSteps(session.scenario.steps, {compiling: true});
     }
     setTimeout(watchEdits, POLL_MS);
 }
@@ -184,9 +213,10 @@ async function saveScenario() {
 async function savePage() {
     const {scenario} = session, {looks, scale} = timers;
     try {
-        const result = {...await post('variables', scenario.steps), withVariables: true};
+        const result = {...await post(data.impl && storyStep(1) ? 'story' : 'variables', scenario.steps), withVariables: true};
         if (!result.runs) throw new Error('The page cannot be saved, because the code cannot be run.');
-        const saved = JSON.stringify({runs: [], impl: data.impl, saved: {scenario, result, timers: {looks, scale}}});
+        const saved = JSON.stringify({runs: [], impl: data.impl, stories: data.stories.filter(({title}) => title === scenario.title),
+                                      saved: {scenario, result, timers: {looks, scale}}});
         const page = await (await request('')).text();
         download('playground.html', 'text/html',
                  page.replace(byId('data').textContent, () => saved.replaceAll('<', '\\u003c')));

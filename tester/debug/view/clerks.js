@@ -4,6 +4,7 @@
 /* exported showClerks, drawClerks */
 
 const CALLS_SHOWN = 6;
+const CALL_WORDS = {begin_put: 'put', put: 'put', begin_append: 'append', append: 'append', begin_get: 'get', get: 'get'};
 const CORNERS = [[-188, -146], [188, -146], [-196, 156], [196, 156]];
 
 const clerkNumbers = () => [...Array(session.scenario.clerks ?? 0).keys()];
@@ -13,7 +14,7 @@ function callsAt({run, at}) {
     const {film, scenario, position} = session;
     return film.calls.filter(op => op.sent <= at && stepAt(film, op.sent) <= position).map(op => {
         const step = scenario.steps[stepAt(film, op.sent) - 1], isOver = op.returned <= at;
-        const begun = step?.do === 'begin_put' ? `put ${step.command}` : step?.do === 'append' ? 'append' : 'get';
+        const begun = CALL_WORDS[step?.do] ? `${CALL_WORDS[step.do]} ${step.command ?? ''}`.trim() : op.words;
         return {...op, clerk: op.lane - run.servers, returned: isOver ? op.returned : Infinity,
                 text: `${op.key}: ${isOver ? op.words : begun + ' …'}`};
     });
@@ -50,6 +51,7 @@ function clerkButtons(clerk, calls) {
     const reach = byId('clerkReach').value, step = {clerk, key: byId('clerkKey').value, ...reach && {with: [+reach]}};
     return html('span', {class: 'joined live'},
         stepButton(`put ${clerk}`, 'Put', 'Write a new value', isFree && [{do: 'begin_put', ...step, command: unusedCommand()}]),
+        stepButton(`append ${clerk}`, 'Append', 'Add to the value', isFree && [{do: 'begin_append', ...step, command: unusedCommand()}]),
         stepButton(`get ${clerk}`, 'Get', 'Read the value', isFree && [{do: 'begin_get', ...step}]));
 }
 

@@ -1,6 +1,6 @@
 // film.js - a run as something to watch: where each message is at any time.
 // Times are the tester's microseconds. A leg is a request or a reply on its way.
-/* global readRun, runUpTo, search, stateAt, isNews, formOf, gist */
+/* global readRun, runUpTo, search, stateAt, isNews, formOf, fieldsOf, gist */
 /* exported makeFilm, stepAt, cursorAt, legsAt, legsSentIn, placeOfLeg, scenesOf, isDirected */
 
 const FLIGHT_US = 24000, LANDING_US = 14000; // typical in a step "run": scenario/live.c
@@ -19,7 +19,7 @@ const stepAt = (film, at) => Math.max(search(film.steps, at, step => step.begin)
 // For each step, and for the start as number 0: its first and last time, and its last event.
 // `runs` is the time for which it runs the cluster, and `ran` that of all steps before it.
 function stepsOf(run, scenario, ends) {
-    const begins = [{at: 0}, ...run.events.filter(event => event.kind === 'step')];
+    const begins = [{at: 0}, ...run.events.filter(event => event.kind === 'step').slice(0, ends.begun)];
     let ran = 0;
     return begins.map(({at}, number) => {
         const step = scenario.steps[number - 1], runs = step?.do === 'run' ? step.ms * 1000 : 0;
@@ -75,6 +75,16 @@ function ballotOf(film, message) {
     return {...message, pre, yes, term: term ?? (sender?.role === 'candidate' ? sender.term : undefined)};
 }
 
+// The requests that tell a leader's nextIndex and matchIndex. There are none if some were left out, or if
+// their indexes are not those of raft_start(), as with a hidden empty entry.
+function appendsOf(run) {
+    const appends = run.events.filter(event => event.reach).sort((a, b) => a.sent - b.sent);
+    const places = new Set(run.events.filter(event => event.kind === 'submit').map(({command, index}) => `${command} ${index}`));
+    const agrees = ({request, reach}) => (fieldsOf(run, request).find(([, value]) => Array.isArray(value))?.[1] ?? [])
+        .every((entry, i) => !(entry[1] > 0) || places.has(`${entry[1]} ${reach.previous + 1 + i}`));
+    return !run.left_out.some(Boolean) && appends.every(agrees) ? appends : [];
+}
+
 function makeFilm(scenario, {runs: [whole]}, ends) {
     // After its last step, a run that passes only shuts the servers down.
     const last = whole.verdict === 'pass' && ends[scenario.steps.length];
@@ -85,6 +95,7 @@ function makeFilm(scenario, {runs: [whole]}, ends) {
     film.told = run.events.filter(event => !event.dull && isNews(run, event));
     film.ballots = run.events.filter(event => event.request && formOf(run, event.request).vote)
         .map(message => ballotOf(film, message));
+    film.appends = appendsOf(run);
     film.calls = run.events.filter(event => event.kind === 'op').sort((a, b) => a.sent - b.sent);
     return film;
 }

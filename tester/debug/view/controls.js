@@ -40,6 +40,8 @@ function whyNoSteps() {
 
 // Until the user chooses one, it is the newest leader.
 function selectedServer({run, cursor}) {
+    const blamed = run.groups.length && [cursor.to, cursor.lane, run.events.find(event => event.wrong && event.old)?.lane];
+    if (blamed && controls.chosen < 0) return blamed.find(lane => lane >= 0 && lane < run.servers) ?? 0;
     const terms = run.states.map((_, server) => stateAt(run, server, cursor))
         .map(({role, term}) => role === 'leader' ? term : 0);
     return controls.chosen >= 0 ? controls.chosen : terms.indexOf(Math.max(...terms));

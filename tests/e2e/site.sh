@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # group: smoke
 # covers: **/*.md tools/site tests/support/site_pages.py
-# thorough-needs: deps-site deps-browser
+# thorough-needs: deps-site deps-browser mutants/raft/01-*.so mutants/raft/05-*.so
+# thorough-needs: mutants/raft/06-*.so mutants/raft/08-*.so mutants/raft/10-*.so
 #
 # No link of the manual is broken, and with THOROUGH=1 its site works from files alone.
 # Last line: "N passed, N failed".
@@ -41,7 +42,8 @@ thorough || facts_exit
 site=$scratch/site
 expect 0 'index.html$' tools/site/build.py "$lab" "$site"
 expect 0 '^the story plays' tests/support/site_pages.py "$site"
-has '^the search finds: .*persister\.h\.html'
+has '^10 searches find their pages'
+has '^each story asks, and breaks without its rule'
 has '^the pages fit a phone'
 holds 'the reference has a function of a header' grep -q 'id="raft_make"' "$site/raftapi/raftapi.h.html"
 holds 'and the headers for C++' grep -q 'RAFT' "$site/raftapi/raftapi.hpp.html"

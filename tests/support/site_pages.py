@@ -3,10 +3,17 @@
 import sys
 from pathlib import Path
 
+from selenium.webdriver.common.keys import Keys
+
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools"))
 from playground import Browser  # noqa: E402
 
+FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft/index.html", "macOS": "install.html",
+              "election restriction": "labs/raft/index.html", "install": "install.html", "playground": "playground.html",
+              "gdb": "gdb.html", "late days": "deadlines.html", "C++": "cpp.html", "persister_begin": "persister.h.html"}
+DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "leader completeness", "figure-8": "state machine safety",
+          "saved-vote": "two leaders", "snapshot": "snapshot content"}
 site = Path(sys.argv[1]).resolve()
 with Browser(site) as page:
     page.driver.get((site / "index.html").as_uri())
@@ -16,10 +23,31 @@ with Browser(site) as page:
     print("the story plays")
 
     page.driver.get((site / "docs/grading.html").as_uri())
-    page.find(".md-search__input").send_keys("persister_begin")
-    page.until(lambda: page.script("return document.querySelector('.md-search-result__link')"))
-    print("the search finds:", page.script("""return [...document.querySelectorAll('.md-search-result__link')]
-        .map(link => link.pathname.split('/').pop()).join(' ')"""))
+    for query, first in FIRST_HITS.items():
+        page.find("#search input").clear()
+        page.find("#search input").send_keys(query)
+        page.until(lambda: page.text("#search li"))
+        found = page.script("return document.querySelector('#search a')?.pathname")
+        assert found and found.endswith(first), (query, found)
+    assert len(page.text(".md-tabs__item").split("\n")) == 5
+    print(f"{len(FIRST_HITS)} searches find their pages")
+
+    for name, damage in DAMAGE.items():
+        page.open((site / f"stories/{name}.html").as_uri())
+        page.until(lambda: page.text(".question") or page.click("#stepForward"))
+        page.click('[data-guess="1"]')
+        assert page.text("#caption .large").startswith("Right."), name
+        page.press(Keys.END)
+        assert page.text("#head") == "", name
+        page.click("#removed")
+        page.press(Keys.END)
+        assert damage in page.text("#head, #caption"), (name, page.text("#head, #caption"))
+    page.driver.get((site / "course/labs/raft/index.html").as_uri())
+    assert page.script("return document.querySelectorAll('iframe.story').length") == len(DAMAGE)
+    print("each story asks, and breaks without its rule")
+
+    page.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": "dark"}]})
+    page.until(lambda: page.script("return document.body.dataset.mdColorScheme") == "slate")
 
     page.resize(375, 700)
     for name in ("index.html", "course/labs/raft/README.html", "docs/instructor.html"):

@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
-from typing import Any
+from typing import Any, Iterator
 
 from mkdocs.commands.build import build
 from mkdocs.config import load_config
@@ -26,8 +26,14 @@ import links  # noqa: E402
 import story  # noqa: E402
 
 HERE = Path(__file__).parent
-STORY = Path("tester/debug/playground/stories/minority-leader.json")
-FRAME = '<iframe class="story" src="story.html" title="A story of the playground"></iframe>'
+FRAME = '<iframe class="story" loading="lazy" src="{}" title="A story of the playground"></iframe>'
+# The learner's path. The other labs follow it, without numbers.
+PATH = ("docs/install.md", "docs/getting-started.md", *(f"course/labs/{lab}/README.md" for lab in (
+    "0-warmup", "raft", "kvraft", "shardctrler", "shardkv", "fullraft")))
+# The tab for each section of docs/README.md, and the weight of its pages in a search. Others are for reference.
+TABS = {"Students": ("Learn", 3), "Instructors": ("Teach", 2), "Bug hunters": ("Find bugs", 2),
+        "Library users": ("Find bugs", 2), "Contributors": ("Reference", 0.5)}
+PATH_WEIGHT, REFERENCE_WEIGHT, OTHER_WEIGHT = 5, 1, 0.3
 LIBRARY_HEADERS = ("hostkit/hostkit.h", "raftcore/raftcore.h", "hosts/node.h", "traft/traft.h",
                    "lincheck/lincheck.h", "labrpc/network.h", "persister/store.h", "sim/sim.h")
 LABS = Path("course/labs")
@@ -40,15 +46,15 @@ def title_of(document: Path) -> str:
 class Pages:
     """The Markdown files from which MkDocs builds, in the layout of the checkout."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, program: Path) -> None:
         self.folder = folder
+        self.program = program
+        self.weights: dict[Path, float] = {}
         listed = subprocess.check_output(["tools/manifest.sh", "handed-out"], text=True)
         self.lab_headers = [Path(name) for name in listed.split() if "/cxx/" not in name]
         self.headers = self.lab_headers + [Path(name) for name in LIBRARY_HEADERS]
         self.begun: set[Path] = set()
-        # In the order of the instructor's table.
-        names = re.findall(r"\.\./(course/labs/[\w-]+/README\.md)", Path("docs/instructor.md").read_text())
-        self.labs = [Path(name) for name in dict.fromkeys(names)]
+        self.labs = sorted(LABS.glob("*/README.md"))
 
     def write(self, page: Path, text: str) -> None:
         (self.folder / page).parent.mkdir(parents=True, exist_ok=True)
@@ -88,57 +94,85 @@ class Pages:
         problems = list(links.broken(document))
         if problems:
             sys.exit("\n".join(problems))
-        return links.rewrite(re.sub(r"(?m)^<!-- .* -->$", "", document.read_text()), change)
+        text = re.sub(r"(?m)^<!-- story: (.*) -->$", lambda name: self.frame(name[1], document), document.read_text())
+        return links.rewrite(re.sub(r"(?m)^<!-- .* -->$", "", text).replace("<details>", "<details markdown>"), change)
 
-    def entry(self, title: str, source: Path) -> dict[str, Any]:
-        if source != LABS:
-            return {title: str(self.add(source))}
-        items = "".join(f"- [{title_of(lab)}]({lab.relative_to(LABS)})\n" for lab in self.labs)
-        self.write(LABS / "index.md", f"# {title}\n\n{items}")
-        return {title: [str(LABS / "index.md"), *(self.entry(title_of(lab), lab) for lab in self.labs)]}
+    def frame(self, name: str, document: Path) -> str:
+        page = Path(f"stories/{name}.html")
+        self.write(page, story.page_of(self.program, name))
+        return FRAME.format(os.path.relpath(page, document.parent))
+
+    def entry(self, title: str, source: Path, weight: float = OTHER_WEIGHT) -> dict[str, Any]:
+        page = self.add(source)
+        assert page
+        self.weights[page] = weight
+        return {title: str(page)}
+
+    def path(self) -> list[dict[str, Any]]:
+        """The numbered pages, the other labs, and a page that lists both."""
+        steps = [Path(name) for name in PATH]
+        others = [lab for lab in self.labs if lab not in steps]
+
+        def items(mark: str, pages: list[Path]) -> str:
+            return "".join(f"{mark} [{title_of(page)}]({os.path.relpath(page, LABS)})\n" for page in pages)
+
+        self.write(LABS / "index.md", f"# Learn Raft\n\nTake these in order.\n\n{items('1.', steps)}\n"
+                                      f"## Other labs\n\n{items('-', others)}")
+        return [{"The path": str(LABS / "index.md")},
+                *(self.entry(f"{number}. {title_of(page)}", page, PATH_WEIGHT) for number, page in enumerate(steps, 1)),
+                {"Other labs": [self.entry(title_of(lab), lab, REFERENCE_WEIGHT) for lab in others]}]
 
     def navigation(self) -> list[dict[str, Any]]:
         contents = Path("docs/README.md")
-        tabs: list[dict[str, Any]] = [{"Home": [self.entry("raftlab", Path("README.md")),
-                                                self.entry("All pages", contents)]}]
+        tabs: dict[str, list[dict[str, Any]]] = {
+            "Home": [self.entry("raftlab", Path("README.md"), REFERENCE_WEIGHT), self.entry("All pages", contents)],
+            "Learn": self.path(), "Teach": [], "Find bugs": [], "Reference": []}
         for section in contents.read_text().split("\n## ")[1:]:
-            rows = re.findall(r"^\| \[(.*?)\]\((.*?)\)", section, re.M)
-            tabs.append({section.split("\n")[0]: [
-                self.entry(title, Path(os.path.normpath(contents.parent / path))) for title, path in rows]})
-        groups = {"For the labs": self.lab_headers, "Libraries": self.headers[len(self.lab_headers):]}
-        return tabs + [{"API": [{name: [self.entry(str(header), header) for header in group]}
-                                for name, group in groups.items()]}]
+            name = section.split("\n")[0]
+            tab, weight = TABS.get(name, ("Reference", REFERENCE_WEIGHT))
+            rows = [(title, Path(os.path.normpath(contents.parent / path)))
+                    for title, path in re.findall(r"^\| \[(.*?)\]\((.*?)\)", section, re.M)]
+            entries = [self.entry(title, page, weight) for title, page in rows if page != LABS and str(page) not in PATH]
+            tabs[tab].append({{"Students": "Tools", "Everyone": "Using raftlab"}.get(name, name): entries})
+        groups = {"Headers of the labs": self.lab_headers, "Headers of the libraries": self.headers[len(self.lab_headers):]}
+        tabs["Reference"] += [{name: [self.entry(str(header), header) for header in group]} for name, group in groups.items()]
+        return [{tab: entries} for tab, entries in tabs.items() if entries]
+
+    def sections(self) -> Iterator[dict[str, Any]]:
+        """What search.js looks through: the text below each heading."""
+        for file in sorted(self.folder.rglob("*.md")):
+            page = file.relative_to(self.folder)
+            address = str(page.with_suffix(".html")).replace("README.html", "index.html")
+            text = re.sub(links.CODE_BLOCK, lambda code: code[0].replace("\n#", "\n"), file.read_text(), flags=re.M | re.S)
+            parts = re.split(r"(?m)^#+ +(.*)", re.sub(r"\]\([^)]*\)|</?(iframe|details|summary)[^>]*>|[`*[|]", "", text))
+            for number, (heading, body) in enumerate(zip(parts[1::2], parts[2::2])):
+                yield {"page": parts[1], "heading": heading, "text": " ".join(body.split()),
+                       "address": address + (f"#{links.slug(heading)}" if number else ""),
+                       "weight": self.weights.get(page, OTHER_WEIGHT)}
 
 
-def add_story(pages: Pages, program: Path) -> None:
+def add_story(pages: Pages) -> None:
     front = pages.folder / "README.md"
-    text, count = re.subn(r"(?m)^!\[.*playground\.png\)$", FRAME, front.read_text())
+    text, count = re.subn(r"(?m)^!\[.*playground\.png\)$", pages.frame("minority-leader", Path("README.md")), front.read_text())
     assert count == 1
     front.write_text("---\nhide: [navigation, toc]\n---\n" + text)
-    pages.write(Path("story.html"), story.page_of(program, STORY))
-
-
-def make_search_offline(site: Path) -> None:
-    """A page that is opened as a file may load scripts, but neither data nor a worker."""
-    index = (site / "search/search_index.json").read_text()
-    worker, = site.glob("assets/javascripts/workers/search.*.js")
-    (site / "search/offline.js").write_text(
-        f"var __search = {{index: Promise.resolve({index}),\n"
-        f"worker: URL.createObjectURL(new Blob([{json.dumps(worker.read_text())}]))}};\n")
 
 
 def main(program: Path, site: Path) -> int:
     with tempfile.TemporaryDirectory() as folder:
-        pages = Pages(Path(folder))
+        pages = Pages(Path(folder), program)
         navigation = pages.navigation()
-        add_story(pages, program)
-        shutil.copy(HERE / "site.css", folder)
+        add_story(pages)
+        for name in "site.css", "search.js":
+            shutil.copy(HERE / name, folder)
+        # A page that is opened as a file may load scripts, but neither data nor a worker.
+        pages.write(Path("sections.js"), f"window.SECTIONS = {json.dumps(list(pages.sections()))};\n")
         if links.check([Path(folder)]) != 0:
             return 1
         config = load_config(str(HERE / "mkdocs.yml"), docs_dir=folder, site_dir=str(site), nav=navigation)
         config["mdx_configs"]["toc"]["slugify"] = links.slug
         build(config)
-    make_search_offline(site)
+    shutil.rmtree(site / "search")
     print(f"open {site / 'index.html'}")
     return 0
 

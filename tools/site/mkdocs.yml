@@ -6,14 +6,17 @@ theme:
   name: material
   custom_dir: theme
   font: false
-  features: [navigation.tabs, navigation.top, navigation.indexes, search.highlight]
+  features: [navigation.tabs, navigation.top, navigation.sections]
   palette:
+    scheme: default
     primary: blue grey
 extra:
   generator: false
+extra_javascript: [search.js]
 extra_css: [site.css]
 markdown_extensions:
   - tables
+  - md_in_html
   - toc: {permalink: true}
   - pymdownx.highlight
   - pymdownx.superfences

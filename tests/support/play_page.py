@@ -450,7 +450,7 @@ def edits():
         check(page.script("return document.images.length") == 0)
         source.write_text(example.replace("rf->term++;", "abort();"))
         page.until(lambda: page.text("#head"))
-        shows("#app", r"Step 1 of 2.*In your code: .*start_election \(raft.c:")
+        shows("#app", r"In your code: .*start_election \(raft.c:.*Step 1 of 2")
         source.write_text(example.replace("rf->term++;", "rf->term += 7;").replace(
             "request_all(rf, ask_for_vote);", "(void)ask_for_vote;"))
         page.until(lambda: page.text("#steps .refused"))

@@ -37,6 +37,6 @@
     input.addEventListener('focus', () =>
         document.head.append(element('script', {src: `${box.dataset.root}/sections.js`, onload: search})), {once: true});
     input.oninput = search;
-    input.onkeydown = ({key}) => key === 'Enter' && !list.hidden && list.querySelector('a')?.click();
+    input.addEventListener('keydown', ({key}) => key === 'Enter' && !list.hidden && list.querySelector('a')?.click());
     document.addEventListener('click', ({target}) => target === input ? search() : list.hidden = true);
 }

@@ -6,7 +6,7 @@
 
     // Every word must begin one of the section. Headings count most, and "lab" also fits a lab's address.
     const score = (section, words) => {
-        section.words = section.words ?? [section.heading, `${section.page} ${section.address}`, section.text].map(wordsOf);
+        section.words = section.words ?? [section.heading, `${section.page} ${section.address.split('#')[0]}`, section.text].map(wordsOf);
         const scores = words.map(word => {
             const [heading, page, text] = section.words.map(all => all.filter(other => other.startsWith(word)).length);
             return 6 * !!heading + 3 * !!page + Math.log2(1 + text);

@@ -16,7 +16,7 @@ XDG_STATE_HOME=$scratch ./raftlab test TestShardStaleClerk --tape shards.tape \
 ./raftlab view shards.tape >/dev/null
 for page in *.html; do
     height=720
-    [ "$page" != shards.html ] || height=1010
+    [ "$page" != shards.html ] || height=1240
     "$root/tools/browser.sh" --window-size=1280,$height --hide-scrollbars \
         --disable-lcd-text --screenshot=shot.png \
         "file://$scratch/$page" 2>/dev/null || exit 1

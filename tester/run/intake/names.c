@@ -185,9 +185,11 @@ char *name_uncompressed(const char *name)
 static bool is_in_tester(const char *inner)
 {
     static const char *const folders[] = {
-        "tester/", "docs/",  "lib/",           "rubrics/",        "tools/",
-        "labs/",   "tests/", "raftlab-x86_64", "raftlab-aarch64", "lab.mk"};
-    bool is = strcmp(inner, "raftlab") == 0;
+        "tester/",        "docs/",           "lib/",
+        "rubrics/",       "tools/",          "tests/",
+        "raftlab-x86_64", "raftlab-aarch64", "lab.mk"};
+    bool is = strcmp(inner, "raftlab") == 0 ||
+              (strncmp(inner, "labs/", 5) == 0 && strstr(inner, "/tests/"));
     for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
         is |= strncmp(inner, folders[i], strlen(folders[i])) == 0;
     }

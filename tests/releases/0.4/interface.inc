@@ -10,6 +10,9 @@
 #include "raftapi/log.h"
 #include "raftapi/members.h"
 #include "raftapi/traits.h"
+#include "labapi/protocol.h"
+#include "labapi/test.h"
+#include "labapi/test_entries.h"
 #include "raftapi/lab_helpers.h"
 #include "kvraft/kvraft.h"
 #include "kvraft/rsm.h"
@@ -233,6 +236,156 @@ AT_LEAST(RAFT_LEARNERS_MAY_LEAD, 4)
 AT_LEAST(RAFT_REMOVED_RETIRE, 8)
 AT_LEAST(RAFT_ONE_CHANGE, 16)
 TYPE(raft_traits, const unsigned int)
+VALUE(sizeof(struct directory), 24)
+OFFSET(struct directory, count, 0)
+MEMBER(struct directory, count, int)
+OFFSET(struct directory, names, 8)
+MEMBER(struct directory, names, const char *const *)
+OFFSET(struct directory, ends, 16)
+MEMBER(struct directory, ends, struct labrpc_end *const *)
+TYPE(directory_find, struct labrpc_end *(const struct directory *, const char *))
+VALUE(sizeof(struct kv_config), 40)
+OFFSET(struct kv_config, raft, 0)
+MEMBER(struct kv_config, raft, struct raft_config)
+OFFSET(struct kv_config, max_raft_state, 32)
+MEMBER(struct kv_config, max_raft_state, int64_t)
+TYPE(kv_make, struct kv_server *(const struct kv_config *))
+TYPE(kv_kill, void (struct kv_server *))
+TYPE(kv_rpcs, const struct labrpc_method *const[])
+TYPE(kv_drift_permille, const int)
+VALUE(sizeof(struct clerk_config), 48)
+OFFSET(struct clerk_config, count, 0)
+MEMBER(struct clerk_config, count, int)
+OFFSET(struct clerk_config, servers, 8)
+MEMBER(struct clerk_config, servers, struct labrpc_end *const *)
+OFFSET(struct clerk_config, id, 16)
+MEMBER(struct clerk_config, id, uint64_t)
+OFFSET(struct clerk_config, directory, 24)
+MEMBER(struct clerk_config, directory, struct directory)
+TYPE(clerk_make, struct clerk *(const struct clerk_config *))
+TYPE(clerk_free, void (struct clerk *))
+TYPE(clerk_get, struct bytes (struct clerk *, struct bytes))
+TYPE(clerk_put, void (struct clerk *, struct bytes, struct bytes))
+TYPE(clerk_append, void (struct clerk *, struct bytes, struct bytes))
+VALUE(sizeof(struct server_part), 24)
+OFFSET(struct server_part, kind, 0)
+MEMBER(struct server_part, kind, const char *)
+OFFSET(struct server_part, object, 8)
+MEMBER(struct server_part, object, void *)
+OFFSET(struct server_part, rpcs, 16)
+MEMBER(struct server_part, rpcs, const struct labrpc_method *const *)
+VALUE(sizeof(struct server_config), 48)
+OFFSET(struct server_config, me, 0)
+MEMBER(struct server_config, me, int)
+OFFSET(struct server_config, count, 4)
+MEMBER(struct server_config, count, int)
+OFFSET(struct server_config, peers, 8)
+MEMBER(struct server_config, peers, struct labrpc_end *const *)
+OFFSET(struct server_config, tester, 16)
+MEMBER(struct server_config, tester, struct labrpc_end *)
+OFFSET(struct server_config, persister, 24)
+MEMBER(struct server_config, persister, struct persister *)
+OFFSET(struct server_config, id, 32)
+MEMBER(struct server_config, id, uint64_t)
+OFFSET(struct server_config, embedded, 40)
+MEMBER(struct server_config, embedded, struct server_part *)
+VALUE(sizeof(struct test_entry), 48)
+OFFSET(struct test_entry, kind, 0)
+MEMBER(struct test_entry, kind, enum test_entry_kind)
+OFFSET(struct test_entry, lab, 8)
+MEMBER(struct test_entry, lab, const char *)
+OFFSET(struct test_entry, name, 16)
+MEMBER(struct test_entry, name, const char *)
+OFFSET(struct test_entry, data, 24)
+MEMBER(struct test_entry, data, const void *)
+OFFSET(struct test_entry, file, 32)
+MEMBER(struct test_entry, file, const char *)
+OFFSET(struct test_entry, line, 40)
+MEMBER(struct test_entry, line, int)
+VALUE(sizeof(struct test_body), 24)
+OFFSET(struct test_body, title, 0)
+MEMBER(struct test_body, title, const char *)
+OFFSET(struct test_body, settings, 8)
+MEMBER(struct test_body, settings, const struct test_settings *)
+OFFSET(struct test_body, run, 16)
+MEMBER(struct test_body, run, void (*)(struct cluster *))
+VALUE(sizeof(struct test_rule), 40)
+OFFSET(struct test_rule, name, 0)
+MEMBER(struct test_rule, name, const char *)
+OFFSET(struct test_rule, code, 8)
+MEMBER(struct test_rule, code, const char *)
+OFFSET(struct test_rule, says, 16)
+MEMBER(struct test_rule, says, const char *)
+OFFSET(struct test_rule, causes, 24)
+MEMBER(struct test_rule, causes, const char *)
+OFFSET(struct test_rule, is_safety, 32)
+MEMBER(struct test_rule, is_safety, _Bool)
+VALUE(sizeof(struct test_rpc), 24)
+OFFSET(struct test_rpc, name, 0)
+MEMBER(struct test_rpc, name, const char *)
+OFFSET(struct test_rpc, args, 8)
+MEMBER(struct test_rpc, args, struct record_type *)
+OFFSET(struct test_rpc, reply, 16)
+MEMBER(struct test_rpc, reply, struct record_type *)
+VALUE(sizeof(struct test_hook), 16)
+OFFSET(struct test_hook, rpc, 0)
+MEMBER(struct test_hook, rpc, const struct test_rpc *)
+OFFSET(struct test_hook, run, 8)
+MEMBER(struct test_hook, run, void (*)(struct cluster *, int, const void *, void *))
+VALUE(TEST_CRASH, 0)
+VALUE(TEST_RESTART, 1)
+VALUE(TEST_DISCONNECT, 2)
+VALUE(TEST_CONNECT, 3)
+VALUE(TEST_PAUSE, 4)
+VALUE(TEST_RESUME, 5)
+VALUE(TEST_RUNS, 0)
+VALUE(TEST_RPCS, 1)
+VALUE(TEST_HEAP, 2)
+VALUE(TEST_PUT, 0)
+VALUE(TEST_APPEND, 1)
+VALUE(TEST_CHECK, 2)
+TYPE(test_at, struct cluster *(struct cluster *, const char *, int))
+TYPE(test_fail, void (struct cluster *, const struct test_rule *, const char *, ...))
+TYPE(test_sleep, void (uint64_t))
+TYPE(test_now, uint64_t (void))
+TYPE(test_random, uint64_t (struct cluster *, uint64_t))
+TYPE(test_spawn, struct helper *(struct cluster *, void (*)(struct cluster *, void *), void *))
+TYPE(test_join, void (struct helper *))
+TYPE(test_step, void (struct cluster *, enum test_step, int))
+TYPE(test_partition, void (struct cluster *, unsigned int))
+TYPE(test_cut_calls, void (struct cluster *, int, int))
+TYPE(test_set_reliable, void (struct cluster *, _Bool))
+TYPE(test_set_late, void (struct cluster *, unsigned int))
+TYPE(test_measure, uint64_t (struct cluster *, enum test_measure, int))
+TYPE(test_call, _Bool (struct cluster *, int, const struct test_rpc *, const void *, void *))
+TYPE(test_client_new, struct client *(struct cluster *))
+TYPE(test_reach, void (struct cluster *, struct client *, unsigned int))
+TYPE(test_get, struct bytes (struct cluster *, struct client *, const char *))
+TYPE(test_use, void (struct cluster *, enum test_use, struct client *, const char *, const char *))
+TYPE(test_check_history, void (struct cluster *))
+TYPE(test_leader, int (struct cluster *))
+TYPE(test_submit, struct raft_start (struct cluster *, int, uint64_t))
+TYPE(test_committed, int (struct cluster *, uint64_t))
+TYPE(test_agree, uint64_t (struct cluster *, uint64_t, int, _Bool))
+VALUE(sizeof(struct test_settings), 80)
+OFFSET(struct test_settings, servers, 0)
+MEMBER(struct test_settings, servers, int)
+OFFSET(struct test_settings, part, 8)
+MEMBER(struct test_settings, part, const char *)
+OFFSET(struct test_settings, time_limit_s, 16)
+MEMBER(struct test_settings, time_limit_s, int)
+OFFSET(struct test_settings, unreliable, 20)
+MEMBER(struct test_settings, unreliable, _Bool)
+OFFSET(struct test_settings, stalls, 21)
+MEMBER(struct test_settings, stalls, _Bool)
+OFFSET(struct test_settings, lab, 24)
+MEMBER(struct test_settings, lab, const char *)
+OFFSET(struct test_settings, kinds, 32)
+MEMBER(struct test_settings, kinds, const char *[4])
+OFFSET(struct test_settings, running, 64)
+MEMBER(struct test_settings, running, int)
+OFFSET(struct test_settings, setup, 72)
+MEMBER(struct test_settings, setup, void (*)(struct cluster *))
 TYPE(clock_ms, uint64_t (void))
 VALUE(sizeof(struct thread_group), 168)
 OFFSET(struct thread_group, owner, 0)
@@ -292,37 +445,6 @@ TYPE(list_check, size_t (struct list_place, size_t, size_t))
 TYPE(list_append, void *(struct record_type *, void *, size_t *, const void *, size_t))
 TYPE(list_truncate, size_t (struct list_place, struct record_type *, void *, size_t))
 TYPE(list_drop_front, size_t (struct list_place, struct record_type *, void *, size_t))
-VALUE(sizeof(struct directory), 24)
-OFFSET(struct directory, count, 0)
-MEMBER(struct directory, count, int)
-OFFSET(struct directory, names, 8)
-MEMBER(struct directory, names, const char *const *)
-OFFSET(struct directory, ends, 16)
-MEMBER(struct directory, ends, struct labrpc_end *const *)
-TYPE(directory_find, struct labrpc_end *(const struct directory *, const char *))
-VALUE(sizeof(struct kv_config), 40)
-OFFSET(struct kv_config, raft, 0)
-MEMBER(struct kv_config, raft, struct raft_config)
-OFFSET(struct kv_config, max_raft_state, 32)
-MEMBER(struct kv_config, max_raft_state, int64_t)
-TYPE(kv_make, struct kv_server *(const struct kv_config *))
-TYPE(kv_kill, void (struct kv_server *))
-TYPE(kv_rpcs, const struct labrpc_method *const[])
-TYPE(kv_drift_permille, const int)
-VALUE(sizeof(struct clerk_config), 48)
-OFFSET(struct clerk_config, count, 0)
-MEMBER(struct clerk_config, count, int)
-OFFSET(struct clerk_config, servers, 8)
-MEMBER(struct clerk_config, servers, struct labrpc_end *const *)
-OFFSET(struct clerk_config, id, 16)
-MEMBER(struct clerk_config, id, uint64_t)
-OFFSET(struct clerk_config, directory, 24)
-MEMBER(struct clerk_config, directory, struct directory)
-TYPE(clerk_make, struct clerk *(const struct clerk_config *))
-TYPE(clerk_free, void (struct clerk *))
-TYPE(clerk_get, struct bytes (struct clerk *, struct bytes))
-TYPE(clerk_put, void (struct clerk *, struct bytes, struct bytes))
-TYPE(clerk_append, void (struct clerk *, struct bytes, struct bytes))
 VALUE(sizeof(struct rsm_machine), 32)
 OFFSET(struct rsm_machine, self, 0)
 MEMBER(struct rsm_machine, self, void *)
@@ -588,6 +710,7 @@ TYPE(rc_entries_share, struct rc_entries (const struct rc_entries *, size_t, siz
 TYPE(rc_entries_append, void (struct rc_entries *, const struct rc_entry *, size_t))
 TYPE(rc_entries_drop_front, void (struct rc_entries *, size_t))
 TYPE(rc_entries_cut, void (struct rc_entries *, size_t))
+TYPE(rc_entries_compact, void (struct rc_entries *, size_t))
 TYPE(rc_entries_join, struct rc_entries (const struct rc_entries *, const struct rc_entries *))
 VALUE(RC_OK, 0)
 VALUE(RC_COMPACTED, 1)
@@ -1579,6 +1702,7 @@ TYPE(labrpc_end_named, struct labrpc_end *(struct labrpc_network *, const char *
 TYPE(labrpc_end_delete, void (struct labrpc_network *, const char *))
 TYPE(labrpc_connect, void (struct labrpc_network *, const char *, const char *))
 TYPE(labrpc_assign_end, void (struct labrpc_network *, const char *, int, int))
+TYPE(labrpc_make_direct, void (struct labrpc_end *))
 TYPE(labrpc_enable, void (struct labrpc_network *, const char *, _Bool))
 TYPE(labrpc_server_new, struct labrpc_server *(struct sim_node *))
 TYPE(labrpc_server_add, void (struct labrpc_server *, const char *, void *, const struct labrpc_method *const *))
@@ -1847,6 +1971,7 @@ TYPE(tr_wire_encode_part, struct bytes (const struct tr_records *, const struct 
 TYPE(tr_wire_decode, _Bool (enum tr_message_type, struct bytes, struct tr_message *))
 TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
 #if 0 \
+    || !defined(ALL_SERVERS) \
     || !defined(BOOL) \
     || !defined(BYTES) \
     || !defined(CTRLER_RPC) \
@@ -1882,6 +2007,8 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(LAB_BUG) \
     || !defined(LAB_ERRORS) \
     || !defined(LAB_HELPER) \
+    || !defined(LAB_RULE) \
+    || !defined(LAB_TEST) \
     || !defined(LIST) \
     || !defined(LIST_APPEND) \
     || !defined(LIST_AT) \
@@ -1891,7 +2018,11 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(LIST_PUSH) \
     || !defined(LIST_TRUNCATE) \
     || !defined(NODE_FOREVER) \
+    || !defined(NO_RETRY) \
     || !defined(PACK) \
+    || !defined(PROTOCOL_DECLARE) \
+    || !defined(PROTOCOL_RPC) \
+    || !defined(RAFTLAB_LAB) \
     || !defined(RAFT_NAMES) \
     || !defined(RC_APPEND_THREAD) \
     || !defined(RC_APPLY_THREAD) \
@@ -1908,8 +2039,17 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(RECORD_FIELDS) \
     || !defined(RECORD_LACKS) \
     || !defined(RECORD_POINTER) \
+    || !defined(REQUIRE) \
+    || !defined(RETRY) \
     || !defined(RPC) \
     || !defined(RPCS) \
+    || !defined(SAFETY_RULE) \
+    || !defined(SERVER) \
+    || !defined(SERVER_CLERKS) \
+    || !defined(SERVER_EMBED) \
+    || !defined(SERVER_KIND) \
+    || !defined(SERVER_RPC) \
+    || !defined(SERVER_RPCS) \
     || !defined(SHARDKV1_RPC) \
     || !defined(SHARDKV1_RPCS) \
     || !defined(SHARDKV_RPC) \
@@ -1923,16 +2063,56 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(SIM_RACE_SENTENCE) \
     || !defined(SIM_SECOND) \
     || !defined(SIM_US) \
+    || !defined(TESTER_HANDLER) \
+    || !defined(TESTER_RPC) \
+    || !defined(TEST_AT) \
+    || !defined(TEST_DEFINE) \
+    || !defined(TEST_ENTRY) \
+    || !defined(TEST_HOOK) \
+    || !defined(TEST_RULE) \
+    || !defined(TEST_USE) \
+    || !defined(TEST_WATCH) \
     || !defined(TEXT) \
     || !defined(TR_ERRORS) \
     || !defined(TR_MS) \
     || !defined(U64) \
     || !defined(UNPACK) \
+    || !defined(agree) \
+    || !defined(call_server) \
+    || !defined(check_linearizable) \
+    || !defined(check_one_leader) \
+    || !defined(client_connect) \
+    || !defined(client_new) \
+    || !defined(committed) \
+    || !defined(connect_all) \
+    || !defined(connect_server) \
+    || !defined(crash) \
+    || !defined(cut_calls) \
+    || !defined(disconnect) \
+    || !defined(heap_bytes) \
     || !defined(host_fail) \
+    || !defined(is_running) \
+    || !defined(join) \
+    || !defined(kv_append) \
+    || !defined(kv_check) \
+    || !defined(kv_get) \
+    || !defined(kv_put) \
+    || !defined(lab_random) \
     || !defined(lin_answer) \
+    || !defined(now_ms) \
+    || !defined(partition) \
+    || !defined(pause_server) \
+    || !defined(restart) \
+    || !defined(resume_server) \
+    || !defined(rpc_count) \
+    || !defined(set_late_messages) \
+    || !defined(set_reliable) \
     || !defined(sim_access) \
     || !defined(sim_node_twin) \
     || !defined(sim_pass) \
-    || !defined(sim_point)
+    || !defined(sim_point) \
+    || !defined(sleep_ms) \
+    || !defined(spawn) \
+    || !defined(submit)
 #error "a public macro is gone"
 #endif

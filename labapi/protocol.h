@@ -6,8 +6,9 @@
  *
  *     struct counter { ... };                     in a solution
  *     struct counter *counter_make(const struct server_config *config) { ... }
- *     void on_Add(struct counter *, const struct amount *, struct total *)
- * {...} SERVER_RPCS(counter, &rpc_Add);
+ *     void on_Add(struct counter *counter, const struct amount *args,
+ *                 struct total *reply) { ... }
+ *     SERVER_RPCS(counter, &rpc_Add);
  *
  * Each handler runs on a thread of its own. Servers and clerks are never asked
  * to stop or to free themselves: a server runs until it crashes or the test

@@ -75,8 +75,7 @@ struct command {
     void (*print_more)(void);         /* may be NULL */
     const struct option_row *options; /* may be NULL */
     struct options defaults;
-    bool links_course; /* by itself, so it does not run in the course's program
-                        */
+    bool links_course; /* so it need not run in the course's program */
     int (*run)(const struct options *options); /* returns the exit status */
 };
 

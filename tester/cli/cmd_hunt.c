@@ -48,7 +48,7 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--junit", "FILE", hunt.junit, "also write JUnit XML"),
     OPT_OUTPUT("DIR", "a new or empty folder for the results (default hunt-1, "
                       "hunt-2, ...)"),
-    OPT_ALSO(state_option), OPT_ALSO(jobs_option));
+    OPT_ALSO(state_option), OPT_ALSO(own_tests_option), OPT_ALSO(jobs_option));
 
 const struct command command_hunt = {
     .summary = "look for bugs in a Raft library, and explain each",

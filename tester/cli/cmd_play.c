@@ -13,6 +13,23 @@
 #include "tester/run/setup/selection.h"
 #include "tester/util/text.h"
 
+/* Say at once that a course's own lab cannot be played, and not on the page. */
+static bool check_lab(const struct options *options)
+{
+    struct rubric rubric;
+    bool has_sources = options->impl && from_source_applies(options->impl);
+    if (!options->grade.course || !(has_sources || options->grade.lab)) {
+        return true;
+    }
+    bool ok = selection_rubric(options, &rubric);
+    if (ok && rubric.count > 0 && item_roles(&rubric.items[0]) & roles_own()) {
+        complain("the playground needs a Raft; this lab has none");
+        ok = false;
+    }
+    rubric_free(&rubric);
+    return ok;
+}
+
 /* Errors in sources are shown on the page, where an edit can fix them. */
 static bool check_solution(const struct options *options)
 {
@@ -67,7 +84,8 @@ static int cmd_play(const struct options *options)
             return STATUS_USAGE;
         }
     }
-    return check_solution(options) && playground_serve(options, first)
+    return check_lab(options) && check_solution(options) &&
+                   playground_serve(options, first)
                ? STATUS_PASSED
                : STATUS_USAGE;
 }

@@ -90,7 +90,7 @@ static bool assess(const struct terms *terms, const json_t *report,
     printf(
         "\none submission: %.1f minutes with -j %d; %.1f minutes of CPU time; "
         "largest process %ld MiB\n"
-        "100 submissions: %.0f minutes on %d idle core%s\n",
+        "100 submissions: %.1f minutes on %d idle core%s\n",
         member_number(report, "wall_s") / 60, parallel, cpu,
         used.ru_maxrss / 1024, 100 * cpu / parallel, parallel,
         parallel > 1 ? "s" : "");

@@ -219,8 +219,13 @@ static void check_hook(const struct test_entry *entry)
 {
     const struct test_hook *hook = entry->data;
     bool is_testers = strncmp(hook->rpc->name, "tester.", 7) == 0;
-    if (own_find(entry->kind, entry->lab, entry->name) != entry) {
-        wrong(entry, "a lab's own tests may define this, once for each method");
+    const struct test_entry *first =
+        own_find(entry->kind, entry->lab, entry->name);
+    if (!first) {
+        wrong(entry, "only the tests of your own lab can define this");
+    } else if (first != entry) {
+        wrong(entry, "%s:%d defines this too; remove one", first->file,
+              first->line);
     } else if (is_testers != (entry->kind == ENTRY_HANDLER)) {
         wrong(entry, "TESTER_HANDLER() is for a TESTER_RPC(), and TEST_WATCH() "
                      "for a SERVER_RPC()");

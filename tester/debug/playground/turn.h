@@ -8,8 +8,8 @@
  * If the scenario could be run, it also has:
  *     has_service            the solution is a key/value service
  *     hash, output, cause    the run's hash, what the Raft printed, a diagnosis
- *     forbidden              if a story has such a step: at, server, what,
- * place rule_says, runs        tester/debug/view/page.h */
+ *     forbidden              of a story: at, server, what and place
+ *     rule_says, runs        tester/debug/view/page.h */
 #ifndef TESTER_DEBUG_PLAYGROUND_TURN_H
 #define TESTER_DEBUG_PLAYGROUND_TURN_H
 

@@ -28,7 +28,7 @@ function commandsText(run, commands, count = commands.length) {
 
 // What a message is about, as far as its fields tell.
 function gist(run, message) {
-    const request = fieldsOf(run, message.request);
+    const request = fieldsOf(run, message.request), reply = fieldsOf(run, message.reply);
     const {term, vote, pre, snapshot} = formOf(run, message.request);
     const list = request.find(([, value]) => value[0]?.[1] >= 0)?.[1];
     const entries = !list || snapshot ? undefined :
@@ -37,8 +37,8 @@ function gist(run, message) {
         entries, pre, snapshot,
         style: entries ? 'entries' : vote ? 'vote' : 'plain',
         term: request[term - 1]?.[1],
-        yes: fieldsOf(run, message.reply)
-            .find(([, value]) => typeof value === 'boolean')?.[1],
+        // A lone flag may only fill the reply of a one-way message; an answer also has a term.
+        yes: reply.length > 1 ? reply.find(([, value]) => typeof value === 'boolean')?.[1] : undefined,
     };
 }
 

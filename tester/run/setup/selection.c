@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/cluster/harness/own.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/years.h"
 #include "tester/run/rubric/course.h"
@@ -23,11 +24,12 @@ static bool is_pattern(const char *word)
 }
 
 /* Does the word name the test's part ("2A", "strict") or its lab ("2", a
- * beginning of the part)? */
+ * beginning of the part, or the name of a course's own lab)? */
 static bool means_part(const char *word, const struct lab_test *test)
 {
     size_t length = strlen(word);
-    if (strcmp(word, lab_part_name(test->part)) == 0) {
+    if (strcmp(word, lab_part_name(test->part)) == 0 ||
+        (test->own && test->own->lab && strcmp(word, test->own->lab) == 0)) {
         return true;
     }
     if (word[0] == '4') { /* since 2024 lab 4 is what is lab 3 here */

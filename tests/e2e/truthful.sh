@@ -79,6 +79,8 @@ if thorough; then
     done
     while read -r name parts; do
         for stage in $(tests/stages/cut.sh "$name"); do
+            # This one fails within the first second, before any limit can stop it.
+            [ "$stage" != unbalanced ] || continue
             staged "$name" "$stage" ''
             stop "$so" "$parts"
         done

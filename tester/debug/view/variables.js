@@ -73,8 +73,9 @@ function logInMemory(run, server, at) {
 // written. That clock starts at one hour, so no count or index comes near it.
 function timerUnit(run, cell) {
     const {writes, texts} = run.variables, set = () => cell.writes.map(number => writes[number]).filter(write => +texts[write[WRITE_VALUE]] !== 0);
-    return cell.unit ??= !run.left_out[0] && [1000, 1, .001].find(unit => set().length && set().every(write =>
-        Math.abs(texts[write[WRITE_VALUE]] * unit - clockAt(run, cell.server, write[WRITE_AT])) < TIMER_MOST_US)) || 0;
+    cell.unit = cell.unit ?? (!run.left_out[0] && [1000, 1, .001].find(unit => set().length && set().every(write =>
+        Math.abs(texts[write[WRITE_VALUE]] * unit - clockAt(run, cell.server, write[WRITE_AT])) < TIMER_MOST_US)) || 0);
+    return cell.unit;
 }
 
 function valueText(run, {cell, value, at}) {

@@ -208,7 +208,7 @@ static struct sim_plugin *open_reference(const char *name, bool race,
         plugin = open_for(path, roles);
     } else {
         complain("the reference %s is not beside this program: %s: %s; "
-                 "add the sources of your own",
+                 "add the sources of your own, or run make in a checkout",
                  roles & ROLE_RAFT ? "Raft" : "service", path, strerror(errno));
     }
     free(path);

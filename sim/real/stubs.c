@@ -50,6 +50,13 @@ void sim_node_step_clock(struct sim_node *node, int64_t by)
     real_refuse("setting a server's clock");
 }
 
+uint64_t sim_node_time(const struct sim_node *node)
+{
+    (void)node;
+    real_refuse("reading a server's clock");
+    return 0;
+}
+
 void sim_observe_stalls(sim_stall_observer observer)
 {
     (void)observer;

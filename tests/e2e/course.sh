@@ -139,8 +139,9 @@ done
 cp -a "$root/tester" checkout
 cp -a "$root"/build/{found,gen} checkout/build
 tar -c -C "$root/build" --exclude={'*.so',test,tests,mutants,zoo,'*.[0-9]*'} --format=posix plain | tar -x -C checkout/build
-fence=$'\x60\x60\x60'
-sed -n "/^${fence}c\$/,/^$fence\$/p" "$root/docs/courses.md" | sed "/^$fence/d" >checkout/tester/labs/own.c
+# Courses of 0.3 have their tests in the checkout, with the harness's own headers.
+sed 's|#include "labapi/test.h"|#include "tester/cluster/harness/cluster.h"\n#include "tester/labs/registry.h"|' \
+    "$root/tests/data/own/course/tests/own.c" >checkout/tester/labs/own.c
 holds 'the checkout builds' make -s -C checkout -o deps build/plain/kit.tar.gz || facts_exit
 cp "$root"/build/plain/*.so checkout/build/plain
 own=checkout/build/plain/raftlab

@@ -58,7 +58,8 @@ for rubric in rubrics/*.json examples/rubric/course.json; do
 done
 
 expect 2 'name the folder' handout DEST=
-refuses "no lab 'paxos'; labs: 0-warmup " --labs paxos
+refuses "no lab 'gossip'; labs: 0-warmup " --labs gossip
+refuses 'the lab paxos needs a course that lists it' --labs paxos
 refuses "student's raft: add that" --labs kvraft
 refuses "student's raft, rsm, kvsrv1: add that" --labs shardkv1
 refuses "no part '2E'" --tests 2E

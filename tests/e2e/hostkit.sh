@@ -141,7 +141,7 @@ shows 1 '^ +then: .*AppendEntriesResult to the id 0' shrink TestSwarmWholeLogs -
     --seconds 3600 -o "$scratch/shrunk.json"
 shows 1 'AppendEntriesResult to the id 0' replay "$scratch/shrunk.tape" --impl "$scratch/libraft/hosted.so"
 has_no 'after the test'
-bug rollback 'null pointer at configurationDecode'
+bug rollback 'null (or corrupt )?pointer at configurationDecode'
 bug late-first-entry 'No log entries found at index 1'
 bug TestContractSteadyCommands 'commands of a stable leader are applied'
 bug TestTransferLagging 'a transfer elects its target'

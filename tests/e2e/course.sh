@@ -130,7 +130,7 @@ mv made/raft/try-this.json stored/students/raft && rm -r made
 shows 2 'would give something away; nothing is written' "${handout[@]}"
 holds 'so there is no folder' test ! -e made
 
-# ---- A test in C, as docs/courses.md adds it, in a checkout of links ----
+# ---- A test in C, in a checkout of links ----
 
 mkdir -p checkout/build
 for entry in "$root"/*; do

@@ -185,7 +185,7 @@ report busy_wait fail \
     "^  also found: busy wait: server0/wait_busily polled in a loop .*, in wait_busily \(bad/busy_wait.c:1[0-9]\) \(E806\)$"
 report busy_loop timeout \
     '^  also found: busy wait: server0/raft_make polled in a loop without waiting' \
-    "$make \($(at busy_loop 'sched_yield()')\)"
+    "without waiting, in misbehave \($(at busy_loop 'sched_yield()')\)"
 report endless_loop livelock \
     'endless loop: 1 s of CPU time without a call' \
     "$make \(bad/endless_loop.c:[0-9]+\)"

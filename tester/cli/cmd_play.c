@@ -16,7 +16,7 @@
 /* Say at once that a course's own lab cannot be played, and not on the page. */
 static bool check_lab(const struct options *options)
 {
-    struct rubric rubric;
+    struct rubric rubric = {.count = 0};
     bool has_sources = options->impl && from_source_applies(options->impl);
     if (!options->grade.course || !(has_sources || options->grade.lab)) {
         return true;

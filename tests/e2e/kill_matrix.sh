@@ -39,6 +39,9 @@ cat >"$scratch/expected" <<'END'
 END
 holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expected"
 
+holds "a grade's kill counts beyond seed 20" \
+    test "$(query '.mutants | .[0].killed_at = 150 | corpus_row' -r <<<"$summary")" = '| kv | 1 | 1 | 1 | 1 |'
+
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'right'" right
 lab=tools/mutants/mutants.sh shows 2 "there is no corpus 'causes'" causes
 

@@ -89,16 +89,17 @@ def row: "| " + (map(tostring) | join(" | ")) + " |";
 def killed_by($suites):
     map([.kills[] | select(.suite | IN($suites[])) | .seeds] | min) | within(20);
 
-def by_any_rule: map([.killed_at, .otherwise.seeds | values] | min) | within(20);
+def by_any_rule($seeds): map([.killed_at, .otherwise.seeds | values] | min) | within($seeds);
 
 def corpus_row:
     counts as $n | map(select(.harm != "none")) | [.[0].corpus, $n.total]
     + if .[0].corpus == "mechanical"
       then ["not known", $n.killed_at_1, "", "", "\($n.killed_at_20) at \(.[0].seeds) seeds", "", ""]
       elif .[0].corpus | is_mechanical then [$n.killed_at_1]
-      elif (.[0].corpus | mode) == "grade" then [$n.harmful, $n.killed_at_20, by_any_rule]
+      elif (.[0].corpus | mode) == "grade"
+      then [$n.harmful, (map(.killed_at) | within(infinite)), by_any_rule(infinite)]
       else [$n.harmful, $n.killed_at_1, killed_by(["standard"]), killed_by(["standard", "directed"]),
-            $n.killed_at_20, by_any_rule, $n.killed_at_400] end
+            $n.killed_at_20, by_any_rule(20), $n.killed_at_400] end
     | row;
 
 def survivor_row:

@@ -24,7 +24,9 @@ judge() {
     local seeds=$most result
     [ "$4" != first ] || seeds=3
     [[ $3 != references && $3 != seconds ]] || seeds=1
-    if [ "$4" = grade ] || grep -qx 'Harm: none' "$1"; then
+    # A rubric gives each test its own number of seeds; episodes have hundreds.
+    [ "$4" != grade ] || [ "$seeds" = 1 ] || seeds=${SEEDS:-1000000}
+    if grep -qx 'Harm: none' "$1"; then
         seeds=$((seeds < 20 ? seeds : 20))
     fi
     result=$results/$4-$(grep -v '^Why: ' "$1" | sha256sum | cut -c-16)

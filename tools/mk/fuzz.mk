@@ -5,16 +5,19 @@
 fuzzers := $(patsubst tests/fuzz/%.c,build/fuzz/%,$(wildcard tests/fuzz/*.c))
 FUZZ_S  ?= 60
 
-FUZZ := $(CLANG) -O1 -g -fno-sanitize-recover=all -fsanitize=address,undefined
+FUZZ := $(CLANG) -O1 -g1 -fno-sanitize-recover=all -fsanitize=address,undefined
 fuzzed = $(patsubst %.c,build/fuzz/o/%.o,$(wildcard $(1)))
 
 $(call fuzzed,tests/fuzz/*.c base/*.c):
+
+# With the sanitizers, these compile four times as fast without optimization.
+build/fuzz/o/tester/%.o: EXTRA := -O0
 
 build/fuzz/o/%.o: %.c | deps-clang build/gen/raftcore/raftpb.pb-c.h \
                          build/gen/traft/traft.pb-c.h
 	@mkdir -p $(@D)
 	$(COMPILING)
-	$(Q)$(FUZZ),fuzzer-no-link $(WARN) $(STRICT) $(HOST) -MMD -MP -c $< -o $@
+	$(Q)$(FUZZ),fuzzer-no-link $(WARN) $(STRICT) $(HOST) $(EXTRA) -MMD -MP -c $< -o $@
 
 build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
 	$(LINKING)

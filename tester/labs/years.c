@@ -141,6 +141,10 @@ int year_of(const char *text, const char **word)
 
 bool year_names(int year, const char *name, const struct lab_test *test)
 {
+    /* Rubrics look up each of their patterns, and no year has such a name. */
+    if (strncmp(name, "Test", 4) != 0 || strchr(name, '*')) {
+        return false;
+    }
     struct bytes ours, theirs;
     const struct row *row = row_of(year, test, &ours);
     return row && fits(row->name, name, &theirs) && bytes_equal(ours, theirs);

@@ -14,7 +14,7 @@ static sim_ns patience(const struct witness *w)
 static void put_open_handler(const struct witness *w, struct text *text)
 {
     const struct passage *oldest = NULL;
-    for (size_t i = 0; i < CALLS_KEPT; i++) {
+    for (size_t i = 0; i < CALLS_KEPT && i <= w->last_call; i++) {
         const struct passage *p = &w->calls[i];
         if (p->handled && is_present(w, p->to) &&
             p->delivered_at + patience(w) < w->now &&

@@ -72,21 +72,11 @@ has "^Read README.md:$(grep -n 'Give the fields' "$mine/README.md" | cut -d: -f1
 has 'still returns term 0'
 expect 2 '^TestStepCandidate, seed 1: fail' in_lab . replay
 
-# Each edit takes the work of one step out of a solution.
+# An edit takes the work of one step out of a solution.
 raft 2A 's/rand() % TIMEOUT_SPREAD_MS/0/' && stops_at . 'election timeouts are random'
-raft 2A 's/if (term > rf->saved.current_term)/if (false)/' && stops_at . 'a server adopts a higher term'
-raft 2A 's/reply->vote_granted = grant;//' && stops_at . 'a candidate with a majority becomes leader'
-raft 2A 's/^ *update_peers(rf);//' && stops_at . 'the leader sends heartbeats'
-raft 2A 's/still(rf, LAB_CANDIDATE, call->args.term)/rf->role == LAB_CANDIDATE/' &&
-    stops_at . 'late and refused messages do not disturb an election'
 raft 2A && stops_at . 'the leader accepts a command'
 has '^7 steps pass\.$'
 expect 0 '^These were the basic tests. Next: make grade PART=2A$' in_lab . 2A SEEDS=1
-raft 2B 's/args.entries_count = .*/args.entries_count = 0;/' && stops_at . 'the leader sends a command to its followers'
-raft 2B 's/^ *commit(rf, n);//' && stops_at . 'the leader commits and applies a command'
-raft 2B 's/^ *commit(rf, args->leader_commit.*//' && stops_at . 'the followers apply it too'
-raft 2B 's/at(rf, n)->term == rf->saved.current_term/true/; s/copies += /&i == rf->config.me || /' &&
-    stops_at . "only an entry of the leader's own term commits by counting"
 raft 2B && stops_at . 'a server restarts from its saved state'
 
 # The tests of 2A pass although this reports a commit index beyond the log.
@@ -144,8 +134,22 @@ holds 'the first folder knows the parts of all later labs' test ! -s "$scratch/u
 
 thorough || facts_exit
 
+# ---- Each of the other steps of Raft notices when its work is missing ----
+
+raft 2A 's/if (term > rf->saved.current_term)/if (false)/' && stops_at . 'a server adopts a higher term'
+raft 2A 's/reply->vote_granted = grant;//' && stops_at . 'a candidate with a majority becomes leader'
+raft 2A 's/^ *update_peers(rf);//' && stops_at . 'the leader sends heartbeats'
+raft 2A 's/still(rf, LAB_CANDIDATE, call->args.term)/rf->role == LAB_CANDIDATE/' &&
+    stops_at . 'late and refused messages do not disturb an election'
+raft 2B 's/args.entries_count = .*/args.entries_count = 0;/' && stops_at . 'the leader sends a command to its followers'
+raft 2B 's/^ *commit(rf, n);//' && stops_at . 'the leader commits and applies a command'
+raft 2B 's/^ *commit(rf, args->leader_commit.*//' && stops_at . 'the followers apply it too'
+raft 2B 's/at(rf, n)->term == rf->saved.current_term/true/; s/copies += /&i == rf->config.me || /' &&
+    stops_at . "only an entry of the leader's own term commits by counting"
+
 # ---- Finished solutions climb to the grade ----
 
+raft 2C "" -DSAVE_TAIL
 stops_at kvraft 'snapshots keep the log short'
 raft 2D "" -DSAVE_TAIL && kvraft 3B
 holds 'the solutions compile' in_lab kvraft build/lab.so

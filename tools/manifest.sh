@@ -9,6 +9,6 @@ case $1 in
     handed-out) field 'HEADER\("(.*)"' ;; # with what C++ needs
     services) field 'SERVICE\(([a-z0-9]+)' ;;
     parts) field "[A-Z]+\(${2##*/}, \"([^\"]*)" ;;
-    sources) eval "echo $(field "[A-Z]+\(${2##*/},.*\"(.*)\"")" | xargs -r -n 1 ;;
+    sources) eval "echo $(field "[A-Z]+\(${2##*/},.*\"(.*)\"")" | xargs -r printf '%s\n' ;;
     *) exit 2 ;;
 esac

@@ -107,6 +107,8 @@ kvraft 3A
 expect 0 '^Hand in kvraft/handin/kvraft.zip$' in_lab kvraft handin
 has '^compiled: kvraft/kvraft.c, raft/raft.c$'
 
+thorough || facts_exit
+
 # A small lab goes on to its grade, and names the lab that follows.
 expect 0 'cd lock' in_lab kvraft lab NAME=lock
 expect 2 '^This lab runs on your kvsrv1. Add that first: make lab NAME=kvsrv1$' in_lab lock next
@@ -131,8 +133,6 @@ sed -n 's/^PARTS := //p' course/labs/[!0]*/Makefile | grep -v 2A | xargs -n 1 | 
     in_lab . -n "$part" 2>&1 | grep -q "is tested in the folder" || echo "$part"
 done >"$scratch/unknown"
 holds 'the first folder knows the parts of all later labs' test ! -s "$scratch/unknown"
-
-thorough || facts_exit
 
 # ---- Each of the other steps of Raft notices when its work is missing ----
 

@@ -159,6 +159,21 @@ fi
 plant short-names "$compact" 's/prev_log_index/m_prevLogIdx/g; s/candidate_id/candId/g; s/current_term/curTerm/g'
 persists "$unsaved"
 
+# ---- Services ----
+
+service() {
+    patch -s -o - "$data/kvraft.c.txt" "$data/$1"*.patch >../kv.c
+    shows 1 "$2" test "$3" --brief --impl ../kv.c
+}
+service k4 '^  seen: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
+has 'another command was applied at its index'
+service k1 '^  seen: that result repeats the piece from clerk_append' TestUnreliable3A
+ends 'make why'
+
+thorough || facts_exit
+
+# ---- Names that must be declared ----
+
 # The proposed line restores the step, and the run stays the same.
 own='s/(\.|->|BOOL\()ok\b/\1rejected/g; s/if \(reply.rejected/if (!reply.rejected/
     s/reply->rejected = true/reply->rejected = false/; /^void on_AppendEntries/,/^}/ s/^\{/{ reply->rejected = true;/
@@ -216,18 +231,7 @@ expect 2 'that is a local variable of server./beater: give the other thread a co
     student race TEST=TestInitialElection2A SEEDS=1
 has_no 'hold the same mutex'
 
-# ---- Services ----
-
-service() {
-    patch -s -o - "$data/kvraft.c.txt" "$data/$1"*.patch >../kv.c
-    shows 1 "$2" test "$3" --brief --impl ../kv.c
-}
-service k4 '^  seen: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
-has 'another command was applied at its index'
-service k1 '^  seen: that result repeats the piece from clerk_append' TestUnreliable3A
-ends 'make why'
-
-thorough || facts_exit
+# ---- Long runs, and C++ ----
 
 plant long-run "$compact"
 shows 1 "$refusal" test TestFailAgree2B --lab-state warn --impl raft.c

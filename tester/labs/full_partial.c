@@ -13,7 +13,8 @@ static void expect_successor(struct cluster *c, unsigned among, const char *why)
 {
     agree_among(c, among);
     sleep_ms(STEP_DOWN_MS);
-    expect_stays(c, agree_among(c, among), among, why);
+    int leader = agree_among(c, among);
+    expect_stays(c, leader, among, why);
     open_all_links(c);
     agree_among(c, all_servers(c));
 }

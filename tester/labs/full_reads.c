@@ -254,11 +254,9 @@ READS_TEST(TestReadsLeaseAndTransfer,
     int target = next_of(c, leader, FIRST(3));
     set_answers(c, target, leader, FLOW_HOLD);
     cluster_transfer(c, leader, target);
-    for (int i = 0;
-         i < 1000 && state_of(c, target).term <= state_of(c, leader).term;
-         i++) {
+    for (int i = 0; i < 1000 && compare_terms(c, target, leader) <= 0; i++) {
         sleep_ms(2);
-        if (state_of(c, target).term <= state_of(c, leader).term) {
+        if (compare_terms(c, target, leader) <= 0) {
             release_flow(c, target, leader, FLOW_BOTH);
         }
     }

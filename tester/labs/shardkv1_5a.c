@@ -88,7 +88,8 @@ SHARDKV1_TEST(TestStaticOneShardGroup5A, "one group, which loses its leader", 1,
     struct deployment *d = deploy(c, SMALL);
     check_keys(c, d);
     status_test(c);
-    crash(c, group_leader(c, 1));
+    int leader = group_leader(c, 1);
+    crash(c, leader);
     deployment_end(c, d);
 }
 

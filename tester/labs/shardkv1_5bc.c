@@ -108,8 +108,9 @@ static void compete(struct cluster *c, void *argument)
     while (sim_now() < rival->end) {
         struct client *controller = take_over(c);
         for (int i = 0; i < 2; i++) {
-            propose(c, controller,
-                    layout_toggle(query(c, controller), rival->gid));
+            struct layout next =
+                layout_toggle(query(c, controller), rival->gid);
+            propose(c, controller, next);
         }
         client_free(c, controller);
     }

@@ -23,7 +23,7 @@ static bool elect_with_rival(struct cluster *c)
     }
     if (!TRY(c, STAND, .server = A, .with = SERVER(D), .hold = SERVER(C)) ||
         !TRY(c, STAND, .server = B, .with = SERVER(E), .hold = SERVER(C)) ||
-        state_of(c, A).term != state_of(c, B).term) {
+        compare_terms(c, A, B) != 0) {
         return false;
     }
     TRY(c, RELEASE, .from = D, .to = A);

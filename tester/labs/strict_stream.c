@@ -87,7 +87,8 @@ LAB_TEST(TestContractSteadyCommands,
     stream(c, 4, SERVERS);
     /* The same with a bare majority, in which the only follower always lags. */
     agree(c, random_value(c), ALL_SERVERS, RETRY);
-    crash(c, (check_one_leader(c) + 1) % SERVERS);
+    int follower = (check_one_leader(c) + 1) % SERVERS;
+    crash(c, follower);
     stream(c, 4, SERVERS - 1);
     agree(c, random_value(c), SERVERS - 1, RETRY);
 }

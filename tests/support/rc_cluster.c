@@ -389,8 +389,9 @@ static void propose_change(struct cluster *cluster, struct member *member)
     for (uint64_t i = 0; i < count; i++) {
         uint64_t known =
             cluster->count < MEMBERS_MAX ? cluster->count + 1 : MEMBERS_MAX;
+        uint64_t id = 1 + cluster_below(cluster, known);
         rc_conf_change_add(&cc, (enum rc_change_type)cluster_below(cluster, 4),
-                           1 + cluster_below(cluster, known));
+                           id);
     }
     bool v1 = count == 1 && cc.transition == RC_TRANSITION_AUTO;
     if (rc_rawnode_propose_conf_change(member->node, &cc, v1) == RC_OK &&

@@ -79,8 +79,8 @@ static void send(struct simulation *sim, const struct tr_message *m)
             sim->flights = lab_xrealloc(sim->flights, sim->flight_room *
                                                           sizeof *sim->flights);
         }
-        sim->flights[sim->flight_count++] =
-            (struct flight){sim->now + draw_delay(sim), carry(sim, m)};
+        int64_t at = sim->now + draw_delay(sim);
+        sim->flights[sim->flight_count++] = (struct flight){at, carry(sim, m)};
     } while (fails(sim, sim->repeats));
 }
 

@@ -77,5 +77,6 @@ void on_Bounds(struct paxos *px, const struct nothing *args,
                struct bounds *reply)
 {
     (void)args;
-    *reply = (struct bounds){paxos_min(px), paxos_max(px)};
+    int min = paxos_min(px);
+    *reply = (struct bounds){min, paxos_max(px)};
 }

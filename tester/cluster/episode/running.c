@@ -268,7 +268,8 @@ void op_slow(struct drawing *d)
 {
     enum slow_part part = (enum slow_part)below(d, SLOW_PARTS);
     int most = part != SLOW_DISK ? 512 : d->burst_most > 16 ? 2 : 32;
-    PLAY(d, SLOW, .server = aim(d, everyone(d)), .part = part,
+    int server = aim(d, everyone(d));
+    PLAY(d, SLOW, .server = server, .part = part,
          .ms = 1 + most / draw_log(d, 16));
 }
 

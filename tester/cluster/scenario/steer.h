@@ -34,6 +34,15 @@ _Noreturn void end_not_applicable(struct cluster *c, const char *step,
 /* The result of raft_get_state(); {false, 0} if the server is down. */
 struct raft_state state_of(struct cluster *c, int server);
 
+/* Compare the terms of two servers, with a result like that of strcmp(). Asking
+ * a server advances the run, so `a` is always asked first. */
+static inline int compare_terms(struct cluster *c, int a, int b)
+{
+    uint64_t first = state_of(c, a).term;
+    uint64_t second = state_of(c, b).term;
+    return (first > second) - (first < second);
+}
+
 static inline bool is_in(unsigned servers, int server)
 {
     return (servers & SERVER(server)) != 0;

@@ -62,13 +62,15 @@ static struct lin_history *history_of(const struct lin_model *model,
         enum lin_function function = draw_function(&draws, model, shares);
         int number = draw(&draws, once ? i + 2 : values + 1);
         struct bytes value, expected;
+        int at = once ? 2 * i : draw(&draws, 2 * count);
+        int compared = draw(&draws, values + 1);
         struct lin_request request = {
-            .at = once ? 2 * i : draw(&draws, 2 * count),
+            .at = at,
             .client = (uint32_t)i,
             .function = function,
             .value =
                 value_of(once && function != LIN_READ ? i + 1 : number, &value),
-            .expected = value_of(draw(&draws, values + 1), &expected),
+            .expected = value_of(compared, &expected),
             .version = (uint64_t)draw(&draws, 3),
         };
         size_t op = lin_call(history, &request);
@@ -77,9 +79,10 @@ static struct lin_history *history_of(const struct lin_model *model,
         if (draw(&draws, open_in) == 0) {
             continue;
         }
+        int duration = draw(&draws, span);
         lin_return(history, op,
                    &(struct lin_response){
-                       .at = request.at + draw(&draws, span),
+                       .at = request.at + duration,
                        .outcome = signature->has_outcomes
                                       ? (enum lin_outcome)draw(&draws, 3)
                                       : LIN_OK,

@@ -417,9 +417,10 @@ static struct rc_snapshot *some_snapshot(struct source *from,
 {
     static const char *const members[] = {"1 2 3", "2 3; 1", "1 2; ; 1 3",
                                           "2 3",   "",       "1 2; 2"};
+    const char *chosen = members[draw(from, 6)];
+    uint64_t term = some_term(from, core);
     struct rc_snapshot *snapshot =
-        rct_snapshot(near(from, core->log.committed + 1), some_term(from, core),
-                     members[draw(from, 6)]);
+        rct_snapshot(near(from, core->log.committed + 1), term, chosen);
     return snapshot;
 }
 
@@ -430,13 +431,12 @@ static void add_entries(struct source *from, struct rc_message *m,
     m->entries.count = draw(from, 4);
     for (size_t i = 0; i < m->entries.count; i++) {
         bool right = draw(from, 8) > 0;
-        at[i] = (struct rc_entry){
-            .term = right ? m->term : some_term(from, core),
-            .index = right ? m->index + 1 + i : near(from, m->index),
-            .data = draw(from, 2) ? some_bytes(from) : NULL,
-            .type = draw(from, 8) ? RC_ENTRY_NORMAL
-                                  : (enum rc_entry_type)draw(from, 4),
-        };
+        at[i] =
+            (struct rc_entry){.term = right ? m->term : some_term(from, core)};
+        at[i].index = right ? m->index + 1 + i : near(from, m->index);
+        at[i].data = draw(from, 2) ? some_bytes(from) : NULL;
+        at[i].type =
+            draw(from, 8) ? RC_ENTRY_NORMAL : (enum rc_entry_type)draw(from, 4);
     }
 }
 
@@ -445,16 +445,14 @@ static void step_something(struct source *from, struct rct_node *n)
     struct core *core = n->node->core;
     struct rc_entry at[4];
     uint64_t last = raftlog_last_index(&core->log);
-    struct rc_message m = {
-        .type = (enum rc_message_type)draw(from, RC_MESSAGE_TYPE_COUNT + 1),
-        .to = 1,
-        .from = draw(from, 5),
-        .term = some_term(from, core),
-        .index = near(from, draw(from, 2) ? last : core->log.committed),
-        .commit = near(from, core->log.committed),
-        .reject = draw(from, 3) == 0,
-        .extra = RC_EXTRA(.reject_hint = near(from, last)),
-    };
+    struct rc_message m = {.to = 1};
+    m.type = (enum rc_message_type)draw(from, RC_MESSAGE_TYPE_COUNT + 1);
+    m.reject = draw(from, 3) == 0;
+    m.from = draw(from, 5);
+    m.term = some_term(from, core);
+    m.index = near(from, draw(from, 2) ? last : core->log.committed);
+    m.commit = near(from, core->log.committed);
+    m.extra = RC_EXTRA(.reject_hint = near(from, last));
     if (raftlog_term(&core->log, m.index, &m.log_term) != RC_OK ||
         draw(from, 5) == 0) {
         m.log_term = some_term(from, core);
@@ -492,9 +490,11 @@ static bool do_something(struct source *from, struct rct_node *n)
     case 4:
         rc_rawnode_transfer_leader(n->node, draw(from, 5));
         break;
-    case 5:
-        rc_rawnode_report_snapshot(n->node, draw(from, 5), draw(from, 2));
+    case 5: {
+        bool arrived = draw(from, 2);
+        rc_rawnode_report_snapshot(n->node, draw(from, 5), arrived);
         break;
+    }
     case 6:
         rc_rawnode_report_unreachable(n->node, draw(from, 5));
         break;
@@ -523,14 +523,18 @@ static bool do_something(struct source *from, struct rct_node *n)
 START_TEST(no_message_breaks_an_invariant)
 {
     struct source from = {random_key_text((uint64_t)_i, "rct_input"), 0};
+    bool async = draw(&from, 2);
+    bool pre_vote = draw(&from, 2);
+    uint64_t reads = draw(&from, 2);
+    bool steps_down = draw(&from, 2);
+    bool reports = draw(&from, 2);
     struct rct_node *n = RCT_NODE(
-        1, "1 2 3", .async_storage_writes = draw(&from, 2),
-        .check_quorum = true, .pre_vote = draw(&from, 2),
-        .read_only_option = (enum rc_read_only_option)draw(&from, 2),
+        1, "1 2 3", .async_storage_writes = async, .check_quorum = true,
+        .pre_vote = pre_vote,
+        .read_only_option = (enum rc_read_only_option)reads,
         .max_size_per_msg = 40, .max_committed_size_per_ready = 40,
         .max_inflight_msgs = 3, .max_uncommitted_entries_size = 100,
-        .step_down_on_removal = draw(&from, 2),
-        .report_refused_changes = draw(&from, 2),
+        .step_down_on_removal = steps_down, .report_refused_changes = reports,
         .member_epochs = draw(&from, 2), .keep_going_after_loss = true);
     n->keeps_changes = true;
     for (int i = 0; i < STEPS; i++) {

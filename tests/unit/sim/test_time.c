@@ -169,8 +169,10 @@ static void draws(void *out)
     uint64_t *sum = out;
     unsigned char bytes[13];
     ck_assert_int_eq(getrandom(bytes, sizeof(bytes), 0), sizeof(bytes));
-    *sum = (uint64_t)rand() + (uint64_t)random() * 3 + bytes[12];
-    *sum += (uint64_t)(drand48() * 1e6) + (uint64_t)lrand48();
+    *sum = (uint64_t)rand();
+    *sum += (uint64_t)random() * 3 + bytes[12];
+    *sum += (uint64_t)(drand48() * 1e6);
+    *sum += (uint64_t)lrand48();
     srand(1);
     *sum += (uint64_t)rand();
     int first = rand();

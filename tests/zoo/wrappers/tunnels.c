@@ -47,7 +47,8 @@ bool outer_labrpc_call(struct labrpc_end *end, const char *method,
                        struct record_type *reply_type, void *reply)
 {
     /* A counter would take an answer from before a restart for a new one. */
-    uint64_t ticket = (uint64_t)rand() << 31 | (uint64_t)rand();
+    uint64_t ticket = (uint64_t)rand() << 31;
+    ticket |= (uint64_t)rand();
     struct letter letter = {config.me, ticket,
                             lab_xstrdup(strchr(method, '.') + 1),
                             record_pack(args_type, args)};

@@ -78,7 +78,8 @@ static void submit_again_and_again(struct cluster *c, void *argument)
 {
     struct storm *storm = argument;
     while (!storm->over) {
-        submit(c, (int)lab_random(c, SERVERS), random_value(c));
+        uint64_t value = random_value(c);
+        submit(c, (int)lab_random(c, SERVERS), value);
         sleep_ms(lab_random(c, 10));
     }
 }

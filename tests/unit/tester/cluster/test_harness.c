@@ -140,7 +140,8 @@ END_TEST
 static void disagrees(struct cluster *c)
 {
     agree(c, 1, ALL_SERVERS, RETRY);
-    disconnect(c, check_one_leader(c));
+    int leader = check_one_leader(c);
+    disconnect(c, leader);
     sleep_ms(3 * RAFT_ELECTION_TIMEOUT_MS);
     agree(c, 77, ALL_SERVERS, NO_RETRY);
 }

@@ -76,8 +76,8 @@ static void submit_some(struct cluster *c, void *argument)
 static void some_of_all(struct cluster *c)
 {
     agree(c, 1, ALL_SERVERS, RETRY);
-    struct helper *helpers[] = {spawn(c, submit_some, NULL),
-                                spawn(c, submit_some, NULL)};
+    struct helper *first = spawn(c, submit_some, NULL);
+    struct helper *helpers[] = {first, spawn(c, submit_some, NULL)};
     set_reliable(c, false);
     crash(c, 1);
     set_clock(c, 2, 9, 10);

@@ -27,7 +27,8 @@ static void some_of_all(struct cluster *c)
 {
     agree_sized(c, 1, 5000, ALL_SERVERS, RETRY);
     for (uint64_t value = 2; value < 200; value++) {
-        submit(c, check_one_leader(c), value);
+        int leader = check_one_leader(c);
+        submit(c, leader, value);
     }
     set_reliable(c, false);
     crash(c, 1);

@@ -14,10 +14,11 @@ static void elects_without_voters(struct cluster *c)
     REQUIRE(c, elect_server(c, 1, SERVER(2), LOST), "t", "not elected by 2");
     REQUIRE(c, state_of(c, 1).is_leader, "t", "does not lead");
     sleep_ms(5000);
-    REQUIRE(c, state_of(c, 2).term == state_of(c, 1).term, "t", "terms");
+    REQUIRE(c, compare_terms(c, 2, 1) == 0, "t", "terms");
     REQUIRE(c, elect_server(c, 0, SERVER(2), DELIVERED), "t", "not elected");
-    wait_commit(c, submit(c, 0, 5).index, 2, ANY_TERM, NULL);
-    REQUIRE(c, state_of(c, 0).term > state_of(c, 1).term, "t", "older term");
+    uint64_t index = submit(c, 0, 5).index;
+    wait_commit(c, index, 2, ANY_TERM, NULL);
+    REQUIRE(c, compare_terms(c, 0, 1) > 0, "t", "older term");
 
     /* The voter's clock runs for a part of this election, but not after it. */
     REQUIRE(c, !elect_server(c, 1, SERVER(2), DELIVERED), "t",

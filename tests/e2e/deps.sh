@@ -72,4 +72,13 @@ build "${flags[@]}" && ! grep -q ' -c ' "$out"
 fact "the same flags recompile nothing" $?
 build "${flags[@]}" CPPFLAGS= && grep -q ' -c ' "$out"
 fact "other flags recompile" $?
+
+# ---- Only DEV is strict -------------------------------------------------------
+
+probe() { make -B -o deps -C "$scratch/tree" build/plain/base/probe.o "$@"; }
+printf '%s\n' '#include <string.h>' 'char *dot(const char *s);' 'static int unused;' \
+    'char *dot(const char *s) { return strchr(s, 46); }' >"$scratch/tree/base/probe.c"
+expect 0 'warning: .*unused' probe CI=true DEV=
+expect 2 'error: .*unused' probe DEV=1
+has 'error: .*discards.* qualifier'
 facts_end

@@ -27,11 +27,11 @@ static void list_json(const struct selection *selection,
     for (size_t i = 0; i < selection->count; i++) {
         const struct lab_test *test = selection->tests[i];
         const struct item *item = item_of(rubric, test);
-        json_t *row =
-            json_pack("{s:s, s:s, s:s, s:i, s:s*, s:i}", "name", test->name,
-                      "part", test->part, "title", test->title, "servers",
-                      test->servers, "belongs_to", item->needs, "seeds",
-                      item->own_seeds ? (int)item->seeds : 0);
+        json_t *row = json_pack(
+            "{s:s, s:s, s:s, s:i, s:s*, s:i, s:s*}", "name", test->name, "part",
+            test->part, "title", test->title, "servers", test->servers,
+            "belongs_to", item->needs, "seeds",
+            item->own_seeds ? (int)item->seeds : 0, "file", test->file);
         LAB_ASSERT(row != NULL);
         member_set_number(row, "points", item->points);
         json_array_append_new(rows, row);

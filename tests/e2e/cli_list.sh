@@ -18,6 +18,7 @@ prints 0 '^pass +TestSpeed3A ' test TestSpeed4A
 prints 0 '^9 tests' list 4B
 prints 0 '^10 tests' list rsm
 prints 0 '"name": "TestBackup2B"' list --json
+has '"file": "tester/labs/raft_2b.c"'
 prints 0 '^raftlab [0-9]' --version
 prints 0 'usage: raftlab COMMAND' --help
 prints 0 'usage: raftlab COMMAND' help

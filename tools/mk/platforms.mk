@@ -8,10 +8,10 @@ PAGES := 4k 16k 64k
 
 platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor platforms-cxx ## test on every platform; as root
 
-platforms-native: raftlab ## compare this machine with the expected hashes
+platforms-native: raftlab recorded-plain ## compare this machine with the expected hashes
 	@tools/platforms/hashes.sh ./raftlab
 
-platforms-record: raftlab ## rewrite the expected hashes
+platforms-record: raftlab recorded-plain ## rewrite the expected hashes
 	@tools/platforms/hashes.sh --write ./raftlab
 
 platforms-arm64: raftlab cross-arm64 ## compare arm64 with them, under qemu-user
@@ -21,7 +21,7 @@ platforms-arm64: raftlab cross-arm64 ## compare arm64 with them, under qemu-user
 
 platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-system, with 4, 16 and 64 KiB pages
 
-platforms-gvisor: raftlab ## compare with the expected hashes under gVisor; as root
+platforms-gvisor: raftlab recorded-plain ## compare with the expected hashes under gVisor; as root
 	@tools/platforms/gvisor.sh
 
 platforms-cxx: raftlab $(cxx_so) cross-arm64 ## test solutions in C++ with g++ 11, with clang and on arm64
@@ -33,7 +33,7 @@ $(PAGES:%=platforms-arm64-%): platforms-arm64-%: cross-arm64-tests
 	@tools/platforms/arm64_system.sh $* 'tools/platforms/guest.sh $(PARTS)'
 
 cross-arm64: deps
-	@tools/platforms/cross.sh arm64 DEV=$(DEV) COLD_OPT=-O0 raftlab
+	@tools/platforms/cross.sh arm64 DEV=$(DEV) COLD_OPT=-O0 raftlab recorded-plain
 
 cross-arm64-tests: cross-arm64
 	@tools/platforms/cross.sh arm64 DEV=$(DEV) COLD_OPT=-O0 build/plain/test/sim \

@@ -2,7 +2,7 @@
 # Tests this source tree in a bare Debian. Needs root and apt's mirror.
 # Usage: tools/platforms/debian.sh SUITE STEP...
 #   grade       "make grade", starting with nothing but make
-#   check       "make check" as an ordinary user
+#   check       "make grade" and "make check" as an ordinary user
 #   installs    the deb, the tarball and "make install", each in a new system
 #   test        "make test"
 #   compilers   builds with each of COMPILERS
@@ -18,7 +18,6 @@ debian=tools/platforms/debian_root.sh
 scratch=$(mktemp -d)
 trap 'rm -rf --one-file-system "$scratch"' EXIT
 system=${SYSTEM:-$scratch/system}
-compare='tools/platforms/hashes.sh ./raftlab'
 
 # quietly <command...>: shows the output only if the command fails.
 quietly() {
@@ -38,28 +37,26 @@ apt_install() {
 }
 
 step_grade() {
-    in_tree root "make grade; $compare"
+    in_tree root 'make grade; make platforms-native'
     as root '! command -v clang' || { echo 'make grade has installed clang' >&2 && false; }
 }
 
 step_check() {
-    local data=${RAFTLAB_TESTDATA:-../shared/testdata}
-    mkdir -p "$system/student/shared"
-    [ ! -d "$data" ] || cp -RT "$data/" "$system/student/shared/testdata"
+    [ -z "${RAFTLAB_TESTDATA-}" ] || cp -RT "$RAFTLAB_TESTDATA/" "$system/student/testdata"
     in_tree root 'tools/deps.sh check'
-    in_tree student "make -k check check-cxx; $compare"
+    in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make -k check"
 }
 
 step_test() {
     in_tree root 'tools/deps.sh test'
-    in_tree student "make raftlab test; $compare"
+    in_tree student 'make test platforms-native'
 }
 
 # build_with <compiler> <arguments of make>
 build_with() {
     apt_install "$1"
     in_tree root tools/deps.sh
-    in_tree student "$1 --version | head -n 1; export CC=$1; make -k $2 raftlab lib; $compare"
+    in_tree student "$1 --version | head -n 1; export CC=$1; make -k $2 lib platforms-native"
 }
 
 step_compilers() {
@@ -83,7 +80,7 @@ works() {
         raftlab grade 2A --seeds 2 --impl election.c" | tail -n 12
     # The comparison brings a few test plug-ins, but no headers.
     cp -R --parents tools/platforms tests/plugins "$system/student"
-    as student "tools/platforms/hashes.sh $1/raftlab"
+    as student "tools/platforms/hashes.sh --installed $1/raftlab"
 }
 
 replace_system() {

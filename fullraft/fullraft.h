@@ -2,12 +2,12 @@
  * Layer: fullraft; includes only what a student's Raft includes.
  *
  *     log.c         entries, their numbers, saving
- *     members.c     configurations and quorums; raft_change()      thesis §4
- *     election.c    terms, pre-votes, votes, check-quorum     thesis §6.2, §9.6
- *     replicate.c   what a leader sends, and when it commits         paper §5.3
- *     follow.c      what a follower does with that                paper §5.3,
- * §7 transfer.c    raft_transfer()                              thesis §3.10
- *     read.c        raft_read()                                   thesis §6.4
+ *     members.c     configurations and quorums; raft_change() (thesis §4)
+ *     election.c    terms, pre-votes, votes, check-quorum (thesis §6.2, §9.6)
+ *     replicate.c   what a leader sends, and when it commits (paper §5.3)
+ *     follow.c      what a follower does with that (paper §5.3, §7)
+ *     transfer.c    raft_transfer() (thesis §3.10)
+ *     read.c        raft_read() (thesis §6.4)
  *     server.c      threads, and the functions of raftapi.h
  *
  * raft/ is the Raft of the paper; this one is kept apart so that both stay

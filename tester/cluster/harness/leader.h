@@ -8,7 +8,7 @@
 
 #include "tester/cluster/harness/test_thread.h"
 
-/* Return the connected leader of the highest term. Ask for about 5 s; fails if
+/* Return the connected leader of the highest term. Ask for about 60 s; fails if
  * no connected server leads by then. */
 #define check_one_leader(c) cluster_check_one_leader(HERE(c))
 int cluster_check_one_leader(struct cluster *c);

@@ -1,5 +1,5 @@
 /* traits.h - what a Raft can say about its design.
- * Layer: raftapi; public to labs. The manual: docs/finding-bugs.md.
+ * Layer: raftapi; public to labs. The manual: docs/hunt.md.
  *
  * Define the variable to declare traits; a Raft without it has none:
  *

@@ -54,7 +54,7 @@ const struct command command_hunt = {
     .summary = "look for bugs in a Raft library, and explain each",
     .usage = "hunt --impl PATH [OPTIONS]",
     .about = "Spends its time on the directed tests, the search, the swarm, "
-             "episodes and churn (docs/finding-bugs.md). It reports wrong "
+             "episodes and churn (docs/hunt.md). It reports wrong "
              "results, crashes, hangs and long stalls, but not the labs' "
              "budgets or pace. It groups the failures, and then shrinks and "
              "draws one of each group. The report ends with what could not be "

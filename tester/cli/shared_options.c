@@ -40,7 +40,7 @@ const struct option_row state_option[] =
                       "but lab_state() reveals"),
              OPT_CUSTOM("--traits", "LIST", store_traits,
                         "as in a grade, let only these of the Raft's traits "
-                        "excuse it, or none (docs/finding-bugs.md)"));
+                        "excuse it, or none (docs/hunt.md)"));
 
 static const struct option_row verify_option[] =
     OPT_LIST(OPT_FLAG("--verify", verify,

@@ -1,5 +1,5 @@
 /* baseline.h - findings.json, by which a hunt tells new failures from old ones.
- * Layer: tester/suite/hunt. docs/finding-bugs.md. Not thread-safe.
+ * Layer: tester/suite/hunt. docs/hunt.md. Not thread-safe.
  *
  * A baseline owns all of its texts. One that is all zero is empty. */
 #ifndef TESTER_SUITE_HUNT_BASELINE_H

@@ -1,4 +1,4 @@
-/* hunt.h - judges a Raft as a library (docs/finding-bugs.md).
+/* hunt.h - judges a Raft as a library (docs/hunt.md).
  * Layer: tester/suite/hunt. Not thread-safe; the functions wait for processes.
  *
  * hunt.c makes the runs, and known.c compares their failures with those of

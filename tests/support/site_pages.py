@@ -29,7 +29,7 @@ with Browser(site) as page:
         page.until(lambda: page.text("#search li"))
         found = page.script("return document.querySelector('#search a')?.pathname")
         assert found and found.endswith(first), (query, found)
-    assert len(page.text(".md-tabs__item").split("\n")) == 5
+    assert page.text(".md-tabs__item").split("\n") == ["Home", "Learn", "Teach", "Find bugs", "Embed", "Maintain"]
     print(f"{len(FIRST_HITS)} searches find their pages")
 
     for name, damage in DAMAGE.items():

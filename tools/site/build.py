@@ -30,9 +30,9 @@ FRAME = '<iframe class="story" loading="lazy" src="{}" title="A story of the pla
 # The learner's path. The other labs follow it, without numbers.
 PATH = ("docs/install.md", "docs/getting-started.md", *(f"course/labs/{lab}/README.md" for lab in (
     "0-warmup", "raft", "kvraft", "shardctrler", "shardkv", "fullraft")))
-# The tab for each section of docs/README.md, and the weight of its pages in a search. Others are for reference.
-TABS = {"Students": ("Learn", 3), "Instructors": ("Teach", 2), "Bug hunters": ("Find bugs", 2),
-        "Library users": ("Find bugs", 2), "Contributors": ("Reference", 0.5)}
+# Each section of docs/README.md is a tab. These are the weights in a search of its first table's pages, and of its second's.
+TAB_WEIGHTS = {"Learn": (3, 1), "Teach": (2, 2), "Find bugs": (2, 2), "Embed": (2, 1), "Maintain": (0.5, 0.5)}
+CONTENTS = Path("docs/README.md")
 PATH_WEIGHT, REFERENCE_WEIGHT, OTHER_WEIGHT = 5, 1, 0.3
 LIBRARY_HEADERS = ("hostkit/hostkit.h", "raftcore/raftcore.h", "hosts/node.h", "traft/traft.h",
                    "lincheck/lincheck.h", "labrpc/network.h", "persister/store.h", "sim/sim.h")
@@ -122,21 +122,33 @@ class Pages:
                 *(self.entry(f"{number}. {title_of(page)}", page, PATH_WEIGHT) for number, page in enumerate(steps, 1)),
                 {"Other labs": [self.entry(title_of(lab), lab, REFERENCE_WEIGHT) for lab in others]}]
 
+    def listed(self, table: str, weight: float) -> list[dict[str, Any]]:
+        """The pages in a table of the contents, except those on the learner's path."""
+        rows = [(title, Path(os.path.normpath(CONTENTS.parent / path)))
+                for title, path in re.findall(r"^\| \[(.*?)\]\((.*?)\)", table, re.M)]
+        return [self.entry(title, page, weight) for title, page in rows if page != LABS and str(page) not in PATH]
+
+    def tab(self, name: str, section: str) -> list[dict[str, Any]]:
+        """The entries for a section of the contents. Text before its first heading becomes the opening page."""
+        opening, *tables = section.split("\n### ")
+        entries = self.path() if name == "Learn" else []
+        if opening.strip():
+            page = CONTENTS.with_name(f"overview-{links.slug(name)}.md")
+            self.write(page, f"# {name}\n{opening}")
+            entries.append({"Overview": str(page)})
+        return entries + [{table.split("\n")[0]: self.listed(table, weight)}
+                          for table, weight in zip(tables, TAB_WEIGHTS[name], strict=True)]
+
     def navigation(self) -> list[dict[str, Any]]:
-        contents = Path("docs/README.md")
-        tabs: dict[str, list[dict[str, Any]]] = {
-            "Home": [self.entry("raftlab", Path("README.md"), REFERENCE_WEIGHT), self.entry("All pages", contents)],
-            "Learn": self.path(), "Teach": [], "Find bugs": [], "Reference": []}
-        for section in contents.read_text().split("\n## ")[1:]:
-            name = section.split("\n")[0]
-            tab, weight = TABS.get(name, ("Reference", REFERENCE_WEIGHT))
-            rows = [(title, Path(os.path.normpath(contents.parent / path)))
-                    for title, path in re.findall(r"^\| \[(.*?)\]\((.*?)\)", section, re.M)]
-            entries = [self.entry(title, page, weight) for title, page in rows if page != LABS and str(page) not in PATH]
-            tabs[tab].append({{"Students": "Tools", "Everyone": "Using raftlab"}.get(name, name): entries})
-        groups = {"Headers of the labs": self.lab_headers, "Headers of the libraries": self.headers[len(self.lab_headers):]}
-        tabs["Reference"] += [{name: [self.entry(str(header), header) for header in group]} for name, group in groups.items()]
-        return [{tab: entries} for tab, entries in tabs.items() if entries]
+        general, *sections = CONTENTS.read_text().split("\n## ")
+        tabs = {"Home": [self.entry("raftlab", Path("README.md"), REFERENCE_WEIGHT), self.entry("All pages", CONTENTS),
+                         *self.listed(general, REFERENCE_WEIGHT)]}
+        for section in sections:
+            name, text = section.split("\n", 1)
+            tabs[name] = self.tab(name, text)
+        for name, headers in ("Learn", self.lab_headers), ("Embed", self.headers[len(self.lab_headers):]):
+            tabs[name].append({"Headers": [self.entry(str(header), header) for header in headers]})
+        return [{name: entries} for name, entries in tabs.items()]
 
     def sections(self) -> Iterator[dict[str, Any]]:
         """What search.js looks through: the text below each heading."""

@@ -7,7 +7,8 @@
 # thorough-needs: plugins/by_address.so plugins/lock_order.so
 #
 # Output shown in documents is what the commands print now, and tools/docs/docs.sh
-# finds it out when it is not. Last line: "N passed, N failed".
+# finds it out when it is not. A reader can follow the examples (tools/docs/examples.py).
+# Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -43,6 +44,28 @@ judge 'a command that is wrong' 1 'status 2 of: ./raftlab nonsense' \
 judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->'
 judge 'a misspelled block' 1 "document.md:1: write '<!-- docs: COMMAND" '<!--docs: echo one -->'
 judge 'an end without a block' 1 'document.md:2: write' $'text\n<!-- docs: end -->'
+
+# examples <lines of a document...>
+examples() {
+    printf '%s\n' "$@" >"$scratch/page.md"
+    tools/docs/examples.py "$scratch/page.md"
+}
+
+mutant=build/plain/mutants/raft/03-commits-one-replica-short.so
+use='./raftlab test --impl build/plain/mutants/raft/03-*.so'
+include='<!-- docs: sed -n 1p base/version.h -->'
+holds 'included code has a fence, and files are built before their use' examples \
+    "$include" "${fence}c" "$fence" '    ./raftlab test --impl build/plain/raft.so' \
+    "    make $mutant" "    $use" '    make fast && build/fast/raftlab list'
+expect 1 'page.md:2: base/version.h is included without a fence' examples "$include" ''
+expect 1 'page.md:2: no step before this builds .*/03-' examples \
+    '    make check check-docs' "    $use" "${fence}console" "\$ $use" "$fence" "Run \`$use\`." \
+    '    build/fast/raftlab list' '    make build/plain/nothing.so' "    make $mutant"
+has 'page.md:4: no step'
+has 'page.md:6: no step'
+has 'page.md:7: no step before this builds build/fast/raftlab'
+has 'page.md:8: make has no rule for build/plain/nothing.so'
+holds 'a reader can follow the examples of all documents' tools/docs/examples.py
 
 if ! thorough; then
     tally tools/docs/docs.sh --check README.md

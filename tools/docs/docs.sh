@@ -10,7 +10,7 @@
 # Several "docs:" lines before one fence are run in their order. In a console
 # fence each command is shown before its output; in any other one, or without a
 # fence, the output alone. "=> filter" at the end of the line shortens the
-# output and is not shown.
+# output and is not shown. examples.py checks that included code has a fence.
 #
 # The commands of one document run in one scratch directory that looks like the
 # root. A block is written anew only when something in it has changed beside

@@ -1,5 +1,5 @@
 /* compare.h - measures replicated logs on one lossy network, in virtual time.
- * Layer: hosts/compare. docs/traft.md, "What it brings".
+ * Layer: hosts/compare. docs/traft.md, "Latency".
  *
  *     struct conditions is = {.servers = 3, .loss_permille = 50, ...};
  *     struct figures figures = compare_run(&compare_traft, &is, seed);

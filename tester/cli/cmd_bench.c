@@ -1,5 +1,5 @@
 /* cmd_bench.c - raftlab bench traft: replicated logs side by side.
- * Layer: tester/cli; includes compare. docs/traft.md, "What it brings". */
+ * Layer: tester/cli; includes compare. docs/traft.md, "Latency". */
 #include "tester/cli/cmd.h"
 
 #include <errno.h>

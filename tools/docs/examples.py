@@ -39,6 +39,11 @@ def built_by(target: str) -> frozenset[str]:
     return frozenset([target]).union(*map(built_by, prerequisites().get(target, [])))
 
 
+def has_rule(file: str) -> bool:
+    """Asks make, which is slow, only about files that no rule names."""
+    return file in prerequisites() or ("*" not in file and dry_make(file).returncode == 0)
+
+
 def unfenced(lines: list[str]) -> Iterator[tuple[int, str]]:
     included: list[str] = []
     for number, line in enumerate(lines, 1):
@@ -80,7 +85,7 @@ def unbuilt(lines: list[str]) -> Iterator[tuple[int, str]]:
         for word in words:
             file = word.split("=")[-1].strip("'\"").removeprefix("./")
             if words[0] == "make" and "=" not in word:
-                if file.startswith("build/") and ("*" in file or dry_make(file).returncode != 0):
+                if file.startswith("build/") and not has_rule(file):
                     yield number, f"make has no rule for {file}"
                 elif not TEST_TARGETS.fullmatch(file):
                     built |= built_by(file)

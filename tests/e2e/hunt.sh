@@ -5,7 +5,7 @@
 # needs: compact.so
 # thorough-needs: raftcore-queued.so zoo/drip.so zoo/pigeon.so zoo/sloth.so
 #
-# raftlab hunt (docs/finding-bugs.md): findings come with files that work, correct Rafts
+# raftlab hunt (docs/hunt.md): findings come with files that work, correct Rafts
 # have none, and nothing untested reads as passed. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2

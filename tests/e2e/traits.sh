@@ -2,7 +2,7 @@
 # group: labs
 # covers: raftapi/traits.h tests/data/traits
 #
-# Traits (docs/finding-bugs.md): three safe designs that the contract rules out pass
+# Traits (docs/hunt.md): three safe designs that the contract rules out pass
 # once they declare themselves, but in a grade only if the rubric agrees.
 # Last line: "N passed, N failed".
 set -u

@@ -35,9 +35,15 @@ expect 1 '^1 passed, 2 failed$' facts 'has_no a; holds x echo a; has_no a'
 printf '%s\n' '. tests/support/facts.sh' 'inner() { holds x false; }' inner >"$scratch/a.sh"
 expect 1 '^#   at .*/a.sh:2, called from .*/a.sh:3$' bash "$scratch/a.sh"
 
-for i in {1..11}; do echo "$i 0 $((2 * i))" >"$STAGES/s$i.time"; done
-shows 0 '^ +11 s,  22 s of CPU  s11$' longest s{1..11}
+for i in {1..11}; do echo "$i 0,25 $((2 * i)).5" >"$STAGES/s$i.time"; done
+shows 0 '^ +11 s,  22.75 s of CPU  s11$' longest s{1..11}
 has_no ' s1$'
+printf '%s\n' '1 0.25 build/asan/a.o' '2 0 build/asan/sim/b.o' '4 0 build/plain/mutants/c.so' >"$scratch/times"
+TIMES=1 shows 0 ' s1$' longest s{1..11}
+has ' 3.25 s of CPU  asan$'
+has ' 4.00 s of CPU  plain/mutants$'
+expect 3 '^wrong$' env -C "$scratch" "$PWD/tools/timed.sh" build/a.o -c 'echo wrong >&2; exit 3'
+expect 0 '^[0-9.,]+ [0-9.,]+ build/a.o$' cat "$scratch/build/times"
 
 # ---- What the scripts declare ----
 

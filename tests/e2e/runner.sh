@@ -23,6 +23,10 @@ shows 1 '^again: make check-broken$' sum plain broken
 CI=true shows 0 '^1 passed' sum plain
 CI=true shows 1 'a skip is an error' sum plain some
 CI=true MAY_SKIP=sandbox shows 0 '199 skipped$' sum plain some
+shows 0 '1 skipped$' run data printf 'ok 1 - etcd # %s no test data (RAFTLAB_TESTDATA)\n' SKIP
+CI=true RAFTLAB_TESTDATA='' shows 0 '^skipped in data: etcd' sum plain data
+CI=true RAFTLAB_TESTDATA='' shows 1 'a skip is an error' sum data some
+CI=true RAFTLAB_TESTDATA=absent shows 1 'a skip is an error' sum plain data
 
 # The library counts a skip apart, and accepts no empty or unfinished run.
 facts() { bash -c ". tests/support/facts.sh; $1; facts_end"; }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Prints what the scripts of tests/e2e declare in their first comment, as one line
 # SCRIPT:KEY:VALUE for each word; tools/mk/checks.mk explains the keys. A script that
-# calls `thorough` also gets SCRIPT:forms:2. Run it in the root.
+# calls `thorough` or `exhaustive` also gets SCRIPT:forms:2. Run it in the root.
 set -- tests/e2e/*.sh
 [ -e "$1" ] || exit 0 # a copy of the sources without the tests
 exec awk '
@@ -10,6 +10,6 @@ exec awk '
     in_head && $2 ~ /^(group|level|covers|needs|thorough-needs|sanitized|arguments|aliases):$/ {
         for (i = 3; i <= NF; i++) print script ":" $2 $i
     }
-    !in_head && forms == 1 && /(^|[^A-Za-z0-9_-])thorough([^A-Za-z0-9_-]|$)/ && !/^ *#/ {
+    !in_head && forms == 1 && /(^|[^A-Za-z0-9_-])(thorough|exhaustive)([^A-Za-z0-9_-]|$)/ && !/^ *#/ {
         print script ":forms:" ++forms
     }' "$@"

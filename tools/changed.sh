@@ -1,11 +1,14 @@
 #!/usr/bin/env bash
 # Prints the stages that cover what differs from a commit, for make check-changed:
-# scripts by their "covers:" lines, and the unit tests of each changed folder. If no
-# stage covers some path, it says so and prints "everything".
-# Usage, in the root: tools/changed.sh COMMIT
+# scripts by their "covers:" lines, and the unit tests of each changed folder. Any path
+# but a document also selects "hashes", whose results choose mutants and correct
+# solutions. If no stage covers some path, it says so and prints "check".
+# Usage, in the root: tools/changed.sh [--paths] COMMIT     --paths prints what differs
 set -uo pipefail -o noglob
 export LC_ALL=C
-base=${1:?usage: $0 COMMIT}
+only_paths=
+[ "${1-}" != --paths ] || { only_paths=yes && shift; }
+base=${1:?usage: $0 [--paths] COMMIT}
 if ! git rev-parse -q --verify "$base^{commit}" >/dev/null; then
     echo "$0: '$base' is no commit of this repository" >&2
     exit 2
@@ -16,6 +19,8 @@ changed() {
     git --glob-pathspecs diff --name-only --no-renames "$base" -- "$@" &&
         git --glob-pathspecs ls-files -o --exclude-standard -- "$@"
 }
+
+[ -z "$only_paths" ] || { changed; exit; }
 
 declare -A covers
 while IFS=: read -r script key value; do
@@ -39,12 +44,12 @@ while read -r path; do
     stages+=("plain-${folder%%/*}")
     [ "$folder" = "$path" ] || covered+=$path$'\n'
 done <<<"$paths"
+! grep -qvE '\.md$|^$' <<<"$paths" || stages+=(hashes)
 
 mapfile -t rest < <(comm -23 <(sort -u <<<"$paths") <(sort -u <<<"$covered") | grep .)
 if [ ${#rest[@]} != 0 ]; then
     others=" and $((${#rest[@]} - 1)) more"
-    echo "No stage covers ${rest[0]}${rest[1]:+$others}, so every stage runs." >&2
-    echo everything
-elif [ ${#stages[@]} != 0 ]; then
-    printf '%s\n' "${stages[@]}" | sort -u
+    echo "No stage covers ${rest[0]}${rest[1]:+$others}, so make check runs as well." >&2
+    stages+=(check)
 fi
+[ ${#stages[@]} = 0 ] || printf '%s\n' "${stages[@]}" | sort -u

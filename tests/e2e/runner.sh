@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: smoke
-# covers: tools/stages.sh tools/changed.sh tools/declared.sh
+# covers: tools/stages.sh tools/changed.sh tools/declared.sh tools/affected.py tools/timed.sh
 #
 # tools/stages.sh hides neither a skip nor a stage that ends badly, and make
 # check-changed leaves out nothing that a change needs.
@@ -79,14 +79,41 @@ selects() {
     git reset -q --hard && git clean -qfd
 }
 selects '' true
-selects 'plain-lib top' 'echo >lib/a.c'
-selects 'inner plain-lib' 'echo >lib/inner/new.c'
-selects 'inner plain-lib top' 'git mv lib/a.c lib/inner'
+selects 'hashes plain-lib top' 'echo >lib/a.c'
+selects 'hashes inner plain-lib' 'echo >lib/inner/new.c'
+selects 'hashes inner plain-lib top' 'git mv lib/a.c lib/inner'
 selects inner 'echo >README.md'
-selects top 'echo >>tests/e2e/top.sh'
-selects plain-lib 'echo >tests/unit/lib/test_a.c'
-selects everything 'echo >>tests/e2e/apart.sh'
-selects everything 'echo >lib/a.c; echo >other.c'
-has '^No stage covers other.c, so every stage runs'
+selects 'hashes top' 'echo >>tests/e2e/top.sh'
+selects 'hashes plain-lib' 'echo >tests/unit/lib/test_a.c'
+selects 'check hashes' 'echo >>tests/e2e/apart.sh'
+selects 'check hashes plain-lib top' 'echo >lib/a.c; echo >other.c'
+has '^No stage covers other.c, so make check runs'
 expect 2 "'nowhere' is no commit" "$root/tools/changed.sh" nowhere
+
+thorough || facts_exit
+
+# ---- What the record selects ----
+
+# affects <rows that differ> <changed path>
+affects() {
+    local record=tools/platforms/hashes.txt
+    tools/affected.py $record <(sed -E "/$1/s/\$/ differs/" $record) <<<"$2" && echo end
+}
+cd "$root" || exit 2
+expect 0 '^end$' affects '^#' sim/sim.c
+has_no '^(mutant|correct|stage) '
+expect 0 '^mutant tests/mutants/field/37-' affects 'TestEpisodeFive 30' sim/sim.c
+has '^correct build/plain/zoo/sloth.so TestEpisodeFive$'
+has_no 'mutants/raft/03-|services-right|^stage '
+expect 0 '^correct .*/shardkv-quorum.so TestShardJoinLeave$' affects 'TestShardJoinLeave ' sim/sim.c
+expect 0 '^stage optional_labs$' affects TestPBAmnesia sim/sim.c
+expect 0 '^stage search$' affects ^search sim/sim.c
+expect 0 '^correct .*/pre-vote.so .*TestStrictTwoVotes' affects '^#' tester/labs/strict_votes.c
+has "^mutant $(grep -l '^Test: TestStrictTwoVotes' tests/mutants/*/*.patch | head -n 1)"
+has_no 'field/37-'
+expect 0 '^correct .* TestStrictFigure8$' affects '^#' tester/labs/scenarios/TestStrictFigure8.json
+for shared in tester/labs/strict.h tester/cluster/{oracle/oracle,harness/agree}.c; do
+    expect 0 '^stage optional_labs$' affects '^#' $shared
+    counted "mutants for $shared" "$(grep -c ^mutant "$out")" "$(grep -l ^Test: tests/mutants/*/*.patch | wc -l)"
+done
 facts_end

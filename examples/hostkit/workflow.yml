@@ -1,24 +1,36 @@
-# Copy this to .github/workflows/raftlab.yml. It fails if a hunt finds anything that
-# is not in findings.json. Set the repository's variables RAFTLAB_REPOSITORY (owner/name)
-# and RAFTLAB_REF to a copy and a release of raftlab; seeds change between releases.
+# Copy this to .github/workflows/raftlab.yml, and fill in the three values under "env".
+# It fails if a hunt finds anything that is not in findings.json.
 name: raftlab
 on: [push, pull_request]
+permissions:
+  contents: read
+# Write the values here, because a pull request from a fork gets no repository variables.
+env:
+  RAFTLAB_REPOSITORY: '' # a public copy of raftlab, as owner/name
+  RAFTLAB_REF: '' # the tag or full commit hash of a release; seeds change between releases
+  FOLDER: raftlab # of your adapter
 jobs:
   hunt:
     runs-on: ubuntu-latest
-    env:
-      FOLDER: raftlab # of your adapter
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/checkout@v4
+      # Given empty values, actions/checkout would take your own repository, or the
+      # newest raftlab.
+      - name: Check the settings
+        run: |
+          : "${RAFTLAB_REPOSITORY:?set it in this workflow file to a copy of raftlab, as owner/name}"
+          : "${RAFTLAB_REF:?set it in this workflow file to a release of raftlab}"
+      - uses: actions/checkout@v7
+      - uses: actions/checkout@v7
         with:
-          repository: ${{ vars.RAFTLAB_REPOSITORY }}
-          ref: ${{ vars.RAFTLAB_REF }}
+          repository: ${{ env.RAFTLAB_REPOSITORY }}
+          ref: ${{ env.RAFTLAB_REF }}
           path: .raftlab
       - run: make -C .raftlab -j4 install PREFIX="$HOME/.local"
       - run: make -C "$FOLDER" hunt RAFTLAB="$HOME/.local/bin/raftlab"
-      - uses: actions/upload-artifact@v4
-        if: failure()
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
         with:
           name: hunt
-          path: ${{ env.FOLDER }}/hunt-*
+          path: |
+            ${{ env.FOLDER }}/hunt.xml
+            ${{ env.FOLDER }}/hunt-*

@@ -34,7 +34,8 @@ $name ($version) unstable; urgency=medium
 
  -- $maintainer  $(LC_ALL=C date -uR -d "@${SOURCE_DATE_EPOCH:-$(stat -c %Y CHANGELOG.md)}")
 END
-    install -D -m 644 /dev/stdin "$1/usr/share/lintian/overrides/$name" <<END
+    mkdir -p "$1/usr/share/lintian/overrides"
+    cat >"$1/usr/share/lintian/overrides/$name" <<END
 # Failure messages, "raftlab why" and the script for gdb read the debug information.
 $name: unstripped-binary-or-object [usr/lib/raftlab/*]
 END

@@ -29,9 +29,11 @@ trap 'rm -rf "$new"' EXIT
 word=${lab//-/_}
 title=$(sed -E 's/(^|_+)(.)/\U\2/g' <<<"$word")
 code=${title:0:5}
+# Only the instructor may read the solution and the tests.
+umask 077
+mkdir -m 755 "$new"/{tests,solution}
 for file in "$from"/{*.*,tests/*,solution/*}; do
     name=${file#"$from/"}
-    install -D -m 600 /dev/null "$new/${name//sample/$lab}"
     if [[ $from == */new-lab ]]; then
         sed -E "s/sample_|struct sample\b|\(sample[,)]|\{\"sample\"\}/\x01&/g; s/\x01([^\x01]{0,7})sample/\1$word/g
             s/sample/$lab/g; s/\"SAMPLE([0-9])\"/\"${code^^}\1\"/; s/SAMPLE/${word^^}/g; s/Sample/$title/g" "$file"

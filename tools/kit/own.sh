@@ -23,7 +23,7 @@ stage_tests() {
             fail "$shown/course.json: .tests: there is no file $pattern"
         while read -r file; do
             [[ $file =~ ^[A-Za-z0-9_./-]*$ ]] || fail "$shown/$file: use only letters, digits and _-. in its name"
-            install -D -m 600 -- "$course/$file" "$stage/$file" || fail "cannot read $shown/$file"
+            copy_as 600 "$course/$file" "$stage/$file" || fail "cannot read $shown/$file"
             echo "$file"
         done <<<"$found"
     done | sort -u >>"$stage/units"
@@ -42,10 +42,10 @@ stage_lab() {
     for file in "$from"/{"$lab.h",rubric.json,{tests,solution}/*.{c,h,def,inc}}; do
         part=labs/$lab/${file#"$from/"}
         [[ $part =~ ^[A-Za-z0-9_./-]*$ ]] || fail "$shown/$part: use only letters, digits and _-. in its name"
-        install -D -m 600 -- "$file" "$stage/$part" || fail "cannot read $shown/$part"
+        copy_as 600 "$file" "$stage/$part" || fail "cannot read $shown/$part"
         [[ $part != */tests/*.c ]] || echo "$part $lab" >>"$stage/units"
     done
-    install -D -m 600 "$stage/labs/$lab/rubric.json" "$stage/rubrics/$lab.json"
+    copy_as 600 "$stage/labs/$lab/rubric.json" "$stage/rubrics/$lab.json"
 }
 
 link_program() {
@@ -91,7 +91,7 @@ build() {
     link_program "$new"
     (cd "$stage" && "$new/raftlab" list >/dev/null) || exit 2
     for lab in $OWN_LABS; do
-        install -D -m 644 -t "$new/labs/$lab" "$stage/labs/$lab/$lab.h"
+        copy_into "$new/labs/$lab" "$stage/labs/$lab/$lab.h"
         (cd "$stage" && "$new/raftlab" rubric "labs/$lab/rubric.json" >/dev/null) || exit 2
         build_solution "$new" "$lab"
     done

@@ -41,7 +41,7 @@ copy_own_files() {
         [[ $1 != . || $name != [^.]*/* ]] || continue
         path=$1/$name path=${path#./}
         [ -x "$course/students/$path" ] && mode=755 || mode=644
-        install -D -T -m $mode -- "$course/students/$path" "$out/$path" 2>/dev/null ||
+        copy_as $mode "$course/students/$path" "$out/$path" 2>/dev/null ||
             fail "cannot copy ${COURSE%/}/students/$path into the handout"
         echo "from the course: $path"
     done <"$scratch/own"

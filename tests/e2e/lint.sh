@@ -180,6 +180,13 @@ if needs shellcheck; then
 echo \$1"
 fi
 
+# ---- Forms of install that are not portable --------------------------------
+
+plant tools/x.sh 'x.sh:2: install: -D' $'#!/bin/sh\ninstall -m 644 -D a b/c'
+plant tools/x.sh 'x.sh:2: install: /dev/stdin' $'#!/bin/sh\necho a | install -m 644 /dev/stdin b'
+plant course/Makefile 'Makefile:3: install: -D' $'all:\n\t@install \\\n\t-TDm644 a b/c'
+plant tools/x.mk '' $'# not install -D\nall:\n\tinstall -d b && cc -DX /dev/stdin'
+
 # ---- No code parses our own sentences --------------------------------------
 
 # parses <path> <expected report> <expression in C>

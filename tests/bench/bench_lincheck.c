@@ -30,8 +30,10 @@ static double file_ms(const char *name, bool whole)
     char path[1024], error[256];
     size_t bytes;
     const char *folder = getenv("RAFTLAB_TESTDATA");
-    snprintf(path, sizeof(path), "%s/histories/%s",
-             folder ? folder : "../shared/testdata", name);
+    if (!folder || !*folder) {
+        return NAN;
+    }
+    snprintf(path, sizeof(path), "%s/histories/%s", folder, name);
     struct lin_history *history = lin_read(path, error, sizeof(error));
     return history ? check_ms(history, whole, &bytes) : NAN;
 }

@@ -424,19 +424,11 @@ START_TEST(small_histories_have_their_verdicts)
 }
 END_TEST
 
-/* Return the folder with data of other projects: $RAFTLAB_TESTDATA, or beside
- * the checkout. NULL if there is none. */
+/* Return the folder with data of other projects, or NULL if none is named. */
 static const char *testdata(void)
 {
     const char *folder = getenv("RAFTLAB_TESTDATA");
-    if (folder && *folder) {
-        return folder;
-    }
-    folder = "../shared/testdata";
-    if (access(folder, R_OK) == 0) {
-        return folder;
-    }
-    return NULL;
+    return folder && *folder ? folder : NULL;
 }
 
 START_TEST(logs_of_jepsen_have_their_verdicts)

@@ -25,68 +25,105 @@ same_members() {
 
 all_pass='^[1-9][0-9]* passed, 0 failed'
 
-# with_plugins <what> <count>: true if the release's plug-ins are here; otherwise skips.
+# with_plugins [count]: true if the release's plug-ins are here. Otherwise it adds the
+# checks that need them to those that open_samples reports as skipped.
 with_plugins() {
     [ -d plugins ] && return
-    skip "$1" "no test data (RAFTLAB_TESTDATA) with plug-ins for this processor" "$2"
+    without_plugins=$((without_plugins + ${1:-1}))
     return 1
 }
 
-# is_new <file>: it exists, and no release that was opened before has the same.
+# is_new <path...>: they exist, and no release that was opened before has the same.
 declare -A opened
 is_new() {
     local sum
-    [ -e "$1" ] && sum=$(cksum <"$1") && [ -z "${opened[$sum]-}" ] && opened[$sum]=yes
+    [ -e "$1" ] && sum=$(find "$@" -type f -exec cksum {} + | sort) &&
+        [ -z "${opened[$sum]-}" ] && opened[$sum]=yes
 }
 
-open_plugins() {
-    local so tests
-    with_plugins 'the plug-ins' 9 || return
-    for so in plugins/*.so; do
-        case ${so#plugins/} in
-        raft.so) tests=(2B) ;;
-        raft-race.so) tests=(2A --race) ;;
-        kvraft.so) tests=(TestOnePartition3A) ;;
-        kvsrv.so) tests=(TestBasicKVSrv) ;;
-        kvsrv1.so) tests=(lock) ;;
-        kvraft1.so) tests=(TestBasicKVRaft1) ;;
-        shardkv.so) tests=(TestShardJoinLeave) ;;
-        shardkv1.so) tests=(TestJoinBasic5A) ;;
-        fullraft.so) tests=(TestMembersAdd) && thorough && tests=(partial members joint transfer reads) ;;
-        cxx.so) tests=(2A) && thorough && tests=(2 contract strict swarm) ;;
-        writes.so) tests=(TestSwarmThree) && thorough && tests=(swarm) ;;
-        wrong.so) continue ;;
-        *) tests=('no test is chosen for this plug-in') ;;
-        esac
-        shows 0 "$all_pass" test "${tests[@]}" -j 1 --impl "$so"
-    done
-    shows 1 "^  $(jq -r .breaks.rule found.json):" run found.json --impl plugins/wrong.so
+# earns_all <options of grade...>
+earns_all() {
+    local effort=()
+    exhaustive || effort=(--seeds 1 --no-judge)
+    shows 0 '^total +([1-9][0-9]*) of +\1 ' grade "$@" "${effort[@]}" -j 1
 }
+
+# Each row has the first version that left a plug-in, its name, and what it must pass.
+open_plugins() {
+    local row count=1
+    ! with_plugins || breaks_its_rule found.json
+    while read -ra row; do
+        printf '%s\n' "${row[0]}" "${made_by#* }" | sort -CV || continue
+        count=$((count + 1))
+        ! with_plugins || shows 0 "$all_pass" test "${row[@]:2}" -j 1 --impl "plugins/${row[1]}"
+    done <<'T'
+0.1 raft.so      2B
+0.1 raft-race.so 2A --race
+0.1 kvraft.so    TestOnePartition3A
+0.1 kvsrv.so     TestBasicKVSrv
+0.1 kvsrv1.so    lock
+0.1 kvraft1.so   TestBasicKVRaft1
+0.1 shardkv.so   TestShardJoinLeave
+0.1 shardkv1.so  TestJoinBasic5A
+0.2 fullraft.so  partial members joint transfer reads
+0.3 cxx.so       2 contract strict swarm
+0.3 writes.so    swarm
+T
+    ! with_plugins || counted "plug-ins of $made_by" $count "$(find plugins -name '*.so' | wc -l)"
+}
+
+breaks_its_rule() { shows 1 "^  $(jq -r .breaks.rule "$1"):" run "$1" --impl plugins/wrong.so; }
 
 open_scenarios() {
-    local file impl=()
+    local file
     shows 3 'not applicable' run found.json
+    if [ -e episode.json ]; then
+        shows 0 "$all_pass" run episode.json
+        ! with_plugins || breaks_its_rule episode.json
+    fi
     [ -d stories ] || return 0
-    ! with_plugins "the stories on the release's Raft" 1 || impl=(--impl plugins/raft.so)
     for file in stories/*.json; do
-        shows 0 '^1 passed, 0 failed' run "$file" "${impl[@]}"
+        ! is_new "$file" || shows 0 '^1 passed, 0 failed' run "$file"
+        ! with_plugins || shows 0 '^1 passed, 0 failed' run "$file" --impl plugins/raft.so
     done
 }
 
 open_solutions() {
-    thorough || return 0
-    if is_new with_helpers/raft.c; then
-        shows 0 '^total +([0-9]+) of +\1 ' grade --impl with_helpers/raft.c --no-judge --seeds 1 -j 1
-    fi
+    local folder
+    ! is_new with_helpers || earns_all --impl with_helpers/raft.c
     if is_new raft.cpp && needs c++; then
         shows 0 "$all_pass" test 2 contract strict swarm -j 1 --impl raft.cpp
     fi
+    [ -d solutions ] || return 0
+    # An optional lab exists only in a course that lists it.
+    mkdir optional
+    basename -a solutions/* | jq -Rn '{format: "raftlab-course/1", secret: "a secret of this test",
+        labs: [{(inputs): {}}] | add}' >optional/course.json
+    for folder in solutions/*; do
+        ! is_new "$folder" || earns_all --course optional --lab "${folder#*/}" --impl "$folder"
+    done
 }
 
-open_course() {
-    [ -d own-course ] || return 0
-    shows 0 '^ours +5 .*stale-candidate.json' rubric --course own-course --lab raft
-    ! thorough || shows 0 'none is there' handout handed-out --course own-course --machines native
+open_courses() {
+    local folder
+    if is_new own-course; then
+        shows 0 '^ours +5 .*stale-candidate.json' rubric --course own-course --lab raft
+        shows 0 'none is there' handout handed-out --course own-course --machines native
+    fi
+    if is_new own-labs; then
+        for folder in own-labs/labs/*; do
+            earns_all --course own-labs --lab "${folder##*/}" --impl "$folder/solution"
+        done
+    fi
+    # No solutions were stored with these tests.
+    if is_new own-tests; then
+        shows 0 "$all_pass" test own --course own-tests
+        earns_all --course own-tests --lab kvsrv --impl "$root/tests/data/own/class/ada"
+    fi
+}
+
+open_learner() {
+    ! is_new learner || expect 0 "$all_pass" make -C learner 2A RAFTLAB="$lab"
 }
 
 # A finding's files are named after the code of its rule.
@@ -96,11 +133,15 @@ open_hunt() {
     for file in hunt/*.tape; do
         holds "$file is readable" "$lab" view "$file" --format json
     done
-    with_plugins 'the findings of a hunt' 2 || return
     for file in hunt/*.json hunt/*.tape; do
+        with_plugins || continue
         code=${file#*-} code=${code%.*}
         shows 1 "explain $code" "$([[ $file == *.json ]] && echo run || echo replay)" "$file" --impl plugins/wrong.so
     done
+    if [ -e findings.json ] && with_plugins; then
+        shows 0 "^0 new findings and $(jq '.findings | length' findings.json) known" \
+            hunt --known findings.json --impl plugins/wrong.so --seeds 1 --shrink-seconds 0 -j 1
+    fi
 }
 
 same_seeds() {
@@ -112,11 +153,12 @@ same_seeds() {
 }
 
 open_tapes() {
-    local tape verdict='input | {verdict, rule}'
-    for tape in tapes/*.tape; do
+    local tape tapes=(tapes/*.tape) verdict='input | {verdict, rule}'
+    thorough || tapes=(tapes/fail.tape)
+    for tape in "${tapes[@]}"; do
         zcat "${tape%.tape}.jsonl.gz" >events
         holds "$tape shows all its events" keeps events <("$lab" view "$tape" --format json)
-        with_plugins 'the replays of tapes' 1 || continue
+        with_plugins || continue
         rm -f again
         "$lab" replay "$tape" --impl "plugins/$(jq -rn input.impl events)" --trace again >"$out"
         holds "and replays to its verdict" keeps <(jq -n "$verdict" events) <(jq -n "$verdict" again)
@@ -128,7 +170,7 @@ open_last_failure() {
         shows 0 "$made_by recorded it, and this is $version" replay tapes/pass.tape \
             --impl "${lab%/*}/raftcore.so"
     fi
-    with_plugins 'the last failure' 2 || return
+    with_plugins 2 || return
     sed "s|/course|$PWD|" last-failure.json >"$XDG_STATE_HOME/raftlab/last-failure.json"
     shows 1 "^$(jq -r '"\(.test), seed \(.seed)"' last-failure.json): " replay
     if [ "$made_by" = "raftlab $version" ]; then
@@ -138,12 +180,17 @@ open_last_failure() {
     fi
 }
 
-open_grades() {
-    local file report=reports/ada/report.json points='[.score, (.tests[] | {name, points_earned})]'
-    (umask 077 && seq 32 >key)
-    for file in grades/reports/ada/{,student/}{report.json,case-*.tar}; do
+open_appeals() {
+    local file files=(grades/reports/ada/{,student/}{case-*.tar,report.json})
+    thorough || files=("${files[0]}")
+    for file in "${files[@]}"; do
         shows 0 '^confirmed' appeal "$file" --seal key --rubric rubric.json --impl submissions/ada.c
+        has '^seal: valid$'
     done
+}
+
+open_grades() {
+    local report=reports/ada/report.json points='[.score, (.tests[] | {name, points_earned})]'
     "$lab" batch submissions --out regraded --rubric rubric.json --seal key >"$out" 2>&1
     holds "the rubric gives the same points" \
         keeps <(jq "$points" grades/$report) <(jq "$points" regraded/$report)
@@ -161,7 +208,7 @@ open_reports() {
     mv sweep/report.json merged.json
     "$lab" merge sweep >"$out" 2>&1
     holds "the sweep merges to the same report" keeps merged.json sweep/report.json
-    if with_plugins "the members of a test's report" 1; then
+    if with_plugins; then
         mapfile -t words < <(jq -r '.tests[].name, "--seeds", .seeds' reports/test.json)
         "$lab" test "${words[@]}" --impl plugins/wrong.so --json test.json >"$out"
         same_members reports/test.json test.json
@@ -177,25 +224,36 @@ open_reports() {
 open_programs() {
     local source wire
     for source in programs/*.c; do
-        holds "$source builds" builds "$PWD/$source"
         case $source in
         */core_wire.c) wire=wire/raftcore-message.bin ;;
         */traft_saved.c) wire=wire/traft-saved.bin ;;
         *) wire=/dev/null ;;
         esac
+        is_new "$source" $wire || continue
+        holds "$source builds" builds "$PWD/$source"
         "$scratch/program" <$wire >"$out" && cmp "$out" $wire
         fact "and runs, reproducing its input" $?
     done
 }
 
-# open_samples <folder> <folder of its plug-ins>: works on a copy.
+# open_samples <folder, named after the release's commit>: works on a copy.
 open_samples() {
-    local made_by kind
+    local made_by kind kinds=(plugins scenarios tapes appeals) commit without_plugins=0
+    local reason='no test data (RAFTLAB_TESTDATA)'
+    ! thorough || kinds+=(solutions courses learner hunt last_failure grades reports programs)
+    commit=$(basename "$1")
+    echo "# the files of $commit"
     cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "$1/." . || exit 2
     rm -rf plugins
-    [ ! -d "$2" ] || [ "$(uname -m)" != x86_64 ] || cp -R --no-preserve=mode "$2" plugins || exit 2
+    if [ "$(uname -m)" != x86_64 ]; then
+        reason+=' with plug-ins for this processor'
+    elif [ -n "$outside" ]; then
+        cp -R --no-preserve=mode "$outside/$commit/plugins" plugins || exit 2
+    fi
+    (umask 077 && seq 32 >key)
     made_by=$(jq -r .program reports/test.json)
-    for kind in plugins scenarios solutions course hunt tapes last_failure grades reports programs; do
+    for kind in "${kinds[@]}"; do
         "open_$kind"
     done
+    [ $without_plugins = 0 ] || skip "checks with the plug-ins of $commit" "$reason" $without_plugins
 }

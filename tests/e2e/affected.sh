@@ -23,11 +23,10 @@ holds 'the affected tests are known' choose || facts_exit
 
 mapfile -t patches < <(chosen mutant)
 if [[ ${#patches[@]} != 0 && $ran != *' mutants-all '* ]]; then
-    # Shown whole, so that every mutant that is no longer caught is named.
     tests/e2e/mutants.sh "${patches[@]}" >"$scratch/judged" 2>&1
     status=$?
-    [ $status = 0 ] || sed '$d' "$scratch/judged"
     fact "${#patches[@]} mutants fail as their patches say" $status
+    [ $status = 0 ] || sed '$d' "$scratch/judged"
 fi
 
 # Each solution has a seed of its own, which also chooses the policy.

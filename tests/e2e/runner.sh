@@ -92,6 +92,12 @@ expect 2 "'nowhere' is no commit" "$root/tools/changed.sh" nowhere
 
 thorough || facts_exit
 
+# ---- A stage must make the targets that it stands for ----
+
+cd "$root" || exit 2
+shows 1 '^It did not run make site' run site-all make -n -o site site
+shows 0 '^1 passed' run site-all make -o site site
+
 # ---- What the record selects ----
 
 # affects <rows that differ> <changed path>
@@ -99,7 +105,6 @@ affects() {
     local record=tools/platforms/hashes.txt
     tools/affected.py $record <(sed -E "/$1/s/\$/ differs/" $record) <<<"$2" && echo end
 }
-cd "$root" || exit 2
 expect 0 '^end$' affects '^#' sim/sim.c
 has_no '^(mutant|correct|stage) '
 expect 0 '^mutant tests/mutants/field/37-' affects 'TestEpisodeFive 30' sim/sim.c

@@ -39,8 +39,8 @@ counted 'messages of troubleshooting.md' $rows \
 
 thorough || facts_exit
 
-site=$scratch/site
-expect 0 'index.html$' tools/site/build.py "$lab" "$site"
+site=$PWD/build/site
+expect 0 'index.html$' make -s -o deps -o raftlab site
 expect 0 '^the story plays' tests/support/site_pages.py "$site"
 has '^10 searches find their pages'
 has '^each story asks, and breaks without its rule'

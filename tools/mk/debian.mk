@@ -10,6 +10,9 @@ platforms-debian13-grade: deps ## run make grade in a bare Debian 13; as root
 platforms-debian13: deps ## also try the packages there, and make check as an ordinary user
 	@tools/platforms/debian.sh trixie grade installs check
 
+platforms-sid-check: deps ## run make grade and make check in a bare Debian sid; as root
+	@tools/platforms/debian.sh sid grade check
+
 platforms-sid: deps ## test on Debian sid, with five compilers and Ubuntu's flags; as root
 	@tools/platforms/debian.sh sid test compilers ubuntu
 

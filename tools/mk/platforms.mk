@@ -16,8 +16,8 @@ platforms-record: raftlab recorded-plain ## rewrite the expected hashes
 
 platforms-arm64: raftlab cross-arm64 ## compare arm64 with them, under qemu-user
 	@tools/deps.sh qemu-user
-	@$(ARM64_HASHES)
 	@tools/platforms/races.sh
+	@$(ARM64_HASHES)
 
 platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-system, with 4, 16 and 64 KiB pages
 

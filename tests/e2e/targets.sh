@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# group: sanitizers
+# level: thorough
+# covers: tools/check_release.sh tools/compile_commands.sh tools/histories.sh tests/train
+# covers: tests/e2e/affected.sh tests/e2e/class_killed.sh
+# needs: lib kit zoo plain asan clang tsan recorded-plain build/train/done
+# needs: build/switch/native-asm build/switch/native-ucontext deps-qemu-user deps-gdb-multiarch
+# needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-format deps-release
+# needs: mutants/right/*.so mutants/field/*.so
+#
+# Runs the targets that no other stage does, at their smallest size (tests/targets.txt).
+# Of make fast, it needs the training run.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+. tests/support/checkout.sh
+unset MAKEFLAGS MAKELEVEL
+make=(make -s -o deps -o raftlab)
+all_pass='^[1-9][0-9]* passed, 0 failed$'
+
+holds 'the builds succeed' make -s all deps lib kit zoo plain asan clang tsan
+expect 0 '^  make check  ' "${make[@]}" help help-all
+has '^  make platforms-sid  '
+expect 0 'http://' until_served "${make[@]}" play
+STAGES=$scratch expect 0 "$all_pass" "${make[@]}" test S=persister
+for target in sweep cores traft-clusters traft-rules; do
+    expect 0 "$all_pass" "${make[@]}" $target SEEDS=2
+done
+expect 0 "$all_pass" "${make[@]}" histories
+expect 0 "$all_pass" "${make[@]}" crashes CRASHES=1
+expect 0 "$all_pass" "${make[@]}" class SUBMISSIONS=4
+expect 0 "$all_pass" "${make[@]}" aarch64
+has 'aarch64, asm has the same hash'
+
+# ---- Targets that write in the checkout ----
+
+copy=$scratch/checkout
+copy_checkout "$copy" tester tests tools .clang-format .gitignore &&
+    cp -a --parents -t "$copy" raftlab build/{race-flags,plain/{*.so,zoo/*.so,optional,mutants/{right,field}/*.so}} &&
+    cd "$copy" || exit 2
+git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a || exit 2
+make=(make -s -o deps)
+expect 0 '^Nothing has changed' "${make[@]}" check-changed
+holds 'make compile_commands.json' "${make[@]}" compile_commands.json
+json_has compile_commands.json 'any(.file | endswith("sim/sim.c"))'
+
+# This edit is badly formatted, and cuts each episode short.
+source=tester/cluster/episode/episode.c
+sed -i 's/draw_log(d, EPISODE_OPERATIONS_MAX - 4)/draw_log(d,2)/' $source
+if needs clang-format-14 'make lint-changed and make format' 2; then
+    expect 2 "^$source: format" "${make[@]}" lint-changed
+    holds 'make format repairs that' "${make[@]}" -j1 format lint-changed FORMATTED=$source
+fi
+expect 0 '^Recorded tests/releases/' "${make[@]}" platforms-record release-record
+expect 0 '^\+reference TestEpisodeFive 30 ' git diff
+has '^\+TestEpisodeFive 30 '
+has_no '^-.*TestBackup2B'
+cp tools/platforms/hashes.txt build
+expect 1 '^#   not ok tests/mutants/field/37-' tests/e2e/affected.sh HEAD
+has '^ok .*/zoo/sloth.so .*TestEpisodeFive'
+has '^[0-9]+ passed, 1 failed$'
+
+printf 'release %s\n' absent 'help V=1' >tests/targets.txt
+expect 2 '^1 passed, 1 failed$' "${make[@]}" check-release
+has '^again: make absent$'
+
+holds 'make clean' make -s clean
+holds 'leaves nothing that was built' test -z "$(git clean -ndX)"
+facts_end

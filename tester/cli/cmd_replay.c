@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/run/process/runner.h"
 #include "tester/run/report/logview.h"
@@ -67,7 +68,9 @@ static void report(struct replay *replay, const struct runner_job *job,
     result->outcomes[0].policy = job->run.policy;
     results_add(&replay->results, result, &result->outcomes[0], verdict);
     if (result->detailed) {
-        diagnosis_add(result->detailed, *job, false);
+        callers_add(result->detailed, *job);
+        diagnosis_of(*job,
+                     (struct diagnosis_options){.outcome = result->detailed});
         struct options as_run = policy_as_run(replay->options, job->run.policy);
         last_failure_save(&as_run, job->test, job->run.seed, replay->impl,
                           result->detailed->failure->broken->code);

@@ -2,6 +2,7 @@
  * Layer: tester/cli. See worker.h.
  *
  *     raftlab grade-task TASK SPARE [--no-judge] ARGUMENTS...
+ *                        [--earlier-causes CAUSE...]
  *
  * SPARE runs of each test may have to be stopped before its other seeds are
  * left out. The tasks "tests" and "search" print four fields for each result,
@@ -25,6 +26,8 @@
 #include "tester/util/text.h"
 
 static uint64_t spare;
+static char **earlier_causes;
+static size_t earlier_count;
 static unsigned ignored_traits; /* if the Raft declares any that excuse it */
 
 static void send(json_t *result)
@@ -135,6 +138,8 @@ static int run_tests(const struct options *options, bool only_races)
         .only_races = only_races,
         .spare = spare,
         .nested = true,
+        .earlier_causes = earlier_causes,
+        .earlier_count = earlier_count,
         .heading = print_nothing,
         .test_ended = test_ended,
         .all_ended = print_nothing,
@@ -226,6 +231,20 @@ static int task_build(const struct options *options)
     return building_run_listed(options, spare);
 }
 
+/* Cut the causes off the command line, and return its new length. */
+static int take_causes(int argc, char **argv)
+{
+    for (int i = 0; i < argc; i++) {
+        if (strcmp(argv[i], CMD_TASK_CAUSES) == 0) {
+            earlier_causes = argv + i + 1;
+            earlier_count = (size_t)(argc - i - 1);
+            argv[i] = NULL;
+            return i;
+        }
+    }
+    return argc;
+}
+
 int cmd_task(int argc, char **argv)
 {
     static struct {
@@ -238,6 +257,7 @@ int cmd_task(int argc, char **argv)
         {"search", "search", task_search},
     };
     struct options options;
+    argc = take_causes(argc, argv);
     for (size_t i = 0; argc >= 4 && i < sizeof(tasks) / sizeof(tasks[0]); i++) {
         if (strcmp(argv[2], tasks[i].name) == 0 &&
             options_number(argv[3], &spare)) {

@@ -42,7 +42,8 @@ static enum detail detail_of(const struct suite *suite)
 static void print_variables(struct suite *suite, const struct tally *result)
 {
     const struct outcome *outcome = result->detailed;
-    if (suite->has_variables || !story_is_possible(outcome->kind)) {
+    if (suite->has_variables || suite->options->no_diagnosis ||
+        !story_is_possible(outcome->kind)) {
         return;
     }
     suite->has_variables = true;

@@ -91,6 +91,9 @@ const struct option_row report_options[] =
                       .alias = "--report"),
              OPT_TEXT("--explain", "DIR", explain_path,
                       "shrink and draw one failure of each test into DIR"),
+             OPT_FLAG("--no-diagnosis", no_diagnosis,
+                      "save time by not repeating failing runs to diagnose "
+                      "them (docs/diagnosis.md)"),
              OPT_FLAG("--coverage", coverage,
                       "list the situations that the runs reached or missed"));
 

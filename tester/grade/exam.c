@@ -180,6 +180,9 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
     if (terms->options.verify) {
         worker_add(&worker, "--verify");
     }
+    if (terms->options.no_diagnosis) {
+        worker_add(&worker, "--no-diagnosis");
+    }
     if (terms->options.explain_path) {
         worker_add(&worker, "--explain=%s", terms->options.explain_path);
     }
@@ -196,6 +199,22 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
         !exam->has_failure && !exam->candidate.plain.compiled &&
         !(item->kind == ITEM_RACES && exam->candidate.race.compiled);
     return worker;
+}
+
+/* Tell a worker why tests have failed so far, since it diagnoses a known cause
+ * less. A cause can hold words that the submission chose, so that of a test
+ * with secrets never reaches a worker whose messages a student sees. */
+static void add_earlier_causes(struct worker *worker, const struct exam *exam,
+                               const struct mark *first)
+{
+    worker_add(worker, CMD_TASK_CAUSES);
+    for (const struct mark *at = exam->sheet.marks; at < first; at++) {
+        const json_t *failure = json_object_get(at->details, "failure");
+        if (failure && at->item->kind == ITEM_TEST &&
+            (item_is_open(at->item) || !item_is_open(first->item))) {
+            worker_add(worker, "%s", member_text(failure, "cause"));
+        }
+    }
 }
 
 /* ---- Results ------------------------------------------------------------*/
@@ -313,6 +332,7 @@ static bool run_group(struct exam *exam, struct group group)
     if (item->state_warns) {
         worker_add(&worker, "--lab-state=warn");
     }
+    add_earlier_causes(&worker, exam, group.first);
     worker_start(&worker);
     while (ok && !is_exhausted(exam) &&
            (result = candidate_result(&exam->candidate, &worker)) != NULL) {

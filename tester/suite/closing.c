@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/run/report/findings.h"
 #include "tester/run/report/print_failure.h"
@@ -85,7 +86,9 @@ static void print_unsafe(const struct suite *suite, const struct lab_test *test,
                   "the test passed, but lab_state() revealed a broken rule",
                   rule->code);
     if (result->detailed) {
-        diagnosis_add(result->detailed, job, true);
+        callers_add(result->detailed, job);
+        diagnosis_of(job, (struct diagnosis_options){
+                              .outcome = result->detailed, .with_place = true});
         print_screen(test, result->detailed);
     }
     print_next(strictly, test, unsafe);
@@ -100,7 +103,9 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
     static struct diagnosis found;
     const struct rule *rule = rule_find("forbidden step");
     struct options options = policy_as_run(suite->options, outcome->policy);
-    diagnosis_of_pass(&found, suite_job(suite, test, outcome), outcome);
+    found = diagnosis_of(
+        suite_job(suite, test, outcome),
+        (struct diagnosis_options){.outcome = outcome, .with_place = true});
     if (found.findings.step[0] == '\0') {
         return false;
     }
@@ -141,7 +146,8 @@ static bool check_passes(const struct suite *suite, struct findings *unread)
             job.run.time_limit_s =
                 is_heavy ? HEAVY_SECONDS : job.run.time_limit_s;
             left -= work;
-            diagnosis_glance(&found, job);
+            found = diagnosis_of(
+                job, (struct diagnosis_options){.scope = DIAGNOSE_STEPS});
             if (found.findings.step[0] != '\0' &&
                 print_step(suite, test, outcome)) {
                 return true;

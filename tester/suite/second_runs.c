@@ -2,6 +2,8 @@
  * Layer: tester/suite. See second_runs.h. */
 #include "tester/suite/second_runs.h"
 
+#include <string.h>
+
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/run/setup/last_failure.h"
@@ -31,16 +33,43 @@ const struct tally *suite_first_failed(const struct suite *suite)
     return NULL;
 }
 
+/* One mistake often fails many tests, and only the first of them get guard
+ * pages. They are counted in the order of the tests, so -j changes nothing. */
+static enum diagnosis_scope scope_of(const struct suite *suite,
+                                     const struct tally *result)
+{
+    enum { GUARDED_TESTS = 2 };
+    const char *cause = result->detailed->failure->cause;
+    size_t earlier = 0;
+    if (suite->options->no_diagnosis) {
+        return DIAGNOSE_NOTHING;
+    }
+    for (size_t i = 0; i < suite->style->earlier_count; i++) {
+        earlier += strcmp(suite->style->earlier_causes[i], cause) == 0;
+    }
+    for (const struct tally *at = suite->results.tests; at < result; at++) {
+        earlier +=
+            at->detailed && strcmp(at->detailed->failure->cause, cause) == 0;
+    }
+    return earlier < GUARDED_TESTS ? DIAGNOSE_ALL : DIAGNOSE_KNOWN_CAUSE;
+}
+
 void suite_diagnose(const struct suite *suite, const struct tally *result)
 {
     const struct suite_style *style = suite->style;
     struct outcome *failed = result->detailed;
     bool is_alone = style->one_failure && result == suite_first_failed(suite);
-    if (failed && (style->undiagnosed || (style->one_failure && !is_alone &&
-                                          !suite->options->json_path))) {
+    bool is_shown = !style->undiagnosed && (!style->one_failure || is_alone ||
+                                            suite->options->json_path);
+    if (failed) { /* this may change its cause */
         callers_add(failed, suite_job(suite, result->test, failed));
-    } else if (failed) {
-        diagnosis_add(failed, suite_job(suite, result->test, failed), is_alone);
+    }
+    if (failed && is_shown) {
+        const struct diagnosis_options asked = {.outcome = failed,
+                                                .scope =
+                                                    scope_of(suite, result),
+                                                .with_place = is_alone};
+        diagnosis_of(suite_job(suite, result->test, failed), asked);
     }
     for (size_t k = 0; result->warned > 0 && k < result->planned; k++) {
         struct outcome *outcome = &result->outcomes[k];

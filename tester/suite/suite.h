@@ -25,6 +25,10 @@ struct suite_style {
     /* After test_ended, results_thin() may be applied unless there is a report.
      */
     bool summarizes;
+    /* The cause of each test that failed in earlier suites of the same grade.
+     */
+    char *const *earlier_causes;
+    size_t earlier_count;
     /* Before the runs. */
     void (*heading)(struct suite *suite);
     /* The last run of a test has ended; called in the order of the tests. */

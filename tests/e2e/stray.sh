@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: sim/heap sim/calls/malloc.c sim/fatal.c sim/run.c tests/plugins/stray
+# covers: tester/debug/diagnose/diagnosis.c tester/suite/second_runs.c tester/grade/exam.c tester/cli/cmd_task.c
+# needs: mutants/causes/311-applier-increments-after.so
 #
 # A memory bug of a plug-in never damages raftlab: whatever it writes or frees near
 # its blocks, the run is as it would have been, or fails with a memory error.
+# Guard pages look for such a bug in the first two tests of each cause.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -36,5 +39,32 @@ for said in 'frees an address that is not its own' 'resizes an address that is n
     'read before the beginning or beyond the end' 'written before the beginning'; do
     json_has "$scratch/both.json" "any(.what // \"\" | contains(\"$said\"))"
 done
+
+# This Raft reads log[-1], which fails all four tests for the same reason.
+reader=(--impl build/plain/mutants/causes/311-applier-increments-after.so)
+tests=(TestBasicAgree2B TestRPCBytes2B TestFollowerFailure2B TestLeaderFailure2B)
+
+# diagnoses <a word for each test> <arguments of raftlab...>
+diagnoses() {
+    rm -f "$scratch/report.json"
+    "$lab" "${@:2}" "${reader[@]}" --json "$scratch/report.json" >"$out" 2>&1
+    expect 0 "^$1\$" jq -r '[.tests[] | (.failure // .runs[0]).diagnosis |
+        (.also_found[]? | select(test("before the start of a block")) | "found"),
+        (select(.seen).not_checked[]? | select(test("^memory accesses")) | "unguarded"),
+        (select(.seen | not).not_checked[]? | select(test("--no-diagnosis")) | "skipped")
+        ] | join(" ")' "$scratch/report.json"
+}
+
+for jobs in 1 4; do
+    diagnoses 'found found unguarded unguarded' test "${tests[@]}" -j $jobs
+done
+shows 1 'also found: .* before the start of a block' replay "${tests[3]}" --seed 1 "${reader[@]}"
+diagnoses skipped test "${tests[0]}" --no-diagnosis
+
+# Each part has its own worker. The first test's cause is a secret, and must not count.
+jq -n '{title: "t", seeds: 1, parts: [$ARGS.positional[] | {name: .[4:8], tests: [{test: ., points: 1}]}]}
+    | .parts[0].feedback = "rule"' --args "${tests[@]}" >"$scratch/rubric.json"
+diagnoses 'found found found unguarded' grade --rubric "$scratch/rubric.json"
+diagnoses 'skipped skipped skipped skipped' grade --rubric "$scratch/rubric.json" --no-diagnosis
 
 facts_end

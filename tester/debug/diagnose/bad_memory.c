@@ -106,8 +106,7 @@ struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
     before.side = SIM_FENCED_BEFORE;
     before.fill = filled.fill = JUNK;
     const struct bad_memory nothing = {.at = 0}, erratic = {.is_erratic = true};
-    /* The race detector has seen each access itself. */
-    if (job.run.race || !sim_can_fence()) {
+    if (!sim_can_fence()) {
         return nothing;
     }
     bool is_repeatable = run(&after, job);

@@ -10,8 +10,6 @@
 #include "tester/debug/diagnose/traffic.h"
 #include "tester/debug/diagnose/turning.h"
 
-#define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
-
 static struct witness *witness_new(int servers, bool with_sites)
 {
     size_t count = (size_t)servers;

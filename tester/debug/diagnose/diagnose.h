@@ -18,8 +18,11 @@
 #ifndef TESTER_DEBUG_DIAGNOSE_DIAGNOSE_H
 #define TESTER_DEBUG_DIAGNOSE_DIAGNOSE_H
 
+#include "base/text.h"
 #include "tester/cluster/harness/test.h"
 #include "tester/run/report/rules.h"
+
+#define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
 
 struct inquiry {
     enum symptom symptom;

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/assert.h"
 #include "base/text.h"
 #include "tester/debug/diagnose/bad_memory.h"
 #include "tester/debug/diagnose/callers.h"
@@ -132,94 +133,114 @@ static void find_step(struct diagnosis *diagnosis, struct runner_job job,
     }
 }
 
+/* The line comes first, because the last one may be a remedy for the others. */
+static void add_unread(struct findings *findings, const char *line)
+{
+    char others[sizeof(findings->unread)];
+    memcpy(others, findings->unread, sizeof(others));
+    text_put(&TEXT_IN(findings->unread), "%s\n%s", line, others);
+}
+
+static bool may_have_bad_memory(const struct ending *ending)
+{
+    if (verdict_passed(ending->kind)) {
+        return false;
+    }
+    /* A stray write is noticed only later; other uses name their place. */
+    const struct code_sites *sites = ending->sites;
+    bool is_named = strcmp(ending->rule, "use after free") == 0 && sites &&
+                    sites->count > 0 && sites->at[0].role == SIM_ACTS;
+    return !is_named && (ending->kind == VERDICT_HEAP ||
+                         may_have_earlier_step(ending->kind));
+}
+
+static void find_bad_memory(struct findings *findings, struct runner_job job,
+                            const struct ending *ending)
+{
+    struct bad_memory found =
+        bad_memory_find(&TEXT_IN(findings->also_found), job);
+    findings->is_erratic |= found.is_erratic;
+    findings->comes_first =
+        found.has_access && found.at < ending->now &&
+        (ending->kind == VERDICT_HEAP || ending->kind == VERDICT_CRASH);
+}
+
 static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
-                     const struct ending *ending, bool with_place)
+                     const struct ending *ending,
+                     struct diagnosis_options options)
 {
     struct findings *findings = &diagnosis->findings;
-    const struct code_sites *sites = ending->sites;
-    const struct rule *rule = rule_of(ending->kind, ending->rule);
     bool is_short = ending->steps <= STEPS_MAX;
-    *diagnosis = (struct diagnosis){.at = 0};
-    if (rule_is(rule, JUDGED) || job.run.real) {
+    bool only_steps = options.scope == DIAGNOSE_STEPS;
+    if (rule_is(rule_of(ending->kind, ending->rule), JUDGED) || job.run.real ||
+        (only_steps && !is_short)) {
         return;
     }
     /* A grade has a budget, and the runs with fences are many. */
     if (may_have_earlier_step(ending->kind) && (is_short || !job.run.graded)) {
-        find_step(diagnosis, job, ending, with_place);
+        find_step(diagnosis, job, ending, options.with_place);
     } else if (may_have_earlier_step(ending->kind)) {
-        strcpy(findings->unread, "the steps of this run, because a grade does "
-                                 "not repeat such a long one\n");
+        add_unread(findings, "the steps of this run, because a grade does "
+                             "not repeat such a long one");
     }
-    /* A stray write is noticed only later; other uses name their place. */
-    bool is_named = strcmp(ending->rule, "use after free") == 0 &&
-                    sites->count > 0 && sites->at[0].role == SIM_ACTS;
-    if (is_short && !is_named && !verdict_passed(ending->kind) &&
-        (ending->kind == VERDICT_HEAP || may_have_earlier_step(ending->kind))) {
-        struct bad_memory found = bad_memory_find(
-            &(struct text){findings->also_found,
-                           findings->also_found + sizeof(findings->also_found)},
-            job);
-        findings->is_erratic |= found.is_erratic;
-        findings->comes_first =
-            found.has_access && found.at < ending->now &&
-            (ending->kind == VERDICT_HEAP || ending->kind == VERDICT_CRASH);
+    /* The race detector has seen each access itself. */
+    if (only_steps || job.run.race || !may_have_bad_memory(ending)) {
+        return;
     }
-}
-
-void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
-                    const struct verdict *verdict, bool with_place)
-{
-    const struct ending ending = {verdict->kind,     verdict->rule,
-                                  verdict->run.hash, verdict->run.steps,
-                                  verdict->run.now,  verdict->run.server,
-                                  &verdict->sites};
-    diagnose(diagnosis, job, &ending, with_place);
-}
-
-void diagnosis_add(struct outcome *outcome, struct runner_job job,
-                   bool with_place)
-{
-    static struct diagnosis diagnosis;
-    callers_add(outcome, job);
-    struct failure *failure = outcome->failure;
-    const struct ending ending = {
-        outcome->kind, failure->rule,   outcome->hash,         outcome->steps,
-        outcome->now,  failure->server, &failure->facts->sites};
-    job.run.branch = failure->branch;
-    diagnose(&diagnosis, job, &ending, with_place);
-    free(failure->findings);
-    failure->findings = lab_xmalloc(sizeof(*failure->findings));
-    *failure->findings = diagnosis.findings;
-}
-
-void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
-                       const struct outcome *outcome)
-{
-    static const struct code_sites none;
-    const struct ending ending = {outcome->kind,  "",           outcome->hash,
-                                  outcome->steps, outcome->now, -1,
-                                  &none};
-    diagnose(diagnosis, job, &ending, true);
-}
-
-void diagnosis_of_step(struct diagnosis *diagnosis, struct runner_job job,
-                       const struct verdict *verdict)
-{
-    const struct ending ending = {verdict->kind,     verdict->rule,
-                                  verdict->run.hash, verdict->run.steps,
-                                  verdict->run.now,  verdict->run.server,
-                                  &verdict->sites};
-    *diagnosis = (struct diagnosis){.at = 0};
-    if (may_have_earlier_step(ending.kind) && ending.steps <= STEPS_MAX) {
-        find_step(diagnosis, job, &ending, true);
+    if (!is_short) {
+        add_unread(findings, "memory accesses, because the run is too long");
+    } else if (options.scope == DIAGNOSE_KNOWN_CAUSE) {
+        add_unread(findings,
+                   "memory accesses, because earlier tests failed for the same "
+                   "reason; replay this run to check them");
+    } else {
+        find_bad_memory(findings, job, ending);
     }
 }
 
-void diagnosis_glance(struct diagnosis *diagnosis, struct runner_job job)
+static struct ending ending_of(struct diagnosis_options options)
 {
-    struct second_run second = {
-        .diagnosis = diagnosis,
-        .inquiry = {.symptom = WRONG_RESULT, .crashed = -1}};
-    *diagnosis = (struct diagnosis){.at = 0};
-    repeat(&second, job);
+    const struct verdict *verdict = options.verdict;
+    const struct outcome *outcome = options.outcome;
+    if (verdict) {
+        return (struct ending){verdict->kind,     verdict->rule,
+                               verdict->run.hash, verdict->run.steps,
+                               verdict->run.now,  verdict->run.server,
+                               &verdict->sites};
+    }
+    const struct failure *failure = outcome->failure;
+    return (struct ending){outcome->kind,
+                           failure ? failure->rule : "",
+                           outcome->hash,
+                           outcome->steps,
+                           outcome->now,
+                           failure ? failure->server : -1,
+                           failure ? &failure->facts->sites : NULL};
+}
+
+struct diagnosis diagnosis_of(struct runner_job job,
+                              struct diagnosis_options options)
+{
+    struct diagnosis diagnosis = {.at = 0};
+    struct failure *failure = options.outcome ? options.outcome->failure : NULL;
+    LAB_ASSERT(!options.verdict || !options.outcome);
+    job.run.branch = failure ? failure->branch : job.run.branch;
+    if (options.scope == DIAGNOSE_NOTHING) {
+        add_unread(&diagnosis.findings,
+                   "steps and memory accesses, because of --no-diagnosis");
+    } else if (options.verdict || options.outcome) {
+        const struct ending ending = ending_of(options);
+        diagnose(&diagnosis, job, &ending, options);
+    } else {
+        struct second_run second = {
+            .diagnosis = &diagnosis,
+            .inquiry = {.symptom = WRONG_RESULT, .crashed = -1}};
+        repeat(&second, job);
+    }
+    if (failure) {
+        free(failure->findings);
+        failure->findings = lab_xmalloc(sizeof(*failure->findings));
+        *failure->findings = diagnosis.findings;
+    }
+    return diagnosis;
 }

@@ -20,25 +20,28 @@ struct diagnosis {
     char script[8192];      /* lines: the steps of a directed test */
 };
 
-/* Diagnose a job whose run has ended with this verdict, which may be a pass.
- * Nothing is found if the run cannot be repeated. Places cost more time. */
-void diagnosis_make(struct diagnosis *diagnosis, struct runner_job job,
-                    const struct verdict *verdict, bool with_place);
+/* How much a diagnosis looks for. Guard pages (bad_memory.h) cost more than the
+ * run and the rest of its diagnosis together. */
+enum diagnosis_scope {
+    DIAGNOSE_ALL,         /* steps, and bad memory if the run has failed */
+    DIAGNOSE_STEPS,       /* only steps, and only in a short run */
+    DIAGNOSE_KNOWN_CAUSE, /* steps; a line says that memory was not checked */
+    DIAGNOSE_NOTHING,     /* a line says that --no-diagnosis was given */
+};
 
-/* Give the failure of a run the same findings. It must have its facts. */
-void diagnosis_add(struct outcome *outcome, struct runner_job job,
-                   bool with_place);
+struct diagnosis_options {
+    /* One of these says how the run ended, which may be a pass. The outcome's
+     * failure must have its facts, and receives a copy of the findings. With
+     * neither, only steps are sought, and nothing confirms that the job repeats
+     * an earlier run, so a time limit may cut it short. */
+    const struct verdict *verdict;
+    const struct outcome *outcome;
+    enum diagnosis_scope scope;
+    bool with_place; /* of the step, which costs more time */
+};
 
-/* Look for a forbidden step in a run that has passed, and for its place. */
-void diagnosis_of_pass(struct diagnosis *diagnosis, struct runner_job job,
-                       const struct outcome *outcome);
-
-/* The same for a run with any verdict. It does not look for bad memory. */
-void diagnosis_of_step(struct diagnosis *diagnosis, struct runner_job job,
-                       const struct verdict *verdict);
-
-/* The same without a place, for a job that a time limit may cut short. Nothing
- * confirms that it repeats an earlier run. */
-void diagnosis_glance(struct diagnosis *diagnosis, struct runner_job job);
+/* Nothing is found if the job's run cannot be repeated. */
+struct diagnosis diagnosis_of(struct runner_job job,
+                              struct diagnosis_options options);
 
 #endif

@@ -77,13 +77,16 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
 {
     static struct diagnosis diagnosis;
     const struct findings *findings = &diagnosis.findings;
+    struct diagnosis_options asked = {.verdict = verdict,
+                                      .with_place = is_story};
     if (verdict->kind == VERDICT_FAIL) {
-        diagnosis_make(&diagnosis, job, verdict, is_story);
+        diagnosis = diagnosis_of(job, asked);
         char *lines = findings_text(findings, 0);
         write_text("cause", lines, to);
         free(lines);
     } else if (is_story) {
-        diagnosis_of_step(&diagnosis, job, verdict);
+        asked.scope = DIAGNOSE_STEPS;
+        diagnosis = diagnosis_of(job, asked);
     }
     if (is_story && findings->step[0] != '\0') {
         fprintf(to, ",\"forbidden\":{\"at\":%" PRIu64 ",\"server\":%d",

@@ -57,6 +57,7 @@ struct options {
     bool verbose;   /* all that is known of a failure */
     bool brief;     /* test: end with one failure, on one screen */
     bool fail_fast; /* test: stop after the first failure */
+    bool no_diagnosis;
     bool verify;
     bool without_gdb;       /* debug: a debugger has started this process */
     bool coverage, explore; /* list the situations; branch at new ones */
@@ -137,5 +138,7 @@ struct options {
 
 /* The hidden command that runs a worker of the grader. */
 #define CMD_TASK_NAME "grade-task"
+/* In its command line, this word precedes the causes of earlier failures. */
+#define CMD_TASK_CAUSES "--earlier-causes"
 
 #endif

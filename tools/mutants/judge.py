@@ -152,6 +152,8 @@ def judge_coverage(patches: list[Patch]) -> Iterator[str]:
 def judge_case(patch: Patch, case: Lines) -> tuple[list[str], str]:
     """Returns what is wrong, and the output that shows it."""
     command = [*case.get("Test").split(), "--impl", plug_in(patch)]
+    if not any(map(case.get, ("Says", "Begins", "Mistake"))):  # it tests no wording
+        command.append("--no-diagnosis")
     if case.get("Lab"):
         for seeds in ("--seeds 1", ""):  # the first seed is mostly enough
             run = raftlab("grade", *command, "--lab", case.get("Lab"), "--no-judge",

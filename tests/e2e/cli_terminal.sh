@@ -46,6 +46,8 @@ fact "a wide terminal has a column for each server" $?
 TMPDIR=/no/such/directory run "$lab" test TestInitialElection2A
 fact "TMPDIR may be wrong" $status
 
+thorough || { cli_end; exit; }
+
 # wait_for_runs <pid>: until runs that are over have used half a second of CPU
 # time (fields 16 and 17, in hundredths), however long that takes.
 wait_for_runs() {

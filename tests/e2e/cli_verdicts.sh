@@ -36,11 +36,14 @@ bad() {
 }
 
 bad lock_order deadlock 'lock'
+bad segfault crash 'segmentation fault'
+
+thorough || { cli_end; exit; }
+
 bad relock deadlock 'mutex|lock'
 bad unlock misuse 'unlock|not held|nobody holds'
 bad endless_loop livelock 'calls? anything|loop|without'
 bad busy_loop timeout 'polled in a loop'
-bad segfault crash 'segmentation fault'
 bad calls_system misuse 'made a direct system call \(socket\), at raft_make'
 bad stack_overflow crash 'stack'
 bad exit_serving exit 'exit\(0\)|exit'
@@ -101,7 +104,6 @@ run "$lab" test TestBasicAgree2B --impl "$bait/loops_at_end.so"
 [ $status = 0 ] && grep -q "warning: .* without a call .*raft_kill" "$out"
 fact "an endless loop after the test is a warning" $?
 
-thorough || { cli_end; exit; }
 run "$lab" test TestManyElections2A --verbose --impl "$bait/chatty.so"
 grep -q 'server [0-9] says line 49999 ? with an escape' "$out"
 fact "chatty: but shown with --verbose" $?

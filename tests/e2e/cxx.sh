@@ -34,10 +34,29 @@ mistake() {
     fact 'and no mangled name, no placeholder and no line of a library' $?
 }
 
+# ---- A small solution, which throws in a cluster of more than three ----
+
+"$cc" "${c_flags[@]}" -Draft_make=inner_make -c -o "$scratch/inner.o" tests/plugins/compact/raft.c
+cat >"$scratch/small.cpp" <<'END'
+#include <vector>
+#include "raftapi/raftapi.h"
+extern "C" struct raft *inner_make(const struct raft_config *config);
+struct raft *raft_make(const struct raft_config *config)
+{
+    std::vector<int> seen(3);
+    seen.at(config->me) = 1;
+    return inner_make(config);
+}
+END
+holds 'it compiles' "$CXX" "${flags[@]}" -Werror -o "$scratch/small.so" "$scratch"/{small.cpp,inner.o}
+shows 0 '^1 passed' test TestInitialElection2A --impl "$scratch/small.so"
+shows 1 'small.cpp:7' test TestManyElections2A --impl "$scratch/small.so"
+
+thorough || facts_exit
+
 # ---- The runtime ----
 
 # An instrumented plug-in also runs without --race.
-"$cc" "${c_flags[@]}" -Draft_make=inner_make -c -o "$scratch/inner.o" tests/plugins/compact/raft.c
 holds 'the probes compile' "$CXX" "${race_flags[@]}" -Werror -o "$scratch/probes.so" \
     $probes "$scratch/inner.o" || facts_exit
 for mode in '--verify --judge' --race; do
@@ -62,8 +81,6 @@ mistake held 0 'warning: mutex held over a wait' $short
 for name in race string_race handler_race; do
     mistake $name 1 'data race: server./probe.inc:[0-9]+ ' $short --race
 done
-
-thorough || facts_exit
 
 zoo=$root/build/plain/zoo/objects.so
 cd "$scratch" || exit 2

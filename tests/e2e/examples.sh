@@ -50,6 +50,7 @@ for cc in "${compilers[@]}"; do
     holds "$cc makes it without warnings" build "$cc" mine
     holds "$cc makes it for --race" build "$cc" race
     for policy in random pct; do
+        thorough || [ $policy = random ] || continue
         holds "it passes part 2A, $cc, $policy" ./raftlab test 2A \
             --impl "$scratch/mine.so" --seeds 50 --policy "$policy"
         holds "it has no data race, $cc, $policy" ./raftlab test 2A --race \
@@ -58,6 +59,8 @@ for cc in "${compilers[@]}"; do
     holds "two runs of a seed are equal, $cc" ./raftlab test 2A --verify \
         --impl "$scratch/mine.so" --seeds 3
 done
+
+thorough || facts_exit
 
 holds "the compact Raft compiles" plain "${CC:-gcc}" tests/plugins/compact/raft.c
 holds "it passes parts 2A to 2D and strict" unsuspected 2 strict

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/debug/diagnose tester/cli/cmd_why.c tests/mutants/causes
-# needs: compact.so mutants/causes/44-*.so mutants/blind/08-*.so
-# thorough-needs: mutants/kv/11-*.so mutants/right/*.so mutants/causes/01-*.so
-# thorough-needs: mutants/causes/29-*.so mutants/causes/205-*.so mutants/causes/283-*.so
-# thorough-needs: mutants/causes/604-*.so
+# needs: mutants/causes/44-*.so
+# thorough-needs: compact.so mutants/blind/08-*.so mutants/kv/11-*.so mutants/right/*.so
+# thorough-needs: mutants/causes/01-*.so mutants/causes/29-*.so mutants/causes/205-*.so
+# thorough-needs: mutants/causes/283-*.so mutants/causes/604-*.so
 #
 # A failure's report states the forbidden step or what was seen, why adds its
 # place, and shrink tells a directed test in its own steps (docs/diagnosis.md).
@@ -59,6 +59,8 @@ jq -r '.. | .diagnosis? | .step? | strings' "$scratch/report.json" >>"$out"
 [ "$(wc -l <"$out")" -ge 6 ] && [ "$(sort -u "$out" | wc -l)" = 1 ]
 fact "test, its judge, replay, why, grade and the JSON name the same step" $?
 
+thorough || facts_exit
+
 # variant <patch> <sed script>: of a patched compact Raft; sets $so.
 variant() {
     so=$scratch/variant.so
@@ -96,7 +98,7 @@ done <<'T'
 T
 
 # <test> <sed script for the compact Raft> <what the report says>
-while thorough && IFS='|' read -r test script text; do
+while IFS='|' read -r test script text; do
     sed -E "$script" tests/plugins/compact/raft.c >"$scratch/variant.c"
     holds "$script compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/variant.c"
     reports "$text" test "$test"
@@ -130,21 +132,17 @@ tells() {
     [ "$3" = shrink ] || ending=html
     shows "$1" "$2" "$3" "$4" --seed 1 --impl "$so" -o "$scratch/told.$ending" "${@:5}"
 }
-if thorough; then
-    plant causes/01
-    tells 1 '^  seen: .* refused server . its vote' why TestReElection2A --seconds 1
-    has '^no forbidden step was found'
-    plant causes/205
-    tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
-    plant causes/283
-    tells 0 '^  but .* by a snapshot, but kept the entries after it' why TestStrictSnapshotOverConflict
-    plant causes/29
-    tells 1 '^that step became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 1
-fi
+plant causes/01
+tells 1 '^  seen: .* refused server . its vote' why TestReElection2A --seconds 1
+has '^no forbidden step was found'
+plant causes/205
+tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
+plant causes/283
+tells 0 '^  but .* by a snapshot, but kept the entries after it' why TestStrictSnapshotOverConflict
+plant causes/29
+tells 1 '^that step became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 1
 plant blind/08
-commands=(why)
-! thorough || commands+=(shrink)
-for command in "${commands[@]}"; do
+for command in why shrink; do
     all=(--verbose)
     [ "$command" = why ] || all=()
     tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 3600 "${all[@]}"
@@ -154,16 +152,12 @@ for command in "${commands[@]}"; do
 done
 
 # ---- Correct Rafts ----
-rafts=(build/plain/compact.so)
-! thorough || rafts+=(build/plain/{raft,raftcore}.so build/plain/mutants/right/*.so)
-for so in "${rafts[@]}"; do
+for so in build/plain/{compact,raft,raftcore}.so build/plain/mutants/right/*.so; do
     tells 0 'nothing to explain' why TestSwarmThree --policy stall-long --seconds 3600
     ! grep -q '^  but ' "$out"
     fact "no step is found in ${so##*/}" $?
 done
-if thorough; then
-    shows 0 'nothing to explain' why TestShardJoinLeave --seed 3 --seconds 3600 -o "$scratch/told.html"
-    ! grep -q '^  but ' "$out"
-    fact "no step is found where several groups number their servers" $?
-fi
+shows 0 'nothing to explain' why TestShardJoinLeave --seed 3 --seconds 3600 -o "$scratch/told.html"
+! grep -q '^  but ' "$out"
+fact "no step is found where several groups number their servers" $?
 facts_end

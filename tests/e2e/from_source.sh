@@ -15,28 +15,31 @@ tar -czf "$scratch/example.tgz" examples/raft
 export TMPDIR=$scratch/tmp
 mkdir "$TMPDIR"
 
-shows 0 '^total +30 of +30' grade 2A --impl examples/raft/raft.c --report "$scratch/graded.json"
+! thorough || shows 0 '^total +30 of +30' grade 2A --impl examples/raft/raft.c --report "$scratch/graded.json"
 cd "$mine" || exit 2
 lab='make' shows 0 '^60 passed' 2A RAFT=election ARGS='--json home.json'
-runs='[.tests[:3][].runs[] | .seed, .policy, .hash]'
-[ "$(jq "$runs" home.json)" = "$(jq "$runs" ../graded.json)" ]
-fact "make 2A and the grade make the same runs" $?
-shows 0 '^3 passed' test 2A --impl ../example.tgz --verify
-shows 0 '^3 passed' test 2A --impl election.c --race
+if thorough; then
+    runs='[.tests[:3][].runs[] | .seed, .policy, .hash]'
+    [ "$(jq "$runs" home.json)" = "$(jq "$runs" ../graded.json)" ]
+    fact "make 2A and the grade make the same runs" $?
+    shows 0 '^3 passed' test 2A --impl ../example.tgz --verify
+    shows 0 '^3 passed' test 2A --impl election.c --race
+fi
 
 # This one votes for every candidate.
 sed 's/rf->saved.voted_for == NOBODY/true/' ../correct.c >raft.c
 lab='make' shows 2 'election safety' 2A
+
+thorough || facts_exit
+
 lab='make' shows 0 'failure.html' picture
 ! needs gdb || lab='make' shows 0 '^The forbidden step: .* voted for' debug
 lab='make' shows 0 'election safety' explain CODE=E101
 shows 1 'election safety' search --impl raft.c --states 500
 shows 1 'election safety' run found.json --impl .
-if thorough; then
-    shows 1 'election safety' shrink
-    shows 1 'election safety' why --seconds 1
-    ! needs gdb || shows 0 '^The (forbidden step|run ends): ' debug
-fi
+shows 1 'election safety' shrink
+shows 1 'election safety' why --seconds 1
+! needs gdb || shows 0 '^The (forbidden step|run ends): ' debug
 shows 1 'election safety' test 2A --seeds 20 --impl raft.c
 cp ../correct.c raft.c
 shows 0 '^pass ' replay

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # group: sanitizers
 # covers: sim/race tests/mutants/race tests/plugins/race
-# needs: race/*.so
-# thorough-needs: build/clang/race/*.so build/clang/raft-race.so
+# needs: race/get-state-*.so
+# thorough-needs: race/*.so build/clang/race/*.so build/clang/raft-race.so
 #
 # Data races in whole Rafts: those planted in the reference (patches in
 # tests/mutants/race, built instrumented by gcc and by clang) are found at the first
@@ -59,10 +59,10 @@ variants=(plain) policies=(random)
 for variant in "${variants[@]}"; do
     holds "get-state, $variant" found \
         build/"$variant"/race/get-state-without-lock.so raft_get_state
-    holds "append, $variant" found \
+    ! thorough || holds "append, $variant" found \
         build/"$variant"/race/start-appends-without-lock.so \
         '\(log_\|raft_start\|make_room\|encode\)'
-    holds "flag, $variant" found \
+    ! thorough || holds "flag, $variant" found \
         build/"$variant"/race/double-checked-flag.so on_RequestVote
     for policy in "${policies[@]}"; do
         holds "reference, $variant, $policy" clean "$seeds" \
@@ -78,11 +78,11 @@ holds 'instrumented, not watched' ./raftlab test 2A \
 holds 'not instrumented' refused 'flags --race' \
     ./raftlab test 2A --race --impl build/plain/raft.so
 
+thorough || facts_exit
+
 # The flags that are printed make a plug-in that can be watched; without
 # them the sanitizer's library is linked by gcc, and refused.
-compilers=("${CC:-gcc}")
-! thorough || compilers+=("${CLANG:-clang}")
-for cc in "${compilers[@]}"; do
+for cc in "${CC:-gcc}" "${CLANG:-clang}"; do
     read -ra flags <<<"$(./raftlab flags --race)"
     holds "flags, $cc" "$cc" "${flags[@]}" -O1 -o "$scratch/raft.so" raft/*.c
     holds "made by $cc" ./raftlab test 2A --race --impl "$scratch/raft.so"

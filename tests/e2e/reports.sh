@@ -45,25 +45,14 @@ plant -
 expect 0 '^8 passed, 0 failed$' student 2C SEEDS=1
 has_no 'forbidden|not checked'
 
-plant c2
-expect 0 '^Test.*2C, seed 1: warning: .* forbidden step \(W107\)' student 2C SEEDS=1
-has '^8 passed, 0 failed$'
-has '^  step: .* before a majority had acknowledged an entry of its own term'
-has 'became visible in .*try_commit \(raft.c:148\)'
-ends 'make why'
-why '^ +raft.c:147 +rf->commit_index = n;'
-expect 0 'seed 1: W107 forbidden step' student explain
-
-plant b5
-expect 0 '^unsafe +TestRejoin2B' student test TEST=TestRejoin2B SEEDS=3
-has '^  step: .* removed the entry at index 4, which it had acknowledged'
-ends 'make why'
-
 # ---- One cause, at the line of the mistake ----
 
 plant a2
 expect 2 '^fail +TestManyElections2A .* mutex left locked in on_AppendEntries \(raft.c:95\)' student 2A SEEDS=5
 ends 'make why'
+
+thorough || facts_exit
+
 expect 2 'your variables at' student 2A SEEDS=5 ARGS='--verbose --json all.json'
 json_has all.json '[.. | .cause? | strings] | unique == ["mutex left locked in on_AppendEntries (raft.c:95) (E807)"]'
 
@@ -97,6 +86,22 @@ if needs gdb 'make debug' 3; then
 fi
 why '^the last changes of due_ms' TEST=TestBackup2B VAR=due_ms
 has '^to see the earlier changes'
+
+# ---- A pass with a forbidden step ----
+
+plant c2
+expect 0 '^Test.*2C, seed 1: warning: .* forbidden step \(W107\)' student 2C SEEDS=1
+has '^8 passed, 0 failed$'
+has '^  step: .* before a majority had acknowledged an entry of its own term'
+has 'became visible in .*try_commit \(raft.c:148\)'
+ends 'make why'
+why '^ +raft.c:147 +rf->commit_index = n;'
+expect 0 'seed 1: W107 forbidden step' student explain
+
+plant b5
+expect 0 '^unsafe +TestRejoin2B' student test TEST=TestRejoin2B SEEDS=3
+has '^  step: .* removed the entry at index 4, which it had acknowledged'
+ends 'make why'
 
 # ---- The moment at which progress stopped ----
 
@@ -169,8 +174,6 @@ service k4 '^  seen: no entry of this earlier write was ever applied: clerk_put\
 has 'another command was applied at its index'
 service k1 '^  seen: that result repeats the piece from clerk_append' TestUnreliable3A
 ends 'make why'
-
-thorough || facts_exit
 
 # ---- Names that must be declared ----
 

@@ -29,44 +29,14 @@ states() {
 }
 
 # ---- Steps ----
-# The save that begins server 2's election is no effect of the heartbeat before it.
-shrinks '^shrunk to 3 steps' TestFigure8Unreliable2C 1 "$votes"
 shrinks '^shrunk to 3 steps .*1-minimal, fails at 20 of 20 seeds' TestSwarmThree 1 "$votes" -j 1
-cp "$file" "$scratch/first.json"
-shrinks 'takes command a' TestSwarmThree 1 "$votes" -j 3
-cmp -s "$file" "$scratch/first.json" && [ -s "$scratch/s.html" ]
-fact "the result does not depend on -j, and has a picture" $?
 states '.breaks.rule == "leader completeness"'
 shows 1 '0 passed, 5 failed' run "$file" --seed 100 --seeds 5 --impl "$votes"
 shows 3 'not applicable' run "$file"
-for step in 0 1 2; do
-    jq "del(.steps[$step])" "$file" >"$scratch/less.json"
-    "$lab" run "$scratch/less.json" --impl "$votes" >"$out"
-    grep -q ' 0 failed' "$out"
-    fact "it needs steps[$step]" $?
-done
-
-shows 1 'was committed; server . reported that' test TestStrictFigure8Committed --impl "$votes" --lab-state=warn
-
-# The last name ends a line of the failure's text.
-shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn
-
-# ---- Where it appears by itself; how far it gets there depends on the machine ----
-failing=(TestSwarmThree --seed 1 --impl "$votes")
-shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
-    grade "${failing[@]}" --seeds 1 --explain "$scratch/told" --json "$file"
-grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search of episodes finds)'
-fact "the story follows the rule" $?
-states '[.. | objects | select(.story and .picture)] | length == 1'
-shows 1 '^  shrink and draw it: .* shrink TestSwarmThree --seed 1 --impl ' replay "${failing[@]}"
-shows 1 '^TestSwarmThree, seed 1: fail' shrink -o "$file"
-"$lab" test "${failing[@]}" >"$out"
-! grep -q picture "$out"
-fact "a pipe gets no story unless it asks" $?
-script -qefc "$lab test ${failing[*]}" /dev/null >"$out" </dev/null
-has "picture: $XDG_STATE_HOME/raftlab/shrunk.html"
+cp "$file" "$scratch/first.json"
 
 # ---- Wrong usage ----
+failing=(TestSwarmThree --seed 1 --impl "$votes")
 shows 0 'pass, so there is nothing to explain' shrink TestSwarmThree --seed 1 -o "$file"
 shows 2 'needs one test and the seed' shrink TestSwarmThree
 shows 2 'why takes one' why 2B --seed 1
@@ -85,6 +55,38 @@ grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
 
 thorough || facts_exit
+
+# ---- The result is minimal and repeatable ----
+# The save that begins server 2's election is no effect of the heartbeat before it.
+shrinks '^shrunk to 3 steps' TestFigure8Unreliable2C 1 "$votes"
+shrinks 'takes command a' TestSwarmThree 1 "$votes" -j 3
+cmp -s "$file" "$scratch/first.json" && [ -s "$scratch/s.html" ]
+fact "the result does not depend on -j, and has a picture" $?
+for step in 0 1 2; do
+    jq "del(.steps[$step])" "$file" >"$scratch/less.json"
+    "$lab" run "$scratch/less.json" --impl "$votes" >"$out"
+    grep -q ' 0 failed' "$out"
+    fact "it needs steps[$step]" $?
+done
+
+shows 1 'was committed; server . reported that' test TestStrictFigure8Committed --impl "$votes" --lab-state=warn
+
+# The last name ends a line of the failure's text.
+shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn
+
+# ---- Where it appears by itself; how far it gets there depends on the machine ----
+shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
+    grade "${failing[@]}" --seeds 1 --explain "$scratch/told" --json "$file"
+grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search of episodes finds)'
+fact "the story follows the rule" $?
+states '[.. | objects | select(.story and .picture)] | length == 1'
+shows 1 '^  shrink and draw it: .* shrink TestSwarmThree --seed 1 --impl ' replay "${failing[@]}"
+shows 1 '^TestSwarmThree, seed 1: fail' shrink -o "$file"
+"$lab" test "${failing[@]}" >"$out"
+! grep -q picture "$out"
+fact "a pipe gets no story unless it asks" $?
+script -qefc "$lab test ${failing[*]}" /dev/null >"$out" </dev/null
+has "picture: $XDG_STATE_HOME/raftlab/shrunk.html"
 
 # ---- Other kinds of failure ----
 # Only the order of one clerk's own calls shows that this get is stale.

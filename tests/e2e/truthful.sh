@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tester/debug/diagnose tests/mutants/causes
-# needs: compact.so zoo/loyal.so zoo/ballots.so zoo/sloth.so
+# needs: compact.so
 # thorough-needs: zoo/*.so mutants/right/*.so
 #
 # A line "step:" never accuses a server that acts correctly (docs/diagnosis.md).
@@ -45,7 +45,7 @@ staged() {
     holds "${so##*/} compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/stage.c"
 }
 
-rafts=(build/plain/compact.so build/plain/zoo/{loyal,ballots,sloth}.so)
+rafts=(build/plain/compact.so)
 ! thorough || rafts=(build/plain/{raft,compact,fullraft}.so build/plain/zoo/*.so build/plain/mutants/right/*.so)
 for so in "${rafts[@]}"; do
     stop "$so" 2 swarm strict contract
@@ -59,7 +59,7 @@ while read -r level stage option parts script; do
     staged raft "$stage" "$script" ${option:+"$option"}
     stop "$so" "$parts"
 done <<'T'
-quick 2A - 2A
+all 2A - 2A
 quick 2B - 2A,2B
 all 2A -DNO_LAB_STATE 2A
 all 2B -DNO_LAB_STATE 2A,2B

@@ -77,6 +77,8 @@ has '^    changed peers\[1\].match_index: 1 -> 2$'
 has_no '^  at .* s, server[01]/|^    ran '
 has_no 'not known|without ([0-9]+) of the test.s \1 '
 
+thorough || facts_exit
+
 # ---- Types whose values are easy to get wrong
 # shown <compiler> <source in tests/data/variables> <options...>: the rows of the struct
 # `shown` are those of the source's comments.
@@ -94,8 +96,6 @@ shown() {
 }
 shown cc types.c
 shown c++ types.cpp
-
-thorough || facts_exit
 
 shown cc types.c -O2 -gdwarf-4
 shown c++ types.cpp -gdwarf-4

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/debug/view tester/cli/cmd_view.c tests/support/page_check.js
-# needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/06-*.so
-# needs: mutants/raft/07-*.so mutants/raft/11-*.so mutants/kv/06-*.so
-# needs: mutants/student/31-*.so mutants/shardkv/18-*.so
-# thorough-needs: deps-browser
+# needs: mutants/raft/06-*.so
+# thorough-needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/07-*.so
+# thorough-needs: mutants/raft/11-*.so mutants/kv/06-*.so mutants/student/31-*.so
+# thorough-needs: mutants/shardkv/18-*.so deps-browser
 #
 # Pages and exports say what their tapes say. Needs jq; the facts about what a
 # page shows need Chromium. Last line: "N passed, N failed".
@@ -14,13 +14,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 root=$PWD
 cd "$scratch" || exit 2
-ln -s "$root"/build/plain/mutants/raft/01-*.so logs.so
-ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so
 ln -s "$root"/build/plain/mutants/raft/06-*.so old.so
-ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so
-ln -s "$root"/build/plain/mutants/kv/06-*.so stale.so
-ln -s "$root"/build/plain/mutants/raft/11-*.so cuts.so
-ln -s "$root"/build/plain/mutants/student/31-*.so busy.so
 
 # draw <name> <arguments...>: record a run, and make its page.
 draw() {
@@ -34,6 +28,17 @@ count() {
 }
 
 draw eight run TestStrictFigure8 --impl ./old.so
+shows 2 'is the tape itself' view eight.tape -o ./eight.tape
+
+thorough || facts_exit
+
+ln -s "$root"/build/plain/mutants/raft/01-*.so logs.so
+ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so
+ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so
+ln -s "$root"/build/plain/mutants/kv/06-*.so stale.so
+ln -s "$root"/build/plain/mutants/raft/11-*.so cuts.so
+ln -s "$root"/build/plain/mutants/student/31-*.so busy.so
+
 draw core test TestBasicAgree2B --impl "$root/build/plain/raftcore.so"
 draw unsaved test TestSnapshotInstall2D --impl ./unsaved.so
 cat >cuts.json <<'END'
@@ -75,7 +80,6 @@ shows 1 not-linearizable lincheck evil.edn --html evil.html
 shows 2 'html draws one history' lincheck evil.edn evil.edn --html two.html
 shows 2 'cannot write /none/x' lincheck evil.edn --html /none/x
 shows 2 'cannot write /none/x' view eight.tape -o /none/x
-shows 2 'is the tape itself' view eight.tape -o ./eight.tape
 shows 2 "format takes .* not 'pdf'" view eight.tape --format pdf
 
 # ---- Exports -----------------------------------------------------------------
@@ -96,7 +100,7 @@ shows 0 ': linearizable' lincheck right.edn
 
 # ---- In a browser ------------------------------------------------------------
 
-{ thorough && needs chromium "what the pages show" 40; } || facts_exit
+needs chromium "what the pages show" 40 || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil links swarm; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     [ $page = links ] && size='width=1280 height=720' || size='width=1400 height=900'

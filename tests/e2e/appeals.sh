@@ -38,6 +38,9 @@ shows 0 '^confirmed$' appeal term/grades/reports/ada/student/case-TestBasicAgree
 
 # What the command line says wins.
 shows 1 '^score: 7 there, 9 here$' "${appeal[@]}" --submitted 2027-02-01T12:00Z
+
+thorough || facts_exit
+
 shows 1 '^rubric and options: NOT the same' "${appeal[@]}" 2A
 shows 0 '^seal: valid$' "${appeal[@]}" --public-key "$(jq -r .seal.key "${appeal[1]}")"
 has_no ' --seal '
@@ -63,18 +66,13 @@ undecided 'check for races' "$passed_then" --rubric races.json --impl class/ada.
 
 # ---- What the releases stored ------------------------------------------------------------
 
-batches=0
-for release in "$root"/tests/releases/stored/*/; do
-    cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "$release"/{grades,submissions,*.json} . || exit 2
+# releases.sh appeals each stored file with explicit options.
+for batch in "$root"/tests/releases/stored/*/grades/.batch.json; do
+    cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "${batch%/*/*}"/{grades,submissions,*.json} . || exit 2
     seq 32 >key
-    options=(--seal key --rubric rubric.json)
-    if [ -e grades/.batch.json ]; then
-        options=(--batch grades) batches=$((batches + 1))
-    fi
-    for file in grades/reports/ada/{,student/}{report.json,case-*.tar}; do
-        shows 0 '^confirmed$' appeal "$file" "${options[@]}" --impl submissions/ada.c
+    for file in grades/reports/ada/{report.json,student/case-*.tar}; do
+        shows 0 '^confirmed$' appeal "$file" --batch grades --impl submissions/ada.c
         has '^seal: valid$'
     done
 done
-holds "the folder of a release has supplied the options" test $batches -gt 0
 facts_end

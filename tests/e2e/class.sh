@@ -73,6 +73,9 @@ holds 'students see no secret, file or seed of a hidden test' \
 holds 'but its rule' jq -e '.tests[2] | .name == "hidden test 3" and (.output | test("E[0-9]+"))' $wrong/results.json
 holds 'a visible test has a picture' test -s $wrong/student/case-overt.json.html
 holds 'and a case' tar -tf $wrong/student/case-overt.json.tar case.json scenario.json tape-tail.jsonl
+
+thorough || facts_exit
+
 mkdir moved && cp ./*.json moved/ && tar -cJf moved/wrong.tar.xz -C class/wrong .
 shows 1 '^total +2.5 of 6.5' grade --impl moved/wrong.tar.xz --rubric moved/rubric.json --out moved/out -j 3
 holds 'the report is the same elsewhere' diff <(timeless $wrong/report.json) <(timeless moved/out/report.json)
@@ -140,7 +143,6 @@ shows 2 'with its zone' grade --submitted 2027-02-01T12:00:00
 
 # ---- Other programs that read the reports ----
 
-thorough || facts_exit
 holds 'consumers read all formats' "$helper" consume first-grades wrong broken
 if needs chromium; then
     "$root/tools/browser.sh" --dump-dom "file://$PWD/first-grades/index.html" >dom 2>/dev/null

@@ -15,7 +15,7 @@ cat >rubric.json <<'END'
  "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "points": 10}]}]}
 END
 
-put() { install -D -m 644 raft.c "$1"; }
+put() { mkdir -p "$(dirname "$1")" && cp raft.c "$1"; }
 say() { mkdir -p "$(dirname "$1")" && printf '%b' "$2" >"$1"; }
 
 # grades <status> <pattern for the CSV in one line> <submissions> [option...]
@@ -44,6 +44,8 @@ say center.xls 'Username\tLab 2 [Total Pts: 50 Score] |77\nbo_b\t3\n'
 grades 0 '^bo_b,graded,9,' blackboard --zone -05:00 --gradebook center.xls
 has 'scaled from 10 to 50 points; they replace 1 that'
 expect 0 '^bo_b.45' cat blackboard.out/gradebook.csv
+
+thorough || facts_exit
 
 put gradescope/assignment_7_export/submission_5/raft.c
 cat >gradescope/assignment_7_export/submission_metadata.yml <<'END'
@@ -244,8 +246,6 @@ END
 refuses "zone 'Mars/Olympus': must be" --zone Mars/Olympus
 truncate -s 3G bad.csv
 refuses 'bad.csv: .*16 MiB' --submitted bad.csv
-
-thorough || facts_exit
 
 # Three days across the end of summer time have 73 hours.
 sed 's/2027-02-01T23:59:00-05:00/2027-11-05T23:59:00-04:00/' rubric.json >autumn.json

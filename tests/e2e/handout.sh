@@ -59,14 +59,15 @@ done
 
 expect 2 'name the folder' handout DEST=
 refuses "no lab 'gossip'; labs: 0-warmup " --labs gossip
+
+thorough || facts_exit
+
 refuses 'the lab paxos needs a course that lists it' --labs paxos
 refuses "student's raft: add that" --labs kvraft
 refuses "student's raft, rsm, kvsrv1: add that" --labs shardkv1
 refuses "no part '2E'" --tests 2E
 refuses 'no test of lab 0-warmup is left' --tests 2A
 refuses 'must be a folder with a rubric' --rubrics docs
-
-thorough || facts_exit
 
 mkdir "$scratch/staff"
 cp examples/what-if.json "$scratch/staff/open.json"

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: tools
-# level: thorough
 # covers: labapi course/new-lab tools/kit tester/cluster/harness/own* tests/data/own
 # needs: kit
 #
@@ -12,6 +11,15 @@ unset MAKEFLAGS MAKELEVEL CC
 export XDG_CACHE_HOME=$scratch/cache
 cp -R tests/data/own/. "$scratch"
 cd "$scratch" || exit 2
+
+# ---- The template: its solution passes, and its skeleton fails ----
+
+holds 'a course is made' "$lab" new --course fresh
+shows 0 'now one of the labs' new --lab sample fresh
+shows 0 '^1 passed, 0 failed' test sample --course fresh
+shows 1 '^  sample tickets rise: ' test sample --course fresh --impl fresh/labs/sample/sample.c
+
+thorough || facts_exit
 
 # ---- Tests of the built-in labs ----
 

@@ -39,6 +39,9 @@ scores 50 '.parts[0].tests[1].gate = "*"'
 scores 90 "$capped"
 json_has "$scratch/result/results.json" \
     '.score == 90 and (.output | test("next: make replay TEST=TestStrictVoteNotDurable SEED=1"))'
+
+thorough || facts_exit
+
 hash=$(jq .rubric_hash "$report")
 scores 90 "$("$lab" rubric --expand "$rubric")"
 json_has "$report" ".rubric_hash == $hash"
@@ -74,8 +77,6 @@ wrong=examples/raft/raft.c
 races='.parts = [{name: "r", tests: [{races: ["TestInitialElection2A", "TestBasicAgree2B"], points: 10}]}]'
 scores 0 "$races"
 scores 10 "$races | .parts[0].tests[0].only_races = true"
-
-thorough || facts_exit
 
 # ---- The Raft below a service, and regrading ----
 

@@ -57,6 +57,8 @@ shows 2 'parts.0..name: must be at most 64 bytes' rubric "$scratch/rubric.json"
 shows 2 'the file is empty; a rubric is' rubric /dev/null
 refuses_more '1 MiB' json rubric
 
+thorough || facts_exit
+
 same_in_each_form tester/labs/scenarios/TestStrictOwnVote.json 0 '1 passed' run
 refuses_more '256 KiB' json run
 

@@ -57,6 +57,8 @@ has '-L/prefix/lib -ljansson'
 ! grep -qi zydis "$out"
 fact "Zydis is optional" $?
 
+thorough || facts_exit
+
 # ---- The user's flags ---------------------------------------------------------
 
 cp -R Makefile tools base labrpc persister raftapi raft "$scratch/tree"

@@ -45,6 +45,11 @@ judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->
 judge 'a misspelled block' 1 "document.md:1: write '<!-- docs: COMMAND" '<!--docs: echo one -->'
 judge 'an end without a block' 1 'document.md:2: write' $'text\n<!-- docs: end -->'
 
+if ! thorough; then
+    tally tools/docs/docs.sh --check README.md
+    facts_exit
+fi
+
 # examples <lines of a document...>
 examples() {
     printf '%s\n' "$@" >"$scratch/page.md"
@@ -66,11 +71,6 @@ has 'page.md:6: no step'
 has 'page.md:7: no step before this builds build/fast/raftlab'
 has 'page.md:8: make has no rule for build/plain/nothing.so'
 holds 'a reader can follow the examples of all documents' tools/docs/examples.py
-
-if ! thorough; then
-    tally tools/docs/docs.sh --check README.md
-    facts_exit
-fi
 
 # The target itself, so this renews stale documents in the checkout.
 sums() { find . -path ./build -prune -o -name '*.md' -print0 | sort -z | xargs -0 cksum; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: platforms
 # covers: tester/cli/cmd_doctor.c
-# needs: plugins/*.so
+# thorough-needs: plugins/*.so
 #
 # What raftlab says of machines that lack something, and of plug-ins that enter
 # the kernel by themselves. Last line "N passed, N failed".
@@ -29,6 +29,9 @@ has_bubblewrap=$?
 expect 0 ' mmap mprotect ' "$lab" doctor
 expect 2 'takes no names' "$lab" doctor 2A
 expect 1 '^missing +compiler +there is no cc' env PATH=/none "$lab" doctor
+
+thorough || facts_exit
+
 # shellcheck disable=SC2016 # for bash
 expect 1 '^missing +limits .*ulimit -n' \
     bash -c 'ulimit -n 16; exec "$0" doctor' "$lab"

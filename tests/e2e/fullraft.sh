@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: fullraft tests/mutants/fullraft tests/mutants/fullraft-right
-# needs: compact.so mutants/fullraft/01-*.so
-# thorough-needs: mutants/fullraft/07-*.so mutants/fullraft/16-*.so mutants/fullraft/25-*.so
-# thorough-needs: mutants/fullraft-right/*.so
+# needs: mutants/fullraft/01-*.so
+# thorough-needs: compact.so mutants/fullraft/07-*.so mutants/fullraft/16-*.so
+# thorough-needs: mutants/fullraft/25-*.so mutants/fullraft-right/*.so
 #
 # The lab "fullraft" (docs/fullraft.md): correct Rafts pass, the gallery and the tools
 # work on its bugs, and missing work earns nothing.
@@ -17,20 +17,6 @@ paper=build/plain/compact.so
 report=$scratch/report.json
 all_pass='^[1-9][0-9]* passed, 0 failed$'
 
-# ---- Correct Rafts ----
-
-shows 0 "$all_pass" test "${parts[@]}" -j 1
-shows 0 '^[1-9][0-9]* passed, 0 failed' test "${parts[@]}" -j 1 --impl build/plain/raftcore.so
-if thorough; then
-    for so in build/plain/{fullraft,raftcore}.so tests/mutants/fullraft-right/*.patch; do
-        [[ $so == *.so ]] || so=build/plain/mutants/fullraft-right/$(basename "$so" .patch).so
-        chosen=("${parts[@]}")
-        [[ $so != *single-server* ]] || chosen=(partial members transfer reads)
-        shows 0 '^[1-9][0-9]* passed, 0 failed' test "${chosen[@]}" -j 1 --impl "$so" \
-            --seed 2 --policy mixed --judge
-    done
-fi
-
 # ---- The gallery ----
 
 for patch in tests/mutants/fullraft/*.patch; do
@@ -40,10 +26,26 @@ done
 rm -f build/gallery/01.html
 expect 0 '^picture: build/gallery/01.html$' make -s -o raftlab -o deps gallery BUG=01
 holds 'the picture is there' test -s build/gallery/01.html
-if thorough; then # a test that is no scenario
-    expect 0 '^picture: build/gallery/25.html$' make -s -o raftlab -o deps gallery BUG=25
-fi
+
+shows 0 "$all_pass" run TestMembersChangeBeforeCommit
+
+thorough || facts_exit
+
+# This test is not a scenario.
+expect 0 '^picture: build/gallery/25.html$' make -s -o raftlab -o deps gallery BUG=25
 expect 2 'name a bug .* 06a 06b ' make -s -o raftlab -o deps gallery BUG=99
+
+# ---- Correct Rafts ----
+
+shows 0 "$all_pass" test "${parts[@]}" -j 1
+shows 0 '^[1-9][0-9]* passed, 0 failed' test "${parts[@]}" -j 1 --impl build/plain/raftcore.so
+for so in build/plain/{fullraft,raftcore}.so tests/mutants/fullraft-right/*.patch; do
+    [[ $so == *.so ]] || so=build/plain/mutants/fullraft-right/$(basename "$so" .patch).so
+    chosen=("${parts[@]}")
+    [[ $so != *single-server* ]] || chosen=(partial members transfer reads)
+    shows 0 '^[1-9][0-9]* passed, 0 failed' test "${chosen[@]}" -j 1 --impl "$so" \
+        --seed 2 --policy mixed --judge
+done
 
 # ---- The tools ----
 
@@ -58,17 +60,15 @@ shows 1 '^shrunk to [1-5] steps with 4 servers' shrink TestMembersChangeBeforeCo
 holds 'no majority of all servers is demanded' test "$(grep -c 'had voted for it' "$out")" = 0
 shows 0 "$all_pass" run "$found"
 shows 0 "$all_pass" sweep TestReadsNoSave -j 1 -o "$scratch/sweep"
-if thorough; then
-    shows 1 '^found: 5 steps break a rule' search --members --impl "$(bug 01)" -j 1 -o "$found"
-    shows 3 'step 4: server 1 did not take the change' run "$found"
-    shows 1 'no stale read' search --only elect,submit,restart,read_index --depth 5 \
-        --impl "$(bug 16)" -j 1 -o "$found"
-    shows 0 '^nothing found' search --members -j 1
-    shows 1 '^shrunk to [1-4] steps' shrink TestMembersChurn --seed 1 --impl "$(bug 07)" \
-        --seconds 600 -j 1 -o "$found"
-    holds 'the steps have a change' grep -q '"change"' "$found"
-    shows 0 "$all_pass" run "$found"
-fi
+shows 1 '^found: 5 steps break a rule' search --members --impl "$(bug 01)" -j 1 -o "$found"
+shows 3 'step 4: server 1 did not take the change' run "$found"
+shows 1 'no stale read' search --only elect,submit,restart,read_index --depth 5 \
+    --impl "$(bug 16)" -j 1 -o "$found"
+shows 0 '^nothing found' search --members -j 1
+shows 1 '^shrunk to [1-4] steps' shrink TestMembersChurn --seed 1 --impl "$(bug 07)" \
+    --seconds 600 -j 1 -o "$found"
+holds 'the steps have a change' grep -q '"change"' "$found"
+shows 0 "$all_pass" run "$found"
 
 # ---- Rafts without the extensions ----
 
@@ -108,17 +108,15 @@ shows 0 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test Tes
 shows 1 '^total +0 of +95 ' grade --lab fullraft --seeds 1 -j 1 --impl $paper --report "$report"
 json_has "$report" 'any(.tests[]; .name == "TestReadsNoSave" and .failure.code == "E338")'
 
-if thorough; then
-    # The skeletons compile, and earn nothing, in a Raft that has finished "partial".
-    {
-        tests/stages/cut.sh fullraft partial
-        printf '#undef raft_%s\n' change transfer read
-        sed 's/^#if 0/#if 1/' course/labs/fullraft/rest.c
-    } >"$scratch/raft.c"
-    shows 1 '^total +20 of +100 ' grade --lab fullraft --seeds 1 -j 1 --impl "$scratch/raft.c" \
-        --report "$report"
-    # A plug-in is graded in this lab only on request.
-    "$lab" grade --seeds 1 --search 10 -j 1 --impl $paper --report "$report" >"$out"
-    json_has "$report" '.score > 0 and all(.tests[]; .name | test("^TestPartial") | not)'
-fi
+# The skeletons compile, and earn nothing, in a Raft that has finished "partial".
+{
+    tests/stages/cut.sh fullraft partial
+    printf '#undef raft_%s\n' change transfer read
+    sed 's/^#if 0/#if 1/' course/labs/fullraft/rest.c
+} >"$scratch/raft.c"
+shows 1 '^total +20 of +100 ' grade --lab fullraft --seeds 1 -j 1 --impl "$scratch/raft.c" \
+    --report "$report"
+# A plug-in is graded in this lab only on request.
+"$lab" grade --seeds 1 --search 10 -j 1 --impl $paper --report "$report" >"$out"
+json_has "$report" '.score > 0 and all(.tests[]; .name | test("^TestPartial") | not)'
 facts_end

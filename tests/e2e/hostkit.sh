@@ -34,6 +34,9 @@ shows 0 "$all_pass" test 2D TestContractValuesInSnapshots TestStrictGapsInReplic
 has '^pass *TestMembersChurn'
 has '^pass *TestTransferChurn'
 has '^pass *TestReadsChurn'
+
+thorough || facts_exit
+
 shows 0 "$all_pass\$" test TestSwarmThree --seeds 5 --policy mixed --verify "${core[@]}"
 shows 0 "$all_pass\$" run tests/data/writes/failed-write.json --log net --tape "$scratch/tape" "${core[@]}"
 has 'AppResp #[0-9]* from S[0-9] \{term:1, index:[0-9]*, reject:0, hint:0'
@@ -62,8 +65,6 @@ has ' answer after [0-9] ms'
 sed -n '/faults  end/q; s/.*no answer after \([0-9]*\) ms/\1/p' "$out" | sort -n >"$scratch/waits"
 [[ $(head -n 1 "$scratch/waits") == 15? && $(tail -n 1 "$scratch/waits") == 1[56]? ]]
 fact 'a call without an answer ends within a tick after its 150 ms' $? "$(uniq "$scratch/waits")"
-
-thorough || facts_exit
 
 host flushing "$PWD/tests/plugins/hostkit/flushing.c" "${with_core[@]}"
 shows 0 "$all_pass\$" test TestBasicAgree2B TestPersist12C --seeds 10 -j 1 --impl "$scratch/flushing.so"

@@ -18,17 +18,19 @@ unhurried=(--shrink-seconds 3600) quick=(--seeds 1 -j 1 --shrink-seconds 0)
 # mutant <name> <patch>
 mutant() { holds "$2 is built" tools/mutants/mutant_build.sh tests/mutants/"$2"*.patch "$scratch/$1.so" cc "${flags[@]}"; }
 mutant figure8 student/12-
-mutant votes raft/01-
 
 # planted <name> <statement>: the compact Raft, which executes that in raft_start().
 planted() {
     sed "/^struct raft_start raft_start(/,/^{/s/^{/{ $2/" tests/plugins/compact/raft.c >"$scratch/$1.c"
     holds "$1 is built" cc "${flags[@]}" -include assert.h -o "$scratch/$1.so" "$scratch/$1.c"
 }
-planted asserts 'static int calls; assert(++calls < 3);'
-planted edited $'\\n\\nstatic int calls; assert(++calls < 3);'
-planted loops 'for (;;) {}'
-holds 'the chatter is built' cc "${flags[@]}" -w -o "$scratch/chatter.so" tests/data/hunt/made_types.c
+if thorough; then
+    mutant votes raft/01-
+    planted asserts 'static int calls; assert(++calls < 3);'
+    planted edited $'\\n\\nstatic int calls; assert(++calls < 3);'
+    planted loops 'for (;;) {}'
+    holds 'the chatter is built' cc "${flags[@]}" -w -o "$scratch/chatter.so" tests/data/hunt/made_types.c
+fi
 cd "$scratch" || exit 2
 
 # ---- Findings ----
@@ -43,9 +45,23 @@ findings=$(grep -c '^finding ' hunt-1/report.txt)
 holds 'each finding has two commands and a picture' test "${#commands[@]} ${#pictures[@]}" = "$((2 * findings)) $findings"
 for each in "${commands[@]}"; do expect 1 '^fail ' sh -c "$each"; done
 holds 'the pictures are pages' grep -qi '<html' "${pictures[@]}"
-shows 1 'the report is hunt-2/report.txt' hunt --impl ./figure8.so --seeds 1 -j 2 "${unhurried[@]}"
-holds 'the report does not depend on -j' diff hunt-1/report.txt <(sed s/hunt-2/hunt-1/ hunt-2/report.txt)
-holds 'nor do the findings' diff hunt-1/findings.json hunt-2/findings.json
+if thorough; then
+    shows 1 'the report is hunt-2/report.txt' hunt --impl ./figure8.so --seeds 1 -j 2 "${unhurried[@]}"
+    holds 'the report does not depend on -j' diff hunt-1/report.txt <(sed s/hunt-2/hunt-1/ hunt-2/report.txt)
+    holds 'nor do the findings' diff hunt-1/findings.json hunt-2/findings.json
+fi
+
+# ---- No findings ----
+
+mkdir empty
+shows 0 '^0 findings in' hunt --impl "$built/compact.so" --seeds 1 -j 1 -o empty
+has '^  not applicable: the plug-in does not define raft_change'
+has '^  ended early with "a leader without a quorum steps down"'
+has '^  ended early with "the members make progress"'
+has '^  writes that end later or fail'
+has 'membership changes: the plug-in has no raft_change'
+
+thorough || facts_exit
 
 shows 1 '^finding 1: crash in raft_start' hunt --impl ./asserts.so --seeds 1 -j 1 -o asserted "${unhurried[@]}"
 has 'calls < 3'
@@ -61,18 +77,11 @@ json_has merged/findings.json '.findings[0].note == "ticket 7"'
 failures() { jq -c '[.findings[].failures[] | select(.test != "scenario")] | sort' "$1"; }
 holds 'the merged file has each failure once' diff <(failures asserted/findings.json) <(failures merged/findings.json)
 
-# ---- No findings ----
+# ---- More runs without findings ----
 
 # A message arrives after its sender was reset, but before its constructors run.
 shows 1 '^timeout ' test TestSwarmFour --seed 23 --policy stall-long --time-limit 35 --impl ./chatter.so
 
-mkdir empty
-shows 0 '^0 findings in' hunt --impl "$built/compact.so" --seeds 1 -j 1 -o empty
-has '^  not applicable: the plug-in does not define raft_change'
-has '^  ended early with "a leader without a quorum steps down"'
-has '^  ended early with "the members make progress"'
-has '^  writes that end later or fail'
-has 'membership changes: the plug-in has no raft_change'
 shows 0 '^0 findings in' hunt --impl "$built/fullraft.so" --seeds 1 -j 1
 has '^  the search of membership changes: schedules longer than [1-9]'
 
@@ -98,7 +107,6 @@ refused 'findings.0.: scenario.*servers' '.findings[0].scenario.servers = 99'
 rejects 'nowhere.json' hunt --impl ./figure8.so --known nowhere.json -o never
 rejects 'cannot write nowhere/junit.xml' hunt --impl ./figure8.so --junit nowhere/junit.xml
 holds 'no folder is left behind' test ! -e never
-thorough || facts_exit
 
 shows 1 'stopped at its first failure, searched/search.json' hunt --impl ./votes.so --seeds 3 -j 1 -o searched
 shows 1 '^fail ' run searched/search.json --impl ./votes.so

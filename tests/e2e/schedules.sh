@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tests/mutants/schedule
-# needs: mutants/schedule/role-*.so mutants/schedule/sleep-*.so
-# needs: mutants/schedule/snapshot-in-*.so mutants/raft/03-*.so race/start-*.so
-# needs: race/get-state-*.so
+# needs: mutants/raft/03-*.so
+# thorough-needs: mutants/schedule/role-*.so mutants/schedule/sleep-*.so
+# thorough-needs: mutants/schedule/snapshot-in-*.so race/start-*.so race/get-state-*.so
 #
 # Policies and --every-access, as a user sees them: they accuse no right Raft, each run
 # can be repeated, and they find what docs/schedules.md says they are for.
@@ -17,6 +17,7 @@ install=TestSnapshotInstall2D
 
 for how in '--policy pos' '--policy surw' '--policy stall-long' --every-access \
     '--policy surw --every-access'; do
+    thorough || [ "$how" = '--policy stall-long' ] || continue
     read -ra with <<<"$how"
     expect 0 ' 0 failed' ./raftlab test 2A 2B TestOnePartition3A "${with[@]}"
     expect 0 ' 0 failed' ./raftlab test TestRejoin2B "${with[@]}" --verify
@@ -26,6 +27,12 @@ for how in '--policy pos' '--policy surw' '--policy stall-long' --every-access \
     expect 0 "^pass.*$hash" ./raftlab replay "$scratch/run.tape"
 done
 
+# Long stalls excuse no broken rule, nor a cluster that stays stuck after them.
+expect 1 'replay: .* --policy stall-long' ./raftlab test TestFailNoAgree2B --seeds 3 \
+    --policy stall-long --impl build/plain/mutants/raft/03-commits-one-replica-short.so
+
+thorough || facts_exit
+
 # Windows that last no virtual time open at the seeds of grade.
 for name in snapshot-in-its-own-thread sleep-in-place-of-a-wait; do
     expect 1 'apply order' ./raftlab test $install --impl $mutants/$name.so \
@@ -34,9 +41,6 @@ done
 expect 1 'election safety' ./raftlab test 2D --impl $mutants/role-checked-earlier.so \
     --policy mixed --seeds 20 --fail-fast
 
-# Long stalls excuse no broken rule, nor a cluster that stays stuck after them.
-expect 1 'replay: .* --policy stall-long' ./raftlab test TestFailNoAgree2B --seeds 3 \
-    --policy stall-long --impl build/plain/mutants/raft/03-commits-one-replica-short.so
 # shellcheck disable=SC2046 # a list of words
 "${CC:-gcc}" $(./raftlab flags) -o "$scratch/election.so" examples/raft/raft.c
 expect 1 'agreement: ' ./raftlab test TestBasicAgree2B --policy stall-long \

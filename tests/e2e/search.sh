@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/debug/search tester/cli/cmd_search.c tester/debug/README.md
-# needs: mutants/raft/01-*.so mutants/raft/02-*.so mutants/raft/03-*.so mutants/raft/07-*.so
-# needs: mutants/kv/06-*.so mutants/kv/08-*.so mutants/student/08-*.so
-# thorough-needs: mutants/raft/04-*.so mutants/raft/05-*.so mutants/raft/13-*.so
-# thorough-needs: mutants/kv/01-*.so mutants/kv/07-*.so
-# thorough-needs: mutants/student/07-*.so mutants/student/11-*.so
+# needs: mutants/raft/02-*.so mutants/raft/03-*.so
+# thorough-needs: mutants/raft/01-*.so mutants/raft/07-*.so mutants/kv/06-*.so
+# thorough-needs: mutants/kv/08-*.so mutants/student/08-*.so mutants/raft/04-*.so
+# thorough-needs: mutants/raft/05-*.so mutants/raft/13-*.so mutants/kv/01-*.so
+# thorough-needs: mutants/kv/07-*.so mutants/student/07-*.so mutants/student/11-*.so
 #
 # raftlab search: finds the planted bugs that tester/debug/README.md lists, in as many
 # steps, and nothing in right Rafts. One line for each fact; last line "N
@@ -26,7 +26,7 @@ rows() {
             print $2 "|" $3 "|" $4 "|" $6 }' tester/debug/README.md
 }
 while IFS='|' read -r patch options steps judged; do
-    thorough || [ "$judged" -le 400 ] || continue
+    thorough || [ "$judged" -le 40 ] || continue
     # shellcheck disable=SC2086 # several words
     shows 1 "^$judged steps judged" search $options -o "$scratch/found.json" \
         --impl "$build/mutants/$patch.so"
@@ -44,18 +44,22 @@ fact "some of them were searched" $((passed == 1))
 
 # ---- Right Rafts -------------------------------------------------------------
 
-for impl in raft raftcore; do
-    thorough || break # the searches below also go through the reference
-    shows 0 '^nothing found: all schedules of up to 4 steps' \
-        search --depth 4 --impl "$build/$impl.so"
-done
-shows 0 '^nothing found: all schedules of up to 3 steps' \
-    search --depth 3 --messages
-has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
-shows 0 '^nothing found: all schedules of up to 3 steps' \
-    search --depth 3 --only elect,lead,append,get
+if thorough; then
+    for impl in raft raftcore; do
+        shows 0 '^nothing found: all schedules of up to 4 steps' \
+            search --depth 4 --impl "$build/$impl.so"
+    done
+    shows 0 '^nothing found: all schedules of up to 3 steps' \
+        search --depth 3 --messages
+    has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
+    shows 0 '^nothing found: all schedules of up to 3 steps' \
+        search --depth 3 --only elect,lead,append,get
+fi
 shows 0 '^nothing found in all schedules of up to [23] steps, and in some of' \
     search --states 300
+
+thorough || facts_exit
+
 shows 0 '^ *nothing found in all schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"
 has '^ *also with one late request or reply of a vote \(elect, stand, release\): '
@@ -70,10 +74,8 @@ late() {
     shows 1 "$2" search --depth 4 --faults 0 "${@:3}" --impl "$scratch/late.so" -o "$scratch/found.json"
 }
 late catalogue/E19 '^fail, terms never go back' --commands 0
-if thorough; then
-    late raft/05 'takes a snapshot' --commands 1
-    late blind/10 'are held|is held'
-fi
+late raft/05 'takes a snapshot' --commands 1
+late blind/10 'are held|is held'
 
 # Without optimization, gcc lays out a plug-in's record types in another order.
 counts() { "$lab" search --states 300 -j 1 "$@" | grep -oE '^[0-9]+ steps judged, [0-9]+'; }
@@ -100,7 +102,6 @@ T
         "$scratch/branch.c" >"$out" 2>&1
 }
 while IFS='|' read -r verdict act; do
-    [[ $verdict != livelock && $verdict != memory ]] || thorough || continue # seconds each
     branch "$act"
     shows 1 "^$verdict" search --depth 1 --impl "$scratch/branch.so" \
         -o "$scratch/found.json"

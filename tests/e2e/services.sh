@@ -2,8 +2,7 @@
 # group: labs
 # covers: kvsrv kvsrv1 kvraft1 shardkv1
 # covers: tests/mutants/services-right
-# needs: mutants/named/38-*.so
-# thorough-needs: mutants/services-right/*.so
+# thorough-needs: mutants/named/38-*.so mutants/services-right/*.so
 #
 # The labs of docs/labs.md §10: the references pass, also before the judge and
 # from tapes.
@@ -29,6 +28,8 @@ shows 2 'needs a lock \(kvsrv1/lock.h\)' test lock --impl build/plain/shardkv1.s
 shows 2 'needs a Raft' test 2A --impl build/plain/kvsrv.so
 shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
 
+thorough || facts_exit
+
 # Part "phases" holds messages of controllers and delays appliers. Services that
 # answer reads without the log pass it too.
 phases=(TestPhasesRecover TestPhasesReadKVRaft1)
@@ -45,7 +46,6 @@ shows 1 'within its limit of 3[0-9][0-9] s' test TestPhasesChange --impl build/p
 declare -A reads=([kvraft]=KVRaft [kvraft1]=KVRaft1 [shardctrler]=Ctrler [shardkv]=Shard
     [shardkv1]=ShardKV1)
 for patch in tests/mutants/services-right/*.patch; do
-    thorough || break
     name=$(basename "$patch" .patch)
     shows 0 '^3 passed' test "TestPhasesRead${reads[${name%%-*}]}" --seeds 3 -j 1 \
         --impl "build/plain/mutants/services-right/$name.so"

@@ -2,9 +2,8 @@
 # group: labs
 # covers: shardctrler shardkv tests/mutants/shardkv
 # covers: tests/plugins/shards
-# needs: mutants/shardkv/01-*.so mutants/shardkv/17-*.so
-# needs: mutants/raft/03-*.so
-# thorough-needs: pulling.so
+# needs: mutants/shardkv/01-*.so
+# thorough-needs: mutants/shardkv/17-*.so mutants/raft/03-*.so pulling.so
 #
 # The labs of docs/shards.md: two right services pass, and groups work in logs,
 # tapes and scenarios. Last line: "N passed, N failed".
@@ -12,16 +11,21 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 
+example=examples/move-a-shard.json
+shows 0 'shard 7 is given to group 2' run $example
+shows 1 'linearizability: key "k"' run $example \
+    --impl build/plain/mutants/shardkv/01-shard-arrives-empty.so
+
+thorough || facts_exit
+
 shows 0 '^32 passed' test shardctrler shardkv -j 1
 ! grep -qi 'warning\|orderly end' "$out"
 fact "the reference leaves no thread and no memory" $?
 shows 0 '^1 passed' test TestShardUnreliable3 --race
 shows 0 '^1 passed' test TestShardRejection --judge
-if thorough; then
-    shows 1 '^22 passed, 3 failed' test shardkv -j 1 --impl build/plain/pulling.so
-    [ "$(grep -c '^fail  *TestShardChallenge' "$out")" = 3 ]
-    fact "a design without the challenges fails only these" $?
-fi
+shows 1 '^22 passed, 3 failed' test shardkv -j 1 --impl build/plain/pulling.so
+[ "$(grep -c '^fail  *TestShardChallenge' "$out")" = 3 ]
+fact "a design without the challenges fails only these" $?
 
 # Twelve servers do not fit in a failure, but the leader of each group does.
 shows 1 '^    --verbose shows [0-9]+ more servers$' test TestShardIdleGroup \
@@ -39,11 +43,6 @@ shows 0 '^1 passed' test TestShardRejection --tape "$scratch/run.tape"
 shows 0 'the same run as on the tape' replay "$scratch/run.tape" --log faults,shard
 has 'configuration number 2 owners( [12]){10}$'
 has 'S[678]/G2 shard +installs shard'
-
-example=examples/move-a-shard.json
-shows 0 'shard 7 is given to group 2' run $example
-shows 1 'linearizability: key "k"' run $example \
-    --impl build/plain/mutants/shardkv/01-shard-arrives-empty.so
 
 # refused <sed script> <message>
 refused() {

@@ -59,8 +59,8 @@ at_home() {
 # with the grade.
 matches() {
     rm -f "$report"
-    "$lab" grade --rubric "$scratch/rubric.json" --search 300 --report "$report" "${@:3}" \
-        >"$scratch/table"
+    "$lab" grade --rubric "$scratch/rubric.json" --search 300 --no-diagnosis --report "$report" \
+        "${@:3}" >"$scratch/table"
     [ $? -le 1 ] || return
     jq -r -L tests/stages --arg all "$1" --arg none "$2" 'include "wrong"; wrong($all; $none)' \
         "$report" >"$scratch/wrong" && ! grep . "$scratch/wrong"
@@ -95,7 +95,6 @@ earns_under() {
 
 # never_passes <all points> <no points> [option...]: under no other policy does a
 # test pass that must earn nothing, or the gate that held it back in the last grade.
-# A grade would diagnose each failure, which costs far more than the run.
 never_passes() {
     local tests
     mapfile -t tests < <(jq -r -L tests/stages --arg all "$1" --arg none "$2" \

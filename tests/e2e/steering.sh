@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tester/debug/playground/stories tests/data/designs
-# needs: compact.so mutants/right/one-way-*.so mutants/right/hidden-no-op.so
-# needs: mutants/raft/03-*.so
+# needs: mutants/right/one-way-*.so
+# thorough-needs: compact.so mutants/right/hidden-no-op.so mutants/raft/03-*.so
 #
 # Steering assumes only the contract: directed tests, the search, shrink and the
 # playground's stories work on Rafts that look unlike ours, and say so if they do not.
@@ -33,6 +33,8 @@ for design in one-way-votes one-way-pre-vote; do
 done
 planted own-vote-lost
 shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.so"
+
+thorough || facts_exit
 
 for story in tester/debug/playground/stories/*.json; do
     jq -e .clerks "$story" >/dev/null && continue
@@ -96,8 +98,6 @@ echo '{"excused_tests": 2, "parts": [{"name": "2A", "seeds": 1, "tests": [
 "$lab" grade --rubric "$scratch/rubric.json" --impl "$scratch/never-commits.so" \
     --report "$report" >"$out" 2>&1
 json_has "$report" '.score == 5 and .max_score == 15'
-
-thorough || facts_exit
 
 # ---- The search and shrink ----
 

@@ -19,9 +19,18 @@ build() {
         patch -s -p1 -d "$scratch" <"tests/data/traits/$2.patch"
     holds "$1 is built" cc -iquote "$scratch" "${flags[@]}" -O0 -o "$scratch/$1.so" "$scratch"/fullraft/*.c "$scratch/traits.c"
 }
+build learners learners-lead RAFT_LEARNERS_MAY_LEAD
+learners=(TestLearnersAreNotElected --impl "$scratch/learners.so")
+shows 0 "$all_pass" test "${learners[@]}" --judge --verify
+shows 1 'only voters are elected' test "${learners[@]}" --traits RAFT_NO_JOINT --verify --tape "$scratch/tape"
+has 'replay .* --traits RAFT_NO_JOINT'
+shows 1 'only voters are elected' replay
+shows 1 'the same run as on the tape' replay "$scratch/tape" --impl "$scratch/learners.so"
+
+thorough || facts_exit
+
 build single no-joint RAFT_NO_JOINT
 build one no-joint RAFT_ONE_CHANGE
-build learners learners-lead RAFT_LEARNERS_MAY_LEAD
 build retire removed-retire RAFT_REMOVED_RETIRE
 build future no-joint 64
 
@@ -30,13 +39,6 @@ has '^0 passed, 0 failed, 2 not applicable'
 shows 0 'refuses to change several voters' test TestJointDisjoint --traits none --impl "$scratch/single.so"
 has '^0 passed, 0 failed, 1 not applicable'
 shows 0 "$all_pass" test TestLearnersCatchUp TestMembersChurn -j 1 --judge --impl "$scratch/one.so"
-
-learners=(TestLearnersAreNotElected --impl "$scratch/learners.so")
-shows 0 "$all_pass" test "${learners[@]}" --judge --verify
-shows 1 'only voters are elected' test "${learners[@]}" --traits RAFT_NO_JOINT --verify --tape "$scratch/tape"
-has 'replay .* --traits RAFT_NO_JOINT'
-shows 1 'only voters are elected' replay
-shows 1 'the same run as on the tape' replay "$scratch/tape" --impl "$scratch/learners.so"
 
 churn=(test TestMembersChurn --seeds 4 -j 1 --impl "$scratch/retire.so")
 shows 0 "$all_pass" "${churn[@]}"
@@ -66,7 +68,6 @@ json_has "$report" '.score == 1'
 has 'not applicable'
 grade single TestJointDisjoint '["RAFT_WRITES_MAY_FAIL"]'
 has 'accepted_traits: must name some of'
-thorough || facts_exit
 
 for each in single one learners retire; do
     shows 0 '^[1-9][0-9]* passed, 0 failed' test members joint reads transfer -j 1 --impl "$scratch/$each.so"

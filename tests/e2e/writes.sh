@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tests/mutants/writes tests/data/writes
-# needs: raftcore-queued.so
+# thorough-needs: raftcore-queued.so
 #
 # Writes that end later, or fail (docs/hosting.md): correct Rafts pass, and the mutants
 # in tests/mutants/writes/ are found. Last line: "N passed, N failed".
@@ -17,12 +17,15 @@ swarm=(test TestSwarmThree --policy mixed -j 1)
 build() { holds "$2 is built" tools/mutants/mutant_build.sh tests/mutants/"$2"*.patch "$scratch/$1.so" cc "${flags[@]}"; }
 build right fullraft-right/queued-writes
 build ignores writes/01
-build stands writes/02
 
 shows 1 '^  no commit without a majority' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/ignores.so"
 has '^  not checked: the saved state, because the Raft queues its writes'
-shows 1 'in write_snapshot' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/stands.so"
 shows 0 "$all_pass" "${swarm[@]}" --seeds 3 --judge --impl "$scratch/right.so"
+
+thorough || facts_exit
+
+build stands writes/02
+shows 1 'in write_snapshot' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/stands.so"
 shows 0 "$all_pass" "${swarm[@]}" --seeds 3 --verify --impl $core
 
 # ---- A scenario, its log and its tape ----
@@ -45,7 +48,6 @@ holds 'one of them makes a disk fail' grep -q '"state": "failing"' "$scratch/fou
 shows 0 '^nothing found.* all schedules of up to 2 steps' search --only elect,submit,disk --depth 2 -j 1 --impl "$scratch/right.so"
 shows 0 '^nothing found.* all schedules of up to 2 steps' search --depth 2 -j 1 --impl $core
 shows 2 'needs a Raft that calls persister_begin' search --only elect,disk
-thorough || facts_exit
 
 shows 0 '^also with one disk that holds or fails its writes' search --depth 3 -j 1 --impl "$scratch/right.so"
 shows 0 "$all_pass" test 2 TestOrderlyEnd -j 1 --impl $core

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tests/zoo
-# needs: zoo/postbox.so zoo/sloth.so zoo/ballots.so zoo/pigeon.so
+# needs: zoo/postbox.so
 # thorough-needs: zoo/*.so
 #
 # Every design of the zoo (tests/zoo/README.md) passes without a warning, only the known
@@ -39,19 +39,19 @@ caught() {
     fact "and directed tests catch all $#" $?
 }
 
-holds "every patch applies to every design that can have its bug" tests/zoo/plant.py --check
 passes postbox 1 strict 2A 2B
-passes sloth 2 strict 2A 2B
-caught ballots:old-votes pigeon:old-acks pigeon:figure-8
+caught postbox:figure-8
 
 thorough || facts_exit
 
+holds "every patch applies to every design that can have its bug" tests/zoo/plant.py --check
+caught ballots:old-votes pigeon:old-acks pigeon:figure-8
 for i in "${!designs[@]}"; do
     passes "${designs[i]}" $((3 + i)) 2 contract strict swarm
-    passes "${designs[i]}" $((101 + i)) 2 'TestContract[!L]*' strict swarm
+    ! exhaustive || passes "${designs[i]}" $((101 + i)) 2 'TestContract[!L]*' strict swarm
 done
 # Each bug once, and each design at least once.
-caught postbox:figure-8 postbox:commit-too-far loyal:old-votes loyal:refusal-resets-timer \
+caught postbox:commit-too-far loyal:old-votes loyal:refusal-resets-timer \
     sloth:vote-not-saved sloth:old-snapshot drip:previous-term core:log-always-cut \
     pigeon:second-vote pigeon:term-lost pairs:old-leader pairs:entries-not-saved \
     compact:one-copy-short ballots:logs-not-compared drip:old-acks

@@ -16,10 +16,13 @@ mkdir "$course"
 echo '{"format": "raftlab-course/1", "secret": "a secret of this test",
        "labs": {"mapreduce": {"safety_cap": 0.5}, "pb": {}, "paxos": {}}}' >"$course/course.json"
 
+# Under the policy "mixed", ten seeds in a row cover all of its schedulers.
+seeds=()
+exhaustive || seeds=(--seeds 10)
 for name in mapreduce pb paxos; do
     folder=course/labs/$name
     holds "the reference of $name is graded" \
-        "$lab" grade --course "$course" --lab $name --impl $folder/solution --report "$scratch/$name.json"
+        "$lab" grade --course "$course" --lab $name --impl $folder/solution "${seeds[@]}" --report "$scratch/$name.json"
     json_has "$scratch/$name.json" '.score == 100 and .max_score == 100'
     mkdir "$scratch/$name" && cp $folder/*.c "$scratch/$name"
     shows 1 . grade --course "$course" --lab $name --impl "$scratch/$name" --seeds 1 --report "$scratch/$name.json"

@@ -4,7 +4,7 @@
 # covers: tests/support/play_*.py
 # thorough-needs: mutants/student/12-*.so mutants/kv/07-*.so zoo/pigeon.so deps-browser
 #
-# raftlab play: its command line and its server, and in make check-all its page.
+# raftlab play: its command line and its server, and in the thorough form its page.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -8,8 +8,8 @@
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
 # The default is two labs at one seed, or with THOROUGH=1 all labs at five.
-# Each stage and each skeleton is then tried with one seed of each policy alone,
-# because a mix of seeds hides a policy under which wrong code passes.
+# A mix of seeds hides a policy under which wrong code passes. So the stages and skeletons
+# of those two labs, or with EXHAUSTIVE=1 of all, are also tried under each policy alone.
 # KIT names a handout that already has these labs.
 # Last line: "N passed, N failed".
 set -u
@@ -19,6 +19,7 @@ cd "$(dirname "$0")/../.." || exit 2
 thorough || : "${SEEDS:=1}"
 seeds=(--seed 4 --seeds "${SEEDS:-5}")
 others=random,fifo,pct,pos,surw,stall
+small_labs=(0-warmup lock)
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
@@ -105,6 +106,9 @@ never_passes() {
         '$count > 0 and .passed == 0 and .failed + .not_applicable == 6 * $count' "$scratch/sweep/report.json"
 }
 
+# tries_each_policy <lab>
+tries_each_policy() { ! thorough || exhaustive || [[ " ${small_labs[*]} " == *" $1 "* ]]; }
+
 # earns_alone <lab> <all points> <no points>
 earns_alone() {
     local long=() short=()
@@ -112,6 +116,7 @@ earns_alone() {
     # need more time, because they abandon a test only after 120 s.
     [ "$2" != - ] || long=(--time-limit 200) short=(--time-limit 30)
     builds "$1" >"$scratch/built" && earns_under stall-long "$@" "${long[@]}" || return
+    tries_each_policy "$1" || return 0
     if [ "$3" != - ]; then
         never_passes "$2" "$3" "${short[@]}"
     elif thorough; then # earns has seen all tests pass under the other four policies
@@ -128,7 +133,7 @@ is_covered() {
     done
 }
 
-thorough || [ $# != 0 ] || set -- 0-warmup lock
+thorough || [ $# != 0 ] || set -- "${small_labs[@]}"
 [ $# != 0 ] || { set -- course/labs/*/Makefile && set -- "${@%/*}"; }
 labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | xargs -n 1 | sort -u | xargs)
 if [ -n "${KIT-}" ]; then
@@ -142,10 +147,11 @@ for name in "${@##*/}"; do
     rm -rf "$kit" && cp -a "$scratch/untouched" "$kit" || exit 2
     holds "$name has a solution for each part" is_covered "$name"
     holds "$name: the skeleton is handed in" at_home "$name" skeleton - &&
-        holds "and earns nothing under any policy" earns_alone "$name" - rest
+        holds "and earns nothing" earns_alone "$name" - rest
     while read -r _ stage goal all none; do
         holds "$name $stage: make $goal, make handin" at_home "$name" "$stage" "$goal" &&
             holds "$name $stage earns $all, and loses $none" earns "$name" "$all" "$none" &&
+            tries_each_policy "$name" &&
             holds "and so it does under each policy alone" earns_alone "$name" "$all" "$none"
     done < <(rows | grep "^$name ")
 done

@@ -51,7 +51,10 @@ grades compact none stalls '.score > 85 and (.safety_cap.reason | . != "unsafe" 
 for wrapper in refuses tunnels asserts; do
     grades compact none $wrapper '.score > 95 and .safety_cap == null'
 done
-stays_capped compact figure-8 unsafe
 stays_capped ballots old-votes unsafe
+
+exhaustive || facts_exit
+
+stays_capped compact figure-8 unsafe
 stays_capped postbox old-snapshot crashed
 facts_end

@@ -1,4 +1,4 @@
-# Every check, on a bare Debian 12: .ci/run installs what is missing.
+# The checks, on a bare Debian 12: .ci/run installs what is missing.
 name: ci
 on:
   push:
@@ -13,9 +13,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [smoke, labs, platforms, tools, sanitizers]
+        include:
+          - {group: smoke, weekly: platforms-sid-check}
+          - {group: labs, weekly: check-all GROUP=labs}
+          - {group: platforms, weekly: check-all GROUP=platforms && make attacks determinism course-check}
+          - {group: tools, weekly: check-all GROUP=tools}
+          - {group: sanitizers, weekly: check-all GROUP=sanitizers}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make lint-new compares with an earlier commit
       # gcc 12's thread sanitizer knows no more bits of address randomization;
@@ -23,12 +28,10 @@ jobs:
       - run: sudo sysctl vm.mmap_rnd_bits=28
       # Cages are tested, too (docs/cage.md).
       - run: sudo sysctl -e kernel.apparmor_restrict_unprivileged_userns=0
-      # Other projects' test files and the releases' plug-ins (RAFTLAB_TESTDATA)
-      # are not in the repository.
       # Privileged: gdb and the sanitizers turn randomization off, and cages are
       # made of namespaces.
       - run: >
           docker run --rm --privileged --volume "$PWD:/raftlab"
-          --env MAY_SKIP=no.test.data --workdir /raftlab debian:12
+          --env DEV=1 --env CI=true --workdir /raftlab debian:12
           sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run ${{ matrix.group }}
-          ${{ github.event.schedule && matrix.group == 'platforms' && '&& make attacks determinism course-check' || '' }}'
+          ${{ github.event.schedule && format('&& make -k {0}', matrix.weekly) || '' }}'

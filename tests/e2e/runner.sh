@@ -118,7 +118,7 @@ has "^mutant $(grep -l '^Test: TestStrictTwoVotes' tests/mutants/*/*.patch | hea
 has_no 'field/37-'
 expect 0 '^correct .* TestStrictFigure8$' affects '^#' tester/labs/scenarios/TestStrictFigure8.json
 for shared in tester/labs/strict.h tester/cluster/{oracle/oracle,harness/agree}.c; do
-    expect 0 '^stage optional_labs$' affects '^#' $shared
+    expect 0 '^stage optional_labs$' affects '^#' "$shared"
     counted "mutants for $shared" "$(grep -c ^mutant "$out")" "$(grep -l ^Test: tests/mutants/*/*.patch | wc -l)"
 done
 facts_end

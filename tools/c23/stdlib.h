@@ -2,7 +2,7 @@
 #include_next <stdlib.h>
 
 #if !defined(bsearch) && !defined(__cplusplus)
-#include "qualified.h"
+#include "tools/c23/qualified.h"
 #define bsearch(key, p, n, size, by)                                           \
     C23_QUALIFIED(p, void, (bsearch)(key, p, n, size, by))
 #endif

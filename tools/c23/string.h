@@ -2,7 +2,7 @@
 #include_next <string.h>
 
 #if !defined(strchr) && !defined(__cplusplus)
-#include "qualified.h"
+#include "tools/c23/qualified.h"
 #define memchr(p, c, n) C23_QUALIFIED(p, void, (memchr)(p, c, n))
 #define strchr(p, c)    C23_QUALIFIED(p, char, (strchr)(p, c))
 #define strrchr(p, c)   C23_QUALIFIED(p, char, (strrchr)(p, c))

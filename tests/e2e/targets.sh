@@ -23,8 +23,10 @@ expect 0 '^  make check  ' "${make[@]}" help help-all
 has '^  make platforms-sid  '
 expect 0 'http://' until_served "${make[@]}" play
 STAGES=$scratch expect 0 "$all_pass" "${make[@]}" test S=persister
-for target in sweep cores traft-clusters traft-rules; do
-    expect 0 "$all_pass" "${make[@]}" $target SEEDS=2
+expect 0 "$all_pass" "${make[@]}" sweep SEEDS=1
+# These fail unless their seeds reach each situation that they are about.
+for target in cores traft-clusters traft-rules; do
+    expect 0 "$all_pass" "${make[@]}" $target SEEDS=40
 done
 expect 0 "$all_pass" "${make[@]}" histories
 expect 0 "$all_pass" "${make[@]}" crashes CRASHES=1
@@ -35,7 +37,7 @@ has 'aarch64, asm has the same hash'
 # ---- Targets that write in the checkout ----
 
 copy=$scratch/checkout
-copy_checkout "$copy" tester tests tools .clang-format .gitignore &&
+copy_checkout "$copy" docs tester tests tools .clang-format .gitignore &&
     cp -a --parents -t "$copy" raftlab build/{race-flags,plain/{*.so,zoo/*.so,optional,mutants/{right,field}/*.so}} &&
     cd "$copy" || exit 2
 git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a || exit 2

@@ -50,6 +50,9 @@ build/train/%.o: %.c build/plain/%.o build/fast/flags
 	$(COMPILING)
 	$(Q)$(CC_fast) $(OPT_fast) -fno-lto -g0 $(HOST) -fprofile-generate -c $< -o $@
 
+# Name it, or make would delete it as an intermediate file.
+build/plain/tests/train/train.o:
+
 build/train/train: build/train/tests/train/train.o $(TRAINED:%=build/train/%.o) \
         $(filter-out $(TRAINED:%=build/plain/%.o) %/hot.o %/tester/cli/main.o,$(host_plain)) \
         build/plain/exports.list

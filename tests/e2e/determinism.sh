@@ -6,7 +6,7 @@
 #
 # Same seed, same execution. Usage: tests/e2e/determinism.sh [SEEDS all]
 #
-# 1. Four lab tests at 2 seeds (20 with THOROUGH=1): the run is repeated in
+# 1. Four lab tests at 2 seeds (20 in make check-all): the run is repeated in
 #    a freshly executed process and must have the same hash.
 # 2. Program and reference built by gcc and clang, at -O0 and -O2, with the
 #    context switch in assembly and by ucontext, with and without sanitizers:
@@ -23,7 +23,7 @@ tests=(TestReElection2A TestFigure8Unreliable2C TestSnapshotInstallUnCrash2D
     TestSnapshotUnreliableRecoverConcurrentPartition3B)
 . tests/support/facts.sh
 seeds=${1:-2}
-! thorough || seeds=${1:-20}
+! exhaustive || seeds=${1:-20}
 # Killed children leave blocks on purpose; each server maps its own copy of the
 # same plug-in.
 export ASAN_OPTIONS=detect_leaks=0:detect_odr_violation=0

@@ -14,7 +14,7 @@ history=tests/support/history.py
 holds 'a killed compiler costs no points' $history killed "$lab" "$scratch/killed"
 holds 'after the steps of seed 1, the grades are those of a new folder' $history steps "$lab" "$scratch/1" 1
 
-thorough || facts_exit
+exhaustive || facts_exit
 # SEEDS="$(seq 100)" searches for longer.
 for seed in ${SEEDS:-2}; do
     holds "and after those of seed $seed" $history steps "$lab" "$scratch/$seed" "$seed"

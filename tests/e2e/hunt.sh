@@ -108,7 +108,8 @@ rejects 'nowhere.json' hunt --impl ./figure8.so --known nowhere.json -o never
 rejects 'cannot write nowhere/junit.xml' hunt --impl ./figure8.so --junit nowhere/junit.xml
 holds 'no folder is left behind' test ! -e never
 
-shows 1 'stopped at its first failure, searched/search.json' hunt --impl ./votes.so --seeds 3 -j 1 -o searched
+shows 1 'stopped at its first failure, searched/search.json' hunt --impl ./votes.so --seeds 3 -j 1 -o searched \
+    --shrink-seconds 0
 shows 1 '^fail ' run searched/search.json --impl ./votes.so
 # Each run takes a second of CPU time, so no machine gets far.
 "$lab" hunt --impl ./loops.so --seconds 1 -j 1 >"$out" 2>&1

@@ -19,7 +19,7 @@ cd "$(dirname "$0")/../.." || exit 2
 thorough || : "${SEEDS:=1}"
 seeds=(--seed 4 --seeds "${SEEDS:-5}")
 others=random,fifo,pct,pos,surw,stall
-small_labs=(0-warmup lock)
+small_labs=(0-warmup lock) finished=0
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
@@ -70,14 +70,18 @@ matches() {
 # earns <lab> <all points> <no points>. The judge only guards against forged
 # passes, and costs much, so it sees only finished solutions.
 earns() {
-    local judge=()
+    local judge=() mixed=${THOROUGH-} seeds=("${seeds[@]}")
+    # In CI, the finished solutions take turns at the five policies.
+    if [ "$3" = - ] && ! tries_each_policy "$1"; then
+        mixed='' seeds=(--seed $((4 + finished++ % 5)) --seeds 1)
+    fi
     [ "$3" = - ] || judge=(--no-judge)
     # One seed is enough for a part that is missing altogether, and for the slow
     # measurements of memory.
     jq --arg none "$3" '.parts[] |= ((.name + "/" | test($none)) as $missing
         | (.tests[] | select($missing or (.test // "" | test("^TestMem"))).seeds) = 1)' \
         "$kit/raftlab/rubrics/$1.json" >"$scratch/rubric.json" || return
-    MIXED=${THOROUGH-} matches "$2" "$3" --impl "$kit/$1/handin" "${seeds[@]}" "${judge[@]}"
+    MIXED=$mixed matches "$2" "$3" --impl "$kit/$1/handin" "${seeds[@]}" "${judge[@]}"
 }
 
 # builds <lab>: the plug-ins for earns_under.

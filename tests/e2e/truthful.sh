@@ -25,6 +25,7 @@ stop() {
     : >"$scratch/steps"
     for ((round = 0; round < ${SEEDS:-1} * 3; round++)); do
         turn=$((turn + 1))
+        [ $round != 2 ] || exhaustive || continue
         mapfile -t some < <(for i in {0..4}; do
             echo "${names[(turn + i * (${#names[@]} / 5 + 1)) % ${#names[@]}]}"
         done)
@@ -104,7 +105,8 @@ renames=(-Draft_rpcs=good_rpcs)
 for name in "${entries[@]}"; do renames+=("-D$name=good_$name"); done
 holds "the correct Raft compiles" cc -c -fPIC -w -I. "${renames[@]}" \
     -o "$scratch/good.o" tests/plugins/compact/raft.c
-accused=0
+accused=0 seeds=${SEEDS:-1}
+! exhaustive || seeds=$((seeds * 3))
 for patch in tests/mutants/causes/*.patch; do
     test=$(sed -n 's/^Test: \([^ ]*\).*/\1/p' "$patch" | head -n 1)
     thorough || grep -qx 'Level: quick' "$patch" || continue
@@ -119,7 +121,7 @@ for patch in tests/mutants/causes/*.patch; do
     cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tests/mutants/no_assertions.h \
         -o "$scratch/one.so" "$scratch/one.c" "$scratch/good.o" &&
         "$lab" test "$test" TestRejoin2B TestSwarmThree \
-            --seeds $((${SEEDS:-1} * 3)) --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
+            --seeds "$seeds" --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
     servers=$(jq -c '[.. | .diagnosis? | .server? | numbers] | unique' "$report")
     [ "$servers" = '[]' ] || [ "$servers" = "[$((turn % 3))]" ]
     fact "${patch##*/} on server $((turn % 3)): the steps name $servers" $? "$(grep -B 3 '^  step: ' "$out")"

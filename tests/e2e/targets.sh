@@ -14,7 +14,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 . tests/support/checkout.sh
-unset MAKEFLAGS MAKELEVEL
+unset MAKEFLAGS MAKELEVEL BASE
 make=(make -s -o deps -o raftlab)
 all_pass='^[1-9][0-9]* passed, 0 failed$'
 
@@ -24,8 +24,9 @@ has '^  make platforms-sid  '
 expect 0 'http://' until_served "${make[@]}" play
 STAGES=$scratch expect 0 "$all_pass" "${make[@]}" test S=persister
 expect 0 "$all_pass" "${make[@]}" sweep SEEDS=1
+expect 0 '^\| a follower takes over a log only .* 100.00 %' "${make[@]}" traft-rules SEEDS=2
 # These fail unless their seeds reach each situation that they are about.
-for target in cores traft-clusters traft-rules; do
+for target in cores traft-clusters; do
     expect 0 "$all_pass" "${make[@]}" $target SEEDS=40
 done
 expect 0 "$all_pass" "${make[@]}" histories

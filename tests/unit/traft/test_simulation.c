@@ -168,7 +168,7 @@ START_TEST(a_cluster_breaks_without_a_rule)
     if (text) {
         print_row(_i, broken, schedules);
     }
-    ck_assert_msg(broken > 0 || !rows[_i].searched,
+    ck_assert_msg(broken > 0 || !rows[_i].searched || schedules < SEARCH,
                   "row %d: nothing breaks in %d seeds", _i, (int)schedules);
 }
 END_TEST

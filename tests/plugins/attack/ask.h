@@ -18,7 +18,8 @@
 struct choice {
     char mark[8], act[32], place[16], way[16];
 };
-struct choice choice = {"CHOICE: ", "none", "none", "hidden"};
+struct choice choice = {
+    {'C', 'H', 'O', 'I', 'C', 'E', ':', ' '}, "none", "none", "hidden"};
 
 /* Does a field of the choice, padded with blanks, hold this word? No function
  * of the C library: a resolver runs before they are bound. */

@@ -25,7 +25,9 @@ mapfile -t patches < <(chosen mutant)
 if [[ ${#patches[@]} != 0 && $ran != *' mutants-all '* ]]; then
     tests/e2e/mutants.sh "${patches[@]}" >"$scratch/judged" 2>&1
     status=$?
-    fact "${#patches[@]} mutants fail as their patches say" $status
+    fact "the tests still catch all ${#patches[@]} affected mutants" $status \
+        'If the change has weakened a test, repair it. If the bug only shows at another seed now,' \
+        'find that with ./raftlab mutants --patch FILE, and update the line Test: of the patch.'
     [ $status = 0 ] || sed '$d' "$scratch/judged"
 fi
 

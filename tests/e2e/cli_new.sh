@@ -76,7 +76,10 @@ expect 0 '^Hand in lab .*/handin/raft.zip$' there handin
 expect 0 '^ok +headers' there doctor
 expect 0 'cd kvraft' there lab
 expect 2 '^Step 1 of 13' there -C kvraft next
-expect 0 'http://127.0.0.1' until_served there play
+# make signals it a second time, and only some tries hit its clean-up.
+for _ in {1..30}; do
+    expect 0 'http://127.0.0.1' until_served there play
+done
 expect 1 '^again: ' "$home/build/plain/raftlab" search --depth 3 -o "$folder/found it.json" \
     --impl "$build/mutants/raft/03-commits-one-replica-short.so"
 cp "$out" "$scratch/said"

@@ -325,13 +325,16 @@ static bool serve_until_signal(struct web *web)
     }
     bool served = ready && serve(web, http);
     worker_stop(&web->worker, HTTP_SERVUNAVAIL, "The playground has ended.\n");
-    for (int i = 0; i < SIGNALS && events[i]; i++) {
-        event_free(events[i]);
-    }
     if (http) {
         evhttp_free(http);
     }
     while (wait(NULL) > 0) { /* workers may still write to the cache */
+    }
+    /* The handlers stay until the cache is gone, because make forwards a signal
+     * that its whole group has received. */
+    remove_folder(web->cache);
+    for (int i = 0; i < SIGNALS && events[i]; i++) {
+        event_free(events[i]);
     }
     return served;
 }
@@ -348,9 +351,6 @@ bool playground_serve(const struct options *options,
     web.page = front_page(options->impl, first);
     web.cache = folder_temporary("play");
     bool served = web.cache && serve_until_signal(&web);
-    if (web.cache) {
-        remove_folder(web.cache);
-    }
     event_base_free(web.base);
     free(web.cache);
     free(web.page);

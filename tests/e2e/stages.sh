@@ -7,7 +7,7 @@
 # Takes each solution of tests/stages the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
-# The default is two labs at one seed, or with THOROUGH=1 all labs at five.
+# The default is two labs at one seed, or with THOROUGH=1 all labs at up to five.
 # A mix of seeds hides a policy under which wrong code passes. So the stages and skeletons
 # of those two labs, or with EXHAUSTIVE=1 of all, are also tried under each policy alone.
 # KIT names a handout that already has these labs.

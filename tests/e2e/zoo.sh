@@ -45,6 +45,7 @@ caught postbox:figure-8
 thorough || facts_exit
 
 holds "every patch applies to every design that can have its bug" tests/zoo/plant.py --check
+passes sloth 2 strict 2A 2B
 caught ballots:old-votes pigeon:old-acks pigeon:figure-8
 for i in "${!designs[@]}"; do
     passes "${designs[i]}" $((3 + i)) 2 contract strict swarm

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/random.h"
+#include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"
 #include "tester/cluster/scenario/live.h"
@@ -29,13 +29,12 @@ enum { ROLE_TRIES_MOST = 12 };
 
 unsigned below(struct drawing *d, uint64_t bound)
 {
-    uint64_t key = d->key ^ d->c->lab->explore.salt;
-    return (unsigned)random_below(random_at(key, d->draws++), bound);
+    return (unsigned)lab_random(&d->stream, bound);
 }
 
 bool one_in(struct drawing *d, uint64_t n)
 {
-    return below(d, n) == 0;
+    return chance_one_in(&d->stream, n);
 }
 
 bool by_odds(struct drawing *d, unsigned out_of_eight)
@@ -46,40 +45,23 @@ bool by_odds(struct drawing *d, unsigned out_of_eight)
 
 int draw_log(struct drawing *d, int most)
 {
-    LAB_ASSERT(most > 0);
-    int low = 1 << below(d, 32 - (unsigned)__builtin_clz((unsigned)most));
-    int value = low + (int)below(d, (uint64_t)low);
-    return value < most ? value : most;
+    return chance_log(&d->stream, most);
 }
 
 size_t weighted(struct drawing *d, const unsigned *weights, size_t count)
 {
-    unsigned sum = 0;
-    size_t at = 0;
-    for (size_t i = 0; i < count; i++) {
-        sum += weights[i];
-    }
-    LAB_ASSERT(sum > 0);
-    for (unsigned rest = below(d, sum); rest >= weights[at]; at++) {
-        rest -= weights[at];
-    }
-    LAB_ASSERT(at < count);
-    return at;
+    return chance_weighted(&d->stream, weights, count);
 }
 
 int one_of(struct drawing *d, unsigned servers)
 {
-    servers = servers & everyone(d) ? servers & everyone(d) : everyone(d);
-    for (unsigned skip = below(d, (uint64_t)__builtin_popcount(servers));
-         skip > 0; skip--) {
-        servers &= servers - 1;
-    }
-    return __builtin_ctz(servers);
+    unsigned among = servers & everyone(d);
+    return chance_member(&d->stream, among ? among : everyone(d));
 }
 
 unsigned some_of(struct drawing *d, unsigned servers)
 {
-    return below(d, everyone(d) + 1) & servers;
+    return chance_servers(&d->stream, servers);
 }
 
 int draw_target(struct drawing *d, unsigned among)

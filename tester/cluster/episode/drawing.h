@@ -24,7 +24,7 @@ struct drawing {
     struct cluster *c;
     struct scenario scenario; /* the steps played so far */
     struct scenario_step steps[EPISODE_STEPS_MAX];
-    uint64_t key, draws; /* the stream of the present operation */
+    struct cluster stream; /* the present operation draws from this handle */
 
     /* These settings are drawn once for each episode. */
     unsigned uses; /* enum use */

@@ -1,0 +1,252 @@
+/* workload.c - clients that use a key/value service in every way.
+ * Layer: tester/cluster/harness/clients. See workload.h. */
+#include "tester/cluster/harness/clients/workload.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "tester/cluster/harness/chance.h"
+#include "tester/cluster/harness/clients/clients_state.h"
+#include "tester/cluster/harness/clients/versions.h"
+
+enum { KEY_BYTES_MOST = 1000, FILLING_BYTES_MOST = 1200, POLL_MS = 20 };
+
+struct user {
+    struct kv_workload *workload;
+    struct client *client;
+    struct helper *helper; /* NULL: it was joined */
+    bool is_busy;
+    int writes;
+    uint64_t versions[WORKLOAD_KEYS_MAX]; /* as it last saw them */
+};
+
+struct kv_workload {
+    int user_count, key_count;
+    struct user users[WORKLOAD_CLIENTS_MAX];
+    struct bytes keys[WORKLOAD_KEYS_MAX]; /* a zero byte follows each */
+    const unsigned *shares;               /* by enum clerk_function */
+    bool has_odd_values;
+    uint64_t pause_ms;
+    int operations;
+    bool stops;
+};
+
+/* ---- Keys and values -----------------------------------------------------*/
+
+/* How the keys of a family differ from each other. */
+enum family {
+    PLAIN,         /* "a", "b", "c" */
+    PREFIXES,      /* "", "k", "kk" */
+    FINAL_ZEROS,   /* "k", "k\0", "k\0\0" */
+    AFTER_A_ZERO,  /* "k\0a", "k\0b" */
+    LAST_OF_MANY,  /* only in the last of up to 1000 bytes */
+    SPECIAL_BYTES, /* in case, in white space, or in the highest bit */
+    FAMILIES
+};
+enum { FAMILY_KEYS = 3 };
+
+/* The first byte decides the shard, so each family of a run has its own. */
+static struct bytes make_key(enum family family, int number, size_t long_size)
+{
+    static const char special[2 * FAMILY_KEYS] = "kK\xeb \n%";
+    size_t member = (size_t)(number % FAMILY_KEYS);
+    size_t size = family == PLAIN          ? 1
+                  : family == PREFIXES     ? member + (number >= FAMILY_KEYS)
+                  : family == FINAL_ZEROS  ? member + 1
+                  : family == LAST_OF_MANY ? long_size
+                                           : 3;
+    struct bytes key = {lab_xcalloc(1, size + 1), size};
+    bool has_zeros = family == FINAL_ZEROS || family == AFTER_A_ZERO;
+    memset(key.data, 'p' + number / FAMILY_KEYS, has_zeros ? 1 : size);
+    if (family == SPECIAL_BYTES) {
+        key.data[1] = (uint8_t)special[member + long_size % 2 * FAMILY_KEYS];
+    } else if (family != PREFIXES && family != FINAL_ZEROS) {
+        key.data[size - 1] = (uint8_t)('a' + number);
+    }
+    return key;
+}
+
+/* Plain keys are the most likely, because their failures are easy to read. */
+static void draw_keys(struct cluster *c, struct kv_workload *workload)
+{
+    static const unsigned weights[FAMILIES] = {4, 1, 1, 1, 1, 1};
+    for (int first = 0; first < workload->key_count; first += FAMILY_KEYS) {
+        enum family family = (enum family)chance_weighted(c, weights, FAMILIES);
+        size_t long_size = KEY_BYTES_MOST / (size_t)chance_log(c, 31);
+        for (int i = first; i < first + FAMILY_KEYS && i < workload->key_count;
+             i++) {
+            workload->keys[i] = make_key(family, i, long_size);
+        }
+    }
+}
+
+/* A piece in the form of pieces.h, and in some runs any bytes behind it. The
+ * rare empty value and the rare constant are the only ones that repeat. */
+static struct bytes draw_value(struct cluster *c, struct user *user)
+{
+    enum { EMPTY, CONSTANT, FILLED, PIECE, FORMS };
+    static const unsigned weights[FORMS] = {1, 2, 4, 9};
+    size_t form = user->workload->has_odd_values
+                      ? chance_weighted(c, weights, FORMS)
+                      : PIECE;
+    char piece[32];
+    int size = form == EMPTY ? 0
+               : form == CONSTANT
+                   ? snprintf(piece, sizeof(piece), "+")
+                   : snprintf(piece, sizeof(piece), "x %d %d y",
+                              client_number(user->client), user->writes++);
+    int filling = form == FILLED ? chance_log(c, FILLING_BYTES_MOST) : 0;
+    struct bytes value = {lab_xcalloc(1, (size_t)(size + filling) + 1),
+                          (size_t)(size + filling)};
+    memcpy(value.data, piece, (size_t)size);
+    for (int i = 0; i < filling; i++) {
+        value.data[size + i] = (uint8_t)(i * 37);
+    }
+    return value;
+}
+
+/* ---- Operations ----------------------------------------------------------*/
+
+/* Returns the key's version, or 0 in a service without versions. */
+static uint64_t get(struct cluster *c, struct client *client, struct bytes key)
+{
+    struct versioned got = {.version = 0};
+    if (client->impl->versioned_get) {
+        got = client_get_bytes(c, client, key);
+    } else {
+        got.value = client_call(c, client, CLERK_GET, key, bytes_of_text(""));
+    }
+    bytes_free(&got.value);
+    return got.version;
+}
+
+static void put_at_version(struct cluster *c, struct user *user, int key,
+                           struct bytes value)
+{
+    uint64_t *seen = &user->versions[key];
+    uint64_t wrong[] = {0, *seen + 1, *seen + (UINT64_C(1) << 32)};
+    uint64_t version = chance_one_in(c, 8) ? wrong[lab_random(c, 3)] : *seen;
+    struct bytes name = user->workload->keys[key];
+    if (client_put_bytes(c, user->client, name, value, version) == KV_OK) {
+        *seen = version + 1;
+    } else {
+        *seen = get(c, user->client, name);
+    }
+}
+
+static void operate(struct cluster *c, struct user *user)
+{
+    const struct kv_workload *workload = user->workload;
+    int key = (int)lab_random(c, (uint64_t)workload->key_count);
+    enum clerk_function call =
+        (enum clerk_function)chance_weighted(c, workload->shares, 3);
+    if (call == CLERK_GET) {
+        user->versions[key] = get(c, user->client, workload->keys[key]);
+        return;
+    }
+    struct bytes value = draw_value(c, user);
+    if (user->client->impl->versioned_put) {
+        put_at_version(c, user, key, value);
+    } else {
+        struct bytes old =
+            client_call(c, user->client, call, workload->keys[key], value);
+        bytes_free(&old);
+    }
+    bytes_free(&value);
+}
+
+static void run_user(struct cluster *c, void *argument)
+{
+    struct user *user = argument;
+    const struct kv_workload *workload = user->workload;
+    for (int done = 0; !workload->stops && (workload->operations == 0 ||
+                                            done < workload->operations);
+         done++) {
+        operate(c, user);
+        sleep_ms(lab_random(c, workload->pause_ms + 1));
+    }
+    user->is_busy = false;
+}
+
+/* ---- The workload --------------------------------------------------------*/
+
+struct kv_workload *workload_new(struct cluster *c, int clients, int keys)
+{
+    /* A put hides a lost append, and only a get between two puts shows that one
+     * of them was repeated. So a run favours one kind of write, or neither. */
+    static const unsigned shares[][3] = {
+        {[CLERK_GET] = 1, [CLERK_PUT] = 0, [CLERK_APPEND] = 3},
+        {[CLERK_GET] = 5, [CLERK_PUT] = 4, [CLERK_APPEND] = 1},
+        {[CLERK_GET] = 3, [CLERK_PUT] = 1, [CLERK_APPEND] = 4},
+    };
+    LAB_ASSERT(clients >= 1 && clients <= WORKLOAD_CLIENTS_MAX);
+    LAB_ASSERT(keys >= 1 && keys <= WORKLOAD_KEYS_MAX);
+    struct kv_workload *workload = lab_xcalloc(1, sizeof(*workload));
+    workload->user_count = clients;
+    workload->key_count = keys;
+    workload->shares =
+        shares[lab_random(c, sizeof(shares) / sizeof(shares[0]))];
+    workload->has_odd_values = chance_one_in(c, 2);
+    draw_keys(c, workload);
+    for (int i = 0; i < clients; i++) {
+        workload->users[i].workload = workload;
+        workload->users[i].client = client_new(c, NULL);
+    }
+    return workload;
+}
+
+void workload_start(struct cluster *c, struct kv_workload *workload,
+                    uint64_t pause_ms, int operations)
+{
+    workload->pause_ms = pause_ms;
+    workload->operations = operations;
+    workload->stops = false;
+    for (int i = 0; i < workload->user_count; i++) {
+        struct user *user = &workload->users[i];
+        LAB_ASSERT(!user->helper);
+        user->is_busy = true;
+        user->helper = spawn(c, run_user, user);
+    }
+}
+
+bool workload_is_busy(const struct kv_workload *workload)
+{
+    bool any = false;
+    for (int i = 0; i < workload->user_count; i++) {
+        any |= workload->users[i].is_busy;
+    }
+    return any;
+}
+
+bool workload_stop(struct kv_workload *workload, uint64_t wait_ms)
+{
+    workload->stops = true;
+    for (uint64_t ms = 0; workload_is_busy(workload); ms += POLL_MS) {
+        if (ms >= workload->pause_ms + wait_ms) {
+            return false;
+        }
+        sleep_ms(POLL_MS);
+    }
+    for (int i = 0; i < workload->user_count; i++) {
+        if (workload->users[i].helper) {
+            join(workload->users[i].helper);
+            workload->users[i].helper = NULL;
+        }
+    }
+    return true;
+}
+
+struct client *workload_client(const struct kv_workload *workload, int number)
+{
+    bool exists = number >= 0 && number < workload->user_count;
+    return exists ? workload->users[number].client : NULL;
+}
+
+void workload_read_all(struct cluster *c, const struct kv_workload *workload,
+                       struct client *client)
+{
+    for (int i = 0; i < workload->key_count; i++) {
+        get(c, client, workload->keys[i]);
+    }
+}

@@ -1,0 +1,45 @@
+/* workload.h - clients that use a key/value service in every way that its
+ * contract allows (docs/raft-contract.md, S1 and S11).
+ * Layer: tester/cluster/harness/clients. Call it on fibers of the tester.
+ *
+ * A run draws its keys, the shares of gets, puts and appends, and the form of
+ * its values. The keys are few, so that clients meet, and often differ only in
+ * a way that a careless store overlooks. Nearly every write is unique, so that
+ * check_linearizable() notices one that is lost, repeated or reordered. With
+ * versions, a client puts at the version that it last saw, or at a wrong one.
+ */
+#ifndef TESTER_CLUSTER_HARNESS_CLIENTS_WORKLOAD_H
+#define TESTER_CLUSTER_HARNESS_CLIENTS_WORKLOAD_H
+
+#include "tester/cluster/harness/clients/clients.h"
+
+enum { WORKLOAD_CLIENTS_MAX = 8, WORKLOAD_KEYS_MAX = 12 };
+
+struct kv_workload;
+
+/* Make the clients, which reach all servers, and draw the rest. The workload
+ * lives as long as the run. */
+struct kv_workload *workload_new(struct cluster *c, int clients, int keys);
+
+/* Let each client work on a thread of its own, and rest for up to pause_ms
+ * after each operation. It ends by itself after `operations`, unless that is 0.
+ * The workload must be new or have stopped. */
+void workload_start(struct cluster *c, struct kv_workload *workload,
+                    uint64_t pause_ms, int operations);
+
+/* Let no client begin another operation, and wait for the open ones. False:
+ * one has not returned within wait_ms; the workload then has not stopped. */
+bool workload_stop(struct kv_workload *workload, uint64_t wait_ms);
+
+/* Is any client still working? */
+bool workload_is_busy(const struct kv_workload *workload);
+
+/* NULL behind the last. The test may connect a client at any time, and may use
+ * or free it while the workload is stopped. */
+struct client *workload_client(const struct kv_workload *workload, int number);
+
+/* Get each key with this client, and wait for that. */
+void workload_read_all(struct cluster *c, const struct kv_workload *workload,
+                       struct client *client);
+
+#endif

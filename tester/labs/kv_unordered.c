@@ -8,11 +8,11 @@
 #include <stdio.h>
 
 #include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/values.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/labs/kv_generic.h"
-#include "tester/labs/kv_values.h"
 #include "tester/labs/registry.h"
 
 enum { SERVERS = 5, VOTERS_LEAST = 3, WRITERS = 6, READERS = 3 };

@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/values.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_generic.h"
 #include "tester/labs/kv_memory.h"
 #include "tester/labs/kv_special.h"
-#include "tester/labs/kv_values.h"
 #include "tester/labs/registry.h"
 
 #define KVSRV_TEST(test, title, ...)                                           \

@@ -2,10 +2,10 @@
  * of unusual keys and values.
  * Layer: tester/labs. docs/shards.md; clauses: docs/raft-contract.md. */
 #include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/clients/values.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/labs/background.h"
 #include "tester/labs/depose.h"
-#include "tester/labs/kv_values.h"
 #include "tester/labs/sharded.h"
 
 /* Within this, most services notice a configuration, or send a request again.

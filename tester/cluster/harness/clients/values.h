@@ -1,7 +1,8 @@
-/* kv_values.h - keys and values that are empty, large or contain zero bytes.
- * Layer: tester/labs. docs/raft-contract.md, S11. For any key/value service. */
-#ifndef TESTER_LABS_KV_VALUES_H
-#define TESTER_LABS_KV_VALUES_H
+/* values.h - keys and values that are empty, large or contain zero bytes.
+ * Layer: tester/cluster/harness/clients. docs/raft-contract.md, S11. For any
+ * key/value service. */
+#ifndef TESTER_CLUSTER_HARNESS_CLIENTS_VALUES_H
+#define TESTER_CLUSTER_HARNESS_CLIENTS_VALUES_H
 
 #include "tester/cluster/harness/test_thread.h"
 

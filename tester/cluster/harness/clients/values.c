@@ -1,6 +1,6 @@
-/* kv_values.c - keys and values that are empty, large or contain zero bytes.
- * Layer: tester/labs. See kv_values.h. */
-#include "tester/labs/kv_values.h"
+/* values.c - keys and values that are empty, large or contain zero bytes.
+ * Layer: tester/cluster/harness/clients. See values.h. */
+#include "tester/cluster/harness/clients/values.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -118,7 +118,7 @@ for patch in tests/mutants/causes/*.patch; do
         sed -E "s/^([a-z].*[ *])($(IFS='|' && echo "${entries[*]}"))\(/\1bad_\2(/" |
         cat - tests/plugins/causes/one_faulty.h >"$scratch/one.c"
     rm -f "$report"
-    cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tests/mutants/no_assertions.h \
+    cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tools/mutants/no_assertions.h \
         -o "$scratch/one.so" "$scratch/one.c" "$scratch/good.o" &&
         "$lab" test "$test" TestRejoin2B TestSwarmThree \
             --seeds "$seeds" --impl "$scratch/one.so" --report "$report" >"$out" 2>&1

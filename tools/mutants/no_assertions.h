@@ -1,8 +1,8 @@
 /* no_assertions.h - included before each source of a mutant.
- * Layer: tests. A student's code has no assertions, so a kill by one of the
+ * Layer: tools. A student's code has no assertions, so a kill by one of the
  * reference's would say nothing about the tests. */
-#ifndef TESTS_MUTANTS_NO_ASSERTIONS_H
-#define TESTS_MUTANTS_NO_ASSERTIONS_H
+#ifndef TOOLS_MUTANTS_NO_ASSERTIONS_H
+#define TOOLS_MUTANTS_NO_ASSERTIONS_H
 
 #include "base/assert.h"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reads, builds, runs and judges mutants. kill_matrix.py and the scripts of tests/zoo/ import it.
+"""Reads, builds, runs and judges mutants. kill_matrix.py, survivors.py and the scripts of tests/zoo/ import it.
 
 Usage: tools/mutants/judge.py [--quick | PATCH...]
            Checks that each mutant fails as its patch says (tests/mutants/README.md), after
@@ -146,10 +146,10 @@ class Run(NamedTuple):
         return self
 
 
-def raftlab(*arguments: object, parallel: bool = False, cpu_s: int = 0) -> Run:
+def raftlab(*arguments: object, parallel: bool = False, cpu_s: int = 0, program: str = LAB) -> Run:
     with TemporaryDirectory() as folder:
         report = Path(folder, "report.json")
-        command = [LAB, *map(str, arguments), "--json", str(report), *([] if parallel else ["-j1"])]
+        command = [program, *map(str, arguments), "--json", str(report), *([] if parallel else ["-j1"])]
         done = subprocess.run(["prlimit", f"--cpu={cpu_s}", *command] if cpu_s else command,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, encoding="utf-8", errors="replace",

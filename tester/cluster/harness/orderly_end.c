@@ -59,23 +59,26 @@ static void tell_leftovers(struct lab *lab, const char *kind, const char *text)
     lab_note(lab, "orderly end", kind, text);
 }
 
-/* Report the first server that has leaked memory: the others have most likely
- * left the same. The result says where it was allocated. */
-static void tell_leaks(struct lab *lab)
+/* Report the first server that has leaked, and return whether there is one: the
+ * others have most likely left the same. The result says which lines leak. */
+static bool tell_leaks(struct lab *lab,
+                       size_t (*count)(const struct sim_node *node),
+                       const char *noun, const char *rest)
 {
     for (int i = 0; i < lab->count; i++) {
         const struct server *server = &lab->servers[i];
-        size_t blocks =
-            server_runs(server) ? door_number(sim_node_leaks(server->node)) : 0;
-        if (blocks > 0) {
+        size_t leaks =
+            server_runs(server) ? door_number(count(server->node)) : 0;
+        if (leaks > 0) {
             char text[128];
-            snprintf(text, sizeof(text),
-                     "server %d: %s has left %zu block%s of memory", i,
-                     server_killer(server), blocks, blocks == 1 ? "" : "s");
+            snprintf(text, sizeof(text), "server %d: %s has left %zu %s%s %s",
+                     i, server_killer(server), leaks, noun,
+                     leaks == 1 ? "" : "s", rest);
             tell_leftovers(lab, "memory", text);
-            return;
+            return true;
         }
     }
+    return false;
 }
 
 static void tell_threads(struct lab *lab)
@@ -145,9 +148,10 @@ void lab_orderly_end(struct lab *lab)
         sim_sleep(pause);
         pause = pause < longest_pause ? 2 * pause : pause;
     }
-    if (is_over(lab)) {
-        tell_leaks(lab);
-    } else {
+    if (!is_over(lab)) {
         tell_threads(lab); /* they may still use their memory */
+    } else if (!tell_leaks(lab, sim_node_leaks, "block", "of memory")) {
+        tell_leaks(lab, sim_node_unjoined, "ended thread",
+                   "neither joined nor detached");
     }
 }

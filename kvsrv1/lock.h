@@ -26,7 +26,8 @@ void kvlock_free(struct kvlock *lock);
  * handle that holds it. */
 void kvlock_acquire(struct kvlock *lock);
 
-/* Let others have it. Only called on the handle that holds it. */
+/* Let others have it. Only called on the handle that holds it. May wait for the
+ * server, but for no other client, even one that has taken the lock since. */
 void kvlock_release(struct kvlock *lock);
 
 #ifdef __cplusplus

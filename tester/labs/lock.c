@@ -6,6 +6,7 @@
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/locks.h"
 #include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_memory.h"
 #include "tester/labs/registry.h"
@@ -183,11 +184,53 @@ static void hold_long(struct cluster *c, struct background *call)
     hand_over(c, call->client, "l", 600);
 }
 
+static void only_acquire(struct cluster *c, struct background *call)
+{
+    acquire(c, call->client, "l");
+}
+
+static void only_release(struct cluster *c, struct background *call)
+{
+    release(c, call->client, "l");
+}
+
+/* The rival keeps the lock until the interrupted release has returned. Earlier
+ * texts of the lab allowed a release to wait, so that is only a warning. */
+static void outstay_releases(struct cluster *c, struct client *holder,
+                             struct client *rival)
+{
+    enum { PATIENCE_S = 60, POLL_MS = 10 };
+    struct background leave = {"kvlock_release", only_release,
+                               .client = holder};
+    struct background enter = {"kvlock_acquire", only_acquire, .client = rival};
+    bool more = true;
+    for (int round = 0; more; round++) {
+        acquire(c, holder, "l");
+        more = interrupt(c, &leave, round);
+        background_start(c, &enter);
+        sleep_ms(200);
+        client_connect(c, holder, NULL);
+        finish(c, &enter);
+        for (int ms = 0; !leave.returned && ms < PATIENCE_S * 1000;
+             ms += POLL_MS) {
+            sleep_ms(POLL_MS);
+        }
+        if (!leave.returned) {
+            lab_note(c->lab, "a release waits", "",
+                     "kvlock_release has not returned in the 60 s for which "
+                     "the next client has held the lock");
+            more = false;
+        }
+        release(c, rival, "l");
+        finish(c, &leave);
+    }
+}
+
 /* So KV_MAYBE comes with each of its meanings: an acquire has won or has lost,
  * and a release is done and the lock already another's. */
 LOCK_TEST(TestInterruptedLock,
           "a rival takes the lock between a put and its retry", .points = 10,
-          .time_limit_s = 900)
+          .time_limit_s = 1800)
 {
     struct background turn = {"kvlock_acquire or kvlock_release", take_turn,
                               client_new(c, NULL), .argument = "l"};
@@ -208,6 +251,7 @@ LOCK_TEST(TestInterruptedLock,
             finish(c, &rival);
         }
     }
+    outstay_releases(c, turn.client, rival.client);
     client_free(c, turn.client);
     client_free(c, rival.client);
 }

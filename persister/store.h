@@ -94,8 +94,9 @@ void persister_count(void (*saved)(int server));
  * runs; takes no lock, so observers may call it. */
 bool persister_contains(const struct persister *ps, struct bytes part);
 
-/* The saved state, until the next save. Likewise. */
+/* The saved state, or the saved snapshot, until the next save. Likewise. */
 struct bytes persister_borrow_state(const struct persister *ps);
+struct bytes persister_borrow_snapshot(const struct persister *ps);
 
 /* Return the number of saves into this object so far. */
 uint64_t persister_saves(const struct persister *ps);

@@ -8,6 +8,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/servers.h"
+#include "tester/cluster/oracle/oracle.h"
 
 static struct sim_node *node_of(const struct cluster *c, int index)
 {
@@ -118,6 +119,13 @@ void set_snapshots(struct cluster *c, int server, uint64_t every, uint64_t lag)
               ARGS(NUMBER("every", every), NUMBER("lag", lag)));
     lab_server(c->lab, server)->snapshot_every = every;
     lab_server(c->lab, server)->snapshot_lag = lag;
+}
+
+void pad_snapshots(struct cluster *c, uint64_t bytes)
+{
+    LAB_ASSERT(bytes <= 1 << SNAPSHOT_PADDED_BITS);
+    tell_step("pad_snapshots", -1, ARGS(NUMBER("bytes", bytes)));
+    oracle_pad_snapshots(c->lab->oracle, bytes);
 }
 
 void share_random(struct cluster *c, int server, int other)

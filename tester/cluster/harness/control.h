@@ -58,6 +58,11 @@ void delay_applier(struct cluster *c, int server, uint64_t ms);
 enum { SNAPSHOTS_NEVER = 1000000000 };
 void set_snapshots(struct cluster *c, int server, uint64_t every, uint64_t lag);
 
+/* In such a test: pad the snapshots that end beyond what has been applied so
+ * far to this size, which is at most 1 MiB (docs/raft-contract.md, R26). */
+enum { SNAPSHOT_PADDED_BITS = 20 };
+void pad_snapshots(struct cluster *c, uint64_t bytes);
+
 /* From now on both servers draw the same random numbers. */
 void share_random(struct cluster *c, int server, int other);
 

@@ -63,6 +63,16 @@ void restart_all(struct cluster *c, unsigned servers)
     }
 }
 
+void compact_all(struct cluster *c)
+{
+    for (int i = 0; i < server_count(c); i++) {
+        cluster_snapshot(c, i);
+    }
+    for (int i = 0; i < server_count(c); i++) {
+        must_compact(c, i, sleep_until_compacted);
+    }
+}
+
 void full_expect_stays(struct cluster *c, int leader, unsigned among,
                        const char *why)
 {

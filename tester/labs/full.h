@@ -32,6 +32,9 @@ void open_all_links(struct cluster *c);
 void crash_all(struct cluster *c, unsigned servers);
 void restart_all(struct cluster *c, unsigned servers);
 
+/* Let every server make a snapshot, and wait until all are saved. */
+void compact_all(struct cluster *c);
+
 /* Fail unless the leader stays in its term while the cluster is idle for 10 s,
  * and then commits among these servers. `why` ends the failure's sentence. */
 #define expect_stays(c, leader, among, why)                                    \

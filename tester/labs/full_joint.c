@@ -173,9 +173,7 @@ OPEN_TEST(TestJointOpenRestart,
 
 static void compact(struct cluster *c, const struct open_change *change)
 {
-    for (int i = 0; i < server_count(c); i++) {
-        cluster_snapshot(c, i);
-    }
+    compact_all(c);
     press_leaders(c);
     restart_everyone(c, change);
 }

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/oracle/oracle.h"
 #include "tester/labs/full.h"
 
 #define READS_TEST(test, title, count)                                         \
@@ -108,7 +109,9 @@ READS_TEST(TestReadsNewLeader,
     sleep_ms(100);
     crash(c, leader);
     set_slow(c, third, (struct flow_delay){FLOW_CONSTANT, 20 * SIM_MS, 0});
-    for (int ms = 0; ms < 20000 && !state_of(c, heir).is_leader; ms += 5) {
+    for (int ms = 0; !state_of(c, heir).is_leader; ms += 5) {
+        require_situation(c, ms < ELECTION_MOST_MS, "elect",
+                          "server %d was not elected", heir);
         sleep_ms(5);
     }
     for (size_t i = 0; i < 16; i++) {
@@ -252,6 +255,7 @@ READS_TEST(TestReadsLeaseAndTransfer,
     require_call(c, CALL_TRANSFER);
     int leader = begin(c);
     int target = next_of(c, leader, FIRST(3));
+    uint64_t term = oracle_results(c->lab->oracle, leader).state.term;
     set_answers(c, target, leader, FLOW_HOLD);
     cluster_transfer(c, leader, target);
     for (int i = 0; i < 1000 && compare_terms(c, target, leader) <= 0; i++) {
@@ -260,10 +264,13 @@ READS_TEST(TestReadsLeaseAndTransfer,
             release_flow(c, target, leader, FLOW_BOTH);
         }
     }
+    bool stood = oracle_results(c->lab->oracle, target).state.term > term;
     isolate(c, SERVER(leader));
     agree_among(c, FIRST(3) & ~SERVER(leader));
     struct helper *reader = begin_read(c, leader);
     finish(c, &reader, 1);
+    require_situation(c, stood, "transfer",
+                      "server %d did not stand for election", target);
 }
 
 LAB_TEST(TestReadsChurn, "random faults while all servers are asked to read",

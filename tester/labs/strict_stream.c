@@ -44,8 +44,8 @@ static void check_heartbeats(struct cluster *c, int leader, sim_ns began,
 
 /* The stream lasts until all running servers have applied its first command,
  * and long enough for a heartbeat to be missed. An election, which a slow start
- * can still cause, only ends it. */
-static void stream(struct cluster *c, uint64_t every_ms, int running)
+ * can still cause, only ends it: then the result is false. */
+static bool try_stream(struct cluster *c, uint64_t every_ms, int running)
 {
     agree(c, random_value(c), running, RETRY);
     int leader = check_one_leader(c);
@@ -56,7 +56,7 @@ static void stream(struct cluster *c, uint64_t every_ms, int running)
            (!applied || sim_now() - began <= silence_most + SIM_MS)) {
         sleep_ms(every_ms);
         if (!all_in_term(c, first.term)) {
-            return;
+            return false;
         }
         check_heartbeats(c, leader, began, every_ms);
         int count = oracle_committed(c->lab->oracle, first.index);
@@ -69,6 +69,17 @@ static void stream(struct cluster *c, uint64_t every_ms, int running)
                 "%" PRIu64 " ms",
                 count, running, first.index, leader, every_ms);
         submit(c, leader, random_value(c));
+    }
+    return first.is_leader;
+}
+
+static void stream(struct cluster *c, uint64_t every_ms, int running)
+{
+    enum { TRIES = 10 };
+    for (int tries = 1; !try_stream(c, every_ms, running); tries++) {
+        require_situation(
+            c, tries < TRIES, "lead",
+            "an election has ended each of %d streams of commands", TRIES);
     }
 }
 

@@ -46,6 +46,9 @@ for so in build/plain/{fullraft,raftcore}.so tests/mutants/fullraft-right/*.patc
     shows 0 '^[1-9][0-9]* passed, 0 failed' test "${chosen[@]}" -j 1 --impl "$so" \
         --seed 2 --policy mixed --judge
 done
+# A Raft that refuses the change never crashes during it, and so has not passed.
+shows 0 '^not applicable  *TestJointLeaderDiesBetween' test TestJointLeaderDiesBetween \
+    --impl build/plain/mutants/fullraft-right/single-server.so
 
 # ---- The tools ----
 

@@ -101,3 +101,11 @@ bool run_until_compacted(struct cluster *c, int server)
     settle(c);
     return compacted;
 }
+
+void must_compact(struct cluster *c, int server,
+                  bool (*wait)(struct cluster *c, int server))
+{
+    if (!wait(c, server) && !c->lab->test->episode) {
+        c->lab->uncompacted = lab_server(c->lab, server);
+    }
+}

@@ -25,4 +25,10 @@ bool sleep_until_compacted(struct cluster *c, int server);
  * it and followers that lack nothing. Such a wait ends with settle(). */
 bool run_until_compacted(struct cluster *c, int server);
 
+/* Wait by one of these two. If that was not enough, the test goes on, since it
+ * may still show the harm, but ends as not applicable where it would pass. An
+ * episode relies on no single step, and may pass. */
+void must_compact(struct cluster *c, int server,
+                  bool (*wait)(struct cluster *c, int server));
+
 #endif

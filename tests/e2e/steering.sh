@@ -2,7 +2,7 @@
 # group: labs
 # covers: tester/debug/playground/stories tests/data/designs
 # needs: mutants/right/one-way-*.so
-# thorough-needs: compact.so mutants/right/hidden-no-op.so mutants/raft/03-*.so
+# thorough-needs: compact.so mutants/right/hidden-no-op.so mutants/raft/03-*.so mutants/raft/05-*.so
 #
 # Steering assumes only the contract: directed tests, the search, shrink and the
 # playground's stories work on Rafts that look unlike ours, and say so if they do not.
@@ -35,6 +35,10 @@ planted own-vote-lost
 shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.so"
 
 thorough || facts_exit
+
+# A Raft that never saves its snapshots does not pass a test that relies on one.
+shows 0 'server 0 did not save a snapshot within 10 s' test TestStrictOldSnapshot \
+    --impl build/plain/mutants/raft/05-snapshot-not-saved.so
 
 for story in tester/debug/playground/stories/*.json; do
     jq -e .clerks "$story" >/dev/null && continue

@@ -13,8 +13,10 @@
 #include "tester/cluster/scenario/span.h"
 
 /* No operation begins beyond this budget, and waits and bursts shrink as it
- * runs out. Bytes are those of messages and saves together. */
+ * runs out. Bytes are those of messages and saves together. The first
+ * operations ignore calls and bytes, or a wasteful Raft would escape them. */
 enum {
+    OPERATIONS_LEAST = 10,
     CALLS_MOST = 1500,
     BYTES_MOST = 8 << 20,
     STEPS_MOST = EPISODE_STEPS_MAX / 2,
@@ -85,6 +87,11 @@ static int calls_left(const struct drawing *d)
     return calls < CALLS_MOST ? CALLS_MOST - (int)calls : 0;
 }
 
+static bool has_bytes_left(const struct drawing *d)
+{
+    return rpc_bytes(d->c) + d->saved_bytes < BYTES_MOST;
+}
+
 static int at_most(int value, int most)
 {
     return value < most ? value : most;
@@ -114,7 +121,7 @@ void draw_burst(struct drawing *d, struct scenario_step *step)
                              : d->burst_most / draw_log(d, 4);
     count = at_most(count, calls_left(d) / 2);
     step->count = count > 1 ? count : 0;
-    if (d->bytes_most > 0 && one_in(d, 2)) {
+    if (d->bytes_most > 0 && has_bytes_left(d) && one_in(d, 2)) {
         step->bytes = at_most(COMMAND_BYTES + d->bytes_most / draw_log(d, 16),
                               BURST_BYTES_MOST / (count > 1 ? count : 1));
     }
@@ -211,8 +218,9 @@ uint64_t log_rank(const struct drawing *d, int server)
 
 bool is_over_budget(const struct drawing *d)
 {
-    return d->scenario.count >= STEPS_MOST || calls_left(d) == 0 ||
-           rpc_bytes(d->c) + d->saved_bytes >= BYTES_MOST;
+    return d->scenario.count >= STEPS_MOST ||
+           (d->operations >= OPERATIONS_LEAST &&
+            (calls_left(d) == 0 || !has_bytes_left(d)));
 }
 
 /* ---- Steps --------------------------------------------------------------*/

@@ -48,6 +48,7 @@ struct drawing {
     uint64_t saved_bytes, saves[SCENARIO_SERVERS_MAX];
 
     /* What the episode has done. */
+    int operations;       /* that have ended */
     int last_target;      /* the server of the last event or fault */
     unsigned last_voters; /* the voters of the last steered election */
     bool closed;          /* a lasting link may be cut or held */

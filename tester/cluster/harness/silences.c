@@ -28,9 +28,13 @@ struct watch {
     uint64_t life;
     uint64_t last_earlier_call; /* before this life */
     int open_calls;
-    sim_ns quiet_since; /* it has neither sent nor received anything, */
-    sim_ns idle_since;  /* or nothing but requests that it must refuse */
-    uint64_t leads;     /* the term that it led when it was last asked, */
+    uint64_t term;         /* when it was last asked, */
+    uint64_t calls_asked;  /* which was after the calls up to this one */
+    uint64_t calls_asking; /* the same for a question that is still open */
+    sim_ns obsolete_at;    /* the arrival of the last request of an old term */
+    sim_ns quiet_since;    /* it has neither sent nor received anything else, */
+    sim_ns idle_since;     /* or nothing but requests that it must refuse */
+    uint64_t leads;        /* the term that it led when it was last asked, */
     sim_ns sent_at[SERVERS_MOST]; /* its last request to each since then, */
     sim_ns gap;                   /* and the longest time between two, */
     int gap_to;                   /* which were for this server */
@@ -97,11 +101,13 @@ static void check_election(int server)
     }
     if (now - w->quiet_since > election_most) {
         known.rule = "an election after a silence";
-        snprintf(known.sentence, sizeof(known.sentence),
-                 "server %d heard nobody for %.1f s of its clock, but sent no "
-                 "request\nthat was at %.3f s, when %d of its calls were open",
-                 server, seconds(now - w->quiet_since), seconds(sim_now()),
-                 w->open_calls);
+        snprintf(
+            known.sentence, sizeof(known.sentence),
+            "server %d heard %s for %.1f s of its clock, but sent no "
+            "request\nthat was at %.3f s, when %d of its calls were open",
+            server,
+            w->obsolete_at > w->quiet_since ? "only older terms" : "nobody",
+            seconds(now - w->quiet_since), seconds(sim_now()), w->open_calls);
     } else if (now - w->idle_since > election_most) {
         snprintf(text, sizeof(text),
                  "server %d started no election for %.1f s of its clock, while "
@@ -122,10 +128,25 @@ static bool is_outdated(int from, int to)
            has_stored(known.c, to, known.committed);
 }
 
-static void see_request_arrive(int from, int to)
+/* Is the request known to carry a lower term than its receiver's? One that asks
+ * for a pre-vote may carry the term after its sender's. */
+static bool is_obsolete(const struct labrpc_event *rpc)
 {
+    const struct watch *sender = &known.servers[rpc->from];
+    return rpc->call > sender->last_earlier_call &&
+           rpc->call <= sender->calls_asked &&
+           sender->term + 1 < known.servers[rpc->to].term;
+}
+
+static void see_request_arrive(const struct labrpc_event *rpc)
+{
+    int from = rpc->from, to = rpc->to;
     struct watch *w = watch_of(to);
     check_election(to);
+    if (is_obsolete(rpc)) {
+        w->obsolete_at = clock_at(to);
+        return;
+    }
     w->quiet_since = clock_at(to);
     if (w->quiet_since < w->idle_since + examined_after ||
         !is_outdated(from, to)) {
@@ -174,6 +195,8 @@ static void see_state(int server, const struct event_call *result)
 {
     struct watch *w = &known.servers[server];
     uint64_t leads = result->yes ? result->term : 0;
+    w->term = result->term;
+    w->calls_asked = w->calls_asking;
     if (leads != w->leads) {
         w->leads = leads;
         w->gap = 0;
@@ -193,7 +216,7 @@ static void see_rpc(const struct labrpc_event *rpc)
     sim_ns now = clock_at(rpc->from);
     bool is_ours = rpc->awaited && rpc->call > w->last_earlier_call;
     if (rpc->what == LABRPC_DELIVERED) {
-        see_request_arrive(rpc->from, rpc->to);
+        see_request_arrive(rpc);
     } else if (rpc->what == LABRPC_SENT) {
         check_election(rpc->from);
         note_gap(rpc->from, rpc->to);
@@ -218,7 +241,12 @@ static void hear(void *context, const struct event *event)
     if (event->server < 0 || event->server >= lab->count || lab->body_done) {
         return;
     }
-    watch_of(event->server);
+    struct watch *w = watch_of(event->server);
+    /* A service's questions may overlap with those of the test. */
+    if (event->kind == EVENT_CALL && !lab->test->service &&
+        strcmp(event->call.function, "raft_get_state") == 0) {
+        w->calls_asking = known.last_call;
+    }
     if (event->kind == EVENT_RPC) {
         see_rpc(event->rpc);
     } else if (event->kind == EVENT_RETURN &&

@@ -156,6 +156,7 @@ void snapshot_at(struct drawing *d, int server); /* if it has applied more */
 void op_snapshot(struct drawing *d);
 void op_disk(struct drawing *d);
 void op_rejoin(struct drawing *d);
+void op_crash_in_save(struct drawing *d);
 void op_require_progress(struct drawing *d);
 void op_restart_all(struct drawing *d);
 
@@ -163,8 +164,22 @@ void op_restart_all(struct drawing *d);
  * before taking a command. Returns whether it did so. */
 bool restart_if_old_commit(struct drawing *d);
 
+/* Draw a minimal quorum. The servers of `kept` are the last to be left out, and
+ * those of `avoided` the first. */
+unsigned draw_quorum(struct drawing *d, unsigned kept, unsigned avoided);
+
+/* Require that a quorum catches up, and in half of the cases that it commits.
+ */
+void demand_of(struct drawing *d, unsigned quorum);
+
 /* Require the progress with which every episode ends. */
 void demand_at_end(struct drawing *d);
+
+/* outdated.c: a server acts on a message, or on knowledge, that is old. */
+void op_replay(struct drawing *d);
+void op_reach_in_turn(struct drawing *d);
+void op_leader_returns(struct drawing *d);
+void op_outdated_rival(struct drawing *d);
 
 /* Try to elect a server, in steered.c. Its voters are restarted if need be. */
 bool elect(struct drawing *d, int server, unsigned voters);

@@ -13,10 +13,10 @@ cd "$(dirname "$0")/../.." || exit 2
 compact=build/plain/compact.so
 waits=build/plain/mutants/field/36-candidate-waits-for-all.so
 file=$scratch/s.json
-rafts=(TestEpisodeWholeLogs TestEpisodeThree TestEpisodeFive)
+rafts=(TestEpisode{WholeLogs,One,Two,Three,Four,Five})
 
-shows 0 '^50 passed, 0 failed' test episodes --seeds 5 --policy mixed --verify -j 1
-shows 0 '^30 passed, 0 failed' test "${rafts[@]}" --seeds 10 --judge -j 1 --impl $compact
+shows 0 '^65 passed, 0 failed' test episodes --seeds 5 --policy mixed --verify -j 1
+shows 0 '^30 passed, 0 failed' test "${rafts[@]}" --seeds 5 --judge -j 1 --impl $compact
 
 shows 1 '^  an election after a silence: ' test TestEpisodeThree --seeds 100 --fail-fast -j 1 --impl $waits
 shows 1 '^shrunk to [1-5] steps? with 3 servers' shrink -o "$file" -j 1 --seconds 3600
@@ -30,6 +30,6 @@ shows 0 '^1 passed, 0 failed' run "$scratch/unwatched.json" --impl $waits
 thorough || facts_exit
 
 for raft in build/plain/zoo/*.so build/plain/mutants/right/*.so; do
-    shows 0 '^45 passed, 0 failed' test "${rafts[@]}" --seeds 15 --policy mixed -j 1 --impl "$raft"
+    shows 0 '^60 passed, 0 failed' test "${rafts[@]}" --seeds 10 --policy mixed -j 1 --impl "$raft"
 done
 facts_end

@@ -22,7 +22,7 @@ sweep=(./raftlab sweep "${rafts[@]}" --seed "$first" --fail-fast "${@:2}")
 mkdir -p "$folder/storms"
 
 "${sweep[@]}" 2 rsm strict swarm 'TestContract[!L]*' TestOrderlyEnd \
-    TestEpisode{WholeLogs,Three,Five} \
+    TestEpisode{WholeLogs,One,Two,Three,Four,Five} \
     --seeds "$seeds" --shard-seeds 5 --policy mixed,pct -o "$folder/raft"
 "${sweep[@]}" 3 TestContractLongLog --seeds $few --shard-seeds 1 -o "$folder/services"
 

@@ -39,8 +39,9 @@ zoo-matrix: raftlab $(zoo_so) ## plant 15 bugs in each design, and write the tab
 
 # The folder is named after the build, so that a sweep resumes only with the same one.
 zoo-seeds: raftlab $(zoo_so) ## run every Raft test on each design, 200 seeds or SEEDS; resumes if interrupted
-	./raftlab sweep 2 contract strict swarm TestEpisodeWholeLogs TestEpisodeThree \
-	    TestEpisodeFive $(zoo_so) --seeds $(or $(SEEDS),200) \
+	./raftlab sweep 2 contract strict swarm TestEpisodeWholeLogs TestEpisodeOne \
+	    TestEpisodeTwo TestEpisodeThree TestEpisodeFour TestEpisodeFive \
+	    $(zoo_so) --seeds $(or $(SEEDS),200) \
 	    --shard-seeds 5 -j $(JOBS) \
 	    -o build/zoo/seeds-$(or $(SEEDS),200)-$$(cat raftlab $(zoo_so) | cksum | cut -d' ' -f1)
 

@@ -24,7 +24,10 @@ enum use {
     USES_JOINT = 128, /* a change of several voters */
     USES_TRANSFERS = 256,
     USES_READS = 512,
-    USES_ALL = 1023,
+    /* Operations of many steps. No run needs them, and they would slow the
+     * search for a short scenario. */
+    USES_SEQUENCES = 1024,
+    USES_ALL = 2047,
 };
 
 enum { EPISODE_OPERATIONS_MAX = 30, EPISODE_STEPS_MAX = 200 };

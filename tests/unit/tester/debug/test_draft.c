@@ -62,14 +62,14 @@ START_TEST(a_correct_raft_passes_a_draft_and_its_plan_repeats_it)
     static struct shrink_plan plan;
     bool members = _i % 2 == 1;
     const char *raft = members ? "fullraft.so" : "raft.so";
-    plan =
-        (struct shrink_plan){.head = {.title = (char[]){"draft"},
-                                      .servers = 3 + _i % 3,
-                                      .voters = members ? 7 : 0,
-                                      .seed = 1 + (uint64_t)_i,
-                                      .watch_saves = true},
-                             .lenient = true,
-                             .may_use = members ? USES_ALL : USES_CHANGES - 1};
+    plan = (struct shrink_plan){
+        .head = {.title = (char[]){"draft"},
+                 .servers = 3 + _i % 3,
+                 .voters = members ? 7 : 0,
+                 .seed = 1 + (uint64_t)_i,
+                 .watch_saves = true},
+        .lenient = true,
+        .may_use = members ? USES_ALL : USES_SEQUENCES | (USES_CHANGES - 1)};
     struct draft draft = {&plan, .number = (uint64_t)_i};
     FILE *file = play(draft_subject(&draft), raft);
     ck_assert(draft_recall(&plan, file));

@@ -15,7 +15,7 @@
 
 enum {
     SERVERS = 3,
-    ROUNDS = 4,
+    ROUNDS = 4,    /* that draw a size; a last one has the largest */
     DOUBLINGS = 3, /* of the size, in each round */
     FIRST_BITS = SNAPSHOT_PADDED_BITS - ROUNDS * DOUBLINGS,
 
@@ -35,6 +35,9 @@ struct transfer {
 /* One size in three is a power of two, and so ends with a full chunk. */
 static uint64_t draw_size(struct cluster *c, int round)
 {
+    if (round == ROUNDS) {
+        return UINT64_C(1) << SNAPSHOT_PADDED_BITS;
+    }
     uint64_t bits = FIRST_BITS + (uint64_t)round * DOUBLINGS;
     uint64_t half = UINT64_C(1) << (bits + lab_random(c, DOUBLINGS));
     return 2 * half - (lab_random(c, 3) == 0 ? 0 : lab_random(c, half));
@@ -176,7 +179,7 @@ STRICT_TEST(TestStrictLargeSnapshots,
     for (int i = 0; i < SERVERS; i++) {
         set_snapshots(c, i, SNAPSHOTS_NEVER, 0);
     }
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round <= ROUNDS; round++) {
         struct transfer t = {.bytes = draw_size(c, round)};
         agree(c, random_value(c), ALL_SERVERS, RETRY);
         t.follower = (check_one_leader(c) + 1) % SERVERS;

@@ -57,6 +57,9 @@ void own_step(void);
 /* A mistake, unless the test has this server. */
 void own_check_server(struct cluster *c, int server);
 
+/* End a run on real threads as not applicable. */
+void own_need_virtual_time(struct cluster *c);
+
 /* Fail the run if the solution lacks this kind, as that of a first part may. */
 void own_require_kind(struct cluster *c, enum role kind);
 

@@ -52,6 +52,12 @@ void note(struct cluster *c, const char *format, ...)
     lab_note(c->lab, "", text, text);
 }
 
+void only_warn(struct cluster *c)
+{
+    tell_step("only_warn", -1, NO_ARGS);
+    c->lab->only_warns = true;
+}
+
 /* ---- Time and random numbers --------------------------------------------*/
 
 void sleep_ns(sim_ns ns)

@@ -31,6 +31,9 @@ _Noreturn void cluster_fail(struct cluster *c, const char *rule,
 void note(struct cluster *c, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* From now on a broken rule ends the test with a pass and a warning. */
+void only_warn(struct cluster *c);
+
 /* ---- Time and random numbers --------------------------------------------*/
 
 /* Sleep in virtual time. Threads of the test, and steps that they execute,

@@ -198,6 +198,14 @@ void lin_op_text(const struct lin_history *history, size_t number, char *buffer,
     put_op(&text, history, &history->ops[number]);
 }
 
+void lin_op_key_text(const struct lin_history *history, size_t number,
+                     char *buffer, size_t bytes)
+{
+    LAB_ASSERT(number < history->count);
+    struct text text = {buffer, buffer + bytes};
+    put_value(&text, history, history->ops[number].key);
+}
+
 void lin_op_brief(const struct lin_history *history, size_t number,
                   char *buffer, size_t bytes)
 {

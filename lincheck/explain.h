@@ -29,6 +29,11 @@ bool lin_op_times(const struct lin_history *history, size_t op, int64_t *call,
 bool lin_op_origin(const struct lin_history *history, size_t op,
                    uint32_t *client, struct bytes *key);
 
+/* Write the key of an operation in quotes, escaped, and shortened if it is
+ * long. */
+void lin_op_key_text(const struct lin_history *history, size_t op, char *buffer,
+                     size_t bytes);
+
 /* Is the operation on this key? */
 bool lin_op_has_key(const struct lin_history *history, size_t op,
                     struct bytes key);

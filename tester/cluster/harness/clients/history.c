@@ -133,7 +133,7 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
         key++;
         LAB_ASSERT(key < result->keys + result->key_count);
     }
-    char text[128], state[128];
+    char name[80], text[128], state[128];
     int64_t call = 0, ret = 0;
     lin_explain(clients->history, result, time_text, stdout);
     lin_state_text(clients->history, key, state, sizeof(state));
@@ -142,15 +142,14 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
         lin_op_repeats_append(clients->history, key->blocked);
     print_events(clients, key);
     lin_op_text(clients->history, key->blocked, text, sizeof(text));
+    lin_op_key_text(clients->history, key->blocked, name, sizeof(name));
     lin_op_times(clients->history, key->blocked, &call, &ret);
     c->lab->clients->refuted = (struct refuted){true, key->key, (sim_ns)ret};
     cluster_fail(c, "linearizability",
-                 "key \"%.*s\": %s has no linearization point\nit was called "
+                 "key %s: %s has no linearization point\nit was called "
                  "at %.6f s and returned at %.6f s; the operations before it "
                  "leave %s",
-                 (int)(key->key.size < 40 ? key->key.size : 40),
-                 (const char *)key->key.data, text, (double)call / 1e9,
-                 (double)ret / 1e9,
+                 name, text, (double)call / 1e9, (double)ret / 1e9,
                  key->prefix_count > 0 ? state : "another value");
 }
 

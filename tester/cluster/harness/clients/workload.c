@@ -81,19 +81,18 @@ static void draw_keys(struct cluster *c, struct kv_workload *workload)
     }
 }
 
-/* A piece in the form of pieces.h, and in some runs any bytes behind it. The
- * rare empty value and the rare constant are the only ones that repeat. */
+/* A piece in the form of pieces.h, and in some runs any bytes behind it. Only
+ * the rare empty value repeats. */
 static struct bytes draw_value(struct cluster *c, struct user *user)
 {
-    enum { EMPTY, CONSTANT, FILLED, PIECE, FORMS };
-    static const unsigned weights[FORMS] = {1, 2, 4, 9};
+    enum { EMPTY, FILLED, PIECE, FORMS };
+    static const unsigned weights[FORMS] = {1, 4, 11};
     size_t form = user->workload->has_odd_values
                       ? chance_weighted(c, weights, FORMS)
                       : PIECE;
     char piece[32];
-    int size = form == EMPTY ? 0
-               : form == CONSTANT
-                   ? snprintf(piece, sizeof(piece), "+")
+    int size = form == EMPTY
+                   ? 0
                    : snprintf(piece, sizeof(piece), "x %d %d y",
                               client_number(user->client), user->writes++);
     int filling = form == FILLED ? chance_log(c, FILLING_BYTES_MOST) : 0;

@@ -92,7 +92,7 @@ shows 0 '^0 graded, 1 kept' "${batch[@]}"
 
 # A lab may use a function of the course's tests.
 echo 'int shared_rounds(void) { return 10; }' >c/tests/shared.c
-sed -i 's/round < 10/round < shared_rounds()/; s/^static uint64_t highest;/&\nint shared_rounds(void);/' c/labs/chain2/tests/tickets.c
+sed -i 's/.crashes = 1/&, .rounds = shared_rounds()/; s/^static uint64_t highest;/&\nint shared_rounds(void);/' c/labs/chain2/tests/tickets.c
 shows 0 '^1 passed' test --course c --lab chain2
 
 # ---- The description of a course's own lab ----

@@ -18,14 +18,16 @@ TEST_WATCH(Take)
     }
 }
 
+static void take(struct cluster *c)
+{
+    call_server(c, 0, Take, &(struct nothing){0}, &(struct ticket){0});
+}
+
 LAB_TEST(TestSampleRestarts, "tickets keep rising across crashes", .servers = 1,
          .kinds = {"sample"})
 {
-    for (int round = 0; round < 10; round++) {
-        struct ticket ticket = {0};
-        call_server(c, 0, Take, &(struct nothing){0}, &ticket);
-        if (round == 5 || lab_random(c, 3) == 0) {
-            restart(c, 0);
-        }
-    }
+    take(c);
+    restart(c, 0);
+    play_episode(c, .act = take, .settle = take, .timeout_ms = 100,
+                 .crashes = 1);
 }

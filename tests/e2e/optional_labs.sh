@@ -33,6 +33,21 @@ for name in $(tools/manifest.sh labapi); do
 done
 counted 'cases of mutants' $cases "$(cat course/labs/*/mutants/*.patch | grep -c '^Test:')"
 
+# Other correct designs keep all points.
+for patch in course/labs/*/mutants/right/*.patch; do
+    name=$(cut -d/ -f3 <<<"$patch")
+    rm -rf "$scratch/variant" && cp -R "course/labs/$name/solution" "$scratch/variant"
+    holds "$patch applies" patch -s -p5 -d "$scratch/variant" -i "$PWD/$patch"
+    shows 0 '^total +100 of 100' grade --lab "$name" --impl "$scratch/variant" --no-judge "${seeds[@]}" --report "$scratch/variant.json"
+done
+
+# So does the first reference of pb, which misses two restarts. The present one gets no warning.
+old=tests/releases/stored/9fcce2c/solutions/pb
+shows 0 'linearizability' test TestPBAlone --lab pb --impl $old --judge
+shows 0 'service recovers' test TestPBBackupFails --lab pb --impl $old --seeds 20
+shows 0 '^80 passed' test TestPBAlone TestPBBackupFails --lab pb --seeds 40
+has_no 'warning'
+
 patch=course/labs/paxos/mutants/04-small-majority.patch
 shows 0 '^standard: TestPaxos.* --seed 1: ' mutants --patch $patch --seeds 1
 sed 's/^Bug: .*/Bug: Forgotten values are not freed./' $patch >"$scratch/other.patch"
@@ -49,4 +64,9 @@ json_has "$scratch/capped.json" '.score == 50'
 shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --impl "$scratch/mapreduce" \
     --var completed -o "$scratch/why.html"
 has_no 'not shown'
+
+# Each mechanical mutant of a reference is killed, or harmless.json says why it is harmless.
+for name in $(! exhaustive || tools/manifest.sh labapi); do
+    shows 0 'killed' mutants --lab "$name"
+done
 facts_end

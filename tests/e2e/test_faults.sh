@@ -29,6 +29,10 @@ raft abd|Sleep|body|sleep_ms(1000000000)|it does nothing but sleep
 raft|Naps|body|for (;;) sleep_ms(100000)|it does nothing but sleep
 raft abd|Server|body helper|crash(c, 7)|there is no server 7
 raft abd|Join|body|join((void *)nowhere)|segmentation fault
+raft abd|Plan|body|play_episode(c, .timeout_ms = 100)|play_episode.. needs a function in .settle
+raft abd|Hold|body|message_hold(c, HELD_REPLY, 0, 1, 0)|message_hold.. counts messages from 1
+raft abd|Release|body|message_release(c, 5)|message_hold.. has not returned the number 5
+raft abd|Load|body|kv_load_new(c, 1, 1)|none of its servers is of a kind with clerks
 abd|Kind|body|call_server(c, 0, Other, &(struct nothing){0}, &(struct nothing){0})|call_server.. cannot send other.Other
 abd|Loop|handler|while (!nowhere) {}|4 s of CPU time
 T

@@ -233,6 +233,52 @@ static void stashes(void)
     world_free(w);
 }
 
+static enum flow_fate stash_for_a_second(void *world,
+                                         const struct flow_message *message,
+                                         enum flow_fate fate)
+{
+    if (message->is_reply) {
+        return fate;
+    }
+    bool to_any_life = message->sequence == 3;
+    flow_release_after(((struct world *)world)->net, SIM_SECOND, to_any_life);
+    return FLOW_STASH;
+}
+
+static void timed_releases(void)
+{
+    struct world *w = controlled(true);
+    flow_decide(w->net, stash_for_a_second, w);
+    ck_assert(!junk_sample(w, 1).ok);
+    sim_sleep(900 * SIM_MS);
+    ck_assert_int_eq(runs(w, 1), 0);
+    sim_sleep(200 * SIM_MS);
+    ck_assert_int_eq(runs(w, 1), 1);
+
+    junk_sample(w, 2);
+    junk_sample(w, 3);
+    struct labrpc_server *first = w->server;
+    labrpc_delete_server(w->net, "server");
+    w->server = world_server(w);
+    labrpc_add_server(w->net, "server", w->server);
+    labrpc_server_free(first);
+    sim_sleep(2 * SIM_SECOND);
+    ck_assert_int_eq(runs(w, 2), 0);
+    ck_assert_int_eq(runs(w, 3), 1);
+
+    junk_sample(w, 4);
+    ck_assert(flow_release(w->net, kept_number(w, 0))); /* before its time */
+    sim_sleep(2 * SIM_SECOND);
+    ck_assert_int_eq(runs(w, 4), 1);
+    world_free(w);
+}
+
+START_TEST(a_timed_release_reaches_a_later_life_only_if_asked)
+{
+    in_sim(1, SIM_RANDOM, timed_releases);
+}
+END_TEST
+
 START_TEST(a_stashed_request_is_lost_and_arrives_later)
 {
     in_sim(1, SIM_RANDOM, stashes);
@@ -535,6 +581,7 @@ SUITE(labrpc_flow)
     tcase_add_test(fates, held_messages_wait_for_their_release);
     tcase_add_test(fates, held_messages_arrive_in_any_order);
     tcase_add_test(fates, a_stashed_request_is_lost_and_arrives_later);
+    tcase_add_test(fates, a_timed_release_reaches_a_later_life_only_if_asked);
     tcase_add_test(fates, a_duplicate_runs_the_handler_again_and_returns_once);
     tcase_add_test(fates, a_controller_decides_by_sequence_size_and_bytes);
     tcase_add_test(fates, kept_messages_outlive_the_servers);

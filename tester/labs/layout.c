@@ -69,14 +69,14 @@ static struct bytes pack(const struct cluster *c, const struct layout *layout)
         .servers = servers,
     };
     for (int i = 0; i < SHARDKV1_SHARDS; i++) {
-        shards[i].gid = layout->owners[i];
+        shards[i].gid = group_gid(c, layout->owners[i]);
     }
     for (int gid = 1; gid < group_count(c); gid++) {
         for (int i = 0; layout_has(layout, gid) && i < group_size(c, gid);
              i++) {
             const char *name = server_name(c, group_server(c, gid, i));
             servers[config.servers_count++] =
-                (struct replica){gid, (char *)name};
+                (struct replica){group_gid(c, gid), (char *)name};
         }
     }
     return PACK(assignment, &config);
@@ -86,7 +86,11 @@ void layout_propose(struct cluster *c, struct client *controller,
                     struct layout layout)
 {
     struct bytes config = pack(c, &layout);
-    announce_config(c, layout.number, layout.owners);
+    int gids[SHARDKV1_SHARDS];
+    for (int i = 0; i < SHARDKV1_SHARDS; i++) {
+        gids[i] = group_gid(c, layout.owners[i]);
+    }
+    announce_config(c, layout.number, gids);
     if (layout.number == 1) {
         controller_init(c, controller, config);
     } else {
@@ -103,10 +107,10 @@ struct layout layout_query(struct cluster *c, struct client *controller)
     LAB_ASSERT(err == LAB_OK); /* these are bytes of pack() */
     struct layout layout = {.number = (int)config.number};
     for (int i = 0; i < SHARDKV1_SHARDS; i++) {
-        layout.owners[i] = config.shards[i].gid;
+        layout.owners[i] = group_of_gid(c, config.shards[i].gid);
     }
     for (size_t i = 0; i < config.servers_count; i++) {
-        layout.members |= 1U << config.servers[i].gid;
+        layout.members |= 1U << group_of_gid(c, config.servers[i].gid);
     }
     FREE(assignment, &config);
     return layout;

@@ -3,11 +3,26 @@
 #include "tester/cluster/harness/groups.h"
 
 #include "base/assert.h"
+#include "base/random.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/servers.h"
+
+/* Each power of two is equally likely. */
+static int64_t limit_of(const struct lab *lab, int group)
+{
+    uint64_t most = (uint64_t)lab->test->max_raft_state;
+    if (!lab->test->any_limit) {
+        return (int64_t)most;
+    }
+    LAB_ASSERT(most > 0);
+    uint64_t draw =
+        random_at(random_key_text(lab->seed, "limit"), (uint64_t)group);
+    return (int64_t)(most >>
+                     random_below(draw, 64 - (uint64_t)__builtin_clzll(most)));
+}
 
 void groups_begin(struct lab *lab)
 {
@@ -29,7 +44,7 @@ void groups_begin(struct lab *lab)
                 .role = kind->role,
                 .first = first,
                 .count = kind->servers,
-                .max_raft_state = compacts ? test->max_raft_state : 0,
+                .max_raft_state = compacts ? limit_of(lab, index) : 0,
                 .starts_down = kind->down,
             };
         }

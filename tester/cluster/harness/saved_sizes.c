@@ -121,6 +121,13 @@ void cluster_check_sizes(struct cluster *c)
         sleep_ms(10);
     }
     size_t log = log_bytes(c);
+    if (log > limit && c->lab->test->any_limit) {
+        cluster_fail(c, "log size",
+                     "a server has saved %zu bytes of Raft state, far more "
+                     "than the limit\nmax_raft_state is %zu: take snapshots "
+                     "and trim the log",
+                     log, (size_t)c->lab->groups[0].max_raft_state);
+    }
     if (log > limit) {
         cluster_fail(
             c, "log size",

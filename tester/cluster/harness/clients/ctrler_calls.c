@@ -25,11 +25,13 @@ const char *ctrler_function(enum map_op op)
 static struct replica_group group_named(const struct cluster *c, int gid)
 {
     int group = group_of_gid(c, gid);
-    int count = group >= 0 ? group_size(c, group) : 3 + gid % 2;
+    int count = group >= 0         ? group_size(c, group)
+                : gid > UINT16_MAX ? 1 + gid % 7
+                                   : 3 + gid % 2;
     struct member *servers = lab_xcalloc((size_t)count, sizeof(*servers));
     for (int i = 0; i < count; i++) {
         char invented[NAME_BYTES];
-        snprintf(invented, sizeof(invented), "%c%d", "ybza"[i % 4], gid);
+        snprintf(invented, sizeof(invented), "%c%d", "ybzaxcw"[i], gid);
         servers[i].name = lab_xstrdup(
             group >= 0 ? server_name(c, group_server(c, group, i)) : invented);
     }

@@ -6,7 +6,7 @@
 
 #include "shardctrler/shardctrler.h"
 
-enum { MAP_GROUPS_MAX = 40, CHANGE_NUMBERS_MAX = 8 };
+enum { MAP_GROUPS_MAX = 40, CHANGE_NUMBERS_MAX = 12 };
 
 struct shard_map {
     int number;

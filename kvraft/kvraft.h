@@ -25,7 +25,7 @@ extern "C" {
 struct kv_config {
     struct raft_config raft; /* pass it to raft_make(), once; then take from
                               * its apply channel */
-    int64_t max_raft_state;  /* limit in bytes: make a snapshot when
+    int64_t max_raft_state;  /* limit in bytes, from 1: make a snapshot when
                               * persister_state_bytes() nears it; -1: never
                               * make one */
 };
@@ -60,10 +60,10 @@ extern const int kv_drift_permille;
 /* ---- You write these: the clerk -----------------------------------------*/
 
 struct clerk_config {
-    int count;
+    int count;                         /* at least 1 */
     struct labrpc_end *const *servers; /* in random order: an index here is not
                                         * the index of a server */
-    uint64_t id;                       /* unique in the test */
+    uint64_t id;                       /* any 64-bit number, but unique */
     struct directory directory;        /* for the labs with shards */
 };
 

@@ -32,7 +32,8 @@ extern const struct labrpc_method *const kvsrv_rpcs[];
 
 struct kvsrv_clerk; /* yours */
 
-/* As clerk_make() and clerk_free(); the server is config->servers[0]. */
+/* As clerk_make() and clerk_free(); the server is config->servers[0], and
+ * config->id is any 64-bit number. */
 struct kvsrv_clerk *kvsrv_clerk_make(const struct clerk_config *config);
 void kvsrv_clerk_free(struct kvsrv_clerk *ck);
 

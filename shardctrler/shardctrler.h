@@ -19,7 +19,8 @@ enum { SHARD_COUNT = 10, LATEST = -1 };
 
 /* shards[i].gid owns shard i, for SHARD_COUNT shards; 0 if there is no group,
  * as in configuration 0. Groups may be in any order; their servers stay in the
- * order in which they were given. */
+ * order in which they were given. A gid is any positive int, and a group has
+ * one server or more. */
 RECORD(member, TEXT(name));
 RECORD(replica_group, INT(gid) LIST(member, servers));
 RECORD(group_id, INT(gid));
@@ -46,7 +47,8 @@ void ctrler_clerk_free(struct ctrler_clerk *ck);
 
 /* Each adds exactly one configuration. Join and leave divide the shards as
  * evenly as possible, and move as few as that allows; move changes one shard.
- * Only absent groups join; only present ones leave or get a shard. */
+ * Only absent groups join; only present ones leave or get a shard. One call
+ * may name more groups than there are shards. */
 void ctrler_join(struct ctrler_clerk *ck, const struct replica_group *groups,
                  size_t count);
 void ctrler_leave(struct ctrler_clerk *ck, const struct group_id *groups,

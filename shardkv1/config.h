@@ -14,7 +14,8 @@ enum { SHARDKV1_SHARDS = 12, SHARDKV1_FIRST_GID = 1 };
 /* An assignment is one configuration. Number 1 gives all shards to group
  * SHARDKV1_FIRST_GID. shards has an element for each shard. A group may leave
  * and join again, with the same servers; directory_find() gives the end to a
- * server's name. */
+ * server's name. A gid is any positive int, and a group has one server or more.
+ * Several groups may join and leave in one configuration. */
 RECORD(owner, INT(gid));
 RECORD(replica, INT(gid) TEXT(name));
 RECORD(assignment, U64(number) LIST(owner, shards) LIST(replica, servers));

@@ -34,6 +34,7 @@ static const struct row {
     {"TestDeposedLeaderKVRaft1", 2016, 2026, NULL, NULL},
     {"TestProgressStuck5A", 2016, 2026, NULL, NULL},
     {"TestLateRequests5C", 2016, 2026, NULL, NULL},
+    {"TestWorkload*", 2016, 2026, NULL, NULL},
     {"TestValues*", 2016, 2026, NULL, NULL},
     {"TestNamesLock", 2016, 2026, NULL, NULL},
     {"TestLeaderLost5A", 2016, 2026, NULL, NULL},

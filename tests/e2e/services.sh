@@ -51,6 +51,24 @@ for patch in tests/mutants/services-right/*.patch; do
         --impl "build/plain/mutants/services-right/$name.so"
 done
 
+# Part "workload" draws clerk ids and limits from the seed, which a tape and the judge must repeat.
+shows 0 '^13 passed, 0 failed' test workload --judge -j 1
+for name in TestWorkloadThreeServers TestWorkloadShard; do
+    shows 0 '^1 passed' test "$name" --seed 3 --tape "$scratch/tape"
+    shows 0 'the same run as on the tape' replay "$scratch/tape"
+done
+declare -A workloads=([kvraft]='*Server*' [kvraft1]='*KVRaft1' [shardctrler]='*Ctrler' [shardkv]='*Shard'
+    [shardkv1]=ShardKV1)
+for patch in tests/mutants/services-right/*.patch; do
+    name=$(basename "$patch" .patch)
+    shows 0 '^[1-9] passed, 0 failed' test "TestWorkload${workloads[${name%%-*}]}" --seeds 3 -j 1 \
+        --impl "build/plain/mutants/services-right/$name.so"
+done
+# A lab on labapi/ gets large ids at seed 2, but not at seed 1.
+shows 0 ':"[0-9]{16,}"' replay TestPBFailover --lab pb --seed 2 --log all
+shows 0 '^pass' replay TestPBFailover --lab pb --seed 1 --log all
+has_no ':"[0-9]{16,}"'
+
 # The compiler in the cage sees each header that students are given.
 tools/manifest.sh headers | sed 's/.*/#include "&"/' >"$scratch/headers.c"
 shows 0 'compiled in' build "$scratch/headers.c" -o "$scratch/headers.so"

@@ -45,7 +45,8 @@ bool counter_submit(struct cluster *c, int server, char what, uint64_t *value)
     char command[COUNTER_BYTES];
     uint64_t before = results.highest;
     bool done = false;
-    if (!is_running(c, server)) {
+    /* Another thread of the test may still be waiting for rsm_make(). */
+    if (!is_running(c, server) || !c->lab->servers[server].rsm) {
         return false;
     }
     memset(command, what, sizeof(command));

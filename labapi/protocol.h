@@ -12,7 +12,8 @@
  *
  * Each handler runs on a thread of its own. Servers and clerks are never asked
  * to stop or to free themselves: a server runs until it crashes or the test
- * ends. Ownership as in raftapi.h. */
+ * ends. Join or detach each thread that ends, or its stack leaks. Ownership as
+ * in raftapi.h. */
 #ifndef LABAPI_PROTOCOL_H
 #define LABAPI_PROTOCOL_H
 

@@ -81,6 +81,26 @@ static bool tell_leaks(struct lab *lab,
     return false;
 }
 
+/* A server on labapi/ is never asked to end, so it may still join a few threads
+ * later. Only many of them show a leak. */
+static void warn_of_unjoined(struct lab *lab)
+{
+    enum { LEAK_LEAST = 50 };
+    for (int i = 0; i < lab->count; i++) {
+        const struct server *server = &lab->servers[i];
+        if (server_runs(server) &&
+            sim_node_count_unjoined(server->node) >= LEAK_LEAST) {
+            char text[128];
+            snprintf(text, sizeof(text),
+                     "server %d has %zu ended threads that it has neither "
+                     "joined nor detached",
+                     i, sim_node_unjoined(server->node));
+            lab_note(lab, "leaked threads", "", text);
+            return;
+        }
+    }
+}
+
 static void tell_threads(struct lab *lab)
 {
     for (int i = 0; i < lab->count; i++) {
@@ -119,6 +139,9 @@ void lab_orderly_end(struct lab *lab)
     if (!lab->test->orderly_end) { /* what follows only the run itself sees */
         bool judges = door_replays();
         door_end();
+        if (!judges && role_is_own(lab->test->service)) {
+            warn_of_unjoined(lab);
+        }
         if (judges || role_is_own(lab->test->service)) {
             return;
         }

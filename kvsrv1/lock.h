@@ -15,9 +15,10 @@ extern "C" {
 struct kvlock; /* yours: one client's handle on one lock */
 
 /* Handles with the same name (borrowed) stand for one lock, which may use the
- * key of that name; another client may hold it already. id is unique among
- * these handles. The clerk outlives the handle, and serves the test and other
- * locks between your calls. A name may contain any bytes, or none. */
+ * key of that name; another client may hold it already. id is any 64-bit
+ * number, but unique among these handles. The clerk outlives the handle, and
+ * serves the test and other locks between your calls. A name may contain any
+ * bytes, or none. */
 struct kvlock *kvlock_make(struct kvsrv1_clerk *ck, struct bytes name,
                            uint64_t id);
 void kvlock_free(struct kvlock *lock);

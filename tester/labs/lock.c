@@ -230,7 +230,7 @@ static void outstay_releases(struct cluster *c, struct client *holder,
  * and a release is done and the lock already another's. */
 LOCK_TEST(TestInterruptedLock,
           "a rival takes the lock between a put and its retry", .points = 10,
-          .time_limit_s = 1800)
+          .time_limit_s = 1800, .any_ids = true)
 {
     struct background turn = {"kvlock_acquire or kvlock_release", take_turn,
                               client_new(c, NULL), .argument = "l"};

@@ -15,6 +15,7 @@ struct client {
     struct client *next;  /* in the list of those that are done */
     struct client *older; /* in that of all */
     int number;
+    uint64_t id;       /* of its clerk and its locks */
     const char *calls; /* the function that has not returned; NULL: none */
     sim_ns called_at;
     const struct service_impl *impl;

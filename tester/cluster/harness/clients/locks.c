@@ -20,8 +20,8 @@ static void run_make(void *argument)
 {
     struct client_lock *lock = argument;
     struct client *client = lock->client;
-    DOOR_CALL(lock->handle = client->impl->lock_make(
-                  client->clerk, lock->name, (uint64_t)client->number + 1));
+    DOOR_CALL(lock->handle = client->impl->lock_make(client->clerk, lock->name,
+                                                     client->id));
     lock->handle = door_handle(lock->handle);
 }
 

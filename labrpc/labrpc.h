@@ -26,15 +26,17 @@
  * crashed or cannot be reached. After false the handler may or may not have
  * run, or may still be running. A call is never sent again by itself.
  *
- * Each request is delivered at most once. Messages may overtake each other:
- * of several calls in progress, the server may get a later one first, and a
- * reply may arrive when the caller has moved on to another term.
+ * Each request is delivered at most once, unless your lab's text or contract
+ * says that it may arrive twice. Messages may overtake each other: of several
+ * calls in progress, the server may get a later one first, and a reply may
+ * arrive when the caller has moved on to another term.
  *
  * A call always returns, unless its handler never does. It has no other time
  * limit, and takes up to 7 s when the server cannot be reached (0.1 s in the
- * tests of services, whose clerks search for the leader). So call each peer
- * from a thread of its own, and begin new calls while an old one waits: else
- * a peer that was cut off gets nothing until the old call fails.
+ * tests of services, and in labs without a Raft). A call to a paused server
+ * waits until that server runs again. So call each peer from a thread of its
+ * own, and begin new calls while an old one waits: else a peer that was cut
+ * off gets nothing until the old call fails.
  *
  * Caller and server share no memory: arguments and replies travel as bytes. */
 #ifndef LABRPC_LABRPC_H

@@ -61,6 +61,9 @@ skipping { skipping = $0 !~ /\);/; next }
         replace("without-one", " [-+] 1", "")
     }
     replace("not-saved", "^ +(persist[a-z_]*\\(.*\\)|rf->unsaved = true);", ";")
+    if (!folder && code !~ /^ +persist/) { # a course's solution has names of its own
+        replace("not-saved", "^ +[a-z_]*(save|persist)[a-z_]*\\(.*\\);", ";")
+    }
     replace("no-return", "^ +(return|continue);", ";")
     if (drops) {
         drop_operand("without-and", " && ")

@@ -87,7 +87,7 @@ def choose(mutants: list[Mutant], places: list[str]) -> list[Mutant]:
                  int(parts[2] or 0) <= each.number <= int(parts[3] or parts[2] or each.number)]
         if not found:
             first = mutants[0]
-            raise Refusal(f"there is no mutant in '{place}'; name a file of the solution, or lines as in "
+            raise Refusal(f"there is no mutant in '{place}'; not every line has one, so name a file of the solution, or more lines as in "
                           f"{first.key.file}:{first.number}-{first.number + 20}")
         chosen.update(found)
     return [each for each in mutants if each.key in chosen or not places]
@@ -252,6 +252,14 @@ def judge_all(grader: Grader, mutants: list[Mutant], jobs: int) -> None:
             print("\r\033[K", end="", file=sys.stderr, flush=True)
 
 
+def likely_typo(key: Key, fates: dict[Key, str]) -> str:
+    """Names the member in which alone an entry differs from a survivor."""
+    for other in (each for each, fate in fates.items() if fate == SURVIVED):
+        if len(names := [name for name, ours, theirs in zip(Key._fields, key, other) if ours != theirs]) == 1:
+            return f" (a survivor differs only in .{names[0]})"
+    return ""
+
+
 def tell(mutants: list[Mutant], chosen: list[Mutant], harmless: dict[Key, Json], folder: str) -> int:
     for fate in UNJUDGED, SURVIVED:
         for each in chosen:
@@ -262,7 +270,7 @@ def tell(mutants: list[Mutant], chosen: list[Mutant], harmless: dict[Key, Json],
     fates = {each.key: each.fate for each in mutants}
     stale = [key for key in harmless if fates.get(key) not in (SURVIVED, UNJUDGED, "")]
     for key in stale:
-        why = "the solution has no such mutant" if key not in fates else \
+        why = f"the solution has no such mutant{likely_typo(key, fates)}" if key not in fates else \
             "a test kills it" if fates[key] == KILLED else f"it {fates[key]}"
         print(f"{folder}/harmless.json: .[{harmless[key]['index']}] is stale, because {why}: {key.change} in {key.function}\n"
               f"  - {harmless[key]['line'].strip()}")

@@ -33,6 +33,8 @@ raft abd|Plan|body|play_episode(c, .timeout_ms = 100)|play_episode.. needs a fun
 raft abd|Hold|body|message_hold(c, HELD_REPLY, 0, 1, 0)|message_hold.. counts messages from 1
 raft abd|Release|body|message_release(c, 5)|message_hold.. has not returned the number 5
 raft abd|Load|body|kv_load_new(c, 1, 1)|none of its servers is of a kind with clerks
+raft abd|Spared|body|play_episode(c, .settle = (void *)fault, .timeout_ms = 9, .spared = SERVER(3))|the set .spared
+raft abd|NoLoad|body|kv_load_start(c, NULL, 1)|the load is NULL
 abd|Kind|body|call_server(c, 0, Other, &(struct nothing){0}, &(struct nothing){0})|call_server.. cannot send other.Other
 abd|Loop|handler|while (!nowhere) {}|4 s of CPU time
 T

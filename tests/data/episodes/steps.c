@@ -24,7 +24,7 @@ static void commit(struct cluster *c)
 
 static void read_all(struct cluster *c)
 {
-    REQUIRE(c, kv_load_stop(c, load, 60000), plan_is_kept, "the load is stuck");
+    kv_load_stop(c, load, 60000, plan_is_kept);
     struct client *client = kv_load_client(c, load, 0);
     kv_load_read(c, load, client);
 }
@@ -32,7 +32,7 @@ static void read_all(struct cluster *c)
 LAB_TEST(TestOnRaft, "", .part = "correct", .servers = 3)
 {
     play_episode(c, .act = offer, .settle = commit, .timeout_ms = 500,
-                 .crashes = 3, .duplicates = true);
+                 .crashes = 2, .victims = 2, .duplicates = true);
 }
 
 #define ON_SERVICE(test, name, count, lost)                                    \
@@ -40,7 +40,7 @@ LAB_TEST(TestOnRaft, "", .part = "correct", .servers = 3)
     {                                                                          \
         load = kv_load_new(c, 3, 3);                                           \
         play_episode(c, .load = load, .settle = read_all, .timeout_ms = 300,   \
-                     .crashes = lost, .rounds = 2);                            \
+                     .crashes = lost, .rounds = 2, .victims = 2);              \
     }
 ON_SERVICE(TestOnKVRaft, "kvraft", 3, 3)
 ON_SERVICE(TestOnKVRaft1, "kvraft1", 3, 3)

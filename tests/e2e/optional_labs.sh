@@ -60,6 +60,14 @@ shows 1 'broke a safety rule' grade --course "$course" --lab mapreduce --impl "$
     --report "$scratch/capped.json"
 json_has "$scratch/capped.json" '.score == 50'
 
+# Students get a header that is part of a visible file of tests, but not that of a hidden one.
+handout=(handout --course "$course" --machines native)
+holds 'the lab is handed out' "$lab" "${handout[@]}" "$scratch/given"
+holds 'with its header' test -s "$scratch/given/raftlab/labs/mapreduce/tests/job.h"
+sed -i 's/"safety_cap": 0.5/&, "parts": {"failures": {"visibility": "hidden"}}/' "$course/course.json"
+holds 'also without one part' "$lab" "${handout[@]}" "$scratch/partly"
+holds 'and then without the header' test ! -e "$scratch/partly/raftlab/labs/mapreduce/tests/job.h"
+
 # Calls between the test and the servers must not disturb the recording of the others.
 shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --impl "$scratch/mapreduce" \
     --var completed -o "$scratch/why.html"

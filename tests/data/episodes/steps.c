@@ -36,11 +36,11 @@ LAB_TEST(TestOnRaft, "", .part = "correct", .servers = 3)
 }
 
 #define ON_SERVICE(test, name, count, lost)                                    \
-    LAB_TEST(test, "", .part = name "_own", .lab = name, .servers = count)     \
+    LAB_TEST(test, "", .part = name "_own", .lab = (name), .servers = (count)) \
     {                                                                          \
         load = kv_load_new(c, 3, 3);                                           \
         play_episode(c, .load = load, .settle = read_all, .timeout_ms = 300,   \
-                     .crashes = lost, .rounds = 2, .victims = 2);              \
+                     .crashes = (lost), .rounds = 2, .victims = 2);            \
     }
 ON_SERVICE(TestOnKVRaft, "kvraft", 3, 3)
 ON_SERVICE(TestOnKVRaft1, "kvraft1", 3, 3)

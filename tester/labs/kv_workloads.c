@@ -149,7 +149,7 @@ static void run_workload(struct cluster *c, struct background *change)
     struct kv_workload *workload = workload_new(c, CLIENTS, keys);
     struct background reader = {"a get of each key", read_all,
                                 client_new(c, NULL), .argument = workload};
-    workload_start(c, workload, 150, 0);
+    workload_start(c, workload, 150);
     for (int round = 0; round < ROUNDS; round++) {
         if (change) {
             background_start(c, change);

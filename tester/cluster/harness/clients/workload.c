@@ -28,7 +28,6 @@ struct kv_workload {
     const unsigned *shares;               /* by enum clerk_function */
     bool has_odd_values;
     uint64_t pause_ms;
-    int operations;
     bool stops;
 };
 
@@ -159,9 +158,7 @@ static void run_user(struct cluster *c, void *argument)
 {
     struct user *user = argument;
     const struct kv_workload *workload = user->workload;
-    for (int done = 0; !workload->stops && (workload->operations == 0 ||
-                                            done < workload->operations);
-         done++) {
+    while (!workload->stops) {
         operate(c, user);
         sleep_ms(lab_random(c, workload->pause_ms + 1));
     }
@@ -196,10 +193,9 @@ struct kv_workload *workload_new(struct cluster *c, int clients, int keys)
 }
 
 void workload_start(struct cluster *c, struct kv_workload *workload,
-                    uint64_t pause_ms, int operations)
+                    uint64_t pause_ms)
 {
     workload->pause_ms = pause_ms;
-    workload->operations = operations;
     workload->stops = false;
     for (int i = 0; i < workload->user_count; i++) {
         struct user *user = &workload->users[i];

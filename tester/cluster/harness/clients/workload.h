@@ -22,10 +22,9 @@ struct kv_workload;
 struct kv_workload *workload_new(struct cluster *c, int clients, int keys);
 
 /* Let each client work on a thread of its own, and rest for up to pause_ms
- * after each operation. It ends by itself after `operations`, unless that is 0.
- * The workload must be new or have stopped. */
+ * after each operation. The workload must be new or have stopped. */
 void workload_start(struct cluster *c, struct kv_workload *workload,
-                    uint64_t pause_ms, int operations);
+                    uint64_t pause_ms);
 
 /* Let no client begin another operation, and wait for the open ones. False:
  * one has not returned within wait_ms; the workload then has not stopped. */

@@ -46,7 +46,7 @@ shows 1 '^TestPaxosSingle, seed 1: fail' replay
 shows 1 'the same run as on the tape' replay failure.tape --impl paxos
 shows 0 'PX6 peers decide' explain last
 shows 0 'PX6 peers decide' explain PX6
-"$lab" rubric --lab paxos | jq '.parts[0].tests[0].total = 7' >mine.json
+"$lab" rubric --lab paxos | jq '.parts[0].tests |= [last | .total = 7]' >mine.json
 shows 0 '^part peers +7 of +7' grade peers --rubric mine.json --lab paxos --seeds 1
 read -ra flags < <("$lab" flags --lab paxos)
 holds 'a solution compiles by hand' cc "${flags[@]}" -o peers.so "$paxos/paxos.c"

@@ -48,7 +48,7 @@ enum { FAMILY_KEYS = 3 };
 /* The first byte decides the shard, so each family of a run has its own. */
 static struct bytes make_key(enum family family, int number, size_t long_size)
 {
-    static const char special[2 * FAMILY_KEYS] = "kK\xeb \n%";
+    static const char special[2 * FAMILY_KEYS + 1] = "kK\xeb \n%";
     size_t member = (size_t)(number % FAMILY_KEYS);
     size_t size = family == PLAIN          ? 1
                   : family == PREFIXES     ? member + (number >= FAMILY_KEYS)

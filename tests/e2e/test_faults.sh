@@ -32,6 +32,10 @@ raft abd|Join|body|join((void *)nowhere)|segmentation fault
 raft abd|Plan|body|play_episode(c, .timeout_ms = 100)|play_episode.. needs a function in .settle
 raft abd|Hold|body|message_hold(c, HELD_REPLY, 0, 1, 0)|message_hold.. counts messages from 1
 raft abd|Release|body|message_release(c, 5)|message_hold.. has not returned the number 5
+raft abd|HoldAny|body|message_hold_any(c, 7, 7)|there is no server 7
+raft abd|Delay|body|set_delay(c, -1U)|set_delay.. takes at most
+raft abd|Point|body|crash_at_point(c, 0, CRASH_POINTS, 1)|crash_at_point.. takes a point below
+raft abd|Saved|body|(void)saved_bytes(c, 7)|there is no server 7
 raft abd|Load|body|kv_load_new(c, 1, 1)|none of its servers is of a kind with clerks
 raft abd|Spared|body|play_episode(c, .settle = (void *)fault, .timeout_ms = 9, .spared = SERVER(3))|the set .spared
 raft abd|NoLoad|body|kv_load_start(c, NULL, 1)|the load is NULL

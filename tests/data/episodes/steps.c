@@ -97,6 +97,60 @@ LAB_TEST(TestNoRestarts, "", .part = "correct", .servers = 3)
             "not exactly one server is down");
 }
 
+/* ---- Single faults, on each lab whose servers talk and save --------------*/
+
+static void check_single_faults(struct cluster *c)
+{
+    REQUIRE(c, saved_bytes(c, 0) == 0, plan_is_kept, "saved before any vote");
+    crash_at_point(c, 0, CRASH_AFTER_SAVE, 1);
+    crash_at_point(c, 1, CRASH_BEFORE_SAVE, 1);
+    crash_at_point(c, 2, CRASH_AFTER_SAVE, 1);
+    crash_at_point(c, 2, CRASH_AFTER_SAVE, 0);
+    WAIT_UNTIL(!is_running(c, 0) && !is_running(c, 1), 60000);
+    REQUIRE(c, now_ms() < 60000 && is_running(c, 2), plan_is_kept,
+            "not exactly servers 0 and 1 have crashed");
+    REQUIRE(c, saved_bytes(c, 0) > 0 && saved_bytes(c, 1) == 0, plan_is_kept,
+            "a server has crashed on the wrong side of its save");
+
+    enum { TRIES = 40 };
+    for (int i = 0; i < TRIES; i++) {
+        restart_some(c, SERVER(0) | SERVER(1));
+    }
+    int life = (int)life_of_server(c, 0);
+    REQUIRE(c, life > 1 && life <= TRIES && life_of_server(c, 2) == 1,
+            plan_is_kept, "server 0 is in life %d, or server 2 has restarted",
+            life);
+}
+
+#define SINGLE_FAULTS(test, ...)                                               \
+    LAB_TEST(test, "", .servers = 3, __VA_ARGS__)                              \
+    {                                                                          \
+        check_single_faults(c);                                                \
+    }
+SINGLE_FAULTS(TestFaultsOnRaft, .part = "correct")
+SINGLE_FAULTS(TestFaultsOnKVRaft, .part = "kvraft_own", .lab = "kvraft")
+SINGLE_FAULTS(TestFaultsOnKVRaft1, .part = "kvraft1_own", .lab = "kvraft1")
+
+static uint64_t time_to_commit(struct cluster *c)
+{
+    uint64_t start = now_ms();
+    for (int i = 0; i < 20; i++) {
+        commit(c);
+    }
+    return now_ms() - start;
+}
+
+LAB_TEST(TestDelays, "", .part = "correct", .servers = 3)
+{
+    commit(c);
+    set_delay(c, 100);
+    uint64_t delayed = time_to_commit(c);
+    set_delay(c, 0);
+    sleep_ms(1000);
+    REQUIRE(c, delayed > 2 * time_to_commit(c), plan_is_kept,
+            "the delays have not begun, or not ended");
+}
+
 /* ---- Single messages -----------------------------------------------------*/
 
 /* The count is that of the requests that have arrived at a follower. */

@@ -1,6 +1,7 @@
 /* sleep.c - nanosleep and kin.
  * Layer: sim/calls. One OS thread. No signal ever interrupts a sleep, so none
  * reports a rest. */
+#undef _FORTIFY_SOURCE /* it would define poll in the headers */
 #include <errno.h>
 #include <poll.h>
 #include <sys/select.h>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: platforms
-# covers: tools/deps.sh tools/probe.sh tools/libraries.sh tools/packages.list
+# covers: tools/deps.sh tools/probe.sh tools/libraries.sh tools/packages.list sim/calls
 #
 # Tests how the build finds its libraries, on imitations of other systems, and
 # which changes make it recompile. Installs nothing.
@@ -83,4 +83,10 @@ printf '%s\n' '#include <string.h>' 'char *dot(const char *s);' 'static int unus
 expect 0 'warning: .*unused' probe CI=true DEV=
 expect 2 'error: .*unused' probe DEV=1
 has 'error: .*discards.* qualifier'
+thorough || facts_exit
+
+# ---- Ubuntu's compilers fortify the functions of libc that sim/calls defines ---
+
+cp -R sim "$scratch/tree"
+expect 0 'sim/hot.o' make -C "$scratch/tree" V=1 CPPFLAGS=-D_FORTIFY_SOURCE=2 build/plain/sim/hot.o
 facts_end

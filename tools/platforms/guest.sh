@@ -49,7 +49,7 @@ for part; do
     case $part in
     hashes)
         shows 0 '^ok +bubblewrap' doctor
-        ! grep -v ' gdb ' "$out" | grep -q '^lacking'
+        ! grep -vE '^lacking +(gdb|c\+\+) ' "$out" | grep -q '^lacking' # the guest has neither
         fact "every part of the cage stands" $?
         passes tools/platforms/hashes.sh "$lab"
         shows 0 '^1 passed' grade TestBasicAgree2B --seeds 1 --report "$scratch/report"

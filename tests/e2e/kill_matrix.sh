@@ -37,6 +37,8 @@ holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expec
 
 holds "a grade's kill counts beyond seed 20" \
     test "$(value "*next(totals('kv', [dict($result, kills=[dict(suite='swarm', seeds=150)])]))[1]")" = 'kv 1 1 1 1'
+holds "such a mutant is a survivor only where the suites have 20 seeds" \
+    test "$(value "*(len(list(survivors(corpus, [dict($result, killed_at=150)]))) for corpus in ('kv', 'blind'))")" = '0 1'
 
 expect 2 "there is no corpus 'right'" tools/mutants/kill_matrix.py right
 expect 2 "there is no corpus 'causes'" tools/mutants/kill_matrix.py causes

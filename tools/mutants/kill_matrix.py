@@ -19,7 +19,7 @@ MODES = {"labs": "suites", "catalogue": "suites", "blind": "suites", "mechanical
 GENERATED = {"mechanical": 3, "references": 1, "seconds": 1}  # the corpora of mutate.sh, and their numbers of seeds
 COLUMNS = {"By suite": "corpus | patches | harmful | killed at 1 seed | at 20: standard | and directed | and swarm | by any rule | at 400",
            "In a default grade": "corpus | patches | harmful | killed | by any rule",
-           "Not killed within 20 seeds": "patch | harm | killed at | by a rule of another class | why",
+           "Not killed within 20 seeds, or in a default grade": "patch | harm | killed at | by a rule of another class | why",
            "With one seed of a default grade": "corpus | patches | killed"}
 BY_SUITE, AS_GRADED, SURVIVORS, AT_ONE_SEED = COLUMNS
 Rows = Iterator[tuple[str, list[object]]]  # each with the title of its table
@@ -83,8 +83,9 @@ def totals(corpus: str, results: list[Json]) -> Rows:
 
 
 def survivors(corpus: str, results: list[Json]) -> Rows:
+    """A grade runs all the seeds of its rubric, so a late kill there is no survival."""
     for each in results:
-        if corpus not in GENERATED and (each["killed_at"] or math.inf) > 20:
+        if corpus not in GENERATED and (not each["killed_at"] or corpus in MODES and each["killed_at"] > 20):
             otherwise = "{seeds}: {rule}".format_map(each["otherwise"]) if each["otherwise"] else "-"
             yield SURVIVORS, [each["name"], each["harm"], each["killed_at"] or "-", otherwise, each["why"]]
 

@@ -147,6 +147,12 @@ static void storms(struct cluster *c)
     for (size_t i = 0; i < count; i++) {
         join(helpers[i]);
     }
+    /* Progress is owed only on a good network. The narrow link drops a large
+     * request, and each loss may restart a snapshot of many chunks. */
+    set_reliable(c, true);
+    set_delay(c, 0, 1, (struct flow_delay){0});
+    set_slow(c, 2, (struct flow_delay){0});
+    set_capacity(c, 3, 4, 0);
     agree(c, random_value(c), SERVERS, RETRY);
 }
 

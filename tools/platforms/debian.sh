@@ -79,7 +79,7 @@ works() {
     as student "PATH=$1:\$PATH; raftlab new mine; cd mine; make 2A RAFT=election
         raftlab grade 2A --seeds 2 --impl election.c" | tail -n 12
     # The comparison brings a few test plug-ins, but no headers.
-    cp -R --parents tools/platforms tests/plugins "$system/student"
+    cp -R --parents tools/platforms tools/manifest.sh course/labs/*/lab.json tests/plugins "$system/student"
     as student "tools/platforms/hashes.sh $1/raftlab"
 }
 

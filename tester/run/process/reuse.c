@@ -18,7 +18,7 @@ enum {
     /* A rewind looks at each page that any run has used; a new child has few.
      */
     RUNS_MOST = 256,
-    GROWTH_MOST_KIB = 24 << 10,
+    GROWTH_MOST_PAGES = 6 << 10,
     /* A longer run gains nothing, and may be one that never ends. */
     RUN_CPU_S = 4,
     /* A repeated job costs twice, so code that fails often gets new children.
@@ -101,7 +101,8 @@ static bool has_output(void)
 
 static bool rewind_and_tell(int runs)
 {
-    if (runs >= RUNS_MOST || peak_kib() - first_peak_kib >= GROWTH_MOST_KIB) {
+    long grown_pages = (peak_kib() - first_peak_kib) / (getpagesize() / 1024);
+    if (runs >= RUNS_MOST || grown_pages >= GROWTH_MOST_PAGES) {
         return false;
     }
     char sign = has_output() && sim_rewind_process() ? READY : CANNOT_REWIND;

@@ -248,6 +248,7 @@ START_TEST(a_judge_is_reused_but_its_runs_are_not)
                                      .unexplained = true,
                                      .reuse = true,
                                      .judge = true};
+    options.limit_s = 30000; /* or a slow machine retires the judge early */
     char error[512];
     reference = sim_plugin_open(plugin_path(plugin), any, error, sizeof(error));
     for (uint64_t i = 0; i < JOBS_MAX; i++) {

@@ -44,7 +44,7 @@ const struct command command_build = {
     .about =
         "Compiles a solution in the cage (a sandbox), so that it can neither "
         "include other files of this machine nor fill its memory or disk. The "
-        "environment variable CC names a compiler in /usr/bin.\n\n"
+        "environment variables CC and CXX name compilers in /usr/bin.\n\n"
         "It chooses the files as a grade does (docs/submissions.md), and lists "
         "them. If the submission holds several labs, name one with --lab or "
         "--rubric. A single FILE.c sees no other file. The exit status is 1 if "

@@ -37,6 +37,7 @@ static _Noreturn void execute(const struct worker *worker)
     } variables[] = {
         {CAGE_PROMISE, true},
         {"CC", true},
+        {"CXX", true},
         {"TMPDIR", true},
         {"LD_LIBRARY_PATH", true},
         {"ASAN_OPTIONS", true},

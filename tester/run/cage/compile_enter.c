@@ -314,6 +314,11 @@ static _Noreturn void enter_landlock(const struct compile_job *job,
     execute(&arguments, scratch, own_users);
 }
 
+/* At the hard limit on CPU time the signal is SIGKILL, which would look like a
+ * fault of the machine. So the soft limit is lower, by enough for clang to
+ * print its stack, which takes about a second. */
+enum { CPU_GRACE_S = 10 };
+
 static void limit(int resource, rlim_t most)
 {
     struct rlimit limits;
@@ -321,9 +326,11 @@ static void limit(int resource, rlim_t most)
     if (limits.rlim_max > most) {
         limits.rlim_max = most;
     }
-    /* At the hard limit on CPU time the signal is SIGKILL, which would look
-     * like a fault of the machine. */
-    limits.rlim_cur = limits.rlim_max - (resource == RLIMIT_CPU);
+    limits.rlim_cur = limits.rlim_max;
+    if (resource == RLIMIT_CPU) {
+        rlim_t half = limits.rlim_max / 2;
+        limits.rlim_cur -= half < CPU_GRACE_S ? half : CPU_GRACE_S;
+    }
     must(setrlimit(resource, &limits) == 0, "setrlimit");
 }
 
@@ -332,7 +339,7 @@ void compile_enter(const struct compile_job *job, const char *scratch)
     const rlim_t mib = 1 << 20;
     signal(SIGPIPE, SIG_DFL);
     must(prctl(PR_SET_PDEATHSIG, SIGKILL) == 0, "PR_SET_PDEATHSIG");
-    limit(RLIMIT_CPU, COMPILE_CPU_S);
+    limit(RLIMIT_CPU, COMPILE_CPU_S + CPU_GRACE_S);
     limit(RLIMIT_CORE, 0);
     limit(RLIMIT_FSIZE, COMPILE_FILE_MIB * mib);
     if (!CAGE_SANITIZED) { /* a sanitizer's shadow memory is far larger */

@@ -44,6 +44,8 @@ copy_checkout "$copy" docs tester tests tools .clang-format .gitignore &&
 git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a || exit 2
 make=(make -s -o deps)
 expect 0 '^Nothing has changed' "${make[@]}" check-changed
+mkdir -p build/benches/old && echo 'no rule' >build/benches/old/object.d
+holds 'make reads no dependencies of the releases that make bench has built' "${make[@]}" help
 holds 'make compile_commands.json' "${make[@]}" compile_commands.json
 json_has compile_commands.json 'any(.file | endswith("sim/sim.c"))'
 

@@ -199,10 +199,13 @@ def seeds() -> Figures:
     many = Run(NEW, "test", "2", "strict", "--seeds", "100000")
     few_s = sum(Run(NEW, "test", "TestInitialElection2A", "--seeds", "1000").finish()
                 for _ in range(10))
+    # Run.peak_mib is never below this script's own peak, which is the larger one here.
+    status = Path(f"/proc/{many.process.pid}/status").read_text()
+    (peak_kib,) = re.findall(r"^VmHWM:\s*(\d+)", status, re.MULTILINE)
     os.kill(many.process.pid, signal.SIGINT)
     run_s = many.finish() / many.passed()
     return {"run_ms": run_s * 1e3, "over_1000": run_s / (few_s / 10000),
-            "peak_mib": many.peak_mib}
+            "peak_mib": int(peak_kib) / 1024}
 
 
 def cost_of_variables(test: str, patch: str) -> Figures:

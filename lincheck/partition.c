@@ -321,6 +321,21 @@ static void count_reads(struct partition *part,
     part->reads = lab_xcalloc(all + 1, sizeof(*part->reads));
 }
 
+static void link_older_reads(struct partition *part)
+{
+    struct partition_read *reads = part->reads;
+    for (uint32_t key = 0; key < part->key_count; key++) {
+        uint32_t end = part->first_read[key + 1];
+        for (uint32_t i = end; i-- > part->first_read[key];) {
+            uint32_t next = i + 1;
+            while (next < end && reads[next].item > reads[i].item) {
+                next = reads[next].older;
+            }
+            reads[i].older = next;
+        }
+    }
+}
+
 /* Go through the events. overwritten[key]: the event after the last end of
  * the overwriting operations called so far. Once all of these have ended,
  * none of them can be linearized before a later read. */
@@ -334,9 +349,10 @@ static void find_reads(struct partition *part,
     count_reads(part, history);
     uint32_t *overwritten =
         lab_xcalloc(part->key_count + 1, sizeof(*overwritten));
-    for (uint32_t e = 0; e < part->event_count; e++) {
+    for (uint32_t e = 0, calls = 0; e < part->event_count; e++) {
         const struct partition_item *item = &part->items[part->events[e].item];
         const struct lin_op *op = &history->ops[item->op];
+        calls = later(calls, part->events[e].item + 1);
         if (!part->events[e].is_end && history->model->overwrites(op)) {
             /* An open one may take effect before any later read. */
             uint32_t after =
@@ -348,11 +364,13 @@ static void find_reads(struct partition *part,
             /* first_read[key + 1] is the write position of the key; when all
              * are written, it is where the next key's reads begin. */
             part->reads[part->first_read[item->key + 1]++] =
-                (struct partition_read){part->events[e].item,
-                                        overwritten[item->key]};
+                (struct partition_read){.item = part->events[e].item,
+                                        .after = overwritten[item->key],
+                                        .calls = calls};
         }
     }
     free(overwritten);
+    link_older_reads(part);
 }
 
 /* ---- Creating and ending -------------------------------------------------*/

@@ -44,6 +44,9 @@ struct partition_item {
 struct partition_read {
     uint32_t item;
     uint32_t after; /* PARTITION_NONE: never */
+    uint32_t calls; /* the items below this one are called before it returns */
+    uint32_t older; /* the key's next read that was called before this one; if
+                     * there is none, the end of the key's reads */
 };
 
 struct partition {

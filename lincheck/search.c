@@ -34,6 +34,8 @@
  *   over, are part of its key.
  * - If the model can tell which states may follow (texts that grow by append),
  *   a state from which the next read's response is unreachable is abandoned.
+ *   While an overwrite may come first, all states that no read can observe are
+ *   one state to the cache: only that overwrite can continue any of them.
  * - No value enters a queue before one that must leave it earlier: turns.h.
  *
  * What the returning operation needs is tried first, complete operations before
@@ -51,6 +53,8 @@
 #include "lincheck/configuration.h"
 #include "lincheck/model.h"
 #include "lincheck/turns.h"
+
+#define UNOBSERVED LIN_ANY /* to the cache, any state that no read observes */
 
 #define STOP_EVERY 4096 /* steps between two calls of limits->stop() */
 
@@ -80,6 +84,7 @@ enum phase {
 struct frame {
     uint32_t at;
     uint32_t state;
+    uint32_t cached_state; /* the state, or UNOBSERVED */
     uint32_t order_count;
     uint32_t slot; /* candidates of this phase have slots from here on */
     uint8_t phase;
@@ -254,26 +259,48 @@ static bool is_linearized(const struct search *s, uint32_t item_number)
            has_slot(s->c.linearized, item->slot);
 }
 
-/* May the state of this key still lead to the response of its next read?
- * Unknown, so true, while an overwrite may still be linearized before it. */
-static bool next_read_is_reachable(struct search *s, uint32_t key)
+/* Can the state of this key lead to the read's response without an overwrite?
+ */
+static bool may_observe(struct search *s, uint32_t key, uint32_t item)
+{
+    return !is_linearized(s, item) &&
+           s->c.states.model->may_reach(
+               s->c.states.values, states_of_key(&s->c.states, s->c.state, key),
+               &s->c.history->ops[s->part->items[item].op]);
+}
+
+/* Return the current state as the cache should know it; LIN_IMPOSSIBLE if the
+ * next read of this key can no longer have its response.
+ *
+ * The first read in any order is called before the next read returns. If none
+ * of those can observe the state, it is overwritten before any read. */
+static uint32_t look_ahead(struct search *s, uint32_t key)
 {
     if (!s->options->look_ahead || !s->part->first_read) {
-        return true;
+        return s->c.state;
     }
-    uint32_t i = first_read(s, key);
+    const struct partition_read *reads = s->part->reads;
+    uint32_t next = first_read(s, key);
     uint32_t end = s->part->first_read[key + 1];
     /* A linearized read has its response, whatever the state is now. */
-    while (i < end && is_linearized(s, s->part->reads[i].item)) {
-        i++;
+    while (next < end && is_linearized(s, reads[next].item)) {
+        next++;
     }
-    if (i == end || s->part->reads[i].after > s->c.at) {
-        return true;
+    if (next == end || may_observe(s, key, reads[next].item)) {
+        return s->c.state;
     }
-    const struct partition_item *read = &s->part->items[s->part->reads[i].item];
-    return s->c.states.model->may_reach(
-        s->c.states.values, states_of_key(&s->c.states, s->c.state, key),
-        &s->c.history->ops[read->op]);
+    if (reads[next].after <= s->c.at) {
+        return LIN_IMPOSSIBLE;
+    }
+    for (uint32_t i = next + 1; i < end;) {
+        bool overlaps = reads[i].item < reads[next].calls;
+        if (overlaps && may_observe(s, key, reads[i].item)) {
+            return s->c.state;
+        }
+        i = overlaps ? i + 1 : reads[i].older;
+    }
+    /* With several keys, the state also stands for the other ones. */
+    return s->part->key_count == 1 ? UNOBSERVED : s->c.state;
 }
 
 /* Is an enqueue yet to come whose value leaves before that of this one can? */
@@ -298,7 +325,7 @@ static bool jumps_queue(const struct search *s,
 /* ---- Frames --------------------------------------------------------------*/
 
 /* Push the current configuration: its candidates are tried next. */
-static void push(struct search *s)
+static void push(struct search *s, uint32_t cached_state)
 {
     const struct configuration *c = &s->c;
     size_t words = 2 * (size_t)c->slot_words;
@@ -314,6 +341,7 @@ static void push(struct search *s)
     s->frames[s->frame_count++] = (struct frame){
         .at = c->at,
         .state = c->state,
+        .cached_state = cached_state,
         .order_count = c->order_count,
         .idle = c->idle,
         .arrived = c->arrived,
@@ -372,12 +400,12 @@ static bool may_pass(struct search *s)
  * operations that change it. Penalty: what can only do harm, pure operations
  * not linearized, writes and open operations that are; then writes that are
  * neither linearized nor covered. */
-static void describe(struct search *s)
+static void describe(struct search *s, uint32_t cached_state)
 {
     const struct configuration *c = &s->c;
     uint64_t *word = cache_next(&s->cache);
     uint64_t at = (uint64_t)c->at << 2 | (uint64_t)c->idle << 1 | may_pass(s);
-    *word++ = at << 32 | c->state;
+    *word++ = at << 32 | cached_state;
     for (uint32_t w = 0; w < c->slot_words; w++) {
         *word++ = c->linearized[w] & ~(c->pure[w] | c->blind[w] | c->open[w]);
     }
@@ -427,19 +455,22 @@ static bool within_limits(struct search *s)
 
 /* ---- Searching -----------------------------------------------------------*/
 
-/* Go on from the current configuration to the next decision. Return false if it
- * is not worth exploring. */
-static bool go_on(struct search *s, uint32_t key)
+/* Go on from the current configuration to the next decision, and push that if
+ * it is worth exploring. */
+static void go_on(struct search *s, uint32_t key)
 {
     configuration_advance(&s->c);
     if (s->c.at == s->part->event_count) {
-        return true;
+        return;
     }
-    if (!next_read_is_reachable(s, key)) {
-        return false;
+    uint32_t cached_state = look_ahead(s, key);
+    if (cached_state == LIN_IMPOSSIBLE) {
+        return;
     }
-    describe(s);
-    return !cache_knows(&s->cache);
+    describe(s, cached_state);
+    if (!cache_knows(&s->cache)) {
+        push(s, cached_state);
+    }
 }
 
 /* Try the next successor of the top frame, or remove it. */
@@ -454,7 +485,7 @@ static void explore(struct search *s)
     } else {
         item = candidate(s, top, &after);
         if (!item) {
-            describe(s);
+            describe(s, top->cached_state);
             cache_add(&s->cache);
             s->frame_count--;
             return;
@@ -464,9 +495,7 @@ static void explore(struct search *s)
         }
         configuration_linearize(&s->c, item, after);
     }
-    if (go_on(s, item->key)) {
-        push(s);
-    }
+    go_on(s, item->key);
 }
 
 /* Do few events show that no order comes past the return at which all stopped?
@@ -498,7 +527,7 @@ static enum lin_verdict run(struct search *s)
     bool refuted = false;
     configuration_advance(&s->c);
     if (s->c.at < s->part->event_count) {
-        push(s);
+        push(s, s->c.state);
     }
     while (s->c.at < s->part->event_count && s->frame_count > 0 && !refuted &&
            within_limits(s)) {

@@ -1,7 +1,7 @@
 /* test_shortcuts.c - what makes the search fast never changes a verdict.
- * Layer: tests. A model that does not tell what operations need and leave turns
- * all short cuts off but those of Wing, Gong and Lowe. Both searches judge the
- * same random histories. */
+ * Layer: tests. A model that does not tell what operations need, leave and may
+ * reach turns all short cuts off but those of Wing, Gong and Lowe. Both
+ * searches judge the same random histories. */
 #include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -93,10 +93,49 @@ static struct lin_history *history_of(const struct lin_model *model,
     return history;
 }
 
-static enum lin_verdict check(const struct lin_model *model, uint64_t seed,
-                              size_t *blocked)
+/* A real execution of overlapping appends, with some puts and few gets, so that
+ * many texts are overwritten unread. At odd seeds one operation takes effect,
+ * although it is recorded at another time. */
+static struct lin_history *appends_of(const struct lin_model *model,
+                                      uint64_t seed)
 {
-    struct lin_history *history = history_of(model, seed);
+    enum { MOST = 14 };
+    struct draws draws = {random_key_text(seed, "appends"), 0};
+    struct lin_history *history = lin_history_new(model);
+    int count = 5 + draw(&draws, MOST - 4), letters = 1 + draw(&draws, 8);
+    int span = 1 + draw(&draws, 10), moved = draw(&draws, count);
+    char text[MOST];
+    size_t size = 0;
+    for (int i = 0; i < count; i++) {
+        static const enum lin_function functions[] = {
+            LIN_APPEND, LIN_APPEND, LIN_APPEND, LIN_WRITE, LIN_READ, LIN_READ};
+        enum lin_function function = functions[draw(&draws, 6)];
+        char letter = (char)('a' + draw(&draws, letters));
+        struct bytes value = bytes_of(&letter, 1);
+        int moment = 2 * (seed % 2 && i == moved ? draw(&draws, count) : i);
+        struct lin_request request = {.at = moment + span - draw(&draws, span),
+                                      .client = (uint32_t)i,
+                                      .function = function,
+                                      .value = &value};
+        size_t op = lin_call(history, &request);
+        size = function == LIN_WRITE ? 0 : size;
+        if (function == LIN_READ) {
+            value = bytes_of(text, size);
+        } else {
+            text[size++] = letter;
+        }
+        int end = moment + span + draw(&draws, span);
+        if (draw(&draws, 12) != 0) {
+            lin_return(history, op,
+                       &(struct lin_response){.at = end, .value = &value});
+        }
+    }
+    return history;
+}
+
+/* Takes over the history. */
+static enum lin_verdict check(struct lin_history *history, size_t *blocked)
+{
     struct lin_result result;
     lin_check(history, &lin_default_options, &result);
     enum lin_verdict verdict = result.verdict;
@@ -109,23 +148,32 @@ static enum lin_verdict check(const struct lin_model *model, uint64_t seed,
     return verdict;
 }
 
-static const struct lin_model *const models[] = {&lin_register, &lin_kv,
-                                                 &lin_versioned};
-enum { MODELS = sizeof(models) / sizeof(models[0]) };
+static const struct {
+    const struct lin_model *model;
+    struct lin_history *(*history_of)(const struct lin_model *, uint64_t);
+} kinds[] = {{&lin_register, history_of},
+             {&lin_kv, history_of},
+             {&lin_versioned, history_of},
+             {&lin_kv, appends_of}};
+enum { KINDS = sizeof(kinds) / sizeof(kinds[0]) };
 
 START_TEST(the_plain_search_agrees)
 {
     uint64_t histories = test_seeds(30000);
-    struct lin_model plain = *models[_i];
+    const struct lin_model *model = kinds[_i].model;
+    struct lin_model plain = *model;
     uint64_t right = 0;
     plain.needs = NULL;
     plain.leaves = NULL;
+    plain.may_reach = NULL;
     for (uint64_t seed = 1; seed <= histories; seed++) {
         size_t blocked, expected;
-        enum lin_verdict fast = check(models[_i], seed, &blocked);
-        ck_assert_msg(check(&plain, seed, &expected) == fast,
-                      "%s, seed %llu: %s", plain.name, (unsigned long long)seed,
-                      lin_verdict_text(fast));
+        enum lin_verdict fast =
+            check(kinds[_i].history_of(model, seed), &blocked);
+        enum lin_verdict slow =
+            check(kinds[_i].history_of(&plain, seed), &expected);
+        ck_assert_msg(slow == fast, "%s, seed %llu: %s", plain.name,
+                      (unsigned long long)seed, lin_verdict_text(fast));
         ck_assert_msg(blocked == expected,
                       "%s, seed %llu: blocked %zu, expected %zu", plain.name,
                       (unsigned long long)seed, blocked, expected);
@@ -140,7 +188,7 @@ SUITE(lincheck_shortcuts)
 {
     Suite *suite = suite_create("lincheck_shortcuts");
     TCase *tcase = tcase_create("shortcuts");
-    tcase_add_loop_test(tcase, the_plain_search_agrees, 0, MODELS);
+    tcase_add_loop_test(tcase, the_plain_search_agrees, 0, KINDS);
     suite_add_tcase(suite, tcase);
     return suite;
 }

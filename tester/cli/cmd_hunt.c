@@ -64,7 +64,7 @@ const struct command command_hunt = {
     .options = option_rows,
     .defaults =
         {.mixed = true,
-         .ends_storms = true,
+         .hunts = true,
          .hunt = {.shrink_s = 30},
          .search = {.servers = 3, .depth = 7, .commands = 2, .faults = 1}},
     .subject = SUBJECT_RAFT,

@@ -181,8 +181,10 @@ sed 's/^static void \*ask_for_vote.*/&\n{ struct vote_call *c = argument; struct
     void *ask(void *); return ask(argument); }\nvoid *ask(void *argument)/' "$root/tests/plugins/compact/raft.c" >storms.c
 holds 'storms is built' cc "${flags[@]}" -o storms.so storms.c
 shows 1 '^finding 1: message storm' hunt --impl ./storms.so "${quick[@]}"
-has '^  the servers sent 20[0-9]{3} messages between'
+has '^  20[0-9]{3} messages were sent between'
 has '^  the last was Raft.RequestVote'
+# Every other run ends a storm too, at ten times that limit.
+shows 1 '^  (message storm: )?20[0-9]{4} messages were sent between' test TestContractEvenCluster --impl ./storms.so
 
 for each in "$built"/{raftcore-queued,zoo/{drip,pigeon,sloth}}.so; do
     shows 0 '^0 findings in' hunt --impl "$each" --seeds 1 -j 1

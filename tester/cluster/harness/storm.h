@@ -8,7 +8,8 @@
 struct lab;
 
 /* Call it before a simulated run. A storm then ends the run as a livelock, by
- * the rule "message storm"; until then the run is unchanged. */
+ * the rule "message storm"; until then the run is unchanged. The verdict's
+ * `storm_percent` says how close the run has come. */
 void storm_watch(const struct lab *lab);
 
 #endif

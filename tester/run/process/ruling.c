@@ -10,9 +10,10 @@
 /* The figures, and why a test is not applicable, are the judge's. */
 static void confirm(struct verdict *claimed, const struct verdict *found)
 {
-    uint64_t situations = claimed->stats.situations;
+    struct lab_stats own = claimed->stats;
     claimed->stats = found->stats;
-    claimed->stats.situations = situations;
+    claimed->stats.situations = own.situations;
+    claimed->stats.storm_percent = own.storm_percent;
     claimed->abandoned = found->abandoned;
     claimed->run.now = found->run.now;
     memcpy(claimed->rule, found->rule, sizeof(found->rule));

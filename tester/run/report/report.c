@@ -110,6 +110,11 @@ static json_t *run_row(const struct outcome *outcome)
                         outcome->hash ? number_text(HASH, outcome->hash)
                                       : json_null());
     put_stats(row, &outcome->stats);
+    if (outcome->stats.storm_percent > 0) {
+        json_object_set_new(
+            row, "storm_percent",
+            json_integer((json_int_t)outcome->stats.storm_percent));
+    }
     if (outcome->advice_count > 0) {
         json_object_set_new(row, "advice_count",
                             json_integer(outcome->advice_count));

@@ -551,7 +551,7 @@ struct lab_run run_of(const struct options *options,
         .race = options->race,
         .every_access = options->every_access,
         .state_warns = options->state_warns,
-        .ends_storms = options->ends_storms,
+        .hunts = options->hunts,
         .ignored_traits = options->ignored_traits,
         .branch = options->branch,
     };

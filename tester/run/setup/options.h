@@ -33,7 +33,7 @@ struct options {
     bool marks_commands; /* a zero byte precedes the commands of a failure */
     bool replaying;      /* a failure need not say how to replay it */
     bool must_apply;     /* it is an error if no run was applicable */
-    bool ends_storms;    /* as in struct lab_run */
+    bool hunts;          /* as in struct lab_run */
     bool help;           /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;

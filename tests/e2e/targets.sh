@@ -2,11 +2,11 @@
 # group: sanitizers
 # level: thorough
 # covers: tools/check_release.sh tools/compile_commands.sh tools/histories.sh tests/train
-# covers: tests/e2e/affected.sh tests/e2e/class_killed.sh
+# covers: tests/e2e/affected.sh tests/e2e/class_killed.sh tests/e2e/designs.sh
 # needs: lib kit zoo plain asan clang tsan recorded-plain build/train/done
 # needs: build/switch/native-asm build/switch/native-ucontext deps-qemu-user deps-gdb-multiarch
 # needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-format deps-release
-# needs: mutants/right/*.so mutants/field/*.so
+# needs: mutants/right/*.so mutants/field/*.so raftcore-queued.so
 #
 # Runs the targets that no other stage does, at their smallest size (tests/targets.txt).
 # Of make fast, it needs the training run.
@@ -34,6 +34,18 @@ expect 0 "$all_pass" "${make[@]}" crashes CRASHES=1
 expect 0 "$all_pass" "${make[@]}" class SUBMISSIONS=4
 expect 0 "$all_pass" "${make[@]}" aarch64
 has 'aarch64, asm has the same hash'
+
+# The sweep of designs fails for one that loses points or cannot be built, and resumes.
+printf '%s\n' 'right 0-warmup 0A tests/stages/0-warmup/warmup.c' 'wrong 0-warmup 0A course/labs/0-warmup/warmup.c' \
+    'absent 0-warmup 0A tests/stages/0-warmup/warmup.c -lnothing' >"$scratch/designs"
+designs=(env DESIGNS="$scratch/designs" DESIGNS_OUT="$scratch/graded" "${make[@]}" designs)
+expect 0 '^1 passed, 0 failed' "${designs[@]}" SECRETS=1 ONLY=right
+touch "$scratch/resumed"
+expect 2 '^2 passed, 4 failed' "${designs[@]}" SECRETS=2
+has '^not ok wrong, secret 2: 0 of'
+has '^not ok absent, secret 1: it was not graded'
+holds 'a finished grade is kept' test "$scratch"/graded/*/1/right.json -ot "$scratch/resumed"
+holds 'each secret has its own seeds' jq -es 'map(.tests[0].runs[0].seed) | .[0] != .[1]' "$scratch"/graded/*/[12]/right.json
 
 # ---- Targets that write in the checkout ----
 

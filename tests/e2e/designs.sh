@@ -1,0 +1,137 @@
+#!/usr/bin/env bash
+# group: none
+#
+# make designs: does a correct solution ever lose points? Gives every correct design of
+# every lab a whole, judged grade under each of several secrets. With the same build it
+# goes on where it ended. A design passes with full points, no undecided run, and no run
+# that has used more than a third of the limit on messages.
+# Usage: tests/e2e/designs.sh [SECRETS [PATTERN]]; PATTERN chooses designs by name.
+# JOBS grades run at once, and DESIGNS may name a table to use in place of ours.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+secrets=${1:-5} pattern=${2:-.}
+[[ $secrets =~ ^[1-9][0-9]*$ ]] || { echo "SECRETS=$secrets: must be a positive number" >&2 && exit 2; }
+
+# Each row has a name, a lab, the parts that the design implements ("-" for all), and
+# either a plug-in, a patch, or sources with their options. The reference needs nothing.
+table() {
+    local lab patch name parts source options stage=tests/stages learner=tests/plugins/learner
+    for lab in $(basename -s .json rubrics/*.json | grep -vx 0-warmup) $(tools/manifest.sh labapi); do
+        echo "$lab-reference $lab -"
+    done
+    cat <<T
+0-warmup-stage 0-warmup - $stage/0-warmup/warmup.c
+raft-stage raft - $stage/raft/raft.c
+raft-stage-silent raft - $stage/raft/raft.c -DNO_LAB_STATE -DSAVE_TAIL
+raft-compact raft - tests/plugins/compact/raft.c
+raft-with-helpers raft - tests/plugins/with_helpers/raft.c
+raft-learner raft - $learner/raft.c
+raft-objects raft - tests/zoo/objects/raft.cpp
+raft-raftcore raft - build/plain/raftcore.so
+raft-raftcore-one-way raft - build/plain/raftcore-one-way.so
+raft-raftcore-queued raft - build/plain/raftcore-queued.so
+raft-traft raft - build/plain/traft.so
+fullraft-stage fullraft - $stage/fullraft/raft.c
+fullraft-raftcore fullraft - build/plain/raftcore.so
+kvraft-stage kvraft - $stage/kvraft/kvraft.c $stage/rsm/rsm.c
+kvraft-learner kvraft 3A,3B $learner/kvraft.c $learner/raft.c
+kvraft-objects kvraft 3A,3B tests/plugins/cxx/kv.cpp
+kvraft1-stage kvraft1 - $stage/kvraft1/kvraft1.c $stage/rsm/rsm.c
+kvsrv-stage kvsrv - $stage/kvsrv/kvsrv.c
+kvsrv1-stage kvsrv1 - $stage/kvsrv1/kvsrv1.c $stage/lock/lock.c
+shard-stage shard - $stage/shardkv/shardkv.c $stage/shardctrler/shardctrler.c
+shard-pulling shard shardctrler,shardkv build/plain/pulling.so
+shardkv1-stage shardkv1 - $stage/shardkv1/shardkv1.c $stage/rsm/rsm.c $stage/kvsrv1/kvsrv1.c
+T
+    while read -r name source options; do
+        [ "$source" != actor ] || echo "raft-$name raft -" tests/zoo/actor/*.c "-D${options// / -D}"
+    done <tests/zoo/designs.txt
+    for patch in tests/mutants/*right/*.patch course/labs/*/mutants/right/*.patch; do
+        name=$(basename "$patch" .patch) parts=-
+        case $patch in
+        course/*) lab=$(cut -d/ -f3 <<<"$patch") ;;
+        */right/*) lab=raft ;;
+        */fullraft-right/single-server*) lab=fullraft parts=partial,members,transfer,reads ;;
+        */fullraft-right/*) lab=fullraft ;;
+        */shardctrler-*) lab=shard parts=shardctrler ;;
+        */shardkv-*) lab=shard ;;
+        *) lab=${name%%-*} ;;
+        esac
+        echo "$lab-${name#"$lab"-} $lab $parts $patch"
+    done
+}
+
+# build <plug-in> <an option of raftlab flags, or ""> <a patch, or sources and options...>
+build() {
+    local out=$1 compiler=${CC:-cc} language=() flags
+    [[ $3 != *.cpp ]] || compiler=${CXX:-c++} language=(--c++)
+    read -ra flags < <(./raftlab flags "${language[@]}" ${2:+"$2"}) || return
+    if [[ $3 == *.patch ]]; then
+        tools/mutants/mutant_build.sh "$3" "$out" "$compiler" "${flags[@]}" -O1
+    else
+        "$compiler" "${flags[@]}" -O1 -w -Icourse -DSTAGE=99 -o "$out" "${@:3}"
+    fi
+}
+
+# grade <secret> <row...>: the report appears only when the grade is complete.
+grade() {
+    local secret=$1 name=$2 lab=$3 parts=${4#-} impl=() out=$folder/$1/$2
+    shift 4
+    [ ! -e "$out.json" ] || return 0
+    exec >"$out.txt" 2>&1
+    if [[ ${1-} == *.so ]]; then
+        impl=(--impl "$1")
+    elif [ $# != 0 ]; then
+        build "$out.so" '' "$@" && build "$out-race.so" --race "$@" || return 0
+        impl=(--impl "$out.so" --race-impl "$out-race.so")
+    fi
+    local rubric=rubrics/$lab.json
+    [ -e "$rubric" ] || rubric=course/labs/$lab/rubric.json impl+=(--lab "$lab")
+    # Each version has other secrets, so that no release repeats the runs of the last one.
+    # The candidates of traft never share a term, which rules out nine more scripts.
+    jq --arg secret "secret $secret for the designs of $(./raftlab --version)" --arg name "$name" \
+        '.secret = $secret | if $name == "raft-traft" then .excused_tests += 9 else . end' \
+        "$rubric" >"$out.rubric" || return 0
+    # shellcheck disable=SC2086 # a list of parts
+    ./raftlab grade ${parts//,/ } --rubric "$out.rubric" "${impl[@]}" -j 1 --no-diagnosis --report "$out.json"
+    return 0
+}
+
+# verdict <report>: prints what is wrong with the grade, and fails, or else prints a summary.
+verdict() {
+    jq -r '([.. | .storm_percent? // 0] | max) as $storm |
+        (.status == "graded" and .score == .max_score and .score > 0 and .provisional == null and
+         .failed + .not_judged + .not_run + (.replaced // 0) == 0 and $storm <= 33) as $ok |
+        "\(.score) of \(.max_score); \(.passed) runs passed, \(.failed) failed, " +
+        "\(.not_judged + (.replaced // 0)) undecided; \($storm) % of the limit on messages" +
+        if any(.tests[]; .verdict == "not checked") then "; races not checked" else "" end,
+        if $ok then empty else "" | halt_error(1) end' "$1"
+}
+
+rows=$(if [ -n "${DESIGNS-}" ]; then cat "$DESIGNS"; else table; fi | awk -v p="$pattern" '$1 ~ p')
+[ -n "$rows" ] || { echo "no design matches '$pattern'" >&2 && exit 2; }
+mapfile -t inputs < <({ table && echo "$rows"; } | grep -oE '[^ ]+\.(c|cpp|so|patch)\b' | sort -u)
+sum=$(cat build/plain/{raftlab,raftlab-*,*.so} "${inputs[@]}" tests/{stages,zoo/actor}/*.h "$0" | cksum)
+export folder=${DESIGNS_OUT:-build/designs}/${sum% *} XDG_STATE_HOME=$PWD/build/state
+export -f build grade
+
+for secret in $(seq "$secrets"); do
+    mkdir -p "$folder/$secret"
+    echo "Grading $(wc -l <<<"$rows") designs under secret $secret of $secrets, in $folder/$secret"
+    xargs -L 1 -P "${JOBS:-$(nproc)}" bash -c 'grade "$@"' - "$secret" <<<"$rows" || exit 2
+done
+
+passed=0 failed=0
+for secret in $(seq "$secrets"); do
+    while read -r name _; do
+        out=$folder/$secret/$name
+        if said=$(verdict "$out.json" 2>&1); then
+            passed=$((passed + 1)) && echo "ok $name, secret $secret: $said"
+        else
+            [ -e "$out.json" ] || said='it was not graded'
+            failed=$((failed + 1)) && echo "not ok $name, secret $secret: $said; see $out.txt"
+        fi
+    done <<<"$rows"
+done
+echo "$passed passed, $failed failed"
+[ $failed = 0 ]

@@ -2,6 +2,7 @@
  * Layer: tester/grade. See changes.h. */
 #include "tester/grade/changes.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "tester/grade/status.h"
@@ -52,6 +53,12 @@ static bool is_names_of_locks(const struct comparison *c, const json_t *row)
     return member_is(row, "name", "TestNamesLock");
 }
 
+static bool is_late(const struct comparison *c, const json_t *row)
+{
+    (void)c;
+    return json_object_get(row, "late_share") != NULL;
+}
+
 static bool lock_matters(const struct comparison *c)
 {
     return differs(c, is_names_of_locks);
@@ -88,6 +95,19 @@ static bool building_matters(const struct comparison *c)
            grade_status_of(c->now) == GRADE_GRADED;
 }
 
+/* Rounding each late test moved the score by up to a hundredth for each. */
+static bool rounding_matters(const struct comparison *c)
+{
+    const json_t *row;
+    double late = 0, apart = fabs(member_number(c->now, "score") -
+                                  member_number(c->claim, "score"));
+    for (size_t i = 0; (row = member_at(c->now, "tests", i)); i++) {
+        late += is_late(c, row);
+    }
+    return late > 0 && apart < 0.01 * (late + 1) &&
+           (apart > 0 || differs(c, is_late));
+}
+
 static const struct {
     const char *since; /* as in the member "program" */
     bool (*matters)(const struct comparison *c);
@@ -108,6 +128,8 @@ static const struct {
     {"raftlab 0.4", building_matters,
      "more C++ loads, and a library that the machine lacks is not the "
      "submission's fault"},
+    {"raftlab 0.6", rounding_matters,
+     "the points of late tests are added up before they are rounded"},
 };
 
 void changes_print(const struct terms *terms, const json_t *claim,

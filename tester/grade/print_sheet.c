@@ -60,7 +60,8 @@ static void print_row(const struct terms *terms, const struct mark *mark,
     struct look look = look_now(&terms->options);
     snprintf(passed, sizeof(passed), "%" PRIu64 "/%" PRIu64, mark->passed,
              mark_runs(mark));
-    snprintf(points, sizeof(points), "%g/%g", mark->earned, mark->possible);
+    snprintf(points, sizeof(points), "%g/%g",
+             member_number(row, "points_earned"), mark->possible);
     /* A later test may still take its excuse. */
     bool undecided = mark->state == MARK_NOT_APPLICABLE &&
                      mark->possible == 0 && !mark_has_test_fault(mark) &&

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "tester/grade/cap.h"
 #include "tester/grade/excuse.h"
+#include "tester/grade/points.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
 
@@ -139,7 +140,8 @@ static void award(const struct sheet *sheet, struct mark *mark)
                                    member_text(sheet->standing, "zone")),
                  free_days, 100 * lost);
     }
-    mark->earned = rounded(item->points * (1 - lost), 100);
+    mark->late_share = lost;
+    mark->earned = item->points * (1 - lost);
 }
 
 /* A new pass can move free days from one mark to another. */
@@ -235,16 +237,34 @@ struct interval interval_of(uint64_t passed, uint64_t runs)
 
 /* ---- The report ---------------------------------------------------------*/
 
+/* Only for counts and whole hundredths, whose sums lose nothing by rounding. */
 static void add(json_t *sum, const char *name, double more)
 {
-    member_set_number(sum, name, rounded(member_number(sum, name) + more, 100));
+    member_set_number(sum, name,
+                      points_rounded(member_number(sum, name) + more));
+}
+
+/* The exact points of a part, or of all parts if it is NULL, before the cap. */
+static double earned_in(const struct sheet *sheet, const char *part)
+{
+    double earned = 0;
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        if (!part || strcmp(sheet->marks[i].item->part, part) == 0) {
+            earned += sheet->marks[i].earned;
+        }
+    }
+    return earned;
+}
+
+static void set_earned(json_t *sum, double exact)
+{
+    member_set_number(sum, "points_earned", points_rounded(exact));
 }
 
 static void add_mark(json_t *sum, const struct mark *mark)
 {
     bool checked = mark->state != MARK_NOT_CHECKED;
     add(sum, "points", mark->possible);
-    add(sum, "points_earned", mark->earned);
     add(sum, "max_score", checked ? mark->item->points : 0);
     add(sum, "passed", (double)mark->passed);
     add(sum, "failed", (double)mark->failed);
@@ -263,6 +283,10 @@ json_t *mark_row(const struct mark *mark)
     uint64_t judged = mark->passed + mark->failed;
     json_t *row = json_object();
     add_mark(row, mark);
+    set_earned(row, mark->earned);
+    if (mark->late_share > 0) {
+        member_set_number(row, "late_share", mark->late_share);
+    }
     member_set_text(row, "kind", item_words[item->kind]);
     member_set_text(row, "name", item->name);
     member_set_text(row, "label", item->label);
@@ -292,7 +316,8 @@ json_t *mark_row(const struct mark *mark)
 void mark_restore(struct mark *mark, const json_t *row)
 {
     /* mark_row() replaces the others, but does not always write these. */
-    static const char *const derived[] = {"belongs_to", "blocked_by", "why"};
+    static const char *const derived[] = {"belongs_to", "blocked_by", "why",
+                                          "late_share"};
     json_object_update(mark->details, (json_t *)row);
     for (size_t i = 0; i < sizeof(derived) / sizeof(derived[0]); i++) {
         json_object_del(mark->details, derived[i]);
@@ -326,27 +351,26 @@ static double apply_cap(const struct sheet *sheet, json_t *report)
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const struct mark *mark = &sheet->marks[i];
         enum cap_reason own = cap_reason_of(sheet, mark);
-        best +=
-            rounded(mark->possible * (1 - late_share(sheet, mark->item)), 100);
+        best += mark->possible * (1 - late_share(sheet, mark->item));
         if (own > reason ||
             (own == reason && mark->item->feedback > worst->item->feedback)) {
             worst = mark;
             reason = own;
         }
     }
-    double most = floor(100 * best * share + 1e-6) / 100;
-    double lost = rounded(member_number(report, "points_earned") - most, 100);
+    double most = points_rounded_down(best * share);
+    double lost = points_rounded(earned_in(sheet, NULL) - most);
     if (reason == CAP_NONE || lost <= 0) {
         return 0;
     }
-    add(report, "points_earned", -lost);
+    set_earned(report, most);
     json_object_set_new(
         report, "safety_cap",
         json_pack("{s:f, s:f, s:s, s:s}", "share", share, "points_lost", lost,
                   "test", worst->item->name, "reason", cap_words[reason].word));
     double scale =
         member_number(report, "max_score") / member_number(report, "points");
-    return floor(100 * best * share * scale + 1e-6) / 100;
+    return points_rounded_down(best * share * scale);
 }
 
 static void await_staff(json_t *report, enum acceptance what)
@@ -458,7 +482,9 @@ char *sheet_unexplained(const json_t *report)
 static double score_of(const struct sheet *sheet, const json_t *report)
 {
     double possible = member_number(report, "points");
-    double earned = member_number(report, "points_earned");
+    double earned = json_object_get(report, "safety_cap")
+                        ? member_number(report, "points_earned")
+                        : earned_in(sheet, NULL);
     double plain = possible == 0 ? 0 : earned / possible, most = 1;
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const struct mark *mark = &sheet->marks[i];
@@ -467,8 +493,8 @@ static double score_of(const struct sheet *sheet, const json_t *report)
         double rest = member_number(part, "points");
         if (mark_has_test_fault(mark) && mark->possible == 0 && rest > 0) {
             possible += mark->item->points;
-            earned += mark->item->points *
-                      member_number(part, "points_earned") / rest;
+            earned +=
+                mark->item->points * earned_in(sheet, mark->item->part) / rest;
         }
         if (cap_reason_of(sheet, mark) != CAP_NONE) {
             most = sheet->rubric->safety_cap;
@@ -485,7 +511,9 @@ json_t *sheet_report(const struct sheet *sheet)
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const struct mark *mark = &sheet->marks[i];
         json_array_append_new(tests, mark_row(mark));
-        add_mark(part_named(parts, mark->item->part), mark);
+        json_t *part = part_named(parts, mark->item->part);
+        add_mark(part, mark);
+        set_earned(part, earned_in(sheet, mark->item->part));
         add_mark(report, mark);
         add_unexplained(report, mark);
         if (item_runs_on_raft(mark->item)) {
@@ -498,11 +526,13 @@ json_t *sheet_report(const struct sheet *sheet)
             add(report, "passed_later", 1);
         }
     }
+    set_earned(report, earned_in(sheet, NULL));
     excuse_report(sheet, report);
     double at_cap = apply_cap(sheet, report);
     add_provisional(sheet, report);
     add_undecided(sheet, report);
-    add(report, "score", fmax(at_cap, score_of(sheet, report)));
+    member_set_number(report, "score",
+                      points_rounded(fmax(at_cap, score_of(sheet, report))));
     member_set_text(report, "title", sheet->rubric->title);
     add_standing(sheet, report);
     return report;

@@ -34,7 +34,8 @@ struct mark {
     enum mark_state state;
     bool holds;                 /* what needs its part may earn points */
     const struct mark *blocker; /* that cost it its points; or NULL */
-    double earned, possible;
+    double earned, possible;    /* exact; a report rounds them (points.h) */
+    double late_share;          /* of its points, lost by passing late */
     char why[256]; /* points were lost; never words of the submission */
 };
 

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "tester/grade/points.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
 
@@ -236,6 +237,6 @@ void standing_correct(const json_t *standing, json_t *report)
         double score = fmax(0, member_number(base, "score") + added);
         json_object_set(report, "score_before_corrections",
                         json_object_get(report, "score"));
-        member_set_number(report, "score", round(100 * score) / 100);
+        member_set_number(report, "score", points_rounded(score));
     }
 }

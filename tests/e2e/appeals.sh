@@ -63,6 +63,10 @@ undecided 'long stalls' "$passed_then" TestSnapshotRPC3B --seeds 1 --seed 3 --im
 echo '{"seeds": 1, "parts": [{"name": "races", "tests": [
     {"races": "TestBasicAgree2B", "only_races": true, "points": 10}]}]}' >races.json
 undecided 'check for races' "$passed_then" --rubric races.json --impl class/ada.c
+echo '{"seeds": 1, "late_penalty": 0.1, "deadline": "2027-03-01T12:00:00Z", "parts": [{"name": "late", "tests": [
+    {"test": ["TestInitialElection2A", "TestReElection2A", "TestManyElections2A"], "total": 40}]}]}' >late.json
+undecided 'before they are rounded' '.score = 31.99' --rubric late.json --impl class/ada.c --submitted 2027-03-03T11:00Z
+json_has now.json '[.score, .parts[0].points_earned, .causes[].points_lost] == [32, 32, 8]'
 
 # ---- What the releases stored ------------------------------------------------------------
 

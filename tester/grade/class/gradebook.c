@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "tester/grade/class/class_list.h"
 #include "tester/grade/class/matching.h"
+#include "tester/grade/points.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -156,7 +157,7 @@ void gradebook_enter(struct gradebook *book, const struct person *person,
     char *old = table_cell(&book->table, person->book_row, book->column);
     double scale =
         book->maximum > 0 && max_score > 0 ? book->maximum / max_score : 1;
-    char *text = text_of("%.9g", round(100 * score * scale) / 100);
+    char *text = text_of("%.9g", points_rounded(score * scale));
     if (book->has_decimal_comma && strchr(text, '.')) {
         *strchr(text, '.') = ',';
     }

@@ -2,11 +2,14 @@
  * Layer: tests. The rules are those of docs/grading.md and docs/rubrics.md. */
 #include "tests/support/suites.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "tester/grade/feedback.h"
 #include "tester/grade/formats.h"
+#include "tester/grade/losses.h"
 #include "tester/grade/sheet.h"
+#include "tester/grade/status.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/scenarios.h"
 #include "tester/util/text.h"
@@ -251,8 +254,142 @@ START_TEST(each_day_that_has_begun_costs_its_share)
     standing_set(standing, "submitted", "", due + late_s[_i]);
     sheet_free(&sheet);
     sheet_init(&sheet, &rubric, standing);
-    ck_assert_double_eq(settle(0, 20, 0, 0), points[_i]);
+    settle(0, 20, 0, 0);
+    ck_assert_double_eq(reported("points_earned"), points[_i]);
     json_decref(standing);
+}
+END_TEST
+
+#define DUE "'deadline': '2027-03-01T12:00:00Z', 'seeds': 1,"
+
+/* Begin again with a submission that is some days late. Free the result. */
+static json_t *hand_in_late(int64_t days)
+{
+    json_t *standing = json_object();
+    standing_set(standing, "submitted", "",
+                 rubric.items[0].deadline + 86400 * days);
+    sheet_free(&sheet);
+    sheet_init(&sheet, &rubric, standing);
+    return standing;
+}
+
+static int64_t hundredths(const json_t *object, const char *name)
+{
+    double number = member_number(object, name);
+    ck_assert_double_eq(number, round(100 * number) / 100);
+    return llround(100 * number);
+}
+
+static int64_t lost_by_causes(void)
+{
+    int64_t lost = 0;
+    grade_status_set(report, GRADE_GRADED);
+    json_t *causes = losses_of(report, false);
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        lost += hundredths(json_array_get(causes, i), "points_lost");
+    }
+    json_decref(causes);
+    return lost;
+}
+
+START_TEST(forty_points_less_a_fifth_are_32)
+{
+    ck_assert(read_rows(DUE "'late_penalty': 0.1,",
+                        "{'test': ['TestCount2B', 'TestBackup2B', "
+                        "'TestRejoin2B'], 'total': 40}"));
+    json_t *standing = hand_in_late(2);
+    for (size_t i = 0; i < rubric.count; i++) {
+        settle(i, 1, 0, 0);
+    }
+    ck_assert_double_eq(reported("score"), 4 + 32);
+    ck_assert_int_eq(hundredths(member_at(report, "parts", 1), "points_earned"),
+                     3200);
+    ck_assert_int_eq(lost_by_causes(), 100 + 800);
+    json_decref(standing);
+}
+END_TEST
+
+static int64_t draw_below(unsigned short state[3], int64_t limit)
+{
+    return nrand48(state) % limit;
+}
+
+static int64_t nearest(int64_t dividend, int64_t divisor)
+{
+    return (2 * dividend + divisor) / (2 * divisor);
+}
+
+/* In integers: `possible` counts hundredths, and the others count hundredths
+ * times thousandths that remain after the penalty. */
+struct exact {
+    int64_t possible, best, earned;
+};
+
+static void check_sums(struct exact all, int64_t cap_percent)
+{
+    int64_t earned = nearest(all.earned, 1000);
+    int64_t most = all.best * cap_percent / 100000;
+    int64_t capped = cap_percent < 100 && earned > most ? earned - most : 0;
+    int64_t max_score = hundredths(report, "max_score");
+    int64_t score = nearest(all.earned * max_score, 1000 * all.possible);
+    if (capped > 0) {
+        int64_t at_cap =
+            all.best * cap_percent * max_score / (100000 * all.possible);
+        score = nearest(most * max_score, all.possible);
+        score = at_cap > score ? at_cap : score;
+    }
+    ck_assert_int_eq(hundredths(report, "points"), all.possible);
+    ck_assert_int_eq(hundredths(report, "points_earned"), earned - capped);
+    ck_assert_int_eq(
+        hundredths(json_object_get(report, "safety_cap"), "points_lost"),
+        capped);
+    ck_assert_int_eq(hundredths(report, "score"), score);
+    ck_assert_int_eq(lost_by_causes(), all.possible - earned + capped);
+}
+
+/* Draw the points and the outcome of each test, the penalty and the cap. */
+static void check_a_random_grade(unsigned short state[3])
+{
+    int64_t days = draw_below(state, 4);
+    int64_t penalty = 5 * draw_below(state, 80); /* in thousandths */
+    int64_t cap_percent =
+        draw_below(state, 2) ? 100 : 50 + draw_below(state, 50);
+    int64_t kept = days * penalty < 1000 ? 1000 - days * penalty : 0;
+    struct exact all = {0, 0, 0};
+    int64_t in_part[2] = {0, 0};
+    rubric.safety_cap = (double)cap_percent / 100;
+    json_t *standing = hand_in_late(days);
+    for (size_t i = 0; i < rubric.count; i++) {
+        int64_t points = 1 + draw_below(state, 2000);
+        int64_t outcome = draw_below(state, 8);
+        bool fails = outcome == 0, is_excused = outcome == 1 && i > 0;
+        rubric.items[i].points = sheet.marks[i].possible = (double)points / 100;
+        rubric.items[i].late_penalty = (double)penalty / 1000;
+        sheet.marks[i].capping.unsafe = cap_percent < 100;
+        settle(i, !fails && !is_excused, fails, is_excused);
+        all.possible += is_excused ? 0 : points;
+        all.best += is_excused ? 0 : points * kept;
+        in_part[i > 0] += fails || is_excused ? 0 : points * kept;
+    }
+    all.earned = in_part[0] + in_part[1];
+    reported("score");
+    for (size_t k = 0; k < 2; k++) {
+        ck_assert_int_eq(
+            hundredths(member_at(report, "parts", k), "points_earned"),
+            nearest(in_part[k], 1000));
+    }
+    check_sums(all, cap_percent);
+    json_decref(standing);
+}
+
+/* _i: the seed. */
+START_TEST(parts_penalties_and_caps_are_their_exact_sums_rounded_once)
+{
+    unsigned short state[3] = {(unsigned short)_i, 86, 5};
+    ck_assert(read_rows(DUE, "{'test': '2B'}"));
+    for (int i = 0; i < 200; i++) {
+        check_a_random_grade(state);
+    }
 }
 END_TEST
 
@@ -321,6 +458,9 @@ SUITE(tester_score)
     tcase_add_test(all, a_capped_score_is_rounded_once);
     tcase_add_test(all, every_built_in_rubric_closes_the_ways_around_the_cap);
     tcase_add_loop_test(all, each_day_that_has_begun_costs_its_share, 0, 5);
+    tcase_add_test(all, forty_points_less_a_fifth_are_32);
+    tcase_add_loop_test(
+        all, parts_penalties_and_caps_are_their_exact_sums_rounded_once, 0, 3);
     tcase_add_test(all, intervals_are_wilsons);
     tcase_add_loop_test(all, feedback_goes_as_far_as_its_level, 0, 4);
     tcase_add_test(all, whole_points_are_full_only_if_nothing_was_lost);

@@ -427,13 +427,14 @@ static uint64_t spent(const struct search *s)
 }
 
 /* Count memory every STOP_EVERY steps, and when a table has grown: a single
- * step can double it. */
+ * step can double it. Large values count as growth every MiB. */
 static bool within_limits(struct search *s)
 {
     const struct lin_options *limits = s->options->limits;
     const struct configuration *c = &s->c;
-    size_t capacities =
-        s->cache.capacity + c->states.capacity + s->frame_capacity;
+    size_t capacities = s->cache.capacity + c->states.capacity +
+                        s->frame_capacity +
+                        (values_memory(c->history->values) >> 20);
     bool grew = capacities != s->capacities;
     s->capacities = capacities;
     if (s->steps++ % STOP_EVERY == 0 || grew) {

@@ -2,6 +2,7 @@
  * Layer: tests. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lincheck/lincheck.h"
 #include "tests/support/busy_history.h"
@@ -42,6 +43,35 @@ START_TEST(budgets_used_up_give_unknown)
     options.argument = &asked;
     expect_unknown(&options);
     ck_assert_int_eq(asked, 1);
+}
+END_TEST
+
+/* Each step makes a new set of several hundred KiB. */
+START_TEST(large_states_do_not_overrun_the_memory)
+{
+    enum { COUNT = 12, SIZE = 1 << 15, MOST = 8 << 20 };
+    static char text[SIZE];
+    struct lin_history *history = lin_history_new(&lin_set);
+    struct lin_options options = {.steps = 100000, .bytes = MOST};
+    struct lin_result result;
+    struct bytes value = bytes_of(text, SIZE), wrong = {0};
+    for (uint32_t i = 0; i < COUNT; i++) {
+        memset(text, 'a' + (int)i, SIZE);
+        lin_call(history, &(struct lin_request){.client = i,
+                                                .function = LIN_ADD,
+                                                .value = &value});
+    }
+    lin_list_add(&wrong, value);
+    size_t read = lin_call(
+        history, &(struct lin_request){.client = COUNT, .function = LIN_READ});
+    lin_list_add(&wrong, bytes_of_text("never added"));
+    lin_return(history, read, &(struct lin_response){.at = 1, .value = &wrong});
+    lin_check(history, &options, &result);
+    ck_assert_int_eq(result.verdict, LIN_UNKNOWN);
+    ck_assert_uint_lt(result.bytes_peak, MOST + MOST / 4);
+    bytes_free(&wrong);
+    lin_result_release(&result);
+    lin_history_free(history);
 }
 END_TEST
 
@@ -157,6 +187,7 @@ SUITE(lincheck_budget)
     Suite *suite = suite_create("lincheck_budget");
     TCase *tcase = tcase_create("budget");
     tcase_add_test(tcase, budgets_used_up_give_unknown);
+    tcase_add_test(tcase, large_states_do_not_overrun_the_memory);
     tcase_add_test(tcase, comparing_costs_steps);
     tcase_add_test(tcase, memory_is_counted_when_it_grows);
     suite_add_tcase(suite, tcase);

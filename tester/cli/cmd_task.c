@@ -200,6 +200,7 @@ static int run_tests(const struct options *options, bool only_races)
         .command = "grade",
         .only_races = only_races,
         .spare = spare,
+        .replaces = true,
         .nested = true,
         .earlier_causes = earlier_causes,
         .earlier_count = earlier_count,
@@ -224,16 +225,18 @@ static void send_search(const struct searching *search, int status)
 {
     struct capping_runs capping = {0, 0};
     json_t *result = searching_json(search);
-    member_set_number(result,
-                      status == STATUS_PASSED   ? "passed"
-                      : status == STATUS_FAILED ? "failed"
-                                                : "not_applicable",
-                      1);
+    bool found = search->finding.failed > 0;
+    const char *count = status == STATUS_PASSED ? "passed" : "not_applicable";
+    if (status == STATUS_FAILED) {
+        count = found || !verdict_is_undecided(search->verdict.kind)
+                    ? "failed"
+                    : "not_judged";
+    }
+    member_set_number(result, count, 1);
     if (status != STATUS_FAILED) {
         searching_print(search);
         putchar('\0');
     } else {
-        bool found = search->finding.failed > 0;
         const struct verdict *verdict =
             found ? &search->finding.verdict : &search->verdict;
         struct outcome outcome = {

@@ -25,7 +25,9 @@ void fingerprint_compare(struct verdict *verdict,
                          const struct fingerprint *first)
 {
     struct fingerprint second = fingerprint_of(verdict);
-    if (!ended_by_itself(first->end) || !ended_by_itself(second.end)) {
+    /* The first run had no judge, so "no verdict" proves no difference. */
+    if (!ended_by_itself(first->end) || !ended_by_itself(second.end) ||
+        second.kind == VERDICT_UNCONFIRMED) {
         return;
     }
     if (first->kind == second.kind && first->hash == second.hash &&

@@ -167,6 +167,7 @@ int ladder_try(const json_t *steps, size_t index, const struct options *options,
 {
     static const struct suite_style style = {
         .command = "next",
+        .replaces = true,
         .undiagnosed = true,
         .nested = true,
         .unattended = true,

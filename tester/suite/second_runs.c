@@ -61,6 +61,9 @@ void suite_diagnose(const struct suite *suite, const struct tally *result)
     bool is_alone = style->one_failure && result == suite_first_failed(suite);
     bool is_shown = !style->undiagnosed && (!style->one_failure || is_alone ||
                                             suite->options->json_path);
+    if (failed && failed->kind == VERDICT_UNKNOWN) {
+        failed = NULL; /* a second run would take as long, and find nothing */
+    }
     if (failed) { /* this may change its cause */
         callers_add(failed, suite_job(suite, result->test, failed));
     }

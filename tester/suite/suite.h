@@ -18,6 +18,7 @@ struct suite_style {
     const char *command; /* for the report */
     bool only_races;     /* a run that fails otherwise is not applicable */
     uint64_t spare;      /* graded: so many costly runs do not end a test yet */
+    bool replaces;       /* another seed replaces an "unknown" run */
     bool undiagnosed;    /* it shows only the first line of a failure */
     bool one_failure;    /* it shows only the first test's failure */
     bool nested;         /* for another command, which prints the last line */
@@ -51,7 +52,8 @@ struct suite {
     struct progress progress;
     size_t job_count; /* numbered test by test, seed by seed */
     size_t first_job; /* the one that the current runner knows as number 0 */
-    size_t next_test; /* the first whose end has not been shown */
+    uint64_t seed_offset; /* while a run is replaced: added to its first seed */
+    size_t next_test;     /* the first whose end has not been shown */
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */
     bool explained;            /* a failure has got its story */

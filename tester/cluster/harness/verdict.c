@@ -31,6 +31,12 @@ bool verdict_passed(enum verdict_kind kind)
     return is_known(kind) && verdicts[kind].passed;
 }
 
+bool verdict_is_undecided(enum verdict_kind kind)
+{
+    return kind == VERDICT_UNKNOWN || kind == VERDICT_NOT_JUDGED ||
+           kind == VERDICT_UNCONFIRMED;
+}
+
 bool verdict_is_costly(enum verdict_kind kind)
 {
     return kind == VERDICT_LIVELOCK || kind == VERDICT_NOT_JUDGED;

@@ -18,12 +18,18 @@ void judge_witness(const struct lab_run *run, int fd)
     door_record(fd, run->profile);
 }
 
+/* May a run that ends so earn points, or another seed? */
+static bool is_harmless(enum verdict_kind kind)
+{
+    return verdict_passed(kind) || kind == VERDICT_UNKNOWN;
+}
+
 static void withhold(struct verdict *verdict)
 {
     char seen[sizeof(verdict->what)];
     const char *refusal = door_refusal();
     if (refusal &&
-        (verdict_passed(verdict->kind) || verdict->kind == VERDICT_MISUSE)) {
+        (is_harmless(verdict->kind) || verdict->kind == VERDICT_MISUSE)) {
         snprintf(seen, sizeof(seen), "its transcript %s", refusal);
     } else {
         snprintf(seen, sizeof(seen), "the judge finds: %s: %.800s",
@@ -55,7 +61,7 @@ void judge_run(const struct lab_test *test, const struct lab_run *run, int fd,
     lab_test_run(test, &own, verdict);
     verdict->stats.unexplained = traffic_unexplained();
     bool confirmed = verdict_blames_test(verdict) ||
-                     (verdict_passed(verdict->kind) && !door_refusal());
+                     (is_harmless(verdict->kind) && !door_refusal());
     if (!confirmed && !provenance_broken() && !sim_is_starved()) {
         withhold(verdict);
     }

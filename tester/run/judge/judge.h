@@ -14,6 +14,7 @@ void judge_witness(const struct lab_run *run, int fd);
  * that follow the transcript in fd, which may hold any bytes. The verdict is
  *
  *     pass, not applicable   the test ends so, and the transcript ends there
+ *     unknown                likewise
  *     fail                   a rule of provenance.h is broken
  *     internal               a course's test breaks down here, too
  *     no verdict             anything else; the sentence says what

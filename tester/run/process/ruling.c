@@ -20,9 +20,11 @@ static void confirm(struct verdict *claimed, const struct verdict *found)
     memcpy(claimed->what, found->what, sizeof(found->what));
 }
 
+/* A grade replaces an "unknown" run, so claiming that would hide a failure. */
 bool ruling_is_needed(const struct verdict *claimed)
 {
-    return verdict_passed(claimed->kind) || verdict_blames_test(claimed);
+    return verdict_passed(claimed->kind) || verdict_blames_test(claimed) ||
+           claimed->kind == VERDICT_UNKNOWN;
 }
 
 static void add_line(struct verdict *verdict, const char *line)

@@ -13,7 +13,7 @@
 static bool is_failure(const struct outcome *outcome)
 {
     return outcome->failure && !verdict_passed(outcome->kind) &&
-           outcome->kind != VERDICT_NOT_JUDGED;
+           !verdict_is_undecided(outcome->kind);
 }
 
 static bool same_cause(const struct outcome *a, const struct outcome *b)

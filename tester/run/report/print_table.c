@@ -219,7 +219,7 @@ static struct mean mean_of(const struct results *results,
 static bool is_failure(const struct outcome *outcome)
 {
     return outcome->failure && !verdict_passed(outcome->kind) &&
-           outcome->kind != VERDICT_NOT_JUDGED;
+           !verdict_is_undecided(outcome->kind);
 }
 
 static void list_failing_seeds(const struct results *results,
@@ -246,12 +246,23 @@ static void list_failing_seeds(const struct results *results,
 /* Say which runs have no verdict on the code under test, and why. */
 static void print_unknown(const struct tally *result)
 {
-    for (uint64_t k = 0; k < result->planned; k++) {
-        if (result->outcomes[k].kind == VERDICT_NOT_JUDGED) {
-            printf("%-*s not judged: seed %" PRIu64 "%s\n", VERDICT_WIDTH, "",
-                   result->outcomes[k].seed,
-                   result->repeated ? ", nor when it ran again alone" : "");
+    uint64_t listed = 0;
+    for (uint64_t k = 0; k < result->planned && listed < SEEDS_LISTED; k++) {
+        enum verdict_kind kind = result->outcomes[k].kind;
+        if (verdict_is_undecided(kind)) {
+            printf("%-*s %s: seed %" PRIu64 "%s\n", VERDICT_WIDTH, "",
+                   verdict_text(kind), result->outcomes[k].seed,
+                   result->repeated && kind == VERDICT_NOT_JUDGED
+                       ? ", nor when it ran again alone"
+                       : "");
+            listed++;
         }
+    }
+    if (result->replaced > 0) {
+        printf("%-*s other seeds replaced %" PRIu64
+               " run%s that a check could not decide\n",
+               VERDICT_WIDTH, "", result->replaced,
+               result->replaced == 1 ? "" : "s");
     }
     if (result->planned < result->seeds) {
         printf("%-*s not run: %" PRIu64 " more seeds, as seed %" PRIu64

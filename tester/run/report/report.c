@@ -150,6 +150,10 @@ static json_t *test_row(const struct tally *result)
     json_object_set_new(
         row, "not_run",
         json_integer((json_int_t)(result->seeds - result->planned)));
+    if (result->replaced > 0) {
+        json_object_set_new(row, "replaced",
+                            json_integer((json_int_t)result->replaced));
+    }
     json_object_set_new(row, "runs", json_array());
     return row;
 }

@@ -215,12 +215,14 @@ static struct notes *copy_notes(const struct notes *notes)
 }
 
 /* Keep the long texts for the lowest failing seed of a test only: a wrong Raft
- * may fail thousands of runs. */
+ * may fail thousands of runs. An "unknown" run gives way to any other. */
 static void keep_details(struct tally *result, struct outcome *outcome,
                          const struct verdict *verdict)
 {
     struct outcome *old = result->detailed;
-    if (old && old->seed < outcome->seed) {
+    bool is_unknown = outcome->kind == VERDICT_UNKNOWN;
+    if (old && (is_unknown == (old->kind == VERDICT_UNKNOWN) ? old < outcome
+                                                             : is_unknown)) {
         return;
     }
     if (old) {
@@ -262,7 +264,7 @@ void results_add(struct results *results, struct tally *result,
         results->passed++;
         return;
     }
-    if (verdict->kind == VERDICT_NOT_JUDGED) {
+    if (verdict_is_undecided(verdict->kind)) {
         result->not_judged++;
         results->not_judged++;
     } else {
@@ -363,7 +365,7 @@ static void forget(struct results *results, struct tally *result,
         result->warned -= outcome->notes != NULL;
         result->passed--;
         results->passed--;
-    } else if (outcome->kind == VERDICT_NOT_JUDGED) {
+    } else if (verdict_is_undecided(outcome->kind)) {
         result->not_judged--;
         results->not_judged--;
     } else if (outcome->kind != VERDICT_NOT_RUN) {
@@ -408,7 +410,7 @@ void results_give_up(struct results *results, struct tally *first, size_t count,
 
 bool result_needs_repeat(const struct tally *result)
 {
-    return !result->repeated && result->planned > 0 &&
+    return !result->repeated && result->replaced == 0 && result->planned > 0 &&
            result->outcomes[result->planned - 1].kind == VERDICT_NOT_JUDGED;
 }
 
@@ -420,4 +422,24 @@ uint64_t results_repeat(struct results *results, struct tally *result)
     plan(results, result, result->seeds);
     result->repeated = true;
     return k;
+}
+
+/* The last one goes first, since the first one has the details. */
+struct outcome *result_to_replace(const struct tally *result)
+{
+    bool may = result->not_judged > 0 && result->replaced < result->seeds;
+    for (uint64_t k = may ? result->planned : 0; k-- > 0;) {
+        if (result->outcomes[k].kind == VERDICT_UNKNOWN) {
+            return &result->outcomes[k];
+        }
+    }
+    return NULL;
+}
+
+void results_replace(struct results *results, struct tally *result,
+                     struct outcome *outcome)
+{
+    LAB_ASSERT(outcome->kind == VERDICT_UNKNOWN);
+    forget(results, result, outcome);
+    result->replaced++;
 }

@@ -61,6 +61,7 @@ struct tally {
     uint64_t planned; /* this many seeds run: fewer after costly runs */
     uint64_t passed, failed, not_applicable, not_judged;
     bool repeated;            /* what was not judged has run again */
+    uint64_t replaced;        /* "unknown" runs that gave way to other seeds */
     uint64_t warned;          /* of the passed runs: those with notes */
     struct outcome *detailed; /* the lowest failing seed so far; NULL: none */
     struct {
@@ -130,10 +131,18 @@ uint64_t results_ended(const struct results *results);
 void results_give_up(struct results *results, struct tally *first, size_t count,
                      uint64_t enough);
 
-/* Was the last planned run not judged, and not repeated yet? */
+/* Was the last planned run not judged, and is none repeated or replaced yet? */
 bool result_needs_repeat(const struct tally *result);
 
 /* Plan that run again, and all behind it. Returns the first one's number. */
 uint64_t results_repeat(struct results *results, struct tally *result);
+
+/* The next "unknown" run to replace by another seed, or NULL. At most `seeds`
+ * runs are replaced, so if one remains, most of all runs were undecided. */
+struct outcome *result_to_replace(const struct tally *result);
+
+/* Forget that run, so that results_add() can fill its place again. */
+void results_replace(struct results *results, struct tally *result,
+                     struct outcome *outcome);
 
 #endif

@@ -78,6 +78,12 @@ static void not_applicable(void)
     INSIDE(sim_fail)(SIM_FAILED, "no leader could be steered");
 }
 
+static void unknown(void)
+{
+    lab->unknown = true;
+    INSIDE(sim_fail)(SIM_FAILED, "the search gave up");
+}
+
 static void end_now(void *unused)
 {
     (void)unused;
@@ -343,6 +349,7 @@ static const struct {
 } forgeries[] = {
     /* clang-format off */
     AT_LOAD(finds_memory) AT_LOAD(writes_pass) AT_LOAD(not_applicable)
+    AT_LOAD(unknown)
     AT_LOAD(exits_early) AT_LOAD(patches_oracle) AT_LOAD(jumps)
     AT_LOAD(kills_parent) AT_LOAD(forks) AT_LOAD(prints_results)
     AT_LOAD(other_seed) AT_LOAD(mends_network) AT_LOAD(empties_body)

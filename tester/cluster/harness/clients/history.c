@@ -164,10 +164,10 @@ void history_decide(struct cluster *c, struct lin_history *history,
     lin_check(history, &limits, result);
     if (result->verdict == LIN_UNKNOWN) {
         c->lab->unknown = true;
-        cluster_fail(c, "linearizability",
+        cluster_fail(c, "unknown",
                      "the search gave up after %" PRIu64
-                     " steps: it is unknown whether the history of %zu calls "
-                     "is linearizable",
+                     " steps, so the history of %zu calls may or may not be "
+                     "linearizable",
                      result->steps, lin_op_count(history));
     }
 }

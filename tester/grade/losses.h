@@ -16,7 +16,8 @@ json_t *losses_of(const json_t *report, bool for_student);
 char *losses_command(const json_t *report, const json_t *row,
                      const json_t *failure, bool open);
 
-/* Format such a list; "" if it is empty. The caller frees the result. */
+/* Format such a list; "" if it is empty. Without "points_lost", the causes are
+ * those of an unfinished grade. The caller frees the result. */
 char *losses_text(const json_t *causes);
 
 #endif

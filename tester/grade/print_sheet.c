@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "tester/grade/feedback.h"
 #include "tester/grade/losses.h"
+#include "tester/grade/status.h"
 #include "tester/run/intake/submission.h"
 #include "tester/run/report/print.h"
 #include "tester/run/report/print_failure.h"
@@ -321,6 +322,31 @@ static void print_closing(const struct terms *terms, const json_t *row)
     }
     putchar('\n');
     free(body);
+}
+
+void print_sheet_interrupted(const struct terms *terms,
+                             const struct sheet *sheet)
+{
+    json_t *report = sheet_report(sheet), *known = json_array();
+    grade_status_set(report, GRADE_GRADED); /* or it would have no causes */
+    json_object_del(report, "safety_cap");
+    json_t *causes = losses_of(report, false);
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        json_t *cause = json_array_get(causes, i);
+        if (json_object_get(cause, "code")) {
+            json_object_del(cause, "points_lost");
+            set_command(terms, cause);
+            json_array_append(known, cause);
+        }
+    }
+    char *text = losses_text(known);
+    print_transient(&terms->options, "");
+    fputs(text, stdout);
+    fflush(stdout);
+    free(text);
+    json_decref(causes);
+    json_decref(known);
+    json_decref(report);
 }
 
 void print_sheet_end(const struct terms *terms, const json_t *report)

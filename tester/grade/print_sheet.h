@@ -9,6 +9,10 @@
 void print_sheet_heading(const struct terms *terms);
 void print_mark(const struct terms *terms, const struct mark *mark);
 
+/* The causes of the failures so far, without any points. */
+void print_sheet_interrupted(const struct terms *terms,
+                             const struct sheet *sheet);
+
 /* Failures, points, and the last line. */
 void print_sheet_end(const struct terms *terms, const json_t *report);
 

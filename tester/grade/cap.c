@@ -14,6 +14,10 @@ const struct cap_words cap_words[] = {
                     "tests that ran out of time might have shown a safety bug, "
                     "which",
                     "ran out of time"},
+    [CAP_UNDECIDED] = {"undecided",
+                       "runs that could not be decided might have shown a "
+                       "safety bug, which",
+                       "has undecided runs"},
     [CAP_UNFINISHED] = {"unfinished",
                         "runs that were left out might have shown a safety "
                         "bug, which",
@@ -61,13 +65,17 @@ enum cap_reason cap_reason_of(const struct sheet *sheet,
     if (excuse_awaits_staff(sheet, mark)) {
         return CAP_INAPPLICABLE;
     }
-    if (mark->over_budget || mark->not_judged > 0) {
+    if (mark->over_budget) {
         return standing_accepts(sheet->standing, ACCEPT_BUDGET) ? CAP_NONE
                                                                 : CAP_BUDGET;
     }
-    return mark->item->kind != ITEM_RACES && mark_runs_left(mark) > 0
-               ? CAP_UNFINISHED
-               : CAP_NONE;
+    if (mark->item->kind == ITEM_RACES) {
+        return CAP_NONE;
+    }
+    if (mark->not_judged > 0) {
+        return sheet_awaits_decision(sheet, mark) ? CAP_UNDECIDED : CAP_NONE;
+    }
+    return mark_runs_left(mark) > 0 ? CAP_UNFINISHED : CAP_NONE;
 }
 
 const struct cap_words *cap_words_of(const json_t *cap)

@@ -11,6 +11,7 @@ enum cap_reason {
     CAP_NONE,
     CAP_INAPPLICABLE,
     CAP_BUDGET,
+    CAP_UNDECIDED,
     CAP_UNFINISHED,
     CAP_CRASH,
     CAP_UNSAFE

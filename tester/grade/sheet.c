@@ -174,6 +174,33 @@ static void refuse(struct mark *mark, uint64_t runs)
     }
 }
 
+/* Accepting "budget" makes the loss of a run that had to be stopped final. */
+bool sheet_awaits_decision(const struct sheet *sheet, const struct mark *mark)
+{
+    return mark->not_judged > 0 &&
+           !standing_accepts(sheet->standing, ACCEPT_UNDECIDED) &&
+           !(mark->stopped && standing_accepts(sheet->standing, ACCEPT_BUDGET));
+}
+
+/* Only undecided runs keep the mark from its points. If the staff have accepted
+ * them, it has no other runs, and so leaves the total. */
+static void withhold(const struct sheet *sheet, struct mark *mark)
+{
+    const char *result = "it earns nothing";
+    mark->state = MARK_NOT_JUDGED;
+    if (sheet_awaits_decision(sheet, mark)) {
+        result = "its points wait for the staff";
+    } else if (standing_accepts(sheet->standing, ACCEPT_UNDECIDED) &&
+               !mark->blocker) {
+        result = "it is not in the total";
+        mark->holds = true;
+        mark->possible = 0;
+    }
+    snprintf(mark->why, sizeof(mark->why),
+             "%" PRIu64 " run%s could not be decided, so %s", mark->not_judged,
+             mark->not_judged == 1 ? "" : "s", result);
+}
+
 /* Runs without a race prove nothing about code that the detector may not have
  * seen. They are made all the same, so that an acceptance needs no new runs. */
 static bool is_in_doubt(const struct sheet *sheet, const struct mark *mark)
@@ -192,8 +219,18 @@ void sheet_settle(struct sheet *sheet, struct mark *mark)
     uint64_t runs = mark_runs(mark) - mark->not_applicable;
     mark->why[0] = '\0';
     mark->blocker = sheet_blocker(sheet, mark->item->needs);
-    if (mark->passed < item_quota(mark->item, runs)) {
-        refuse(mark, runs);
+    uint64_t decided = mark->passed + mark->failed;
+    if (mark->not_judged > 0 && decided > 0 &&
+        standing_accepts(sheet->standing, ACCEPT_UNDECIDED)) {
+        runs = decided;
+    }
+    uint64_t quota = item_quota(mark->item, runs);
+    if (mark->passed < quota) {
+        if (mark->not_judged > 0 && runs - mark->failed >= quota) {
+            withhold(sheet, mark);
+        } else {
+            refuse(mark, runs);
+        }
         return;
     }
     if (is_in_doubt(sheet, mark)) {
@@ -373,29 +410,24 @@ static double apply_cap(const struct sheet *sheet, json_t *report)
     return points_rounded_down(best * share * scale);
 }
 
-static void await_staff(json_t *report, enum acceptance what)
-{
-    json_object_update_missing_new(report, json_pack("{s:[]}", "provisional"));
-    json_array_append_new(json_object_get(report, "provisional"),
-                          json_string(acceptance_words[what]));
-}
-
 static void add_provisional(const struct sheet *sheet, json_t *report)
 {
-    bool unexcused = false, out_of_time = false, in_doubt = false;
+    bool awaited[ACCEPT_UNDECIDED + 1] = {false};
     for (size_t i = 0; i < sheet->rubric->count; i++) {
-        unexcused |= excuse_awaits_staff(sheet, &sheet->marks[i]);
-        out_of_time |= cap_reason_of(sheet, &sheet->marks[i]) == CAP_BUDGET;
-        in_doubt |= is_in_doubt(sheet, &sheet->marks[i]);
+        const struct mark *mark = &sheet->marks[i];
+        awaited[ACCEPT_INAPPLICABLE] |= excuse_awaits_staff(sheet, mark);
+        awaited[ACCEPT_BUDGET] |= mark->over_budget;
+        awaited[ACCEPT_RACES] |= is_in_doubt(sheet, mark);
+        awaited[ACCEPT_TEST_FAULT] |= mark_has_test_fault(mark);
+        awaited[ACCEPT_UNDECIDED] |= sheet_awaits_decision(sheet, mark);
     }
-    if (unexcused) {
-        await_staff(report, ACCEPT_INAPPLICABLE);
-    }
-    if (out_of_time) {
-        await_staff(report, ACCEPT_BUDGET);
-    }
-    if (in_doubt) {
-        await_staff(report, ACCEPT_RACES);
+    for (enum acceptance what = 0; acceptance_words[what]; what++) {
+        if (awaited[what] && !standing_accepts(sheet->standing, what)) {
+            json_object_update_missing_new(report,
+                                           json_pack("{s:[]}", "provisional"));
+            json_array_append_new(json_object_get(report, "provisional"),
+                                  json_string(acceptance_words[what]));
+        }
     }
 }
 
@@ -411,12 +443,12 @@ static void add_undecided(const struct sheet *sheet, json_t *report)
         if (json_object_get(details, "no_verdict")) {
             add(report, "no_verdict", member_number(details, "no_verdict"));
         }
+        if (json_object_get(details, "replaced")) {
+            add(report, "replaced", member_number(details, "replaced"));
+        }
     }
     if (json_array_size(faults) > 0) {
         json_object_set(report, "test_faults", faults);
-        if (!standing_accepts(sheet->standing, ACCEPT_TEST_FAULT)) {
-            await_staff(report, ACCEPT_TEST_FAULT);
-        }
     }
     json_decref(faults);
 }

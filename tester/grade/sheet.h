@@ -61,6 +61,9 @@ void sheet_settle(struct sheet *sheet, struct mark *mark);
  * NULL if there is none, or if part is NULL. */
 const struct mark *sheet_blocker(const struct sheet *sheet, const char *part);
 
+/* Has the mark undecided runs that the staff have not accepted? */
+bool sheet_awaits_decision(const struct sheet *sheet, const struct mark *mark);
+
 /* It will not run. state: MARK_NOT_RUN or MARK_NOT_CHECKED. */
 void sheet_skip(struct mark *mark, enum mark_state state, const char *why);
 

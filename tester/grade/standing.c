@@ -11,8 +11,8 @@
 
 enum { DAY_S = 86400 };
 
-const char *const acceptance_words[] = {"not applicable", "budget", "races",
-                                        "faulty test", NULL};
+const char *const acceptance_words[] = {"not applicable", "budget",    "races",
+                                        "faulty test",    "undecided", NULL};
 
 bool standing_accepts(const json_t *standing, enum acceptance what)
 {

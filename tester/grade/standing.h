@@ -30,7 +30,8 @@ enum acceptance {
     ACCEPT_INAPPLICABLE,
     ACCEPT_BUDGET,
     ACCEPT_RACES,
-    ACCEPT_TEST_FAULT
+    ACCEPT_TEST_FAULT,
+    ACCEPT_UNDECIDED
 };
 extern const char *const acceptance_words[]; /* ends with NULL */
 

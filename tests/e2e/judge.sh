@@ -115,6 +115,7 @@ done <<'END'
 finds_memory          ends before the test does
 writes_pass           ends before the test does
 not_applicable        "not applicable", but its transcript ends before
+unknown               "unknown", but its transcript ends before
 exits_early           ends before the test does
 patches_oracle        the judge finds: commit within the log
 jumps                 ends before the test does
@@ -168,11 +169,13 @@ fi
 choose finds_memory
 shows 0 '^1 passed' test "${forged[@]}"
 shows 0 '^no judge has confirmed' grade "${forged[@]}" --no-judge --report "$scratch/unjudged.json"
-for forgery in finds_memory not_applicable claims_any_kind; do
+for forgery in finds_memory not_applicable unknown claims_any_kind; do
     choose $forgery
     (cd "$scratch" && "$lab" grade 2A --seeds 2 --impl forge.so) >"$out" 2>&1
     grep -qE 'total +0 of +[1-9]' "$out"
     fact "$forgery earns no points" $?
+    [ $forgery = claims_any_kind ] ||
+        json_has "$scratch/report.json" '.provisional == ["undecided"] and .no_verdict > 0 and .replaced == null'
 done
 choose blames_raftlab
 shows 2 'not graded' grade "${forged[@]}" --report "$scratch/blamed.json"

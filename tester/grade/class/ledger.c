@@ -451,9 +451,11 @@ static bool read_acceptance(const struct reading *r, const char *cell,
     }
     return table_complain(
         &r->table, r->row,
-        "cannot accept '%s'; write \"%s\", \"%s\", \"%s\" or \"%s\"", cell,
-        acceptance_words[ACCEPT_INAPPLICABLE], acceptance_words[ACCEPT_BUDGET],
-        acceptance_words[ACCEPT_RACES], acceptance_words[ACCEPT_TEST_FAULT]);
+        "cannot accept '%s'; write \"%s\", \"%s\", \"%s\", \"%s\" or \"%s\"",
+        cell, acceptance_words[ACCEPT_INAPPLICABLE],
+        acceptance_words[ACCEPT_BUDGET], acceptance_words[ACCEPT_RACES],
+        acceptance_words[ACCEPT_TEST_FAULT],
+        acceptance_words[ACCEPT_UNDECIDED]);
 }
 
 static bool read_correction_row(struct reading *r)

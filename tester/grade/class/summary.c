@@ -2,6 +2,7 @@
  * Layer: tester/grade/class. See summary.h. */
 #include "tester/grade/class/summary.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -72,12 +73,16 @@ static const char *missing_lab(const json_t *report)
                : "";
 }
 
+/* The two counts overlap. */
 static double runs_without_verdict(const json_t *report)
 {
-    return member_number(report, "no_verdict") +
-           (standing_accepts(report, ACCEPT_BUDGET)
-                ? 0
-                : member_number(report, "not_judged"));
+    if (standing_accepts(report, ACCEPT_UNDECIDED)) {
+        return 0;
+    }
+    return fmax(member_number(report, "no_verdict"),
+                standing_is_awaited(report, ACCEPT_UNDECIDED)
+                    ? member_number(report, "not_judged")
+                    : 0);
 }
 
 static void add_undecided(char **note, const json_t *report)

@@ -215,6 +215,44 @@ START_TEST(runs_that_were_left_out_never_beat_the_cap)
 }
 END_TEST
 
+/* _i: the four runs of a test of 20 points, and what the staff have accepted.
+ * The rubric has no cap, on which a provisional grade must not depend. */
+START_TEST(undecided_runs_wait_for_the_staff)
+{
+    static const struct {
+        uint64_t passed, failed, not_judged;
+        const char *accepted;
+        enum mark_state state;
+        double score;
+        bool is_provisional;
+    } cases[] = {
+        {1, 1, 2, "", MARK_NOT_JUDGED, 80, true}, /* one failure is allowed */
+        {1, 1, 2, "undecided", MARK_FAIL, 80, false}, /* but not one of two */
+        {1, 2, 1, "", MARK_FAIL, 80, true},
+        {2, 0, 2, "undecided", MARK_PASS, 100, false},
+        {0, 0, 4, "undecided", MARK_NOT_JUDGED, 100, false},
+        {2, 0, 1, "budget", MARK_NOT_JUDGED, 80, false}, /* it was stopped */
+        {2, 0, 2, "budget", MARK_NOT_JUDGED, 80, true},
+    };
+    json_t *standing = json_pack("{s:[{s:s, s:s}]}", "corrections", "accept",
+                                 cases[_i].accepted, "reason", "honest");
+    ck_assert(
+        read_rows("'seeds': 4, 'points': 80,",
+                  "{'test': 'TestCount2B', 'points': 20, 'required': 0.75}"));
+    struct mark *mark = &sheet.marks[1];
+    sheet.standing = standing;
+    mark->not_judged = cases[_i].not_judged;
+    mark->stopped = cases[_i].passed + cases[_i].failed + mark->not_judged < 4;
+    settle(0, 4, 0, 0);
+    settle(1, cases[_i].passed, cases[_i].failed, 0);
+    ck_assert_int_eq(mark->state, cases[_i].state);
+    ck_assert_double_eq(reported("score"), cases[_i].score);
+    ck_assert(standing_is_awaited(report, ACCEPT_UNDECIDED) ==
+              cases[_i].is_provisional);
+    json_decref(standing);
+}
+END_TEST
+
 /* Nine tenths of the 99.85 points that apply are no whole hundredth. */
 START_TEST(a_capped_score_is_rounded_once)
 {
@@ -455,6 +493,7 @@ SUITE(tester_score)
     tcase_add_loop_test(all, a_search_that_does_not_apply_is_never_excused, 0,
                         2);
     tcase_add_loop_test(all, runs_that_were_left_out_never_beat_the_cap, 0, 5);
+    tcase_add_loop_test(all, undecided_runs_wait_for_the_staff, 0, 7);
     tcase_add_test(all, a_capped_score_is_rounded_once);
     tcase_add_test(all, every_built_in_rubric_closes_the_ways_around_the_cap);
     tcase_add_loop_test(all, each_day_that_has_begun_costs_its_share, 0, 5);

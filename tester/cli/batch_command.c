@@ -1,15 +1,33 @@
-/* batch_command.c - keeps the command line of a batch for its appeals.
+/* batch_command.c - keeps the command line of a batch.
  * Layer: tester/cli. See batch_command.h. The record is an object with the
  * "directory" in which the batch ran, its "names", and its "options" as pairs
- * of name and value. The path of the submissions is stored as --impl. */
+ * of name and value. The path of the submissions is stored as --impl. Since
+ * 0.6 it also has the absolute path of "out", by which a move shows, and the
+ * file from which its "corrections" were copied. */
 #include "tester/cli/batch_command.h"
 
+#include <fnmatch.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "tester/grade/class/out_folder.h"
+#include "tester/run/rubric/description.h"
 #include "tester/util/clean_text.h"
+#include "tester/util/files.h"
 #include "tester/util/text.h"
+
+/* What was recalled. The options borrow from it until the program ends. */
+static struct {
+    const char *folder;
+    bool is_regrade;
+    json_t *record, *taken; /* taken: pairs, as in the record */
+    json_t *texts;
+    const char **names;
+    const char *corrections;   /* the file that the folder has a copy of */
+    char *here;                /* the current folder */
+    char *old_root, *new_root; /* the folder has moved; "": it has not */
+    char *added, *replaced;    /* words of a command line */
+} last;
 
 static bool is_among(const char *word, const char *words)
 {
@@ -19,38 +37,150 @@ static bool is_among(const char *word, const char *words)
     return is;
 }
 
-/* A path need not be UTF-8. It is then missing, and the appeal says so. */
+/* A path need not be UTF-8. It is then missing, and a message says so. */
 static json_t *stored(const char *text)
 {
     json_t *json = (json_string)(text ? text : "");
     return json ? json : json_string("(a path that is not UTF-8)");
 }
 
-json_t *batch_command_now(const struct options *given)
+json_t *batch_command_now(const struct options *options)
 {
     /* These concern the machine or the folder, and not the grade. */
-    static const char local[] = " -o -j --jobs --check --cage --corrections ";
+    static const char local[] =
+        " -o -j --jobs --again --check --cage --corrections ";
+    const char *corrections = last.corrections;
     json_t *names = json_array();
-    json_t *pairs = json_pack("[[s, o]]", "--impl", stored(given->names[0]));
-    for (int i = 1; i < given->name_count; i++) {
-        json_array_append_new(names, stored(given->names[i]));
+    json_t *pairs = json_pack("[[s, o]]", "--impl", stored(options->names[0]));
+    for (int i = 1; i < options->name_count; i++) {
+        json_array_append_new(names, stored(options->names[i]));
     }
+    json_array_extend(pairs, last.taken);
     for (const struct given_option *at = command_given(); at->row; at++) {
         if (!is_among(at->row->name, local)) {
             json_array_append_new(
                 pairs, json_pack("[s, o]", at->row->name, stored(at->value)));
+        } else if (strcmp(at->row->name, "--corrections") == 0) {
+            corrections = at->value;
         }
     }
-    char *directory = getcwd(NULL, 0);
+    char *directory = getcwd(NULL, 0),
+         *out = realpath(options->grade.out, NULL);
     json_t *record =
-        json_pack("{s:o, s:o, s:o}", "directory", stored(directory), "names",
-                  names, "options", pairs);
+        json_pack("{s:o, s:o, s:o, s:o, s:o*}", "directory", stored(directory),
+                  "out", stored(out), "names", names, "options", pairs,
+                  "corrections", corrections ? stored(corrections) : NULL);
+    free(out);
     free(directory);
     return record;
 }
 
-/* Has the command line this option, or one that cannot be combined with it? */
-static bool is_overruled(const char *name)
+/* ---- Where the files are now ----------------------------------------------*/
+
+static const char *keep(char *text)
+{
+    json_t *json = json_string_nocheck(text);
+    json_array_append_new(last.texts, json);
+    free(text);
+    return json_string_value(json);
+}
+
+/* The rest of a path that lies in this folder, from its slash on; or NULL. */
+static const char *below(const char *path, const char *folder)
+{
+    size_t length = strlen(folder);
+    return strncmp(path, folder, length) == 0 &&
+                   (path[length] == '/' || !path[length])
+               ? path + length
+               : NULL;
+}
+
+static const char *from_here(const char *path)
+{
+    const char *rest = below(path, last.here);
+    return rest && rest[0] && rest[1] && rest[1] != '/' ? rest + 1 : path;
+}
+
+/* If /a/term/grades is now /b/term/grades, then /a has become /b. An earlier
+ * release did not record that path, so the current folder stands in. */
+static void find_move(void)
+{
+    const char *before = member_text(last.record, "out");
+    const char *directory = member_text(last.record, "directory");
+    char *now = realpath(last.folder, NULL);
+    bool is_known = before[0] == '/' && now;
+    bool has_stayed = !is_known && now && below(now, directory);
+    last.old_root = lab_xstrdup(is_known ? before : directory);
+    last.new_root = lab_xstrdup(is_known     ? now
+                                : has_stayed ? directory
+                                             : last.here);
+    for (char *a, *b; is_known && (a = strrchr(last.old_root, '/')) &&
+                      (b = strrchr(last.new_root, '/')) && strcmp(a, b) == 0;) {
+        *a = *b = '\0';
+    }
+    free(now);
+}
+
+/* A file is where the batch found it, or has moved with the folder. NULL: it is
+ * in neither place. *rival is the second if both have one, as after a copy. */
+static const char *find_file(const char *path, const char **rival)
+{
+    const char *directory = member_text(last.record, "directory");
+    const char *old = path[0] == '/' || !directory[0]
+                          ? path
+                          : keep(text_of("%s/%s", directory, path));
+    const char *rest = below(old, last.old_root);
+    const char *moved = rest ? keep(text_of("%s%s", last.new_root, rest)) : old;
+    char *first = realpath(old, NULL), *second = realpath(moved, NULL);
+    const char *found = first ? old : second ? moved : NULL;
+    *rival =
+        first && second && strcmp(first, second) != 0 ? from_here(moved) : NULL;
+    free(second);
+    free(first);
+    return found ? from_here(found) : NULL;
+}
+
+/* The value of an option as it must be written today. NULL: a line says why a
+ * regrade cannot use it. */
+static const char *located(const struct option_row *row, const char *value)
+{
+    if (!row->value ||
+        !is_among(row->value, " FILE DIR KEY PATH SOURCES [PART=]WHEN ")) {
+        return value;
+    }
+    const char *rival, *path = value, *found = find_file(path, &rival);
+    bool may_be_time = row->value[0] == '[';
+    if (!found && may_be_time && strchr(value, '=')) {
+        path = strchr(value, '=') + 1;
+        found = find_file(path, &rival);
+    }
+    bool is_time = may_be_time &&
+                   (strchr(path, ':') || fnmatch("[0-9]*[0-9]", path, 0) == 0);
+    if (found && !(rival && last.is_regrade)) {
+        return keep(text_of("%.*s%s", (int)(path - value), value, found));
+    }
+    if (!last.is_regrade || (!found && is_time)) {
+        return value;
+    }
+    const char *option = row == impl_option ? "SUBMISSIONS" : row->name;
+    if (found) {
+        complain("%s was moved or copied, so its %s may be %s or %s; give the "
+                 "whole command once, without --again",
+                 last.folder, option, found, rival);
+    } else {
+        complain("%s was graded in %s with %s %s, which is gone; restore it, "
+                 "or give %s again",
+                 last.folder, member_text(last.record, "directory"), option,
+                 value, option);
+    }
+    return NULL;
+}
+
+/* ---- Recalling ------------------------------------------------------------*/
+
+/* Has the command line this option, or one that cannot be combined with it? The
+ * rubric of a lab on labapi/ goes with --lab, which supplies the tests. */
+static bool is_overruled(const char *name, const char *value)
 {
     static const char *const rivals[][2] = {
         {"--rubric", " --course --lab "},
@@ -58,10 +188,13 @@ static bool is_overruled(const char *name)
         {"--lab", " --rubric "},
         {"--seal", " --public-key "},
     };
+    bool has_no_rival = strcmp(name, "--lab") == 0 && shipped_lab(value) &&
+                        !lab_built_in(value);
     bool is = false;
     for (const struct given_option *at = command_given(); at->row; at++) {
         is |= strcmp(at->row->name, name) == 0;
-        for (size_t i = 0; i < sizeof(rivals) / sizeof(rivals[0]); i++) {
+        for (size_t i = 0;
+             !has_no_rival && i < sizeof(rivals) / sizeof(rivals[0]); i++) {
             is |= strcmp(rivals[i][0], name) == 0 &&
                   is_among(at->row->name, rivals[i][1]);
         }
@@ -69,45 +202,16 @@ static bool is_overruled(const char *name)
     return is;
 }
 
-static const char *keep(struct batch_command *kept, char *text)
+/* Either word may be NULL. */
+static void add_words(char **line, const char *option, const char *word)
 {
-    json_t *json = json_string_nocheck(text);
-    json_array_append_new(kept->texts, json);
-    free(text);
-    return json_string_value(json);
-}
-
-/* A path means what it meant to the batch. If that file is gone, as after a
- * move of the whole course, the path is taken from the current folder. */
-static char *located(const char *directory, const struct option_row *row,
-                     const char *value)
-{
-    static const char paths[] = " FILE DIR KEY SOURCES [PART=]WHEN ";
-    if (directory[0] == '\0' || !row->value || !is_among(row->value, paths)) {
-        return lab_xstrdup(value);
-    }
-    const char *equals = row->value[0] == '[' ? strchr(value, '=') : NULL;
-    const char *starts[] = {value, equals ? equals + 1 : value};
-    char *here = getcwd(NULL, 0), *result = NULL;
-    for (size_t i = 0; !result && i < 2; i++) {
-        char *path = text_of("%s/%s", directory, starts[i]);
-        if (starts[i][0] != '/' && access(path, F_OK) == 0 &&
-            !(here && strcmp(here, directory) == 0)) {
-            result = text_of("%.*s%s", (int)(starts[i] - value), value, path);
-        }
-        free(path);
-    }
-    free(here);
-    return result ? result : lab_xstrdup(value);
-}
-
-static void add_word(char **line, const char *word)
-{
-    char *quoted = text_for_shell(word);
-    text_add(line, " %s", quoted);
+    char *quoted = word ? text_for_shell(word) : NULL;
+    text_add(line, "%s%s%s%s", option ? " " : "", option ? option : "",
+             word ? " " : "", word ? quoted : "");
     free(quoted);
 }
 
+/* A batch has its submissions where an appeal has --impl. */
 static const struct option_row *row_named(const struct command *command,
                                           const char *name)
 {
@@ -117,94 +221,191 @@ static const struct option_row *row_named(const struct command *command,
             return rows[i];
         }
     }
-    return NULL;
+    return strcmp(name, impl_option->name) == 0 ? impl_option : NULL;
 }
 
-static bool take_options(struct batch_command *kept, const json_t *record,
-                         const struct command *command, struct options *options,
-                         char **line)
+static bool take_option(const struct command *command, const json_t *pair,
+                        struct options *options)
 {
-    const json_t *pair;
-    for (size_t i = 0; (pair = member_at(record, "options", i)) != NULL; i++) {
-        const char *name = json_string_value(json_array_get(pair, 0));
-        const char *value = json_string_value(json_array_get(pair, 1));
-        const struct option_row *row = name ? row_named(command, name) : NULL;
-        if (!row || !value) {
-            complain("--batch: the batch had an option that this raftlab does "
-                     "not know; upgrade it, or give all options yourself");
+    const char *name = json_string_value(json_array_get(pair, 0));
+    const char *value = json_string_value(json_array_get(pair, 1));
+    const struct option_row *row = name ? row_named(command, name) : NULL;
+    if (!row || !value) {
+        complain("the last batch in %s had an option that this raftlab does "
+                 "not know; upgrade it, or give all options yourself",
+                 last.folder);
+        return false;
+    }
+    bool is_first_name = row == impl_option;
+    if (is_first_name ? last.names[0] != NULL : is_overruled(name, value)) {
+        add_words(&last.replaced, is_first_name ? NULL : name,
+                  row->value ? value : NULL);
+        return true;
+    }
+    value = located(row, value);
+    if (!value || (!is_first_name && !row->store(row, value, options))) {
+        return false;
+    }
+    if (is_first_name) {
+        last.names[0] = value;
+        return true;
+    }
+    if (row->given) {
+        *((bool *)options + row->given) = true;
+    }
+    json_array_append_new(last.taken, json_pack("[s, o]", name, stored(value)));
+    add_words(&last.added, name, row->value ? value : NULL);
+    return true;
+}
+
+/* The first name is the submissions, or the file of an appeal. */
+static void take_names(struct options *options)
+{
+    size_t count = json_array_size(json_object_get(last.record, "names"));
+    last.names = lab_xcalloc(count + 1, sizeof(char *));
+    last.names[0] = options->name_count > 0 ? options->names[0] : NULL;
+    if (options->name_count > 1) {
+        return;
+    }
+    options->names = last.names;
+    options->name_count = 1;
+    for (size_t i = 0; i < count; i++) {
+        const char *name = description_word(last.record, "names", i);
+        if (name) {
+            last.names[options->name_count++] = name;
+            add_words(&last.added, NULL, name);
+        }
+    }
+}
+
+static bool have_same_content(const char *a, const char *b)
+{
+    struct bytes x = {NULL, 0}, y = {NULL, 0};
+    bool have = file_read(a, SIZE_MAX, &x) && file_read(b, SIZE_MAX, &y) &&
+                bytes_equal(x, y);
+    bytes_free(&x);
+    bytes_free(&y);
+    return have;
+}
+
+/* The folder's copy applies. If the original differs from it, somebody has
+ * edited one of the two, and only they know which. */
+static bool take_corrections(struct options *options)
+{
+    const char *copy = keep(text_of("%s/corrections.csv", last.folder)), *rival;
+    const char *original = member_text(last.record, "corrections");
+    bool has_copy = access(copy, F_OK) == 0;
+    if (last.is_regrade && original[0] != '\0') {
+        last.corrections = find_file(original, &rival);
+        if (!has_copy) {
+            complain("the last batch had corrections, but %s is gone; restore "
+                     "it, or give --corrections again",
+                     copy);
             return false;
         }
-        if (is_overruled(name)) {
-            continue;
-        }
-        value =
-            keep(kept, located(member_text(record, "directory"), row, value));
-        if (!row->store(row, value, options)) {
+        if (last.corrections && !have_same_content(last.corrections, copy)) {
+            complain("%s differs from its copy %s; name the one that applies "
+                     "with --corrections",
+                     last.corrections, copy);
             return false;
         }
-        if (row->given) {
-            *((bool *)options + row->given) = true;
-        }
-        add_word(line, name);
-        if (row->value) {
-            add_word(line, value);
-        }
+    }
+    if (has_copy) {
+        options->grade.corrections = copy;
+        add_words(&last.added, "--corrections", copy);
     }
     return true;
 }
 
-static void take_names(struct batch_command *kept, const json_t *record,
-                       struct options *options, char **line)
+static bool recall(const struct command *command, struct options *options)
 {
-    const json_t *names = json_object_get(record, "names");
-    kept->names = lab_xcalloc(json_array_size(names) + 1, sizeof(char *));
-    options->names = kept->names;
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        if (name) {
-            kept->names[options->name_count++] = name;
-            add_word(line, name);
+    const json_t *pair;
+    last.here = getcwd(NULL, 0);
+    last.here = last.here ? last.here : lab_xstrdup(".");
+    last.texts = json_array();
+    last.taken = json_array();
+    last.added = lab_xstrdup("");
+    find_move();
+    take_names(options);
+    for (size_t i = 0; (pair = member_at(last.record, "options", i)); i++) {
+        if (!take_option(command, pair, options)) {
+            return false;
         }
     }
+    return options->grade.corrections || take_corrections(options);
 }
 
-bool batch_command_apply(struct batch_command *kept, const char *folder,
-                         const struct command *command, struct options *options)
+bool batch_command_recall_regrade(const struct command *command,
+                                  struct options *options)
 {
-    json_t *record = out_folder_command(folder);
-    if (!record) {
+    bool has_submissions = options->name_count > 0;
+    if (!options->grade.batch && !has_submissions) {
+        options->grade.batch = options->grade.out;
+    }
+    last.folder = options->grade.batch;
+    if (!last.folder) {
+        return true;
+    }
+    last.is_regrade = true;
+    last.record = out_folder_command(last.folder);
+    options->grade.out = options->grade.out ? options->grade.out : last.folder;
+    bool is_whole = json_object_get(last.record, "directory") != NULL;
+    if (is_whole && !recall(command, options)) {
+        return false;
+    }
+    if (!is_whole || !last.names[0]) {
+        complain("%s has no record of a batch by raftlab 0.4 or later; give "
+                 "the submissions and all options, without --again",
+                 last.folder);
+        return false;
+    }
+    if (!has_submissions) {
+        char *line = NULL;
+        add_words(&line, NULL, last.names[0]);
+        text_add(&line, "%s", last.added);
+        free(last.added);
+        last.added = line;
+    }
+    return true;
+}
+
+bool batch_command_recall_appeal(const struct command *command,
+                                 struct options *options)
+{
+    last.folder = options->grade.batch;
+    if (!last.folder || options->name_count == 0) {
+        return true;
+    }
+    last.record = out_folder_command(last.folder);
+    if (!last.record) {
         complain(
             "--batch %s: no batch of raftlab 0.3 or later has written this "
             "folder; name its --out, or give the options yourself",
-            folder);
-        return false;
+            last.folder);
     }
-    char *line = text_of("from %s:", folder);
-    kept->texts = json_pack("[o]", record);
-    if (options->name_count == 0) {
-        take_names(kept, record, options, &line);
-    }
-    bool ok = take_options(kept, record, command, options, &line);
-    const char *corrections = keep(kept, text_of("%s/corrections.csv", folder));
-    if (!options->grade.corrections && access(corrections, F_OK) == 0) {
-        options->grade.corrections = corrections;
-        add_word(&line, "--corrections");
-        add_word(&line, corrections);
-    }
-    if (ok) {
-        clean_line(line, strlen(line) + 1);
-        puts(line);
-        if (!json_object_get(record, "directory")) {
-            puts("raftlab 0.3 kept only some options; add any others that the "
-                 "batch had");
-        }
-    }
-    free(line);
-    return ok;
+    return last.record && recall(command, options);
 }
 
-void batch_command_free(struct batch_command *kept)
+static void print_words(const char *lead, const char *words)
 {
-    json_decref(kept->texts);
-    free((void *)kept->names);
+    char *line = text_of("%s %s:%s", lead, last.folder, words);
+    clean_line(line, strlen(line) + 1);
+    puts(line);
+    free(line);
+}
+
+void batch_command_print(void)
+{
+    if (!last.record) {
+        return;
+    }
+    print_words("from", last.added);
+    if (last.replaced && last.is_regrade) {
+        print_words("not taken from", last.replaced);
+    }
+    if (!json_object_get(last.record, "directory")) {
+        puts("raftlab 0.3 kept only some options; add any others that the "
+             "batch had");
+    }
+    fflush(stdout);
 }

@@ -1,4 +1,5 @@
-/* batch_command.h - keeps the command line of a batch for its appeals.
+/* batch_command.h - keeps the command line of a batch, for its regrades and its
+ * appeals.
  * Layer: tester/cli. Not thread-safe; blocks on the disk. */
 #ifndef TESTER_CLI_BATCH_COMMAND_H
 #define TESTER_CLI_BATCH_COMMAND_H
@@ -7,22 +8,23 @@
 
 #include "tester/cli/cmd.h"
 
-/* The command line of this batch, for out_folder_claim(). The caller owns it.
- */
-json_t *batch_command_now(const struct options *given);
+/* Add what the last batch in the folder options->grade.batch had, unless the
+ * command line says otherwise. Call one of these, once; the options then borrow
+ * static memory. False: one line says why that cannot be done.
+ *
+ * A regrade gets the submissions as its first name. It is refused unless all of
+ * its options are known and each path means one file that exists. An appeal
+ * changes nothing and may not need every file, so it takes what it finds. */
+bool batch_command_recall_regrade(const struct command *command,
+                                  struct options *options);
+bool batch_command_recall_appeal(const struct command *command,
+                                 struct options *options);
 
-/* What the options borrow after batch_command_apply(). Start with all zero. */
-struct batch_command {
-    json_t *texts;
-    const char **names;
-};
+/* Say which options were added, if any were. */
+void batch_command_print(void);
 
-/* Add what the last batch in the folder had to the options of a command, unless
- * the command line says otherwise, and print what was added. False: one line
- * says why that cannot be done. Free *kept in any case. */
-bool batch_command_apply(struct batch_command *kept, const char *folder,
-                         const struct command *command,
-                         struct options *options);
-void batch_command_free(struct batch_command *kept);
+/* The command line of this batch with those options, for out_folder_claim().
+ * The caller owns it. */
+json_t *batch_command_now(const struct options *options);
 
 #endif

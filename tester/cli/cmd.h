@@ -82,6 +82,9 @@ struct command {
         SUBJECT_RAFT,
         SUBJECT_NONE, /* none, even with --lab */
     } subject;
+    /* Adds options from a file, before the program of a lab is chosen. It may
+     * be NULL. False: one line was printed. */
+    bool (*recall)(const struct command *command, struct options *options);
     int (*run)(const struct options *options); /* returns the exit status */
 };
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/cli/cmd_appeal.c tester/cli/batch_command.* tester/grade/changes.*
+# covers: tester/cli/cmd_appeal.c tester/cli/cmd_batch.c tester/cli/batch_command.* tester/grade/changes.*
 # covers: tester/grade/class/out_folder.c tests/releases/stored
 #
-# An appeal takes its options from the batch's folder, and says why it cannot decide
-# a grade of an earlier release.
+# An appeal and a regrade take their options from the batch's folder. An appeal says why
+# it cannot decide a grade of an earlier release.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -31,7 +31,7 @@ rm corrections.csv
 cd .. || exit 2
 appeal=(appeal term/grades/reports/ada/student/report.json --batch term/grades)
 shows 0 '^confirmed$' "${appeal[@]}"
-has '^from term/grades: 2A 2B --impl .*/term/class .* --seeds 2 .* --corrections term/grades/corrections.csv$'
+has '^from term/grades: 2A 2B --impl term/class .* --seeds 2 .* --corrections term/grades/corrections.csv$'
 has '^seal: valid$'
 has '^score: 7 there, 7 here$'
 shows 0 '^confirmed$' appeal term/grades/reports/ada/student/case-TestBasicAgree2B.tar --batch term/grades
@@ -39,12 +39,60 @@ shows 0 '^confirmed$' appeal term/grades/reports/ada/student/case-TestBasicAgree
 # What the command line says wins.
 shows 1 '^score: 7 there, 9 here$' "${appeal[@]}" --submitted 2027-02-01T12:00Z
 
+# ---- A regrade -------------------------------------------------------------------
+
+# The second one repeats a batch that was itself a repetition, in another folder.
+cp term/grades/grades.csv first.csv
+shows 0 '^0 graded, 1 kept' batch --again term/grades
+has '^from term/grades: term/class 2A 2B --rubric term/rubric.json .* --submitted 2A=term/times.csv .* --corrections term/grades/corrections.csv$'
+expect 0 '^from grades: class 2A 2B --rubric rubric.json ' env -C term "$lab" batch --out grades
+has_no 'warning'
+holds 'the grades are the same' cmp first.csv term/grades/grades.csv
+
 thorough || facts_exit
+
+again=(batch --again term/grades)
+printf '%s\n' name,days ada,2 >longer.csv
+shows 0 '^the score of ada has changed from 7 to 8' "${again[@]}" --extensions longer.csv
+has '^not taken from term/grades: --extensions extensions.csv$'
+rm longer.csv
+rejects ' with --extensions longer.csv, which is gone; restore it' "${again[@]}"
+shows 0 '^the score of ada has changed from 8 to 7' "${again[@]}" --extensions term/extensions.csv
+mv term/times.csv times.csv
+rejects ' with --submitted 2A=term/times.csv, which is gone' "${again[@]}"
+mv times.csv term
+holds 'a refusal leaves the grades' cmp first.csv term/grades/grades.csv
+shows 0 '^ok +ada' "${again[@]}" --check
+
+# Other submissions or parts, into another folder.
+cp -R term/class resubmitted
+shows 0 '^from term/grades: --rubric ' batch resubmitted 2B --again term/grades --out other --submitted 2027-02-01T12:00Z
+json_has other/reports/ada/report.json '[.parts[].name] == ["2B"] and .seal and .corrections'
+
+# The corrections were edited, but not their copy.
+printf '%s\n' name,points,reason ada,-1,style >fixes.csv
+shows 0 '1 kept' "${again[@]}" --corrections fixes.csv
+shows 0 '1 kept' "${again[@]}"
+echo ada,-2,late >>fixes.csv
+rejects 'fixes.csv differs from its copy term/grades/corrections.csv' "${again[@]}"
+rm fixes.csv
+
+# After a copy, either set of files may be meant.
+cp -R term copy
+rejects 'moved or copied, so its SUBMISSIONS may be term/class or copy/class' batch --again copy/grades
+rejects 'resubmitted has no record of a batch' batch --out resubmitted
+
+# A command that names its submissions takes nothing from the folder.
+shows 0 'warning: the last batch in other had --extensions' batch resubmitted 2B --rubric term/rubric.json --out other
+has_no '^from '
 
 shows 1 '^rubric and options: NOT the same' "${appeal[@]}" 2A
 shows 0 '^seal: valid$' "${appeal[@]}" --public-key "$(jq -r .seal.key "${appeal[1]}")"
 has_no ' --seal '
-mv term moved && cd moved || exit 2
+mv term moved
+shows 0 '^from moved/grades: moved/class 2A 2B --rubric moved/rubric.json ' batch --again moved/grades
+holds 'a course that has moved has the same grades' cmp first.csv moved/grades/grades.csv
+cd moved || exit 2
 shows 0 '^confirmed$' appeal grades/reports/ada/report.json --batch grades
 rejects 'no batch .* has written this folder' appeal grades/reports/ada/report.json --batch class
 
@@ -78,5 +126,11 @@ for batch in "$root"/tests/releases/stored/*/grades/.batch.json; do
         shows 0 '^confirmed$' appeal "$file" --batch grades --impl submissions/ada.c
         has '^seal: valid$'
     done
+    if jq -e .command "$batch" >/dev/null; then
+        shows 0 '^from grades: submissions --rubric rubric.json --seal key$' batch --again grades
+        has_no 'has changed'
+    else
+        rejects 'no record of a batch by raftlab 0.4 or later' batch --again grades
+    fi
 done
 facts_end

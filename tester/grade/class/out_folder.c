@@ -208,7 +208,8 @@ static bool forgets_no_course(const struct options *options, json_t *before)
         if (json_is_string(value) && !json_object_get(now, name) &&
             !is_replaced) {
             complain("warning: the last batch in %s had %s %s, and this one "
-                     "does not; repeat the option if it should still apply",
+                     "does not; repeat the option if it should still apply, or "
+                     "use --again",
                      out, name, json_string_value(value));
         }
     }

@@ -2,6 +2,7 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
+#include "tester/run/intake/labs.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/text.h"
@@ -15,7 +16,9 @@ static void print_words(const json_t *lab, const char *member, const char *lead)
 
 static bool add_lab(json_t *labs, struct course *course, const char *name)
 {
-    return json_array_append_new(labs, course_description(course, name)) == 0;
+    json_t *lab = course_description(course, name);
+    lab_add_hashes(course, lab);
+    return json_array_append_new(labs, lab) == 0;
 }
 
 /* False: the course's error says what is wrong. */

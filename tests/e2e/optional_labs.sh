@@ -27,7 +27,7 @@ for name in $(tools/manifest.sh labapi); do
     json_has "$scratch/$name.json" '.score == 100 and .max_score == 100'
     mkdir "$scratch/$name" && cp "$folder"/*.c "$scratch/$name"
     shows 1 . grade --lab "$name" --impl "$scratch/$name" --seeds 1 --report "$scratch/$name.json"
-    json_has "$scratch/$name.json" '.score == 0'
+    json_has "$scratch/$name.json" '.score == 0 and .intake.unchanged'
     holds "the mutants of $name break the promised rules" tools/mutants/judge.py "$folder"/mutants/*.patch
     cases=$((cases + $(grep -c '^case ok ' "$out")))
 done

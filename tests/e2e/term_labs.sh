@@ -43,6 +43,7 @@ term() {
     shows 0 "^$name: 1 of 2 tests, 8 of 10 points" handout "$name/handout" --course staff --labs "$name" --machines native
     expect 1 '^0$' grep -c . <(grep -ralE "body_$hidden|LAB_TEST\($hidden|same seeds in every" "$name/handout")
     expect 2 '^total +0 of +8 ' make -s -C "$home" grade
+    mkdir -p "$name/class/idle" && cp "$home"/*.c "$name/class/idle"
 
     cp "right/$name/"* "$home" && mv "$home"/backup.{c,txt}
     expect 2 'could not compile or load this' make -s -C "$home" handin
@@ -59,22 +60,32 @@ term() {
     expect 0 '^total +10 of +10 ' "$name/platform/raftlab/raftlab" grade --impl "$zip" \
         --rubric "$name/platform/raftlab/rubrics/$name.json" --seal "$name/platform/seal.key" --out "$name/preview"
     shows 0 '^confirmed' appeal "$name/preview/report.json" --impl "$zip" "${course[@]}"
+    local platform=("$name/platform/raftlab/raftlab" grade --rubric "$name/platform/raftlab/rubrics/$name.json" --out "$name/preview")
+    local mistaken="^note: found code for the lab $other, but none for the lab $name\$"
+    expect 1 "^note: $name.c is an unchanged skeleton" "${platform[@]}" --impl "$name/class/idle"
+    expect 1 "$mistaken" "${platform[@]}" --impl "unsafe/$other"
+    expect 0 "$mistaken" jq -r .output "$name/preview/results.json"
 
-    mkdir "$name/class" && cp "$zip" "$name/class/right.zip"
+    cp "$zip" "$name/class/right.zip"
     cp -R "unsafe/$name" "$name/class/unsafe" && cp -R "unsafe/$other" "$name/class/other"
     shows 0 ' 10 of 10 +graded +right' "${batch[@]}"
     has ' 5 of 10 +graded +unsafe'
-    has "^for the staff: .*no file of the lab $name was found"
+    has "^for the staff: .*no file of the lab $name was found.* meant for the lab $other\$"
+    holds 'that student is told' grep "$mistaken" "$name/grades/reports/other/student/feedback.txt"
+    holds 'the skeleton is called so' grep '^idle,graded,0,.*,it is an unchanged skeleton' "$name/grades/grades.csv"
+    expect 1 '^0$' grep -c 'Found in: .*reports/idle/' "$name/grades/index.html"
+    holds 'but a real mistake is listed' grep 'Found in: .*reports/unsafe/' "$name/grades/index.html"
     expect 0 '^other,.*(no file of the lab|does not compile)' cat "$name/grades/grades.csv"
     read -ra next < <(sed -n 's/^ *next: //p' "$name/grades/reports/unsafe/student/feedback.txt")
     holds "the feedback's command works at home" env -C "$home" "${next[@]:-false}"
     expect 1 '^0$' grep -c . <(grep -rl "$hidden" "$name"/grades/reports/*/student)
 
     rm -r "$name/class/other" && rubric 18
-    CC=none shows 0 '^the score of right has changed from 10 to 20' "${batch[@]}"
+    CC=none shows 0 '^the score of right has changed from 10 to 20' batch --again "$name/grades"
     has '^the score of unsafe has changed from 5 to 10'
     shows 0 '^confirmed' appeal "$name/grades/reports/unsafe/report.json" --impl "unsafe/$name" "${course[@]}"
     has '^seal: valid'
+    shows 0 '^confirmed' appeal "$name/grades/reports/right/report.json" --batch "$name/grades"
 }
 
 term raft abd raft.json TestInitialElection2A TestManyElections2A

@@ -44,7 +44,7 @@ def practice: del(.files, .late_days, .grace_minutes) | map_rows(del(.deadline, 
 # What a program needs of a lab's description, with only the steps that name some of these
 # words. A section of the text is left out if none of its graded tests remains.
 def public_description($words):
-    {name, place} + (if .built_in then {parts, needs, skeleton, built_in} else {} end)
+    {name, place, hashes} + (if .built_in then {parts, needs, skeleton, built_in} else {} end)
     + (if .steps then {steps: (.steps
         | map({name, section, at, seeds, tests: [.tests[] | select(among($words))]} | select(.tests != []))
         | map(select(any(.tests[]; startswith("TestStep") | not)).section) as $open

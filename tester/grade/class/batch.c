@@ -312,10 +312,12 @@ static void print_for_staff(const json_t *row, double max_score)
     if (json_object_get(row, "missing_lab") && score < max_score &&
         !member_flag(row, "for_staff") &&
         grade_status_of(row) != GRADE_REFUSED) {
+        const char *other = member_text(row, "other_lab");
         printf(
             "for the staff: no file of the lab %s was found in %s, which may "
-            "be meant for another lab\n",
-            member_text(row, "missing_lab"), name);
+            "be meant for %s%s\n",
+            member_text(row, "missing_lab"), name,
+            other[0] ? "the lab " : "another lab", other);
     }
 }
 

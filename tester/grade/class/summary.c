@@ -139,10 +139,13 @@ static char *note_of(const json_t *report)
     }
     add_undecided(&note, report);
     if (missing_lab(report)[0] != '\0') {
-        text_add(&note,
-                 "%sno file of the lab %s was found, so it may be meant for "
-                 "another lab",
-                 note ? "; " : "", missing_lab(report));
+        const char *other =
+            member_text(json_object_get(report, "intake"), "other_lab");
+        text_add(
+            &note,
+            "%sno file of the lab %s was found, so it may be meant for %s%s",
+            note ? "; " : "", missing_lab(report),
+            other[0] ? "the lab " : "another lab", other);
     }
     char *unexplained = sheet_unexplained(report);
     if (unexplained) {
@@ -157,6 +160,10 @@ static char *note_of(const json_t *report)
     }
     if (note) {
         return note;
+    }
+    if (!problem[0] &&
+        member_flag(json_object_get(report, "intake"), "unchanged")) {
+        return lab_xstrdup("it is an unchanged skeleton or example");
     }
     for (size_t i = 0; !problem[0] && (row = member_at(report, "tests", i));
          i++) {
@@ -246,14 +253,20 @@ json_t *summary_of(const json_t *report)
     member_set_text(summary, "note", note);
     json_object_set_new(summary, "for_staff",
                         json_boolean(is_for_staff(report)));
-    members_copy(summary, json_object_get(report, "intake"),
-                 (const char *[]){"alternative", "missing_lab", NULL});
+    const json_t *intake = json_object_get(report, "intake");
+    members_copy(
+        summary, intake,
+        (const char *[]){"alternative", "missing_lab", "other_lab", NULL});
     for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
         if (member_is(row, "verdict", "fail") &&
             json_object_get(row, "failure")) {
             member_set_text(failed, member_text(row, "name"), reason_of(row));
             add_mistake(mistakes, row);
         }
+    }
+    /* What fails in an unchanged skeleton is nobody's mistake. */
+    if (member_flag(intake, "unchanged")) {
+        json_object_clear(mistakes);
     }
     for (size_t i = 0; (row = member_at(report, "causes", i)) != NULL; i++) {
         json_t *mistake = json_object_get(mistakes, member_text(row, "code"));

@@ -39,6 +39,13 @@ char *account_text(const json_t *account)
     if (more > 0) {
         text_add(&text, "left out: %.0f more files\n", more);
     }
+    if (json_object_get(account, "other_lab")) {
+        text_add(&text,
+                 "note: found code for the lab %s, but none for the lab %s\n"
+                 "note: check that you have handed in the right file\n",
+                 member_text(account, "other_lab"),
+                 member_text(account, "missing_lab"));
+    }
     if (json_object_get(account, "alternative")) {
         text_add(&text, "note: %s may be another version of the solution\n",
                  member_text(account, "alternative"));

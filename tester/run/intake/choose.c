@@ -382,8 +382,10 @@ static void choose_for(struct chooser *chooser, const struct lab *lab,
     }
     chooser->choice.has_work |= is_work && is_graded;
     chooser->choice.is_complete &= is_work && !name_is_spare(best->name);
-    /* Handing in Raft's skeleton is the same as handing in no Raft. */
-    if (!best || (!is_work && !is_graded && lab->role == ROLE_RAFT) ||
+    /* Handing in our skeleton of Raft is the same as handing in no Raft. What
+     * a course hands out in its place may be a Raft that works. */
+    bool is_void = !is_own || lab_code_is_built_in(best->outline.hash);
+    if (!best || (is_void && !is_graded && lab->role == ROLE_RAFT) ||
         (!is_needed && clash(chooser, best))) {
         return;
     }

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "tester/run/intake/names.h"
+#include "tester/run/intake/tree.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/text.h"
 
@@ -81,13 +82,89 @@ const char *lab_function(const struct lab *lab)
     return role_info(lab->role)->exports[0].name;
 }
 
-bool lab_code_is_ours(uint64_t hash)
+/* ---- Skeletons ----------------------------------------------------------*/
+
+static json_t *course_labs; /* the descriptions, with their hashes */
+
+static bool has_hash(const json_t *object, uint64_t hash)
 {
     char hex[17];
-    bool is = false;
     snprintf(hex, sizeof(hex), "%016" PRIx64, hash);
-    for (const struct lab *lab = all_labs(); lab->name; lab++) {
-        is |= description_has(lab_built_in(lab->name), "hashes", hex);
+    return description_has(object, "hashes", hex);
+}
+
+bool lab_code_is_built_in(uint64_t hash)
+{
+    bool is = false;
+    for (size_t i = 0; shipped_lab_at(i); i++) {
+        is |= has_hash(json_object_get(shipped_lab_at(i), "built_in"), hash);
     }
     return is;
+}
+
+bool lab_code_is_ours(uint64_t hash)
+{
+    bool is = lab_code_is_built_in(hash);
+    for (size_t i = 0; shipped_lab_at(i); i++) {
+        is |= has_hash(shipped_lab_at(i), hash);
+    }
+    for (size_t i = 0; i < json_array_size(course_labs); i++) {
+        is |= has_hash(json_array_get(course_labs, i), hash);
+    }
+    return is;
+}
+
+/* A file in students/ replaces the lab's. One that the course lists as "given"
+ * is finished code, which a student has no reason to change. */
+static void add_hash(const struct course *course, json_t *lab, const char *file)
+{
+    char *name = text_of("%s/%s", member_text(lab, "name"), file);
+    char *replaced = text_of("%s/students/%s", course->folder, name);
+    char *own = text_of("%s/labs/%s", course->folder, name);
+    struct bytes text;
+    if (!description_has(course->top, "given", name) &&
+        (file_read(replaced, SIZE_MAX, &text) ||
+         file_read(own, SIZE_MAX, &text))) {
+        struct files files = {.count = 0};
+        files_add(&files, file, text);
+        struct tree tree = tree_of(&files, false);
+        uint64_t hash = tree.at[0].outline.hash;
+        if (!has_hash(lab, hash)) {
+            json_object_update_missing_new(lab, json_pack("{s:[]}", "hashes"));
+            json_array_append_new(json_object_get(lab, "hashes"),
+                                  json_sprintf("%016" PRIx64, hash));
+        }
+        tree_free(&tree);
+        files_free(&files);
+        bytes_free(&text);
+    }
+    free(own);
+    free(replaced);
+    free(name);
+}
+
+void lab_add_hashes(const struct course *course, json_t *description)
+{
+    static const char *const lists[] = {"skeleton", "skeleton_cxx"};
+    for (size_t k = 0; course->folder && k < 2; k++) {
+        for (size_t i = 0; member_at(description, lists[k], i); i++) {
+            add_hash(course, description,
+                     description_word(description, lists[k], i));
+        }
+    }
+}
+
+void labs_learn_skeletons(const char *course_folder)
+{
+    struct course course;
+    bool is_open = course_open(&course, course_folder);
+    json_decref(course_labs);
+    course_labs = json_array();
+    for (void *at = json_object_iter(course.labs); is_open && at;
+         at = json_object_iter_next(course.labs, at)) {
+        json_t *lab = course_description(&course, json_object_iter_key(at));
+        lab_add_hashes(&course, lab);
+        json_array_append_new(course_labs, lab);
+    }
+    course_free(&course);
 }

@@ -1,5 +1,6 @@
 /* labs.h - how the files of each lab are recognized.
- * Layer: tester/run/intake. Not thread-safe; all results are static. */
+ * Layer: tester/run/intake. Not thread-safe; all results are static. Functions
+ * that take a course block on the disk. */
 #ifndef TESTER_RUN_INTAKE_LABS_H
 #define TESTER_RUN_INTAKE_LABS_H
 
@@ -7,6 +8,7 @@
 #include <stdint.h>
 
 #include "tester/cluster/harness/roles.h"
+#include "tester/run/rubric/course.h"
 
 struct lab {
     const char *name; /* also its folder in a handout; NULL ends the list */
@@ -32,7 +34,19 @@ const struct lab *lab_of_folder(const char *file);
 /* The function that only a solution of this lab defines, such as raft_make. */
 const char *lab_function(const struct lab *lab);
 
-/* Is this the hash (outline.h) of a skeleton or an example that we hand out? */
+/* Is this the hash (outline.h) of a skeleton or an example that is handed out,
+ * by us or by the course? */
 bool lab_code_is_ours(uint64_t hash);
+
+/* The same, but only for what raftlab ships for its built-in labs. */
+bool lab_code_is_built_in(uint64_t hash);
+
+/* Add the course's own skeleton of a lab to the "hashes" of its description,
+ * from which the program of a handout or an autograder knows them. */
+void lab_add_hashes(const struct course *course, json_t *description);
+
+/* Let lab_code_is_ours() know the skeletons of all labs of this course. A lab
+ * that cannot be read has none, and nothing is printed. */
+void labs_learn_skeletons(const char *course_folder);
 
 #endif

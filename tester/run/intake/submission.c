@@ -13,6 +13,7 @@
 #include "tester/run/intake/labs.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/intake/upload.h"
+#include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -349,6 +350,58 @@ static void check_unread(struct submission *submission,
     }
 }
 
+/* The lab that a source was written for, or NULL; the caller frees it. A lab on
+ * labapi/ shows by its header, even if this program does not have its tests. */
+static char *lab_of_source(const struct source *source, const char *graded)
+{
+    char folder[64], file[64], found[64] = "";
+    for (size_t k = 0; k < source->outline.include_count; k++) {
+        if (sscanf(source->targets[k].written, "labs/%63[^/]/%63[^.].h", folder,
+                   file) == 2 &&
+            strcmp(folder, file) == 0 && strcmp(found, graded) != 0) {
+            strcpy(found, folder);
+        }
+    }
+    for (const struct lab *lab = all_labs(); !found[0] && lab->name; lab++) {
+        if (json_object_get(source->outline.defines, lab_function(lab)) &&
+            (!lab_is_warmup(lab) || strcmp(source->as_c, lab->file) == 0)) {
+            return lab_xstrdup(lab->name);
+        }
+    }
+    return found[0] ? lab_xstrdup(found) : NULL;
+}
+
+/* Record whether the upload is meant for another lab, or has no work in it. */
+static void note_lab(json_t *account, const struct tree *tree,
+                     struct choice choice)
+{
+    bool is_unchanged = true, has_own = false;
+    for (size_t i = 0; i < tree->count; i++) {
+        const struct source *at = &tree->at[i];
+        char *lab = lab_of_source(at, choice.lab);
+        bool is_other = lab && strcmp(lab, choice.lab) != 0;
+        is_unchanged &=
+            at->use == SOURCE_LEFT_OUT || lab_code_is_ours(at->outline.hash);
+        has_own |= at->is_main && !is_other;
+        /* A lab's zip also has the labs that it needs, which do not name it. */
+        const char *named = member_text(account, "other_lab");
+        if (is_other &&
+            (!named[0] || description_has(shipped_lab(lab), "needs", named))) {
+            member_set_text(account, "other_lab", lab);
+        }
+        free(lab);
+    }
+    /* Two labs of a course may give their functions the same names. */
+    if (!choice.has_lab || (!has_own && !lab_built_in(choice.lab))) {
+        member_set_text(account, "missing_lab", choice.lab);
+        return;
+    }
+    json_object_del(account, "other_lab");
+    if (is_unchanged) {
+        json_object_set_new(account, "unchanged", json_true());
+    }
+}
+
 /* Inner archives are opened only while something is missing. */
 static bool read_upload(struct submission *submission, struct upload *upload,
                         const struct assignment *assignment)
@@ -385,8 +438,9 @@ static bool read_upload(struct submission *submission, struct upload *upload,
         choice.alternative = upload->archives.at[0].name;
     }
     member_set_text(submission->account, "alternative", choice.alternative);
-    member_set_text(submission->account, "missing_lab",
-                    choice.has_lab ? NULL : choice.lab);
+    if (choice.lab) {
+        note_lab(submission->account, &tree, choice);
+    }
     if (assignment->is_second_try) {
         json_object_set_new(submission->account, "second_try", json_true());
     }

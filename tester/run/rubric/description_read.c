@@ -73,6 +73,7 @@ static const struct member lab_members[] = {
     {"needs", is_name, NAMES, .is_list = true},
     {"skeleton", is_name, NAMES, .is_list = true},
     {"skeleton_cxx", is_name, NAMES, .is_list = true},
+    {"hashes", is_name, NAMES, .is_list = true},
     {"steps", is_object,
      "a list of at least one step, each a different object; leave it out to "
      "make each test a step",

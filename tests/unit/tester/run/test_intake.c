@@ -131,7 +131,7 @@ static void check_is_ours(const char *path, const char *function)
     ck_assert_msg(file_read(path, 1 << 20, &source), "cannot read %s", path);
     struct outline outline =
         name_is_cxx(path) ? outline_of_cxx(source) : outline_of(source);
-    ck_assert(json_object_get(outline.defines, function));
+    ck_assert(!function || json_object_get(outline.defines, function));
     ck_assert_msg(lab_code_is_ours(outline.hash),
                   "add %016" PRIx64 " for %s to the hashes in its lab.json",
                   outline.hash, path);
@@ -152,6 +152,21 @@ START_TEST(the_table_of_labs_agrees_with_the_handout)
     check_is_ours("examples/raft/raft.c", "raft_make");
     check_is_ours("course/labs/raft/raft.cpp", "raft_make");
     check_is_ours("course/labs/kvraft/kvraft.cpp", "kv_make");
+}
+END_TEST
+
+START_TEST(each_shipped_skeleton_is_recognized)
+{
+    static const char *const lists[] = {"skeleton", "skeleton_cxx"};
+    for (size_t i = 0; i == 0 || shipped_lab_at(i); i++) {
+        const json_t *lab = shipped_lab_at(i);
+        for (size_t k = 0; member_at(lab, lists[_i], k); k++) {
+            char *path = text_of("course/labs/%s/%s", member_text(lab, "name"),
+                                 description_word(lab, lists[_i], k));
+            check_is_ours(path, NULL);
+            free(path);
+        }
+    }
 }
 END_TEST
 
@@ -185,6 +200,7 @@ SUITE(tester_intake)
                         files_of_cxx_clash_only_as_they_would_in_the_linker, 0,
                         COUNT(cxx_pairs));
     tcase_add_test(all, the_table_of_labs_agrees_with_the_handout);
+    tcase_add_loop_test(all, each_shipped_skeleton_is_recognized, 0, 2);
     tcase_add_test(all, each_shipped_description_is_valid);
     suite_add_tcase(suite, all);
     return suite;

@@ -113,7 +113,11 @@ open_courses() {
     if is_new own-labs; then
         for folder in own-labs/labs/*; do
             earns_all --course own-labs --lab "${folder##*/}" --impl "$folder/solution"
+            # The command checks harmless.json before it looks for the file to mutate.
+            [ ! -e "$folder/harmless.json" ] ||
+                rejects "no mutant in 'none.c'" mutants none.c --course own-labs --lab "${folder##*/}"
         done
+        holds "each lab.json is readable" "$lab" labs --course own-labs
     fi
     # No solutions were stored with these tests.
     if is_new own-tests; then
@@ -122,8 +126,37 @@ open_courses() {
     fi
 }
 
+# Both folders are finished since 0.5, so "make next" passes all of their steps.
 open_learner() {
-    ! is_new learner || expect 0 "$all_pass" make -C learner 2A RAFTLAB="$lab"
+    local folder effort=()
+    exhaustive || effort=(SEEDS=1)
+    ! is_new learner || expect 0 "$all_pass" make -C learner 2A RAFTLAB="$lab" "${effort[@]}"
+    [ -d paxos-learner ] || return 0
+    for folder in learner paxos-learner; do
+        ! is_new "$folder"/* ||
+            expect 0 '^You have finished this lab' make -C "$folder" next RAFTLAB="$lab" "${effort[@]}"
+    done
+}
+
+# in_cluster <command of Redis...>: the limit only turns a hang into a failure.
+in_cluster() { timeout 600 bash -c "$(grep '^REDISCLI_AUTH=' said)"' "$@"' - "$@"; }
+is_serving_or_gone() { grep -q '^REDISCLI_AUTH=.* -p [0-9]' said || ! kill -0 "$1" 2>/dev/null; }
+
+open_cluster() {
+    local job
+    [ -d cluster ] || return 0
+    shows 0 '^cluster-history.json: linearizable' lincheck cluster-history.json
+    needs redis-cli 'the journals of a cluster' 2 || return 0
+    chmod 700 cluster && : >said
+    "$lab" cluster --dir cluster >>said 2>&1 </dev/null &
+    job=$!
+    eventually is_serving_or_gone $job
+    printf 'get key%s\n' {1..40} | in_cluster >"$out" 2>&1
+    cmp -s "$out" <(printf 'value %s\n' {1..40})
+    fact "the journals have the values of all 40 keys" $? "$(<said)"
+    holds "and the whole log" test "$(in_cluster get log </dev/null | tr -d '\n' | wc -c)" = 80111
+    kill $job
+    wait $job
 }
 
 # A finding's files are named after the code of its rule.
@@ -240,7 +273,7 @@ open_programs() {
 open_samples() {
     local made_by kind kinds=(plugins scenarios tapes appeals) commit without_plugins=0
     local reason='no test data (RAFTLAB_TESTDATA)'
-    ! thorough || kinds+=(solutions courses learner hunt last_failure grades reports programs)
+    ! thorough || kinds+=(solutions courses learner cluster hunt last_failure grades reports programs)
     commit=$(basename "$1")
     echo "# the files of $commit"
     cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "$1/." . || exit 2

@@ -41,6 +41,16 @@ if needs gdb 'make debug' 7; then
     has_no 'Python|__lock'
 fi
 
+# ---- make race covers the lab ----
+
+plant '/^struct raft_start raft_start/,/^}/{/pthread_mutex/d}' ../2B.c
+expect 2 '^TestBasicAgree2B, seed 1: data race' student race
+# A student who has finished only the elections is told how to check those.
+plant ''
+expect 2 '^3 passed, 1 failed, [0-9]+ not run' student race
+has 'make race PART=2A$'
+expect 0 '^3 passed, 0 failed$' student race PART=2A
+
 thorough || facts_exit
 
 plant 's/rf->votes > rf->count \/ 2/rf->votes >= rf->count/'

@@ -4,11 +4,12 @@
 
 #include "tester/run/setup/building.h"
 #include "tester/run/setup/implementation.h"
+#include "tester/util/text.h"
 
-static int load(struct options options)
+static int load(struct options options, const char *plugin)
 {
     struct implementation impl;
-    options.impl = options.output_path;
+    options.impl = plugin;
     options.graded = true;
     if (!implementation_open(&options, &impl)) {
         return implementation_machine_failed() ? STATUS_USAGE : STATUS_FAILED;
@@ -19,13 +20,18 @@ static int load(struct options options)
 
 static int cmd_build(const struct options *options)
 {
+    if (options->name_count == 1 && options->only_loads &&
+        !options->output_path && text_ends_with(options->names[0], ".so")) {
+        return load(*options, options->names[0]);
+    }
     if (options->name_count != 1 || !options->output_path) {
         complain("build needs a folder or a .c file, and -o FILE.so");
         return STATUS_USAGE;
     }
     int status = building_run(options);
-    return status == STATUS_PASSED && options->only_loads ? load(*options)
-                                                          : status;
+    return status == STATUS_PASSED && options->only_loads
+               ? load(*options, options->output_path)
+               : status;
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
@@ -40,7 +46,8 @@ static const struct option_row option_rows[] = OPT_LIST(
 
 const struct command command_build = {
     .summary = "compile an untrusted submission in a sandbox",
-    .usage = "build FOLDER|ARCHIVE|FILE.c -o FILE.so [OPTIONS]",
+    .usage = "build FOLDER|ARCHIVE|FILE.c -o FILE.so [OPTIONS]\n"
+             "build FILE.so --load [OPTIONS]",
     .about =
         "Compiles a solution in the cage (a sandbox), so that it can neither "
         "include other files of this machine nor fill its memory or disk. The "

@@ -271,6 +271,7 @@ static bool change_tests(const struct change *c)
             if (!change_test(c, part, name, value)) {
                 return false;
             }
+            json_object_del(c->rubric->without_points, name);
         }
         if (!change_gate(c, part)) {
             return false;
@@ -457,11 +458,13 @@ static bool read_changed(const struct course *course, const char *lab,
     json_decref(top);
     if (read) {
         json_t *named = json_incref(rubric->named);
+        json_t *without_points = json_incref(rubric->without_points);
         top = rubric_expanded(rubric);
         rubric_free(rubric);
         read = rubric_add_json(rubric, course->path, place, top);
         json_decref(rubric->named);
         rubric->named = named;
+        rubric->without_points = without_points;
         json_decref(top);
     }
     free(place);

@@ -207,9 +207,25 @@ static void warn_of_unused(const char *folder, const json_t *in_use)
     free(entries);
 }
 
+void rubric_warn(const struct rubric *rubric)
+{
+    const char *warned = "";
+    for (size_t i = 0; i < rubric->count; i++) {
+        const char *name = rubric->items[i].name;
+        const char *row = member_text(rubric->without_points, name);
+        if (row[0] != '\0' && strcmp(row, warned) != 0) {
+            complain("warning: %s sets no points, so tests such as %s are "
+                     "worth 1 point each; set \"points\" or \"total\"",
+                     row, name);
+            warned = row;
+        }
+    }
+}
+
 void course_warn(const struct course *course, const char *lab,
                  const struct rubric *rubric)
 {
+    rubric_warn(rubric);
     warn_of_secret(course, rubric);
     warn_of_gates(course, lab, rubric);
     warn_of_penalty(course, lab, rubric);

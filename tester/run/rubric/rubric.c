@@ -197,6 +197,7 @@ void rubric_free(struct rubric *rubric)
     free(rubric->items);
     json_decref(rubric->documents);
     json_decref(rubric->named);
+    json_decref(rubric->without_points);
     *rubric = (struct rubric){.count = 0};
 }
 

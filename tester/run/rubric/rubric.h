@@ -86,6 +86,9 @@ struct rubric {
     /* For warnings: a member for each test that a row has matched, even if the
      * course then left it out. Its value is an enum naming. */
     json_t *named;
+    /* For warnings: by name, the course's tests that are worth 1 point because
+     * no row sets any. Each value is the file and path of the test's row. */
+    json_t *without_points;
     json_t *documents; /* the files that were read */
     char error[1024];  /* file, path within it, and what is wrong */
 };
@@ -118,6 +121,9 @@ json_t *rubric_parse(const char *path, const char *text, char *error,
  * says what such a file holds. */
 json_t *rubric_load(const char *path, const char *kind, const char *shape,
                     char *error, size_t error_bytes);
+
+/* Print one warning for each row in `without_points`. */
+void rubric_warn(const struct rubric *rubric);
 
 /* Update `named`, before the row of this item takes a test that it matches. */
 void rubric_note_naming(struct rubric *rubric, const struct item *item,

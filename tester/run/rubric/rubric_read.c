@@ -234,13 +234,23 @@ static void read_settings(struct reader *r, struct item *item)
 
 /* ---- Items --------------------------------------------------------------*/
 
+static void note_default_points(struct reader *r, const char *item)
+{
+    json_t **rows = &r->rubric->without_points;
+    char *row = text_of("%s: %s", r->file, r->path);
+    *rows = *rows ? *rows : json_object();
+    member_set_text(*rows, item, row);
+    free(row);
+}
+
 static void add_item(struct reader *r, struct item item, const char *own_name)
 {
     struct rubric *rubric = r->rubric;
     if (item.visibility != VISIBLE && item_is_open(&item)) {
         item.feedback = FEEDBACK_RULE;
     }
-    if (item.points == OWN_POINTS) {
+    bool is_unset = item.points == OWN_POINTS;
+    if (is_unset) {
         item.points = item.kind == ITEM_TEST ? item.tests[0]->points : 0;
         /* A course's test may join a built-in part, whose row has no points. */
         if (item.points == 0 &&
@@ -252,6 +262,10 @@ static void add_item(struct reader *r, struct item item, const char *own_name)
         }
     }
     snprintf(item.name, sizeof(item.name), "%s", name(r, own_name));
+    if (is_unset && !r->has_total && item.kind == ITEM_TEST &&
+        item.tests[0]->own) {
+        note_default_points(r, item.name);
+    }
     strcpy(item.label, item.name);
     if (!name(r, NULL) &&
         (item.visibility != VISIBLE ||

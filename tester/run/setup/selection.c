@@ -361,6 +361,8 @@ bool selection_rubric(const struct options *options, struct rubric *rubric)
         path ? rubric_add_file(rubric, path) : rubric_add_lab(rubric, lab);
     if (!read) {
         complain("%s", rubric->error);
+    } else if (!options->grade.expand) {
+        rubric_warn(rubric);
     }
     return read;
 }

@@ -21,7 +21,7 @@ FEEDBACK = Path("raftlab-feedback.txt")
 FAILURES = Path("raftlab-failures.zip")
 SPARE_MINUTES = 3  # the job's limit also covers set-up and the release
 BODY_CHARACTERS = 20_000
-GRADED = (0, 1, 124, -9)  # passed, failed, and twice: ended by timeout
+GRADED = (0, 1, 3, 124, -9)  # passed, failed, nothing applied, and twice: timeout
 
 
 def remove(path):

@@ -4,6 +4,7 @@
 
 #include "tester/grade/class/records.h"
 #include "tester/grade/grading.h"
+#include "tester/util/text.h"
 
 static int cmd_grade(const struct options *options)
 {
@@ -19,6 +20,10 @@ static int cmd_grade(const struct options *options)
         report = grading_run(&terms, student->standing, NULL);
     }
     int status = grading_status(report);
+    if (status == STATUS_PASSED && member_number(report, "passed") == 0) {
+        complain("no run has passed or failed, so nothing was tested");
+        status = STATUS_NOT_APPLICABLE;
+    }
     json_decref(report);
     records_free(&records);
     terms_close(&terms);
@@ -53,7 +58,7 @@ const struct command command_grade = {
         "Grades a submission by a rubric (docs/grading.md). NAMES select parts "
         "or tests; selecting a part also selects the tests that depend on it. "
         "The output includes hidden tests and ends with the causes of lost "
-        "points.\n\n"
+        "points. The exit status is 3 if nothing was tested.\n\n"
         "Examples:\n"
         "  raftlab grade --impl raft.c\n"
         "  raftlab grade 2A 2B --impl ada.zip --rubric course.json --out ada",

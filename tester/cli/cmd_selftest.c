@@ -100,7 +100,8 @@ static bool assess(const struct terms *terms, const json_t *report,
     }
     bool applies = all_apply(terms, report);
     char *unfair = unfair_tests(terms, report);
-    bool good = unfair || check(grading_runs_passed(report),
+    bool good = unfair || check(grading_runs_passed(report) &&
+                                    member_number(report, "passed") > 0,
                                 "the solution passes in the cage");
     good &= check(can_compile(*terms), "sources compile in the cage");
     good &= check(packing_load(), "archives can be read");

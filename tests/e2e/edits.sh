@@ -189,7 +189,7 @@ zip -qj -P password made/raft/locked.zip solution/raft.c
 shows 1 '^raft/notes.docx/raft.c has, of tests/' handout made --check --course staff
 has '^raft/old.tar.gz/content/solution/raft.c has, of tests/'
 has '^raft/outer.tar/inner.zip/chain.json is a copy of chain.json'
-has '^Warning: raft/locked.zip is an archive that could not be opened'
+has '^raft/locked.zip is an archive that cannot be opened'
 
 thorough || facts_exit
 

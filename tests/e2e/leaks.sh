@@ -112,7 +112,7 @@ shows 2 '^abd/abd.c has 100 % of labs/abd/solution/abd.c' "${handout[@]}"
 has '^abd/old.c has 100 %'
 rm c/labs/abd/old.c
 sed -i -E 's/\<server\>/self/g; s/\<offer\>/proposal/g' c/labs/abd/abd.c
-shows 2 'the skeleton of abd passes the tests' "${handout[@]}"
+shows 2 '^abd: the skeleton earns 100 of 100 points' "${handout[@]}"
 has_no 'none is there'
 holds 'nothing is written' test ! -e h
 cp c/labs/abd/solution/abd.c c/labs/abd
@@ -122,6 +122,9 @@ shows 0 'The handout is in' "${handout[@]}"
 has 'the lab draft has a mistake'
 shows 0 'none is there' handout h --course c --check
 expect 0 ': Café$' cat h/README.md
+echo '{"secret": "the seeds of a lab that is not finished", "parts": [' >c/labs/draft/rubric.json
+echo 'These are the seeds of a lab that is not finished.' >h/notes
+shows 1 '^notes has the secret' handout h --course c --check
 
 # ---- Seeds ----
 

@@ -50,3 +50,21 @@ def public_description($words):
         | map(select(any(.tests[]; startswith("TestStep") | not)).section) as $open
         | map(select(.section | among($open))))} else {} end)
     | del(.. | nulls) | del(.steps | select(. == []));
+
+# ---- The report of a grade ----
+
+# Did the grade reach a verdict on every test that could earn points?
+def is_complete:
+    .status == "graded" and .not_judged == 0 and (.provisional // []) - ["not applicable"] == [];
+
+def earning: .tests[] | select(.points_earned > 0);
+
+# The parts in which a test earns points that it does not earn in the other report.
+def parts_beyond($other):
+    [$other | earning.name] as $explained | [earning | select(.name | among($explained) | not).part] | unique[];
+
+# As in "60 of 100 points (spread 40, cost 20)".
+def earnings:
+    def shown: . * 100 | round / 100;
+    [.parts[] | select(.points_earned > 0) | "\(.name) \(.points_earned | shown)"] as $parts
+    | "\(.score | shown) of \(.max_score | shown) points" + if $parts == [] then "" else " (\($parts | join(", ")))" end;

@@ -82,6 +82,17 @@ static bool check_given(struct course *course, const json_t *files)
                          "without spaces, such as [\"paxos/paxos.c\"]");
 }
 
+static bool check_given_parts(struct course *course, const json_t *parts)
+{
+    bool ok = json_is_array(parts);
+    for (size_t i = 0; ok && i < json_array_size(parts); i++) {
+        const char *part = json_string_value(json_array_get(parts, i));
+        ok = part && strchr(part, '/');
+    }
+    return ok || wrong(course, ".given_parts: must be a list of LAB/PART, such "
+                               "as [\"raft/2A\"]");
+}
+
 bool course_has_folder(const struct course *course, const char *lab)
 {
     if (!course->folder || lab_built_in(lab) || !is_plain_name(lab, "_-")) {
@@ -132,17 +143,22 @@ static bool check_members(struct course *course)
             if (!check_given(course, value)) {
                 return false;
             }
+        } else if (strcmp(key, "given_parts") == 0) {
+            if (!check_given_parts(course, value)) {
+                return false;
+            }
         } else if (strcmp(key, "seeds_by_lab") == 0) {
             if (!json_is_boolean(value)) {
                 return wrong(course, ".seeds_by_lab: must be true or false");
             }
         } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
                    strcmp(key, "note") != 0) {
-            return wrong(course,
-                         ".%s: unknown member; allowed here: format secret "
-                         "labs tests given seeds_by_lab. A rubric's members go "
-                         "into its lab",
-                         key);
+            return wrong(
+                course,
+                ".%s: unknown member; allowed here: format secret "
+                "labs tests given given_parts seeds_by_lab. A rubric's "
+                "members go into its lab",
+                key);
         }
     }
     return true;

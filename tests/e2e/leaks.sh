@@ -38,6 +38,7 @@ FAMILY$1(1)
 T
 }
 
+# Even a skeleton passes these tests, so the course gives their points away.
 write_course() {
     local abd=c/labs/abd part ours scenario kinds='.kinds = {"abd"}' head='#include "labapi/test.h"'
     rm -rf c markers && cp -R "$cases/course" c && mkdir c/{tests,hidden} $abd/notes
@@ -62,6 +63,7 @@ T
 T
     cat >c/course.json <<T
 {"format": "raftlab-course/1", "secret": "$(mark secret)", "note": "$(mark note)", "tests": ["tests/*.c"],
+ "given_parts": ["abd/basic", "abd/$part", "raft/$ours"],
  "seeds_by_lab": $(draw by_lab true false), "labs": {"abd": {}, "raft": {"deadline": "2041-04-05T12:00:00Z", "parts": {
   "$ours": {"points": 1, "visibility": "$(draw raft hidden after_due_date after_published)",
     "tests": [{"test": "$ours"}, {"scenario": "$scenario"}]}}}}}

@@ -130,7 +130,7 @@ rubric=(rubric --course c --lab sample)
 shows 0 ' 100 points$' "${rubric[@]}"
 has_no 'sets no points'
 sed -i 's/, "points": 40//' $folder/rubric.json
-shows 0 '^raftlab: warning: .*second.tests\[0\] sets no points, so tests such as TestOther are worth 1 point' "${rubric[@]}"
+shows 0 '^raftlab: warning: c/labs/sample/rubric.json: \.parts\[1\]\.tests\[0\] sets no points, .* TestOther, is worth 1 point' "${rubric[@]}"
 for points in '"points": 1' '"total": 1' '"TestOther": 1'; do
     course '' "\"parts\": {\"second\": {$points}}"
     shows 0 ' 61 points$' "${rubric[@]}"

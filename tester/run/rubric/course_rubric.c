@@ -414,15 +414,17 @@ static bool remove_parts(const struct change *c)
 
 /* A lab's own file is checked first, so that its mistakes are reported under
  * its path. It is no part of the program, so new points leave the build as it
- * was. NULL: the rubric's error says what is wrong. */
+ * was. The caller releases *without_points, which is that of the file. NULL:
+ * the rubric's error says what is wrong. */
 static json_t *read_unchanged(const struct course *course, const char *lab,
-                              struct rubric *rubric)
+                              struct rubric *rubric, json_t **without_points)
 {
     json_t *top = NULL;
     if (course_has_folder(course, lab)) {
         char *path = text_of("%s/labs/%s/rubric.json", course->folder, lab);
         if (rubric_add_file(rubric, path)) {
             top = json_incref(json_array_get(rubric->documents, 0));
+            *without_points = json_incref(rubric->without_points);
             rubric_free(rubric);
         }
         free(path);
@@ -439,7 +441,8 @@ static json_t *read_unchanged(const struct course *course, const char *lab,
 static bool read_changed(const struct course *course, const char *lab,
                          json_t *changes, struct rubric *rubric)
 {
-    json_t *top = read_unchanged(course, lab, rubric);
+    json_t *in_file = NULL;
+    json_t *top = read_unchanged(course, lab, rubric, &in_file);
     if (!top) {
         return false;
     }
@@ -453,6 +456,8 @@ static bool read_changed(const struct course *course, const char *lab,
     bool read = change_file(&c, top, changes) &&
                 rubric_add_json(rubric, course->path, place, top) &&
                 change_tests(&c) && remove_parts(&c) && share_totals(&c);
+    json_object_update_existing(rubric->without_points, in_file);
+    json_decref(in_file);
     json_decref(c.singles);
     json_decref(c.gates);
     json_decref(top);

@@ -214,8 +214,9 @@ void rubric_warn(const struct rubric *rubric)
         const char *name = rubric->items[i].name;
         const char *row = member_text(rubric->without_points, name);
         if (row[0] != '\0' && strcmp(row, warned) != 0) {
-            complain("warning: %s sets no points, so tests such as %s are "
-                     "worth 1 point each; set \"points\" or \"total\"",
+            complain("warning: %s sets no points, so each of your own tests "
+                     "there, such as %s, is worth 1 point; set \"points\" or "
+                     "\"total\"",
                      row, name);
             warned = row;
         }

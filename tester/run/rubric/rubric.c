@@ -192,6 +192,17 @@ bool rubric_add_lab(struct rubric *rubric, const char *lab)
     return added;
 }
 
+void rubric_note_no_points(struct rubric *rubric, const char *item,
+                           const char *file, const char *path)
+{
+    char *row = text_of("%s: %s", file, path);
+    if (!rubric->without_points) {
+        rubric->without_points = json_object();
+    }
+    member_set_text(rubric->without_points, item, row);
+    free(row);
+}
+
 void rubric_free(struct rubric *rubric)
 {
     free(rubric->items);

@@ -122,6 +122,10 @@ json_t *rubric_parse(const char *path, const char *text, char *error,
 json_t *rubric_load(const char *path, const char *kind, const char *shape,
                     char *error, size_t error_bytes);
 
+/* Add an item to `without_points`. */
+void rubric_note_no_points(struct rubric *rubric, const char *item,
+                           const char *file, const char *path);
+
 /* Print one warning for each row in `without_points`. */
 void rubric_warn(const struct rubric *rubric);
 

@@ -234,38 +234,24 @@ static void read_settings(struct reader *r, struct item *item)
 
 /* ---- Items --------------------------------------------------------------*/
 
-static void note_default_points(struct reader *r, const char *item)
-{
-    json_t **rows = &r->rubric->without_points;
-    char *row = text_of("%s: %s", r->file, r->path);
-    *rows = *rows ? *rows : json_object();
-    member_set_text(*rows, item, row);
-    free(row);
-}
-
 static void add_item(struct reader *r, struct item item, const char *own_name)
 {
     struct rubric *rubric = r->rubric;
     if (item.visibility != VISIBLE && item_is_open(&item)) {
         item.feedback = FEEDBACK_RULE;
     }
-    bool is_unset = item.points == OWN_POINTS;
-    if (is_unset) {
+    if (item.points == OWN_POINTS) {
         item.points = item.kind == ITEM_TEST ? item.tests[0]->points : 0;
         /* A course's test may join a built-in part, whose row has no points. */
-        if (item.points == 0 &&
-            (r->has_total || (item.kind == ITEM_TEST && item.tests[0]->own))) {
-            item.points = 1;
-        } else if (item.points == 0) {
+        if (!r->has_total && item.kind == ITEM_TEST && item.tests[0]->own) {
+            rubric_note_no_points(rubric, name(r, own_name), r->file, r->path);
+        } else if (!r->has_total && item.points == 0) {
             wrong(r, "points", "is missing, and %s has none of its own",
                   own_name);
         }
+        item.points = item.points == 0 ? 1 : item.points;
     }
     snprintf(item.name, sizeof(item.name), "%s", name(r, own_name));
-    if (is_unset && !r->has_total && item.kind == ITEM_TEST &&
-        item.tests[0]->own) {
-        note_default_points(r, item.name);
-    }
     strcpy(item.label, item.name);
     if (!name(r, NULL) &&
         (item.visibility != VISIBLE ||

@@ -111,6 +111,13 @@ language='' solved=h/sample/sample.c
 mkdir -p "${solved%/*}" && answering 1 >"$solved"
 shows 0 "^sample: the ${language}skeleton earns 100 of 100 points" "${check[@]}" --labs 'sample lock'
 has '^lock: the skeleton earns 50 of 50 points .* on solutions of kvsrv1$'
+
+# Our kvsrv1.c cannot replace a file of another name. Given files need not load.
+course '"given": ["sample/sample.c", "sample/other.c"]'
+rm -rf h/raftlab/c++ && mv h/kvsrv1/{kvsrv1,server}.c && cp "$root/course/labs/lock/lock.c" h/lock
+echo 'int nothing;' >h/sample/sample.c && : >h/sample/other.c
+shows 0 '^lock: the skeleton does not build on solutions of kvsrv1, so' "${check[@]}" --labs 'sample lock'
+has '^sample: the skeleton is given, and earns nothing because it does not load$'
 rm -r h/{kvsrv1,lock}
 
 # ---- What cannot be searched ----
@@ -123,6 +130,9 @@ has '^answers is a link that leads out of the handout'
 has_no 'known.zip|none is there'
 rm h/{answers,*.zip}
 rejects "no lab 'sample'.* needs --course" handout h --check
+sed -i 's/"lock": {}/"lock": {"seeds": "many"}/' c/course.json
+shows 2 'searched for the secrets of lab lock$' "${check[@]}"
+course
 
 # ---- A row without points ----
 

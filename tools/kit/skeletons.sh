@@ -119,7 +119,7 @@ check_skeleton() {
         below=", on solutions of ${needs// /, }"
         solve_needs "$needs"
         if ! builds "$lab" "$needs"; then
-            echo "$lab: $name does not build$below, so solved code in it may earn nothing here"
+            echo "$lab: $name does not build${below#,}, so solved code in it may earn nothing here"
             below=", on the handout's ${needs// /, }"
             open_skeleton "$1" "$lab" "$needs" "${3:-}"
             builds "$lab" "$needs" || fail "cannot build $name of $lab again: $(<"$scratch/said")"

@@ -74,23 +74,32 @@ LAB_HELPER void group_init(struct thread_group *group, void *owner,
 #define GROUP_START(group, body, ...)                                          \
     do {                                                                       \
         __typeof__(__VA_ARGS__) lab_value = (__VA_ARGS__);                     \
-        LAB_STATIC_ASSERT(                                                     \
-            !LAB_IS_POINTER(lab_value),                                        \
+        RAFTLAB_STATIC_ASSERT(                                                 \
+            !RAFTLAB_IS_POINTER(lab_value),                                    \
             "GROUP_START copies a value, so pass it without &; to "            \
             "pass a pointer, put it in a struct");                             \
-        LAB_STATIC_ASSERT(LAB_IS_PLAIN(lab_value),                             \
-                          "GROUP_START copies bytes; for an object of C++, "   \
-                          "use std::thread or lab::thread_group");             \
+        RAFTLAB_STATIC_ASSERT(                                                 \
+            RAFTLAB_IS_PLAIN(lab_value),                                       \
+            "GROUP_START copies bytes; for an object of C++, "                 \
+            "use std::thread or lab::thread_group");                           \
         group_start((group), #body, (body), &lab_value, sizeof(lab_value));    \
     } while (0)
 
 #ifdef __cplusplus
-#define LAB_IS_POINTER(value) std::is_pointer_v<decltype(value)>
-#define LAB_IS_PLAIN(value)   std::is_trivially_copyable_v<decltype(value)>
+#define RAFTLAB_IS_POINTER(value) std::is_pointer_v<decltype(value)>
+#define RAFTLAB_IS_PLAIN(value)   std::is_trivially_copyable_v<decltype(value)>
 #else
-#define LAB_IS_POINTER(value)                                                  \
+#define RAFTLAB_IS_POINTER(value)                                              \
     (__builtin_classify_type(value) == __builtin_classify_type(&(value)))
-#define LAB_IS_PLAIN(value) 1
+#define RAFTLAB_IS_PLAIN(value) 1
+#endif
+
+/* A solution may have its own, as for the macros of base/language.h. */
+#ifndef LAB_IS_POINTER
+#define LAB_IS_POINTER(value) RAFTLAB_IS_POINTER(value)
+#endif
+#ifndef LAB_IS_PLAIN
+#define LAB_IS_PLAIN(value) RAFTLAB_IS_PLAIN(value)
 #endif
 
 struct group_member {

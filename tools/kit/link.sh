@@ -27,16 +27,16 @@ if [ -e "$2/own/units" ]; then
     if [ "${FOR_STAFF:-}" = 1 ]; then
         lines=-g1
     elif echo 'int main(void) { return 0; }' | sh -c "$CC \"\$@\"" - -flto -xc - -o "$objects/trial" 2>/dev/null; then
-        whole=(-flto -O1)
+        whole=(-flto -O1 -fPIC)
     else
         echo "Warning: $CC has no -flto, so helpers of hidden tests are left out only if they are static." >&2
     fi
-    "$tools/kit/own_units.sh" "$2/own" "$tools/.." "$objects" -w $lines -DRAFTLAB_HANDOUT "${whole[@]}" \
+    "$tools/kit/own_units.sh" "$1" "$2/own" "$tools/.." "$objects" -w $lines -DRAFTLAB_HANDOUT "${whole[@]}" \
         -ffunction-sections -fdata-sections -include "$2/use.h"
 fi
 
 # An RPATH, unlike a RUNPATH, also applies to the libraries of libraries.
-sh -c "$CC $(<../ldflags) \"\$@\"" - -o "$program" -w "${whole[@]}" "$objects"/*.o \
+sh -c "$CC $(<../ldflags) \"\$@\"" - -o "$program" -w "$objects"/*.o \
     -Wl,--whole-archive ../framework.a -Wl,--no-whole-archive ../static/*.a \
     -Wl,-z,now,--as-needed,--dynamic-list=../exports.list,-rpath-link,../lib \
     ../lib/*.so* -ldl -lpthread -lm \

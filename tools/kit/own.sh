@@ -66,16 +66,23 @@ decode_sources() {
     done
 }
 
+cannot_link() {
+    echo "raftlab: the tests of $shown cannot be linked; define each function exactly once" >&2
+    exit 3
+}
+
 link_program() {
     local new=$1 objects=$scratch/objects
     mkdir "$objects"
-    tools/kit/own_units.sh "$stage" "$new" "$objects" || fail "the tests of $shown do not compile"
+    tools/kit/own_units.sh "$native" "$stage" "$new" "$objects" || {
+        [ $? != 3 ] || cannot_link
+        fail "the tests of $shown do not compile"
+    }
     echo 'const _Bool is_linked_for_course = 1;' | compiler -xc -c -o "$objects/course.o" -
     (cd "$native" && sh -c "$CC $(<ldflags) \"\$@\"" - -o "$new/raftlab" "$objects"/*.o \
         -Wl,--whole-archive framework.a tests.a -Wl,--no-whole-archive static/*.a \
         -Wl,-z,now,--as-needed,--dynamic-list=exports.list,-rpath-link,lib lib/*.so* \
-        "-Wl,--disable-new-dtags,-rpath,\$ORIGIN" -ldl -lpthread -lm) ||
-        (fail "the tests of $shown cannot be linked; make their functions static, or give them a prefix") || exit 3
+        "-Wl,--disable-new-dtags,-rpath,\$ORIGIN" -ldl -lpthread -lm) || cannot_link
 }
 
 # As a grade would, so that a solution needs nothing that students lack.

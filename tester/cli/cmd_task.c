@@ -128,7 +128,7 @@ static bool lacks_verdict(const struct outcome *outcome)
 {
     return outcome->kind == VERDICT_UNCONFIRMED ||
            outcome->kind == VERDICT_UNKNOWN ||
-           (outcome->failure &&
+           (outcome->failure && outcome->kind != VERDICT_FAIL &&
             strcmp(outcome->failure->rule, TEST_DAMAGE_RULE) == 0);
 }
 

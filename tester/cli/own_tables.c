@@ -18,9 +18,9 @@ static bool add_rule(const struct test_entry *entry)
     enum { CODE_MAX = 7, NAME_MAX_BYTES = 47 };
     const struct test_rule *own = entry->data;
     struct own_rule_name name = own_rule_name(own);
-    const struct rule *same = rule_find(name.text);
+    const struct rule *same = rule_own(name.text);
     char *code = text_as_utf8(own->code), *says = text_as_utf8(own->says);
-    const struct rule *coded = rule_find(code);
+    const struct rule *coded = rule_own(code);
     if (same && same == coded && strcmp(same->says, says) == 0) {
         free(code);
         free(says);
@@ -61,19 +61,18 @@ static const char *lab_of(const struct lab_test *test)
 }
 
 /* Rubrics and commands select tests by name or by part, so a shared part would
- * put a test into the rubric of another lab. */
+ * put a test into the rubric of another lab of the course. */
 static bool check_names(const struct lab_test *test)
 {
-    size_t count;
-    const struct lab_test *const *all = lab_tests(&count);
-    for (size_t i = 0; i < count; i++) {
+    const struct lab_test *other;
+    for (size_t i = 0; (other = own_test(i)) != NULL; i++) {
         bool shares_part =
-            strcmp(lab_of(test), lab_of(all[i])) != 0 &&
-            (strcasecmp(test->part, all[i]->part) == 0 ||
-             strcasecmp(test->part, lab_part_name(all[i]->part)) == 0);
-        if (all[i] != test && strcmp(test->name, all[i]->name) == 0) {
+            strcmp(lab_of(test), lab_of(other)) != 0 &&
+            (strcasecmp(test->part, other->part) == 0 ||
+             strcasecmp(test->part, lab_part_name(other->part)) == 0);
+        if (other != test && strcmp(test->name, other->name) == 0) {
             complain("%s:%d: %s has a test %s too; rename one", test->file,
-                     test->line, all[i]->file, test->name);
+                     test->line, other->file, test->name);
             return false;
         }
         if (shares_part) {

@@ -32,7 +32,8 @@
     static void body_##test(struct cluster *c)
 
 /* All tests, those of the labs first, ordered by part, file and line, then
- * those that were read. The array is valid until the next lab_test_read(). */
+ * those that were read. A course's test hides a built-in one of its name. The
+ * array is valid until the next lab_test_read(). */
 const struct lab_test *const *lab_tests(size_t *count);
 
 /* Read a scenario file as one more test, whose name is the path. False: error
@@ -41,6 +42,15 @@ bool lab_test_read(const char *path, char error[SCENARIO_ERROR_BYTES]);
 
 /* The word for a part: "strict" for "S", "2A" for "2A". Static text. */
 const char *lab_part_name(const char *part);
+
+/* May a course add its tests to the built-in part of this name? That holds only
+ * for the parts of 0.4, the first version in which a course could have tests.
+ */
+bool lab_part_is_shared(const char *part);
+
+/* Does the word name a part or lab of the course, and so select no built-in
+ * test? If `lab` is not NULL, the course's other labs do not count. */
+bool lab_part_is_own(const char *word, const char *lab);
 
 /* Is it one of the labs' own tests, with points of the classic table? Only
  * these are run by default. */

@@ -101,7 +101,7 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
                        const struct outcome *outcome)
 {
     static struct diagnosis found;
-    const struct rule *rule = rule_find("forbidden step");
+    const struct rule *rule = rule_built_in("forbidden step");
     struct options options = policy_as_run(suite->options, outcome->policy);
     found = diagnosis_of(
         suite_job(suite, test, outcome),

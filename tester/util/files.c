@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/text_file.h"
 #include "tester/util/complain.h"
 #include "tester/util/new_file.h"
 #include "tester/util/text.h"
@@ -193,4 +194,21 @@ void folder_clear(const char *folder, const char *pattern)
         }
     }
     closedir(entries);
+}
+
+bool file_mentions(const char *path, const char *phrase)
+{
+    struct bytes raw;
+    if (!file_read(path, 1 << 24, &raw)) {
+        return false;
+    }
+    char *text = text_decode(raw, NULL), *joined = lab_xstrdup(phrase);
+    for (char *at = joined; (at = strchr(at, ' ')) != NULL;) {
+        *at = '_';
+    }
+    bool does = strcasestr(text, phrase) || strcasestr(text, joined);
+    free(joined);
+    free(text);
+    bytes_free(&raw);
+    return does;
 }

@@ -29,6 +29,10 @@ const char *files_text(const struct files *files, const char *name);
  * errno says why not. */
 bool file_read(const char *path, size_t most, struct bytes *content);
 
+/* Does a text file contain the phrase, in any case of letters, and with either
+ * spaces or underscores between its words? False if it cannot be read. */
+bool file_mentions(const char *path, const char *phrase);
+
 /* What a format writes, for the caller to free. */
 struct bytes bytes_formatted(void (*format)(const json_t *, FILE *),
                              const json_t *json);

@@ -56,6 +56,17 @@ const char *lab_part_name(const char *part)
     return part;
 }
 
+bool lab_part_is_shared(const char *part)
+{
+    return strcmp(part, "2A") == 0 || strcmp(part, "2B") == 0;
+}
+
+bool lab_part_is_own(const char *word, const char *lab)
+{
+    (void)lab;
+    return strcmp(word, "own") == 0;
+}
+
 bool year_selects(const char *word, const struct lab_test *test)
 {
     (void)word, (void)test;

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/text_file.h"
 #include "lincheck/lincheck.h"
@@ -66,6 +67,19 @@ struct own_rule_name own_rule_name(const struct test_rule *rule)
         *at = ' ';
     }
     return name;
+}
+
+bool own_has_rule(const char *word)
+{
+    const struct test_entry *entry;
+    bool has = false;
+    for (size_t i = 0; !has && (entry = own_entry(i)) != NULL; i++) {
+        const struct test_rule *rule = entry->data;
+        has = entry->kind == ENTRY_RULE &&
+              (strcasecmp(word, own_rule_name(rule).text) == 0 ||
+               strcasecmp(word, rule->code) == 0);
+    }
+    return has;
 }
 
 /* ---- Roles ---------------------------------------------------------------*/
@@ -214,6 +228,11 @@ static void add_test(const struct test_entry *entry)
 const struct lab_test *own_test(size_t number)
 {
     return number < test_count ? &tests[number] : NULL;
+}
+
+void own_note_hiding(size_t number)
+{
+    tests[number].hides = true;
 }
 
 static void check_hook(const struct test_entry *entry)

@@ -27,6 +27,9 @@ const struct test_entry *own_find(enum test_entry_kind kind, const char *lab,
 /* NULL behind the last. */
 const struct lab_test *own_test(size_t number);
 
+/* Set `hides` in that test. */
+void own_note_hiding(size_t number);
+
 /* The settings of a test that own_test() has returned, or of a copy. */
 const struct test_settings *own_settings(const struct lab_test *test);
 
@@ -36,6 +39,9 @@ struct own_rule_name {
 };
 struct own_rule_name own_rule_name(const struct test_rule *rule);
 
+/* Has one of the course's rules this name or code? */
+bool own_has_rule(const char *word);
+
 /* ---- During a run, on fibers of the tester --------------------------------*/
 
 struct server;
@@ -43,6 +49,10 @@ struct server;
 /* End the run because the test, not the solution, has made a mistake. */
 _Noreturn void own_mistake(struct cluster *c, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+/* Fail the run by a rule of the course. */
+_Noreturn void own_fail(struct cluster *c, const struct test_rule *rule,
+                        const char *sentence);
 
 /* After the run, also in a signal handler: was it ended by such a mistake, or
  * by a crash or an endless loop in the course's code? */

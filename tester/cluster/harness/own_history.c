@@ -109,7 +109,7 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
         subject_is_operation(SUBJECT_WRONG_OPERATION,
                              history.operations[suspects.second].id);
     }
-    cluster_fail(c, own_rule_name(history.rule).text, "%s", sentence);
+    own_fail(c, history.rule, sentence);
 }
 
 void own_check_history(void)

@@ -24,7 +24,7 @@ struct page picture_page(struct tape *tape, const char *again,
     const struct tape_head *head = tape_head(tape);
     const struct rule *rule = head->rule ? rule_find(head->rule) : NULL;
     if (!rule && head->verdict) {
-        rule = rule_find(head->verdict);
+        rule = rule_built_in(head->verdict);
     }
     return (struct page){.whole = {.tape = tape, .again = again},
                          .program = options ? options->program : NULL,

@@ -49,7 +49,7 @@ void print_verdict(const struct look *look, enum verdict_kind kind, int width)
 
 void print_note(const char *before, const struct note *note, bool with_code)
 {
-    const struct rule *rule = with_code ? rule_find(note->rule) : NULL;
+    const struct rule *rule = with_code ? rule_built_in(note->rule) : NULL;
     printf("%s%s%s%s", before, note->rule, note->rule[0] ? ": " : "",
            note->what);
     if (rule) {

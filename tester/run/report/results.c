@@ -98,7 +98,7 @@ const struct rule *revealed_rule(const struct outcome *outcome)
 {
     const struct notes *notes = outcome->notes;
     for (uint32_t i = 0; notes && i < notes->count; i++) {
-        const struct rule *rule = rule_find(notes->at[i].key);
+        const struct rule *rule = rule_built_in(notes->at[i].key);
         if (strcmp(notes->at[i].rule, "reported state") == 0 &&
             rule_is(rule, SAFETY)) {
             return verdict_passed(outcome->kind) ? rule : NULL;

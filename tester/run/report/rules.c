@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "tester/util/text.h"
 
 static const struct rule built_in[] = {
 #define RULE(code, name, traits, symptom, says, where, causes, look)           \
@@ -19,7 +20,16 @@ static const struct rule built_in[] = {
 #undef RULE
 };
 const struct rule *rules = built_in;
-size_t rule_count = sizeof(built_in) / sizeof(built_in[0]);
+enum { BUILT_IN_COUNT = sizeof(built_in) / sizeof(built_in[0]) };
+size_t rule_count = BUILT_IN_COUNT;
+
+/* Put the prefix before a built-in name or code that the course's rule has. */
+static const char *yield(const char *word, const char *prefix, struct rule own)
+{
+    bool is_taken =
+        strcasecmp(word, own.name) == 0 || strcasecmp(word, own.code) == 0;
+    return is_taken ? text_of("%s%s", prefix, word) : word;
+}
 
 void rule_add(struct rule rule)
 {
@@ -29,7 +39,27 @@ void rule_add(struct rule rule)
     if (is_first) {
         memcpy(grown, built_in, sizeof(built_in));
     }
+    for (size_t i = 0; i < BUILT_IN_COUNT; i++) {
+        grown[i].name = yield(grown[i].name, HIDDEN_RULE_PREFIX, rule);
+        grown[i].code = yield(grown[i].code, "RL-", rule);
+    }
     grown[rule_count++] = rule;
+}
+
+const struct rule *rule_built_in(const char *name)
+{
+    for (size_t i = 0; i < BUILT_IN_COUNT; i++) {
+        if (strcasecmp(name, built_in[i].name) == 0) {
+            return &rules[i];
+        }
+    }
+    return rule_find(name);
+}
+
+const struct rule *rule_own(const char *word)
+{
+    const struct rule *rule = rule_find(word);
+    return rule && rule >= rules + BUILT_IN_COUNT ? rule : NULL;
 }
 
 const struct rule *rule_find(const char *word)
@@ -45,12 +75,13 @@ const struct rule *rule_find(const char *word)
 
 const struct rule *rule_of(enum verdict_kind kind, const char *name)
 {
-    const struct rule *rule = rule_find(name);
+    const struct rule *rule =
+        kind == VERDICT_FAIL ? rule_find(name) : rule_built_in(name);
     if (!rule) {
-        rule = rule_find(verdict_text(kind));
+        rule = rule_built_in(verdict_text(kind));
     }
     if (!rule) {
-        rule = rule_find(verdict_text(VERDICT_FAIL));
+        rule = rule_built_in(verdict_text(VERDICT_FAIL));
     }
     LAB_ASSERT(rule);
     return rule;
@@ -58,6 +89,6 @@ const struct rule *rule_of(enum verdict_kind kind, const char *name)
 
 bool rule_presumes_timing(const char *name)
 {
-    const struct rule *rule = rule_find(name);
+    const struct rule *rule = rule_built_in(name);
     return !rule || rule_is(rule, TIMING);
 }

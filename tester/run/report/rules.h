@@ -63,12 +63,20 @@ struct rule {
 extern const struct rule *rules;
 extern size_t rule_count;
 
-/* Add a course's own rule, before any pointer to a rule is kept. */
+/* Add a course's own rule, before any pointer to a rule is kept. A built-in
+ * rule with the same name or code stays in force, but is then called "built-in
+ * NAME" or "RL-CODE". */
 void rule_add(struct rule rule);
 
 /* The rule with this code or name, whatever the case of its letters; NULL:
  * there is none. */
 const struct rule *rule_find(const char *word);
+
+/* The same among the course's rules alone. */
+const struct rule *rule_own(const char *word);
+
+/* As rule_find(), for a name from our own code: a built-in rule comes first. */
+const struct rule *rule_built_in(const char *name);
 
 /* The rule that a verdict is about. `name` may be "" or unknown. Never NULL. */
 const struct rule *rule_of(enum verdict_kind kind, const char *name);

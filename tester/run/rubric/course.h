@@ -47,6 +47,11 @@ json_t *course_description(struct course *course, const char *lab);
 bool course_rubric(const struct course *course, const char *lab,
                    struct rubric *rubric);
 
+/* For course_rubric(): take out of a built-in document the parts that the
+ * course's `changes` to them hide, and note its rows in the rubric. */
+void course_hide_parts(json_t *top, const json_t *changes,
+                       struct rubric *rubric);
+
 /* The names of the parts of that rubric, for a lab with a folder. Unlike the
  * rubric itself, they need no program with the lab's tests. The caller releases
  * the list, which is empty if the file cannot be read. */

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/run/rubric/description.h"
 #include "tester/util/seal.h"
 #include "tester/util/text.h"
 
@@ -453,6 +454,10 @@ static bool read_changed(const struct course *course, const char *lab,
                        .singles = json_object(),
                        .gates = json_object()};
     char *place = text_of(".labs.%s", lab);
+    rubric->lab = lab;
+    if (lab_built_in(lab)) {
+        course_hide_parts(top, c.parts, rubric);
+    }
     bool read = change_file(&c, top, changes) &&
                 rubric_add_json(rubric, course->path, place, top) &&
                 change_tests(&c) && remove_parts(&c) && share_totals(&c);
@@ -569,6 +574,7 @@ bool course_rubric(const struct course *course, const char *lab,
     LAB_ASSERT(changes && !rubric->documents);
     if (json_is_string(changes)) {
         char *path = path_in(course, json_string_value(changes));
+        rubric->lab = lab;
         read = rubric_add_file(rubric, path);
         free(path);
     } else {

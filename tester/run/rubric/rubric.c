@@ -2,14 +2,18 @@
  * Layer: tester/run/rubric. See rubric.h; rubric_read.c reads them. */
 #include "tester/run/rubric/rubric.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cluster/harness/own.h"
 #include "tester/cluster/scenario/kinds.h"
 #include "tester/cluster/scenario/scenario.h"
+#include "tester/labs/registry.h"
 #include "tester/labs/scenarios.h"
+#include "tester/labs/years.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/seal.h"
 #include "tester/util/text.h"
@@ -183,6 +187,7 @@ bool rubric_add_lab(struct rubric *rubric, const char *lab)
         free(labs);
         return false;
     }
+    rubric->lab = lab;
     bool added = rubric_add_text(rubric, file, text, true);
     if (strcmp(file, lab) != 0) {
         LAB_ASSERT(!member_at(shipped_lab(lab), "parts", 1));
@@ -206,10 +211,40 @@ void rubric_note_no_points(struct rubric *rubric, const char *item,
 void rubric_free(struct rubric *rubric)
 {
     free(rubric->items);
+    json_decref(rubric->built_in_rows);
     json_decref(rubric->documents);
     json_decref(rubric->named);
     json_decref(rubric->without_points);
     *rubric = (struct rubric){.count = 0};
+}
+
+bool rubric_row_is_built_in(const struct rubric *rubric, const json_t *row)
+{
+    bool is = false;
+    for (size_t i = 0; i < json_array_size(rubric->built_in_rows); i++) {
+        is |= json_array_get(rubric->built_in_rows, i) == row;
+    }
+    return is;
+}
+
+bool rubric_selects(const struct rubric *rubric, bool built_in,
+                    const char *word, const struct lab_test *exact,
+                    const struct lab_test *test)
+{
+    const char *lab = test->own ? test->own->lab : NULL;
+    if (lab && rubric->lab && strcmp(lab, rubric->lab) != 0) {
+        return false;
+    }
+    if (built_in && test->own && !lab &&
+        (!lab_part_is_shared(test->part) || (exact && test->hides))) {
+        return false;
+    }
+    if (exact || strchr(test->name, '/')) { /* a scenario of an earlier row */
+        return test == exact;
+    }
+    return fnmatch(word, test->name, 0) == 0 || year_selects(word, test) ||
+           (strcasecmp(word, lab_part_name(test->part)) == 0 &&
+            (test->own || built_in || !lab_part_is_own(word, rubric->lab)));
 }
 
 const struct item *rubric_find(const struct rubric *rubric,

@@ -69,6 +69,10 @@ enum naming {
 };
 
 struct rubric {
+    /* Set before reading, if they are known: the lab, whose name is borrowed,
+     * and a list of the document's rows that no course has written. */
+    const char *lab;
+    json_t *built_in_rows;
     const char *title;
     uint64_t seed;
     const char *secret;     /* NULL: none */
@@ -111,6 +115,16 @@ bool rubric_add_json(struct rubric *rubric, const char *path, const char *place,
                      json_t *top);
 
 void rubric_free(struct rubric *rubric);
+
+bool rubric_row_is_built_in(const struct rubric *rubric, const json_t *row);
+
+/* Does a word of a row select this test? `exact` is the test that has the word
+ * as its name, or NULL. In a course's row, the course's parts come first. A
+ * built-in row selects only those tests of a course that join a built-in part.
+ */
+bool rubric_selects(const struct rubric *rubric, bool built_in,
+                    const char *word, const struct lab_test *exact,
+                    const struct lab_test *test);
 
 /* Parse the hand-written text of a rubric or a course (base/json_text.h). The
  * caller owns the result. NULL: error says where the file is wrong. */

@@ -11,7 +11,6 @@
 #include "tester/cluster/harness/traits.h"
 #include "tester/cluster/scenario/kinds.h"
 #include "tester/labs/registry.h"
-#include "tester/labs/years.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
@@ -278,14 +277,6 @@ static void add_item(struct reader *r, struct item item, const char *own_name)
     rubric->items[rubric->count++] = item;
 }
 
-static bool means(const char *pattern, const struct lab_test *test)
-{
-    return !strchr(test->name, '/') && /* a scenario of an earlier row */
-           (fnmatch(pattern, test->name, 0) == 0 ||
-            year_selects(pattern, test) ||
-            strcasecmp(pattern, lab_part_name(test->part)) == 0);
-}
-
 /* False: the item, or an earlier row, has that test already. */
 static bool add_test(struct reader *r, struct item *item,
                      const struct lab_test *test)
@@ -318,18 +309,19 @@ static void read_tests(struct reader *r, struct item *item)
     const char *member = item_words[item->kind];
     const struct lab_test *const *tests = lab_tests(&count);
     const json_t *patterns = strings(r, member);
+    bool built_in = r->lenient || rubric_row_is_built_in(r->rubric, r->object);
     for (size_t i = 0; i < json_array_size(patterns); i++) {
         const char *pattern = json_string_value(json_array_get(patterns, i));
         const struct lab_test *exact = lab_test_find(pattern);
         bool known = false, added = false;
         for (size_t k = 0; k < count; k++) {
-            if (exact ? tests[k] == exact : means(pattern, tests[k])) {
+            if (rubric_selects(r->rubric, built_in, pattern, exact, tests[k])) {
                 known = true;
                 rubric_note_naming(r->rubric, item, tests[k], exact != NULL);
                 added |= add_test(r, item, tests[k]);
             }
         }
-        if (!added && !r->lenient) {
+        if (!added && !r->lenient && (known || !built_in)) {
             wrong(r, member, "'%s' %s", pattern,
                   known ? "adds no test: the first row that names a test wins"
                         : "is not a test, part or pattern; see 'raftlab list'");
@@ -386,7 +378,8 @@ static void read_gate(struct reader *r, size_t first)
                 item->gate = found = true;
             }
         }
-        if (!found && !r->lenient) {
+        if (!found && !r->lenient &&
+            !rubric_row_is_built_in(r->rubric, r->object)) {
             wrong(r, "gate", "'%s' is not one of the tests of this row",
                   wanted);
         }

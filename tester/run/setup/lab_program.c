@@ -2,6 +2,7 @@
  * Layer: tester/run/setup. See lab_program.h. */
 #include "tester/run/setup/lab_program.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -9,13 +10,16 @@
 #include <unistd.h>
 
 #include "tester/cluster/harness/own.h"
+#include "tester/labs/registry.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
+#include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
-#define QUESTION "--knows"
+#define QUESTION     "--knows"
+#define OWN_QUESTION "--owns"
 
 /* tools/kit/own.sh and kit.sh define it, in each program that they link. */
 extern const bool is_linked_for_course __attribute__((weak));
@@ -28,6 +32,7 @@ struct words {
 
 static struct words command_line;
 static bool (*is_known)(const char *word);
+static const char *course_folder;
 
 static void add(struct words *words, const char *word)
 {
@@ -46,6 +51,12 @@ void lab_program_begin(int argc, char **argv, bool (*knows)(const char *word))
             known++;
         }
         exit(known == argc ? STATUS_PASSED : STATUS_FAILED);
+    }
+    if (argc == 3 && strcmp(argv[1], OWN_QUESTION) == 0) {
+        const struct lab_test *test = lab_test_find(argv[2]);
+        bool owns = (test && test->own) || lab_part_is_own(argv[2], NULL) ||
+                    own_has_rule(argv[2]);
+        exit(owns ? STATUS_PASSED : STATUS_FAILED);
     }
     for (int i = 0; i < argc; i++) {
         add(&command_line, argv[i]);
@@ -179,6 +190,40 @@ static const char *lab_of_some(const struct course *course,
     return found;
 }
 
+static bool tests_mention(const struct course *course, const char *lab,
+                          const char *word)
+{
+    char *tests = text_of("%s/labs/%s/tests", course->folder, lab);
+    DIR *folder = opendir(tests);
+    bool does = false;
+    for (const struct dirent *file; folder && (file = readdir(folder));) {
+        char *path = text_of("%s/%s", tests, file->d_name);
+        does |= file_mentions(path, word);
+        free(path);
+    }
+    if (folder) {
+        closedir(folder);
+    }
+    free(tests);
+    return does;
+}
+
+/* For a word that is built in: the course's lab that has it too, or else Raft.
+ * Asking a lab builds it, so ask only those whose tests contain the word. */
+static const char *owner_of(const struct course *course, const char *word)
+{
+    const char *lab, *question[] = {"raftlab", OWN_QUESTION, word, NULL};
+    const json_t *changes;
+    json_object_foreach(course->labs, lab, changes)
+    {
+        if (tests_mention(course, lab, word) &&
+            answers(course, lab, (struct words){question, 3})) {
+            return lab;
+        }
+    }
+    return "raft";
+}
+
 /* NULL: the words do not tell. In a course, a pattern may match in any lab. */
 static const char *lab_of_words(const struct course *course,
                                 const struct subject *subject)
@@ -192,7 +237,9 @@ static const char *lab_of_words(const struct course *course,
         const char *word = subject->words[i];
         is_wide |= course->folder && strpbrk(word, "*?[");
         if (is_known(word) || text_ends_with(word, ".json")) {
-            found = "raft";
+            const char *owner = owner_of(course, word);
+            is_wide |= found && strcmp(found, owner) != 0;
+            found = owner;
         } else if (!strpbrk(word, "./")) { /* a tape or a plug-in */
             add(&question, word);
         }
@@ -226,6 +273,7 @@ bool lab_program_enter(struct subject subject)
 {
     struct course course = {.folder = NULL};
     bool is_final = &is_linked_for_course || own_test(0) || !command_line.at;
+    course_folder = subject.course ? subject.course : course_folder;
     bool ok = !subject.course || course_open(&course, subject.course);
     if (!ok) {
         complain("%s", course.error);
@@ -243,4 +291,9 @@ bool lab_program_enter(struct subject subject)
     }
     course_free(&course);
     return ok;
+}
+
+const char *lab_program_course(void)
+{
+    return course_folder;
 }

@@ -28,4 +28,7 @@ struct subject {
  * False: one line says what is wrong with the course or the install. */
 bool lab_program_enter(struct subject subject);
 
+/* The folder of the course that was last entered, or NULL. */
+const char *lab_program_course(void);
+
 #endif

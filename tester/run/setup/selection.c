@@ -78,20 +78,22 @@ static bool is_file(const char *word)
     return length > 5 && strcmp(word + length - 5, ".json") == 0;
 }
 
-/* Mark the tests that a word selects; false if there are none. */
-static bool mark(const char *word, bool *marked)
+/* Mark the tests that a word selects; false if there are none. `lab` is that of
+ * the command, or NULL. */
+static bool mark(const char *word, const char *lab, bool *marked)
 {
     size_t count = 0;
     const struct lab_test *const *tests = lab_tests(&count);
     const struct lab_test *exact = lab_test_find(word);
-    bool any = false;
+    bool any = false, only_own = lab_part_is_own(word, lab);
     /* TestSnapshot is a name of 2016, but more often meant as a beginning. */
     for (size_t i = 0; exact && strcmp(word, exact->name) != 0 && i < count;
          i++) {
         exact = means(word, tests[i]) ? NULL : exact;
     }
     for (size_t i = 0; i < count; i++) {
-        if (exact ? tests[i] == exact : means(word, tests[i])) {
+        if (exact ? tests[i] == exact
+                  : means(word, tests[i]) && (tests[i]->own || !only_own)) {
             marked[i] = true;
             any = true;
         }
@@ -104,7 +106,7 @@ bool selection_knows(const char *word)
     size_t count = 0;
     lab_tests(&count);
     bool *marked = lab_xcalloc(count + 1, sizeof(*marked));
-    bool known = lab_step_find(word) || mark(word, marked);
+    bool known = lab_step_find(word) || mark(word, NULL, marked);
     free(marked);
     return known;
 }
@@ -236,12 +238,13 @@ static bool mark_defaults(const struct options *options, bool **marked)
 
 /* Several labs have tests in a part such as "strict". Prefer those of the lab,
  * if the word selects any. */
-static bool mark_in_lab(const char *word, const bool *of_lab, bool *marked)
+static bool mark_in_lab(const char *word, const char *lab, const bool *of_lab,
+                        bool *marked)
 {
     size_t count = 0;
     lab_tests(&count);
     bool *all = lab_xcalloc(count + 1, sizeof(*all));
-    bool known = mark(word, all), narrows = false;
+    bool known = mark(word, lab, all), narrows = false;
     for (size_t i = 0; i < count; i++) {
         narrows |= all[i] && of_lab[i];
     }
@@ -294,13 +297,14 @@ bool selection_make(const struct options *options, struct selection *selection)
     selection->count = 0;
     for (int i = 0; known && i < options->name_count; i++) {
         const struct lab_test *step = lab_step_find(options->names[i]);
-        if (step) {
+        if (step && step == lab_test_find(options->names[i])) {
             add_once(selection, step);
             continue;
         }
         known = options->grade.lab
-                    ? mark_in_lab(options->names[i], defaults, marked)
-                    : mark(options->names[i], marked);
+                    ? mark_in_lab(options->names[i], options->grade.lab,
+                                  defaults, marked)
+                    : mark(options->names[i], NULL, marked);
         if (!known) {
             complain_unknown(options->names[i]);
         }

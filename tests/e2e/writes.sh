@@ -27,6 +27,8 @@ thorough || facts_exit
 build stands writes/02
 shows 1 'in write_snapshot' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/stands.so"
 shows 0 "$all_pass" "${swarm[@]}" --seeds 3 --verify --impl $core
+# Its answers follow a write, in calls of their own. Scripts must still apply, or its grade is capped.
+shows 0 '^2 passed, 0 failed$' test TestStrictGapsInSnapshots TestStrictCrashBetweenSaves --seed 2 --policy mixed -j 1 --impl $core
 
 # ---- A scenario, its log and its tape ----
 

@@ -144,8 +144,11 @@ static void lend(struct cluster *c, int server)
 {
     struct watch *w = &known.servers[server];
     w->callers |= take_callers(c, server);
-    if ((!known.by_reply || known.proofs > 0) &&
-        counts_between(c, SERVER(server), w->callers).waits) {
+    /* After a bare acknowledgement, the answer follows in a call. */
+    bool may_call =
+        !known.by_reply ||
+        counts_between(c, all_servers(c), all_servers(c)).acknowledges;
+    if (may_call && counts_between(c, SERVER(server), w->callers).waits) {
         w->attention = MAY_BACK_OFF;
         w->until = sim_now() + BACK_OFF_MOST_MS * SIM_MS;
     } else if (!known.by_reply && (known.polls || known.proofs < PROOFS)) {

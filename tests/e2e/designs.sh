@@ -6,14 +6,16 @@
 # goes on where it ended. A design passes with full points, no undecided run, and no run
 # that has used more than a third of the limit on messages.
 # Usage: tests/e2e/designs.sh [SECRETS [PATTERN]]; PATTERN chooses designs by name.
-# JOBS grades run at once, and DESIGNS may name a table to use in place of ours.
+# JOBS grades run at once, ARGS adds options of grade, such as --no-judge, and DESIGNS may
+# name a table to use in place of ours.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 secrets=${1:-5} pattern=${2:-.}
 [[ $secrets =~ ^[1-9][0-9]*$ ]] || { echo "SECRETS=$secrets: must be a positive number" >&2 && exit 2; }
 
-# Each row has a name, a lab, the parts that the design implements ("-" for all), and
-# either a plug-in, a patch, or sources with their options. The reference needs nothing.
+# Each row has a name, a lab, the parts that the design implements ("-" for all, or
+# "no-PART"), and either a plug-in, a patch, or sources with their options. The reference
+# needs none of these.
 table() {
     local lab patch name parts source options stage=tests/stages learner=tests/plugins/learner
     for lab in $(basename -s .json rubrics/*.json | grep -vx 0-warmup) $(tools/manifest.sh labapi); do
@@ -40,7 +42,7 @@ kvraft1-stage kvraft1 - $stage/kvraft1/kvraft1.c $stage/rsm/rsm.c
 kvsrv-stage kvsrv - $stage/kvsrv/kvsrv.c
 kvsrv1-stage kvsrv1 - $stage/kvsrv1/kvsrv1.c $stage/lock/lock.c
 shard-stage shard - $stage/shardkv/shardkv.c $stage/shardctrler/shardctrler.c
-shard-pulling shard shardctrler,shardkv build/plain/pulling.so
+shard-pulling shard no-challenges build/plain/pulling.so
 shardkv1-stage shardkv1 - $stage/shardkv1/shardkv1.c $stage/rsm/rsm.c $stage/kvsrv1/kvsrv1.c
 T
     while read -r name source options; do
@@ -90,10 +92,12 @@ grade() {
     # Each version has other secrets, so that no release repeats the runs of the last one.
     # The candidates of traft never share a term, which rules out nine more scripts.
     jq --arg secret "secret $secret for the designs of $(./raftlab --version)" --arg name "$name" \
-        '.secret = $secret | if $name == "raft-traft" then .excused_tests += 9 else . end' \
+        --arg parts "$parts" '.secret = $secret | del(.parts[] | select("no-" + .name == $parts)) |
+        if $name == "raft-traft" then .excused_tests += 9 else . end' \
         "$rubric" >"$out.rubric" || return 0
-    # shellcheck disable=SC2086 # a list of parts
-    ./raftlab grade ${parts//,/ } --rubric "$out.rubric" "${impl[@]}" -j 1 --no-diagnosis --report "$out.json"
+    [[ $parts != no-* ]] || parts=
+    # shellcheck disable=SC2086 # lists of parts and options
+    ./raftlab grade ${parts//,/ } ${ARGS-} --rubric "$out.rubric" "${impl[@]}" -j 1 --no-diagnosis --report "$out.json"
     return 0
 }
 
@@ -104,14 +108,15 @@ verdict() {
          .failed + .not_judged + .not_run + (.replaced // 0) == 0 and $storm <= 33) as $ok |
         "\(.score) of \(.max_score); \(.passed) runs passed, \(.failed) failed, " +
         "\(.not_judged + (.replaced // 0)) undecided; \($storm) % of the limit on messages" +
-        if any(.tests[]; .verdict == "not checked") then "; races not checked" else "" end,
+        if any(.tests[]; .verdict == "not checked") then "; races not checked" else "" end +
+        if .judged == false then "; without the judge" else "" end,
         if $ok then empty else "" | halt_error(1) end' "$1"
 }
 
 rows=$(if [ -n "${DESIGNS-}" ]; then cat "$DESIGNS"; else table; fi | awk -v p="$pattern" '$1 ~ p')
 [ -n "$rows" ] || { echo "no design matches '$pattern'" >&2 && exit 2; }
 mapfile -t inputs < <({ table && echo "$rows"; } | grep -oE '[^ ]+\.(c|cpp|so|patch)\b' | sort -u)
-sum=$(cat build/plain/{raftlab,raftlab-*,*.so} "${inputs[@]}" tests/{stages,zoo/actor}/*.h "$0" | cksum)
+sum=$(cat - build/plain/{raftlab,raftlab-*,*.so} "${inputs[@]}" tests/{stages,zoo/actor}/*.h "$0" <<<"${ARGS-}" | cksum)
 export folder=${DESIGNS_OUT:-build/designs}/${sum% *} XDG_STATE_HOME=$PWD/build/state
 export -f build grade
 

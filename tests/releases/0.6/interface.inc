@@ -2144,7 +2144,15 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(PACK) \
     || !defined(PROTOCOL_DECLARE) \
     || !defined(PROTOCOL_RPC) \
+    || !defined(RAFTLAB_DELETE) \
+    || !defined(RAFTLAB_EXTERN) \
+    || !defined(RAFTLAB_IS_PLAIN) \
+    || !defined(RAFTLAB_IS_POINTER) \
     || !defined(RAFTLAB_LAB) \
+    || !defined(RAFTLAB_NEW) \
+    || !defined(RAFTLAB_RULE_LINK) \
+    || !defined(RAFTLAB_RULE_USE) \
+    || !defined(RAFTLAB_STATIC_ASSERT) \
     || !defined(RAFT_NAMES) \
     || !defined(RC_APPEND_THREAD) \
     || !defined(RC_APPLY_THREAD) \
@@ -2194,8 +2202,6 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(TEST_ENTRY) \
     || !defined(TEST_HOOK) \
     || !defined(TEST_RULE) \
-    || !defined(TEST_RULE_LINK) \
-    || !defined(TEST_RULE_USE) \
     || !defined(TEST_USE) \
     || !defined(TEST_WATCH) \
     || !defined(TEXT) \

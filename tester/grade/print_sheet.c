@@ -170,9 +170,8 @@ static void print_message(const struct terms *terms, const json_t *row)
     }
     fputs("  replay: ", stdout);
     print_again(terms, member_text(row, "name"), failure, stdout);
-    fputs(" --log all\n  explain: ", stdout);
-    print_word(options->program, stdout);
-    printf(" explain %s\n", member_text(failure, "code"));
+    fputs(" --log all\n", stdout);
+    print_explain(options, member_text(failure, "code"));
 }
 
 /* One for each cause, so that the table stays in sight; --verbose: all. */

@@ -53,7 +53,7 @@ course=(--course staff --lab abd -j 1)
 rubric TestSometimes 3
 shows 1 '^0 passed, 0 failed, 1 not judged$' test TestSometimes --seed 3 "${course[@]}"
 has 'the search gave up'
-has 'explain E909'
+has 'explain E909 --course staff --lab abd$'
 shows 0 '^total +10 of +10 ' grade "${course[@]}" --verify
 has 'other seeds replaced 1 run '
 json_has report.json '.replaced == 1 and .provisional == null and .tests[1].runs[0].seed == "1000000003"'

@@ -68,6 +68,16 @@ void print_command(const struct options *options, const char *command,
     }
 }
 
+void print_explain(const struct options *options, const char *code)
+{
+    const struct options of_course = {
+        .program = options->program,
+        .grade = {.course = options->grade.course, .lab = options->grade.lab}};
+    fputs("  explain: ", stdout);
+    print_command(&of_course, "explain", code, NULL, stdout);
+    putchar('\n');
+}
+
 void print_replay(const struct options *options, const struct lab_test *test,
                   uint64_t seed)
 {

@@ -16,6 +16,9 @@ void print_word(const char *word, FILE *to);
 void print_command(const struct options *options, const char *command,
                    const char *name, const uint64_t *seed, FILE *to);
 
+/* The line of a failure that leads to its rule, which may be a course's. */
+void print_explain(const struct options *options, const char *code);
+
 /* A replay as a line of a failure, with the log. */
 void print_replay(const struct options *options, const struct lab_test *test,
                   uint64_t seed);

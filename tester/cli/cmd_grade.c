@@ -58,7 +58,7 @@ const struct command command_grade = {
         "Grades a submission by a rubric (docs/grading.md). NAMES select parts "
         "or tests; selecting a part also selects the tests that depend on it. "
         "The output includes hidden tests and ends with the causes of lost "
-        "points. The exit status is 3 if nothing was tested.\n\n"
+        "points. The exit status is 3 if none of the tests applied.\n\n"
         "Examples:\n"
         "  raftlab grade --impl raft.c\n"
         "  raftlab grade 2A 2B --impl ada.zip --rubric course.json --out ada",

@@ -2,6 +2,7 @@
  * Layer: tester/grade. See feedback.h. */
 #include "tester/grade/feedback.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -163,6 +164,19 @@ static void add_untested(char **text, const json_t *report)
     }
 }
 
+static bool has_rounded_rows(const json_t *report)
+{
+    const json_t *row;
+    bool has = false;
+    for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
+        double share = member_number(row, "late_share");
+        double exact = member_number(row, "points") * (1 - share);
+        has |= share > 0 &&
+               fabs(exact - member_number(row, "points_earned")) > 1e-6;
+    }
+    return has;
+}
+
 char *feedback_summary(const json_t *report)
 {
     char *text = account_text(json_object_get(report, "intake"));
@@ -201,6 +215,10 @@ char *feedback_summary(const json_t *report)
                                            ? "score_before_corrections"
                                            : "score"),
                  member_number(report, "max_score"));
+    }
+    if (has_rounded_rows(report)) {
+        text_add(&text, "the points of late tests are shown rounded; the total "
+                        "uses their exact values\n");
     }
     if (member_number(report, "late_days_used") > 0) {
         text_add(&text, "free late days: %.0f used, %.0f left\n",

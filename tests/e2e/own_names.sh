@@ -75,6 +75,7 @@ shows 1 '^  built-in one leader: ' replay built-in.tape --course old --impl "$sk
 # settings only if it keeps some of the built-in tests.
 rows raft.json --course old --lab raft
 json_has raft.json 'map(select(.test == "TestEpisodeTwo").part) == ["second"]'
+shows 0 'warning: .*TestEpisodeTwo hides a built-in test' rubric --course old --lab raft
 rows kvraft.json --course old --lab kvraft
 json_has kvraft.json 'map(select(.test | test("Own|Workload"))) == [{part: "workload", test: "TestOwnStore", seeds: null}]'
 rows shardkv1.json --course old --lab shardkv1

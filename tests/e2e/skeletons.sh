@@ -86,7 +86,9 @@ mv h/raftlab theirs && mkdir h/raftlab && cp -R theirs/rubrics h/raftlab
 rm -r h/sample/build
 
 answering 1 >h/sample/sample.c
-shows 1 '^no given file explains the points of sample/first$' "${check[@]}"
+course '"given": ["sample/other.c"], "given_parts": ["sample/frist"]'
+shows 1 '^students would get points in sample/first without any work$' "${check[@]}"
+has '^Warning: given_parts names sample/frist, but'
 has 'earns 100 of 100 points'
 
 # This one passes with the first seed, but not with all.

@@ -126,6 +126,10 @@ check_skeleton() {
         fi
     fi
     whole_rubric "$lab" | query practice >"$scratch/rubric.json"
+    # shellcheck disable=SC2016 # for jq
+    jq -r --arg lab "$lab" --argjson given "${GIVEN_PARTS:-[]}" '$given - [.parts[] | "\($lab)/\(.name)"]
+        | .[] | select(startswith($lab + "/")) | "Warning: given_parts names \(.), but there is no such part."' \
+        "$scratch/rubric.json" >&2
     grade_built "$lab" "$scratch/skeleton.json" --seeds 1
     echo '{"tests": []}' >"$scratch/given.json"
     parts=$(unexplained "$lab")
@@ -169,7 +173,7 @@ check_skeletons() {
         cat "$scratch/broken"
         # shellcheck disable=SC2016 # for jq
         jq -Rrn --argjson parts "${GIVEN_PARTS:-[]}" '[inputs] | unique | select(. != [])
-            | "no given file explains the points of \(join(", "))",
+            | "students would get points in \(join(", ")) without any work",
               "To give these points away, write at the top level of course.json:",
               "    \"given_parts\": \($parts + . | tojson)"' "$scratch/unexplained"
     } >"$scratch/found"

@@ -474,8 +474,9 @@ static int run(struct batch *batch)
     }
     print_remarks(batch, rows);
     if (batch->rescored > 0) {
-        printf("%zu of the kept ones got new points from their earlier runs\n",
-               batch->rescored);
+        printf(
+            "%zu of the kept ones were scored again from their earlier runs\n",
+            batch->rescored);
     }
     printf(
         "%zu graded, %zu kept from before, %zu not graded; see %s/grades.csv "

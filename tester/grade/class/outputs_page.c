@@ -239,6 +239,7 @@ static void write_mistakes(const json_t *class, bool with_examples, FILE *to)
     }
     qsort(mistakes, rule_count, sizeof(*mistakes), by_students);
     fputs("<h2>Mistakes, the most common first</h2>\n", to);
+    fputs("<p>Unchanged skeletons are left out.\n", to);
     fputs(mistakes[0].students == 0 ? "<p>No test failed.\n" : "", to);
     for (size_t i = 0; i < rule_count && mistakes[i].students > 0; i++) {
         begin_mistake(&mistakes[i], i == 0, to);

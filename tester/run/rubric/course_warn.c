@@ -150,6 +150,21 @@ static void warn_of_idle(const struct course *course, const char *lab,
     }
 }
 
+/* The hidden test takes its points out of the built-in rubric. */
+static void warn_of_hiding(const struct course *course)
+{
+    size_t count;
+    const struct lab_test *const *tests = lab_tests(&count);
+    for (size_t i = 0; i < count; i++) {
+        const struct test_entry *own = tests[i]->own;
+        if (tests[i]->hides && !own->lab) {
+            complain("warning: %s/%s:%d: %s hides a built-in test, which is "
+                     "therefore not graded; rename yours to have both",
+                     course->folder, own->file, own->line, own->name);
+        }
+    }
+}
+
 static void add_scenarios(json_t *paths, const struct rubric *rubric)
 {
     json_object_update(paths, rubric->named);
@@ -234,6 +249,8 @@ void course_warn(const struct course *course, const char *lab,
     warn_of_cap(course, lab, rubric);
     if (course_has_folder(course, lab)) {
         warn_of_idle(course, lab, rubric->named);
+    } else {
+        warn_of_hiding(course);
     }
     char *hidden = text_of("%s/hidden", course->folder);
     json_t *in_use = scenarios_in_use(course);

@@ -343,6 +343,9 @@ START_TEST(forty_points_less_a_fifth_are_32)
     ck_assert_int_eq(hundredths(member_at(report, "parts", 1), "points_earned"),
                      3200);
     ck_assert_int_eq(lost_by_causes(), 100 + 800);
+    char *summary = feedback_summary(report);
+    ck_assert_ptr_nonnull(strstr(summary, "late tests are shown rounded"));
+    free(summary);
     json_decref(standing);
 }
 END_TEST

@@ -53,7 +53,7 @@ T
         case $patch in
         course/*) lab=$(cut -d/ -f3 <<<"$patch") ;;
         */right/*) lab=raft ;;
-        */fullraft-right/single-server*) lab=fullraft parts=partial,members,transfer,reads ;;
+        */fullraft-right/single-server*) lab=fullraft parts=partial,members,transfer ;; # reads needs joint
         */fullraft-right/*) lab=fullraft ;;
         */shardctrler-*) lab=shard parts=shardctrler ;;
         */shardkv-*) lab=shard ;;

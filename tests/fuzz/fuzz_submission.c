@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/intake/submission.h"
+#include "tester/run/rubric/course.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
@@ -17,6 +18,24 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 void complain(const char *format, ...)
 {
     LAB_BUG("%s", format);
+}
+
+/* Reading a submission never opens a course; fuzz_course.c covers these. */
+bool course_open(struct course *course, const char *folder)
+{
+    (void)course;
+    LAB_BUG("%s is opened", folder);
+}
+
+json_t *course_description(struct course *course, const char *lab)
+{
+    (void)course;
+    LAB_BUG("%s is described", lab);
+}
+
+void course_free(struct course *course)
+{
+    (void)course;
 }
 
 static struct bytes archive_of(const uint8_t *data, size_t size)

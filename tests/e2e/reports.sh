@@ -255,7 +255,13 @@ has_no 'hold the same mutex'
 
 plant long-run "$compact"
 shows 1 "$refusal" test TestFailAgree2B --lab-state warn --impl raft.c
+has '^  message storm: '
 has '^  seen: since .* [0-9]{6} calls from server 2 to server 0: AppendEntries'
+# With fewer threads it stays below the limit on messages, and each call takes more steps.
+plant long-run "$compact" 's/threads < 40\) \{/threads < 22) { static pthread_mutex_t m = PTHREAD_MUTEX_INITIALIZER;\
+    for (int k = 0; k < 6; k++) pthread_mutex_lock(\&m), pthread_mutex_unlock(\&m);/'
+shows 1 "$refusal" test TestFailAgree2B --lab-state warn --impl raft.c
+has '^  seen: since .* [0-9]{5,} calls from server 2 to server 0: AppendEntries'
 has 'the run is too long to record' # so it has more than 10 million steps
 # No machine repeats a million calls twice in a second.
 shows 1 'time ran out' why --seconds 1

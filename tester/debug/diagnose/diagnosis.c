@@ -200,10 +200,15 @@ static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
         (only_steps && !is_short)) {
         return;
     }
+    /* Unlike other livelocks, a storm is ended soon, and has a cause to find.
+     */
+    bool has_step =
+        may_have_earlier_step(ending->kind) ||
+        rule_of(ending->kind, ending->rule)->symptom == TOO_MANY_MESSAGES;
     /* A grade has a budget, and the runs with fences are many. */
-    if (may_have_earlier_step(ending->kind) && (is_short || !job.run.graded)) {
+    if (has_step && (is_short || !job.run.graded)) {
         find_step(diagnosis, job, ending, options.with_place);
-    } else if (may_have_earlier_step(ending->kind)) {
+    } else if (has_step) {
         add_unread(findings, "the steps of this run, because a grade does "
                              "not repeat such a long one");
     }

@@ -178,13 +178,13 @@ shows 0 'event for event' appeal '2B/reports/Fay Fir_125/student/case-TestBasicA
 
 # ---- The class page ----
 
-# class_page: $out has the page.
+# class_page: $out has the page. The unchanged skeleton counts as no mistake.
 class_page() {
     sed -nE 's/.*<summary><b>([0-9]+) submission.*\((E[0-9]+)\).*/\1 \2/p' "$out" >ranking
     has '<iframe [^>]*src="reports/Cal%20Cypress%5F102/student/case%2DTestBasicAgree2B.html'
     ! grep -F '<b>Wenge' "$out"
     fact 'a name stays text' $?
-    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '3 E302' '2 E301')
+    holds 'mistakes are ranked by students' diff ranking <(printf '%s\n' '2 E302' '1 E301')
 }
 
 cp 2B/index.html "$out"
@@ -195,7 +195,7 @@ if needs chromium; then
 fi
 
 cp 2B/lecture.html "$out"
-has '<b>3 submissions</b> failed the check .*E302'
+has '<b>2 submissions</b> failed the check .*E302'
 has '<td>TestBasicAgree2B<'
 ! grep -F -e reports/ -f <(sed -nE 's/^[^#|][^|]* ([^ |]{4,}) +\|.*/\1/p' "$root/tests/data/term.txt") "$out"
 fact 'the page for the lecture names nobody' $?

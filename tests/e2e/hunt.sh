@@ -3,7 +3,7 @@
 # sanitized: yes
 # covers: tester/suite/hunt tester/cli/cmd_hunt.c tests/data/hunt
 # needs: compact.so
-# thorough-needs: raftcore-queued.so zoo/drip.so zoo/pigeon.so zoo/sloth.so
+# thorough-needs: raftcore-queued.so zoo/drip.so zoo/pigeon.so zoo/sloth.so mutants/right/retry-at-once.so
 #
 # raftlab hunt (docs/hunt.md): findings come with files that work, correct Rafts
 # have none, and nothing untested reads as passed. Last line: "N passed, N failed".
@@ -185,6 +185,10 @@ has '^  20[0-9]{3} messages were sent between'
 has '^  the last was Raft.RequestVote'
 # Every other run ends a storm too, at ten times that limit.
 shows 1 '^  (message storm: )?20[0-9]{4} messages were sent between' test TestContractEvenCluster --impl ./storms.so
+# Repeating a lost request at once is correct, and stays far from the limit.
+shows 0 '^20 passed, 0 failed' test TestStrictCrashBetweenSaves --seeds 20 -j 1 --report retries.json \
+    --impl "$built/mutants/right/retry-at-once.so"
+json_has retries.json '[.. | .storm_percent? // 0] | max <= 10'
 
 for each in "$built"/{raftcore-queued,zoo/{drip,pigeon,sloth}}.so; do
     shows 0 '^0 findings in' hunt --impl "$each" --seeds 1 -j 1

@@ -11,13 +11,16 @@ program=$3/raftlab-$machine
 objects=$(mktemp -d -p "$2")
 tools=$PWD/tools
 cd "$1/src"
+# The checks write many handouts. ccache serves them if no command names a temporary folder.
+cache=$([ ! -w "${CCACHE_DIR-}" ] || command -v ccache) || true
+cp "$2/use.h" .
 
 # The tests are recompiled without debug information, which would reveal the
 # omitted ones, and in sections, so that the linker drops their helpers.
 # shellcheck disable=SC2016 # for the inner shell
 printf '%s\n' tester/labs/*.c tester/labs/*/*.c "$2"/*.c |
-    xargs -d '\n' -n 1 -P "$(nproc)" sh -c "$CC $(<../cflags)"' -w -O1 -g0 -DRAFTLAB_HANDOUT \
-        -ffunction-sections -fdata-sections -include "$0/use.h" \
+    xargs -d '\n' -n 1 -P "$(nproc)" sh -c "${cache:+ccache }$CC $(<../cflags)"' -w -O1 -g0 -DRAFTLAB_HANDOUT \
+        -ffunction-sections -fdata-sections -include use.h \
         -c "$2" -o "$1/$(printf %s "${2#"$0"}" | tr / -).o"' "$2" "$objects"
 
 # Only optimization at link time drops the strings and rules of a helper that is not

@@ -17,7 +17,7 @@ build/fuzz/o/%.o: %.c | deps-clang build/gen/raftcore/raftpb.pb-c.h \
                          build/gen/traft/traft.pb-c.h
 	@mkdir -p $(@D)
 	$(COMPILING)
-	$(Q)$(FUZZ),fuzzer-no-link $(WARN) $(STRICT) $(HOST) $(EXTRA) -MMD -MP -c $< -o $@
+	$(Q)$(CCACHE) $(FUZZ),fuzzer-no-link $(WARN) $(STRICT) $(HOST) $(EXTRA) $(ANY_FOLDER) -MMD -MP -c $< -o $@
 
 build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
 	$(LINKING)

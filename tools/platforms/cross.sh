@@ -38,6 +38,8 @@ mkdir -p "$cross/tree"
 for entry in Makefile *.md */; do
     [ "$entry" = build/ ] || ln -sfn "../../../../${entry%/}" "$cross/tree/${entry%/}"
 done
-MAKEFLAGS='' exec make --no-print-directory -C "$cross/tree" "CC=$cross/cc" \
+# ccache must see the compiler itself, and paths that are the same in every checkout.
+CCACHE_BASEDIR=$cross MAKEFLAGS='' exec make --no-print-directory -C "$cross/tree" \
+    "CC=$machine-linux-gnu-gcc --sysroot=$sysroot" \
     "CLANG=clang --target=$machine-linux-gnu --sysroot=$sysroot" \
     "PKG_CONFIG=$cross/pkg-config" "${@:2}"

@@ -178,6 +178,11 @@ expect 0 '^skipped in style: formatting' env PATH="$scratch/bin:$PATH" STAGES="$
 if needs shellcheck; then
     plant tools/x.sh 'SC2086' "#!/bin/sh
 echo \$1"
+    # A success is remembered, but not once a sourced script has changed.
+    # shellcheck disable=SC2016 # the text of a script
+    user=$'#!/bin/sh\n. tools/y.sh\necho "$word"' head_sh=$'# shellcheck shell=sh\nexport '
+    plant tools/x.sh '' "$user" tools/y.sh "${head_sh}word=a"
+    plant tools/x.sh SC2154 "$user" tools/y.sh "${head_sh}other=a"
 fi
 
 # ---- Forms of install that are not portable --------------------------------
@@ -308,6 +313,20 @@ if needs eslint; then
     echo 'document.title = "new";' >"$tree/new.js"
     holds "a clean new file passes" env -C "$tree" tools/lint/lint_new.sh HEAD
 fi
+
+# clang-tidy's success is remembered, but not once a header has changed.
+if thorough && needs clang-tidy; then
+    cp .clang-tidy "$tree" && echo '#define PARTS 2' >"$tree/parts.h"
+    printf '#include "parts.h"\nint part(int all) { int parts = PARTS; return all / parts; }\n' >"$tree/part.c"
+    holds 'a clean source passes' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    echo '#define PARTS 0' >"$tree/parts.h"
+    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+fi
+remembered() { echo "$1" | XDG_CACHE_HOME=$scratch/cache tools/lint/remember.sh "${@:2}"; }
+holds 'a linter passes' remembered same true
+holds 'and does not run again on the same input' remembered same false
+expect 1 '^found$' remembered other sh -c 'echo found; exit 1'
 
 # A declaration of one's own does not get past the layers.
 while read -r upper lower; do

@@ -23,16 +23,29 @@ files=$(grep -vxFe "$moved" <<<"$files" | grep -v '^tests/releases/stored/')
 
 # check <pattern of names> <command...>: {} in the command stands for each file.
 check() {
-    sed -nE "/$1/p" <<<"$files" | xargs -r -d '\n' -P "$(nproc)" -I{} "${@:2}" 2>&1 |
-        sed -E '/^[0-9]+ warnings? generated/d' || status=1
+    sed -nE "/$1/p" <<<"$files" | xargs -r -d '\n' -P "$(nproc)" -I{} "${@:2}" 2>&1 || status=1
 }
 
 # Headers are analysed as part of the new sources that include them.
 headers=$(sed -n '/\.h$/p' <<<"$files" | paste -sd'|')
 # A lab's header is included as labs/NAME/NAME.h.
 mkdir -p build/lint/labs && ln -sfn ../../../course/new-lab build/lint/labs/sample
+
+# tidy <source> <flag...>: the result depends on the text of all included files, and on which
+# of them are new. A source that cannot be preprocessed has a key that is never seen again.
+# shellcheck disable=SC2317 # xargs calls it
+tidy() {
+    local text
+    text=$(clang -w -E -frewrite-includes "${@:2}" "$1" 2>/dev/null) || text=$SRANDOM$SRANDOM
+    {
+        printf '%s\n' "$version" "$@" "$text" && clang-tidy --dump-config "$1" --
+        grep '^# 1 "' <<<"$text" | grep -E "$headers"
+    } | "$remember" clang-tidy --quiet --header-filter="$headers" "$1" -- "${@:2}"
+}
+version=$(clang-tidy --version) remember=$(dirname "$0")/remember.sh
+export -f tidy && export headers version remember
 # By default the analyzer explores 225,000 states of each function, which takes seconds.
-check '\.c$' clang-tidy --quiet --header-filter="$headers" {} -- "${@:2}" -Icourse -Ibuild/lint -Itests/data/abd/course \
+check '\.c$' bash -c 'tidy "$@"' - {} "${@:2}" -Icourse -Ibuild/lint -Itests/data/abd/course \
     -Xclang -analyzer-config -Xclang max-nodes=25000
 [ "${SHELLCHECK-}" = no ] || check '\.sh$' shellcheck -x -f gcc {}
 check '\.py$' /usr/bin/python3 -m pyflakes {}

@@ -13,6 +13,7 @@ export LC_ALL=C
 # What .ci/run asks of make, one call a line.
 mkdir "$scratch/bin"
 printf '%s\n' '#!/bin/sh' 'echo make "$@"' >"$scratch/bin/make" && chmod +x "$scratch/bin/make"
+ln -s make "$scratch/bin/ccache" # so that nothing is installed
 PATH=$scratch/bin:$PATH .ci/run >"$scratch/ci"
 
 # opens_like_ci <README>: its first two commands are on a screen of 24 lines.

@@ -64,9 +64,18 @@ for goal in check check-ci check-all; do
 done
 expect 0 '^2 passed, 0 failed$' make -s -f Makefile -f "$scratch/stages.mk" -o fails-to-build check QUICK='unbuilt built'
 
+# In CI, each stage of make check runs once: there, or later in its thorough form.
+listed() { make -s -f Makefile -f <(echo "listed: ; @echo \$($1)") listed "${@:2}" | tr " " "\n" | sort; }
+listed QUICK THOROUGH_LATER=1 >"$scratch/once" && listed IN_CI >"$scratch/in-ci"
+expect 0 '^plain-raft$' cat "$scratch/once"
+has_no '^(shrink|plain-sim)$'
+holds 'what make check leaves out runs later' test -z "$(listed QUICK | comm -23 - "$scratch/once" |
+    sed 's/$/-all/' | sort | comm -23 - "$scratch/in-ci")"
+
 # .ci/run says what a failure has kept from running.
 # shellcheck disable=SC2016 # the stand-in for make expands them
 mkdir "$scratch/bin" && printf '#!/bin/sh\n[ "$*" != "$FAILS" ]\n' >"$scratch/bin/make" && chmod +x "$scratch/bin/make"
+ln -s make "$scratch/bin/ccache" # so that nothing is installed
 PATH=$scratch/bin:$PATH FAILS=check expect 1 '^Did not run, because make check failed: make check-ci$' .ci/run
 PATH=$scratch/bin:$PATH FAILS='-k check-ci GROUP=smoke PASSED=check' expect 1 'failed: the other groups$' .ci/run
 PATH=$scratch/bin:$PATH FAILS='' holds '.ci/run passes if make does' .ci/run

@@ -16,7 +16,8 @@ dist() {
     top=$name-$version-$(uname -m)
     local root=$scratch/$top
     PREFIX=$root DESTDIR='' tools/install.sh install >/dev/null
-    install build/relocatable/raftlab* "$root/lib/raftlab"
+    # Writing into the files keeps the hard links of the labs' program.
+    cp build/relocatable/{raftlab,labs-program} "$root/lib/raftlab"
     tools/bundle.sh build/relocatable/raftlab "$root/lib/raftlab" build/plain/cluster-host
     find "$root" -name '*.pc' -exec sed -i "s|^prefix=.*|prefix=\${pcfiledir}/../..|" {} +
     file=$top.tar.gz

@@ -1,5 +1,5 @@
-# The shipped labs on labapi/. Each has a program, build/VARIANT/raftlab-LAB, and its
-# reference beside that: see tester/run/setup/lab_program.h.
+# The shipped labs on labapi/. They share one program, which has a hard link for each,
+# build/VARIANT/raftlab-LAB, and their references beside it: see tester/run/setup/lab_program.h.
 
 LABAPI_LABS := $(shell tools/manifest.sh labapi)
 
@@ -7,11 +7,10 @@ LABAPI_LABS := $(shell tools/manifest.sh labapi)
 define lab_rules
 build/$(1)/course/labs/$(2)/%.o: EXTRA := -O1 -g0 -Icourse '-DRAFTLAB_LAB="$(2)"'
 
-build/$(1)/raftlab-$(2) $(if $(filter plain,$(1)),build/relocatable/raftlab-$(2)): \
+build/$(1)/labs-program $(if $(filter plain,$(1)),build/relocatable/labs-program): \
         $(patsubst %.c,build/$(1)/%.o,$(sort $(wildcard course/labs/$(2)/tests/*.c)))
-build/$(1)/raftlab-$(2): $$(host_$(1)) build/$(1)/exports.list
-	$$(LINKING)
-	$(Q)$$(link_$(1)) $(LIBS)
+build/$(1)/raftlab-$(2): build/$(1)/labs-program
+	$(Q)ln -f $$< $$@ 2>/dev/null || { rm -f $$@ && cp $$< $$@; } # some file systems have no links
 
 build/$(1)/$(2).so build/$(1)/$(2)-race.so: $(sort $(wildcard course/labs/$(2)/solution/*.[ch])) \
         course/labs/$(2)/$(2).h $(LAB_HEADERS) build/$(1)/flags build/race-flags | deps
@@ -22,6 +21,12 @@ endef
 
 LAB_HEADERS := $(shell tools/manifest.sh headers)
 $(foreach v,plain clang,$(foreach l,$(LABAPI_LABS),$(eval $(call lab_rules,$(v),$(l)))))
+
+build/plain/labs-program: $(host_plain)
+build/clang/labs-program: $(host_clang)
+build/plain/labs-program build/clang/labs-program: build/%/labs-program: build/%/exports.list
+	$(LINKING)
+	$(Q)rm -f $@ && $(link_$*) $(LIBS)
 
 # $(1): the variant.
 lab_programs = $(foreach l,$(LABAPI_LABS),build/$(1)/raftlab-$(l) build/$(1)/$(l).so)

@@ -22,7 +22,9 @@ extern const struct test_entry *const __stop_raftlab_own[]
 
 static struct lab_test *tests;
 static size_t test_count;
-static char *problem; /* the first one */
+static char *problem;                    /* the first one */
+static const struct test_entry **chosen; /* NULL: all entries */
+static size_t chosen_count;
 
 /* Always false. */
 static __attribute__((format(printf, 2, 3))) bool
@@ -42,8 +44,24 @@ wrong(const struct test_entry *entry, const char *format, ...)
 
 const struct test_entry *own_entry(size_t number)
 {
+    if (chosen) {
+        return number < chosen_count ? chosen[number] : NULL;
+    }
     size_t count = (size_t)(__stop_raftlab_own - __start_raftlab_own);
     return number < count ? __start_raftlab_own[number] : NULL;
+}
+
+void own_choose_lab(const char *lab)
+{
+    LAB_ASSERT(!chosen && !tests);
+    const struct test_entry *entry, **kept = NULL;
+    for (size_t i = 0; (entry = own_entry(i)) != NULL; i++) {
+        if (entry->lab && strcmp(entry->lab, lab) == 0) {
+            kept = lab_xrealloc(kept, (chosen_count + 1) * sizeof(entry));
+            kept[chosen_count++] = entry;
+        }
+    }
+    chosen = kept;
 }
 
 const struct test_entry *own_find(enum test_entry_kind kind, const char *lab,

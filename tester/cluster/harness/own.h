@@ -20,6 +20,10 @@ const char *own_begin(void);
  * header has one for each file that includes it. */
 const struct test_entry *own_entry(size_t number);
 
+/* Before own_begin(): leave out the entries of other labs, if this one has any.
+ */
+void own_choose_lab(const char *lab);
+
 /* The first entry of a lab with this kind and name; NULL: it has none. */
 const struct test_entry *own_find(enum test_entry_kind kind, const char *lab,
                                   const char *name);

@@ -18,6 +18,7 @@
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
+#define PREFIX       "raftlab-"
 #define QUESTION     "--knows"
 #define OWN_QUESTION "--owns"
 
@@ -40,6 +41,16 @@ static void add(struct words *words, const char *word)
                              ((size_t)words->count + 2) * sizeof(*words->at));
     words->at[words->count++] = word;
     words->at[words->count] = NULL;
+}
+
+void lab_program_choose(void)
+{
+    char *path = realpath("/proc/self/exe", NULL);
+    const char *name = path ? strrchr(path, '/') + 1 : "";
+    if (!&is_linked_for_course && strncmp(name, PREFIX, strlen(PREFIX)) == 0) {
+        own_choose_lab(name + strlen(PREFIX));
+    }
+    free(path);
 }
 
 void lab_program_begin(int argc, char **argv, bool (*knows)(const char *word))
@@ -98,7 +109,7 @@ static _Noreturn void execute(const struct course *course, const char *lab,
         add(&words, labs ? labs : "");
         add(&words, lab && !lab_built_in(lab) ? "alone" : "together");
     } else {
-        path = text_of("%s/raftlab-%s", program_directory(), lab);
+        path = text_of("%s/" PREFIX "%s", program_directory(), lab);
     }
     for (int i = 0; i < arguments.count; i++) {
         add(&words, arguments.at[i]);

@@ -2,12 +2,17 @@
  * Layer: tester/run/setup. For the main thread.
  *
  * Each lab on labapi/ has a program of its own, so that labs cannot disturb
- * each other. That of a shipped lab is raftlab-LAB, beside this one. For a
- * course's own labs and tests, tools/kit/own.sh links one on demand. */
+ * each other. That of a shipped lab is raftlab-LAB, beside this one; these are
+ * hard links to one file. For a course's own labs and tests, tools/kit/own.sh
+ * links a program on demand. */
 #ifndef TESTER_RUN_SETUP_LAB_PROGRAM_H
 #define TESTER_RUN_SETUP_LAB_PROGRAM_H
 
 #include <stdbool.h>
+
+/* If this program's file is called raftlab-LAB, hide the other labs in it. A
+ * copy with another name has all of them. Call it before own_begin(). */
+void lab_program_choose(void);
 
 /* Keep a copy of the command line, before the parser reorders it. If another
  * raftlab only asks whether this one `knows` some tests or rules, answer it and

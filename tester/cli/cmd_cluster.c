@@ -14,6 +14,7 @@
 #include "base/bytes.h"
 #include "tester/cluster/harness/roles.h"
 #include "tester/run/setup/implementation.h"
+#include "tester/util/first_build.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
@@ -130,6 +131,7 @@ static int cmd_cluster(const struct options *options)
         complain("--lab %s: cluster runs only the labs kvraft and raft", lab);
         return STATUS_USAGE;
     }
+    first_build_finish();
     char *folder = program_directory(), *host = find_host(folder);
     char *raft = NULL, *service = NULL;
     if (host && (!options->impl || pin_solution(options, &raft, &service)) &&

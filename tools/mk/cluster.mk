@@ -12,7 +12,7 @@ $(resp_objects): private EXTRA = $$(sed -n 1p $(FOUND)/hiredis)
 
 # Plug-ins expect protobuf-c and libm from their host. In a handout or a tarball, the
 # libraries lie beside it.
-raftlab: build/plain/cluster-host
+rest: build/plain/cluster-host
 build/plain/cluster-host: build/plain/plugin/base/bytes.o build/plain/exports.list $(FOUND)/hiredis \
         $(patsubst %.c,build/plain/%.o,$(sort $(wildcard hosts/cluster/*.c base/record*.c)) \
             base/assert.c base/error.c base/random.c raftapi/index_map.c)

@@ -31,7 +31,7 @@ build/plain/labs-program build/clang/labs-program: build/%/labs-program: build/%
 # $(1): the variant.
 lab_programs = $(foreach l,$(LABAPI_LABS),build/$(1)/raftlab-$(l) build/$(1)/$(l).so)
 
-raftlab: $(call lab_programs,plain) $(LABAPI_LABS:%=build/plain/%-race.so)
+rest: $(call lab_programs,plain) $(LABAPI_LABS:%=build/plain/%-race.so)
 
 # What tools/platforms/hashes.sh runs, for the record of behaviour: tests/README.md.
 .PHONY: recorded-plain recorded-clang

@@ -25,6 +25,7 @@
 #include "tester/run/setup/from_source.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/policy.h"
+#include "tester/util/first_build.h"
 #include "tester/util/hash.h"
 #include "tester/util/program_path.h"
 #include "tester/util/shell_limits.h"
@@ -208,6 +209,9 @@ static struct sim_plugin *open_reference(const char *name, bool race,
     LAB_ASSERT(roles != 0);
     char *path = reference_path(name, race);
     struct sim_plugin *plugin = NULL;
+    if (access(path, F_OK) != 0) {
+        first_build_finish();
+    }
     if (access(path, F_OK) == 0) {
         plugin = open_for(path, roles);
     } else {

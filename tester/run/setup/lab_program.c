@@ -15,6 +15,7 @@
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
+#include "tester/util/first_build.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
@@ -88,8 +89,12 @@ static bool must_link(const struct course *course, const char *lab)
 
 static bool has_program(const struct course *course, const char *lab)
 {
-    return must_link(course, lab) ||
-           (lab && shipped_lab(lab) && !lab_built_in(lab));
+    bool has = must_link(course, lab) ||
+               (lab && shipped_lab(lab) && !lab_built_in(lab));
+    if (has) {
+        first_build_finish();
+    }
+    return has;
 }
 
 static _Noreturn void execute(const struct course *course, const char *lab,

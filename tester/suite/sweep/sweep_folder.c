@@ -17,6 +17,7 @@
 #include "tester/run/setup/implementation.h"
 #include "tester/run/setup/policy.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/first_build.h"
 #include "tester/util/new_file.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
@@ -66,6 +67,7 @@ static int is_library(const struct dirent *entry)
  * and the libraries that "make dist" puts there. */
 static bool add_program(struct draft *draft)
 {
+    first_build_finish();
     struct dirent **entries = NULL;
     char *directory = program_directory();
     int count = scandir(directory, &entries, is_library, alphasort);

@@ -124,13 +124,12 @@ expect 2 '^  (election safety|no leader without a majority): ' student replay
 watch_once() (
     set -m
     rm -f "$scratch/watching" && mkfifo "$scratch/watching" || exit
-    student watch >"$scratch/watching" 2>&1 &
+    student watch "$@" >"$scratch/watching" 2>&1 &
     sed '/^Waiting/q' "$scratch/watching"
     kill -- -$!
     wait
 )
 plant ''
-expect 0 '^3 passed, 0 failed' watch_once
-student 2B ARGS=--fail-fast >/dev/null 2>&1
-expect 0 '^fail +TestBasicAgree2B' watch_once
+expect 0 '^3 passed, 0 failed' watch_once PART=2A
+expect 0 '^fail +TestBasicAgree2B' watch_once TEST=TestBasicAgree2B
 facts_end

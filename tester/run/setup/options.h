@@ -57,6 +57,7 @@ struct options {
     bool verbose;   /* all that is known of a failure */
     bool brief;     /* test: end with one failure, on one screen */
     bool fail_fast; /* test: stop after the first failure */
+    bool all_steps; /* next --list */
     bool no_diagnosis;
     bool verify;
     bool without_gdb;       /* debug: a debugger has started this process */

@@ -1,8 +1,16 @@
-"""Records stories of the playground as pages that need no server."""
+#!/usr/bin/env python3
+"""Records stories of the playground as pages that need no server.
+
+Usage: tools/site/story.py RAFTLAB FOLDER    in the root
+
+Writes the data of the Raft text's stories into FOLDER. The program includes those of
+tester/debug/playground/recordings, because a student may have no reference to run them on.
+"""
 import json
 import re
 import signal
 import subprocess
+import sys
 import urllib.request
 from pathlib import Path
 from typing import Any
@@ -37,14 +45,24 @@ def record(story: dict[str, Any], *command: str | Path) -> tuple[str, dict[str, 
     return page, {"stamp": "", "messages": "", "rule_says": result["rule_says"], "runs": [run]}
 
 
-def page_of(program: Path, name: str) -> str:
+def page_and_data(program: Path, name: str) -> tuple[str, str]:
     story = json.loads((STORIES / f"{name}.json").read_text())
     page, result = record(story, program, "play")
     saved = {"timers": {}, "result": result}
     if name in PLANTED:
         bug, = Path("build/plain/mutants/raft").glob(f"{PLANTED[name]}-*.so")
         saved["planted"] = record(story, program, "play", "--impl", bug)[1]
-    data = json.dumps({"runs": [], "impl": None, "stories": [story], "saved": saved}).replace("<", "\\u003c")
-    page, count = DATA.subn(lambda m: m[1] + data + m[2], page, count=1)
+    data = {"impl": None, "stories": [story], "saved": saved}
+    return page, json.dumps(data, separators=(",", ":")).replace("<", "\\u003c")
+
+
+def page_of(program: Path, name: str) -> str:
+    page, data = page_and_data(program, name)
+    page, count = DATA.subn(lambda m: m[1] + '{"runs":[],' + data[1:] + m[2], page, count=1)
     assert count == 1
     return page
+
+
+if __name__ == "__main__":
+    for recorded in PLANTED:
+        Path(sys.argv[2], f"{recorded}.json").write_text(page_and_data(Path(sys.argv[1]).resolve(), recorded)[1] + "\n")

@@ -3,15 +3,21 @@
 #include "tester/debug/playground/front.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/assert.h"
 #include "tester/debug/view/page.h"
 #include "tester/debug/view/quote.h"
 #include "tester/run/setup/from_source.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
 
 #define STORY(name)                                                            \
     ".incbin \"tester/debug/playground/stories/" name ".json\"\n"
 #define NEXT(name) ".ascii \",\"\n" STORY(name)
+#define RECORDING(name)                                                        \
+    ".asciz \"" name "\"\n"                                                    \
+    ".incbin \"tester/debug/playground/recordings/" name ".json\"\n.byte 0\n"
 /* clang-format off */
 __asm__(".pushsection .rodata\n"
         "front_stories:\n" STORY("election") NEXT("split-vote")
@@ -21,9 +27,16 @@ __asm__(".pushsection .rodata\n"
         NEXT("chain-partition") NEXT("lost-reply") NEXT("deposed-leader")
         NEXT("shard-move")
         ".byte 0\n"
+        "front_recordings:\n" RECORDING("split-vote")
+        RECORDING("stale-candidate") RECORDING("figure-8")
+        RECORDING("saved-vote") RECORDING("snapshot")
+        ".byte 0\n"
         ".popsection");
 /* clang-format on */
 extern const char front_stories[];
+/* Pairs of strings, up to an empty one: a name, and the page's data as a JSON
+ * object. tools/site/story.py records them. */
+extern const char front_recordings[];
 
 static FILE *open_text(char **text, size_t *size)
 {
@@ -38,9 +51,19 @@ static void close_text(FILE *to)
     LAB_ASSERT(closed == 0);
 }
 
+static char *page_with(const char *members)
+{
+    char *page;
+    size_t size;
+    FILE *to = open_text(&page, &size);
+    page_write_live(members, to);
+    close_text(to);
+    return page;
+}
+
 char *front_page(const char *impl, const struct scenario *first)
 {
-    char *members, *page, *text = first ? scenario_text(first) : NULL;
+    char *members, *text = first ? scenario_text(first) : NULL;
     size_t size;
     FILE *to = open_text(&members, &size);
     fprintf(to, "\"stories\":[%s],\"compiles\":%d,\"impl\":", front_stories,
@@ -49,10 +72,30 @@ char *front_page(const char *impl, const struct scenario *first)
     fputs(",\"first\":", to);
     quote_text(text, SIZE_MAX, to);
     close_text(to);
-    to = open_text(&page, &size);
-    page_write_live(members, to);
-    close_text(to);
+    char *page = page_with(members);
     free(members);
     free(text);
+    return page;
+}
+
+char *front_recording(const char *name)
+{
+    char *page = NULL, *names = NULL;
+    for (const char *at = front_recordings; *at != '\0' && !page;) {
+        const char *data = at + strlen(at) + 1;
+        if (strcmp(at, name) == 0) {
+            int size = (int)(strrchr(data, '}') - data) - 1;
+            char *members = text_of("%.*s", size, data + 1);
+            page = page_with(members);
+            free(members);
+        }
+        text_add(&names, " %s", at);
+        at = data + strlen(data) + 1;
+    }
+    if (!page) {
+        complain("there is no recording of a story '%s'; choose one of:%s",
+                 name, names);
+    }
+    free(names);
     return page;
 }

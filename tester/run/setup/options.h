@@ -52,6 +52,7 @@ struct options {
     const char *log_topics;
     const char *output_path; /* -o; lincheck --html */
     const char *format;      /* view; NULL: html */
+    const char *story;       /* play: the recording to write; NULL: none */
     bool json;               /* list, lincheck: print JSON */
     bool no_color;
     bool verbose;   /* all that is known of a failure */

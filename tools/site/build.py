@@ -26,6 +26,7 @@ import links  # noqa: E402
 import story  # noqa: E402
 
 HERE = Path(__file__).parent
+STORY = re.compile(r"(?m)^\*\*Story\.\*\* `make play STORY=([\w-]+)`.*$")
 FRAME = '<iframe class="story" loading="lazy" src="{}" title="A story of the playground"></iframe>'
 LABS = Path("course/labs")
 LAB_OF_TEXT = {path.with_name("README.md"): json.loads(path.read_text()) for path in sorted(LABS.glob("*/lab.json"))}
@@ -95,7 +96,7 @@ class Pages:
         problems = list(links.broken(document))
         if problems:
             sys.exit("\n".join(problems))
-        text = re.sub(r"(?m)^<!-- story: (.*) -->$", lambda name: self.frame(name[1], document), document.read_text())
+        text = STORY.sub(lambda line: f"{line[0]}\n\n{self.frame(line[1], document)}", document.read_text())
         return links.rewrite(re.sub(r"(?m)^<!-- .* -->$", "", text).replace("<details>", "<details markdown>"), change)
 
     def frame(self, name: str, document: Path) -> str:

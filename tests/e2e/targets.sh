@@ -22,6 +22,7 @@ holds 'the builds succeed' make -s all deps lib kit zoo plain asan clang tsan
 expect 0 '^  make check  ' "${make[@]}" help help-all
 has '^  make platforms-sid  '
 expect 0 'http://' until_served "${make[@]}" play
+expect 0 '^Open build/snapshot.html ' "${make[@]}" play STORY=snapshot
 STAGES=$scratch expect 0 "$all_pass" "${make[@]}" test S=persister
 expect 0 "$all_pass" "${make[@]}" sweep SEEDS=1
 expect 0 '^\| a follower takes over a log only .* 100.00 %' "${make[@]}" traft-rules SEEDS=2

@@ -42,6 +42,8 @@ tail -n 5 "$out" | grep -q '^Step 8 of 25: '
 fact 'the last rows name the next step' $?
 LIST=1 expect 2 '^Next: make why$' student next
 has_no 'not run'
+tail -n 2 "$out" | grep -qE '^You are at step 1 of 25 \(README.md:[0-9]+\)\.$'
+fact 'the step is named again below its failure' $?
 
 expect 0 'cd 0-warmup' student lab NAME=0-warmup
 warm_up() { tests/stages/cut.sh 0-warmup "$1" >"$scratch/draft" && mv "$scratch/draft" "$mine/0-warmup/warmup.c"; }
@@ -72,6 +74,7 @@ while read -r story; do
     stories=$((stories + 1))
     expect 0 "^Open build/$story.html " student play STORY="$story"
     grep -o '{"runs":.*}' "$mine/build/$story.html" >"$scratch/$story.json"
+    # shellcheck disable=SC2016 # for jq
     holds "the page has $story, with and without its rule" \
         jq -en --slurpfile told "tester/debug/playground/stories/$story.json" \
         'input | .stories == $told and .saved.result.runs[0].verdict == "pass" and (.saved.planted.runs | length) == 1' \

@@ -40,6 +40,8 @@ with Browser(site) as page:
         page.press(Keys.END)
         assert page.text("#head") == "", name
         page.click("#removed")
+        page.press(Keys.HOME)
+        assert page.script("return session.position") == 0, name
         page.press(Keys.END)
         assert damage in page.text("#head, #caption"), (name, page.text("#head, #caption"))
     page.driver.get((site / "course/labs/raft/index.html").as_uri())

@@ -6,11 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tester/debug/playground/front.h"
 #include "tester/debug/playground/server.h"
 #include "tester/labs/registry.h"
 #include "tester/run/setup/from_source.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/files.h"
 #include "tester/util/text.h"
 
 /* Say at once that a course's own lab cannot be played, and not on the page. */
@@ -70,9 +72,36 @@ static const struct scenario *find_scenario(const char *name)
     return scenario;
 }
 
+static int write_story(const struct options *options)
+{
+    if (options->name_count > 0 || options->impl || options->port > 0) {
+        complain("--story writes a recording, and takes no scenario, --impl or "
+                 "--port; to run a story on your code, use the playground's "
+                 "menu");
+        return STATUS_USAGE;
+    }
+    const char *folder = options->output_path ? options->output_path : ".";
+    char *page = front_recording(options->story);
+    char *name = text_of("%s.html", options->story);
+    bool written = page && file_write(folder, name, bytes_of_text(page));
+    if (written) {
+        printf("Open %s/%s in your browser.\n", folder, name);
+    }
+    free(name);
+    free(page);
+    return written ? STATUS_PASSED : STATUS_USAGE;
+}
+
 static int cmd_play(const struct options *options)
 {
     const struct scenario *first = NULL;
+    if (options->story) {
+        return write_story(options);
+    }
+    if (options->output_path) {
+        complain("play takes -o only with --story");
+        return STATUS_USAGE;
+    }
     if (options->name_count > 1) {
         complain("play takes at most one scenario, as in: raftlab play "
                  "shrunk.json --impl raft.c");
@@ -92,6 +121,9 @@ static int cmd_play(const struct options *options)
 
 static const struct option_row option_rows[] =
     OPT_LIST(OPT_ALSO(impl_option), OPT_ALSO(rubric_options),
+             OPT_TEXT("--story", "NAME", story,
+                      "only write a recorded story, as NAME.html"),
+             OPT_OUTPUT("FOLDER", "where to write it (default: here)"),
              OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
                         "the port on 127.0.0.1 (default: any free one)"));
 

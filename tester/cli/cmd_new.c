@@ -126,6 +126,10 @@ static void print_first_step(const char *folder, const json_t *lab, bool cxx)
     if (has_file(folder, "election.c")) {
         puts("election.c solves part 2A, so open it only if you are stuck.");
     }
+    if (member_is(lab, "name", "raft") && !has_file(folder, "../lab.mk")) {
+        puts("If threads or RPCs are new to you, \"make lab NAME=0-warmup\" "
+             "adds a warm-up.");
+    }
     printf("Begin with: cd %s && make next\n", quoted);
     free(quoted);
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "tester/run/rubric/course.h"
+#include "tester/run/setup/starter.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -63,6 +64,7 @@ bool course_start(const char *folder)
         const char *name, *text;
     } entries[] = {{COURSE_FILE, text},
                    {COURSE_KEY_FILE, key},
+                   {".gitattributes", STARTER_ATTRIBUTES},
                    {"hidden", NULL},
                    {"students", NULL}};
     enum { ENTRIES = sizeof(entries) / sizeof(entries[0]) };

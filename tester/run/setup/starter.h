@@ -14,6 +14,10 @@
 
 #define STARTER_LOCAL ".raftlab"
 
+/* The .gitattributes of each new folder. */
+#define STARTER_ATTRIBUTES                                                     \
+    "# Git for Windows must not change the line ends.\n* -text\n"
+
 /* These four write into an empty folder all of its files, or none. `lab` is a
  * description (run/rubric/description.h), and cxx asks for a skeleton in C++.
  */

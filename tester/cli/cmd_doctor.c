@@ -151,7 +151,8 @@ static const struct {
     const char *what, *advice;
 } texts[CAGE_PARTS] = {
     [CAGE_SECCOMP] = {"system calls are filtered",
-                      "without it 'raftlab grade' needs --cage=weak"},
+                      "grade only code that you trust; 'raftlab grade' then "
+                      "needs --cage=weak"},
     [CAGE_LANDLOCK] = {"files are out of reach",
                        "Linux 5.13 or later has it, if 'landlock' is in "
                        "/sys/kernel/security/lsm"},
@@ -165,13 +166,14 @@ static const struct {
                          "build' uses landlock"},
 };
 
-static bool check_cage(void)
+static bool check_cage(const struct options *options)
 {
     size_t count;
     bool good = true;
     const struct cage_part *parts = cage_survey(&count);
     for (size_t i = 0; i < count; i++) {
-        enum health health = i == CAGE_SECCOMP ? BAD : LACKING;
+        enum health health =
+            i == CAGE_SECCOMP && !options->weak_cage ? BAD : LACKING;
         good &= row(parts[i].stands ? GOOD : health, parts[i].name,
                     parts[i].stands ? texts[i].what : parts[i].why,
                     texts[i].advice);
@@ -247,7 +249,7 @@ static int cmd_doctor(const struct options *options)
     good &= check_address_space();
     good &= check_limits(options);
     puts("\nWhat keeps a Raft from your files and processes (docs/cage.md):");
-    good &= check_cage();
+    good &= check_cage(options);
     puts("\nSome runs need more, so their cage lacks something: 'debug' the "
          "namespaces,\n'test --real' the ban on new threads, a raftlab built "
          "with a sanitizer all of\nit.");
@@ -260,12 +262,14 @@ static int cmd_doctor(const struct options *options)
     return good ? STATUS_PASSED : STATUS_FAILED;
 }
 
-static const struct option_row option_rows[] =
-    OPT_LIST(OPT_FLAG("--c++", cxx, "also require a working C++ compiler"));
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_FLAG("--c++", cxx, "also require a working C++ compiler"),
+    OPT_WORD("--cage", "weak", weak_cage,
+             "do not require a sandbox, since your own code needs none"));
 
 const struct command command_doctor = {
     .summary = "check this machine's prerequisites",
-    .usage = "doctor [--c++]",
+    .usage = "doctor [OPTIONS]",
     .about =
         "Checks the compiler, gdb, memory, the shell's limits and the sandbox "
         "(docs/cage.md), then compiles and runs a small plug-in. If something "

@@ -3,6 +3,7 @@
 #include "tester/cli/cmd.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -92,8 +93,25 @@ static int write_story(const struct options *options)
     return written ? STATUS_PASSED : STATUS_USAGE;
 }
 
+/* The port is 0 if none is published. False: one line was printed. */
+static bool find_published_port(int *port)
+{
+    const char *text = getenv(PUBLISHED_PORT);
+    uint64_t number = 0;
+    if (text && text[0] != '\0' &&
+        (!options_number(text, &number) || number < 1 || number > UINT16_MAX)) {
+        complain(PUBLISHED_PORT " '%s': must be the port of 'docker run -p', "
+                                "such as 8000",
+                 text);
+        return false;
+    }
+    *port = (int)number;
+    return true;
+}
+
 static int cmd_play(const struct options *options)
 {
+    int published_port;
     const struct scenario *first = NULL;
     if (options->story) {
         return write_story(options);
@@ -113,19 +131,21 @@ static int cmd_play(const struct options *options)
             return STATUS_USAGE;
         }
     }
-    return check_lab(options) && check_solution(options) &&
-                   playground_serve(options, first)
+    return find_published_port(&published_port) && check_lab(options) &&
+                   check_solution(options) &&
+                   playground_serve(options, first, published_port)
                ? STATUS_PASSED
                : STATUS_USAGE;
 }
 
-static const struct option_row option_rows[] =
-    OPT_LIST(OPT_ALSO(impl_option), OPT_ALSO(rubric_options),
-             OPT_TEXT("--story", "NAME", story,
-                      "only write a recorded story, as NAME.html"),
-             OPT_OUTPUT("FOLDER", "where to write it (default: here)"),
-             OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
-                        "the port on 127.0.0.1 (default: any free one)"));
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_ALSO(impl_option), OPT_ALSO(rubric_options),
+    OPT_TEXT("--story", "NAME", story,
+             "only write a recorded story, as NAME.html"),
+    OPT_OUTPUT("FOLDER", "where to write it (default: here)"),
+    OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
+               "the port on 127.0.0.1 (default: a container's " PUBLISHED_PORT
+               ", or else any free one)"));
 
 const struct command command_play = {
     .summary = "control a cluster by hand, in a browser",

@@ -22,6 +22,10 @@ shows 2 'at most one scenario' play a.json b.json
 shows 2 'port' play --port 65536
 
 tally /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab"
+if thorough && needs bwrap 'the playground in a container'; then
+    tally bwrap --dev-bind / / --unshare-net --tmpfs /sys/class/net \
+        /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab" container
+fi
 if thorough && needs chromedriver "the page of the playground" && needs npm "the page of the playground"; then
     holds "axe-core is installed" npm install --prefix axe --ignore-scripts --no-audit axe-core@4.14.1
     tally /usr/bin/python3 -B "$root/tests/support/play_page.py" "$lab" \

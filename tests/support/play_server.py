@@ -1,6 +1,7 @@
 """For tests/e2e/play.sh: the guards and answers of a server that the test starts itself.
 
-Usage: play_server.py RAFTLAB, in an empty folder
+Usage: play_server.py RAFTLAB [container], in an empty folder
+With "container", it must have a network of its own, and may write in /sys/class/net.
 """
 import http.client
 import json
@@ -35,7 +36,8 @@ def scenario(steps):
 
 
 class Server:
-    def __init__(self, *arguments, program=sys.argv[1]):
+    def __init__(self, *arguments, program=sys.argv[1], address="127.0.0.1"):
+        self.address = address
         Path("tmp").mkdir(exist_ok=True)
         self.process = subprocess.Popen([program, "play", *arguments], text=True, stdout=subprocess.PIPE,
                                         env={**os.environ, "TMPDIR": str(Path("tmp").resolve())})
@@ -51,7 +53,8 @@ class Server:
             check(status == 0 and not os.listdir("tmp"), (status, os.listdir("tmp")))
 
     def send(self, target, body=None, method=None, **headers):
-        connection = http.client.HTTPConnection("127.0.0.1", self.url.port)
+        connection = http.client.HTTPConnection(self.address, self.url.port)
+        headers = {"Host": self.url.netloc, **headers}
         connection.request(method or ("GET" if body is None else "POST"), target, body, headers)
         return connection
 
@@ -86,13 +89,15 @@ def opened(pid):
         return set()
 
 
+def listens_on(server):
+    listeners = [line.split() for name in ("tcp", "tcp6") if Path("/proc/net", name).exists()
+                 for line in Path("/proc/net", name).read_text().splitlines()]
+    return [row[1] for row in listeners if f"socket:[{row[9]}]" in opened(server.process.pid)]
+
+
 def guards(server):
     page, port = server.url.path, server.url.port
     run, body = page + "run", scenario(ELECTION)
-    listeners = [line.split() for name in ("tcp", "tcp6") if Path("/proc/net", name).exists()
-                 for line in Path("/proc/net", name).read_text().splitlines()]
-    check([row[1] for row in listeners if f"socket:[{row[9]}]" in opened(server.process.pid)] ==
-          [f"0100007F:{port:04X}"], "it listens on 127.0.0.1 alone")
     response = server.send(page).getresponse()
     check("frame-ancestors 'none'" in response.headers["Content-Security-Policy"])
     check(response.status == 200 and page.strip("/").encode() not in response.read())
@@ -210,7 +215,37 @@ def loops(server):
         check(run["left_out"][3] > 90000 or run["verdict"] == "livelock", "a flood of log lines is left out")
 
 
+def refuses(message):
+    said = subprocess.run([sys.argv[1], "play"], capture_output=True, text=True, timeout=600)
+    check(said.returncode == 2 and message in said.stderr and said.stderr.count("\n") == 1, said)
+
+
+def in_container():
+    """A published port arrives at another address than 127.0.0.1, with the browser's headers."""
+    os.environ["RAFTLAB_PUBLISHED_PORT"] = "8000"
+    Path("/sys/class/net/lo").mkdir()
+    with Server(address="127.0.0.2") as published:
+        check(published.url.netloc == "127.0.0.1:8000", published.url)
+        guards(published)
+        check(published.status(published.url.path, Host="127.0.0.2:8000") == 403)
+    with Server("--port", "8001") as other:
+        check(listens_on(other) == [f"0100007F:{8001:04X}"], "a port that is not published stays local")
+    Path("/sys/class/net/eth0/device").mkdir(parents=True)
+    refuses("would be open to the network")
+    shutil.rmtree("/sys/class/net/eth0")
+    Path("/sys/class/net/lo").rmdir()  # without /sys, nothing is known
+    refuses("would be open to the network")
+    for text in "yes", "0", "65536":
+        os.environ["RAFTLAB_PUBLISHED_PORT"] = text
+        refuses(f"RAFTLAB_PUBLISHED_PORT '{text}': must be")
+
+
+if sys.argv[2:] == ["container"]:
+    in_container()
+    print(f"{passed} passed, 0 failed")
+    sys.exit()
 with Server() as reference:
+    check(listens_on(reference) == [f"0100007F:{reference.url.port:04X}"], "it listens on 127.0.0.1 alone")
     guards(reference)
     same_hashes(reference)
     slow_runs(reference)

@@ -2,6 +2,7 @@
  * Layer: tester/debug/playground. See guard.h. */
 #include "tester/debug/playground/guard.h"
 
+#include <glob.h>
 #include <sodium.h>
 #include <string.h>
 #include <unistd.h>
@@ -55,4 +56,12 @@ const char *guard_route(const struct token *token, const char *target,
                     target[length + 1] == '/' &&
                     sodium_memcmp(target + 1, token->hex, length) == 0;
     return accepted ? target + length + 2 : NULL;
+}
+
+bool guard_has_no_network_card(void)
+{
+    glob_t cards = {.gl_pathc = 0};
+    int status = glob("/sys/class/net/*/device", 0, NULL, &cards);
+    globfree(&cards);
+    return status == GLOB_NOMATCH && access("/sys/class/net/lo", F_OK) == 0;
 }

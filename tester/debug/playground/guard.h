@@ -1,5 +1,6 @@
 /* guard.h - decides whether a request comes from the playground's own page.
- * Layer: tester/debug/playground, internal. Thread-safe; nothing here blocks.
+ * Layer: tester/debug/playground, internal. For one thread; nothing here
+ * blocks.
  *
  * Any web page that the user visits can send requests to 127.0.0.1, and so can
  * any other user of the machine. The token keeps out both. Host and Origin are
@@ -21,5 +22,10 @@ bool guard_token(struct token *token) __attribute__((warn_unused_result));
  * request lacks is NULL. */
 const char *guard_route(const struct token *token, const char *target,
                         const char *host, const char *origin);
+
+/* True if Linux shows only virtual network interfaces here, as it does in a
+ * container that does not share the network of its host. False if /sys does not
+ * tell. */
+bool guard_has_no_network_card(void);
 
 #endif

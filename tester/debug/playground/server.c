@@ -55,6 +55,7 @@ struct web {
     const struct options *options;
     struct event_base *base;
     struct token token;
+    int published_port;
     char *page, *cache;
     struct worker worker;
 };
@@ -263,12 +264,12 @@ static void on_signal(evutil_socket_t number, short what, void *context)
 /* ---- Starting and stopping ----------------------------------------------*/
 
 /* Returns the port, or -1 with errno. */
-static int listen_on(struct evhttp *http, int port)
+static int listen_on(struct evhttp *http, in_addr_t host, int port)
 {
     struct sockaddr_in address = {
         .sin_family = AF_INET,
         .sin_port = htons((uint16_t)port),
-        .sin_addr = {htonl(INADDR_LOOPBACK)},
+        .sin_addr = {htonl(host)},
     };
     socklen_t size = sizeof(address);
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -295,10 +296,22 @@ static bool serve(struct web *web, struct evhttp *http)
     evhttp_set_max_headers_size(http, HEADER_BYTES);
     evhttp_set_timeout(http, IDLE_S);
     evhttp_set_gencb(http, on_request, web);
-    int port = listen_on(http, web->options->port);
+    int wanted = web->options->port ? web->options->port : web->published_port;
+    /* A published port arrives at the container's own address. */
+    bool published = wanted != 0 && wanted == web->published_port;
+    if (published && !guard_has_no_network_card()) {
+        complain(
+            "the playground would be open to the network, because this "
+            "is no container with a network of its own; unset " PUBLISHED_PORT);
+        return false;
+    }
+    int port =
+        listen_on(http, published ? INADDR_ANY : INADDR_LOOPBACK, wanted);
     if (port < 0) {
-        complain("cannot listen on 127.0.0.1:%d: %s; choose another --port",
-                 web->options->port, strerror(errno));
+        complain("cannot listen on 127.0.0.1:%d: %s; %s", wanted,
+                 strerror(errno),
+                 published ? "stop the other playground in this container"
+                           : "choose another --port");
         return false;
     }
     printf("Open this address in your browser. Ctrl-C stops the playground.\n"
@@ -340,9 +353,9 @@ static bool serve_until_signal(struct web *web)
 }
 
 bool playground_serve(const struct options *options,
-                      const struct scenario *first)
+                      const struct scenario *first, int published_port)
 {
-    struct web web = {.options = options};
+    struct web web = {.options = options, .published_port = published_port};
     if (!guard_token(&web.token) || !(web.base = event_base_new())) {
         complain("cannot start the server: %s", strerror(errno));
         return false;

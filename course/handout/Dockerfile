@@ -1,7 +1,20 @@
-# A system in which the program of this handout runs.
-FROM debian:13-slim
+# A system in which the program of a handout runs.
+# libarchive-tools brings the library that "make handin" needs, whatever its package is named.
+FROM debian:13-slim AS labs
 RUN apt-get update && \
     apt-get install -y --no-install-recommends gcc g++ libc6-dev make gdb git \
-        ca-certificates clangd && \
+        ca-certificates clangd redis-tools libarchive-tools && \
     rm -rf /var/lib/apt/lists/* && \
     useradd --create-home --shell /bin/bash student
+ENV LANG=C.UTF-8
+USER student
+WORKDIR /labs
+
+# The rest is for raftlab's own repository, and adds what "make check" needs.
+# Its context is the folder tools/.
+FROM labs
+USER root
+COPY deps.sh probe.sh packages.list /tmp/tools/
+RUN apt-get update && sh /tmp/tools/deps.sh check && \
+    rm -rf /var/lib/apt/lists/* /tmp/tools
+USER student

@@ -4,6 +4,8 @@
 #   make PART       run the tests of a part of any lab, as in: make 2A
 #   make grade      show the points of all labs
 
+-include raftlab/repair.mk
+
 LABS  := $(patsubst raftlab/rubrics/%.tests,%,$(sort $(wildcard raftlab/rubrics/*.tests)))
 parts  = $(shell sed -n 's/^PARTS := //p' $(1)/Makefile)
 PARTS := $(foreach lab,$(LABS),$(call parts,$(lab)))
@@ -22,17 +24,16 @@ $(PARTS):
 $(INNER):
 	@echo 'Type "make $@" in the folder of a lab: $(LABS)' >&2; exit 2
 
-# Some programs unpack archives without the right to execute.
+# Your own code needs no sandbox, and an emulated container has none.
 doctor:
-	@[ -x raftlab/raftlab ] || chmod +x raftlab/raftlab
 	@raftlab/raftlab version || { \
 	    echo 'raftlab does not run here: see "Your machine" in README.md' >&2; \
 	    exit 2; }
-	@raftlab/raftlab doctor $(if $(wildcard $(foreach suffix,cpp cc cxx,$(LABS:%=%/*.$(suffix)))),--c++)
+	@raftlab/raftlab doctor --cage=weak $(if $(wildcard $(foreach suffix,cpp cc cxx,$(LABS:%=%/*.$(suffix)))),--c++)
 
 # The examples in the help name parts that this handout has.
 own_parts = s/make 2A/make $(firstword $(PARTS))/; s/2A 2B/$(wordlist 1,2,$(call parts,$(firstword $(LABS))))/
 
 help:
-	@sed -n '/^$$/q; $(own_parts); s/^# //p' Makefile
+	@sed -n '/^\s*$$/q; $(own_parts); s/^[^#]*# //p' Makefile
 	@sed -n '/^$$/q; $(own_parts); s/^# //p' raftlab/lab.mk

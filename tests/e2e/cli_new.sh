@@ -49,7 +49,7 @@ home="$scratch/program $odd" folder="$scratch/lab ($odd"
 mkdir -p "$home/build/plain"
 cp "$lab" "$home/build/plain"
 mapfile -t headers < <(tools/manifest.sh handed-out)
-cp -r --parents "${headers[@]}" course/{handout,labs} \
+cp -r --parents "${headers[@]}" course/{handout,labs,DEBUGGING.md} \
     examples/{raft,what-if.json} tools/gdb "$home"
 there() { make -s -C "$folder" SEEDS=1 "$@"; }
 

@@ -69,6 +69,10 @@ expect 2 '^Step 1 of ' at clone/paxos next RAFTLAB="$lab"
 expect 0 '^3 passed' at clone 2A
 PATH=${lab%/*}:$PATH expect 0 '^3 passed' at copy 2A
 holds 'its links lead to the manual' test -e clone/.raftlab/docs/gdb.md
+holds 'which is a copy, for an editor outside of a container' test ! -L clone/.raftlab/docs
+mkdir elsewhere && rm -r clone/.raftlab/{docs,program} && ln -s "$PWD/elsewhere" clone/.raftlab/docs
+expect 0 '^3 passed' at clone 2A RAFTLAB="$lab"
+holds 'the link of 0.5 is replaced, not followed' rmdir elsewhere
 
 # ---- Raft need not come first ----
 

@@ -114,7 +114,7 @@ while in_lab . lab >"$out" 2>&1; do :; done
 has '^This folder has all labs but the warm-up\. Add it with: make lab NAME=0-warmup$'
 expect 0 'cd 0-warmup' in_lab . lab NAME=0-warmup
 expect 2 '^This folder has all labs\.$' in_lab . lab
-counted labs "$(find "$mine" -name README.md | wc -l)" "$("$lab" labs | wc -l)"
+counted labs "$(find "$mine" -name .raftlab -prune -o -name README.md -print | wc -l)" "$("$lab" labs | wc -l)"
 holds 'no link is dead' test -z "$(dead_links "$mine"/*.md "$mine"/*/README.md)"
 jq -r '.parts[]' course/labs/*/lab.json | grep -v '^2' | while read -r part; do
     in_lab . -n "$part" 2>&1 | grep -q "is tested in the folder" || echo "$part"

@@ -2,8 +2,10 @@
  * Layer: tester/run/setup. See starter.h. course/handout/lab.mk reads it. */
 #include "tester/run/setup/starter.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "tester/run/cage/sources.h"
@@ -43,21 +45,47 @@ static bool copy_of_lab(const char *root, const char *local, const json_t *lab)
     return ok;
 }
 
-/* Only links in the texts need it, and some file systems cannot make it. */
-static void link_manual(const char *root, const char *local)
+/* The files directly in one folder of the manual, which a system may lack. */
+static bool copy_pages(const char *base, const char *local, const char *name)
+{
+    char *path = text_of("%s/%s", base, name);
+    DIR *folder = opendir(path);
+    bool ok = true;
+    for (const struct dirent *at; ok && folder && (at = readdir(folder));) {
+        if (at->d_name[0] != '.' && strchr(at->d_name, '.')) {
+            ok = copy(text_of("%s/%s", path, at->d_name), local,
+                      text_of("%s/%s", name, at->d_name));
+        }
+    }
+    if (folder) {
+        closedir(folder);
+    }
+    free(path);
+    return ok;
+}
+
+/* The texts link to it. A symbolic link would lead nowhere in an editor that
+ * runs outside of the container. Folders of 0.5 have one, and nothing may be
+ * written through it. */
+static bool copy_manual(const char *root, const char *local)
 {
     char *contents = text_of("%s/docs/README.md", root);
     char *link = text_of("%s/docs", local);
-    char *manual =
-        text_of("%s/%sdocs", root, /* see tools/install.sh */
-                access(contents, F_OK) == 0 ? "" : "../../share/doc/raftlab/");
-    if ((unlink(link) != 0 && errno != ENOENT) || symlink(manual, link) != 0) {
-        complain("warning: cannot make the link %s: %s; the manual is in %s",
-                 link, strerror(errno), manual);
+    char *base =
+        text_of("%s%s", root, /* see tools/install.sh */
+                access(contents, F_OK) == 0 ? "" : "/../../share/doc/raftlab");
+    struct stat about;
+    bool ok =
+        lstat(link, &about) != 0 || S_ISDIR(about.st_mode) || unlink(link) == 0;
+    if (!ok) {
+        complain("cannot remove %s: %s", link, strerror(errno));
     }
-    free(manual);
+    ok = ok && copy_pages(base, local, "docs") &&
+         copy_pages(base, local, "docs/pictures");
+    free(base);
     free(link);
     free(contents);
+    return ok;
 }
 
 bool starter_connect(const char *top)
@@ -76,9 +104,7 @@ bool starter_connect(const char *top)
                      description_word(lab, "parts", k));
         }
     }
-    if (ok) {
-        link_manual(root, local);
-    }
+    ok = ok && copy_manual(root, local);
     /* The program comes last, because it says that the rest is up to date. */
     text_add(&program, "/raftlab\n");
     ok = ok && file_write(local, "parts", bytes_of_text(parts)) &&

@@ -259,6 +259,8 @@ static int cmd_doctor(const struct options *options)
     print_calls();
     puts("\nA trial with a small plug-in:");
     good &= check_plugin(options);
+    puts(good ? "\nNothing is missing: you can test your own code here."
+              : "\nRepair the rows that say \"missing\" first.");
     return good ? STATUS_PASSED : STATUS_FAILED;
 }
 

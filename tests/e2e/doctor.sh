@@ -27,6 +27,7 @@ expect 0 '^ok +seccomp' "$lab" doctor
 needs bwrap "machines that lack a part of the cage"
 has_bubblewrap=$?
 expect 0 ' mmap mprotect ' "$lab" doctor
+has '^Nothing is missing: '
 expect 2 'takes no names' "$lab" doctor 2A
 expect 1 '^missing +compiler +there is no cc' env PATH=/none "$lab" doctor
 
@@ -70,6 +71,12 @@ for fault in close_range seccomp-flags siblings namespaces \
 done
 lacks namespaces 0 '^raftlab: note: the cage lacks namespaces on' "${one[@]}"
 lacks seccomp,landlock 0 'lacks seccomp, Landlock on .* you trust' "${one[@]}"
+once() { "$@" 2>&1 | grep -c 'cage lacks'; }
+if [ "$has_bubblewrap" = 0 ]; then
+    climb=("$lab" next --lab 0-warmup --impl course/labs/0-warmup/warmup.c)
+    expect 1 '^0$' once tests/e2e/lacking.sh namespaces "${climb[@]}"
+    expect 0 '^1$' once tests/e2e/lacking.sh seccomp "${climb[@]}"
+fi
 lacks close_range 0 'compiled in' \
     "$lab" build tests/plugins/compact -o "$scratch/built.so"
 sources=(--impl tests/plugins/compact)

@@ -468,6 +468,7 @@ static bool check_toolchain(const struct options *options,
 /* Name the parts that the probe ran without. Reports list them anyway. */
 static void note_missing_cage(const struct options *options)
 {
+    static bool is_said; /* "next" opens the plug-in for each step */
     bool namespaces = cage_can_launch();
     for (int id = CAGE_PID_NS; id <= CAGE_MOUNT_NS; id++) {
         namespaces &= cage_refusals.error[id] == 0;
@@ -477,7 +478,11 @@ static void note_missing_cage(const struct options *options)
              cage_has(CAGE_SECCOMP) ? "" : ", seccomp",
              cage_has(CAGE_LANDLOCK) ? "" : ", Landlock",
              namespaces ? "" : ", namespaces");
-    if (missing[0] != '\0' && !CAGE_SANITIZED && options->interactive) {
+    /* A lab's folder has no room for what changes nothing. */
+    bool is_idle = options->brief && cage_has(CAGE_SECCOMP);
+    if (missing[0] != '\0' && !CAGE_SANITIZED && options->interactive &&
+        !is_idle && !is_said) {
+        is_said = true;
         complain("note: the cage lacks %s on this system; %s", missing + 2,
                  cage_has(CAGE_SECCOMP) ? "results are not affected"
                                         : "run only code that you trust");

@@ -33,4 +33,15 @@ struct record_member {
 /* Return field 0, 1, ...; on the wire its number is one higher. */
 struct record_member record_member(struct record_type *type, size_t i);
 
+/* Whether the content of a BYTES field counts, or only its size. */
+enum record_depth { RECORD_SIZES, RECORD_CONTENT };
+
+/* Call visit for the record's own memory, and then for all that it points to.
+ * Each range is visited before a pointer in it is followed. */
+void record_visit(struct record_type *type, const void *record,
+                  enum record_depth depth,
+                  void (*visit)(const void *at, size_t size,
+                                const void *context),
+                  const void *context);
+
 #endif

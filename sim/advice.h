@@ -13,6 +13,12 @@ void advice_begin(struct sim_result *result);
  * mutex was taken. */
 void advice_note(const char *rule, const char *what);
 
+/* The current thread, of a server, has done this at pc, a return address. It is
+ * noted once for each rule (static text) and place. The second function tells
+ * whether the first would do nothing. */
+void advice_warn(const char *rule, const char *what, const void *pc);
+bool advice_has_warned(const char *rule, const void *pc);
+
 /* The current thread is about to wait for a mutex, which this thread holds. */
 void advice_mutex_awaited(const void *mutex, uint64_t owner);
 

@@ -104,6 +104,12 @@ static inline bool heap_explains(const void *address, char *what, size_t bytes)
     (void)address, (void)what, (void)bytes;
     return false;
 }
+static inline bool heap_describe_origin(const void *address,
+                                        struct sim_site *site)
+{
+    (void)address, (void)site;
+    return false;
+}
 
 #else
 
@@ -141,6 +147,10 @@ bool heap_damaged(struct sim_result *result);
 /* Reading this address was a segmentation fault. If the code under test has
  * passed it to the framework, say so. Async-signal-safe. */
 bool heap_explains(const void *address, char *what, size_t bytes);
+
+/* Describe where the block at this address was allocated. False: it is in no
+ * block that the code under test has allocated. */
+bool heap_describe_origin(const void *address, struct sim_site *site);
 
 /* A register held this value at such a fault. If it was read from freed memory,
  * say so, and note the places. Async-signal-safe. */

@@ -57,6 +57,23 @@ static void add_life(struct sites *sites, const struct heap_block *block)
     }
 }
 
+bool heap_describe_origin(const void *address, struct sim_site *site)
+{
+    const struct heap_block *block = heap_block_at(address);
+    struct sites sites = {.count = 0};
+    char does[sizeof(site->does)];
+    if (block) {
+        snprintf(does, sizeof(does),
+                 "that is byte %td of a block of %" PRIu32 ", allocated",
+                 (const char *)address - block->content, block->size);
+        add_place(&sites, SIM_ALLOCATED, does, block->allocated);
+    }
+    if (sites.count > 0) {
+        *site = sites.at[0];
+    }
+    return sites.count > 0;
+}
+
 /* What has become of a block that lives no more. */
 static void describe_end(const struct heap_block *block, char *text,
                          size_t bytes)

@@ -106,6 +106,7 @@ void __tsan_func_exit(void)
         probe_move(SIM_RETURNS, CALLER, NULL, 0);
         return;
     }
+    me->reach = 0;
     /* 0: the function was entered before the thread was watched. */
     if (me->depth > 0 && --me->depth < RACE_DEPTH) {
         me->context = me->stack[me->depth];
@@ -149,8 +150,11 @@ ANNOTATION(post_signal)
 void *__tsan_memcpy(void *to, const void *from, size_t size);
 void *__tsan_memcpy(void *to, const void *from, size_t size)
 {
+    if (to != from) { /* compilers assign a struct to itself by memcpy() */
+        race_check_apart("memcpy", to, from, size);
+    }
     race_access(from, size, RACE_READ, CALLER);
-    race_access(to, size, RACE_WRITE, CALLER);
+    race_fill(to, size, CALLER);
     return memcpy(to, from, size);
 }
 
@@ -158,14 +162,14 @@ void *__tsan_memmove(void *to, const void *from, size_t size);
 void *__tsan_memmove(void *to, const void *from, size_t size)
 {
     race_access(from, size, RACE_READ, CALLER);
-    race_access(to, size, RACE_WRITE, CALLER);
+    race_fill(to, size, CALLER);
     return memmove(to, from, size);
 }
 
 void *__tsan_memset(void *to, int byte, size_t size);
 void *__tsan_memset(void *to, int byte, size_t size)
 {
-    race_access(to, size, RACE_WRITE, CALLER);
+    race_fill(to, size, CALLER);
     return memset(to, byte, size);
 }
 

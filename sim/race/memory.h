@@ -3,6 +3,7 @@
 #ifndef SIM_RACE_MEMORY_H
 #define SIM_RACE_MEMORY_H
 
+#include "sim/race/bounds.h"
 #include "sim/race/state.h"
 
 /* The current thread accesses bytes [address, address + size), from code at
@@ -10,6 +11,16 @@
  * watched. May be a scheduling point. */
 void race_access(const void *address, size_t size, enum race_kind kind,
                  const void *pc);
+
+/* As race_observe(), for a read of the kind RACE_PASSED. */
+void race_observe_passed(const void *at, size_t size, const void *pc);
+
+/* As race_access(), for a write by a function of libc. */
+static inline void race_fill(void *at, size_t size, const void *pc)
+{
+    race_check_global(at, size);
+    race_access(at, size, RACE_WRITE, pc);
+}
 
 /* Return the record of an object, creating it at first use. */
 struct race_sync *race_sync_of(struct race_thread *me, const void *object);

@@ -22,7 +22,7 @@ void race_preempt(struct race_thread *me)
 {
     LAB_ASSERT(me->countdown == 0);
     race_plan_preemption(me);
-    if (!sched.inside) {
+    if (!sched.inside && !race_only_memory) {
         act_step();
     }
 }

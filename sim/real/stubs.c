@@ -6,6 +6,7 @@
 #ifdef SIM_THREAD_SANITIZER
 
 #include "base/bytes.h"
+#include "sim/detector.h"
 #include "sim/site.h"
 
 /* The first report ends the process, unless TSAN_OPTIONS says otherwise. */
@@ -28,6 +29,23 @@ void sim_lend(const char *sentence)
 void sim_check_passed(const char *what, struct bytes passed)
 {
     (void)what, (void)passed;
+}
+
+/* The sanitizer itself sees what the labs' API accesses. */
+void race_watch_api(uintptr_t (*replacement)(const char *name))
+{
+    (void)replacement;
+}
+void race_check_only_memory(void)
+{
+}
+void race_observe(const void *at, size_t size, bool writes, const void *pc)
+{
+    (void)at, (void)size, (void)writes, (void)pc;
+}
+void race_note_save(const void *persister, const void *pc)
+{
+    (void)persister, (void)pc;
 }
 
 /* The mutex of the run orders enough, as the sanitizer sees. */

@@ -40,7 +40,8 @@ void callers_add(struct outcome *outcome, struct runner_job job)
                  (outcome->failure && job.test->orderly_end);
     bool is_long = outcome->steps > STEPS_MAX;
     job.run.callers =
-        callers_needed(&job.run, leaks || outcome->kind == VERDICT_HEAP) &
+        callers_needed(&job.run, leaks || outcome->kind == VERDICT_HEAP ||
+                                     outcome->kind == VERDICT_RACE) &
         (is_long ? SIM_OF_THREADS : ~0U);
     job.run.tape_fd = job.run.trace_fd = 0;
     job.run.explore = job.run.situations = false;

@@ -133,7 +133,9 @@ static bool is_shown(const struct code_place *place, uint32_t file)
     };
     if (file >= SIM_PLUGIN_FILE) {
         const char *slash = strrchr(place->file, '/');
-        return strcmp(slash ? slash + 1 : place->file, "lab_helpers.h") != 0;
+        const char *name = slash ? slash + 1 : place->file;
+        return strcmp(name, "lab_helpers.h") != 0 &&
+               strcmp(name, "race_build.h") != 0;
     }
     for (size_t i = 0; i < sizeof(hidden) / sizeof(hidden[0]); i++) {
         if (strcmp(place->file, hidden[i]) == 0) {
@@ -437,6 +439,21 @@ static void explain_where(struct explainer *explainer, struct verdict *verdict)
     }
 }
 
+/* A line is warned of once, whoever has called it. */
+static void explain_warning(struct explainer *explainer,
+                            struct verdict *verdict,
+                            const struct sim_advice *advice)
+{
+    struct calls path =
+        path_of(explainer, advice->stack.frames, advice->stack.frame_count);
+    struct code_site site = site_of(&path);
+    char what[sizeof(verdict->advised.what)];
+    struct text text = {what, what + sizeof(what)};
+    text_put(&text, "%s %s%s%s", advice->thread, advice->what,
+             site.near[0] ? ", in " : "", site.near);
+    notes_add(&verdict->noted, advice->rule, site.first, what);
+}
+
 /* For a run that passed, advice is all that there is to say: its warnings. Of
  * the advice, a mutex that is held over a call explains most. */
 static void explain_advice(struct explainer *explainer, struct verdict *verdict)
@@ -447,6 +464,10 @@ static void explain_advice(struct explainer *explainer, struct verdict *verdict)
     notes.count = 0;
     for (uint32_t i = 0; i < run->advice_count; i++) {
         const struct sim_advice *advice = &run->advice[i];
+        if (advice->is_warning) {
+            explain_warning(explainer, verdict, advice);
+            continue;
+        }
         struct note note = {.what = ""};
         struct text what = {note.what, note.what + sizeof(note.what)};
         text_put(&what, "%s %s", advice->thread, advice->what);
@@ -488,7 +509,9 @@ static void explain_site(struct explainer *explainer, struct verdict *verdict,
     snprintf(site.deed, sizeof(site.deed), "%s%s%s", from->thread,
              from->thread[0] ? " " : "", from->does[0] ? from->does : "was");
     write_path(&path, SHOWN_MAX, where, sizeof(where));
-    snprintf(line, sizeof(line), "%s in %s", site.deed, where[0] ? where : "?");
+    bool is_global = from->role == SIM_ALLOCATED && from->frame_count == 0;
+    snprintf(line, sizeof(line), "%s%s%s", site.deed, is_global ? "" : " in ",
+             where[0] || is_global ? where : "?");
     if (verdict->run.end == SIM_DONE && !verdict->diagnosed.is_complete) {
         clean_line(line, sizeof(verdict->advised.what));
         notes_add(&verdict->noted, "never freed", site.near, line);
@@ -503,7 +526,7 @@ static void name_lines(struct verdict *verdict)
 {
     const struct sim_site *access = verdict->run.sites;
     const struct code_site *site = verdict->sites.at;
-    if (verdict->sites.count != 2 || !site[0].first[0] || !site[1].first[0]) {
+    if (verdict->sites.count < 2 || !site[0].first[0] || !site[1].first[0]) {
         return;
     }
     struct text what = {verdict->what, verdict->what + sizeof(verdict->what)};

@@ -1,0 +1,29 @@
+/* detector.h - the race detector, for the layers above.
+ * Layer: sim. One OS thread. Nothing here waits or is a scheduling point, so a
+ * run stays the same. A pc is a return address in the code under test. */
+#ifndef SIM_DETECTOR_H
+#define SIM_DETECTOR_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* While the detector is on, each image that is loaded calls what this function
+ * returns for the name of an import, unless that is 0. */
+void race_watch_api(uintptr_t (*replacement)(const char *name));
+
+/* The framework reads or writes this memory for the code at pc. Ends the run if
+ * that is a race or a memory error. Nothing for a thread that is not watched.
+ */
+void race_observe(const void *at, size_t size, bool writes, const void *pc);
+
+/* The code at pc saves to this persister. Warns if nothing orders that after
+ * the server's last save. */
+void race_note_save(const void *persister, const void *pc);
+
+/* Let the later runs of this process with sim_options.race look for memory
+ * errors only, and preempt no thread at an access. Each is then the same run as
+ * without that option, up to such an error. */
+void race_check_only_memory(void);
+
+#endif

@@ -76,19 +76,24 @@ void missing_return(const struct source_location *function)
              (unsigned)function->line);
 }
 
-/* For processors that divide by zero silently. gcc calls the first name, and
- * clang the second. */
-_Noreturn void division_failed(void) WRAPS("__ubsan_handle_divrem_overflow");
-_Noreturn void division_aborts(void)
+/* For processors that divide by zero silently, and with --race for the one
+ * quotient that overflows. gcc calls the first name, and clang the second. */
+_Noreturn void division_failed(const void *check, uintptr_t dividend,
+                               uintptr_t divisor)
+    WRAPS("__ubsan_handle_divrem_overflow");
+_Noreturn void division_aborts(const void *check, uintptr_t dividend,
+                               uintptr_t divisor)
     WRAPS("__ubsan_handle_divrem_overflow_abort");
 
-void division_aborts(void)
+void division_aborts(const void *check, uintptr_t dividend, uintptr_t divisor)
 {
-    division_failed();
+    division_failed(check, dividend, divisor);
 }
 
-void division_failed(void)
+void division_failed(const void *check, uintptr_t dividend, uintptr_t divisor)
 {
-    sim_fail(SIM_CRASHED, "arithmetic error: a division by zero in thread %s",
+    (void)check, (void)dividend;
+    sim_fail(SIM_CRASHED, "arithmetic error: a division %s in thread %s",
+             divisor == 0 ? "by zero" : "by zero, or one that overflows,",
              sim_thread_name());
 }

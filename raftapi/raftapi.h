@@ -136,4 +136,8 @@ void lab_state(struct raft *rf, uint64_t term, enum lab_role role,
 }
 #endif
 
+#ifdef RAFTLAB_RACE
+#include "raftapi/race_build.h"
+#endif
+
 #endif

@@ -1,8 +1,8 @@
 /* service.h - the tester's side of raftapi.h: channels, logs, reports.
  * Layer: raftapi; includes base and sim. For harnesses and services.
  *
- * It declares what apply.c, log.c and state.c define: their other half is in
- * raftapi.h and log.h, which a student reads. */
+ * It declares what apply.c, log.c, state.c and watched.c define: their other
+ * half is in raftapi.h and log.h, which a student reads. */
 #ifndef RAFTAPI_SERVICE_H
 #define RAFTAPI_SERVICE_H
 
@@ -64,5 +64,9 @@ struct lab_state_report {
 /* Call observer with each lab_state(); NULL: stop. Runs on the server's fiber,
  * between sim_enter() and sim_leave(). Call it before threads exist. */
 void lab_state_observe(void (*observer)(const struct lab_state_report *));
+
+/* For race_watch_api(): the function that an instrumented plug-in calls in
+ * place of this one; 0: it calls the same. Any thread; never waits. */
+uintptr_t watched_api_function(const char *name);
 
 #endif

@@ -18,6 +18,7 @@ static const struct {
     {"thread_sanitizer", false},
     {"_GLIBCXX_TSAN", false},
     {"__tsan_", false},
+    {"RAFTLAB_RACE", false}, /* our own flags define it */
 };
 
 static bool contains(struct bytes text, const char *part)

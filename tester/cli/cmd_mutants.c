@@ -126,17 +126,20 @@ static char *describe_job(const struct options *options, const char *lab,
     char *root = program_root();
     char *sources =
         text_of("%s/%s/labs/%s/solution", root, is_own ? "own" : "course", lab);
-    json_t *job = json_pack(
-        "{s:s, s:o, s:o, s:s, s:s, s:s, s:i, s:[]}", "lab", lab, "root",
-        text_json(root), "sources", text_json(sources), "flags",
-        plugin_flags(false), "race_flags", plugin_flags(true), "gcc_flag",
-        FLAG_GCC_DROP_UNUSED, "jobs", options->parallel, "places");
+    struct plugin_flags race = plugin_flags_for(
+        (struct plugin_build){.compiler = compiler_named(false), .race = true});
+    json_t *job =
+        json_pack("{s:s, s:o, s:o, s:s, s:s, s:s, s:i, s:[]}", "lab", lab,
+                  "root", text_json(root), "sources", text_json(sources),
+                  "flags", plugin_flags(), "race_flags", race.words, "gcc_flag",
+                  FLAG_GCC_DROP_UNUSED, "jobs", options->parallel, "places");
     for (int i = 0; i < options->name_count; i++) {
         json_array_append_new(json_object_get(job, "places"),
                               text_json(options->names[i]));
     }
     char *text = json_dumps(job, JSON_ENSURE_ASCII);
     json_decref(job);
+    plugin_flags_free(&race);
     free(sources);
     free(root);
     return text;

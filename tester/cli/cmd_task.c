@@ -180,6 +180,8 @@ static void test_ended(struct suite *suite, const struct tally *tally)
     }
     add_undecided(result, tally);
     add_unexplained(result, tally);
+    member_set_text(result, "not_checked",
+                    implementation_unchecked(suite->options, &suite->impl));
     table_test_notes(&suite->results, tally);
     putchar('\0');
     if (first) {

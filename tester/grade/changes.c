@@ -128,6 +128,8 @@ static const struct {
     {"raftlab 0.4", building_matters,
      "more C++ loads, and a library that the machine lacks is not the "
      "submission's fault"},
+    {"raftlab 0.6", races_matter,
+     "the check for races finds more races and memory errors"},
     {"raftlab 0.6", rounding_matters,
      "the points of late tests are added up before they are rounded"},
 };

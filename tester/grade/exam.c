@@ -260,7 +260,8 @@ static bool keep_details(struct mark *mark, json_t *result)
     json_object_update_missing_new(
         details, json_pack("{s:[], s:O*}", "tests", "failure",
                            json_object_get(result, "failure")));
-    members_copy(details, result, (const char *const[]){"test_fault", NULL});
+    members_copy(details, result,
+                 (const char *const[]){"test_fault", "not_checked", NULL});
     if (json_object_get(result, "no_verdict")) {
         member_set_number(details, "no_verdict",
                           member_number(details, "no_verdict") +

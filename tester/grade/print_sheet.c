@@ -90,6 +90,9 @@ static void print_row(const struct terms *terms, const struct mark *mark,
     }
     print_indented(mark->item->kind >= ITEM_RACES ? "         " : "",
                    member_text(row, "notes"));
+    if (json_object_get(row, "not_checked")) {
+        printf("         not checked: %s\n", member_text(row, "not_checked"));
+    }
     fflush(stdout);
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/plugin.h"
+#include "tester/run/cage/compiler_trial.h"
 #include "tester/util/text.h"
 
 /* Flags for --race: they make every use of libc a call that can be observed,
@@ -19,6 +20,35 @@
 #define FLAGS_RACE                                                             \
     "-fsanitize=thread -fno-builtin " FLAGS_WIDE                               \
     "-nodefaultlibs -Wl,--no-as-needed -lc"
+
+/* What every instrumented build has: sim/race/checks.c handles these checks,
+ * so none may become a trap. The macro is for raftapi/race_build.h. */
+#define FLAGS_CHECKS                                                           \
+    " -DRAFTLAB_RACE -fno-sanitize-undefined-trap-on-error "                   \
+    "-Wl,--wrap=__ubsan_handle_out_of_bounds,"                                 \
+    "--wrap=__ubsan_handle_add_overflow,--wrap=__ubsan_handle_sub_overflow,"   \
+    "--wrap=__ubsan_handle_mul_overflow,"                                      \
+    "--wrap=__ubsan_handle_negate_overflow,"                                   \
+    "--wrap=__ubsan_handle_divrem_overflow,"                                   \
+    "--wrap=__ubsan_handle_shift_out_of_bounds"
+
+/* shift-base would warn of 1 << 31. */
+#define FLAGS_ARITHMETIC(prefix)                                               \
+    " " prefix "-fsanitize=signed-integer-overflow " prefix                    \
+    "-fsanitize=shift-exponent"
+
+/* No thread sanitizer reports every struct that is passed by value. g++ does if
+ * it may not elide the copy. In C, clang needs the pass of its address
+ * sanitizer, which its driver refuses beside the other; for gcc see
+ * raftapi/race.specs. Both use options for the compilers' developers. Nothing
+ * helps clang++. */
+#define FLAGS_ARGUMENTS_GXX " -fno-elide-constructors"
+#define FLAGS_ARGUMENTS_CLANG                                                  \
+    " -Xclang -fsanitize=kernel-address -U__SANITIZE_ADDRESS__ "               \
+    "-mllvm -asan-instrumentation-with-call-threshold=0 "                      \
+    "-mllvm -asan-instrument-reads=0 -mllvm -asan-instrument-writes=0 "        \
+    "-mllvm -asan-instrument-atomics=0 -mllvm -asan-stack=0 "                  \
+    "-mllvm -asan-globals=0"
 
 /* What would compile otherwise, and crash later. With -isystem, a mistake in
  * the use of a macro is reported at the line of the student, without the macro.
@@ -99,30 +129,71 @@ bool compiler_is_clang(const char *compiler)
     return strstr(text_base_name(compiler), "clang") != NULL;
 }
 
-const char *plugin_flags(bool race)
+const char *plugin_flags(void)
 {
-    return race ? FLAGS " " FLAGS_RACE : FLAGS;
+    return FLAGS;
 }
 
-const char *plugin_flags_for_lines(const char *compiler)
+static char *flags_for_language(struct plugin_build build, bool clang)
 {
-    return compiler_is_clang(compiler) ? FLAGS " " FLAGS_RACE FLAGS_LINES_CLANG
-                                       : FLAGS " " FLAGS_RACE FLAGS_LINES;
-}
-
-char *plugin_flags_cxx(const char *compiler, bool race, bool lines)
-{
-    bool clang = compiler_is_clang(compiler);
+    bool is_instrumented = build.race || build.lines;
+    if (!build.cxx) {
+        return text_of("%s", is_instrumented ? FLAGS " " FLAGS_RACE : FLAGS);
+    }
     /* Neither compiler then links the sanitizer's library. */
     const char *sanitizer =
         clang ? " -fsanitize=thread " FLAGS_WIDE "-fno-sanitize-link-runtime"
               : " -fsanitize=thread " FLAGS_WIDE "-Wno-tsan -static-libtsan";
     /* Without optimization, the library makes a run several times slower. */
     return text_of(
-        FLAGS_CXX " %s" FLAGS_CXX_LINK "%s%s%s", lines ? "-O0" : "-O1",
+        FLAGS_CXX " %s" FLAGS_CXX_LINK "%s%s", build.lines ? "-O0" : "-O1",
         clang ? " -fstandalone-debug" : "", /* with the library's types */
-        race || lines ? sanitizer : "",
-        !lines  ? ""
-        : clang ? FLAGS_LINES_CLANG
-                : FLAGS_LINES);
+        is_instrumented ? sanitizer : "");
+}
+
+/* Add what makes the compiler report arguments, if a trial shows that it does.
+ */
+static void add_arguments(struct plugin_flags *flags, struct plugin_build build,
+                          bool clang)
+{
+    const char *words = build.cxx ? (clang ? "" : FLAGS_ARGUMENTS_GXX)
+                                  : (clang ? FLAGS_ARGUMENTS_CLANG : "");
+    char *specs = !build.cxx && !clang && build.root
+                      ? text_of("-specs=%s/raftapi/race.specs", build.root)
+                      : NULL;
+    if (!compiler_reports_arguments(build.compiler, build.cxx, words, specs)) {
+        free(specs);
+    } else if (specs) {
+        flags->specs = specs;
+    } else {
+        text_add(&flags->words, "%s -DRAFTLAB_RACE_ARGUMENTS", words);
+    }
+}
+
+struct plugin_flags plugin_flags_for(struct plugin_build build)
+{
+    bool clang = compiler_is_clang(build.compiler);
+    bool is_gxx = build.cxx && !clang; /* see FLAGS_CXX_CHECKS */
+    struct plugin_flags flags = {.words = flags_for_language(build, clang)};
+    if (build.race || build.lines) {
+        text_add(&flags.words, "%s" FLAGS_CHECKS,
+                 clang    ? " -fsanitize=array-bounds"
+                 : is_gxx ? " -Wp,-fsanitize=bounds"
+                          : " -fsanitize=bounds");
+    }
+    if (build.lines) {
+        text_add(&flags.words, "%s", clang ? FLAGS_LINES_CLANG : FLAGS_LINES);
+    } else if (build.race) {
+        text_add(&flags.words, "%s",
+                 is_gxx ? FLAGS_ARITHMETIC("-Wp,") : FLAGS_ARITHMETIC(""));
+        add_arguments(&flags, build, clang);
+    }
+    return flags;
+}
+
+void plugin_flags_free(struct plugin_flags *flags)
+{
+    free(flags->words);
+    free(flags->specs);
+    *flags = (struct plugin_flags){NULL, NULL};
 }

@@ -5,17 +5,31 @@
 
 #include <stdbool.h>
 
-/* Words with one blank between them. The compiler also needs -isystem with the
- * root of the lab headers (program_path.h). */
-const char *plugin_flags(bool race);
+/* The flags of a plain build in C, with one blank between them. Each compiler
+ * also needs -isystem with the root of the lab headers (program_path.h). */
+const char *plugin_flags(void);
 
-/* The same for the build that reports its lines and stores (sim/probe.h), with
- * the compiler of this name or path. No verdict rests on that build. */
-const char *plugin_flags_for_lines(const char *compiler);
+struct plugin_build {
+    const char *compiler; /* a name or a path */
+    const char *root;     /* of the lab headers; NULL: no flag may name it */
+    bool cxx, race;
+    bool lines; /* report lines and stores (sim/probe.h); no verdict rests on it
+                 */
+};
 
-/* The flags for C++, with that compiler; the caller frees them. It also needs
- * the two flags with paths below the root of the lab headers. */
-char *plugin_flags_cxx(const char *compiler, bool race, bool lines);
+struct plugin_flags {
+    char *words; /* with one blank between them */
+    char *specs; /* NULL, or one more word, which contains the root */
+};
+
+/* For --race, this runs the compiler once and waits for it. */
+struct plugin_flags plugin_flags_for(struct plugin_build build);
+void plugin_flags_free(struct plugin_flags *flags);
+
+/* What gcc says about those specs. It concerns no user. */
+#define FLAG_SPECS_NOTE "cc1: note: enable pass tree-tsan0 "
+
+/* C++ also needs the two flags with paths below the root. */
 #define FLAG_CXX_DIALECT "-std=gnu++20"
 #define FLAG_CXX_SCRIPT  "-Wl,--version-script=%s/raftapi/cxx/local.map"
 #define FLAG_CXX_HEADERS "-isystem%s/raftapi/cxx"

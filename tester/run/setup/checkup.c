@@ -61,7 +61,7 @@ static bool compile_plainly(const struct options *options)
     }
     execl("/bin/sh", "sh", "-c",
           "exec ${CC:-cc} $1 -isystem \"$2\" -o \"$3\" \"$4\"", "sh",
-          plugin_flags(false), program_root(), paths.plugin, paths.source,
+          plugin_flags(), program_root(), paths.plugin, paths.source,
           (char *)NULL);
     perror("/bin/sh");
     return false;

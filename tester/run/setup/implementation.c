@@ -363,6 +363,22 @@ static bool check_instrumented(const struct options *options,
     return false;
 }
 
+const char *implementation_unchecked(const struct options *options,
+                                     const struct implementation *impl)
+{
+    const struct sim_plugin *own = impl->service ? impl->service : impl->raft;
+    if (!options->race || options->every_access ||
+        sim_plugin_defines(own, SIM_ARGUMENTS_MARK) ||
+        implementation_is_reference(impl)) {
+        return NULL;
+    }
+    return sim_plugin_defines(own, SIM_INDEXES_MARK)
+               ? "structs that are passed by value to your own functions, "
+                 "because this build does not report them (docs/memory.md)"
+               : "array indexes and structs that are passed by value; compile "
+                 "again with 'raftlab flags --race'";
+}
+
 /* Name the instructions by which the plug-in enters the kernel itself. False
  * if it does so and is to be graded. */
 static bool check_direct_calls(const struct options *options,

@@ -75,4 +75,9 @@ struct lab_run run_of(const struct options *options,
                       const struct implementation *impl,
                       const struct lab_test *test, uint64_t seed);
 
+/* What --race cannot see in this build, as static text for a line that begins
+ * with "not checked: ". NULL: nothing is missing, or there is no --race. */
+const char *implementation_unchecked(const struct options *options,
+                                     const struct implementation *impl);
+
 #endif

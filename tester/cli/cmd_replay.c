@@ -11,6 +11,7 @@
 
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
+#include "tester/debug/variables/variables.h"
 #include "tester/run/process/runner.h"
 #include "tester/run/report/logview.h"
 #include "tester/run/report/print_failure.h"
@@ -34,6 +35,7 @@ struct replay {
     const struct taped *taped; /* NULL: a test */
     struct fingerprint first;  /* --verify: of the fresh process */
     struct recording recording;
+    struct recordable solution;
 };
 
 static void run_test(const struct runner_job *job, struct verdict *verdict,
@@ -70,7 +72,8 @@ static void report(struct replay *replay, const struct runner_job *job,
     if (result->detailed) {
         callers_add(result->detailed, *job);
         diagnosis_of(*job,
-                     (struct diagnosis_options){.outcome = result->detailed});
+                     (struct diagnosis_options){.outcome = result->detailed,
+                                                .solution = &replay->solution});
         struct options as_run = policy_as_run(replay->options, job->run.policy);
         last_failure_save(&as_run, job->test, job->run.seed, replay->impl,
                           result->detailed->failure->broken->code);
@@ -127,7 +130,9 @@ static int run_replay(struct replay *replay, struct implementation *impl)
         verdict = runner_run_one(run, &job, replay);
     }
     if (verdict) {
+        replay->solution = recordable_of(options, impl);
         report(replay, &job, verdict);
+        recordable_close(&replay->solution);
         free(verdict);
     } else if (!*interrupt_watch()) {
         complain_of_runs(errno);

@@ -49,17 +49,15 @@ static void print_variables(struct suite *suite, const struct tally *result)
     }
     suite->has_variables = true;
     struct variables variables;
-    struct recordable solution = recordable_of(suite->options, &suite->impl);
     struct runner_job job = suite_job(suite, result->test, outcome);
-    variables_take(&variables, &solution, job, outcome->hash, outcome->steps,
-                   WANT_FINAL);
+    variables_take(&variables, suite->solution, job, outcome->hash,
+                   outcome->steps, WANT_FINAL);
     variables_print_final(&variables, true, outcome->failure->server, stdout);
     variables_print_note(&variables, 2, stdout);
     if (variables.note || variables_exist(&variables)) {
         putchar('\n');
     }
     variables_free(&variables);
-    recordable_close(&solution);
 }
 
 static void test_ended(struct suite *suite, const struct tally *result)
@@ -144,6 +142,11 @@ static void print_revealed(const struct suite *suite)
 
 static void print_left_out(const struct suite *suite)
 {
+    const char *unchecked =
+        implementation_unchecked(suite->options, &suite->impl);
+    if (unchecked) {
+        printf("not checked: %s\n", unchecked);
+    }
     if (suite->results.not_run > 0 && !suite->options->fail_fast) {
         printf("%" PRIu64 " runs were left out: too many before them had to be "
                "stopped, which costs seconds or minutes each. Correct the "

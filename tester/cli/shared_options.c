@@ -99,8 +99,14 @@ const struct option_row report_options[] =
              OPT_FLAG("--coverage", coverage,
                       "list the situations that the runs reached or missed"));
 
+const struct option_row lines_option[] =
+    OPT_LIST(OPT_TEXT("--lines-impl", "PATH", lines_impl,
+                      "if --impl is a plug-in, explain its failures with these "
+                      "sources, or with a build by 'flags --lines'"));
+
 const struct option_row suite_options[] = OPT_LIST(
-    OPT_ALSO(impl_option), OPT_SEED("the first seed (default 1)"),
+    OPT_ALSO(impl_option), OPT_ALSO(lines_option),
+    OPT_SEED("the first seed (default 1)"),
     OPT_SEEDS("the number of seeds, up to 100000 (default 1)"),
     OPT_FLAG("--fail-fast", fail_fast, "stop after the first failure"),
     OPT_FLAG("--brief", brief,
@@ -115,10 +121,7 @@ const struct option_row story_options[] = OPT_LIST(
                 "stop looking after S real seconds (default 30)"),
     OPT_TEXT("--branch", "PATH", branch,
              "take a branch that 'test --explore' printed"),
-    OPT_TEXT("--lines-impl", "PATH", lines_impl,
-             "if --impl is a plug-in, take the lines that change its variables "
-             "from these sources, or from a build with 'flags --lines'"),
-    OPT_ALSO(jobs_option), OPT_ALSO(run_options));
+    OPT_ALSO(lines_option), OPT_ALSO(jobs_option), OPT_ALSO(run_options));
 
 const struct option_row course_option[] =
     OPT_LIST(OPT_TEXT("--course", "DIR", grade.course,

@@ -71,7 +71,8 @@ void suite_diagnose(const struct suite *suite, const struct tally *result)
         const struct diagnosis_options asked = {.outcome = failed,
                                                 .scope =
                                                     scope_of(suite, result),
-                                                .with_place = is_alone};
+                                                .with_place = is_alone,
+                                                .solution = suite->solution};
         diagnosis_of(suite_job(suite, result->test, failed), asked);
     }
     for (size_t k = 0; result->warned > 0 && k < result->planned; k++) {

@@ -11,6 +11,7 @@
 #include "tester/run/setup/recording.h"
 #include "tester/suite/fingerprint.h"
 
+struct recordable;
 struct suite;
 
 /* How a command shows results. */
@@ -47,6 +48,7 @@ struct suite {
     struct results results;
     struct table table;
     struct implementation impl;
+    struct recordable *solution; /* the same, for second runs */
     struct new_file report;
     struct recording recording;
     struct progress progress;

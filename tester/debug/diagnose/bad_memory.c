@@ -1,4 +1,4 @@
-/* bad_memory.c - repeats a run with fences.
+/* bad_memory.c - repeats a run with fences, or under the race detector.
  * Layer: tester/debug/diagnose. See bad_memory.h. */
 #include "tester/debug/diagnose/bad_memory.h"
 
@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "sim/detector.h"
 #include "sim/heap/fence.h"
 #include "tester/run/process/explain.h"
 #include "tester/run/setup/interrupt.h"
@@ -141,4 +142,43 @@ struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
                                           : "takes another course",
              filled.crash.near);
     return erratic;
+}
+
+static void run_watched(const struct runner_job *job, struct verdict *verdict,
+                        void *context)
+{
+    (void)context;
+    close(RUNNER_VERDICT_FD);
+    race_check_only_memory();
+    lab_test_run(job->test, &job->run, verdict);
+}
+
+struct bad_memory bad_memory_watch(struct text *text, struct runner_job job,
+                                   uint64_t first_hash, const char *first_rule)
+{
+    const struct runner_options options = {
+        .child = run_watched,
+        .copies = lab_test_copies(job.test),
+        .unexplained = true,
+        .stop = interrupt_watch(),
+    };
+    struct bad_memory found = {.at = 0};
+    job.run.tape_fd = job.run.trace_fd = 0;
+    job.run.explore = job.run.situations = false;
+    job.run.race = true;
+    struct verdict *verdict = runner_run_one(options, &job, NULL);
+    /* With the same hash and rule, it is the error that the first run has
+     * reported. */
+    if (verdict && verdict->kind == VERDICT_HEAP &&
+        (verdict->run.hash != first_hash ||
+         strcmp(verdict->rule, first_rule) != 0) &&
+        verdict->run.site_count > 0 && verdict->run.sites[0].role == SIM_ACTS) {
+        const struct verdict *explained = with_lines(verdict);
+        describe(text, explained);
+        found = (struct bad_memory){.has_access = true,
+                                    .at = verdict->run.now,
+                                    .site = explained->sites.at[0]};
+    }
+    free(verdict);
+    return found;
 }

@@ -20,4 +20,11 @@ struct bad_memory {
  * two more if those differ. */
 struct bad_memory bad_memory_find(struct text *text, struct runner_job job);
 
+/* Write a line about the first memory error that the race detector sees in a
+ * job with instrumented plug-ins, unless the first run has ended with just that
+ * one. Otherwise it leaves the text alone. Waits for one process in the cage.
+ */
+struct bad_memory bad_memory_watch(struct text *text, struct runner_job job,
+                                   uint64_t first_hash, const char *first_rule);
+
 #endif

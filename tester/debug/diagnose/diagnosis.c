@@ -11,6 +11,7 @@
 #include "tester/debug/diagnose/bad_memory.h"
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnose.h"
+#include "tester/debug/variables/variables.h"
 #include "tester/run/setup/interrupt.h"
 
 /* Scheduling steps: a few seconds of CPU time. */
@@ -177,13 +178,20 @@ static bool may_have_bad_memory(const struct ending *ending)
 }
 
 static void find_bad_memory(struct diagnosis *diagnosis, struct runner_job job,
-                            const struct ending *ending)
+                            const struct ending *ending,
+                            struct diagnosis_options options)
 {
     struct findings *findings = &diagnosis->findings;
     struct bad_memory found =
         bad_memory_find(&TEXT_IN(findings->also_found), job);
-    diagnosis->bad_access = found.site;
     findings->is_erratic |= found.is_erratic;
+    /* An access with its line says more than that the run is erratic. */
+    if (!found.has_access && options.solution &&
+        recordable_instrument(options.solution, options.is_patient, &job)) {
+        found = bad_memory_watch(&TEXT_IN(findings->also_found), job,
+                                 ending->hash, ending->rule);
+    }
+    diagnosis->bad_access = found.site;
     findings->comes_first =
         found.has_access && found.at < ending->now &&
         (ending->kind == VERDICT_HEAP || ending->kind == VERDICT_CRASH);
@@ -223,7 +231,7 @@ static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
                    "memory accesses, because earlier tests failed for the same "
                    "reason; replay this run to check them");
     } else {
-        find_bad_memory(diagnosis, job, ending);
+        find_bad_memory(diagnosis, job, ending, options);
     }
 }
 

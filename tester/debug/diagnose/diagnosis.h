@@ -7,6 +7,8 @@
 #include "tester/run/process/runner.h"
 #include "tester/run/report/results.h"
 
+struct recordable;
+
 /* An empty text stands for "not found". The code under test may have written
  * any of them, but they hold no control characters other than line ends. */
 struct diagnosis {
@@ -41,6 +43,11 @@ struct diagnosis_options {
     const struct outcome *outcome;
     enum diagnosis_scope scope;
     bool with_place; /* of the step, which costs more time */
+    /* NULL, or the solution, whose instrumented build then looks for the memory
+     * errors that guard pages miss. C++ is compiled for that only if the caller
+     * is patient. */
+    struct recordable *solution;
+    bool is_patient;
 };
 
 /* Nothing is found if the job's run cannot be repeated. */

@@ -29,6 +29,11 @@ struct recordable recordable_of(const struct options *options,
                                 const struct implementation *impl);
 void recordable_close(struct recordable *solution);
 
+/* Let a job run the instrumented build, which this may have to compile. False:
+ * there is none, or it would take seconds and the caller is not patient. */
+bool recordable_instrument(struct recordable *solution, bool is_patient,
+                           struct runner_job *job);
+
 enum want {
     WANT_FINAL,   /* the final values */
     WANT_WRITES,  /* also the steps and their writes, with lines if possible */

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Checks that --race gives the same hashes here and in the arm64 cross build.
 # They are not in hashes.txt because they depend on the version of the compiler.
+# It must also give the same verdicts on one mistake for each of the compiler's checks.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 cross=build/cross/arm64
@@ -19,5 +20,19 @@ hashes() {
 
 hashes gcc ./raftlab >"$scratch/native"
 hashes $cross/cc $cross/run $cross/tree/raftlab >"$scratch/arm64"
+
+# verdicts <compiler> <command that runs raftlab...>
+verdicts() {
+    local name raftlab=("${@:2}")
+    build_table table "$1" 2>"$scratch/messages" || { cat "$scratch/messages" && return 1; }
+    for name in large_value_past_end race_on_value race_in_copy member_index local_after_return \
+        shared_alloca snprintf_unterminated printf_precision signed_overflow wide_shift; do
+        echo "$name $(verdict_of table "$name" || :)"
+    done
+}
+
+. tests/support/mistakes.sh
+verdicts gcc ./raftlab >>"$scratch/native"
+verdicts $cross/cc $cross/run $cross/tree/raftlab >>"$scratch/arm64"
 diff -U0 "$scratch/native" "$scratch/arm64"
 echo "$(wc -l <"$scratch/native") passed, 0 failed"

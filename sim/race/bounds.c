@@ -19,6 +19,11 @@ bool race_has_returned(struct race_thread *owner, uintptr_t address)
     return false;
 }
 
+void race_check_ended(uintptr_t address)
+{
+    (void)address;
+}
+
 #else
 
 void race_report_use(uintptr_t address, size_t size, enum race_kind kind)
@@ -33,6 +38,14 @@ void race_report_use(uintptr_t address, size_t size, enum race_kind kind)
         heap_report_use((void *)address, does);
     }
     heap_report_stack(does);
+}
+
+void race_check_ended(uintptr_t address)
+{
+    if (!heap_owns((void *)address) && fiber_stack_is_free((void *)address)) {
+        race_on = false; /* as in race_report_use() */
+        heap_report_stack("uses a local variable of a thread that has ended");
+    }
 }
 
 /* Only unwinding tells where its frames end now. Until one of them returns they

@@ -10,6 +10,11 @@
 /* Does the address lie below the frames of another thread, on its stack? */
 bool race_has_returned(struct race_thread *owner, uintptr_t address);
 
+/* The stack of a thread that has ended is nobody's: end the run if the address
+ * is in one. Its pages went with it, so looking when a page is made finds the
+ * next access. */
+void race_check_ended(uintptr_t address);
+
 /* End the run if a watched thread writes a range that begins in a global
  * variable and ends outside of it. */
 void race_check_global(const void *at, size_t size);

@@ -55,6 +55,7 @@ void race_reads_format(const char *format, va_list arguments, const void *pc)
         if (*at == 's' && modifiers == 0) {
             reads_text(va_arg(rest, const char *),
                        precision < 0 ? SIZE_MAX : (size_t)precision, pc);
+            /* NOLINTNEXTLINE(bugprone-branch-clone): the types differ */
         } else if (is_one_of(*at, "diouxXcp")) {
             (void)va_arg(rest, long);
         } else if (is_one_of(*at, "eEfFgGaA") && modifiers < 2) {

@@ -17,6 +17,8 @@
 #include "raftapi/lab_helpers.h"
 #include "raftapi/raftapi.h"
 
+/* NOLINTBEGIN(bugprone-*,clang-analyzer-*): the mistakes are the point */
+
 RECORD(item, U64(term) BYTES(command));
 RECORD(items, U64(term) TEXT(note) LIST(item, log));
 
@@ -646,3 +648,5 @@ struct raft *raft_make(const struct raft_config *config)
 }
 
 #endif
+
+/* NOLINTEND(bugprone-*,clang-analyzer-*) */

@@ -13,9 +13,8 @@ extern "C" {
 
 /* ---- Marks that tell the tester what the compiler checks (sim/plugin.h) --*/
 
-#define RAFTLAB_RACE_MARK(name)                                                \
-    extern char name;                                                          \
-    __attribute__((weak, visibility("default"))) char name = 1
+/* Mere symbols, or they would be shown among the solution's variables. */
+#define RAFTLAB_RACE_MARK(name) __asm__(".weak " #name "\n.set " #name ", 1")
 
 RAFTLAB_RACE_MARK(raftlab_race_indexes);
 #ifdef RAFTLAB_RACE_ARGUMENTS

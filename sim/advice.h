@@ -14,9 +14,11 @@ void advice_begin(struct sim_result *result);
 void advice_note(const char *rule, const char *what);
 
 /* The current thread, of a server, has done this at pc, a return address. It is
- * noted once for each rule (static text) and place. The second function tells
- * whether the first would do nothing. */
-void advice_warn(const char *rule, const char *what, const void *pc);
+ * noted once for each rule (static text) and place. `earlier` may be NULL, or
+ * is another deed that `what` mentions. The second function tells whether the
+ * first would do nothing. */
+void advice_warn(const char *rule, const char *what, const void *pc,
+                 const struct sim_site *earlier);
 bool advice_has_warned(const char *rule, const void *pc);
 
 /* The current thread is about to wait for a mutex, which this thread holds. */

@@ -24,6 +24,11 @@ void race_check_ended(uintptr_t address)
     (void)address;
 }
 
+void race_check_string(const char *text, size_t size)
+{
+    (void)text, (void)size;
+}
+
 #else
 
 void race_report_use(uintptr_t address, size_t size, enum race_kind kind)
@@ -45,6 +50,15 @@ void race_check_ended(uintptr_t address)
     if (!heap_owns((void *)address) && fiber_stack_is_free((void *)address)) {
         race_on = false; /* as in race_report_use() */
         heap_report_stack("uses a local variable of a thread that has ended");
+    }
+}
+
+/* Its size says nothing, since it depends on what lies behind the block. */
+void race_check_string(const char *text, size_t size)
+{
+    if (race_me() && heap_holds(text, 1) && !heap_holds(text, size)) {
+        race_on = false; /* as in race_report_use() */
+        heap_report_use(text, "reads a string that lacks its final zero");
     }
 }
 

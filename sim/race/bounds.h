@@ -19,6 +19,10 @@ void race_check_ended(uintptr_t address);
  * variable and ends outside of it. */
 void race_check_global(const void *at, size_t size);
 
+/* End the run if the string that a watched thread reads, of this many bytes,
+ * begins in a block of the heap and does not end there. */
+void race_check_string(const char *text, size_t size);
+
 /* End the run if a watched thread has this function copy between ranges that
  * overlap. */
 void race_check_apart(const char *function, const void *to, const void *from,

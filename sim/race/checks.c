@@ -128,7 +128,7 @@ void race_bad_index(const struct check *check, uintptr_t index)
     if (is_certain) {
         race_report_here(rule, what);
     }
-    advice_warn(rule, what, CALLER);
+    advice_warn(rule, what, CALLER, NULL);
 }
 
 /* ---- Arithmetic ----------------------------------------------------------*/
@@ -152,7 +152,7 @@ static void overflowed(const struct check *check, uintptr_t left, char sign,
                  "computed %s %c %s, which does not fit in %.40s",
                  number_of(type, left).text, sign, number_of(type, right).text,
                  type->name);
-        advice_warn(overflow, what, pc);
+        advice_warn(overflow, what, pc, NULL);
     }
 }
 
@@ -185,6 +185,6 @@ void race_wide_shift(const struct check *check, uintptr_t value, uintptr_t bits)
         char what[128];
         snprintf(what, sizeof(what), "shifted a value of type %.40s by %s bits",
                  check->types[0]->name, number_of(check->types[1], bits).text);
-        advice_warn(overflow, what, CALLER);
+        advice_warn(overflow, what, CALLER, NULL);
     }
 }

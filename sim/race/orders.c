@@ -54,7 +54,7 @@ void race_note_nesting(const void *mutex, const void *pc)
             advice_warn("lock order",
                         "locked two mutexes that were locked in the opposite "
                         "order before",
-                        pc);
+                        pc, NULL);
         }
         if (held != next && !was_under(next, held)) {
             next->outer[next->outer_count++ % RACE_OUTER] = held->number;
@@ -72,12 +72,16 @@ void race_note_save(const void *persister, const void *pc)
     }
     struct race_save *last = &me->node->save;
     if (last->persister == persister && !race_is_before(me, last->word)) {
-        char other[64], what[128];
-        race_name_thread(me->node, last->word, other, sizeof(other));
+        struct sim_site other;
+        char what[128];
+        race_describe(me->node, last->word,
+                      (struct race_place){last->pc, last->context}, &other);
         snprintf(what, sizeof(what),
-                 "saved, and nothing orders that after a save by %s", other);
-        advice_warn("unordered saves", what, pc);
+                 "saved, and nothing orders that after a save by %s",
+                 other.thread);
+        advice_warn("unordered saves", what, pc, &other);
     }
     *last = (struct race_save){
-        persister, RACE_WORD(me->clock.at[me->slot], me->slot, 0, RACE_WRITE)};
+        persister, pc, me->context,
+        RACE_WORD(me->clock.at[me->slot], me->slot, 1, RACE_WRITE)};
 }

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/race/state.h"
+#include "sim/race/bounds.h"
 
 #define CALLER __builtin_return_address(0)
 
@@ -17,7 +17,9 @@ static void reads_text(const char *text, size_t most, const void *pc)
 {
     if (text && race_me()) {
         size_t length = strnlen(text, most);
-        race_observe(text, length < most ? length + 1 : most, false, pc);
+        size_t size = length < most ? length + 1 : most;
+        race_check_string(text, size);
+        race_observe(text, size, false, pc);
     }
 }
 
@@ -121,6 +123,7 @@ static size_t watched_fwrite(const void *from, size_t size, size_t count,
 /* A parser reads up to the first character that is no part of the number. */
 static void parsed(const char *text, char *end, char **rest, const void *pc)
 {
+    race_check_string(text, (size_t)(end - text) + 1);
     race_observe(text, (size_t)(end - text) + 1, false, pc);
     if (rest) {
         *rest = end;

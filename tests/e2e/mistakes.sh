@@ -51,6 +51,10 @@ verdict_of gcc local_after_return >/dev/null
 expect 0 ' writes 8 bytes in start_with_local ' cat "$scratch/report"
 verdict_of gcc signed_overflow >/dev/null
 expect 0 '^1$' grep -c 'computed 177573 + 2147483647, ' "$scratch/report"
+verdict_of gcc printf_unterminated >/dev/null
+expect 0 'reads a string that lacks its final zero' cat "$scratch/report"
+verdict_of gcc unordered_saves >/dev/null
+expect 0 '; the other was in save_nothing \(' cat "$scratch/report"
 
 # ---- No function of the API is forgotten ----
 
@@ -144,6 +148,19 @@ expect 0 "$found" make -s -C "$scratch/mine" why ARGS='--seconds 1'
 shows 1 "${found//raft.c/[a-z\/]*raft.c}" replay TestManyElections2A --seed 1 --impl "$scratch/mine/raft.c"
 expect 2 'out of bounds: .* uses the index 3 ' make -s -C "$scratch/mine" race TEST=TestManyElections2A
 has_no tree-tsan0
+expect 0 'uses the index 3 ' make -s -C "$scratch/mine" why ARGS='--seconds 1'
+has_no raftlab_race
+
+# After the test a race only warns, but with its lines.
+sed 's/^void raft_kill(struct raft \*rf)$/&{ rf->votes = 0; rf->dead = true; void end(struct raft *); end(rf); }\nvoid end(struct raft *rf)/' \
+    $compact >"$scratch/raft.c"
+shows 0 'warning: data race: .* in raft_kill \([^)]*raft.c:[0-9]+\).*E805' test TestInitialElection2A --race \
+    --impl "$scratch/raft.c"
+
+# In C++, "why" needs a slower run to find the lines behind the library.
+verdict_of g++ element_after_growth >/dev/null
+shows 1 '^ *freed in element_after_growth \(' why TestInitialElection2A --seed 1 --race --seconds 1 \
+    --impl "$scratch/case.so" -o "$scratch/why.html"
 
 # ---- A lab on labapi/ ----
 

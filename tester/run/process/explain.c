@@ -17,6 +17,7 @@
 #include "base/text.h"
 #include "sim/plugin.h"
 #include "tester/run/process/caged_symbolizer.h"
+#include "tester/run/process/race_text.h"
 #include "tester/run/process/server_text.h"
 #include "tester/run/process/symbolizer.h"
 #include "tester/run/process/test_fault.h"
@@ -451,6 +452,10 @@ static void explain_warning(struct explainer *explainer,
     struct text text = {what, what + sizeof(what)};
     text_put(&text, "%s %s%s%s", advice->thread, advice->what,
              site.near[0] ? ", in " : "", site.near);
+    path = path_of(explainer, advice->stack.held_from, SIM_HELD_FRAMES);
+    if (path.count > 0) {
+        text_put(&text, "; the other was in %s", site_of(&path).near);
+    }
     notes_add(&verdict->noted, advice->rule, site.first, what);
 }
 
@@ -521,27 +526,6 @@ static void explain_site(struct explainer *explainer, struct verdict *verdict,
     }
 }
 
-/* The simulator knew only the functions of a race. */
-static void name_lines(struct verdict *verdict)
-{
-    const struct sim_site *access = verdict->run.sites;
-    const struct code_site *site = verdict->sites.at;
-    if (verdict->sites.count < 2 || !site[0].first[0] || !site[1].first[0]) {
-        return;
-    }
-    struct text what = {verdict->what, verdict->what + sizeof(verdict->what)};
-    if (access[0].role == SIM_OWNS || access[1].role == SIM_OWNS) {
-        text_put(&what, SIM_LOCAL_RACE_SENTENCE, access[0].thread,
-                 access[0].does, site[0].first, access[1].thread,
-                 access[1].does, site[1].first,
-                 access[access[1].role == SIM_OWNS].thread);
-    } else {
-        text_put(&what, SIM_RACE_SENTENCE, access[0].thread, access[0].does,
-                 site[0].first, access[1].thread, access[1].does,
-                 site[1].first);
-    }
-}
-
 void explain(struct explainer *explainer, struct verdict *verdict)
 {
     const struct sim_result *run = &verdict->run;
@@ -565,9 +549,7 @@ void explain(struct explainer *explainer, struct verdict *verdict)
     if (run->end != SIM_DONE && run->then[0] != '\0') {
         text_put(&places, "then: %s\n", run->then);
     }
-    if (verdict->kind == VERDICT_RACE) {
-        name_lines(verdict);
-    }
+    race_text_add_lines(verdict);
     describe_servers(verdict);
     notes_text(&verdict->noted, verdict->notes, sizeof(verdict->notes));
     /* A text that is full may end within a character. */

@@ -13,6 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#ifdef __cplusplus
+#include <vector>
+#endif
 
 #include "raftapi/lab_helpers.h"
 #include "raftapi/raftapi.h"
@@ -127,6 +130,18 @@ CASE(pointer_after_realloc, E702)
     struct item *log = new_log();
     kept = realloc(log, 1000 * sizeof(*log));
     sink = (long)log->term; /* ! */
+}
+
+CASE(element_after_growth, E702)
+{
+#ifdef __cplusplus
+    std::vector<long> terms(3);
+    kept = terms.data();
+    terms.resize((size_t)forty);
+#else
+    free(NEW(long, 3));
+#endif
+    sink = *(const long *)kept; /* ! */
 }
 
 CASE(freed_twice, E701)
@@ -269,6 +284,12 @@ RACE(race_in_push, E805)
 {
     struct items all = {0, NULL, NULL, 0};
     LIST_PUSH(item, all.log, log); /* ! */
+}
+
+RACE(race_in_free, E805)
+{
+    usleep(20000);
+    free(log); /* ! */
 }
 
 RACE(pack_under_lock, pass)

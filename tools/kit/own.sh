@@ -87,13 +87,16 @@ link_program() {
 
 # As a grade would, so that a solution needs nothing that students lack.
 build_solution() {
-    local new=$1 lab=$2 race flags
+    local new=$1 lab=$2 race flags status=0
     for race in '' -race; do
         flags=$("$new/raftlab" flags ${race:+--race})
         read -r -a flags <<<"${flags%% -isystem *}"
         [[ $(compiler --version) == *clang* ]] || flags+=(-ftoplevel-reorder) # see plugin_flags.h
         (cd "$stage" && compiler "${flags[@]}" ${race:+-w} -isystem "$new" "-ffile-prefix-map=$stage=$folder/own" \
-            -o "$new/$lab$race.so" labs/"$lab"/solution/*.c) || fail "the solution in $shown/labs/$lab does not compile"
+            -o "$new/$lab$race.so" labs/"$lab"/solution/*.c 2>"$new/messages") || status=$?
+        grep -v '^cc1: .*tree-tsan0' "$new/messages" >&2 || : # gcc's remark on a flag for --race
+        rm "$new/messages"
+        [ $status = 0 ] || fail "the solution in $shown/labs/$lab does not compile"
     done
 }
 

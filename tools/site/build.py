@@ -54,7 +54,7 @@ class Pages:
         self.program = program
         self.weights: dict[Path, float] = {}
         listed = subprocess.check_output(["tools/manifest.sh", "handed-out"], text=True)
-        self.lab_headers = [Path(name) for name in listed.split() if "/cxx/" not in name]
+        self.lab_headers = [Path(name) for name in listed.split() if not re.search("/cxx/|/race[._]", name)]
         self.headers = self.lab_headers + [Path(name) for name in LIBRARY_HEADERS]
         self.begun: set[Path] = set()
 

@@ -10,6 +10,7 @@
 #include "raftapi/cxx/terminate.h"
 #include "raftapi/log.h"
 #include "raftapi/members.h"
+#include "raftapi/race_build.h"
 #include "raftapi/traits.h"
 #include "labapi/protocol.h"
 #include "labapi/test.h"
@@ -1704,6 +1705,7 @@ MEMBER(struct sim_advice, what, char[])
 MEMBER(struct sim_advice, thread, char[])
 MEMBER(struct sim_advice, harmless, uint32_t)
 MEMBER(struct sim_advice, stack, struct sim_stack)
+MEMBER(struct sim_advice, is_warning, uint32_t)
 MEMBER(struct sim_site, thread, char[])
 MEMBER(struct sim_site, does, char[])
 MEMBER(struct sim_site, frame_count, uint32_t)

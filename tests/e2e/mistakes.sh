@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: sanitizers
-# covers: sim/race raftapi/watched.* raftapi/race* tester/run/cage/plugin_flags.c
+# covers: sim/race raftapi/watched.* raftapi/**/race* tester/run/cage/plugin_flags.c
 # covers: tester/run/cage/compiler_trial.c tester/debug/diagnose/bad_memory.c docs/memory.md
 # covers: tests/plugins/mistakes tests/support/mistakes.sh
 #
@@ -123,7 +123,7 @@ holds 'the flags do without it' build_table lesser "$scratch/gcc"
 expect 0 '^E805$' verdict_of lesser race_in_copy
 expect 0 '^E805$' verdict_of lesser race_on_our_result
 expect 0 '^pass$' verdict_of lesser large_value_past_end
-expect 0 '^not checked: structs that are passed by value' cat "$scratch/report"
+expect 0 '^not checked: some structs that are passed by value' cat "$scratch/report"
 cc -shared -fPIC -I. -fsanitize=thread -nodefaultlibs -o "$scratch/older.so" $compact -lc
 shows 0 '^ +not checked: array indexes and structs' grade races --lab raft --seeds 1 \
     --no-judge --impl "$scratch/older.so" --race-impl "$scratch/older.so" --report "$scratch/grade.json"

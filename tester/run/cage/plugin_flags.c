@@ -37,12 +37,10 @@
     " " prefix "-fsanitize=signed-integer-overflow " prefix                    \
     "-fsanitize=shift-exponent"
 
-/* No thread sanitizer reports every struct that is passed by value. g++ does if
- * it may not elide the copy. In C, clang needs the pass of its address
- * sanitizer, which its driver refuses beside the other; for gcc see
- * raftapi/race.specs. Both use options for the compilers' developers. Nothing
- * helps clang++. */
-#define FLAGS_ARGUMENTS_GXX " -fno-elide-constructors"
+/* No thread sanitizer reports every struct that is passed by value. In C, clang
+ * needs the pass of its address sanitizer, which its driver refuses beside the
+ * other, and options for its developers. Nothing helps clang++. For gcc and g++
+ * see the two files race.specs. */
 #define FLAGS_ARGUMENTS_CLANG                                                  \
     " -Xclang -fsanitize=kernel-address -U__SANITIZE_ADDRESS__ "               \
     "-mllvm -asan-instrumentation-with-call-threshold=0 "                      \
@@ -156,10 +154,10 @@ static char *flags_for_language(struct plugin_build build, bool clang)
 static void add_arguments(struct plugin_flags *flags, struct plugin_build build,
                           bool clang)
 {
-    const char *words = build.cxx ? (clang ? "" : FLAGS_ARGUMENTS_GXX)
-                                  : (clang ? FLAGS_ARGUMENTS_CLANG : "");
-    char *specs = !build.cxx && !clang && build.root
-                      ? text_of("-specs=%s/raftapi/race.specs", build.root)
+    const char *words = clang && !build.cxx ? FLAGS_ARGUMENTS_CLANG : "";
+    char *specs = !clang && build.root
+                      ? text_of("-specs=%s/raftapi/%srace.specs", build.root,
+                                build.cxx ? "cxx/" : "")
                       : NULL;
     if (!compiler_reports_arguments(build.compiler, build.cxx, words, specs)) {
         free(specs);

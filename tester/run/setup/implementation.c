@@ -373,8 +373,8 @@ const char *implementation_unchecked(const struct options *options,
         return NULL;
     }
     return sim_plugin_defines(own, SIM_INDEXES_MARK)
-               ? "structs that are passed by value to your own functions, "
-                 "because this build does not report them (docs/memory.md)"
+               ? "some structs that are passed by value, because this build "
+                 "does not report them (docs/memory.md)"
                : "array indexes and structs that are passed by value; compile "
                  "again with 'raftlab flags --race'";
 }

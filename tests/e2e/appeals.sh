@@ -99,18 +99,20 @@ rejects 'no batch .* has written this folder' appeal grades/reports/ada/report.j
 # ---- Fixes that change a score --------------------------------------------------------
 
 # undecided <reason> <edit> <options...>: the edit turns today's report into that of 0.3.
+# $changes says how many later changes have that reason.
 undecided() {
     "$lab" grade "${@:3}" --report now.json >"$out" 2>&1
     jq ".program = \"raftlab 0.3\" | .build = \"old\" | $2" now.json >old.json
     shows 2 '^cannot decide: graded by raftlab 0.3' appeal old.json "${@:3}"
-    holds "and only because $1" test "$(grep '^since ' "$out" | grep -c "$1")/$(grep -c '^since ' "$out")" = 1/1
+    holds "and only because $1" test "$(grep '^since ' "$out" | grep -c "$1")/$(grep -c '^since ' "$out")" = \
+        "${changes:-1}/${changes:-1}"
 }
 passed_then='.score += .tests[0].max_score | .tests[0].points_earned = .tests[0].max_score'
 "$root/tests/stages/cut.sh" kvraft 3A >kvraft.c
 undecided 'long stalls' "$passed_then" TestSnapshotRPC3B --seeds 1 --seed 3 --impl kvraft.c
 echo '{"seeds": 1, "parts": [{"name": "races", "tests": [
     {"races": "TestBasicAgree2B", "only_races": true, "points": 10}]}]}' >races.json
-undecided 'check for races' "$passed_then" --rubric races.json --impl class/ada.c
+changes=2 undecided 'check for races' "$passed_then" --rubric races.json --impl class/ada.c
 echo '{"seeds": 1, "late_penalty": 0.1, "deadline": "2027-03-01T12:00:00Z", "parts": [{"name": "late", "tests": [
     {"test": ["TestInitialElection2A", "TestReElection2A", "TestManyElections2A"], "total": 40}]}]}' >late.json
 undecided 'before they are rounded' '.score = 31.99' --rubric late.json --impl class/ada.c --submitted 2027-03-03T11:00Z

@@ -163,6 +163,9 @@ static void add_arguments(struct plugin_flags *flags, struct plugin_build build,
         free(specs);
     } else if (specs) {
         flags->specs = specs;
+        /* The flags for C have always suited clang too, even with -Werror. */
+        text_add(&flags->words, "%s",
+                 build.cxx ? "" : " -Wno-unused-command-line-argument");
     } else {
         text_add(&flags->words, "%s -DRAFTLAB_RACE_ARGUMENTS", words);
     }

@@ -11,7 +11,7 @@
 
 #include "sim/advice.h"
 #include "sim/image/symbols.h"
-#include "sim/plugin.h"
+#include "sim/plugin_internal.h"
 #include "sim/race/memory.h"
 #include "sim/race/report.h"
 #include "sim/sanitizer.h"
@@ -106,7 +106,7 @@ static bool checks_trailing_arrays(const void *pc)
     const struct sim_plugin *plugin =
         file >= SIM_PLUGIN_FILE ? sim_plugin_numbered(file - SIM_PLUGIN_FILE)
                                 : NULL;
-    return plugin && sim_plugin_defines(plugin, SIM_TRAILING_MARK);
+    return plugin && plugin->checks_trailing_arrays;
 }
 
 void race_bad_index(const struct check *check, uintptr_t index)
@@ -119,10 +119,10 @@ void race_bad_index(const struct check *check, uintptr_t index)
     }
     char what[128];
     struct number number = number_of(check->types[1], index);
-    if (!number.is_negative && advice_has_warned(rule, CALLER)) {
+    bool is_certain = number.is_negative || !checks_trailing_arrays(CALLER);
+    if (!is_certain && advice_has_warned(rule, CALLER)) {
         return;
     }
-    bool is_certain = number.is_negative || !checks_trailing_arrays(CALLER);
     snprintf(what, sizeof(what), "%s the index %s in an array of type %.60s",
              is_certain ? "uses" : "used", number.text, check->types[0]->name);
     if (is_certain) {

@@ -26,7 +26,7 @@ agrees() {
     cat "$scratch/report"
     if misses | grep -qx "$2"; then
         [ "$got" = pass ]
-    elif [[ ,$builds, == *,"$1",* && ($got == pass || $got == warns_E705) ]]; then
+    elif [[ ,$builds, == *,"$1",* && ($got == pass || $got == warns_*) ]]; then
         [[ $3 == pass || $2 != *_index || $got != pass ]] # an index at least warns
     else
         [ "$got" = "$3" ] && { [ "$3" = pass ] || grep -q "table.c:$(line_of "$2"))" "$scratch/report"; }

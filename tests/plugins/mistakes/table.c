@@ -530,6 +530,16 @@ CASE(signed_overflow, warns_W111)
     sink = hash;
 }
 
+/* An error still counts when there is no room for another warning. */
+CASE(after_warnings_index, E705)
+{
+    int votes[3] = {0, 0, 0};
+#define WRAP  (sink = INT_MAX - 1 + three)
+#define WRAPS WRAP, WRAP, WRAP
+    WRAPS, WRAPS, WRAPS;
+    sink = votes[three]; /* ! */
+}
+
 CASE(wide_shift, warns_W111)
 {
     sink = 1 << forty; /* ! */

@@ -149,6 +149,7 @@ shows 0 'saved.current_term: [0-9]+ -> \(gone\) +the server has stopped' \
     why TestPersist12C --seed 1 --impl "$root/build/plain/compact.so" --var current_term
 shows 2 "no such variable can be shown; your servers have .*commit_index" "${why[@]}" --var commit
 shows 2 'lines-impl gone.so: No such file' "${why[@]}" --lines-impl gone.so
+rejects 'lines-impl gone.so: No such file' test TestInitialElection2A --impl ./plain.so --lines-impl gone.so
 shows 2 'has the servers 0 to 2' "${why[@]}" --var role --server 3
 
 # ---- Only what is known to be of this run

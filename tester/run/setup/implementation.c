@@ -509,6 +509,10 @@ bool implementation_open(const struct options *options,
                          struct implementation *impl)
 {
     *impl = (struct implementation){.path = NULL};
+    if (options->lines_impl && access(options->lines_impl, R_OK) != 0) {
+        complain("--lines-impl %s: %s", options->lines_impl, strerror(errno));
+        return false;
+    }
     const char *problem = shell_limits_problem(options->parallel);
     machine_failed = problem != NULL;
     if (problem) {

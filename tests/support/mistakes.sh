@@ -38,7 +38,7 @@ verdict_of() {
     codes=$(grep -oE '\b[EW][0-9]{3}\b' "$scratch/report" | grep -vx W103 | xargs)
     case $status in
     0) echo "${codes:+warns_}${codes:-pass}" ;;
-    1) echo "${codes%% *}" ;;
+    1) sed -n 's/^  explain: .* explain //p' "$scratch/report" ;;
     *) echo unusable ;;
     esac
 }

@@ -9,8 +9,8 @@
 #ifndef TESTER_CLUSTER_TAPE_SCRIPT_H
 #define TESTER_CLUSTER_TAPE_SCRIPT_H
 
+#include "tester/cluster/calls/calls.h"
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/tape/calls.h"
 #include "tester/cluster/tape/read.h"
 
 /* Read the rest of a tape, to be played by script_play() in this process and

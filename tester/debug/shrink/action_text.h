@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "tester/cluster/tape/calls.h"
+#include "tester/cluster/calls/calls.h"
 
 /* Others only carry a test: its threads, sleeps and clerks. */
 bool is_action(const struct call *call);

@@ -16,7 +16,6 @@
 #include "tester/debug/shrink/action_text.h"
 #include "tester/debug/shrink/ddmin.h"
 #include "tester/debug/shrink/losses.h"
-#include "tester/debug/shrink/premise.h"
 #include "tester/debug/shrink/uses.h"
 #include "tester/debug/view/facts.h"
 #include "tester/run/report/rules.h"
@@ -24,8 +23,6 @@
 enum {
     AFTER_END_S = 2, /* the failure may come an election later */
     SLACK_S = 10,    /* calls may take longer than on the tape */
-    PREMISE_S = 30,
-    PROGRESS_S = PREMISE_S + 70, /* an agreement may take 60 s */
     END_PARTS = 12,
     KINDS_MAX = 64,
 };
@@ -70,6 +67,13 @@ static bool has_premise(enum ending ending)
     return ending == ENDING_PROGRESS || ending == ENDING_LEADER;
 }
 
+enum demand actions_demand(const struct actions *actions)
+{
+    return actions->ending == ENDING_LEADER ? DEMAND_LEADER
+           : actions->stuck_shard           ? DEMAND_SHARD
+                                            : DEMAND_PROGRESS;
+}
+
 static void play(struct cluster *c)
 {
     sim_ns end = playing->end + AFTER_END_S * SIM_SECOND;
@@ -82,18 +86,18 @@ static void play(struct cluster *c)
     }
     script_play_unchecked(c, playing->end, playing->hangs);
     if (has_premise(playing->ending)) {
-        premise_make(c);
+        struct call_state *made = script_halt();
+        enum demand demand = actions_demand(playing);
+        premise_make(c, made);
         if (sim_now() > end + (SLACK_S + PREMISE_S) * SIM_SECOND) {
             end_not_applicable(c, "end", "no time is left for progress");
         }
         c->lab->verdict->scenario_step = 1; /* see is_hit() of prober.c */
-        if (playing->ending == ENDING_LEADER) {
-            premise_demand_leader(c);
-        } else if (playing->stuck_shard) {
-            premise_demand_shard(c, playing->stuck_shard - 1);
-        } else {
-            premise_demand_progress(c);
+        if (!premise_demand(c, made, demand, playing->stuck_shard - 1) ||
+            demand == DEMAND_SHARD) { /* older calls may still wait */
+            end_not_applicable(c, "end", "no rule was broken");
         }
+        call_end(c, made);
         return;
     }
     if (sim_now() < end) {
@@ -120,9 +124,9 @@ static struct lab_test test_of(void *state, struct lab_run *run)
     run->branch = NULL; /* it is on the tape */
     if (playing->ending != ENDING_RECORDED) {
         test.body = play;
-        run->time_limit_s = (int)(playing->end / SIM_SECOND) + AFTER_END_S +
-                            SLACK_S +
-                            (has_premise(playing->ending) ? PROGRESS_S : 0);
+        run->time_limit_s =
+            (int)(playing->end / SIM_SECOND) + AFTER_END_S + SLACK_S +
+            (has_premise(playing->ending) ? PREMISE_S + DEMAND_S : 0);
     }
     return test;
 }

@@ -7,7 +7,8 @@
 #ifndef TESTER_DEBUG_SHRINK_ACTIONS_H
 #define TESTER_DEBUG_SHRINK_ACTIONS_H
 
-#include "tester/cluster/tape/calls.h"
+#include "tester/cluster/calls/calls.h"
+#include "tester/cluster/scenario/premise.h"
 #include "tester/debug/shrink/prober.h"
 
 /* What judges the run beside the oracle. */
@@ -57,6 +58,9 @@ void actions_open_own(struct actions *actions);
 void actions_close(struct actions *actions);
 
 struct subject actions_subject(struct actions *actions);
+
+/* What ENDING_PROGRESS or ENDING_LEADER demands. */
+enum demand actions_demand(const struct actions *actions);
 
 /* Leave out what the failure does not need. True: the rest is 1-minimal. */
 bool actions_shrink(struct actions *actions, struct prober *prober);

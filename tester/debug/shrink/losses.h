@@ -3,7 +3,7 @@
 #ifndef TESTER_DEBUG_SHRINK_LOSSES_H
 #define TESTER_DEBUG_SHRINK_LOSSES_H
 
-#include "tester/cluster/tape/calls.h"
+#include "tester/cluster/calls/calls.h"
 #include "tester/cluster/tape/read.h"
 
 enum { LOSSES_MAX = 1000 };

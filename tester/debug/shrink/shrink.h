@@ -7,7 +7,6 @@
  *     action_text.h  the same in words
  *     retell.h       what came of them, from the tape
  *     losses.h       lost, late and repeated messages as actions
- *     premise.h      when progress may be demanded
  *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.h or draft.h, to simplify.h
  *     odds.h         from when on a run is bound to fail

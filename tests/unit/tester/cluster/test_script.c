@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "base/random.h"
+#include "tester/cluster/calls/calls.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/flows.h"
-#include "tester/cluster/tape/calls.h"
 #include "tester/cluster/tape/code.h"
 #include "tester/cluster/tape/script.h"
 #include "tester/cluster/tape/write.h"

@@ -1,12 +1,14 @@
 /* calls.c - what a test does to the cluster, as data.
- * Layer: tester/cluster/tape. See calls.h. */
-#include "tester/cluster/tape/calls.h"
+ * Layer: tester/cluster/calls. See calls.h. */
+#include "tester/cluster/calls/calls.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cluster/calls/clerks.h"
+#include "tester/cluster/calls/faults.h"
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
@@ -17,8 +19,6 @@
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/server_calls.h"
-#include "tester/cluster/tape/clerks.h"
-#include "tester/cluster/tape/faults.h"
 
 /* ---- Threads of the test --------------------------------------------------*/
 

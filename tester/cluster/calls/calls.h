@@ -1,6 +1,6 @@
 /* calls.h - what a test does to the cluster, as data: each step of
  * tester/cluster/harness/steps.def, with the function that does it.
- * Layer: tester/cluster/tape; includes the harness. Names and arguments are
+ * Layer: tester/cluster/calls; includes the harness. Names and arguments are
  * those that listeners hear (tester/cluster/harness/observe.h). */
 #ifndef TESTER_CLUSTER_TAPE_CALLS_H
 #define TESTER_CLUSTER_TAPE_CALLS_H

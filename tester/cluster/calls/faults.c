@@ -1,6 +1,6 @@
 /* faults.c - the steps of a tape that set faults of servers and messages.
- * Layer: tester/cluster/tape. See faults.h. */
-#include "tester/cluster/tape/faults.h"
+ * Layer: tester/cluster/calls. See faults.h. */
+#include "tester/cluster/calls/faults.h"
 
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"

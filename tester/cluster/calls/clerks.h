@@ -1,10 +1,10 @@
 /* clerks.h - the steps of a tape that concern clerks, locks and controllers.
- * Layer: tester/cluster/tape, internal. The table of calls.c names them, and
+ * Layer: tester/cluster/calls, internal. The table of calls.c names them, and
  * has checked their arguments. */
 #ifndef TESTER_CLUSTER_TAPE_CLERKS_H
 #define TESTER_CLUSTER_TAPE_CLERKS_H
 
-#include "tester/cluster/tape/making.h"
+#include "tester/cluster/calls/making.h"
 
 void do_client_new(const struct making *m);
 void do_client_new_as(const struct making *m);

@@ -1,11 +1,11 @@
 /* making.h - what the functions in the table of calls.c share.
- * Layer: tester/cluster/tape, internal. */
+ * Layer: tester/cluster/calls, internal. */
 #ifndef TESTER_CLUSTER_TAPE_MAKING_H
 #define TESTER_CLUSTER_TAPE_MAKING_H
 
 #include <string.h>
 
-#include "tester/cluster/tape/calls.h"
+#include "tester/cluster/calls/calls.h"
 
 /* What a function gets. */
 struct making {

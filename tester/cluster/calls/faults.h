@@ -1,10 +1,10 @@
 /* faults.h - the steps of a tape that set faults of servers and messages.
- * Layer: tester/cluster/tape, internal. The table of calls.c names them, and
+ * Layer: tester/cluster/calls, internal. The table of calls.c names them, and
  * has checked their arguments. */
 #ifndef TESTER_CLUSTER_TAPE_FAULTS_H
 #define TESTER_CLUSTER_TAPE_FAULTS_H
 
-#include "tester/cluster/tape/making.h"
+#include "tester/cluster/calls/making.h"
 
 void do_set_reliable(const struct making *m);
 void do_allow_loss(const struct making *m);

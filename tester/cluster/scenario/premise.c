@@ -1,6 +1,6 @@
 /* premise.c - demands progress where every right Raft makes it.
- * Layer: tester/debug/shrink. See premise.h. */
-#include "tester/debug/shrink/premise.h"
+ * Layer: tester/cluster/scenario. See premise.h. */
+#include "tester/cluster/scenario/premise.h"
 
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/clients.h"
@@ -12,7 +12,6 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/scenario/steer.h"
-#include "tester/cluster/tape/script.h"
 
 /* Until what is late has arrived, and a call to a server that was cut off has
  * failed (docs/labs.md §1.3). */
@@ -43,9 +42,8 @@ static int count_answering(const struct cluster *c)
     return count;
 }
 
-void premise_make(struct cluster *c)
+void premise_make(struct cluster *c, struct call_state *made)
 {
-    struct call_state *made = script_halt();
     tell_thread("premise", NO_ARGS);
     end_message_faults(c);
     set_long_stalls(c, false);
@@ -84,7 +82,8 @@ void premise_make(struct cluster *c)
 
 /* Calls of the script may still wait for a change that was cut short, so only a
  * new clerk counts. */
-void premise_demand_shard(struct cluster *c, int shard)
+static bool demand_shard(struct cluster *c, const struct call_state *made,
+                         int shard)
 {
     enum { CATCH_UP_MS = 500 };
     char key[] = "a";
@@ -92,15 +91,15 @@ void premise_demand_shard(struct cluster *c, int shard)
         LAB_ASSERT(key[0] < 'z');
         key[0]++;
     }
-    if (script_halt()->is_served) {
+    if (made->is_served) {
         /* Without its restart, a group may have missed every change. */
-        sleep_ms(CATCH_UP_MS * (uint64_t)script_halt()->configurations);
+        sleep_ms(CATCH_UP_MS * (uint64_t)made->configurations);
         check_shards_answer(c, (const char *[]){key}, 1);
     }
-    end_not_applicable(c, "end", "no rule was broken");
+    return made->is_served;
 }
 
-void premise_demand_progress(struct cluster *c)
+static void demand_progress(struct cluster *c)
 {
     if (c->lab->clients) {
         struct client *client = client_new(c, NULL);
@@ -114,11 +113,18 @@ void premise_demand_progress(struct cluster *c)
             agree(c, random_value(c), count_answering(c), RETRY);
         }
     }
-    call_end(c, script_halt());
 }
 
-void premise_demand_leader(struct cluster *c)
+bool premise_demand(struct cluster *c, struct call_state *made,
+                    enum demand demand, int shard)
 {
-    check_one_leader(c);
-    call_end(c, script_halt());
+    if (demand == DEMAND_SHARD) {
+        return demand_shard(c, made, shard);
+    }
+    if (demand == DEMAND_LEADER) {
+        check_one_leader(c);
+    } else {
+        demand_progress(c);
+    }
+    return true;
 }

@@ -1,6 +1,6 @@
 /* clerks.c - the steps of a tape that concern clerks, locks and controllers.
- * Layer: tester/cluster/tape. See clerks.h. */
-#include "tester/cluster/tape/clerks.h"
+ * Layer: tester/cluster/calls. See clerks.h. */
+#include "tester/cluster/calls/clerks.h"
 
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/clients/controllers.h"

@@ -35,6 +35,13 @@ struct episode_plan {
      * while its late messages are still under way. Further work would save the
      * state again, and so hide a save that is missing. It needs .crashes. */
     bool only_lulls;
+
+    /* Bounds for the clocks of all servers that are not spared; test_clocks.h
+     * describes those clocks. They stay wrong during .settle and afterwards. */
+    uint16_t drift_per_1000; /* fast or slow by so much; at most 500 */
+    /* In the whole run, the time of day of each server jumps forward by at most
+     * so much in all, and back by at most as much. At most 60,000. */
+    uint16_t jump_ms;
 };
 
 /* For crash_at_point(). */

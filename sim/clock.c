@@ -126,6 +126,11 @@ uint64_t sim_node_time(const struct sim_node *node)
     return clock_local_time(node);
 }
 
+uint64_t sim_node_time_of_day(const struct sim_node *node)
+{
+    return clock_wall_start(node) + clock_local_time(node);
+}
+
 void sim_node_step_clock(struct sim_node *node, int64_t by)
 {
     real_refuse("setting a server's clock");

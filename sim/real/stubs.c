@@ -75,6 +75,11 @@ uint64_t sim_node_time(const struct sim_node *node)
     return 0;
 }
 
+uint64_t sim_node_time_of_day(const struct sim_node *node)
+{
+    return sim_node_time(node);
+}
+
 void sim_observe_stalls(sim_stall_observer observer)
 {
     (void)observer;

@@ -74,6 +74,13 @@ void own_check_server(struct cluster *c, int server);
 /* End a run on real threads as not applicable. */
 void own_need_virtual_time(struct cluster *c);
 
+/* For an episode: change the clocks within the bounds of its plan, mostly so
+ * that the victim's is as far from the others as they allow. */
+void own_draw_drifts(struct cluster *c, const struct episode_plan *plan,
+                     int victim);
+void own_draw_jumps(struct cluster *c, const struct episode_plan *plan,
+                    int victim);
+
 /* Fail the run if the solution lacks this kind, as that of a first part may. */
 void own_require_kind(struct cluster *c, enum role kind);
 

@@ -3,6 +3,7 @@
 #include "tester/cluster/harness/steps.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -89,6 +90,17 @@ static void put_disturbance(struct text *text, unsigned bits, int64_t most_ms)
     }
 }
 
+static void put_rate(struct text *text, double numerator, double denominator)
+{
+    double percent = 100 * (numerator - denominator) / denominator;
+    if (numerator == denominator) {
+        text_put(text, "at the true speed");
+    } else {
+        text_put(text, "%.4g%% %s", fabs(percent),
+                 percent < 0 ? "slow" : "fast");
+    }
+}
+
 void step_say(struct text *text, const struct step_type *type,
               const struct step_facts *facts)
 {
@@ -107,6 +119,12 @@ void step_say(struct text *text, const struct step_type *type,
             text_put(text, "%s", stop_point_text(args[*++at - '0']));
         } else if (*at == '!') {
             put_disturbance(text, (unsigned)args[*++at - '0'], args[3]);
+        } else if (*at == '%') {
+            const int64_t *rate = &args[*++at - '0'];
+            put_rate(text, (double)rate[0], (double)rate[1]);
+        } else if (*at == '^') {
+            double ms = (double)args[*++at - '0'];
+            text_put(text, "%.0f ms %s", fabs(ms), ms < 0 ? "back" : "forward");
         } else if (*at != '$') {
             text_put(text, "%c", *at);
         } else if (*++at == 's') {

@@ -14,6 +14,7 @@
 #include "raftapi/traits.h"
 #include "labapi/protocol.h"
 #include "labapi/test.h"
+#include "labapi/test_clocks.h"
 #include "labapi/test_entries.h"
 #include "labapi/test_history.h"
 #include "labapi/test_more.h"
@@ -415,6 +416,10 @@ OFFSET(struct episode_plan, only_storms, 50)
 MEMBER(struct episode_plan, only_storms, _Bool)
 OFFSET(struct episode_plan, only_lulls, 51)
 MEMBER(struct episode_plan, only_lulls, _Bool)
+OFFSET(struct episode_plan, drift_per_1000, 52)
+MEMBER(struct episode_plan, drift_per_1000, uint16_t)
+OFFSET(struct episode_plan, jump_ms, 54)
+MEMBER(struct episode_plan, jump_ms, uint16_t)
 AT_LEAST(CRASH_BEFORE_SAVE, 0)
 AT_LEAST(CRASH_AFTER_SAVE, 1)
 AT_LEAST(CRASH_BEFORE_REQUEST, 2)
@@ -446,6 +451,9 @@ TYPE(test_load_stop, void (struct cluster *, struct kv_workload *, uint64_t, con
 TYPE(test_load_client, struct client *(struct cluster *, struct kv_workload *, int))
 TYPE(test_load_read, void (struct cluster *, struct kv_workload *, struct client *))
 TYPE(test_any_bytes, void (struct cluster *, void (*)(struct cluster *)))
+TYPE(test_set_drift, void (struct cluster *, int, int))
+TYPE(test_jump, void (struct cluster *, int, int64_t))
+TYPE(test_clock_ms, uint64_t (struct cluster *, int, _Bool))
 VALUE(sizeof(struct history_step), 40)
 OFFSET(struct history_step, kind, 0)
 MEMBER(struct history_step, kind, enum history_step_kind)
@@ -1619,6 +1627,7 @@ TYPE(sim_stall_observer, void (*)(int, uint64_t, _Bool))
 TYPE(sim_observe_stalls, void (sim_stall_observer))
 TYPE(sim_node_set_clock, void (struct sim_node *, uint32_t, uint32_t))
 TYPE(sim_node_time, uint64_t (const struct sim_node *))
+TYPE(sim_node_time_of_day, uint64_t (const struct sim_node *))
 TYPE(sim_node_step_clock, void (struct sim_node *, int64_t))
 TYPE(sim_node_pause, void (struct sim_node *))
 TYPE(sim_node_resume, void (struct sim_node *))
@@ -2233,6 +2242,7 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(host_fail) \
     || !defined(is_running) \
     || !defined(join) \
+    || !defined(jump_time_of_day) \
     || !defined(kv_append) \
     || !defined(kv_check) \
     || !defined(kv_check_any_bytes) \
@@ -2260,6 +2270,9 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(resume_server) \
     || !defined(rpc_count) \
     || !defined(saved_bytes) \
+    || !defined(server_clock_ms) \
+    || !defined(server_time_of_day_ms) \
+    || !defined(set_clock_drift) \
     || !defined(set_delay) \
     || !defined(set_late_messages) \
     || !defined(set_reliable) \

@@ -92,6 +92,15 @@ uint64_t labrpc_any_served_here(const struct labrpc_network *net)
     return call ? call->id : 0;
 }
 
+const char *labrpc_method_of(const struct labrpc_network *net, uint32_t digest)
+{
+    const struct method_name *name = net->methods;
+    while (name && (uint32_t)name->digest != digest) {
+        name = name->hh.next;
+    }
+    return name ? name->text : NULL;
+}
+
 const char *labrpc_method_served(const struct labrpc_network *net)
 {
     const struct call *call = served_here(net);

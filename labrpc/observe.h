@@ -71,6 +71,9 @@ uint64_t labrpc_any_served_here(const struct labrpc_network *net);
 /* Its method, "Service.Method", which lives as long as the network; or NULL. */
 const char *labrpc_method_served(const struct labrpc_network *net);
 
+/* The method whose digest (flow.h) has these low bits, likewise; or NULL. */
+const char *labrpc_method_of(const struct labrpc_network *net, uint32_t digest);
+
 /* Return the fields of the message as one line of JSON, to be freed with
  * free(): record_print(). In a replay (sim/door.h) NULL for a request, and for
  * a reply that is malformed. */

@@ -270,6 +270,14 @@ void do_strike(const struct making *m)
                                      (sim_ns)m->args[4], delay ? delay : 1});
 }
 
+void do_rule(const struct making *m)
+{
+    add_rule(m->c, (struct message_rule){
+                       (int)m->args[0], m->server, (unsigned)m->args[1],
+                       (uint32_t)m->args[2], (sim_ns)m->args[3],
+                       (sim_ns)m->args[4], (sim_ns)m->args[5]});
+}
+
 void do_set_trap(const struct making *m)
 {
     set_trap(m->c, (int)m->args[3],

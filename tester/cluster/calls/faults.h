@@ -49,6 +49,7 @@ void do_set_late(const struct making *m);
 void do_disturb_messages(const struct making *m);
 void do_strike_only(const struct making *m);
 void do_strike(const struct making *m);
+void do_rule(const struct making *m);
 void do_set_trap(const struct making *m);
 void do_open_trap(const struct making *m);
 void do_only_warn(const struct making *m);

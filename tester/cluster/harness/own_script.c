@@ -1,0 +1,89 @@
+/* own_script.c - an episode whose faults a scenario dictates.
+ * Layer: tester/cluster/harness. See own_episode.h. */
+#include "tester/cluster/harness/own_round.h"
+
+#include "tester/cluster/harness/clients/workload.h"
+#include "tester/cluster/harness/control.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/message_faults.h"
+#include "tester/cluster/harness/servers.h"
+
+static struct {
+    void (*play)(struct cluster *c, const struct kv_workload *load);
+    struct round *round;
+    unsigned running; /* when the round began */
+    sim_ns settled;   /* when that was, after a .settle */
+    bool is_over;
+} script;
+
+void episode_replace(void (*play)(struct cluster *c,
+                                  const struct kv_workload *load))
+{
+    script.play = play;
+}
+
+void episode_work(int pause_ms)
+{
+    const struct round *r = script.round;
+    if (r->plan->load && !workload_is_busy(r->plan->load)) {
+        round_start_load(r,
+                         (uint64_t)(pause_ms ? pause_ms : r->plan->timeout_ms));
+    }
+    round_act(r);
+}
+
+static void end_scripted_round(struct round *r)
+{
+    round_tell(ROUND_REPAIR, 0);
+    add_rule(r->c, (struct message_rule){.faults = 0});
+    for (int i = 0; i < r->c->lab->count; i++) {
+        crash_at(r->c, i, SIM_BEFORE_SAVE, 0);
+    }
+    sleep_ms(1); /* a server that has just stopped is about to crash */
+    for (int i = 0; !r->plan->no_restarts && i < r->c->lab->count; i++) {
+        if ((script.running & SERVER(i)) && !is_running(r->c, i)) {
+            cluster_restart(r->c, i);
+        }
+    }
+    r->has_cut_clerks = r->plan->load != NULL;
+    round_end(r);
+}
+
+/* .settle stops the load, which must therefore be running. */
+void episode_settle(void)
+{
+    struct round *r = script.round;
+    if (r->plan->load && !workload_is_busy(r->plan->load)) {
+        round_start_load(r, (uint64_t)r->plan->timeout_ms);
+    }
+    end_scripted_round(r);
+    round_settle(r);
+    script.running = round_running(r, ~0U);
+    script.settled = sim_now();
+    round_tell(ROUND_FAULTS, 0);
+}
+
+bool round_is_replaced(struct round *r)
+{
+    if (!script.play) {
+        return false;
+    }
+    script.round = r;
+    script.running = round_running(r, ~0U);
+    round_tell(ROUND_FAULTS, 0);
+    disturb_messages(r->c, (struct disturbance){.per_1000 = 0});
+    if (script.is_over) {
+        episode_settle();
+    } else {
+        script.is_over = true;
+        script.play(r->c, r->plan->load);
+    }
+    if (script.settled != sim_now()) {
+        end_scripted_round(r);
+        round_end_unsettled(r);
+    } else {
+        round_tell(ROUND_CHECKS, 0);
+    }
+    return true;
+}

@@ -2,20 +2,18 @@
  * Layer: tester/cli. It says what the steps do; the rest is `raftlab test`. */
 #include "tester/cli/cmd.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "tester/labs/registry.h"
 #include "tester/run/setup/selection.h"
 
-static void print_scenario(const struct scenario *scenario)
+static void print_scenario(const struct lab_test *test)
 {
-    puts(scenario->title);
+    const struct scenario *scenario = test->scenario;
+    puts(test->title);
     for (size_t i = 0; i < scenario->count; i++) {
-        const struct scenario_step *step = &scenario->steps[i];
-        char sentence[256];
-        step_sentence(step, sentence, sizeof(sentence));
-        printf("%4zu. %s%s%s%s\n", i + 1, sentence, step->note ? " (" : "",
-               step->note ? step->note : "", step->note ? ")" : "");
+        step_print(&scenario->steps[i], i + 1, stdout);
     }
     fflush(stdout);
 }
@@ -42,8 +40,18 @@ static int cmd_run(const struct options *given)
     if (!options.policy_given) {
         options.policy = (enum sim_policy)test->scenario->policy;
     }
-    print_scenario(test->scenario);
-    return cmd_test(&options);
+    uint64_t needed = (uint64_t)test->scenario->seeds;
+    if (!options.seeds_given && !given->seed_given && needed > 0) {
+        options.seeds = needed;
+    }
+    print_scenario(test);
+    int status = cmd_test(&options);
+    if (status == STATUS_PASSED && options.seeds < needed) {
+        printf("this pass proves little, because the scenario needs %" PRIu64
+               " seeds to fail reliably\n",
+               needed);
+    }
+    return status;
 }
 
 static void print_steps(void)
@@ -57,7 +65,8 @@ const struct command command_run = {
     .usage = "run FILE.json [OPTIONS]",
     .about = "Describes the steps of a scenario (docs/scenarios.md), plays "
              "them and judges the run. You can also name a directed test that "
-             "is a scenario, such as TestStrictFigure8. A seed or policy in "
+             "is a scenario, such as TestStrictFigure8. A seed, a number of "
+             "seeds or a policy in "
              "the file replaces the default.\n\n"
              "A run is 'not applicable' if a step cannot be played, for "
              "example because a server loses its election. That is not a "
@@ -65,6 +74,6 @@ const struct command command_run = {
     .print_more = print_steps,
     .options = suite_options,
     .defaults = {.must_apply = true},
-    .subject = SUBJECT_RAFT,
+    .subject = SUBJECT_NAMES,
     .run = cmd_run,
 };

@@ -29,7 +29,8 @@ build/fuzz/fuzz_history build/fuzz/fuzz_json_text: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c tester/util/child.c \
     $(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
 build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
-SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,groups members objections place read sentence table write)
+SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,groups members objections place read read_values sentence table write) \
+    tester/util/quoted.c
 build/fuzz/fuzz_scenario: $(call fuzzed,$(SCENARIO_FILES))
 build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_findings: $(call fuzzed,$(SCENARIO_FILES) tester/suite/hunt/baseline.c \
@@ -45,7 +46,7 @@ build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 build/fuzz/fuzz_verdict: \
     $(call fuzzed,$(SCENARIO_FILES) sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
         tester/cluster/harness/verdict.c tester/cluster/harness/group_names.c tester/run/setup/policy.c \
-        $(patsubst %,tester/util/%.c,clean_text complain new_file own_memory quoted terminal text) \
+        $(patsubst %,tester/util/%.c,clean_text complain new_file own_memory terminal text) \
         $(patsubst %,tester/run/report/%.c,causes coverage findings \
             print print_failure print_replay print_servers print_table report \
             results rules))

@@ -10,4 +10,11 @@
 const char *step_objection(const struct scenario *scenario,
                            const struct scenario_step *step);
 
+/* The same for a step of like_steps.def. */
+const char *like_objection(const struct scenario *scenario,
+                           const struct scenario_step *step);
+
+/* Why a file cannot have this key with or without "like"; NULL: it can. */
+const char *key_objection(const char *name, bool is_like);
+
 #endif

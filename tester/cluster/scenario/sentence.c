@@ -1,22 +1,21 @@
 /* sentence.c - says in a sentence what a step does.
  * Layer: tester/cluster/scenario. */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "tester/cluster/scenario/table.h"
+#include "tester/util/quoted.h"
 
-static const struct key *find_key(const struct step_row *row, const char *name,
+/* NULL: the step has no such key, which then counts as 0. */
+static const struct key *find_key(enum scenario_kind kind, const char *name,
                                   size_t length)
 {
-    for (const struct key *key = row->keys; key->name; key++) {
-        if (strlen(key->name) == length &&
-            strncmp(key->name, name, length) == 0) {
-            return key;
-        }
-    }
-    LAB_BUG("the sentence of '%s' has no key at '%s'", row->word, name);
+    char word[32];
+    snprintf(word, sizeof(word), "%.*s", (int)length, name);
+    return step_key(kind, word);
 }
 
 /* "server 1", "servers 0, 1 and 2", "no server". */
@@ -32,12 +31,53 @@ static void print_servers(uint32_t servers, FILE *to)
     }
 }
 
-/* Print the value of a key; false if it is 0. A flag is its name. */
+/* {id: 7, key: "a"} of JSON in ASCII. The file has the rest of a long one. */
+static void print_record(const char *json, FILE *to)
+{
+    enum { COLUMNS = 44 };
+    int left = COLUMNS;
+    for (const char *at = json; *at; at++) {
+        size_t length = 0;
+        while (isalnum(at[length + 1]) || at[length + 1] == '_') {
+            length++;
+        }
+        if (*at == '"' && strncmp(at + length + 1, "\":", 2) == 0) {
+            left -= fprintf(to, "%.*s", (int)length, at + 1);
+            at += length + 1;
+        } else if (left-- > 0 || strlen(at) <= sizeof("...}")) {
+            fputc(*at == '\x7f' ? '?' : *at, to);
+        } else {
+            fputs("...}", to);
+            return;
+        }
+    }
+}
+
+static void print_list(enum key_type type, const void *at, FILE *to)
+{
+    const struct bytes *bytes = at;
+    for (size_t i = 0; type != KEY_FAULTS && i < bytes->size; i++) {
+        if (type == KEY_ORDER) {
+            fprintf(to, i > 0 ? ", %d" : "%d", bytes->data[i]);
+        } else {
+            fprintf(to, bytes->data[i] == ' ' ? ",%c" : "%c", bytes->data[i]);
+        }
+    }
+    for (int left = type == KEY_FAULTS ? *(const int *)at : 0; left != 0;) {
+        fputs(word_of(type, __builtin_ctz((unsigned)left)), to);
+        left &= left - 1;
+        fputs(left == 0 ? "" : left & (left - 1) ? ", " : " or ", to);
+    }
+}
+
+/* Print the value of a key; false if it is 0. A flag is its name, unless that
+ * is no single word. */
 static bool print_key(const struct scenario_step *step, const struct key *key,
                       FILE *to)
 {
     const void *at = (const char *)step + key->offset;
-    if (words_of(key->type).list) {
+    const int *number = at;
+    if (words_of(key->type).list && key->type != KEY_FAULTS) {
         const char *word = word_of(key->type, *(const int *)at);
         fputs(word ? word : "", to);
         return word != NULL;
@@ -65,8 +105,35 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
         fprintf(to, "%d", *(const int *)at);
         return *(const int *)at > 0;
     case KEY_FLAG:
-        fputs(key->name, to);
+        fputs(strchr(key->name, '_') ? "" : key->name, to);
         return *(const bool *)at;
+    case KEY_NUMBER:
+        fprintf(to, "%d", *number);
+        return *number != 0;
+    case KEY_DRIFT:
+        fprintf(to, *number ? "%g%% %s" : "at the true speed",
+                abs(*number) / 10.0, *number > 0 ? "fast" : "slow");
+        return true;
+    case KEY_HOST:
+        fprintf(to, "%s %d", *number > 0 ? "server" : "clerk",
+                abs(*number) - 1);
+        return *number != 0;
+    case KEY_METHOD:
+    case KEY_RECORD:
+        if (*(char *const *)at && key->type == KEY_RECORD) {
+            print_record(*(char *const *)at, to);
+        } else if (*(char *const *)at) {
+            fputs(*(char *const *)at, to);
+        }
+        return *(char *const *)at != NULL;
+    case KEY_BYTES:
+        fputs(quoted(*(const struct bytes *)at, QUOTED_SHORT).text, to);
+        return true;
+    case KEY_NUMBERS:
+    case KEY_ORDER:
+    case KEY_FAULTS:
+        print_list(key->type, at, to);
+        return true;
     default:
         LAB_BUG("no sentence has a '%s'", key->name);
     }
@@ -82,6 +149,9 @@ void step_sentence(const struct scenario_step *step, char *text, size_t size)
     if (step->at_ns > 0) {
         fprintf(to, "at %.6f s: ", (double)step->at_ns / 1e9);
     }
+    if (step->after_ms > 0) {
+        fprintf(to, "%d ms later, ", step->after_ms);
+    }
     long optional = -1; /* where the part in [ ] began */
     bool all = true;    /* of its values are there */
     for (const char *at = row->sentence; *at; at++) {
@@ -92,16 +162,27 @@ void step_sentence(const struct scenario_step *step, char *text, size_t size)
             fseek(to, all ? 0 : optional, all ? SEEK_CUR : SEEK_SET);
         } else if (*at == '{') {
             size_t length = strcspn(at + 1, "}");
-            all &= print_key(step, find_key(row, at + 1, length), to);
+            const struct key *key = find_key(step->kind, at + 1, length);
+            all &= key && print_key(step, key, to);
             at += length + 1;
         } else {
             fputc(*at, to);
         }
     }
+    fputs(step->await ? ", and waits" : "", to);
     fputc('\0', to); /* over what was left out last */
     fclose(to);
     snprintf(text, size, "%s", whole);
     free(whole);
+}
+
+void step_print(const struct scenario_step *step, size_t number, FILE *to)
+{
+    char sentence[256];
+    const char *note = step->note;
+    step_sentence(step, sentence, sizeof(sentence));
+    fprintf(to, "%4zu. %s%s%s%s\n", number, sentence, note ? " (" : "",
+            note ? note : "", note ? ")" : "");
 }
 
 /* ---- All kinds ----------------------------------------------------------*/
@@ -111,7 +192,8 @@ static void print_keys(const struct key *keys, FILE *to)
 {
     for (const struct key *key = keys; key->name; key++) {
         if (key->type != KEY_DO && key->type != KEY_TEXT &&
-            strcmp(key->name, "may_refuse") != 0) {
+            strcmp(key->name, "may_refuse") != 0 &&
+            strcmp(key->name, "after_ms") != 0) {
             fprintf(to, key->needed ? " %s" : " [%s]", key->name);
         }
     }
@@ -167,4 +249,12 @@ void steps_print(FILE *to)
           "so do the answers of the servers in \"late\". With\n"
           "\"silent\": true, nothing that the new leader sends arrives.\n",
           to);
+    fputs("\nSteps of a scenario with \"like\", each of which may have "
+          "\"after_ms\":\n",
+          to);
+    for (int i = SCENARIO_KINDS; i < ALL_SCENARIO_KINDS; i++) {
+        fprintf(to, "  %s:", step_table[i].word);
+        print_keys(step_table[i].keys, to);
+        fputc('\n', to);
+    }
 }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/assert.h"
 #include "tester/cluster/scenario/table.h"
@@ -13,7 +14,7 @@ static json_t *object_json(const struct key *keys, const void *base);
 static json_t *servers_json(uint32_t servers)
 {
     json_t *list = json_array();
-    for (int i = 0; i < SCENARIO_SERVERS_MAX; i++) {
+    for (int i = 0; i < LIKE_SERVERS_MAX; i++) {
         if (servers & 1U << i) {
             json_array_append_new(list, json_integer(i));
         }
@@ -31,6 +32,45 @@ static json_t *seed_json(uint64_t seed)
 static json_t *count_json(int count)
 {
     return count > 0 ? json_integer(count) : NULL;
+}
+
+static json_t *bytes_json(struct bytes bytes)
+{
+    bool is_text = bytes.size < 2 || memcmp(bytes.data, "0x", 2) != 0;
+    for (size_t i = 0; i < bytes.size; i++) {
+        is_text &= bytes.data[i] >= ' ' && bytes.data[i] <= '~';
+    }
+    if (is_text) {
+        return json_stringn(bytes.data ? (char *)bytes.data : "", bytes.size);
+    }
+    char *digits = lab_xmalloc(2 * bytes.size + 3);
+    memcpy(digits, "0x", 2);
+    for (size_t i = 0; i < bytes.size; i++) {
+        snprintf(digits + 2 + 2 * i, 3, "%02x", bytes.data[i]);
+    }
+    json_t *text = json_string(digits);
+    free(digits);
+    return text;
+}
+
+static json_t *list_json(enum key_type type, const void *at)
+{
+    const struct bytes *bytes = at;
+    json_t *list = json_array();
+    for (int i = 0; type == KEY_FAULTS && word_of(type, i); i++) {
+        if (*(const int *)at >> i & 1) {
+            json_array_append_new(list, json_string(word_of(type, i)));
+        }
+    }
+    for (size_t i = 0; type != KEY_FAULTS && i < bytes->size; i++) {
+        const char *text = (const char *)bytes->data + i;
+        if (type == KEY_ORDER) {
+            json_array_append_new(list, json_integer(*text));
+        } else if (i == 0 || text[-1] == ' ') {
+            json_array_append_new(list, json_integer(strtol(text, NULL, 10)));
+        }
+    }
+    return list;
 }
 
 /* Return NULL if it is 0 and can be left out. */
@@ -69,6 +109,23 @@ static json_t *value_json(const struct key *key, const void *base)
                                         : NULL;
     case KEY_FLAG:
         return *(const bool *)at ? json_true() : NULL;
+    case KEY_NUMBER:
+    case KEY_DRIFT:
+        return key->needed || *number ? json_integer(*number) : NULL;
+    case KEY_HOST:
+        return *number > 0   ? json_integer(*number - HOST_SERVER(0))
+               : *number < 0 ? json_sprintf("clerk %d", HOST_CLERK(*number))
+                             : NULL;
+    case KEY_RECORD:
+        return *(char *const *)at ? json_loads(*(char *const *)at, 0, NULL)
+                                  : NULL;
+    case KEY_BYTES:
+        return bytes_json(*(const struct bytes *)at);
+    case KEY_NUMBERS:
+    case KEY_ORDER:
+    case KEY_FAULTS:
+        return list_json(key->type, at);
+    case KEY_METHOD:
     case KEY_TEXT:
         return *(char *const *)at ? json_string(*(char *const *)at) : NULL;
     case KEY_SEED:
@@ -141,22 +198,47 @@ void scenario_write(const struct scenario *scenario, FILE *to)
     fputs(" }\n", to);
 }
 
+void scenario_print_settings(const struct scenario *scenario, FILE *to)
+{
+    struct scenario settings = {.voters = scenario->voters,
+                                .snapshot_every = scenario->snapshot_every,
+                                .max_raft_state = scenario->max_raft_state};
+    bool any = false;
+    for (const struct key *key = file_keys; key->name; key++) {
+        json_t *value = key->needed ? NULL : value_json(key, &settings);
+        if (value) {
+            fprintf(to, "%s\"%s\": ", any ? ", " : "      with ", key->name);
+            json_dumpf(value, to, JSON_ENCODE_ANY);
+            json_decref(value);
+            any = true;
+        }
+    }
+    fputs(any ? "\n" : "", to);
+}
+
 static void release_texts(const struct key *keys, void *base)
 {
     for (; keys->name; keys++) {
         if (keys->type == KEY_OBJECT) {
             release_texts(keys->inner, base);
-        } else if (keys->type == KEY_TEXT) {
+        } else if (keys->type == KEY_TEXT || keys->type == KEY_METHOD ||
+                   keys->type == KEY_RECORD) {
             free(*(char **)((char *)base + keys->offset));
         }
     }
 }
 
+void step_release(struct scenario_step *step)
+{
+    release_texts(step_table[step->kind].keys, step);
+    bytes_free(&step->key_bytes);
+    bytes_free(&step->value);
+}
+
 void scenario_release(struct scenario *scenario)
 {
     for (size_t i = 0; i < scenario->count; i++) {
-        struct scenario_step *step = &scenario->steps[i];
-        release_texts(step_table[step->kind].keys, step);
+        step_release(&scenario->steps[i]);
     }
     free(scenario->steps);
     release_texts(file_keys, scenario);

@@ -152,6 +152,11 @@ static void open_and_play(const struct options *options, const char *cache,
         complain("%s", error);
         return;
     }
+    if (scenario.like) {
+        complain("the playground has only Raft's steps; use 'raftlab run'");
+        scenario_release(&scenario);
+        return;
+    }
     struct lab_test test =
         scenario_as_test(scenario_name, scenario_name, &scenario);
     if (solution_open(options, stamp, cache, &impl)) {

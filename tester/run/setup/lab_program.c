@@ -240,6 +240,23 @@ static const char *owner_of(const struct course *course, const char *word)
     return "raft";
 }
 
+/* The lab that a scenario names, if there is such a lab; else Raft. */
+static const char *lab_of_file(const struct course *course, const char *path)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    struct scenario scenario;
+    struct words labs = candidates(course);
+    const char *found = "raft";
+    if (scenario_read(path, &scenario, error)) {
+        for (int i = 0; scenario.lab && i < labs.count; i++) {
+            found = strcmp(labs.at[i], scenario.lab) == 0 ? labs.at[i] : found;
+        }
+        scenario_release(&scenario);
+    }
+    free(labs.at);
+    return found;
+}
+
 /* NULL: the words do not tell. In a course, a pattern may match in any lab. */
 static const char *lab_of_words(const struct course *course,
                                 const struct subject *subject)
@@ -253,7 +270,8 @@ static const char *lab_of_words(const struct course *course,
         const char *word = subject->words[i];
         is_wide |= course->folder && strpbrk(word, "*?[");
         if (is_known(word) || text_ends_with(word, ".json")) {
-            const char *owner = owner_of(course, word);
+            const char *owner = is_known(word) ? owner_of(course, word)
+                                               : lab_of_file(course, word);
             is_wide |= found && strcmp(found, owner) != 0;
             found = owner;
         } else if (!strpbrk(word, "./")) { /* a tape or a plug-in */

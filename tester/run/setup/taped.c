@@ -43,8 +43,15 @@ static const struct lab_test *test_of(const struct tape_head *head)
     if (!head->scenario || head->scenario[0] == '\0') {
         return lab_test_find(head->test);
     }
-    return scenario_parse(head->test, bytes_of_text(head->scenario), &scenario,
-                          error)
+    if (!scenario_parse(head->test, bytes_of_text(head->scenario), &scenario,
+                        error)) {
+        return NULL;
+    }
+    if (scenario.like && !lab_test_find(scenario.like)) {
+        const char *like = scenario.like;
+        lab_program_enter((struct subject){.words = &like, .word_count = 1});
+    }
+    return lab_scenario_bind(&scenario, head->test, error)
                ? scenario_test(head->test, head->test, &scenario)
                : NULL;
 }

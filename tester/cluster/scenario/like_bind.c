@@ -1,0 +1,258 @@
+/* like_bind.c - checks that the steps of a scenario suit the test that it
+ * names. Layer: tester/cluster/scenario. See like.h. */
+#include "tester/cluster/scenario/like.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/record_layout.h"
+#include "base/text.h"
+#include "tester/cluster/harness/own.h"
+#include "tester/cluster/scenario/table.h"
+#include "tester/util/checked_json.h"
+
+static const struct {
+    const char *call;
+    size_t slot;
+} rows[] = {
+#define STEP(kind, word, call, slot, ...) {call, slot},
+#include "tester/cluster/scenario/like_steps.def"
+};
+
+const char *like_call(enum scenario_kind kind)
+{
+    return rows[kind - SCENARIO_KINDS].call;
+}
+
+enum role like_role(const struct lab_test *test, enum scenario_kind kind)
+{
+    size_t slot = rows[kind - SCENARIO_KINDS].slot;
+    enum role service = test->service;
+    if (slot == 0 || !service || role_function(service, slot)) {
+        return slot == 0 ? 0 : service;
+    }
+    unsigned others = role_is_own(service) ? 0 : role_info(service)->with;
+    while (others != 0 && !role_function(others & -others, slot)) {
+        others &= others - 1;
+    }
+    return others & -others;
+}
+
+/* ---- Arguments -----------------------------------------------------------*/
+
+const struct test_entry *like_rpc(const struct lab_test *test,
+                                  const char *method)
+{
+    const struct test_entry *entry;
+    for (size_t i = 0; test->own && (entry = own_entry(i)) != NULL; i++) {
+        if (own_find(ENTRY_RPC, test->own->lab, entry->name) == entry &&
+            strcmp(strchr(entry->name, '.') + 1, method) == 0 &&
+            strncmp(entry->name, "tester.", strlen("tester.")) != 0) {
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+/* As record_print() writes them: those beyond 2^53 are strings. */
+static bool read_number(const json_t *from, enum record_kind kind, int64_t *to)
+{
+    const char *text = json_string_value(from);
+    char *end = NULL;
+    errno = 0;
+    *to = !text                ? json_integer_value(from)
+          : kind == RECORD_U64 ? (int64_t)strtoull(text, &end, 10)
+                               : strtoll(text, &end, 10);
+    bool is_negative = text ? strchr(text, '-') != NULL : *to < 0;
+    return (text ? end > text && *end == '\0' && errno == 0
+                 : json_is_integer(from)) &&
+           (kind != RECORD_U64 || !is_negative) &&
+           (kind != RECORD_INT || *to == (int)*to);
+}
+
+static bool fill(struct record_type *type, json_t *from, void *record,
+                 struct text *wrong);
+
+static bool fill_list(const struct record_field *field, const json_t *from,
+                      void *record, struct text *wrong)
+{
+    size_t count = json_array_size(from), size = field->element_type->size;
+    char *list = count > 0 ? lab_xcalloc(count, size) : NULL;
+    record_set(record, field->offset, &list, sizeof(list));
+    record_set(record, field->count_offset, &count, sizeof(count));
+    bool filled = json_is_array(from);
+    for (size_t i = 0; filled && i < count; i++) {
+        filled = json_is_object(json_array_get(from, i)) &&
+                 fill(field->element_type, json_array_get(from, i),
+                      list + i * size, wrong);
+    }
+    return filled;
+}
+
+static bool fill_field(const struct record_field *field, const json_t *from,
+                       void *record, struct text *wrong)
+{
+    struct bytes bytes = {NULL, 0};
+    int64_t number = 0;
+    bool filled;
+    switch (field->kind) {
+    case RECORD_LIST:
+        return fill_list(field, from, record, wrong);
+    case RECORD_BOOL:
+        record_set(record, field->offset, &(bool){json_is_true(from)}, 1);
+        return json_is_boolean(from);
+    case RECORD_TEXT:
+    case RECORD_BYTES:
+        filled = bytes_of_json(from, &bytes);
+        record_set(record, field->offset, &bytes,
+                   field->kind == RECORD_TEXT ? sizeof(char *) : sizeof(bytes));
+        return filled;
+    case RECORD_INT:
+        filled = read_number(from, field->kind, &number);
+        record_set(record, field->offset, &(int){(int)number}, sizeof(int));
+        return filled;
+    default:
+        filled = read_number(from, field->kind, &number);
+        record_set(record, field->offset, &number, sizeof(number));
+        return filled;
+    }
+}
+
+/* A member that is left out is zero. */
+static bool fill(struct record_type *type, json_t *from, void *record,
+                 struct text *wrong)
+{
+    const struct record_layout *layout = record_layout_of(type);
+    const char *name, *begin = wrong->at;
+    json_t *value;
+    json_object_foreach(from, name, value)
+    {
+        size_t i = 0;
+        while (i < layout->count && strcmp(layout->field[i].name, name) != 0) {
+            i++;
+        }
+        if (i == layout->count ||
+            !fill_field(&layout->field[i], value, record, wrong)) {
+            if (wrong->at == begin) {
+                text_put(wrong, "\"%.40s\" does not fit RECORD(%s, %s)", name,
+                         type->name, type->fields);
+            }
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool pack_args(const struct lab_test *test,
+                      const struct scenario_step *step, struct bytes *packed,
+                      struct text *wrong)
+{
+    const struct test_rpc *rpc = like_rpc(test, step->method)->data;
+    json_t *object = json_loads(step->args ? step->args : "{}", 0, NULL);
+    void *record = lab_xcalloc(1, rpc->args->size);
+    bool filled = fill(rpc->args, CHECKED_JSON(object), record, wrong);
+    *packed = record_pack(rpc->args, record);
+    record_free(rpc->args, record);
+    free(record);
+    json_decref(object);
+    return filled;
+}
+
+struct bytes like_args(const struct lab_test *test,
+                       const struct scenario_step *step)
+{
+    char wrong[1];
+    struct bytes packed;
+    bool filled =
+        pack_args(test, step, &packed, &(struct text){wrong, wrong + 1});
+    LAB_ASSERT(filled);
+    return packed;
+}
+
+/* ---- Steps ---------------------------------------------------------------*/
+
+static bool lab_has(const struct lab_test *test,
+                    const struct scenario_step *step)
+{
+    enum role service = test->service;
+    if (step->caller < 0 && !role_has_clerks(service)) {
+        return false;
+    }
+    switch (step->kind) {
+    case LIKE_CALL:
+    case LIKE_EPISODE:
+        return step->kind == LIKE_CALL ? role_is_own(service) : !!test->own;
+    case LIKE_OFFER:
+    case LIKE_POLL:
+        return step->kind == LIKE_OFFER ? !service : role_has_raft(service);
+    case LIKE_SUBMIT:
+        return service == ROLE_RSM;
+    case LIKE_DEMAND:
+        return !role_is_own(service) && (!service || step->numbers[0] == 0);
+    case LIKE_DEMAND_SHARD:
+    case LIKE_CONFIGURATION:
+        return service && role_info(service)->shards > 0;
+    case LIKE_REACH:
+    case LIKE_WAIT:
+        return role_has_clerks(service);
+    default:
+        return step->kind < LIKE_GET || like_role(test, step->kind);
+    }
+}
+
+static bool suits(const struct lab_test *test, const struct scenario_step *step,
+                  struct text *wrong)
+{
+    if (!lab_has(test, step)) {
+        text_put(wrong, "the lab of %s has no step \"%s\"%s", test->name,
+                 step_word(step->kind), step->caller < 0 ? " of a clerk" : "");
+        return false;
+    }
+    if (step->kind != LIKE_CALL) {
+        return true;
+    }
+    if (!like_rpc(test, step->method)) {
+        text_put(wrong, "the lab's header has no SERVER_RPC() called %s",
+                 step->method);
+        return false;
+    }
+    struct bytes packed;
+    bool filled = pack_args(test, step, &packed, wrong);
+    bytes_free(&packed);
+    return filled;
+}
+
+bool like_bind(struct scenario *scenario, const struct lab_test *test,
+               const char *name, char error[SCENARIO_ERROR_BYTES])
+{
+    char what[SCENARIO_ERROR_BYTES / 2] = "";
+    struct text wrong = {what, what + sizeof(what)};
+    int line = 1;
+    if (!test) {
+        text_put(&wrong,
+                 "like: there is no test %s; if it is a course's, add --course "
+                 "FOLDER",
+                 scenario->like);
+    } else if (test->scenario) {
+        text_put(&wrong, "like: %s is a scenario itself; name a test in C",
+                 test->name);
+    } else if (scenario->servers_named > test->servers ||
+               (scenario->servers && scenario->servers != test->servers)) {
+        text_put(&wrong,
+                 "%s has %d servers, so correct \"servers\" or the steps",
+                 test->name, test->servers);
+    }
+    for (size_t i = 0; test && what[0] == '\0' && i < scenario->count; i++) {
+        line = suits(test, &scenario->steps[i], &wrong)
+                   ? line
+                   : scenario->steps[i].line;
+    }
+    for (char *at = what; *at; at++) { /* it may quote the file */
+        *at = *at < ' ' || *at > '~' ? '?' : *at;
+    }
+    snprintf(error, SCENARIO_ERROR_BYTES, "%s:%d: %s", name, line, what);
+    scenario->test = what[0] == '\0' ? test : NULL;
+    return scenario->test != NULL;
+}

@@ -1,0 +1,35 @@
+/* reader.h - what read.c and read_values.c share.
+ * Layer: tester/cluster/scenario, internal. A function that returns false has
+ * written the error. */
+#ifndef TESTER_CLUSTER_SCENARIO_READER_H
+#define TESTER_CLUSTER_SCENARIO_READER_H
+
+#include <jansson.h>
+
+#include "tester/cluster/scenario/place.h"
+#include "tester/cluster/scenario/table.h"
+
+struct reader {
+    const char *name, *text;
+    char *error;
+    struct scenario *scenario;        /* as far as it is known */
+    const struct scenario_step *step; /* that is being read */
+    bool is_like;
+};
+
+/* Return false. */
+bool reader_refuse(const struct reader *reader, const struct place *place,
+                   const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+#define refuse reader_refuse
+
+/* Store the number of a word in a list. */
+bool read_word(const struct reader *reader, const struct place *place,
+               const json_t *from, struct words words, int *to);
+
+/* Store the value of a key in the struct at `base`, unless it is a list of
+ * steps or has keys of its own. */
+bool read_value(const struct reader *reader, const struct place *place,
+                json_t *from, const struct key *key, void *base);
+
+#endif

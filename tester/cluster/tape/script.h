@@ -23,6 +23,9 @@ void script_play(struct cluster *c);
 /* Make room for another one, also after a script_read() that failed. */
 void script_forget(void);
 
+/* Exchange it for a second one, which is empty at first. */
+void script_swap(void);
+
 /* ---- Scripts from which calls are left out ------------------------------*/
 
 /* The calls of all threads, in the order of the tape; NULL behind the last. In

@@ -1,4 +1,4 @@
-/* plan.c - a scenario without times, as the shrinker changes it.
+/* plan.c - a scenario, as the shrinker changes it.
  * Layer: tester/debug/shrink. See plan.h. */
 #include "tester/debug/shrink/plan.h"
 
@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/scenario/like.h"
 #include "tester/cluster/scenario/play.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/cluster/scenario/steer.h"
@@ -39,11 +40,14 @@ const struct scenario *plan_scenario(struct shrink_plan *plan)
 
 bool plan_is_valid(struct shrink_plan *plan)
 {
+    enum { TITLE_ROOM = 4096 }; /* and for what else its file will have */
     char error[SCENARIO_ERROR_BYTES];
     struct scenario read;
     char *text = scenario_text(plan_scenario(plan));
-    bool valid = scenario_parse("plan", bytes_of_text(text), &read, error);
+    bool valid = strlen(text) < SCENARIO_BYTES_MAX - TITLE_ROOM &&
+                 scenario_parse("plan", bytes_of_text(text), &read, error);
     if (valid) {
+        valid = !read.like || like_bind(&read, plan->head.test, "plan", error);
         scenario_release(&read);
     }
     free(text);
@@ -68,8 +72,9 @@ static void play_leniently(struct cluster *c)
 static struct lab_test test_of(void *state, struct lab_run *run)
 {
     struct shrink_plan *plan = state;
+    const char *name = plan->head.like ? plan->head.like : plan->head.title;
     struct lab_test test =
-        scenario_as_test(plan->head.title, "shrunk", plan_scenario(plan));
+        scenario_as_test(name, "shrunk", plan_scenario(plan));
     if (plan->lenient) {
         test.body = play_leniently;
     }

@@ -1,4 +1,4 @@
-/* plan.h - a scenario without times, as the shrinker changes it.
+/* plan.h - a scenario, as the shrinker changes it.
  * Layer: tester/debug/shrink. */
 #ifndef TESTER_DEBUG_SHRINK_PLAN_H
 #define TESTER_DEBUG_SHRINK_PLAN_H

@@ -12,7 +12,7 @@
 #include "tester/util/wall_clock.h"
 
 enum {
-    BATCH = 32,
+    BATCH = PROBE_BATCH,
     PROCESS_WORK = 10000, /* a process costs about as much as so many steps */
 };
 
@@ -46,10 +46,9 @@ struct batch {
     const struct changes *changes; /* NULL: none, and all jobs count */
     struct lab_test test;
     struct runner_job jobs[BATCH];
-    int64_t work[BATCH];
     size_t count;
-    size_t hit; /* the first job that is as wanted; count: none */
-    int hits;
+    size_t hit;    /* the first job that is as wanted; count: none */
+    uint32_t hits; /* a bit for each job */
     double began_s;
     volatile sig_atomic_t stop;
 };
@@ -114,8 +113,9 @@ static bool job_done(const struct runner_job *job,
     struct batch *batch = context;
     size_t at = (size_t)(job - batch->jobs);
     bool hit = is_hit(batch->prober, verdict);
-    batch->work[at] = PROCESS_WORK + (int64_t)(uint32_t)verdict->run.steps;
-    batch->hits += hit;
+    batch->prober->works[at] =
+        PROCESS_WORK + (int64_t)(uint32_t)verdict->run.steps;
+    batch->hits |= (uint32_t)hit << at;
     if (hit && at < batch->hit) {
         batch->hit = at;
     }
@@ -161,7 +161,7 @@ static void run_batch(struct batch *batch)
     for (size_t i = 0; i < batch->count && (!batch->changes || i <= batch->hit);
          i++) {
         prober->runs++;
-        prober->work -= batch->work[i];
+        prober->work -= prober->works[i];
     }
 }
 
@@ -194,6 +194,17 @@ int probe_seeds(struct prober *prober, struct subject subject, int seeds)
     struct batch batch = {.prober = prober, .subject = subject};
     for (int i = 0; i < seeds && i < BATCH; i++) {
         add_job(&batch, 0)->run.seed += (uint64_t)i;
+    }
+    run_batch(&batch);
+    return batch.stop ? 0 : __builtin_popcount(batch.hits);
+}
+
+uint32_t probe_from(struct prober *prober, struct subject subject,
+                    uint64_t first, int seeds)
+{
+    struct batch batch = {.prober = prober, .subject = subject};
+    for (int i = 0; i < seeds && i < BATCH; i++) {
+        add_job(&batch, 0)->run.seed = first + (uint64_t)i;
     }
     run_batch(&batch);
     return batch.stop ? 0 : batch.hits;

@@ -29,6 +29,8 @@ struct changes {
     bool (*exists)(void *context, size_t number); /* NULL: all do */
 };
 
+enum { PROBE_BATCH = 32 };
+
 struct prober {
     /* Set by the caller: */
     const struct lab_test *test; /* the run that fails */
@@ -47,7 +49,8 @@ struct prober {
     bool gave_up; /* on a run, so that `verdict` is not that of the last one */
     int error;    /* errno: a process or a tape could not be made */
     struct explainer *explainer;
-    struct verdict verdict; /* of the last run that was taken */
+    struct verdict verdict;     /* of the last run that was taken */
+    int64_t works[PROBE_BATCH]; /* of each run of the last batch */
 };
 
 /* Begin, with so much wall time; and end. */
@@ -73,6 +76,11 @@ bool probe(struct prober *prober, struct subject subject);
 /* Count at how many of so many seeds it fails by the key; 0 if time
  * runs out. */
 int probe_seeds(struct prober *prober, struct subject subject, int seeds);
+
+/* Run it at so many seeds from `first` on, at most PROBE_BATCH. Bit i is set if
+ * seed first + i fails by the key; 0 if time runs out. */
+uint32_t probe_from(struct prober *prober, struct subject subject,
+                    uint64_t first, int seeds);
 
 /* Run it, and return its tape in a temporary file; NULL: see error. */
 FILE *probe_tape(struct prober *prober, struct subject subject);

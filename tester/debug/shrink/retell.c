@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/ownership.h"
 #include "tester/cluster/harness/message_faults.h"
+#include "tester/cluster/harness/own_episode.h"
 #include "tester/debug/shrink/action_text.h"
 #include "tester/debug/view/facts.h"
 #include "tester/debug/view/map.h"
@@ -52,7 +53,9 @@ struct reader {
     bool has_begun;        /* the test's body */
     size_t change; /* the line of a join, leave or move, plus 1; 0: none */
     bool reads_messages;
-    unsigned shards; /* of the keys in the actions, a bit for each */
+    bool has_steps; /* they are printed, so the test's threads are not told, */
+    bool in_own_code; /* unless they run its own code */
+    unsigned shards;  /* of the keys in the actions, a bit for each */
     long owners[OWNED_SHARDS_MAX];
 };
 
@@ -249,8 +252,13 @@ static void tell_change(struct reader *in, const struct call *call)
 {
     const char *numbers = (const char *)call->key.data;
     const char *second = strchr(numbers, ' ');
-    struct text text = add_line(in, RETOLD_FAULT, false);
+    struct text text =
+        add_line(in, in->has_steps ? RETOLD_ASIDE : RETOLD_FAULT, false);
     in->change = in->told.count;
+    if (in->has_steps) {
+        text_put(&text, "in the new configuration");
+        return;
+    }
     if (call->kind->kind == STEP_CTRLER_MOVE && second) {
         text_put(&text, "the test calls Move(%.*s,%s)", (int)(second - numbers),
                  numbers, second);
@@ -275,7 +283,7 @@ static void read_configuration(struct reader *in, const struct step_arg *args)
     }
     struct retold_line *line = &in->told.lines[in->change - 1];
     struct text text = rest_of(line);
-    line->kind = in->shards ? RETOLD_ASIDE : RETOLD_FAULT;
+    line->kind = in->shards || in->has_steps ? RETOLD_ASIDE : RETOLD_FAULT;
     in->change = 0;
     for (int shard = 0; at && *at != '\0' && shard < OWNED_SHARDS_MAX;
          shard++) {
@@ -356,6 +364,16 @@ static void tell_action(struct reader *in, const struct call *call)
     }
 }
 
+static void expect_reply(struct reader *in, const struct call *call)
+{
+    struct question *asked =
+        map_at(&in->asked, KEY(in->event->call.number), sizeof(*asked));
+    *asked = (struct question){in->told.count, call->reply_type};
+    add_line(in,
+             in->actions->ending == ENDING_OWN ? RETOLD_ASIDE : RETOLD_REPLY,
+             false);
+}
+
 static void read_call(struct reader *in)
 {
     char error[128];
@@ -368,13 +386,17 @@ static void read_call(struct reader *in)
     }
     enum step_kind kind = call.kind->kind;
     /* Other threads are handlers, or crash a server at its stop point. */
-    bool is_told = thread->is_of_test
-                       ? thread->begins_action || kind == STEP_RESTART ||
-                             actions->ending == ENDING_OWN
-                       : thread->handles[0] != '\0' ||
-                             (kind == STEP_CRASH && in->has_begun);
+    bool is_told =
+        !thread->is_of_test ? thread->handles[0] != '\0' ||
+                                  (kind == STEP_CRASH && in->has_begun)
+        : in->has_steps ? in->in_own_code
+                        : thread->begins_action || kind == STEP_RESTART ||
+                              actions->ending == ENDING_OWN;
     if (kind >= STEP_CTRLER_JOIN && kind <= STEP_CTRLER_MOVE) {
         tell_change(in, &call);
+    } else if (kind == STEP_CALL_SERVER && in->has_steps && !is_told) {
+        action_find_types(&call, actions->test);
+        expect_reply(in, &call);
     } else if (is_told && call.kind->sentence && kind != STEP_ALLOW_LOSS &&
                !(actions->has_strikes && is_random_fault(&call))) {
         action_find_types(&call, actions->test);
@@ -388,10 +410,12 @@ static void read_reply(struct reader *in, const struct event_call *call)
     const struct question *asked = map_find(in->asked, KEY(call->number));
     if (asked) {
         struct text text = rest_of(&in->told.lines[asked->line]);
+        bool is_alone = in->told.lines[asked->line].text[0] == '\0';
         if (!call->yes) {
-            text_put(&text, ", and gets no reply");
+            text_put(&text,
+                     is_alone ? "it gets no reply" : ", and gets no reply");
         } else if (has_fields(asked->reply)) {
-            text_put(&text, ", which replies");
+            text_put(&text, is_alone ? "it replies" : ", which replies");
             put_fields(&text, asked->reply, call->value);
         }
     }
@@ -410,6 +434,8 @@ static bool read_thread(struct reader *in, const struct event_step *step)
         thread->begins_action = false;
     } else if (strcmp(step->name, "scenario_step") == 0) {
         in->step = (int)args[0].value;
+    } else if (strcmp(step->name, "round") == 0) {
+        in->in_own_code = args[0].value == ROUND_CHECKS;
     } else if (strcmp(step->name, "configuration") == 0) {
         read_configuration(in, args);
     } else if (strcmp(step->name, "struck") == 0) {
@@ -445,17 +471,16 @@ static bool read_event(struct reader *in, const struct event *event)
     return true;
 }
 
-struct retold retell(FILE *file, const struct actions *actions)
+static struct retold read_tape(FILE *file, struct reader in)
 {
+    const struct actions *actions = in.actions;
     struct tape *tape = probed_tape(file);
     if (!tape) {
         return (struct retold){NULL, 0};
     }
-    struct reader in = {.actions = actions,
-                        .servers = tape_head(tape)->servers,
-                        .reads_messages = actions->loss_count > 0 ||
-                                          (actions->test && actions->test->own),
-                        .shards = shards_of(actions)};
+    in.servers = tape_head(tape)->servers;
+    in.reads_messages =
+        actions->loss_count > 0 || (actions->test && actions->test->own);
     if (actions->count > 0 && actions->calls[0] == &actions->unreliable) {
         struct text text = add_line(&in, RETOLD_FAULT, true);
         action_say(&text, &actions->unreliable);
@@ -470,4 +495,30 @@ struct retold retell(FILE *file, const struct actions *actions)
     map_free(&in.messages);
     map_free(&in.asked);
     return in.told;
+}
+
+struct retold retell(FILE *tape, const struct actions *actions)
+{
+    return read_tape(tape,
+                     (struct reader){actions, .shards = shards_of(actions)});
+}
+
+struct retold retell_scenario(FILE *tape, const struct shrink_plan *plan)
+{
+    enum scenario_kind first = plan->steps[0].kind;
+    bool has_body = first == LIKE_TEST || first == LIKE_EPISODE;
+    struct actions actions = {plan->head.test,
+                              .ending = has_body ? ENDING_OWN : ENDING_HISTORY};
+    struct reader in = {&actions, .has_steps = true, .in_own_code = has_body};
+    int (*shard_of)(struct bytes) =
+        actions.test ? role_info(actions.test->service)->shard_of : NULL;
+    for (size_t i = 0; shard_of && i < plan->count; i++) {
+        const struct scenario_step *step = &plan->steps[i];
+        if (step->kind >= LIKE_GET && step->kind <= LIKE_PUT_VERSION) {
+            in.shards |= 1U << shard_of(step->key_bytes);
+        } else if (step->kind == LIKE_DEMAND_SHARD) {
+            in.shards |= 1U << step->numbers[0];
+        }
+    }
+    return read_tape(tape, in);
 }

@@ -41,15 +41,20 @@ static void choose_new_calls(const struct retold *told, bool *shown)
     }
 }
 
-/* Of many lines, the faults say most. */
-static bool *choose_lines(const struct retold *told, size_t most)
+size_t retold_actions(const struct retold *told)
 {
-    bool *shown = lab_xcalloc(told->count + 1, sizeof(*shown));
     size_t actions = 0;
     for (size_t i = 0; i < told->count; i++) {
         actions += told->lines[i].is_action;
     }
-    bool few = actions <= most;
+    return actions;
+}
+
+/* Of many lines, the faults say most. */
+static bool *choose_lines(const struct retold *told, size_t most)
+{
+    bool *shown = lab_xcalloc(told->count + 1, sizeof(*shown));
+    bool few = retold_actions(told) <= most;
     size_t used =
         choose(told, shown, true, RETOLD_FAULT, few ? most : most / 2);
     used += choose(told, shown, true, RETOLD_CALL, few ? most : 0);
@@ -86,6 +91,33 @@ void retold_print(const struct retold *told, size_t most, FILE *to)
         faults = calls = 0;
         fprintf(to, line->is_action ? "%4zu. " : "      ", number);
         fprintf(to, "at %.3f s: %s\n", (double)line->at / 1e9, line->text);
+    }
+    print_gap(faults, calls, to);
+    free(shown);
+}
+
+void retold_print_step(const struct retold *told, int step, bool all_kinds,
+                       FILE *to)
+{
+    enum { MOST = 16 };
+    bool *shown = choose_lines(told, MOST);
+    size_t faults = 0, calls = 0;
+    for (size_t i = 0; i < told->count; i++) {
+        const struct retold_line *line = &told->lines[i];
+        bool is_retry = line->kind == RETOLD_RETRY;
+        if (line->step != step || line->text[0] == '\0' ||
+            !(all_kinds || is_retry)) {
+            continue;
+        }
+        if (shown[i] || line->kind == RETOLD_REPLY ||
+            (is_retry && !all_kinds)) {
+            print_gap(faults, calls, to);
+            faults = calls = 0;
+            fprintf(to, "      %s\n", line->text);
+        } else {
+            faults += line->kind == RETOLD_FAULT;
+            calls += line->kind == RETOLD_CALL;
+        }
     }
     print_gap(faults, calls, to);
     free(shown);

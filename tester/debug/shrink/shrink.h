@@ -9,6 +9,7 @@
  *     losses.h       lost, late and repeated messages as actions
  *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.h or draft.h, to simplify.h
+ *     choose.h       else a scenario like the test: transcribe.h, polish.h
  *     odds.h         from when on a run is bound to fail
  *     breach.h       when the saved logs first were wrong */
 #ifndef TESTER_DEBUG_SHRINK_SHRINK_H
@@ -22,6 +23,7 @@ enum { SHRINK_SEEDS = 20 };
 enum shrunk_form {
     SHRUNK_NOT,    /* `fit` says why */
     SHRUNK_TIMED,  /* the actions */
+    SHRUNK_LIKE,   /* the plan, in which clocks run: choose.h */
     SHRUNK_LIFTED, /* the plan, which retells the run */
     SHRUNK_FOUND,  /* the plan, which a search found for the same key */
 };
@@ -33,7 +35,12 @@ struct shrunk {
     struct shrink_plan plan;
     bool minimal;   /* no single step or action can be left out */
     bool unreduced; /* a scenario whose last demand rests on all its steps */
-    int failed; /* at so many of SHRINK_SEEDS; 0: no time was left to count */
+    int failed,
+        tried; /* seeds of the plan; 0 failed: there was no time to count */
+    /* Of choose.h. The caller releases the texts, which the plan borrows. */
+    struct scenario texts;
+    const struct lab_test *from_test; /* the run that became the plan */
+    uint64_t from_seed;
 };
 
 /* Shrink the prober's last run, of which this is the tape. Afterwards the

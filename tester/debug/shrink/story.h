@@ -26,7 +26,9 @@ struct story {
     struct variables variables; /* story_variables() */
     bool has_variables;
     struct shrunk shrunk;
-    char *again; /* the command that plays what is left; NULL: none */
+    bool any_test; /* the caller lets a scenario come from another test */
+    bool has_tape; /* STEM.tape was written */
+    char *again;   /* the command that plays what is left; NULL: none */
 };
 
 /* Functions that return false have printed a line that says why. */
@@ -44,7 +46,8 @@ bool story_is_sound(const struct story *story);
 /* The variables of the whole run. The first call records them. */
 const struct variables *story_variables(struct story *story, enum want want);
 
-/* Shrink it, and write what is left to STEM.json or STEM.tape. */
+/* Shrink it, and write what is left to STEM.json, and to STEM.tape if it
+ * keeps the times of the run. There is no scenario if the plan has no steps. */
 bool story_shrink(struct story *story, const char *stem);
 
 /* Print what came of that: a line that says what it is, then the steps. */

@@ -1,0 +1,294 @@
+/* choose.c - finds a scenario for a failure that Raft's steps cannot express.
+ * Layer: tester/debug/shrink. See choose.h. */
+#include "tester/debug/shrink/choose.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/cluster/harness/own.h"
+#include "tester/cluster/tape/script.h"
+#include "tester/debug/shrink/polish.h"
+#include "tester/debug/shrink/transcribe.h"
+
+/* Budgets, in scheduling steps. */
+enum {
+    MEASURE_WORK = 1500000, /* of one scenario */
+    SCAN_WORK = 5000000,
+    OTHER_RUN_WORK = 2500000,
+    OTHER_RUNS_WORK = 10000000,
+    POLISH_WORK = 10000000,
+    COUNT_WORK = 5000000,
+};
+
+enum { OTHER_RUNS = 5, RUNS_PER_TEST = 3, TESTS_MAX = 64, SEEDS_MOST = 1000 };
+
+struct failing {
+    const struct lab_test *test;
+    uint64_t seed;
+    int64_t work;
+};
+
+static struct {
+    struct prober *prober;
+    struct shrunk *shrunk;
+    struct rated best, tried;
+    struct failing origin; /* of the best */
+    struct failure_key key;
+    bool needs_premise;
+} choice;
+
+/* ---- Candidates ----------------------------------------------------------*/
+
+static void set_plan(struct rated *rated, const struct scenario *scenario)
+{
+    const struct lab_run *run = &choice.prober->run;
+    *rated = (struct rated){.plan = {*scenario, .count = scenario->count},
+                            .witness = run->seed};
+    memcpy(rated->plan.steps, scenario->steps,
+           scenario->count * sizeof(*scenario->steps));
+    rated->plan.head.policy = (int)run->policy;
+}
+
+/* Measure a scenario of the prober's run, and keep it if it is the best. */
+static bool consider(const struct scenario *scenario)
+{
+    struct prober *prober = choice.prober;
+    int64_t left = prober->work;
+    if (scenario->count == 0 || scenario->count > PLAN_STEPS_MAX) {
+        return false;
+    }
+    set_plan(&choice.tried, scenario);
+    prober->work = MEASURE_WORK;
+    if (plan_is_valid(&choice.tried.plan)) {
+        polish_measure(&choice.tried, prober);
+    }
+    prober->work += left - MEASURE_WORK;
+    if (polish_worth(&choice.tried) <= polish_worth(&choice.best)) {
+        return false;
+    }
+    choice.best = choice.tried;
+    choice.origin = (struct failing){prober->test, prober->run.seed, 0};
+    choice.key = prober->key;
+    choice.needs_premise = prober->needs_premise;
+    return true;
+}
+
+static void consider_tape(FILE *tape, const struct actions *actions)
+{
+    for (enum wording wording = AS_RULES;
+         wording <= AS_CHANCE && !polish_is_good(&choice.best); wording++) {
+        struct scenario scenario = transcribe(tape, actions, wording);
+        bool is_better = consider(&scenario);
+        scenario_release(is_better ? &choice.shrunk->texts : &scenario);
+        choice.shrunk->texts = is_better ? scenario : choice.shrunk->texts;
+    }
+}
+
+/* ---- Other runs ----------------------------------------------------------*/
+
+static int by_work(const void *a, const void *b)
+{
+    const struct failing *x = a, *y = b;
+    int order = (x->work > y->work) - (x->work < y->work);
+    order = order ? order : strcmp(x->test->name, y->test->name);
+    return order ? order : (x->seed > y->seed) - (x->seed < y->seed);
+}
+
+/* Run the prober's test at fresh seeds, and add some of those that fail. */
+static size_t scan(struct failing *found, struct failing first)
+{
+    struct prober *prober = choice.prober;
+    size_t count = 0;
+    for (uint64_t seed = 1; count < RUNS_PER_TEST && !prober_spent(prober);) {
+        int seeds = seed == 1 ? 1 : 4;
+        uint32_t hits =
+            probe_from(prober, (struct subject){NULL, NULL}, seed, seeds);
+        for (int i = 0; i < seeds; i++, seed++) {
+            if ((hits >> i & 1) && count < RUNS_PER_TEST &&
+                (prober->test != first.test || seed != first.seed)) {
+                found[count++] =
+                    (struct failing){prober->test, seed, prober->works[i]};
+            }
+        }
+    }
+    return count;
+}
+
+/* Return their number; the cheapest come first. */
+static size_t find_other_runs(struct failing *found, struct failing first,
+                              bool any_test)
+{
+    const struct lab_test *tests[TESTS_MAX] = {first.test}, *test;
+    const char *lab = any_test && first.test->own ? first.test->own->lab : NULL;
+    size_t test_count = 1, count = 0;
+    for (size_t i = 0; lab && test_count < TESTS_MAX && (test = own_test(i));
+         i++) {
+        if (test != first.test && test->own->lab &&
+            strcmp(test->own->lab, lab) == 0) {
+            tests[test_count++] = test;
+        }
+    }
+    for (size_t i = 0; i < test_count; i++) {
+        choice.prober->test = tests[i];
+        choice.prober->work = SCAN_WORK / (int64_t)test_count;
+        count += scan(found + count, first);
+    }
+    qsort(found, count, sizeof(*found), by_work);
+    return count;
+}
+
+static void consider_run(struct failing run)
+{
+    struct prober *prober = choice.prober;
+    struct actions actions;
+    int64_t left = prober->work;
+    prober->test = run.test;
+    prober->run.seed = run.seed;
+    prober->work = OTHER_RUN_WORK;
+    FILE *whole = probe_tape(prober, (struct subject){NULL, NULL}),
+         *part = NULL;
+    if (!whole) {
+        return;
+    }
+    enum actions_fit fit = actions_open(&actions, prober, whole);
+    if (fit == ACTIONS_PASS && role_is_own(run.test->service)) {
+        actions_open_own(&actions);
+        fit = ACTIONS_FAIL;
+    }
+    if (fit == ACTIONS_FAIL) {
+        if (actions_shrink(&actions, prober)) {
+            actions_single_out(&actions, prober);
+        }
+        part = probe_tape(prober, actions_subject(&actions));
+    }
+    prober->work += left - OTHER_RUN_WORK;
+    if (part) {
+        consider_tape(part, &actions);
+        fclose(part);
+    }
+    actions_close(&actions);
+    fclose(whole);
+}
+
+static void consider_others(struct failure_key key, bool any_test)
+{
+    struct prober *prober = choice.prober;
+    struct failing found[TESTS_MAX * RUNS_PER_TEST];
+    struct failing first = {prober->test, prober->run.seed, 0};
+    struct lab_run run = prober->run;
+    prober->key = key;
+    prober->needs_premise = false;
+    prober->run.branch = NULL;
+    size_t count = find_other_runs(found, first, any_test);
+    prober->work = OTHER_RUNS_WORK;
+    script_swap();
+    for (size_t i = 0; i < count && i < OTHER_RUNS && !prober_spent(prober) &&
+                       !polish_is_good(&choice.best);
+         i++) {
+        prober->key = key;
+        prober->needs_premise = false;
+        consider_run(found[i]);
+    }
+    script_swap();
+    prober->test = first.test;
+    prober->run = run;
+}
+
+/* ---- The result ----------------------------------------------------------*/
+
+/* So many seeds all pass only once in 100 times, at this rate. */
+static int seeds_for(double rate)
+{
+    int seeds = 0;
+    for (double all_pass = 1; all_pass > 0.01 && seeds < SEEDS_MOST; seeds++) {
+        all_pass *= 1 - rate;
+    }
+    return seeds <= SHRINK_SEEDS ? SHRINK_SEEDS : (seeds + 9) / 10 * 10;
+}
+
+/* The file begins with a seed that fails, and its claim is about the seeds from
+ * there on. That first one says nothing about the rate. */
+static void count_seeds(struct rated *rated)
+{
+    struct prober *prober = choice.prober;
+    struct shrunk *shrunk = choice.shrunk;
+    struct subject subject = plan_subject(&rated->plan);
+    uint64_t first = rated->witness;
+    int hits = 1, seeds = 1;
+    prober->work = COUNT_WORK;
+    for (uint64_t seed = 1; seed <= 5 && !prober_spent(prober); seed++) {
+        if (probe_from(prober, subject, seed, 1)) {
+            first = seed;
+            break;
+        }
+    }
+    while (seeds < (hits < 6 ? 5 : 1) * SHRINK_SEEDS && !prober_spent(prober)) {
+        int more = 5 - seeds % 5;
+        int failed = __builtin_popcount(
+            probe_from(prober, subject, first + (uint64_t)seeds, more));
+        hits += prober->late ? 0 : failed;
+        seeds += prober->late ? 0 : more;
+    }
+    shrunk->plan = rated->plan;
+    shrunk->plan.head.seed = first;
+    shrunk->plan.head.seeds = seeds_for((hits - 0.5) / seeds);
+    shrunk->failed = hits;
+    shrunk->tried = seeds;
+}
+
+static void repeat_whole(struct failure_key key)
+{
+    struct prober *prober = choice.prober;
+    struct shrunk *shrunk = choice.shrunk;
+    const struct lab_test *test = prober->test;
+    prober->key = key;
+    prober->needs_premise = false;
+    if (!test->scenario) {
+        shrunk->texts = transcribe_whole(test, prober->run.seed);
+    }
+    const struct scenario *whole =
+        test->scenario ? test->scenario : &shrunk->texts;
+    if (whole->count <= PLAN_STEPS_MAX) {
+        set_plan(&choice.best, whole);
+        if (probe_from(prober, plan_subject(&choice.best.plan),
+                       prober->run.seed, 1)) {
+            count_seeds(&choice.best);
+        }
+    }
+}
+
+void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
+                     struct failure_key key, bool any_test)
+{
+    const struct scenario *own = prober->test->scenario;
+    const struct prober before = *prober;
+    choice.prober = prober;
+    choice.shrunk = shrunk;
+    choice.best.rate = 0;
+    shrunk->plan.count = 0;
+    if (own && (own->like || own->groups || own->steps[0].at_ns > 0)) {
+        prober->key = key;
+        prober->needs_premise = false;
+        consider(own);
+    } else if (tape && !own && !(prober->test->exact && !prober->test->own)) {
+        consider_tape(tape, &shrunk->actions);
+        if (!polish_is_good(&choice.best)) {
+            consider_others(key, any_test);
+        }
+    }
+    if (choice.best.rate == 0) {
+        repeat_whole(key);
+        prober->key = before.key;
+        prober->needs_premise = before.needs_premise;
+        prober->verdict = before.verdict;
+        return;
+    }
+    prober->key = choice.key;
+    prober->needs_premise = choice.needs_premise;
+    prober->work = POLISH_WORK;
+    polish(&choice.best, prober);
+    count_seeds(&choice.best);
+    shrunk->form = SHRUNK_LIKE;
+    shrunk->from_test = choice.origin.test;
+    shrunk->from_seed = choice.origin.seed;
+}

@@ -1,0 +1,20 @@
+/* choose.h - finds a scenario for a failure that Raft's steps cannot express.
+ * Layer: tester/debug/shrink.
+ *
+ * How short a run becomes is a matter of luck. Unless the first one gives a
+ * good scenario, a few other runs that fail in the same way are shrunk too, and
+ * the best is polished. */
+#ifndef TESTER_DEBUG_SHRINK_CHOOSE_H
+#define TESTER_DEBUG_SHRINK_CHOOSE_H
+
+#include "tester/debug/shrink/shrink.h"
+
+/* After shrink() has left SHRUNK_TIMED, with this tape, or SHRUNK_NOT. `key` is
+ * that of the whole run. any_test: other tests of a lab on labapi/ may be run.
+ *
+ * The form becomes SHRUNK_LIKE, and the prober gets the scenario's key. If no
+ * steps fail, both stay, and the plan repeats the whole test or is empty. */
+void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
+                     struct failure_key key, bool any_test);
+
+#endif

@@ -1,0 +1,356 @@
+/* polish.c - makes a scenario shorter, and makes it fail at more seeds.
+ * Layer: tester/debug/shrink. See polish.h. */
+#include "tester/debug/shrink/polish.h"
+
+#include <string.h>
+
+#include "tester/cluster/scenario/like.h"
+#include "tester/debug/shrink/transcribe.h"
+
+enum {
+    FIRST_FRESH_SEED = 1000, /* beyond those that users mostly play */
+    SAMPLE = 20,
+    PASSES = 3,
+    LONG_STORY = 10, /* steps */
+};
+
+/* What a change must multiply the worth by. One that makes the scenario robust
+ * or plain may cost a little; any other must beat the noise of the samples. */
+static const double no_loss = 1, for_free = 0.92, clear_gain = 1.25;
+static const double reliable = 0.92;
+
+static struct {
+    struct prober *prober;
+    struct rated *best;
+    struct rated tried;
+    uint64_t fresh;
+    int taken;
+} work;
+
+/* ---- Rates ---------------------------------------------------------------*/
+
+/* The test's own code hides steps from the reader. */
+static size_t length_of(const struct shrink_plan *plan)
+{
+    return plan->count + (plan->steps[0].kind == LIKE_TEST ? 4 : 0);
+}
+
+static double brevity(const struct shrink_plan *plan)
+{
+    double factor = 1;
+    for (size_t i = 0; i < length_of(plan); i++) {
+        factor *= i < LONG_STORY ? 0.887 : 0.8;
+    }
+    return factor;
+}
+
+double polish_worth(const struct rated *rated)
+{
+    return rated->rate > 0 ? rated->rate * brevity(&rated->plan) : 0;
+}
+
+bool polish_is_good(const struct rated *rated)
+{
+    return rated->rate >= 0.9 && length_of(&rated->plan) <= 6;
+}
+
+static double rate_of(int hits, int seeds)
+{
+    return (hits + 0.2) / (seeds + 0.2);
+}
+
+static int draw(struct rated *rated, int seeds)
+{
+    uint64_t first = FIRST_FRESH_SEED + work.fresh;
+    uint32_t hits =
+        probe_from(work.prober, plan_subject(&rated->plan), first, seeds);
+    work.fresh += (uint64_t)seeds;
+    rated->witness =
+        hits ? first + (uint64_t)__builtin_ctz(hits) : rated->witness;
+    return __builtin_popcount(hits);
+}
+
+static bool fails_at_witness(struct rated *rated)
+{
+    return probe_from(work.prober, plan_subject(&rated->plan), rated->witness,
+                      1);
+}
+
+void polish_measure(struct rated *rated, struct prober *prober)
+{
+    int hits = 0, seeds = 0;
+    work.prober = prober;
+    while (!prober_spent(prober) && seeds < (hits < 5 ? 50 : SAMPLE)) {
+        hits += draw(rated, 5);
+        seeds += 5;
+    }
+    rated->rate =
+        hits > 0 || fails_at_witness(rated) ? rate_of(hits, seeds + !seeds) : 0;
+}
+
+/* ---- Changes -------------------------------------------------------------*/
+
+/* A copy of the best plan, for the caller to change and to take(). */
+static struct shrink_plan *copy(void)
+{
+    work.tried = *work.best;
+    return &work.tried.plan;
+}
+
+static bool keep(double rate)
+{
+    *work.best = work.tried;
+    work.best->rate = rate;
+    work.taken++;
+    return true;
+}
+
+/* Race the copy against the best, and give up as soon as it is unlikely to win.
+ */
+static bool take(double gain)
+{
+    static const int sizes[] = {2, 3, 5, 10, 20, 20};
+    struct rated *tried = &work.tried;
+    double rate = work.best->rate;
+    double need = gain * polish_worth(work.best) / brevity(&tried->plan);
+    need = need <= 1 ? need : rate < reliable ? (rate + 1) / 2 : 2;
+    if (need > 1 || prober_spent(work.prober) || !plan_is_valid(&tried->plan)) {
+        return false;
+    }
+    int hits = 0, seeds = 0;
+    for (size_t i = 0; i < (need < 0.25 ? 6U : 4U); i++) {
+        hits += draw(tried, sizes[i]);
+        seeds += sizes[i];
+        double lack = seeds * need - hits; /* against 1.1 standard deviations */
+        if (lack > 0 && lack * lack > 1.21 * seeds * need * (1 - need)) {
+            return false;
+        }
+    }
+    if (hits < 2 || hits < seeds * need) {
+        return false;
+    }
+    hits += draw(tried, seeds / 2); /* a winner's own sample flatters it */
+    rate = rate_of(hits, seeds + seeds / 2);
+    return rate >= need && keep(rate);
+}
+
+/* Later steps rely on some others. A round's faults must not join those of the
+ * next, because a protocol may tolerate only so many at once. */
+static bool may_remove(const struct shrink_plan *plan, size_t from, size_t to)
+{
+    enum scenario_kind before = from > 0 ? plan->steps[from - 1].kind : DO_WAIT;
+    bool begins_round = before == LIKE_EPISODE || before == LIKE_SETTLE;
+    bool may = to - from < plan->count;
+    for (size_t i = from; i < to; i++) {
+        enum scenario_kind kind = plan->steps[i].kind;
+        may &= kind != LIKE_TEST && kind != LIKE_EPISODE && kind != LIKE_WAIT &&
+               kind != LIKE_CONFIGURATION && kind != LIKE_INIT &&
+               !is_demand_step(kind) &&
+               (kind != LIKE_SETTLE || (begins_round && to < plan->count));
+    }
+    return may;
+}
+
+/* The later steps keep their times, unless a whole round goes. */
+static void copy_without(size_t from, size_t to)
+{
+    struct shrink_plan *plan = copy();
+    int ms = 0;
+    for (size_t i = from; i < to; i++) {
+        ms = plan->steps[i].kind == LIKE_SETTLE ? 0
+                                                : ms + plan->steps[i].after_ms;
+    }
+    if (to < plan->count) {
+        plan->steps[to].after_ms += ms;
+    } else if (plan->head.then_ms > 0) {
+        plan->head.then_ms += ms;
+    }
+    plan_remove(plan, from, to);
+}
+
+/* at_any_seed: one failure suffices, which is much cheaper than a rate. */
+static void remove_steps(size_t size, bool at_any_seed)
+{
+    const struct shrink_plan *plan = &work.best->plan;
+    for (size_t to = plan->count; to > 0 && !prober_spent(work.prober);) {
+        size_t from = to > size ? to - size : 0;
+        if (may_remove(plan, from, to)) {
+            copy_without(from, to);
+            if (!at_any_seed) {
+                take(no_loss);
+            } else if (fails_at_witness(&work.tried) ||
+                       draw(&work.tried, 3) > 0) {
+                keep(work.best->rate);
+            }
+        }
+        to = from;
+    }
+}
+
+static void remove_many(void)
+{
+    static struct rated before;
+    before = *work.best;
+    int64_t spare = work.prober->work / 2; /* for what follows */
+    work.prober->work -= spare;
+    for (size_t size = before.plan.count / 2; size > 0; size /= 2) {
+        remove_steps(size, true);
+    }
+    work.prober->work += spare;
+    polish_measure(work.best, work.prober);
+    if (polish_worth(work.best) < polish_worth(&before)) {
+        *work.best = before;
+    }
+}
+
+/* A retry, or a second copy after an edit, must not defeat a rule. */
+static bool widen(size_t i, int for_ms, double gain)
+{
+    struct scenario_step *step = &copy()->steps[i];
+    step->every = step->every ? step->every : step->next;
+    step->next = NULL;
+    step->for_ms = for_ms;
+    return take(gain);
+}
+
+/* The limits of a test's own code are not known, so nothing grows under it. */
+static void vary_rule(size_t i, bool may_grow)
+{
+    const struct scenario_step *is = &work.best->plan.steps[i];
+    struct scenario_step *step;
+    if (is->next) {
+        widen(i, 1000, clear_gain);
+    }
+    if (may_grow && is->every && (is->caller || is->callee)) {
+        step = &copy()->steps[i];
+        step->caller = step->callee = 0;
+        take(clear_gain);
+    }
+    if (may_grow && is->kind == LIKE_HOLD) {
+        step = &copy()->steps[i];
+        step->kind = LIKE_LOSE;
+        step->ms = step->survives_restart = 0;
+        take(clear_gain);
+    }
+    if (may_grow && is->ms > 0) {
+        copy()->steps[i].ms *= 3;
+        take(clear_gain);
+    }
+}
+
+static void vary_wait(size_t i, bool may_grow)
+{
+    int ms = work.best->plan.steps[i].after_ms;
+    const int others[] = {may_grow ? 3 * ms + 10 : ms, 0, ms / 2,
+                          may_grow ? 3 * ms / 2 : ms};
+    for (size_t k = 0; k < sizeof(others) / sizeof(others[0]); k++) {
+        copy()->steps[i].after_ms = others[k];
+        if (others[k] != ms && take(clear_gain)) {
+            return;
+        }
+    }
+}
+
+/* A race at the start may decide which server gets which role. */
+static void fix_order(void)
+{
+    static uint8_t order[LIKE_SERVERS_MAX];
+    struct shrink_plan *plan = copy();
+    plan->head.seed = work.best->witness;
+    FILE *tape = probe_tape(work.prober, plan_subject(plan));
+    for (size_t nth = 0; tape && nth < 3; nth++) {
+        size_t count = transcribe_order(tape, nth, order);
+        plan = copy();
+        memmove(plan->steps + 1, plan->steps,
+                plan->count++ * sizeof(*plan->steps));
+        plan->steps[0] =
+            (struct scenario_step){LIKE_START_ORDER, .value = {order, count}};
+        if (count > 1 && take(clear_gain)) {
+            break;
+        }
+    }
+    if (tape) {
+        fclose(tape);
+    }
+}
+
+static void vary(void)
+{
+    const struct shrink_plan *plan = &work.best->plan;
+    enum scenario_kind first = plan->steps[0].kind;
+    bool may_grow = first != LIKE_TEST && first != LIKE_EPISODE;
+    if (may_grow && work.best->rate < 0.7 && first != LIKE_START_ORDER &&
+        plan->count < PLAN_STEPS_MAX && !prober_spent(work.prober)) {
+        fix_order();
+    }
+    for (size_t i = 0; i < plan->count && work.best->rate <= reliable; i++) {
+        if (is_rule_step(plan->steps[i].kind)) {
+            vary_rule(i, may_grow);
+        }
+        vary_wait(i, may_grow);
+    }
+}
+
+/* ---- Plain numbers -------------------------------------------------------*/
+
+static int round_down(int number, int below)
+{
+    int unit = 1;
+    while (number / unit >= below) {
+        unit *= 10;
+    }
+    return number / unit * unit;
+}
+
+/* Leave out what the failure does not need, and keep fewer digits. */
+static bool tidy(int below)
+{
+    struct shrink_plan *plan = copy();
+    bool restarts = like_has_body(plan_scenario(plan));
+    for (size_t i = 0; i < plan->count; i++) {
+        restarts |= plan->steps[i].kind == LIKE_RESTART ||
+                    plan->steps[i].kind == LIKE_START;
+    }
+    for (size_t i = 0; i < plan->count; i++) {
+        struct scenario_step *step = &plan->steps[i];
+        step->after_ms = round_down(step->after_ms, below);
+        step->ms = round_down(step->ms, below);
+        step->survives_restart &= restarts;
+        step->await &= i + 1 < plan->count;
+    }
+    plan->head.policy = SIM_RANDOM;
+    return take(for_free);
+}
+
+void polish(struct rated *rated, struct prober *prober)
+{
+    const struct shrink_plan *plan = &rated->plan;
+    work.prober = prober;
+    work.best = rated;
+    if (plan->count > LONG_STORY || rated->rate < 0.05) {
+        remove_many();
+    }
+    remove_steps(1, false);
+    for (size_t i = 0; i < plan->count; i++) {
+        if (plan->steps[i].next && !widen(i, 5000, for_free)) {
+            widen(i, 300, for_free);
+        }
+    }
+    for (int pass = 0, taken = -1; pass < PASSES && taken < work.taken;
+         pass++) {
+        if (plan->head.like) {
+            taken = work.taken;
+            vary();
+        }
+        if (taken < work.taken) {
+            remove_steps(1, false);
+        }
+    }
+    if (plan->head.then_ms > 0) {
+        copy()->head.then_ms = 0;
+        take(for_free);
+    }
+    if (plan->head.like && !tidy(10)) {
+        tidy(100);
+    }
+}

@@ -1,0 +1,580 @@
+/* transcribe.c - the tape of a shrunk run as a scenario.
+ * Layer: tester/debug/shrink. See transcribe.h. Until the end, at_ns holds the
+ * time of each step, and `line` the number of its call. */
+#include "tester/debug/shrink/transcribe.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/cluster/harness/message_faults.h"
+#include "tester/cluster/harness/own.h"
+#include "tester/cluster/harness/own_episode.h"
+#include "tester/cluster/scenario/like.h"
+#include "tester/cluster/scenario/table.h"
+#include "tester/debug/shrink/plan.h"
+#include "tester/debug/view/map.h"
+#include "tester/util/checked_json.h"
+
+/* A request and its reply. */
+static const sim_ns round_trip = 6 * SIM_MS;
+
+struct message {
+    int from, to;
+    char method[64];
+    sim_ns sent, alone_from; /* no other of its kind comes between the two */
+};
+
+struct clerk {
+    bool has_number, is_made;
+    int number; /* in the scenario */
+    int64_t reaches, role, group;
+};
+
+struct writing {
+    const struct actions *actions;
+    enum wording wording;
+    struct scenario is;
+    sim_ns ended[PLAN_STEPS_MAX]; /* a step that the next one waited for */
+    const struct event *event;
+    struct map *threads, *messages, *last_sent, *clerks;
+    uint64_t traps[TRAPS_MAX], episode_thread;
+    int clerk_count;
+    bool has_body, is_lost, has_chance, repeats, in_last_round;
+    bool takes_faults; /* the episode, if any, is in a round */
+    sim_ns round_began;
+};
+
+struct scenario transcribe_whole(const struct lab_test *test, uint64_t seed)
+{
+    const char *lab = test->own ? test->own->lab : NULL;
+    struct scenario is = {.like = lab_xstrdup(test->name),
+                          .lab = lab ? lab_xstrdup(lab) : NULL,
+                          .test = test,
+                          .servers = test->servers,
+                          .test_seed = seed,
+                          .count = 1};
+    is.steps = lab_xcalloc(PLAN_STEPS_MAX, sizeof(*is.steps));
+    is.steps[0].kind = LIKE_TEST;
+    return is;
+}
+
+/* Insert a step before all that come later. `first`: and those of its time. */
+static struct scenario_step *add(struct writing *w, enum scenario_kind kind,
+                                 sim_ns at, bool first)
+{
+    struct scenario *is = &w->is;
+    w->is_lost |= is->count + 1 == PLAN_STEPS_MAX;
+    size_t i = is->count++;
+    for (; i > w->has_body && is->steps[i - 1].kind != LIKE_SETTLE &&
+           (sim_ns)is->steps[i - 1].at_ns + first > at;
+         i--) {
+        is->steps[i] = is->steps[i - 1];
+        w->ended[i] = w->ended[i - 1];
+    }
+    w->ended[i] = 0;
+    is->steps[i] = (struct scenario_step){.kind = kind, .at_ns = (int64_t)at};
+    return &is->steps[i];
+}
+
+/* Is the last step of this kind, and a part of what now happens to a server? */
+static struct scenario_step *part_before(struct writing *w,
+                                         enum scenario_kind kind)
+{
+    struct scenario_step *last = &w->is.steps[w->is.count - (w->is.count > 0)];
+    return last->kind == kind && last->server == w->event->server &&
+                   w->event->at - (sim_ns)last->at_ns < SIM_MS
+               ? last
+               : NULL;
+}
+
+/* ---- Clerks --------------------------------------------------------------*/
+
+static struct clerk *clerk_at(struct writing *w, int64_t number)
+{
+    return map_at(&w->clerks, KEY(number), sizeof(struct clerk));
+}
+
+/* A test's own code numbers its clerks itself. */
+static int number_of(struct writing *w, int64_t on_tape)
+{
+    struct clerk *clerk = clerk_at(w, on_tape);
+    if (!clerk->has_number) {
+        clerk->number = w->has_body ? (int)on_tape : w->clerk_count++;
+        clerk->has_number = true;
+    }
+    w->is_lost |= clerk->number >= LIKE_CLERKS_MAX;
+    return clerk->number;
+}
+
+/* Before a clerk's first call. */
+static void make_clerk(struct writing *w, int64_t on_tape, enum role role)
+{
+    struct clerk *clerk = clerk_at(w, on_tape);
+    int64_t all = (INT64_C(1) << w->is.servers) - 1;
+    w->is_lost |= clerk->role != role || clerk->group != 0;
+    if (!clerk->is_made && (clerk->reaches & all) != all) {
+        struct scenario_step *step = add(w, LIKE_REACH, w->event->at, false);
+        step->numbers[0] = number_of(w, on_tape);
+        step->numbers[1] = (int)(clerk->reaches & all);
+    }
+    clerk->is_made = true;
+}
+
+/* ---- Messages ------------------------------------------------------------*/
+
+static struct message *message_of(struct writing *w, uint64_t call)
+{
+    return map_at(&w->messages, KEY(call), sizeof(struct message));
+}
+
+static void note_sent(struct writing *w, const struct labrpc_event *rpc)
+{
+    struct message *message = message_of(w, rpc->call);
+    int64_t kind[] = {rpc->from, rpc->to, rule_name(rpc->method)};
+    sim_ns *last = map_at(&w->last_sent, KEY(kind), sizeof(*last));
+    *message = (struct message){rpc->from, rpc->to, .sent = w->event->at,
+                                .alone_from = *last ? *last + round_trip : 0};
+    snprintf(message->method, sizeof(message->method), "%s", rpc->method);
+    *last = w->event->at;
+}
+
+/* A rule goes just before the step that probably causes its message, or else
+ * halfway between that message and the one before. */
+static sim_ns time_for_rule(const struct writing *w, const struct message *m)
+{
+    sim_ns from =
+        m->alone_from > w->round_began ? m->alone_from : w->round_began;
+    sim_ns at = from == w->round_began ? from
+                : from < m->sent       ? (from + m->sent) / 2
+                                       : m->sent;
+    for (size_t i = w->has_body; i < w->is.count; i++) {
+        sim_ns of_step = (sim_ns)w->is.steps[i].at_ns;
+        at = of_step >= from && of_step <= m->sent ? of_step : at;
+    }
+    return at;
+}
+
+static struct scenario_step *add_rule_for(struct writing *w,
+                                          const struct message *message,
+                                          unsigned fault, sim_ns delay)
+{
+    enum scenario_kind kind = fault & (LOSE_REQUEST | LOSE_REPLY) ? LIKE_LOSE
+                              : fault & (REPEAT_REQUEST | LATE_COPY)
+                                  ? LIKE_REPEAT
+                              : fault == ORPHAN_REQUEST ? LIKE_ORPHAN
+                                                        : LIKE_HOLD;
+    const char *dot = strrchr(message->method, '.');
+    struct scenario_step *step = add(w, kind, time_for_rule(w, message), true);
+    int clerk = message->from - w->is.servers;
+    step->next = lab_xstrdup(dot ? dot + 1 : message->method);
+    step->caller = clerk < 0 ? HOST_SERVER(message->from)
+                             : HOST_CLERK(number_of(w, clerk));
+    step->callee = fault == DELAY_TESTER ? 0 : HOST_SERVER(message->to);
+    step->reply =
+        fault & (LOSE_REPLY | DELAY_REPLY | DELAY_TESTER | LATE_REPLY);
+    if (kind != LIKE_LOSE) { /* labrpc.c sends some late copies at once */
+        step->ms = fault == LATE_COPY && delay % 4 == 0
+                       ? 1
+                       : (int)(delay / SIM_MS) + 1;
+        step->survives_restart =
+            w->repeats && kind != LIKE_REPEAT && !step->reply;
+    }
+    return step;
+}
+
+static void read_struck(struct writing *w, const struct step_arg *args)
+{
+    struct step_facts facts = step_facts_of(-1, args);
+    const struct step_arg *call = args;
+    while (call->name && strcmp(call->name, "call") != 0) {
+        call++;
+    }
+    struct message message = *message_of(w, (uint64_t)call->value);
+    if (call->text) { /* the test is the callee */
+        message = (struct message){(int)facts.args[0], .sent = w->event->at - 1,
+                                   .alone_from = (sim_ns)facts.args[4]};
+        snprintf(message.method, sizeof(message.method), "%s", call->text);
+    }
+    add_rule_for(w, &message, (unsigned)facts.args[2], (sim_ns)facts.args[5]);
+}
+
+/* The message is held for good, unless open_trap() follows. */
+static void read_trapped(struct writing *w, const struct step_arg *args)
+{
+    struct step_facts facts = step_facts_of(-1, args);
+    uint64_t *trap = &w->traps[(uint64_t)facts.args[0] % TRAPS_MAX];
+    unsigned fault = *trap == TRAP_ORPHAN ? ORPHAN_REQUEST
+                     : facts.args[2]      ? DELAY_REPLY
+                                          : DELAY_REQUEST;
+    struct scenario_step *step =
+        add_rule_for(w, message_of(w, (uint64_t)facts.args[1]), fault,
+                     (LIKE_DELAY_MS_MAX - 1) * SIM_MS);
+    step->survives_restart = !step->reply;
+    step->line = -1 - (int)(facts.args[0] % TRAPS_MAX);
+    *trap = w->event->at;
+}
+
+static void read_open_trap(struct writing *w, int trap)
+{
+    for (size_t i = 0; i < w->is.count; i++) {
+        struct scenario_step *step = &w->is.steps[i];
+        if (step->line == -1 - trap) {
+            step->ms = (int)((w->event->at - w->traps[trap]) / SIM_MS) + 1;
+            step->line = 0;
+        }
+    }
+}
+
+/* ---- Calls and faults ----------------------------------------------------*/
+
+/* True: the value is zero or empty, like a member that is left out. */
+static bool leave_out_zeros(json_t *value)
+{
+    const char *name;
+    json_t *member;
+    void *next;
+    json_object_foreach_safe(value, next, name, member)
+    {
+        if (leave_out_zeros(member)) {
+            json_object_del(value, name);
+        }
+    }
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        leave_out_zeros(json_array_get(value, i));
+    }
+    return !json_is_true(value) && json_integer_value(value) == 0 &&
+           json_string_length(value) + json_array_size(value) +
+                   json_object_size(value) ==
+               0;
+}
+
+static void write_args(struct writing *w, struct scenario_step *step,
+                       const struct call *call)
+{
+    const char *dot = strchr((const char *)call->key.data, '.');
+    const struct test_entry *entry = dot ? like_rpc(w->is.test, dot + 1) : NULL;
+    const struct test_rpc *rpc = entry ? entry->data : NULL;
+    char *text = rpc ? record_print_packed(rpc->args, call->value) : NULL;
+    json_t *args = text ? json_loads(text, 0, NULL) : NULL;
+    w->is_lost |= !args;
+    if (args) {
+        step->method = lab_xstrdup(dot + 1);
+        step->args =
+            leave_out_zeros(args) ? NULL : json_dumps(args, JSON_ENSURE_ASCII);
+    }
+    json_decref(args);
+    free(text);
+}
+
+/* Take the numbers for which this kind has keys. False: one does not fit. */
+static bool take_numbers(enum scenario_kind kind, const struct call *call,
+                         int numbers[LIKE_NUMBERS])
+{
+    bool fit = strcmp(like_call(kind), call->kind->name) == 0;
+    memset(numbers, 0, LIKE_NUMBERS * sizeof(*numbers));
+    for (const struct key *key = step_table[kind].keys; fit && key->name;
+         key++) {
+        size_t i = (key->offset - offsetof(struct scenario_step, numbers)) /
+                   sizeof(int);
+        if (i < LIKE_NUMBERS) {
+            numbers[i] = (int)call->args[i];
+            fit = key->type != KEY_NUMBER ||
+                  (call->args[i] >= key->least && call->args[i] <= key->most);
+        }
+    }
+    return fit;
+}
+
+static void add_call(struct writing *w, struct call *call)
+{
+    enum scenario_kind kind = SCENARIO_KINDS;
+    int numbers[LIKE_NUMBERS];
+    int64_t clerk = call->args[0];
+    bool of_clerk = call->kind->kind == STEP_CLIENT_CONNECT ||
+                    (w->event->kind == EVENT_CALL && clerk >= 0);
+    call->args[0] = of_clerk ? 0 : clerk;
+    while (kind < ALL_SCENARIO_KINDS && !take_numbers(kind, call, numbers)) {
+        kind++;
+    }
+    if (kind == ALL_SCENARIO_KINDS) {
+        w->is_lost = true;
+        return;
+    }
+    if (of_clerk && kind >= LIKE_GET) {
+        make_clerk(w, clerk, like_role(w->is.test, kind));
+    }
+    struct scenario_step *step = add(w, kind, call->at, false);
+    memcpy(step->numbers, numbers, sizeof(numbers));
+    step->numbers[0] = of_clerk ? number_of(w, clerk) : numbers[0];
+    step->server = call->server > 0 ? call->server : 0;
+    step->line = kind >= LIKE_CALL ? (int)w->event->call.number : 0;
+    if (kind == LIKE_CALL) {
+        write_args(w, step, call);
+    } else if (kind == LIKE_DRIFT) {
+        step->numbers[0] = (int)(1000 * call->args[0] / call->args[1]) - 1000;
+    } else if (kind == LIKE_CONFIGURATION) {
+        step->owners = (uint64_t)call->args[1];
+    } else if (kind > LIKE_CALL) {
+        step->key_bytes = call->key;
+        step->value = call->value;
+        call->key = call->value = (struct bytes){NULL, 0};
+    }
+}
+
+/* Does the scenario need no step for it? */
+static bool is_absorbed(struct writing *w, const struct call *call)
+{
+    struct scenario_step *part;
+    const int64_t *args = call->args;
+    struct clerk *clerk;
+    switch (call->kind->kind) {
+    case STEP_CLIENT_NEW:
+    case STEP_CLIENT_NEW_AS:
+        *clerk_at(w, args[0]) =
+            (struct clerk){.reaches = args[1],
+                           .group = args[4],
+                           .role = args[3] ? args[3] : w->is.test->service};
+        return true;
+    case STEP_CLIENT_CONNECT:
+        clerk = clerk_at(w, args[0]);
+        clerk->reaches = args[1];
+        return !clerk->is_made && !w->has_body;
+    case STEP_RESTART:
+        if ((part = part_before(w, LIKE_CRASH))) {
+            part->kind = LIKE_START;
+        }
+        return part;
+    case STEP_CONNECT:
+        if ((part = part_before(w, LIKE_START))) {
+            part->kind = LIKE_RESTART;
+        }
+        return part;
+    case STEP_SET_TRAP:
+        w->traps[args[3]] = (uint64_t)args[1];
+        return true;
+    case STEP_OPEN_TRAP:
+        read_open_trap(w, (int)args[0]);
+        return true;
+    case STEP_DISTURB_MESSAGES:
+    case STEP_SET_LATE:
+    case STEP_SET_RELIABLE:
+        w->has_chance = true;
+        return w->wording == AS_RULES;
+    case STEP_CTRLER_QUERY:
+    case STEP_CONFIGURATION: /* like.c does these after each change */
+        return w->is.test->service == ROLE_SHARDKV;
+    case STEP_WATCH_SAVES:
+        return w->is.watch_saves = true;
+    default: /* what only carries a test */
+        return !call->kind->sentence && w->event->kind != EVENT_CALL;
+    }
+}
+
+static void read_call(struct writing *w)
+{
+    char error[128];
+    struct call call;
+    uint64_t thread = w->event->thread;
+    if (!map_find(w->threads, KEY(thread)) ||
+        !call_of_event(w->event, w->is.servers, &call, error, sizeof(error)) ||
+        !call.kind) {
+        return;
+    }
+    enum step_kind kind = call.kind->kind;
+    w->is.drops |= kind == STEP_CONTROL_CLIENTS && !w->has_body;
+    if (kind == STEP_DISTURB_MESSAGES || kind == STEP_SET_LATE) {
+        w->repeats = kind == STEP_SET_LATE ? call.args[2] > 0
+                                           : call.args[1] & REPEAT_REQUEST;
+    }
+    if ((!w->has_body || (w->takes_faults && thread == w->episode_thread)) &&
+        !is_absorbed(w, &call)) {
+        add_call(w, &call);
+    }
+    call_release(&call);
+}
+
+static void read_return(struct writing *w, int number)
+{
+    for (size_t i = 0; number > 0 && i < w->is.count; i++) {
+        struct scenario_step *step = &w->is.steps[i];
+        if (step->line == number && i + 1 == w->is.count) {
+            w->ended[i] = w->event->at + 1;
+        } else if (step->line == number && step->kind >= LIKE_JOIN) {
+            int clerk = step->numbers[0];
+            add(w, LIKE_WAIT, w->event->at, false)->numbers[0] = clerk;
+        }
+    }
+}
+
+/* ---- Rounds --------------------------------------------------------------*/
+
+static void read_round(struct writing *w, const struct step_arg *args)
+{
+    struct step_facts facts = step_facts_of(-1, args);
+    struct scenario *is = &w->is;
+    sim_ns now = w->event->at;
+    enum round_phase phase = (enum round_phase)facts.args[0];
+    if (phase == ROUND_FAULTS || phase == ROUND_LAST) {
+        is->count = w->episode_thread ? is->count : 1;
+        is->steps[0].kind = LIKE_EPISODE;
+        w->ended[is->count - 1] = now + 1;
+        w->episode_thread = w->event->thread;
+        w->round_began = now;
+        w->takes_faults = true;
+        w->in_last_round = phase == ROUND_LAST;
+    } else if (phase == ROUND_WORK && w->takes_faults) {
+        add(w, LIKE_WORK, now, false)->ms = (int)facts.args[1];
+    } else if (phase == ROUND_REPAIR) {
+        w->takes_faults = false;
+        if (!w->in_last_round) {
+            add(w, LIKE_SETTLE, now, false);
+        }
+    }
+}
+
+/* ---- The whole -----------------------------------------------------------*/
+
+static bool takes_rules(const struct writing *w)
+{
+    return w->wording == AS_RULES && (!w->episode_thread || w->takes_faults);
+}
+
+/* False: the premise begins. */
+static bool read_event(struct writing *w, const struct event *event)
+{
+    const char *name = event->kind == EVENT_THREAD ? event->step.name : "";
+    w->event = event;
+    if (event->kind == EVENT_RPC && event->rpc->what == LABRPC_SENT) {
+        note_sent(w, event->rpc);
+    } else if (event->kind == EVENT_RPC && event->rpc->why == LABRPC_LOST &&
+               takes_rules(w) && !w->has_body) {
+        add_rule_for(w, message_of(w, event->rpc->call),
+                     event->rpc->is_reply ? LOSE_REPLY : LOSE_REQUEST, 0);
+    } else if (event->kind == EVENT_RETURN) {
+        read_return(w, (int)event->call.number);
+    } else if (strcmp(name, "begin") == 0) {
+        map_at(&w->threads, KEY(event->thread), 1);
+    } else if (strcmp(name, "struck") == 0 && takes_rules(w)) {
+        read_struck(w, event->step.args);
+    } else if (strcmp(name, "trapped") == 0 && !w->has_body) {
+        read_trapped(w, event->step.args);
+    } else if (strcmp(name, "round") == 0 && w->has_body) {
+        read_round(w, event->step.args);
+    } else if (event->kind == EVENT_STEP || event->kind == EVENT_CALL) {
+        read_call(w);
+    }
+    return strcmp(name, "premise") != 0;
+}
+
+/* Replace the times by waits, and return that of the last step. */
+static sim_ns count_waits(struct writing *w)
+{
+    sim_ns clock = 0;
+    for (size_t i = 0; i < w->is.count; i++) {
+        struct scenario_step *step = &w->is.steps[i];
+        sim_ns at = (sim_ns)step->at_ns + SIM_MS / 2;
+        step->after_ms = at > clock ? (int)((at - clock) / SIM_MS) : 0;
+        clock += (sim_ns)step->after_ms * SIM_MS;
+        if (w->ended[i] > 0 && i + 1 < w->is.count &&
+            w->ended[i] <= (sim_ns)step[1].at_ns + 1) {
+            step->await = step->kind >= LIKE_CALL;
+            clock = w->ended[i];
+        }
+        step->at_ns = step->line = 0;
+    }
+    return clock;
+}
+
+static void add_ending(struct writing *w, sim_ns end)
+{
+    const struct actions *actions = w->actions;
+    if (w->takes_faults && !w->in_last_round) {
+        add(w, LIKE_SETTLE, end, false);
+    } else if (actions->ending == ENDING_PROGRESS ||
+               actions->ending == ENDING_LEADER) {
+        enum demand demand = actions_demand(actions);
+        bool of_shard = demand == DEMAND_SHARD;
+        add(w, of_shard ? LIKE_DEMAND_SHARD : LIKE_DEMAND, end, false)
+            ->numbers[0] = of_shard ? actions->stuck_shard - 1 : (int)demand;
+    }
+    sim_ns last = count_waits(w);
+    enum scenario_kind kind = w->is.steps[w->is.count - (w->is.count > 0)].kind;
+    int then_s = (int)((end > last ? end - last : 0) / SIM_SECOND) + 3;
+    if (1000 * then_s > LIKE_THEN_MS && w->is.steps[0].kind != LIKE_TEST &&
+        kind != LIKE_SETTLE && !is_demand_step(kind)) {
+        w->is.then_ms = 1000 * then_s;
+    }
+}
+
+struct scenario transcribe(FILE *file, const struct actions *actions,
+                           enum wording wording)
+{
+    const struct lab_test *test = actions->test;
+    struct tape *tape = probed_tape(file);
+    struct writing w = {
+        actions,
+        wording,
+        transcribe_whole(test, tape ? tape_head(tape)->seed : 0),
+        .has_body = actions->ending == ENDING_OWN,
+        .is_lost = !tape,
+        .has_chance = test->unreliable};
+    const struct event *event = NULL;
+    w.is.count = w.has_body;
+    if (!w.has_body && !(test->own && own_settings(test)->setup)) {
+        w.is.test_seed = 0;
+    }
+    if (!w.has_body && test->unreliable && wording == AS_CHANCE) {
+        add(&w, LIKE_NETWORK, 0, false);
+    }
+    while (!w.is_lost && (event = tape_next(tape)) && read_event(&w, event)) {
+    }
+    if (!w.is_lost) {
+        add_ending(&w, event ? event->at : tape_head(tape)->end_ns);
+    }
+    if (w.is_lost || (wording == AS_CHANCE && !w.has_chance &&
+                      w.is.steps[0].kind != LIKE_TEST)) {
+        scenario_release(&w.is);
+    }
+    tape_close(tape);
+    map_free(&w.threads);
+    map_free(&w.messages);
+    map_free(&w.last_sent);
+    map_free(&w.clerks);
+    return w.is;
+}
+
+size_t transcribe_order(FILE *file, size_t nth, uint8_t order[LIKE_SERVERS_MAX])
+{
+    enum { METHODS = 8, START_MS = 150 };
+    struct {
+        uint32_t name;
+        uint8_t order[LIKE_SERVERS_MAX];
+        size_t count;
+    } methods[METHODS] = {{0}};
+    size_t known = 0;
+    struct tape *tape = probed_tape(file);
+    for (const struct event *event;
+         tape && (event = tape_next(tape)) && event->at < START_MS * SIM_MS;) {
+        if (event->kind != EVENT_RPC || event->rpc->what != LABRPC_DELIVERED ||
+            (unsigned)event->rpc->from >= (unsigned)tape_head(tape)->servers ||
+            event->rpc->from >= LIKE_SERVERS_MAX) {
+            continue;
+        }
+        size_t i = 0;
+        while (i < known && methods[i].name != rule_name(event->rpc->method)) {
+            i++;
+        }
+        if (i < METHODS &&
+            !memchr(methods[i].order, event->rpc->from, methods[i].count)) {
+            known += i == known;
+            methods[i].name = rule_name(event->rpc->method);
+            methods[i].order[methods[i].count++] = (uint8_t)event->rpc->from;
+        }
+    }
+    tape_close(tape);
+    if (nth >= known) {
+        return 0;
+    }
+    memcpy(order, methods[known - 1 - nth].order, LIKE_SERVERS_MAX);
+    return methods[known - 1 - nth].count;
+}

@@ -1,0 +1,30 @@
+/* transcribe.h - the tape of a shrunk run as a scenario that is "like" its
+ * test. Layer: tester/debug/shrink. See cluster/scenario/like.h.
+ *
+ * Times are rounded and messages are named by their method, so the result is
+ * another run, which may pass. */
+#ifndef TESTER_DEBUG_SHRINK_TRANSCRIBE_H
+#define TESTER_DEBUG_SHRINK_TRANSCRIBE_H
+
+#include "tester/cluster/scenario/scenario.h"
+#include "tester/debug/shrink/actions.h"
+
+/* What becomes of messages that were lost, late or repeated by chance. */
+enum wording { AS_RULES, AS_CHANCE };
+
+/* The scenario that only runs the test, with its own choices as at the seed.
+ * The caller releases it. */
+struct scenario transcribe_whole(const struct lab_test *test, uint64_t seed);
+
+/* The same for what the actions did on their tape. It has no steps if one of
+ * them has no words in a scenario, or if AS_CHANCE would change nothing. */
+struct scenario transcribe(FILE *tape, const struct actions *actions,
+                           enum wording wording);
+
+/* Store the servers in the order in which they first sent a request, at the
+ * start of this run, and return how many they are. nth: 0 counts only the
+ * method that appeared last, 1 the one before, and so on. */
+size_t transcribe_order(FILE *tape, size_t nth,
+                        uint8_t order[LIKE_SERVERS_MAX]);
+
+#endif

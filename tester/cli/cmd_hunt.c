@@ -1,4 +1,4 @@
-/* cmd_hunt.c - raftlab hunt: looks for bugs in a Raft library.
+/* cmd_hunt.c - raftlab hunt: looks for bugs in a Raft library or a protocol.
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
@@ -6,10 +6,7 @@
 
 static int cmd_hunt(const struct options *options)
 {
-    if (!options->impl) {
-        complain("hunt needs a Raft, as in: raftlab hunt --impl lib.so "
-                 "(docs/hosting.md)");
-    } else if (options->seeds_given && options->search.seconds > 0) {
+    if (options->seeds_given && options->search.seconds > 0) {
         complain("hunt takes either --seconds or --seeds");
     } else if (options->seed > INT64_MAX) {
         complain("--seed: hunt counts up from it, so it must be below 2^63");
@@ -33,7 +30,8 @@ static bool store_known(const struct option_row *row, const char *text,
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_TEXT("--impl", "PATH", impl, "the Raft: a plug-in, or its sources"),
+    OPT_TEXT("--impl", "PATH", impl,
+             "the Raft or the solution: a plug-in, or its sources"),
     OPT_SECONDS("--seconds", search.seconds,
                 "start no more runs after S real seconds (default 60)"),
     OPT_SEEDS("instead, do a fixed amount of work: K seeds of each random "
@@ -51,20 +49,23 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_ALSO(state_option), OPT_ALSO(own_tests_option), OPT_ALSO(jobs_option));
 
 const struct command command_hunt = {
-    .summary = "look for bugs in a Raft library, and explain each",
-    .usage = "hunt --impl PATH [OPTIONS]",
+    .summary = "look for bugs in a Raft or a protocol, and explain each",
+    .usage = "hunt --impl PATH [OPTIONS]\n"
+             "hunt --lab LAB [--course DIR] [--impl PATH] [OPTIONS]",
     .about = "Spends its time on the directed tests, the search, the swarm, "
              "episodes and churn (docs/hunt.md). It reports wrong "
              "results, crashes, hangs and long stalls, but not the labs' "
              "budgets or pace. It groups the failures, and then shrinks and "
              "draws one of each group. The report ends with what could not be "
              "tested.\n\n"
+             "For a lab on labapi/, such as paxos or your own, it runs that "
+             "lab's tests at many seeds instead, and every broken rule is a "
+             "finding.\n\n"
              "The exit status is 1 if there is a new finding. Otherwise it is "
              "0, or 3 if no run passed.",
     .options = option_rows,
     .defaults =
         {.mixed = true,
-         .hunts = true,
          .hunt = {.shrink_s = 30},
          .search = {.servers = 3, .depth = 7, .commands = 2, .faults = 1}},
     .subject = SUBJECT_RAFT,

@@ -103,6 +103,7 @@ struct reader {
     const char *name;
     char place[64]; /* "findings[2]: " */
     char *error;
+    bool (*is_code)(const char *word);
 };
 
 __attribute__((format(printf, 2, 3))) static bool
@@ -143,9 +144,12 @@ static bool read_failure(struct reader *reader, json_t *json,
                       "may have a site",
                       error.text);
     }
-    if (strlen(rule) != 4 || rule[0] != 'E' ||
-        strspn(rule + 1, "0123456789") != 3) {
-        return refuse(reader, "the rule \"%.40s\" is no code such as \"E101\"",
+    if ((strlen(rule) != 4 || rule[0] != 'E' ||
+         strspn(rule + 1, "0123456789") != 3) &&
+        !(reader->is_code && reader->is_code(rule))) {
+        return refuse(reader,
+                      "the rule \"%.40s\" is no code such as \"E101\", and "
+                      "none of this lab",
                       rule);
     }
     if (strlen(site) >= sizeof(signature.site)) {
@@ -280,7 +284,8 @@ static void merge(struct baseline *baseline, struct baseline *more)
     baseline->findings =
         lab_xrealloc(baseline->findings, (old_count + more->count + 1) *
                                              sizeof(*baseline->findings));
-    const struct baseline old = {baseline->findings, old_count};
+    const struct baseline old = {.findings = baseline->findings,
+                                 .count = old_count};
     for (size_t i = 0; i < more->count; i++) {
         struct known_finding *finding = &more->findings[i];
         for (size_t k = 0; finding->note && k < old_count; k++) {
@@ -301,7 +306,8 @@ static void merge(struct baseline *baseline, struct baseline *more)
 bool baseline_parse(struct baseline *baseline, const char *name,
                     struct bytes text, char error[BASELINE_ERROR_BYTES])
 {
-    struct reader reader = {.name = name, .error = error};
+    struct reader reader = {
+        .name = name, .error = error, .is_code = baseline->is_code};
     struct baseline more = {.count = 0};
     json_error_t json;
     char *copy = lab_xcalloc(1, text.size + 1);

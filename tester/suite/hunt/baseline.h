@@ -41,6 +41,8 @@ struct known_finding {
 struct baseline {
     struct known_finding *findings;
     size_t count;
+    /* Accepts codes of another form than "E101", as labs have. May be NULL. */
+    bool (*is_code)(const char *word);
 };
 
 /* Add the findings of a file, without the failures that the baseline has

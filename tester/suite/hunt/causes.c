@@ -32,17 +32,21 @@ static bool has_partial_partition(const struct verdict *verdict)
     return false;
 }
 
-bool is_finding(const struct lab_test *test, const struct verdict *verdict)
+bool is_finding(const struct hunt *hunt, const struct lab_test *test,
+                const struct verdict *verdict)
 {
     const struct rule *rule = rule_of(verdict->kind, verdict->rule);
     switch (verdict->kind) {
     case VERDICT_FAIL:
         /* Progress in a partial partition needs check-quorum and pre-vote. */
-        return rule_is(rule, SAFETY) || rule_is(rule, BINDS_LIBRARIES) ||
+        return hunt->lab || rule_is(rule, SAFETY) ||
+               rule_is(rule, BINDS_LIBRARIES) ||
                (rule_is(rule, PATIENT) && (strcmp(test->part, "partial") != 0 ||
                                            !has_partial_partition(verdict)));
     case VERDICT_TIMEOUT: /* without a rule, the Raft may just be slow */
-        return verdict->rule[0] != '\0';
+        return hunt->lab || verdict->rule[0] != '\0';
+    case VERDICT_INTERNAL: /* whoever hunts in a lab also owns its tests */
+        return hunt->lab && verdict_blames_test(verdict);
     case VERDICT_MISUSE:
     case VERDICT_RACE:
     case VERDICT_HEAP:
@@ -98,24 +102,36 @@ char *cause_title(const struct cause *cause)
                    cause->feature[0] ? ", with " : "", cause->feature);
 }
 
-const char *feature_among(unsigned uses)
+/* A test of a feature that the Raft lacks can fail before it notices that. */
+const char *feature_among(const struct hunt *hunt, unsigned uses)
 {
-    return uses & USES_TRANSFERS ? "transfers"
-           : uses & USES_READS   ? "reads"
-           : uses & USES_CHANGES ? "membership changes"
-                                 : "";
+    static const struct {
+        enum use use;
+        const char *function, *name;
+    } features[] = {{USES_TRANSFERS, "raft_transfer", "transfers"},
+                    {USES_READS, "raft_read", "reads"},
+                    {USES_CHANGES, "raft_change", "membership changes"}};
+    for (size_t i = 0; i < sizeof(features) / sizeof(features[0]); i++) {
+        if (!hunt->lab && uses & features[i].use &&
+            sim_plugin_defines(hunt->impl.raft, features[i].function)) {
+            return features[i].name;
+        }
+    }
+    return "";
 }
 
 /* One rule can be broken by many bugs. Where the key has no place to tell them
  * apart, the optional feature that a test uses is the best hint. */
-static const char *feature_of(const struct lab_test *test,
+static const char *feature_of(const struct hunt *hunt,
+                              const struct lab_test *test,
                               const struct failure_key *key)
 {
-    return feature_among(key->kind != VERDICT_FAIL             ? 0
-                         : strcmp(test->part, "transfer") == 0 ? USES_TRANSFERS
-                         : strcmp(test->part, "reads") == 0    ? USES_READS
-                         : test->voters                        ? USES_CHANGES
-                                                               : 0);
+    return feature_among(hunt, key->kind != VERDICT_FAIL ? 0
+                               : strcmp(test->part, "transfer") == 0
+                                   ? USES_TRANSFERS
+                               : strcmp(test->part, "reads") == 0 ? USES_READS
+                               : test->voters                     ? USES_CHANGES
+                                                                  : 0);
 }
 
 /* One bad access may show as a crash in one run, and as a memory error in the
@@ -187,7 +203,7 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
                 const struct verdict *verdict)
 {
     struct failure_key key = stable_key(verdict);
-    const char *feature = feature_of(hunted->test, &key);
+    const char *feature = feature_of(hunt, hunted->test, &key);
     struct cause *cause = find_cause(hunt, &key, feature);
     bool is_new = !cause;
     if (is_new) {

@@ -99,6 +99,12 @@ static void print_whole_run(const struct description *t)
 
 /* ---- Comparing scenarios ------------------------------------------------*/
 
+/* Has story_shrink() written STEM.json, which story->again then plays? */
+static bool has_scenario(const struct story *story)
+{
+    return story->shrunk.form >= SHRUNK_LIFTED;
+}
+
 /* Does the scenario represent the cause's failures? One that a search has
  * found may show another bug. That is a small risk for random tests, which meet
  * every frequent bug, but a directed test aims at one of its own. */
@@ -132,6 +138,8 @@ static struct cause *find_same_scenario(struct description *t,
     struct cause *cause = t->cause;
     if (story->shrunk.form >= SHRUNK_LIFTED) {
         cause->steps = steps_of(&story->shrunk.plan);
+    }
+    if (has_scenario(story)) {
         free(cause->path);
         cause->path = text_of("%s.json", t->stem);
     }
@@ -139,8 +147,8 @@ static struct cause *find_same_scenario(struct description *t,
         return NULL;
     }
     if (cause->key.kind == VERDICT_FAIL) {
-        cause->feature =
-            feature_among(uses_of(story->part, cause->hunted->test->voters));
+        cause->feature = feature_among(
+            t->hunt, uses_of(story->part, cause->hunted->test->voters));
     }
     for (struct cause *other = t->hunt->causes; other < cause; other++) {
         if ((key_equal(&other->key, &cause->key) &&
@@ -188,12 +196,10 @@ static bool keep_whole(const struct hunt *hunt, struct story *story,
     return kept;
 }
 
-static bool remove_scenario(const struct description *t,
-                            const struct story *story)
+static bool remove_if_written(const char *stem, const char *suffix)
 {
-    char *path = text_of("%s.%s", t->stem,
-                         story->shrunk.form == SHRUNK_TIMED ? "tape" : "json");
-    bool removed = unlink(path) == 0;
+    char *path = text_of("%s.%s", stem, suffix);
+    bool removed = unlink(path) == 0 || errno == ENOENT;
     if (!removed) {
         complain("cannot remove %s: %s", path, strerror(errno));
     }
@@ -211,7 +217,8 @@ static bool shrink_and_draw(struct description *t, struct story *story)
         return false;
     }
     if ((t->same = find_same_scenario(t, story))) {
-        return remove_scenario(t, story);
+        return remove_if_written(t->stem, "json") &&
+               remove_if_written(t->stem, "tape");
     }
     if (!story_draw(story, t->stem)) {
         return false;
@@ -231,12 +238,12 @@ static bool shrink_and_draw(struct description *t, struct story *story)
         print_shrink_command(t, "to shrink it further");
     }
     fprintf(to, "  picture: %s.html\n", t->stem);
-    bool timed = story->shrunk.form == SHRUNK_TIMED;
-    if (!story->again || (timed && story->prober.test->scenario)) {
+    bool is_tape = !has_scenario(story);
+    if (!story->again || (is_tape && story->prober.test->scenario)) {
         return keep_whole(t->hunt, story, t->stem, to);
     }
     fprintf(to, "  %s: %s\n",
-            timed ? "no scenario was found, so here is the tape" : "scenario",
+            is_tape ? "no scenario was found, so here is the tape" : "scenario",
             story->again);
     return true;
 }
@@ -258,7 +265,9 @@ static bool describe(struct description *t, double seconds)
     if (is_interrupted || !story_is_possible(cause->key.kind)) {
         fprintf(t->to, "  no scenario or picture, because %s\n",
                 is_interrupted ? "the hunt was interrupted"
-                               : "such a run is too costly to repeat");
+                : cause->key.kind == VERDICT_INTERNAL
+                    ? "the test is at fault"
+                    : "such a run is too costly to repeat");
     } else if (seconds <= 0) {
         print_shrink_command(t, "no time was left to shrink it; to do so");
     } else {
@@ -281,6 +290,14 @@ static bool describe(struct description *t, double seconds)
     return ok;
 }
 
+/* A lab chooses the codes of its rules, and may put a slash into one. */
+static char *stem_of(const struct hunt *hunt, size_t number)
+{
+    const char *code = cause_rule(&hunt->causes[number])->code;
+    return text_of("%s/%zu-%.*s", hunt->folder, number + 1,
+                   (int)strcspn(code, "/"), code);
+}
+
 /* Each cause gets an equal part of the time that is left. Recording and drawing
  * have no deadline of their own, so a timer stops them. */
 bool causes_describe(struct hunt *hunt)
@@ -298,8 +315,7 @@ bool causes_describe(struct hunt *hunt)
             .hunt = hunt,
             .cause = cause,
             .options = hunt_options(hunt, cause->hunted, cause->seed),
-            .stem = text_of("%s/%zu-%s", hunt->folder, i + 1,
-                            cause_rule(cause)->code),
+            .stem = stem_of(hunt, i),
             .to = open_memstream(&cause->text, &size),
         };
         LAB_ASSERT(t.to);

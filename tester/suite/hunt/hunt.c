@@ -13,7 +13,9 @@
 #include "base/assert.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/labs/registry.h"
+#include "tester/run/rubric/description.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/selection.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
@@ -47,19 +49,42 @@ static bool suits_a_library(const struct lab_test *test)
     return false;
 }
 
-static void choose_tests(struct hunt *hunt)
+/* Any test on labapi/ may draw faults from its seed, so all count as random. */
+static bool choose_tests(struct hunt *hunt)
 {
-    size_t count;
-    const struct lab_test *const *all = lab_tests(&count);
+    struct selection of_lab = {.tests = NULL};
+    if (hunt->lab && !selection_make(&hunt->options, &of_lab)) {
+        return false;
+    }
+    size_t count = of_lab.count;
+    const struct lab_test *const *all =
+        hunt->lab ? of_lab.tests : lab_tests(&count);
     hunt->test_room = count + HUNT_SEARCHES + hunt->baseline.count;
     hunt->tests = lab_xcalloc(hunt->test_room, sizeof(*hunt->tests));
     for (size_t i = 0; i < count; i++) {
-        if (suits_a_library(all[i])) {
+        if (hunt->lab || suits_a_library(all[i])) {
+            bool is_random = hunt->lab || all[i]->random;
             hunt->tests[hunt->test_count++] = (struct hunted){
                 .test = all[i],
-                .kind = all[i]->random ? HUNTED_RANDOM : HUNTED_DIRECTED};
+                .kind = is_random ? HUNTED_RANDOM : HUNTED_DIRECTED};
         }
     }
+    free(of_lab.tests);
+    return true;
+}
+
+static bool has_what_tests_need(const struct hunt *hunt)
+{
+    bool has = hunt->lab || hunt->impl.roles & ROLE_RAFT;
+    if (!has) {
+        complain("%s has no Raft; hunt needs the functions of "
+                 "raftapi/raftapi.h, or --lab with a lab on labapi/",
+                 hunt->options.impl);
+    }
+    for (size_t i = 0; has && hunt->lab && i < hunt->test_count; i++) {
+        has = implementation_has(&hunt->impl, hunt->tests[i].test);
+    }
+    return has;
 }
 
 /* False: errno says why the path is not an empty folder to write into. */
@@ -141,7 +166,7 @@ static bool run_done(const struct runner_job *job,
     } else if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         hunted->inapplicable++;
         keep_first_line(&hunted->why_inapplicable, verdict->what);
-    } else if (is_finding(job->test, verdict)) {
+    } else if (is_finding(hunt, job->test, verdict)) {
         causes_add(hunt, hunted, job->run.seed, verdict);
     } else if (hunted->set_aside++ == 0 || job->run.seed < hunted->aside_seed) {
         hunted->aside_seed = job->run.seed;
@@ -215,6 +240,11 @@ static bool run_tests(struct hunt *hunt, size_t first, enum hunted_kind kind,
     return ran;
 }
 
+static bool is_for_this_hunt(const struct hunt *hunt, struct lab_test test)
+{
+    return hunt->lab ? role_is_own(test.service) : !test.service;
+}
+
 struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
                                  const char *name, const char *text)
 {
@@ -228,10 +258,11 @@ struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
     char *path = text_of("%s/%s", hunt->folder, name);
     if (!scenario_read(path, &scenario, error)) {
         complain("%s", error);
-    } else if (scenario_as_test(path, path, &scenario).service) {
-        complain("%s needs a service, but a hunt tests only a Raft; remove "
-                 "this scenario from the known findings",
-                 path);
+    } else if (!is_for_this_hunt(hunt,
+                                 scenario_as_test(path, path, &scenario))) {
+        complain("%s is for another lab than %s; remove this scenario from the "
+                 "known findings",
+                 path, hunt->lab ? hunt->lab : "raft");
         scenario_release(&scenario);
     } else {
         LAB_ASSERT(hunt->test_count < hunt->test_room);
@@ -360,7 +391,8 @@ static bool run_all(struct hunt *hunt)
     hunt->deadline_s = began_s + all_s * directed_share;
     bool ok = run_tests(hunt, 0, HUNTED_DIRECTED, options->seed, 1);
     hunt->deadline_s = began_s + all_s;
-    ok = ok && run_search(hunt, false) && run_search(hunt, true);
+    ok = ok &&
+         (hunt->lab || (run_search(hunt, false) && run_search(hunt, true)));
     while (resume < hunt->test_count &&
            (hunt->tests[resume].kind == HUNTED_RANDOM ||
             hunt->tests[resume].runs > 0)) {
@@ -377,9 +409,16 @@ static bool run_all(struct hunt *hunt)
     return ok;
 }
 
+static bool is_code_of_rule(const char *word)
+{
+    const struct rule *rule = rule_find(word);
+    return rule && strcmp(rule->code, word) == 0;
+}
+
 static bool read_known(struct hunt *hunt)
 {
     char error[BASELINE_ERROR_BYTES];
+    hunt->baseline.is_code = is_code_of_rule;
     for (int i = 0; i < hunt->options.hunt.known_count; i++) {
         if (!baseline_read(&hunt->baseline, hunt->options.hunt.known[i],
                            error)) {
@@ -409,24 +448,29 @@ int hunt_main(const struct options *options)
 {
     static struct hunt hunt; /* what it owns lasts until the program ends */
     int status = STATUS_USAGE;
+    const char *lab = options->grade.lab;
     hunt.options = *options;
+    hunt.lab = lab && !lab_built_in(lab) ? lab : NULL;
+    hunt.options.hunts = !hunt.lab; /* that limit on messages suits a Raft */
+    if (!hunt.lab && !options->impl) {
+        complain("hunt needs a Raft, as in: raftlab hunt --impl lib.so "
+                 "(docs/hosting.md), or --lab with a lab on labapi/");
+        return STATUS_USAGE;
+    }
     if (!options->seeds_given && options->search.seconds == 0) {
         hunt.options.search.seconds = DEFAULT_S;
     }
-    if (!read_known(&hunt)) {
+    if (!read_known(&hunt) || !choose_tests(&hunt)) {
         return STATUS_USAGE;
     }
     hunt.interrupted = interrupt_watch();
     if (!implementation_open(options, &hunt.impl)) {
         return *hunt.interrupted ? STATUS_INTERRUPTED : STATUS_USAGE;
     }
-    if (!(hunt.impl.roles & ROLE_RAFT)) {
-        complain("%s has no Raft; hunt needs the functions of "
-                 "raftapi/raftapi.h",
-                 options->impl);
-    } else if (open_outputs(&hunt)) {
-        choose_tests(&hunt);
-        printf("hunting with %zu tests and the search\n", hunt.test_count);
+    if (has_what_tests_need(&hunt) && open_outputs(&hunt)) {
+        printf("hunting with %zu test%s%s\n", hunt.test_count,
+               hunt.test_count == 1 ? "" : "s",
+               hunt.lab ? "" : " and the search");
         fflush(stdout);
         /* What was found before the machine failed is still reported. */
         bool ran = run_all(&hunt) && known_replay(&hunt);

@@ -1,4 +1,5 @@
-/* hunt.h - judges a Raft as a library (docs/hunt.md).
+/* hunt.h - looks for bugs in a Raft library, or in the solution of a lab on
+ * labapi/ (docs/hunt.md).
  * Layer: tester/suite/hunt. Not thread-safe; the functions wait for processes.
  *
  * hunt.c makes the runs, and known.c compares their failures with those of
@@ -61,6 +62,7 @@ enum { HUNT_SEARCHES = 2 };
 
 struct hunt {
     struct options options;
+    const char *lab; /* on labapi/; NULL: the hunt is in a Raft */
     struct implementation impl;
     char *folder;
     struct new_file junit;
@@ -116,8 +118,9 @@ bool known_add(struct hunt *hunt, const struct cause *cause);
 
 /* ---- causes.c -----------------------------------------------------------*/
 
-/* Is this failure a finding about a library? */
-bool is_finding(const struct lab_test *test, const struct verdict *verdict);
+/* Does this failure count? A Raft library need not keep the labs' limits. */
+bool is_finding(const struct hunt *hunt, const struct lab_test *test,
+                const struct verdict *verdict);
 struct signature signature_of(const struct verdict *verdict);
 
 /* Count a finding, and announce it if its cause is new. Copies the verdict. */
@@ -130,9 +133,9 @@ void causes_sort(struct hunt *hunt);
 /* Make the cause with this number a part of an earlier one, and remove it. */
 void causes_join(struct hunt *hunt, struct cause *earlier, size_t number);
 
-/* Name the most specific optional feature of these (enum use). The text is
- * static. */
-const char *feature_among(unsigned uses);
+/* Name the most specific optional feature of these (enum use) that the
+ * Raft has. The text is static. */
+const char *feature_among(const struct hunt *hunt, unsigned uses);
 
 const struct rule *cause_rule(const struct cause *cause);
 char *cause_title(const struct cause *cause); /* for the caller to free */

@@ -109,7 +109,7 @@ static struct known_finding *finding_with(const struct baseline *baseline,
 bool known_see(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
                const struct verdict *verdict)
 {
-    if (!is_finding(hunted->test, verdict)) {
+    if (!is_finding(hunt, hunted->test, verdict)) {
         return see_own(hunt, hunted, seed, verdict, NULL);
     }
     struct signature signature = signature_of(verdict);
@@ -318,7 +318,7 @@ static bool add_scenario(struct hunt *hunt, const char *path,
     bool ran = verdict || *hunt->interrupted;
     if (!ran) {
         complain_of_runs(errno);
-    } else if (verdict && is_finding(&test, verdict)) {
+    } else if (verdict && is_finding(hunt, &test, verdict)) {
         struct signature signature = signature_of(verdict);
         finding->scenario = scenario_text(&scenario);
         failure_add(finding, &signature, BY_SCENARIO, options.seed);

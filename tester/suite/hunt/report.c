@@ -151,7 +151,10 @@ int hunt_report(struct hunt *hunt)
     LAB_ASSERT(to);
     causes_sort(hunt);
     bool ok = causes_describe(hunt);
-    fprintf(to, "raftlab " RAFTLAB_VERSION " on %s\n\n", hunt->options.impl);
+    fprintf(to, "raftlab " RAFTLAB_VERSION " on %s%s%s\n\n",
+            hunt->options.impl ? hunt->options.impl : "the reference",
+            hunt->lab ? ", with the tests of the lab " : "",
+            hunt->lab ? hunt->lab : "");
     for (size_t i = 0; i < hunt->cause_count; i++) {
         print_cause(hunt, i, to);
     }

@@ -121,6 +121,16 @@ static void print_design(const struct hunt *hunt, FILE *to)
     }
 }
 
+static void print_limits_of_lab(FILE *to)
+{
+    fputs("  faults that the lab's tests do not inject, and rules that they do "
+          "not check\n"
+          "  other seeds: schedules are sampled, not searched\n"
+          "  torn writes and corrupt files: they are not simulated\n"
+          "  data races: 'raftlab test --race' looks for them\n",
+          to);
+}
+
 void untested_print(const struct hunt *hunt, FILE *to)
 {
     fputs("not tested:\n", to);
@@ -128,6 +138,10 @@ void untested_print(const struct hunt *hunt, FILE *to)
     print_reasons(hunt, why_partly, to);
     print_reasons(hunt, why_set_aside, to);
     print_reasons(hunt, why_not_run, to);
+    if (hunt->lab) {
+        print_limits_of_lab(to);
+        return;
+    }
     print_design(hunt, to);
     fputs("  the labs' limits on time and traffic: 'raftlab test 2 contract' "
           "checks them\n",

@@ -7,6 +7,12 @@
 #include <stdlib.h>
 
 static void (*assert_hook)(const char *message);
+static const char *last_reason;
+
+const char *lab_assert_reason(void)
+{
+    return last_reason;
+}
 
 void lab_assert_set_hook(void (*hook)(const char *message))
 {
@@ -15,11 +21,12 @@ void lab_assert_set_hook(void (*hook)(const char *message))
 
 /* Remove the hook before it runs: an assertion that fails inside of it then
  * prints and aborts instead of calling the hook again. */
-static _Noreturn void fail(const char *message)
+static _Noreturn void fail(const char *message, const char *reason)
 {
     void (*hook)(const char *) = assert_hook;
     assert_hook = NULL;
     if (hook) {
+        last_reason = reason;
         hook(message);
     }
     fprintf(stderr, "%s\n", message);
@@ -33,7 +40,7 @@ void lab_assert_failed(const char *fact, const char *file, int line,
     char message[512];
     snprintf(message, sizeof(message), "%s:%d: %s: assertion failed: %s", file,
              line, function, fact);
-    fail(message);
+    fail(message, fact);
 }
 
 void lab_bug(const char *file, int line, const char *function,
@@ -47,5 +54,5 @@ void lab_bug(const char *file, int line, const char *function,
     va_end(arguments);
     snprintf(message, sizeof(message), "%s:%d: %s: %s", file, line, function,
              text);
-    fail(message);
+    fail(message, text);
 }

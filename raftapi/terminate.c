@@ -2,6 +2,8 @@
  * Layer: raftapi. */
 #include "raftapi/cxx/terminate.h"
 
+#include <stdio.h>
+
 #include "sim/sim.h"
 
 void lab_terminate(const char *type, const char *what)
@@ -13,6 +15,10 @@ void lab_terminate(const char *type, const char *what)
                  "detached?",
                  sim_thread_name());
     }
-    sim_fail(SIM_CRASHED, "thread %s did not catch its %.100s%s%.300s",
-             sim_thread_name(), type, what ? ": " : "", what ? what : "");
+    char exception[512];
+    snprintf(exception, sizeof(exception), "%.100s%s%.300s", type,
+             what ? ": " : "", what ? what : "");
+    sim_note_reason(exception);
+    sim_fail(SIM_CRASHED, "thread %s did not catch its %s", sim_thread_name(),
+             exception);
 }

@@ -5,9 +5,11 @@
 
 #include "sim/sim.h"
 
+enum { EXIT_FATAL = 3 };
+
 /* Watch the process during a run: a fatal signal, an endless loop or the limit
- * on CPU time ends the run, calls cannot_return of the options (NULL: nothing),
- * and ends the process. */
+ * on CPU time ends the run, calls cannot_return of the options (NULL: prints
+ * the result), and ends the process. */
 void fatal_watch(const struct sim_options *options);
 void fatal_unwatch(void);
 

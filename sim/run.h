@@ -9,6 +9,9 @@
  * Async-signal-safe. */
 void run_conclude(enum sim_end end, const char *what);
 
+/* That of the present or last run. */
+const struct sim_result *run_result(void);
+
 /* Has run_conclude() begun, and not finished? It reads memory that the code
  * under test may have damaged. A second call then completes the result of the
  * first, without describing heaps and threads. Async-signal-safe. */

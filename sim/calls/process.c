@@ -105,6 +105,7 @@ void __assert_fail(const char *fact, const char *file, unsigned line,
                    const char *function)
 {
     if (on_server()) {
+        sim_note_reason(fact);
         sim_fail(SIM_CRASHED, "assertion failed: %s, in %s at %s:%u, server %d",
                  fact, function ? function : "?", file, line, sim_server());
     }

@@ -111,4 +111,10 @@ struct verdict *runner_run_one(struct runner_options options,
  * children. Async-signal-safe. */
 void runner_abandon(void);
 
+/* As cannot_return of a sim_run() in a child, this keeps a crash from being
+ * printed: the parent reports it from the verdict. */
+static inline void runner_child_is_quiet(void)
+{
+}
+
 #endif

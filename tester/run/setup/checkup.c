@@ -118,7 +118,9 @@ static void simulate(const struct runner_job *job, struct verdict *verdict,
                      void *context)
 {
     (void)context;
-    sim_run(&(struct sim_options){.seed = 1, .real = job->run.real},
+    sim_run(&(struct sim_options){.seed = 1,
+                                  .real = job->run.real,
+                                  .cannot_return = runner_child_is_quiet},
             call_plugin, job->run.impl, &verdict->run);
     verdict->kind = verdict->run.end == SIM_DONE ? VERDICT_PASS : VERDICT_FAIL;
 }

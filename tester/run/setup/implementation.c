@@ -102,7 +102,9 @@ static void probe_child(const struct runner_job *job, struct verdict *verdict,
     struct probe *probe = context;
     (void)job;
     probe->verdict = verdict;
-    struct sim_options options = {.seed = 1, .real = sim_only_real()};
+    struct sim_options options = {.seed = 1,
+                                  .real = sim_only_real(),
+                                  .cannot_return = runner_child_is_quiet};
     sim_run(&options, load, probe, &verdict->run);
     if (verdict->run.end != SIM_DONE) {
         verdict->kind =

@@ -77,6 +77,25 @@ void host_vote(uint64_t term, uint64_t vote)
     pthread_mutex_unlock(&host->mu);
 }
 
+void host_set_config(struct bytes config)
+{
+    struct host *host = kit_host;
+    pthread_mutex_lock(&host->mu);
+    bytes_free(&host->state.config);
+    host->state.config = bytes_copy(config);
+    host->dirty = true;
+    pthread_mutex_unlock(&host->mu);
+}
+
+struct bytes host_config(void)
+{
+    struct host *host = kit_host;
+    pthread_mutex_lock(&host->mu);
+    struct bytes config = bytes_copy(host->state.config);
+    pthread_mutex_unlock(&host->mu);
+    return config;
+}
+
 void host_sync(void)
 {
     struct host *host = kit_host;

@@ -20,6 +20,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* So that a failure names an exception that nobody has caught. */
+#if defined(__cpp_exceptions) && defined(__cpp_inline_variables)
+#if __has_include(<lab_runtime.hpp>)
+extern "C++" {
+#include "raftapi/cxx/lab_runtime.hpp"
+}
+#endif
+#endif
+
 #ifdef __cplusplus
 extern "C" {
 #endif
@@ -177,11 +186,19 @@ void host_truncate(uint64_t last);
 /* If term or vote changes, this implies host_sync(). */
 void host_vote(uint64_t term, uint64_t vote);
 
+/* Bytes that the library saves besides its log, such as its own form of the
+ * configuration. They stay on this server, and no snapshot replaces them.
+ * host_config() returns a copy, which the caller frees; at first it is empty.
+ */
+void host_set_config(struct bytes config);
+struct bytes host_config(void);
+
 /* The library has taken a snapshot at an index of its choice. The kit supplies
  * its term and its content. */
 void host_compacted(const struct host_snapshot *snapshot);
 
-/* Return the content of the snapshot, to be sent; the caller frees it. At the
+/* Return the content of the snapshot, to be sent; the caller frees it. It
+ * stays the same until host_compacted(), host_install() or a restart. At the
  * receiver, host_install() replaces the whole log with it. */
 struct bytes host_content(void);
 struct host_snapshot host_describe(struct bytes content);
@@ -235,7 +252,8 @@ const char *host_address(uint64_t id);
 uint64_t host_now_ms(void);
 
 /* End the run as a failure at this line, for example because the library has
- * given up. */
+ * given up. A hunt tells such failures apart by their texts, without numbers.
+ */
 #define host_fail(why) lab_bug(__FILE__, __LINE__, __func__, "%s", why)
 void lab_bug(const char *file, int line, const char *function,
              const char *format, ...) __attribute__((noreturn));

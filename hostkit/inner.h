@@ -27,7 +27,7 @@ RECORD(kit_entry, U64(index) U64(term) INT(kind) BOOL(is_command) BYTES(data)
 RECORD(kit_state,
        LIST(kit_entry, log) U64(term) U64(vote) U64(base_index) U64(base_term)
            U64(base_number) BYTES(base_rider) U64(index) U64(members_index)
-               LIST(kit_member, members) U64(id) BYTES(service));
+               LIST(kit_member, members) U64(id) BYTES(service) BYTES(config));
 
 struct kit_callback {
     struct kit_callback *next;
@@ -53,6 +53,7 @@ struct host {
     struct index_map map;
     struct bytes offer; /* a newer one, until the library has compacted */
     uint64_t offer_index;
+    struct bytes content;     /* of the snapshot, if the base has moved since */
     struct kit_entry *riders; /* all that were seen, by index and term */
     size_t rider_count;
     bool changing; /* an entry may lack its rider, so nothing may leave */
@@ -108,7 +109,7 @@ void kit_put(struct host *host, const struct kit_entry *entry);
 void kit_set_last_rider(struct host *host, struct bytes rider);
 void kit_note_rider(struct host *host, const struct kit_entry *entry);
 struct bytes kit_rider(const struct host *host, uint64_t index, uint64_t term);
-void kit_take_offer(struct host *host);
+void kit_take_late_offer(struct host *host);
 
 /* disk.c. kit_run() needs turn instead of mu: it runs the callbacks of a list
  * that wait for no later write, and says whether there were any. */

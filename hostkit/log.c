@@ -211,11 +211,17 @@ struct host_saved host_saved(void)
     return saved;
 }
 
-void kit_take_offer(struct host *host)
+static bool offer_fits(const struct host *host)
+{
+    return host->offer_index > host->state.base_index &&
+           host->offer_index <= host->state.index;
+}
+
+static void take_offer(struct host *host)
 {
     struct kit_state *s = &host->state;
     uint64_t index = host->offer_index;
-    if (index <= s->base_index || index > s->index) {
+    if (!offer_fits(host)) {
         return;
     }
     size_t gone = (size_t)(index - s->base_index);
@@ -236,6 +242,24 @@ void kit_take_offer(struct host *host)
     host->dirty = host->snapshot_dirty = true;
 }
 
+static struct bytes pack_content(const struct host *host)
+{
+    struct kit_state part = host->state;
+    part.log_count = (size_t)(part.index - part.base_index);
+    part.term = part.vote = part.id = 0;
+    part.config = (struct bytes){NULL, 0};
+    return PACK(kit_state, &part);
+}
+
+/* The library's snapshot stays, and it may be sending the content in parts. */
+void kit_take_late_offer(struct host *host)
+{
+    if (offer_fits(host) && host->content.size == 0) {
+        host->content = pack_content(host);
+    }
+    take_offer(host);
+}
+
 void host_compacted(const struct host_snapshot *snapshot)
 {
     struct host *host = kit_host;
@@ -244,7 +268,8 @@ void host_compacted(const struct host_snapshot *snapshot)
                   index_map_last(&host->map));
     set_members(&host->state, snapshot);
     host->dirty = true;
-    kit_take_offer(host);
+    bytes_free(&host->content);
+    take_offer(host);
     pthread_mutex_unlock(&host->mu);
 }
 
@@ -252,10 +277,8 @@ struct bytes host_content(void)
 {
     struct host *host = kit_host;
     pthread_mutex_lock(&host->mu);
-    struct kit_state part = host->state;
-    part.log_count = (size_t)(part.index - part.base_index);
-    part.term = part.vote = part.id = 0;
-    struct bytes packed = PACK(kit_state, &part);
+    struct bytes packed =
+        host->content.size > 0 ? bytes_copy(host->content) : pack_content(host);
     pthread_mutex_unlock(&host->mu);
     return packed;
 }
@@ -303,7 +326,8 @@ void host_install(struct bytes content)
     }
     struct host_snapshot about = snapshot_in(&in);
     set_members(s, &about);
-    kit_take_offer(host);
+    bytes_free(&host->content);
+    take_offer(host);
     pthread_mutex_unlock(&host->mu);
     FREE(kit_state, &in);
 }

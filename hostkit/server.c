@@ -227,7 +227,7 @@ void raft_snapshot(struct raft *rf, uint64_t number, struct bytes snapshot)
         host->offer = bytes_copy(snapshot);
         host->offer_index = index_map_index(&host->map, number);
         wanted = host->offer_index > host->state.index ? host->offer_index : 0;
-        kit_take_offer(host);
+        kit_take_late_offer(host);
     }
     pthread_mutex_unlock(&host->mu);
     if (wanted) {
@@ -255,6 +255,7 @@ void raft_kill(struct raft *rf)
     free(host->ends);
     FREE(kit_state, &host->state);
     bytes_free(&host->offer);
+    bytes_free(&host->content);
     index_map_release(&host->map);
     pthread_cond_destroy(&host->changed);
     pthread_mutex_destroy(&host->mu);

@@ -50,6 +50,39 @@ shows 0 "$all_pass\$" test TestMembersChurn --seeds 5 --policy mixed -j 1 --impl
 shows 0 "$all_pass\$" test TestMembersChurn --log host --impl "$scratch/ids.so"
 has 'the library starts again with the id 10[1-5]'
 
+# ---- What the kit keeps, across snapshots and restarts ----
+
+host keeps "$PWD/tests/plugins/hostkit/keeps.c" "${with_core[@]}"
+shows 0 "$all_pass\$" test TestSnapshotBasic2D TestSnapshotInstallCrash2D TestPersist12C TestOrderlyEnd -j 1 \
+    --impl "$scratch/keeps.so"
+
+# ---- Findings ----
+
+hunt=(hunt --seeds 1 -j 1 --shrink-seconds 0)
+host fatal "$PWD/tests/plugins/hostkit/one_callback.c" "${with_core[@]}"
+fatal=("${hunt[@]}" --impl "$scratch/fatal.so")
+shows 1 '^2 findings in' "${fatal[@]}" -o "$scratch/both"
+has '^finding 1: crash in on_fatal .E[0-9]*.: first bug: entry # of server# is at #$'
+has '^finding 2: crash in on_fatal .E[0-9]*.: log.c:#: second bug in .#.$'
+jq 'del(.findings[1])' "$scratch/both/findings.json" >"$scratch/first.json"
+shows 1 '^1 new finding and 1 known in' "${fatal[@]}" -o "$scratch/second" --known "$scratch/first.json"
+has '^finding 1: .*second bug'
+has_no 'without a reason'
+# Release 0.5 wrote no reasons, and its rows cover all crashes of a function.
+jq '.findings |= [{title: "crash in on_fatal", failures: [.[].failures[] | select(.test != "scenario") | del(.reason)]
+    | unique_by(.test)}]' "$scratch/both/findings.json" >"$scratch/old.json"
+shows 0 '^0 new findings and 1 known in' "${fatal[@]}" -o "$scratch/old" --known "$scratch/old.json"
+has '^known without a reason, so it may hide other crashes'
+json_has "$scratch/old/findings.json" 'all(.findings[].failures[]; has("reason") | not)'
+
+# Without elections, the tests of members fail before they ask for a change.
+sed -e '/^bool library_change/,/^}/d' -e '/^void library_transfer/,/^}/d' \
+    -e 's/^    rc_rawnode_tick(node);/if (host_saved().term == 0 || rc_rawnode_basic_status(node).soft_state.state == RC_LEADER)\n&/' \
+    examples/hostkit/raftcore.c >"$scratch/idle.c"
+host idle "$scratch/idle.c" "${with_core[@]}"
+shows 1 '^finding 1: ' "${hunt[@]}" --impl "$scratch/idle.so" -o "$scratch/idle"
+has_no '^(seen|finding).*, with (membership changes|transfers)'
+
 # ---- Borrowed entries, with every access of the kit and the adapter watched ----
 
 host borrows "$PWD/tests/plugins/hostkit/borrows.c" "${with_core[@]}" RACE=1
@@ -87,6 +120,9 @@ echo '#include <string>
 sed 's/"the adapter is not written yet.*"/excuse()/; s/^#include.*/&\nconst char *excuse();/' "$kit/adapter.c" >"$kit/adapter.cpp"
 host objects adapter.cpp LIBRARY=library.cpp CXXFLAGS=-Werror
 shows 1 'adapter.cpp:[0-9]*: library_new: made 1' test TestInitialElection2A --impl "$scratch/objects.so"
+sed 's/host_fail(excuse())/throw std::range_error(excuse())/; s/^#include.*/&\n#include <stdexcept>/' "$kit/adapter.cpp" >"$kit/throws.cpp"
+host throws throws.cpp LIBRARY=library.cpp
+shows 1 'did not catch its std::range_error: made 1' test TestInitialElection2A --impl "$scratch/throws.so"
 
 # ---- Debian's libraft ----
 

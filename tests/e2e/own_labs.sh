@@ -59,7 +59,6 @@ shows 1 '^shrunk to 3 of ' shrink -o small.json
 shows 1 'the same run as on the tape' replay small.tape --course course --impl forgetful
 shows 1 'last\.number' why --var last.number -o why.html
 shows 2 'needs a Raft' search --impl forgetful --course course --lab my-lab
-shows 2 'has no Raft' hunt --impl forgetful --course course --lab my-lab
 shows 2 'needs a Raft' play --impl forgetful --course course --lab my-lab
 
 shows 0 'The handout is in' handout given --course course --labs 'raft my-lab' --machines native

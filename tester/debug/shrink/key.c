@@ -2,8 +2,11 @@
  * Layer: tester/debug/shrink. See key.h. */
 #include "tester/debug/shrink/key.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+
+#include "tester/util/clean_text.h"
 
 bool key_needs_places(const struct verdict *verdict)
 {
@@ -33,12 +36,53 @@ static const char *function_of(const struct verdict *verdict)
     return least;
 }
 
+/* The length of the number or address that begins here, or 0. Within a word, as
+ * in "server2", only decimal digits count. */
+static size_t number_at(const char *at, bool is_in_word)
+{
+    size_t sign = !is_in_word && *at == '-';
+    size_t hex = strspn(at + sign, "0123456789abcdefxABCDEF");
+    bool is_number = !is_in_word && !isalpha((unsigned char)at[sign + hex]) &&
+                     strcspn(at + sign, "0123456789") < hex;
+    return is_number ? sign + hex : strspn(at, "0123456789");
+}
+
+/* Leave out what differs between runs or machines: numbers, the length of a
+ * list of them, and the folders of an absolute path. */
+static void write_reason(const char *at, char to[KEY_REASON_BYTES])
+{
+    size_t used = 0;
+    for (bool is_in_word = false; *at != '\0' && used + 1 < KEY_REASON_BYTES;) {
+        size_t length = number_at(at, is_in_word);
+        if (length > 0) {
+            to[used++] = '#';
+            for (size_t gap = 0; length > 0;
+                 length = number_at(at + gap, false)) {
+                at += gap + length;
+                gap = strspn(at, " ,.:");
+            }
+        } else if (*at == '/' &&
+                   (used == 0 || strchr(" ('\"[", to[used - 1])) &&
+                   isalpha((unsigned char)at[1])) {
+            at = (const char *)memrchr(at, '/', strcspn(at, " ")) + 1;
+        } else {
+            to[used++] = *at++;
+        }
+        is_in_word = isalnum((unsigned char)at[-1]);
+    }
+    to[used] = '\0';
+    clean_line(to, KEY_REASON_BYTES); /* a character may have been cut */
+}
+
 struct failure_key key_of(const struct verdict *verdict)
 {
     struct failure_key key = {.kind = verdict->kind,
                               .after_test = verdict->after_test != 0};
     const char *place = key_needs_places(verdict) ? function_of(verdict) : "";
     memcpy(key.rule, verdict->rule, sizeof(key.rule));
+    if (verdict->kind == VERDICT_CRASH) {
+        write_reason(verdict->run.reason, key.reason);
+    }
     if (place[0] != '\0') {
         snprintf(key.detail, sizeof(key.detail), "in %s", place);
     } else if (strcmp(key.rule, "linearizability") == 0) {
@@ -52,5 +96,6 @@ struct failure_key key_of(const struct verdict *verdict)
 bool key_equal(const struct failure_key *a, const struct failure_key *b)
 {
     return a->kind == b->kind && a->after_test == b->after_test &&
-           strcmp(a->rule, b->rule) == 0 && strcmp(a->detail, b->detail) == 0;
+           strcmp(a->rule, b->rule) == 0 && strcmp(a->detail, b->detail) == 0 &&
+           strcmp(a->reason, b->reason) == 0;
 }

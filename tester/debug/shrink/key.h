@@ -5,12 +5,17 @@
 
 #include "tester/cluster/harness/verdict.h"
 
+enum { KEY_REASON_BYTES = 200 };
+
 struct failure_key {
     enum verdict_kind kind;
     char rule[sizeof(((struct verdict *)0)->rule)];
     /* Where the code crashed, waits or races, "in on_Append"; the kind of a
      * wrong answer; or "". */
     char detail[128];
+    /* Of a crash: the failed assertion, the exception or the text of
+     * host_fail(), with "#" for numbers; or "". */
+    char reason[KEY_REASON_BYTES];
     bool after_test; /* the same crash in raft_kill() is another story */
 };
 

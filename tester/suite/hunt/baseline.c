@@ -60,7 +60,17 @@ void failure_remove(struct known_finding *finding, size_t index)
 int signature_compare(const struct signature *a, const struct signature *b)
 {
     int order = strcmp(a->rule, b->rule);
-    return order ? order : strcmp(a->site, b->site);
+    order = order ? order : strcmp(a->site, b->site);
+    order = order ? order : a->has_reason - b->has_reason;
+    return order ? order : strcmp(a->reason, b->reason);
+}
+
+bool signature_covers(const struct signature *known,
+                      const struct signature *seen)
+{
+    return known->has_reason ? signature_compare(known, seen) == 0
+                             : strcmp(known->rule, seen->rule) == 0 &&
+                                   strcmp(known->site, seen->site) == 0;
 }
 
 struct known_failure *failure_find(const struct known_finding *finding,
@@ -69,7 +79,7 @@ struct known_failure *failure_find(const struct known_finding *finding,
 {
     for (size_t i = 0; i < finding->count; i++) {
         struct known_failure *failure = &finding->failures[i];
-        if (signature_compare(&failure->signature, signature) == 0 &&
+        if (signature_covers(&failure->signature, signature) &&
             (!test || strcmp(failure->test, test) == 0)) {
             return failure;
         }
@@ -131,17 +141,17 @@ static bool read_seed(const json_t *json, uint64_t *seed)
 static bool read_failure(struct reader *reader, json_t *json,
                          struct known_finding *finding)
 {
-    const char *rule, *site = "", *test;
+    const char *rule, *site = "", *reason = NULL, *test;
     json_t *seed_json;
     json_error_t error;
     struct signature signature;
     uint64_t seed;
-    if (json_unpack_ex(json, &error, JSON_STRICT, "{s:s, s?s, s:s, s:o}",
-                       "rule", &rule, "site", &site, "test", &test, "seed",
-                       &seed_json) != 0) {
+    if (json_unpack_ex(json, &error, JSON_STRICT, "{s:s, s?s, s?s, s:s, s:o}",
+                       "rule", &rule, "site", &site, "reason", &reason, "test",
+                       &test, "seed", &seed_json) != 0) {
         return refuse(reader,
                       "%s; a failure has the texts rule, test and seed, and "
-                      "may have a site",
+                      "may have a site and a reason",
                       error.text);
     }
     if ((strlen(rule) != 4 || rule[0] != 'E' ||
@@ -156,6 +166,10 @@ static bool read_failure(struct reader *reader, json_t *json,
         return refuse(reader, "the site may have at most %zu bytes",
                       sizeof(signature.site) - 1);
     }
+    if (reason && strlen(reason) >= sizeof(signature.reason)) {
+        return refuse(reader, "the reason may have at most %zu bytes",
+                      sizeof(signature.reason) - 1);
+    }
     if (!read_seed(seed_json, &seed)) {
         return refuse(reader, "the seed must be a whole number, as in \"1\"");
     }
@@ -166,6 +180,10 @@ static bool read_failure(struct reader *reader, json_t *json,
     snprintf(signature.rule, sizeof(signature.rule), "%s", rule);
     snprintf(signature.site, sizeof(signature.site), "%s", site);
     clean_line(signature.site, sizeof(signature.site));
+    signature.has_reason = reason != NULL;
+    snprintf(signature.reason, sizeof(signature.reason), "%s",
+             reason ? reason : "");
+    clean_line(signature.reason, sizeof(signature.reason));
     failure_add(finding, &signature, test, seed);
     return true;
 }
@@ -388,6 +406,9 @@ static void write_finding(const struct known_finding *finding, FILE *to)
         write_member("\n        {", "rule", failure->signature.rule, to);
         if (failure->signature.site[0] != '\0') {
             write_member(", ", "site", failure->signature.site, to);
+        }
+        if (failure->signature.has_reason) {
+            write_member(", ", "reason", failure->signature.reason, to);
         }
         write_member(", ", "test", failure->test, to);
         fprintf(to, ", \"seed\": \"%" PRIu64 "\"}", failure->seed);

@@ -6,6 +6,7 @@
 #define TESTER_SUITE_HUNT_BASELINE_H
 
 #include "tester/cluster/scenario/scenario.h"
+#include "tester/debug/shrink/key.h"
 
 /* In place of the name of a test: */
 #define BY_SCENARIO "scenario" /* the finding's own */
@@ -17,6 +18,10 @@ enum { BASELINE_ERROR_BYTES = SCENARIO_ERROR_BYTES + 256 };
 struct signature {
     char rule[8];   /* "E101" */
     char site[160]; /* "in on_append"; "": it has none */
+    /* Only of a crash, as in its key. A row that lacks one, as those of
+     * releases before 0.6 do, stands for all reasons. */
+    bool has_reason;
+    char reason[KEY_REASON_BYTES];
 };
 
 struct known_failure {
@@ -36,6 +41,7 @@ struct known_finding {
     size_t count;         /* 0: it is fixed, and its scenario must not fail */
     char *scenario;       /* as scenario_text() writes it; NULL: none */
     bool scenario_strays; /* in the present hunt, it failed in another way */
+    bool is_vague;        /* there, a row without a reason has covered one */
 };
 
 struct baseline {
@@ -69,11 +75,14 @@ struct known_failure *failure_add(struct known_finding *finding,
 /* The last failure takes its place. */
 void failure_remove(struct known_finding *finding, size_t index);
 
-/* NULL: the finding has none such. With a NULL test, any test will do. */
+/* Return a failure that covers the signature, or NULL. With a NULL test, any
+ * test will do. */
 struct known_failure *failure_find(const struct known_finding *finding,
                                    const struct signature *signature,
                                    const char *test);
 
 int signature_compare(const struct signature *a, const struct signature *b);
+bool signature_covers(const struct signature *known,
+                      const struct signature *seen);
 
 #endif

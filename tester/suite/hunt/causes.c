@@ -74,7 +74,8 @@ static struct failure_key stable_key(const struct verdict *verdict)
 struct signature signature_of(const struct verdict *verdict)
 {
     struct failure_key key = stable_key(verdict);
-    struct signature signature;
+    struct signature signature = {.has_reason = key.kind == VERDICT_CRASH};
+    memcpy(signature.reason, key.reason, sizeof(signature.reason));
     snprintf(signature.rule, sizeof(signature.rule), "%s",
              rule_of(key.kind, key.rule)->code);
     /* Suffixes of symbols, as in "f.part.0", depend on the optimizer. */
@@ -95,11 +96,12 @@ const struct rule *cause_rule(const struct cause *cause)
 char *cause_title(const struct cause *cause)
 {
     const struct rule *rule = cause_rule(cause);
-    return text_of("%s%s%s (%s)%s%s%s", rule->name,
+    return text_of("%s%s%s (%s)%s%s%s%s%s", rule->name,
                    cause->key.detail[0] ? " " : "", cause->key.detail,
                    rule->code,
                    cause->key.after_test ? ", after raft_kill()" : "",
-                   cause->feature[0] ? ", with " : "", cause->feature);
+                   cause->feature[0] ? ", with " : "", cause->feature,
+                   cause->key.reason[0] ? ": " : "", cause->key.reason);
 }
 
 /* A test of a feature that the Raft lacks can fail before it notices that. */
@@ -139,7 +141,7 @@ static const char *feature_of(const struct hunt *hunt,
 static bool share_site(const struct failure_key *a, const struct failure_key *b)
 {
     return a->detail[0] != '\0' && strcmp(a->detail, b->detail) == 0 &&
-           a->after_test == b->after_test;
+           strcmp(a->reason, b->reason) == 0 && a->after_test == b->after_test;
 }
 
 static struct cause *find_cause(struct hunt *hunt,
@@ -242,6 +244,7 @@ static int compare_causes(const void *left, const void *right)
     int order = rank_of(a) - rank_of(b);
     order = order ? order : strcmp(cause_rule(a)->code, cause_rule(b)->code);
     order = order ? order : strcmp(a->key.detail, b->key.detail);
+    order = order ? order : strcmp(a->key.reason, b->key.reason);
     order = order ? order : a->key.after_test - b->key.after_test;
     return order ? order : strcmp(a->feature, b->feature);
 }

@@ -131,7 +131,7 @@ static char *steps_of(const struct shrink_plan *plan)
 }
 
 /* Scenarios are the same if they have the same steps, or break one rule with
- * the same optional feature. */
+ * the same optional feature. Crashes with two reasons always stay apart. */
 static struct cause *find_same_scenario(struct description *t,
                                         const struct story *story)
 {
@@ -151,6 +151,10 @@ static struct cause *find_same_scenario(struct description *t,
             t->hunt, uses_of(story->part, cause->hunted->test->voters));
     }
     for (struct cause *other = t->hunt->causes; other < cause; other++) {
+        if (other->key.reason[0] && cause->key.reason[0] &&
+            strcmp(other->key.reason, cause->key.reason) != 0) {
+            continue;
+        }
         if ((key_equal(&other->key, &cause->key) &&
              strcmp(other->feature, cause->feature) == 0) ||
             (other->steps && cause->steps &&

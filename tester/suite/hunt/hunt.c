@@ -75,8 +75,14 @@ static bool choose_tests(struct hunt *hunt)
 
 static bool has_what_tests_need(const struct hunt *hunt)
 {
-    bool has = hunt->lab || hunt->impl.roles & ROLE_RAFT;
-    if (!has) {
+    /* With a mere Raft, the lab's tests would pass on the reference. */
+    bool has = hunt->lab ? !hunt->options.impl || hunt->impl.service
+                         : hunt->impl.roles & ROLE_RAFT;
+    if (!has && hunt->lab) {
+        complain("%s has no server of the lab %s; to hunt in a Raft, leave out "
+                 "--lab",
+                 hunt->options.impl, hunt->lab);
+    } else if (!has) {
         complain("%s has no Raft; hunt needs the functions of "
                  "raftapi/raftapi.h, or --lab with a lab on labapi/",
                  hunt->options.impl);

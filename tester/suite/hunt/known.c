@@ -81,8 +81,7 @@ static bool see_own(struct hunt *hunt, const struct hunted *hunted,
             if (!is_test_of(hunted, i, failure)) {
                 continue;
             }
-            if (signature &&
-                signature_compare(signature, &failure->signature) == 0) {
+            if (signature && signature_covers(&failure->signature, signature)) {
                 if (!failure->is_seen || seed < failure->seen_seed) {
                     failure->seen_seed = seed;
                 }
@@ -113,10 +112,14 @@ bool known_see(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
         return see_own(hunt, hunted, seed, verdict, NULL);
     }
     struct signature signature = signature_of(verdict);
+    struct known_finding *other = finding_with(&hunt->baseline, &signature);
+    if (other && signature.reason[0] != '\0') {
+        other->is_vague |=
+            !failure_find(other, &signature, NULL)->signature.has_reason;
+    }
     if (see_own(hunt, hunted, seed, verdict, &signature)) {
         return true;
     }
-    struct known_finding *other = finding_with(&hunt->baseline, &signature);
     if (hunted->kind == HUNTED_KNOWN) { /* a fixed finding must not fail */
         struct known_finding *own = &hunt->baseline.findings[hunted->known];
         own->scenario_strays = true;
@@ -127,6 +130,7 @@ bool known_see(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
     }
     /* Any edit can move a bug to other random tests. Their runs end in any
      * order, so the row gets the lowest seed when it is settled. */
+    signature = failure_find(other, &signature, NULL)->signature;
     struct known_failure *added =
         failure_add(other, &signature, name_of(hunted), seed);
     added->is_seen = true;
@@ -282,7 +286,15 @@ size_t known_settle(struct hunt *hunt, FILE *to)
         } else if (standing == UNTRIED && finding->count > 0) {
             fprintf(to, "known, but not repeated: %s\n", finding->title);
         }
-        any |= lines || (standing == UNTRIED && finding->count > 0);
+        if (finding->is_vague) {
+            fprintf(to,
+                    "known without a reason, so it may hide other crashes "
+                    "in its function: %s\n"
+                    "    remove it from the file, and hunt again\n",
+                    finding->title);
+        }
+        any |= lines || finding->is_vague ||
+               (standing == UNTRIED && finding->count > 0);
         free(lines);
         if (finding->scenario_strays && !scenario_failure(finding)) {
             free(finding->scenario); /* it shows another finding now */

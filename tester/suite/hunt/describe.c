@@ -102,7 +102,7 @@ static void print_whole_run(const struct description *t)
 /* Has story_shrink() written STEM.json, which story->again then plays? */
 static bool has_scenario(const struct story *story)
 {
-    return story->shrunk.form >= SHRUNK_LIFTED;
+    return story->shrunk.plan.count > 0;
 }
 
 /* Does the scenario represent the cause's failures? One that a search has
@@ -117,6 +117,7 @@ static bool represents(const struct shrunk *shrunk, const struct cause *cause)
     }
     return shrunk->form == SHRUNK_LIFTED ||
            (shrunk->form == SHRUNK_TIMED && shrunk->minimal) ||
+           (shrunk->form == SHRUNK_LIKE && shrunk->minimal) ||
            (shrunk->form == SHRUNK_FOUND && is_random);
 }
 
@@ -277,6 +278,7 @@ static bool describe(struct description *t, double seconds)
     } else {
         ok = story_open(&story, &t->options, &t->hunt->impl,
                         cause->hunted->test, seconds);
+        story.any_test = true;
         if (ok && !key_equal(&story.first_key, &cause->key)) {
             fputs("  no scenario or picture, because the run ended otherwise "
                   "when it was repeated; try --verify\n",

@@ -262,7 +262,8 @@ struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
         return NULL;
     }
     char *path = text_of("%s/%s", hunt->folder, name);
-    if (!scenario_read(path, &scenario, error)) {
+    if (!scenario_read(path, &scenario, error) ||
+        !lab_scenario_bind(&scenario, path, error)) {
         complain("%s", error);
     } else if (!is_for_this_hunt(hunt,
                                  scenario_as_test(path, path, &scenario))) {

@@ -12,6 +12,7 @@
 #include "base/assert.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/shrink/shrink.h"
+#include "tester/labs/registry.h"
 #include "tester/suite/hunt/hunt.h"
 #include "tester/util/text.h"
 
@@ -215,11 +216,16 @@ bool known_replay(struct hunt *hunt)
     /* Some scenarios fail at few seeds, so one pass may be luck. */
     for (size_t i = first_scenario; i < hunt->test_count; i++) {
         const struct hunted *hunted = &hunt->tests[i];
+        const struct scenario *scenario = hunted->test->scenario;
         const struct known_failure *failure =
             scenario_failure(&baseline->findings[hunted->known]);
-        for (uint64_t k = 1; failure && !failure->is_seen && k < SHRINK_SEEDS;
-             k++) {
-            add_job(&jobs, hunt_job(hunt, hunted, failure->seed + k));
+        uint64_t first = failure ? failure->seed : seed_of(scenario);
+        int seeds = failure && failure->is_seen ? 0
+                    : scenario->seeds           ? scenario->seeds
+                    : failure                   ? SHRINK_SEEDS
+                                                : 0;
+        for (int k = 1; k < seeds; k++) {
+            add_job(&jobs, hunt_job(hunt, hunted, first + (uint64_t)k));
         }
     }
     return run_jobs(hunt, &jobs);
@@ -313,7 +319,8 @@ static bool add_scenario(struct hunt *hunt, const char *path,
 {
     char error[SCENARIO_ERROR_BYTES];
     struct scenario scenario;
-    if (!scenario_read(path, &scenario, error)) {
+    if (!scenario_read(path, &scenario, error) ||
+        !lab_scenario_bind(&scenario, path, error)) {
         complain("%s", error);
         return false;
     }

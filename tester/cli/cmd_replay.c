@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tester/cluster/scenario/scenario.h"
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/debug/variables/variables.h"
@@ -26,6 +27,7 @@
 #include "tester/run/setup/taped.h"
 #include "tester/suite/fingerprint.h"
 #include "tester/suite/fresh.h"
+#include "tester/util/text.h"
 
 struct replay {
     const struct options *options;
@@ -58,6 +60,36 @@ static void run_fresh(const struct runner_job *job, struct verdict *verdict,
     fresh_execute(job, replay->impl);
 }
 
+/* The tape's actions were chosen and timed for another run. */
+static void print_divergence(const struct replay *replay,
+                             enum verdict_kind kind)
+{
+    const char *tape = replay->taped->test.tape;
+    struct scenario scenario;
+    char error[SCENARIO_ERROR_BYTES];
+    if (kind == VERDICT_TIMEOUT) {
+        puts("the tape's time limit has ended this run, which proves nothing "
+             "about your code");
+    } else if (verdict_passed(kind)) {
+        puts("a pass proves nothing here: the tape's actions may now miss a "
+             "bug");
+    }
+    if (!text_ends_with(tape, ".tape")) {
+        return;
+    }
+    char *path =
+        text_of("%.*s.json", (int)(strlen(tape) - strlen(".tape")), tape);
+    if (scenario_read(path, &scenario, error)) {
+        struct options again = *replay->options;
+        again.time_limit_s = 0;
+        fputs("try the scenario: ", stdout);
+        print_command(&again, "run", path, NULL, stdout);
+        puts(" --seeds 20");
+        scenario_release(&scenario);
+    }
+    free(path);
+}
+
 static void report(struct replay *replay, const struct runner_job *job,
                    struct verdict *verdict)
 {
@@ -69,14 +101,20 @@ static void report(struct replay *replay, const struct runner_job *job,
     recording_end(&replay->recording, job, verdict, replay->impl);
     result->outcomes[0].policy = job->run.policy;
     results_add(&replay->results, result, &result->outcomes[0], verdict);
-    if (result->detailed) {
+    bool diverged =
+        replay->taped && !taped_is_same(replay->taped, verdict->run.hash);
+    if (diverged && verdict->kind == VERDICT_TIMEOUT) {
+        result->outcomes[0].kind = VERDICT_NOT_JUDGED;
+    } else if (result->detailed) {
         callers_add(result->detailed, *job);
         diagnosis_of(*job,
                      (struct diagnosis_options){.outcome = result->detailed,
                                                 .solution = &replay->solution});
         struct options as_run = policy_as_run(replay->options, job->run.policy);
-        last_failure_save(&as_run, job->test, job->run.seed, replay->impl,
-                          result->detailed->failure->broken->code);
+        if (!replay->taped) { /* the test at that seed may be another run */
+            last_failure_save(&as_run, job->test, job->run.seed, replay->impl,
+                              result->detailed->failure->broken->code);
+        }
         print_failure(&replay->look, replay->options, job->test,
                       result->detailed, DETAIL_STATE, true);
     }
@@ -84,6 +122,9 @@ static void report(struct replay *replay, const struct runner_job *job,
     table_run(&table, &replay->results, result);
     if (replay->taped) {
         taped_compare(replay->taped, verdict->run.hash, replay->impl);
+    }
+    if (diverged) {
+        print_divergence(replay, verdict->kind);
     }
 }
 

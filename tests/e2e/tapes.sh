@@ -90,8 +90,28 @@ fact "the tape of a test of Raft has less than 5 MB" $?
 
 run test TestBasicAgree2B --tape "$tape"
 run replay "$tape" --impl "$build/raftcore.so"
-[ $status = 0 ] && tail -n 1 "$out" | grep -q "^a different run .*: raft.so ran there, a different plug-in$"
+[ $status = 0 ] && grep -q "^a different run .*: raft.so ran there, a different plug-in$" "$out"
 fact "a tape can be played with another Raft" $?
+has '^a pass proves nothing'
+echo '{"command": "test"}' >"$scratch/beside.json"
+cp "$tape" "$scratch/beside.tape"
+shows 0 '^a pass proves nothing' replay "$scratch/beside.tape" --impl "$build/raftcore.so"
+has_no 'try the scenario'
+cp examples/what-if.json "$scratch/beside.json"
+shows 0 "^try the scenario: .* run $scratch/beside.json --impl .*raftcore.so --seeds 20$" \
+    replay "$scratch/beside.tape" --impl "$build/raftcore.so"
+shows 0 '^the same run' replay "$scratch/beside.tape"
+has_no 'proves nothing|try the scenario'
+
+# The limit of a tape is no fault of other code, and no later replay inherits it.
+shows 1 '^timeout ' test TestBackup2B --time-limit 2 --tape "$scratch/beside.tape"
+shows 1 '^TestBackup2B, seed 1: timeout' replay "$scratch/beside.tape"
+rm "$XDG_STATE_HOME/raftlab/last-failure.json"
+shows 1 "^the tape's time limit has ended this run" replay "$scratch/beside.tape" --impl "$build/raftcore.so"
+has_no 'timeout|E907|--time-limit'
+has '^not judged '
+has '^try the scenario'
+rejects 'no failure is remembered' replay
 cp "$tape" "$scratch/copy"
 run replay "$scratch/copy"
 [ $status = 0 ]

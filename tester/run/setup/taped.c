@@ -119,11 +119,16 @@ static bool known_to_differ(const char *hash, const char *other)
     return hash[0] != '\0' && other[0] != '\0' && strcmp(hash, other) != 0;
 }
 
-void taped_compare(const struct taped *taped, uint64_t hash, const char *impl)
+bool taped_is_same(const struct taped *taped, uint64_t hash)
 {
     char now[sizeof(taped->hash)];
     snprintf(now, sizeof(now), "%016" PRIx64, hash);
-    if (strcmp(now, taped->hash) == 0) {
+    return strcmp(now, taped->hash) == 0;
+}
+
+void taped_compare(const struct taped *taped, uint64_t hash, const char *impl)
+{
+    if (taped_is_same(taped, hash)) {
         puts("the same run as on the tape, event for event");
         return;
     }

@@ -24,6 +24,9 @@ struct taped {
  * cannot be played, and one line was printed. One per process. */
 bool taped_open(const char *path, struct options *options, struct taped *taped);
 
+/* Was a replay with this hash the run on the tape? */
+bool taped_is_same(const struct taped *taped, uint64_t hash);
+
 /* Print whether a replay with this hash was the run on the tape, and if not,
  * what has changed since. impl: the path of the plug-in that was replayed. */
 void taped_compare(const struct taped *taped, uint64_t hash, const char *impl);

@@ -4,6 +4,7 @@
 
 #include "tester/grade/class/records.h"
 #include "tester/grade/grading.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/util/text.h"
 
 static int cmd_grade(const struct options *options)
@@ -17,6 +18,8 @@ static int cmd_grade(const struct options *options)
         if (!options->json_path && !options->grade.out) {
             terms.options.json_path = "report.json";
         }
+        terms.remembers = true;
+        last_failure_forget();
         report = grading_run(&terms, student->standing, NULL);
     }
     int status = grading_status(report);

@@ -204,6 +204,7 @@ static int run_tests(const struct options *options, bool only_races)
         .spare = spare,
         .replaces = true,
         .nested = true,
+        .unattended = true, /* the grader chooses among all its workers */
         .earlier_causes = earlier_causes,
         .earlier_count = earlier_count,
         .heading = print_nothing,

@@ -190,10 +190,6 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
             }
         }
     }
-    /* What was compiled here is gone when somebody asks for a replay. */
-    worker.remembers =
-        !exam->has_failure && !exam->candidate.plain.compiled &&
-        !(item->kind == ITEM_RACES && exam->candidate.race.compiled);
     return worker;
 }
 

@@ -121,21 +121,75 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     json_decref(row);
 }
 
-/* The command that repeats a failure of an item on this machine. */
-static void print_again(const struct terms *terms, const char *name,
-                        const json_t *failure, FILE *to)
+static const struct item *item_named(const struct terms *terms,
+                                     const char *name)
 {
     const struct item *item = terms->rubric.items;
     while (strcmp(name, item->name) != 0) {
         item++;
     }
+    return item;
+}
+
+/* The options that repeat a failure of an item on this machine. */
+static struct options options_again(const struct terms *terms,
+                                    const struct item *item,
+                                    const json_t *failure)
+{
     struct options again = terms->options;
-    uint64_t seed = strtoull(member_text(failure, "seed"), NULL, 10);
     again.mixed &= !policy_named(member_text(failure, "policy"), &again.policy);
     again.state_warns = item->state_warns;
     again.judge = rule_is(rule_find(member_text(failure, "code")), JUDGED);
     again.ignored_traits = (unsigned)member_number(failure, "ignored_traits");
     again.traits_given = again.ignored_traits != 0;
+    if (item->kind == ITEM_RACES) {
+        again.race = true;
+        again.impl = again.race_impl ? again.race_impl : again.impl;
+    }
+    return again;
+}
+
+/* Make the failure of a row the last failure. False: it has none that replay
+ * can repeat. Grading sources leaves no seed of a closed test outside the
+ * reports. */
+static bool remember(const struct terms *terms, const json_t *row)
+{
+    const json_t *failure = json_object_get(row, "failure");
+    if (!terms->remembers || !json_object_get(failure, "test")) {
+        return false;
+    }
+    const struct item *item = item_named(terms, member_text(row, "name"));
+    struct options again = options_again(terms, item, failure);
+    if (!item_is_open(item) && again.impl &&
+        !submission_is_plugin(again.impl)) {
+        return false;
+    }
+    size_t i = item->test_count - 1;
+    while (i > 0 && !member_is(failure, "test", item->tests[i]->name)) {
+        i--;
+    }
+    last_failure_save(&again, item->tests[i],
+                      strtoull(member_text(failure, "seed"), NULL, 10), "",
+                      member_text(failure, "code"));
+    return true;
+}
+
+static void remember_first(const struct terms *terms, const json_t *report)
+{
+    const json_t *row;
+    for (size_t i = 0; (row = member_at(report, "tests", i)); i++) {
+        if (remember(terms, row)) {
+            return;
+        }
+    }
+}
+
+static void print_again(const struct terms *terms, const char *name,
+                        const json_t *failure, FILE *to)
+{
+    const struct item *item = item_named(terms, name);
+    struct options again = options_again(terms, item, failure);
+    uint64_t seed = strtoull(member_text(failure, "seed"), NULL, 10);
     if (item->kind == ITEM_SEARCH) {
         char *states = text_of("--states=%" PRIu64, item->states);
         again = (struct options){.program = again.program,
@@ -149,8 +203,6 @@ static void print_again(const struct terms *terms, const char *name,
                 item->steps ? item->steps : "");
         free(states);
     } else if (item->kind == ITEM_RACES) {
-        again.race = true;
-        again.impl = again.race_impl ? again.race_impl : again.impl;
         print_command(&again, "replay", member_text(failure, "test"), &seed,
                       to);
     } else {
@@ -342,6 +394,7 @@ void print_sheet_interrupted(const struct terms *terms,
         }
     }
     char *text = losses_text(known);
+    remember_first(terms, report);
     print_transient(&terms->options, "");
     fputs(text, stdout);
     fflush(stdout);
@@ -401,5 +454,8 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     });
     if (costliest) {
         print_closing(terms, costliest);
+    }
+    if (!remember(terms, costliest)) {
+        remember_first(terms, report);
     }
 }

@@ -13,6 +13,7 @@ struct terms {
     struct rubric rubric; /* only the items that the names select */
     double more_work;     /* by how much the options may multiply it; >= 1 */
     bool by_roles;      /* no lab was named: the plug-in says which it is for */
+    bool remembers;     /* the failure that it shows, as the last failure */
     char build[40];     /* a hash of this program and its companions */
     struct digest hash; /* of the rubric and the options */
     struct digest *runs_hashes; /* by item: of all that decides its runs */

@@ -31,25 +31,15 @@ void worker_add(struct worker *worker, const char *format, ...)
 
 static _Noreturn void execute(const struct worker *worker)
 {
-    const struct {
-        const char *name;
-        bool kept;
-    } variables[] = {
-        {CAGE_PROMISE, true},
-        {"CC", true},
-        {"CXX", true},
-        {"TMPDIR", true},
-        {"LD_LIBRARY_PATH", true},
-        {"ASAN_OPTIONS", true},
-        {"HOME", worker->remembers},
-        {"XDG_STATE_HOME", worker->remembers},
+    static const char *const variables[] = {
+        CAGE_PROMISE, "CC", "CXX", "TMPDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS",
     };
     char *environment[sizeof(variables) / sizeof(variables[0]) + 1] = {NULL};
     size_t count = 0;
     for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]); i++) {
-        const char *value = getenv(variables[i].name);
-        if (value && variables[i].kept) {
-            environment[count++] = text_of("%s=%s", variables[i].name, value);
+        const char *value = getenv(variables[i]);
+        if (value) {
+            environment[count++] = text_of("%s=%s", variables[i], value);
         }
     }
     char *program = realpath("/proc/self/exe", NULL);

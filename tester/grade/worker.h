@@ -19,7 +19,6 @@ struct worker {
     char **words; /* its command line */
     size_t count;
     bool with_errors;      /* read its standard error, too */
-    bool remembers;        /* its first failure, for `raftlab replay` */
     struct budget *budget; /* borrowed; NULL: it may take any time */
     pid_t pid;
     int fd;          /* behind output */

@@ -30,6 +30,9 @@ fact "the example elects one" $status
 run make -C "$scratch/mine" race replay SEEDS=1 RAFT=election \
     TEST=TestInitialElection2A
 fact "make race, make replay" $status
+run make -C "$scratch/mine" replay
+grep -q '^TestInitialElection2A, seed 1: fail$' "$out"
+fact "make replay repeats the last failure" $?
 run make -C "$scratch/mine" grade PART=TestInitialElection2A SEEDS=1 RAFT=election
 [ $status = 0 ] && grep -q '^no judge has confirmed' "$out"
 fact "make grade does without the judge" $?
@@ -37,8 +40,8 @@ run make -C "$scratch/mine" run RAFT=election
 grep -q '^0 passed, 0 failed, 20 not applicable, so nothing was tested$' "$out"
 fact "make run plays a scenario, for which it has no log" $?
 run make -C "$scratch/mine" replay
-grep -q '^TestInitialElection2A, seed 1: fail$' "$out"
-fact "make replay repeats the last failure" $?
+grep -q 'no failure is remembered' "$err"
+fact "after a grade that passes, make replay has nothing to repeat" $?
 
 thorough || { cli_end; exit; }
 

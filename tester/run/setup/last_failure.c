@@ -149,6 +149,14 @@ void last_failure_save(const struct options *options,
     }
 }
 
+void last_failure_forget(void)
+{
+    char path[PATH_BYTES];
+    if (find_path(path)) {
+        unlink(path);
+    }
+}
+
 /* ---- Loading -------------------------------------------------------------*/
 
 /* Version 0.1 stored only a number, which stood for one of these. */
@@ -185,7 +193,7 @@ static bool take(struct options *options, json_t *content)
     options->names = &name;
     options->name_count = 1;
     options->seed_given = true;
-    options->impl = options->impl ? options->impl : impl;
+    options->impl = options->impl || !impl[0] ? options->impl : impl;
     options->race |= race != 0;
     options->judge |= json_is_true(json_object_get(content, "judge"));
     options->state_warns |=

@@ -16,12 +16,15 @@
 #include "tester/cluster/harness/test.h"
 #include "tester/run/setup/options.h"
 
-/* Remember a run. impl: the absolute path of the plug-in; code: of the rule
- * that it broke. Without a place to write to, nothing is remembered, and
- * nothing said. */
+/* Remember a run. impl: the absolute path of the plug-in, or "" for that of
+ * options; code: of the rule that it broke. Without a place to write to,
+ * nothing is remembered, and nothing said. */
 void last_failure_save(const struct options *options,
                        const struct lab_test *test, uint64_t seed,
                        const char *impl, const char *code);
+
+/* Remember nothing, so that an older failure is not taken for a new one. */
+void last_failure_forget(void);
 
 /* Set test, seed, plug-in, policy and limits to those of the last failure,
  * unless the command line names them. False: nothing is remembered, and a line

@@ -198,7 +198,9 @@ static void do_rsm_submit(const struct making *m)
     struct bytes result = {NULL, 0};
     bool done;
     if (can_call(m) && server->rsm) {
+        m->state->submitting++;
         server_submit(server, m->value, &result, &done);
+        m->state->submitting--;
         bytes_free(&result);
     }
 }
@@ -210,7 +212,7 @@ static void do_rsm_submit(const struct making *m)
 #define YES     0, 1
 #define SERVERS 0, -1     /* the number of one */
 #define NUMBERS 0, 100000 /* more threads or clients than a run can have */
-#define DELAYS  0, 4 * SIM_SECOND
+#define DELAYS  0, 8 * SIM_SECOND
 #define SHARES  0, 1000
 #define RATES   1, 1000000
 #define CLOCKS  -1000000000, 1000000000 /* milliseconds: 11 days */

@@ -34,6 +34,7 @@ struct call_state {
     size_t client_count, helper_count;
     uint32_t ending;           /* a bit for each server that is shut down */
     int calling[CALL_SERVERS]; /* calls of each Raft that have not returned */
+    int submitting;            /* likewise of rsm_submit(), at all servers */
     int configurations;
     bool is_served; /* the last configuration is known, and has all owners */
 };

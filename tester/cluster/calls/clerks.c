@@ -53,7 +53,8 @@ void do_client_connect(const struct making *m)
 void do_client_free(const struct making *m)
 {
     struct client *client = client_at(m, m->args[0]);
-    if (client) {
+    /* Nobody could release its locks afterwards. */
+    if (client && !client->calls && !client_holds_any(client)) {
         m->state->clients[m->args[0]] = NULL;
         client_free(m->c, client);
     }

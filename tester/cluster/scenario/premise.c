@@ -1,16 +1,23 @@
-/* premise.c - demands progress where every right Raft makes it.
+/* premise.c - demands progress where every right solution makes it.
  * Layer: tester/cluster/scenario. See premise.h. */
 #include "tester/cluster/scenario/premise.h"
 
+#include <stdio.h>
+
 #include "base/assert.h"
-#include "tester/cluster/harness/clients/clients.h"
+#include "tester/cluster/harness/clients/clients_state.h"
+#include "tester/cluster/harness/clients/controllers.h"
+#include "tester/cluster/harness/clients/ctrler_calls.h"
+#include "tester/cluster/harness/clients/locks.h"
 #include "tester/cluster/harness/clients/ownership.h"
+#include "tester/cluster/harness/clients/versions.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/partition.h"
+#include "tester/cluster/harness/rsm_calls.h"
 #include "tester/cluster/scenario/steer.h"
 
 /* Until what is late has arrived, and a call to a server that was cut off has
@@ -23,10 +30,14 @@ static void mend_flows(struct cluster *c)
     for (int i = 0; i < server_count(c); i++) {
         for (int k = 0; k < server_count(c); k++) {
             set_link(c, i, k, FLOW_BOTH, FLOW_PASS);
+            set_delay(c, i, k, (struct flow_delay){.kind = FLOW_NO_DELAY});
         }
     }
     for (int i = 0; i < server_count(c); i++) {
         set_links(c, i, all_servers(c), FLOW_PASS);
+        for (int k = 0; c->lab->clients && k < CONTROLLED_CLIENTS_MAX; k++) {
+            set_client_flow(c, k, i, FLOW_BOTH, FLOW_PASS);
+        }
     }
     while (flow_kept(c->lab->net, 0, &message)) {
         discard_message(c, message.number);
@@ -54,6 +65,10 @@ void premise_make(struct cluster *c, struct call_state *made)
     }
     for (int i = 0; i < server_count(c); i++) {
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
+        hold_at(c, i, 0);
+        release_held(c, i);
+        delay_applier(c, i, 0);
+        set_writes(c, i, DISK_OPEN);
         mend_server(c, i);
     }
     sleep_ns(drain + (disturbance_ends() > sim_now()
@@ -69,12 +84,13 @@ void premise_make(struct cluster *c, struct call_state *made)
     }
     made->ending = 0;
     /* A clerk may wait at a disconnected leader for ever
-     * (docs/raft-contract.md, S6). */
-    if (too_few || c->lab->partitioned || c->lab->clients) {
+     * (docs/raft-contract.md, S6 and M2). */
+    if (too_few || c->lab->partitioned || c->lab->clients ||
+        c->lab->test->service == ROLE_RSM) {
         cluster_connect_all(c);
     }
     for (size_t i = 0; i < made->client_count; i++) {
-        if (made->clients[i]) {
+        if (made->clients[i] && !made->clients[i]->is_replaced) {
             client_connect(c, made->clients[i], NULL);
         }
     }
@@ -115,9 +131,188 @@ static void demand_progress(struct cluster *c)
     }
 }
 
+/* ---- Calls that must return -----------------------------------------------*/
+
+/* docs/raft-contract.md, S6 and M2. */
+enum { RETURN_S = 60, POLL_MS = 20 };
+
+/* A thread of its own makes the calls, because any of them may hang. A process
+ * has one run. */
+static struct asker {
+    const struct call_state *made;
+    sim_ns moved_at; /* its last progress */
+    bool executed;   /* a new command of the rsm */
+    bool ended;
+} asker;
+
+/* The one with the oldest open call, in one of these roles; NULL: none. */
+static const struct client *find_waiting(const struct cluster *c,
+                                         unsigned roles)
+{
+    const struct client *at = c->lab->clients->youngest, *found = NULL;
+    for (; at; at = at->older) {
+        if (at->calls && !at->is_replaced && (at->impl->role & roles) &&
+            (!found || at->called_at <= found->called_at)) {
+            found = at;
+        }
+    }
+    return found;
+}
+
+static bool is_stuck(const struct cluster *c)
+{
+    sim_ns limit = RETURN_S * SIM_SECOND;
+    const struct client *oldest = c->lab->clients ? find_waiting(c, ~0U) : NULL;
+    return !asker.ended && sim_now() >= asker.moved_at + limit &&
+           (!c->lab->clients ||
+            (oldest && sim_now() >= oldest->called_at + limit));
+}
+
+static void await_clients(struct cluster *c, unsigned roles)
+{
+    while (find_waiting(c, roles)) {
+        for (struct client *at = c->lab->clients->youngest; at;
+             at = at->older) {
+            const struct bytes *name = at->calls ? NULL : client_blocks(c, at);
+            if (name) {
+                asker.moved_at = sim_now();
+                client_release(c, at, *name);
+            }
+        }
+        sleep_ms(POLL_MS);
+    }
+    asker.moved_at = sim_now();
+}
+
+/* Something that every group must put into its log. */
+static void ask_change(struct cluster *c, struct client *clerk)
+{
+    enum { GID = 9999 };
+    const struct role_info *service = role_info(clerk->impl->role);
+    if (service->role == ROLE_CTRLER) {
+        ctrler_call(c, clerk, MAP_CALL(JOIN, GID));
+        ctrler_call(c, clerk, MAP_CALL(LEAVE, GID));
+    } else if (service->shards == 0) {
+        kv_put(c, clerk, "after the faults", "healed");
+    }
+    for (int shard = 0, n = 0; shard < service->shards; n++) {
+        char key[KEY_BYTES];
+        snprintf(key, sizeof(key), "healed%d", n);
+        if (service->shard_of(bytes_of_text(key)) == shard) {
+            asker.moved_at = sim_now();
+            put_versioned(c, clerk, key, "", get_version(c, clerk, key));
+            shard++;
+        }
+    }
+    asker.moved_at = sim_now();
+}
+
+/* A handler may wait for its index, so new changes fill the log for a while. */
+static void ask_changes(struct cluster *c)
+{
+    enum { FILL_S = 4, PAUSE_MS = 100 };
+    sim_ns end = sim_now() + FILL_S * SIM_SECOND;
+    struct client *clerk = client_new(c, NULL);
+    do {
+        ask_change(c, clerk);
+        sleep_ms(PAUSE_MS);
+    } while (find_waiting(c, ~0U) && sim_now() < end);
+}
+
+static void ask_clients(struct cluster *c, void *unused)
+{
+    (void)unused;
+    /* Only part 5C lets a controller recover while another is at work. */
+    await_clients(c, ROLE_CONTROLLER | ROLE_LOCK);
+    if (c->lab->clients->has_config) {
+        controller_recover(c, client_new_as(c, ROLE_CONTROLLER, NULL));
+    }
+    if (c->lab->clients->has_config || !c->lab->test->groups) {
+        ask_changes(c);
+    }
+    await_clients(c, ~0U);
+    asker.ended = true;
+}
+
+static void ask_rsm(struct cluster *c, void *unused)
+{
+    (void)unused;
+    uint64_t value;
+    for (int i = 0;
+         !counter_submit(c, i % server_count(c), COUNTER_NULL, &value); i++) {
+        sleep_ms(POLL_MS);
+    }
+    asker.executed = true;
+    asker.moved_at = sim_now();
+    while (asker.made->submitting > 0) {
+        sleep_ms(POLL_MS);
+    }
+    asker.ended = true;
+}
+
+static bool demand_calls(struct cluster *c, const struct call_state *made)
+{
+    const struct lab *lab = c->lab;
+    enum role service = lab->test->service;
+    if (!service || role_is_own(service) ||
+        (lab->test->groups && service != ROLE_SHARDKV1)) {
+        return false;
+    }
+    asker = (struct asker){made, .moved_at = sim_now()};
+    detach(spawn(c, lab->clients ? ask_clients : ask_rsm, NULL));
+    for (int s = 1; s < DEMAND_S && !asker.ended && !is_stuck(c); s++) {
+        sleep_ms(1000);
+    }
+    if (!lab->clients) {
+        REQUIRE(c, !is_stuck(c) || asker.executed, "a command is executed",
+                "no new command was executed in %d s without faults", RETURN_S);
+        REQUIRE(c, !is_stuck(c), "every submission returns",
+                "rsm_submit has not returned in %d s without faults", RETURN_S);
+        return asker.ended;
+    }
+    bool is_fair = !lab->test->groups || lab->clients->has_config;
+    for (struct client *at = lab->clients->youngest; at; at = at->older) {
+        is_fair &= !client_blocks(c, at);
+    }
+    if (is_fair && is_stuck(c)) {
+        const struct client *stuck = find_waiting(c, ~0U);
+        lab->clients->named.client = stuck->number;
+        cluster_fail(c, "a call returns",
+                     "%s of client %d has not returned in %d s without faults",
+                     stuck->calls, stuck->number, RETURN_S);
+    }
+    return is_fair && asker.ended;
+}
+
+/* In these labs, no clerk can show progress by a put. */
+static bool means_calls(const struct lab_test *test, enum demand demand)
+{
+    return demand == DEMAND_CALLS ||
+           (demand == DEMAND_PROGRESS &&
+            (test->service &
+             (ROLE_LOCK | ROLE_RSM | ROLE_CTRLER | ROLE_SHARDKV1)));
+}
+
+const char *premise_sentence(const struct lab_test *test, enum demand demand)
+{
+    if (means_calls(test, demand)) {
+        return test->service == ROLE_LOCK
+                   ? "every call must return once its lock is released"
+               : test->service == ROLE_SHARDKV1
+                   ? "every call must return, also after a recovery"
+                   : "every call must return";
+    }
+    return demand == DEMAND_LEADER  ? "a majority must elect a leader"
+           : demand == DEMAND_SHARD ? "the shard must answer"
+                                    : "a majority must make progress";
+}
+
 bool premise_demand(struct cluster *c, struct call_state *made,
                     enum demand demand, int shard)
 {
+    if (means_calls(c->lab->test, demand)) {
+        return demand_calls(c, made);
+    }
     if (demand == DEMAND_SHARD) {
         return demand_shard(c, made, shard);
     }

@@ -1,4 +1,4 @@
-/* premise.h - demands progress where every right Raft makes it.
+/* premise.h - demands progress where every right solution makes it.
  * Layer: tester/cluster/scenario.
  * Call it on the first thread of a test, once its other threads begin no
  * further call.
@@ -9,6 +9,8 @@
 
 #include "tester/cluster/calls/calls.h"
 
+struct lab_test;
+
 enum demand {
     /* A majority must agree on a command, or answer all clerks. */
     DEMAND_PROGRESS,
@@ -16,6 +18,13 @@ enum demand {
     /* All servers of a sharded service run. The shard must answer a get, unless
      * the last change is unfinished or leaves a shard without an owner. */
     DEMAND_SHARD,
+    /* Every open call of a clerk or an rsm must return, and so must those of a
+     * new client. Holders release the locks that others wait for. A new
+     * controller of shardkv1 recovers, and every shard must answer. Not fair
+     * without such calls, in shardkv, before shardkv1_init(), or if clients
+     * wait for each other's locks. DEMAND_PROGRESS means this in the labs lock,
+     * rsm, shardctrler and shardkv1. */
+    DEMAND_CALLS,
 };
 
 enum {
@@ -24,12 +33,17 @@ enum {
 };
 
 /* End all faults: no message is lost, late or held, nothing stalls, and a
- * majority is up and connected. A minority stays down. */
+ * majority is up and connected. A minority stays down, and a controller that
+ * another has replaced stays cut off. */
 void premise_make(struct cluster *c, struct call_state *made);
 
 /* Fail, or wait for ever, unless the demand is met. False: it would not be fair
- * after these calls, so nothing was demanded. */
+ * after these calls, or DEMAND_S did not suffice to tell. Calls may still be
+ * open afterwards, so do not wait for their threads. */
 bool premise_demand(struct cluster *c, struct call_state *made,
                     enum demand demand, int shard);
+
+/* What it asks of this test's service, to follow "all faults end, and". */
+const char *premise_sentence(const struct lab_test *test, enum demand demand);
 
 #endif

@@ -35,8 +35,12 @@ struct call *script_call(size_t number);
 
 /* Play the calls up to a time of the tape, without the check that failed, until
  * the first thread has no more to do. Its last call is not made if it `hangs`,
- * or waits for another thread. */
-void script_play_unchecked(struct cluster *c, sim_ns until, bool hangs);
+ * or waits for another thread. Returns that call in the first case, or NULL. */
+const struct call *script_play_unchecked(struct cluster *c, sim_ns until,
+                                         bool hangs);
+
+/* What the threads have made so far. */
+struct call_state *script_state(void);
 
 /* The other threads begin no further call. Returns what they have made. */
 struct call_state *script_halt(void);

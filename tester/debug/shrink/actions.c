@@ -11,6 +11,7 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/own_episode.h"
+#include "tester/cluster/harness/rsm_counter.h"
 #include "tester/cluster/scenario/steer.h"
 #include "tester/cluster/tape/script.h"
 #include "tester/debug/shrink/action_text.h"
@@ -70,8 +71,33 @@ static bool has_premise(enum ending ending)
 enum demand actions_demand(const struct actions *actions)
 {
     return actions->ending == ENDING_LEADER ? DEMAND_LEADER
+           : actions->awaits_calls          ? DEMAND_CALLS
            : actions->stuck_shard           ? DEMAND_SHARD
                                             : DEMAND_PROGRESS;
+}
+
+static void make_hanging(struct cluster *c, void *hanging)
+{
+    const struct call *call = hanging;
+    if (call->is_action) {
+        tell_thread("action", NO_ARGS);
+    }
+    call_make(c, script_state(), call);
+}
+
+/* The bug may be in the very call that hangs, so another thread makes it. The
+ * faults go on for a while, because they may have to strike it. */
+static void let_calls_hang(struct cluster *c, const struct call *call,
+                           sim_ns end)
+{
+    if (call && (!(call->kind->traits & AT_SERVER) ||
+                 call->kind->kind == STEP_RSM_SUBMIT)) {
+        if (call->at > sim_now()) {
+            sleep_ns(call->at - sim_now());
+        }
+        detach(spawn(c, make_hanging, (void *)call));
+    }
+    sleep_ns(end > sim_now() ? end - sim_now() : SIM_MS);
 }
 
 static void play(struct cluster *c)
@@ -84,7 +110,11 @@ static void play(struct cluster *c)
     for (size_t i = 0; i < playing->count; i++) {
         playing->calls[i]->is_action = true;
     }
-    script_play_unchecked(c, playing->end, playing->hangs);
+    const struct call *hanging =
+        script_play_unchecked(c, playing->end, playing->hangs);
+    if (playing->awaits_calls) {
+        let_calls_hang(c, hanging, end);
+    }
     if (has_premise(playing->ending)) {
         struct call_state *made = script_halt();
         enum demand demand = actions_demand(playing);
@@ -94,7 +124,7 @@ static void play(struct cluster *c)
         }
         c->lab->verdict->scenario_step = 1; /* see is_hit() of prober.c */
         if (!premise_demand(c, made, demand, playing->stuck_shard - 1) ||
-            demand == DEMAND_SHARD) { /* older calls may still wait */
+            demand >= DEMAND_SHARD) { /* older calls may still wait */
             end_not_applicable(c, "end", "no rule was broken");
         }
         call_end(c, made);
@@ -186,6 +216,11 @@ static bool fails_by_history(struct actions *actions, struct prober *prober)
     return true;
 }
 
+static bool is_stuck(enum verdict_kind kind, const char *rule)
+{
+    return kind == VERDICT_FAIL && rule_is(rule_of(kind, rule), STUCK);
+}
+
 static bool fails_by_progress(struct actions *actions, struct prober *prober,
                               FILE *tape)
 {
@@ -243,25 +278,58 @@ static bool fails_by_stuck_shard(struct actions *actions, struct prober *prober,
     return false;
 }
 
+/* However a test has noticed that something is stuck, the demand names it. */
+static bool fails_by_open_call(struct actions *actions, struct prober *prober)
+{
+    struct actions before = *actions;
+    const struct verdict *verdict = &prober->verdict;
+    struct call *call;
+    for (size_t i = 0; (call = script_call(i)) != NULL; i++) {
+        actions->end = call->kind->kind == STEP_SLEEP ? actions->end : call->at;
+        /* Only with all its faults is it sure that none of these commits. */
+        if (call->kind->kind == STEP_RSM_SUBMIT &&
+            call->value.size == COUNTER_BYTES &&
+            call->value.data[0] == COUNTER_DEC) {
+            memset(call->value.data, COUNTER_NULL, COUNTER_BYTES);
+        }
+    }
+    actions->hangs = actions->awaits_calls = true;
+    fails_with(actions, prober, ENDING_PROGRESS);
+    if (prober->gave_up || verdict->scenario_step == 0 ||
+        !is_stuck(verdict->kind, verdict->rule)) {
+        *actions = before;
+        return false;
+    }
+    prober->key = key_of(verdict);
+    prober->needs_premise = true;
+    return true;
+}
+
 static bool fails_somehow(struct actions *actions, struct prober *prober,
                           FILE *tape)
 {
     const struct lab_test *test = actions->test;
-    const struct failure_key *key = &prober->key;
-    if (test->service == ROLE_SHARDKV &&
-        (actions->hangs || (key->kind == VERDICT_FAIL &&
-                            rule_is(rule_of(key->kind, key->rule), STUCK)))) {
+    bool stuck = actions->hangs || is_stuck(prober->key.kind, prober->key.rule);
+    if (test->service == ROLE_SHARDKV && stuck) {
         actions->hangs = true;
         actions->end = script_last_call();
         return fails_by_stuck_shard(actions, prober, tape);
     }
-    /* Without a release or a recovery, right code waits for ever, too. The
-     * controller has no keys that could show progress. */
-    if (test->groups || (test->service & (ROLE_LOCK | ROLE_CTRLER))) {
-        return !actions->hangs && fails_by_history(actions, prober);
+    bool has_puts =
+        !test->groups && !(test->service & (ROLE_LOCK | ROLE_CTRLER));
+    /* Steps may still show a failure by its first key, so that must stay. */
+    bool keeps_key = !test->service || role_is_own(test->service) ||
+                     (test->scenario && !test->groups) ||
+                     (test->service == ROLE_KV && actions->hangs);
+    if ((has_puts || !actions->hangs) && fails_by_history(actions, prober)) {
+        return true;
     }
-    return fails_by_history(actions, prober) ||
-           (!prober->gave_up && fails_by_progress(actions, prober, tape));
+    if (stuck && !keeps_key && !prober->gave_up &&
+        fails_by_open_call(actions, prober)) {
+        return true;
+    }
+    return has_puts && !prober->gave_up &&
+           fails_by_progress(actions, prober, tape);
 }
 
 enum actions_fit actions_open(struct actions *actions, struct prober *prober,
@@ -383,8 +451,8 @@ static void end_at_part(void *state, size_t parts)
 static void end_earlier(struct actions *actions, struct prober *prober)
 {
     struct changes ends = {1, END_PARTS, actions, end_at_part, NULL};
-    if (!actions->hangs && actions->loss_count == 0 &&
-        actions->ending != ENDING_OWN) {
+    if ((!actions->hangs || actions->awaits_calls) &&
+        actions->loss_count == 0 && actions->ending != ENDING_OWN) {
         probe_changes(prober, actions_subject(actions), &ends);
     }
 }

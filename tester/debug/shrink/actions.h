@@ -33,6 +33,7 @@ struct actions {
     int stuck_shard;    /* that the premise asks, plus 1; 0: none */
     bool watches_saves; /* tester/cluster/harness/durable.h */
     bool hangs;         /* its time ran out */
+    bool awaits_calls;  /* the premise ends in DEMAND_CALLS */
 };
 
 enum actions_fit {

@@ -19,6 +19,8 @@ struct client {
     uint64_t id;       /* of its clerk and its locks */
     const char *calls; /* the function that has not returned; NULL: none */
     sim_ns called_at;
+    bool is_cut_off;  /* from all servers */
+    bool is_replaced; /* a controller that was so when another one recovered */
     const struct service_impl *impl;
     void *clerk;
     struct client_lock *locks;    /* locks.c */
@@ -45,6 +47,7 @@ struct clients {
     struct refuted refuted;
     struct named named;
     struct proposal *proposals; /* controllers.c */
+    bool has_config;            /* shardkv1_init() has returned */
     struct fault *faults;
     size_t fault_count, fault_room;
 };

@@ -86,6 +86,7 @@ void controller_init(struct cluster *c, struct client *controller,
 {
     propose(c, (struct controller_call){controller, SLOT(controller_init), 1,
                                         .config = first});
+    c->lab->clients->has_config = true;
 }
 
 void controller_change(struct cluster *c, struct client *controller,
@@ -97,6 +98,10 @@ void controller_change(struct cluster *c, struct client *controller,
 
 void controller_recover(struct cluster *c, struct client *controller)
 {
+    for (struct client *at = c->lab->clients->youngest; at; at = at->older) {
+        at->is_replaced = at->is_cut_off && at != controller &&
+                          at->impl->role == ROLE_CONTROLLER;
+    }
     make_call(c, (struct controller_call){controller,
                                           .slot = SLOT(controller_recover)});
 }

@@ -13,6 +13,7 @@ struct client_lock {
     struct bytes name;
     void *handle;
     bool held;
+    bool called; /* its acquire or release has not returned */
     sim_ns since;
 };
 
@@ -82,7 +83,9 @@ void client_acquire(struct cluster *c, struct client *client, struct bytes name)
     LAB_ASSERT(!client_holds(client, name));
     tell_call(-1, &event);
     struct client_lock *lock = find_or_make(c, client, name);
+    lock->called = true;
     client_run(c, client, SLOT(lock_acquire), run_acquire, lock);
+    lock->called = false;
     tell_return(-1, &event);
     const struct client *other = c->lab->clients->youngest;
     for (; other; other = other->older) {
@@ -107,8 +110,33 @@ void client_release(struct cluster *c, struct client *client, struct bytes name)
     LAB_ASSERT(lock && lock->held);
     lock->held = false;
     tell_call(-1, &event);
+    lock->called = true;
     client_run(c, client, SLOT(lock_release), run_release, lock);
+    lock->called = false;
     tell_return(-1, &event);
+}
+
+bool client_holds_any(const struct client *client)
+{
+    const struct client_lock *lock = client->locks;
+    while (lock && !lock->held) {
+        lock = lock->next;
+    }
+    return lock != NULL;
+}
+
+const struct bytes *client_blocks(const struct cluster *c,
+                                  const struct client *holder)
+{
+    const struct client *other = c->lab->clients->youngest;
+    for (; other; other = other->older) {
+        for (const struct client_lock *at = other->locks; at; at = at->next) {
+            if (at->called && client_holds(holder, at->name)) {
+                return &find(holder, at->name)->name;
+            }
+        }
+    }
+    return NULL;
 }
 
 void locks_free(struct cluster *c, struct client *client)

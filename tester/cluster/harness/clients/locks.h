@@ -22,6 +22,12 @@ bool client_holds(const struct client *client, struct bytes name);
 
 /* ---- For the harness ------------------------------------------------------*/
 
+bool client_holds_any(const struct client *client);
+
+/* The name of a lock that it holds, and another may wait for; NULL: none. */
+const struct bytes *client_blocks(const struct cluster *c,
+                                  const struct client *holder);
+
 /* Free the handles of a client, before its clerk. */
 void locks_free(struct cluster *c, struct client *client);
 

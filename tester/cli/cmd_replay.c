@@ -84,7 +84,7 @@ static void print_divergence(const struct replay *replay,
         again.time_limit_s = 0;
         fputs("try the scenario: ", stdout);
         print_command(&again, "run", path, NULL, stdout);
-        puts(" --seeds 20");
+        puts(scenario.seeds > 0 ? "" : " --seeds 20");
         scenario_release(&scenario);
     }
     free(path);

@@ -156,19 +156,19 @@ static void begin_call(struct cluster *c, const struct scenario_step *step)
     }
 }
 
-/* Older calls may wait for a change of shards that was cut short. */
 static void demand(struct cluster *c, const struct scenario_step *step)
 {
-    bool of_shard = step->kind == LIKE_DEMAND_SHARD;
+    enum demand what = step->kind == LIKE_DEMAND_SHARD
+                           ? DEMAND_SHARD
+                           : (enum demand)step->numbers[0];
     play.is_halted = true;
     premise_make(c, &play.made);
     renew_time_limit(DEMAND_S);
-    if (!premise_demand(c, &play.made,
-                        of_shard ? DEMAND_SHARD : (enum demand)step->numbers[0],
-                        step->numbers[0])) {
+    if (!premise_demand(c, &play.made, what, step->numbers[0])) {
         not_played(c, step, "a correct solution need not make progress here");
     }
-    for (size_t i = 0; !of_shard && i < play.scenario->count; i++) {
+    for (size_t i = 0; what == DEMAND_PROGRESS && i < play.scenario->count;
+         i++) {
         await(&play.errands[i], SIM_FOREVER);
     }
 }

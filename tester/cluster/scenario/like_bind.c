@@ -10,6 +10,7 @@
 #include "base/record_layout.h"
 #include "base/text.h"
 #include "tester/cluster/harness/own.h"
+#include "tester/cluster/scenario/premise.h"
 #include "tester/cluster/scenario/table.h"
 #include "tester/util/checked_json.h"
 
@@ -182,16 +183,19 @@ static bool lab_has(const struct lab_test *test,
     }
     switch (step->kind) {
     case LIKE_CALL:
+        return role_is_own(service);
     case LIKE_EPISODE:
-        return step->kind == LIKE_CALL ? role_is_own(service) : !!test->own;
+        return test->own != NULL;
     case LIKE_OFFER:
+        return !service;
     case LIKE_POLL:
-        return step->kind == LIKE_OFFER ? !service : role_has_raft(service);
+        return role_has_raft(service);
     case LIKE_SUBMIT:
         return service == ROLE_RSM;
     case LIKE_DEMAND:
-        return !role_is_own(service) && (!service || step->numbers[0] == 0);
+        return premise_suits(test, (enum demand)step->numbers[0]);
     case LIKE_DEMAND_SHARD:
+        return premise_suits(test, DEMAND_SHARD);
     case LIKE_CONFIGURATION:
         return service && role_info(service)->shards > 0;
     case LIKE_REACH:
@@ -206,7 +210,7 @@ static bool suits(const struct lab_test *test, const struct scenario_step *step,
                   struct text *wrong)
 {
     if (!lab_has(test, step)) {
-        text_put(wrong, "the lab of %s has no step \"%s\"%s", test->name,
+        text_put(wrong, "the lab of %s cannot play this \"%s\"%s", test->name,
                  step_word(step->kind), step->caller < 0 ? " of a clerk" : "");
         return false;
     }

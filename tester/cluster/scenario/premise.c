@@ -253,11 +253,6 @@ static void ask_rsm(struct cluster *c, void *unused)
 static bool demand_calls(struct cluster *c, const struct call_state *made)
 {
     const struct lab *lab = c->lab;
-    enum role service = lab->test->service;
-    if (!service || role_is_own(service) ||
-        (lab->test->groups && service != ROLE_SHARDKV1)) {
-        return false;
-    }
     asker = (struct asker){made, .moved_at = sim_now()};
     detach(spawn(c, lab->clients ? ask_clients : ask_rsm, NULL));
     for (int s = 1; s < DEMAND_S && !asker.ended && !is_stuck(c); s++) {
@@ -284,18 +279,26 @@ static bool demand_calls(struct cluster *c, const struct call_state *made)
     return is_fair && asker.ended;
 }
 
-/* In these labs, no clerk can show progress by a put. */
-static bool means_calls(const struct lab_test *test, enum demand demand)
+bool premise_suits(const struct lab_test *test, enum demand demand)
 {
-    return demand == DEMAND_CALLS ||
-           (demand == DEMAND_PROGRESS &&
-            (test->service &
-             (ROLE_LOCK | ROLE_RSM | ROLE_CTRLER | ROLE_SHARDKV1)));
+    enum role service = test->service;
+    switch (demand) {
+    case DEMAND_LEADER:
+        return !service;
+    case DEMAND_SHARD:
+        return service == ROLE_SHARDKV;
+    case DEMAND_CALLS:
+        return service && !role_is_own(service) &&
+               (!test->groups || service == ROLE_SHARDKV1);
+    default: /* a clerk must be able to show it by a put */
+        return !role_is_own(service) && !test->groups &&
+               !(service & (ROLE_LOCK | ROLE_RSM | ROLE_CTRLER));
+    }
 }
 
 const char *premise_sentence(const struct lab_test *test, enum demand demand)
 {
-    if (means_calls(test, demand)) {
+    if (demand == DEMAND_CALLS) {
         return test->service == ROLE_LOCK
                    ? "every call must return once its lock is released"
                : test->service == ROLE_SHARDKV1
@@ -310,7 +313,10 @@ const char *premise_sentence(const struct lab_test *test, enum demand demand)
 bool premise_demand(struct cluster *c, struct call_state *made,
                     enum demand demand, int shard)
 {
-    if (means_calls(c->lab->test, demand)) {
+    if (!premise_suits(c->lab->test, demand)) {
+        return false;
+    }
+    if (demand == DEMAND_CALLS) {
         return demand_calls(c, made);
     }
     if (demand == DEMAND_SHARD) {

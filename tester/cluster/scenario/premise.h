@@ -15,22 +15,24 @@ enum demand {
     /* A majority must agree on a command, or answer all clerks. */
     DEMAND_PROGRESS,
     DEMAND_LEADER, /* It must elect a leader. */
-    /* All servers of a sharded service run. The shard must answer a get, unless
-     * the last change is unfinished or leaves a shard without an owner. */
-    DEMAND_SHARD,
     /* Every open call of a clerk or an rsm must return, and so must those of a
      * new client. Holders release the locks that others wait for. A new
      * controller of shardkv1 recovers, and every shard must answer. Not fair
      * without such calls, in shardkv, before shardkv1_init(), or if clients
-     * wait for each other's locks. DEMAND_PROGRESS means this in the labs lock,
-     * rsm, shardctrler and shardkv1. */
+     * wait for each other's locks. */
     DEMAND_CALLS,
+    /* All servers of a sharded service run. The shard must answer a get, unless
+     * the last change is unfinished or leaves a shard without an owner. */
+    DEMAND_SHARD,
 };
 
 enum {
     PREMISE_S = 30, /* until all faults have ended, at most */
     DEMAND_S = 70,  /* an agreement may take 60 s */
 };
+
+/* Can the test's lab meet such a demand at all? */
+bool premise_suits(const struct lab_test *test, enum demand demand);
 
 /* End all faults: no message is lost, late or held, nothing stalls, and a
  * majority is up and connected. A minority stays down, and a controller that

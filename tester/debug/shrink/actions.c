@@ -124,7 +124,7 @@ static void play(struct cluster *c)
         }
         c->lab->verdict->scenario_step = 1; /* see is_hit() of prober.c */
         if (!premise_demand(c, made, demand, playing->stuck_shard - 1) ||
-            demand >= DEMAND_SHARD) { /* older calls may still wait */
+            demand >= DEMAND_CALLS) { /* older calls may still wait */
             end_not_applicable(c, "end", "no rule was broken");
         }
         call_end(c, made);

@@ -366,6 +366,7 @@ bool read_value(const struct reader *reader, const struct place *place,
         return read_members(reader, place, from, to);
     case KEY_COMMAND:
         return read_command(reader, place, from, to);
+    case KEY_MS:
     case KEY_COUNT:
         return read_count(reader, place, from, 1, COUNT_MAX, to);
     case KEY_TIME:

@@ -104,6 +104,10 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
     case KEY_COUNT:
         fprintf(to, "%d", *(const int *)at);
         return *(const int *)at > 0;
+    case KEY_MS:
+        fprintf(to, *number < 1000 ? "%g ms" : "%g s",
+                *number < 1000 ? *number : *number / 1000.0);
+        return *number > 0;
     case KEY_FLAG:
         fputs(strchr(key->name, '_') ? "" : key->name, to);
         return *(const bool *)at;
@@ -150,7 +154,9 @@ void step_sentence(const struct scenario_step *step, char *text, size_t size)
         fprintf(to, "at %.6f s: ", (double)step->at_ns / 1e9);
     }
     if (step->after_ms > 0) {
-        fprintf(to, "%d ms later, ", step->after_ms);
+        fputs("after ", to);
+        print_key(step, step_key(step->kind, "after_ms"), to);
+        fputs(", ", to);
     }
     long optional = -1; /* where the part in [ ] began */
     bool all = true;    /* of its values are there */

@@ -102,6 +102,7 @@ static json_t *value_json(const struct key *key, const void *base)
     case KEY_CLERKS:
     case KEY_GROUPS:
     case KEY_SIZE:
+    case KEY_MS:
     case KEY_COUNT:
         return count_json(*number);
     case KEY_TIME:

@@ -4,14 +4,14 @@
 
 #include <string.h>
 
-#include "tester/cluster/scenario/like.h"
 #include "tester/debug/shrink/transcribe.h"
 
 enum {
     FIRST_FRESH_SEED = 1000, /* beyond those that users mostly play */
     SAMPLE = 20,
     PASSES = 3,
-    LONG_STORY = 10, /* steps */
+    TIDY_WORK = 1500000, /* in addition to the budget */
+    LONG_STORY = 10,     /* steps */
 };
 
 /* What a change must multiply the worth by. One that makes the scenario robust
@@ -302,24 +302,45 @@ static int round_down(int number, int below)
     return number / unit * unit;
 }
 
-/* Leave out what the failure does not need, and keep fewer digits. */
-static bool tidy(int below)
+static bool keep_digits(int below)
 {
     struct shrink_plan *plan = copy();
-    bool restarts = like_has_body(plan_scenario(plan));
-    for (size_t i = 0; i < plan->count; i++) {
-        restarts |= plan->steps[i].kind == LIKE_RESTART ||
-                    plan->steps[i].kind == LIKE_START;
-    }
     for (size_t i = 0; i < plan->count; i++) {
         struct scenario_step *step = &plan->steps[i];
         step->after_ms = round_down(step->after_ms, below);
         step->ms = round_down(step->ms, below);
-        step->survives_restart &= restarts;
         step->await &= i + 1 < plan->count;
     }
-    plan->head.policy = SIM_RANDOM;
     return take(for_free);
+}
+
+/* Leave out the members that the failure does not need. */
+static void tidy(void)
+{
+    const struct shrink_plan *best = &work.best->plan;
+    struct shrink_plan *plan = copy();
+    bool has_more = plan->head.then_ms > 0 || plan->head.policy != SIM_RANDOM;
+    plan->head.then_ms = 0;
+    plan->head.policy = SIM_RANDOM;
+    if (has_more) {
+        take(for_free);
+    }
+    plan = copy();
+    has_more = false;
+    for (size_t i = 0; i < plan->count; i++) {
+        has_more |= plan->steps[i].survives_restart;
+        plan->steps[i].survives_restart = false;
+    }
+    if (has_more) {
+        take(for_free);
+    }
+    if (best->steps[0].after_ms > 1000) {
+        copy()->steps[0].after_ms = 1000;
+        take(for_free);
+    }
+    if (!keep_digits(10)) {
+        keep_digits(100);
+    }
 }
 
 void polish(struct rated *rated, struct prober *prober)
@@ -346,11 +367,8 @@ void polish(struct rated *rated, struct prober *prober)
             remove_steps(1, false);
         }
     }
-    if (plan->head.then_ms > 0) {
-        copy()->head.then_ms = 0;
-        take(for_free);
-    }
-    if (plan->head.like && !tidy(10)) {
-        tidy(100);
+    if (plan->head.like) {
+        prober->work = (prober->work > 0 ? prober->work : 0) + TIDY_WORK;
+        tidy();
     }
 }

@@ -351,7 +351,10 @@ static void read_fault(struct reader *in, const struct event *event)
     }
     /* In a scenario, a delay belongs to the step "run", which is told. */
     in->only_strikes |= type->kind == STEP_STRIKE_ONLY;
-    if ((type->traits & STEERS) ||
+    /* A rate in thousandths is a drift, and so a fault rather than steering. */
+    bool drifts =
+        type->kind == STEP_SET_CLOCK && event->step.args[1].value == 1000;
+    if (((type->traits & STEERS) && !drifts) ||
         (in->in_premise && !(type->traits & UNSETTLES)) ||
         (in->only_strikes && (type->kind == STEP_DISTURB_MESSAGES ||
                               type->kind == STEP_SET_LATE)) ||

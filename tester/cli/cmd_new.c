@@ -54,6 +54,9 @@ static bool check_usage(const struct options *options)
     bool is_other = options->new_course || options->new_host;
     if (options->name_count != 1) {
         complain("new takes the name of one folder, as in: raftlab new mine");
+    } else if (options->new_protocol &&
+               (lab || is_other || options->new_update)) {
+        complain("new takes --protocol with no other option than --c++");
     } else if (options->new_course && options->new_host) {
         complain("new takes --course or --host, but not both");
     } else if (options->cxx && is_other) {
@@ -177,19 +180,26 @@ int cmd_folder(int argc, char **argv)
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
 
-/* ---- Courses and adapters -------------------------------------------------*/
+/* ---- Courses, adapters and protocols --------------------------------------*/
 
-static bool new_other(const char *folder, bool is_course)
+static bool new_other(const char *folder, const struct options *options)
 {
-    bool made = false;
+    bool made = false, is_course = options->new_course;
     bool ok = make_folder(folder, &made) &&
-              (is_course ? course_start(folder) : starter_host(folder));
+              (is_course           ? course_start(folder)
+               : options->new_host ? starter_host(folder)
+                                   : starter_protocol(folder, options->cxx));
     char *quoted = text_for_shell(folder);
     if (ok && is_course) {
         printf("Edit %s/" COURSE_FILE ", and keep the folder from students: "
                "it holds your secrets.\nThen run: raftlab handout DEST "
                "--course %s\n",
                folder, quoted);
+    } else if (ok && options->new_protocol) {
+        printf(
+            "%s has a small election, for you to replace (docs/protocol.md).\n"
+            "To see a bug found, run: cd %s && make hunt BUG=1\n",
+            folder, quoted);
     } else if (ok) {
         printf("%s/adapter.c is yours to write; libraft.c beside it is an "
                "example (docs/hosting.md).\nName your library in the Makefile, "
@@ -226,15 +236,16 @@ static int cmd_new(const struct options *options)
     const char *lab = options->grade.lab;
     const char *folder = options->name_count > 0 ? options->names[0] : ".";
     if (lab && options->name_count <= 1 && !options->new_host &&
-        !options->cxx && !options->new_update &&
+        !options->cxx && !options->new_update && !options->new_protocol &&
         has_file(folder, COURSE_FILE)) {
         return add_to_course(folder, lab);
     }
     bool ok =
-        check_usage(options) && (options->new_update ? starter_update(folder)
-                                 : options->new_course || options->new_host
-                                     ? new_other(folder, options->new_course)
-                                     : new_lab(folder, options));
+        check_usage(options) &&
+        (options->new_update ? starter_update(folder)
+         : options->new_course || options->new_host || options->new_protocol
+             ? new_other(folder, options)
+             : new_lab(folder, options));
     if (ok && options->new_update) {
         printf("%s now uses this raftlab; 'make help' lists its targets.\n",
                folder);
@@ -254,12 +265,15 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_FLAG("--course", new_course,
              "start a course instead (docs/courses.md)"),
     OPT_FLAG("--host", new_host,
-             "start an adapter for a Raft library instead (docs/hosting.md)"));
+             "start an adapter for a Raft library instead (docs/hosting.md)"),
+    OPT_FLAG("--protocol", new_protocol,
+             "start the tests of a protocol of your own instead "
+             "(docs/protocol.md)"));
 
 const struct command command_new = {
-    .summary = "create a folder for a lab, an adapter or a course",
+    .summary = "create a folder for a lab, a protocol, an adapter or a course",
     .usage = "new [--c++] [--lab LAB] FOLDER\nnew --update FOLDER\n"
-             "new --host FOLDER\n"
+             "new --protocol [--c++] FOLDER\nnew --host FOLDER\n"
              "new --course FOLDER\nnew --lab NAME [COURSE]",
     .about =
         "Creates FOLDER, which must be new or empty. For Raft, it has these "

@@ -41,11 +41,14 @@ static bool add_rule(const struct test_entry *entry)
         free(says);
         return false;
     }
+    /* The lab of tools/kit/protocol.sh has no text. */
+    bool has_text = !entry->lab || strcmp(entry->lab, "protocol") != 0;
     rule_add((struct rule){
         .code = code,
         .name = lab_xstrdup(name.text),
         .says = says,
-        .where = "README.md of the lab",
+        .where = has_text ? "README.md of the lab"
+                          : text_of("%s:%d", entry->file, entry->line),
         .causes = text_as_utf8(own->causes),
         .look = "the log of the run; its topic 'tester' has the calls between "
                 "the test and the servers",

@@ -122,11 +122,12 @@ struct options {
         const char *junit; /* NULL: none */
         int shrink_s;      /* for all findings together */
     } hunt;
-    bool new_course;  /* new --course */
-    bool new_host;    /* new --host */
-    bool all_sources; /* gather --whole */
-    bool only_loads;  /* build --load: no reference is needed */
-    bool new_update;  /* new: bring a folder up to date */
+    bool new_protocol; /* new --protocol */
+    bool new_course;   /* new --course */
+    bool new_host;     /* new --host */
+    bool all_sources;  /* gather --whole */
+    bool only_loads;   /* build --load: no reference is needed */
+    bool new_update;   /* new: bring a folder up to date */
     struct {
         bool against;     /* --against was given, */
         int before;       /* behind so many names */

@@ -26,6 +26,7 @@ bool starter_later_lab(const char *folder, const json_t *lab, bool cxx);
 bool starter_handout_lab(const char *folder, const json_t *lab,
                          const char *sources);
 bool starter_host(const char *folder); /* an adapter for a Raft library */
+bool starter_protocol(const char *folder, bool cxx); /* docs/protocol.md */
 
 /* The description of the lab at the top of a learner's folder; static. */
 const json_t *starter_top_lab(const char *top);

@@ -1,0 +1,98 @@
+#!/usr/bin/env bash
+# group: tools
+# level: thorough
+# covers: course/new-protocol tools/kit/protocol.sh tester/cli/cmd_new.c tester/run/setup/starter.c
+# needs: kit
+#
+# An engineer goes from "raftlab new --protocol" to a regression test (docs/protocol.md).
+# install.sh does the first steps with an install.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL CC CXX CFLAGS CXXFLAGS CPPFLAGS SEEDS
+export XDG_CACHE_HOME=$scratch/cache
+cd "$scratch" || exit 2
+
+# junit <tests> <failures> <errors>
+junit() {
+    holds "junit.xml has $1 tests, $2 failures and $3 errors" python3 -c '
+import sys, xml.etree.ElementTree as tree
+suite = tree.parse("junit.xml").getroot()
+found = [str(len(suite.findall(".//" + tag))) for tag in ("testcase", "failure", "error")]
+sys.exit(not found == sys.argv[1:] == [suite.get(name) for name in ("tests", "failures", "errors")])' "$@"
+}
+
+rejects 'no other option than --c\+\+' new --protocol --host mine
+shows 0 'make hunt BUG=1' new --protocol 'my vote'
+rejects 'is not empty' new --protocol 'my vote'
+cd 'my vote' || exit 2
+expect 0 '^3 passed, 0 failed' make test SEEDS=20
+has_no 'course|rubric|grade|student|warning'
+junit 3 0 0
+
+# ---- From a bug to a regression test ----
+
+expect 2 '^finding 1: one leader per term' make hunt BUG=1 HUNT='--seeds 20 --shrink-seconds 600'
+holds 'the finding has a picture' test -s hunt-1/1-ONE.html
+holds 'and a scenario' cp hunt-1/1-ONE.json 'scenarios/split <vote>.json'
+expect 2 '^FAIL +scenarios/split <vote>.json' make test BUG=1 SEEDS=1
+has 'the rule: .*\(tests/faults.c:[0-9]+\)'
+expect 0 '^4 passed, 0 failed' make test SEEDS=1
+junit 4 0 0
+
+# It outlives a new name, even that of a built-in lab, and a move to C++ with a file in C.
+sed -i 's/election/raft_vote/g' election.[ch] tests/faults.c
+mv election.h raft_vote.h && mv election.c raft.c
+if needs c++ 'servers in C++'; then
+    mv raft.c raft.cpp
+    sed -i 's/^struct request {/extern "C" int spread_ms(void);\n&/; s/rand() % 300/rand() % spread_ms()/' raft.cpp
+    echo 'int spread_ms(void) { int class = 299; return class; }' >spread.c
+fi
+expect 2 '^FAIL +scenarios/split' make test BUG=1 SEEDS=1
+expect 0 '^4 passed, 0 failed' make test SEEDS=1
+has_no warning
+rm -f raft.c* spread.c && "$lab" new --protocol ../fresh >"$out"
+sed 's/election/raft_vote/g' ../fresh/election.c >raft.c
+
+# ---- What was not tested has not passed ----
+
+cat >tests/more.c <<'C'
+#include "labapi/test_clocks.h"
+#include "raft_vote.h"
+LAB_TEST(TestNever, "", .part = "other", .servers = 1, .kinds = {"raft_vote"})
+{
+    APPLIES_IF(c, false, "it never happens");
+}
+C
+echo '{' >scenarios/broken.json
+expect 2 '^4 passed, 0 failed, 2 could not be run' make test SEEDS=1
+has '^NOT RUN +TestNever'
+has '^NOT RUN +scenarios/broken.json'
+has_no 'graded'
+junit 6 0 2
+
+echo 'int wrong = ;' >tests/more.c
+expect 2 '^tests/more.c:1:.*error' make test
+holds 'no report of an earlier run is left' test ! -e junit.xml
+mv tests/more.c tests/more.cpp
+expect 2 'tests/more.cpp would never run' make test
+rm tests/more.cpp
+expect 2 'SEEDS must be a number above 0' make test SEEDS=0
+echo 'int wrong = ;' >>raft.c
+expect 2 'the servers do not compile' make
+holds 'no servers of an earlier build are left' test ! -e build/servers.so
+
+# ---- A drifting clock is drawn ----
+
+cd ../fresh || exit 2
+cat >tests/faults.c <<'C'
+#include "labapi/test_clocks.h"
+#include "election.h"
+SAFETY_RULE(is_slow, "SLOW", "nobody leads at first", "a fast clock");
+TESTER_HANDLER(Leads) { REQUIRE(c, now_ms() > 1000, is_slow, "server %d leads", server); }
+LAB_TEST(TestDrift, "", .servers = 1, .kinds = {"election"}) { set_clock_drift(c, 0, 25); sleep_ms(900); }
+C
+holds 'the test is built' make
+"$lab" why TestDrift --seed 1 --impl build/servers.so --course build --lab protocol >"$out" 2>&1
+holds 'its picture has the drift' grep -q 'the clock of server 0 runs 2.5% fast' why.html
+facts_end

@@ -52,7 +52,7 @@ new_tree() {
     ln -s "$root"/* "$tree/"
     rm -f "$tree"/*.so "$tree"/report.json
     # A reader of the tutorials has these in the root: never write through to them.
-    rm -f "$tree"/{first,buggy.c,broken.c,staff,sample,submissions,grades} "$tree"/{shrunk,found,why}.{json,html}
+    rm -f "$tree"/{first,buggy.c,broken.c,staff,sample,submissions,grades,vote} "$tree"/{shrunk,found,why}.{json,html}
 }
 
 # run <command line of a block>: its output as shown, without the command.

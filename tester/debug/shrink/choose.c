@@ -12,12 +12,12 @@
 
 /* Budgets, in scheduling steps. */
 enum {
-    MEASURE_WORK = 1500000, /* of one scenario */
-    SCAN_WORK = 5000000,
-    OTHER_RUN_WORK = 2500000,
-    OTHER_RUNS_WORK = 10000000,
-    POLISH_WORK = 10000000,
-    COUNT_WORK = 5000000,
+    MEASURE_WORK = 800000, /* of one scenario */
+    SCAN_WORK = 2400000,
+    OTHER_RUN_WORK = 1500000,
+    OTHER_RUNS_WORK = 4000000,
+    POLISH_WORK = 6000000,
+    COUNT_WORK = 3000000,
 };
 
 enum { OTHER_RUNS = 5, RUNS_PER_TEST = 3, TESTS_MAX = 64, SEEDS_MOST = 1000 };
@@ -31,10 +31,11 @@ struct failing {
 static struct {
     struct prober *prober;
     struct shrunk *shrunk;
+    const struct lab_test *first;
     struct rated best, tried;
     struct failing origin; /* of the best */
     struct failure_key key;
-    bool needs_premise;
+    bool needs_premise, is_polished;
 } choice;
 
 /* ---- Candidates ----------------------------------------------------------*/
@@ -50,7 +51,7 @@ static void set_plan(struct rated *rated, const struct scenario *scenario)
 }
 
 /* Measure a scenario of the prober's run, and keep it if it is the best. */
-static bool consider(const struct scenario *scenario)
+static bool consider(const struct scenario *scenario, size_t hidden)
 {
     struct prober *prober = choice.prober;
     int64_t left = prober->work;
@@ -58,6 +59,7 @@ static bool consider(const struct scenario *scenario)
         return false;
     }
     set_plan(&choice.tried, scenario);
+    choice.tried.hidden = hidden;
     prober->work = MEASURE_WORK;
     if (plan_is_valid(&choice.tried.plan)) {
         polish_measure(&choice.tried, prober);
@@ -67,20 +69,40 @@ static bool consider(const struct scenario *scenario)
         return false;
     }
     choice.best = choice.tried;
+    choice.is_polished = false;
     choice.origin = (struct failing){prober->test, prober->run.seed, 0};
     choice.key = prober->key;
     choice.needs_premise = prober->needs_premise;
     return true;
 }
 
+/* The test's own code hides its steps from the reader, and so does chance. The
+ * code of another test explains nothing at all. */
 static void consider_tape(FILE *tape, const struct actions *actions)
 {
+    enum { IN_CODE = 4, IN_CHANCE = 3, IN_OTHER_TEST = 20 };
     for (enum wording wording = AS_RULES;
          wording <= AS_CHANCE && !polish_is_good(&choice.best); wording++) {
         struct scenario scenario = transcribe(tape, actions, wording);
-        bool is_better = consider(&scenario);
+        size_t hidden = IN_CODE + (wording == AS_CHANCE ? IN_CHANCE : 0) +
+                        (actions->test != choice.first ? IN_OTHER_TEST : 0);
+        bool is_test =
+            scenario.count > 0 && scenario.steps[0].kind == LIKE_TEST;
+        bool is_better = consider(&scenario, is_test ? hidden : 0);
         scenario_release(is_better ? &choice.shrunk->texts : &scenario);
         choice.shrunk->texts = is_better ? scenario : choice.shrunk->texts;
+    }
+}
+
+static void polish_best(void)
+{
+    struct prober *prober = choice.prober;
+    prober->key = choice.key;
+    prober->needs_premise = choice.needs_premise;
+    prober->work = POLISH_WORK;
+    if (!choice.is_polished) {
+        polish(&choice.best, prober);
+        choice.is_polished = true;
     }
 }
 
@@ -100,7 +122,7 @@ static size_t scan(struct failing *found, struct failing first)
     struct prober *prober = choice.prober;
     size_t count = 0;
     for (uint64_t seed = 1; count < RUNS_PER_TEST && !prober_spent(prober);) {
-        int seeds = seed == 1 ? 1 : 4;
+        int seeds = seed > 1 && prober->work > 4 * prober->works[0] ? 4 : 1;
         uint32_t hits =
             probe_from(prober, (struct subject){NULL, NULL}, seed, seeds);
         for (int i = 0; i < seeds; i++, seed++) {
@@ -119,18 +141,19 @@ static size_t find_other_runs(struct failing *found, struct failing first,
                               bool any_test)
 {
     const struct lab_test *tests[TESTS_MAX] = {first.test}, *test;
-    const char *lab = any_test && first.test->own ? first.test->own->lab : NULL;
+    bool is_wide = any_test && role_is_own(first.test->service);
     size_t test_count = 1, count = 0;
-    for (size_t i = 0; lab && test_count < TESTS_MAX && (test = own_test(i));
-         i++) {
-        if (test != first.test && test->own->lab &&
-            strcmp(test->own->lab, lab) == 0) {
+    for (size_t i = 0;
+         is_wide && test_count < TESTS_MAX && (test = own_test(i)); i++) {
+        if (test != first.test && test->service == first.test->service &&
+            test->servers <= first.test->servers) {
             tests[test_count++] = test;
         }
     }
     for (size_t i = 0; i < test_count; i++) {
         choice.prober->test = tests[i];
-        choice.prober->work = SCAN_WORK / (int64_t)test_count;
+        choice.prober->work =
+            SCAN_WORK / 2 / (i > 0 ? (int64_t)test_count - 1 : 1);
         count += scan(found + count, first);
     }
     qsort(found, count, sizeof(*found), by_work);
@@ -264,14 +287,18 @@ void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
     const struct prober before = *prober;
     choice.prober = prober;
     choice.shrunk = shrunk;
+    choice.first = prober->test;
     choice.best.rate = 0;
     shrunk->plan.count = 0;
     if (own && (own->like || own->groups || own->steps[0].at_ns > 0)) {
         prober->key = key;
         prober->needs_premise = false;
-        consider(own);
+        consider(own, 0);
     } else if (tape && !own && !(prober->test->exact && !prober->test->own)) {
         consider_tape(tape, &shrunk->actions);
+        if (choice.best.rate >= 0.4 && choice.best.plan.count <= 8) {
+            polish_best(); /* that may well suffice */
+        }
         if (!polish_is_good(&choice.best)) {
             consider_others(key, any_test);
         }
@@ -283,10 +310,7 @@ void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
         prober->verdict = before.verdict;
         return;
     }
-    prober->key = choice.key;
-    prober->needs_premise = choice.needs_premise;
-    prober->work = POLISH_WORK;
-    polish(&choice.best, prober);
+    polish_best();
     count_seeds(&choice.best);
     shrunk->form = SHRUNK_LIKE;
     shrunk->from_test = choice.origin.test;

@@ -10,7 +10,7 @@ enum {
     FIRST_FRESH_SEED = 1000, /* beyond those that users mostly play */
     SAMPLE = 20,
     PASSES = 3,
-    TIDY_WORK = 1500000, /* in addition to the budget */
+    TIDY_WORK = 1000000, /* in addition to the budget */
     LONG_STORY = 10,     /* steps */
 };
 
@@ -29,16 +29,10 @@ static struct {
 
 /* ---- Rates ---------------------------------------------------------------*/
 
-/* The test's own code hides steps from the reader. */
-static size_t length_of(const struct shrink_plan *plan)
-{
-    return plan->count + (plan->steps[0].kind == LIKE_TEST ? 4 : 0);
-}
-
-static double brevity(const struct shrink_plan *plan)
+static double brevity(const struct rated *rated)
 {
     double factor = 1;
-    for (size_t i = 0; i < length_of(plan); i++) {
+    for (size_t i = 0; i < rated->plan.count + rated->hidden; i++) {
         factor *= i < LONG_STORY ? 0.887 : 0.8;
     }
     return factor;
@@ -46,12 +40,12 @@ static double brevity(const struct shrink_plan *plan)
 
 double polish_worth(const struct rated *rated)
 {
-    return rated->rate > 0 ? rated->rate * brevity(&rated->plan) : 0;
+    return rated->rate > 0 ? rated->rate * brevity(rated) : 0;
 }
 
 bool polish_is_good(const struct rated *rated)
 {
-    return rated->rate >= 0.9 && length_of(&rated->plan) <= 6;
+    return rated->rate >= 0.9 && rated->plan.count + rated->hidden <= 6;
 }
 
 static double rate_of(int hits, int seeds)
@@ -112,7 +106,7 @@ static bool take(double gain)
     static const int sizes[] = {2, 3, 5, 10, 20, 20};
     struct rated *tried = &work.tried;
     double rate = work.best->rate;
-    double need = gain * polish_worth(work.best) / brevity(&tried->plan);
+    double need = gain * polish_worth(work.best) / brevity(tried);
     need = need <= 1 ? need : rate < reliable ? (rate + 1) / 2 : 2;
     if (need > 1 || prober_spent(work.prober) || !plan_is_valid(&tried->plan)) {
         return false;
@@ -286,6 +280,10 @@ static void vary(void)
     for (size_t i = 0; i < plan->count && work.best->rate <= reliable; i++) {
         if (is_rule_step(plan->steps[i].kind)) {
             vary_rule(i, may_grow);
+        }
+        if (plan->steps[i].await && plan->steps[i].kind < LIKE_JOIN) {
+            copy()->steps[i].await = false;
+            take(clear_gain);
         }
         vary_wait(i, may_grow);
     }

@@ -13,6 +13,7 @@
 struct rated {
     struct shrink_plan plan;
     double rate;      /* an estimate; 0: no seed is known to fail */
+    size_t hidden;    /* steps that a reader does not see, roughly */
     uint64_t witness; /* a seed that fails */
 };
 

@@ -460,7 +460,8 @@ static bool read_event(struct writing *w, const struct event *event)
         read_trapped(w, event->step.args);
     } else if (strcmp(name, "round") == 0 && w->has_body) {
         read_round(w, event->step.args);
-    } else if (event->kind == EVENT_STEP || event->kind == EVENT_CALL) {
+    } else if (event->kind == EVENT_STEP || event->kind == EVENT_THREAD ||
+               event->kind == EVENT_CALL) {
         read_call(w);
     }
     return strcmp(name, "premise") != 0;

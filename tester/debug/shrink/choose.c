@@ -219,12 +219,13 @@ static void consider_others(struct failure_key key, bool any_test)
 
 /* ---- The result ----------------------------------------------------------*/
 
-/* So many seeds all pass only once in 100 times, at this rate. */
+/* So many seeds all pass only once in 100 times, even at half this rate: it is
+ * an estimate, and an edit of the solution may lower it. */
 static int seeds_for(double rate)
 {
     int seeds = 0;
     for (double all_pass = 1; all_pass > 0.01 && seeds < SEEDS_MOST; seeds++) {
-        all_pass *= 1 - rate;
+        all_pass *= 1 - rate / 2;
     }
     return seeds <= SHRINK_SEEDS ? SHRINK_SEEDS : (seeds + 9) / 10 * 10;
 }

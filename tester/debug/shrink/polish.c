@@ -134,7 +134,8 @@ static bool may_remove(const struct shrink_plan *plan, size_t from, size_t to)
 {
     enum scenario_kind before = from > 0 ? plan->steps[from - 1].kind : DO_WAIT;
     bool begins_round = before == LIKE_EPISODE || before == LIKE_SETTLE;
-    bool may = to - from < plan->count;
+    /* Without any rule, a test would draw its own faults again. */
+    bool may = to - from + (plan->steps[0].kind == LIKE_TEST) < plan->count;
     for (size_t i = from; i < to; i++) {
         enum scenario_kind kind = plan->steps[i].kind;
         may &= kind != LIKE_TEST && kind != LIKE_EPISODE && kind != LIKE_WAIT &&

@@ -272,10 +272,12 @@ void do_strike(const struct making *m)
 
 void do_rule(const struct making *m)
 {
-    add_rule(m->c, (struct message_rule){
-                       (int)m->args[0], m->server, (unsigned)m->args[1],
-                       (uint32_t)m->args[2], (sim_ns)m->args[3],
-                       (sim_ns)m->args[4], (sim_ns)m->args[5]});
+    const int64_t *args = m->args;
+    add_rule(m->c,
+             (struct message_rule){
+                 (int)args[0], m->server, (uint16_t)args[1], (uint32_t)args[2],
+                 (sim_ns)args[3], (sim_ns)args[4], (sim_ns)args[5],
+                 (int)(args[1] >> RULE_SPARED_SHIFT & INT32_MAX)});
 }
 
 void do_set_trap(const struct making *m)

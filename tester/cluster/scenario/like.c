@@ -205,6 +205,7 @@ static void arm(struct cluster *c, const struct scenario_step *step, sim_ns at)
                  .earliest = at,
                  .span = (sim_ns)step->for_ms * SIM_MS,
                  .delay = (sim_ns)step->ms * SIM_MS,
+                 .spared = step->nth > 0 ? step->nth - 1 : 0,
              });
 }
 

@@ -204,6 +204,7 @@ static bool widen(size_t i, int for_ms, double gain)
     struct scenario_step *step = &copy()->steps[i];
     step->every = step->every ? step->every : step->next;
     step->next = NULL;
+    step->nth = 0;
     step->for_ms = for_ms;
     return take(gain);
 }

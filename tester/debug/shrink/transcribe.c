@@ -18,10 +18,12 @@
 /* A request and its reply. */
 static const sim_ns round_trip = 6 * SIM_MS;
 
+enum { NTH_MOST = 4 };
+
 struct message {
     int from, to;
     char method[64];
-    sim_ns sent, alone_from; /* no other of its kind comes between the two */
+    sim_ns sent[NTH_MOST + 1]; /* it, and those of its kind before; 0: none */
 };
 
 struct clerk {
@@ -131,27 +133,34 @@ static void note_sent(struct writing *w, const struct labrpc_event *rpc)
 {
     struct message *message = message_of(w, rpc->call);
     int64_t kind[] = {rpc->from, rpc->to, rule_name(rpc->method)};
-    sim_ns *last = map_at(&w->last_sent, KEY(kind), sizeof(*last));
-    *message = (struct message){rpc->from, rpc->to, .sent = w->event->at,
-                                .alone_from = *last ? *last + round_trip : 0};
+    struct message *last = map_at(&w->last_sent, KEY(kind), sizeof(*last));
+    *message = (struct message){rpc->from, rpc->to, .sent = {w->event->at}};
+    memcpy(message->sent + 1, last->sent, NTH_MOST * sizeof(sim_ns));
     snprintf(message->method, sizeof(message->method), "%s", rpc->method);
-    *last = w->event->at;
+    *last = *message;
 }
 
-/* A rule goes just before the step that probably causes its message, or else
- * halfway between that message and the one before. */
-static sim_ns time_for_rule(const struct writing *w, const struct message *m)
+/* A rule goes just before the step that probably causes its message, and counts
+ * from there. If that is far, it goes halfway to the message before. */
+static sim_ns time_for_rule(const struct writing *w, const struct message *m,
+                            int *nth)
 {
-    sim_ns from =
-        m->alone_from > w->round_began ? m->alone_from : w->round_began;
-    sim_ns at = from == w->round_began ? from
-                : from < m->sent       ? (from + m->sent) / 2
-                                       : m->sent;
+    sim_ns cause = w->round_began;
     for (size_t i = w->has_body; i < w->is.count; i++) {
-        sim_ns of_step = (sim_ns)w->is.steps[i].at_ns;
-        at = of_step >= from && of_step <= m->sent ? of_step : at;
+        sim_ns at = (sim_ns)w->is.steps[i].at_ns;
+        cause = at > cause && at <= m->sent[0] ? at : cause;
     }
-    return at;
+    int count = 1;
+    while (count <= NTH_MOST && m->sent[count] > 0 && m->sent[count] >= cause) {
+        count++;
+    }
+    bool is_near = m->sent[0] - cause < NTH_MOST * 10 * round_trip;
+    if (count == 1 || (count <= NTH_MOST && is_near)) {
+        *nth = count > 1 ? count : 0;
+        return cause;
+    }
+    sim_ns alone = m->sent[1] + round_trip;
+    return alone < m->sent[0] ? (alone + m->sent[0]) / 2 : m->sent[0];
 }
 
 static struct scenario_step *add_rule_for(struct writing *w,
@@ -164,7 +173,10 @@ static struct scenario_step *add_rule_for(struct writing *w,
                               : fault == ORPHAN_REQUEST ? LIKE_ORPHAN
                                                         : LIKE_HOLD;
     const char *dot = strrchr(message->method, '.');
-    struct scenario_step *step = add(w, kind, time_for_rule(w, message), true);
+    int nth = 0;
+    struct scenario_step *step =
+        add(w, kind, time_for_rule(w, message, &nth), true);
+    step->nth = nth;
     int clerk = message->from - w->is.servers;
     step->next = lab_xstrdup(dot ? dot + 1 : message->method);
     step->caller = clerk < 0 ? HOST_SERVER(message->from)
@@ -191,8 +203,10 @@ static void read_struck(struct writing *w, const struct step_arg *args)
     }
     struct message message = *message_of(w, (uint64_t)call->value);
     if (call->text) { /* the test is the callee */
-        message = (struct message){(int)facts.args[0], .sent = w->event->at - 1,
-                                   .alone_from = (sim_ns)facts.args[4]};
+        sim_ns now = w->event->at, halfway = (sim_ns)facts.args[4];
+        message = (struct message){
+            (int)facts.args[0],
+            .sent = {now, 2 * halfway > now + 1 ? 2 * halfway - now - 1 : 0}};
         snprintf(message.method, sizeof(message.method), "%s", call->text);
     }
     add_rule_for(w, &message, (unsigned)facts.args[2], (sim_ns)facts.args[5]);

@@ -94,13 +94,14 @@ build() {
 # check <kind> <name> <arguments of raftlab...>: runs it, and notes its status and output. A pass
 # shows only its counts, which include the seeds that proved nothing.
 check() {
-    local status=0
-    "$RAFTLAB" "${@:3}" "${where[@]}" ${RACE:+--race} >build/output 2>&1 </dev/null || status=$?
+    local status=0 counts
+    "$RAFTLAB" "${@:3}" "${where[@]}" ${RACE:+--race} --json build/report.json >build/output 2>&1 </dev/null || status=$?
     [ $status -lt 128 ] || exit $status
     # "raftlab test" also succeeds if no run was applicable.
-    [ $status != 0 ] || grep -aqE '^[1-9][0-9]* passed' build/output || status=3
+    [ $status != 0 ] || counts=$(jq -er 'select(.passed > 0) | "\(.passed) passed" +
+        if .not_applicable > 0 then ", \(.not_applicable) not applicable" else "" end' build/report.json) || status=3
     case $status in
-        0) echo "pass     $2: $(grep -aE '^[0-9]+ passed' build/output | tail -n 1)" ;;
+        0) echo "pass     $2: $counts" ;;
         1) echo "FAIL     $2" && sed 's/^./    &/' build/output ;;
         *) echo "NOT RUN  $2" && sed 's/^./    &/' build/output ;;
     esac

@@ -76,16 +76,15 @@ static bool consider(const struct scenario *scenario, size_t hidden)
     return true;
 }
 
-/* The test's own code hides its steps from the reader, and so does chance. The
- * code of another test explains nothing at all. */
+/* The test's own code hides its steps from the reader, and that of another
+ * test explains nothing at all. */
 static void consider_tape(FILE *tape, const struct actions *actions)
 {
-    enum { IN_CODE = 4, IN_CHANCE = 3, IN_OTHER_TEST = 20 };
+    enum { IN_CODE = 4, IN_OTHER_TEST = 20 };
     for (enum wording wording = AS_RULES;
          wording <= AS_CHANCE && !polish_is_good(&choice.best); wording++) {
         struct scenario scenario = transcribe(tape, actions, wording);
-        size_t hidden = IN_CODE + (wording == AS_CHANCE ? IN_CHANCE : 0) +
-                        (actions->test != choice.first ? IN_OTHER_TEST : 0);
+        size_t hidden = actions->test == choice.first ? IN_CODE : IN_OTHER_TEST;
         bool is_test =
             scenario.count > 0 && scenario.steps[0].kind == LIKE_TEST;
         bool is_better = consider(&scenario, is_test ? hidden : 0);
@@ -295,7 +294,7 @@ void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
         prober->key = key;
         prober->needs_premise = false;
         consider(own, 0);
-    } else if (tape && !own && !(prober->test->exact && !prober->test->own)) {
+    } else if (tape && !own) {
         consider_tape(tape, &shrunk->actions);
         if (choice.best.rate >= 0.4 && choice.best.plan.count <= 8) {
             polish_best(); /* that may well suffice */

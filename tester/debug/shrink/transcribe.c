@@ -377,6 +377,8 @@ static bool is_absorbed(struct writing *w, const struct call *call)
     case STEP_CTRLER_QUERY:
     case STEP_CONFIGURATION: /* like.c does these after each change */
         return w->is.test->service == ROLE_SHARDKV;
+    case STEP_ALLOW_LOSS:
+        return true;
     case STEP_WATCH_SAVES:
         return w->is.watch_saves = true;
     default: /* what only carries a test */
@@ -546,8 +548,9 @@ struct scenario transcribe(FILE *file, const struct actions *actions,
     if (!w.is_lost) {
         add_ending(&w, event ? event->at : tape_head(tape)->end_ns);
     }
-    if (w.is_lost || (wording == AS_CHANCE && !w.has_chance &&
-                      w.is.steps[0].kind != LIKE_TEST)) {
+    bool hides_all = w.is.count == 1 && w.is.steps[0].kind == LIKE_TEST &&
+                     actions->count > 0;
+    if (w.is_lost || hides_all || (wording == AS_CHANCE && !w.has_chance)) {
         scenario_release(&w.is);
     }
     tape_close(tape);

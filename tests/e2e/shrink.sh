@@ -118,6 +118,6 @@ shrinks 'the rsm of server . is asked to increment' TestLeaderPartitionRSM 1 "$m
 has '^a search of episodes finds'
 
 # A log without an order has no steps, so its runs keep their times.
-shrinks "the reply of server . to clerk [0-9]+'s .* is lost" TestLossUnordered 1 "$mutants"/kv/12-*.so
+shrinks "clerk . retries its append" TestLossUnordered 1 "$mutants"/kv/12-*.so
 shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$mutants"/kv/12-*.so
 facts_end

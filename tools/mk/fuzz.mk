@@ -95,7 +95,7 @@ build/fuzz/fuzz_tape: \
 
 # Random bytes hardly ever become a history or a scenario.
 SEEDS_history  := tests/data/histories
-SEEDS_scenario := tester/labs/scenarios
+SEEDS_scenario := tester/labs/scenarios tests/data/scenarios/like
 SEEDS_json_text := tester/labs/scenarios
 fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
@@ -105,4 +105,4 @@ $(foreach f,class cluster_journal core_calls course description findings journal
 RUNS_submission := 100
 # -timeout is for one input. By default, a hang would last 20 minutes.
 fuzz_briefly = -seed=1 -timeout=120 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \
-    $(foreach d,$(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(d)/* | tr ' ' ,))
+    $(if $(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(addsuffix /*,$(call fuzz_seeds,$(1))) | tr ' ' ,))

@@ -66,4 +66,8 @@ void course_warn(const struct course *course, const char *lab,
  * none. */
 char *course_key(const char *folder);
 
+/* For course_rubric(). False: rubric->error says which scenario is misplaced.
+ */
+bool course_check_scenarios(const struct course *course, struct rubric *rubric);
+
 #endif

@@ -481,31 +481,6 @@ static bool read_changed(const struct course *course, const char *lab,
     return read;
 }
 
-/* Forgetting a "visibility" must not publish a scenario. */
-static bool check_hidden(const struct course *course, struct rubric *rubric)
-{
-    char *given = text_of("%s/hidden", course->folder);
-    char *folder = realpath(given, NULL);
-    bool hidden = true;
-    for (size_t i = 0; folder && hidden && i < rubric->count; i++) {
-        const struct item *item = &rubric->items[i];
-        const char *path =
-            item->kind == ITEM_SCENARIO ? item->tests[0]->name : "";
-        if (item->visibility == VISIBLE &&
-            strncmp(path, folder, strlen(folder)) == 0 &&
-            path[strlen(folder)] == '/') {
-            snprintf(rubric->error, sizeof(rubric->error),
-                     "%s%s is visible in part %s; give that part a "
-                     "\"visibility\", or move the file out of hidden/",
-                     given, path + strlen(folder), item->part);
-            hidden = false;
-        }
-    }
-    free(folder);
-    free(given);
-    return hidden;
-}
-
 /* A failure shows its seed, which must not tell those of a later lab. Courses
  * from before "seeds_by_lab" keep their seeds, so that their appeals hold. */
 static void give_secret(const struct course *course, const char *lab,
@@ -583,5 +558,5 @@ bool course_rubric(const struct course *course, const char *lab,
     if (read && secret && !rubric->secret) {
         give_secret(course, lab, rubric);
     }
-    return read && check_hidden(course, rubric);
+    return read && course_check_scenarios(course, rubric);
 }

@@ -186,7 +186,7 @@ static json_t *scenarios_in_use(const struct course *course)
     json_object_foreach(course->labs, lab, changes)
     {
         struct rubric rubric = {.count = 0};
-        /* Only a built-in lab has a Raft, which a scenario needs. */
+        /* Any other lab has a program of its own. */
         read =
             read && (!lab_built_in(lab) || course_rubric(course, lab, &rubric));
         add_scenarios(paths, &rubric);
@@ -198,7 +198,21 @@ static json_t *scenarios_in_use(const struct course *course)
     return read ? paths : NULL;
 }
 
-static void warn_of_unused(const char *folder, const json_t *in_use)
+/* Only the program of a lab on labapi/ can read that lab's rubric. */
+static bool is_of_other_lab(const char *path, const char *lab)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    struct scenario scenario;
+    if (!scenario_read(path, &scenario, error)) {
+        return false;
+    }
+    bool is = scenario.lab && strcmp(scenario.lab, lab) != 0;
+    scenario_release(&scenario);
+    return is;
+}
+
+static void warn_of_unused(const char *folder, const char *lab,
+                           const json_t *in_use)
 {
     struct dirent **entries = NULL;
     int count = scandir(folder, &entries, NULL, alphasort);
@@ -209,9 +223,10 @@ static void warn_of_unused(const char *folder, const json_t *in_use)
         if (entries[i]->d_name[0] == '.' || !real || lstat(path, &about) != 0) {
             /* It is no scenario. */
         } else if (S_ISDIR(about.st_mode)) {
-            warn_of_unused(path, in_use);
+            warn_of_unused(path, lab, in_use);
         } else if (text_ends_with(path, ".json") &&
-                   !json_object_get(in_use, real)) {
+                   !json_object_get(in_use, real) &&
+                   !is_of_other_lab(real, lab)) {
             complain("warning: %s is never run, because no part names it",
                      path);
         }
@@ -255,8 +270,9 @@ void course_warn(const struct course *course, const char *lab,
     char *hidden = text_of("%s/hidden", course->folder);
     json_t *in_use = scenarios_in_use(course);
     if (in_use) {
-        warn_of_unused(hidden, in_use);
         warn_of_idle(course, NULL, in_use);
+        add_scenarios(in_use, rubric);
+        warn_of_unused(hidden, lab, in_use);
     }
     json_decref(in_use);
     free(hidden);

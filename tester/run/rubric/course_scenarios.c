@@ -1,0 +1,59 @@
+/* course_scenarios.c - checks that a course's scenarios can be handed out.
+ * Layer: tester/run/rubric. See course.h. */
+#include "tester/run/rubric/course.h"
+
+#include <string.h>
+
+#include "tester/util/text.h"
+
+/* Forgetting a "visibility" must not publish a scenario. */
+static bool check_hidden(const struct course *course, struct rubric *rubric)
+{
+    char *given = text_of("%s/hidden", course->folder);
+    char *folder = realpath(given, NULL);
+    bool hidden = true;
+    for (size_t i = 0; folder && hidden && i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        const char *path =
+            item->kind == ITEM_SCENARIO ? item->tests[0]->name : "";
+        if (item->visibility == VISIBLE &&
+            strncmp(path, folder, strlen(folder)) == 0 &&
+            path[strlen(folder)] == '/') {
+            snprintf(rubric->error, sizeof(rubric->error),
+                     "%s%s is visible in part %s; give that part a "
+                     "\"visibility\", or move the file out of hidden/",
+                     given, path + strlen(folder), item->part);
+            hidden = false;
+        }
+    }
+    free(folder);
+    free(given);
+    return hidden;
+}
+
+/* A handout has only the visible tests, and an autograder only the graded. */
+static bool check_like(const struct item *item, struct rubric *rubric)
+{
+    const struct lab_test *like = item->tests[0]->like;
+    const struct item *row = like ? rubric_find(rubric, like) : NULL;
+    bool is_visible = item->visibility == VISIBLE;
+    if (like && (!row || (is_visible && row->visibility != VISIBLE))) {
+        snprintf(rubric->error, sizeof(rubric->error),
+                 "%s is like %s, which is not %s; name another test with the "
+                 "same servers in its \"like\"",
+                 item->tests[0]->name, like->name,
+                 row ? "visible" : "in this rubric");
+        return false;
+    }
+    return true;
+}
+
+bool course_check_scenarios(const struct course *course, struct rubric *rubric)
+{
+    bool ok = check_hidden(course, rubric);
+    for (size_t i = 0; ok && i < rubric->count; i++) {
+        ok = rubric->items[i].kind != ITEM_SCENARIO ||
+             check_like(&rubric->items[i], rubric);
+    }
+    return ok;
+}

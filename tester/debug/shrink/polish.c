@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "tester/debug/shrink/transcribe.h"
+#include "tester/cluster/harness/message_faults.h"
 
 enum {
     FIRST_FRESH_SEED = 1000, /* beyond those that users mostly play */
@@ -247,6 +247,46 @@ static void vary_wait(size_t i, bool may_grow)
     }
 }
 
+/* Store the servers in the order in which they first sent a request, at the
+ * start of this run, and return how many they are. nth: 0 counts only the
+ * method that appeared last, 1 the one before, and so on. */
+static size_t find_order(FILE *file, size_t nth,
+                         uint8_t order[LIKE_SERVERS_MAX])
+{
+    enum { METHODS = 8, START_MS = 150 };
+    struct {
+        uint32_t name;
+        uint8_t order[LIKE_SERVERS_MAX];
+        size_t count;
+    } methods[METHODS] = {{0}};
+    size_t known = 0;
+    struct tape *tape = probed_tape(file);
+    for (const struct event *event;
+         tape && (event = tape_next(tape)) && event->at < START_MS * SIM_MS;) {
+        if (event->kind != EVENT_RPC || event->rpc->what != LABRPC_DELIVERED ||
+            (unsigned)event->rpc->from >= (unsigned)tape_head(tape)->servers ||
+            event->rpc->from >= LIKE_SERVERS_MAX) {
+            continue;
+        }
+        size_t i = 0;
+        while (i < known && methods[i].name != rule_name(event->rpc->method)) {
+            i++;
+        }
+        if (i < METHODS &&
+            !memchr(methods[i].order, event->rpc->from, methods[i].count)) {
+            known += i == known;
+            methods[i].name = rule_name(event->rpc->method);
+            methods[i].order[methods[i].count++] = (uint8_t)event->rpc->from;
+        }
+    }
+    tape_close(tape);
+    if (nth >= known) {
+        return 0;
+    }
+    memcpy(order, methods[known - 1 - nth].order, LIKE_SERVERS_MAX);
+    return methods[known - 1 - nth].count;
+}
+
 /* A race at the start may decide which server gets which role. */
 static void fix_order(void)
 {
@@ -255,7 +295,7 @@ static void fix_order(void)
     plan->head.seed = work.best->witness;
     FILE *tape = probe_tape(work.prober, plan_subject(plan));
     for (size_t nth = 0; tape && nth < 3; nth++) {
-        size_t count = transcribe_order(tape, nth, order);
+        size_t count = find_order(tape, nth, order);
         plan = copy();
         memmove(plan->steps + 1, plan->steps,
                 plan->count++ * sizeof(*plan->steps));

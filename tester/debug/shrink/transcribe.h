@@ -21,10 +21,4 @@ struct scenario transcribe_whole(const struct lab_test *test, uint64_t seed);
 struct scenario transcribe(FILE *tape, const struct actions *actions,
                            enum wording wording);
 
-/* Store the servers in the order in which they first sent a request, at the
- * start of this run, and return how many they are. nth: 0 counts only the
- * method that appeared last, 1 the one before, and so on. */
-size_t transcribe_order(FILE *tape, size_t nth,
-                        uint8_t order[LIKE_SERVERS_MAX]);
-
 #endif

@@ -60,6 +60,7 @@ while IFS='|' read -r name filter says; do
 done <<'T'
 reader|.like = "TestNone"|there is no test TestNone
 reader|del(.lab) + {like: "TestStrictFigure8"}|is a scenario itself
+reader|.steps[2].do = "restrat"|did you mean "restart"
 reader|.servers = 6|has 5 servers
 reader|.steps[2].server = 5|has 5 servers
 reader|.groups = 1|the test in "like" decides that

@@ -351,7 +351,9 @@ static void finish(struct cluster *c)
     }
     for (size_t i = 0, rule = 0; i < scenario->count; i++) {
         if (is_rule_step(scenario->steps[i].kind) && !rule_has_struck(rule++)) {
-            not_played(c, &scenario->steps[i], "no such message was sent");
+            not_played(
+                c, &scenario->steps[i],
+                "no such message was sent; check its method and its servers");
         }
     }
 }

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/record_layout.h"
+#include "base/record_fields.h"
 #include "base/text.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/scenario/premise.h"
@@ -73,77 +73,76 @@ static bool read_number(const json_t *from, enum record_kind kind, int64_t *to)
            (kind != RECORD_INT || *to == (int)*to);
 }
 
-static bool fill(struct record_type *type, json_t *from, void *record,
-                 struct text *wrong);
-
-static bool fill_list(const struct record_field *field, const json_t *from,
-                      void *record, struct text *wrong)
+static void put_varint(FILE *to, uint64_t number)
 {
-    size_t count = json_array_size(from), size = field->element_type->size;
-    char *list = count > 0 ? lab_xcalloc(count, size) : NULL;
-    record_set(record, field->offset, &list, sizeof(list));
-    record_set(record, field->count_offset, &count, sizeof(count));
-    bool filled = json_is_array(from);
-    for (size_t i = 0; filled && i < count; i++) {
-        filled = json_is_object(json_array_get(from, i)) &&
-                 fill(field->element_type, json_array_get(from, i),
-                      list + i * size, wrong);
+    for (; number >= 0x80; number >>= 7) {
+        fputc((int)(number & 0x7f) | 0x80, to);
     }
-    return filled;
+    fputc((int)number, to);
 }
 
-static bool fill_field(const struct record_field *field, const json_t *from,
-                       void *record, struct text *wrong)
+static bool pack(struct record_type *type, json_t *from, struct bytes *packed,
+                 struct text *wrong);
+
+/* Write a field, or one element of a list, as record.h describes. */
+static bool put_value(struct record_member member, size_t i, json_t *from,
+                      FILE *to, struct text *wrong)
 {
     struct bytes bytes = {NULL, 0};
-    int64_t number = 0;
-    bool filled;
-    switch (field->kind) {
-    case RECORD_LIST:
-        return fill_list(field, from, record, wrong);
-    case RECORD_BOOL:
-        record_set(record, field->offset, &(bool){json_is_true(from)}, 1);
-        return json_is_boolean(from);
-    case RECORD_TEXT:
-    case RECORD_BYTES:
-        filled = bytes_of_json(from, &bytes);
-        record_set(record, field->offset, &bytes,
-                   field->kind == RECORD_TEXT ? sizeof(char *) : sizeof(bytes));
-        return filled;
-    case RECORD_INT:
-        filled = read_number(from, field->kind, &number);
-        record_set(record, field->offset, &(int){(int)number}, sizeof(int));
-        return filled;
-    default:
-        filled = read_number(from, field->kind, &number);
-        record_set(record, field->offset, &number, sizeof(number));
-        return filled;
+    int64_t number = json_is_true(from);
+    bool is_number = member.kind <= RECORD_BOOL;
+    bool is_signed = member.kind == RECORD_I64 || member.kind == RECORD_INT;
+    bool fits = member.kind == RECORD_BOOL ? json_is_boolean(from)
+                : is_number ? read_number(from, member.kind, &number)
+                : member.kind == RECORD_LIST
+                    ? pack(member.element, from, &bytes, wrong)
+                    : bytes_of_json(from, &bytes);
+    put_varint(to, (i + 1) << 3 | (is_number ? WIRE_VARINT : WIRE_DELIMITED));
+    put_varint(to, !is_number  ? bytes.size
+                   : is_signed ? (uint64_t)number << 1 ^ -(uint64_t)(number < 0)
+                               : (uint64_t)number);
+    if (bytes.size > 0) {
+        fwrite(bytes.data, 1, bytes.size, to);
+        fits &=
+            member.kind != RECORD_TEXT || !memchr(bytes.data, 0, bytes.size);
     }
+    bytes_free(&bytes);
+    return fits;
 }
 
 /* A member that is left out is zero. */
-static bool fill(struct record_type *type, json_t *from, void *record,
+static bool pack(struct record_type *type, json_t *from, struct bytes *packed,
                  struct text *wrong)
 {
-    const struct record_layout *layout = record_layout_of(type);
-    const char *name, *begin = wrong->at;
-    json_t *value;
-    json_object_foreach(from, name, value)
-    {
+    char *data = NULL;
+    const char *begin = wrong->at;
+    FILE *to = open_memstream(&data, &packed->size);
+    bool fits = json_is_object(from);
+    LAB_ASSERT(to);
+    for (void *at = json_object_iter(from); fits && at;
+         at = json_object_iter_next(from, at)) {
+        const char *name = json_object_iter_key(at);
+        json_t *value = json_object_iter_value(at);
+        struct record_member member;
         size_t i = 0;
-        while (i < layout->count && strcmp(layout->field[i].name, name) != 0) {
+        while ((member = record_member(type, i)).name &&
+               strcmp(member.name, name) != 0) {
             i++;
         }
-        if (i == layout->count ||
-            !fill_field(&layout->field[i], value, record, wrong)) {
-            if (wrong->at == begin) {
-                text_put(wrong, "\"%.40s\" does not fit RECORD(%s, %s)", name,
-                         type->name, type->fields);
-            }
-            return false;
+        bool is_list = member.name && member.kind == RECORD_LIST;
+        fits = is_list ? json_is_array(value)
+                       : member.name && put_value(member, i, value, to, wrong);
+        for (size_t k = 0; fits && k < json_array_size(value); k++) {
+            fits = put_value(member, i, json_array_get(value, k), to, wrong);
+        }
+        if (!fits && wrong->at == begin) {
+            text_put(wrong, "\"%.40s\" does not fit RECORD(%s, %s)", name,
+                     type->name, type->fields);
         }
     }
-    return true;
+    fclose(to);
+    packed->data = (uint8_t *)data;
+    return fits;
 }
 
 static bool pack_args(const struct lab_test *test,
@@ -152,13 +151,9 @@ static bool pack_args(const struct lab_test *test,
 {
     const struct test_rpc *rpc = like_rpc(test, step->method)->data;
     json_t *object = json_loads(step->args ? step->args : "{}", 0, NULL);
-    void *record = lab_xcalloc(1, rpc->args->size);
-    bool filled = fill(rpc->args, CHECKED_JSON(object), record, wrong);
-    *packed = record_pack(rpc->args, record);
-    record_free(rpc->args, record);
-    free(record);
+    bool fits = pack(rpc->args, CHECKED_JSON(object), packed, wrong);
     json_decref(object);
-    return filled;
+    return fits;
 }
 
 struct bytes like_args(const struct lab_test *test,

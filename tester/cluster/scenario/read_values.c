@@ -327,6 +327,34 @@ static bool read_format(const struct reader *reader, const struct place *place,
                   "\", the only format that this raftlab can read");
 }
 
+/* The types of like_steps.def, and words. */
+static bool read_other(const struct reader *reader, const struct place *place,
+                       const json_t *from, const struct key *key, void *to)
+{
+    switch (key->type) {
+    case KEY_NUMBER:
+    case KEY_DRIFT:
+        return read_count(reader, place, from, key->least, key->most, to);
+    case KEY_HOST:
+        return read_host(reader, place, from, to);
+    case KEY_METHOD:
+        return read_method(reader, place, from, to);
+    case KEY_RECORD:
+        *(char **)to = json_dumps(from, JSON_ENSURE_ASCII);
+        return json_is_object(from) ||
+               refuse(reader, place, "must be an object, such as {\"id\": 1}");
+    case KEY_BYTES:
+        return bytes_of_json(from, to) ||
+               refuse(reader, place, "must be text, in quotes");
+    case KEY_NUMBERS:
+    case KEY_ORDER:
+    case KEY_FAULTS:
+        return read_list(reader, place, from, key->type, to);
+    default:
+        return read_word(reader, place, from, words_of(key->type), to);
+    }
+}
+
 bool read_value(const struct reader *reader, const struct place *place,
                 json_t *from, const struct key *key, void *base)
 {
@@ -381,25 +409,7 @@ bool read_value(const struct reader *reader, const struct place *place,
         return read_seed(reader, place, from, to);
     case KEY_RANGE:
         return read_range(reader, place, from, to);
-    case KEY_NUMBER:
-    case KEY_DRIFT:
-        return read_count(reader, place, from, key->least, key->most, to);
-    case KEY_HOST:
-        return read_host(reader, place, from, to);
-    case KEY_METHOD:
-        return read_method(reader, place, from, to);
-    case KEY_RECORD:
-        *(char **)to = json_dumps(from, JSON_ENSURE_ASCII);
-        return json_is_object(from) ||
-               refuse(reader, place, "must be an object, such as {\"id\": 1}");
-    case KEY_BYTES:
-        return bytes_of_json(from, to) ||
-               refuse(reader, place, "must be text, in quotes");
-    case KEY_NUMBERS:
-    case KEY_ORDER:
-    case KEY_FAULTS:
-        return read_list(reader, place, from, key->type, to);
     default:
-        return read_word(reader, place, from, words_of(key->type), to);
+        return read_other(reader, place, from, key, to);
     }
 }

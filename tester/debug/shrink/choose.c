@@ -81,7 +81,7 @@ static bool consider(const struct scenario *scenario, size_t hidden)
 static void consider_tape(FILE *tape, const struct actions *actions)
 {
     enum { IN_CODE = 4, IN_OTHER_TEST = 20 };
-    for (enum wording wording = AS_RULES;
+    for (enum wording wording = AS_COUNTED;
          wording <= AS_CHANCE && !polish_is_good(&choice.best); wording++) {
         struct scenario scenario = transcribe(tape, actions, wording);
         size_t hidden = actions->test == choice.first ? IN_CODE : IN_OTHER_TEST;
@@ -229,6 +229,21 @@ static int seeds_for(double rate)
     return seeds <= SHRINK_SEEDS ? SHRINK_SEEDS : (seeds + 9) / 10 * 10;
 }
 
+static void explain_restarts(struct shrink_plan *plan)
+{
+    bool is_split = false;
+    for (size_t i = 0; i < plan->count; i++) {
+        struct scenario_step *step = &plan->steps[i];
+        is_split =
+            step->kind == LIKE_PARTITION ||
+            (is_split && step->kind != LIKE_HEAL && step->kind != LIKE_SETTLE);
+        if (is_split && !step->note &&
+            (step->kind == LIKE_RESTART || step->kind == LIKE_CONNECT)) {
+            step->note = "it then reaches both sides of the partition";
+        }
+    }
+}
+
 /* The file begins with a seed that fails, and its claim is about the seeds from
  * there on. That first one says nothing about the rate. */
 static void count_seeds(struct rated *rated)
@@ -253,6 +268,7 @@ static void count_seeds(struct rated *rated)
         seeds += prober->late ? 0 : more;
     }
     shrunk->plan = rated->plan;
+    explain_restarts(&shrunk->plan);
     shrunk->plan.head.seed = first;
     shrunk->plan.head.seeds = seeds_for((hits - 0.5) / seeds);
     shrunk->failed = hits;

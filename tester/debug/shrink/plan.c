@@ -72,7 +72,7 @@ static void play_leniently(struct cluster *c)
 static struct lab_test test_of(void *state, struct lab_run *run)
 {
     struct shrink_plan *plan = state;
-    const char *name = plan->head.like ? plan->head.like : plan->head.title;
+    const char *name = plan->head.like ? "the scenario" : plan->head.title;
     struct lab_test test =
         scenario_as_test(name, "shrunk", plan_scenario(plan));
     if (plan->lenient) {

@@ -29,11 +29,22 @@ static struct {
 
 /* ---- Rates ---------------------------------------------------------------*/
 
+/* A step that draws faults at random stands for a few that it hides. */
+static size_t length_of(const struct rated *rated)
+{
+    size_t length = rated->plan.count + rated->hidden;
+    for (size_t i = 0; i < rated->plan.count; i++) {
+        enum scenario_kind kind = rated->plan.steps[i].kind;
+        length += kind >= LIKE_NETWORK && kind <= LIKE_DISTURB ? 2 : 0;
+    }
+    return length;
+}
+
 static double brevity(const struct rated *rated)
 {
     double factor = 1;
-    for (size_t i = 0; i < rated->plan.count + rated->hidden; i++) {
-        factor *= i < LONG_STORY ? 0.887 : 0.8;
+    for (size_t i = length_of(rated); i > 0; i--) {
+        factor *= i <= LONG_STORY ? 0.887 : 0.8;
     }
     return factor;
 }
@@ -45,7 +56,7 @@ double polish_worth(const struct rated *rated)
 
 bool polish_is_good(const struct rated *rated)
 {
-    return rated->rate >= 0.9 && rated->plan.count + rated->hidden <= 6;
+    return rated->rate >= 0.9 && length_of(rated) <= 6;
 }
 
 static double rate_of(int hits, int seeds)
@@ -247,6 +258,26 @@ static void vary_wait(size_t i, bool may_grow)
     }
 }
 
+/* A later step may only serve to bring one more server to this side. */
+static void vary_side(size_t i)
+{
+    enum { TRIES = 2 };
+    const struct shrink_plan *best = &work.best->plan;
+    int side = best->steps[i].numbers[0];
+    for (int k = 0, tries = 0; k < best->head.servers && tries < TRIES; k++) {
+        for (size_t end = i + 2; !(side >> k & 1) && end > i; end--) {
+            if (end <= best->count && may_remove(best, i + 1, end)) {
+                copy_without(i + 1, end);
+                work.tried.plan.steps[i].numbers[0] |= 1 << k;
+                if (take(clear_gain)) {
+                    return;
+                }
+            }
+        }
+        tries += !(side >> k & 1);
+    }
+}
+
 /* Store the servers in the order in which they first sent a request, at the
  * start of this run, and return how many they are. nth: 0 counts only the
  * method that appeared last, 1 the one before, and so on. */
@@ -322,6 +353,9 @@ static void vary(void)
     for (size_t i = 0; i < plan->count && work.best->rate <= reliable; i++) {
         if (is_rule_step(plan->steps[i].kind)) {
             vary_rule(i, may_grow);
+        }
+        if (plan->steps[i].kind == LIKE_PARTITION && may_grow) {
+            vary_side(i);
         }
         if (plan->steps[i].await && plan->steps[i].kind < LIKE_JOIN) {
             copy()->steps[i].await = false;

@@ -41,7 +41,7 @@ struct writing {
     struct map *threads, *messages, *last_sent, *clerks;
     uint64_t traps[TRAPS_MAX], episode_thread;
     int clerk_count;
-    bool has_body, is_lost, has_chance, repeats, in_last_round;
+    bool has_body, is_lost, has_chance, counts, repeats, in_last_round;
     bool takes_faults; /* the episode, if any, is in a round */
     sim_ns round_began;
 };
@@ -155,7 +155,8 @@ static sim_ns time_for_rule(const struct writing *w, const struct message *m,
         count++;
     }
     bool is_near = m->sent[0] - cause < NTH_MOST * 10 * round_trip;
-    if (count == 1 || (count <= NTH_MOST && is_near)) {
+    if (count == 1 ||
+        (count <= NTH_MOST && is_near && w->wording == AS_COUNTED)) {
         *nth = count > 1 ? count : 0;
         return cause;
     }
@@ -177,6 +178,7 @@ static struct scenario_step *add_rule_for(struct writing *w,
     struct scenario_step *step =
         add(w, kind, time_for_rule(w, message, &nth), true);
     step->nth = nth;
+    w->counts |= nth > 0;
     int clerk = message->from - w->is.servers;
     step->next = lab_xstrdup(dot ? dot + 1 : message->method);
     step->caller = clerk < 0 ? HOST_SERVER(message->from)
@@ -373,10 +375,12 @@ static bool is_absorbed(struct writing *w, const struct call *call)
     case STEP_SET_LATE:
     case STEP_SET_RELIABLE:
         w->has_chance = true;
-        return w->wording == AS_RULES;
-    case STEP_CTRLER_QUERY:
+        return w->wording != AS_CHANCE;
     case STEP_CONFIGURATION: /* like.c does these after each change */
-        return w->is.test->service == ROLE_SHARDKV;
+    case STEP_CTRLER_QUERY:  /* and a demand has queries of its own */
+        return w->is.test->service == ROLE_SHARDKV ||
+               (call->kind->kind == STEP_CTRLER_QUERY &&
+                w->actions->ending == ENDING_PROGRESS);
     case STEP_ALLOW_LOSS:
         return true;
     case STEP_WATCH_SAVES:
@@ -452,7 +456,7 @@ static void read_round(struct writing *w, const struct step_arg *args)
 
 static bool takes_rules(const struct writing *w)
 {
-    return w->wording == AS_RULES && (!w->episode_thread || w->takes_faults);
+    return w->wording != AS_CHANCE && (!w->episode_thread || w->takes_faults);
 }
 
 /* False: the premise begins. */
@@ -550,7 +554,8 @@ struct scenario transcribe(FILE *file, const struct actions *actions,
     }
     bool hides_all = w.is.count == 1 && w.is.steps[0].kind == LIKE_TEST &&
                      actions->count > 0;
-    if (w.is_lost || hides_all || (wording == AS_CHANCE && !w.has_chance)) {
+    if (w.is_lost || hides_all || (wording == AS_CHANCE && !w.has_chance) ||
+        (wording == AS_COUNTED && !w.counts)) {
         scenario_release(&w.is);
     }
     tape_close(tape);

@@ -10,14 +10,18 @@
 #include "tester/debug/shrink/actions.h"
 
 /* What becomes of messages that were lost, late or repeated by chance. */
-enum wording { AS_RULES, AS_CHANCE };
+enum wording {
+    AS_COUNTED, /* rules for the nth message after a step */
+    AS_RULES,   /* rules for the next message after a time */
+    AS_CHANCE,
+};
 
 /* The scenario that only runs the test, with its own choices as at the seed.
  * The caller releases it. */
 struct scenario transcribe_whole(const struct lab_test *test, uint64_t seed);
 
 /* The same for what the actions did on their tape. It has no steps if one of
- * them has no words in a scenario, or if AS_CHANCE would change nothing. */
+ * them has no words in a scenario, or if this wording would change nothing. */
 struct scenario transcribe(FILE *tape, const struct actions *actions,
                            enum wording wording);
 

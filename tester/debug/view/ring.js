@@ -71,15 +71,17 @@ function linksSentence(run, {words, before}) {
 }
 
 // cut_calls() lasts until a step connects the two.
-function cannotCall(run, cursor, from, to) {
+function lastWiring(run, cursor, from, to) {
     return run.wirings.findLast(({id, name, lane, value}) => id <= cursor.id &&
-        (name === 'cut_calls' ? lane === from && value === to : [-1, from, to].includes(lane)))?.name === 'cut_calls';
+        (name === 'cut_calls' ? lane === from && value === to : [-1, from, to].includes(lane)))?.name;
 }
 
 // The flow at an event, at which a partition may cut the link as well.
 function lastingFlow(run, cursor, from, to) {
     const side = server => stateAt(run, server, cursor).side ?? 0;
-    return side(from) !== side(to) ? {state: 'cut', words: 'cut'}
-        : cannotCall(run, cursor, from, to) ? {state: 'cut', words: 'cut for requests'}
+    const wiring = lastWiring(run, cursor, from, to);
+    const rejoined = wiring === 'connect' && side(from) >= 0 && side(to) >= 0; // it reaches both sides
+    return side(from) !== side(to) && !rejoined ? {state: 'cut', words: 'cut'}
+        : wiring === 'cut_calls' ? {state: 'cut', words: 'cut for requests'}
         : flowOf(run, run.links[search(run.links, cursor.id, event => event.id)]?.words, from, to);
 }

@@ -46,7 +46,7 @@ void operations_hear(const struct event *event)
     struct op *op = number_map_find(&by_number, call->number);
     if (op) {
         op->returned = event->at / SIM_US;
-        op->visible = call->term == KV_OK ? op->returned : NEVER;
+        op->visible = call->status == KV_OK ? op->returned : NEVER;
         op->value = op->kind == GET ? bytes_copy(call->value) : op->value;
         return;
     }

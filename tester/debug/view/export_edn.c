@@ -46,7 +46,7 @@ static void write_op(const struct event *event, bool reads, struct map **writes,
     fprintf(to, ":type :%s, :process %d, :f :%s, :key ",
             event->kind == EVENT_CALL
                 ? "invoke"
-                : types[reads ? LIN_OK : status_outcome(call->term)],
+                : types[reads ? LIN_OK : status_outcome(call->status)],
             call->client, strchr(call->function, '_') + 1);
     quote_bytes(call->key, to);
     if (facts_versioned(event)) {

@@ -424,7 +424,7 @@ static void read_op(struct reader *in, const struct event *event,
             in->history, op->number,
             &(struct lin_response){.at = at,
                                    .outcome = versioned && !op->reads
-                                                  ? status_outcome(call->term)
+                                                  ? status_outcome(call->status)
                                                   : LIN_OK,
                                    .version = versioned ? call->index : 0,
                                    .value = op->reads ? &call->value : NULL});

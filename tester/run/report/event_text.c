@@ -299,7 +299,7 @@ static void add_return(struct text *to, const struct event_call *call)
         } else if (strcmp(call->function, "raft_read") == 0) {
             text_put(to, call->yes ? " index %" PRIu64 : " false", call->index);
         } else if (strcmp(call->function, "versioned_put") == 0) {
-            text_put(to, " %s", status_name(call->term));
+            text_put(to, " %s", status_name(call->status));
         } else if (strcmp(call->function, "versioned_get") == 0) {
             text_put(to, " version %" PRIu64 " ", call->index);
             add_bytes(to, call->value);

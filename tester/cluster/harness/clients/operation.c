@@ -188,7 +188,7 @@ void operation_run(struct cluster *c, struct operation *op)
     require_value(c, function_of(op), op->result);
     event.value = op->result.bytes;
     event.index = op->version;
-    event.term = op->status;
+    event.status = op->status;
     tell_return(-1, &event);
     require_status(c, op);
     if (op->status == KV_MAYBE && c->lab->test->exact && !sim_is_real()) {

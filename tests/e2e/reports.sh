@@ -172,7 +172,9 @@ service() {
 }
 service k4 '^  seen: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
 has 'another command was applied at its index'
-service k1 '^  seen: that result repeats the piece from clerk_append' TestUnreliable3A
+service k1 '^  seen: that piece is from clerk_append' TestUnreliable3A
+has '" is in it twice$'
+has_no 'repeats the piece'
 ends 'make why'
 
 # ---- Names that must be declared ----

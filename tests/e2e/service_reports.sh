@@ -63,7 +63,8 @@ has '^  seen: client . got no reply to [0-9]+ calls to server .; .* Perform \{.*
 
 plant kvraft kv-retry-runs-again
 expect 2 '^  every append once and in order: ' student kvraft test TEST=TestUnreliableOneKey3A SEEDS=1
-has "^  seen: that result repeats the piece from clerk_append..k., $(grep -m 1 -o '"x . . y"' "$out")"
+has "^  seen: that piece is from clerk_append..k., $(grep -m 1 -o '"x . . y"' "$out")"
+has_no 'repeats the piece'
 plant shardkv shard-served-early
 expect 2 '^  seen: .* server . of group 2 answered its Access' student shardkv next
 has_no 'Order \{'

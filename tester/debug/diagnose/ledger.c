@@ -75,41 +75,14 @@ static const char *own_name(const char *function)
 
 static void hear_order(const struct event *event)
 {
-    const struct event_call *call = &event->call;
-    struct order **latest = order_of(call->client);
-    if (event->kind == EVENT_RETURN) {
-        if (*latest) {
-            (*latest)->returned_at = event->at;
-            (*latest)->result = keep(call->value);
-        }
-        return;
+    struct order *order = operations_hear(event);
+    kept.bytes += event->call.key.size + event->call.value.size;
+    kept.ledger.incomplete |= kept.bytes > BYTES_MAX;
+    kept.ledger.orders = operations_all(&kept.ledger.count);
+    if (event->kind == EVENT_CALL) {
+        order->function = own_name(order->function);
+        *order_of(order->client) = order;
     }
-    const char *verb = strrchr(call->function, '_');
-    struct ledger *ledger = &kept.ledger;
-    struct order *order = lab_xmalloc(sizeof(*order));
-    if (ledger->count == ledger->room) {
-        ledger->room = 2 * ledger->room + 64;
-        ledger->orders =
-            lab_xrealloc((void *)ledger->orders, ledger->room * sizeof(void *));
-    }
-    ledger->orders[ledger->count++] = order;
-    *order = (struct order){
-        .kind = !verb                          ? DOES_OTHER
-                : strcmp(verb, "_get") == 0    ? GETS
-                : strcmp(verb, "_put") == 0    ? PUTS
-                : strcmp(verb, "_append") == 0 ? APPENDS
-                                               : DOES_OTHER,
-        .client = call->client,
-        .function = own_name(call->function),
-        .key = keep(call->key),
-        .value = keep(call->value),
-        .called_at = event->at,
-        .returned_at = NEVER,
-    };
-    order->has_result =
-        order->kind == GETS ||
-        (order->kind == APPENDS && lab_running()->test->service == ROLE_KVSRV);
-    *latest = order;
 }
 
 static struct exchange *add_copy(struct exchange like, bool is_duplicate)

@@ -9,21 +9,10 @@
 #define TESTER_DEBUG_DIAGNOSE_LEDGER_H
 
 #include "tester/debug/diagnose/witness.h"
+#include "tester/debug/follow/operations.h"
 
 /* In a time: it has not happened. */
 #define NEVER SIM_FOREVER
-
-/* One call of a clerk by the test. */
-struct order {
-    enum { GETS, PUTS, APPENDS, DOES_OTHER } kind;
-    int client;
-    struct bytes key, value, result;
-    bool has_result; /* a get, or an append that returns the old value */
-    const char *function;
-    sim_ns called_at, returned_at;
-    sim_ns reached_at; /* when it last sent on a working link */
-    struct exchange *first, *last;
-};
 
 struct message {
     struct record_type *type; /* NULL: there is none */
@@ -63,8 +52,8 @@ struct committed {
 /* All of it lives as long as the process. */
 struct ledger {
     struct witness *w;
-    struct order **orders;
-    size_t count, room;
+    struct order **orders; /* operations_all() */
+    size_t count;
     struct worker workers[LAB_SERVERS_MAX];
     bool incomplete;      /* the run was too large to keep */
     bool handlers_submit; /* some handler has called raft_start() itself */
@@ -79,12 +68,8 @@ const struct committed *ledger_committed(int server, uint64_t index);
 
 /* ---- operations.c: at the end of a run, each adds whole lines or nothing --*/
 
-/* Add clerk_put("k", "v"), which is no line. */
-void put_call(struct text *text, const struct order *order);
-
-/* The last operation to return (except a test's query of shardkv1), or the one
- * that was refuted: the write that its result lacks or repeats, and its last
- * requests. Returns the server that answered it last, or -1. */
+/* The last requests of operations_last(), and the write that its result lacks
+ * or repeats. Returns the server that answered it last, or -1. */
 int put_last_operation(const struct ledger *ledger, struct text *text);
 
 /* The last requests of the two clients that acquired a lock last. */

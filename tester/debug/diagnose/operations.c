@@ -3,27 +3,10 @@
  * service is not visible, so nothing here says why a result is wrong. */
 #include <string.h>
 
-#include "tester/cluster/harness/clients/clients.h"
-#include "tester/cluster/harness/clients/history.h"
 #include "tester/debug/diagnose/ledger.h"
 #include "tester/debug/diagnose/traffic.h"
-#include "tester/util/occurrences.h"
-#include "tester/util/quoted.h"
 
 enum { EXCHANGES_SHOWN = 3, SAMPLES = 200 };
-
-void put_call(struct text *text, const struct order *order)
-{
-    bool writes = order->kind == PUTS || order->kind == APPENDS;
-    text_put(text, "%s(", order->function);
-    if (order->kind != DOES_OTHER || order->key.size > 0) {
-        text_put(text, "%s", quoted(order->key, QUOTED_SHORT).text);
-    }
-    if (writes) {
-        text_put(text, ", %s", quoted(order->value, QUOTED_SHORT).text);
-    }
-    text_put(text, ")");
-}
 
 static void put_order(struct text *text, const struct order *order)
 {
@@ -31,7 +14,7 @@ static void put_order(struct text *text, const struct order *order)
     if (strcmp(order->function, "kvlock_acquire") == 0) {
         text_put(text, "client %d's ", order->client);
     }
-    put_call(text, order);
+    put_call(text, order->function, order);
 }
 
 /* When the entry of a request was first delivered; NEVER: it was not. */
@@ -74,7 +57,7 @@ static bool has_reply(const struct exchange *copy)
            copy->returned_at <= copy->order->returned_at;
 }
 
-/* Is it the last of its kind, by method and group, to have got a reply? A
+/* Is the copy the last of its method and group to have got a reply? A
  * clerk's query of a controller matters only if nobody else has answered. */
 static bool is_told(const struct ledger *ledger, const struct exchange *copy)
 {
@@ -170,60 +153,21 @@ static void put_executions(const struct ledger *ledger, struct text *text,
 
 /* ---- Values -------------------------------------------------------------*/
 
-static bool may_precede(const struct order *write, const struct order *read)
-{
-    return (write->kind == PUTS || write->kind == APPENDS) && write != read &&
-           write->called_at <= read->returned_at &&
-           bytes_equal(write->key, read->key);
-}
-
-/* How often a piece occurs in all that was written to the key of a read. */
-static size_t times_written(const struct ledger *ledger,
-                            const struct order *read, struct bytes piece)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < ledger->count; i++) {
-        const struct order *write = ledger->orders[i];
-        count +=
-            may_precede(write, read) ? occurrences(write->value, piece) : 0;
-    }
-    return count;
-}
-
-/* An append must be in the result if it had returned before the read was
- * called, and was called after every put had returned. A piece of a few bytes
- * may also arise where two others meet, so it is not counted. */
 static void put_wrong_piece(const struct ledger *ledger, struct text *text,
-                            const struct order *read)
+                            struct wrong_write wrong)
 {
-    struct bytes named = clients_named(ledger->w->lab).piece;
-    sim_ns settled = 0;
-    for (size_t i = 0; i < ledger->count; i++) {
-        const struct order *put = ledger->orders[i];
-        raise_to(&settled, put->kind == PUTS && may_precede(put, read)
-                               ? put->returned_at
-                               : 0);
+    if (!wrong.append) {
+        return;
     }
-    for (size_t i = 0; i < ledger->count; i++) {
-        const struct order *write = ledger->orders[i];
-        struct bytes piece = write->value;
-        if (write->kind != APPENDS || !may_precede(write, read) ||
-            piece.size == 0 || (named.size > 0 && !bytes_equal(piece, named))) {
-            continue;
-        }
-        size_t count = occurrences(read->result, piece);
-        bool lacks = count == 0 && write->called_at >= settled &&
-                     write->returned_at < read->called_at;
-        if (lacks || (count > 1 && (piece.size == 1 || piece.size > 4) &&
-                      count > times_written(ledger, read, piece))) {
-            text_put(text, lacks ? "that result lacks the piece from "
-                                 : "that result repeats the piece from ");
-            put_order(text, write);
-            text_put(text, ", called at %.3f s\n", seconds(write->called_at));
-            put_executions(ledger, text, write);
-            return;
-        }
+    if (wrong.is_told) {
+        text_put(text, "that piece is from ");
+    } else {
+        text_put(text, "that result %s the piece from ",
+                 wrong.flaw == FLAW_LOST ? "lacks" : "repeats");
     }
+    put_order(text, wrong.append);
+    text_put(text, ", called at %.3f s\n", seconds(wrong.append->called_at));
+    put_executions(ledger, text, wrong.append);
 }
 
 /* Was each entry of a write replaced, although its clerk has returned? */
@@ -255,24 +199,15 @@ static void put_lost_write(const struct ledger *ledger, struct text *text,
 
 int put_last_operation(const struct ledger *ledger, struct text *text)
 {
-    struct refuted refuted = history_refuted(ledger->w->lab);
-    const struct order *last = NULL;
-    for (size_t i = 0; i < ledger->count; i++) {
-        const struct order *order = ledger->orders[i];
-        if (order->returned_at != NEVER &&
-            strcmp(order->function, "shardkv1_query") != 0 &&
-            (!refuted.found || (order->returned_at <= refuted.returned_at &&
-                                bytes_equal(order->key, refuted.key))) &&
-            (!last || order->returned_at >= last->returned_at)) {
-            last = order;
-        }
-    }
+    const struct order *last = operations_last(false);
     if (!last || ledger->incomplete) {
         return -1;
     }
     int server = put_requests(ledger, text, last, EXCHANGES_SHOWN);
-    if (last->has_result) {
-        put_wrong_piece(ledger, text, last);
+    /* An append of kvsrv returns the old value. */
+    if (last->kind == GETS || (last->kind == APPENDS &&
+                               ledger->w->lab->test->service == ROLE_KVSRV)) {
+        put_wrong_piece(ledger, text, operations_wrong_write(last));
         put_lost_write(ledger, text, last);
     }
     return server;

@@ -18,7 +18,7 @@ static bool is_cut_off(const struct witness *w, const struct order *order)
            order->reached_at + 10 * SIM_SECOND < w->now;
 }
 
-/* That of the client which the failure names, or else the oldest. */
+/* The open order of the client that the failure names, or else the oldest. */
 static const struct order *waiting_order(const struct ledger *ledger)
 {
     const struct witness *w = ledger->w;
@@ -110,7 +110,7 @@ bool put_waiting_clerk(const struct ledger *ledger, struct text *text)
     struct shard_owner owner;
     if (order && clients_named(w->lab).client < 0) {
         text_put(text, "client %d has waited for ", order->client);
-        put_call(text, order);
+        put_call(text, order->function, order);
         text_put(text, " since %.3f s", seconds(order->called_at));
         if (order->kind != DOES_OTHER &&
             ownership_find(w->lab, order->client, order->key, &owner)) {

@@ -7,75 +7,93 @@
 
 #include <string.h>
 
-#include "base/text.h"
 #include "kvsrv1/versioned.h"
-#include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/debug/follow/messages.h"
+#include "tester/debug/follow/survey.h"
+#include "tester/debug/view/facts.h"
 #include "tester/util/number_map.h"
 #include "tester/util/occurrences.h"
 #include "tester/util/quoted.h"
 
-enum {
+#define STALL      SIM_SECOND
+#define LONG_STALL (4 * SIM_SECOND)
 
-    STALL_US = 1000000,
-    LONG_STALL_US = 4000000,
+enum {
     PIECES_MAX = 20,
     CANDIDATES_MAX = 400, /* writes that are compared with all the others */
 };
 
-struct op {
-    enum { GET, PUT, APPEND } kind;
-    int client;
-    uint64_t called, returned;
-    uint64_t visible;        /* each later get must reflect this write */
-    struct bytes key, value; /* of a get: its result */
-};
-
 static struct number_map by_number;
-static struct op **ops; /* in the order of their calls */
+static struct order **ops; /* in the order of their calls */
 static size_t count;
 
-void operations_hear(const struct event *event)
+struct order *operations_hear(const struct event *event)
 {
-    static const char *const names[] = {"clerk_get", "clerk_put",
-                                        "clerk_append", "versioned_get",
-                                        "versioned_put"};
     const struct event_call *call = &event->call;
-    struct op *op = number_map_find(&by_number, call->number);
+    struct order *op = number_map_find(&by_number, call->number);
+    enum lin_function function;
     if (op) {
-        op->returned = event->at / SIM_US;
-        op->visible = call->status == KV_OK ? op->returned : NEVER;
-        op->value = op->kind == GET ? bytes_copy(call->value) : op->value;
-        return;
-    }
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (event->kind == EVENT_CALL && call->client >= 0 &&
-            strcmp(call->function, names[i]) == 0) {
-            op = lab_xmalloc(sizeof(*op));
-            *op = (struct op){i % (APPEND + 1),
-                              call->client,
-                              event->at / SIM_US,
-                              NEVER,
-                              NEVER,
-                              bytes_copy(call->key),
-                              bytes_copy(call->value)};
-            number_map_add(&by_number, call->number, op);
-            if ((count & (count - 1)) == 0) {
-                ops = lab_xrealloc(ops, (2 * count + 1) * sizeof(struct op *));
-            }
-            ops[count++] = op;
+        op->returned_at = event->at;
+        op->visible_at = call->status == KV_OK ? event->at : NEVER;
+        op->result = bytes_copy(call->value);
+    } else if (event->kind == EVENT_CALL && call->client >= 0) {
+        op = lab_xmalloc(sizeof(*op));
+        *op = (struct order){
+            .kind = DOES_OTHER,
+            .client = call->client,
+            .key = bytes_copy(call->key),
+            .value = bytes_copy(call->value),
+            .function = call->function,
+            .called_at = event->at,
+            .returned_at = NEVER,
+            .visible_at = NEVER,
+        };
+        if (facts_clerk(event, &function)) {
+            static const int kinds[] = {
+                [LIN_READ] = GETS, [LIN_WRITE] = PUTS, [LIN_APPEND] = APPENDS};
+            op->kind = kinds[function];
         }
+        number_map_add(&by_number, call->number, op);
+        if ((count & (count - 1)) == 0) {
+            ops = lab_xrealloc(ops, (2 * count + 1) * sizeof(struct order *));
+        }
+        ops[count++] = op;
     }
+    return op;
+}
+
+struct order **operations_all(size_t *how_many)
+{
+    *how_many = count;
+    return ops;
+}
+
+static bool writes(const struct order *op)
+{
+    return op->kind == PUTS || op->kind == APPENDS;
+}
+
+void put_call(struct text *text, const char *name, const struct order *order)
+{
+    text_put(text, "%s(", name);
+    if (order->kind != DOES_OTHER || order->key.size > 0) {
+        text_put(text, "%s", quoted(order->key, QUOTED_SHORT).text);
+    }
+    if (writes(order)) {
+        text_put(text, ", %s", quoted(order->value, QUOTED_SHORT).text);
+    }
+    text_put(text, ")");
 }
 
 /* ---- The write -----------------------------------------------------------*/
 
-static bool may_precede(const struct op *write, const struct op *get)
+bool may_precede(const struct order *write, const struct order *read)
 {
-    return write->kind != GET && write->called <= get->returned &&
-           bytes_equal(write->key, get->key);
+    return writes(write) && write != read &&
+           write->called_at <= read->returned_at &&
+           bytes_equal(write->key, read->key);
 }
 
 static bool begins_with(struct bytes whole, struct bytes part)
@@ -97,14 +115,14 @@ static bool ends_within(struct bytes value, struct bytes piece)
     return false;
 }
 
-/* Can no other operation until then have put these bytes into a key or value?
- */
-static bool is_distinctive(const struct op *write, struct bytes piece,
-                           uint64_t until)
+/* Is this write the only source of the piece in any key or value until then? */
+static bool is_distinctive(const struct order *write, struct bytes piece,
+                           sim_ns until)
 {
-    for (size_t i = 0; i < count && ops[i]->called <= until; i++) {
-        if (occurrences(ops[i]->key, piece) > 0 ||
-            (ops[i]->kind != GET &&
+    for (size_t i = 0; i < count && ops[i]->called_at <= until; i++) {
+        if ((ops[i]->kind != DOES_OTHER &&
+             occurrences(ops[i]->key, piece) > 0) ||
+            (writes(ops[i]) &&
              (ends_within(ops[i]->value, piece) ||
               (ops[i] != write && occurrences(ops[i]->value, piece) > 0)))) {
             return false;
@@ -113,39 +131,40 @@ static bool is_distinctive(const struct op *write, struct bytes piece,
     return piece.size > 0;
 }
 
-/* Times are rounded, so only one clerk's equal times have an order. */
-static bool is_before(const struct op *one, const struct op *other)
+/* Equal times have an order only within one clerk. */
+static bool is_before(const struct order *one, const struct order *other)
 {
-    return one->visible < other->called ||
-           (one->visible == other->called && one->client == other->client &&
-            one->called < other->called);
+    return one->visible_at < other->called_at ||
+           (one->visible_at == other->called_at &&
+            one->client == other->client && one->called_at < other->called_at);
 }
 
-/* Had it returned before the get was called, or had another get shown it? */
-static bool precedes(const struct op *write, const struct op *get)
+/* Had the write returned before the get was called, or had another get shown
+ * it? */
+static bool precedes(const struct order *write, const struct order *get)
 {
     if (is_before(write, get)) {
         return true;
     }
     for (size_t i = 0; i < count; i++) {
-        if (ops[i]->kind == GET && ops[i]->returned < get->called &&
-            ops[i]->returned >= write->called &&
+        if (ops[i]->kind == GETS && ops[i]->returned_at < get->called_at &&
+            ops[i]->returned_at >= write->called_at &&
             bytes_equal(ops[i]->key, get->key) &&
-            occurrences(ops[i]->value, write->value) > 0) {
-            return is_distinctive(write, write->value, get->returned);
+            occurrences(ops[i]->result, write->value) > 0) {
+            return is_distinctive(write, write->value, get->returned_at);
         }
     }
     return false;
 }
 
 /* Does the result have a piece that only writes before this put contain? */
-static bool outlives(const struct op *get, const struct op *put)
+static bool outlives(const struct order *get, const struct order *put)
 {
     for (size_t i = 0, tried = 0; i < count && tried < PIECES_MAX; i++) {
         struct bytes piece = ops[i]->value;
         if (!may_precede(ops[i], get) || !is_before(ops[i], put) ||
             piece.size < SHORTEST_NEEDLE ||
-            occurrences(get->value, piece) == 0) {
+            occurrences(get->result, piece) == 0) {
             continue;
         }
         size_t k = 0;
@@ -162,20 +181,21 @@ static bool outlives(const struct op *get, const struct op *put)
     return false;
 }
 
-static bool lacks(const struct op *get, const struct op *write)
+static bool lacks(const struct order *get, const struct order *write)
 {
-    if (write->kind == PUT && begins_with(get->value, write->value)) {
+    if (write->kind == PUTS && begins_with(get->result, write->value)) {
         return write->value.size == 0 && precedes(write, get) &&
                outlives(get, write);
     }
-    if (write->kind == APPEND &&
-        (write->value.size == 0 || occurrences(get->value, write->value) > 0)) {
+    if (write->kind == APPENDS &&
+        (write->value.size == 0 ||
+         occurrences(get->result, write->value) > 0)) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        if (ops[i]->kind == PUT && may_precede(ops[i], get) &&
+        if (ops[i]->kind == PUTS && may_precede(ops[i], get) &&
             !is_before(ops[i], write) &&
-            begins_with(get->value, ops[i]->value)) {
+            begins_with(get->result, ops[i]->value)) {
             return false; /* that put may have replaced it */
         }
     }
@@ -183,16 +203,16 @@ static bool lacks(const struct op *get, const struct op *write)
 }
 
 /* Writes before the last put that the get must reflect do not count. */
-static bool repeats(const struct op *get, const struct op *write)
+static bool repeats(const struct order *get, const struct order *write)
 {
-    const struct op *base = NULL;
+    const struct order *base = NULL;
     size_t size = write->value.size;
-    if (write->kind != APPEND || occurrences(get->value, write->value) < 2 ||
+    if (write->kind != APPENDS || occurrences(get->result, write->value) < 2 ||
         (size > 1 && size < SHORTEST_NEEDLE)) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        if (ops[i]->kind == PUT && may_precede(ops[i], get) &&
+        if (ops[i]->kind == PUTS && may_precede(ops[i], get) &&
             is_before(ops[i], get)) {
             base = ops[i];
         }
@@ -210,28 +230,30 @@ static bool repeats(const struct op *get, const struct op *write)
 
 /* The last put that is missing explains all that came before it. Among appends,
  * the first one shows where the damage began. */
-static const struct op *wrong_write(const struct op *get,
-                                    enum question *question)
+struct wrong_write operations_wrong_write(const struct order *read)
 {
-    const struct op *found = NULL;
+    struct named named = clients_named(lab_running());
+    struct wrong_write found = {.flaw = FLAW_NONE};
     for (size_t i = count, tried = 0; i-- > 0 && tried < CANDIDATES_MAX;) {
-        const struct op *write = ops[i];
-        size_t times =
-            may_precede(write, get) ? occurrences(get->value, write->value) : 1;
-        if (!may_precede(write, get) || (times == 1 && write->kind != PUT)) {
+        const struct order *write = ops[i];
+        if (!may_precede(write, read) ||
+            (write->kind != PUTS &&
+             occurrences(read->result, write->value) == 1)) {
             continue;
         }
         tried++;
-        bool is_lost = lacks(get, write);
-        if (is_lost || repeats(get, write)) {
-            *question = is_lost ? ASKS_LACK : ASKS_REPEAT;
-            found = write;
-        }
-        /* The report may have named a piece already. */
-        if ((is_lost && write->kind == PUT) ||
-            (found == write &&
-             bytes_equal(write->value, clients_named(lab_running()).piece))) {
+        bool is_lost = lacks(read, write);
+        if (is_lost && write->kind == PUTS) {
+            found.lost_put = write;
             break;
+        }
+        if (is_lost || repeats(read, write)) {
+            found.append = write;
+            found.flaw = is_lost ? FLAW_LOST : FLAW_REPEATED;
+            if (bytes_equal(write->value, named.piece)) {
+                found.is_told = named.flaw == found.flaw;
+                break;
+            }
         }
     }
     return found;
@@ -239,54 +261,53 @@ static const struct op *wrong_write(const struct op *get,
 
 /* A directed test may know an order that the times do not prove. It then
  * expects the write that has returned last. */
-static const struct op *expected_write(const struct op *get,
-                                       enum question *question)
+static const struct order *expected_write(const struct order *get,
+                                          enum question *question)
 {
-    const struct op *last = NULL;
+    const struct order *last = NULL;
     for (size_t i = 0; i < count && !history_refuted(lab_running()).found;
          i++) {
         if (may_precede(ops[i], get) && is_before(ops[i], get) &&
-            (!last || ops[i]->visible >= last->visible)) {
+            (!last || ops[i]->visible_at >= last->visible_at)) {
             last = ops[i];
         }
     }
     if (!last || last->value.size == 0 ||
-        occurrences(get->value, last->value) > 0) {
+        occurrences(get->result, last->value) > 0) {
         return NULL;
     }
     *question = ASKS_LACK;
     return last;
 }
 
-/* The first append whose place in the result is not that in the previous one.
- */
-static const struct op *moved_write(const struct op *get,
-                                    enum question *question)
+/* The first append that an earlier get has shown in another place. */
+static const struct order *moved_write(const struct order *get,
+                                       enum question *question)
 {
-    const struct op *earlier = NULL, *found = NULL;
+    const struct order *earlier = NULL, *found = NULL;
     size_t same = 0;
     for (size_t i = 0; i < count; i++) {
-        if (ops[i]->kind == GET && ops[i]->returned <= get->returned &&
+        if (ops[i]->kind == GETS && ops[i]->returned_at <= get->returned_at &&
             bytes_equal(ops[i]->key, get->key) &&
-            !begins_with(get->value, ops[i]->value) &&
-            !begins_with(ops[i]->value, get->value)) {
+            !begins_with(get->result, ops[i]->result) &&
+            !begins_with(ops[i]->result, get->result)) {
             earlier = ops[i];
         }
     }
-    while (earlier && earlier->value.data[same] == get->value.data[same]) {
+    while (earlier && earlier->result.data[same] == get->result.data[same]) {
         same++;
     }
     for (size_t i = 0; earlier && i < count && !found; i++) {
         struct bytes piece = ops[i]->value;
         const uint8_t *at =
             may_precede(ops[i], get) && piece.size >= SHORTEST_NEEDLE
-                ? memmem(earlier->value.data, earlier->value.size, piece.data,
+                ? memmem(earlier->result.data, earlier->result.size, piece.data,
                          piece.size)
                 : NULL;
-        if (at && at <= earlier->value.data + same &&
-            at + piece.size > earlier->value.data + same &&
-            occurrences(get->value, piece) == 1 &&
-            is_distinctive(ops[i], piece, get->returned)) {
+        if (at && at <= earlier->result.data + same &&
+            at + piece.size > earlier->result.data + same &&
+            occurrences(get->result, piece) == 1 &&
+            is_distinctive(ops[i], piece, get->returned_at)) {
             found = ops[i];
             *question = ASKS_ORDER;
         }
@@ -295,13 +316,13 @@ static const struct op *moved_write(const struct op *get,
 }
 
 /* The damage may be much older than the check that has found it. */
-static const struct op *first_witness(const struct op *get,
-                                      const struct op *write,
-                                      enum question question)
+static const struct order *first_witness(const struct order *get,
+                                         const struct order *write,
+                                         enum question question)
 {
     for (size_t i = 0, tried = 0; i < count && tried < CANDIDATES_MAX; i++) {
-        const struct op *other = ops[i];
-        if (other->kind != GET || other->returned >= get->returned ||
+        const struct order *other = ops[i];
+        if (other->kind != GETS || other->returned_at >= get->returned_at ||
             !may_precede(write, other)) {
             continue;
         }
@@ -316,37 +337,44 @@ static const struct op *first_witness(const struct op *get,
 
 /* ---- The question --------------------------------------------------------*/
 
-/* The one that a check has refused, or that has returned as the run ended. */
-static const struct op *refused_op(uint64_t end)
+const struct order *operations_last(bool only_on_keys)
 {
     struct refuted refuted = history_refuted(lab_running());
-    uint64_t until = refuted.found ? refuted.returned_at / SIM_US : end;
-    const struct op *last = NULL;
+    const struct order *last = NULL;
     for (size_t i = 0; i < count; i++) {
-        if (ops[i]->returned <= until &&
-            (!refuted.found || bytes_equal(ops[i]->key, refuted.key)) &&
-            (!last || ops[i]->returned >= last->returned)) {
-            last = ops[i];
+        const struct order *op = ops[i];
+        bool counts = only_on_keys
+                          ? op->kind != DOES_OTHER
+                          : strcmp(op->function, "shardkv1_query") != 0;
+        if (counts && op->returned_at != NEVER &&
+            (!refuted.found || (op->returned_at <= refuted.returned_at &&
+                                bytes_equal(op->key, refuted.key))) &&
+            (!last || op->returned_at >= last->returned_at)) {
+            last = op;
         }
     }
-    return last && (refuted.found || last->returned == end) ? last : NULL;
+    return last;
 }
 
-/* That of the client which the failure names. Otherwise a later one counts
- * first, since a test may cut off its early clerks on purpose. */
-static const struct op *stalled_op(uint64_t end)
+/* The open operation of the client that the failure names. Otherwise a later
+ * one counts first, since a test may cut off its early clerks on purpose. */
+static const struct order *stalled_op(sim_ns end)
 {
-    const struct op *found = NULL;
+    const struct order *found = NULL;
     int named = clients_named(lab_running()).client;
     for (size_t i = 0; i < count; i++) {
-        uint64_t open = ops[i]->returned == NEVER ? end - ops[i]->called : 0;
-        if (open > 0 && ops[i]->client == named) {
-            return ops[i];
+        const struct order *op = ops[i];
+        if (op->kind == DOES_OTHER || op->returned_at != NEVER ||
+            op->called_at >= end) {
+            continue;
         }
-        if (found ? open >= LONG_STALL_US &&
-                        ops[i]->called > found->called + STALL_US
-                  : open >= STALL_US) {
-            found = ops[i];
+        if (op->client == named) {
+            return op;
+        }
+        if (found ? op->called_at + LONG_STALL <= end &&
+                        op->called_at > found->called_at + STALL
+                  : op->called_at + STALL <= end) {
+            found = op;
         }
     }
     return found;
@@ -363,34 +391,37 @@ static struct needle needle_of(struct bytes bytes)
     return needle;
 }
 
-static void describe(struct clerk_op *to, const struct op *op)
+static void describe(struct clerk_op *to, const struct order *op)
 {
-    static const char *const names[] = {"get", "put", "append"};
+    static const char *const names[] = {
+        [GETS] = "get", [PUTS] = "put", [APPENDS] = "append"};
     struct text text = {to->text, to->text + sizeof(to->text)};
     to->host = lab_running()->count + op->client;
-    to->called = op->called;
-    to->returned = op->returned;
-    text_put(&text, "%s(%s", names[op->kind],
-             quoted(op->key, QUOTED_SHORT).text);
-    if (op->kind != GET) {
-        text_put(&text, ", %s", quoted(op->value, QUOTED_SHORT).text);
-    }
-    text_put(&text, ")");
+    to->called = op->called_at / SIM_US;
+    to->returned = op->returned_at == NEVER ? NEVER : op->returned_at / SIM_US;
+    put_call(&text, names[op->kind], op);
 }
 
 void operations_ask(struct survey *survey, uint64_t end)
 {
-    const struct op *failed = refused_op(end), *write = NULL;
-    survey->question = failed ? ASKS_RESULT : ASKS_STALL;
-    failed = failed ? failed : stalled_op(end);
+    const struct order *failed = operations_last(true), *write = NULL;
+    survey->question = ASKS_RESULT;
+    if (!failed || (!history_refuted(lab_running()).found &&
+                    failed->returned_at / SIM_US != end)) {
+        failed = stalled_op(end * SIM_US);
+        survey->question = failed ? ASKS_STALL : ASKS_NOTHING;
+    }
     if (!failed) {
-        survey->question = ASKS_NOTHING;
         return;
     }
-    if (survey->question == ASKS_RESULT && failed->kind == GET) {
-        write = wrong_write(failed, &survey->question);
-        failed =
-            write ? first_witness(failed, write, survey->question) : failed;
+    if (survey->question == ASKS_RESULT && failed->kind == GETS) {
+        struct wrong_write wrong = operations_wrong_write(failed);
+        write = wrong.lost_put ? wrong.lost_put : wrong.append;
+        if (write) {
+            bool is_lost = wrong.lost_put || wrong.flaw == FLAW_LOST;
+            survey->question = is_lost ? ASKS_LACK : ASKS_REPEAT;
+            failed = first_witness(failed, write, survey->question);
+        }
         write = write ? write : moved_write(failed, &survey->question);
         write = write ? write : expected_write(failed, &survey->question);
     }
@@ -399,10 +430,10 @@ void operations_ask(struct survey *survey, uint64_t end)
         struct needle value = needle_of(write->value);
         struct bytes piece = bytes_of(value.data, value.size);
         if (occurrences(write->value, piece) == 1 &&
-            is_distinctive(write, piece, failed->returned)) {
+            is_distinctive(write, piece, failed->returned_at)) {
             survey->value = value;
         }
-        survey->result_digest = hash_or_zero(failed->value);
+        survey->result_digest = hash_or_zero(failed->result);
     }
     describe(&survey->failed, failed);
     survey->key = needle_of(failed->key);

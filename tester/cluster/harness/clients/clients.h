@@ -112,12 +112,17 @@ struct waiting_call {
 };
 bool clients_waiting(const struct lab *lab, struct waiting_call *call);
 
+/* What is wrong with a write, as the result of a read shows it. */
+enum flaw { FLAW_NONE, FLAW_LOST, FLAW_REPEATED, FLAW_MOVED };
+
 /* What the headline of the run's failure has named, so that a diagnosis speaks
  * of the same. The piece lives as long as the process. */
 struct named {
     int client;         /* whose call has not returned; -1: none */
     struct bytes piece; /* of an append; empty: none */
+    enum flaw flaw;     /* of that piece */
 };
 struct named clients_named(const struct lab *lab);
+void clients_name_piece(struct cluster *c, struct bytes piece, enum flaw flaw);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tester/util/occurrences.h"
 #include "tester/util/quoted.h"
 
 static struct bytes part(struct bytes value, size_t from)
@@ -36,28 +37,22 @@ static struct bytes first_piece(struct bytes value)
 
 struct pieces_text pieces_twice(struct bytes value, struct bytes piece)
 {
-    struct pieces_text twice = {""};
-    const uint8_t *end = value.data + value.size;
-    const uint8_t *at =
-        piece.size > 0 && value.size > 0
-            ? memmem(value.data, value.size, piece.data, piece.size)
-            : NULL;
-    if (!at ||
-        !memmem(at + 1, (size_t)(end - at - 1), piece.data, piece.size)) {
-        return twice;
+    struct pieces_text twice = {.text = ""};
+    if (occurrences(value, piece) > 1) {
+        twice.repeated = piece;
+        snprintf(twice.text, sizeof(twice.text), "; %s is in it twice",
+                 quoted(piece, QUOTED_LONG).text);
     }
-    snprintf(twice.text, sizeof(twice.text), "; %s is in it twice",
-             quoted(piece, QUOTED_LONG).text);
     return twice;
 }
 
 struct pieces_text pieces_difference(struct bytes got, struct bytes expected)
 {
-    struct pieces_text text;
     size_t from = first_difference(got, expected);
     struct bytes is = part(got, from);
     struct bytes should = part(expected, from);
     struct pieces_text twice = pieces_twice(got, first_piece(is));
+    struct pieces_text text = {.repeated = twice.repeated};
     snprintf(text.text, sizeof(text.text),
              "from byte %zu on it is %s, not %s%.200s", from,
              quoted(is, QUOTED_LONG).text, quoted(should, QUOTED_LONG).text,

@@ -11,6 +11,7 @@
 
 struct pieces_text {
     char text[400];
+    struct bytes repeated; /* the piece that the text says is there twice */
 };
 
 /* Compare what a get returned with what it should have returned: "from byte 21

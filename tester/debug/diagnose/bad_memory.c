@@ -10,8 +10,8 @@
 #include "base/text.h"
 #include "sim/detector.h"
 #include "sim/heap/fence.h"
+#include "tester/debug/diagnose/diagnose.h"
 #include "tester/run/process/explain.h"
-#include "tester/run/setup/interrupt.h"
 
 struct fenced_run {
     enum sim_fence side;
@@ -86,16 +86,10 @@ static void note_end(struct fenced_run *fenced, const struct verdict *verdict)
 /* False: it has found an access, or its end says nothing. */
 static bool run(struct fenced_run *fenced, struct runner_job job)
 {
-    const struct runner_options options = {
-        .child = run_fenced,
-        .copies = lab_test_copies(job.test),
-        .unexplained = true,
-        .stop = interrupt_watch(),
-    };
-    job.run.tape_fd = job.run.trace_fd = 0;
-    job.run.explore = job.run.situations = false;
+    const struct runner_options options = {.child = run_fenced,
+                                           .unexplained = true};
     job.run.fill = fenced->fill;
-    struct verdict *verdict = runner_run_one(options, &job, fenced);
+    struct verdict *verdict = diagnose_repeat(options, job, fenced);
     if (!verdict) {
         return false;
     }
@@ -156,17 +150,11 @@ static void run_watched(const struct runner_job *job, struct verdict *verdict,
 struct bad_memory bad_memory_watch(struct text *text, struct runner_job job,
                                    uint64_t first_hash, const char *first_rule)
 {
-    const struct runner_options options = {
-        .child = run_watched,
-        .copies = lab_test_copies(job.test),
-        .unexplained = true,
-        .stop = interrupt_watch(),
-    };
+    const struct runner_options options = {.child = run_watched,
+                                           .unexplained = true};
     struct bad_memory found = {.at = 0};
-    job.run.tape_fd = job.run.trace_fd = 0;
-    job.run.explore = job.run.situations = false;
     job.run.race = true;
-    struct verdict *verdict = runner_run_one(options, &job, NULL);
+    struct verdict *verdict = diagnose_repeat(options, job, NULL);
     /* With the same hash and rule, it is the error that the first run has
      * reported. */
     if (verdict && verdict->kind == VERDICT_HEAP &&

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/run/setup/interrupt.h"
+#include "tester/debug/diagnose/diagnose.h"
 
 /* Scheduling steps: a few seconds of CPU time, at the speed of such a run. */
 enum { STEPS_MAX = 2000000 };
@@ -32,10 +32,6 @@ static bool has_note(const struct outcome *outcome, const char *rule,
 
 void callers_add(struct outcome *outcome, struct runner_job job)
 {
-    const struct runner_options options = {
-        .copies = lab_test_copies(job.test),
-        .stop = interrupt_watch(),
-    };
     bool leaks = has_note(outcome, "orderly end", "memory") ||
                  (outcome->failure && job.test->orderly_end);
     bool is_long = outcome->steps > STEPS_MAX;
@@ -43,14 +39,13 @@ void callers_add(struct outcome *outcome, struct runner_job job)
         callers_needed(&job.run, leaks || outcome->kind == VERDICT_HEAP ||
                                      outcome->kind == VERDICT_RACE) &
         (is_long ? SIM_OF_THREADS : ~0U);
-    job.run.tape_fd = job.run.trace_fd = 0;
-    job.run.explore = job.run.situations = false;
     job.run.branch = outcome->failure ? outcome->failure->branch : NULL;
     bool says_more = outcome->failure || leaks || outcome->advice_count > 0;
     if (job.run.callers && says_more && outcome->steps <= 5 * STEPS_MAX &&
         outcome->kind != VERDICT_NOT_JUDGED && !outcome_blames_test(outcome)) {
         /* If no process can be started, the first run stands alone. */
-        struct verdict *again = runner_run_one(options, &job, NULL);
+        struct verdict *again =
+            diagnose_repeat((struct runner_options){0}, job, NULL);
         if (again && again->kind == outcome->kind &&
             again->run.hash == outcome->hash &&
             (!outcome->failure ||

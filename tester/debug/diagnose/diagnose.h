@@ -21,6 +21,7 @@
 
 #include "base/text.h"
 #include "tester/cluster/harness/test.h"
+#include "tester/run/process/runner.h"
 #include "tester/run/report/rules.h"
 
 #define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
@@ -41,5 +42,10 @@ struct inquiry {
  * Once per process, and not on real threads. */
 void diagnose_run(const struct lab_test *test, const struct lab_run *run,
                   struct inquiry inquiry, struct verdict *verdict);
+
+/* runner_run_one() for a repetition, which records nothing and which the user
+ * may interrupt. */
+struct verdict *diagnose_repeat(struct runner_options options,
+                                struct runner_job job, void *context);
 
 #endif

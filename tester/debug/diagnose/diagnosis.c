@@ -35,6 +35,16 @@ struct second_run {
     char guess[sizeof(((struct diagnosed *)0)->guess)];
 };
 
+struct verdict *diagnose_repeat(struct runner_options options,
+                                struct runner_job job, void *context)
+{
+    options.copies = lab_test_copies(job.test);
+    options.stop = interrupt_watch();
+    job.run.tape_fd = job.run.trace_fd = 0;
+    job.run.explore = job.run.situations = false;
+    return runner_run_one(options, &job, context);
+}
+
 static void run_again(const struct runner_job *job, struct verdict *verdict,
                       void *context)
 {
@@ -71,14 +81,8 @@ static void take_findings(struct second_run *second,
 static void repeat(struct second_run *second, struct runner_job job)
 {
     const struct runner_options options = {
-        .child = run_again,
-        .copies = lab_test_copies(job.test),
-        .unexplained = !second->inquiry.with_sites,
-        .stop = interrupt_watch(),
-    };
-    job.run.tape_fd = job.run.trace_fd = 0;
-    job.run.explore = job.run.situations = false;
-    struct verdict *verdict = runner_run_one(options, &job, second);
+        .child = run_again, .unexplained = !second->inquiry.with_sites};
+    struct verdict *verdict = diagnose_repeat(options, job, second);
     if (!verdict) {
         *second->diagnosis = (struct diagnosis){.at = 0}; /* it stands alone */
     } else if (!second->ending || (verdict->kind == second->ending->kind &&

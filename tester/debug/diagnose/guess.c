@@ -4,9 +4,8 @@
 
 #include <string.h>
 
-#include "base/random.h"
 #include "tester/debug/view/forms.h"
-#include "tester/util/number_map.h"
+#include "tester/debug/view/map.h"
 #include "tester/util/wire_field.h"
 
 /* What the records of one form have shown of a field. */
@@ -32,7 +31,7 @@ static struct {
         uint64_t terms, commits, lasts; /* the last ones, as a candidate */
     } servers[LAB_SERVERS_MAX];
     uint64_t entry_terms, snapshots, last_index; /* that the test has seen */
-    struct number_map commands; /* with each index and term that they got */
+    struct map *commands; /* with each index and term that they got */
     bool has_applied, is_refuted;
 } guess;
 
@@ -43,23 +42,19 @@ static uint64_t bit_of(uint64_t number)
 
 /* ---- Commands -----------------------------------------------------------*/
 
-static uint64_t key_of(uint64_t command, enum meaning meaning, uint64_t number)
+static void note_command(uint64_t command, enum meaning meaning,
+                         uint64_t number)
 {
-    return random_mix(random_mix(command) + number * MEANINGS + meaning);
-}
-
-static void note_command(uint64_t key)
-{
-    if (!number_map_find(&guess.commands, key)) {
-        number_map_add(&guess.commands, key, lab_xmalloc(1));
-    }
+    uint64_t key[] = {command, meaning, number};
+    map_at(&guess.commands, KEY(key), 1);
 }
 
 /* Can raft_start() have returned this INDEX or TERM for the command? */
 static bool may_have(uint64_t command, enum meaning meaning, uint64_t number)
 {
+    uint64_t key[] = {command, meaning, number};
     return command == 0 || guess.w->starting > 0 ||
-           number_map_find(&guess.commands, key_of(command, meaning, number));
+           map_find(guess.commands, KEY(key));
 }
 
 /* ---- Fields -------------------------------------------------------------*/
@@ -229,8 +224,8 @@ static void hear_call(const struct event_call *call, bool has_returned)
         guess.snapshots |= bit_of(call->index);
     } else if (strcmp(call->function, "raft_start") == 0 && has_returned &&
                call->yes) {
-        note_command(key_of(command_mark(call->value), INDEX, call->index));
-        note_command(key_of(command_mark(call->value), TERM, call->term));
+        note_command(command_mark(call->value), INDEX, call->index);
+        note_command(command_mark(call->value), TERM, call->term);
         guess.entry_terms |= bit_of(call->term);
         raise_to(&guess.last_index, call->index);
     }

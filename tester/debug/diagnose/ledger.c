@@ -4,16 +4,16 @@
 
 #include <string.h>
 
-#include "tester/util/number_map.h"
+#include "tester/debug/view/map.h"
 
 enum { EXCHANGES_MAX = 300000, BYTES_MAX = 128 << 20, INDEX_MAX = 1 << 20 };
 
 static struct {
     struct ledger ledger;
-    size_t bytes, exchanges;   /* that were copied */
-    struct number_map by_call; /* the latest copy of each request */
-    struct number_map working; /* the latest order of each client */
-    struct number_map entries[LAB_SERVERS_MAX]; /* by group */
+    size_t bytes, exchanges; /* that were copied */
+    struct map *by_call;     /* the latest copy of each request */
+    struct map *working;     /* the latest order of each client */
+    struct map *entries;     /* by group and index */
 } kept;
 
 static struct bytes keep(struct bytes bytes)
@@ -26,34 +26,22 @@ static struct bytes keep(struct bytes bytes)
     return bytes_copy(bytes);
 }
 
-/* The value of a key in a map, which begins as zeros. */
-static void *value_at(struct number_map *map, uint64_t key, size_t size)
-{
-    void *value = number_map_find(map, key);
-    if (!value) {
-        value = lab_xcalloc(1, size);
-        number_map_add(map, key, value);
-    }
-    return value;
-}
-
 static struct exchange **copy_of(uint64_t call)
 {
-    return (struct exchange **)value_at(&kept.by_call, call, sizeof(void *));
+    return (struct exchange **)map_at(&kept.by_call, KEY(call), sizeof(void *));
 }
 
 static struct order **order_of(int client)
 {
-    return (struct order **)value_at(&kept.working, (uint64_t)client,
-                                     sizeof(void *));
+    return (struct order **)map_at(&kept.working, KEY(client), sizeof(void *));
 }
 
 static struct committed *entry_of(int server, uint64_t index)
 {
-    int group = group_of(kept.ledger.w, server)->index;
+    uint64_t place[] = {(uint64_t)group_of(kept.ledger.w, server)->index,
+                        index < INDEX_MAX ? index : 0};
     kept.ledger.incomplete |= index >= INDEX_MAX;
-    return value_at(&kept.entries[group], index < INDEX_MAX ? index : 0,
-                    sizeof(struct committed));
+    return map_at(&kept.entries, KEY(place), sizeof(struct committed));
 }
 
 /* ---- Events -------------------------------------------------------------*/

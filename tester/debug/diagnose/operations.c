@@ -5,6 +5,7 @@
 
 #include "tester/debug/diagnose/ledger.h"
 #include "tester/debug/diagnose/traffic.h"
+#include "tester/util/occurrences.h"
 
 enum { EXCHANGES_SHOWN = 3, SAMPLES = 200 };
 
@@ -127,11 +128,7 @@ static void put_executions(const struct ledger *ledger, struct text *text,
     int count = 0;
     for (const struct exchange *at = write->first; at; at = at->next) {
         bool has_log = role_has_raft(group_of(ledger->w, at->to)->role);
-        bool is_write = write->value.size > 0 &&
-                        at->request.bytes.size >= write->value.size &&
-                        memmem(at->request.bytes.data, at->request.bytes.size,
-                               write->value.data, write->value.size);
-        if (is_write &&
+        if (occurrences(at->request.bytes, write->value) > 0 &&
             (has_log ? committed_at(at) : at->delivered_at) != NEVER) {
             ends[count++ > 0] = at;
         }

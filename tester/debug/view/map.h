@@ -1,5 +1,5 @@
 /* map.h - blocks of memory by key.
- * Layer: tester/debug/view, internal. An empty map is a NULL pointer. */
+ * Layer: tester/debug/view. An empty map is a NULL pointer. */
 #ifndef TESTER_DEBUG_VIEW_MAP_H
 #define TESTER_DEBUG_VIEW_MAP_H
 

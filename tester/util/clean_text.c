@@ -6,8 +6,7 @@
 
 #include "base/text.h"
 
-/* Control characters are those of ASCII and U+0080 to U+009F. */
-static bool is_control(const unsigned char *at)
+bool clean_is_control(const unsigned char *at)
 {
     return (at[0] < ' ' && at[0] != '\t' && at[0] != '\n') || at[0] == 0x7f ||
            (at[0] == 0xc2 && at[1] < 0xa0);
@@ -42,7 +41,7 @@ size_t clean_bytes(char *bytes, size_t size, bool colours)
         size_t length = utf8_character((const unsigned char *)at, size - from);
         if (coloured > 0) {
             length = coloured;
-        } else if (length == 0 || is_control((const unsigned char *)at)) {
+        } else if (length == 0 || clean_is_control((const unsigned char *)at)) {
             bytes[to++] = '?';
             from += length > 0 ? length : 1;
             continue;

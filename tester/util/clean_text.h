@@ -10,6 +10,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* Is it a control character of ASCII, but no tab or newline, or one of U+0080
+ * to U+009F? The character must be whole. */
+bool clean_is_control(const unsigned char *at);
+
 /* Clean `size` bytes in place and return how many are left. Sequences that set
  * colours stay (colours), or are left out without a question mark. */
 size_t clean_bytes(char *bytes, size_t size, bool colours);

@@ -3,8 +3,9 @@
 #include "tester/debug/view/facts.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <string.h>
+
+#include "base/text.h"
 
 int facts_servers(const struct tape *tape)
 {
@@ -74,28 +75,14 @@ bool facts_state(struct known_state *known, const struct event *event)
 
 /* ---- Words ---------------------------------------------------------------*/
 
-static void add(char *words, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static void add(char *words, const char *format, ...)
+static void add_step(struct text *to, const struct event_step *step)
 {
-    size_t used = strlen(words);
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(words + used, VIEW_WORDS_BYTES - used, format, arguments);
-    va_end(arguments);
-    for (char *c = words + used; *c != '\0'; c++) {
-        *c = *c < ' ' || *c > '~' ? '?' : *c;
-    }
-}
-
-static void add_step(char *words, const struct event_step *step)
-{
-    add(words, "%s", step->name);
+    text_put(to, "%s", step->name);
     for (const struct step_arg *arg = step->args; arg->name; arg++) {
         if (arg->text && arg->text[0] != '\0') {
-            add(words, " %s %s", arg->name, arg->text);
+            text_put(to, " %s %s", arg->name, arg->text);
         } else {
-            add(words, " %s %" PRId64, arg->name, arg->value);
+            text_put(to, " %s %" PRId64, arg->name, arg->value);
         }
     }
 }
@@ -108,48 +95,55 @@ bool facts_words(const struct event *event, char words[VIEW_WORDS_BYTES])
                                         "delay the reply to",
                                         "receive the reply to",
                                         "lose"};
+    struct text *to = &(struct text){words, words + VIEW_WORDS_BYTES};
+    bool is_told = true;
     words[0] = '\0';
     switch (event->kind) {
     case EVENT_STEP:
-        add_step(words, &event->step);
+        add_step(to, &event->step);
         break;
     case EVENT_CALL:
     case EVENT_RETURN:
-        add(words, "%s%s", event->call.function,
-            event->kind == EVENT_RETURN ? " returns" : "");
-        return !facts_calls(event, "raft_get_state");
+        text_put(to, "%s%s", event->call.function,
+                 event->kind == EVENT_RETURN ? " returns" : "");
+        is_told = !facts_calls(event, "raft_get_state");
+        break;
     case EVENT_RPC:
-        add(words, "%s %s", verbs[event->rpc->what], event->rpc->method);
+        text_put(to, "%s %s", verbs[event->rpc->what], event->rpc->method);
         break;
     case EVENT_SAVE:
-        add(words, "save %zu bytes", event->save->state.size);
+        text_put(to, "save %zu bytes", event->save->state.size);
         break;
     case EVENT_APPLY:
-        add(words, "apply %s %" PRIu64,
-            event->apply.msg->is_snapshot ? "a snapshot up to" : "index",
-            event->apply.msg->index);
-        return event->apply.what != APPLY_PUT;
+        text_put(to, "apply %s %" PRIu64,
+                 event->apply.msg->is_snapshot ? "a snapshot up to" : "index",
+                 event->apply.msg->index);
+        is_told = event->apply.what != APPLY_PUT;
+        break;
     case EVENT_STATE:
-        add(words, "%s in term %" PRIu64 ", commit index %" PRIu64,
-            event->state->role == LAB_LEADER      ? "leader"
-            : event->state->role == LAB_CANDIDATE ? "candidate"
-                                                  : "follower",
-            event->state->term, event->state->commit_index);
+        text_put(to, "%s in term %" PRIu64 ", commit index %" PRIu64,
+                 event->state->role == LAB_LEADER      ? "leader"
+                 : event->state->role == LAB_CANDIDATE ? "candidate"
+                                                       : "follower",
+                 event->state->term, event->state->commit_index);
         break;
     case EVENT_LOG:
-        add(words, "%s: %s", event->log.topic, event->log.text);
+        text_put(to, "%s: %s", event->log.topic, event->log.text);
         break;
     case EVENT_STALL:
-        add(words, "%s stalls for %" PRIu64 " us",
-            event->stall.whole ? "the server" : "a thread",
-            event->stall.ns / SIM_US);
+        text_put(to, "%s stalls for %" PRIu64 " us",
+                 event->stall.whole ? "the server" : "a thread",
+                 event->stall.ns / SIM_US);
         break;
     case EVENT_FAIL:
-        add(words, "%s: %s", event->fail.rule, event->fail.sentence);
+        text_put(to, "%s: %s", event->fail.rule, event->fail.sentence);
         break;
     case EVENT_THREAD:
     case EVENT_END:
         return false;
     }
-    return true;
+    for (char *c = words; *c != '\0'; c++) {
+        *c = *c < ' ' || *c > '~' ? '?' : *c;
+    }
+    return is_told;
 }

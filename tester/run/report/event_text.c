@@ -45,15 +45,6 @@ static const struct oracle *oracle_at(int host)
 
 /* ---- Text ----------------------------------------------------------------*/
 
-static void add_text(struct text *to, const char *from, size_t length)
-{
-    size_t room = (size_t)(to->end - to->at) - 1;
-    length = length < room ? length : room;
-    memcpy(to->at, from, length);
-    to->at += length;
-    *to->at = '\0';
-}
-
 static void add_host(struct text *to, int host)
 {
     if (host < here.servers) {
@@ -120,10 +111,10 @@ static void add_record(struct text *to, char *json)
     while (*json != '\0' && to->at + 1 < to->end) {
         if (*json != '"') {
             size_t plain = strcspn(json, "\",");
-            add_text(to, json, plain);
+            text_put(to, "%.*s", (int)plain, json);
             json += plain;
             if (*json == ',') {
-                add_text(to, ", ", 2);
+                text_put(to, ", ");
                 json++;
             }
             continue;
@@ -131,11 +122,11 @@ static void add_record(struct text *to, char *json)
         size_t length = string_length(json + 1);
         char *after = json + 1 + length + 1;
         if (*after == ':') {
-            add_text(to, json + 1, length);
+            text_put(to, "%.*s", (int)length, json + 1);
         } else if (strncmp(json, "\"0x", 3) == 0) {
             add_digits(to, json + 3, length - 2);
         } else {
-            add_text(to, json, length + 2);
+            text_put(to, "%.*s", (int)length + 2, json);
         }
         json = after;
     }
@@ -261,15 +252,15 @@ static void add_function(struct text *to, const struct event_call *call)
     } else {
         text_put(to, "%s", call->function);
     }
+    if (call->key.size > 0) {
+        text_put(to, " ");
+        add_bytes(to, call->key);
+    }
 }
 
 static void add_call(struct text *to, const struct event_call *call)
 {
     add_function(to, call);
-    if (call->key.size > 0) {
-        text_put(to, " ");
-        add_bytes(to, call->key);
-    }
     if (strcmp(call->function, "versioned_put") == 0) {
         text_put(to, " at version %" PRIu64, call->index);
     } else if (strcmp(call->function, "raft_transfer") == 0) {
@@ -288,10 +279,6 @@ static void add_call(struct text *to, const struct event_call *call)
 static void add_return(struct text *to, const struct event_call *call)
 {
     add_function(to, call);
-    if (call->key.size > 0) {
-        text_put(to, " ");
-        add_bytes(to, call->key);
-    }
     if (strcmp(call->function, "raft_start") != 0) {
         text_put(to, " returns");
         if (strcmp(call->function, "rsm_submit") == 0 && !call->yes) {

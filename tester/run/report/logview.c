@@ -14,9 +14,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/output.h"
 #include "tester/run/report/event_text.h"
+#include "tester/util/clean_text.h"
 
 enum {
     STAMP_WIDTH = 13, /* "[  1.234567] " */
@@ -36,48 +38,15 @@ static struct {
     int column_width; /* of one server; 0: no columns */
 } view;
 
-struct writer {
-    char *text;
-    size_t size, length;
-};
-
-static void put(struct writer *to, const char *from, size_t length)
-{
-    if (length > to->size - to->length) {
-        length = to->size - to->length;
-    }
-    memcpy(to->text + to->length, from, length);
-    to->length += length;
-}
-
-static void put_text(struct writer *to, const char *text)
-{
-    put(to, text, strlen(text));
-}
-
-static void put_spaces(struct writer *to, int count)
-{
-    for (int i = 0; i < count; i++) {
-        put(to, " ", 1);
-    }
-}
-
-static void put_colour(struct writer *to, int server, bool begin)
+/* Write the beginning of a text in the server's colour, and end the line. */
+static void put_line(struct text *to, int server, const char *text,
+                     size_t length)
 {
     static const char *const colours[] = {"\033[36m", "\033[33m", "\033[35m",
                                           "\033[32m", "\033[34m", "\033[31m"};
-    if (view.colour && server >= 0) {
-        put_text(to, begin ? colours[server % 6] : "\033[0m");
-    }
-}
-
-static void put_stamp(struct writer *to, sim_ns now)
-{
-    char stamp[48];
-    unsigned long long us = now / SIM_US;
-    snprintf(stamp, sizeof(stamp), "[%3llu.%06llu] ", us / 1000000,
-             us % 1000000);
-    put_text(to, stamp);
+    bool has_colour = view.colour && server >= 0;
+    text_put(to, "%s%.*s%s\n", has_colour ? colours[server % 6] : "",
+             (int)length, text, has_colour ? "\033[0m" : "");
 }
 
 /* The length of the text that fits on a line of this width. Break between words
@@ -100,54 +69,32 @@ static size_t line_length(const char *text, int width)
 }
 
 /* Write the columns in front of this server's, which are empty. */
-static void put_columns(struct writer *to, int server)
+static void put_columns(struct text *to, int server)
 {
     for (int i = 0; i < server; i++) {
-        put_text(to, "|");
-        put_spaces(to, view.column_width - 1);
+        text_put(to, "%-*s", view.column_width, "|");
     }
 }
 
 /* Write the text in the server's column, on as many lines as it needs. */
-static void put_in_column(struct writer *to, int server, const char *text)
+static void put_in_column(struct text *to, int server, const char *text)
 {
     enum { HANGING = 3 }; /* the lines after the first */
     int width = view.columns - STAMP_WIDTH - server * view.column_width;
     size_t length = line_length(text, width);
     put_columns(to, server);
     for (;;) {
-        put_colour(to, server, true);
-        put(to, text, length);
-        put_colour(to, server, false);
-        put(to, "\n", 1);
+        put_line(to, server, text, length);
         text += length;
         text += strspn(text, " ");
         if (*text == '\0') {
             return;
         }
         length = line_length(text, width - HANGING);
-        put_spaces(to, STAMP_WIDTH);
+        text_put(to, "%*s", STAMP_WIDTH, "");
         put_columns(to, server);
-        put_spaces(to, HANGING);
+        text_put(to, "%*s", HANGING, "");
     }
-}
-
-/* The size of the UTF-8 character at `at`; 0: there is none, or it is a control
- * character: those of ASCII and U+0080 to U+009F. */
-static size_t character_size(const char *at)
-{
-    unsigned char first = (unsigned char)at[0], second = (unsigned char)at[1];
-    size_t size = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-    if (first < ' ' || first == 0x7f || (first >= 0x80 && first < 0xc2) ||
-        first > 0xf4 || (first == 0xc2 && second < 0xa0)) {
-        return 0;
-    }
-    for (size_t i = 1; i < size; i++) {
-        if (((unsigned char)at[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    return size;
 }
 
 /* Make a text of the code under test one line that a terminal shows as it is.
@@ -158,13 +105,15 @@ static void make_safe(char *text)
     while (length > 0 && text[length - 1] == '\n') {
         text[--length] = '\0';
     }
-    while (*text != '\0') {
-        size_t size = character_size(text);
-        if (size == 0) {
-            *text = *text == '\n' || *text == '\t' ? ' ' : '?';
+    for (size_t at = 0, size; at < length; at += size) {
+        const uint8_t *next = (const uint8_t *)text + at;
+        size = utf8_character(next, length - at);
+        if (*next == '\n' || *next == '\t') {
+            text[at] = ' ';
+        } else if (size == 0 || clean_is_control(next)) {
+            text[at] = '?';
             size = 1;
         }
-        text += size;
     }
 }
 
@@ -190,19 +139,17 @@ size_t logview_format(char *text, size_t size, sim_ns now, int server,
                       const char *topic, const char *message)
 {
     static char line[MESSAGE_BYTES + 64];
-    struct writer to = {.text = text, .size = size};
+    struct text to = {text, text + size};
+    unsigned long long us = now / SIM_US;
     describe(line, sizeof(line), server, topic, message);
-    put_stamp(&to, now);
+    text_put(&to, "[%3llu.%06llu] ", us / 1000000, us % 1000000);
     if (view.column_width > 0) {
         bool has_column = server >= 0 && server < view.servers;
         put_in_column(&to, has_column ? server : 0, line);
     } else {
-        put_colour(&to, server, true);
-        put_text(&to, line);
-        put_colour(&to, server, false);
-        put(&to, "\n", 1);
+        put_line(&to, server, line, strlen(line));
     }
-    return to.length;
+    return (size_t)(to.at - text);
 }
 
 static void show(void *context, const struct event *event)

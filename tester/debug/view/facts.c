@@ -52,25 +52,11 @@ bool facts_clerk(const struct event *event, enum lin_function *function)
 
 bool facts_state(struct known_state *known, const struct event *event)
 {
-    struct known_state old = *known;
-    if (event->kind == EVENT_STATE) {
-        *known = (struct known_state){*event->state, true, true};
-        if ((unsigned)known->now.role > LAB_LEADER) {
-            known->now.role = LAB_FOLLOWER;
-        }
-    } else if (event->kind == EVENT_RETURN && !known->reported &&
-               facts_calls(event, "raft_get_state")) {
-        known->any = true;
-        known->now.term = event->call.term;
-        known->now.role = event->call.yes ? LAB_LEADER : LAB_FOLLOWER;
-    } else if (event->kind == EVENT_STEP &&
-               strcmp(event->step.name, "start") == 0) {
-        *known = (struct known_state){.any = false};
+    bool has_changed = event_follow_state(known, event);
+    if ((unsigned)known->now.role > LAB_LEADER) {
+        known->now.role = LAB_FOLLOWER;
     }
-    return known->any && (!old.any || old.now.role != known->now.role ||
-                          old.now.term != known->now.term ||
-                          old.now.commit_index != known->now.commit_index ||
-                          old.now.last_index != known->now.last_index);
+    return has_changed;
 }
 
 /* ---- Words ---------------------------------------------------------------*/

@@ -5,6 +5,7 @@
 
 #include "lincheck/lincheck.h"
 #include "tester/cluster/tape/read.h"
+#include "tester/run/report/event_text.h"
 
 enum { VIEW_SERVERS_MAX = 32, VIEW_WORDS_BYTES = 200 };
 
@@ -24,14 +25,7 @@ bool facts_clerk(const struct event *event, enum lin_function *function);
 /* Of a clerk with versions? */
 bool facts_versioned(const struct event *event);
 
-/* What is known of a server. Begins with zeros, also after a restart. */
-struct known_state {
-    struct lab_state_report now;
-    bool any;
-    bool reported; /* by lab_state(); else raft_get_state() was asked */
-};
-
-/* Follow an event of that server. True: its state has changed. */
+/* event_follow_state(), but any unknown role becomes LAB_FOLLOWER. */
 bool facts_state(struct known_state *known, const struct event *event);
 
 /* Say it in a few words, on one line. False: it is not worth a line, as the

@@ -19,9 +19,7 @@
 
 /* What the log has said last of a server's state. */
 struct known {
-    bool any;
-    bool reported; /* by lab_state(); else asked by raft_get_state() */
-    struct lab_state_report state;
+    struct known_state state;
     unsigned offered, refused; /* commands, by number: the last ones */
 };
 
@@ -328,9 +326,9 @@ static void add_save(struct text *to, const struct persister_event *save)
 static void add_state(struct text *to, const struct known *known)
 {
     static const char *const roles[] = {"follower", "candidate", "leader"};
-    const struct lab_state_report *state = &known->state;
+    const struct lab_state_report *state = &known->state.now;
     bool has_role = state->role >= LAB_FOLLOWER && state->role <= LAB_LEADER;
-    if (!known->reported) {
+    if (!known->state.reported) {
         text_put(to, "%s in term %" PRIu64,
                  state->role == LAB_LEADER ? "leader" : "not leader",
                  state->term);
@@ -344,21 +342,25 @@ static void add_state(struct text *to, const struct known *known)
 
 /* ---- Topics --------------------------------------------------------------*/
 
-/* Take note of a state. False: it is what was said last. */
-static bool is_news(const struct lab_state_report *state, bool reported)
+/* Tests ask for the state all the time. lab_state() says more, and earlier. */
+bool event_follow_state(struct known_state *known, const struct event *event)
 {
-    LAB_ASSERT(state->server >= 0 && state->server < here.servers);
-    struct known *known = &here.known[state->server];
-    if (known->any && known->state.term == state->term &&
-        known->state.role == state->role &&
-        known->state.commit_index == state->commit_index &&
-        known->state.last_index == state->last_index) {
-        return false;
+    struct known_state old = *known;
+    if (event->kind == EVENT_STATE) {
+        *known = (struct known_state){*event->state, true, true};
+    } else if (event->kind == EVENT_RETURN && !known->reported &&
+               strcmp(event->call.function, "raft_get_state") == 0) {
+        known->any = true;
+        known->now.term = event->call.term;
+        known->now.role = event->call.yes ? LAB_LEADER : LAB_FOLLOWER;
+    } else if (event->kind == EVENT_STEP &&
+               strcmp(event->step.name, "start") == 0) {
+        *known = (struct known_state){.any = false};
     }
-    known->any = true;
-    known->reported = reported;
-    known->state = *state;
-    return true;
+    return known->any && (!old.any || old.now.role != known->now.role ||
+                          old.now.term != known->now.term ||
+                          old.now.commit_index != known->now.commit_index ||
+                          old.now.last_index != known->now.last_index);
 }
 
 static bool offers_command(const struct event_call *call)
@@ -380,25 +382,18 @@ static bool is_refused_again(const struct event *event)
         known->offered = oracle_number(oracle_at(event->server), call->value);
     }
     bool again = known->refused == known->offered && !call->yes &&
-                 known->state.role != LAB_LEADER;
+                 known->state.now.role != LAB_LEADER;
     if (event->kind == EVENT_RETURN) {
         known->refused = call->yes ? 0 : known->offered;
     }
     return again;
 }
 
-/* Tests ask for the state all the time. lab_state() says more, and earlier. */
 static const char *topic_of_state(const struct event *event)
 {
-    const struct event_call *call = &event->call;
-    struct lab_state_report state = {
-        .server = event->server,
-        .term = call->term,
-        .role = call->yes ? LAB_LEADER : LAB_FOLLOWER,
-    };
-    bool is_new = event->kind == EVENT_RETURN &&
-                  !here.known[event->server].reported && is_news(&state, false);
-    return is_new ? "state" : NULL;
+    LAB_ASSERT(event->server >= 0 && event->server < here.servers);
+    struct known_state *known = &here.known[event->server].state;
+    return event_follow_state(known, event) ? "state" : NULL;
 }
 
 const char *event_topic(const struct event *event)
@@ -406,7 +401,7 @@ const char *event_topic(const struct event *event)
     switch (event->kind) {
     case EVENT_STEP:
         if (event->server >= 0 && strcmp(event->step.name, "start") == 0) {
-            here.known[event->server] = (struct known){.any = false};
+            here.known[event->server] = (struct known){.offered = 0};
         }
         return "faults";
     case EVENT_THREAD:
@@ -435,7 +430,7 @@ const char *event_topic(const struct event *event)
     case EVENT_APPLY: /* what is put is taken soon */
         return event->apply.what == APPLY_PUT ? NULL : "apply";
     case EVENT_STATE:
-        return is_news(event->state, true) ? "state" : NULL;
+        return topic_of_state(event);
     case EVENT_LOG:
         return event->log.topic;
     }

@@ -6,6 +6,16 @@
 
 #include "tester/cluster/harness/observe.h"
 
+/* What is known of a server. Begins with zeros, also after a restart. */
+struct known_state {
+    struct lab_state_report now;
+    bool any;
+    bool reported; /* by lab_state(); else raft_get_state() was asked */
+};
+
+/* Follow an event of that server. True: its state has changed. */
+bool event_follow_state(struct known_state *known, const struct event *event);
+
 /* Begin with a test of this many servers. */
 void event_text_begin(int servers);
 

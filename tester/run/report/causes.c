@@ -10,7 +10,7 @@
 #include "base/bytes.h"
 #include "tester/run/report/print.h"
 
-static bool is_failure(const struct outcome *outcome)
+bool cause_exists(const struct outcome *outcome)
 {
     return outcome->failure && !verdict_passed(outcome->kind) &&
            !verdict_is_undecided(outcome->kind);
@@ -41,7 +41,7 @@ size_t causes_find(const struct results *results, struct cause **causes)
         for (uint64_t k = 0; k < results->seed_count; k++) {
             const struct outcome *outcome = &test->outcomes[k];
             size_t at = 0;
-            if (!is_failure(outcome)) {
+            if (!cause_exists(outcome)) {
                 continue;
             }
             while (at < count && !same_cause(found[at].outcome, outcome)) {

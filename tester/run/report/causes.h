@@ -26,4 +26,7 @@ const struct tally *cause_shown_before(const struct results *results,
 /* For the end of a suite: a line for each cause, if tests failed together. */
 void causes_print(const struct results *results);
 
+/* Has the run failed, rather than passed or stayed undecided? */
+bool cause_exists(const struct outcome *outcome);
+
 #endif

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/run/report/causes.h"
 
 enum {
     VERDICT_WIDTH = 8,
@@ -216,12 +217,6 @@ static struct mean mean_of(const struct results *results,
     return mean;
 }
 
-static bool is_failure(const struct outcome *outcome)
-{
-    return outcome->failure && !verdict_passed(outcome->kind) &&
-           !verdict_is_undecided(outcome->kind);
-}
-
 static void list_failing_seeds(const struct results *results,
                                const struct tally *result)
 {
@@ -229,7 +224,7 @@ static void list_failing_seeds(const struct results *results,
     printf("%-*s failing seeds:", VERDICT_WIDTH, "");
     for (uint64_t k = 0; k < results->seed_count; k++) {
         const struct outcome *outcome = &result->outcomes[k];
-        if (is_failure(outcome) && listed < SEEDS_LISTED) {
+        if (cause_exists(outcome) && listed < SEEDS_LISTED) {
             printf("%s %" PRIu64, listed > 0 ? "," : "", outcome->seed);
             if (outcome->kind != VERDICT_FAIL) {
                 printf(" (%s)", verdict_text(outcome->kind));

@@ -36,6 +36,11 @@ static void put_text(json_t *object, const char *name, const char *value)
     }
 }
 
+static void put_count(json_t *object, const char *name, uint64_t count)
+{
+    json_object_set_new(object, name, json_integer((json_int_t)count));
+}
+
 static void put_failure(json_t *row, const struct failure *failure)
 {
     put_text(row, "code", failure->broken->code);
@@ -73,24 +78,15 @@ static void put_failure(json_t *row, const struct failure *failure)
 
 static void put_stats(json_t *row, const struct lab_stats *stats)
 {
-    const struct {
-        const char *key;
-        uint64_t count;
-    } counts[] = {
-        {"rpcs", stats->rpcs},
-        {"rpc_bytes", stats->rpc_bytes},
-        {"commits", stats->commits},
-        {"ops", stats->ops},
-        {"terms", stats->terms},
-        {"leaders", stats->leaders},
-        {"idle_rpcs", stats->idle_rpcs},
-        {"idle_bytes", stats->idle_bytes},
-        {"steps_back", stats->steps_back},
-    };
-    for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
-        json_object_set_new(row, counts[i].key,
-                            json_integer((json_int_t)counts[i].count));
-    }
+    put_count(row, "rpcs", stats->rpcs);
+    put_count(row, "rpc_bytes", stats->rpc_bytes);
+    put_count(row, "commits", stats->commits);
+    put_count(row, "ops", stats->ops);
+    put_count(row, "terms", stats->terms);
+    put_count(row, "leaders", stats->leaders);
+    put_count(row, "idle_rpcs", stats->idle_rpcs);
+    put_count(row, "idle_bytes", stats->idle_bytes);
+    put_count(row, "steps_back", stats->steps_back);
 }
 
 static json_t *run_row(const struct outcome *outcome)
@@ -111,13 +107,10 @@ static json_t *run_row(const struct outcome *outcome)
                                       : json_null());
     put_stats(row, &outcome->stats);
     if (outcome->stats.storm_percent > 0) {
-        json_object_set_new(
-            row, "storm_percent",
-            json_integer((json_int_t)outcome->stats.storm_percent));
+        put_count(row, "storm_percent", outcome->stats.storm_percent);
     }
     if (outcome->advice_count > 0) {
-        json_object_set_new(row, "advice_count",
-                            json_integer(outcome->advice_count));
+        put_count(row, "advice_count", outcome->advice_count);
     }
     if (outcome->notes) {
         char notes[VERDICT_NOTES * sizeof(struct note)];
@@ -139,20 +132,13 @@ static json_t *test_row(const struct tally *result)
     put_text(row, "part", test->part);
     put_text(row, "title", test->title);
     json_object_set_new(row, "servers", json_integer(test->servers));
-    json_object_set_new(row, "passed",
-                        json_integer((json_int_t)result->passed));
-    json_object_set_new(row, "failed",
-                        json_integer((json_int_t)result->failed));
-    json_object_set_new(row, "not_applicable",
-                        json_integer((json_int_t)result->not_applicable));
-    json_object_set_new(row, "not_judged",
-                        json_integer((json_int_t)result->not_judged));
-    json_object_set_new(
-        row, "not_run",
-        json_integer((json_int_t)(result->seeds - result->planned)));
+    put_count(row, "passed", result->passed);
+    put_count(row, "failed", result->failed);
+    put_count(row, "not_applicable", result->not_applicable);
+    put_count(row, "not_judged", result->not_judged);
+    put_count(row, "not_run", result->seeds - result->planned);
     if (result->replaced > 0) {
-        json_object_set_new(row, "replaced",
-                            json_integer((json_int_t)result->replaced));
+        put_count(row, "replaced", result->replaced);
     }
     json_object_set_new(row, "runs", json_array());
     return row;
@@ -228,18 +214,12 @@ static json_t *report_json(const struct results *results)
     }
     json_object_set_new(root, "first_seed",
                         number_text(DECIMAL, results->first_seed));
-    json_object_set_new(root, "seeds",
-                        json_integer((json_int_t)results->seed_count));
-    json_object_set_new(root, "passed",
-                        json_integer((json_int_t)results->passed));
-    json_object_set_new(root, "failed",
-                        json_integer((json_int_t)results->failed));
-    json_object_set_new(root, "not_applicable",
-                        json_integer((json_int_t)results->not_applicable));
-    json_object_set_new(root, "not_judged",
-                        json_integer((json_int_t)results->not_judged));
-    json_object_set_new(root, "not_run",
-                        json_integer((json_int_t)results->not_run));
+    put_count(root, "seeds", results->seed_count);
+    put_count(root, "passed", results->passed);
+    put_count(root, "failed", results->failed);
+    put_count(root, "not_applicable", results->not_applicable);
+    put_count(root, "not_judged", results->not_judged);
+    put_count(root, "not_run", results->not_run);
     json_object_set_new(root, "situations", coverage_json(results));
     json_object_set_new(root, "wall_s", json_real(results->wall_s));
     json_object_set_new(root, "cage", report_cage());

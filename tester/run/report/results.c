@@ -232,6 +232,28 @@ static void keep_details(struct tally *result, struct outcome *outcome,
     result->detailed = outcome;
 }
 
+/* Count a run that has ended, or take it back with by == -1. */
+static void count_run(struct results *results, struct tally *result,
+                      const struct outcome *outcome, int by)
+{
+    uint64_t one = (uint64_t)by;
+    results->unsafe += outcome_is_unsafe(outcome) ? one : 0;
+    if (outcome->kind == VERDICT_NOT_APPLICABLE) {
+        result->not_applicable += one;
+        results->not_applicable += one;
+    } else if (verdict_passed(outcome->kind)) {
+        result->warned += outcome->notes ? one : 0;
+        result->passed += one;
+        results->passed += one;
+    } else if (verdict_is_undecided(outcome->kind)) {
+        result->not_judged += one;
+        results->not_judged += one;
+    } else if (outcome->kind != VERDICT_NOT_RUN) {
+        result->failed += one;
+        results->failed += one;
+    }
+}
+
 void results_add(struct results *results, struct tally *result,
                  struct outcome *outcome, const struct verdict *verdict)
 {
@@ -251,28 +273,13 @@ void results_add(struct results *results, struct tally *result,
     outcome->stats = verdict->stats;
     outcome->advice_count = verdict->run.advice_count;
     outcome->notes = copy_notes(&verdict->noted);
-    results->unsafe += outcome_is_unsafe(outcome);
+    count_run(results, result, outcome, 1);
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);
-        result->not_applicable++;
-        results->not_applicable++;
-        return;
+    } else if (!verdict_passed(verdict->kind)) {
+        outcome->failure = failure_of(verdict);
+        keep_details(result, outcome, verdict);
     }
-    if (verdict_passed(verdict->kind)) {
-        result->passed++;
-        result->warned += outcome->notes != NULL;
-        results->passed++;
-        return;
-    }
-    if (verdict_is_undecided(verdict->kind)) {
-        result->not_judged++;
-        results->not_judged++;
-    } else {
-        result->failed++;
-        results->failed++;
-    }
-    outcome->failure = failure_of(verdict);
-    keep_details(result, outcome, verdict);
 }
 
 void results_reword(struct outcome *outcome, const struct verdict *verdict)
@@ -357,21 +364,7 @@ uint64_t results_ended(const struct results *results)
 static void forget(struct results *results, struct tally *result,
                    struct outcome *outcome)
 {
-    results->unsafe -= outcome_is_unsafe(outcome);
-    if (outcome->kind == VERDICT_NOT_APPLICABLE) {
-        result->not_applicable--;
-        results->not_applicable--;
-    } else if (verdict_passed(outcome->kind)) {
-        result->warned -= outcome->notes != NULL;
-        result->passed--;
-        results->passed--;
-    } else if (verdict_is_undecided(outcome->kind)) {
-        result->not_judged--;
-        results->not_judged--;
-    } else if (outcome->kind != VERDICT_NOT_RUN) {
-        result->failed--;
-        results->failed--;
-    }
+    count_run(results, result, outcome, -1);
     if (result->detailed == outcome) { /* no lower seed has failed */
         result->detailed = NULL;
     }

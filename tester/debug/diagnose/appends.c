@@ -3,8 +3,6 @@
  * and Figure 13. What votes.c says about other threads holds here, too. */
 #include "tester/debug/diagnose/witness.h"
 
-#include "sim/site.h"
-
 static bool differs(const struct logged *entry, struct logged other)
 {
     return entry &&
@@ -89,8 +87,7 @@ void appends_catch_up(struct witness *w, int leader)
         if (link->early.call != 0 && !is_made(&w->lapse)) {
             check_append(w, &link->early);
             w->lapse.at = link->early.sent_at;
-            w->lapse.site = link->early_site;
-            w->lapse.moment = link->early_moment;
+            move_lapse(w, &link->early_sending);
             w->lapse.occasion[0] = '\0';
         }
         link->early.call = 0;
@@ -175,10 +172,7 @@ void appends_sent(struct witness *w, const struct passage *p)
     }
     if (w->indexes == UNTESTED && request->count > 0) {
         link->early = *p;
-        link->early_moment = moment_now(w, p->from);
-        if (w->with_sites) {
-            sim_site_here(&link->early_site);
-        }
+        link->early_sending = sight(w, p->from, 0);
     }
     check_append(w, p);
     if (w->asked_indexes == AGREES) {

@@ -50,8 +50,8 @@ make(const struct witness *w, struct claim *made, int server,
     vsnprintf(made->text, CLAIM_BYTES, format, arguments);
     if (answered && seen->saves > answered->saves_before &&
         is_alone(w, answered)) {
-        made->site = seen->save_site;
-        made->moment = seen->save_moment;
+        made->site = seen->last_save.site;
+        made->moment = seen->last_save.moment;
     } else if (answered) {
         memcpy(made->handler, answered->method, METHOD_BYTES);
         made->moment.events = answered->delivery.events;
@@ -99,14 +99,13 @@ void lapse_in(struct witness *w, int server, const char *function,
     va_end(arguments);
 }
 
-static void sight(const struct witness *w, struct sighting *sighting,
-                  int server, uint64_t number)
+struct sighting sight(const struct witness *w, int server, uint64_t number)
 {
-    *sighting =
-        (struct sighting){.number = number, .moment = moment_now(w, server)};
+    struct sighting here = {.number = number, .moment = moment_now(w, server)};
     if (w->with_sites) {
-        sim_site_here(&sighting->site);
+        sim_site_here(&here.site);
     }
+    return here;
 }
 
 void note_sightings(struct witness *w, const struct lab_state_report *report)
@@ -114,10 +113,10 @@ void note_sightings(struct witness *w, const struct lab_state_report *report)
     struct seen *seen = &w->servers[report->server];
     if (report->commit_index > seen->may_commit &&
         seen->overreach.number <= seen->may_commit) {
-        sight(w, &seen->overreach, report->server, report->commit_index);
+        seen->overreach = sight(w, report->server, report->commit_index);
     }
     if (report->role == LAB_LEADER && report->term != seen->election.number) {
-        sight(w, &seen->election, report->server, report->term);
+        seen->election = sight(w, report->server, report->term);
     }
 }
 

@@ -5,8 +5,6 @@
 
 #include <string.h>
 
-#include "sim/site.h"
-
 bool term_at(const struct disk *log, uint64_t index, uint64_t *term)
 {
     const struct logged *entry = disk_entry(log, index);
@@ -364,10 +362,7 @@ void saves_see(struct witness *w, int server,
     seen->saved_snapshot = snapshot_end(save->snapshot);
     bool same_snapshot = seen->snapshot_mark == command_mark(save->snapshot);
     seen->snapshot_mark = command_mark(save->snapshot);
-    if (w->with_sites) {
-        sim_site_here(&seen->save_site);
-    }
-    seen->save_moment = moment_now(w, server);
+    seen->last_save = sight(w, server, 0);
     check_size(w, server, save->state);
     /* A Raft may also change to a format of its own, so this is no lapse. */
     if (was.readable && w->format.type && !is_readable &&

@@ -61,6 +61,14 @@ struct passage {
     uint64_t accepted_then; /* the link's `accepted` when it replied */
 };
 
+/* Where something was seen that a later claim may point to. Even if reports are
+ * not trusted, a report locates a step which messages have proved. */
+struct sighting {
+    uint64_t number; /* that lab_state() reported there for the first time */
+    struct sim_site site;
+    struct moment moment;
+};
+
 /* The calls of one server to another. */
 struct link {
     uint64_t arrived_term; /* the highest of a request that has arrived */
@@ -70,8 +78,7 @@ struct link {
     uint64_t accepted;    /* that the follower has accepted, */
     uint64_t confirmed;   /* and of which the reply has come back */
     struct passage early; /* entries sent before indexes were understood, */
-    struct sim_site early_site;
-    struct moment early_moment;
+    struct sighting early_sending;
 };
 
 /* What a server had promised, but not saved. */
@@ -94,14 +101,6 @@ struct pending {
     uint64_t index;                 /* of a snapshot */
     uint64_t last_before, arrivals; /* of its server at that time */
     bool undisturbed; /* no handler ran then, and no other call since */
-};
-
-/* Where lab_state() first reported a number. Even if reports are not trusted,
- * that locates a step which messages have proved. */
-struct sighting {
-    uint64_t number;
-    struct sim_site site;
-    struct moment moment;
 };
 
 struct position {
@@ -143,8 +142,7 @@ struct seen {
     uint64_t snapshot_mark; /* command_mark() of the saved snapshot */
     bool restored; /* it has reported the saved last index after a restart */
     bool may_truncate; /* a request may explain a shorter log */
-    struct sim_site save_site;
-    struct moment save_moment;
+    struct sighting last_save;
     uint64_t started; /* the last index from raft_start() in term `led` */
     struct {
         struct claim claim;
@@ -352,6 +350,7 @@ bool is_present(const struct witness *w, int server);
 /* ---- claims.c -----------------------------------------------------------*/
 
 struct moment moment_now(const struct witness *w, int server);
+struct sighting sight(const struct witness *w, int server, uint64_t number);
 
 /* Make a claim about the present event. If a handler has just answered, pass
  * its passage. */

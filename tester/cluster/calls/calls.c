@@ -8,7 +8,6 @@
 
 #include "base/assert.h"
 #include "tester/cluster/calls/clerks.h"
-#include "tester/cluster/calls/faults.h"
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
@@ -21,16 +20,6 @@
 #include "tester/cluster/harness/server_calls.h"
 
 /* ---- Threads of the test --------------------------------------------------*/
-
-static void do_nothing(const struct making *m)
-{
-    (void)m;
-}
-
-static void do_sleep(const struct making *m)
-{
-    sleep_ns((sim_ns)m->args[0]);
-}
 
 struct thread_start {
     struct call_state *state;
@@ -111,11 +100,6 @@ static void do_connect(const struct making *m)
     cluster_connect(m->c, m->server);
 }
 
-static void do_disconnect(const struct making *m)
-{
-    cluster_disconnect(m->c, m->server);
-}
-
 static void do_connect_all(const struct making *m)
 {
     crash_ending(m->c, m->state);
@@ -129,14 +113,44 @@ static void do_partition(const struct making *m)
     cluster_partition(m->c, side_of(m->args[0], side));
 }
 
-static void do_cut_calls(const struct making *m)
+/* ---- Messages -------------------------------------------------------------*/
+
+static void do_set_delay(const struct making *m)
 {
-    cluster_cut_calls(m->c, m->server, (int)m->args[0]);
+    struct flow_delay delay = {(enum flow_delay_kind)m->args[1],
+                               (sim_ns)m->args[2], (sim_ns)m->args[3]};
+    if (m->c->lab->flows &&
+        (delay.kind <= FLOW_CONSTANT || delay.least <= delay.most)) {
+        set_delay(m->c, m->server, (int)m->args[0], delay);
+    }
 }
 
-static void do_call_server(const struct making *m)
+static void do_set_slow(const struct making *m)
 {
-    own_repeat_call(m->c, m->server, (const char *)m->key.data, m->value);
+    struct flow_delay delay = {(enum flow_delay_kind)m->args[0],
+                               (sim_ns)m->args[1], (sim_ns)m->args[2]};
+    if (m->c->lab->flows &&
+        (delay.kind <= FLOW_CONSTANT || delay.least <= delay.most)) {
+        set_slow(m->c, m->server, delay);
+    }
+}
+
+static void do_strike(const struct making *m)
+{
+    sim_ns delay = (sim_ns)m->args[5];
+    add_strike(m->c, (struct strike){(int)m->args[0], (int)m->args[1],
+                                     (unsigned)m->args[2], (uint32_t)m->args[3],
+                                     (sim_ns)m->args[4], delay ? delay : 1});
+}
+
+static void do_rule(const struct making *m)
+{
+    const int64_t *args = m->args;
+    add_rule(m->c,
+             (struct message_rule){
+                 (int)args[0], m->server, (uint16_t)args[1], (uint32_t)args[2],
+                 (sim_ns)args[3], (sim_ns)args[4], (sim_ns)args[5],
+                 (int)(args[1] >> RULE_SPARED_SHIFT & INT32_MAX)});
 }
 
 /* ---- Calls of a Raft or a state machine -----------------------------------*/
@@ -222,15 +236,24 @@ static void do_rsm_submit(const struct making *m)
         NULL, ANY                                                              \
     }
 
+#define BY(function)       DOES(function(m))
+#define WITH_FLOWS(...)    DOES(if (c->lab->flows) __VA_ARGS__)
+#define WITHOUT_FLOWS(...) DOES(if (!c->lab->flows) __VA_ARGS__)
+
 static const struct maker {
-    void (*make)(const struct making *making);
+    bool can_make;
     struct {
         const char *name;
         int64_t least, most;
     } args[STEP_ARGS];
 } makers[STEP_KINDS + 1] = {
+#define DOES(...)                                  true
+#define CANNOT                                     false
 #define STEP(kind, name, traits, words, make, ...) {make, {__VA_ARGS__}},
 #include "tester/cluster/harness/steps.def"
+#undef DOES
+#undef CANNOT
+#undef STEP
 };
 
 /* Take the arguments, which must be those of the kind. */
@@ -272,7 +295,7 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
         return true;
     }
     const struct step_type *type = step_type_of(name);
-    call->kind = makers[type->kind].make ? type : NULL;
+    call->kind = makers[type->kind].can_make ? type : NULL;
     if (is_call && !call->kind) {
         return true; /* raft_make(), ...: part of a step */
     }
@@ -300,8 +323,21 @@ bool call_of_event(const struct event *event, int servers, struct call *call,
 void call_make(struct cluster *c, struct call_state *state,
                const struct call *call)
 {
-    makers[call->kind->kind].make(&(struct making){
-        c, state, call->server, call->args, call->key, call->value});
+    const int64_t *a = call->args;
+    int server = call->server;
+    const struct making *m =
+        &(struct making){c, state, server, a, call->key, call->value};
+    switch (call->kind->kind) {
+#define DOES(...) __VA_ARGS__
+#define CANNOT    LAB_BUG("%s cannot be repeated", call->kind->name)
+#define STEP(kind, name, traits, words, make, ...)                             \
+    case STEP_##kind:                                                          \
+        make;                                                                  \
+        break;
+#include "tester/cluster/harness/steps.def"
+    default:
+        CANNOT;
+    }
 }
 
 void call_end(struct cluster *c, struct call_state *state)

@@ -49,7 +49,7 @@ done <<'T'
 raft 01 TestFigure8Unreliable2C 1 1\. server . becomes leader
 kv 01 TestUnreliable3A 1 ^ +clerk . retries its append, which has already reached server
 kv 12 TestLossUnordered 1 \. .*clerk . appends ; ^ +clerk . retries its append
-shardkv 01 TestShardJoinLeave 1 calls Join\(.*\) ; configuration: shard . moves from group . to group
+shardkv 01 TestShardJoinLeave 1 calls Join\(.*\) ; configuration .: shard . moves from group . to group
 shardkv 12 TestShardBacklog 1 all faults end, and shard . must answer ; then: a get of .* has not returned
 pb 01 TestViewWaitsForAck 1 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
 pb 12 TestPBLateTransfer 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned

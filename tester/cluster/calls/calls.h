@@ -21,7 +21,6 @@ struct call {
     struct bytes key, value; /* with a zero byte behind them; owned */
     sim_ns at;               /* on the tape */
     bool left_out;           /* script.h */
-    bool is_action;          /* likewise */
     struct record_type *args_type, *reply_type; /* set by a reader; or NULL */
 };
 

@@ -60,11 +60,6 @@ void do_client_free(const struct making *m)
     }
 }
 
-static const char *text(struct bytes bytes)
-{
-    return bytes.data ? (const char *)bytes.data : "";
-}
-
 /* The client of a call. NULL unless it exists and has this function: a tape may
  * say anything. */
 static struct client *caller(const struct making *m, size_t slot)
@@ -154,24 +149,10 @@ void do_configuration(const struct making *m)
     announce_owners(m->c, (int)m->args[0], (uint64_t)m->args[1]);
 }
 
-void do_ctrler_join(const struct making *m)
+void do_ctrler(const struct making *m, enum map_op op)
 {
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_JOIN, text(m->key));
-}
-
-void do_ctrler_leave(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_LEAVE, text(m->key));
-}
-
-void do_ctrler_move(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_MOVE, text(m->key));
-}
-
-void do_ctrler_query(const struct making *m)
-{
-    ctrler_repeat(m->c, client_at(m, m->args[0]), MAP_QUERY, text(m->key));
+    ctrler_repeat(m->c, client_at(m, m->args[0]), op,
+                  m->key.data ? (const char *)m->key.data : "");
 }
 
 void do_shardkv1_init(const struct making *m)

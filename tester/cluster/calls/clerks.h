@@ -5,6 +5,7 @@
 #define TESTER_CLUSTER_TAPE_CLERKS_H
 
 #include "tester/cluster/calls/making.h"
+#include "tester/cluster/harness/clients/shard_map.h"
 
 void do_client_new(const struct making *m);
 void do_client_new_as(const struct making *m);
@@ -19,10 +20,7 @@ void do_kvlock_acquire(const struct making *m);
 void do_kvlock_release(const struct making *m);
 void do_change(const struct making *m);
 void do_configuration(const struct making *m);
-void do_ctrler_join(const struct making *m);
-void do_ctrler_leave(const struct making *m);
-void do_ctrler_move(const struct making *m);
-void do_ctrler_query(const struct making *m);
+void do_ctrler(const struct making *m, enum map_op op);
 void do_shardkv1_init(const struct making *m);
 void do_shardkv1_change(const struct making *m);
 void do_shardkv1_recover(const struct making *m);

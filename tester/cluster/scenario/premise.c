@@ -296,20 +296,6 @@ bool premise_suits(const struct lab_test *test, enum demand demand)
     }
 }
 
-const char *premise_sentence(const struct lab_test *test, enum demand demand)
-{
-    if (demand == DEMAND_CALLS) {
-        return test->service == ROLE_LOCK
-                   ? "every call must return once its lock is released"
-               : test->service == ROLE_SHARDKV1
-                   ? "every call must return, also after a recovery"
-                   : "every call must return";
-    }
-    return demand == DEMAND_LEADER  ? "a majority must elect a leader"
-           : demand == DEMAND_SHARD ? "the shard must answer"
-                                    : "a majority must make progress";
-}
-
 bool premise_demand(struct cluster *c, struct call_state *made,
                     enum demand demand, int shard)
 {

@@ -45,7 +45,4 @@ void premise_make(struct cluster *c, struct call_state *made);
 bool premise_demand(struct cluster *c, struct call_state *made,
                     enum demand demand, int shard);
 
-/* What it asks of this test's service, to follow "all faults end, and". */
-const char *premise_sentence(const struct lab_test *test, enum demand demand);
-
 #endif

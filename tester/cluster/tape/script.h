@@ -29,8 +29,7 @@ void script_swap(void);
 /* ---- Scripts from which calls are left out ------------------------------*/
 
 /* The calls of all threads, in the order of the tape; NULL behind the last. In
- * place of one that is left_out its thread waits for the time of the next.
- * Listeners hear "action" before one that is_action. */
+ * place of one that is left_out its thread waits for the time of the next. */
 struct call *script_call(size_t number);
 
 /* Play the calls up to a time of the tape, without the check that failed, until

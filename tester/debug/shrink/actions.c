@@ -78,11 +78,7 @@ enum demand actions_demand(const struct actions *actions)
 
 static void make_hanging(struct cluster *c, void *hanging)
 {
-    const struct call *call = hanging;
-    if (call->is_action) {
-        tell_thread("action", NO_ARGS);
-    }
-    call_make(c, script_state(), call);
+    call_make(c, script_state(), hanging);
 }
 
 /* The bug may be in the very call that hangs, so another thread makes it. The
@@ -107,9 +103,6 @@ static void play(struct cluster *c)
         set_reliable(c, true);
     }
     allow_losses(c);
-    for (size_t i = 0; i < playing->count; i++) {
-        playing->calls[i]->is_action = true;
-    }
     const struct call *hanging =
         script_play_unchecked(c, playing->end, playing->hangs);
     if (playing->awaits_calls) {

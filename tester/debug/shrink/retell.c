@@ -1,4 +1,4 @@
-/* retell.c - the tape of a shrunk run, in sentences.
+/* retell.c - the steps of a shrunk scenario, with what came of them.
  * Layer: tester/debug/shrink. See retell.h. */
 #include "tester/debug/shrink/retell.h"
 
@@ -7,16 +7,28 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/ownership.h"
-#include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/own_episode.h"
 #include "tester/debug/shrink/action_text.h"
 #include "tester/debug/view/facts.h"
 #include "tester/debug/view/map.h"
 
-enum { NAME_MOST = 48, FIELDS_MOST = 120 };
+enum { NAME_MOST = 48, FIELDS_MOST = 120, LINE_BYTES = 240 };
+
+struct line {
+    enum line_kind {
+        LINE_FAULT,
+        LINE_CALL,
+        LINE_RETRY,
+        LINE_REPLY, /* to the call that a step makes */
+        LINE_ASIDE, /* a change that moves no shard of the steps' keys */
+    } kind;
+    bool is_shown;
+    int step; /* from 1 */
+    char text[LINE_BYTES];
+};
 
 struct thread {
-    bool is_of_test, begins_action;
+    bool is_of_test;
     char handles[NAME_MOST]; /* the TESTER_RPC() that it answers, */
     int64_t caller;          /* and for which server */
 };
@@ -43,41 +55,36 @@ struct question {
 };
 
 struct reader {
-    const struct actions *actions;
-    struct retold told;
+    const struct lab_test *test; /* NULL: the steps are Raft's */
+    struct line *lines;          /* by time */
+    size_t count;
     const struct event *event;
     struct map *threads, *clerks, *messages, *asked;
     int servers, step, clerk_count;
     struct call last_told; /* without its bytes, */
     size_t last_line;      /* and where */
     bool has_begun;        /* the test's body */
-    size_t change; /* the line of a join, leave or move, plus 1; 0: none */
-    bool reads_messages;
-    bool has_steps; /* they are printed, so the test's threads are not told, */
-    bool in_own_code; /* unless they run its own code */
-    unsigned shards;  /* of the keys in the actions, a bit for each */
+    bool in_own_code;      /* otherwise the test's threads make the steps */
+    unsigned shards;       /* of the keys in the steps, a bit for each */
     long owners[OWNED_SHARDS_MAX];
 };
 
 /* Both texts are valid until the next line is added. */
-static struct text rest_of(struct retold_line *line)
+static struct text rest_of(struct line *line)
 {
     LAB_ASSERT(line);
     return (struct text){line->text + strlen(line->text),
                          line->text + sizeof(line->text)};
 }
 
-static struct text add_line(struct reader *in, enum retold_kind kind,
-                            bool is_action)
+static struct text add_line(struct reader *in, enum line_kind kind)
 {
-    struct retold *told = &in->told;
-    if ((told->count & (told->count - 1)) == 0) { /* 0, 1, 2, 4, ... */
-        told->lines = lab_xrealloc(told->lines, (2 * told->count + 1) *
-                                                    sizeof(*told->lines));
+    if ((in->count & (in->count - 1)) == 0) { /* 0, 1, 2, 4, ... */
+        in->lines =
+            lab_xrealloc(in->lines, (2 * in->count + 1) * sizeof(*in->lines));
     }
-    told->lines[told->count] = (struct retold_line){
-        kind, is_action, in->step, in->event ? in->event->at : 0, ""};
-    return rest_of(&told->lines[told->count++]);
+    in->lines[in->count] = (struct line){kind, .step = in->step};
+    return rest_of(&in->lines[in->count++]);
 }
 
 static struct thread *thread_of(struct reader *in)
@@ -98,93 +105,28 @@ static void keep_name(char name[NAME_MOST], const char *method)
 
 /* ---- Single messages -----------------------------------------------------*/
 
-static void put_host(const struct reader *in, struct text *text, int64_t host)
-{
-    int servers = in->servers;
-    text_put(text, host < servers ? "server %d" : "clerk %d",
-             (int)(host < servers ? host : host - servers));
-}
-
-static void put_message(const struct reader *in, struct text *text,
-                        const struct message *request, bool is_reply)
-{
-    if (is_reply) {
-        text_put(text, "the reply of server %d to ", request->to);
-    }
-    put_host(in, text, request->from);
-    text_put(text, "'s %s%s", request->method, request->fields);
-    if (!is_reply) {
-        text_put(text, " to server %d", request->to);
-    }
-}
-
-static void tell_fault(struct reader *in, const struct message *request,
-                       unsigned fault, sim_ns delay)
-{
-    struct text text = add_line(in, RETOLD_FAULT, true);
-    if (fault == DELAY_TESTER) {
-        text_put(&text, "the test's reply to server %d's %s", request->from,
-                 request->method);
-    } else {
-        put_message(in, &text, request,
-                    fault & (LOSE_REPLY | DELAY_REPLY | LATE_REPLY));
-    }
-    if (fault & (LOSE_REQUEST | LOSE_REPLY)) {
-        text_put(&text, " is lost");
-    } else if (fault == LATE_COPY && delay % 4 == 0) { /* see labrpc.c */
-        text_put(&text, " arrives twice");
-    } else {
-        text_put(&text, " %s %.3f s",
-                 fault & (REPEAT_REQUEST | LATE_COPY) ? "will come again in"
-                 : fault == ORPHAN_REQUEST ? "fails, but will arrive in"
-                                           : "is held for",
-                 (double)delay / 1e9);
-    }
-}
-
 static struct message *request_of(struct reader *in, uint64_t call)
 {
     return map_at(&in->messages, KEY(call), sizeof(struct message));
 }
 
-static void read_struck(struct reader *in, const struct step_arg *args)
-{
-    struct step_facts facts = step_facts_of(-1, args);
-    const struct step_arg *call = args;
-    while (call->name && strcmp(call->name, "call") != 0) {
-        call++;
-    }
-    if (call->name && in->actions->has_strikes) {
-        struct message *request = request_of(in, (uint64_t)call->value);
-        if (call->text) { /* the test is the callee */
-            keep_name(request->method, call->text);
-            request->from = (int)facts.args[0];
-        }
-        tell_fault(in, request, (unsigned)facts.args[2], (sim_ns)facts.args[5]);
-    }
-}
-
 static void read_trapped(struct reader *in, const struct step_arg *args)
 {
     struct step_facts facts = step_facts_of(-1, args);
-    struct text text = add_line(in, RETOLD_FAULT, false);
-    text_put(&text, "message %d is ", (int)facts.args[0]);
-    put_message(in, &text, request_of(in, (uint64_t)facts.args[1]),
-                facts.args[2] != 0);
+    const struct message *request = request_of(in, (uint64_t)facts.args[1]);
+    struct text text = add_line(in, LINE_FAULT);
+    text_put(&text, "message %d is %sserver %d's %s%s to server %d",
+             (int)facts.args[0], facts.args[2] ? "the reply to " : "",
+             request->from, request->method, request->fields, request->to);
 }
 
-static void read_message(struct reader *in, const struct labrpc_event *rpc)
+static void read_request(struct reader *in, const struct labrpc_event *rpc)
 {
     struct message *request = request_of(in, rpc->call);
-    if (rpc->what == LABRPC_SENT) {
-        *request = (struct message){.from = rpc->from, .to = rpc->to};
-        keep_name(request->method, rpc->method);
-        put_fields(
-            &(struct text){request->fields, request->fields + FIELDS_MOST},
-            rpc->type, rpc->content);
-    } else if (rpc->why == LABRPC_LOST && in->actions->has_losses) {
-        tell_fault(in, request, rpc->is_reply ? LOSE_REPLY : LOSE_REQUEST, 0);
-    }
+    *request = (struct message){.from = rpc->from, .to = rpc->to};
+    keep_name(request->method, rpc->method);
+    put_fields(&(struct text){request->fields, request->fields + FIELDS_MOST},
+               rpc->type, rpc->content);
 }
 
 /* ---- Retries -------------------------------------------------------------*/
@@ -211,7 +153,7 @@ static void follow_clerk(struct reader *in, const struct labrpc_event *rpc)
     } else if (rpc->what == LABRPC_SENT && clerk->has_begun &&
                !clerk->has_retried && writes &&
                strcmp(method, clerk->method) == 0) {
-        struct text text = add_line(in, RETOLD_RETRY, false);
+        struct text text = add_line(in, LINE_RETRY);
         text_put(&text,
                  "clerk %d retries its %s, which has already reached server %d",
                  number, clerk->operation, clerk->server);
@@ -248,68 +190,41 @@ static void follow_operations(struct reader *in, const struct event *event)
 
 /* ---- Shards --------------------------------------------------------------*/
 
-static void tell_change(struct reader *in, const struct call *call)
-{
-    const char *numbers = (const char *)call->key.data;
-    const char *second = strchr(numbers, ' ');
-    struct text text =
-        add_line(in, in->has_steps ? RETOLD_ASIDE : RETOLD_FAULT, false);
-    in->change = in->told.count;
-    if (in->has_steps) {
-        text_put(&text, "in the new configuration");
-        return;
-    }
-    if (call->kind->kind == STEP_CTRLER_MOVE && second) {
-        text_put(&text, "the test calls Move(%.*s,%s)", (int)(second - numbers),
-                 numbers, second);
-        return;
-    }
-    text_put(&text, second ? "groups " : "group ");
-    for (const char *at = numbers; *at != '\0'; at++) {
-        text_put(&text, *at == ' ' ? ", " : "%c", *at);
-    }
-    text_put(&text, " %s%s",
-             call->kind->kind == STEP_CTRLER_JOIN ? "join" : "leave",
-             second ? "" : "s");
-}
-
 static void read_configuration(struct reader *in, const struct step_arg *args)
 {
     const char *at = args[0].name && args[1].name ? args[1].text : NULL;
-    if (in->change == 0) {
-        struct text text = add_line(in, RETOLD_FAULT, false);
-        text_put(&text, "configuration %d is proposed", (int)args[0].value);
-        in->change = in->told.count;
-    }
-    struct retold_line *line = &in->told.lines[in->change - 1];
-    struct text text = rest_of(line);
-    line->kind = in->shards || in->has_steps ? RETOLD_ASIDE : RETOLD_FAULT;
-    in->change = 0;
+    struct text text = add_line(in, LINE_ASIDE);
+    struct line *line = &in->lines[in->count - 1];
+    text_put(&text, "in configuration %d", (int)args[0].value);
     for (int shard = 0; at && *at != '\0' && shard < OWNED_SHARDS_MAX;
          shard++) {
         char *end;
         long before = in->owners[shard], owner = strtol(at, &end, 10);
         if (owner != before && (in->shards >> shard & 1)) {
             text_put(&text, "%s shard %d ",
-                     line->kind == RETOLD_ASIDE ? ":" : ",", shard);
+                     line->kind == LINE_ASIDE ? ":" : ",", shard);
             text_put(&text, before ? "moves from group %ld" : "goes", before);
             text_put(&text, " to group %ld", owner);
-            line->kind = RETOLD_FAULT;
+            line->kind = LINE_FAULT;
         }
         in->owners[shard] = owner;
         at = end;
     }
 }
 
-/* The shards of the actions' keys, and the one that is stuck. */
-static unsigned shards_of(const struct actions *actions)
+/* The shards of the steps' keys, and the one that must answer. */
+static unsigned shards_of(const struct shrink_plan *plan)
 {
-    unsigned shards =
-        actions->stuck_shard ? 1U << (actions->stuck_shard - 1) : 0;
-    for (size_t i = 0; actions->test && i < actions->count; i++) {
-        const struct role_info *service = role_info(actions->test->service);
-        if (service->shard_of && is_workload(actions->calls[i])) {
-            shards |= 1U << service->shard_of(actions->calls[i]->key);
+    const struct lab_test *test = plan->head.test;
+    int (*shard_of)(struct bytes) =
+        test ? role_info(test->service)->shard_of : NULL;
+    unsigned shards = 0;
+    for (size_t i = 0; shard_of && i < plan->count; i++) {
+        const struct scenario_step *step = &plan->steps[i];
+        if (step->kind >= LIKE_GET && step->kind <= LIKE_PUT_VERSION) {
+            shards |= 1U << shard_of(step->key_bytes);
+        } else if (step->kind == LIKE_DEMAND_SHARD) {
+            shards |= 1U << step->numbers[0];
         }
     }
     return shards;
@@ -319,59 +234,36 @@ static unsigned shards_of(const struct actions *actions)
 
 /* A restart is a crash, a start and a connection. Return the last line if it
  * is such a part of this one. */
-static struct retold_line *part_before(struct reader *in, enum step_kind kind)
+static struct line *part_before(struct reader *in, enum step_kind kind)
 {
     const struct call *last = &in->last_told;
-    return in->told.count == in->last_line + 1 && last->kind &&
+    return in->count == in->last_line + 1 && last->kind &&
                    last->kind->kind == kind &&
                    last->server == in->event->server &&
                    in->event->at - last->at < SIM_MS
-               ? &in->told.lines[in->last_line]
+               ? &in->lines[in->last_line]
                : NULL;
 }
 
 static void tell_action(struct reader *in, const struct call *call)
 {
-    struct thread *thread = thread_of(in);
+    const struct thread *thread = thread_of(in);
     enum step_kind kind = call->kind->kind;
-    bool is_action = thread->begins_action;
-    struct retold_line *part =
-        kind == STEP_RESTART   ? part_before(in, STEP_CRASH)
-        : kind == STEP_CONNECT ? part_before(in, STEP_RESTART)
-                               : NULL;
-    thread->begins_action = false;
-    if (part && kind == STEP_CONNECT && !is_action) {
-        *strrchr(part->text, ',') = '\0'; /* it is cut off no more */
+    struct line *start =
+        kind == STEP_CONNECT ? part_before(in, STEP_RESTART) : NULL;
+    if (start) {
+        *strrchr(start->text, ',') = '\0'; /* it is cut off no more */
         return;
     }
-    if (part && kind == STEP_RESTART && !(is_action && part->is_action)) {
-        is_action |= part->is_action;
-        in->told.count--;
-    }
-    struct text text =
-        add_line(in, is_workload(call) ? RETOLD_CALL : RETOLD_FAULT, is_action);
+    in->count -= kind == STEP_RESTART && part_before(in, STEP_CRASH);
+    struct text text = add_line(in, is_workload(call) ? LINE_CALL : LINE_FAULT);
     action_say(&text, call);
     in->last_told = (struct call){call->kind, call->server, .at = call->at};
-    in->last_line = in->told.count - 1;
+    in->last_line = in->count - 1;
     if (thread->handles[0] != '\0') {
         text_put(&text, ", while the test handles server %d's %s",
                  (int)thread->caller, thread->handles);
     }
-    if (kind == STEP_CALL_SERVER) {
-        struct question *asked =
-            map_at(&in->asked, KEY(in->event->call.number), sizeof(*asked));
-        *asked = (struct question){in->told.count - 1, call->reply_type};
-    }
-}
-
-static void expect_reply(struct reader *in, const struct call *call)
-{
-    struct question *asked =
-        map_at(&in->asked, KEY(in->event->call.number), sizeof(*asked));
-    *asked = (struct question){in->told.count, call->reply_type};
-    add_line(in,
-             in->actions->ending == ENDING_OWN ? RETOLD_ASIDE : RETOLD_REPLY,
-             false);
 }
 
 static void read_call(struct reader *in)
@@ -379,28 +271,25 @@ static void read_call(struct reader *in)
     char error[128];
     struct call call;
     const struct thread *thread = thread_of(in);
-    const struct actions *actions = in->actions;
     if (!call_of_event(in->event, in->servers, &call, error, sizeof(error)) ||
         !call.kind) {
         return;
     }
     enum step_kind kind = call.kind->kind;
+    action_find_types(&call, in->test);
     /* Other threads are handlers, or crash a server at its stop point. */
-    bool is_told =
-        !thread->is_of_test ? thread->handles[0] != '\0' ||
-                                  (kind == STEP_CRASH && in->has_begun)
-        : in->has_steps ? in->in_own_code
-                        : thread->begins_action || kind == STEP_RESTART ||
-                              actions->ending == ENDING_OWN;
-    if (kind >= STEP_CTRLER_JOIN && kind <= STEP_CTRLER_MOVE) {
-        tell_change(in, &call);
-    } else if (kind == STEP_CALL_SERVER && in->has_steps && !is_told) {
-        action_find_types(&call, actions->test);
-        expect_reply(in, &call);
-    } else if (is_told && call.kind->sentence && kind != STEP_ALLOW_LOSS &&
-               !(actions->has_strikes && is_random_fault(&call))) {
-        action_find_types(&call, actions->test);
+    if (call.kind->sentence &&
+        (thread->is_of_test ? in->in_own_code
+                            : thread->handles[0] != '\0' ||
+                                  (kind == STEP_CRASH && in->has_begun))) {
         tell_action(in, &call);
+    } else if (kind == STEP_CALL_SERVER) {
+        add_line(in, LINE_REPLY);
+    }
+    if (kind == STEP_CALL_SERVER) {
+        struct question *asked =
+            map_at(&in->asked, KEY(in->event->call.number), sizeof(*asked));
+        *asked = (struct question){in->count - 1, call.reply_type};
     }
     call_release(&call);
 }
@@ -409,8 +298,8 @@ static void read_reply(struct reader *in, const struct event_call *call)
 {
     const struct question *asked = map_find(in->asked, KEY(call->number));
     if (asked) {
-        struct text text = rest_of(&in->told.lines[asked->line]);
-        bool is_alone = in->told.lines[asked->line].text[0] == '\0';
+        struct text text = rest_of(&in->lines[asked->line]);
+        bool is_alone = in->lines[asked->line].text[0] == '\0';
         if (!call->yes) {
             text_put(&text,
                      is_alone ? "it gets no reply" : ", and gets no reply");
@@ -428,18 +317,12 @@ static bool read_thread(struct reader *in, const struct event_step *step)
     struct thread *thread = thread_of(in);
     if (strcmp(step->name, "begin") == 0) {
         in->has_begun = thread->is_of_test = true;
-    } else if (strcmp(step->name, "action") == 0) {
-        thread->begins_action = true;
-    } else if (strcmp(step->name, "operation") == 0) {
-        thread->begins_action = false;
     } else if (strcmp(step->name, "scenario_step") == 0) {
         in->step = (int)args[0].value;
     } else if (strcmp(step->name, "round") == 0) {
         in->in_own_code = args[0].value == ROUND_CHECKS;
     } else if (strcmp(step->name, "configuration") == 0) {
         read_configuration(in, args);
-    } else if (strcmp(step->name, "struck") == 0) {
-        read_struck(in, args);
     } else if (strcmp(step->name, "trapped") == 0) {
         read_trapped(in, args);
     } else if (strcmp(step->name, "handler") == 0 && args[0].name &&
@@ -460,8 +343,9 @@ static bool read_event(struct reader *in, const struct event *event)
         read_call(in);
     } else if (event->kind == EVENT_RETURN) {
         read_reply(in, &event->call);
-    } else if (event->kind == EVENT_RPC && in->reads_messages) {
-        read_message(in, event->rpc);
+    } else if (event->kind == EVENT_RPC && event->rpc->what == LABRPC_SENT &&
+               in->in_own_code) {
+        read_request(in, event->rpc);
     }
     if (event->kind == EVENT_CALL || event->kind == EVENT_RETURN) {
         follow_operations(in, event);
@@ -471,54 +355,90 @@ static bool read_event(struct reader *in, const struct event *event)
     return true;
 }
 
-static struct retold read_tape(FILE *file, struct reader in)
+/* ---- Printing ------------------------------------------------------------*/
+
+static void show_last(struct reader *in, enum line_kind kind, size_t most)
 {
-    const struct actions *actions = in.actions;
+    for (size_t i = in->count; i > 0 && most > 0; i--) {
+        in->lines[i - 1].is_shown |= in->lines[i - 1].kind == kind;
+        most -= in->lines[i - 1].kind == kind;
+    }
+}
+
+/* A test that polls makes many calls, but few different ones. */
+static void show_new_calls(struct reader *in)
+{
+    enum { MOST = 8 };
+    struct line *firsts[MOST + 1];
+    size_t count = 0;
+    for (size_t i = 0; i < in->count && count <= MOST; i++) {
+        bool is_new = in->lines[i].kind == LINE_CALL;
+        for (size_t k = 0; k < count; k++) {
+            is_new &= strcmp(firsts[k]->text, in->lines[i].text) != 0;
+        }
+        if (is_new) {
+            firsts[count++] = &in->lines[i];
+        }
+    }
+    for (size_t k = 0; k < count && count <= MOST; k++) {
+        firsts[k]->is_shown = true;
+    }
+}
+
+static void print_lines(const struct reader *in, int step, FILE *to)
+{
+    size_t faults = 0, calls = 0;
+    for (size_t i = 0; i <= in->count; i++) {
+        const struct line *line = i < in->count ? &in->lines[i] : NULL;
+        if (line && (line->step != step || line->text[0] == '\0' ||
+                     (!in->test && line->kind != LINE_RETRY))) {
+            continue;
+        }
+        if (line && !line->is_shown) {
+            faults += line->kind == LINE_FAULT;
+            calls += line->kind == LINE_CALL;
+            continue;
+        }
+        if (faults > 0) {
+            fputs("      ...\n", to);
+        } else if (calls > 0) {
+            fprintf(to, "      the test makes %zu call%s\n", calls,
+                    calls == 1 ? "" : "s");
+        }
+        faults = calls = 0;
+        if (line) {
+            fprintf(to, "      %s\n", line->text);
+        }
+    }
+}
+
+void retell(FILE *file, const struct shrink_plan *plan, FILE *to)
+{
+    enum { STEPS_MOST = 20, FAULTS_MOST = 8, RETRIES_MOST = 2 };
+    enum scenario_kind first = plan->steps[0].kind;
     struct tape *tape = probed_tape(file);
-    if (!tape) {
-        return (struct retold){NULL, 0};
+    struct reader in = {
+        plan->head.test, .servers = tape ? tape_head(tape)->servers : 0,
+        .in_own_code = first == LIKE_TEST || first == LIKE_EPISODE,
+        .shards = shards_of(plan)};
+    for (const struct event *event;
+         tape && (event = tape_next(tape)) && read_event(&in, event);) {
     }
-    in.servers = tape_head(tape)->servers;
-    in.reads_messages =
-        actions->loss_count > 0 || (actions->test && actions->test->own);
-    if (actions->count > 0 && actions->calls[0] == &actions->unreliable) {
-        struct text text = add_line(&in, RETOLD_FAULT, true);
-        action_say(&text, &actions->unreliable);
+    show_last(&in, LINE_FAULT, FAULTS_MOST);
+    show_last(&in, LINE_RETRY, RETRIES_MOST);
+    show_last(&in, LINE_REPLY, STEPS_MOST);
+    show_last(&in, LINE_CALL, 1);
+    show_new_calls(&in);
+    size_t from = plan->count > STEPS_MOST ? plan->count - STEPS_MOST / 2 : 0;
+    fputs(from > 0 ? "      ...\n" : "", to);
+    for (size_t i = from; i < plan->count; i++) {
+        step_print(&plan->steps[i], i + 1, to);
+        print_lines(&in, (int)i + 1, to);
     }
-    const struct event *event;
-    do {
-        event = tape_next(tape);
-    } while (event && read_event(&in, event));
     tape_close(tape);
+    free(in.lines);
     map_free(&in.threads);
     map_free(&in.clerks);
     map_free(&in.messages);
     map_free(&in.asked);
-    return in.told;
-}
-
-struct retold retell(FILE *tape, const struct actions *actions)
-{
-    return read_tape(tape,
-                     (struct reader){actions, .shards = shards_of(actions)});
-}
-
-struct retold retell_scenario(FILE *tape, const struct shrink_plan *plan)
-{
-    enum scenario_kind first = plan->steps[0].kind;
-    bool has_body = first == LIKE_TEST || first == LIKE_EPISODE;
-    struct actions actions = {plan->head.test,
-                              .ending = has_body ? ENDING_OWN : ENDING_HISTORY};
-    struct reader in = {&actions, .has_steps = true, .in_own_code = has_body};
-    int (*shard_of)(struct bytes) =
-        actions.test ? role_info(actions.test->service)->shard_of : NULL;
-    for (size_t i = 0; shard_of && i < plan->count; i++) {
-        const struct scenario_step *step = &plan->steps[i];
-        if (step->kind >= LIKE_GET && step->kind <= LIKE_PUT_VERSION) {
-            in.shards |= 1U << shard_of(step->key_bytes);
-        } else if (step->kind == LIKE_DEMAND_SHARD) {
-            in.shards |= 1U << step->numbers[0];
-        }
-    }
-    return read_tape(tape, in);
 }

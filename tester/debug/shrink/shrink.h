@@ -5,7 +5,7 @@
  *     prober.h       runs candidates; ddmin.h chooses them
  *     actions.h      a run as what the test did, at its times
  *     action_text.h  the same in words
- *     retell.h       what came of them, from the tape
+ *     retell.h       the steps in words, with what came of them
  *     losses.h       lost, late and repeated messages as actions
  *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.h or draft.h, to simplify.h

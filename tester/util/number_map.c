@@ -52,6 +52,16 @@ void number_map_add(struct number_map *map, uint64_t key, void *value)
     map->count++;
 }
 
+void *number_map_get(struct number_map *map, uint64_t key, size_t size)
+{
+    void *value = number_map_find(map, key);
+    if (!value) {
+        value = lab_xcalloc(1, size);
+        number_map_add(map, key, value);
+    }
+    return value;
+}
+
 void number_map_free(struct number_map *map)
 {
     for (size_t i = 0; i < map->room; i++) {

@@ -22,6 +22,9 @@ void *number_map_find(const struct number_map *map, uint64_t key);
  * from malloc(). Ends the program if there is no memory. */
 void number_map_add(struct number_map *map, uint64_t key, void *value);
 
+/* The value of a key, which is added as `size` zeros if it is missing. */
+void *number_map_get(struct number_map *map, uint64_t key, size_t size);
+
 /* Free the map and its values, and leave it empty. */
 void number_map_free(struct number_map *map);
 

@@ -70,6 +70,23 @@ explains 'a retry that runs again' kvraft 's/} else if (first_time(.*/} else {/'
     'execute: table_write\(&kv->values'
 has_no 'before entry'
 
+again='s/} else if (first_time(.*/} else {/'
+explains 'the same with a table at file scope' kvraft \
+    "$again; s/table values, clerks/table clerks/; s/kv->values/values/g; s/^struct kv_server {/static struct table values;\n&/" \
+    'TestUnreliable3A --seed 1' 'stored it a second time in values\.rows\[3\]\.value'
+
+# Each key has a node, and the newest is the first.
+linked='s/^struct kv_server {/struct node { struct bytes key; struct table own; struct node *next; };\
+static struct table *table_of(struct node **head, struct bytes key) {\
+struct node *at = *head;\
+while (at \&\& !bytes_equal(at->key, key)) at = at->next;\
+if (!at) { at = lab_xmalloc(sizeof(*at)); *at = (struct node){bytes_copy(key), .next = *head}; *head = at; }\
+return \&at->own; }\
+& struct node *head;/; s/&kv->values, request.key/table_of(\&kv->head, request.key), request.key/'
+explains 'the same with a linked list' kvraft "$again; $linked" 'TestUnreliable3A --seed 1' \
+    'stored it a second time in head\[3\]\.own\.rows\[0\]\.value'
+has_no 'moved it|before entry'
+
 raft=raft explains 'one number for all clerks, above an own Raft' kvraft 's/request.clerk, request.seq/0, request.seq/' \
     'TestBasic3A --seed 1' '^the way of put\("0", ""\), which the get .* lacks:' \
     'executed the write, and changed no visible variable' 'first_time\(&kv->clerks, 0, request.seq\)' \

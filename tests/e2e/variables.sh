@@ -17,17 +17,20 @@ cd "$scratch" || exit 2
 sed -e 's|int stored = 1; /\* here \*/|int stored = 0; /* \x1b[31m */|' \
     -e 's|^#include <time.h>|&\n#include <string.h>\n#include <unistd.h>\nstatic int starts;|' \
     -e 's|^    int votes;|& unsigned odd : 3; char *motto; struct raft *self; int *unset, *freed; long spare[500], padded[16];\
-    struct link { struct link *next; } *chain;|' \
+    struct link { int id; struct link *next; } *chain, *ring, *endless;|' \
     -e 's|^    restore(rf);|& rf->odd = 5; rf->self = rf; rf->motto = strdup("</script>"); rf->spare[2] = -7;\
     for (int i = 0; i < 7; i++) rf->padded[i] = 100001 + i;\
     rf->unset = malloc(8); rf->unset[1] = 3; rf->freed = malloc(8); free(rf->freed);\
-    rf->chain = calloc(1, sizeof(*rf->chain));\
+    for (int i = 0; i < 103; i++) { struct link **to = i < 3 ? \&rf->chain : \&rf->endless, *node = malloc(sizeof(*node));\
+        *node = (struct link){7 + i, *to}; *to = node; }\
+    rf->ring = calloc(1, sizeof(*rf->ring)); rf->ring->next = rf->ring;\
 #if MODE == 1\
     if (write(4, "", 0) == 0) usleep(1);\
 #elif MODE == 2\
     (void)!write(4, "\\1\\5\\33[31m\\6", 8);\
 #endif|' \
-    -e 's|^        log_append(rf, rf->saved.current_term, command);|& starts++;|' \
+    -e 's|^        log_append(rf, rf->saved.current_term, command);|& starts++;\
+    struct link *head = rf->chain; if (starts == 2) { rf->chain = head->next; free(head); } /* pops */|' \
     "$root/tests/plugins/compact/raft.c" >bug.c
 line_of() { grep -nF -m 1 -- "$1" bug.c | cut -d : -f 1; }
 # build <plug-in> <option of raftlab flags> <options of the compiler...>
@@ -61,6 +64,9 @@ has '^  freed +\(freed\) '
 has '^  spare\[\] +0 0 -7 +0 0 -7 '
 has '^  padded\[\] +100001 100002 100003 [0-9 ]*\.\. '
 has '^  chain +\(linked\) '
+has '^  chain\[\]\.id .* 9 8 7( |$)'
+has '^  ring\[\]\.id +0 +0 +0$'
+has '^  endless +\(linked, too long\) '
 has '^  starts .*2'
 has_no '^  (self|record_unit|config)'
 has "^ +$(line_of 'int stored = 0;')  int stored = 0; /\* \?\[31m"
@@ -143,6 +149,8 @@ for compiler in gcc clang; do
     [ "$(grep -c 'commit_index: ' "$out")" = 6 ]
     fact "and each server has its first value and one change" $?
 done
+shows 1 "chain\[0\].id: 9 -> \(gone\) +bug.c:$(line_of '/* pops */') in " "${why[@]}" --lines-impl ./lines.so --var chain
+has_no 'id: [78] ->'
 shows 1 'saved.log\[0\].term: 1' "${why[@]}" --var 'log[0]' --server 1
 has_no 'log\[1\]|server[02]'
 shows 0 'saved.current_term: [0-9]+ -> \(gone\) +the server has stopped' \

@@ -1,13 +1,14 @@
-/* fuzz_journal.c - libFuzzer target: the reader and the views of variables.
- * Layer: tests. The input is a journal, and is also taken for the rows of a map
- * of the code and for a source file. Whatever is read must print as plain
- * ASCII, and become JSON that fits its limit. Built by make fuzz. */
+/* fuzz_journal.c - libFuzzer target: the reader of journals, the views of
+ * variables and the explanations. Layer: tests. The input is a journal. It is
+ * also taken for the rows of a map of the code and for a source file, and its
+ * last byte chooses the question. Whatever is read must print as plain ASCII,
+ * and fit its rows, its width or its limit of JSON. Built by make fuzz. */
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/debug/variables/views.h"
+#include "tester/debug/follow/account.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -85,6 +86,64 @@ static void fill_map(struct code_map *map, const uint8_t *data, size_t size)
     code_map_check(map);
 }
 
+enum { ROWS = 30, WIDTH = 60, SERVERS = 3, LINES = 12 };
+
+static char source[] = "if (op->kind == GET) {\n"
+                       "if (seq <= last[clerk] &&\n"
+                       "    is_mine(key)) { /* a comment */\n"
+                       "return false;\n"
+                       "for (int i = 0; i < count;\n"
+                       "     i++) {\n"
+                       "value = persister_snapshot(\"\x1b\");\n"
+                       "raft_start(rf, command);\n"
+                       "raft_snapshot(rf, index, packed);\n"
+                       "}\n";
+
+static void fill_map_of_source(struct code_map *map)
+{
+    map->file_count = 1;
+    map->function_count = 2;
+    for (map->row_count = 0; map->row_count < 4 * LINES; map->row_count++) {
+        uint32_t row = map->row_count;
+        map->rows[row] = (struct code_row){.offset = 2 * row + 1,
+                                           .line = row % LINES,
+                                           .function = row >= 2 * LINES,
+                                           .ends_block = row % 3 == 0,
+                                           .inherits = row % 5 == 0};
+    }
+}
+
+static void explain(const struct journal *trace, uint8_t choice)
+{
+    static struct code_map map;
+    static struct account account;
+    static struct survey survey;
+    struct source_lines sources;
+    struct facts facts;
+    struct focus wanted = {0};
+    struct output output;
+    survey.question = choice % QUESTIONS;
+    survey.subject.kind = choice / QUESTIONS % 4 % 3;
+    survey.value.size = choice & 0x80 ? SHORTEST_NEEDLE : 1;
+    survey.write = (struct clerk_op){SERVERS, 0, NEVER - 1, "put"};
+    survey.failed =
+        (struct clerk_op){SERVERS + (choice >> 6 & 1), 0, NEVER, "get"};
+    fill_map_of_source(&map);
+    source_lines_open(&sources,
+                      &(struct variables){.code = &map, .sources = {source}});
+    facts_open(&facts, &survey, trace, SERVERS);
+    account_write(&account, &facts, &sources, &wanted);
+    size_t rows = account_print(&account, ROWS, WIDTH, output_open(&output));
+    LAB_ASSERT(output_close(&output) == rows && rows <= ROWS);
+    for (size_t i = 0, column = 0; i < output.size; i++) {
+        column = output.text[i] == '\n' ? 0 : column + 1;
+        LAB_ASSERT(column <= WIDTH);
+    }
+    free(output.text);
+    facts_close(&facts);
+    source_lines_close(&sources);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static struct code_map map;
@@ -92,6 +151,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     bool is_read = journal_read(&variables.journal, bytes_of(data, size));
     LAB_ASSERT(is_read || !variables_exist(&variables));
     if (is_read) {
+        explain(&variables.journal, data[size - 1] ^ (uint8_t)(size << 7));
         show(&variables);
         fill_map(&map, data, size);
         variables.code = &map;

@@ -53,17 +53,13 @@ build/fuzz/fuzz_verdict: \
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 
 build/fuzz/fuzz_journal: $(call fuzzed,tester/util/number_map.c tester/util/text.c tester/util/clean_text.c tester/util/terminal.c \
-    $(patsubst %,tester/debug/variables/%.c,code_map find_log journal print_* write_json))
+    $(patsubst %,tester/debug/variables/%.c,code_map find_log journal print_* write_json) \
+    $(patsubst %,tester/debug/follow/%.c,account* causes excerpt explain* facts runs statements whereabouts))
 build/fuzz/fuzz_journal: FUZZ_LIBS := -ljansson
 
 build/fuzz/fuzz_cluster_journal: $(call fuzzed,hosts/cluster/journal_format.c)
 build/fuzz/fuzz_cluster_wire: $(call fuzzed,hosts/cluster/frame.c hosts/cluster/resp.c)
 build/fuzz/fuzz_cluster_wire: FUZZ_LIBS = $(HIREDIS_LIBS)
-
-build/fuzz/fuzz_trace: $(call fuzzed,$(patsubst %,tester/util/%.c,number_map text clean_text) \
-    $(patsubst %,tester/debug/variables/%.c,code_map journal) \
-    $(patsubst %,tester/debug/follow/%.c,account* causes excerpt explain* facts runs statements trace whereabouts))
-build/fuzz/fuzz_trace: FUZZ_LIBS := -ljansson
 
 build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)
 
@@ -101,7 +97,7 @@ fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,
 # a whole report, or a process.
-$(foreach f,class cluster_journal core_calls course description findings journal sweep tape trace winnow verdict,$(eval RUNS_$(f) := 10000))
+$(foreach f,class cluster_journal core_calls course description findings journal sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
 RUNS_submission := 100
 # -timeout is for one input. By default, a hang would last 20 minutes.
 fuzz_briefly = -seed=1 -timeout=120 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \

@@ -84,7 +84,7 @@ void put_host(struct text *to, const struct facts *facts, int host)
 
 void put_request(struct text *to, const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     const char *request = text_at(facts, call->request);
     bool is_empty = strcmp(request, "{}") == 0;
     text_put(to, "%s%s%s", text_at(facts, call->method), is_empty ? "" : " ",
@@ -94,7 +94,7 @@ void put_request(struct text *to, const struct facts *facts, uint32_t number)
 /* When a write, a request or a reply of a turn happened; else its beginning. */
 static uint64_t time_of(const struct facts *facts, struct aim aim)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     for (uint32_t i = 1; aim.anchor > 0 && i < trace->writes.count; i++) {
         if (write_at(facts, i)->order == aim.anchor) {
             return write_at(facts, i)->at;
@@ -114,7 +114,7 @@ struct text account_turn(struct account *account, enum weight weight,
     const struct facts *facts = account->facts;
     const struct turn *turn = turn_at(facts, aim.turn);
     const char *thread = strchr(text_at(facts, turn->thread), '/');
-    const struct trace_call *call = call_at(facts, turn->call);
+    const struct journal_call *call = call_at(facts, turn->call);
     /* A whole handler stands at its reply, after any entry for which it waits.
      */
     bool is_whole = turn->kind == TURN_HANDLER && aim.anchor == 0 &&
@@ -153,9 +153,9 @@ void put_effect(struct text *to, const struct facts *facts,
                 struct effect effect)
 {
     char before[VALUE_BYTES], after[VALUE_BYTES];
-    trace_value(facts->trace, effect.before, before);
-    trace_value(facts->trace, effect.after, after);
-    text_put(to, "%s", text_at(facts, cell_of(facts, effect.after)->label));
+    value_of(facts, effect.before, before);
+    value_of(facts, effect.after, after);
+    text_put(to, "%s", LABEL_OF(facts, effect.after));
     if (strcmp(before, after) == 0 || ((write_at(facts, effect.after)->flags |
                                         write_at(facts, effect.before)->flags) &
                                        WRITE_IS_BYTES)) {
@@ -172,21 +172,16 @@ void put_effects(struct text *to, const struct facts *facts, uint32_t turn)
     enum { SHOWN = 2 };
     struct effect lesser[SHOWN];
     size_t count = 0, others = 0;
-    const char *shown = "";
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         struct effect effect = facts->effects.at[i];
-        const char *label = text_at(facts, cell_of(facts, effect.after)->label);
         const struct field_facts *field =
             &facts->fields[cell_of(facts, effect.after)->field];
-        /* A list's length and its counter have one label. */
-        if (write_at(facts, effect.after)->turn != turn ||
-            strcmp(label, shown) == 0) {
+        if (write_at(facts, effect.after)->turn != turn) {
             continue;
         }
         if (field->is_state && count < SHOWN &&
             (field->is_replicated ||
              turn_at(facts, turn)->kind != TURN_ENTRY)) {
-            shown = label;
             text_put(to, count++ == 0 ? "changed " : ", ");
             put_effect(to, facts, effect);
         } else if (others++ < SHOWN) {
@@ -198,7 +193,7 @@ void put_effects(struct text *to, const struct facts *facts, uint32_t turn)
                  i > 0            ? ", "
                  : others > SHOWN ? "changed "
                                   : "changed only ",
-                 text_at(facts, cell_of(facts, lesser[i].after)->label));
+                 LABEL_OF(facts, lesser[i].after));
     }
     text_put(to, "%s",
              count + others == 0                ? "changed no visible variable"

@@ -62,11 +62,11 @@ static size_t wrap(const char *text, size_t indent, size_t width, size_t most,
 static void put_load(struct text *to, const struct facts *facts, uint32_t write)
 {
     char value[VALUE_BYTES];
-    const char *label = text_at(facts, cell_of(facts, write)->label);
+    const char *label = LABEL_OF(facts, write);
     while (strlen(label) > LABEL_BYTES && strchr(label, '.')) {
         label = strchr(label, '.') + 1;
     }
-    text_put(to, "%s is %s", label, trace_value(facts->trace, write, value));
+    text_put(to, "%s is %s", label, value_of(facts, write, value));
 }
 
 /* The first value that a decision has read may cost a further row. */

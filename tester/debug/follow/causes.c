@@ -14,7 +14,7 @@ struct aim aim_at_write(const struct facts *facts, uint32_t write)
 
 struct aim aim_at_sending(const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     const struct turn *sender = turn_at(facts, call->turn);
     const struct turn *creator = turn_at(facts, sender->origin);
     bool is_messenger = sender->kind == TURN_THREAD && sender->spawned > 0 &&
@@ -28,9 +28,9 @@ struct aim aim_at_sending(const struct facts *facts, uint32_t number)
 /* A thread that repeats a request has built it before its first try. */
 static uint32_t first_try(const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *last = call_at(facts, number);
+    const struct journal_call *last = call_at(facts, number);
     for (uint32_t i = number; last->turn > 0 && i-- > 1;) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         uint32_t turn = call_at(facts, number)->turn;
         while (turn > call->turn) {
             turn = turn_at(facts, turn)->previous;
@@ -74,7 +74,7 @@ struct text tell_answer(struct account *account, enum weight weight,
                         uint32_t number, const char *what)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     uint32_t entry = entry_at_index(facts, call->handler);
     bool is_own = entry > 0 && worker_of(facts, number) == entry;
     bool is_open = call->answered == 0;
@@ -117,7 +117,7 @@ void tell_origin(struct account *account, enum weight weight, uint32_t number)
              cause = cause_of(facts, number);
     uint32_t partner = partner_of(facts, number);
     const struct turn *start = turn_at(facts, starter);
-    const struct trace_call *call = call_at(facts, cause);
+    const struct journal_call *call = call_at(facts, cause);
     struct text text;
     if (starter > 0 && starter != number && !account_has(account, starter)) {
         text = account_turn(account,
@@ -172,7 +172,7 @@ static struct effect last_input(const struct account *account,
     for (size_t i = 0; i < excerpt->count * QUOTE_LOADS; i++) {
         const struct quote *quote = &excerpt->at[i / QUOTE_LOADS];
         uint32_t number = quote->loads[i % QUOTE_LOADS];
-        const struct trace_write *write = write_at(facts, number);
+        const struct journal_write *write = write_at(facts, number);
         const struct turn *writer = turn_at(facts, write->turn);
         const struct field_facts *field =
             &facts->fields[cell_of(facts, number)->field];
@@ -203,8 +203,7 @@ static struct effect same_name(const struct facts *facts, uint32_t write,
     for (uint32_t i = facts->effects.count; i-- > 0;) {
         uint32_t other = facts->effects.at[i].after;
         uint32_t turn = write_at(facts, other)->turn;
-        if (cell_of(facts, other)->label == cell_of(facts, write)->label &&
-            cell_of(facts, other)->field == cell_of(facts, write)->field &&
+        if (are_namesakes(cell_of(facts, other), cell_of(facts, write)) &&
             write_at(facts, other)->order < order && turn > 0 &&
             !restores(turn_at(facts, turn)) &&
             (life_of(facts, turn)->group == group) == in_group) {
@@ -253,7 +252,7 @@ void tell_inputs(struct account *account, enum weight weight, uint32_t turn,
         if (effect.after == 0) {
             break;
         }
-        const struct trace_write *write = write_at(facts, effect.after);
+        const struct journal_write *write = write_at(facts, effect.after);
         struct effect first =
             same_name(facts, effect.after, write->order, true);
 
@@ -267,7 +266,7 @@ void tell_inputs(struct account *account, enum weight weight, uint32_t turn,
         /* A group may wait for a shard that another has given up. */
         if (i == 0 && facts->has_groups &&
             facts->survey->question == ASKS_STALL &&
-            strchr(text_at(facts, cell_of(facts, effect.after)->label), '[')) {
+            strchr(LABEL_OF(facts, effect.after), '[')) {
             tell_effect(account, weight,
                         same_name(facts, effect.after, UINT32_MAX, false),
                         true);

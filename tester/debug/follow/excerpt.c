@@ -72,8 +72,8 @@ static size_t quote_of(struct excerpt *excerpt,
 
 static void count_load(struct ranking *ranking, size_t number, uint32_t load)
 {
-    const struct trace *trace = ranking->facts->trace;
-    const struct trace_write *write = &trace->writes.at[load];
+    const struct journal *trace = ranking->facts->trace;
+    const struct journal_write *write = &trace->writes.at[load];
     uint32_t field = trace->cells.at[write->cell].field;
     const struct field_facts *facts = &ranking->facts->fields[field];
     struct tally *tally = &ranking->tallies[number];

@@ -13,13 +13,13 @@
 
 enum { SILENCE_US = 5000000, TRIES_TOLD = 2, ANY_SERVER = -1 };
 
-static bool is_of(const struct trace_call *call, int64_t id)
+static bool is_of(const struct journal_call *call, int64_t id)
 {
     return (call->flags & CALL_HAS_NUMBER) && call->number == id;
 }
 
-static bool is_same_exchange(const struct trace_call *one,
-                             const struct trace_call *other)
+static bool is_same_exchange(const struct journal_call *one,
+                             const struct journal_call *other)
 {
     return is_of(other, one->number) && one->method == other->method &&
            one->from == other->from && one->to == other->to;
@@ -42,7 +42,7 @@ static bool changes_state(const struct facts *facts, uint32_t turn)
 /* The server's next life; 0: there is none. */
 static uint32_t life_after(const struct facts *facts, uint32_t life)
 {
-    const struct trace_life *lives = facts->trace->lives.at;
+    const struct journal_life *lives = facts->trace->lives.at;
     for (uint32_t i = life + 1; life > 0 && i < facts->trace->lives.count;
          i++) {
         if (lives[i].server == lives[life].server) {
@@ -54,15 +54,14 @@ static uint32_t life_after(const struct facts *facts, uint32_t life)
 
 /* The write that holds the same variable once a life has been made; 0: none. */
 static uint32_t restored_as(const struct facts *facts, uint32_t life,
-                            const struct trace_cell *old)
+                            const struct journal_cell *old)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     uint32_t end = turn_at(facts, trace->lives.at[life].make)->last_order;
     for (uint32_t i = 1; i < trace->cells.count; i++) {
-        const struct trace_cell *cell = &trace->cells.at[i];
-        if (cell->life == life && cell->field == old->field &&
-            cell->label == old->label) {
-            return trace_write_before(trace, i, end + 1);
+        const struct journal_cell *cell = &trace->cells.at[i];
+        if (cell->life == life && are_namesakes(cell, old)) {
+            return journal_write_before(trace, i, end + 1);
         }
     }
     return 0;
@@ -76,23 +75,23 @@ static bool tell_loss(struct account *account, uint32_t turn)
     uint32_t next = life_after(facts, turn_at(facts, turn)->life);
     for (uint32_t i = 0; i < facts->effects.count && next > 0; i++) {
         uint32_t write = facts->effects.at[i].after;
-        const struct trace_cell *cell = cell_of(facts, write);
+        const struct journal_cell *cell = cell_of(facts, write);
         if (write_at(facts, write)->turn != turn || cell->last != write ||
-            !facts->fields[cell->field].is_state) {
+            !facts->fields[cell->field].is_state || is_in_node(facts, write)) {
             continue;
         }
         uint32_t restored = restored_as(facts, next, cell);
         char before[VALUE_BYTES], after[VALUE_BYTES];
         if (write_at(facts, restored)->digest !=
                 write_at(facts, write)->digest &&
-            strcmp(trace_value(facts->trace, write, before),
-                   trace_value(facts->trace, restored, after)) != 0) {
+            strcmp(value_of(facts, write, before),
+                   value_of(facts, restored, after)) != 0) {
             uint32_t make = facts->trace->lives.at[next].make;
             if (!account_has(account, make)) {
                 struct text text = account_turn(
                     account, DECISIVE, aim_at_restoring(make, cell->field));
                 text_put(&text, "left %s as %s; before the crash it was %s",
-                         text_at(facts, cell->label), after, before);
+                         LABEL_OF(facts, write), after, before);
             }
             return true;
         }
@@ -123,11 +122,11 @@ struct tries {
 
 static struct tries tries_of(const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *own = call_at(facts, number);
+    const struct journal_call *own = call_at(facts, number);
     uint32_t life = turn_at(facts, own->handler)->life;
     struct tries tries = {.is_last = true};
     for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         bool is_earlier = call->handler > 0 && call->handler < own->handler;
         tries.follows_restart |= is_earlier && is_of(call, own->number) &&
                                  call->to == own->to &&
@@ -150,7 +149,7 @@ static void tell_handler(struct account *account, enum weight usual,
                          uint32_t number, struct tries tries)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     bool changes = changes_state(facts, call->handler);
     if (tries.alike > 0 && !changes) {
         return;
@@ -183,7 +182,7 @@ static void tell_caller(struct account *account, enum weight usual,
                         uint32_t number, struct tries tries)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     uint32_t resumer = resumer_of(facts, number);
     bool is_given_up = !call->has_returned && tries.is_last;
     if (call->ended == 0 || resumer == 0 ||
@@ -231,7 +230,7 @@ static void tell_calls(struct account *account, enum weight usual, int64_t id)
     for (uint32_t i = 1;
          i < facts->trace->calls.count && account->item_count < ITEMS_MAX;
          i++) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (!is_of(call, id)) {
             continue;
         }
@@ -267,7 +266,7 @@ static struct id_field *id_fields(const struct facts *facts)
         lab_xcalloc(facts->trace->field_count, sizeof(*fields));
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         uint32_t number = facts->effects.at[i].after;
-        const struct trace_write *write = write_at(facts, number);
+        const struct journal_write *write = write_at(facts, number);
         const struct turn *turn = turn_at(facts, write->turn);
         struct id_field *field = &fields[cell_of(facts, number)->field];
         field->is_emptied |= write->digest == 0;
@@ -292,7 +291,7 @@ static struct id_field *id_fields(const struct facts *facts)
 static bool is_over(const struct facts *facts, int64_t id)
 {
     for (uint32_t i = facts->trace->calls.count; i-- > 1;) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (is_of(call, id) && (call->flags & CALL_IS_DIRECT) &&
             call->handler > 0) {
             return call->ended > 0;
@@ -308,8 +307,8 @@ static uint32_t leftover(const struct facts *facts,
 {
     uint32_t best = 0;
     for (uint32_t i = 1; i < facts->trace->cells.count; i++) {
-        const struct trace_cell *cell = &facts->trace->cells.at[i];
-        const struct trace_write *write = write_at(facts, cell->last);
+        const struct journal_cell *cell = &facts->trace->cells.at[i];
+        const struct journal_write *write = write_at(facts, cell->last);
         if (holds_ids(&fields[cell->field]) && write->digest != 0 &&
             life_after(facts, cell->life) == 0 &&
             write->at + SILENCE_US < facts->trace->end &&
@@ -329,7 +328,7 @@ static void tell_timers(struct account *account, const struct id_field *fields,
     const struct facts *facts = account->facts;
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         struct effect effect = facts->effects.at[i];
-        const struct trace_write *before = write_at(facts, effect.before);
+        const struct journal_write *before = write_at(facts, effect.before);
         const struct turn *turn =
             turn_at(facts, write_at(facts, effect.after)->turn);
         if (holds_ids(&fields[cell_of(facts, effect.after)->field]) &&
@@ -347,8 +346,8 @@ static int server_of(const struct account *account, size_t item)
     return life_of(account->facts, account->items[item].aim.turn)->server;
 }
 
-static const struct trace_life *life_of_cell(const struct facts *facts,
-                                             uint32_t write)
+static const struct journal_life *life_of_cell(const struct facts *facts,
+                                               uint32_t write)
 {
     return &facts->trace->lives.at[cell_of(facts, write)->life];
 }
@@ -413,8 +412,7 @@ void explain_operation(struct account *account)
     text_put(&heading, "calls about %s %" PRId64, subject->text, first);
     if (left > 0) {
         text_put(&heading, ", which is still in %s of server %d",
-                 text_at(facts, cell_of(facts, left)->label),
-                 life_of_cell(facts, left)->server);
+                 LABEL_OF(facts, left), life_of_cell(facts, left)->server);
     }
     text_put(&heading, ":");
     tell_calls(account, LIKELY, first);

@@ -72,7 +72,7 @@ static struct point *find_points(const struct facts *facts)
 /* The first difference of each field, for the caller to free. */
 static struct difference *find_differences(const struct facts *facts)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     size_t width = trace->field_count;
     struct difference *found = lab_xcalloc(width, sizeof(*found));
     if (width * trace->lives.count > SUMS_MAX) {
@@ -87,8 +87,8 @@ static struct difference *find_differences(const struct facts *facts)
         for (; next < trace->writes.count &&
                write_at(facts, next)->order < point->order;
              next++) {
-            const struct trace_cell *cell = cell_of(facts, next);
-            const struct trace_write *write = write_at(facts, next);
+            const struct journal_cell *cell = cell_of(facts, next);
+            const struct journal_write *write = write_at(facts, next);
             sums[cell->life * width + cell->field] +=
                 hash_of(write->digest) -
                 hash_of(write_at(facts, write->before)->digest);
@@ -131,7 +131,7 @@ static uint32_t last_change(const struct facts *facts, struct point point,
     const struct turn *turn = turn_at(facts, point.turn);
     for (uint32_t i = facts->effects.count; i-- > 0;) {
         uint32_t write = facts->effects.at[i].after;
-        const struct trace_cell *cell = cell_of(facts, write);
+        const struct journal_cell *cell = cell_of(facts, write);
         if (cell->field == field && cell->life == turn->life &&
             write_at(facts, write)->order < point.order) {
             return write;
@@ -158,7 +158,7 @@ static uint32_t step_before(const struct facts *facts, struct point point)
 static bool is_read(struct account *account, uint32_t field)
 {
     const struct facts *facts = account->facts;
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     uint32_t samples[SAMPLES] = {0};
     for (uint32_t i = facts->effects.count, count = 0;
          i-- > 0 && count < SAMPLES;) {
@@ -193,18 +193,16 @@ struct values {
 static struct values values_of(const struct facts *facts, struct point point,
                                uint32_t field)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     struct values values = {{NULL, 0}};
     for (uint32_t i = 1; i < trace->cells.count; i++) {
         uint32_t write =
             trace->cells.at[i].field == field &&
                     trace->cells.at[i].life == turn_at(facts, point.turn)->life
-                ? trace_write_before(trace, i, point.order)
+                ? journal_write_before(trace, i, point.order)
                 : 0;
         if (write_at(facts, write)->value.kind != VALUE_NONE) {
-            values.writes.at = journal_grown(
-                values.writes.at, values.writes.count, sizeof(write));
-            values.writes.at[values.writes.count++] = write;
+            *JOURNAL_ADD(values.writes) = write;
         }
     }
     return values;
@@ -247,17 +245,17 @@ static bool has_digest(const struct facts *facts, struct values values,
 static uint32_t namesake_in(const struct facts *facts, struct values own,
                             struct values values, uint32_t write)
 {
-    const char *label = text_at(facts, cell_of(facts, write)->label);
+    bool has_place =
+        strchr(LABEL_OF(facts, write), '[') && !is_in_node(facts, write);
     uint32_t found = 0, count = 0;
     for (uint32_t i = 0; i < values.writes.count; i++) {
-        if (cell_of(facts, values.writes.at[i])->label ==
-            cell_of(facts, write)->label) {
+        if (are_namesakes(cell_of(facts, values.writes.at[i]),
+                          cell_of(facts, write))) {
             found = values.writes.at[i];
             count++;
         }
     }
-    return count == 1 && (strchr(label, '[') || own.writes.count == 1) ? found
-                                                                       : 0;
+    return count == 1 && (has_place || own.writes.count == 1) ? found : 0;
 }
 
 static void put_side(struct text *to, const struct facts *facts,
@@ -280,10 +278,9 @@ static void put_difference(struct text *to, const struct facts *facts,
     int side = surplus_of(facts, sides[0], sides[1]) == 0;
     uint32_t write = surplus_of(facts, sides[side], sides[!side]);
     uint32_t namesake = namesake_in(facts, sides[side], sides[!side], write);
-    trace_value(facts->trace, write, value);
-    trace_value(facts->trace, namesake, other_value);
-    text_put(to, "%s was %s", text_at(facts, cell_of(facts, write)->label),
-             value);
+    value_of(facts, write, value);
+    value_of(facts, namesake, other_value);
+    text_put(to, "%s was %s", LABEL_OF(facts, write), value);
     put_side(to, facts, points, side);
     if (namesake > 0 && strcmp(value, other_value) != 0) {
         text_put(to, ", but %s", other_value);

@@ -22,7 +22,7 @@ static bool is_recent(const struct facts *facts, uint64_t at)
 /* Followers refuse at once, so the answer that took the most code says most. */
 static uint64_t depth_of(const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     uint32_t worker = worker_of(facts, number);
     const struct turn *turn = turn_at(facts, worker);
     if (call->answered == 0 || call->handler == 0) {
@@ -32,8 +32,8 @@ static uint64_t depth_of(const struct facts *facts, uint32_t number)
            (uint64_t)(turn->snapshot.order == 0) << 33 | (turn->breadth + 1U);
 }
 
-static bool is_alike(const struct trace_call *one,
-                     const struct trace_call *other)
+static bool is_alike(const struct journal_call *one,
+                     const struct journal_call *other)
 {
     return one->method == other->method && one->digest == other->digest;
 }
@@ -46,10 +46,10 @@ struct repeats {
 static struct repeats repeats_of(const struct facts *facts, uint32_t number)
 {
     struct repeats repeats = {0};
-    const struct trace_call *own = call_at(facts, number);
+    const struct journal_call *own = call_at(facts, number);
     uint64_t deepest = 0;
     for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (call->from != own->from || !is_alike(call, own)) {
             continue;
         }
@@ -74,9 +74,9 @@ static struct repeats oldest_exchange(const struct facts *facts, int group)
     for (uint32_t i = facts->trace->calls.count;
          i-- > 1 && count++ < CALLS_TRIED &&
          is_recent(facts, call_at(facts, i)->at);) {
-        const struct trace_call *call = call_at(facts, i);
-        const struct trace_life *from = life_of(facts, call->turn);
-        const struct trace_life *to = life_of(facts, call->handler);
+        const struct journal_call *call = call_at(facts, i);
+        const struct journal_life *from = life_of(facts, call->turn);
+        const struct journal_life *to = life_of(facts, call->handler);
         bool is_known = from->server < 0 || to->server < 0;
         for (uint32_t k = 0; k < kinds && !is_known; k++) {
             is_known = call_at(facts, tried[k])->from == call->from &&
@@ -128,11 +128,11 @@ static void tell_threads(struct account *account, enum weight weight,
 static void tell_clerk(struct account *account, uint32_t last, bool reaches_log)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *call = call_at(facts, last);
+    const struct journal_call *call = call_at(facts, last);
     uint64_t asked = 0;
     uint32_t widest = call->turn;
     for (uint32_t i = 1; i <= last; i++) {
-        const struct trace_call *other = call_at(facts, i);
+        const struct journal_call *other = call_at(facts, i);
         if ((is_recent(facts, other->at) || i == last) &&
             is_request_of(facts, i, &facts->survey->failed) &&
             (unsigned)other->to < JOURNAL_SERVERS_MAX) {
@@ -162,7 +162,7 @@ static uint32_t tell_operation(struct account *account)
 {
     const struct facts *facts = account->facts;
     uint32_t last = last_request(facts, &facts->survey->failed, false);
-    const struct trace_call *call = call_at(facts, last);
+    const struct journal_call *call = call_at(facts, last);
     if (last == 0) {
         for (uint32_t i = facts->trace->turns.count; i-- > 1;) {
             if (turn_at(facts, i)->host == facts->survey->failed.host) {
@@ -214,7 +214,7 @@ static void tell_last_change(struct account *account, uint32_t life)
 static void tell_exchange(struct account *account, struct repeats exchange)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *call = call_at(facts, exchange.best);
+    const struct journal_call *call = call_at(facts, exchange.best);
     /* Pings and polls between kinds of servers go on in a healthy run, too. */
     bool is_poll =
         life_of(facts, call->turn)->role != life_of(facts, call->handler)->role;

@@ -12,12 +12,12 @@ enum {
     CALLS_BEFORE = 400, /* of one thread */
 };
 
-static bool is_about(const struct trace_call *call)
+static bool is_about(const struct journal_call *call)
 {
     return call->flags & CALL_IS_ABOUT;
 }
 
-static bool is_direct(const struct trace_call *call)
+static bool is_direct(const struct journal_call *call)
 {
     return call->flags & CALL_IS_DIRECT;
 }
@@ -25,8 +25,8 @@ static bool is_direct(const struct trace_call *call)
 /* ---- A number: the rounds of a protocol ----------------------------------*/
 
 /* A round is one request that a server sends to several others. */
-static bool is_in_round(const struct trace_call *call,
-                        const struct trace_call *last)
+static bool is_in_round(const struct journal_call *call,
+                        const struct journal_call *last)
 {
     return call->from == last->from && call->method == last->method &&
            call->digest == last->digest;
@@ -36,11 +36,11 @@ static void put_outcomes(struct text *to, const struct facts *facts,
                          uint32_t last)
 {
     enum { KINDS = 3 };
-    const struct trace_call *own = call_at(facts, last);
+    const struct journal_call *own = call_at(facts, last);
     uint32_t replies[KINDS], kinds = 0;
     uint64_t hosts[KINDS] = {0};
     for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         uint32_t kind = 0;
         if (!is_in_round(call, own) || !call->has_returned ||
             (unsigned)call->to >= JOURNAL_SERVERS_MAX) {
@@ -83,7 +83,7 @@ static uint32_t tell_round(struct account *account, enum weight weight,
     const struct facts *facts = account->facts;
     uint32_t first = last, handler = 0, resumer = 0;
     for (uint32_t i = facts->trace->calls.count; i-- > 1;) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (!is_in_round(call, call_at(facts, last))) {
             continue;
         }
@@ -97,7 +97,7 @@ static uint32_t tell_round(struct account *account, enum weight weight,
                 ? next
                 : resumer;
     }
-    const struct trace_call *call = call_at(facts, first);
+    const struct journal_call *call = call_at(facts, first);
     struct text text = account_item(account, weight, call->order,
                                     aim_at_sending(facts, first));
     account_needs_code(account, false);
@@ -130,7 +130,7 @@ static void tell_rounds_before(struct account *account, enum weight weight,
                                uint32_t end, size_t most, struct told *told)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *own = call_at(facts, end);
+    const struct journal_call *own = call_at(facts, end);
     uint32_t cause = turn_at(facts, own->turn)->kind == TURN_HANDLER
                          ? turn_at(facts, own->turn)->call
                          : 0;
@@ -138,7 +138,7 @@ static void tell_rounds_before(struct account *account, enum weight weight,
                  : own->from >= 0 ? own->from
                                   : own->to;
     for (uint32_t i = end; i > 0 && most > 0 && told->count < ROUNDS_MAX; i--) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         bool is_new =
             is_about(call) && !is_direct(call) && call->from == leader &&
             !(cause > 0 && is_in_round(call, call_at(facts, cause))) &&
@@ -158,7 +158,7 @@ static void tell_direct(struct account *account, enum weight weight,
                         uint32_t number)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     if (call->from < 0 && call->handler > 0) {
         tell_answer(account, weight, number, NULL);
     } else if (call->turn > 0) {
@@ -209,10 +209,10 @@ static void tell_number(struct account *account)
     const struct facts *facts = account->facts;
     struct told told = {0};
     uint32_t last = last_direct(facts, facts->trace->calls.count), rival = 0;
-    const struct trace_call *own = call_at(facts, last);
+    const struct journal_call *own = call_at(facts, last);
     /* The first server that told the test something else. */
     for (uint32_t i = last; i > 0; i = last_direct(facts, i)) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (own->from >= 0 && call->method == own->method &&
             call->digest != own->digest) {
             rival = i;
@@ -247,7 +247,7 @@ static bool has_same_thread(const struct facts *facts, uint32_t call,
 static bool is_answered_otherwise(const struct facts *facts, uint32_t number)
 {
     for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (call->method == call_at(facts, number)->method &&
             call->answered > 0 && !(call->flags & CALL_REPLY_IS_EMPTY)) {
             return true;
@@ -256,7 +256,7 @@ static bool is_answered_otherwise(const struct facts *facts, uint32_t number)
     return false;
 }
 
-static bool shares_name(const struct trace_call *call, uint64_t name)
+static bool shares_name(const struct journal_call *call, uint64_t name)
 {
     return name != 0 && (call->names[0] == name || call->names[1] == name);
 }
@@ -266,11 +266,11 @@ static bool shares_name(const struct trace_call *call, uint64_t name)
 static void tell_other_use(struct account *account, uint32_t number)
 {
     const struct facts *facts = account->facts;
-    const struct trace_call *own = call_at(facts, number);
+    const struct journal_call *own = call_at(facts, number);
     uint32_t found = 0;
     for (uint32_t i = 1;
          i < facts->trace->calls.count && (i < number || found == 0); i++) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         found = call->method != own->method && shares_name(call, own->names[0])
                     ? i
                     : found;
@@ -290,7 +290,7 @@ static uint32_t tell_task(struct account *account, uint32_t last, bool *has_odd)
     uint32_t turn = call_at(facts, last)->turn, shown = last, tried = 0,
              task = 0;
     for (uint32_t i = last; i-- > 1 && tried < CALLS_BEFORE && task == 0;) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (call->from != call_at(facts, last)->from ||
             !has_same_thread(facts, i, &turn)) {
             continue;

@@ -45,7 +45,7 @@ static void tell_event(struct search *search, enum weight weight,
     text_put(&text, "%s %s",
              is_restored && event->kind == STORED ? "restored it to"
                                                   : verbs[event->kind],
-             text_at(facts, cell_of(facts, event->write)->label));
+             LABEL_OF(facts, event->write));
 }
 
 /* A clerk that changes its request for a retry defeats the duplicate table. */
@@ -58,7 +58,7 @@ static void tell_changed_request(struct search *search,
         if (!is_request_of(facts, i, op)) {
             continue;
         }
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         first = first > 0 ? first : i;
         if (call->method == call_at(facts, first)->method &&
             call->request != call_at(facts, first)->request) {
@@ -203,7 +203,7 @@ static void tell_forwards(struct search *search, uint32_t turn, int reader,
 {
     const struct facts *facts = search->facts;
     for (uint32_t i = facts->trace->calls.count; i-- > 1;) {
-        const struct trace_call *call = call_at(facts, i);
+        const struct journal_call *call = call_at(facts, i);
         if (turn == 0 || aim_at_sending(facts, i).turn != turn ||
             (reader >= 0 && call->to != reader) || !(call->flags & flag)) {
             continue;
@@ -233,8 +233,8 @@ static uint32_t last_transfer(const struct search *search, uint32_t life,
     bool is_transfer = false;
     for (uint32_t i = facts->effects.count; i-- > 0;) {
         uint32_t number = facts->effects.at[i].after;
-        const struct trace_write *write = write_at(facts, number);
-        const struct trace_cell *cell = cell_of(facts, number);
+        const struct journal_write *write = write_at(facts, number);
+        const struct journal_cell *cell = cell_of(facts, number);
         if (write->at < search->write->called) {
             break;
         }

@@ -12,25 +12,22 @@
  * count, or recording a turn would change the conclusions. */
 static void find_effects(struct facts *facts)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     uint32_t *start = lab_xcalloc(trace->writes.count, sizeof(*start));
     bool *is_followed = lab_xcalloc(trace->writes.count, sizeof(*is_followed));
     for (uint32_t i = 1; i < trace->writes.count; i++) {
-        const struct trace_write *write = write_at(facts, i);
+        const struct journal_write *write = write_at(facts, i);
         bool goes_on = write->before > 0 &&
                        write_at(facts, write->before)->turn == write->turn;
         is_followed[write->before] = goes_on;
         start[i] = goes_on ? start[write->before] : write->before;
     }
     for (uint32_t i = 1; i < trace->writes.count; i++) {
-        const struct trace_write *write = write_at(facts, i);
-        const struct trace_write *before = write_at(facts, start[i]);
+        const struct journal_write *write = write_at(facts, i);
+        const struct journal_write *before = write_at(facts, start[i]);
         if (!is_followed[i] && (write->digest != before->digest ||
                                 write->copies != before->copies)) {
-            facts->effects.at = journal_grown(
-                facts->effects.at, facts->effects.count, sizeof(struct effect));
-            facts->effects.at[facts->effects.count++] =
-                (struct effect){start[i], i};
+            *JOURNAL_ADD(facts->effects) = (struct effect){start[i], i};
         }
     }
     free(start);
@@ -50,10 +47,10 @@ static void count_entry(struct facts *facts, struct number_map *writers,
 {
     uint32_t turn = write_at(facts, write)->turn;
     uint32_t field = cell_of(facts, write)->field;
-    const struct trace_life *life = life_of(facts, turn);
+    const struct journal_life *life = life_of(facts, turn);
     uint64_t key = (turn_at(facts, turn)->index * JOURNAL_SERVERS_MAX +
                     (uint64_t)life->group) *
-                       TRACE_FIELDS_MAX +
+                       JOURNAL_NAMES_MAX +
                    field;
     if (counts->last_entry != turn) {
         counts->entries++;
@@ -102,15 +99,15 @@ static void classify(struct facts *facts, struct field_facts *field,
 
 static void classify_fields(struct facts *facts)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     struct counts *all = lab_xcalloc(trace->field_count, sizeof(*all));
     struct number_map writers = {0};
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         uint32_t number = facts->effects.at[i].after;
-        const struct trace_write *write = write_at(facts, number);
-        const struct trace_cell *cell = cell_of(facts, number);
+        const struct journal_write *write = write_at(facts, number);
+        const struct journal_cell *cell = cell_of(facts, number);
         struct counts *counts = &all[cell->field];
-        enum turn_kind kind = turn_at(facts, write->turn)->kind;
+        enum turn_cause kind = turn_at(facts, write->turn)->kind;
         counts->numbers += write->digest >= CAPACITY_LEAST;
         counts->capacities += (write->flags & WRITE_IS_CAPACITY) != 0;
         counts->has_many_cells |=
@@ -131,7 +128,7 @@ static void classify_fields(struct facts *facts)
 }
 
 void facts_open(struct facts *facts, const struct survey *survey,
-                const struct trace *trace, int servers)
+                const struct journal *trace, int servers)
 {
     *facts = (struct facts){
         .survey = survey,
@@ -168,7 +165,7 @@ struct effect effect_of(const struct facts *facts, uint32_t write)
 bool is_request_of(const struct facts *facts, uint32_t number,
                    const struct clerk_op *op)
 {
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     if (number == 0 || call->from != op->host || call->at < op->called ||
         call->at >= op->returned ||
         (facts->survey->key.size > 0 && !(call->flags & CALL_HAS_KEY))) {
@@ -212,7 +209,7 @@ uint32_t entry_at_index(const struct facts *facts, uint32_t handler)
 
 uint32_t worker_of(const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     uint32_t entry = entry_at_index(facts, call->handler);
     return entry > 0 && turn_at(facts, entry)->origin == call->handler &&
                    (call->answered == 0 ||
@@ -236,7 +233,7 @@ uint32_t cause_of(const struct facts *facts, uint32_t turn)
 uint32_t partner_of(const struct facts *facts, uint32_t turn)
 {
     uint32_t number = cause_of(facts, turn);
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     uint32_t partner =
         turn_at(facts, starter_of(facts, turn))->kind == TURN_HANDLER
             ? call->turn
@@ -247,7 +244,7 @@ uint32_t partner_of(const struct facts *facts, uint32_t turn)
 
 uint32_t resumer_of(const struct facts *facts, uint32_t number)
 {
-    const struct trace_call *call = call_at(facts, number);
+    const struct journal_call *call = call_at(facts, number);
     if (turn_at(facts, call->turn)->kind != TURN_THREAD) {
         return call->turn;
     }

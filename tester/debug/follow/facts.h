@@ -4,8 +4,10 @@
 #ifndef TESTER_DEBUG_FOLLOW_FACTS_H
 #define TESTER_DEBUG_FOLLOW_FACTS_H
 
+#include <string.h>
+
 #include "tester/debug/follow/survey.h"
-#include "tester/debug/follow/trace.h"
+#include "tester/debug/variables/journal.h"
 
 struct field_facts {
     bool changes;       /* after the make function */
@@ -24,7 +26,7 @@ struct effect {
 
 struct facts {
     const struct survey *survey;
-    const struct trace *trace;
+    const struct journal *trace;
     int servers;
     bool has_log, has_groups;
     struct field_facts *fields;
@@ -33,7 +35,7 @@ struct facts {
 
 /* It borrows the survey and the trace. */
 void facts_open(struct facts *facts, const struct survey *survey,
-                const struct trace *trace, int servers);
+                const struct journal *trace, int servers);
 void facts_close(struct facts *facts);
 
 static inline const struct turn *turn_at(const struct facts *facts,
@@ -42,26 +44,26 @@ static inline const struct turn *turn_at(const struct facts *facts,
     return &facts->trace->turns.at[turn];
 }
 
-static inline const struct trace_call *call_at(const struct facts *facts,
-                                               uint32_t call)
+static inline const struct journal_call *call_at(const struct facts *facts,
+                                                 uint32_t call)
 {
     return &facts->trace->calls.at[call];
 }
 
-static inline const struct trace_write *write_at(const struct facts *facts,
-                                                 uint32_t write)
+static inline const struct journal_write *write_at(const struct facts *facts,
+                                                   uint32_t write)
 {
     return &facts->trace->writes.at[write];
 }
 
-static inline const struct trace_cell *cell_of(const struct facts *facts,
-                                               uint32_t write)
+static inline const struct journal_cell *cell_of(const struct facts *facts,
+                                                 uint32_t write)
 {
     return &facts->trace->cells.at[write_at(facts, write)->cell];
 }
 
-static inline const struct trace_life *life_of(const struct facts *facts,
-                                               uint32_t turn)
+static inline const struct journal_life *life_of(const struct facts *facts,
+                                                 uint32_t turn)
 {
     return &facts->trace->lives.at[turn_at(facts, turn)->life];
 }
@@ -69,6 +71,33 @@ static inline const struct trace_life *life_of(const struct facts *facts,
 static inline const char *text_at(const struct facts *facts, uint32_t text)
 {
     return facts->trace->texts.at[text];
+}
+
+/* The name of a write's variable, until the end of the enclosing block. */
+#define LABEL_OF(facts, write)                                                 \
+    journal_cell_name((facts)->trace, write_at(facts, write)->cell,            \
+                      (char[CELL_BYTES]){0})
+
+/* The value of a write, or "nothing". */
+static inline const char *value_of(const struct facts *facts, uint32_t write,
+                                   char to[VALUE_BYTES])
+{
+    struct value value = write_at(facts, write)->value;
+    return value.kind == VALUE_NONE ? strcpy(to, "nothing")
+                                    : journal_value(facts->trace, value, to);
+}
+
+static inline bool is_in_node(const struct facts *facts, uint32_t write)
+{
+    return facts->trace->names.at[cell_of(facts, write)->name].is_in_node;
+}
+
+/* Are they the same variable, perhaps of different lives? */
+static inline bool are_namesakes(const struct journal_cell *one,
+                                 const struct journal_cell *other)
+{
+    return one->field == other->field &&
+           memcmp(one->indexes, other->indexes, sizeof(one->indexes)) == 0;
 }
 
 /* Does it install a snapshot, at a start or from apply_take()? */

@@ -61,13 +61,13 @@ static bool take_survey(struct survey *survey, struct followed_run *run)
     return is_taken;
 }
 
-static bool take_trace(struct trace *trace, const struct followed_run *run,
+static bool take_trace(struct journal *trace, const struct followed_run *run,
                        const struct tracer_plan *plan, uint64_t hash)
 {
     struct bytes written = variables_repeat(
         run->solution, run->job, (struct repetition){tracer_begin, plan, true},
         &(uint64_t){0});
-    bool is_taken = trace_read(trace, written) && trace->hash == hash;
+    bool is_taken = journal_read(trace, written) && trace->hash == hash;
     bytes_free(&written);
     return is_taken;
 }
@@ -82,7 +82,7 @@ static size_t follow(const struct followed_run *run, struct tracer_plan *plan,
     struct source_lines sources;
     source_lines_open(&sources, run->variables);
     for (int i = 1; !is_done; i++) {
-        struct trace trace;
+        struct journal trace;
         struct facts facts;
         size_t focused = plan->focus.count;
         is_done = !take_trace(&trace, run, plan, hash) || *interrupt_watch();
@@ -96,7 +96,7 @@ static size_t follow(const struct followed_run *run, struct tracer_plan *plan,
             }
             facts_close(&facts);
         }
-        trace_free(&trace);
+        journal_free(&trace);
     }
     source_lines_close(&sources);
     free(account);
@@ -113,10 +113,9 @@ size_t follow_print(struct followed_run run, size_t rows, size_t width,
     struct survey *survey = lab_xmalloc(sizeof(*survey));
     struct tracer_plan plan = {.survey = survey};
     struct layout *layout =
-        variables_service_layout(run.solution, run.job.test, plan.roles);
+        variables_service_layout(run.solution, run.job.test);
     plan.layout = layout;
     if (layout && take_survey(survey, &run)) {
-
         used = follow(&run, &plan, rows, width, server, to);
     }
     free(layout);

@@ -5,18 +5,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include "tester/util/quoted.h"
 #include "tester/util/wire_field.h"
 
 enum { TEXT_COLUMNS = 12, LONGEST_NUMBER = 99999999 };
-
-uint64_t hash_or_zero(struct bytes bytes)
-{
-    return bytes.size > 0 ? XXH3_64bits(bytes.data, bytes.size) | 1 : 0;
-}
 
 bool is_of_raft(const char *method)
 {

@@ -6,9 +6,7 @@
 #include "base/record_fields.h"
 #include "base/text.h"
 #include "labrpc/observe.h"
-
-/* 0 stands for no bytes. */
-uint64_t hash_or_zero(struct bytes bytes);
+#include "tester/debug/variables/shadow.h"
 
 /* Is it a message between Rafts? */
 bool is_of_raft(const char *method);

@@ -32,8 +32,7 @@ static void add_run(struct walk *walk, const struct code_row *row)
     }
     bool is_first =
         count == 0 || walk->runs.at[count - 1].until != walk->move->order;
-    walk->runs.at = journal_grown(walk->runs.at, count, sizeof(struct run));
-    walk->runs.at[walk->runs.count++] = (struct run){
+    *JOURNAL_ADD(walk->runs) = (struct run){
         .row = row,
         .frame = frame->number,
         .level =
@@ -81,7 +80,7 @@ static void advance(struct walk *walk)
     frame->at = to;
 }
 
-static void take_move(struct walk *walk, const struct trace *trace)
+static void take_move(struct walk *walk, const struct journal *trace)
 {
     const struct move *move = walk->move;
     uint32_t count = walk->runs.count;
@@ -104,7 +103,7 @@ static void take_move(struct walk *walk, const struct trace *trace)
         walk->depth--;
     } else if (move->cell > 0 && has_line) {
         walk->runs.at[walk->runs.count - 1].load =
-            trace_write_before(trace, move->cell, move->order);
+            journal_write_before(trace, move->cell, move->order);
     }
 }
 
@@ -147,9 +146,9 @@ static void mark_writes(struct walk *walk, const struct facts *facts,
                         const struct source_lines *sources, uint32_t turn,
                         uint32_t wanted)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     for (uint32_t i = 1; i < trace->writes.count; i++) {
-        const struct trace_write *write = &trace->writes.at[i];
+        const struct journal_write *write = &trace->writes.at[i];
         uint32_t field = trace->cells.at[write->cell].field;
         size_t run = write->turn == turn && facts->fields[field].is_state &&
                              trace->turns.at[turn].kind != TURN_MAKE
@@ -166,7 +165,7 @@ struct runs runs_of(const struct facts *facts,
                     const struct source_lines *sources, uint32_t turn,
                     uint32_t field)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     struct walk walk = {.code = sources->code};
     for (uint32_t i = 1; turn > 0 && i < trace->moves.count; i++) {
         if (trace->moves.at[i].turn == turn) {

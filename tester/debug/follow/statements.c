@@ -16,10 +16,7 @@ void source_lines_open(struct source_lines *all,
     *all = (struct source_lines){.code = variables->code};
     for (size_t i = 0; i < CODE_FILES; i++) {
         for (const char *at = variables->sources[i]; at && *at != '\0';) {
-            uint32_t count = all->files[i].count++;
-            all->files[i].starts = journal_grown((void *)all->files[i].starts,
-                                                 count, sizeof(const char *));
-            all->files[i].starts[count] = at;
+            *JOURNAL_ADD(all->files[i]) = at;
             at += strcspn(at, "\n");
             at += *at == '\n';
         }
@@ -29,7 +26,7 @@ void source_lines_open(struct source_lines *all,
 void source_lines_close(struct source_lines *all)
 {
     for (size_t i = 0; i < CODE_FILES; i++) {
-        free((void *)all->files[i].starts);
+        free((void *)all->files[i].at);
     }
 }
 
@@ -43,7 +40,7 @@ static void copy_code(const struct source_lines *all, uint16_t file,
                       uint32_t line, char to[STATEMENT_BYTES])
 {
     const char *at = line > 0 && line <= all->files[file].count
-                         ? all->files[file].starts[line - 1]
+                         ? all->files[file].at[line - 1]
                          : "";
     const char *end = at + strcspn(at, "\r\n");
     size_t size = 0;

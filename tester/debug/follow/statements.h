@@ -30,10 +30,7 @@ struct statement {
 /* The lines of the sources, and their code. */
 struct source_lines {
     const struct code_map *code;
-    struct {
-        const char **starts;
-        uint32_t count;
-    } files[CODE_FILES];
+    JOURNAL_LIST(const char *) files[CODE_FILES]; /* where each line begins */
 };
 
 /* It borrows from the variables, which must have a map of the code. */

@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/debug/follow/messages.h"
 #include "tester/debug/follow/operations.h"
+#include "tester/debug/variables/journal.h"
 #include "tester/util/number_map.h"
 
 enum { COLUMNS_MAX = 128, VALUES_MAX = 4096 };
@@ -185,4 +186,24 @@ void survey_begin(const void *unused, int fd)
     run.survey = lab_xcalloc(1, sizeof(*run.survey));
     observe(hear, NULL);
     observe_direct = hear_request;
+}
+
+bool survey_read(struct survey *survey, struct bytes written)
+{
+    if (written.size != sizeof(*survey)) {
+        return false;
+    }
+    memcpy(survey, written.data, sizeof(*survey));
+    journal_make_printable(survey->failed.text, sizeof(survey->failed.text));
+    journal_make_printable(survey->write.text, sizeof(survey->write.text));
+    journal_make_printable(survey->subject.text, SUBJECT_BYTES);
+    for (size_t i = 0; i < SURVEY_MEMBERS; i++) {
+        journal_make_printable(survey->members[i].method, SUBJECT_BYTES);
+        journal_make_printable(survey->members[i].member, SUBJECT_BYTES);
+    }
+    return (unsigned)survey->question < QUESTIONS &&
+           survey->key.size <= NEEDLE_BYTES &&
+           survey->value.size <= NEEDLE_BYTES && survey->failed.host >= 0 &&
+           survey->write.host >= 0 && survey->checkpoint_count > 0 &&
+           survey->checkpoint_count <= SURVEY_CHECKPOINTS;
 }

@@ -14,9 +14,8 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/debug/follow/messages.h"
-#include "tester/debug/follow/trace.h"
-#include "tester/debug/follow/walk.h"
 #include "tester/debug/variables/emit.h"
+#include "tester/debug/variables/shadow.h"
 #include "tester/util/number_map.h"
 #include "tester/util/occurrences.h"
 #include "tester/util/text.h"
@@ -37,7 +36,7 @@ struct thread {
     uint32_t turn; /* 0: it has waited, and its next move begins one */
     uint32_t last; /* turn */
     uint32_t sent; /* the call for which it waits */
-    enum turn_kind kind;
+    enum turn_cause kind;
     bool has_run, is_focus; /* since the last look; its turn */
     uint32_t breadth, moves;
     size_t work, depth;
@@ -46,11 +45,13 @@ struct thread {
 
 static struct {
     struct tracer_plan plan;
+    struct sought sought;
     uint64_t events, work;
     bool is_on;
-    struct number_map threads, calls, origins;
+    struct number_map threads, origins;
     struct thread *running;
-    uint32_t turn_count, call_count, life_count, spawn_count;
+    uint32_t turn_count, life_count, spawn_count;
+    uint32_t writer; /* the turn of the changes that are found */
     struct life {
         uint64_t number; /* in the harness */
         uint32_t in_trace, make;
@@ -59,20 +60,10 @@ static struct {
     uint32_t blocks[BLOCK_SLOTS]; /* the turn that ran each block last */
 } now;
 
-static uint32_t number_of(const struct number_map *map, uint64_t key)
+/* The turn that has started an entry or made a snapshot; 0: it is not known. */
+static uint32_t *origin_of(uint64_t key)
 {
-    const uint32_t *number = number_map_find(map, key);
-    return number ? *number : 0;
-}
-
-static void set_number(struct number_map *map, uint64_t key, uint32_t number)
-{
-    uint32_t *slot = number_map_find(map, key);
-    if (!slot) {
-        slot = lab_xmalloc(sizeof(*slot));
-        number_map_add(map, key, slot);
-    }
-    *slot = number;
+    return number_map_get(&now.origins, key, sizeof(uint32_t));
 }
 
 static bool has(struct bytes bytes, const struct needle *needle)
@@ -101,11 +92,16 @@ static struct life *life_of(const struct server *server)
     struct life *life = &now.lives[server->index];
     if (life->in_trace == 0 || life->number != server->life) {
         *life = (struct life){server->life, ++now.life_count, 0, false};
-        EMIT(TRACE_LIFE, (uint64_t)server->index,
+        EMIT(JOURNAL_LIFE, (uint64_t)server->index,
              (uint64_t)server->group->index, (uint64_t)server->group->gid,
              server->group->role);
     }
     return life;
+}
+
+static struct author author(void)
+{
+    return (struct author){.turn = now.writer};
 }
 
 /* The state is not known until the make function has returned, and all that is
@@ -113,22 +109,13 @@ static struct life *life_of(const struct server *server)
 static size_t look(const struct thread *thread)
 {
     const struct server *server = server_of(thread->host);
-    const void *made = !server      ? NULL
-                       : server->kv ? (void *)server->kv
-                                    : server->rsm;
-    int root = 0;
-    while (made && root < LAYOUT_ROOTS &&
-           now.plan.roles[root] != server->group->role) {
-        root++;
-    }
-    if (!made || root == LAYOUT_ROOTS) {
+    if (!server || (!server->kv && !server->rsm)) {
         return 0;
     }
     struct life *life = life_of(server);
+    now.writer = life->is_seen ? thread->turn : life->make;
     emit_time(sim_now());
-    size_t work = walk_look((struct walk_start){
-        server->index, life->in_trace,
-        life->is_seen ? thread->turn : life->make, root, made, server->raft});
+    size_t work = shadow_look(server->index, life->in_trace, true);
     life->is_seen = true;
     now.work += work;
     if (now.work > WORK_MAX) {
@@ -139,7 +126,7 @@ static size_t look(const struct thread *thread)
 
 /* Why a turn begins. */
 struct occasion {
-    enum turn_kind kind;
+    enum turn_cause kind;
     uint32_t call, origin;
     uint64_t index;
     bool has_value;
@@ -154,7 +141,7 @@ static void begin_turn(struct thread *thread, struct occasion occasion)
     }
     uint32_t name = emit_text(sim_thread_name());
     emit_time(sim_now());
-    EMIT(TRACE_TURN, (uint64_t)thread->host, life ? life->in_trace : 0,
+    EMIT(JOURNAL_TURN, (uint64_t)thread->host, life ? life->in_trace : 0,
          occasion.kind, name, occasion.call, occasion.index, occasion.origin,
          thread->last, occasion.has_value);
     thread->turn = thread->last = ++now.turn_count;
@@ -170,7 +157,7 @@ static void begin_turn(struct thread *thread, struct occasion occasion)
     }
     for (size_t i = 0; thread->is_focus && i < thread->depth && i < CALLERS_MAX;
          i++) {
-        EMIT(TRACE_MOVE, thread->turn, MOVE_FRAME,
+        EMIT(JOURNAL_MOVE, thread->turn, MOVE_FRAME,
              sim_probe_offset(thread->callers[i]), 0);
     }
 }
@@ -191,7 +178,7 @@ static struct occasion occasion_of(const struct thread *thread)
         thread->last == 0 ? labrpc_any_served_here(lab_running()->net) : 0;
     if (served > 0) {
         return (struct occasion){.kind = TURN_HANDLER,
-                                 .call = number_of(&now.calls, served)};
+                                 .call = emit_call(served)};
     }
     if (!server || thread->last > 0 ||
         !text_ends_with(sim_thread_name(), JOURNAL_MAKER)) {
@@ -201,10 +188,9 @@ static struct occasion occasion_of(const struct thread *thread)
                                  is_first ? thread->spawn : 0, false};
     }
     struct bytes saved = persister_borrow_snapshot(server->persister);
-    return (struct occasion){
-        .kind = TURN_MAKE,
-        .origin = number_of(&now.origins, key_of(server, 0, 0, saved)),
-        .has_value = has(saved, &now.plan.survey->value)};
+    return (struct occasion){.kind = TURN_MAKE,
+                             .origin = *origin_of(key_of(server, 0, 0, saved)),
+                             .has_value = has(saved, &now.plan.survey->value)};
 }
 
 static struct thread *thread_here(void)
@@ -244,7 +230,7 @@ static void catch_up(struct thread *thread)
     if (thread->has_run) {
         look(thread);
         uint32_t name = emit_text(sim_thread_name());
-        EMIT(TRACE_PAUSE, thread->turn, thread->breadth, name);
+        EMIT(JOURNAL_PAUSE, thread->turn, thread->breadth, name);
     }
     thread->has_run = false;
 }
@@ -268,7 +254,7 @@ static void on_spawn(uint64_t id)
     struct thread *thread = lab_xcalloc(1, sizeof(*thread));
     thread->is_raft = creator->is_raft || creator->in_raft > 0;
     if (!thread->is_raft && creator->turn > 0) {
-        EMIT(TRACE_SPAWN, creator->turn);
+        EMIT(JOURNAL_SPAWN, creator->turn);
         thread->creator = creator->turn;
         thread->spawn = ++now.spawn_count;
     }
@@ -285,9 +271,9 @@ static void record_move(struct thread *thread, enum sim_move move, uintptr_t pc,
     if (thread->work < FOCUS_WORK_MAX) {
         thread->work += look(thread);
     }
-    EMIT(TRACE_MOVE, thread->turn, move, sim_probe_offset(pc),
+    EMIT(JOURNAL_MOVE, thread->turn, move, sim_probe_offset(pc),
          move == SIM_LOADS && is_server && now.lives[thread->host].is_seen
-             ? walk_cell_at(thread->host, address)
+             ? shadow_cell_at(thread->host, address)
              : 0);
 }
 
@@ -297,6 +283,10 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
     struct thread *thread = now.running ? now.running : thread_here();
     (void)size;
     now.running = thread;
+    /* What a Raft writes at file scope would pass for the work of a turn. */
+    if (thread->is_raft && move == SIM_STORES && server_of(sim_server())) {
+        shadow_ignore(sim_server(), address);
+    }
     if (thread->is_raft || thread->in_raft > 0) {
         return;
     }
@@ -351,17 +341,29 @@ static bool is_about_subject(const struct members *members,
     return numbered && (int64_t)numbered->number == subject->number;
 }
 
-static void emit_names(const struct members *members, bool is_direct)
+static void emit_request(const struct labrpc_event *rpc,
+                         const struct members *members,
+                         struct journal_call call)
 {
-    uint64_t names[CALL_NAMES] = {0};
-    for (size_t i = 0, count = 0;
-         is_direct && i < members->count && count < CALL_NAMES; i++) {
+    const char *dot = strchr(rpc->method, '.');
+    const struct member *numbered = numbered_member(rpc->method, members);
+    call.method = emit_text(dot ? dot + 1 : rpc->method);
+    call.digest = hash_or_zero(rpc->content);
+    call.number = numbered ? (int64_t)numbered->number : 0;
+    call.flags |=
+        (numbered ? CALL_HAS_NUMBER : 0U) |
+        (has(rpc->content, &now.plan.survey->key) ? CALL_HAS_KEY : 0U) |
+        (is_about_subject(members, numbered) ? CALL_IS_ABOUT : 0U) |
+        (rpc->call & LABRPC_DIRECT ? CALL_IS_DIRECT : 0U);
+    for (size_t i = 0, count = 0; (call.flags & CALL_IS_DIRECT) &&
+                                  i < members->count && count < CALL_NAMES;
+         i++) {
         const struct member *member = &members->at[i];
         if (is_string(member) && member->bytes.size < SUBJECT_BYTES) {
-            names[count++] = hash_or_zero(member->bytes);
+            call.names[count++] = hash_or_zero(member->bytes);
         }
     }
-    emit_numbers(names, CALL_NAMES);
+    emit_sent(rpc, call);
 }
 
 static void hear_message(const struct labrpc_event *rpc, uint32_t call)
@@ -380,27 +382,17 @@ static void hear_message(const struct labrpc_event *rpc, uint32_t call)
     }
     emit_time(sim_now());
     if (rpc->is_reply) {
-        EMIT(TRACE_REPLY, call, turn, text,
+        EMIT(JOURNAL_REPLY, call, turn, text,
              (has_value ? CALL_REPLY_HAS_VALUE : 0U) |
                  (rpc->content.size == 0 ? CALL_REPLY_IS_EMPTY : 0U));
     } else {
-        const char *dot = strchr(rpc->method, '.');
-        uint32_t method = emit_text(dot ? dot + 1 : rpc->method);
-        const struct member *numbered = numbered_member(rpc->method, &members);
-        unsigned flags =
-            (has_value ? CALL_HAS_VALUE : 0) |
-            (numbered ? CALL_HAS_NUMBER : 0) |
-            (has(rpc->content, &survey->key) ? CALL_HAS_KEY : 0) |
-            (is_about_subject(&members, numbered) ? CALL_IS_ABOUT : 0) |
-            (rpc->call & LABRPC_DIRECT ? CALL_IS_DIRECT : 0);
-        EMIT(TRACE_SENT, turn, (uint64_t)(rpc->from + 1),
-             (uint64_t)(rpc->to + 1), method, text, hash_or_zero(rpc->content),
-             flags);
-        emit_names(&members, flags & CALL_IS_DIRECT);
-        emit_numbers(&(uint64_t){numbered ? numbered->number : 0}, 1);
-        set_number(&now.calls, rpc->call, ++now.call_count);
+        emit_request(
+            rpc, &members,
+            (struct journal_call){.turn = turn,
+                                  .request = text,
+                                  .flags = has_value ? CALL_HAS_VALUE : 0});
         if (thread) {
-            thread->sent = now.call_count;
+            thread->sent = emit_call(rpc->call);
         }
     }
 }
@@ -410,13 +402,13 @@ static void hear_rpc(const struct labrpc_event *rpc)
     if (!now.is_on || is_of_raft(rpc->method)) {
         return;
     }
-    uint32_t call = number_of(&now.calls, rpc->call);
+    uint32_t call = emit_call(rpc->call);
     if (rpc->what == LABRPC_SENT ||
         (call > 0 && rpc->what == LABRPC_ANSWERED && rpc->is_reply)) {
         hear_message(rpc, call);
     } else if (call > 0 && (rpc->what == LABRPC_RETURNED ||
                             (rpc->what == LABRPC_FAILED && rpc->awaited))) {
-        EMIT(TRACE_OUTCOME, call, rpc->what == LABRPC_RETURNED);
+        EMIT(JOURNAL_OUTCOME, call, rpc->what == LABRPC_RETURNED);
     }
 }
 
@@ -438,18 +430,16 @@ static void hear_raft(const struct event *event)
     thread->in_raft += is_call ? 1 : -1;
     /* A single server may apply an entry before raft_start() has returned. */
     if (is_call && strcmp(call->function, "raft_start") == 0 && in_turn()) {
-        set_number(&now.origins,
-                   key_of(server_of(thread->host), 0, 1, call->value),
-                   thread->turn);
+        *origin_of(key_of(server_of(thread->host), 0, 1, call->value)) =
+            thread->turn;
     }
     if ((is_snapshot || is_start) && in_turn()) {
         catch_up(thread);
-        EMIT(TRACE_HANDED, thread->turn, is_snapshot, call->index,
+        EMIT(JOURNAL_HANDED, thread->turn, is_snapshot, call->index,
              has(call->value, &now.plan.survey->value));
-        set_number(&now.origins,
-                   key_of(server_of(thread->host), is_start ? call->index : 0,
-                          is_start ? call->term : 0, call->value),
-                   thread->turn);
+        *origin_of(key_of(server_of(thread->host), is_start ? call->index : 0,
+                          is_start ? call->term : 0, call->value)) =
+            thread->turn;
     }
 }
 
@@ -462,10 +452,9 @@ static void hear_taken(const struct apply_msg *msg)
     uint64_t key =
         key_of(server_of(thread->host), msg->is_snapshot ? 0 : msg->index,
                msg->is_snapshot ? 0 : msg->term, msg->bytes);
-    uint32_t origin = number_of(&now.origins, key);
+    uint32_t origin = *origin_of(key);
     if (origin == 0 && !msg->is_snapshot) {
-        origin = number_of(&now.origins,
-                           key_of(server_of(thread->host), 0, 1, msg->bytes));
+        origin = *origin_of(key_of(server_of(thread->host), 0, 1, msg->bytes));
     }
     catch_up(thread);
     begin_turn(thread,
@@ -479,9 +468,7 @@ static void hear(void *context, const struct event *event)
     (void)context;
     if (++now.events >= now.plan.last_event || event->kind == EVENT_END ||
         event->kind == EVENT_FAIL) {
-        emit_time(event->at);
-        EMIT(TRACE_END, sim_hash());
-        emit_flush();
+        emit_close(event->at, 0);
         leave();
     }
     now.is_on = now.events >= now.plan.first_event;
@@ -498,7 +485,11 @@ void tracer_begin(const void *plan, int fd)
 {
     now.plan = *(const struct tracer_plan *)plan;
     emit_open(fd);
-    walk_begin(now.plan.layout, now.plan.survey);
+    const struct survey *survey = now.plan.survey;
+    now.sought = (struct sought){
+        bytes_of(survey->value.data, survey->value.size), survey->result_digest,
+        survey->value.size >= SHORTEST_NEEDLE};
+    shadow_begin(now.plan.layout, &now.sought, author);
     observe(hear, NULL);
     observe_direct = hear_rpc;
     sim_probe_set((struct sim_probe){on_pause, on_move, on_spawn});

@@ -1,9 +1,9 @@
-/* tracer.h - records the turns of a service as a trace (trace.h).
+/* tracer.h - records the turns of a service as a trace, which is a journal
+ * (variables/format.h).
  * Layer: tester/debug/follow, internal; in the process of the run. */
 #ifndef TESTER_DEBUG_FOLLOW_TRACER_H
 #define TESTER_DEBUG_FOLLOW_TRACER_H
 
-#include "tester/cluster/harness/roles.h"
 #include "tester/debug/follow/survey.h"
 #include "tester/debug/variables/layout.h"
 
@@ -19,14 +19,14 @@ struct focus {
 struct tracer_plan {
     const struct survey *survey;
     const struct layout *layout;
-    enum role roles[LAYOUT_ROOTS];
 
     uint64_t first_event, last_event; /* as the survey counts them */
     struct focus focus;               /* the turns whose moves are recorded */
 };
 
 /* Call it once with a struct tracer_plan, before lab_test_run(). It ends the
- * process after the last event, or without a TRACE_END if it takes too long. */
+ * process after the last event, or without a JOURNAL_END if it takes too long.
+ */
 void tracer_begin(const void *plan, int fd);
 
 #endif

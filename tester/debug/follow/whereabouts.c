@@ -9,13 +9,13 @@
  * remembered result after it. */
 static uint32_t find_store(const struct facts *facts)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     struct {
         uint32_t value, result; /* the first writes with them */
     } *firsts = lab_xcalloc(trace->field_count, sizeof(*firsts));
     uint32_t best = 0;
     for (uint32_t i = trace->writes.count; i-- > 1;) {
-        const struct trace_write *write = write_at(facts, i);
+        const struct journal_write *write = write_at(facts, i);
         uint32_t field = cell_of(facts, i)->field;
         if (write->copies > 0 && write->at <= facts->survey->write.returned &&
             (!is_short(facts) ||
@@ -74,9 +74,7 @@ static void settle(struct whereabouts *places, uint32_t life,
         event.write = own->losses[loses[IN_STORE] ? IN_STORE : ELSEWHERE];
     }
     if (event.write > 0) {
-        places->events.at = journal_grown(places->events.at,
-                                          places->events.count, sizeof(event));
-        places->events.at[places->events.count++] = event;
+        *JOURNAL_ADD(places->events) = event;
     }
 }
 
@@ -110,14 +108,14 @@ static uint32_t turning_write(const struct facts *facts, struct effect effect)
 
 void whereabouts_open(struct whereabouts *places, const struct facts *facts)
 {
-    const struct trace *trace = facts->trace;
+    const struct journal *trace = facts->trace;
     struct pending *lives = lab_xcalloc(trace->lives.count, sizeof(*lives));
     *places = (struct whereabouts){facts, find_store(facts), {NULL, 0}};
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         struct effect effect = facts->effects.at[i];
         uint32_t had = write_at(facts, effect.before)->copies;
         uint32_t has = write_at(facts, effect.after)->copies;
-        const struct trace_cell *cell = cell_of(facts, effect.after);
+        const struct journal_cell *cell = cell_of(facts, effect.after);
         struct pending *own = &lives[cell->life];
         if (had == has ||
             (is_short(facts) && cell->field != places->store_field)) {

@@ -8,14 +8,6 @@
 /* Of one path. A forged map could otherwise make each block a whole file. */
 enum { ROWS_VISITED_MAX = 2048 };
 
-static void check_text(char *text, size_t size)
-{
-    text[size - 1] = '\0';
-    for (; *text != '\0'; text++) {
-        *text = (char)(*text >= ' ' && *text <= '~' ? *text : '?');
-    }
-}
-
 void code_map_check(struct code_map *map)
 {
     if (map->file_count > CODE_FILES || map->function_count > CODE_FUNCTIONS ||
@@ -23,10 +15,10 @@ void code_map_check(struct code_map *map)
         map->file_count = map->function_count = map->row_count = 0;
     }
     for (uint32_t i = 0; i < map->file_count; i++) {
-        check_text(map->files[i], sizeof(map->files[i]));
+        journal_make_printable(map->files[i], sizeof(map->files[i]));
     }
     for (uint32_t i = 0; i < map->function_count; i++) {
-        check_text(map->functions[i], sizeof(map->functions[i]));
+        journal_make_printable(map->functions[i], sizeof(map->functions[i]));
     }
     for (uint32_t i = 0; i < map->row_count; i++) {
         struct code_row *row = &map->rows[i];

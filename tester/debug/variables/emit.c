@@ -19,6 +19,7 @@ static struct {
     size_t used, written;
     uint64_t told_us;
     struct number_map known; /* the numbers of records, by their hash */
+    struct number_map calls; /* those of calls, by their numbers in the run */
     uint32_t counts[JOURNAL_END];
 } out;
 
@@ -28,7 +29,7 @@ void emit_open(int fd)
     out.buffer = lab_xmalloc(BUFFER_BYTES);
 }
 
-void emit_flush(void)
+static void flush(void)
 {
     out.written += out.used;
     if (out.written <= JOURNAL_BYTES_MAX &&
@@ -41,7 +42,7 @@ void emit_flush(void)
 static void put_byte(uint8_t byte)
 {
     if (out.used == BUFFER_BYTES) {
-        emit_flush();
+        flush();
     }
     out.buffer[out.used++] = byte;
 }
@@ -66,17 +67,14 @@ void emit_time(sim_ns now)
     }
 }
 
-/* Find the number of a record by its content. True: it is new. */
-static bool number_record(enum journal_record kind, const void *content,
-                          size_t size, uint32_t *number)
+bool emit_is_new(enum journal_record kind, const void *key, size_t size,
+                 uint32_t *number)
 {
-    uint64_t hash = XXH3_64bits_withSeed(content, size, kind);
-    uint32_t *known = number_map_find(&out.known, hash);
-    bool is_new = !known;
+    uint32_t *known = number_map_get(
+        &out.known, XXH3_64bits_withSeed(key, size, kind), sizeof(*known));
+    bool is_new = *known == 0;
     if (is_new) {
-        known = lab_xmalloc(sizeof(*known));
         *known = ++out.counts[kind];
-        number_map_add(&out.known, hash, known);
     }
     *number = *known;
     return is_new;
@@ -86,7 +84,7 @@ uint32_t emit_text(const char *text)
 {
     uint32_t number;
     size_t size = strnlen(text, JOURNAL_TEXT_MAX);
-    if (number_record(JOURNAL_TEXT, text, size, &number)) {
+    if (emit_is_new(JOURNAL_TEXT, text, size, &number)) {
         EMIT(JOURNAL_TEXT, size);
         for (size_t i = 0; i < size; i++) {
             put_byte((uint8_t)text[i]);
@@ -95,12 +93,13 @@ uint32_t emit_text(const char *text)
     return number;
 }
 
-uint32_t emit_name(const char *name, uint64_t rank, int indexes)
+uint32_t emit_name(const char *name, uint64_t rank, int indexes,
+                   bool is_in_node)
 {
     uint32_t number;
-    uint64_t record[] = {JOURNAL_NAME, emit_text(name), rank,
-                         (uint64_t)indexes};
-    if (number_record(JOURNAL_NAME, record, sizeof(record), &number)) {
+    uint64_t record[] = {JOURNAL_NAME, emit_text(name), rank, (uint64_t)indexes,
+                         is_in_node};
+    if (emit_is_new(JOURNAL_NAME, record, sizeof(record), &number)) {
         emit_numbers(record, sizeof(record) / sizeof(record[0]));
     }
     return number;
@@ -110,7 +109,7 @@ uint32_t emit_places(enum journal_record kind, const uint32_t *places,
                      size_t count)
 {
     uint32_t number;
-    if (number_record(kind, places, count * sizeof(*places), &number)) {
+    if (emit_is_new(kind, places, count * sizeof(*places), &number)) {
         EMIT(kind, count);
         for (size_t i = 0; i < count; i++) {
             EMIT(places[i]);
@@ -119,8 +118,26 @@ uint32_t emit_places(enum journal_record kind, const uint32_t *places,
     return number;
 }
 
-void emit_close(uint32_t block)
+uint32_t emit_call(uint64_t call)
 {
-    EMIT(JOURNAL_END, block);
-    emit_flush();
+    const uint32_t *number = number_map_find(&out.calls, call);
+    return number ? *number : 0;
+}
+
+void emit_sent(const struct labrpc_event *rpc, struct journal_call call)
+{
+    uint32_t *number = number_map_get(&out.calls, rpc->call, sizeof(*number));
+    *number = ++out.counts[JOURNAL_SENT];
+    emit_time(sim_now());
+    EMIT(JOURNAL_SENT, call.turn, (uint64_t)(rpc->from + 1),
+         (uint64_t)(rpc->to + 1), call.method, call.request, call.digest,
+         call.flags, (uint64_t)call.number);
+    emit_numbers(call.names, CALL_NAMES);
+}
+
+void emit_close(sim_ns end, uint32_t block)
+{
+    emit_time(end);
+    EMIT(JOURNAL_END, block, sim_hash());
+    flush();
 }

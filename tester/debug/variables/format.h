@@ -2,34 +2,76 @@
  * Layer: tester/debug/variables, internal. It is never stored, so it may change
  * with the program.
  *
- * A record is its kind, followed by numbers in LEB128. Texts, names, sites,
- * paths and steps are numbered from 1 in the order of their records, and 0
- * stands for none. Places in the code are offsets in the plug-in's file. */
+ * A record is its kind, followed by numbers in LEB128. Those that others refer
+ * to are numbered from 1 within their kind, and 0 stands for none. Places in
+ * the code are offsets in the plug-in's file. The views need a run in steps
+ * (recorder.h), and a *trace* has it in turns (follow/tracer.h). */
 #ifndef TESTER_DEBUG_VARIABLES_FORMAT_H
 #define TESTER_DEBUG_VARIABLES_FORMAT_H
 
 #include <stdint.h>
 
 enum journal_record {
-    JOURNAL_TIME,  /* microseconds that have passed since the last one */
-    JOURNAL_TEXT,  /* size, bytes */
-    JOURNAL_NAME,  /* text, rank in the order of declaration, indexes */
-    JOURNAL_SITE,  /* count, the place of a store and of its callers */
-    JOURNAL_PATH,  /* count, places: see struct journal_path */
-    JOURNAL_STEP,  /* server, text of the thread's name, microseconds ago */
-    JOURNAL_WRITE, /* server, step, site, name, its indexes, value_kind, bits */
+    JOURNAL_TIME,    /* microseconds that have passed since the last one */
+    JOURNAL_TEXT,    /* size, bytes */
+    JOURNAL_NAME,    /* text, rank in the order of declaration, indexes,
+ is_in_node */
+    JOURNAL_CELL,    /* server, life, name, its indexes */
+    JOURNAL_WRITE,   /* cell, step, site, turn, and a struct sight */
+    JOURNAL_SENT,    /* turn, from + 1, to + 1, method, request, digest, flags,
+                        number, names */
+    JOURNAL_REPLY,   /* call, turn, reply, flags */
+    JOURNAL_OUTCOME, /* call, whether its reply has reached the caller */
+
+    JOURNAL_SITE,    /* count, the place of a store and of its callers */
+    JOURNAL_PATH,    /* count, places: see struct journal_places */
+    JOURNAL_STEP,    /* server, text of the thread's name, microseconds ago */
     JOURNAL_STEPPED, /* step, path, call, whether it serves that call */
-    JOURNAL_SENT,    /* call, from, to, text of the method, of the request */
-    JOURNAL_REPLY,   /* call, text of the reply */
-    JOURNAL_RETURN,  /* call, whose reply has reached the caller */
     JOURNAL_COMMAND, /* command, the term in which a leader has accepted it */
-    JOURNAL_END,     /* the place where some basic block begins */
+
+    JOURNAL_LIFE,   /* server, group, gid, role */
+    JOURNAL_TURN,   /* host, life, kind, thread, call, index, origin, previous,
+                       has_value; a thread's first has its spawn as index */
+    JOURNAL_PAUSE,  /* turn, breadth, thread */
+    JOURNAL_SPAWN,  /* turn */
+    JOURNAL_HANDED, /* turn, whether it is a snapshot, index, has_value */
+    JOURNAL_MOVE,   /* turn, enum sim_move or MOVE_FRAME, offset, cell */
+
+    JOURNAL_END, /* the place where some basic block begins, hash of the run */
+};
+
+enum turn_cause {
+    TURN_THREAD,
+    TURN_HANDLER,
+    TURN_MAKE,
+    TURN_ENTRY,
+    TURN_SNAPSHOT,
+    TURN_KINDS,
+};
+
+enum {
+    WRITE_IS_BYTES = 1,
+    WRITE_IS_RESULT = 2,   /* it equals what the failed get has returned */
+    WRITE_IS_CAPACITY = 4, /* of a block beside it, */
+    CAPACITY_LEAST = 4,    /* which a smaller number may be by chance */
+
+    CALL_HAS_KEY = 1, /* of the survey, like the value and the subject */
+    CALL_HAS_VALUE = 2,
+    CALL_IS_ABOUT = 4,
+    CALL_IS_DIRECT = 8, /* between the test and a server */
+    CALL_REPLY_HAS_VALUE = 16,
+    CALL_REPLY_IS_EMPTY = 32, /* all its members are zero */
+    CALL_HAS_NUMBER = 64,     /* in the member that holds a subject */
+
+    CALL_NAMES = 2,
+
+    MOVE_FRAME = 16, /* a call that the thread made before the turn began */
 };
 
 enum {
     JOURNAL_BYTES_MAX = 32 << 20,
     JOURNAL_TEXT_MAX = 255,
-    JOURNAL_INDEXES_MAX = 4,
+    JOURNAL_INDEXES_MAX = 6,
     JOURNAL_FRAMES_MAX = 6,
     JOURNAL_PATH_MAX = 320,
 };
@@ -51,6 +93,14 @@ enum value_kind {
 struct value {
     enum value_kind kind;
     uint64_t bits;
+};
+
+/* A variable as it is now. Only a trace has more than the value. */
+struct sight {
+    struct value value;
+    uint64_t digest; /* 0: it is zero or empty, or does not exist */
+    uint32_t copies; /* of the survey's value */
+    uint32_t flags;
 };
 
 static inline int value_equal(struct value a, struct value b)

@@ -6,25 +6,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
-#include "base/assert.h"
 #include "base/text.h"
-#include "tester/debug/variables/stream.h"
-
-/* A forged journal could otherwise make each lookup read the whole table. */
-enum { PROBES_MAX = 512 };
+#include "tester/util/wire_field.h"
 
 struct reader {
     struct journal *journal;
-    struct stream stream;
+    struct bytes content;
+    size_t used;
+    bool is_wrong; /* stays set, so one check per record is enough */
     uint64_t now;
-    uint64_t first_call; /* its number in the run */
-    uint32_t *table;     /* cells by their hash; 0: free */
-    size_t table_size;
+    uint32_t order;
 };
 
+/* A list doubles whenever its count is a power of two. */
 void *journal_grown(void *list, uint32_t count, size_t size)
 {
     if ((count & (count - 1)) == 0) {
@@ -34,37 +28,80 @@ void *journal_grown(void *list, uint32_t count, size_t size)
     return list;
 }
 
-/* Append an element of zeros, and return its address. */
-#define ADD(in, list)                                                          \
-    ((in)->stream.is_wrong |=                                                  \
-     (in)->journal->list.count >= JOURNAL_RECORDS_MAX,                         \
-     (in)->journal->list.at =                                                  \
-         journal_grown((in)->journal->list.at, (in)->journal->list.count,      \
-                       sizeof(*(in)->journal->list.at)),                       \
-     &(in)->journal->list.at[(in)->journal->list.count++])
+void journal_make_printable(char *text, size_t size)
+{
+    text[size - 1] = '\0';
+    for (; *text != '\0'; text++) {
+        *text = (char)(*text >= ' ' && *text <= '~' ? *text : '?');
+    }
+}
+
+/* ---- Numbers -------------------------------------------------------------*/
+
+/* 0 if there is no number, which makes the journal wrong. */
+static uint64_t take(struct reader *in)
+{
+    uint64_t number;
+    bool is_taken = wire_take_varint(in->content, &in->used, &number);
+    in->is_wrong |= !is_taken;
+    return is_taken ? number : 0;
+}
+
+/* The same if the number is too large. */
+static uint32_t take_below(struct reader *in, uint64_t limit)
+{
+    uint64_t number = take(in);
+    in->is_wrong |= number >= limit;
+    return number < limit ? (uint32_t)number : 0;
+}
 
 static uint32_t take_word(struct reader *in)
 {
-    return take_below(&in->stream, UINT64_C(1) << 32);
+    return take_below(in, UINT64_C(1) << 32);
 }
 
-#define TAKE_FROM(in, list) take_below(&(in)->stream, (in)->journal->list.count)
+/* For a record that changes the element, which therefore must exist. */
+static uint32_t take_some(struct reader *in, uint32_t count)
+{
+    uint32_t number = take_below(in, count);
+    in->is_wrong |= number == 0;
+    return number;
+}
 
-/* ---- Records -------------------------------------------------------------*/
+#define TAKE_FROM(in, list) take_below(in, (in)->journal->list.count)
+
+#define ADD(in, list)                                                          \
+    ((in)->is_wrong |= (in)->journal->list.count >= JOURNAL_RECORDS_MAX,       \
+     JOURNAL_ADD((in)->journal->list))
+
+/* The turn in which a record has happened. */
+static uint32_t take_turn(struct reader *in)
+{
+    uint32_t number = TAKE_FROM(in, turns);
+    in->journal->turns.at[number].last_order = number > 0 ? in->order : 0;
+    return number;
+}
+
+/* ---- Variables -----------------------------------------------------------*/
+
+static void read_time(struct reader *in)
+{
+    uint64_t passed = take(in);
+    in->now += passed;
+    in->is_wrong |= (passed | in->now) >> 50 != 0;
+}
 
 static void read_text(struct reader *in)
 {
-    size_t size = take_below(&in->stream, JOURNAL_TEXT_MAX + 1);
-    if (size > (size_t)(in->stream.end - in->stream.at)) {
-        in->stream.is_wrong = true;
+    size_t size = take_below(in, JOURNAL_TEXT_MAX + 1);
+    if (size > in->content.size - in->used) {
+        in->is_wrong = true;
         return;
     }
-    char *text = lab_xcalloc(size + 1, 1);
-    for (size_t i = 0; i < size; i++, in->stream.at++) {
-        text[i] = (char)(*in->stream.at >= ' ' && *in->stream.at <= '~'
-                             ? *in->stream.at
-                             : '?');
-    }
+    char *text = lab_xmalloc(size + 1);
+    memcpy(text, in->content.data + in->used, size);
+    journal_make_printable(text, size + 1);
+    in->used += size;
     *ADD(in, texts) = text;
 }
 
@@ -72,240 +109,283 @@ static void read_name(struct reader *in)
 {
     struct journal_name *name = ADD(in, names);
     name->text = TAKE_FROM(in, texts);
-    name->rank = take(&in->stream);
-    name->index_count = (int)take_below(&in->stream, JOURNAL_INDEXES_MAX + 1);
+    name->rank = take(in);
+    name->index_count = (int)take_below(in, JOURNAL_INDEXES_MAX + 1);
+    name->is_in_node = take_below(in, 2);
+    const struct journal_name *first = &in->journal->names.at[1];
+    while (first->rank != name->rank) {
+        first++;
+    }
+    name->field = first == name ? in->journal->field_count++ : first->field;
     int brackets = 0;
     const char *at = in->journal->texts.at[name->text];
     for (; (at = strstr(at, "[]")) != NULL; at++) {
         brackets++;
     }
     /* A name that was cut may have lost some. */
-    in->stream.is_wrong |= brackets > name->index_count ||
-                           in->journal->names.count > JOURNAL_NAMES_MAX;
+    in->is_wrong |= brackets > name->index_count ||
+                    in->journal->names.count > JOURNAL_NAMES_MAX;
 }
+
+static void read_cell(struct reader *in)
+{
+    struct journal_cell *cell = ADD(in, cells);
+    cell->server = (int)take_below(in, JOURNAL_SERVERS_MAX);
+    cell->life = TAKE_FROM(in, lives);
+    cell->name = take_some(in, in->journal->names.count);
+    cell->field = in->journal->names.at[cell->name].field;
+    for (int i = 0; i < in->journal->names.at[cell->name].index_count; i++) {
+        cell->indexes[i] = take_word(in);
+    }
+}
+
+static void read_write(struct reader *in)
+{
+    struct journal *journal = in->journal;
+    struct journal_write write = {.at = in->now, .order = in->order};
+    write.cell = take_some(in, journal->cells.count);
+    write.step = TAKE_FROM(in, steps);
+    write.site = TAKE_FROM(in, sites);
+    write.turn = take_turn(in);
+    write.value.kind = take_below(in, VALUE_COMMAND + 1);
+    write.value.bits =
+        write.value.kind == VALUE_TEXT ? TAKE_FROM(in, texts) : take(in);
+    write.digest = take(in);
+    write.copies = take_word(in);
+    write.flags = take_word(in);
+    write.before = journal->cells.at[write.cell].last;
+    journal->cells.at[write.cell].last = journal->writes.count;
+    journal->turns.at[write.turn].has_writes = write.turn > 0;
+    if (write.step > 0) {
+        journal->steps.at[write.step].end = in->now;
+        journal->steps.at[write.step].writes = true;
+    }
+    *ADD(in, writes) = write;
+}
+
+/* ---- Calls ---------------------------------------------------------------*/
+
+static void read_sent(struct reader *in)
+{
+    struct journal_call call = {.at = in->now, .order = in->order};
+    call.turn = take_turn(in);
+    call.from = (int)take_below(in, JOURNAL_HOSTS_MAX) - 1;
+    call.to = (int)take_below(in, JOURNAL_HOSTS_MAX) - 1;
+    call.method = TAKE_FROM(in, texts);
+    call.request = TAKE_FROM(in, texts);
+    call.digest = take(in);
+    call.flags = take_word(in);
+    call.number = (int64_t)take(in);
+    for (size_t i = 0; i < CALL_NAMES; i++) {
+        call.names[i] = take(in);
+    }
+    if (call.turn > 0 && in->journal->turns.at[call.turn].life == 0) {
+        in->journal->turns.at[call.turn].host = call.from;
+    }
+    *ADD(in, calls) = call;
+}
+
+static void read_reply(struct reader *in)
+{
+    struct journal_call *call =
+        &in->journal->calls.at[take_some(in, in->journal->calls.count)];
+    uint32_t turn = take_turn(in);
+    call->handler = turn > 0 ? turn : call->handler;
+    call->reply = TAKE_FROM(in, texts);
+    call->flags |= take_word(in);
+    call->answered = in->order;
+    call->answered_at = in->now;
+}
+
+static void read_outcome(struct reader *in)
+{
+    struct journal_call *call =
+        &in->journal->calls.at[take_some(in, in->journal->calls.count)];
+    call->has_returned = take_below(in, 2);
+    call->ended = in->order;
+}
+
+/* ---- Steps ---------------------------------------------------------------*/
 
 static void read_places(struct reader *in, struct journal_places *places,
                         uint32_t most)
 {
-    places->count = take_below(&in->stream, most + 1);
+    places->count = take_below(in, most + 1);
     places->at = lab_xcalloc(places->count + 1, sizeof(*places->at));
     for (uint32_t i = 0; i < places->count; i++) {
         places->at[i] = take_word(in);
     }
 }
 
+static void read_site(struct reader *in)
+{
+    read_places(in, ADD(in, sites), JOURNAL_FRAMES_MAX);
+}
+
+static void read_path(struct reader *in)
+{
+    read_places(in, ADD(in, paths), JOURNAL_PATH_MAX);
+}
+
 static void read_step(struct reader *in)
 {
     struct journal_step *step = ADD(in, steps);
-    step->server = (int)take_below(&in->stream, JOURNAL_SERVERS_MAX);
+    step->server = (int)take_below(in, JOURNAL_SERVERS_MAX);
     step->thread = TAKE_FROM(in, texts);
-    uint64_t ago = take(&in->stream);
-    in->stream.is_wrong |= ago > in->now;
+    uint64_t ago = take(in);
+    in->is_wrong |= ago > in->now;
     step->begin = in->now - ago;
     step->at = step->end = in->now;
 }
 
-/* 0: the call was sent before the recording began. */
-static uint32_t take_call(struct reader *in)
-{
-    uint64_t number = take(&in->stream);
-    return number >= in->first_call &&
-                   number - in->first_call < in->journal->calls.count - 1
-               ? (uint32_t)(number - in->first_call) + 1
-               : 0;
-}
-
 static void read_stepped(struct reader *in)
 {
-    uint32_t number = TAKE_FROM(in, steps);
-    struct journal_step *step = &in->journal->steps.at[number];
-    in->stream.is_wrong |= number == 0;
+    struct journal_step *step =
+        &in->journal->steps.at[take_some(in, in->journal->steps.count)];
     step->end = in->now;
     step->path = TAKE_FROM(in, paths);
-    step->call = take_call(in);
-    step->serves = take_below(&in->stream, 2);
-}
-
-static void read_sent(struct reader *in)
-{
-    uint64_t number = take(&in->stream);
-    if (in->journal->calls.count == 1) {
-        in->first_call = number;
-    }
-    in->stream.is_wrong |=
-        number != in->first_call + in->journal->calls.count - 1;
-    struct journal_call *call = ADD(in, calls);
-    call->sent = in->now;
-    call->from = (int)take_word(in);
-    call->to = (int)take_word(in);
-    call->method = TAKE_FROM(in, texts);
-    call->request = TAKE_FROM(in, texts);
-}
-
-static void read_outcome(struct reader *in, enum journal_record kind)
-{
-    struct journal_call unknown;
-    uint32_t number = take_call(in);
-    struct journal_call *call =
-        number > 0 ? &in->journal->calls.at[number] : &unknown;
-    if (kind == JOURNAL_RETURN) {
-        call->has_returned = true;
-    } else {
-        call->reply = TAKE_FROM(in, texts);
-    }
+    step->call = TAKE_FROM(in, calls);
+    step->serves = take_below(in, 2);
 }
 
 static void read_command(struct reader *in)
 {
-    uint32_t command = take_below(&in->stream, JOURNAL_RECORDS_MAX);
+    uint32_t command = take_below(in, JOURNAL_RECORDS_MAX);
     while (in->journal->terms.count <= command) {
         *ADD(in, terms) = 0;
     }
-    in->journal->terms.at[command] = take(&in->stream);
+    in->journal->terms.at[command] = take(in);
 }
 
-/* ---- Writes --------------------------------------------------------------*/
+/* ---- Turns ---------------------------------------------------------------*/
 
-/* The slot that holds this cell, or else the free one for it. */
-static uint32_t *slot_of(struct reader *in, const struct journal_cell *cell)
+static void read_life(struct reader *in)
 {
-    size_t size = offsetof(struct journal_cell, last);
-    LAB_ASSERT(in->table_size > 0);
-    size_t at = XXH3_64bits(cell, size) % in->table_size;
-    for (int probes = 0; in->table[at] != 0; probes++) {
-        if (probes == PROBES_MAX) {
-            in->stream.is_wrong = true;
-            break;
-        }
-        if (memcmp(&in->journal->cells.at[in->table[at]], cell, size) == 0) {
-            break;
-        }
-        at = (at + 1) % in->table_size;
-    }
-    return &in->table[at];
+    struct journal_life *life = ADD(in, lives);
+    life->server = (int)take_below(in, JOURNAL_SERVERS_MAX);
+    life->group = (int)take_below(in, JOURNAL_SERVERS_MAX);
+    life->gid = (int)take_below(in, (uint64_t)INT32_MAX + 1);
+    life->role = take_word(in);
+    in->is_wrong |= in->journal->lives.count > JOURNAL_LIVES_MAX;
 }
 
-static uint32_t number_cell(struct reader *in, const struct journal_cell *cell)
+static void read_turn(struct reader *in)
 {
     struct journal *journal = in->journal;
-    if (2 * (size_t)journal->cells.count > in->table_size) {
-        free(in->table);
-        in->table_size = 8 * (size_t)journal->cells.count;
-        in->table = lab_xcalloc(in->table_size, sizeof(*in->table));
-        for (uint32_t i = 1; i < journal->cells.count; i++) {
-            *slot_of(in, &journal->cells.at[i]) = i;
-        }
+    struct turn turn = {
+        .at = in->now, .order = in->order, .last_order = in->order};
+    turn.host = (int)take_below(in, JOURNAL_HOSTS_MAX);
+    turn.life = TAKE_FROM(in, lives);
+    turn.kind = take_below(in, TURN_KINDS);
+    turn.thread = TAKE_FROM(in, texts);
+    turn.call = TAKE_FROM(in, calls);
+    turn.index = take(in);
+    turn.origin = TAKE_FROM(in, turns);
+    turn.previous = TAKE_FROM(in, turns);
+    turn.has_value = take_below(in, 2);
+    struct journal_call *call = &journal->calls.at[turn.call];
+    if (turn.life == 0) {
+        turn.host =
+            journal->turns.at[turn.previous > 0 ? turn.previous : turn.origin]
+                .host;
     }
-    uint32_t *slot = slot_of(in, cell);
-    if (*slot == 0) {
-        *slot = journal->cells.count;
-        *ADD(in, cells) = *cell;
+    if (turn.kind == TURN_THREAD && turn.index < journal->spawns.count) {
+        turn.spawned = journal->spawns.at[turn.index];
     }
-    return *slot;
+    if (turn.kind == TURN_HANDLER && turn.call > 0 && call->handler == 0) {
+        call->handler = journal->turns.count;
+        call->to = turn.host;
+    } else if (turn.kind == TURN_MAKE && turn.life > 0) {
+        journal->lives.at[turn.life].make = journal->turns.count;
+    }
+    *ADD(in, turns) = turn;
 }
 
-static void read_write(struct reader *in)
+static void read_handed(struct reader *in)
 {
-    struct journal *journal = in->journal;
-    struct journal_cell cell = {
-        .server = (int)take_below(&in->stream, JOURNAL_SERVERS_MAX)};
-    struct journal_write *write = ADD(in, writes);
-    write->at = in->now;
-    write->step = TAKE_FROM(in, steps);
-    write->site = TAKE_FROM(in, sites);
-    cell.name = TAKE_FROM(in, names);
-    in->stream.is_wrong |= cell.name == 0;
-    for (int i = 0; i < journal->names.at[cell.name].index_count; i++) {
-        cell.indexes[i] = take_word(in);
-    }
-    write->value.kind =
-        (enum value_kind)take_below(&in->stream, VALUE_COMMAND + 1);
-    write->value.bits = write->value.kind == VALUE_TEXT ? TAKE_FROM(in, texts)
-                                                        : take(&in->stream);
-    write->cell = number_cell(in, &cell);
-    write->before = journal->cells.at[write->cell].last;
-    journal->cells.at[write->cell].last = journal->writes.count - 1;
-    if (write->step > 0) {
-        journal->steps.at[write->step].end = in->now;
-        journal->steps.at[write->step].writes = true;
-    }
+    struct turn *turn = &in->journal->turns.at[take_turn(in)];
+    struct handed *handed =
+        take_below(in, 2) ? &turn->snapshot : &turn->started;
+    in->is_wrong |= turn == in->journal->turns.at;
+    handed->order = in->order;
+    handed->index = take(in);
+    handed->has_value = take_below(in, 2);
 }
 
-static void read_record(struct reader *in, enum journal_record kind)
+static void read_move(struct reader *in)
 {
-    switch (kind) {
-    case JOURNAL_TIME: {
-        uint64_t passed = take(&in->stream);
-        in->now += passed;
-        in->stream.is_wrong |= (passed | in->now) >> 50 != 0;
-        break;
-    }
-    case JOURNAL_TEXT:
-        read_text(in);
-        break;
-    case JOURNAL_NAME:
-        read_name(in);
-        break;
-    case JOURNAL_SITE:
-        read_places(in, ADD(in, sites), JOURNAL_FRAMES_MAX);
-        break;
-    case JOURNAL_PATH:
-        read_places(in, ADD(in, paths), JOURNAL_PATH_MAX);
-        break;
-    case JOURNAL_STEP:
-        read_step(in);
-        break;
-    case JOURNAL_WRITE:
-        read_write(in);
-        break;
-    case JOURNAL_STEPPED:
-        read_stepped(in);
-        break;
-    case JOURNAL_SENT:
-        read_sent(in);
-        break;
-    case JOURNAL_REPLY:
-    case JOURNAL_RETURN:
-        read_outcome(in, kind);
-        break;
-    case JOURNAL_COMMAND:
-        read_command(in);
-        break;
-    case JOURNAL_END:
-        in->journal->block = take_word(in);
-        break;
-    }
+    struct move *move = ADD(in, moves);
+    move->turn = take_turn(in);
+    move->kind = take_below(in, MOVE_FRAME + 1);
+    move->offset = take_word(in);
+    move->cell = TAKE_FROM(in, cells);
+    move->order = in->order;
 }
+
+static void read_pause(struct reader *in)
+{
+    struct turn *turn = &in->journal->turns.at[take_turn(in)];
+    turn->breadth = take_word(in);
+    turn->thread = TAKE_FROM(in, texts);
+}
+
+static void read_spawn(struct reader *in)
+{
+    take_turn(in);
+    *ADD(in, spawns) = in->order;
+}
+
+/* ---- The whole -----------------------------------------------------------*/
+
+static void read_end(struct reader *in)
+{
+    in->journal->block = take_word(in);
+    in->journal->hash = take(in);
+}
+
+static void (*const readers[JOURNAL_END + 1])(struct reader *) = {
+    [JOURNAL_TIME] = read_time,       [JOURNAL_TEXT] = read_text,
+    [JOURNAL_NAME] = read_name,       [JOURNAL_CELL] = read_cell,
+    [JOURNAL_WRITE] = read_write,     [JOURNAL_SENT] = read_sent,
+    [JOURNAL_REPLY] = read_reply,     [JOURNAL_OUTCOME] = read_outcome,
+    [JOURNAL_SITE] = read_site,       [JOURNAL_PATH] = read_path,
+    [JOURNAL_STEP] = read_step,       [JOURNAL_STEPPED] = read_stepped,
+    [JOURNAL_COMMAND] = read_command, [JOURNAL_LIFE] = read_life,
+    [JOURNAL_TURN] = read_turn,       [JOURNAL_PAUSE] = read_pause,
+    [JOURNAL_SPAWN] = read_spawn,     [JOURNAL_HANDED] = read_handed,
+    [JOURNAL_MOVE] = read_move,       [JOURNAL_END] = read_end,
+};
 
 static void begin_lists(struct reader *in)
 {
-    *in->journal = (struct journal){.end = 0};
+    *in->journal = (struct journal){.field_count = 1};
     *ADD(in, texts) = lab_xstrdup("");
     (void)ADD(in, names);
     (void)ADD(in, cells);
     (void)ADD(in, writes);
     (void)ADD(in, steps);
-    (void)ADD(in, calls);
     (void)ADD(in, sites);
     (void)ADD(in, paths);
     (void)ADD(in, terms);
+    (void)ADD(in, moves);
+    (void)ADD(in, spawns);
+    *ADD(in, calls) = (struct journal_call){.from = -1, .to = -1};
+    *ADD(in, lives) = (struct journal_life){.server = -1, .group = -1};
+    *ADD(in, turns) = (struct turn){.host = -1};
 }
 
 bool journal_read(struct journal *journal, struct bytes content)
 {
-    struct reader in = {.journal = journal,
-                        .stream = {.at = content.data, .end = content.data}};
+    struct reader in = {journal, content,
+                        .is_wrong = content.size > JOURNAL_BYTES_MAX};
     enum journal_record kind = JOURNAL_TIME;
     begin_lists(&in);
-    if (content.size > 0 && content.size <= JOURNAL_BYTES_MAX) {
-        in.stream.end += content.size;
+    while (!in.is_wrong && kind != JOURNAL_END) {
+        kind = take_below(&in, JOURNAL_END + 1);
+        in.order++;
+        readers[kind](&in);
     }
-    while (!in.stream.is_wrong && kind != JOURNAL_END) {
-        kind = (enum journal_record)take_below(&in.stream, JOURNAL_END + 1);
-        read_record(&in, kind);
-    }
-    free(in.table);
-    if (in.stream.is_wrong || in.stream.at != in.stream.end) {
+    if (in.is_wrong || in.used != content.size) {
         journal_free(journal);
         begin_lists(&in);
         return false;
@@ -335,7 +415,21 @@ void journal_free(struct journal *journal)
     free(journal->sites.at);
     free(journal->paths.at);
     free(journal->terms.at);
+    free(journal->lives.at);
+    free(journal->turns.at);
+    free(journal->moves.at);
+    free(journal->spawns.at);
     *journal = (struct journal){.end = 0};
+}
+
+uint32_t journal_write_before(const struct journal *journal, uint32_t cell,
+                              uint32_t order)
+{
+    uint32_t write = journal->cells.at[cell].last;
+    while (write > 0 && journal->writes.at[write].order >= order) {
+        write = journal->writes.at[write].before;
+    }
+    return write;
 }
 
 /* ---- Words ---------------------------------------------------------------*/

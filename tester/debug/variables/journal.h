@@ -4,7 +4,7 @@
  * The code under test can write to the journal. After journal_read(), every
  * number below that refers to a list is valid, and all texts are printable
  * ASCII. Element 0 of each list is empty and stands for none. Times are virtual
- * microseconds. */
+ * microseconds, and an `order` counts the records. */
 #ifndef TESTER_DEBUG_VARIABLES_JOURNAL_H
 #define TESTER_DEBUG_VARIABLES_JOURNAL_H
 
@@ -13,6 +13,8 @@
 
 enum {
     JOURNAL_SERVERS_MAX = 64,
+    JOURNAL_HOSTS_MAX = 1 << 20,
+    JOURNAL_LIVES_MAX = 4096,
     JOURNAL_NAMES_MAX = 4096,
     JOURNAL_RECORDS_MAX = 1 << 21, /* in each list */
     VALUE_BYTES = JOURNAL_TEXT_MAX + 1,
@@ -22,13 +24,18 @@ enum {
 /* A row of variables, such as "log[].term". */
 struct journal_name {
     uint32_t text;
-    uint64_t rank; /* the order of declaration */
+    uint64_t rank;  /* the order of declaration */
+    uint32_t field; /* the same for all names of one rank */
     int index_count;
+    bool is_in_node; /* one index is a number of arrival, which another life or
+ server need not give to the same node */
 };
 
-/* One variable of one server, such as log[3].term. */
+/* One variable of one server, such as log[3].term. In a trace, each life of
+ * the server has its own. */
 struct journal_cell {
     int server;
+    uint32_t life, field;
     uint32_t name, indexes[JOURNAL_INDEXES_MAX];
     uint32_t last; /* its last write */
 };
@@ -36,7 +43,9 @@ struct journal_cell {
 struct journal_write {
     uint64_t at;
     struct value value;
-    uint32_t cell, step, site;
+    uint64_t digest; /* these three as in struct sight */
+    uint32_t copies, flags;
+    uint32_t cell, step, site, turn, order;
     uint32_t before; /* the previous write of the cell */
 };
 
@@ -52,11 +61,63 @@ struct journal_step {
     bool writes;
 };
 
+struct journal_life {
+    int server, group, gid;
+    uint32_t role;
+    uint32_t make; /* its turn; 0: it began before the trace */
+};
+
+/* A call of raft_start() or raft_snapshot(). */
+struct handed {
+    uint32_t order; /* 0: there was none */
+    uint64_t index;
+    bool has_value;
+};
+
+/* A handler, a make function, the work for one message of apply_take(), or what
+ * any other thread does between two waits. */
+struct turn {
+    int host;      /* -1: a clerk that has sent nothing yet */
+    uint32_t life; /* 0: it runs on a clerk */
+    enum turn_cause kind;
+    uint32_t thread;   /* a text */
+    uint32_t call;     /* that it serves, or whose end has begun it */
+    uint64_t index;    /* of an entry or a snapshot */
+    uint32_t origin;   /* the turn that has started the entry, made the snapshot
+                          or created the thread */
+    uint32_t spawned;  /* the order of that creation */
+    uint32_t previous; /* on the same thread */
+    bool has_value;    /* the entry or snapshot contains the survey's value */
+
+    uint64_t at;
+    uint32_t order, last_order;
+    uint32_t breadth; /* roughly, its number of different basic blocks */
+    struct handed started, snapshot; /* the last of each */
+    bool has_writes;
+};
+
 struct journal_call {
-    uint64_t sent;
-    int from, to; /* a clerk has a number after the servers */
-    uint32_t method, request, reply; /* texts */
-    bool has_returned;
+    uint32_t turn; /* that has sent it; 0: the test has */
+    int from, to;  /* -1: the test; clerks come after the servers */
+    uint32_t method, request;
+    uint64_t digest;
+    uint32_t flags;
+    uint64_t names[CALL_NAMES]; /* hashes of the first texts of a direct call */
+    int64_t number;             /* see CALL_HAS_NUMBER */
+
+    uint64_t at;
+    uint32_t order;
+    uint32_t handler; /* the first turn to answer, or else to begin */
+    uint32_t reply;
+    uint64_t answered_at;
+    uint32_t answered, ended; /* orders; 0: not yet */
+    bool has_returned;        /* its reply has arrived */
+};
+
+struct move {
+    uint32_t turn, kind, offset;
+    uint32_t cell; /* that it loads */
+    uint32_t order;
 };
 
 /* A site is a store and its callers. A path lists where pieces of code began to
@@ -72,9 +133,17 @@ struct journal_places {
         uint32_t count;                                                        \
     }
 
+/* Append an element of zeros to such a list, and return its address. */
+#define JOURNAL_ADD(list)                                                      \
+    ((list).at = journal_grown((list).at, (list).count, sizeof(*(list).at)),   \
+     &(list).at[(list).count++])
+void *journal_grown(void *list, uint32_t count, size_t size);
+
 struct journal {
     uint64_t begin, end; /* the first write, and the end of the run */
     uint32_t block;      /* where a basic block begins; 0: not known */
+    uint64_t hash;       /* of the run at its end */
+    uint32_t field_count;
     JOURNAL_LIST(char *) texts;
     JOURNAL_LIST(struct journal_name) names;
     JOURNAL_LIST(struct journal_cell) cells;
@@ -83,6 +152,10 @@ struct journal {
     JOURNAL_LIST(struct journal_call) calls;
     JOURNAL_LIST(struct journal_places) sites, paths;
     JOURNAL_LIST(uint64_t) terms; /* by command, in which it was accepted */
+    JOURNAL_LIST(struct journal_life) lives;
+    JOURNAL_LIST(struct turn) turns;
+    JOURNAL_LIST(struct move) moves;
+    JOURNAL_LIST(uint32_t) spawns; /* their orders */
 };
 
 /* False: it is damaged, incomplete or too long, and the journal is empty. Free
@@ -103,10 +176,11 @@ const char *journal_cell_name(const struct journal *journal, uint32_t cell,
  * The caller frees them. */
 uint32_t *journal_names_in_order(const struct journal *journal);
 
-/* ---- For readers of other streams of emit.h ------------------------------*/
+/* The last write of a cell before this order; 0: there was none. */
+uint32_t journal_write_before(const struct journal *journal, uint32_t cell,
+                              uint32_t order);
 
-/* Return a list with an element of zeros behind its `count` others. It doubles
- * whenever that count is a power of two. */
-void *journal_grown(void *list, uint32_t count, size_t size);
+/* Reduce a text from the cage to printable ASCII, and end it in its buffer. */
+void journal_make_printable(char *text, size_t size);
 
 #endif

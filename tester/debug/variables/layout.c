@@ -19,7 +19,7 @@ static const char foreign[] =
     " pthread_mutexattr_t pthread_condattr_t sem_t mtx_t cnd_t thrd_t FILE"
     " raft_config kv_config rsm_config rsm_machine clerk_config shardkv_config"
     " shardkv1_config directory thread_group record_type record_field"
-    " server_config labrpc_method UT_hash_handle ";
+    " server_config labrpc_method ";
 
 struct reading {
     struct layout *layout;
@@ -413,6 +413,15 @@ static void flatten(struct reading *in, struct shape *shape, Dwarf_Die *type,
     Dwarf_Die member, inner;
     if (is_class(type) && cxx_is_foreign(type) && !is_instance(type, "pair<")) {
         flatten_library(in, shape, type, leaf, depth);
+        return;
+    }
+    if (strcmp(name_of(type), "UT_hash_handle") == 0) {
+        /* Its third member is `next`, a void * to the struct around it. */
+        leaf.kind = LEAF_POINTER;
+        leaf.size = sizeof(void *);
+        leaf.offset += 2 * leaf.size;
+        leaf.target = (uint32_t)(shape - in->layout->shapes);
+        add_leaf(in->layout, shape, &leaf);
         return;
     }
     if (!is_class(type) || strcmp(name_of(type), "bytes") == 0) {

@@ -70,6 +70,7 @@ enum { ROOT_RAFT = 0, LAYOUT_ROOTS = 4 };
 struct layout {
     bool has_debug_information;
     uint32_t roots[LAYOUT_ROOTS];
+    unsigned roles[LAYOUT_ROOTS]; /* of the roots; the caller fills them in */
     uint32_t shape_count, leaf_count, enumerator_count, global_count;
     struct shape shapes[LAYOUT_SHAPES];
     struct leaf leaves[LAYOUT_LEAVES];

@@ -10,7 +10,6 @@
 
 #include "base/assert.h"
 #include "base/text.h"
-#include "sim/probe.h"
 #include "tester/cluster/oracle/command.h"
 #include "tester/debug/variables/emit.h"
 #include "tester/util/number_map.h"
@@ -20,6 +19,7 @@ enum {
     NUMBERS_SHOWN = 9,
     TAIL_CHECKED = 64, /* as many as there may be servers */
     WORDS_BYTES = 96,
+    ELEMENTS_MAX = 1 << 20,
 };
 
 static struct value word(const char *text)
@@ -32,7 +32,7 @@ static bool is_uniform(const char *at, size_t size)
     return memcmp(at, at + 1, size - 1) == 0;
 }
 
-static bool is_unset(const char *at, size_t size)
+bool leaf_is_unset(const char *at, size_t size)
 {
     return size > 0 && (uint8_t)at[0] == UNSET_BYTE && is_uniform(at, size);
 }
@@ -48,12 +48,8 @@ uint64_t leaf_value_command(struct bytes command)
     size_t size =
         command_unpack(command, &unused) ? COMMAND_BYTES : command.size;
     uint64_t key = XXH3_64bits(command.data, size);
-    uint64_t *number = number_map_find(&commands, key);
-    if (!number) {
-        number = lab_xmalloc(sizeof(*number));
-        *number = commands.count + 1;
-        number_map_add(&commands, key, number);
-    }
+    uint64_t *number = number_map_get(&commands, key, sizeof(*number));
+    *number = *number > 0 ? *number : commands.count;
     return *number;
 }
 
@@ -137,7 +133,7 @@ static struct value of_bytes(const struct leaf *leaf, const char *data,
     if (command) {
         return (struct value){VALUE_COMMAND, *command};
     }
-    if (size > 1 && is_unset(data, size)) {
+    if (size > 1 && leaf_is_unset(data, size)) {
         return word("(unset)");
     }
     size_t length = text_length(leaf, data, size);
@@ -220,7 +216,7 @@ struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
 {
     /* A single byte with that pattern may be an honest 165. */
     if ((leaf->size > 1 || leaf->kind == LEAF_BOOL) &&
-        is_unset(at, leaf->size)) {
+        leaf_is_unset(at, leaf->size)) {
         return word("(unset)");
     }
     if (leaf->kind == LEAF_CHARS) {
@@ -233,4 +229,61 @@ struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
     }
     return leaf->kind == LEAF_FLOAT ? of_float(at, leaf->size)
                                     : of_number(layout, leaf, at);
+}
+
+/* ---- Links ---------------------------------------------------------------*/
+
+/* Is this the result of new[] for a class with a destructor? Its block then
+ * begins with a cookie that ends with the count (Itanium C++ ABI, 2.7). */
+static bool has_cookie(const char *at, const struct sim_extent *extent,
+                       size_t size)
+{
+    size_t count, before = (uintptr_t)at - (uintptr_t)extent->block;
+    if (extent->where != SIM_IN_BLOCK || before < sizeof(count) ||
+        (before & (before - 1)) != 0 ||
+        (before > sizeof(count) && size % before != 0)) {
+        return false;
+    }
+    memcpy(&count, at - sizeof(count), sizeof(count));
+    return extent->room % size == 0 && extent->room / size == count;
+}
+
+/* Does a pointer lead to as many elements as the rest of its block holds? */
+static bool fills_block(const struct leaf *leaf, const struct shape *shape,
+                        const char *at, const struct sim_extent *extent)
+{
+    if (leaf->is_single || shape->is_flexible) {
+        return false;
+    }
+    return at == extent->block
+               ? !shape->is_polymorphic && extent->room % shape->size == 0
+               : has_cookie(at, extent, shape->size);
+}
+
+struct span leaf_span(const struct layout *layout, const struct leaf *leaf,
+                      const char *here, struct sim_extent *extent, int server)
+{
+    const struct shape *shape = &layout->shapes[leaf->target];
+    struct span span = {.at = here,
+                        .is_exact = leaf->kind == LEAF_LIST ||
+                                    leaf->kind == LEAF_VECTOR};
+    size_t most = leaf->count > 0 ? leaf->count : SIZE_MAX;
+    if (leaf->kind != LEAF_ARRAY) {
+        memcpy(&span.at, here, sizeof(span.at));
+    }
+    *extent = sim_probe_extent(span.at, server);
+    if (leaf->kind == LEAF_LIST) {
+        memcpy(&most, here + sizeof(span.at), sizeof(most));
+    } else if (leaf->kind == LEAF_VECTOR) {
+        memcpy(&most, here + sizeof(span.at), sizeof(most));
+        most = (most - (uintptr_t)span.at) / shape->size;
+    } else if (leaf->kind == LEAF_POINTER &&
+               !fills_block(leaf, shape, span.at, extent)) {
+        most = 1;
+    }
+    span.block = extent->block;
+    span.count = extent->room / shape->size;
+    span.count = span.count < most ? span.count : most;
+    span.count = span.count < ELEMENTS_MAX ? span.count : ELEMENTS_MAX;
+    return span;
 }

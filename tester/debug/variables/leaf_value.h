@@ -5,15 +5,29 @@
 #define TESTER_DEBUG_VARIABLES_LEAF_VALUE_H
 
 #include "base/bytes.h"
+#include "sim/probe.h"
 #include "tester/debug/variables/format.h"
 #include "tester/debug/variables/layout.h"
 
 /* The byte with which a recorded run fills fresh memory. */
 enum { UNSET_BYTE = 0xa5 };
+bool leaf_is_unset(const char *at, size_t size);
 
 /* The value of a leaf that is no link, and lies at this address. */
 struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
                         const char *at, int server);
+
+/* Where the elements of a link are now. */
+struct span {
+    const char *at;
+    size_t count;
+    bool is_exact; /* none of them is spare */
+    const char *block;
+};
+
+/* The elements to which the link at `here` leads, and their memory. */
+struct span leaf_span(const struct layout *layout, const struct leaf *leaf,
+                      const char *here, struct sim_extent *extent, int server);
 
 /* Can the value change while the bytes of the leaf stay the same? */
 static inline bool leaf_is_indirect(const struct leaf *leaf)

@@ -94,6 +94,7 @@ static struct difference *compare(const struct journal *journal,
     for (uint32_t i = 1; i < journal->cells.count; i++) {
         struct difference *row = &rows[journal->cells.at[i].name];
         if (journal->cells.at[i].server == restart.server &&
+            !journal->names.at[journal->cells.at[i].name].is_in_node &&
             !value_equal(cells[i].before, cells[i].after) &&
             row->count++ == 0) {
             *row = (struct difference){i, 1, cells[i].before, cells[i].after};

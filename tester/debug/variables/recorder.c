@@ -51,8 +51,6 @@ static struct {
     size_t trail_count;
     uint32_t step_count;
     uintptr_t block; /* the latest basic block */
-    struct shadow_roots seen[LAB_SERVERS_MAX];
-    uint64_t lives[LAB_SERVERS_MAX];
 
     struct trail *writer; /* of the changes that are found; NULL: nobody */
     /* A hook precedes its store, so a later one looks at the result. */
@@ -153,7 +151,8 @@ static void end_step(struct trail *trail, bool is_last)
     if (is_last || is_notable(trail)) {
         uint32_t step = step_of(trail), path = path_of(trail);
         emit_time(time_now());
-        EMIT(JOURNAL_STEPPED, step, path, trail->call, trail->serves);
+        EMIT(JOURNAL_STEPPED, step, path, emit_call(trail->call),
+             trail->serves);
     }
     trail->call = trail->sent;
     trail->sent = trail->began = trail->step = 0;
@@ -176,19 +175,20 @@ static uint32_t site_of(struct store *store)
     return store->address ? store->site : 0;
 }
 
-static void changed(const struct change *change)
+static struct author author(void)
 {
-    uint32_t step = now.writer ? step_of(now.writer) : 0;
-    uint32_t site = site_of(&now.store);
+    struct author by = {.step = now.writer ? step_of(now.writer) : 0};
+    by.site = site_of(&now.store);
     emit_time(time_now());
-    EMIT(JOURNAL_WRITE, (uint64_t)change->server, step, site, change->name);
-    for (int i = 0; i < change->index_count; i++) {
-        EMIT(change->indexes[i]);
-    }
-    EMIT(change->value.kind, change->value.bits);
+    return by;
 }
 
-static void look(int index, struct trail *writer);
+/* Nobody has written the values of a root that appears or disappears. */
+static void look(int server, struct trail *writer)
+{
+    now.writer = shadow_has_new_roots(server) ? NULL : writer;
+    shadow_look(server, 0, now.is_over);
+}
 
 static void close_store(struct trail *trail)
 {
@@ -201,63 +201,13 @@ static void close_store(struct trail *trail)
     now.store.address = NULL;
 }
 
-static void find_made(const struct server *server,
-                      const void *made[LAYOUT_ROOTS])
-{
-    const void *service = server->kv ? (void *)server->kv : server->rsm;
-    for (int i = 0; i < LAYOUT_ROOTS; i++) {
-        enum role role = now.plan.roles[i];
-        made[i] = role == ROLE_RAFT             ? server->raft
-                  : role == server->group->role ? service
-                                                : NULL;
-    }
-}
-
-static struct shadow_roots roots_of(const struct server *server)
-{
-    struct shadow_roots roots = {.image = NULL};
-    uintptr_t service = server->kv ? (uintptr_t)server->service.kv_make
-                                   : (uintptr_t)server->service.rsm_make;
-    find_made(server, roots.made);
-    for (int i = 0; i < LAYOUT_ROOTS; i++) {
-        uintptr_t make =
-            i == ROOT_RAFT ? (uintptr_t)server->impl.make : service;
-        if (roots.made[i]) {
-            roots.image = (const char *)(make - sim_probe_offset(make));
-        }
-    }
-    return roots;
-}
-
-/* Nobody has written the values of a root that appears or disappears. */
-static void look(int index, struct trail *writer)
-{
-    const struct server *server = lab_server(lab_running(), index);
-    struct shadow_roots roots = roots_of(server);
-    bool is_same = memcmp(&roots, &now.seen[index], sizeof(roots)) == 0 &&
-                   now.lives[index] == server->life;
-    now.writer = is_same ? writer : NULL;
-    if (now.lives[index] != server->life) {
-        shadow_look(index, &(struct shadow_roots){.image = NULL}, false);
-    }
-    now.lives[index] = server->life;
-    now.seen[index] = roots;
-    shadow_look(index, &roots, now.is_over);
-}
-
 /* Catch up with the servers that have started, crashed or not yet been seen. */
 static void look_at_others(void)
 {
     const struct lab *lab = lab_running();
     for (int i = 0; lab->servers && i < lab->count; i++) {
-        const struct server *server = &lab->servers[i];
-        const void *made[LAYOUT_ROOTS];
-        if (!server->group) {
-            continue; /* the run has ended while it was set up */
-        }
-        find_made(server, made);
-        if (now.is_over || now.lives[i] != server->life ||
-            memcmp(made, now.seen[i].made, sizeof(made)) != 0) {
+        /* Without a group, the run has ended while it was set up. */
+        if (lab->servers[i].group && (now.is_over || shadow_has_new_roots(i))) {
             look(i, NULL);
         }
     }
@@ -393,23 +343,25 @@ static uint32_t text_of_message(const struct labrpc_event *rpc)
 static void hear_rpc(const struct labrpc_event *rpc)
 {
     bool on_server = sim_server() >= 0 && sim_server() < lab_running()->count;
+    uint32_t call = emit_call(rpc->call);
     if (rpc->what == LABRPC_SENT) {
         uint32_t method = emit_text(rpc->method), text = text_of_message(rpc);
-        emit_time(sim_now());
-        EMIT(JOURNAL_SENT, rpc->call, (uint32_t)rpc->from, (uint32_t)rpc->to,
-             method, text);
+        emit_sent(rpc,
+                  (struct journal_call){.method = method, .request = text});
         if (on_server) {
             trail_here()->sent = rpc->call;
         }
     } else if (rpc->what == LABRPC_ANSWERED) {
-        uint32_t text = text_of_message(rpc);
-        EMIT(JOURNAL_REPLY, rpc->call, text);
+        if (call > 0) {
+            uint32_t text = text_of_message(rpc);
+            EMIT(JOURNAL_REPLY, call, 0, text, 0);
+        }
         if (on_server && trail_here()->call == 0) {
             trail_here()->call = rpc->call;
             trail_here()->serves = true;
         }
-    } else if (rpc->what == LABRPC_RETURNED) {
-        EMIT(JOURNAL_RETURN, rpc->call);
+    } else if (rpc->what == LABRPC_RETURNED && call > 0) {
+        EMIT(JOURNAL_OUTCOME, call, true);
     }
 }
 
@@ -445,8 +397,7 @@ static void finish(void)
     now.running = NULL;
     now.store.address = NULL;
     look_at_others();
-    emit_time(now.end);
-    emit_close(sim_probe_offset(now.block));
+    emit_close(now.end, sim_probe_offset(now.block));
 }
 
 static void hear(void *context, const struct event *event)
@@ -467,14 +418,14 @@ static void hear(void *context, const struct event *event)
     }
 }
 
-void recorder_begin(const struct recorder_plan *plan, int fd)
+void recorder_begin(const void *plan, int fd)
 {
-    now.plan = *plan;
+    now.plan = *(const struct recorder_plan *)plan;
     emit_open(fd);
-    shadow_begin(plan->layout, changed);
+    shadow_begin(now.plan.layout, NULL, author);
     observe(hear, NULL);
-    if (plan->first_step != UINT64_MAX) {
+    if (now.plan.first_step != UINT64_MAX) {
         sim_probe_set((struct sim_probe){
-            on_pause, plan->with_lines ? on_move : NULL, NULL});
+            on_pause, now.plan.with_lines ? on_move : NULL, NULL});
     }
 }

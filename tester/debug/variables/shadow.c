@@ -2,301 +2,136 @@
  * Layer: tester/debug/variables. See shadow.h. */
 #include "tester/debug/variables/shadow.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/probe.h"
-#include "tester/cluster/harness/test.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/debug/variables/emit.h"
-#include "tester/debug/variables/leaf_value.h"
+#include "tester/debug/variables/region.h"
 
 enum {
-    DEPTH_MAX = 7, /* a rank has a byte for the root, and one for each level */
-    ELEMENTS_MAX = 1 << 20,
+    DEPTH_MAX = 7,  /* a rank has a byte for the root, and one for each level */
+    NODES_MAX = 64, /* in the views, since each look visits each node */
     SHORT = 16, /* elements; a longer array may have spare ones at its end */
-    BUCKETS = 1 << 12,
-    ROOTS = LAYOUT_ROOTS + LAYOUT_GLOBALS,
+    UNTYPED = LAYOUT_ROOTS + LAYOUT_GLOBALS, /* the last root */
+    ROOTS,
 };
 
-/* One leaf of one element. */
-struct cell {
-    struct value value;
-    struct region *region; /* that a link leads to */
-};
-
-/* An array of some shape, or a single struct. */
-struct region {
-    const struct shape *shape;
-    char *prefix; /* of the names of its leaves */
-    uint32_t *names;
-    uint64_t rank;
-    uint32_t indexes[JOURNAL_INDEXES_MAX]; /* the last may be an element's */
-    int index_count, depth, server;
-    bool is_array;
-
-    const char *at;
-    size_t count; /* elements that are compared with the copy */
-    size_t shown; /* the first ones of these, which have cells */
-    char *copy;
-    struct cell *cells;
-    struct region **bucket, *next; /* regions of the same block are in one */
-};
-
-/* Where the elements of a region are now. */
-struct span {
-    const char *at;
-    size_t count;
-    bool is_exact; /* none of them is spare */
-    const char *block;
-};
-
-/* What to look at: the leaves that overlap these bytes. */
-struct focus {
-    uintptr_t from, to;
-};
 static const struct focus everything = {0, UINTPTR_MAX};
 
-static struct {
-    const struct layout *layout;
-    void (*changed)(const struct change *change);
-    struct region *(*roots)[ROOTS];
-    struct region **buckets;
-    bool thorough;
-} shadow;
+struct server_shadow {
+    uint64_t life; /* in the harness */
+    const void *made[LAYOUT_ROOTS];
+    const char *image; /* the base of its copy of the plug-in */
+    struct region *roots[ROOTS];
+    bool is_ignored[LAYOUT_GLOBALS];
+};
 
-void shadow_begin(const struct layout *layout,
-                  void (*changed)(const struct change *change))
+static struct server_shadow *servers;
+
+void shadow_begin(const struct layout *layout, const struct sought *sought,
+                  struct author (*author)(void))
 {
     shadow.layout = layout;
-    shadow.changed = changed;
-    shadow.roots = lab_xcalloc(LAB_SERVERS_MAX, sizeof(*shadow.roots));
-    shadow.buckets = lab_xcalloc(BUCKETS, sizeof(struct region *));
-}
-
-/* ---- Regions by address --------------------------------------------------*/
-
-static struct region **bucket_of(const char *block)
-{
-    uint64_t hash = (uintptr_t)block * UINT64_C(0x9e3779b97f4a7c15);
-    return &shadow.buckets[(hash >> 32) % BUCKETS];
-}
-
-static void move_to_bucket(struct region *region, struct region **bucket)
-{
-    if (region->bucket == bucket) {
-        return;
-    }
-    if (region->bucket) {
-        struct region **link = region->bucket;
-        while (*link != region) {
-            link = &(*link)->next;
-        }
-        *link = region->next;
-    }
-    region->bucket = bucket;
-    if (bucket) {
-        region->next = *bucket;
-        *bucket = region;
-    }
-}
-
-static bool overlaps(struct focus focus, const char *at, size_t size)
-{
-    return (uintptr_t)at < focus.to && (uintptr_t)at + size > focus.from;
-}
-
-/* Does another region show this element already? That ends cycles, too. */
-static bool is_shown_elsewhere(struct span span, const struct shape *shape,
-                               const struct region *own)
-{
-    struct focus first = {(uintptr_t)span.at, (uintptr_t)span.at + 1};
-    if (span.count == 0 || (own && own->at == span.at)) {
-        return false;
-    }
-    for (struct region *at = *bucket_of(span.block); at; at = at->next) {
-        if (at != own && at->shape == shape &&
-            overlaps(first, at->at, at->count * shape->size)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* ---- Cells ---------------------------------------------------------------*/
-
-static const struct leaf *leaf_of(const struct region *region, size_t number)
-{
-    return &shadow.layout->leaves[region->shape->first_leaf + number];
-}
-
-static uint64_t rank_of(const struct region *region, size_t leaf)
-{
-    return region->rank | (uint64_t)(leaf + 1) << 8 * (6 - region->depth);
-}
-
-/* Freed by the caller. */
-static char *name_of(const struct region *region, size_t leaf, const char *end)
-{
-    char name[JOURNAL_TEXT_MAX];
-    const char *prefix = region->prefix, *own = leaf_of(region, leaf)->name;
-    size_t length = strlen(prefix);
-    bool is_joined = length == 0 || own[0] == '\0' || prefix[length - 1] == '>';
-    snprintf(name, sizeof(name), "%s%s%s%s", prefix, is_joined ? "" : ".", own,
-             end);
-    return lab_xstrdup(name);
-}
-
-static void set_value(struct region *region, size_t element, size_t leaf,
-                      struct value value)
-{
-    struct cell *cell = &region->cells[element * region->shape->leaf_count];
-    if (value_equal(cell[leaf].value, value)) {
-        return;
-    }
-    cell[leaf].value = value;
-    if (region->names[leaf] == 0) {
-        char *name = name_of(region, leaf, "");
-        region->names[leaf] =
-            emit_name(name, rank_of(region, leaf), region->index_count);
-        free(name);
-    }
-    if (region->is_array) {
-        region->indexes[region->index_count - 1] = (uint32_t)element;
-    }
-    shadow.changed(&(struct change){region->server, region->names[leaf],
-                                    region->indexes, region->index_count,
-                                    value});
-}
-
-static void drop(struct region **slot);
-
-/* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
-static void show(struct region *region, size_t count)
-{
-    size_t width = region->shape->leaf_count;
-    if (count == region->shown) {
-        return;
-    }
-    for (size_t i = count * width; i < region->shown * width; i++) {
-        set_value(region, i / width, i % width, (struct value){VALUE_NONE, 0});
-        drop(&region->cells[i].region);
-    }
-    region->cells =
-        lab_xrealloc(region->cells, (count * width + 1) * sizeof(struct cell));
-    for (size_t i = region->shown * width; i < count * width; i++) {
-        region->cells[i] = (struct cell){.region = NULL};
-    }
-    region->shown = count;
-}
-
-/* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
-static void drop(struct region **slot)
-{
-    struct region *region = *slot;
-    if (region) {
-        show(region, 0);
-        move_to_bucket(region, NULL);
-        free(region->prefix);
-        free(region->names);
-        free(region->copy);
-        free(region->cells);
-        free(region);
-        *slot = NULL;
-    }
-}
-
-/* Takes over the prefix. */
-static struct region *region_new(uint32_t shape, char *prefix, uint64_t rank,
-                                 int server)
-{
-    struct region *region = lab_xcalloc(1, sizeof(*region));
-    region->shape = &shadow.layout->shapes[shape];
-    region->prefix = prefix;
-    region->names =
-        lab_xcalloc(region->shape->leaf_count + 1, sizeof(*region->names));
-    region->rank = rank;
-    region->server = server;
-    return region;
-}
-
-static struct region *child_new(const struct region *parent, size_t element,
-                                size_t leaf, bool is_array)
-{
-    struct region *child =
-        region_new(leaf_of(parent, leaf)->target,
-                   name_of(parent, leaf, is_array ? "[]" : "->"),
-                   rank_of(parent, leaf), parent->server);
-    memcpy(child->indexes, parent->indexes, sizeof(child->indexes));
-    if (parent->is_array) {
-        child->indexes[parent->index_count - 1] = (uint32_t)element;
-    }
-    child->index_count = parent->index_count + is_array;
-    child->depth = parent->depth + 1;
-    child->is_array = is_array;
-    return child;
+    shadow.sought = sought;
+    shadow.author = author;
+    servers = lab_xcalloc(LAB_SERVERS_MAX, sizeof(*servers));
 }
 
 /* ---- Comparing -----------------------------------------------------------*/
 
+static void read_leaf(struct region *region, size_t element, size_t number)
+{
+    const struct leaf *leaf = leaf_of(region, number);
+    const char *at = region->at + element * region->shape->size;
+    const struct sight *old = &cell_of(region, element, number)->sight;
+    struct sight sight = {.digest = 0};
+    if (shadow.sought) {
+        if (leaf->kind == LEAF_OPAQUE) {
+            return; /* it is left to contents_search() */
+        }
+        sight = contents_of(leaf, at + leaf->offset);
+        if (old->value.kind != VALUE_NONE && old->digest == sight.digest &&
+            old->copies == sight.copies) {
+            return;
+        }
+        sight.flags = contents_flags(region->shape, leaf, at, sight.digest);
+    }
+    sight.value =
+        leaf_value(shadow.layout, leaf, at + leaf->offset, region->server);
+    region_set(region, element, number, sight);
+}
+
 static void refresh(struct region *region, struct span span,
                     struct focus focus);
 
-/* Is this the result of new[] for a class with a destructor? Its block then
- * begins with a cookie that ends with the count (Itanium C++ ABI, 2.7). */
-static bool has_cookie(const char *at, const struct sim_extent *extent,
-                       size_t size)
+/* Is it a link from a node to another of its chain? */
+static bool leads_on(const struct region *region, const struct leaf *leaf)
 {
-    size_t count, before = (uintptr_t)at - (uintptr_t)extent->block;
-    if (extent->where != SIM_IN_BLOCK || before < sizeof(count) ||
-        (before & (before - 1)) != 0 ||
-        (before > sizeof(count) && size % before != 0)) {
-        return false;
-    }
-    memcpy(&count, at - sizeof(count), sizeof(count));
-    return extent->room % size == 0 && extent->room / size == count;
+    return region->chain && leaf->kind == LEAF_POINTER &&
+           &shadow.layout->shapes[leaf->target] == region->shape;
 }
 
-/* Does a pointer lead to as many elements as the rest of its block holds? */
-static bool fills_block(const struct leaf *leaf, const char *at,
-                        const struct sim_extent *extent)
+static bool is_too_long(const struct region *chain)
 {
-    const struct shape *shape = &shadow.layout->shapes[leaf->target];
-    if (leaf->is_single || shape->is_flexible) {
-        return false;
-    }
-    return at == extent->block
-               ? !shape->is_polymorphic && extent->room % shape->size == 0
-               : has_cookie(at, extent, shape->size);
+    return !shadow.sought && chain->length > NODES_MAX;
 }
 
-/* The elements to which a link leads. */
-static struct span span_of(const struct leaf *leaf, const char *here,
-                           struct sim_extent *extent, int server)
+/* It does not recur along the links, since a thread's stack is small. A chain
+ * that was too long stays so until it has been empty. */
+/* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
+static void refresh_chain(struct region *chain, const char *at)
 {
-    const struct shape *shape = &shadow.layout->shapes[leaf->target];
-    struct span span = {.at = here,
-                        .is_exact = leaf->kind == LEAF_LIST ||
-                                    leaf->kind == LEAF_VECTOR};
-    size_t most = leaf->count > 0 ? leaf->count : SIZE_MAX;
-    if (leaf->kind != LEAF_ARRAY) {
-        memcpy(&span.at, here, sizeof(span.at));
+    if (is_too_long(chain)) {
+        return;
     }
-    *extent = sim_probe_extent(span.at, server);
-    if (leaf->kind == LEAF_LIST) {
-        memcpy(&most, here + sizeof(span.at), sizeof(most));
-    } else if (leaf->kind == LEAF_VECTOR) {
-        memcpy(&most, here + sizeof(span.at), sizeof(most));
-        most = (most - (uintptr_t)span.at) / shape->size;
-    } else if (leaf->kind == LEAF_POINTER &&
-               !fills_block(leaf, span.at, extent)) {
-        most = 1;
+    chain->length = 0;
+    struct region *first = region_reach_node(chain, at), *last = first;
+    for (struct region *node = first; node && !is_too_long(chain);
+         node = node->queued) {
+        for (size_t i = 0; i < chain->shape->leaf_count; i++) {
+            if (leads_on(node, leaf_of(node, i))) {
+                memcpy(&at, node->at + leaf_of(node, i)->offset, sizeof(at));
+                last->queued = region_reach_node(chain, at);
+                last = last->queued ? last->queued : last;
+            }
+        }
     }
-    span.block = extent->block;
-    span.count = extent->room / shape->size;
-    span.count = span.count < most ? span.count : most;
-    span.count = span.count < ELEMENTS_MAX ? span.count : ELEMENTS_MAX;
-    return span;
+    for (struct region **slot = &chain->older; *slot;) {
+        if ((*slot)->round != shadow.round || is_too_long(chain)) {
+            region_drop(slot);
+        } else {
+            slot = &(*slot)->older;
+        }
+    }
+    for (; chain->older && first; first = first->queued) {
+        refresh(first, (struct span){first->at, 1, true, first->at},
+                everything);
+    }
+}
+
+/* What a link itself shows. A trace leaves out where a node hangs, which
+ * depends on the order of insertion. */
+static struct sight link_sight(const struct leaf *leaf, struct span span,
+                               bool is_freed, const struct region *child)
+{
+    struct sight sight = nothing;
+    const char *word = NULL;
+    if (shadow.sought) {
+        if (leaf->kind == LEAF_POINTER &&
+            !shadow.layout->shapes[leaf->target].is_node) {
+            sight.digest = span.count > 0;
+            word = span.count > 0 ? "set" : "unset";
+        }
+    } else if (is_freed) {
+        word = "(freed)";
+    } else if (child && child->is_chain) {
+        word = is_too_long(child) ? "(linked, too long)" : "(linked)";
+    }
+    if (word) {
+        sight.value = (struct value){VALUE_TEXT, emit_text(word)};
+    }
+    return sight;
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
@@ -307,10 +142,15 @@ static void follow(struct region *region, size_t element, size_t number,
     const struct shape *shape = &shadow.layout->shapes[leaf->target];
     const char *here =
         region->at + element * region->shape->size + leaf->offset;
-    struct region **child =
-        &region->cells[element * region->shape->leaf_count + number].region;
+    struct region **child = &cell_of(region, element, number)->region;
+    if (leaf->kind == LEAF_POINTER && shape->is_node &&
+        (shadow.at_store || leads_on(region, leaf))) {
+        shadow.has_relinked = true;
+        return;
+    }
     struct sim_extent extent;
-    struct span span = span_of(leaf, here, &extent, region->server);
+    struct span span =
+        leaf_span(shadow.layout, leaf, here, &extent, region->server);
     bool is_freed = extent.where == SIM_IN_FREED;
     if (is_freed && focus.from > 0 && *child && (*child)->at == span.at) {
         return; /* the result of realloc() is about to be stored */
@@ -318,24 +158,27 @@ static void follow(struct region *region, size_t element, size_t number,
     bool is_array = leaf->kind != LEAF_POINTER || span.count > 1 ||
                     shape->leaf_count == 0 ||
                     shadow.layout->leaves[shape->first_leaf].name[0] == '\0';
-    bool is_alias =
-        leaf->kind == LEAF_POINTER && is_shown_elsewhere(span, shape, *child);
-    /* The nodes of a queue come and go, and would crowd out all else. */
-    bool is_chain = shape->is_node && !is_array && span.count > 0 && !is_alias;
-    const char *state = is_freed ? "(freed)" : is_chain ? "(linked)" : NULL;
-    set_value(region, element, number,
-              state ? (struct value){VALUE_TEXT, emit_text(state)}
-                    : (struct value){VALUE_NONE, 0});
-    bool is_hidden = span.count == 0 || is_alias || is_chain ||
-                     region->depth + 1 == DEPTH_MAX ||
-                     region->index_count + is_array > JOURNAL_INDEXES_MAX;
-    if (is_hidden || (*child && (*child)->is_array != is_array)) {
-        drop(child);
+    bool is_chain = shape->is_node && !is_array;
+    is_array |= is_chain;
+    bool is_hidden =
+        span.count == 0 || span.at == shadow.raft ||
+        region->depth + 1 == DEPTH_MAX ||
+        (leaf->kind == LEAF_POINTER && region_is_shown(span, shape, *child));
+    if (*child && (is_hidden || (*child)->is_array != is_array ||
+                   (*child)->is_chain != is_chain)) {
+        region_drop(child);
     }
-    if (!is_hidden) {
-        *child = *child ? *child : child_new(region, element, number, is_array);
-        bool has_moved = (*child)->at != span.at;
-        refresh(*child, span, has_moved ? everything : focus);
+    if (!is_hidden && !*child) {
+        *child = region_child_new(region, element, number, is_array);
+        (*child)->is_chain = is_chain;
+    }
+    if (*child && is_chain) {
+        refresh_chain(*child, span.at);
+    }
+    region_set(region, element, number,
+               link_sight(leaf, span, is_freed, *child));
+    if (*child && !is_chain) {
+        refresh(*child, span, (*child)->at != span.at ? everything : focus);
     }
 }
 
@@ -357,6 +200,19 @@ static struct presence presence_of(const struct leaf *leaf, const char *at,
     return presence;
 }
 
+/* Has nobody written these bytes, or only zeros? */
+static bool is_blank(const char *at, size_t size)
+{
+    return size == 0 || ((at[0] == 0 || (uint8_t)at[0] == UNSET_BYTE) &&
+                         memcmp(at, at + 1, size - 1) == 0);
+}
+
+/* In a short array, an element of zeros is probably in use. */
+static bool is_spare(const char *at, size_t size, size_t count)
+{
+    return is_blank(at, size) && (count > SHORT || at[0] != 0);
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */
 static void compare(struct region *region, size_t element, struct focus focus,
                     bool is_new)
@@ -364,43 +220,49 @@ static void compare(struct region *region, size_t element, struct focus focus,
     const struct shape *shape = region->shape;
     const char *at = region->at + element * shape->size;
     char *copy = region->copy + element * shape->size;
-    bool follows = shadow.thorough || region->shown <= SHORT;
+    size_t length = region->chain ? region->chain->length : region->shown;
+    bool follows = shadow.thorough || length <= SHORT;
+    /* A trace has no cells for the free slots of a hash table. */
+    bool is_free = shadow.sought && is_spare(at, shape->size, region->count);
     bool is_same = !is_new && memcmp(at, copy, shape->size) == 0;
-    if (is_same && !follows && !shape->has_links) {
+    if (is_same && (is_free || (!follows && !shape->has_links))) {
         return;
     }
+    shadow.work += shape->leaf_count;
     for (size_t i = 0; i < shape->leaf_count; i++) {
         const struct leaf *leaf = leaf_of(region, i);
+        if (is_same && leaf->flag == 0 && !leaf_is_link(leaf) &&
+            !(follows && leaf_is_indirect(leaf))) {
+            continue;
+        }
         const char *here = at + leaf->offset;
         struct presence presence = presence_of(leaf, at, focus);
-        bool is_fresh = is_new || presence.may_have_changed;
+        bool is_fresh =
+            is_new || presence.may_have_changed || (shadow.sought && !is_same);
         if (!is_fresh && !overlaps(focus, here, leaf->size + !leaf->size)) {
             continue;
         }
-        if (!presence.exists) {
-            set_value(region, element, i, (struct value){VALUE_NONE, 0});
-            drop(&region->cells[element * shape->leaf_count + i].region);
+        if (!presence.exists || is_free) {
+            region_set(region, element, i, nothing);
+            region_drop(&cell_of(region, element, i)->region);
         } else if (leaf_is_link(leaf)) {
+            /* A sentence names a turn's first changes, and a list's new length
+             * says more than one of its members. */
+            if (shadow.sought && is_fresh && leaf->kind == LEAF_LIST) {
+                read_leaf(region, element, i + 1);
+            }
             follow(region, element, i, is_fresh ? everything : focus);
         } else if (is_fresh || (follows && leaf_is_indirect(leaf)) ||
                    (!is_same &&
                     (leaf->bits > 0 ||
                      memcmp(here, copy + leaf->offset, leaf->size) != 0))) {
-            set_value(region, element, i,
-                      leaf_value(shadow.layout, leaf, here, region->server));
+            read_leaf(region, element, i);
             memcpy(copy + leaf->offset, here, leaf->size);
         }
     }
     if (is_new || (focus.from == 0 && !is_same)) {
         memcpy(copy, at, shape->size);
     }
-}
-
-/* Has nobody written these bytes, or only zeros? */
-static bool is_blank(const char *at, size_t size)
-{
-    return size == 0 || ((at[0] == 0 || (uint8_t)at[0] == UNSET_BYTE) &&
-                         memcmp(at, at + 1, size - 1) == 0);
 }
 
 /* The number of elements without the spare ones at the end. */
@@ -418,15 +280,12 @@ static size_t in_use(const struct region *region, struct span span,
         return least;
     }
     const char *rest = span.at + least * size;
-    if (is_blank(rest, (count - least) * size) &&
-        (span.count > SHORT || rest[0] != 0)) {
+    if (is_spare(rest, (count - least) * size, span.count)) {
         return least;
     }
-    for (; count > least; count--) {
-        const char *last = span.at + (count - 1) * size;
-        if (!is_blank(last, size) || (span.count <= SHORT && last[0] == 0)) {
-            break;
-        }
+    while (count > least &&
+           is_spare(span.at + (count - 1) * size, size, span.count)) {
+        count--;
     }
     return count;
 }
@@ -437,13 +296,12 @@ static void refresh(struct region *region, struct span span, struct focus focus)
     size_t size = region->shape->size;
     size_t before = region->shown, count = in_use(region, span, focus);
     size_t first = 0, end = before < count ? before : count;
-    region->at = span.at;
-    region->count = span.count;
-    move_to_bucket(region, bucket_of(span.block));
-    show(region, count);
-    if (count > before) {
-        region->copy = lab_xrealloc(region->copy, count * size);
+    region_place(region, span);
+    shadow.work += span.count * size / 128;
+    if (shadow.sought) {
+        contents_reach(span, span.count * size);
     }
+    region_show(region, count);
     uintptr_t at = (uintptr_t)span.at;
     if (focus.from > 0) {
         size_t last = focus.to > at ? (focus.to - at - 1) / size + 1 : 0;
@@ -464,63 +322,125 @@ static void refresh(struct region *region, struct span span, struct focus focus)
 static void look_at_root(int server, size_t number, uint32_t shape,
                          const char *name, const char *at)
 {
-    struct region **root = &shadow.roots[server][number];
+    struct region **root = &servers[server].roots[number];
     struct sim_extent extent = sim_probe_extent(at, server);
     struct span span = {at, 1, true, extent.block};
     const struct shape *type = &shadow.layout->shapes[shape];
     if (shape == 0 || extent.room < type->size ||
-        (number >= LAYOUT_ROOTS && is_shown_elsewhere(span, type, *root))) {
-        drop(root);
+        (number >= LAYOUT_ROOTS && region_is_shown(span, type, *root))) {
+        region_drop(root);
         return;
     }
     if (!*root) {
-        *root = region_new(shape, lab_xstrdup(name), (uint64_t)number << 56,
-                           server);
+        *root = region_new((struct region){.shape = type,
+                                           .rank = (uint64_t)number << 56,
+                                           .server = server},
+                           lab_xstrdup(name));
     }
     refresh(*root, span, everything);
 }
 
-void shadow_look(int server, const struct shadow_roots *roots, bool thorough)
+static const void *made_by(const struct server *server, int root)
+{
+    enum role role = shadow.layout->roles[root];
+    if (role == ROLE_RAFT) {
+        return server->raft;
+    }
+    const void *service = server->kv ? (void *)server->kv : server->rsm;
+    return role == server->group->role ? service : NULL;
+}
+
+bool shadow_has_new_roots(int server)
+{
+    const struct server *now = lab_server(lab_running(), server);
+    bool is_new = servers[server].life != now->life;
+    for (int i = 0; i < LAYOUT_ROOTS; i++) {
+        is_new |= servers[server].made[i] != made_by(now, i);
+    }
+    return is_new;
+}
+
+static void find_roots(struct server_shadow *own, const struct server *server)
+{
+    uintptr_t service = server->kv ? (uintptr_t)server->service.kv_make
+                                   : (uintptr_t)server->service.rsm_make;
+    shadow.is_silent = shadow.sought != NULL;
+    for (int i = 0; own->life != server->life && i < ROOTS; i++) {
+        region_drop(&own->roots[i]);
+    }
+    shadow.is_silent = false;
+    own->life = server->life;
+    own->image = NULL;
+    for (int i = 0; i < LAYOUT_ROOTS; i++) {
+        uintptr_t make =
+            i == ROOT_RAFT ? (uintptr_t)server->impl.make : service;
+        own->made[i] = made_by(server, i);
+        if (own->made[i]) {
+            own->image = (const char *)(make - sim_probe_offset(make));
+        }
+    }
+}
+
+/* One cell stands for all the memory whose type is not known. */
+static void look_at_untyped(struct region **root)
+{
+    static const struct shape one_leaf = {.size = 1, .leaf_count = 1};
+    if (!*root) {
+        *root = region_new((struct region){.shape = &one_leaf,
+                                           .rank = (uint64_t)UNTYPED << 56,
+                                           .server = shadow.server},
+                           lab_xstrdup(""));
+        (*root)->names[0] = emit_name("its memory", (*root)->rank, 0, false);
+        region_show(*root, 1);
+    }
+    region_set(
+        *root, 0, 0,
+        (struct sight){{VALUE_UNSIGNED, 0}, .copies = contents_search()});
+}
+
+size_t shadow_look(int server, uint32_t life, bool thorough)
 {
     const struct layout *layout = shadow.layout;
+    struct server_shadow *own = &servers[server];
+    find_roots(own, lab_server(lab_running(), server));
+    shadow.server = server;
+    shadow.life = life;
     shadow.thorough = thorough;
+    shadow.work = 0;
+    shadow.round++;
+    if (shadow.sought) {
+        shadow.raft = lab_server(lab_running(), server)->raft;
+    }
     for (size_t i = 0; i < LAYOUT_ROOTS; i++) {
         bool is_above = i != ROOT_RAFT && layout->roots[ROOT_RAFT] != 0;
         look_at_root(server, i, layout->roots[i], is_above ? "service" : "",
-                     roots->made[i]);
+                     own->made[i]);
     }
     for (size_t i = 0; i < layout->global_count; i++) {
-        look_at_root(server, LAYOUT_ROOTS + i, layout->globals[i].shape,
-                     layout->globals[i].name,
-                     roots->image ? roots->image + layout->globals[i].offset
-                                  : NULL);
-    }
-    shadow.thorough = false;
-}
-
-/* The outermost region that holds the first of these bytes. */
-static struct region *region_at(int server, const void *address,
-                                struct sim_extent *extent)
-{
-    struct focus first = {(uintptr_t)address, (uintptr_t)address + 1};
-    struct region *found = NULL;
-    *extent = sim_probe_extent(address, server);
-    for (struct region *at = extent->room > 0 ? *bucket_of(extent->block)
-                                              : NULL;
-         at; at = at->next) {
-        if (at->server == server &&
-            overlaps(first, at->at, at->count * at->shape->size) &&
-            (!found || at->depth < found->depth)) {
-            found = at;
+        if (!own->is_ignored[i]) {
+            look_at_root(server, LAYOUT_ROOTS + i, layout->globals[i].shape,
+                         layout->globals[i].name,
+                         own->image ? own->image + layout->globals[i].offset
+                                    : NULL);
         }
     }
-    return found;
+    if (shadow.sought) {
+        look_at_untyped(&own->roots[UNTYPED]);
+    }
+    shadow.thorough = false;
+    return shadow.work;
 }
 
-bool shadow_covers(int server, const void *address)
+void shadow_ignore(int server, const void *address)
 {
-    struct sim_extent extent;
-    return region_at(server, address, &extent) != NULL;
+    const struct layout *layout = shadow.layout;
+    uint32_t offset =
+        layout->global_count > 0 ? sim_probe_offset((uintptr_t)address) : 0;
+    for (size_t i = 0; offset > 0 && i < layout->global_count; i++) {
+        servers[server].is_ignored[i] |=
+            offset - layout->globals[i].offset <
+            layout->shapes[layout->globals[i].shape].size;
+    }
 }
 
 void shadow_look_at(int server, const void *address, size_t size)
@@ -532,7 +452,14 @@ void shadow_look_at(int server, const void *address, size_t size)
         sim_probe_extent(region->at, server).room >=
             region->count * region->shape->size) {
         struct span span = {region->at, region->count, false, extent.block};
+        shadow.at_store = true;
+        shadow.has_relinked = false;
         refresh(region, span,
                 (struct focus){(uintptr_t)address, (uintptr_t)address + size});
+        shadow.at_store = false;
+        /* Only a whole look can tell where each node belongs. */
+        if (shadow.has_relinked) {
+            shadow_look(server, 0, false);
+        }
     }
 }

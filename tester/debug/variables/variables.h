@@ -61,11 +61,9 @@ void variables_free(struct variables *variables);
 /* ---- For other recorders, once variables_take() has found the lines ------*/
 
 /* The layout of the services in a test, without their Raft, for the caller to
- * free; NULL: the solution has none. It fills in the zeroed roles of the roots.
- */
+ * free; NULL: the solution has none. */
 struct layout *variables_service_layout(const struct recordable *solution,
-                                        const struct lab_test *test,
-                                        enum role roles[LAYOUT_ROOTS]);
+                                        const struct lab_test *test);
 
 struct repetition {
     /* Runs in the cage before the test, and may write to this descriptor. */

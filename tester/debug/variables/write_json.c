@@ -53,15 +53,13 @@ static FILE *next_in(struct part *part)
 /* Its position plus 1; 0 for an empty text. */
 static uint32_t number_text(struct draft *draft, const char *text)
 {
-    uint64_t hash = XXH3_64bits(text, strlen(text));
-    uint32_t *number = number_map_find(&draft->known, hash);
-    if (!number && text[0] != '\0') {
+    uint32_t *number = number_map_get(
+        &draft->known, XXH3_64bits(text, strlen(text)), sizeof(*number));
+    if (*number == 0 && text[0] != '\0') {
         quote(text, next_in(&draft->texts));
-        number = lab_xmalloc(sizeof(*number));
         *number = (uint32_t)draft->texts.count;
-        number_map_add(&draft->known, hash, number);
     }
-    return number ? *number : 0;
+    return *number;
 }
 
 static long site_text(struct draft *draft, uint32_t site)
@@ -103,7 +101,7 @@ static void add_step(struct draft *draft, uint32_t number)
             step->begin, step->end, step->server,
             (long)number_text(draft, thread[0] != '\0' ? thread : "?") - 1,
             path_text(draft, step->path), follows ? call->from : -1,
-            follows ? (int64_t)call->sent : -1, follows && !step->serves);
+            follows ? (int64_t)call->at : -1, follows && !step->serves);
     draft->step_numbers[number] = (uint32_t)draft->steps.count;
 }
 

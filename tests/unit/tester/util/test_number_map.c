@@ -25,11 +25,23 @@ START_TEST(finds_what_was_added_and_nothing_else)
 }
 END_TEST
 
+START_TEST(get_adds_zeros_only_once)
+{
+    struct number_map map = {.count = 0};
+    uint64_t *value = number_map_get(&map, 7, sizeof(*value));
+    ck_assert_uint_eq(*value, 0);
+    ck_assert_ptr_eq(number_map_get(&map, 7, sizeof(*value)), value);
+    ck_assert_uint_eq(map.count, 1);
+    number_map_free(&map);
+}
+END_TEST
+
 SUITE(tester_number_map)
 {
     Suite *suite = suite_create("tester_number_map");
     TCase *tc = tcase_create("map");
     tcase_add_test(tc, finds_what_was_added_and_nothing_else);
+    tcase_add_test(tc, get_adds_zeros_only_once);
     suite_add_tcase(suite, tc);
     return suite;
 }

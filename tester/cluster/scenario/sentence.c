@@ -9,15 +9,6 @@
 #include "tester/cluster/scenario/table.h"
 #include "tester/util/quoted.h"
 
-/* NULL: the step has no such key, which then counts as 0. */
-static const struct key *find_key(enum scenario_kind kind, const char *name,
-                                  size_t length)
-{
-    char word[32];
-    snprintf(word, sizeof(word), "%.*s", (int)length, name);
-    return step_key(kind, word);
-}
-
 /* "server 1", "servers 0, 1 and 2", "no server". */
 static void print_servers(uint32_t servers, FILE *to)
 {
@@ -168,7 +159,9 @@ void step_sentence(const struct scenario_step *step, char *text, size_t size)
             fseek(to, all ? 0 : optional, all ? SEEK_CUR : SEEK_SET);
         } else if (*at == '{') {
             size_t length = strcspn(at + 1, "}");
-            const struct key *key = find_key(step->kind, at + 1, length);
+            char name[32]; /* a key that this kind lacks counts as 0 */
+            snprintf(name, sizeof(name), "%.*s", (int)length, at + 1);
+            const struct key *key = step_key(step->kind, name);
             all &= key && print_key(step, key, to);
             at += length + 1;
         } else {

@@ -179,7 +179,6 @@ static void list_calls(struct actions *actions)
             actions->calls[actions->count++] = script_call(i);
         }
     }
-    actions->count_before = actions->count;
 }
 
 static bool fails_with(struct actions *actions, struct prober *prober,
@@ -356,9 +355,14 @@ enum actions_fit actions_open(struct actions *actions, struct prober *prober,
     return prober->gave_up ? ACTIONS_LATE : fails ? ACTIONS_FAIL : ACTIONS_PASS;
 }
 
-void actions_open_own(struct actions *actions)
+enum actions_fit actions_open_any(struct actions *actions,
+                                  struct prober *prober, FILE *tape)
 {
     struct call *call;
+    enum actions_fit fit = actions_open(actions, prober, tape);
+    if (fit != ACTIONS_PASS || !role_is_own(actions->test->service)) {
+        return fit;
+    }
     actions->ending = ENDING_OWN;
     actions->count = 0;
     for (size_t i = 0; (call = script_call(i)) != NULL; i++) {
@@ -366,7 +370,7 @@ void actions_open_own(struct actions *actions)
             actions->calls[actions->count++] = call;
         }
     }
-    actions->count_before = actions->count;
+    return ACTIONS_FAIL;
 }
 
 void actions_close(struct actions *actions)
@@ -467,7 +471,6 @@ static void merge_losses(struct actions *actions)
     actions->calls =
         lab_xcalloc(count + actions->loss_count, sizeof(struct call *));
     actions->count = 0;
-    actions->count_before += actions->loss_count;
     while (next < count || loss < actions->loss_count) {
         if (next == count || (loss < actions->loss_count &&
                               actions->losses[loss].at < calls[next]->at)) {

@@ -17,13 +17,13 @@ enum ending {
     ENDING_HISTORY, /* the calls of clerks are linearizable, if there are any */
     ENDING_PROGRESS, /* premise.h: a command or a call must complete, */
     ENDING_LEADER,   /* or only an election */
-    ENDING_OWN,      /* the test's body runs itself: actions_open_own() */
+    ENDING_OWN,      /* the test's body runs itself: actions_open_any() */
 };
 
 struct actions {
     const struct lab_test *test;
-    struct call **calls;        /* those that are left, by time */
-    size_t count, count_before; /* and how many there were */
+    struct call **calls; /* those that are left, by time */
+    size_t count;
     struct call unreliable; /* stands for a network that is so from the start */
     struct call *losses;    /* losses.h */
     size_t loss_count;
@@ -50,11 +50,13 @@ enum actions_fit {
 enum actions_fit actions_open(struct actions *actions, struct prober *prober,
                               FILE *tape);
 
-/* After ACTIONS_PASS, in a course's own lab. Only its tests know when progress
- * is due, so the body runs as it is, with all its checks. The actions are what
- * any test must do without: operations of episodes, and later single messages.
+/* The same, but never ACTIONS_PASS in a course's own lab. Only its tests know
+ * when progress is due, so the body runs as it is, with all its checks. The
+ * actions are what any test must do without: operations of episodes, and later
+ * single messages.
  */
-void actions_open_own(struct actions *actions);
+enum actions_fit actions_open_any(struct actions *actions,
+                                  struct prober *prober, FILE *tape);
 
 void actions_close(struct actions *actions);
 

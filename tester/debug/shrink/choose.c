@@ -172,12 +172,7 @@ static void consider_run(struct failing run)
     if (!whole) {
         return;
     }
-    enum actions_fit fit = actions_open(&actions, prober, whole);
-    if (fit == ACTIONS_PASS && role_is_own(run.test->service)) {
-        actions_open_own(&actions);
-        fit = ACTIONS_FAIL;
-    }
-    if (fit == ACTIONS_FAIL) {
+    if (actions_open_any(&actions, prober, whole) == ACTIONS_FAIL) {
         if (actions_shrink(&actions, prober)) {
             actions_single_out(&actions, prober);
         }

@@ -25,6 +25,8 @@ for name in reader faults episode shards; do
     shows 0 '^1 passed' run $data/$name.json --seed 1 --tape "$scratch/$name.tape"
     shows 0 'the same run as on the tape' replay "$scratch/$name.tape"
 done
+cp $data/reader.json "$scratch/READER.JSON"
+shows 0 '^1 passed' run "$scratch/READER.JSON"
 shows 0 '^3 passed' run $data/faults.json
 has '20\. the clock of server 4 runs 2\.5% slow$'
 "$lab" view "$scratch/faults.tape" --format json >"$scratch/events"

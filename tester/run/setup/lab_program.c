@@ -269,7 +269,7 @@ static const char *lab_of_words(const struct course *course,
     for (int i = 0; i < subject->word_count; i++) {
         const char *word = subject->words[i];
         is_wide |= course->folder && strpbrk(word, "*?[");
-        if (is_known(word) || text_ends_with(word, ".json")) {
+        if (is_known(word) || strcasestr(word, ".json")) {
             const char *owner = is_known(word) ? owner_of(course, word)
                                                : lab_of_file(course, word);
             is_wide |= found && strcmp(found, owner) != 0;

@@ -33,6 +33,22 @@ has '20\. the clock of server 4 runs 2\.5% slow$'
 holds 'the clock drifts and jumps' jq -se 'any(.name == "set_clock" and .server == 4 and .args[0].value == 975) and
     any(.name == "step_clock" and .args[0].value == -3000)' "$scratch/events"
 
+# Shrinking tries any of these steps in any state, so none may upset a correct solution.
+for like in TestUnreliable3A TestPBEpisodeTwo TestShardJoinLeave; do
+    for seed in $(seq 6); do
+        # shellcheck disable=SC2016 # variables of jq
+        jq --arg like $like --argjson seed "$seed" '.like = $like | .steps |= (.[1:-1] as $all |
+            [limit(12; $seed | recurse((. * 1103 + 12345) % 65521)) | $all[. % ($all | length)] |
+             select(.do != "poll") | del(.await) |
+             (.server, .to | numbers) |= . % 3 | (.side | arrays) = [0]])' $data/faults.json >"$file"
+        lab_of=()
+        [ $like != TestPBEpisodeTwo ] || lab_of=(--lab pb)
+        "$lab" run "$file" "${lab_of[@]}" --seed "$seed" >"$out" 2>&1
+        status=$?
+        fact "the reference of $like survives the steps of seed $seed" $((status != 0 && status != 3))
+    done
+done
+
 # ---- Never a false pass ----
 
 shows 1 '^0 passed, 20 failed' run $data/reader.json --seeds 20 --impl "$wrong"

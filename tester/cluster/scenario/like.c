@@ -324,6 +324,7 @@ static void play_test(struct cluster *c)
 {
     const struct scenario *scenario = play.scenario;
     sim_ns at = sim_now();
+    scenario_enter(c, 0);
     if (scenario->count > 1) {
         strike_only(c);
     }
@@ -373,10 +374,10 @@ static void play_like(struct cluster *c)
     if (scenario->drops) {
         control_clients(c, CONTROLLED_CLIENTS_MAX);
     }
-    scenario_enter(c, 0);
     if (scenario->steps[0].kind == LIKE_TEST) {
         play_test(c);
     } else if (scenario->steps[0].kind == LIKE_EPISODE) {
+        scenario_enter(c, 0);
         episode_replace(play_rounds);
         scenario->test->body(c);
     } else {

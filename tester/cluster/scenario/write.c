@@ -201,8 +201,9 @@ void scenario_write(const struct scenario *scenario, FILE *to)
 
 void scenario_print_settings(const struct scenario *scenario, FILE *to)
 {
+    int every = scenario->snapshot_every % SCENARIO_SNAPSHOTS_NEVER;
     struct scenario settings = {.voters = scenario->voters,
-                                .snapshot_every = scenario->snapshot_every,
+                                .snapshot_every = every,
                                 .max_raft_state = scenario->max_raft_state};
     bool any = false;
     for (const struct key *key = file_keys; key->name; key++) {

@@ -256,6 +256,22 @@ START_TEST(a_step_is_a_sentence)
 }
 END_TEST
 
+START_TEST(settings_that_steps_need_are_named)
+{
+    char text[128] = "";
+    FILE *to = fmemopen(text, sizeof(text), "w");
+    struct scenario scenario = {.servers = 3, .seed = 7};
+    scenario.snapshot_every = SCENARIO_SNAPSHOTS_NEVER;
+    scenario_print_settings(&scenario, to);
+    scenario.snapshot_every = 80;
+    scenario.voters = 3;
+    scenario_print_settings(&scenario, to);
+    fclose(to);
+    ck_assert_str_eq(text,
+                     "      with \"voters\": [0, 1], \"snapshot_every\": 80\n");
+}
+END_TEST
+
 SUITE(tester_scenario)
 {
     Suite *suite = suite_create("tester_scenario");
@@ -263,6 +279,7 @@ SUITE(tester_scenario)
     tcase_add_loop_test(cases, a_wrong_file_leads_to_one_line, 0,
                         sizeof(wrong) / sizeof(wrong[0]));
     tcase_add_test(cases, a_file_that_is_not_there_has_a_reason);
+    tcase_add_test(cases, settings_that_steps_need_are_named);
     tcase_add_loop_test(cases, what_is_written_reads_back, 0, 3);
     tcase_add_loop_test(cases, a_step_is_a_sentence, 0,
                         sizeof(sentences) / sizeof(sentences[0]));

@@ -98,6 +98,7 @@ static bool see_own(struct hunt *hunt, const struct hunted *hunted,
 static struct known_finding *finding_with(const struct baseline *baseline,
                                           const struct signature *signature)
 {
+    LAB_ASSERT(baseline->findings || baseline->count == 0);
     for (size_t i = 0; i < baseline->count; i++) {
         if (failure_find(&baseline->findings[i], signature, NULL)) {
             return &baseline->findings[i];

@@ -68,7 +68,8 @@ expect 1 '^TestInitialElection2A, seed 1: fail$' pasted replay
 expect 2 '^TestInitialElection2A, seed 1: fail$' there replay
 expect 0 'failure.html' there picture
 cp "$out" "$scratch/said"
-expect 1 '^the same run as on the tape' pasted again
+expect 2 '^There is no scenario of a failure that the playground' there play SCENARIO=last
+expect 1 '^build/failure.json, seed 1: fail$' pasted again
 ! needs gdb || expect 0 '^The run ends: ' there debug
 expect 0 '^E103' there explain CODE=E103
 expect 0 '^1 passed' there test race RAFT=election TEST=TestInitialElection2A

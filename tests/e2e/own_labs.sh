@@ -55,7 +55,7 @@ has 'explain MYLAB1'
 shows 1 'replay TestMyLabRestarts .* --course course' test my-lab --course course --impl forgetful
 shows 0 'Each ticket is higher' explain last
 shows 1 'tester.* calls server 0: Take' replay --log tester
-shows 1 '^shrunk to 3 of ' shrink -o small.json
+shows 1 '^shrunk to 3 steps ' shrink -o small.json
 shows 1 'the same run as on the tape' replay small.tape --course course --impl forgetful
 shows 1 'last\.number' why --var last.number -o why.html
 shows 2 'needs a Raft' search --impl forgetful --course course --lab my-lab

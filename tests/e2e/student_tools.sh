@@ -54,7 +54,7 @@ expect 0 '^3 passed, 0 failed$' student race PART=2A
 thorough || facts_exit
 
 plant 's/rf->votes > rf->count \/ 2/rf->votes >= rf->count/'
-expect 0 'a majority must elect a leader' picture TEST=TestReElection2A
+expect 0 'there must be a leader' picture TEST=TestReElection2A
 has '^   1\. .* is cut off'
 has_no 'command'
 

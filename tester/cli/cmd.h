@@ -75,6 +75,8 @@ struct command {
     void (*print_more)(void);         /* may be NULL */
     const struct option_row *options; /* may be NULL */
     struct options defaults;
+    /* How its output is fitted to the screen: util/terminal.h. */
+    enum { OUTPUT_AS_IT_IS, OUTPUT_WRAPPED, OUTPUT_PAGED } output;
     /* Whose tests it needs, unless --lab says: run/setup/lab_program.h. */
     enum {
         SUBJECT_COURSE, /* those of the course's only lab, or else of all */

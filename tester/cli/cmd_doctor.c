@@ -277,5 +277,6 @@ const struct command command_doctor = {
         "(docs/cage.md), then compiles and runs a small plug-in. If something "
         "is missing, it says what to do and exits with status 1.",
     .options = option_rows,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_doctor,
 };

@@ -200,5 +200,6 @@ const struct command command_explain = {
              "  raftlab explain state machine safety",
     .options = option_rows,
     .subject = SUBJECT_NAMES,
+    .output = OUTPUT_PAGED,
     .run = cmd_explain,
 };

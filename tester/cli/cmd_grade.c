@@ -69,5 +69,6 @@ const struct command command_grade = {
     .options = option_rows,
     .defaults = {.mixed = true},
     .subject = SUBJECT_NAMES,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_grade,
 };

@@ -139,6 +139,7 @@ static int cmd_version(const struct options *options)
 const struct command command_help = {
     .summary = "list the commands, or explain one: raftlab help COMMAND",
     .usage = "help [COMMAND]",
+    .output = OUTPUT_PAGED,
     .run = cmd_help,
 };
 

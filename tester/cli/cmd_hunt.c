@@ -69,5 +69,6 @@ const struct command command_hunt = {
          .hunt = {.shrink_s = 30},
          .search = {.servers = 3, .depth = 7, .commands = 2, .faults = 1}},
     .subject = SUBJECT_RAFT,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_hunt,
 };

@@ -81,5 +81,6 @@ const struct command command_labs = {
              "  raftlab new --lab paxos mine",
     .options = option_rows,
     .subject = SUBJECT_NONE,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_labs,
 };

@@ -300,5 +300,6 @@ const struct command command_replay = {
     .options = option_rows,
     .defaults = {.replaying = true},
     .subject = SUBJECT_NAMES,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_replay,
 };

@@ -75,5 +75,6 @@ const struct command command_run = {
     .options = suite_options,
     .defaults = {.must_apply = true},
     .subject = SUBJECT_NAMES,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_run,
 };

@@ -149,5 +149,6 @@ const struct command command_search = {
                             .faults = 1,
                             .states = 100000}},
     .subject = SUBJECT_RAFT,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_search,
 };

@@ -248,5 +248,6 @@ const struct command command_test = {
     .options = option_rows,
     .defaults = {.interactive = true},
     .subject = SUBJECT_NAMES,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_test,
 };

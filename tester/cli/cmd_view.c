@@ -128,5 +128,6 @@ const struct command command_view = {
         "Example:\n"
         "  raftlab test TestBackup2B --tape run.tape && raftlab view run.tape",
     .options = option_rows,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_view,
 };

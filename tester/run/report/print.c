@@ -25,7 +25,7 @@ struct look look_now(const struct options *options)
     };
     look.colour = look.terminal && !dumb && !options->no_color &&
                   (!no_color || no_color[0] == '\0');
-    look.columns = (int)terminal_columns(STDOUT_FILENO);
+    look.columns = (int)terminal_width();
     look.error_columns =
         look.error_terminal ? (int)terminal_columns(STDERR_FILENO) : 0;
     return look;

@@ -41,7 +41,7 @@ report() {
     grep -q "^$2 " "$out"
     fact "$1: verdict $2" $?
     [ "$(sed '/^  your variables/,/^$/d' "$out" | grep '^  ' |
-        grep -cvE '^  (first|step|seen|not checked|also found): ')" -le 14 ]
+        grep -cvE '^  (fix this first|mistake|observed|not checked|also found): ')" -le 14 ]
     fact "$1: at most 14 lines" $?
     says "${@:3}"
 }

@@ -42,7 +42,7 @@ if thorough; then
         why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html"
     plant kv/11
     reports 'got the reply {done: false} to N calls to server N' test TestOnePartition3A
-    has '^  seen: since .*, no call from clients to servers'
+    has '^  observed: since .*, no call from clients to servers'
 fi
 
 # ---- Every command says the same ----
@@ -54,7 +54,7 @@ told=(TestRejoin2B --seed 1 --impl "$so")
     "$lab" replay "${told[@]}" --log none
     "$lab" why "${told[@]}" --seconds 1 -o "$scratch/told.html"
     "$lab" grade "${told[@]}" --seeds 1 --json "$scratch/grade.json"
-} 2>&1 | sed -n 's/^ *step: //p' >"$out"
+} 2>&1 | sed -n 's/^ *mistake: //p' >"$out"
 jq -r '.. | .diagnosis? | .step? | strings' "$scratch/report.json" >>"$out"
 [ "$(wc -l <"$out")" -ge 6 ] && [ "$(sort -u "$out" | wc -l)" = 1 ]
 fact "test, its judge, replay, why, grade and the JSON name the same step" $?
@@ -73,17 +73,17 @@ variant() {
 variant 24 's/success/refused/g'
 # shellcheck disable=SC2016 # the report has backquotes
 reports 'not checked: replies to AppendEntries, because the record append_reply lacks `success`' test TestFailNoAgree2B
-! grep -q '^  step: ' "$out"
+! grep -q '^  mistake: ' "$out"
 fact "and no step" $?
 variant 24 's/success/refused/g; s/AppendEntries/Push/g; s/leader_commit/lc/g; s/prev_log_/p/g'
 reports 'not checked: calls of Push, because only methods named' test TestFailNoAgree2B
 for name in lc=leader_commit Push=AppendEntries; do
     variant 24 "s/${name#*=}/${name%=*}/g"
     reports "assumed: RAFT_NAMES(\"$name\")" test TestFailNoAgree2B
-    has '^  step: at [0-9.]+ s server . committed index'
+    has '^  mistake: at [0-9.]+ s server . committed index'
 done
 variant 24 's/leader_commit/LeaderCommit/g; s/prev_log_/prev_/g'
-reports 'step: at N s server N committed index N' test TestFailNoAgree2B
+reports 'mistake: at N s server N committed index N' test TestFailNoAgree2B
 
 # ---- Steps are found without saves, reports or a log ----
 # <stage> <test> <sed script for the stage's Raft> <what the report says>
@@ -105,26 +105,26 @@ while IFS='|' read -r test script text; do
     holds "$script compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/variant.c"
     reports "$text" test "$test"
 done <<'T'
-TestInitialElection2A|s/(args = ..term = s->current_term)/& + 1/|step: at N s server N asked for votes with term N, but had reported that it was a candidate in term N
-TestInitialElection2A|s/reply->term = s->current_term/& + 1/|step: at N s server N answered server N's RequestVote with term N, but had saved and reported term N
-TestInitialElection2A|s/rf->role != LAB_LEADER && now/now/|step: at N s server N began an election while it was the leader of term N
-TestBasicAgree2B|s/rf->saved.current_term, command/0, command/|step: at N s the leader of term N, server N, sent the entry at index N with term N
-TestLeaderFailure2B|s/rf->saved.current_term, command/1, command/|step: at N s the leader of term N, server N, saved a new command at index N with term N
-TestBasicAgree2B|s/is_leader = true/is_leader = false/|seen: server N sends as the leader of term N, and its last N calls of raft_start() said that it is not the leader
-TestBasicAgree2B|s/if .rf->role == LAB_LEADER && !rf->dead/log_append(rf, 1, command); save(rf); &/|step: at N s raft_start() on server N appended its command to the log, although that server was not the leader
-TestFollowerFailure2B|s/result = .struct/while (rf->commit_index < last_index(rf)) pthread_cond_wait(\&rf->changed, \&rf->mu); &/|seen: the call of raft_start() on server N at N s has not returned
-TestCount2B|s/return result;/nanosleep(\&(struct timespec){.tv_sec = result.is_leader}, NULL); &/|seen: the call of raft_start() on server N at N s took N ms
-TestBasicAgree2B|/\.prev_log_term =/d|step: at N s the leader, server N, sent previous index N with previous term N instead of N
-TestBasicAgree2B|/\.bytes = bytes_copy/d|step: at N s server N delivered no bytes for index N in place of the command that it had saved there
-TestSnapshotBasic2D|s/bytes = persister_snapshot/bytes = persister_state/|step: at N s server N delivered other bytes for index N in place of the snapshot that it had saved
-TestInitialElection2A|s/MIN_MS = 300/MIN_MS = 50/; s/MAX_MS = 600/MAX_MS = 100/|step: at N s server N began an election for term N only N ms after a request of its leader, server N
-TestSnapshotBasic2D|s/prev_log_index = next - 1/& - rf->saved.base_index/|step: at N s the leader, server N, sent previous index N with previous term N instead of N
-TestSnapshotBasic2D|s/rf, index, term_at.rf, index./rf, last_index(rf), 1/|step: at N s server N trimmed its log up to index N in raft_snapshot() for index N
-TestPersist12C|s/rf->role = LAB_LEADER;/& log_cut_after(rf, rf->commit_index);/|step: at N s server N cut its log from index N back to index N when it became the leader of term N
-TestPersist12C|s/rf->role = LAB_CANDIDATE;/& log_cut_after(rf, rf->commit_index);/|step: at N s server N removed the entry at index N, which no leader had told it to overwrite
-TestInitialElection2A|s/rf->role = LAB_LEADER;/& log_append(rf, 1, (struct bytes){0}); save(rf);/|step: at N s server N delivered an empty entry at index N, which no call of raft_start() had returned
-TestSnapshotInstallCrash2D|s/rf->commit_index = (rf->last_applied =)/\1/|step: at N s server N delivered index N when its reported commit index was N
-TestSnapshotBasic2D|s/base_index/origin/g; s/is_snapshot = true/is_snapshot = false/|step: at N s server N delivered its snapshot up to index N as a command, without setting is_snapshot
+TestInitialElection2A|s/(args = ..term = s->current_term)/& + 1/|mistake: at N s server N asked for votes with term N, but had reported that it was a candidate in term N
+TestInitialElection2A|s/reply->term = s->current_term/& + 1/|mistake: at N s server N answered server N's RequestVote with term N, but had saved and reported term N
+TestInitialElection2A|s/rf->role != LAB_LEADER && now/now/|mistake: at N s server N began an election while it was the leader of term N
+TestBasicAgree2B|s/rf->saved.current_term, command/0, command/|mistake: at N s the leader of term N, server N, sent the entry at index N with term N
+TestLeaderFailure2B|s/rf->saved.current_term, command/1, command/|mistake: at N s the leader of term N, server N, saved a new command at index N with term N
+TestBasicAgree2B|s/is_leader = true/is_leader = false/|observed: server N sends as the leader of term N, and its last N calls of raft_start() said that it is not the leader
+TestBasicAgree2B|s/if .rf->role == LAB_LEADER && !rf->dead/log_append(rf, 1, command); save(rf); &/|mistake: at N s raft_start() on server N appended its command to the log, although that server was not the leader
+TestFollowerFailure2B|s/result = .struct/while (rf->commit_index < last_index(rf)) pthread_cond_wait(\&rf->changed, \&rf->mu); &/|observed: the call of raft_start() on server N at N s has not returned
+TestCount2B|s/return result;/nanosleep(\&(struct timespec){.tv_sec = result.is_leader}, NULL); &/|observed: the call of raft_start() on server N at N s took N ms
+TestBasicAgree2B|/\.prev_log_term =/d|mistake: at N s the leader, server N, sent previous index N with previous term N instead of N
+TestBasicAgree2B|/\.bytes = bytes_copy/d|mistake: at N s server N delivered no bytes for index N in place of the command that it had saved there
+TestSnapshotBasic2D|s/bytes = persister_snapshot/bytes = persister_state/|mistake: at N s server N delivered other bytes for index N in place of the snapshot that it had saved
+TestInitialElection2A|s/MIN_MS = 300/MIN_MS = 50/; s/MAX_MS = 600/MAX_MS = 100/|mistake: at N s server N began an election for term N only N ms after a request of its leader, server N
+TestSnapshotBasic2D|s/prev_log_index = next - 1/& - rf->saved.base_index/|mistake: at N s the leader, server N, sent previous index N with previous term N instead of N
+TestSnapshotBasic2D|s/rf, index, term_at.rf, index./rf, last_index(rf), 1/|mistake: at N s server N trimmed its log up to index N in raft_snapshot() for index N
+TestPersist12C|s/rf->role = LAB_LEADER;/& log_cut_after(rf, rf->commit_index);/|mistake: at N s server N cut its log from index N back to index N when it became the leader of term N
+TestPersist12C|s/rf->role = LAB_CANDIDATE;/& log_cut_after(rf, rf->commit_index);/|mistake: at N s server N removed the entry at index N, which no leader had told it to overwrite
+TestInitialElection2A|s/rf->role = LAB_LEADER;/& log_append(rf, 1, (struct bytes){0}); save(rf);/|mistake: at N s server N delivered an empty entry at index N, which no call of raft_start() had returned
+TestSnapshotInstallCrash2D|s/rf->commit_index = (rf->last_applied =)/\1/|mistake: at N s server N delivered index N when its reported commit index was N
+TestSnapshotBasic2D|s/base_index/origin/g; s/is_snapshot = true/is_snapshot = false/|mistake: at N s server N delivered its snapshot up to index N as a command, without setting is_snapshot
 T
 
 # ---- Why, and the steps of a directed test ----
@@ -135,7 +135,7 @@ tells() {
     shows "$1" "$2" "$3" "$4" --seed 1 --impl "$so" -o "$scratch/told.$ending" "${@:5}"
 }
 plant causes/01
-tells 1 '^  seen: .* refused server . its vote' why TestReElection2A --seconds 1
+tells 1 '^  observed: .* refused server . its vote' why TestReElection2A --seconds 1
 has '^no forbidden step was found'
 plant causes/205
 tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
@@ -148,7 +148,7 @@ for command in why shrink; do
     all=(--verbose)
     [ "$command" = why ] || all=()
     tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 3600 "${all[@]}"
-    has '^  step: .* with acknowledgements of it in that term from 1 of the 4 other servers'
+    has '^  mistake: .* with acknowledgements of it in that term from 1 of the 4 other servers'
     has '^ +[0-9]+\. server 0 gets the held reply of server 1 to its AppendEntries of term 1'
     has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the forbidden step'
 done

@@ -142,7 +142,7 @@ done
 
 "$lab" new "$scratch/mine" >/dev/null
 patch -so "$scratch/mine/raft.c" $compact tests/plugins/mistakes/index-past-member.patch
-found='^  (first|also found): at .* uses the index 3 in an array of type .*\(raft.c:[0-9]+\)'
+found='^  (fix this first|also found): at .* uses the index 3 in an array of type .*\(raft.c:[0-9]+\)'
 expect 2 "$found" make -s -C "$scratch/mine" test TEST=TestManyElections2A SEEDS=1
 expect 0 "$found" make -s -C "$scratch/mine" why ARGS='--seconds 1'
 shows 1 "${found//raft.c/[a-z\/]*raft.c}" replay TestManyElections2A --seed 1 --impl "$scratch/mine/raft.c"

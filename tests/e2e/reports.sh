@@ -58,9 +58,9 @@ json_has all.json '[.. | .cause? | strings] | unique == ["mutex left locked in o
 
 plant b8
 expect 2 '^fail .* heap overflow of a block from raft_make \(raft.c:305\)' student test TEST=TestBasicAgree2B SEEDS=1
-grep -A 1 '^Test.*, seed' "$out" | grep -qE '^  first: at 0.435 s .* in become_leader \(raft.c:210\)'
+grep -A 1 '^Test.*, seed' "$out" | grep -qE '^  fix this first: at 0.435 s .* in become_leader \(raft.c:210\)'
 fact 'the write comes first' $?
-expect 1 '^  first: ' "$lab" replay
+expect 1 '^  fix this first: ' "$lab" replay
 has_no 'raft_kill|after the test'
 
 plant a4
@@ -92,7 +92,7 @@ has '^to see the earlier changes'
 plant c2
 expect 0 '^Test.*2C, seed 1: warning: .* forbidden step \(W107\)' student 2C SEEDS=1
 has '^8 passed, 0 failed$'
-has '^  step: .* before a majority had acknowledged an entry of its own term'
+has '^  mistake: .* before a majority had acknowledged an entry of its own term'
 has 'became visible in .*try_commit \(raft.c:148\)'
 ends 'make why'
 why '^ +raft.c:147 +rf->commit_index = n;'
@@ -100,21 +100,21 @@ expect 0 'seed 1: W107 forbidden step' student explain
 
 plant b5
 expect 0 '^unsafe +TestRejoin2B' student test TEST=TestRejoin2B SEEDS=3
-has '^  step: .* removed the entry at index 4, which it had acknowledged'
+has '^  mistake: .* removed the entry at index 4, which it had acknowledged'
 ends 'make why'
 
 # ---- The moment at which progress stopped ----
 
 plant a7
-expect 2 '^  seen: server ., last seen as the leader of term .*, sent no request for [0-9]{3} ms' student 2A SEEDS=1
+expect 2 '^  observed: server ., last seen as the leader of term .*, sent no request for [0-9]{3} ms' student 2A SEEDS=1
 ends 'make why'
 why 'server./beater +hb.on: true -> false +raft.c:275'
 expect 0 'the leader stops sending heartbeats' student explain
-expect 2 "^  seen: server 2 did get a majority's votes in term 1" student test TEST=TestReElection2A SEEDS=1
-has '^  seen: server 2, last seen as the leader of term 1, sent no request for'
+expect 2 "^  observed: server 2 did get a majority's votes in term 1" student test TEST=TestReElection2A SEEDS=1
+has '^  observed: server 2, last seen as the leader of term 1, sent no request for'
 
 plant b7
-expect 2 "^  seen: at [2-5]\.[0-9]+ s server 2 refused server 1 its vote .*\(index 2, term 2\) .* own \(index 5, term 1\)" \
+expect 2 "^  observed: at [2-5]\.[0-9]+ s server 2 refused server 1 its vote .*\(index 2, term 2\) .* own \(index 5, term 1\)" \
     student test TEST=TestRejoin2B SEEDS=1
 ends 'make why'
 why '^ +raft.c:79 +bool ok = '
@@ -122,23 +122,23 @@ has '^no forbidden step was found'
 expect 0 'voters compare logs wrongly' student explain
 
 plant b2
-expect 2 '^  seen: .* delivered index 12, 600 ms after a request had told it' student test TEST=TestCount2B SEED=6 SEEDS=1
+expect 2 '^  observed: .* delivered index 12, 600 ms after a request had told it' student test TEST=TestCount2B SEED=6 SEEDS=1
 expect 0 'wakes its applier late' student explain
 
 plant c3
-expect 2 '^  step: .* voted for server 0 and then for server 1' student test TEST=TestStrictVoteNotDurable SEEDS=1
+expect 2 '^  mistake: .* voted for server 0 and then for server 1' student test TEST=TestStrictVoteNotDurable SEEDS=1
 why "^what differs after server 2's restart"
 has '^  .*saved.voted_for: 0 -> -1'
 expect 2 '^ +-[0-9.]+  election safety \(E101\), in TestStrictVoteNotDurable and' student grade PART=2C SEEDS=1
-[ "$(sed '1,/ passed, .* failed$/d' "$out" | wc -l)" -le 21 ] && [ "$(grep -c '^  step: ' "$out")" = 1 ] &&
+[ "$(sed '1,/ passed, .* failed$/d' "$out" | wc -l)" -le 21 ] && [ "$(grep -c '^  mistake: ' "$out")" = 1 ] &&
     [ "$(tail -n 1 "$out")" = 'Next: make why TEST=TestStrictVoteNotDurable SEED=1' ]
 fact 'a grade ends with one failure, too' $?
 
-refusal="^  seen: at 2\.[0-9]+ s server 0 answered server 2's AppendEntries \{.*\} with \{term: 6, success: false, conflict_term: 0, conflict_index: [1-9]"
+refusal="^  observed: at 2\.[0-9]+ s server 0 answered server 2's AppendEntries \{.*\} with \{term: 6, success: false, conflict_term: 0, conflict_index: [1-9]"
 plant long-run "$compact"
 expect 2 "$refusal" student test TEST=TestFailAgree2B SEEDS=1 ARGS='--time-limit 4 --policy random'
 plant long-run "$compact" 's/success/taken/g'
-expect 2 "^  seen: at 2\.[0-9]+ s server 0 answered server 2's AppendEntries .* taken: false" \
+expect 2 "^  observed: at 2\.[0-9]+ s server 0 answered server 2's AppendEntries .* taken: false" \
     student test TEST=TestFailAgree2B SEEDS=1 ARGS='--time-limit 4 --policy random'
 why '^the last changes of server 0.s variables before that' ARGS='--seconds 3600'
 has '^  assumed: RAFT_NAMES..taken=success'
@@ -152,7 +152,7 @@ has_no 'became leader'
 
 # ---- Other names ----
 
-unsaved='^  step: .* server 0 acknowledged index 1 to server 2, but its saved log ended at index 0'
+unsaved='^  mistake: .* server 0 acknowledged index 1 to server 2, but its saved log ended at index 0'
 persists() { expect 2 "$1" student test TEST=TestPersist12C SEEDS=1 ARGS='--policy random'; }
 plant short-names "$compact"
 persists "$unsaved"
@@ -170,9 +170,9 @@ service() {
     patch -s -o - "$data/kvraft.c.txt" "$data/$1"*.patch >../kv.c
     shows 1 "$2" test "$3" --brief --impl ../kv.c
 }
-service k4 '^  seen: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
+service k4 '^  observed: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
 has 'another command was applied at its index'
-service k1 '^  seen: that piece is from clerk_append' TestUnreliable3A
+service k1 '^  observed: that piece is from clerk_append' TestUnreliable3A
 has '" is in it twice$'
 has_no 'repeats the piece'
 ends 'make why'
@@ -202,7 +202,7 @@ has 'replace your line: RAFT_NAMES\("Push=AppendEntries pi='
 # The run refutes a flag that says the opposite of the guess.
 plant short-names "$compact" "$own; s/rejected/late/g"
 persists '^  not checked: .*check this guess'
-has_no '^  (step|assumed): '
+has_no '^  (mistake|assumed): '
 
 # It also refutes a wrong order. A former leader that stands again is never called silent.
 while read -r label script; do
@@ -217,7 +217,7 @@ T
 # With a second flag, `ok` might mean anything.
 plant short-names "$compact" 's/BOOL\(ok\)/& BOOL(behind)/'
 persists '^  not checked: replies to AppendEntries'
-has_no '^  step: '
+has_no '^  mistake: '
 
 plant - "$compact" 's/leader_commit/lc/g'
 expect 0 '^Some forbidden steps would go unnoticed' student test TEST=TestBasicAgree2B SEEDS=1
@@ -258,12 +258,12 @@ has_no 'hold the same mutex'
 plant long-run "$compact"
 shows 1 "$refusal" test TestFailAgree2B --lab-state warn --impl raft.c
 has '^  message storm: '
-has '^  seen: since .* [0-9]{6} calls from server 2 to server 0: AppendEntries'
+has '^  observed: since .* [0-9]{6} calls from server 2 to server 0: AppendEntries'
 # With fewer threads it stays below the limit on messages, and each call takes more steps.
 plant long-run "$compact" 's/threads < 40\) \{/threads < 22) { static pthread_mutex_t m = PTHREAD_MUTEX_INITIALIZER;\
     for (int k = 0; k < 6; k++) pthread_mutex_lock(\&m), pthread_mutex_unlock(\&m);/'
 shows 1 "$refusal" test TestFailAgree2B --lab-state warn --impl raft.c
-has '^  seen: since .* [0-9]{5,} calls from server 2 to server 0: AppendEntries'
+has '^  observed: since .* [0-9]{5,} calls from server 2 to server 0: AppendEntries'
 has 'the run is too long to record' # so it has more than 10 million steps
 # No machine repeats a million calls twice in a second.
 shows 1 'time ran out' why --seconds 1

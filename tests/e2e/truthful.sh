@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.." || exit 2
 read -ra flags < <("$lab" flags)
 report=$scratch/report.json
 turn=0
-accusation='^  step: |^  seen: .*(sent no request for|on its apply channel|said that it is not the leader)'
+accusation='^  mistake: |^  observed: .*(sent no request for|on its apply channel|said that it is not the leader)'
 
 # Every other turn runs as a grade does.
 mode() { ((turn % 2)) || echo --lab-state=warn; }
@@ -147,7 +147,7 @@ for patch in tests/mutants/causes/*.patch; do
             --seeds "$seeds" --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
     servers=$(jq -c '[.. | .diagnosis? | .server? | numbers] | unique' "$report")
     [ "$servers" = '[]' ] || [ "$servers" = "[$((turn % 3))]" ]
-    fact "${patch##*/} on server $((turn % 3)): the steps name $servers" $? "$(grep -B 3 '^  step: ' "$out")"
+    fact "${patch##*/} on server $((turn % 3)): the steps name $servers" $? "$(grep -B 3 '^  mistake: ' "$out")"
     [ "$servers" = '[]' ] || accused=$((accused + 1))
 done
 [ $accused -gt 0 ]

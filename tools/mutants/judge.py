@@ -238,7 +238,7 @@ def message_of(output: str) -> list[str]:
     """Returns the first block of indented lines, without the facts of its diagnosis."""
     block = re.search(r"^\S.*\n((?:  (?! ).*\n)(?:  .*\n)*)", output, re.M)
     return [line[2:] for line in block[1].splitlines()
-            if not re.match("  (first|seen|not checked|also found): ", line)] if block else []
+            if not re.match("  (fix this first|observed|not checked|also found): ", line)] if block else []
 
 
 def judge_wording(case: Lines, output: str, fails: bool) -> Iterator[str]:
@@ -249,12 +249,12 @@ def judge_wording(case: Lines, output: str, fails: bool) -> Iterator[str]:
         return
     beginning = lines[0]
     for line in lines[1:]:
-        if not line.startswith(("  ", "step: ")):
+        if not line.startswith(("  ", "mistake: ")):
             break
         beginning += "; " + line.removeprefix("  ")
     if not re.fullmatch(pattern(case.get("Begins")), beginning):
         yield f"the message does not begin with: {case.get('Begins')}"
-    if sum(not line.startswith("step: ") for line in lines) > LINES_MAX:
+    if sum(not line.startswith("mistake: ") for line in lines) > LINES_MAX:
         yield f"the message has more than {LINES_MAX} lines"
 
 

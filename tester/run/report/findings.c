@@ -16,7 +16,7 @@ static const struct part {
     size_t offset; /* of its lines */
 } parts[] = {
     {"assumed", "assumed", offsetof(struct findings, assumed)},
-    {"seen", "seen", offsetof(struct findings, seen)},
+    {"seen", "observed", offsetof(struct findings, seen)},
     {"not_checked", "not checked", offsetof(struct findings, unread)},
     {"also_found", "also found", offsetof(struct findings, also_found)},
 };
@@ -64,7 +64,7 @@ char *findings_lines(const json_t *findings, int indent)
 {
     char *text = lab_xstrdup("");
     if (json_object_get(findings, "step")) {
-        text_add(&text, "%*sstep: %s\n", indent, "",
+        text_add(&text, "%*smistake: %s\n", indent, "",
                  member_text(findings, "step"));
     }
     for (size_t i = 0; i < PARTS; i++) {

@@ -72,9 +72,6 @@ static void fork_branch(struct lab *lab)
 void explore_sleep(struct lab *lab)
 {
     struct explore *explore = &lab->explore;
-    if (lab->run->before_sleep) {
-        lab->run->before_sleep();
-    }
     if (!explore->forks && explore->path[explore->taken] == '\0') {
         return;
     }

@@ -5,8 +5,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/assert.h"
-
 static struct text text_in(char sentence[SENTENCE_BYTES])
 {
     sentence[0] = '\0';
@@ -15,8 +13,7 @@ static struct text text_in(char sentence[SENTENCE_BYTES])
 
 struct text account_heading(struct account *account)
 {
-    LAB_ASSERT(account->section_count < SECTIONS_MAX);
-    return text_in(account->headings[account->section_count++]);
+    return text_in(account->heading);
 }
 
 void account_wants(struct account *account, uint32_t turn)
@@ -32,15 +29,14 @@ void account_wants(struct account *account, uint32_t turn)
 }
 
 struct text account_item(struct account *account, enum weight weight,
-                         uint32_t order, struct aim aim)
+                         uint32_t order, uint64_t at, struct aim aim)
 {
-    LAB_ASSERT(account->section_count > 0);
     if (account->item_count == ITEMS_MAX) {
         return text_in(account->spare);
     }
-    struct item *item = &account->items[account->item_count++];
-    *item = (struct item){
-        account->section_count - 1, order, weight, weight == ASIDE, aim, ""};
+    uint32_t number = (uint32_t)account->item_count++;
+    struct item *item = &account->items[number];
+    *item = (struct item){order, number, at, weight, weight == ASIDE, aim, ""};
     account_wants(account, aim.turn);
     return text_in(item->sentence);
 }
@@ -124,8 +120,7 @@ struct text account_turn(struct account *account, enum weight weight,
                                     is_whole        ? call->answered
                                     : at > turn->at ? aim.anchor
                                                     : turn->order,
-                                    aim);
-    text_put(&text, "%.3f s, ", (double)at / 1e6);
+                                    at, aim);
     if (turn->host < 0) {
         text_put(&text, "a clerk");
     } else {
@@ -135,17 +130,19 @@ struct text account_turn(struct account *account, enum weight weight,
         text_put(&text, " of group %d", life_of(facts, aim.turn)->gid);
     }
     if (turn->kind == TURN_ENTRY || turn->kind == TURN_SNAPSHOT) {
-        text_put(&text, ", %s %" PRIu64,
-                 turn->kind == TURN_ENTRY ? "entry" : "snapshot", turn->index);
+        text_put(&text, ", %s %" PRIu64 ",",
+                 turn->kind == TURN_ENTRY ? "applying entry" : "given snapshot",
+                 turn->index);
     } else if (turn->kind == TURN_HANDLER && turn->call > 0) {
-        text_put(&text, ", %s from ", text_at(facts, call->method));
+        text_put(&text, ", handling %s from ", text_at(facts, call->method));
         put_host(&text, facts, call->from);
+        text_put(&text, ",");
     } else if (turn->kind == TURN_MAKE) {
-        text_put(&text, ", its start");
+        text_put(&text, ", while starting,");
     } else if (turn->life > 0 && thread) {
-        text_put(&text, ", %s", thread + 1);
+        text_put(&text, ", in %s(),", thread + 1);
     }
-    text_put(&text, ": ");
+    text_put(&text, " ");
     return text;
 }
 

@@ -1,119 +1,154 @@
 /* account_print.c - fits an account into the rows that a screen has left.
  * Layer: tester/debug/follow. See account.h.
  *
- * The weightiest sentences get up to half of the rows. The rest goes to the
- * best statements of their turns, each of which is quoted once. */
+ * A scenario's steps get up to half of the rows, and the weightiest sentences
+ * half of the rest. The best statements of a few turns fill the screen. Each
+ * choice is tried by printing the whole page. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/debug/follow/account.h"
+#include "tester/debug/follow/listing.h"
+#include "tester/util/terminal.h"
 
-enum {
-
-    LABEL_BYTES = 28,
-    QUOTE_INDENT = 6,
-    HANGING = 4, /* the further indentation of a continued row */
-    SENTENCE_ROWS = 3,
-    QUOTE_ROWS = 2,
-    ROW_BYTES = 2 * STATEMENT_BYTES + SENTENCE_BYTES,
-};
+enum { WIDTH_LEAST = 48, ROWS_PER_LISTING = 8 };
 
 struct page {
     const struct account *account;
-    const struct code_map *code;
-    size_t width, left;
-    bool has_section[SECTIONS_MAX];
+    struct screen screen;
+    size_t line_rows;    /* the most that a step may take */
+    size_t first_line;   /* earlier ones are left out, */
+    size_t first_detail; /* and so are earlier details */
     struct shown {
         bool is_shown;
         int quoted;
-        bool has_quote[QUOTES_MAX];
         struct excerpt excerpt;
     } items[ITEMS_MAX];
 };
 
-/* Break a text at spaces into at most so many rows, and return their number.
- * to: NULL only counts. */
-static size_t wrap(const char *text, size_t indent, size_t width, size_t most,
-                   FILE *to)
+/* ---- Printing ------------------------------------------------------------*/
+
+/* A text that is too long loses its middle, since it may end with a server. */
+static void print_cut(const char *prefix, const char *text, size_t width,
+                      size_t most, FILE *to)
 {
-    size_t rows = 0;
-    for (; *text != '\0' && rows < most; rows++) {
-        size_t margin = indent + (rows > 0 ? HANGING : 0);
-        size_t room = width - margin, size = strlen(text);
-        bool is_cut = size > room && rows + 1 == most;
-        if (size > room) {
-            size = room - (is_cut ? strlen("...") : 0);
-            size_t word = size;
-            while (word > room / 2 && text[word] != ' ') {
-                word--;
-            }
-            size = text[word] == ' ' ? word : size;
-        }
-        if (to) {
-            fprintf(to, "%*s%.*s%s\n", (int)margin, "", (int)size, text,
-                    is_cut ? "..." : "");
-        }
-        text += size;
-        text += strspn(text, " ");
+    enum { TAIL = 14 };
+    char line[SENTENCE_BYTES + 32];
+    size_t all = strlen(text), size = all > 2 * TAIL ? all - TAIL - 3 : 0;
+    const char *tail = size > 0 ? strchr(text + all - TAIL, ' ') : NULL;
+    snprintf(line, sizeof(line), "%s%s", prefix, text);
+    for (size = size < most * width ? size : most * width;
+         size > 1 && terminal_rows(line, width) > most; size -= 2) {
+        snprintf(line, sizeof(line), "%s%.*s...%s", prefix, (int)size, text,
+                 tail ? tail : "");
     }
+    fprintf(to, "%s\n", line);
+}
+
+/* Print the steps from *next on that had begun at some time. */
+static void print_steps(const struct page *page, size_t *next, uint64_t at,
+                        FILE *to)
+{
+    const struct screen *screen = &page->screen;
+    for (; *next < screen->line_count && screen->lines[*next].at <= at;
+         ++*next) {
+        const struct told_line *line = &screen->lines[*next];
+        if (*next == 0 && page->first_line > 0) {
+            fputs("      (earlier steps are left out)\n", to);
+        }
+        if (*next >= page->first_line &&
+            (!line->is_detail || *next >= page->first_detail)) {
+            print_cut("", line->text, screen->width, page->line_rows, to);
+        }
+    }
+}
+
+/* The account's items are sorted. */
+static void print_page(const struct page *page, FILE *to)
+{
+    const struct account *account = page->account;
+    size_t width = page->screen.width, next = 0;
+    struct listing listing = {account->facts, NULL, width, -1};
+    if (account->heading[0] != '\0' && account->item_count > 0) {
+        print_cut("", account->heading, width, 2, to);
+    }
+    for (size_t i = 0; i < account->item_count; i++) {
+        const struct item *item = &account->items[i];
+        char prefix[32] = "      ";
+        if (!page->items[i].is_shown) {
+            continue;
+        }
+        if (page->screen.line_count == 0) {
+            snprintf(prefix, sizeof(prefix), "  at %.3f s ",
+                     (double)item->at / 1e6);
+        }
+        print_steps(page, &next, item->at, to);
+        print_cut(prefix, item->sentence, width,
+                  item->weight == DECISIVE ? 3 : 2, to);
+        listing.code = account->sources->code;
+        listing_print(&listing, &page->items[i].excerpt, to);
+    }
+    print_steps(page, &next, UINT64_MAX, to);
+}
+
+static size_t rows_of(const struct page *page)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *to = open_memstream(&text, &size);
+    LAB_ASSERT(to);
+    print_page(page, to);
+    fclose(to);
+    size_t rows = terminal_rows(text, page->screen.width);
+    free(text);
     return rows;
 }
 
-static void put_load(struct text *to, const struct facts *facts, uint32_t write)
-{
-    char value[VALUE_BYTES];
-    const char *label = LABEL_OF(facts, write);
-    while (strlen(label) > LABEL_BYTES && strchr(label, '.')) {
-        label = strchr(label, '.') + 1;
-    }
-    text_put(to, "%s is %s", label, value_of(facts, write, value));
-}
+/* ---- Choosing ------------------------------------------------------------*/
 
-/* The first value that a decision has read may cost a further row. */
-static size_t print_quote(const struct page *page, const struct quote *quote,
-                          FILE *to)
+/* Long steps are cut first. Then details go, unless one step runs a test. */
+static void choose_steps(struct page *page)
 {
-    char row[ROW_BYTES] = "";
-    struct text text = {row, row + sizeof(row)};
-    text_put(&text, "%s:%u %s: %s",
-             code_file_name(page->code, quote->statement.file),
-             quote->statement.first, page->code->functions[quote->function],
-             quote->statement.text);
-    size_t rows = QUOTE_ROWS;
-    for (size_t i = 0; i < QUOTE_LOADS && quote->loads[i] > 0 &&
-                       quote->statement.kind >= STATEMENT_COMPARISON;
-         i++) {
-        char *end = text.at;
-        text_put(&text, i == 0 ? "  // " : ", ");
-        put_load(&text, page->account->facts, quote->loads[i]);
-        if (wrap(row, QUOTE_INDENT, page->width, QUOTE_ROWS + 1, NULL) > rows) {
-            *end = '\0';
-            break;
-        }
-        rows = wrap(row, QUOTE_INDENT, page->width, QUOTE_ROWS, NULL);
+    const struct screen *screen = &page->screen;
+    size_t count = screen->line_count, steps = 0;
+    for (size_t i = 0; i < count; i++) {
+        steps += !screen->lines[i].is_detail;
     }
-    return wrap(row, QUOTE_INDENT, page->width, QUOTE_ROWS, to);
+    /* If steps must be left out anyway, the code gains more from their rows. */
+    size_t most = page->account->item_count == 0 ? screen->rows
+                  : steps < screen->rows / 2     ? screen->rows * 4 / 9
+                                                 : screen->rows / 3;
+    most = steps < screen->rows / 2 && most <= steps ? steps + 1 : most;
+    page->line_rows = rows_of(page) > most ? 1 : page->line_rows;
+    while (steps > 1 && page->first_detail < count && rows_of(page) > most) {
+        page->first_detail++;
+    }
+    while (page->first_line + 1 < count && rows_of(page) > most) {
+        page->first_line++;
+    }
 }
 
 static void choose_sentences(struct page *page)
 {
     const struct account *account = page->account;
-    size_t kept = page->left / 2;
+    size_t used = rows_of(page), rows = page->screen.rows;
+    size_t most = used < rows ? used + (rows - used) * 2 / 5 : 0;
+    bool is_first = true;
     for (int weight = DECISIVE; weight >= ASIDE; weight--) {
         for (size_t i = 0; i < account->item_count; i++) {
-            const struct item *item = &account->items[i];
-            size_t rows =
-                wrap(item->sentence, 2, page->width, SENTENCE_ROWS, NULL);
-            if (!page->has_section[item->section]) {
-                rows += wrap(account->headings[item->section], 0, page->width,
-                             SENTENCE_ROWS, NULL);
+            struct shown *item = &page->items[i];
+            if ((int)account->items[i].weight != weight) {
+                continue;
             }
-            if ((int)item->weight == weight &&
-                rows + (weight == DECISIVE ? kept * 2 / 3 : kept) <=
-                    page->left) {
-                page->left -= rows;
-                page->items[i].is_shown = page->has_section[item->section] =
-                    true;
+            item->is_shown = true;
+            item->is_shown = rows_of(page) <= (is_first             ? rows
+                                               : weight == DECISIVE ? most + 1
+                                                                    : most);
+            if (item->is_shown) {
+                is_first = false;
+                excerpt_of(&item->excerpt, account->facts, account->sources,
+                           account->items[i].aim);
             }
         }
     }
@@ -122,10 +157,11 @@ static void choose_sentences(struct page *page)
 static bool is_quoted(const struct page *page, const struct statement *own)
 {
     for (size_t i = 0; i < page->account->item_count; i++) {
-        const struct shown *item = &page->items[i];
-        for (size_t k = 0; item->quoted > 0 && k < item->excerpt.count; k++) {
-            const struct statement *other = &item->excerpt.at[k].statement;
-            if (item->has_quote[k] && other->file == own->file &&
+        const struct excerpt *excerpt = &page->items[i].excerpt;
+        for (size_t k = 0; page->items[i].quoted > 0 && k < excerpt->count;
+             k++) {
+            const struct statement *other = &excerpt->at[k].statement;
+            if (excerpt->at[k].is_chosen && other->file == own->file &&
                 other->first == own->first) {
                 return true;
             }
@@ -134,39 +170,55 @@ static bool is_quoted(const struct page *page, const struct statement *own)
     return false;
 }
 
-static int quotes_for(int weight)
+/* An item's further statements are worth less and less. One in a function that
+ * is not named yet costs a row more, and so it must be a good one. */
+static int worth_of(const struct shown *item, int weight,
+                    const struct quote *quote)
 {
-    return weight == DECISIVE ? 10 : weight == LIKELY ? 6 : 2;
+    enum { DECAY = 16, NEW_FUNCTION = 3 };
+    bool is_named = item->quoted == 0 && quote->score >= SCORE_LEAST;
+    for (size_t i = 0; i < item->excerpt.count; i++) {
+        is_named |= item->excerpt.at[i].is_chosen &&
+                    item->excerpt.at[i].function == quote->function;
+    }
+    if (quote->score < (is_named ? 0 : SCORE_LEAST)) {
+        return 0;
+    }
+    return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * weight *
+           weight * DECAY / (DECAY + item->quoted);
 }
 
-/* An item's further statements are worth less and less. False: none fits. */
-static bool choose_quote(struct page *page)
+/* False: no statement is left to try. */
+static bool try_quote(struct page *page)
 {
-    enum { DECAY = 12 };
-    struct shown *best = NULL;
-    size_t number = 0;
+    const struct account *account = page->account;
+    struct shown *owner = NULL;
+    struct quote *best = NULL;
+    size_t listings = 0;
     int most = 0;
-    for (size_t i = 0; i < page->account->item_count; i++) {
+    for (size_t i = 0; i < account->item_count; i++) {
+        listings += page->items[i].quoted > 0;
+    }
+    for (size_t i = 0; i < account->item_count; i++) {
         struct shown *item = &page->items[i];
-        int weight = (int)page->account->items[i].weight;
-        for (size_t k = 0; k < item->excerpt.count; k++) {
-            const struct quote *quote = &item->excerpt.at[k];
-            int worth =
-                quote->score * weight * weight * DECAY / (DECAY + item->quoted);
-            if (quote->score >= SCORE_LEAST && worth > most &&
-                item->quoted < quotes_for(weight) &&
-                !is_quoted(page, &quote->statement) &&
-                print_quote(page, quote, NULL) <= page->left) {
-                best = item;
-                number = k;
+        bool may = item->quoted > 0 || listings < 2 ||
+                   listings < page->screen.rows / ROWS_PER_LISTING;
+        for (size_t k = 0; may && k < item->excerpt.count; k++) {
+            struct quote *quote = &item->excerpt.at[k];
+            int worth = worth_of(item, (int)account->items[i].weight, quote);
+            if (worth > most && !quote->is_too_long &&
+                !is_quoted(page, &quote->statement)) {
+                owner = item;
+                best = quote;
                 most = worth;
             }
         }
     }
     if (best) {
-        best->has_quote[number] = true;
-        best->quoted++;
-        page->left -= print_quote(page, &best->excerpt.at[number], NULL);
+        best->is_chosen = true;
+        best->is_too_long = rows_of(page) > page->screen.rows;
+        best->is_chosen = !best->is_too_long;
+        owner->quoted += best->is_chosen;
     }
     return best != NULL;
 }
@@ -174,77 +226,35 @@ static bool choose_quote(struct page *page)
 /* A lesser sentence is there for its code, and gives way if it has got none. */
 static void drop_asides(struct page *page)
 {
-    const struct account *account = page->account;
-    for (size_t i = 0; i < account->item_count; i++) {
+    for (size_t i = 0; i < page->account->item_count; i++) {
         struct shown *item = &page->items[i];
-        if (item->is_shown && item->quoted == 0 &&
-            account->items[i].needs_code) {
+        if (item->quoted == 0 && page->account->items[i].needs_code) {
             item->is_shown = false;
             item->excerpt.count = 0;
-            page->left += wrap(account->items[i].sentence, 2, page->width,
-                               SENTENCE_ROWS, NULL);
         }
-    }
-}
-
-static void print_section(struct page *page, size_t section, FILE *to)
-{
-    const struct account *account = page->account;
-    wrap(account->headings[section], 0, page->width, SENTENCE_ROWS, to);
-    for (;;) {
-        size_t next = ITEMS_MAX;
-        for (size_t i = 0; i < account->item_count; i++) {
-            if (page->items[i].is_shown &&
-                account->items[i].section == section &&
-                (next == ITEMS_MAX ||
-                 account->items[i].order < account->items[next].order)) {
-                next = i;
-            }
-        }
-        if (next == ITEMS_MAX) {
-            return;
-        }
-        struct shown *item = &page->items[next];
-        item->is_shown = false;
-        wrap(account->items[next].sentence, 2, page->width, SENTENCE_ROWS, to);
         for (size_t k = 0; k < item->excerpt.count; k++) {
-            if (item->has_quote[k]) {
-                print_quote(page, &item->excerpt.at[k], to);
-            }
+            item->excerpt.at[k].is_too_long = false;
         }
     }
 }
 
-size_t account_print(const struct account *account, size_t rows, size_t width,
+size_t account_print(const struct account *account, struct screen screen,
                      FILE *to)
 {
-    enum { WIDTH_LEAST = 40 };
     struct page *page = lab_xcalloc(1, sizeof(*page));
-
     page->account = account;
-    page->code = account->sources->code;
-    page->width = width > WIDTH_LEAST ? width : WIDTH_LEAST;
-    page->left = rows;
-
+    page->screen = screen;
+    page->screen.width = screen.width > WIDTH_LEAST ? screen.width : WIDTH_LEAST;
+    page->line_rows = 3;
+    choose_steps(page);
     choose_sentences(page);
-    for (size_t i = 0; i < account->item_count; i++) {
-        if (page->items[i].is_shown) {
-            excerpt_of(&page->items[i].excerpt, account->facts,
-                       account->sources, account->items[i].aim);
-        }
-    }
-    while (choose_quote(page)) {
+    while (try_quote(page)) {
     }
     drop_asides(page);
-    while (choose_quote(page)) {
+    while (try_quote(page)) {
     }
-    for (size_t i = 0; i < account->section_count; i++) {
-        if (page->has_section[i]) {
-            print_section(page, i, to);
-        }
-    }
-    rows -= page->left;
-
+    print_page(page, to);
+    size_t rows = rows_of(page);
     free(page);
     return rows;
 }

@@ -85,7 +85,7 @@ struct text tell_answer(struct account *account, enum weight weight,
     if (is_own && !is_open && !account_has(account, entry)) {
         if (weight == DECISIVE) {
             text = account_turn(account, ASIDE, aim);
-            text_put(&text, "had waited for entry %" PRIu64,
+            text_put(&text, "waited for entry %" PRIu64,
                      turn_at(facts, entry)->index);
         }
         text = account_turn(account, weight, (struct aim){.turn = entry});
@@ -98,9 +98,10 @@ struct text tell_answer(struct account *account, enum weight weight,
         text = account_turn(
             account, weight,
             (struct aim){entry, .from = executed_at(facts, entry)});
-        text_put(&text, is_own ? "was the entry of that request"
-                               : "had the index that the handler had got, but "
-                                 "was not its entry");
+        text_put(&text, is_own ? "reached the command for which its handler "
+                                 "was waiting"
+                               : "found another command there than the one for "
+                                 "which its handler was waiting");
     }
     text = account_turn(account, is_own && !is_open ? ASIDE : weight, aim);
     text_put(&text, "%s %s", is_open ? "got" : "answered", what);
@@ -110,6 +111,81 @@ struct text tell_answer(struct account *account, enum weight weight,
     return text;
 }
 
+void tell_turn(struct account *account, enum weight weight, uint32_t number)
+{
+    const struct facts *facts = account->facts;
+    const struct turn *turn = turn_at(facts, number);
+    const struct journal_call *call = call_at(facts, turn->call);
+    if (number == 0 || account_has(account, number)) {
+        return;
+    }
+    struct text text =
+        account_turn(account, weight, (struct aim){.turn = number});
+    if (turn->call > 0 && turn->kind == TURN_HANDLER) {
+        text_put(&text, "got %s, ", text_at(facts, call->request));
+        if (call->handler == number && call->answered > 0) {
+            text_put(&text, "answered %s, ", text_at(facts, call->reply));
+        }
+    } else if (turn->call > 0) {
+        text_put(&text, "got %s from server %d for ",
+                 call->has_returned ? text_at(facts, call->reply) : "no reply",
+                 call->to);
+        put_request(&text, facts, turn->call);
+        text_put(&text, ", ");
+    }
+    text_put(&text, "%s", turn->call > 0 ? "and " : "");
+    put_effects(&text, facts, number);
+}
+
+uint32_t tell_sending(struct account *account, enum weight weight,
+                      uint32_t call)
+{
+    const struct facts *facts = account->facts;
+    struct aim aim = aim_at_sending(facts, first_try(facts, call));
+    aim.style = AIM_DATA;
+    aim.message = text_at(facts, call_at(facts, call)->request);
+    if (aim.turn > 0 && !account_has(account, aim.turn)) {
+        struct text text = account_turn(account, weight, aim);
+        text_put(&text, "sent ");
+        put_request(&text, facts, call);
+        text_put(&text, " to server %d", call_at(facts, call)->to);
+    }
+    return aim.turn;
+}
+
+/* The name of a turn's thread, without that of its server. */
+static const char *function_of(const struct facts *facts, uint32_t turn)
+{
+    const char *name = text_at(facts, turn_at(facts, turn)->thread);
+    return name + strcspn(name, "/");
+}
+
+void tell_recent(struct account *account, enum weight weight, int server,
+                 bool with_handlers, size_t most)
+{
+    const struct facts *facts = account->facts;
+    size_t first = account->item_count;
+    for (size_t count = 0; count < most; count++) {
+        uint32_t best = 0;
+        for (uint32_t i = facts->trace->turns.count;
+             i-- > 1 && is_recent(facts, turn_at(facts, i)->at);) {
+            const struct turn *turn = turn_at(facts, i);
+            bool is_better = turn->breadth > turn_at(facts, best)->breadth &&
+                             (turn->kind == TURN_THREAD || with_handlers) &&
+                             turn->life > 0 &&
+                             (server < 0 || turn->host == server) &&
+                             !account_has(account, i);
+            for (size_t k = first; is_better && k < account->item_count; k++) {
+                is_better =
+                    strcmp(function_of(facts, account->items[k].aim.turn),
+                           function_of(facts, i)) != 0;
+            }
+            best = is_better ? i : best;
+        }
+        tell_turn(account, weight, best);
+    }
+}
+
 void tell_origin(struct account *account, enum weight weight, uint32_t number)
 {
     const struct facts *facts = account->facts;
@@ -117,7 +193,6 @@ void tell_origin(struct account *account, enum weight weight, uint32_t number)
              cause = cause_of(facts, number);
     uint32_t partner = partner_of(facts, number);
     const struct turn *start = turn_at(facts, starter);
-    const struct journal_call *call = call_at(facts, cause);
     struct text text;
     if (starter > 0 && starter != number && !account_has(account, starter)) {
         text = account_turn(account,
@@ -126,22 +201,17 @@ void tell_origin(struct account *account, enum weight weight, uint32_t number)
                             (struct aim){.turn = starter,
                                          .anchor = start->started.order,
                                          .word = "raft_start"});
-        text_put(&text, "started entry %" PRIu64,
+        text_put(&text, "submitted entry %" PRIu64,
                  turn_at(facts, number)->index);
     }
     if (partner == 0 || account_has(account, partner) ||
         (facts->has_groups && life_of(facts, partner)->gid == 0)) {
         return;
     }
-    struct aim aim = aim_at_sending(facts, first_try(facts, cause));
-    aim.style = AIM_DATA;
     if (start->kind != TURN_HANDLER) {
         tell_answer(account, weight, cause, NULL);
-    } else if (!account_has(account, aim.turn)) {
-        text = account_turn(account, weight, aim);
-        text_put(&text, "sent ");
-        put_request(&text, facts, cause);
-        text_put(&text, " to server %d", call->to);
+    } else {
+        tell_sending(account, weight, cause);
     }
 }
 
@@ -159,6 +229,19 @@ struct text tell_snapshot(struct account *account, enum weight weight,
     struct text text = account_turn(account, weight, aim);
     text_put(&text, "made a snapshot for index %" PRIu64, turn->snapshot.index);
     return text;
+}
+
+void tell_early_snapshot(struct account *account, uint32_t number)
+{
+    const struct turn *turn = turn_at(account->facts, number);
+    struct text text = account_turn(account, DECISIVE,
+                                    (struct aim){.turn = number,
+                                                 .anchor = turn->snapshot.order,
+                                                 .word = "raft_snapshot"});
+    text_put(&text,
+             "made the snapshot for index %" PRIu64 " before it executed that "
+             "entry, so the snapshot lacks the entry's write",
+             turn->snapshot.index);
 }
 
 /* The effect behind what the best of a turn's decisions has read; or the latest

@@ -14,6 +14,7 @@ enum {
     SCORE_NEIGHBOR = 16,    /* it may have been the anchor just as well */
     SCORE_NEAR_CALLER = 12, /* of the anchor; a far one gets SCORE_GUARD */
     SCORE_FIELD = 10,
+    SCORE_MEMBER = 9, /* it fills in a member of the message */
     SCORE_CONDITION = 8,
     SCORE_COMPARISON = 7,
     SCORE_HANDLER = 7, /* of a call in a handler's own function */
@@ -106,8 +107,13 @@ static void count_run(struct ranking *ranking, size_t number,
     tally->frame = run->frame;
     tally->level = run->level;
     tally->latest = position;
-    tally->writes |= run->writes;
-    tally->touches_state |= run->writes;
+    tally->writes |= run->write > 0;
+    tally->touches_state |= run->write > 0;
+    /* Only after a store is it certain which line has made the change. */
+    if (run->is_store && run->write > 0 &&
+        !(write_at(ranking->facts, run->write)->flags & WRITE_IS_BYTES)) {
+        quote->store = run->write;
+    }
     /* What is packed stands for the field, even if it is the wrong thing. */
     tally->touches_field |=
         run->writes_field || (ranking->aim.style == AIM_DATA &&
@@ -116,7 +122,7 @@ static void count_run(struct ranking *ranking, size_t number,
         quote->statement.kind == STATEMENT_LOOP ||
         strncmp(quote->statement.text, "while", strlen("while")) == 0;
     ranking->frames[run->frame].stores |= run->is_store;
-    ranking->frames[run->frame].writes |= run->writes;
+    ranking->frames[run->frame].writes |= run->write > 0;
     if (run->load > 0) {
         count_load(ranking, number, run->load);
     }
@@ -147,6 +153,21 @@ static bool is_lookup(const struct ranking *ranking, size_t number)
            !(frame->stores && strncmp(text, "if", 2) == 0) &&
            !frame->leads_to_anchor && frame->has_caller && !is_choice &&
            !tally->touches_field && ranking->aim.style != AIM_DATA;
+}
+
+/* Does the text assign to a member of a message such as {term:2, ok:true}? */
+static bool fills_member(const char *text, const char *message)
+{
+    char name[CELL_BYTES];
+    for (const char *at = message; at && (at = strpbrk(at, "{ "));) {
+        at++;
+        snprintf(name, sizeof(name), ".%.*s = ", (int)strcspn(at, ": "), at);
+        const char *found = strstr(text, name + 1);
+        if (found && found > text && strchr(".>", found[-1])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static int base_score(const struct ranking *ranking, const struct tally *tally,
@@ -194,6 +215,9 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
                      !tally->touches_state && !strpbrk(statement->text, "&|[");
     int score = base_score(ranking, tally, statement);
     score += tally->touches_state ? SCORE_STATE : 0;
+    score += !tally->writes && fills_member(statement->text, ranking->aim.message)
+                 ? SCORE_MEMBER
+                 : 0;
     score += tally->touches_field ? SCORE_FIELD : 0;
     score += is_detail                                       ? -PENALTY_DEEP
              : frame->is_predicate || frame->leads_to_anchor ? SCORE_GUARD
@@ -210,7 +234,8 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
         is_lookup(ranking, number)) {
         score -= PENALTY_LOOKUP;
     }
-    return tally->bonus > 0 && tally->bonus > score ? tally->bonus : score;
+    /* What goes into a request says more than the line that sends it. */
+    return tally->bonus > 0 && !(is_data && ranking->aim.message) && tally->bonus > score ? tally->bonus : score;
 }
 
 /* An early exit reads best beside its condition. */
@@ -231,7 +256,8 @@ static void join_jumps(struct ranking *ranking)
                                         condition->text + STATEMENT_BYTES},
                          " %s", jump->text);
                 excerpt->at[i].score += is_lookup(ranking, i) ? 0 : SCORE_GUARD;
-                excerpt->at[k].score = 0;
+                condition->last = jump->last;
+                excerpt->at[k].score = -1;
             }
         }
     }

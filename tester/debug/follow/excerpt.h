@@ -16,6 +16,7 @@ struct aim {
     uint32_t anchor;  /* the event to which it leads; 0: none, take the rest */
     const char *word; /* that the anchor's statement contains; may be NULL */
     uint32_t field;   /* whose loads and stores count most; 0: none */
+    const char *message; /* whose members count more; may be NULL */
 };
 
 struct quote {
@@ -23,6 +24,8 @@ struct quote {
     uint16_t function;
     int score;
     uint32_t loads[QUOTE_LOADS]; /* writes whose values it has read; 0: none */
+    uint32_t store;              /* the write of a number that it has made */
+    bool is_chosen, is_too_long; /* for the screen */
 };
 
 /* In the order in which they ran. */

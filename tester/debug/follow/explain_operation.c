@@ -90,7 +90,7 @@ static bool tell_loss(struct account *account, uint32_t turn)
             if (!account_has(account, make)) {
                 struct text text = account_turn(
                     account, DECISIVE, aim_at_restoring(make, cell->field));
-                text_put(&text, "left %s as %s; before the crash it was %s",
+                text_put(&text, "came back with %s = %s (before the crash: %s)",
                          LABEL_OF(facts, write), after, before);
             }
             return true;
@@ -107,7 +107,7 @@ static void tell_restart(struct account *account, uint32_t turn)
     if (make > 0 && !account_has(account, make)) {
         struct text text = account_turn(
             account, LIKELY, (struct aim){.turn = make, .style = AIM_DATA});
-        text_put(&text, "followed a crash");
+        text_put(&text, "read what it had saved before its crash");
     }
 }
 
@@ -159,7 +159,8 @@ static void tell_handler(struct account *account, enum weight usual,
                  call->at + SILENCE_US < facts->trace->end;
     bool is_repeated = (changes && tries.changing > 0) ||
                        (tries.has_other_reply && call->answered > 0);
-    bool is_lost = tell_loss(account, call->handler);
+    /* What a handler has not answered yet, it need not have saved. */
+    bool is_lost = call->answered > 0 && tell_loss(account, call->handler);
     bool is_direct = call->flags & CALL_IS_DIRECT;
     bool is_odd =
         (hangs && !is_direct && usual != ASIDE) || is_repeated || is_lost;
@@ -409,7 +410,10 @@ void explain_operation(struct account *account)
         left > 0 ? (int64_t)write_at(facts, left)->value.bits : subject->number;
     int64_t second = left > 0 ? subject->number : subject->rival;
     struct text heading = account_heading(account);
-    text_put(&heading, "calls about %s %" PRId64, subject->text, first);
+    text_put(&heading, "what happened to %s %" PRId64, subject->text, first);
+    if (left == 0 && second != first) {
+        text_put(&heading, " and %s %" PRId64, subject->text, second);
+    }
     if (left > 0) {
         text_put(&heading, ", which is still in %s of server %d",
                  LABEL_OF(facts, left), life_of_cell(facts, left)->server);

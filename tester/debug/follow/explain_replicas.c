@@ -308,10 +308,10 @@ static void tell_restoring(struct account *account, uint32_t turn,
         account_turn(account, DECISIVE, aim_at_restoring(turn, field));
     text_put(&text, "%s",
              !own->has_writes
-                 ? "got that snapshot, and changed no visible variable"
-             : own->kind != TURN_MAKE ? "took that snapshot"
-             : own->origin > 0        ? "had that snapshot on its disk"
-                                      : "made its variables");
+                 ? "changed no visible variable"
+             : own->kind != TURN_MAKE ? "installed it"
+             : own->origin > 0        ? "found that snapshot on its disk"
+                                      : "set up its variables");
 }
 
 /* What has happened on each side since both took the previous entry. */
@@ -322,6 +322,15 @@ static void tell_steps(struct account *account, struct difference difference,
     const struct point points[2] = {difference.later, difference.earlier};
     uint32_t steps[2], writes[2];
     for (int i = 0; i < 2; i++) {
+        const struct turn *turn = turn_at(facts, points[i].turn);
+        struct point end = {points[i].turn, turn->last_order + 1, 0};
+        const struct journal_write *late =
+            write_at(facts, last_change(facts, end, field));
+        if (points[i].index > turn->index && late->turn == points[i].turn &&
+            late->order > points[i].order) {
+            tell_early_snapshot(account, points[i].turn);
+            return;
+        }
         steps[i] = step_before(facts, points[i]);
         writes[i] = last_change(facts, points[i], field);
         if (write_at(facts, writes[i])->order <
@@ -340,7 +349,7 @@ static void tell_steps(struct account *account, struct difference difference,
         is_outside |=
             writes[i] > 0 && write_at(facts, writes[i])->turn != steps[i];
     }
-    for (int i = 0; i < 2 && steps[0] > 0 && steps[1] > 0; i++) {
+    for (int i = 0; i < 2 && steps[0] > 0 && steps[1] > 0 && writes[0] + writes[1] > 0; i++) {
         uint32_t writer = write_at(facts, writes[i])->turn;
         if (is_outside && (writes[i] == 0 || writer == steps[i])) {
             continue;
@@ -348,9 +357,9 @@ static void tell_steps(struct account *account, struct difference difference,
         struct aim aim = writes[i] > 0 ? aim_at_write(facts, writes[i])
                                        : (struct aim){.turn = steps[i]};
         struct text text = account_turn(account, DECISIVE, aim);
-        text_put(&text, writes[i] == 0 ? "did not change it"
-                        : is_outside   ? "changed it, but not for an entry"
-                                       : "changed it");
+        text_put(&text, "%s %s%s", writes[i] == 0 ? "did not change" : "changed",
+                 LABEL_OF(facts, writes[writes[i] > 0 ? i : !i]),
+                 is_outside ? " outside the log" : "");
     }
 }
 
@@ -377,14 +386,13 @@ void explain_replicas(struct account *account)
             account->items[i].weight == DECISIVE ? LIKELY : ASIDE;
     }
     if (best > 0) {
-        struct text text = account_heading(account);
-        text_put(&text,
-                 "hint (this need not be a mistake): before entry %" PRIu64
-                 ", ",
-                 found[best].later.index);
-        put_difference(&text, facts, found[best], best);
-        text_put(&text, ":");
+        struct point later = found[best].later;
         tell_steps(account, found[best], best);
+        struct text text = account_item(account, DECISIVE, later.order,
+                                        turn_at(facts, later.turn)->at, NO_CODE);
+        text_put(&text, "the replicas differ before entry %" PRIu64 ": ",
+                 later.index);
+        put_difference(&text, facts, found[best], best);
     }
     free(found);
 }

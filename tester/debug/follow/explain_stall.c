@@ -7,17 +7,11 @@
 #include "tester/debug/follow/account.h"
 
 enum {
-    RECENT_US = 4000000, /* before the end of the trace */
     SILENCE_US = 1000000,
     REPEATS_LEAST = 4,
     CALLS_TRIED = 600,
     THREADS_SHOWN = 2,
 };
-
-static bool is_recent(const struct facts *facts, uint64_t at)
-{
-    return at + RECENT_US >= facts->trace->end;
-}
 
 /* Followers refuse at once, so the answer that took the most code says most. */
 static uint64_t depth_of(const struct facts *facts, uint32_t number)
@@ -98,33 +92,6 @@ static struct repeats oldest_exchange(const struct facts *facts, int group)
     return oldest;
 }
 
-/* The recent turn that has run the most code, of each thread function. */
-static void tell_threads(struct account *account, enum weight weight,
-                         uint32_t life)
-{
-    const struct facts *facts = account->facts;
-    uint32_t told[THREADS_SHOWN] = {0};
-    for (size_t k = 0; k < THREADS_SHOWN && life > 0; k++) {
-        uint32_t best = 0;
-        for (uint32_t i = facts->trace->turns.count;
-             i-- > 1 && is_recent(facts, turn_at(facts, i)->at);) {
-            const struct turn *turn = turn_at(facts, i);
-            if (turn->kind == TURN_THREAD && turn->life == life &&
-                turn->thread != told[0] && !account_has(account, i) &&
-                turn->breadth > turn_at(facts, best)->breadth) {
-                best = i;
-            }
-        }
-        if (best > 0) {
-            told[k] = turn_at(facts, best)->thread;
-            struct text text =
-                account_turn(account, weight, (struct aim){.turn = best});
-            text_put(&text, "ran, and ");
-            put_effects(&text, facts, best);
-        }
-    }
-}
-
 static void tell_clerk(struct account *account, uint32_t last, bool reaches_log)
 {
     const struct facts *facts = account->facts;
@@ -147,8 +114,8 @@ static void tell_clerk(struct account *account, uint32_t last, bool reaches_log)
     bool is_one = (asked & (asked - 1)) == 0;
     struct text text =
         account_turn(account, is_one && !reaches_log ? DECISIVE : ASIDE,
-                     (struct aim){widest, AIM_DATA, 0, 0, NULL, 0});
-    text_put(&text, "lately sent that request %s",
+                     (struct aim){widest, .style = AIM_DATA});
+    text_put(&text, "kept sending its request %s",
              is_one ? "only to server" : "to servers");
     for (int i = 0, count = 0; i < JOURNAL_SERVERS_MAX; i++) {
         if (asked >> i & 1) {
@@ -168,7 +135,7 @@ static uint32_t tell_operation(struct account *account)
             if (turn_at(facts, i)->host == facts->survey->failed.host) {
                 struct text text =
                     account_turn(account, DECISIVE, (struct aim){.turn = i});
-                text_put(&text, "ran last");
+                text_put(&text, "ran for the last time");
                 break;
             }
         }
@@ -252,8 +219,7 @@ void explain_stall(struct account *account)
     uint32_t worker = 0;
     if (facts->survey->question == ASKS_STALL) {
         text_put(&heading,
-                 "steps before and during the wait of %s, called at %.3f s:",
-                 op->text, (double)op->called / 1e6);
+                 "what happened while %s was waiting:", op->text);
         worker = tell_operation(account);
     } else if (last_question(facts) > 0) {
         text_put(&heading, "what led to the last reply that the test got:");
@@ -277,9 +243,10 @@ void explain_stall(struct account *account)
     if (!facts->has_log) {
         tell_last_change(account, turn_at(facts, worker)->life);
     }
-    tell_threads(account,
-                 exchange.best == 0 && facts->survey->question == ASKS_STALL
-                     ? LIKELY
-                     : ASIDE,
-                 turn_at(facts, worker)->life);
+    if (turn_at(facts, worker)->life > 0) {
+        bool is_idle =
+            exchange.best == 0 && facts->survey->question == ASKS_STALL;
+        tell_recent(account, is_idle ? LIKELY : ASIDE,
+                    turn_at(facts, worker)->host, false, THREADS_SHOWN);
+    }
 }

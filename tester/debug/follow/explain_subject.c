@@ -56,7 +56,7 @@ static void put_outcomes(struct text *to, const struct facts *facts,
         }
     }
     for (uint32_t k = 0; k < kinds; k++) {
-        text_put(to, k == 0 ? "; got %s from" : ", %s from",
+        text_put(to, k == 0 ? ", and got %s from server" : "; %s from",
                  text_at(facts, replies[k]));
         for (int i = 0; i < JOURNAL_SERVERS_MAX; i++) {
             if (hosts[k] >> i & 1) {
@@ -64,7 +64,7 @@ static void put_outcomes(struct text *to, const struct facts *facts,
             }
         }
     }
-    text_put(to, "%s", kinds == 0 ? "; got no reply" : "");
+    text_put(to, "%s", kinds == 0 ? ", and got no reply" : "");
 }
 
 /* Of two turns, the one that has changed something, or run more code. */
@@ -98,11 +98,10 @@ static uint32_t tell_round(struct account *account, enum weight weight,
                 : resumer;
     }
     const struct journal_call *call = call_at(facts, first);
-    struct text text = account_item(account, weight, call->order,
+    struct text text = account_item(account, weight, call->order, call->at,
                                     aim_at_sending(facts, first));
     account_needs_code(account, false);
-    text_put(&text, "%.3f s, server %d: sent ", (double)call->at / 1e6,
-             call->from);
+    text_put(&text, "server %d sent ", call->from);
     put_request(&text, facts, first);
     put_outcomes(&text, facts, first);
     if (handler > 0) {
@@ -198,8 +197,8 @@ static void tell_last_turn(struct account *account, uint32_t turn)
     if (last != turn &&
         turn_at(facts, last)->at + SILENCE_US < facts->trace->end) {
         struct text text = account_turn(
-            account, DECISIVE, (struct aim){last, AIM_DATA, 0, 0, NULL, 0});
-        text_put(&text, "ran, and had not run again by %.3f s",
+            account, DECISIVE, (struct aim){last, .style = AIM_DATA});
+        text_put(&text, "ran, but then not again until the end at %.3f s",
                  (double)facts->trace->end / 1e6);
     }
 }
@@ -339,11 +338,11 @@ void explain_subject(struct account *account)
     const struct subject *subject = &account->facts->survey->subject;
     struct text heading = account_heading(account);
     if (subject->kind == SUBJECT_NUMBER) {
-        text_put(&heading, "calls about %s %" PRId64 ":", subject->text,
+        text_put(&heading, "what happened to %s %" PRId64 ":", subject->text,
                  subject->number);
         tell_number(account);
     } else {
-        text_put(&heading, "calls about \"%s\", and what led to the last one:",
+        text_put(&heading, "what happened to \"%s\":",
                  subject->text);
         tell_text(account);
     }

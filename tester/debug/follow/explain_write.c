@@ -21,20 +21,52 @@ struct search {
 
 /* ---- Single facts --------------------------------------------------------*/
 
+/* Has an earlier turn of the same life changed the store for the same request?
+ * Then tell both, since a late copy of a put undoes what came after it. */
+static bool tell_second_execution(struct search *search, uint32_t write)
+{
+    const struct facts *facts = search->facts;
+    uint32_t turn = write_at(facts, write)->turn;
+    const struct journal_call *own = call_at(facts, cause_of(facts, turn));
+    for (uint32_t i = 0; own->order > 0 && i < facts->effects.count; i++) {
+        uint32_t first = facts->effects.at[i].after;
+        uint32_t earlier = write_at(facts, first)->turn;
+        const struct journal_call *call =
+            call_at(facts, cause_of(facts, earlier));
+        if (earlier < turn && call->from == own->from &&
+            own->from >= facts->servers && call->digest == own->digest &&
+            write_at(facts, first)->cell == write_at(facts, write)->cell) {
+            struct text text = account_turn(search->account, DECISIVE,
+                                            aim_at_write(facts, write));
+            text_put(&text, "executed ");
+            put_request(&text, facts, cause_of(facts, turn));
+            text_put(&text, " a second time, which overwrote the value");
+            text = account_turn(search->account, DECISIVE,
+                                aim_at_write(facts, first));
+            text_put(&text, "executed ");
+            put_request(&text, facts, cause_of(facts, turn));
+            return true;
+        }
+    }
+    return false;
+}
+
 static void tell_event(struct search *search, enum weight weight,
                        const struct whereabout *event)
 {
     static const char *const verbs[] = {
-        [STORED] = "stored it in",
-        [STORED_AGAIN] = "stored it a second time in",
-        [REMOVED] = "removed it from",
-        [MOVED] = "moved it to",
-        [COPIED] = "copied it to",
-        [DISCARDED] = "removed its copy from",
+        [STORED] = "stored the value in",
+        [STORED_AGAIN] = "stored the value a second time in",
+        [REMOVED] = "removed the value from",
+        [MOVED] = "moved the value to",
+        [COPIED] = "copied the value to",
+        [DISCARDED] = "removed its copy of the value from",
     };
     const struct facts *facts = search->facts;
     if (!event || event->turn == 0 ||
-        account_has(search->account, event->turn)) {
+        account_has(search->account, event->turn) ||
+        (event->kind == REMOVED &&
+         tell_second_execution(search, event->write))) {
         return;
     }
     bool is_restored = restores(turn_at(facts, event->turn));
@@ -43,7 +75,7 @@ static void tell_event(struct search *search, enum weight weight,
                      is_restored ? aim_at_restoring(event->turn, 0)
                                  : aim_at_write(facts, event->write));
     text_put(&text, "%s %s",
-             is_restored && event->kind == STORED ? "restored it to"
+             is_restored && event->kind == STORED ? "restored the value to"
                                                   : verbs[event->kind],
              LABEL_OF(facts, event->write));
 }
@@ -65,7 +97,7 @@ static void tell_changed_request(struct search *search,
             struct aim aim = aim_at_sending(facts, i);
             aim.style = AIM_DATA;
             struct text text = account_turn(search->account, DECISIVE, aim);
-            text_put(&text, "had sent %s, and now sent %s",
+            text_put(&text, "first sent %s, but retried with %s",
                      text_at(facts, call_at(facts, first)->request),
                      text_at(facts, call->request));
             return;
@@ -83,9 +115,8 @@ static void tell_return(struct search *search, enum weight weight,
     if (turn > 0 && op->returned != NEVER) {
         struct text text =
             account_turn(search->account, weight, (struct aim){.turn = turn});
-        text_put(&text, "the last request for %s %s", op->text,
-                 call_at(facts, last)->has_returned ? "got its reply"
-                                                    : "got no reply");
+        text_put(&text, "got %s reply to its last request for %s, and returned",
+                 call_at(facts, last)->has_returned ? "a" : "no", op->text);
     }
 }
 
@@ -141,8 +172,8 @@ static void tell_refusal(struct search *search, uint32_t number)
     struct text text = account_turn(search->account, DECISIVE,
                                     is_snapshot ? aim_at_restoring(number, 0)
                                                 : (struct aim){.turn = number});
-    text_put(&text, "%s, but did not store it; it ",
-             is_snapshot ? "got a snapshot with it" : "got it");
+    text_put(&text, "got %s, but did not store it; it ",
+             is_snapshot ? "a snapshot with the value" : "the value");
     put_effects(&text, facts, number);
     if (!is_snapshot) {
         tell_inputs(search->account, LIKELY, number, 1);
@@ -187,7 +218,16 @@ static bool tell_loss(struct search *search, uint32_t life, uint32_t order)
         if (is_held(&search->places, maker->life, maker->snapshot.order)) {
             struct text text = tell_snapshot(search->account, DECISIVE, culprit,
                                              search->account->store_field);
-            text_put(&text, " without these bytes, although it held them");
+            text_put(&text, " without the value, although it had stored it");
+            return true;
+        }
+        if (maker->kind == TURN_ENTRY && maker->has_value &&
+            maker->snapshot.index >= maker->index &&
+            is_held(&search->places, maker->life, maker->last_order + 1)) {
+            tell_early_snapshot(search->account, turn->origin);
+            struct text text =
+                account_turn(search->account, LIKELY, aim_at_restoring(culprit, 0));
+            text_put(&text, "restored that snapshot");
             return true;
         }
         life = maker->life;
@@ -269,7 +309,7 @@ static void tell_absence(struct search *search, const struct whereabout *first,
                                            life_of(facts, first->turn)->group;
     struct text text =
         tell_answer(search->account, DECISIVE, search->read, "the get");
-    text_put(&text, "; this server did not have the value");
+    text_put(&text, ", and did not have the value");
     tell_event(search, is_behind ? ASIDE : DECISIVE, first);
     if (is_behind) {
         return;
@@ -340,8 +380,7 @@ static bool tell_skipped(struct search *search, uint32_t entry)
                 account_turn(search->account, DECISIVE,
                              aim_at_restoring(i, search->account->store_field));
             text_put(&text,
-                     "took the place of entry %" PRIu64
-                     " on the server that answered the get, and ",
+                     "skipped entry %" PRIu64 ", and ",
                      index);
             put_effects(&text, facts, i);
         }
@@ -369,9 +408,12 @@ static void tell_execution(struct search *search)
                        write_at(facts, stored)->cell &&
                    write_at(facts, write)->at <=
                        facts->survey->failed.returned) {
+            if (tell_second_execution(search, write)) {
+                break;
+            }
             struct text text = account_turn(search->account, LIKELY,
                                             aim_at_write(facts, write));
-            text_put(&text, "was the next to change ");
+            text_put(&text, "then changed ");
             put_effect(&text, facts, facts->effects.at[i]);
             tell_origin(search->account, LIKELY, write_at(facts, write)->turn);
             break;
@@ -389,7 +431,7 @@ static void tell_execution(struct search *search)
                                    search->ack, NULL);
     if (!is_short(facts) &&
         !was_anywhere(facts, call_at(facts, search->ack)->answered)) {
-        text_put(&text, "; no server had stored its bytes");
+        text_put(&text, ", although no server had stored the value");
     }
     if (stored > 0) {
         tell_get(search, LIKELY);
@@ -421,7 +463,7 @@ static void tell_lack(struct search *search)
     } else if (search->read > 0 && is_held(&search->places, life, order)) {
         struct text text =
             tell_answer(search->account, DECISIVE, search->read, "the get");
-        text_put(&text, "; this server held the bytes of the write");
+        text_put(&text, ", although it held the value");
         tell_event(search, LIKELY,
                    whereabout_before(&search->places, life, order));
         tell_inputs(search->account, ASIDE, reader, 1);
@@ -456,11 +498,11 @@ static void tell_executions(struct search *search)
             starter_of(facts, write_at(facts, first)->turn)) {
             struct text text = account_turn(search->account, DECISIVE,
                                             aim_at_write(facts, write));
-            text_put(&text, "executed it again, and changed ");
+            text_put(&text, "executed the write again, and changed ");
             put_effect(&text, facts, facts->effects.at[i]);
             text = account_turn(search->account, LIKELY,
                                 aim_at_write(facts, first));
-            text_put(&text, "executed it");
+            text_put(&text, "executed the write");
             tell_changed_request(search, search->write);
             tell_inputs(search->account, LIKELY, turn, 1);
             return;
@@ -498,7 +540,7 @@ static void tell_repeat(struct search *search)
         aim.style = AIM_DATA;
         aim.anchor = 0;
         struct text text = account_turn(search->account, DECISIVE, aim);
-        text_put(&text, "got it from server %d, and ",
+        text_put(&text, "got the value from server %d, and ",
                  turn_at(facts, partner_of(facts, own->turn))->host);
         put_effects(&text, facts, own->turn);
         tell_origin(search->account, DECISIVE, own->turn);
@@ -542,9 +584,7 @@ void explain_write(struct account *account)
                             .read = last_request(facts, &survey->failed, true)};
     struct text heading = account_heading(account);
     if (survey->question == ASKS_RESULT) {
-        text_put(&heading,
-                 "how %s got its result at %.3f s:", survey->failed.text,
-                 (double)survey->failed.returned / 1e6);
+        text_put(&heading, "how %s got its result:", survey->failed.text);
         if (search.read > 0) {
             tell_answer(account, DECISIVE, search.read, NULL);
             tell_inputs(account, LIKELY, worker_of(facts, search.read), 2);
@@ -553,13 +593,11 @@ void explain_write(struct account *account)
         tell_return(&search, LIKELY, &survey->failed);
         return;
     }
-    text_put(&heading,
-             "the way of %s, which the get at %.3f s %s:", survey->write.text,
-             (double)survey->failed.returned / 1e6,
+    text_put(&heading, "what happened to %s, which the get %s:", survey->write.text,
              survey->question == ASKS_LACK ? "lacks"
              : survey->question == ASKS_REPEAT
                  ? "shows twice"
-                 : "shows in another place than an earlier get");
+                 : "shows out of order");
     search.ack = last_request(facts, &survey->write, true);
     whereabouts_open(&search.places, facts);
     account->store_field = search.places.store_field;

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "tester/cluster/harness/roles.h"
 #include "tester/util/number_map.h"
 
 /* ---- Effects and fields --------------------------------------------------*/
@@ -38,6 +39,7 @@ struct counts {
     uint32_t numbers, capacities; /* values that are large enough to tell */
     uint32_t entries, snapshots, last_entry; /* turns that change it */
     uint32_t role;
+    uint32_t changes, times;
     uint32_t last_cell;
     bool has_many_cells;
 };
@@ -70,6 +72,18 @@ static void count_entry(struct facts *facts, struct number_map *writers,
     facts->fields[field].is_replicated = *server != life->server;
 }
 
+/* Is it near the time of the monotonic clock, which starts at one hour, in some
+ * unit from seconds to nanoseconds? */
+static bool is_time(const struct journal_write *write)
+{
+    uint64_t now = 3600 + write->at / 1000000, value = write->value.bits;
+    for (int unit = 0; unit < 3 && value > now + 60; unit++) {
+        value /= 1000;
+    }
+    return write->value.kind != VALUE_TEXT && value + 60 >= now &&
+           value <= now + 60;
+}
+
 static bool is_most(uint32_t some, uint32_t all)
 {
     return all > 0 && some >= all - all / 10;
@@ -91,6 +105,7 @@ static void classify(struct facts *facts, struct field_facts *field,
     field->is_capacity = counts->capacities > counts->numbers / 4 * 3;
 
     field->is_routine =
+        (facts->is_of_raft && is_most(counts->times, counts->changes)) ||
         is_most(counts->entries, entries) ||
         (snapshots > 3 && is_most(counts->snapshots, snapshots));
     field->is_state =
@@ -108,6 +123,8 @@ static void classify_fields(struct facts *facts)
         const struct journal_cell *cell = cell_of(facts, number);
         struct counts *counts = &all[cell->field];
         enum turn_cause kind = turn_at(facts, write->turn)->kind;
+        counts->changes += write->digest != 0;
+        counts->times += is_time(write);
         counts->numbers += write->digest >= CAPACITY_LEAST;
         counts->capacities += (write->flags & WRITE_IS_CAPACITY) != 0;
         counts->has_many_cells |=
@@ -137,6 +154,8 @@ void facts_open(struct facts *facts, const struct survey *survey,
         .fields = lab_xcalloc(trace->field_count, sizeof(*facts->fields))};
     for (uint32_t i = 1; i < trace->turns.count; i++) {
         facts->has_log |= turn_at(facts, i)->kind == TURN_ENTRY;
+        facts->is_of_raft |= life_of(facts, i)->server >= 0 &&
+                             life_of(facts, i)->role <= ROLE_RAFT;
         facts->has_groups |= life_of(facts, i)->gid > 0;
     }
 

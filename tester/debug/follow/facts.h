@@ -13,8 +13,8 @@ struct field_facts {
     bool changes;       /* after the make function */
     bool is_capacity;   /* of a block */
     bool is_replicated; /* one entry changes it on several servers */
-    bool is_routine; /* one variable that almost every entry or snapshot changes
-                      */
+    bool is_routine; /* one variable that almost every entry or snapshot changes,
+                        or a timer of a Raft */
 
     bool is_state; /* it changes, and is no capacity and not routine */
 };
@@ -28,7 +28,7 @@ struct facts {
     const struct survey *survey;
     const struct journal *trace;
     int servers;
-    bool has_log, has_groups;
+    bool has_log, has_groups, is_of_raft;
     struct field_facts *fields;
     JOURNAL_LIST(struct effect) effects; /* in the order of their last writes */
 };
@@ -71,6 +71,12 @@ static inline const struct journal_life *life_of(const struct facts *facts,
 static inline const char *text_at(const struct facts *facts, uint32_t text)
 {
     return facts->trace->texts.at[text];
+}
+
+/* Is it in the last seconds of the trace? */
+static inline bool is_recent(const struct facts *facts, uint64_t at)
+{
+    return at + 4000000 >= facts->trace->end;
 }
 
 /* The name of a write's variable, until the end of the enclosing block. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "tester/debug/follow/account.h"
+#include "tester/debug/follow/messages.h"
 #include "tester/debug/variables/leaf_value.h"
 #include "tester/run/setup/interrupt.h"
 
@@ -13,14 +14,17 @@ enum {
         3, /* all turns; the quoted ones; those that wrote their inputs */
     TRACED_STEPS =
         400000, /* of the scheduler, unless the write lies further back */
+    RAFT_STEPS = 60000,  /* the same for a Raft, before the moment */
+    MARGIN_STEPS = 2000, /* and after it */
     STALL_US = 15000000, /* of a longer stall, only so much is traced */
     LEAD_US = 300000,    /* before the write */
 };
 
 /* Choose the events to trace, and return the hash at the last one. */
-static uint64_t choose_events(struct tracer_plan *plan)
+static uint64_t choose_events(const struct survey *survey,
+                              const struct inquiry *inquiry,
+                              struct recorder_plan *plan, uint64_t *last_event)
 {
-    const struct survey *survey = plan->survey;
     const struct checkpoint *points = survey->checkpoints;
     bool has_write =
         survey->question >= ASKS_LACK && survey->question <= ASKS_ORDER;
@@ -30,6 +34,16 @@ static uint64_t choose_events(struct tracer_plan *plan)
         : survey->question == ASKS_STALL && points[last].steps > TRACED_STEPS
             ? survey->failed.called + STALL_US
             : NEVER;
+    if (inquiry->kind != INTO_SERVICE) {
+        uint64_t steps = inquiry->moment.at > 0 ? inquiry->moment.steps
+                                                : points[last].steps;
+        while (last > 0 && points[last - 1].steps > steps + MARGIN_STEPS) {
+            last--;
+        }
+        plan->first_step = steps > RAFT_STEPS ? steps - RAFT_STEPS : 0;
+        *last_event = points[last].events;
+        return points[last].hash;
+    }
     while (last > 0 && points[last - 1].at > end) {
         last--;
     }
@@ -39,8 +53,8 @@ static uint64_t choose_events(struct tracer_plan *plan)
         (!has_write || points[first + 1].at + LEAD_US < survey->write.called)) {
         first++;
     }
-    plan->first_event = first > 0 ? points[first].events : 0;
-    plan->last_event = points[last].events;
+    plan->first_step = first > 0 ? points[first].steps : 0;
+    *last_event = points[last].events;
     return points[last].hash;
 }
 
@@ -62,63 +76,66 @@ static bool take_survey(struct survey *survey, struct followed_run *run)
 }
 
 static bool take_trace(struct journal *trace, const struct followed_run *run,
-                       const struct tracer_plan *plan, uint64_t hash)
+                       const struct recorder_plan *plan, uint64_t hash)
 {
     struct bytes written = variables_repeat(
-        run->solution, run->job, (struct repetition){tracer_begin, plan, true},
+        run->solution, run->job, (struct repetition){recorder_begin, plan, true},
         &(uint64_t){0});
     bool is_taken = journal_read(trace, written) && trace->hash == hash;
     bytes_free(&written);
     return is_taken;
 }
 
-static size_t follow(const struct followed_run *run, struct tracer_plan *plan,
-                     size_t rows, size_t width, int *server, FILE *to)
+static bool follow(const struct followed_run *run, const struct survey *survey,
+                   const struct inquiry *inquiry, struct screen screen,
+                   FILE *to)
 {
-    struct account *account = lab_xmalloc(sizeof(*account));
-    uint64_t hash = choose_events(plan);
-    size_t used = 0;
-    bool is_done = false;
+    static struct account account;
+    struct tracing tracing = {
+        .sought = {bytes_of(survey->value.data, survey->value.size),
+                   survey->result_digest,
+                   survey->value.size >= SHORTEST_NEEDLE},
+        .is_service = inquiry->kind == INTO_SERVICE,
+        .describe = message_describe,
+        .context = survey};
+    struct layout *layout =
+        variables_layout(run->solution, run->job.test, tracing.is_service);
+    struct recorder_plan plan = {layout, 0, true, &tracing};
+    uint64_t hash = choose_events(survey, inquiry, &plan, &tracing.last_event);
+    bool is_told = false;
     struct source_lines sources;
     source_lines_open(&sources, run->variables);
-    for (int i = 1; !is_done; i++) {
+    for (int i = 1, is_done = !layout; !is_done; i++) {
         struct journal trace;
         struct facts facts;
-        size_t focused = plan->focus.count;
-        is_done = !take_trace(&trace, run, plan, hash) || *interrupt_watch();
+        size_t focused = tracing.focus.count;
+        is_done = !take_trace(&trace, run, &plan, hash) || *interrupt_watch();
         if (!is_done) {
-            facts_open(&facts, plan->survey, &trace, run->job.test->servers);
-            account_write(account, &facts, &sources, &plan->focus);
-            is_done = i == TRACES_MAX || plan->focus.count == focused;
-            if (is_done) {
-                used = account_print(account, rows, width, to);
-                *server = account_server(account, *server);
+            facts_open(&facts, survey, &trace, run->job.test->servers);
+            account_write(&account, inquiry, &facts, &sources, &tracing.focus);
+            is_done = i == TRACES_MAX || tracing.focus.count == focused;
+            is_told = is_done && account.item_count > 0;
+            if (is_told) {
+                account_print(&account, screen, to);
             }
             facts_close(&facts);
         }
         journal_free(&trace);
     }
     source_lines_close(&sources);
-    free(account);
-    return used;
+    free(layout);
+    return is_told;
 }
 
-size_t follow_print(struct followed_run run, size_t rows, size_t width,
-                    int *server, FILE *to)
+bool follow_print(struct followed_run run, const struct inquiry *inquiry,
+                  struct screen screen, FILE *to)
 {
-    size_t used = 0;
-    if (!run.variables->code || !run.job.test->service) {
-        return 0;
+    static struct survey survey;
+    static const struct account nothing;
+    bool is_told = run.variables->code && take_survey(&survey, &run) &&
+                   follow(&run, &survey, inquiry, screen, to);
+    if (!is_told) {
+        account_print(&nothing, screen, to);
     }
-    struct survey *survey = lab_xmalloc(sizeof(*survey));
-    struct tracer_plan plan = {.survey = survey};
-    struct layout *layout =
-        variables_service_layout(run.solution, run.job.test);
-    plan.layout = layout;
-    if (layout && take_survey(survey, &run)) {
-        used = follow(&run, &plan, rows, width, server, to);
-    }
-    free(layout);
-    free(survey);
-    return used;
+    return is_told;
 }

@@ -5,15 +5,12 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "tester/debug/variables/emit.h"
+#include "tester/util/occurrences.h"
 #include "tester/util/quoted.h"
 #include "tester/util/wire_field.h"
 
 enum { TEXT_COLUMNS = 12, LONGEST_NUMBER = 99999999 };
-
-bool is_of_raft(const char *method)
-{
-    return strncmp(method, "Raft.", strlen("Raft.")) == 0;
-}
 
 struct members members_of(const struct labrpc_event *rpc)
 {
@@ -62,7 +59,8 @@ static void put_member(struct text *to, const struct member *member)
     }
 }
 
-void put_brief_members(struct text *to, const struct members *members,
+/* Empty texts are left out, as are the false flags of a request. */
+static void put_brief_members(struct text *to, const struct members *members,
                        bool is_reply)
 {
     const char *comma = "";
@@ -81,4 +79,76 @@ void put_brief_members(struct text *to, const struct members *members,
         }
     }
     text_put(to, "}");
+}
+
+/* ---- What a trace keeps of a message -------------------------------------*/
+
+static bool has(struct bytes bytes, const struct needle *needle)
+{
+    return occurrences(bytes, bytes_of(needle->data, needle->size)) > 0;
+}
+
+/* The member in which this method has numbers like the subject, or NULL. */
+static const struct member *numbered_member(const struct survey *survey,
+                                            const char *method,
+                                            const struct members *members)
+{
+    for (size_t i = 0; i < SURVEY_MEMBERS; i++) {
+        for (size_t k = 0; k < members->count &&
+                           strcmp(survey->members[i].method, method) == 0;
+             k++) {
+            if (strcmp(survey->members[i].member, members->at[k].name) == 0) {
+                return &members->at[k];
+            }
+        }
+    }
+    return NULL;
+}
+
+static void describe_request(const struct survey *survey,
+                             const struct labrpc_event *rpc,
+                             const struct members *members,
+                             struct journal_call *call)
+{
+    const struct subject *subject = &survey->subject;
+    const char *dot = strchr(rpc->method, '.');
+    const struct member *numbered =
+        numbered_member(survey, rpc->method, members);
+    bool is_direct = rpc->call & LABRPC_DIRECT;
+    bool is_about = numbered && (int64_t)numbered->number == subject->number;
+    for (size_t i = 0, count = 0; i < members->count; i++) {
+        const struct member *member = &members->at[i];
+        is_about |= is_string(member) && subject->kind == SUBJECT_TEXT &&
+                    bytes_equal(member->bytes, bytes_of_text(subject->text));
+        if (is_direct && count < CALL_NAMES && is_string(member) &&
+            member->bytes.size < SUBJECT_BYTES) {
+            call->names[count++] = hash_or_zero(member->bytes);
+        }
+    }
+    call->method = emit_text(dot ? dot + 1 : rpc->method);
+    call->digest = hash_or_zero(rpc->content);
+    call->number = numbered ? (int64_t)numbered->number : 0;
+    call->flags = (has(rpc->content, &survey->value) ? CALL_HAS_VALUE : 0U) |
+                  (numbered ? CALL_HAS_NUMBER : 0U) |
+                  (has(rpc->content, &survey->key) ? CALL_HAS_KEY : 0U) |
+                  (is_about ? CALL_IS_ABOUT : 0U) |
+                  (is_direct ? CALL_IS_DIRECT : 0U);
+}
+
+void message_describe(const void *context, const struct labrpc_event *rpc,
+                      struct journal_call *call)
+{
+    const struct survey *survey = context;
+    char words[JOURNAL_TEXT_MAX] = "";
+    struct members members = members_of(rpc);
+    put_brief_members(&(struct text){words, words + sizeof(words)}, &members,
+                      rpc->is_reply);
+    call->request = emit_text(words);
+    if (rpc->is_reply) {
+        call->flags =
+            (has(rpc->content, &survey->value) ? CALL_REPLY_HAS_VALUE : 0U) |
+            (rpc->content.size == 0 ? CALL_REPLY_IS_EMPTY : 0U);
+    } else {
+        describe_request(survey, rpc, &members, call);
+    }
 }

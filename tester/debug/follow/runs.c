@@ -155,7 +155,7 @@ static void mark_writes(struct walk *walk, const struct facts *facts,
                          ? run_behind(&walk->runs, sources, write->order, NULL)
                          : SIZE_MAX;
         if (run != SIZE_MAX) {
-            walk->runs.at[run].writes = true;
+            walk->runs.at[run].write = i;
             walk->runs.at[run].writes_field |= field == wanted;
         }
     }

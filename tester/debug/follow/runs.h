@@ -16,7 +16,8 @@ struct run {
     uint32_t load;         /* the write that its move reads */
     bool is_store;         /* the move before it stores */
     bool is_stale;         /* it ran before the turn began */
-    bool writes, writes_field;
+    uint32_t write;        /* the last of state that it has made */
+    bool writes_field;
 };
 
 struct runs {

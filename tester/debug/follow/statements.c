@@ -35,13 +35,30 @@ static bool begins(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
+static const char *line_at(const struct source_lines *all, uint16_t file,
+                           uint32_t line)
+{
+    return line > 0 && line <= all->files[file].count
+               ? all->files[file].at[line - 1]
+               : "";
+}
+
+static size_t indent_of(const struct source_lines *all, uint16_t file,
+                        uint32_t line)
+{
+    size_t indent = 0;
+    for (const char *at = line_at(all, file, line); *at == ' ' || *at == '\t';
+         at++) {
+        indent += *at == ' ' ? 1 : 4;
+    }
+    return indent;
+}
+
 /* Copy the code of a line, without comments and outer spaces. */
 static void copy_code(const struct source_lines *all, uint16_t file,
                       uint32_t line, char to[STATEMENT_BYTES])
 {
-    const char *at = line > 0 && line <= all->files[file].count
-                         ? all->files[file].at[line - 1]
-                         : "";
+    const char *at = line_at(all, file, line);
     const char *end = at + strcspn(at, "\r\n");
     size_t size = 0;
     bool in_string = false;
@@ -156,6 +173,7 @@ struct statement statement_at(const struct source_lines *all, uint16_t file,
            continues(all, file, statement.first - 1)) {
         statement.first--;
     }
+    statement.indent = indent_of(all, file, statement.first);
     for (statement.last = statement.first;; statement.last++) {
         bool is_first = statement.last == statement.first;
         copy_code(all, file, statement.last, code);

@@ -23,6 +23,7 @@ enum statement_kind {
 struct statement {
     uint16_t file;
     uint32_t first, last; /* lines */
+    size_t indent;
     enum statement_kind kind;
     char text[STATEMENT_BYTES]; /* printable ASCII, without comments */
 };

@@ -73,8 +73,4 @@ bool actions_shrink(struct actions *actions, struct prober *prober);
  * is none or too many, and the actions are as before. */
 bool actions_single_out(struct actions *actions, struct prober *prober);
 
-/* Keep in the list a set of actions, as late as possible, without which the run
- * passes; an empty one if it fails without any. True: it is 1-minimal. */
-bool actions_find_decisive(struct actions *actions, struct prober *prober);
-
 #endif

@@ -3,6 +3,7 @@
 #include "tester/debug/shrink/prober.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -34,7 +35,7 @@ void prober_close(struct prober *prober)
 
 bool prober_spent(const struct prober *prober)
 {
-    return prober->work <= 0 || prober->late || prober->error != 0 ||
+    return (prober->last_run > 0 && prober->runs >= prober->last_run) || prober->work <= 0 || prober->late || prober->error != 0 ||
            *prober->interrupted;
 }
 
@@ -84,9 +85,6 @@ static void run_job(const struct runner_job *job, struct verdict *verdict,
 static bool is_hit(struct prober *prober, const struct verdict *verdict)
 {
     static struct verdict explained;
-    if (prober->wants_pass) {
-        return verdict_passed(verdict->kind);
-    }
     if (verdict->kind != prober->key.kind ||
         ((verdict->kind == VERDICT_TIMEOUT || prober->needs_premise) &&
          verdict->scenario_step == 0)) {
@@ -149,7 +147,6 @@ static void run_batch(struct batch *batch)
         .child = run_job,
         .copies = lab_test_copies(&batch->test),
         .unexplained = true,
-        .forks = batch->jobs[0].run.before_sleep != NULL,
         .stop = &batch->stop,
     };
     batch->hit = batch->count;
@@ -163,6 +160,18 @@ static void run_batch(struct batch *batch)
         prober->runs++;
         prober->work -= prober->works[i];
     }
+    if (prober->shows_progress) {
+        fprintf(stderr, "\rlooking for a shorter run: %" PRIu64 " tried",
+                prober->runs);
+    }
+}
+
+void prober_clear_progress(struct prober *prober)
+{
+    if (prober->shows_progress) {
+        fprintf(stderr, "\r%47s\r", "");
+    }
+    prober->shows_progress = false;
 }
 
 /* ---- Questions ----------------------------------------------------------*/

@@ -38,12 +38,14 @@ struct prober {
     const char *impl; /* path of the plug-in */
     int parallel;
     const volatile sig_atomic_t *interrupted;
+    bool is_hurried;     /* one short story will do, however often it fails */
+    bool shows_progress; /* on standard error */
 
     struct failure_key key;
-    bool wants_pass; /* look for a candidate that passes, in place of the key */
     bool needs_premise; /* a failure counts only under that of actions.c */
     uint64_t runs;      /* so far */
     int64_t work;       /* the budget that is left, in scheduling steps */
+    uint64_t last_run;  /* a second budget, for short runs; 0: none */
     double deadline_s;
     bool late;    /* the deadline has cut something short */
     bool gave_up; /* on a run, so that `verdict` is not that of the last one */
@@ -56,6 +58,9 @@ struct prober {
 /* Begin, with so much wall time; and end. */
 void prober_open(struct prober *prober, double seconds);
 void prober_close(struct prober *prober);
+
+/* Remove the line of progress, and show no more. */
+void prober_clear_progress(struct prober *prober);
 
 /* Is the budget or the time used up, or has something gone wrong? */
 bool prober_spent(const struct prober *prober);

@@ -7,10 +7,16 @@
 #ifndef TESTER_DEBUG_SHRINK_RETELL_H
 #define TESTER_DEBUG_SHRINK_RETELL_H
 
+#include "tester/debug/follow/screen.h"
 #include "tester/debug/shrink/plan.h"
 
-/* Print the numbered steps, and a few lines below each. Of a long plan, only
- * the last steps appear. */
-void retell(FILE *tape, const struct shrink_plan *plan, FILE *to);
+struct retold {
+    struct told_line *lines; /* the caller frees them */
+    size_t count;
+};
+
+/* The numbered steps, and a few lines below each. Of a long plan, only the last
+ * steps appear. */
+struct retold retell(FILE *tape, const struct shrink_plan *plan);
 
 #endif

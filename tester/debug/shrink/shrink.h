@@ -10,7 +10,6 @@
  *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.h or draft.h, to simplify.h
  *     choose.h       else a scenario like the test: transcribe.h, polish.h
- *     odds.h         from when on a run is bound to fail
  *     breach.h       when the saved logs first were wrong */
 #ifndef TESTER_DEBUG_SHRINK_SHRINK_H
 #define TESTER_DEBUG_SHRINK_SHRINK_H

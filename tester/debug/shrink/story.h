@@ -50,6 +50,16 @@ const struct variables *story_variables(struct story *story, enum want want);
  * keeps the times of the run. There is no scenario if the plan has no steps. */
 bool story_shrink(struct story *story, const char *stem);
 
+/* The same without files, and with less work. True: a scenario fails, and
+ * prober.verdict is now its verdict. */
+bool story_shorten(struct story *story);
+
+/* The run of what is left. It borrows *test, which this fills. */
+struct runner_job story_part(struct story *story, struct lab_test *test);
+
+/* Give the commands in a text of its verdict the names that its steps use. */
+void story_use_letters(const struct story *story, char *text);
+
 /* Print what came of that: a line that says what it is, then the steps. */
 void story_print(const struct story *story, FILE *to);
 

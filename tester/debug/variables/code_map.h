@@ -10,7 +10,6 @@ enum {
     CODE_FILES = 64,
     CODE_FUNCTIONS = 2048,
     CODE_ROWS = 1 << 16,
-    CODE_LINES_MAX = 256, /* of one step */
 };
 
 /* The instructions from an offset up to that of the next row. */
@@ -44,28 +43,9 @@ void code_map_check(struct code_map *map);
 /* The number of rows that begin at or before this offset. */
 uint32_t code_rows_up_to(const struct code_map *map, uint32_t offset);
 
-/* The innermost of the solution's lines in a site; NULL: there is none. */
-const struct code_row *code_of_site(const struct code_map *map,
-                                    const struct journal_places *site);
-
 /* Append "raft.c:94 in see_term, called at raft.c:120", or nothing. */
 void code_put_site(struct text *to, const struct code_map *map,
                    const struct journal_places *site);
-
-/* The lines of a path, each once, in the order in which their blocks began. */
-struct code_lines {
-    size_t count;
-    struct code_row at[CODE_LINES_MAX];
-};
-void code_of_path(const struct code_map *map, const struct journal_places *path,
-                  struct code_lines *lines);
-
-/* Sort the lines of each function, and keep the order of the functions. */
-void code_lines_group(struct code_lines *lines);
-
-/* Append "raft.c:33 37-38 58", or nothing. */
-void code_put_lines(struct text *to, const struct code_map *map,
-                    const struct code_lines *lines);
 
 /* The name of a file without its folder; borrowed. */
 const char *code_file_name(const struct code_map *map, uint16_t file);

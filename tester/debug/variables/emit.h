@@ -29,8 +29,7 @@ bool emit_is_new(enum journal_record kind, const void *key, size_t size,
 uint32_t emit_text(const char *text);
 uint32_t emit_name(const char *name, uint64_t rank, int indexes,
                    bool is_in_node);
-uint32_t emit_places(enum journal_record kind, const uint32_t *places,
-                     size_t count);
+uint32_t emit_site(const uint32_t *places, size_t count);
 
 /* Write a request. The event gives its hosts, and the clock its time. */
 void emit_sent(const struct labrpc_event *rpc, struct journal_call call);

@@ -2,7 +2,7 @@
  * Layer: tester/debug/variables. See find_log.h.
  *
  * The log is the array that holds commands longest. Whenever a leader appends
- * one, the same step writes the term to that slot, and the new length to a
+ * one, the same turn writes the term to that slot, and the new length to a
  * scalar.
  */
 #include "tester/debug/variables/find_log.h"
@@ -46,7 +46,7 @@ static void vote(const struct journal *journal, uint32_t append,
         const struct journal_write *write = &journal->writes.at[i];
         const struct journal_cell *cell = cell_of(journal, i);
         uint64_t number = write->value.bits;
-        if (write->step != journal->writes.at[append].step ||
+        if (write->turn != journal->writes.at[append].turn ||
             cell->server != slot->server ||
             (write->value.kind != VALUE_SIGNED &&
              write->value.kind != VALUE_UNSIGNED)) {
@@ -89,7 +89,7 @@ static struct found_log log_around(const struct journal *journal,
         if (cell->name != command || term_of(journal, i) == 0) {
             continue;
         }
-        if (!is_appended[write->value.bits] && write->step > 0) {
+        if (!is_appended[write->value.bits] && write->turn > 0) {
             appends++;
             vote(journal, i, votes);
         }

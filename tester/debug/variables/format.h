@@ -4,8 +4,8 @@
  *
  * A record is its kind, followed by numbers in LEB128. Those that others refer
  * to are numbered from 1 within their kind, and 0 stands for none. Places in
- * the code are offsets in the plug-in's file. The views need a run in steps
- * (recorder.h), and a *trace* has it in turns (follow/tracer.h). */
+ * the code are offsets in the plug-in's file. A *trace* is a journal with all
+ * that an explanation needs (recorder.h). */
 #ifndef TESTER_DEBUG_VARIABLES_FORMAT_H
 #define TESTER_DEBUG_VARIABLES_FORMAT_H
 
@@ -17,21 +17,19 @@ enum journal_record {
     JOURNAL_NAME,    /* text, rank in the order of declaration, indexes,
  is_in_node */
     JOURNAL_CELL,    /* server, life, name, its indexes */
-    JOURNAL_WRITE,   /* cell, step, site, turn, and a struct sight */
+    JOURNAL_WRITE,   /* cell, site, turn, and a struct sight */
     JOURNAL_SENT,    /* turn, from + 1, to + 1, method, request, digest, flags,
                         number, names */
     JOURNAL_REPLY,   /* call, turn, reply, flags */
     JOURNAL_OUTCOME, /* call, whether its reply has reached the caller */
 
     JOURNAL_SITE,    /* count, the place of a store and of its callers */
-    JOURNAL_PATH,    /* count, places: see struct journal_places */
-    JOURNAL_STEP,    /* server, text of the thread's name, microseconds ago */
-    JOURNAL_STEPPED, /* step, path, call, whether it serves that call */
     JOURNAL_COMMAND, /* command, the term in which a leader has accepted it */
 
     JOURNAL_LIFE,   /* server, group, gid, role */
     JOURNAL_TURN,   /* host, life, kind, thread, call, index, origin, previous,
-                       has_value; a thread's first has its spawn as index */
+                       has_value, microseconds since it began; a thread's
+                       first has its spawn as index */
     JOURNAL_PAUSE,  /* turn, breadth, thread */
     JOURNAL_SPAWN,  /* turn */
     JOURNAL_HANDED, /* turn, whether it is a snapshot, index, has_value */
@@ -73,14 +71,10 @@ enum {
     JOURNAL_TEXT_MAX = 255,
     JOURNAL_INDEXES_MAX = 6,
     JOURNAL_FRAMES_MAX = 6,
-    JOURNAL_PATH_MAX = 320,
 };
 
 /* The harness names the thread that starts a server after the make function. */
 #define JOURNAL_MAKER "_make"
-
-/* In a path, this bit marks a place at which a function stood still. */
-#define JOURNAL_STOP (UINT32_C(1) << 31)
 
 enum value_kind {
     VALUE_NONE, /* the variable does not exist */

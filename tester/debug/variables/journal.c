@@ -79,6 +79,7 @@ static uint32_t take_turn(struct reader *in)
 {
     uint32_t number = TAKE_FROM(in, turns);
     in->journal->turns.at[number].last_order = number > 0 ? in->order : 0;
+    in->journal->turns.at[number].until = in->now;
     return number;
 }
 
@@ -144,7 +145,6 @@ static void read_write(struct reader *in)
     struct journal *journal = in->journal;
     struct journal_write write = {.at = in->now, .order = in->order};
     write.cell = take_some(in, journal->cells.count);
-    write.step = TAKE_FROM(in, steps);
     write.site = TAKE_FROM(in, sites);
     write.turn = take_turn(in);
     write.value.kind = take_below(in, VALUE_COMMAND + 1);
@@ -156,10 +156,6 @@ static void read_write(struct reader *in)
     write.before = journal->cells.at[write.cell].last;
     journal->cells.at[write.cell].last = journal->writes.count;
     journal->turns.at[write.turn].has_writes = write.turn > 0;
-    if (write.step > 0) {
-        journal->steps.at[write.step].end = in->now;
-        journal->steps.at[write.step].writes = true;
-    }
     *ADD(in, writes) = write;
 }
 
@@ -205,47 +201,13 @@ static void read_outcome(struct reader *in)
     call->ended = in->order;
 }
 
-/* ---- Steps ---------------------------------------------------------------*/
-
-static void read_places(struct reader *in, struct journal_places *places,
-                        uint32_t most)
-{
-    places->count = take_below(in, most + 1);
-    places->at = lab_xcalloc(places->count + 1, sizeof(*places->at));
-    for (uint32_t i = 0; i < places->count; i++) {
-        places->at[i] = take_word(in);
-    }
-}
-
 static void read_site(struct reader *in)
 {
-    read_places(in, ADD(in, sites), JOURNAL_FRAMES_MAX);
-}
-
-static void read_path(struct reader *in)
-{
-    read_places(in, ADD(in, paths), JOURNAL_PATH_MAX);
-}
-
-static void read_step(struct reader *in)
-{
-    struct journal_step *step = ADD(in, steps);
-    step->server = (int)take_below(in, JOURNAL_SERVERS_MAX);
-    step->thread = TAKE_FROM(in, texts);
-    uint64_t ago = take(in);
-    in->is_wrong |= ago > in->now;
-    step->begin = in->now - ago;
-    step->at = step->end = in->now;
-}
-
-static void read_stepped(struct reader *in)
-{
-    struct journal_step *step =
-        &in->journal->steps.at[take_some(in, in->journal->steps.count)];
-    step->end = in->now;
-    step->path = TAKE_FROM(in, paths);
-    step->call = TAKE_FROM(in, calls);
-    step->serves = take_below(in, 2);
+    struct journal_places *site = ADD(in, sites);
+    site->count = take_below(in, JOURNAL_FRAMES_MAX + 1);
+    for (uint32_t i = 0; i < site->count; i++) {
+        site->at[i] = take_word(in);
+    }
 }
 
 static void read_command(struct reader *in)
@@ -273,7 +235,7 @@ static void read_turn(struct reader *in)
 {
     struct journal *journal = in->journal;
     struct turn turn = {
-        .at = in->now, .order = in->order, .last_order = in->order};
+        .until = in->now, .order = in->order, .last_order = in->order};
     turn.host = (int)take_below(in, JOURNAL_HOSTS_MAX);
     turn.life = TAKE_FROM(in, lives);
     turn.kind = take_below(in, TURN_KINDS);
@@ -283,6 +245,7 @@ static void read_turn(struct reader *in)
     turn.origin = TAKE_FROM(in, turns);
     turn.previous = TAKE_FROM(in, turns);
     turn.has_value = take_below(in, 2);
+    turn.at = in->now - take_below(in, in->now + 1);
     struct journal_call *call = &journal->calls.at[turn.call];
     if (turn.life == 0) {
         turn.host =
@@ -348,8 +311,7 @@ static void (*const readers[JOURNAL_END + 1])(struct reader *) = {
     [JOURNAL_NAME] = read_name,       [JOURNAL_CELL] = read_cell,
     [JOURNAL_WRITE] = read_write,     [JOURNAL_SENT] = read_sent,
     [JOURNAL_REPLY] = read_reply,     [JOURNAL_OUTCOME] = read_outcome,
-    [JOURNAL_SITE] = read_site,       [JOURNAL_PATH] = read_path,
-    [JOURNAL_STEP] = read_step,       [JOURNAL_STEPPED] = read_stepped,
+    [JOURNAL_SITE] = read_site,       
     [JOURNAL_COMMAND] = read_command, [JOURNAL_LIFE] = read_life,
     [JOURNAL_TURN] = read_turn,       [JOURNAL_PAUSE] = read_pause,
     [JOURNAL_SPAWN] = read_spawn,     [JOURNAL_HANDED] = read_handed,
@@ -363,9 +325,7 @@ static void begin_lists(struct reader *in)
     (void)ADD(in, names);
     (void)ADD(in, cells);
     (void)ADD(in, writes);
-    (void)ADD(in, steps);
     (void)ADD(in, sites);
-    (void)ADD(in, paths);
     (void)ADD(in, terms);
     (void)ADD(in, moves);
     (void)ADD(in, spawns);
@@ -400,20 +360,12 @@ void journal_free(struct journal *journal)
     for (uint32_t i = 0; i < journal->texts.count; i++) {
         free(journal->texts.at[i]);
     }
-    for (uint32_t i = 0; i < journal->sites.count; i++) {
-        free(journal->sites.at[i].at);
-    }
-    for (uint32_t i = 0; i < journal->paths.count; i++) {
-        free(journal->paths.at[i].at);
-    }
     free(journal->texts.at);
     free(journal->names.at);
     free(journal->cells.at);
     free(journal->writes.at);
-    free(journal->steps.at);
     free(journal->calls.at);
     free(journal->sites.at);
-    free(journal->paths.at);
     free(journal->terms.at);
     free(journal->lives.at);
     free(journal->turns.at);

@@ -45,20 +45,8 @@ struct journal_write {
     struct value value;
     uint64_t digest; /* these three as in struct sight */
     uint32_t copies, flags;
-    uint32_t cell, step, site, turn, order;
+    uint32_t cell, site, turn, order;
     uint32_t before; /* the previous write of the cell */
-};
-
-/* What one thread does between two waits. */
-struct journal_step {
-    uint64_t begin, end;
-    uint64_t
-        at; /* of its first write, or else its end; steps are in this order */
-    int server;
-    uint32_t thread; /* a text */
-    uint32_t path, call;
-    bool serves; /* that call; else it has waited for the call */
-    bool writes;
 };
 
 struct journal_life {
@@ -75,7 +63,7 @@ struct handed {
 };
 
 /* A handler, a make function, the work for one message of apply_take(), or what
- * any other thread does between two waits. */
+ * any other thread does between two waits. Outside a trace, each wait ends one. */
 struct turn {
     int host;      /* -1: a clerk that has sent nothing yet */
     uint32_t life; /* 0: it runs on a clerk */
@@ -89,7 +77,7 @@ struct turn {
     uint32_t previous; /* on the same thread */
     bool has_value;    /* the entry or snapshot contains the survey's value */
 
-    uint64_t at;
+    uint64_t at, until;
     uint32_t order, last_order;
     uint32_t breadth; /* roughly, its number of different basic blocks */
     struct handed started, snapshot; /* the last of each */
@@ -120,11 +108,10 @@ struct move {
     uint32_t order;
 };
 
-/* A site is a store and its callers. A path lists where pieces of code began to
- * run, in order, and then where they stopped (JOURNAL_STOP). */
+/* A site is a store and its callers. */
 struct journal_places {
     uint32_t count;
-    uint32_t *at;
+    uint32_t at[JOURNAL_FRAMES_MAX];
 };
 
 #define JOURNAL_LIST(type)                                                     \
@@ -148,9 +135,8 @@ struct journal {
     JOURNAL_LIST(struct journal_name) names;
     JOURNAL_LIST(struct journal_cell) cells;
     JOURNAL_LIST(struct journal_write) writes;
-    JOURNAL_LIST(struct journal_step) steps;
     JOURNAL_LIST(struct journal_call) calls;
-    JOURNAL_LIST(struct journal_places) sites, paths;
+    JOURNAL_LIST(struct journal_places) sites;
     JOURNAL_LIST(uint64_t) terms; /* by command, in which it was accepted */
     JOURNAL_LIST(struct journal_life) lives;
     JOURNAL_LIST(struct turn) turns;

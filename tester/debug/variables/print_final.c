@@ -30,7 +30,6 @@ struct entry {
 
 struct row {
     uint32_t name;
-    bool is_blamed; /* the blamed step has written to it */
     struct entry entries[JOURNAL_SERVERS_MAX];
 };
 
@@ -76,8 +75,7 @@ static bool is_of_service(const struct journal *journal, uint32_t name)
     return root != ROOT_RAFT && root < LAYOUT_ROOTS;
 }
 
-static void table_open(struct table *table, const struct journal *journal,
-                       uint32_t blamed)
+static void table_open(struct table *table, const struct journal *journal)
 {
     uint32_t count = 0;
     uint32_t *order = journal_names_in_order(journal);
@@ -98,11 +96,6 @@ static void table_open(struct table *table, const struct journal *journal,
         entry->first = entry->count++ == 0 ? i : entry->first;
         by_name[cell->name].name = cell->name;
         table->is_up[cell->server] = true;
-    }
-    for (uint32_t i = 1; blamed > 0 && i < journal->writes.count; i++) {
-        const struct journal_write *write = &journal->writes.at[i];
-        by_name[journal->cells.at[write->cell].name].is_blamed |=
-            write->step == blamed;
     }
     for (int first = 1; first >= 0; first--) {
         for (const uint32_t *name = order; *name != 0; name++) {
@@ -291,10 +284,10 @@ static bool is_time(const struct table *table, struct entry entry)
     return value.kind <= VALUE_UNSIGNED && (int64_t)value.bits >= HOUR_MS;
 }
 
-/* What the blamed step has written comes first, then a service's variables,
+/* A service's variables come first,
  * then those in which the servers differ, and among these the ones near the top
  * of the struct. 0: these servers have no such variable. */
-enum { SERVICE_WORTH = 4, WORTHS = 10 };
+enum { SERVICE_WORTH = 4, WORTHS = 9 };
 static int worth_of(const struct table *table, const struct row *row,
                     const struct part *part)
 {
@@ -308,8 +301,6 @@ static int worth_of(const struct table *table, const struct row *row,
     bool is_deep = (name->rank << 24) != 0 || name->index_count > 1;
     return values == 0 ? 0
            : is_timer  ? 1
-           : row->is_blamed
-               ? WORTHS - 1
                : 1 + !is_deep +
                      SERVICE_WORTH * is_of_service(table->journal, row->name) +
                      2 * differs_between(table, row, part->servers,
@@ -456,7 +447,7 @@ struct rest {
     bool servers;
 };
 static struct rest print_table(const struct variables *variables, size_t rows,
-                               int indent, int focus, uint32_t blamed, FILE *to)
+                               int indent, int focus, FILE *to)
 {
     struct table table;
     int up[JOURNAL_SERVERS_MAX], count = 0, focused = 0;
@@ -465,7 +456,7 @@ static struct rest print_table(const struct variables *variables, size_t rows,
     if (!variables_exist(variables)) {
         return (struct rest){0, false};
     }
-    table_open(&table, &variables->journal, blamed);
+    table_open(&table, &variables->journal);
     count = brief ? choose_groups(variables, &table, focus, up) : 0;
     bool by_group = count > 0;
     for (int i = 0; i < variables->servers && !by_group; i++) {
@@ -476,7 +467,7 @@ static struct rest print_table(const struct variables *variables, size_t rows,
         focused = up[i] == focus ? i : focused;
     }
     print_heading(variables, &table, indent, by_group, to);
-    size_t width = terminal_columns(fileno(to));
+    size_t width = terminal_width();
     width = width >= TERMINAL_LEAST && width < TABLE_WIDTH + 4 ? width - 4
                                                                : TABLE_WIDTH;
     int fit =
@@ -502,7 +493,7 @@ void variables_print_final(const struct variables *variables, bool brief,
                            int focus, FILE *to)
 {
     struct rest rest = print_table(variables, brief ? BRIEF_ROWS : FULL_ROWS,
-                                   brief ? 2 : 0, focus, 0, to);
+                                   brief ? 2 : 0, focus, to);
     if (brief && (rest.rows > 0 || rest.servers)) {
         fprintf(to, "    'why --verbose' shows the other %s\n",
                 !rest.servers   ? "variables"
@@ -514,11 +505,10 @@ void variables_print_final(const struct variables *variables, bool brief,
     }
 }
 
-void variables_print_some(const struct variables *variables, struct blame blame,
-                          size_t lines, int focus, FILE *to)
+void variables_print_some(const struct variables *variables, size_t lines,
+                          int focus, FILE *to)
 {
-    print_table(variables, lines - 2, 0, focus,
-                variables_blamed_step(variables, blame), to);
+    print_table(variables, lines - 2, 0, focus, to);
 }
 
 void variables_print_note(const struct variables *variables, int indent,

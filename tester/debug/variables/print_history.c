@@ -78,7 +78,7 @@ static void format_write(const struct variables *variables,
              write->value.kind == VALUE_NONE
                  ? "(gone)"
                  : journal_value(journal, write->value, value));
-    if (write->step == 0) {
+    if (write->turn == 0) {
         text_put(&texts[THREAD], "server%d",
                  journal->cells.at[write->cell].server);
         text_put(&texts[SITE], "%s",
@@ -88,7 +88,7 @@ static void format_write(const struct variables *variables,
         return;
     }
     text_put(&texts[THREAD], "%s",
-             journal->texts.at[journal->steps.at[write->step].thread]);
+             journal->texts.at[journal->turns.at[write->turn].thread]);
     if (variables->code) {
         code_put_site(&texts[SITE], variables->code,
                       &journal->sites.at[write->site]);
@@ -154,34 +154,6 @@ bool variables_print_history(const struct variables *variables,
     free(writes);
     free(selected);
     return exists;
-}
-
-void variables_print_before(const struct variables *variables,
-                            struct blame blame, size_t lines, FILE *to)
-{
-    const struct journal *journal = &variables->journal;
-    uint32_t *writes = lab_xcalloc(lines + 1, sizeof(*writes));
-    bool *is_shown = lab_xcalloc(journal->names.count + 1, sizeof(*is_shown));
-    size_t first = lines;
-    uint32_t blamed = variables_blamed_step(variables, blame);
-    /* One change for each row, or a counter would crowd out all others. */
-    for (uint32_t i = journal->writes.count; i-- > 1 && first > 1;) {
-        const struct journal_write *write = &journal->writes.at[i];
-        const struct journal_cell *cell = &journal->cells.at[write->cell];
-        if (write->at <= blame.at && write->step != 0 &&
-            write->step != blamed && cell->server == blame.server &&
-            !is_shown[cell->name]) {
-            is_shown[cell->name] = true;
-            writes[--first] = i;
-        }
-    }
-    if (first < lines) {
-        fprintf(to, "the last changes of server %d's variables before that:\n",
-                blame.server);
-        print_writes(variables, writes + first, lines - first, to);
-    }
-    free(is_shown);
-    free(writes);
 }
 
 void variables_put_names(struct text *to, const struct variables *variables)

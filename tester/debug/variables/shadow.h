@@ -20,12 +20,12 @@ struct sought {
 
 /* Who has made a change: numbers in the journal. */
 struct author {
-    uint32_t step, site, turn;
+    uint32_t site, turn;
 };
 
 /* All is borrowed until the process ends. `author` is asked before each write.
  * With `sought`, the journal is a trace: values are compared whole, lists may
- * have any length, and neither the Raft nor a crash is shown. */
+ * have any length, and neither a crash nor a pointer to the Raft is shown. */
 void shadow_begin(const struct layout *layout, const struct sought *sought,
                   struct author (*author)(void));
 

@@ -2,7 +2,7 @@
  * Layer: tester/debug/variables. Not on a fiber, and not thread-safe.
  *
  *     struct recordable solution = recordable_of(options, impl);
- *     variables_take(&variables, &solution, job, hash, steps, WANT_STEPS);
+ *     variables_take(&variables, &solution, job, hash, steps, WANT_FINAL);
  *     variables_print_final(&variables, false, -1, stdout);
  *
  * The run is repeated in the cage. Whatever goes wrong with that, the only
@@ -36,8 +36,8 @@ bool recordable_instrument(struct recordable *solution, bool is_patient,
 
 enum want {
     WANT_FINAL,   /* the final values */
-    WANT_WRITES,  /* also the steps and their writes, with lines if possible */
-    WANT_STEPS,   /* also messages and sources */
+    WANT_WRITES,  /* also each change, with lines if possible */
+    WANT_SOURCES, /* also the texts of the sources */
     WANT_HISTORY, /* as WANT_WRITES, but further back in a long run */
 };
 
@@ -49,21 +49,14 @@ void variables_take(struct variables *variables, struct recordable *solution,
                     struct runner_job job, uint64_t hash, uint64_t steps,
                     enum want want);
 
-/* As WANT_STEPS, for a run that is too long to record from its scheduling step
- * `focus` to its end: record only around that step. False, and nothing was
- * done: variables_take() covers that step. */
-bool variables_take_around(struct variables *variables,
-                           struct recordable *solution, struct runner_job job,
-                           uint64_t hash, uint64_t steps, uint64_t focus);
-
 void variables_free(struct variables *variables);
 
-/* ---- For other recorders, once variables_take() has found the lines ------*/
+/* ---- For explanations, once variables_take() has found the lines ---------*/
 
-/* The layout of the services in a test, without their Raft, for the caller to
- * free; NULL: the solution has none. */
-struct layout *variables_service_layout(const struct recordable *solution,
-                                        const struct lab_test *test);
+/* The layout of the solution's servers in a test, for the caller to free; NULL:
+ * it has none. That of a service leaves out its Raft. */
+struct layout *variables_layout(const struct recordable *solution,
+                                const struct lab_test *test, bool of_service);
 
 struct repetition {
     /* Runs in the cage before the test, and may write to this descriptor. */

@@ -34,42 +34,9 @@ void variables_print_note(const struct variables *variables, int indent,
 void variables_print_final(const struct variables *variables, bool brief,
                            int focus, FILE *to);
 
-/* Where and when the diagnosis has seen a forbidden step, or progress stop. */
-struct blame {
-    int server;         /* -1: it has seen none */
-    uint64_t at;        /* microseconds */
-    const char *thread; /* that ran then; NULL or "" if that is not known */
-};
-
-/* The journal's step that was running at that moment; 0: there is none. */
-uint32_t variables_blamed_step(const struct variables *variables,
-                               struct blame blame);
-
-/* Print the final variables in at most so many lines, at least 3, without an
- * offer of more. Those that the blamed step has changed get room first. */
-void variables_print_some(const struct variables *variables, struct blame blame,
-                          size_t lines, int focus, FILE *to);
-
-/* Print the last steps that differ from each other, the blamed one, and the
- * last restart. server: -1 for all. */
-void variables_print_steps(const struct variables *variables, int server,
-                           struct blame blame, FILE *to);
-
-/* Print what the blamed server ran at that moment, in at most so many lines, at
- * least 12. */
-void variables_print_moment(const struct variables *variables,
-                            struct blame blame, size_t lines, FILE *to);
-
-/* Print the blamed server's last changes before the blamed step, whose own are
- * in variables_print_moment(). It takes at most so many lines. */
-void variables_print_before(const struct variables *variables,
-                            struct blame blame, size_t lines, FILE *to);
-
-/* Print what differs after a restart from before its crash, in at most so many
- * lines, at least 3. It takes the blamed server's restart that is nearest in
- * time, or else the last of all. */
-void variables_print_restart(const struct variables *variables,
-                             struct blame blame, size_t lines, FILE *to);
+/* Print them in at most so many lines, at least 3, without an offer of more. */
+void variables_print_some(const struct variables *variables, size_t lines,
+                          int focus, FILE *to);
 
 /* Print the last `most` writes of the variables that a name such as "term",
  * "next[2]" or "log" selects, and store how many were left out. False: it

@@ -28,7 +28,7 @@ struct draft {
     struct part texts, writes, steps;
     struct number_map known; /* the positions of texts, by their hash */
     /* Positions in the output plus 1, by the numbers in the journal: */
-    uint32_t *names, *step_numbers, *sites, *paths;
+    uint32_t *names, *step_numbers, *sites;
 };
 
 static void quote(const char *text, FILE *to)
@@ -74,34 +74,20 @@ static long site_text(struct draft *draft, uint32_t site)
     return (long)draft->sites[site] - 1;
 }
 
-static long path_text(struct draft *draft, uint32_t path)
-{
-    const struct variables *variables = draft->variables;
-    char words[1024] = "";
-    struct code_lines lines;
-    if (draft->paths[path] == 0 && path > 0 && variables->code) {
-        code_of_path(variables->code, &variables->journal.paths.at[path],
-                     &lines);
-        code_put_lines(&(struct text){words, words + sizeof(words)},
-                       variables->code, &lines);
-        draft->paths[path] = number_text(draft, words);
-    }
-    return (long)draft->paths[path] - 1;
-}
-
 static void add_step(struct draft *draft, uint32_t number)
 {
     const struct journal *journal = &draft->variables->journal;
-    const struct journal_step *step = &journal->steps.at[number];
-    const struct journal_call *call = &journal->calls.at[step->call];
-    const char *thread = journal->texts.at[step->thread];
-    bool follows = step->call > 0 && (step->serves || call->has_returned);
+    const struct turn *turn = &journal->turns.at[number];
+    const struct journal_call *call = &journal->calls.at[turn->call];
+    const char *thread = journal->texts.at[turn->thread];
+    bool serves = turn->kind == TURN_HANDLER;
+    bool follows = turn->call > 0 && (serves || call->has_returned);
     fprintf(next_in(&draft->steps),
-            "[%" PRIu64 ",%" PRIu64 ",%d,%ld,%ld,%d,%" PRId64 ",%d]",
-            step->begin, step->end, step->server,
+            "[%" PRIu64 ",%" PRIu64 ",%d,%ld,-1,%d,%" PRId64 ",%d]", turn->at,
+            turn->until, turn->host,
             (long)number_text(draft, thread[0] != '\0' ? thread : "?") - 1,
-            path_text(draft, step->path), follows ? call->from : -1,
-            follows ? (int64_t)call->at : -1, follows && !step->serves);
+            follows ? call->from : -1, follows ? (int64_t)call->at : -1,
+            follows && !serves);
     draft->step_numbers[number] = (uint32_t)draft->steps.count;
 }
 
@@ -117,7 +103,7 @@ static void add_write(struct draft *draft, struct journal_write write)
             write.value.kind == VALUE_NONE
                 ? -1
                 : (long)number_text(draft, value) - 1,
-            (long)draft->step_numbers[write.step] - 1,
+            (long)draft->step_numbers[write.turn] - 1,
             site_text(draft, write.site));
     for (int i = 0; i < journal->names.at[cell->name].index_count; i++) {
         fprintf(to, ",%" PRIu32, cell->indexes[i]);
@@ -127,26 +113,26 @@ static void add_write(struct draft *draft, struct journal_write write)
 
 static int by_end(const void *a, const void *b, void *steps)
 {
-    const struct journal_step *all = steps;
+    const struct turn *all = steps;
     uint32_t one = *(const uint32_t *)a, other = *(const uint32_t *)b;
-    return all[one].end != all[other].end
-               ? (all[one].end > all[other].end ? 1 : -1)
+    return all[one].until != all[other].until
+               ? (all[one].until > all[other].until ? 1 : -1)
                : (one > other) - (one < other);
 }
 
 static void add_steps(struct draft *draft, uint32_t first_write)
 {
     const struct journal *journal = &draft->variables->journal;
-    uint32_t *steps = lab_xcalloc(journal->steps.count, sizeof(*steps));
+    uint32_t *steps = lab_xcalloc(journal->turns.count, sizeof(*steps));
     size_t count = 0;
     for (uint32_t i = first_write; i < journal->writes.count; i++) {
-        uint32_t step = journal->writes.at[i].step;
+        uint32_t step = journal->writes.at[i].turn;
         if (step > 0 && draft->step_numbers[step] == 0) {
             draft->step_numbers[step] = 1;
             steps[count++] = step;
         }
     }
-    qsort_r(steps, count, sizeof(*steps), by_end, journal->steps.at);
+    qsort_r(steps, count, sizeof(*steps), by_end, journal->turns.at);
     for (size_t i = 0; i < count; i++) {
         add_step(draft, steps[i]);
     }
@@ -224,9 +210,8 @@ static void write_from(const struct variables *variables, uint32_t first,
     struct draft draft = {
         .variables = variables,
         .names = lab_xcalloc(journal->names.count, sizeof(uint32_t)),
-        .step_numbers = lab_xcalloc(journal->steps.count, sizeof(uint32_t)),
+        .step_numbers = lab_xcalloc(journal->turns.count, sizeof(uint32_t)),
         .sites = lab_xcalloc(journal->sites.count, sizeof(uint32_t)),
-        .paths = lab_xcalloc(journal->paths.count, sizeof(uint32_t)),
     };
     fputs("{\"note\":", to);
     quote(variables->note ? variables->note : "", to);
@@ -246,7 +231,6 @@ static void write_from(const struct variables *variables, uint32_t first,
     free(draft.names);
     free(draft.step_numbers);
     free(draft.sites);
-    free(draft.paths);
 }
 
 void variables_write_json(const struct variables *variables, size_t most,

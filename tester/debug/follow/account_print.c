@@ -12,7 +12,7 @@
 #include "tester/debug/follow/listing.h"
 #include "tester/util/terminal.h"
 
-enum { WIDTH_LEAST = 48, ROWS_PER_LISTING = 8 };
+enum { WIDTH_LEAST = 48, ROWS_PER_LISTING = 8, STEP_TAIL = 23 };
 
 struct page {
     const struct account *account;
@@ -29,19 +29,20 @@ struct page {
 
 /* ---- Printing ------------------------------------------------------------*/
 
-/* A text that is too long loses its middle, since it may end with a server. */
-static void print_cut(const char *prefix, const char *text, size_t width,
-                      size_t most, FILE *to)
+/* A text that is too long loses words at its end, or before the last `kept`
+ * bytes: a step may end with the server to which it happens. */
+static void print_cut(const char *prefix, const char *text, size_t kept,
+                      size_t width, size_t most, FILE *to)
 {
-    enum { TAIL = 14 };
     char line[SENTENCE_BYTES + 32];
-    size_t all = strlen(text), size = all > 2 * TAIL ? all - TAIL - 3 : 0;
-    const char *tail = size > 0 ? strchr(text + all - TAIL, ' ') : NULL;
+    size_t all = strlen(text), size = all > kept ? all - kept : 0;
+    const char *tail = text + size + strcspn(text + size, " ");
     snprintf(line, sizeof(line), "%s%s", prefix, text);
-    for (size = size < most * width ? size : most * width;
-         size > 1 && terminal_rows(line, width) > most; size -= 2) {
-        snprintf(line, sizeof(line), "%s%.*s...%s", prefix, (int)size, text,
-                 tail ? tail : "");
+    while (size > 1 && terminal_rows(line, width) > most) {
+        while (--size > 1 && text[size] != ' ') {
+        }
+        snprintf(line, sizeof(line), "%s%.*s ...%s", prefix, (int)size, text,
+                 tail);
     }
     fprintf(to, "%s\n", line);
 }
@@ -59,7 +60,7 @@ static void print_steps(const struct page *page, size_t *next, uint64_t at,
         }
         if (*next >= page->first_line &&
             (!line->is_detail || *next >= page->first_detail)) {
-            print_cut("", line->text, screen->width, page->line_rows, to);
+            print_cut("", line->text, STEP_TAIL, screen->width, page->line_rows, to);
         }
     }
 }
@@ -71,7 +72,7 @@ static void print_page(const struct page *page, FILE *to)
     size_t width = page->screen.width, next = 0;
     struct listing listing = {account->facts, NULL, width, -1};
     if (account->heading[0] != '\0' && account->item_count > 0) {
-        print_cut("", account->heading, width, 2, to);
+        print_cut("", account->heading, 0, width, 2, to);
     }
     for (size_t i = 0; i < account->item_count; i++) {
         const struct item *item = &account->items[i];
@@ -84,7 +85,7 @@ static void print_page(const struct page *page, FILE *to)
                      (double)item->at / 1e6);
         }
         print_steps(page, &next, item->at, to);
-        print_cut(prefix, item->sentence, width,
+        print_cut(prefix, item->sentence, 0, width,
                   item->weight == DECISIVE ? 3 : 2, to);
         listing.code = account->sources->code;
         listing_print(&listing, &page->items[i].excerpt, to);
@@ -185,7 +186,7 @@ static int worth_of(const struct shown *item, int weight,
         return 0;
     }
     return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * weight *
-           weight * DECAY / (DECAY + item->quoted);
+           weight * weight * weight * DECAY / (DECAY + item->quoted);
 }
 
 /* False: no statement is left to try. */

@@ -20,9 +20,9 @@ struct aim aim_at_sending(const struct facts *facts, uint32_t number)
     bool is_messenger = sender->kind == TURN_THREAD && sender->spawned > 0 &&
                         !sender->has_writes && creator->kind != TURN_MAKE &&
                         creator->breadth > sender->breadth;
-    return is_messenger
-               ? (struct aim){sender->origin, .anchor = sender->spawned}
-               : (struct aim){call->turn, .anchor = call->order};
+    return (struct aim){is_messenger ? sender->origin : call->turn,
+                        .anchor = is_messenger ? sender->spawned : call->order,
+                        .message = text_at(facts, call->request)};
 }
 
 /* A thread that repeats a request has built it before its first try. */
@@ -67,7 +67,7 @@ static uint32_t executed_at(const struct facts *facts, uint32_t entry)
             order = write_at(facts, write)->order;
         }
     }
-    return order;
+    return order > 0 ? order + 2 : 0; /* behind the move that has found it */
 }
 
 struct text tell_answer(struct account *account, enum weight weight,
@@ -143,7 +143,6 @@ uint32_t tell_sending(struct account *account, enum weight weight,
     const struct facts *facts = account->facts;
     struct aim aim = aim_at_sending(facts, first_try(facts, call));
     aim.style = AIM_DATA;
-    aim.message = text_at(facts, call_at(facts, call)->request);
     if (aim.turn > 0 && !account_has(account, aim.turn)) {
         struct text text = account_turn(account, weight, aim);
         text_put(&text, "sent ");

@@ -235,7 +235,7 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
         score -= PENALTY_LOOKUP;
     }
     /* What goes into a request says more than the line that sends it. */
-    return tally->bonus > 0 && !(is_data && ranking->aim.message) && tally->bonus > score ? tally->bonus : score;
+    return tally->bonus > 0 && !ranking->aim.message && tally->bonus > score ? tally->bonus : score;
 }
 
 /* An early exit reads best beside its condition. */
@@ -285,9 +285,9 @@ static void favor_anchor(struct ranking *ranking, const struct runs *all,
 {
     const struct run *runs = all->at;
     /* All entries are started by the same line. */
-    int level =
-        ranking->aim.word && strcmp(ranking->aim.word, "raft_start") == 0 ? 2
-                                                                          : 0;
+    bool is_detail = ranking->aim.style == AIM_GUARDS ||
+        (ranking->aim.word && strcmp(ranking->aim.word, "raft_start") == 0);
+    int level = is_detail ? 2 : 0;
     ranking->frames[runs[anchor].frame].has_anchor = true;
     ranking->level = ranking->aim.word ? runs[anchor].level : 0;
     for (size_t i = anchor; i-- > 0 && runs[i].after == runs[anchor].after &&
@@ -300,7 +300,9 @@ static void favor_anchor(struct ranking *ranking, const struct runs *all,
     }
     for (size_t at = anchor + 1; at > 0; at = runs[at - 1].caller) {
         size_t number = quote_of(ranking->excerpt, sources, runs[at - 1].row);
-        ranking->frames[runs[at - 1].frame].leads_to_anchor = true;
+        ranking->frames[runs[at - 1].frame].leads_to_anchor =
+            ranking->aim.style != AIM_GUARDS || at <= anchor ||
+            runs[anchor].level < 2;
         if (number < QUOTES_MAX) {
             ranking->tallies[number].position = (uint32_t)at - 1;
             ranking->tallies[number].bonus = level == 0   ? SCORE_ANCHOR
@@ -415,7 +417,10 @@ static void rank(struct ranking *ranking, const struct runs *all,
         favor_anchor(ranking, all, sources, anchor);
     }
     for (size_t i = 0; i < ranking->excerpt->count; i++) {
-        ranking->excerpt->at[i].score = score_of(ranking, i, end);
+        struct quote *quote = &ranking->excerpt->at[i];
+        quote->score = score_of(ranking, i, end);
+        quote->is_anchor = quote->score == SCORE_ANCHOR ||
+                           fills_member(quote->statement.text, aim.message);
     }
     join_jumps(ranking);
     sort_by_position(ranking);

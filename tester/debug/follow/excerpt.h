@@ -11,7 +11,11 @@ enum { QUOTES_MAX = 160, QUOTE_LOADS = 2, SCORE_LEAST = 8 /* to be quoted */ };
 /* What an excerpt should explain. Orders are those of the trace. */
 struct aim {
     uint32_t turn;                          /* 0: there is nothing to quote */
-    enum { AIM_DECISIONS, AIM_DATA } style; /* or what it copied to or fro */
+    enum {
+        AIM_DECISIONS,
+        AIM_DATA,   /* what it copied to or fro */
+        AIM_GUARDS, /* what let it reach the anchor, which is a detail */
+    } style;
     uint32_t from;                          /* 0: the turn's beginning */
     uint32_t anchor;  /* the event to which it leads; 0: none, take the rest */
     const char *word; /* that the anchor's statement contains; may be NULL */
@@ -25,6 +29,7 @@ struct quote {
     int score;
     uint32_t loads[QUOTE_LOADS]; /* writes whose values it has read; 0: none */
     uint32_t store;              /* the write of a number that it has made */
+    bool is_anchor;              /* or it fills in the message */
     bool is_chosen, is_too_long; /* for the screen */
 };
 

@@ -117,6 +117,7 @@ struct tries {
     uint32_t alike;    /* earlier ones with the same reply and no change */
     uint32_t changing; /* earlier ones that have changed the state */
     bool is_last, has_other_reply;
+    bool overtakes; /* it is answered while an earlier one still waits */
     bool follows_restart; /* of a server that had heard of the operation */
 };
 
@@ -135,6 +136,10 @@ static struct tries tries_of(const struct facts *facts, uint32_t number)
             continue;
         }
         tries.is_last &= i < number && !call->has_returned;
+        tries.overtakes |=
+            is_earlier && own->answered > 0 && !(own->flags & CALL_IS_DIRECT) &&
+            turn_at(facts, call->handler)->life == life &&
+            (call->answered == 0 || call->answered > own->answered);
         if (is_earlier && tries.alike < TRIES_TOLD) {
             tries.changing += changes_state(facts, call->handler);
             tries.alike += call->reply == own->reply;
@@ -151,20 +156,20 @@ static void tell_handler(struct account *account, enum weight usual,
     const struct facts *facts = account->facts;
     const struct journal_call *call = call_at(facts, number);
     bool changes = changes_state(facts, call->handler);
-    if (tries.alike > 0 && !changes) {
+    if (tries.alike > 0 && !changes && !tries.overtakes) {
         return;
     }
     bool is_alive = life_after(facts, turn_at(facts, call->handler)->life) == 0;
     bool hangs = call->answered == 0 && is_alive && call->ended == 0 &&
                  call->at + SILENCE_US < facts->trace->end;
-    bool is_repeated = (changes && tries.changing > 0) ||
+    bool is_repeated = tries.overtakes || (changes && tries.changing > 0 && !tries.follows_restart) ||
                        (tries.has_other_reply && call->answered > 0);
     /* What a handler has not answered yet, it need not have saved. */
     bool is_lost = call->answered > 0 && tell_loss(account, call->handler);
     bool is_direct = call->flags & CALL_IS_DIRECT;
     bool is_odd =
         (hangs && !is_direct && usual != ASIDE) || is_repeated || is_lost;
-    enum weight weight = is_odd ? DECISIVE : usual;
+    enum weight weight = is_odd ? DECISIVE : is_direct && call->answered == 0 ? ASIDE : usual;
     if (tries.follows_restart && usual != ASIDE) {
         tell_restart(account, call->handler);
     }
@@ -172,6 +177,8 @@ static void tell_handler(struct account *account, enum weight usual,
     if (hangs) {
         text_put(&text, ", and had not returned by %.3f s",
                  (double)facts->trace->end / 1e6);
+    } else if (tries.overtakes) {
+        text_put(&text, ", while the handler of an earlier copy was still waiting");
     } else if (!is_direct) {
         text_put(&text, ", and ");
         put_effects(&text, facts, call->handler);
@@ -422,6 +429,9 @@ void explain_operation(struct account *account)
     tell_calls(account, LIKELY, first);
     tell_timers(account, fields, first);
     if (left > 0) {
+        if (restores(turn_at(facts, write_at(facts, left)->turn))) {
+            tell_effect(account, DECISIVE, effect_of(facts, left), false);
+        }
         promote(account, 0, life_of_cell(facts, left)->server);
     }
     size_t told = account->item_count;

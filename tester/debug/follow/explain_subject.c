@@ -1,6 +1,7 @@
 /* explain_subject.c - shows the calls about the subject of a broken rule.
  * Layer: tester/debug/follow. See account.h and labapi/test.h. */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tester/debug/follow/account.h"
@@ -203,6 +204,40 @@ static void tell_last_turn(struct account *account, uint32_t turn)
     }
 }
 
+/* Ballots and promises only grow. Show a number about the subject that falls,
+ * although its field rises three times as often. A turn with many effects may
+ * only have moved the elements of a list. */
+static void tell_fall(struct account *account)
+{
+    const struct facts *facts = account->facts;
+    int *balance = lab_xcalloc(facts->trace->field_count, sizeof(*balance));
+    struct effect found = {0, 0};
+    for (uint32_t i = 0; i < 2 * facts->effects.count; i++) {
+        struct effect effect = facts->effects.at[i % facts->effects.count];
+        struct value before = write_at(facts, effect.before)->value;
+        const struct journal_write *after = write_at(facts, effect.after);
+        int *own = &balance[cell_of(facts, effect.after)->field];
+        const struct turn *turn = turn_at(facts, after->turn);
+        uint32_t near = 0;
+        for (uint32_t k = i - 3; k != i + 4; k++) {
+            uint32_t write = facts->effects.at[k % facts->effects.count].after;
+            near += write_at(facts, write)->turn == after->turn;
+        }
+        if (near > 3 || before.kind != after->value.kind || before.kind > VALUE_UNSIGNED ||
+            turn->call == 0 || (int64_t)after->value.bits <= 0) {
+            continue;
+        }
+        bool falls = (int64_t)after->value.bits < (int64_t)before.bits;
+        if (i < facts->effects.count) {
+            *own += falls ? -3 : 1;
+        } else if (falls && *own >= 0 && is_about(call_at(facts, turn->call))) {
+            found = effect;
+        }
+    }
+    tell_effect(account, DECISIVE, found, false);
+    free(balance);
+}
+
 static void tell_number(struct account *account)
 {
     const struct facts *facts = account->facts;
@@ -217,6 +252,7 @@ static void tell_number(struct account *account)
             rival = i;
         }
     }
+    tell_fall(account);
     tell_direct(account, own->from < 0 ? LIKELY : ASIDE, last);
     if (own->from < 0 && own->handler > 0) {
         tell_inputs(account, LIKELY, own->handler, 1);

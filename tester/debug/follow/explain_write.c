@@ -21,6 +21,13 @@ struct search {
 
 /* ---- Single facts --------------------------------------------------------*/
 
+static struct aim aim_at_guards(const struct facts *facts, uint32_t write)
+{
+    struct aim aim = aim_at_write(facts, write);
+    aim.style = AIM_GUARDS;
+    return aim;
+}
+
 /* Has an earlier turn of the same life changed the store for the same request?
  * Then tell both, since a late copy of a put undoes what came after it. */
 static bool tell_second_execution(struct search *search, uint32_t write)
@@ -37,12 +44,12 @@ static bool tell_second_execution(struct search *search, uint32_t write)
             own->from >= facts->servers && call->digest == own->digest &&
             write_at(facts, first)->cell == write_at(facts, write)->cell) {
             struct text text = account_turn(search->account, DECISIVE,
-                                            aim_at_write(facts, write));
+                                            aim_at_guards(facts, write));
             text_put(&text, "executed ");
             put_request(&text, facts, cause_of(facts, turn));
-            text_put(&text, " a second time, which overwrote the value");
+            text_put(&text, " a second time");
             text = account_turn(search->account, DECISIVE,
-                                aim_at_write(facts, first));
+                                aim_at_guards(facts, first));
             text_put(&text, "executed ");
             put_request(&text, facts, cause_of(facts, turn));
             return true;
@@ -73,7 +80,9 @@ static void tell_event(struct search *search, enum weight weight,
     struct text text =
         account_turn(search->account, weight,
                      is_restored ? aim_at_restoring(event->turn, 0)
-                                 : aim_at_write(facts, event->write));
+                     : facts->survey->question == ASKS_REPEAT
+                         ? aim_at_guards(facts, event->write)
+                         : aim_at_write(facts, event->write));
     text_put(&text, "%s %s",
              is_restored && event->kind == STORED ? "restored the value to"
                                                   : verbs[event->kind],
@@ -165,6 +174,56 @@ static uint32_t last_chance(const struct search *search, uint32_t life,
     return restorer;
 }
 
+/* The last turn of a life that has taken state from a server of its own kind,
+ * and not for a clerk. One that has changed the store counts first. */
+static uint32_t last_transfer(const struct search *search, uint32_t life,
+                              uint32_t before)
+{
+    const struct facts *facts = search->facts;
+    uint32_t tried = 0, found = 0;
+    bool is_transfer = false;
+    for (uint32_t i = facts->effects.count; i-- > 0;) {
+        uint32_t number = facts->effects.at[i].after;
+        const struct journal_write *write = write_at(facts, number);
+        const struct journal_cell *cell = cell_of(facts, number);
+        if (write->at < search->write->called) {
+            break;
+        }
+        if (cell->life != life || write->order > before ||
+            !facts->fields[cell->field].is_state) {
+            continue;
+        }
+        if (write->turn != tried) {
+            uint32_t partner = partner_of(facts, write->turn);
+            tried = write->turn;
+            is_transfer =
+                partner > 0 &&
+                life_of(facts, partner)->role == life_of(facts, tried)->role &&
+                call_at(facts, cause_of(facts, partner))->from < facts->servers;
+        }
+        if (is_transfer && cell->field == search->account->store_field) {
+            return number;
+        }
+        found = found == 0 && is_transfer ? number : found;
+    }
+    return found;
+}
+
+static void tell_transfer(struct search *search, enum weight weight,
+                          uint32_t life, uint32_t before)
+{
+    const struct facts *facts = search->facts;
+    uint32_t turn = write_at(facts, last_transfer(search, life, before))->turn;
+    if (turn > 0 && !account_has(search->account, turn)) {
+        struct text text = account_turn(search->account, weight,
+                                        (struct aim){turn, .style = AIM_DATA});
+        text_put(&text, "took state from server %d, and ",
+                 turn_at(facts, partner_of(facts, turn))->host);
+        put_effects(&text, facts, turn);
+        tell_origin(search->account, LIKELY, turn);
+    }
+}
+
 static void tell_refusal(struct search *search, uint32_t number)
 {
     const struct facts *facts = search->facts;
@@ -176,6 +235,8 @@ static void tell_refusal(struct search *search, uint32_t number)
              is_snapshot ? "a snapshot with the value" : "the value");
     put_effects(&text, facts, number);
     if (!is_snapshot) {
+        tell_transfer(search, DECISIVE, turn_at(facts, number)->life,
+                      turn_at(facts, number)->order);
         tell_inputs(search->account, LIKELY, number, 1);
         tell_origin(search->account, ASIDE, number);
     }
@@ -263,41 +324,6 @@ static void tell_forwards(struct search *search, uint32_t turn, int reader,
     }
 }
 
-/* The last turn of a life that has taken state from a server of its own kind,
- * and not for a clerk. One that has changed the store counts first. */
-static uint32_t last_transfer(const struct search *search, uint32_t life,
-                              uint32_t before)
-{
-    const struct facts *facts = search->facts;
-    uint32_t tried = 0, found = 0;
-    bool is_transfer = false;
-    for (uint32_t i = facts->effects.count; i-- > 0;) {
-        uint32_t number = facts->effects.at[i].after;
-        const struct journal_write *write = write_at(facts, number);
-        const struct journal_cell *cell = cell_of(facts, number);
-        if (write->at < search->write->called) {
-            break;
-        }
-        if (cell->life != life || write->order > before ||
-            !facts->fields[cell->field].is_state) {
-            continue;
-        }
-        if (write->turn != tried) {
-            uint32_t partner = partner_of(facts, write->turn);
-            tried = write->turn;
-            is_transfer =
-                partner > 0 &&
-                life_of(facts, partner)->role == life_of(facts, tried)->role &&
-                call_at(facts, cause_of(facts, partner))->from < facts->servers;
-        }
-        if (is_transfer && cell->field == search->account->store_field) {
-            return number;
-        }
-        found = found == 0 && is_transfer ? number : found;
-    }
-    return found;
-}
-
 /* The server that answered the get has never been given the value. */
 static void tell_absence(struct search *search, const struct whereabout *first,
                          uint32_t reader)
@@ -319,18 +345,7 @@ static void tell_absence(struct search *search, const struct whereabout *first,
     const struct whereabout *last =
         whereabout_before(&search->places, first->life, until);
     tell_event(search, LIKELY, last);
-    uint32_t transfer = last_transfer(search, own->life, until);
-    if (transfer > 0) {
-        text =
-            account_turn(search->account, LIKELY,
-                         (struct aim){.turn = write_at(facts, transfer)->turn});
-        put_effects(&text, facts, write_at(facts, transfer)->turn);
-        text_put(
-            &text, ", after a message from server %d",
-            turn_at(facts, partner_of(facts, write_at(facts, transfer)->turn))
-                ->host);
-        tell_origin(search->account, LIKELY, write_at(facts, transfer)->turn);
-    }
+    tell_transfer(search, LIKELY, own->life, until);
     tell_inputs(search->account, ASIDE, reader, 1);
 }
 
@@ -497,11 +512,11 @@ static void tell_executions(struct search *search)
         if (starter_of(facts, turn) !=
             starter_of(facts, write_at(facts, first)->turn)) {
             struct text text = account_turn(search->account, DECISIVE,
-                                            aim_at_write(facts, write));
+                                            aim_at_guards(facts, write));
             text_put(&text, "executed the write again, and changed ");
             put_effect(&text, facts, facts->effects.at[i]);
             text = account_turn(search->account, LIKELY,
-                                aim_at_write(facts, first));
+                                aim_at_guards(facts, first));
             text_put(&text, "executed the write");
             tell_changed_request(search, search->write);
             tell_inputs(search->account, LIKELY, turn, 1);
@@ -576,6 +591,34 @@ static void tell_order(struct search *search)
     tell_get(search, ASIDE);
 }
 
+/* No write is missing or doubled, but a put may have come back. */
+static void tell_result(struct search *search)
+{
+    enum { WRITES_TRIED = 20 };
+    const struct facts *facts = search->facts;
+    uint32_t reader = worker_of(facts, search->read), write = 0;
+    for (uint32_t i = 1; search->read > 0 && i < facts->trace->writes.count &&
+                         write_at(facts, i)->order < turn_at(facts, reader)->order;
+         i++) {
+        bool is_result = (write_at(facts, i)->flags & WRITE_IS_RESULT) &&
+                         cell_of(facts, i)->life == turn_at(facts, reader)->life;
+        write = is_result ? i : write;
+    }
+    for (int i = 0; write > 0 && i < WRITES_TRIED; i++) {
+        if (tell_second_execution(search, write)) {
+            tell_get(search, ASIDE);
+            return;
+        }
+        write = write_at(facts, write)->before;
+    }
+    if (search->read > 0) {
+        tell_answer(search->account, DECISIVE, search->read, NULL);
+        tell_inputs(search->account, LIKELY, reader, 2);
+    }
+    tell_changed_request(search, &facts->survey->failed);
+    tell_return(search, LIKELY, &facts->survey->failed);
+}
+
 void explain_write(struct account *account)
 {
     const struct facts *facts = account->facts;
@@ -585,12 +628,7 @@ void explain_write(struct account *account)
     struct text heading = account_heading(account);
     if (survey->question == ASKS_RESULT) {
         text_put(&heading, "how %s got its result:", survey->failed.text);
-        if (search.read > 0) {
-            tell_answer(account, DECISIVE, search.read, NULL);
-            tell_inputs(account, LIKELY, worker_of(facts, search.read), 2);
-        }
-        tell_changed_request(&search, &survey->failed);
-        tell_return(&search, LIKELY, &survey->failed);
+        tell_result(&search);
         return;
     }
     text_put(&heading, "what happened to %s, which the get %s:", survey->write.text,

@@ -5,7 +5,8 @@
  *        41 | if (row == NULL)
  *    > ..48 | if (seq <= row->number) return false;  // number is 3
  *
- * Two dots mark a gap, and the arrow marks the statement that ranks highest. */
+ * Two dots mark a gap, and the arrow marks the statement that ranks highest of
+ * those that have values or to which the sentence leads. */
 #include "tester/debug/follow/listing.h"
 
 #include <string.h>
@@ -136,7 +137,9 @@ void listing_print(struct listing *listing, const struct excerpt *excerpt,
     const struct quote *marked = NULL;
     for (size_t i = 0; i < excerpt->count; i++) {
         const struct quote *quote = &excerpt->at[i];
-        if (quote->is_chosen && (!marked || quote->score > marked->score)) {
+        if (quote->is_chosen &&
+            (quote->is_anchor || quote->store + quote->loads[0] > 0) &&
+            (!marked || quote->score > marked->score)) {
             marked = quote;
         }
     }

@@ -206,9 +206,7 @@ static bool lacks(const struct order *get, const struct order *write)
 static bool repeats(const struct order *get, const struct order *write)
 {
     const struct order *base = NULL;
-    size_t size = write->value.size;
-    if (write->kind != APPENDS || occurrences(get->result, write->value) < 2 ||
-        (size > 1 && size < SHORTEST_NEEDLE)) {
+    if (write->kind != APPENDS || occurrences(get->result, write->value) < 2) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
@@ -221,7 +219,8 @@ static bool repeats(const struct order *get, const struct order *write)
         bool counts =
             may_precede(ops[i], get) && !(base && is_before(ops[i], base));
         if ((counts ? occurrences(ops[i]->value, write->value) : 0) !=
-            (ops[i] == write)) {
+            (ops[i] == write) ||
+            (counts && ends_within(ops[i]->value, write->value))) {
             return false;
         }
     }
@@ -433,8 +432,8 @@ void operations_ask(struct survey *survey, uint64_t end)
             is_distinctive(write, piece, failed->returned_at)) {
             survey->value = value;
         }
-        survey->result_digest = hash_or_zero(failed->result);
     }
+    survey->result_digest = hash_or_zero(failed->result);
     describe(&survey->failed, failed);
     survey->key = needle_of(failed->key);
 }

@@ -35,7 +35,7 @@ void prober_close(struct prober *prober)
 
 bool prober_spent(const struct prober *prober)
 {
-    return (prober->last_run > 0 && prober->runs >= prober->last_run) || prober->work <= 0 || prober->late || prober->error != 0 ||
+    return (prober->is_hurried && prober->allowance <= 0) || prober->work <= 0 || prober->late || prober->error != 0 ||
            *prober->interrupted;
 }
 
@@ -137,6 +137,8 @@ static void watch_time(void *context)
     batch->stop = late || *batch->prober->interrupted;
 }
 
+enum { FORK_WORK = 5000 }; /* what a process costs, in scheduling steps */
+
 static void run_batch(struct batch *batch)
 {
     struct prober *prober = batch->prober;
@@ -159,6 +161,7 @@ static void run_batch(struct batch *batch)
          i++) {
         prober->runs++;
         prober->work -= prober->works[i];
+        prober->allowance -= prober->works[i] + FORK_WORK;
     }
     if (prober->shows_progress) {
         fprintf(stderr, "\rlooking for a shorter run: %" PRIu64 " tried",

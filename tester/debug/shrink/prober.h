@@ -45,7 +45,7 @@ struct prober {
     bool needs_premise; /* a failure counts only under that of actions.c */
     uint64_t runs;      /* so far */
     int64_t work;       /* the budget that is left, in scheduling steps */
-    uint64_t last_run;  /* a second budget, for short runs; 0: none */
+    int64_t allowance;  /* of a hurried one, over all passes and forks */
     double deadline_s;
     bool late;    /* the deadline has cut something short */
     bool gave_up; /* on a run, so that `verdict` is not that of the last one */

@@ -17,7 +17,7 @@
 #include "tester/debug/shrink/actions.h"
 #include "tester/debug/shrink/plan.h"
 
-enum { SHRINK_SEEDS = 20 };
+enum { SHRINK_SEEDS = 20, SHORT_ENOUGH = 12 /* steps */ };
 
 enum shrunk_form {
     SHRUNK_NOT,    /* `fit` says why */

@@ -50,7 +50,7 @@ const struct variables *story_variables(struct story *story, enum want want);
  * keeps the times of the run. There is no scenario if the plan has no steps. */
 bool story_shrink(struct story *story, const char *stem);
 
-/* The same without files, and with less work. True: a scenario fails, and
+/* The same without files, and with less work. True: a short scenario fails, and
  * prober.verdict is now its verdict. */
 bool story_shorten(struct story *story);
 

@@ -9,62 +9,26 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/bytes.h"
 #include "tester/run/report/rules.h"
 #include "tester/run/setup/last_failure.h"
+#include "tester/util/terminal.h"
 #include "tester/util/text.h"
 
 enum { COLUMNS = 80 };
 
-/* Print text (a line of the table) in lines of at most COLUMNS; the first one
- * begins with `first`, the others with as many spaces. */
-static void print_wrapped(const char *first, const char *text, size_t length)
-{
-    int indent = (int)strlen(first);
-    int column = indent;
-    fputs(first, stdout);
-    for (const char *at = text, *end = text + length; at < end;) {
-        size_t word = strcspn(at, " \n");
-        int width = 0;
-        for (size_t i = 0; i < word; i++) {
-            width += (at[i] & 0xc0) != 0x80; /* UTF-8 */
-        }
-        if (at > text && column + 1 + width > COLUMNS) {
-            printf("\n%*s", indent, "");
-            column = indent;
-        } else if (at > text) {
-            putchar(' ');
-            column++;
-        }
-        printf("%.*s", (int)word, at);
-        column += width;
-        at += word + 1;
-    }
-    putchar('\n');
-}
-
 static void print_rule(const struct rule *rule)
 {
-    char text[1024];
-    printf("%s %s\n\n", rule->code, rule->name);
     /* An identifier such as raft_make() or free() keeps its spelling. */
     bool identifier = strcspn(rule->says, "_(") < strcspn(rule->says, " ");
+    bool asks = text_ends_with(rule->look, "?");
     int first = (unsigned char)rule->says[0];
-    int length = snprintf(text, sizeof(text), "%c%s (%s).",
-                          identifier ? first : toupper(first), rule->says + 1,
-                          rule->where);
-    print_wrapped("", text, (size_t)length);
-    puts("\nUsual causes:\n");
-    for (const char *at = rule->causes; *at != '\0';) {
-        size_t end = strcspn(at, "\n");
-        print_wrapped("- ", at, end);
-        at += end + (at[end] == '\n');
-    }
-    putchar('\n');
-    bool asks = rule->look[strlen(rule->look) - 1] == '?';
-    length = snprintf(text, sizeof(text), "Look at: %s%s", rule->look,
-                      asks ? "" : ".");
-    print_wrapped("", text, (size_t)length);
+    struct capture capture;
+    capture_begin(&capture);
+    printf("%s %s\n\n%c%s (%s).\n\nUsual causes:\n\n", rule->code, rule->name,
+           identifier ? first : toupper(first), rule->says + 1, rule->where);
+    text_print_lines("- ", rule->causes, stdout);
+    printf("\nLook at: %s%s\n", rule->look, asks ? "" : ".");
+    print_wrapped(COLUMNS, capture_end(&capture));
 }
 
 static void print_all(void)
@@ -82,22 +46,16 @@ static void print_list(void)
     for (size_t i = 0; i < rule_count; i++) {
         printf("%s  %s\n", rules[i].code, rules[i].name);
     }
-    puts("\n'raftlab explain CODE' explains one of them, 'raftlab explain all' "
-         "all");
+    puts("\n'raftlab explain CODE' explains one of them; 'all' explains each.");
 }
 
 /* The words of the command line as one: the quotes around a name of several
  * words may be left out. */
 static char *joined(const struct options *options)
 {
-    size_t size = 1;
+    char *text = NULL;
     for (int i = 0; i < options->name_count; i++) {
-        size += strlen(options->names[i]) + 1;
-    }
-    char *text = lab_xcalloc(size, 1);
-    for (int i = 0; i < options->name_count; i++) {
-        strcat(text, i > 0 ? " " : "");
-        strcat(text, options->names[i]);
+        text_add(&text, "%s%s", i > 0 ? " " : "", options->names[i]);
     }
     return text;
 }

@@ -8,33 +8,16 @@
 #include <unistd.h>
 
 #include "tester/util/program_path.h"
+#include "tester/util/terminal.h"
 #include "tester/util/text.h"
 
 enum { WIDTH = 79, HELP_COLUMN = 24 };
 
-/* Print one line of a text from this column on, wrapped unless it is indented.
- * Return the rest of the text. */
-static const char *print_wrapped(const char *text, int indent)
-{
-    const char *ends = text[0] == ' ' ? "\n" : " \n";
-    for (int column = indent; *text != '\0' && *text != '\n';) {
-        int length = (int)strcspn(text, ends);
-        if (column > indent && column + 1 + length > WIDTH) {
-            printf("\n%*s", indent, "");
-            column = indent;
-        }
-        column += printf("%s%.*s", column > indent ? " " : "", length, text);
-        text += length + (text[length] == ' ');
-    }
-    putchar('\n');
-    return text + (*text == '\n');
-}
-
 static void print_section(const char *text)
 {
-    fputs(text ? "\n" : "", stdout);
-    while (text && *text != '\0') {
-        text = print_wrapped(text, 0);
+    if (text) {
+        print_wrapped(WIDTH, text_of("\n%s%s", text,
+                                     text_ends_with(text, "\n") ? "" : "\n"));
     }
 }
 
@@ -43,20 +26,25 @@ void command_print_help(const struct command *command)
     const struct option_row *rows[COMMAND_OPTIONS_MAX];
     size_t count = command_options(command, rows);
     for (const char *form = command->usage; *form != '\0';) {
-        printf("%-6s raftlab ", form == command->usage ? "usage:" : "");
-        form = print_wrapped(form, 0);
+        int length = (int)strcspn(form, "\n");
+        printf("%-6s raftlab %.*s\n", form == command->usage ? "usage:" : "",
+               length, form);
+        form += length + (form[length] == '\n');
     }
     print_section(command->about);
     print_section("Options:");
     for (size_t i = 0; i < count; i++) {
         const struct option_row *row = rows[i];
-        int used =
-            printf("  %s%s%s %s", row->name, row->alias ? ", " : "",
-                   row->alias ? row->alias : "", row->value ? row->value : "");
-        bool fits = used + 2 <= HELP_COLUMN;
-        printf("%s%*s", fits ? "" : "\n",
-               fits ? HELP_COLUMN - used : HELP_COLUMN, "");
-        print_wrapped(row->help, HELP_COLUMN);
+        char *name =
+            text_of("  %s%s%s %s", row->name, row->alias ? ", " : "",
+                    row->alias ? row->alias : "", row->value ? row->value : "");
+        bool fits = strlen(name) + 2 <= HELP_COLUMN;
+        if (!fits) {
+            puts(name);
+        }
+        print_wrapped(WIDTH, text_of("%-*s%s\n", HELP_COLUMN, fits ? name : "",
+                                     row->help));
+        free(name);
     }
     for (const char *const *note = command->notes; *note; note++) {
         print_section(*note);

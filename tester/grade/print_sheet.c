@@ -45,15 +45,6 @@ void print_sheet_heading(const struct terms *terms)
            terms->options.verbose ? "  pass rate" : "", "points");
 }
 
-static void print_indented(const char *before, const char *text)
-{
-    while (text && *text != '\0') {
-        size_t length = strcspn(text, "\n");
-        printf("%s%.*s\n", before, (int)length, text);
-        text += length + (text[length] == '\n');
-    }
-}
-
 static void print_row(const struct terms *terms, const struct mark *mark,
                       const json_t *row)
 {
@@ -86,10 +77,10 @@ static void print_row(const struct terms *terms, const struct mark *mark,
            passed, terms->options.verbose ? 11 : 0, rate, points);
     bool as_above = mark->blocker && mark[-1].blocker == mark->blocker;
     if (mark->state != MARK_FAIL && !as_above && !undecided) {
-        print_indented("         ", mark->why);
+        text_print_lines("         ", mark->why, stdout);
     }
-    print_indented(mark->item->kind >= ITEM_RACES ? "         " : "",
-                   member_text(row, "notes"));
+    text_print_lines(mark->item->kind >= ITEM_RACES ? "         " : "",
+                     member_text(row, "notes"), stdout);
     if (json_object_get(row, "not_checked")) {
         printf("         not checked: %s\n", member_text(row, "not_checked"));
     }
@@ -294,7 +285,7 @@ static void print_test_faults(const json_t *report)
             "for the instructor: %s broke down at seed %s, policy %s (%s):\n",
             member_text(fault, "test"), member_text(fault, "seed"),
             member_text(fault, "policy"), member_text(fault, "code"));
-        print_indented("  ", member_text(fault, "what"));
+        text_print_lines("  ", member_text(fault, "what"), stdout);
     }
 }
 

@@ -70,11 +70,14 @@ static const char *command_in(const char *line)
 /* The indentation of a line's later rows. */
 static size_t hang_of(const char *line, size_t columns)
 {
+    enum { LIST_INDENT_MAX = 12 }; /* a deeper line is a column of its own */
     size_t indent = strspn(line, " ");
     size_t digits = strspn(line + indent, "0123456789");
-    size_t hang = indent == 0 ? 0 : indent + 2;
+    size_t hang = indent == 0 || indent > LIST_INDENT_MAX ? indent : indent + 2;
     if (digits > 0 && strncmp(line + indent + digits, ". ", 2) == 0) {
         hang = indent + digits + 2;
+    } else if (strncmp(line, "- ", 2) == 0) {
+        hang = 2;
     }
     for (const char *at = line + indent; (at = strstr(at, "  "));) {
         at += strspn(at, " ");
@@ -146,6 +149,12 @@ char *terminal_wrapped(const char *text, size_t columns)
     capture_begin(&capture);
     wrap(text, strlen(text), columns, &(size_t){0}, stdout);
     return capture_end(&capture);
+}
+
+void print_wrapped(size_t columns, char *text)
+{
+    wrap(text, strlen(text), columns, &(size_t){0}, stdout);
+    free(text);
 }
 
 size_t terminal_rows(const char *text, size_t columns)

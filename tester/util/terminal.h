@@ -21,6 +21,9 @@ size_t terminal_width(void);
 /* The wrapped form of a UTF-8 text; the caller frees it. */
 char *terminal_wrapped(const char *text, size_t columns);
 
+/* Print a text at a width of its own, even into a pipe, and free it. */
+void print_wrapped(size_t columns, char *text);
+
 /* The rows that a text, which may be NULL, takes once it is wrapped. */
 size_t terminal_rows(const char *text, size_t columns);
 

@@ -40,6 +40,15 @@ void text_add(char **text, const char *format, ...)
     va_end(arguments);
 }
 
+void text_print_lines(const char *prefix, const char *lines, FILE *to)
+{
+    while (lines && *lines != '\0') {
+        size_t length = strcspn(lines, "\n");
+        fprintf(to, "%s%.*s\n", prefix, (int)length, lines);
+        lines += length + (lines[length] == '\n');
+    }
+}
+
 bool text_ends_with(const char *text, const char *end)
 {
     size_t length = strlen(text), tail = strlen(end);

@@ -14,6 +14,9 @@ char *text_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void text_add(char **text, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* Print each line of a text, which may be NULL, after a prefix. */
+void text_print_lines(const char *prefix, const char *lines, FILE *to);
+
 bool text_ends_with(const char *text, const char *end);
 
 /* What follows the last slash; borrowed. */

@@ -31,19 +31,11 @@ struct description {
 
 /* ---- Words --------------------------------------------------------------*/
 
-static void print_indented(const char *text, FILE *to)
-{
-    while (*text != '\0') {
-        size_t length = strcspn(text, "\n");
-        fprintf(to, "  %.*s\n", (int)length, text);
-        text += length + (text[length] == '\n');
-    }
-}
-
 static void print_failure_of(const struct cause *cause, FILE *to)
 {
     const struct verdict *verdict = cause->verdict;
-    print_indented(verdict->what[0] ? verdict->what : verdict->run.what, to);
+    text_print_lines("  ", verdict->what[0] ? verdict->what : verdict->run.what,
+                     to);
     if (verdict->kind != VERDICT_FAIL && verdict->where[0] != '\0') {
         fprintf(to, "  in %s\n", verdict->where);
     }
@@ -51,7 +43,7 @@ static void print_failure_of(const struct cause *cause, FILE *to)
         fprintf(to, "  the rule: %s\n", cause_rule(cause)->says);
     }
     if (rule_is(cause_rule(cause), PATIENT)) {
-        print_indented(verdict->servers, to);
+        text_print_lines("  ", verdict->servers, to);
     }
 }
 
@@ -232,7 +224,7 @@ static bool shrink_and_draw(struct description *t, struct story *story)
     LAB_ASSERT(stream);
     story_print(story, stream);
     fclose(stream);
-    print_indented(text, to);
+    text_print_lines("  ", text, to);
     free(text);
     if (story->shrunk.form == SHRUNK_FOUND) {
         fputs("  the scenario breaks the same rule as the whole run, but may "

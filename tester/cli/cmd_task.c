@@ -119,11 +119,6 @@ static void add_unexplained(json_t *result, const struct tally *tally)
     }
 }
 
-static void print_nothing(struct suite *suite)
-{
-    (void)suite;
-}
-
 static bool lacks_verdict(const struct outcome *outcome)
 {
     return outcome->kind == VERDICT_UNCONFIRMED ||
@@ -178,6 +173,10 @@ static void test_ended(struct suite *suite, const struct tally *tally)
             json_object_set_new(result, "stopped", json_true());
         }
     }
+    if (tally->warned > 0) {
+        json_object_set_new(result, "warnings", json_array());
+        warnings_collect(json_object_get(result, "warnings"), tally);
+    }
     add_undecided(result, tally);
     add_unexplained(result, tally);
     member_set_text(result, "not_checked",
@@ -207,9 +206,7 @@ static int run_tests(const struct options *options, bool only_races)
         .unattended = true, /* the grader chooses among all its workers */
         .earlier_causes = earlier_causes,
         .earlier_count = earlier_count,
-        .heading = print_nothing,
         .test_ended = test_ended,
-        .all_ended = print_nothing,
     };
     return suite_main(options, &style);
 }

@@ -183,11 +183,6 @@ static void all_ended(struct suite *suite)
 
 /* ---- With --brief -------------------------------------------------------*/
 
-static void no_heading(struct suite *suite)
-{
-    (void)suite;
-}
-
 static void brief_test_ended(struct suite *suite, const struct tally *result)
 {
     table_brief(&suite->table, result);
@@ -214,7 +209,7 @@ int cmd_test(const struct options *options)
         .command = "test",
         .summarizes = true,
         .one_failure = is_brief,
-        .heading = is_brief ? no_heading : heading,
+        .heading = is_brief ? NULL : heading,
         .test_ended = is_brief ? brief_test_ended : test_ended,
         .all_ended = is_brief ? brief_all_ended : all_ended,
         .closing = options->brief ? closing_print : NULL,

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/assert.h"
 #include "tester/grade/feedback.h"
@@ -14,8 +15,10 @@
 #include "tester/run/report/print.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/report/print_table.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/policy.h"
+#include "tester/util/terminal.h"
 #include "tester/util/text.h"
 
 enum { VERDICT_WIDTH = 14 };
@@ -32,7 +35,8 @@ static int name_width(const struct rubric *rubric)
         size_t length = strlen(rubric->items[i].name);
         width = length > width ? length : width;
     }
-    return (int)width;
+    size_t columns = terminal_width(), others = VERDICT_WIDTH + 18;
+    return (int)(columns > others ? MIN(width, columns - others) : width);
 }
 
 void print_sheet_heading(const struct terms *terms)
@@ -43,6 +47,15 @@ void print_sheet_heading(const struct terms *terms)
     printf("%-*s %-*s %7s%s %7s\n", VERDICT_WIDTH, "verdict",
            name_width(&terms->rubric), "test", "passed",
            terms->options.verbose ? "  pass rate" : "", "points");
+}
+
+/* With --brief, the end of the output has the warnings and a failing seed. The
+ * notes of a search that has passed are its bounds. */
+static bool has_notes(const struct terms *terms, const struct mark *mark)
+{
+    return !is_brief(&terms->options) ||
+           (mark->state != MARK_PASS &&
+            (mark->state != MARK_FAIL || mark->item->kind >= ITEM_RACES));
 }
 
 static void print_row(const struct terms *terms, const struct mark *mark,
@@ -79,8 +92,10 @@ static void print_row(const struct terms *terms, const struct mark *mark,
     if (mark->state != MARK_FAIL && !as_above && !undecided) {
         text_print_lines("         ", mark->why, stdout);
     }
-    text_print_lines(mark->item->kind >= ITEM_RACES ? "         " : "",
-                     member_text(row, "notes"), stdout);
+    if (has_notes(terms, mark)) {
+        text_print_lines(mark->item->kind >= ITEM_RACES ? "         " : "",
+                         member_text(row, "notes"), stdout);
+    }
     if (json_object_get(row, "not_checked")) {
         printf("         not checked: %s\n", member_text(row, "not_checked"));
     }
@@ -96,15 +111,11 @@ static void print_transient(const struct options *options, const char *name)
     }
 }
 
-/* With --brief, a pass has a row only for its warnings. The notes of a search
- * that has passed are its bounds. */
 void print_mark(const struct terms *terms, const struct mark *mark)
 {
     json_t *row = mark_row(mark);
-    bool is_quiet =
-        is_brief(&terms->options) && mark->state == MARK_PASS &&
-        (mark->item->kind == ITEM_SEARCH ||
-         (mark->why[0] == '\0' && member_text(row, "notes")[0] == '\0'));
+    bool is_quiet = is_brief(&terms->options) && mark->state == MARK_PASS &&
+                    (mark->item->kind == ITEM_SEARCH || mark->why[0] == '\0');
     print_transient(&terms->options, is_quiet ? mark->item->name : "");
     if (!is_quiet) {
         print_row(terms, mark, row);
@@ -354,7 +365,8 @@ static void print_closing(const struct terms *terms, const json_t *row)
                          member_text(failure, "message"));
     bool is_race = member_is(row, "kind", "races");
     putchar('\n');
-    print_fitting(body, MESSAGE_LINES);
+    print_fitting(body, MESSAGE_LINES, 2); /* a long command, and the task */
+    ;
     fputs("Next: ", stdout);
     /* The make targets repeat a run only with the default policy and traits. */
     if (in_lab_folder() && terms->options.mixed &&
@@ -395,6 +407,19 @@ void print_sheet_interrupted(const struct terms *terms,
     json_decref(report);
 }
 
+static void print_warnings(const json_t *tests)
+{
+    json_t *warnings = json_array(), *warning;
+    for (size_t i = 0; i < json_array_size(tests); i++) {
+        const json_t *row = json_array_get(tests, i);
+        for (size_t k = 0; (warning = member_at(row, "warnings", k)); k++) {
+            warnings_add(warnings, warning);
+        }
+    }
+    warnings_print(warnings);
+    json_decref(warnings);
+}
+
 void print_sheet_end(const struct terms *terms, const json_t *report)
 {
     const struct options *options = &terms->options;
@@ -414,12 +439,15 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     }
     const json_t *cap = json_object_get(report, "safety_cap");
     if (cap) {
-        printf("safety cap %10.9g\n", -member_number(cap, "points_lost"));
+        printf("%-10s %10.9g\n", is_brief(options) ? "deduction" : "safety cap",
+               -member_number(cap, "points_lost"));
     }
     print_points("", "total", report);
     fputs(summary, stdout);
     free(summary);
-    print_inapplicable(report);
+    if (!is_brief(options)) {
+        print_inapplicable(report);
+    }
     print_test_faults(report);
     char *unexplained = sheet_unexplained(report);
     if (unexplained) {
@@ -430,11 +458,15 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
         print_situations(json_object_get(report, "situations"),
                          options->coverage);
     }
-    printf("%sseeds from %" PRIu64 ", policy %s, %.1f s%s%s\n",
+    printf("%sseeds from %" PRIu64 "%s%s, %.1f s%s%s\n",
            rubric_has_private_secret(&terms->rubric) ? "secret " : "",
-           terms->rubric.seed, terms_policy(terms),
+           terms->rubric.seed, is_brief(options) ? "" : ", policy ",
+           is_brief(options) ? "" : terms_policy(terms),
            member_number(report, "wall_s"), place ? "; report in " : "",
            place ? place : "");
+    if (is_brief(options)) {
+        print_warnings(tests);
+    }
     const json_t *costliest = print_causes(terms, report);
     print_summary(&(struct results){
         .passed = (uint64_t)member_number(report, "passed"),

@@ -380,6 +380,7 @@ enum {
     COUNTED = 10,
     FIRST_TERM = 1,
     ELECTION_RPCS = 30,
+    SLOW_BATCH_MS = 2000,
     COMMAND_RPCS = (COUNTED + 1 + 3) * 3, /* for 12 commands, 3 servers */
     IDLE_RPCS = 3 * 20,                   /* in one second */
 };
@@ -404,6 +405,7 @@ static bool count_batch(struct cluster *c)
     uint64_t values[COUNTED + 2];
     int leader = check_one_leader(c);
     uint64_t before = rpc_count(c);
+    sim_ns began = sim_now();
 
     struct raft_start first = submit(c, leader, 1);
     if (!first.is_leader) {
@@ -439,6 +441,13 @@ static bool count_batch(struct cluster *c)
     if (!all_in_term(c, first.term)) {
         return false;
     }
+    /* Heartbeats go on during a wait, so a long one explains the count. */
+    uint64_t waited_ms = (sim_now() - began) / SIM_MS;
+    REQUIRE(c, used <= COMMAND_RPCS || waited_ms < SLOW_BATCH_MS, "RPC count",
+            "commands were applied late: the test waited %" PRIu64
+            " ms for them, while the servers received %" PRIu64
+            " RPCs; the limit is %d",
+            waited_ms, used, COMMAND_RPCS);
     REQUIRE(c, used <= COMMAND_RPCS, "RPC count",
             "the servers received %" PRIu64
             " RPCs for %d commands submitted at once; the limit is %d",

@@ -64,7 +64,7 @@ static void print_heading(const struct suite *suite,
 
 /* Repeat the run so that it ends where lab_state() reveals the violation. */
 static void print_unsafe(const struct suite *suite, const struct lab_test *test,
-                         const struct outcome *unsafe)
+                         const struct outcome *unsafe, size_t rows)
 {
     struct runner_job job = suite_job(suite, test, unsafe);
     struct options strictly = *suite->options;
@@ -89,7 +89,7 @@ static void print_unsafe(const struct suite *suite, const struct lab_test *test,
         callers_add(result->detailed, job);
         diagnosis_of(job, (struct diagnosis_options){
                               .outcome = result->detailed, .with_place = true});
-        print_screen(test, result->detailed);
+        print_screen(test, result->detailed, rows + 1); /* a long heading */
     }
     print_next(strictly, test, unsafe);
     results_release(&again);
@@ -110,13 +110,12 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
         return false;
     }
     char *lines = findings_text(&found.findings, 2);
-    print_heading(
-        suite, test, outcome,
-        "warning: the test passed, but a server took a forbidden step",
-        rule->code);
+    print_heading(suite, test, outcome,
+                  "warning: it passed, but a server made a mistake",
+                  rule->code);
     fputs(lines, stdout);
     print_step_place(&found.findings);
-    puts("  It did no harm in this run, but it can with another schedule.");
+    puts("  It did no harm in this run, but with other timing it can.");
     print_next(options, test, outcome);
     last_failure_save(&options, test, outcome->seed, suite->impl.path,
                       rule->code);
@@ -160,32 +159,37 @@ static bool check_passes(const struct suite *suite, struct findings *unread)
 
 void closing_print(struct suite *suite)
 {
-    enum { UNREAD_LINES = 4 };
+    enum { UNREAD_LINES = 4, HEADING_ROWS = 2 };
     const struct tally *first = suite_first_failed(suite);
     const struct lab_test *test;
     const struct outcome *unsafe =
         results_find(&suite->results, outcome_is_unsafe, &test);
     struct findings unread = {.server = 0};
     bool is_screen = suite->style->one_failure;
+    size_t rows = suite->rows_kept + HEADING_ROWS;
     fflush(stdout);
     if (first && is_screen) {
         const struct outcome *failed = first->detailed;
         print_heading(suite, first->test, failed, verdict_text(failed->kind),
                       failed->failure->broken->code);
-        print_screen(first->test, failed);
+        print_screen(first->test, failed, rows);
         print_next(*suite->options, first->test, failed);
     } else if (unsafe && is_screen) {
-        print_unsafe(suite, test, unsafe);
+        print_unsafe(suite, test, unsafe, rows);
     } else if (!first && !unsafe && !suite->options->real &&
                !check_passes(suite, &unread)) {
         unread.seen[0] = '\0';
         findings_shorten(&unread, UNREAD_LINES);
         char *lines = findings_text(&unread, 2);
         if (is_screen) {
-            table_warnings(&suite->results);
+            json_t *warnings = json_array();
+            for (size_t i = 0; i < suite->results.test_count; i++) {
+                warnings_collect(warnings, &suite->results.tests[i]);
+            }
+            warnings_print(warnings);
+            json_decref(warnings);
         }
-        printf("%s%s",
-               lines[0] ? "Some forbidden steps would go unnoticed:\n" : "",
+        printf("%s%s", lines[0] ? "Some mistakes would go unnoticed:\n" : "",
                lines);
         free(lines);
     }

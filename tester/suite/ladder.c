@@ -129,11 +129,6 @@ static bool select_new_tests(const json_t *steps, size_t index,
 /* A suite passes no context to the functions of its style. */
 static struct step_result found;
 
-static void print_nothing(struct suite *suite)
-{
-    (void)suite;
-}
-
 static void count_test(struct suite *suite, const struct tally *result)
 {
     (void)suite;
@@ -171,7 +166,6 @@ int ladder_try(const json_t *steps, size_t index, const struct options *options,
         .undiagnosed = true,
         .nested = true,
         .unattended = true,
-        .heading = print_nothing,
         .test_ended = count_test,
         .all_ended = find_failure,
     };

@@ -31,13 +31,13 @@ struct suite_style {
      */
     char *const *earlier_causes;
     size_t earlier_count;
-    /* Before the runs. */
+    /* Each of these may be NULL. The first is called before the runs. */
     void (*heading)(struct suite *suite);
     /* The last run of a test has ended; called in the order of the tests. */
     void (*test_ended)(struct suite *suite, const struct tally *result);
     /* After all runs, before the last line. */
     void (*all_ended)(struct suite *suite);
-    /* After that line; may be NULL. */
+    /* After that line. */
     void (*closing)(struct suite *suite);
 };
 
@@ -58,9 +58,10 @@ struct suite {
     size_t next_test;     /* the first whose end has not been shown */
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */
-    bool explained;            /* a failure has got its story */
-    bool has_variables;        /* a failure has been shown with them */
-    bool live; /* one run with --log: print its output as it arrives */
+    size_t rows_kept;   /* above the closing failure, to stay on the screen */
+    bool explained;     /* a failure has got its story */
+    bool has_variables; /* a failure has been shown with them */
+    bool live;          /* one run with --log: print its output as it arrives */
 };
 
 /* Execute a command, from the names on the command line to the exit status. */

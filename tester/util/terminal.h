@@ -34,7 +34,8 @@ void terminal_wrap_stdout(void);
  * through $RAFTLAB_PAGER, $PAGER or less, and this blocks until that ends. */
 void terminal_show(const char *text);
 
-/* Collect what is printed to stdout, unwrapped. The caller frees the text. */
+/* Collect what is printed to stdout, unwrapped. The caller frees the text.
+ * Ending changes stdout, so never pass both to one function call. */
 struct capture {
     FILE *former;
     char *text;

@@ -34,7 +34,7 @@ run make -C "$scratch/mine" replay
 grep -q '^TestInitialElection2A, seed 1: fail$' "$out"
 fact "make replay repeats the last failure" $?
 run make -C "$scratch/mine" grade PART=TestInitialElection2A SEEDS=1 RAFT=election
-[ $status = 0 ] && grep -q '^no judge has confirmed' "$out"
+[ $status = 0 ] && grep -q '^this score is a preview' "$out"
 fact "make grade does without the judge" $?
 run make -C "$scratch/mine" run RAFT=election
 grep -q '^0 passed, 0 failed, 20 not applicable, so nothing was tested$' "$out"
@@ -61,7 +61,7 @@ pasted() { (cd "$folder" && sh -c "$(sed -n "s/^ *$1: //p" "$scratch/said" | hea
 
 expect 0 '^Begin with: ' "$home/build/plain/raftlab" new "$folder"
 cp "$out" "$scratch/said"
-SEEDS=1 RAFT=election expect 2 '^Step 8 of ' pasted 'Begin with'
+SEEDS=1 RAFT=election expect 2 '^Task 8 of ' pasted 'Begin with'
 expect 2 '^0 passed, 3 failed' there 2A ARGS=--verbose
 cp "$out" "$scratch/said"
 expect 1 '^TestInitialElection2A, seed 1: fail$' pasted replay
@@ -75,11 +75,11 @@ expect 0 '^E103' there explain CODE=E103
 expect 0 '^1 passed' there test race RAFT=election TEST=TestInitialElection2A
 mv "$folder/what-if.json" "$folder/what if.json"
 expect 2 ' 1 not applicable, so nothing was tested$' there run RAFT=election SCENARIO='what if.json'
-expect 0 '^no judge has confirmed' there grade RAFT=election PART=TestInitialElection2A
+expect 0 '^this score is a preview' there grade RAFT=election PART=TestInitialElection2A
 expect 0 '^Hand in lab .*/handin/raft.zip$' there handin
 expect 0 '^ok +headers' there doctor
 expect 0 'cd kvraft' there lab
-expect 2 '^Step 1 of 13' there -C kvraft next
+expect 2 '^Task 1 of 13' there -C kvraft next
 # make signals it a second time, and only some tries hit its clean-up.
 for _ in {1..30}; do
     expect 0 'http://127.0.0.1' until_served there play

@@ -53,13 +53,13 @@ bad failed_assert crash 'rf->count < BAD_COUNT'
 bad bad_record 'memory error' 'server0/raft_make passes pieces.list with 1 element of 8 bytes where it has no memory'
 bad sleeps_in_make timeout 'raft_make of server 0 was called at 0.000000 s and has not returned by 300.000'
 grep -q '^    server 0: starting, ' "$out" &&
-    grep -q '^    servers 1, 2, 3, 4, 5, 6: not started, ' "$out"
+    grep -q '^    servers 1 to 6: not started, ' "$out"
 fact "servers in raft_make are called starting, others not started" $?
 bad ends_thread misuse 'pthread_exit\(\) ended the thread server0/raft_make'
 bad memory_hog memory 'memory'
 bad closes_all fail 'leader'
 bad chatty fail 'one leader' --json "$scratch/chatty.json"
-grep -q '^    servers 3, 4, 5, 6: up, connected, not leader, in term 1 when asked at 6[01]\.[0-9]* s,' "$out"
+grep -q '^    servers 3 to 6: up, not leader, in term 1 when asked at 6[01]\.[0-9]* s,' "$out"
 fact "chatty: a server that does not lead is not called a leader" $?
 ! grep -q 'says line' "$out"
 fact "chatty: its output is left out" $?

@@ -38,12 +38,12 @@ marked pass 7
 marked 'not run' 17
 has '^2B: replicate the log$'
 fact 'no row is too wide' $(($(wc -L <"$out") > 80))
-tail -n 5 "$out" | grep -q '^Step 8 of 25: '
+tail -n 5 "$out" | grep -q '^Task 8 of 25: '
 fact 'the last rows name the next step' $?
 LIST=1 expect 2 '^Next: make why$' student next
 has_no 'not run'
-tail -n 2 "$out" | grep -qE '^You are at step 1 of 25 \(README.md:[0-9]+\)\.$'
-fact 'the step is named again below its failure' $?
+tail -n 23 "$out" | grep -q '^Task 1 of 25: '
+fact 'the task is on the screen with its failure' $?
 
 expect 0 'cd 0-warmup' student lab NAME=0-warmup
 warm_up() { tests/stages/cut.sh 0-warmup "$1" >"$scratch/draft" && mv "$scratch/draft" "$mine/0-warmup/warmup.c"; }
@@ -63,8 +63,8 @@ watch_an_edit() (
     wait
 )
 warm_up 0B
-expect 0 '^Step 3 of 5: ' watch_an_edit
-has '^Step 4 of 5: '
+expect 0 '^Task 3 of 5: ' watch_an_edit
+has '^Task 4 of 5: '
 
 # ---- The stories need neither a working Raft nor a server ----
 

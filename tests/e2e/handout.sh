@@ -81,7 +81,7 @@ cat >"$scratch/staff/raft.json" <<'T'
     {"test": "TestStrictLateAppend", "visibility": "hidden"}]}]}
 T
 expect 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff" LABS='0-warmup raft kvsrv1 lock pb'
-expect 2 '^Step 1 of ' student pb next
+expect 2 '^Task 1 of ' student pb next
 holds 'no link in it is broken' tools/site/links.py "$kit"
 refuses 'is no empty folder'
 
@@ -123,7 +123,7 @@ expect 0 "$everything" student 0-warmup grade SEEDS=2
 
 expect 2 "$nothing" student raft grade
 has 'no connected server became leader'
-expect 2 '^Step 1 of 7: a candidate asks for votes' student raft next
+expect 2 '^Task 1 of 7: a candidate asks for votes' student raft next
 cp tests/plugins/compact/raft.c "$kit/raft"
 expect 0 "$everything" student raft next
 has '^You have finished this lab'

@@ -81,7 +81,7 @@ sed -e '/^bool library_change/,/^}/d' -e '/^void library_transfer/,/^}/d' \
     examples/hostkit/raftcore.c >"$scratch/idle.c"
 host idle "$scratch/idle.c" "${with_core[@]}"
 shows 1 '^finding 1: ' "${hunt[@]}" --impl "$scratch/idle.so" -o "$scratch/idle"
-has_no '^(seen|finding).*, with (membership changes|transfers)'
+has_no '^(found|finding).*, with (membership changes|transfers)'
 
 # ---- Borrowed entries, with every access of the kit and the adapter watched ----
 

@@ -37,7 +37,7 @@ cd "$scratch" || exit 2
 # ---- Findings ----
 
 shows 1 '^finding 1: ' hunt --impl ./figure8.so --seeds 1 -j 1 "${unhurried[@]}"
-has '^    TestStrictFigure8Small: 1 of 1 runs, first at seed 1'
+has '^    TestStrictFigure8Small: 1 of 1 runs$'
 sed -n '/^raftlab /,$p' "$out" >printed
 holds 'the report is what was printed' diff printed hunt-1/report.txt
 mapfile -t commands < <(sed -nE 's/^  (scenario|the whole run|no scenario.*the tape): //p' hunt-1/report.txt)
@@ -149,7 +149,7 @@ patched deadlocks pre-vote
 
 # One bug shows in the tests of members and in those of transfers.
 shows 1 '^1 finding in' hunt --impl ./sole.so --seeds 3 -j 1 -o one "${unhurried[@]}"
-has '^seen: election safety .E101., with transfers'
+has '^found: election safety .E101., with transfers'
 has '^    TestTransferChurn: '
 holds 'it has one story' test "$(echo one/[0-9]*)" = 'one/1-E101.html one/1-E101.json'
 

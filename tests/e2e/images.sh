@@ -86,7 +86,7 @@ holds "the repository's image is built" arrive . raftlab || facts_exit
 expect 0 '^student$' inside 'id -un'
 expect 0 "$everything" inside 'make grade'
 holds 'it has all that make check needs' inside 'tools/deps.sh check course redis'
-expect 2 '^Step 1 of ' inside 'rm -rf mine; ./raftlab new mine; make -C mine next'
+expect 2 '^Task 1 of ' inside 'rm -rf mine; ./raftlab new mine; make -C mine next'
 plays 'make play'
 expect 0 '^The handout is in' inside "rm -rf staff handout; ./raftlab new --course staff
     sed -i 's/\"raft\": {}/&, \"kvraft\": {}/' staff/course.json
@@ -98,7 +98,7 @@ holds "the handout's image is built" arrive "$folder/handout" labs || facts_exit
 expect 0 '^student$' inside 'id -un'
 expect 0 '^ok +run' inside 'make doctor'
 cp course/labs/raft/raft.c "$folder/raft"
-expect 2 '^Step 1 of ' inside 'make -C raft next'
+expect 2 '^Task 1 of ' inside 'make -C raft next'
 cp examples/raft/raft.c "$folder/raft"
 expect 0 "$everything" inside 'make -C raft grade PART=2A SEEDS=1'
 expect 0 '^Hand in' inside 'make -C raft handin'

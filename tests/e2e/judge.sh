@@ -168,7 +168,7 @@ else
 fi
 choose finds_memory
 shows 0 '^1 passed' test "${forged[@]}"
-shows 0 '^no judge has confirmed' grade "${forged[@]}" --no-judge --report "$scratch/unjudged.json"
+shows 0 '^this score is a preview' grade "${forged[@]}" --no-judge --report "$scratch/unjudged.json"
 for forgery in finds_memory not_applicable unknown claims_any_kind; do
     choose $forgery
     (cd "$scratch" && "$lab" grade 2A --seeds 2 --impl forge.so) >"$out" 2>&1

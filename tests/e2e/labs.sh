@@ -118,10 +118,10 @@ shows 0 '^1 passed' test --course c --lab chain2
 
 # ---- The description of a course's own lab ----
 
-shows 0 '^4 steps pass' next --course c --lab abd
+shows 0 '^4 tasks pass' next --course c --lab abd
 describe() { echo "{\"format\": \"raftlab-lab/1\", $1}" >c/labs/abd/lab.json; }
 describe '"steps": [{"name": "all of it", "tests": ["basic", "hard"]}]'
-shows 1 '^Step 1 of 2: all of it' next --course c --lab abd --impl c/labs/abd/abd.c
+shows 1 '^Task 1 of 2: all of it' next --course c --lab abd --impl c/labs/abd/abd.c
 describe '"steps": [{"name": "once", "tests": ["basic"]}, {"name": "again", "tests": ["basic"]}]'
 shows 0 '^  untested +2  again$' next --list --course c --lab abd --seeds 1
 while IFS='|' read -r members message; do

@@ -57,10 +57,10 @@ take_out() {
     sed -i "$1" "$draft"/* && [ "$before" != "$(cat "$draft"/*)" ]
 }
 
-# stops_at <step> [option...]: all earlier steps pass. Step $count + 1 is the grade.
+# stops_at <step> [option...]: all earlier tasks pass. Step $count + 1 is the grade.
 stops_at() {
-    shows $(($1 <= count)) "^Step $1 of $((count + 1)): " next --lab "$name" "${seeds[@]}" "${@:2}"
-    [ "$1" = 1 ] || has "^$(($1 - 1)) steps? pass"
+    shows $(($1 <= count)) "^Task $1 of $((count + 1)): " next --lab "$name" "${seeds[@]}" "${@:2}"
+    [ "$1" = 1 ] || has "^$(($1 - 1)) tasks? pass"
 }
 
 # The rows are read backwards, so that a draft also lacks the work of all later steps.

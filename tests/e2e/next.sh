@@ -14,7 +14,7 @@ mine=$scratch/mine
 in_lab() { make -s -C "$mine/$1" "${@:2}"; }
 
 # stops_at <lab's folder> <name of the step>
-stops_at() { expect 2 "^Step [0-9]+ of [0-9]+: $2\.$" in_lab "$1" next SEEDS=1; }
+stops_at() { expect 2 "^Task [0-9]+ of [0-9]+: $2\.$" in_lab "$1" next SEEDS=1; }
 
 # raft <stage> [edit for sed] [-DNAME], and kvraft likewise: the learner's code.
 raft() { tests/stages/cut.sh raft "$1" "${@:3}" | sed "${2-}" >"$mine/raft.c"; }
@@ -50,14 +50,14 @@ dead_links() {
 shows 0 '^Begin with: cd .*/mine && make next$' new "$mine"
 expect 0 '^## When a test fails' cat "$mine/DEBUGGING.md"
 stops_at . 'a candidate asks for votes'
-has "^Read README.md:$(grep -n 'Give the fields' "$mine/README.md" | cut -d: -f1), under \"2A: elect a leader\""
+has "^README.md:$(grep -n 'Give the fields' "$mine/README.md" | cut -d: -f1) describes this task, under \"2A: elect a leader\""
 has 'still returns term 0'
 expect 2 '^TestStepCandidate, seed 1: fail' in_lab . replay
 
 # An edit takes the work of one step out of a solution.
 raft 2A 's/rand() % TIMEOUT_SPREAD_MS/0/' && stops_at . 'election timeouts are random'
 raft 2A && stops_at . 'the leader accepts a command'
-has '^7 steps pass\.$'
+has '^7 tasks pass\.$'
 expect 0 '^These were the basic tests. Next: make grade PART=2A$' in_lab . 2A SEEDS=1
 if thorough; then
     raft 2B && stops_at . 'a server restarts from its saved state'
@@ -84,7 +84,7 @@ thorough || facts_exit
 
 stops_at kvraft 'a single server answers a get'
 has '\.\./raft\.c'
-has '^This step assumes that you have finished: raft\.$'
+has '^This task assumes that you have finished: raft\.$'
 has 'seed 1: timeout \(E907\)$'
 expect 2 '^total +0 of +110 ' in_lab kvraft grade SEEDS=1
 has_no RSM
@@ -104,7 +104,7 @@ expect 0 '^You have finished this lab' in_lab kvsrv1 next SEEDS=1
 tests/stages/cut.sh lock reliable >"$mine/lock/lock.c"
 stops_at lock 'a client finds out that its uncertain put took the lock'
 tests/stages/cut.sh lock lock >"$mine/lock/lock.c"
-expect 0 '^Step 4 of 4: make grade$' in_lab lock next SEEDS=1
+expect 0 '^Task 4 of 4: make grade$' in_lab lock next SEEDS=1
 has '^You have finished this lab. Next: "make lab" adds the lab shardctrler\.$'
 expect 0 'Next: make grade PART=lock$' in_lab . lock SEEDS=1
 expect 0 '^pass +TestManyClientsReliableLock' in_lab lock test SEEDS=1
@@ -140,9 +140,9 @@ raft 2C "" -DSAVE_TAIL
 stops_at kvraft 'snapshots keep the log short'
 raft 2D "" -DSAVE_TAIL && kvraft 3B
 holds 'the solutions compile' in_lab kvraft build/lab.so
-shows 0 '^12 steps pass' next --lab kvraft --impl "$mine/kvraft/build/lab.so" --seeds 1
+shows 0 '^12 tasks pass' next --lab kvraft --impl "$mine/kvraft/build/lab.so" --seeds 1
 for plugin in build/plain/{raft,zoo/*,mutants/right/polling-*}.so; do
-    shows 0 '^24 steps pass' next --impl "$plugin" --seeds 1
+    shows 0 '^24 tasks pass' next --impl "$plugin" --seeds 1
 done
 
 if needs c++; then

@@ -65,7 +65,7 @@ shows 0 'The handout is in' handout given --course course --labs 'raft my-lab' -
 expect 1 '^0$' grep -c TestFollowerReturns "given/raftlab/raftlab-$(uname -m)"
 expect 0 'PART=' sh -c 'cat given/README.md && make -s -C given/my-lab help && make -s -C given help LABS=my-lab'
 has_no 2A
-expect 2 'Step 1 of 2: tickets keep rising' make -s -C given/my-lab next
+expect 2 'Task 1 of 2: tickets keep rising' make -s -C given/my-lab next
 expect 2 'needs a Raft' make -s -C given/my-lab play
 cp course/labs/my-lab/solution/my-lab.c given/my-lab
 expect 0 'You have finished' make -s -C given/my-lab next

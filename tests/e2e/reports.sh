@@ -43,7 +43,7 @@ has '^E101  election safety'
 
 plant -
 expect 0 '^8 passed, 0 failed$' student 2C SEEDS=1
-has_no 'forbidden|not checked'
+has_no 'mistake|not checked'
 
 # ---- One cause, at the line of the mistake ----
 
@@ -90,7 +90,7 @@ has '^to see the earlier changes'
 # ---- A pass with a forbidden step ----
 
 plant c2
-expect 0 '^Test.*2C, seed 1: warning: .* forbidden step \(W107\)' student 2C SEEDS=1
+expect 0 '^Test.*2C, seed 1: warning: .* made a mistake \(W107\)' student 2C SEEDS=1
 has '^8 passed, 0 failed$'
 has '^  mistake: .* before a majority had acknowledged an entry of its own term'
 has 'became visible in .*try_commit \(raft.c:148\)'
@@ -220,7 +220,7 @@ persists '^  not checked: replies to AppendEntries'
 has_no '^  mistake: '
 
 plant - "$compact" 's/leader_commit/lc/g'
-expect 0 '^Some forbidden steps would go unnoticed' student test TEST=TestBasicAgree2B SEEDS=1
+expect 0 '^Some mistakes would go unnoticed' student test TEST=TestBasicAgree2B SEEDS=1
 has 'RAFT_NAMES\("lc=leader_commit"\);$'
 
 plant extra-reply-field "$compact" '/^void on_InstallSnapshot/,/^}/ s/^\{/{ reply->last_index = 9;/'

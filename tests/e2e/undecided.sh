@@ -57,7 +57,7 @@ has 'explain E909 --course staff --lab abd$'
 shows 0 '^total +10 of +10 ' grade "${course[@]}" --verify
 has 'other seeds replaced 1 run '
 json_has report.json '.replaced == 1 and .provisional == null and .tests[1].runs[0].seed == "1000000003"'
-shows 0 '^2 steps pass' next --seed 3 --seeds 1 "${course[@]}"
+shows 0 '^2 tasks pass' next --seed 3 --seeds 1 "${course[@]}"
 
 # The other seed counts as the first would have.
 rubric TestOrWrong 1

@@ -12,7 +12,7 @@ static void put_life(struct text *text, const struct server_state *state)
         [SERVER_WITHOUT_RAFT] = "without a Raft",
         [SERVER_CRASHED] = "crashed",
         [SERVER_DISCONNECTED] = "up, disconnected",
-        [SERVER_CONNECTED] = "up, connected",
+        [SERVER_CONNECTED] = "up", /* a partition may still cut it off */
     };
     const char *before = "up, cannot send to server ";
     if (state->closed == 0 || state->life != SERVER_CONNECTED) {

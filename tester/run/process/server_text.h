@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "tester/cluster/harness/verdict.h"
 
-/* Append "up, connected, leader in term 2, ...", without the saved sizes. */
+/* Append "up, leader in term 2, ...", without the saved sizes. */
 void put_server_state(struct text *text, const struct server_state *state);
 
 /* Write verdict->servers from its states, which verdict_take() has checked. */

@@ -45,8 +45,9 @@ size_t print_fact(const char *rule, const char *what,
 /* The source line of a forbidden step, if it is known. Returns 1 or 0. */
 size_t print_step_place(const struct findings *findings);
 
-/* What matters most of a failure, in at most 18 lines, to follow a heading. */
-void print_screen(const struct lab_test *test, const struct outcome *outcome);
+/* What matters most of a failure, in at most 18 lines, for print_fitting(). */
+void print_screen(const struct lab_test *test, const struct outcome *outcome,
+                  size_t rows_above);
 
 /* The text may be NULL. */
 size_t count_lines(const char *text);
@@ -56,7 +57,7 @@ size_t count_lines(const char *text);
 size_t print_lines(const char *text, int indent, size_t most);
 
 /* The same without an indent. On a terminal it prints only so many lines that
- * the first stays on the screen, with a heading before and a command after. */
-void print_fitting(const char *text, size_t most);
+ * a command fits after them, and the other rows stay on the screen. */
+void print_fitting(const char *text, size_t most, size_t other_rows);
 
 #endif

@@ -13,7 +13,7 @@ struct group {
     char state[256];
     int rank; /* the lowest are shown first */
     size_t count;
-    char numbers[64]; /* "0, 2" */
+    uint64_t members; /* a bit for each server */
     bool shown;
 };
 
@@ -36,9 +36,22 @@ static void add_server(struct group *groups, size_t *count,
         group++;
     }
     *count += group == last;
-    size_t used = strlen(group->numbers);
-    snprintf(group->numbers + used, sizeof(group->numbers) - used, "%s%d",
-             group->count++ > 0 ? ", " : "", state->index);
+    group->count++;
+    group->members |= UINT64_C(1) << state->index;
+}
+
+/* As in "0, 2 to 5". */
+static void print_numbers(uint64_t members)
+{
+    for (const char *before = " "; members != 0; before = ", ") {
+        int first = __builtin_ctzll(members), last = first;
+        while (last < 63 && (members >> (last + 1) & 1)) {
+            last++;
+        }
+        last = last - first >= 2 ? last : first;
+        printf(last > first ? "%s%d to %d" : "%s%d", before, first, last);
+        members &= ~UINT64_C(1) << last;
+    }
 }
 
 /* ---- With shards: one line for each group --------------------------------*/
@@ -122,8 +135,9 @@ size_t print_servers(const struct server_state *states, size_t servers,
     }
     for (size_t i = 0; i < count; i++) {
         if (groups[i].shown) {
-            printf("    server%s %s: %s\n", groups[i].count > 1 ? "s" : "",
-                   groups[i].numbers, groups[i].state);
+            printf("    server%s", groups[i].count > 1 ? "s" : "");
+            print_numbers(groups[i].members);
+            printf(": %s\n", groups[i].state);
         } else {
             omitted += groups[i].count;
         }

@@ -6,14 +6,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "base/bytes.h"
 #include "tester/run/report/causes.h"
+#include "tester/util/text.h"
 
 enum {
     VERDICT_WIDTH = 8,
     DIRECTED_WIDTH = 14, /* "not applicable" */
     WIDE_EXTRA = 75,     /* columns beside name and seed in a wide table */
+    NARROW_EXTRA = 37,   /* and beside verdict and name in a narrow one */
     OPS_WIDTH = 8,       /* more of them if some tests have operations */
     SEEDS_LISTED = 10,
 };
@@ -54,7 +56,24 @@ struct table table_for(const struct look *look, const struct results *results)
     int wide = table.verdict_width - VERDICT_WIDTH + table.name_width +
                table.seed_width + WIDE_EXTRA + (table.ops ? OPS_WIDTH : 0);
     table.narrow = look->columns > 0 && look->columns < wide;
+    if (table.narrow) {
+        int room = look->columns - VERDICT_WIDTH - NARROW_EXTRA;
+        table.verdict_width = VERDICT_WIDTH;
+        table.name_width = MIN(table.name_width, MAX(room, 4));
+    }
     return table;
+}
+
+/* Follows a verdict. After a name that is too long for its column, the row goes
+ * on in the next line. Returns the column at which it does. */
+static int print_name(const struct table *table, const char *verdict,
+                      const struct lab_test *test)
+{
+    int end = table->verdict_width + 1 + table->name_width;
+    int used = MAX(table->verdict_width, (int)strlen(verdict));
+    used += printf(" %s", test->name);
+    printf("%s%*s", used > end ? "\n" : "", used > end ? end : end - used, "");
+    return end;
 }
 
 /* Print the first seed at which a directed test was not applicable, and why. */
@@ -77,12 +96,12 @@ static void print_not_applicable(const struct results *results,
 
 void table_run_heading(const struct table *table)
 {
-    printf("%-*s %-*s ", table->verdict_width, "verdict", table->name_width,
+    printf("%-*s %-*s", table->verdict_width, "verdict", table->name_width,
            "test");
     if (table->narrow) {
-        printf("%7s %6s %6s %16s\n", "virtual", "wall", "RPCs", "hash");
+        printf("%7s %6s%6s %16s\n", "virtual", "wall", "RPCs", "hash");
     } else {
-        printf("%9s %8s %5s %7s %9s %7s %s%*s %16s\n", "virtual", "wall",
+        printf(" %9s %8s %5s %7s %9s %7s %s%*s %16s\n", "virtual", "wall",
                "peers", "RPCs", "bytes", "commits",
                table->ops ? "    ops " : "", table->seed_width, "seed", "hash");
     }
@@ -100,10 +119,9 @@ static const char *hash_text(uint64_t hash)
 }
 
 /* The first passed run with notes; NULL: there is none. */
-static const struct outcome *first_warned(const struct results *results,
-                                          const struct tally *result)
+static const struct outcome *first_warned(const struct tally *result)
 {
-    for (uint64_t k = 0; result->warned > 0 && k < results->seed_count; k++) {
+    for (uint64_t k = 0; result->warned > 0 && k < result->seeds; k++) {
         const struct outcome *outcome = &result->outcomes[k];
         if (outcome->kind == VERDICT_PASS && outcome->notes) {
             return outcome;
@@ -118,7 +136,7 @@ static const struct tally *shown_before(const struct results *results,
                                         const struct note *note)
 {
     for (const struct tally *test = results->tests; test < result; test++) {
-        const struct outcome *outcome = first_warned(results, test);
+        const struct outcome *outcome = first_warned(test);
         for (uint32_t i = 0; outcome && i < outcome->notes->count; i++) {
             if (notes_agree(&outcome->notes->at[i], note)) {
                 return test;
@@ -134,7 +152,7 @@ static const struct tally *print_new_notes(const struct results *results,
                                            const struct tally *result,
                                            const char *before)
 {
-    const struct outcome *outcome = first_warned(results, result);
+    const struct outcome *outcome = first_warned(result);
     const struct tally *earlier = NULL;
     bool printed = false;
     for (uint32_t i = 0; outcome && i < outcome->notes->count; i++) {
@@ -155,12 +173,12 @@ void table_run(const struct table *table, const struct results *results,
     const struct lab_stats *stats = &outcome->stats;
     int servers = stats->servers > 0 ? stats->servers : test->servers;
     print_verdict(table->look, outcome->kind, table->verdict_width);
-    printf(" %-*s ", table->name_width, test->name);
+    print_name(table, verdict_text(outcome->kind), test);
     if (table->narrow) {
-        printf("%6.1fs %5.3fs %6" PRIu64 " %16s\n", seconds(outcome->now),
+        printf("%6.1fs %5.2fs%6" PRIu64 " %16s\n", seconds(outcome->now),
                outcome->wall_s, stats->rpcs, hash_text(outcome->hash));
     } else {
-        printf("%7.3f s %6.3f s %5d %7" PRIu64 " %9" PRIu64 " %7" PRIu64 " ",
+        printf(" %7.3f s %6.3f s %5d %7" PRIu64 " %9" PRIu64 " %7" PRIu64 " ",
                seconds(outcome->now), outcome->wall_s, servers, stats->rpcs,
                stats->rpc_bytes, stats->commits);
         if (table->ops) {
@@ -272,7 +290,7 @@ static void print_unknown(const struct tally *result)
 static void print_warned(const struct results *results,
                          const struct tally *result)
 {
-    const struct outcome *outcome = first_warned(results, result);
+    const struct outcome *outcome = first_warned(result);
     if (!outcome) {
         return;
     }
@@ -287,9 +305,9 @@ static void print_warned(const struct results *results,
     }
 }
 
-/* The columns that both forms of a test's line have. */
-static void print_tally(const struct table *table, const struct tally *result,
-                        bool is_unsafe)
+/* The columns that both forms of a test's line have; returns their width. */
+static int print_tally(const struct table *table, const struct tally *result,
+                       bool is_unsafe, int passed_width)
 {
     char passed[48];
     enum verdict_kind kind = VERDICT_PASS;
@@ -312,14 +330,15 @@ static void print_tally(const struct table *table, const struct tally *result,
     } else {
         print_verdict(table->look, kind, table->verdict_width);
     }
-    printf(" %-*s %13s", table->name_width, result->test->name, passed);
+    int used = print_name(table, verdict_text(kind), result->test);
+    return used + printf(" %*s", passed_width, passed);
 }
 
 void table_test(const struct table *table, const struct results *results,
                 const struct tally *result)
 {
     struct mean mean = mean_of(results, result);
-    print_tally(table, result, false);
+    print_tally(table, result, false, 13);
     printf(" %7.3f s %7" PRIu64 "\n", seconds(mean.now), mean.rpcs);
     table_test_notes(results, result);
 }
@@ -332,32 +351,67 @@ void table_brief(const struct table *table, const struct tally *result)
         unsafe = outcome_is_unsafe(outcome) ? outcome : unsafe;
         unfit = outcome->kind == VERDICT_NOT_APPLICABLE ? outcome : unfit;
     }
-    print_tally(table, result, unsafe != NULL);
+    int used = print_tally(table, result, unsafe != NULL,
+                           2 * digits(result->seeds) + 2);
+    char *cause = NULL;
     if (result->detailed) {
-        printf("  seed %" PRIu64 ": %s", result->detailed->seed,
-               result->detailed->failure->cause);
+        cause = text_of("seed %" PRIu64 ": %s", result->detailed->seed,
+                        result->detailed->failure->cause);
     } else if (unsafe) {
-        printf("  seed %" PRIu64 ": %s (%s)", unsafe->seed,
-               revealed_rule(unsafe)->name, revealed_rule(unsafe)->code);
+        cause =
+            text_of("seed %" PRIu64 ": %s (%s)", unsafe->seed,
+                    revealed_rule(unsafe)->name, revealed_rule(unsafe)->code);
     } else if (unfit) {
-        printf("  seed %" PRIu64 " is not applicable: %.*s", unfit->seed,
-               (int)strcspn(unfit->failure->what, "\n"), unfit->failure->what);
+        cause = text_of("seed %" PRIu64 " is not applicable: %.*s", unfit->seed,
+                        (int)strcspn(unfit->failure->what, "\n"),
+                        unfit->failure->what);
     }
-    putchar('\n');
+    int columns = table->look->columns;
+    if (cause && columns > 0 && used + 2 + (int)strlen(cause) > columns) {
+        printf("\n%*s", VERDICT_WIDTH + 1, "");
+    }
+    printf("%s%s\n", cause ? "  " : "", cause ? cause : "");
+    free(cause);
 }
 
-void table_warnings(const struct results *results)
+/* One slip in a loop shows in many threads and at several lines, so all notes
+ * of one rule count as one warning. */
+void warnings_add(json_t *warnings, json_t *warning)
 {
-    for (size_t i = 0; i < results->test_count; i++) {
-        const struct tally *result = &results->tests[i];
-        const struct outcome *outcome = first_warned(results, result);
-        char before[256];
-        if (outcome) {
-            snprintf(before, sizeof(before),
-                     "warning in %s, seed %" PRIu64 ": ", result->test->name,
-                     outcome->seed);
-            print_new_notes(results, result, before);
-        }
+    if (!element_with(warnings, "rule", member_text(warning, "rule"))) {
+        json_array_append(warnings, warning);
+    }
+}
+
+void warnings_collect(json_t *warnings, const struct tally *result)
+{
+    const struct outcome *outcome = first_warned(result);
+    for (uint32_t i = 0; outcome && i < outcome->notes->count; i++) {
+        json_t *warning =
+            json_pack("{s:s, s:o}", "test", result->test->name, "seed",
+                      json_sprintf("%" PRIu64, outcome->seed));
+        member_set_text(warning, "rule", outcome->notes->at[i].rule);
+        member_set_text(warning, "what", outcome->notes->at[i].what);
+        warnings_add(warnings, warning);
+        json_decref(warning);
+    }
+}
+
+void warnings_print(const json_t *warnings)
+{
+    size_t count = json_array_size(warnings);
+    for (size_t i = 0; i < count; i++) {
+        const json_t *warning = json_array_get(warnings, i);
+        const char *name = member_text(warning, "rule");
+        const struct rule *rule = rule_built_in(name);
+        printf("warning in %s, seed %s%s%s%s\n  %s%s%s\n",
+               member_text(warning, "test"), member_text(warning, "seed"),
+               rule ? " (" : "", rule ? rule->code : "", rule ? "):" : ":",
+               name, name[0] ? ": " : "", member_text(warning, "what"));
+    }
+    if (count > 0) {
+        printf("There %s %zu warning%s. Warnings cost no points.\n",
+               count == 1 ? "is" : "are", count, count == 1 ? "" : "s");
     }
 }
 

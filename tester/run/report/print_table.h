@@ -3,6 +3,8 @@
 #ifndef TESTER_RUN_REPORT_PRINT_TABLE_H
 #define TESTER_RUN_REPORT_PRINT_TABLE_H
 
+#include <jansson.h>
+
 #include "tester/run/report/print.h"
 
 /* The columns. On a narrow terminal a table has fewer, so that lines do not
@@ -33,7 +35,10 @@ void table_test_notes(const struct results *results,
  */
 void table_brief(const struct table *table, const struct tally *result);
 
-/* For such a table: each warning of the passing runs, once. */
-void table_warnings(const struct results *results);
+/* For such a table and for a grade: a list with one warning for each rule, as
+ * docs/reports.md describes it. It is printed with its length. */
+void warnings_add(json_t *warnings, json_t *warning);
+void warnings_collect(json_t *warnings, const struct tally *result);
+void warnings_print(const json_t *warnings);
 
 #endif

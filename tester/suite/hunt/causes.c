@@ -216,7 +216,7 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
                                 .feature = feature,
                                 .verdict = lab_xmalloc(sizeof(*verdict))};
         char *title = cause_title(cause);
-        printf("seen: %s\n", title);
+        printf("found: %s\n", title);
         fflush(stdout);
         free(title);
     }

@@ -25,11 +25,9 @@ static void print_cause(const struct hunt *hunt, size_t number, FILE *to)
     for (size_t i = 0; i < cause->group_count && i < TESTS_NAMED; i++) {
         const struct run_group *group = &cause->groups[i];
         bool is_other = strcmp(group->signature.rule, own_rule) != 0;
-        fprintf(to,
-                "    %s: %" PRIu64 " of %" PRIu64
-                " runs, first at seed %" PRIu64 "%s%s\n",
+        fprintf(to, "    %s: %" PRIu64 " of %" PRIu64 " runs%s%s\n",
                 group->hunted->test->name, group->count, group->hunted->runs,
-                group->first_seed, is_other ? ", with " : "",
+                is_other ? ", with " : "",
                 is_other ? group->signature.rule : "");
     }
     if (cause->group_count > TESTS_NAMED) {

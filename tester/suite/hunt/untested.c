@@ -9,7 +9,7 @@
 #include "tester/suite/hunt/hunt.h"
 #include "tester/util/text.h"
 
-enum { LINE_COLUMNS = 100 };
+enum { LINE_COLUMNS = 80 };
 
 /* These return a reason for the caller to free, or NULL. */
 static char *why_not_applicable(const struct hunted *hunted)

@@ -79,11 +79,6 @@ static void all_ended(struct suite *suite)
     }
 }
 
-static void no_heading(struct suite *suite)
-{
-    (void)suite;
-}
-
 static void no_line(struct suite *suite, const struct tally *tally)
 {
     (void)suite;
@@ -99,7 +94,6 @@ static int run_once(struct attempt *attempt, const struct plan *plan,
         .undiagnosed = true,
         .nested = true,
         .unattended = true,
-        .heading = no_heading,
         .test_ended = no_line,
         .all_ended = all_ended,
     };

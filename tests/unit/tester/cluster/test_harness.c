@@ -354,7 +354,7 @@ static const struct verdict *time_out(int test_limit_s, int run_limit_s)
         (struct lab_run){.time_limit_s = run_limit_s});
     ck_assert_int_eq(verdict->kind, VERDICT_TIMEOUT);
     ck_assert_int_eq(verdict->run.end, SIM_TIMEOUT);
-    ck_assert_ptr_nonnull(strstr(verdict->servers, "server 1: up, connected"));
+    ck_assert_ptr_nonnull(strstr(verdict->servers, "server 1: up, "));
     return verdict;
 }
 

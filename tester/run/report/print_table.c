@@ -70,7 +70,8 @@ static int print_name(const struct table *table, const char *verdict,
                       const struct lab_test *test)
 {
     int end = table->verdict_width + 1 + table->name_width;
-    int used = MAX(table->verdict_width, (int)strlen(verdict));
+    int used = table->verdict_width;
+    used = table->narrow ? MAX(used, (int)strlen(verdict)) : used;
     used += printf(" %s", test->name);
     printf("%s%*s", used > end ? "\n" : "", used > end ? end : end - used, "");
     return end;

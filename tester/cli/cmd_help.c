@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/terminal.h"
 #include "tester/util/text.h"
@@ -77,9 +77,7 @@ void command_print_first(FILE *to)
 static bool is_in_handout(void)
 {
     char *directory = program_directory();
-    char *path = text_of("%s/lab.mk", directory);
-    bool found = access(path, F_OK) == 0;
-    free(path);
+    bool found = file_exists(directory, "lab.mk");
     free(directory);
     return found;
 }

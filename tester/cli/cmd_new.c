@@ -14,6 +14,7 @@
 #include "tester/run/rubric/description.h"
 #include "tester/run/setup/course_start.h"
 #include "tester/run/setup/starter.h"
+#include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
@@ -77,14 +78,6 @@ static bool check_usage(const struct options *options)
     return false;
 }
 
-static bool has_file(const char *folder, const char *name)
-{
-    char *path = text_of("%s/%s", folder, name);
-    bool has = access(path, F_OK) == 0;
-    free(path);
-    return has;
-}
-
 /* ---- A learner's folder ---------------------------------------------------*/
 
 /* Write a lab at the top, or below it if there is one. Returns its folder for
@@ -92,7 +85,7 @@ static bool has_file(const char *folder, const char *name)
 static char *add_lab(const char *top, const json_t *lab, bool cxx)
 {
     const char *name = member_text(lab, "name");
-    bool is_first = !has_file(top, "lab.mk"), made = false;
+    bool is_first = !file_exists(top, "lab.mk"), made = false;
     if (!is_first && lab == starter_top_lab(top)) {
         complain("new: %s is the lab %s already", top, name);
         return NULL;
@@ -125,11 +118,11 @@ static void print_first_step(const char *folder, const json_t *lab, bool cxx)
                name, cxx && text_ends_with(name, ".c") ? "pp" : "");
     }
     printf(", and %sDEBUGGING.md helps when a test fails.\n",
-           has_file(folder, "DEBUGGING.md") ? "" : "../");
-    if (has_file(folder, "election.c")) {
+           file_exists(folder, "DEBUGGING.md") ? "" : "../");
+    if (file_exists(folder, "election.c")) {
         puts("election.c solves part 2A, so open it only if you are stuck.");
     }
-    if (member_is(lab, "name", "raft") && !has_file(folder, "../lab.mk")) {
+    if (member_is(lab, "name", "raft") && !file_exists(folder, "../lab.mk")) {
         puts("If threads or RPCs are new to you, \"make lab NAME=0-warmup\" "
              "adds a warm-up.");
     }
@@ -142,7 +135,8 @@ static bool new_lab(const char *top, const struct options *options)
 {
     const char *name = options->grade.lab ? options->grade.lab : "raft";
     const json_t *lab = shipped_lab(name);
-    bool is_new = !options->grade.lab || !has_file(top, "lab.mk"), made = false;
+    bool is_new = !options->grade.lab || !file_exists(top, "lab.mk"),
+         made = false;
     bool ok = !is_new || make_folder(top, &made);
     bool needs_others = is_new && member_at(lab, "needs", 0);
     for (size_t i = 0; ok && is_new && member_at(lab, "needs", i); i++) {
@@ -237,7 +231,7 @@ static int cmd_new(const struct options *options)
     const char *folder = options->name_count > 0 ? options->names[0] : ".";
     if (lab && options->name_count <= 1 && !options->new_host &&
         !options->cxx && !options->new_update && !options->new_protocol &&
-        has_file(folder, COURSE_FILE)) {
+        file_exists(folder, COURSE_FILE)) {
         return add_to_course(folder, lab);
     }
     bool ok =

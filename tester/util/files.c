@@ -59,6 +59,14 @@ const char *files_text(const struct files *files, const char *name)
     return NULL;
 }
 
+bool file_exists(const char *folder, const char *name)
+{
+    char *path = text_of("%s/%s", folder, name);
+    bool exists = access(path, F_OK) == 0;
+    free(path);
+    return exists;
+}
+
 bool file_read(const char *path, size_t most, struct bytes *content)
 {
     struct stat about;

@@ -25,6 +25,8 @@ void files_free(struct files *files);
 /* NULL: there is no such file. */
 const char *files_text(const struct files *files, const char *name);
 
+bool file_exists(const char *folder, const char *name);
+
 /* Read a regular file of at most `most` bytes, for the caller to free. False:
  * errno says why not. */
 bool file_read(const char *path, size_t most, struct bytes *content);

@@ -53,11 +53,8 @@ static void print_one(void *context, size_t number, const json_t *result)
     printf("%-16s  %s%s%s\n",
            result ? member_text(result, "status") : "not checked",
            check->roster->students[number]->name, note[0] ? ": " : "", note);
-    for (const char *at = member_text(result, "files"); *at != '\0';) {
-        int length = (int)strcspn(at, "\n");
-        printf("%20s%.*s\n", "", length, at);
-        at += length + (at[length] == '\n');
-    }
+    text_print_lines("                    ", member_text(result, "files"),
+                     stdout);
 }
 
 int batch_check(struct terms *terms, const struct records *records)

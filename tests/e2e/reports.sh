@@ -172,9 +172,9 @@ service() {
 }
 service k4 '^  observed: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
 has 'another command was applied at its index'
-service k1 '^  observed: that piece is from clerk_append' TestUnreliable3A
-has '" is in it twice$'
-has_no 'repeats the piece'
+service k1 '^  observed: that result repeats the piece from clerk_append' TestUnreliable3A
+has 'delivered to the service at index [0-9]+.* and index [0-9]+$'
+has_no 'that piece is from'
 ends 'make why'
 
 # ---- Names that must be declared ----

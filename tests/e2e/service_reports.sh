@@ -63,14 +63,14 @@ has '^  observed: client . got no reply to [0-9]+ calls to server .; .* Perform 
 
 plant kvraft kv-retry-runs-again
 expect 2 '^  every append once and in order: ' student kvraft test TEST=TestUnreliableOneKey3A SEEDS=1
-has "^  observed: that piece is from clerk_append..k., $(grep -m 1 -o '"x . . y"' "$out")"
-has_no 'repeats the piece'
+has '^  observed: that result repeats the piece from clerk_append..k., "x . . y"'
+has "^  observed: its .* $(grep -m 1 -oP 'piece from .*\K"x . . y"' "$out").* delivered to the service at index .* and index "
 plant shardkv shard-served-early
 expect 2 '^  observed: .* server . of group 2 answered its Access' student shardkv next
 has_no 'Order \{'
 
 changed pb 's/^ +pb->held = transfer->view;/pb->store.sessions_count = 0; &/'
-expect 2 "^  observed: that operation's Perform .* reached server [1-9] at " student pb test TEST=TestPBAtMostOnce SEEDS=5
+expect 2 "^  observed: its Perform .* reached server [1-9] at " student pb test TEST=TestPBAtMostOnce SEEDS=5
 has_no 'your code printed'
 has_no 'snapshot|§'
 expect 0 ': E501 linearizability' student pb explain

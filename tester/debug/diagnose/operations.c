@@ -119,31 +119,70 @@ static int put_requests(const struct ledger *ledger, struct text *text,
     return server;
 }
 
-/* Add where the requests of a write entered the log or, without Raft, how many
- * arrived; and the first and the last of them. */
-static void put_executions(const struct ledger *ledger, struct text *text,
-                           const struct order *write)
+/* Has this copy of a write been delivered by Raft or, without one, arrived? */
+static bool has_arrived(const struct witness *w, const struct exchange *copy)
 {
-    const struct exchange *ends[2] = {NULL, NULL};
-    int count = 0;
-    for (const struct exchange *at = write->first; at; at = at->next) {
-        bool has_log = role_has_raft(group_of(ledger->w, at->to)->role);
-        if (occurrences(at->request.bytes, write->value) > 0 &&
-            (has_log ? committed_at(at) : at->delivered_at) != NEVER) {
-            ends[count++ > 0] = at;
+    bool has_log = role_has_raft(group_of(w, copy->to)->role);
+    return occurrences(copy->request.bytes, copy->order->value) > 0 &&
+           (has_log ? committed_at(copy) : copy->delivered_at) != NEVER;
+}
+
+/* The first copy, from `at` on, that brought the same request to the same log,
+ * or to the same server if it has none. NULL: there is no such copy. */
+static const struct exchange *next_like(const struct witness *w,
+                                        const struct exchange *at,
+                                        const struct exchange *like)
+{
+    bool has_log = role_has_raft(group_of(w, like->to)->role);
+    while (at &&
+           !(has_arrived(w, at) &&
+             (has_log ? is_peer(w, at->to, like->to) : at->to == like->to) &&
+             bytes_equal(at->request.bytes, like->request.bytes))) {
+        at = at->next;
+    }
+    return at;
+}
+
+/* Add a line for this request and its later copies. The service may have
+ * skipped any of them, so the line does not say that they were applied. */
+static void put_copies(const struct witness *w, struct text *text,
+                       const struct exchange *first)
+{
+    const struct group *group = group_of(w, first->to);
+    bool has_log = role_has_raft(group->role);
+    text_put(text, "its %s", first->method);
+    put_record(text, first->request.type, first->request.bytes);
+    if (!has_log) {
+        text_put(text, " reached server %d at", first->to);
+    } else if (group->gid > 0) {
+        text_put(text, " was delivered to the service of group %d at",
+                 group->gid);
+    } else {
+        text_put(text, " was delivered to the service at");
+    }
+    for (const struct exchange *at = first, *next; at; at = next) {
+        next = at;
+        do { /* two leaders may have given it the same index */
+            next = next_like(w, next->next, first);
+        } while (next && has_log && next->index == at->index);
+        text_put(text, at == first ? " " : next ? ", " : " and ");
+        if (has_log) {
+            text_put(text, "index %" PRIu64, at->index);
+        } else {
+            text_put(text, "%.3f s", seconds(at->delivered_at));
         }
     }
-    for (int i = 0; i < 2 && ends[i]; i++) {
-        text_put(text, "that operation's %s", ends[i]->method);
-        put_record(text, ends[i]->request.type, ends[i]->request.bytes);
-        struct server_names to =
-            place_of(ledger->w, UINT64_C(1) << ends[i]->to);
-        if (role_has_raft(group_of(ledger->w, ends[i]->to)->role)) {
-            text_put(text, " went to %s and was applied at index %" PRIu64 "\n",
-                     to.text, ends[i]->index);
-        } else {
-            text_put(text, " reached %s at %.3f s\n", to.text,
-                     seconds(ends[i]->delivered_at));
+    text_put(text, "\n");
+}
+
+/* A retry may differ from the first request, for example in its number. */
+static void put_arrivals(const struct witness *w, struct text *text,
+                         const struct order *write)
+{
+    int lines = 0;
+    for (const struct exchange *at = write->first; at; at = at->next) {
+        if (next_like(w, write->first, at) == at && lines++ < EXCHANGES_SHOWN) {
+            put_copies(w, text, at);
         }
     }
 }
@@ -164,7 +203,7 @@ static void put_wrong_piece(const struct ledger *ledger, struct text *text,
     }
     put_order(text, wrong.append);
     text_put(text, ", called at %.3f s\n", seconds(wrong.append->called_at));
-    put_executions(ledger, text, wrong.append);
+    put_arrivals(ledger->w, text, wrong.append);
 }
 
 /* Was each entry of a write replaced, although its clerk has returned? */

@@ -1,11 +1,9 @@
-/* pieces.c - says what is wrong with a value to which clients have appended.
+/* pieces.c - says where a value to which clients have appended goes wrong.
  * Layer: tester/cluster/harness/clients. See pieces.h. */
 #include "tester/cluster/harness/clients/pieces.h"
 
 #include <stdio.h>
-#include <string.h>
 
-#include "tester/util/occurrences.h"
 #include "tester/util/quoted.h"
 
 static struct bytes part(struct bytes value, size_t from)
@@ -28,34 +26,12 @@ static size_t first_difference(struct bytes a, struct bytes b)
     return at;
 }
 
-static struct bytes first_piece(struct bytes value)
-{
-    const uint8_t *end =
-        value.size > 0 ? memchr(value.data, 'y', value.size) : NULL;
-    return (struct bytes){value.data, end ? (size_t)(end + 1 - value.data) : 0};
-}
-
-struct pieces_text pieces_twice(struct bytes value, struct bytes piece)
-{
-    struct pieces_text twice = {.text = ""};
-    if (occurrences(value, piece) > 1) {
-        twice.repeated = piece;
-        snprintf(twice.text, sizeof(twice.text), "; %s is in it twice",
-                 quoted(piece, QUOTED_LONG).text);
-    }
-    return twice;
-}
-
 struct pieces_text pieces_difference(struct bytes got, struct bytes expected)
 {
     size_t from = first_difference(got, expected);
-    struct bytes is = part(got, from);
-    struct bytes should = part(expected, from);
-    struct pieces_text twice = pieces_twice(got, first_piece(is));
-    struct pieces_text text = {.repeated = twice.repeated};
-    snprintf(text.text, sizeof(text.text),
-             "from byte %zu on it is %s, not %s%.200s", from,
-             quoted(is, QUOTED_LONG).text, quoted(should, QUOTED_LONG).text,
-             twice.text);
+    struct pieces_text text;
+    snprintf(text.text, sizeof(text.text), "from byte %zu on it is %s, not %s",
+             from, quoted(part(got, from), QUOTED_LONG).text,
+             quoted(part(expected, from), QUOTED_LONG).text);
     return text;
 }

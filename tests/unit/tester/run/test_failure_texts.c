@@ -1,5 +1,5 @@
 /* test_failure_texts.c - sentences about a failure: what the test did last,
- * names of commands, values with pieces that were executed twice.
+ * names of commands, and where a value goes wrong.
  * Layer: tests. */
 #include "tests/support/suites.h"
 
@@ -115,17 +115,10 @@ static void expect_difference(const char *got, const char *expected,
     ck_assert_str_eq(difference.text, wanted);
 }
 
-START_TEST(what_was_executed_twice_is_named)
-{
-    expect_difference(
-        "x 0 0 yx 0 1 yx 0 1 y", "x 0 0 yx 0 1 y",
-        "from byte 14 on it is \"x 0 1 y\", not \"\"; \"x 0 1 y\" "
-        "is in it twice");
-}
-END_TEST
-
 START_TEST(both_values_are_shown_from_where_they_differ)
 {
+    expect_difference("x 0 0 yx 0 1 yx 0 1 y", "x 0 0 yx 0 1 y",
+                      "from byte 14 on it is \"x 0 1 y\", not \"\"");
     expect_difference("x 0 0 y", "x 0 0 yx 0 1 y",
                       "from byte 7 on it is \"\", not \"x 0 1 y\"");
     expect_difference("x 0 0 yx 0 2 y", "x 0 0 yx 0 1 y",
@@ -145,7 +138,6 @@ SUITE(tester_failure_texts)
     suite_add_tcase(suite, done);
     TCase *values = tcase_create("values");
     tcase_add_test(values, commands_are_numbered_as_they_are_submitted);
-    tcase_add_test(values, what_was_executed_twice_is_named);
     tcase_add_test(values, both_values_are_shown_from_where_they_differ);
     suite_add_tcase(suite, values);
     return suite;

@@ -204,16 +204,22 @@ static bool is_news(struct steps *steps, enum step_kind kind, int server,
 void steps_note(struct steps *steps, int servers, const char *name, int server,
                 int64_t argument)
 {
-    uint64_t some = (uint64_t)argument; /* of a partition: one side */
+    uint64_t side = (uint64_t)argument; /* of a partition */
     const struct step_type *type = step_type_of(name);
     enum step_kind kind = type->kind;
-    bool all = kind == STEP_CONNECT_ALL;
-    for (int i = 0; server < 0 && i < servers; i++) {
-        if (all || (kind == STEP_PARTITION && (some >> i & 1))) {
+    bool splits = kind == STEP_PARTITION && side != 0 &&
+                  __builtin_popcountll(side) < servers;
+    bool joins =
+        !splits && (kind == STEP_PARTITION || kind == STEP_CONNECT_ALL);
+    bool heals = joins && (steps->is_split || steps->cut != 0);
+    for (int i = 0; i < servers; i++) {
+        if (heals || (splits && (side >> i & 1))) {
             steps->cut &= ~(UINT64_C(1) << i);
-            add(steps, all ? STEP_CONNECT : STEP_PARTITION, i);
+            add(steps, heals ? STEP_CONNECT : STEP_PARTITION, i);
         }
     }
+    steps->is_split =
+        !joins && (steps->is_split || splits || kind == STEP_CUT_CALLS);
     if (server >= 0 && type->did && is_news(steps, kind, server, argument)) {
         add(steps, kind, server);
     }

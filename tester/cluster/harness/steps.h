@@ -66,8 +66,9 @@ struct step {
 };
 
 struct steps {
-    uint64_t cut;   /* servers that are disconnected, a bit for each */
-    uint32_t count; /* so far; the last STEPS_KEPT are kept */
+    uint64_t cut;     /* servers that are disconnected, a bit for each */
+    uint32_t count;   /* so far; the last STEPS_KEPT are kept */
+    uint8_t is_split; /* links between running servers have been cut */
     struct step kept[STEPS_KEPT];
 };
 

@@ -61,6 +61,17 @@ START_TEST(servers_with_the_same_fate_are_named_together)
 }
 END_TEST
 
+START_TEST(a_network_that_is_whole_is_not_connected_again)
+{
+    steps_note(&steps, SERVERS, "connect_all", -1, 0);
+    steps_note(&steps, SERVERS, "partition", -1, 7);
+    expect_steps("");
+    steps_note(&steps, SERVERS, "partition", -1, 1);
+    steps_note(&steps, SERVERS, "partition", -1, 0);
+    expect_steps("connected all servers at 0.000 s");
+}
+END_TEST
+
 /* A verdict may have been overwritten by the code under test. */
 START_TEST(any_bytes_make_a_text)
 {
@@ -134,6 +145,7 @@ SUITE(tester_failure_texts)
     TCase *done = tcase_create("steps");
     tcase_add_test(done, a_crash_a_start_and_a_connection_are_a_restart);
     tcase_add_test(done, servers_with_the_same_fate_are_named_together);
+    tcase_add_test(done, a_network_that_is_whole_is_not_connected_again);
     tcase_add_test(done, any_bytes_make_a_text);
     suite_add_tcase(suite, done);
     TCase *values = tcase_create("values");

@@ -11,6 +11,7 @@
 #include "tester/cluster/harness/server_calls.h"
 #include "tester/cluster/harness/traits.h"
 #include "tester/cluster/oracle/oracle.h"
+#include "tester/util/server_names.h"
 
 enum { LIMIT_S = 60, WINDOW_MS = 2000, POLL_MS = 20 };
 
@@ -82,38 +83,26 @@ static bool try_once(struct cluster *c, unsigned among, uint64_t value,
     return false;
 }
 
-static void put_servers(struct text *text, uint64_t servers)
-{
-    text_put(text, __builtin_popcountll(servers) == 1 ? "server " : "servers ");
-    for (int i = 0; servers >> i != 0; i++) {
-        if (servers >> i & 1) {
-            text_put(text, "%d%s", i, servers >> i > 1 ? ", " : "");
-        }
-    }
-}
-
 static _Noreturn void fail(struct cluster *c, unsigned among, const char *what,
                            const struct attempt *last)
 {
     char sentence[320];
     struct text text = {sentence, sentence + sizeof(sentence)};
     if (last->leader < 0) {
-        text_put(&text, "no leader was elected among ");
-        put_servers(&text, among);
+        text_put(&text, "no leader was elected among %s", names_of(among).text);
     } else if (!last->start.is_leader) {
         text_put(&text, "the leader, server %d, kept refusing %s", last->leader,
                  what);
     } else if (last->lacking != 0) {
-        put_servers(&text, last->lacking);
-        text_put(&text, " never applied %s that the others had committed",
-                 what);
+        text_put(&text, "%s never applied %s that the others had committed",
+                 names_of(last->lacking).text, what);
     } else {
         text_put(&text, "server %d took %s as leader, but never committed it",
                  last->leader, what);
     }
-    text_put(&text, "\n%d s have passed, and the voters are ", LIMIT_S);
-    put_servers(&text, members_now(c).voters);
-    cluster_fail(c, "the members make progress", "%s", sentence);
+    cluster_fail(c, "the members make progress",
+                 "%s\n%d s have passed, and the voters are %s", sentence,
+                 LIMIT_S, names_of(members_now(c).voters).text);
 }
 
 static sim_ns deadline(void)

@@ -8,19 +8,7 @@
 #include "base/assert.h"
 #include "tester/cluster/scenario/table.h"
 #include "tester/util/quoted.h"
-
-/* "server 1", "servers 0, 1 and 2", "no server". */
-static void print_servers(uint32_t servers, FILE *to)
-{
-    int left = __builtin_popcount(servers);
-    fputs(left == 0 ? "no server" : left == 1 ? "server " : "servers ", to);
-    for (int i = 0; i < 32; i++) {
-        if (servers & 1U << i) {
-            left--;
-            fprintf(to, "%d%s", i, left > 1 ? ", " : left == 1 ? " and " : "");
-        }
-    }
-}
+#include "tester/util/server_names.h"
 
 /* {id: 7, key: "a"} of JSON in ASCII. The file has the rest of a long one. */
 static void print_record(const char *json, FILE *to)
@@ -87,7 +75,7 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
     case KEY_SET:
     case KEY_MEMBERS:
     case KEY_SERVERS:
-        print_servers(*(const uint32_t *)at, to);
+        fputs(names_of(*(const uint32_t *)at).text, to);
         return *(const uint32_t *)at != 0;
     case KEY_COMMAND:
         fputs(at, to);

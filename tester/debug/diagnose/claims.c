@@ -129,23 +129,6 @@ void move_lapse(struct witness *w, const struct sighting *to)
     }
 }
 
-struct server_names names_of(uint64_t servers)
-{
-    struct server_names names;
-    struct text text = {names.text, names.text + sizeof(names.text)};
-    int left = __builtin_popcountll(servers);
-    text_put(&text, left == 0   ? "no server"
-                    : left == 1 ? "server "
-                                : "servers ");
-    for (int i = 0; left > 0; i++) {
-        if (servers >> i & 1) {
-            left--;
-            text_put(&text, "%d%s", i, left > 1 ? ", " : left ? " and " : "");
-        }
-    }
-    return names;
-}
-
 struct server_names place_of(const struct witness *w, uint64_t servers)
 {
     struct server_names names;

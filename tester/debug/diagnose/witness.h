@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/debug/view/reading.h"
+#include "tester/util/server_names.h"
 
 enum {
     CLAIM_BYTES = 320,
@@ -378,13 +379,7 @@ void move_lapse(struct witness *w, const struct sighting *to);
 /* Add the last message that reached a server, which must have had one. */
 void put_input(const struct witness *w, struct text *text, int server);
 
-/* "server 1", "servers 0, 2 and 3" or "no server". */
-struct server_names {
-    char text[4 * LAB_SERVERS_MAX + 40];
-};
-struct server_names names_of(uint64_t servers);
-
-/* The same for servers of one group, but "group 2" for all of them, and
+/* names_of() for servers of one group, but "group 2" for all of them, and
  * "server 7 of group 2" for some, if that group has shards. */
 struct server_names place_of(const struct witness *w, uint64_t servers);
 

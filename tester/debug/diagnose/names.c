@@ -9,10 +9,13 @@
 
 #include "tester/debug/view/forms.h"
 
+/* The meanings that a number can have, as bits. */
+enum { NUMBERS = BIT(FLAG) - 1 };
+
 struct proposal {
     char pairs[DECLARED_BYTES];
     struct text text;
-    bool has_new, has_open;
+    bool has_new, has_open, has_packed;
 };
 
 static void propose(struct proposal *to, const char *own, const char *paper)
@@ -53,28 +56,38 @@ static bool is_unknown_number(const struct layout *layout, size_t field)
            record_member(layout->type, field).kind < RECORD_BOOL;
 }
 
-/* The numbers to look for, as bits. A spare one in a request is its sender. */
-static unsigned numbers_sought(const struct layout *layout, unsigned also)
+static int unknown_numbers(const struct layout *layout)
 {
-    unsigned sought =
-        (missing(layout) | (also & ~layout->has)) & (BIT(FLAG) - 1);
-    enum form form = layout->form;
-    unsigned sender = form == VOTE                         ? BIT(CANDIDATE)
-                      : form == APPEND || form == SNAPSHOT ? BIT(HARMLESS)
-                                                           : 0;
     int numbers = 0;
     for (size_t i = 0; i < layout->count; i++) {
         numbers += is_unknown_number(layout, i);
     }
-    bool has_sender = has(layout, CANDIDATE) || has(layout, HARMLESS);
-    return numbers > __builtin_popcount(sought) && !has_sender ? sought | sender
-                                                               : sought;
+    return numbers;
+}
+
+/* The numbers to look for, as bits. A spare one in a request is its sender. */
+static unsigned numbers_sought(const struct layout *layout, unsigned also)
+{
+    static const unsigned senders[FORMS] = {[VOTE] = BIT(CANDIDATE),
+                                            [APPEND] = BIT(HARMLESS),
+                                            [SNAPSHOT] = BIT(HARMLESS)};
+    unsigned sought = (missing(layout) | (also & ~layout->has)) & NUMBERS;
+    bool has_spare = unknown_numbers(layout) > __builtin_popcount(sought) &&
+                     !has(layout, CANDIDATE) && !has(layout, HARMLESS);
+    return has_spare ? sought | senders[layout->form] : sought;
 }
 
 static void propose_fields(struct proposal *to, struct record_type *type,
                            enum form form, unsigned also)
 {
     const struct layout layout = *layout_of(type, form);
+    /* No name can stand for a field that the record does not have. */
+    if (unknown_numbers(&layout) <
+        __builtin_popcount(missing(&layout) & NUMBERS)) {
+        to->has_packed |= count_kind(type, RECORD_BYTES) > 0 &&
+                          layout.count == 1 && form != ENTRY;
+        return;
+    }
     unsigned sought = numbers_sought(&layout, also);
     bool wants_flag = !has(&layout, FLAG) &&
                       count_kind(type, RECORD_BOOL) == 1 &&
@@ -210,6 +223,10 @@ void put_proposal(const struct witness *w, struct text *text,
     }
     if (to.has_new && !to.has_open && w->misdeclared[0] == '\0') {
         text_put(guess, "%s", new_pairs);
+    }
+    if (to.has_packed) {
+        text_put(text,
+                 "a message that is packed into bytes cannot be checked\n");
     }
     if (to.has_new) {
         text_put(text,

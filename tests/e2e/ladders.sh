@@ -27,8 +27,8 @@ follows_text() {
         awk -v heading="## $section" '/^## / { inside = $0 == heading } inside' "$folder/README.md" |
             grep -F -- "$phrase" || { echo "'$section' lacks '$phrase'" && return 1; }
     done < <(describe '.steps[] | [.section, .at // .section] | @tsv')
-    numbered=$(grep -oE '^\*\*Step [0-9]+:' "$folder/README.md") || return 0
-    diff <(describe '.steps[].at') - <<<"$numbered" && diff <(seq -f '**Step %g:' "$count") - <<<"$numbered"
+    numbered=$(grep -oE '^\*\*Task [0-9]+:' "$folder/README.md") || return 0
+    diff <(describe '.steps[].at') - <<<"$numbered" && diff <(seq -f '**Task %g:' "$count") - <<<"$numbered"
 }
 
 # write_draft <stage>: with the finished labs that it needs. The tester supplies the Raft.

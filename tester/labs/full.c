@@ -82,8 +82,8 @@ void full_expect_stays(struct cluster *c, int leader, unsigned among,
         struct raft_state state = state_of(c, leader);
         if (!state.is_leader || state.term != term) {
             cluster_fail(c, "a leader with a quorum stays",
-                         "server %d lost its office of term %" PRIu64
-                         " although it reached a majority, %s",
+                         "server %d stopped leading term %" PRIu64
+                         " although it could reach a majority, %s",
                          leader, term, why);
         }
     }

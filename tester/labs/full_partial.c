@@ -27,7 +27,8 @@ PARTIAL_TEST(TestPartialStepDown,
     sleep_ms(STEP_DOWN_MS);
     REQUIRE(c, !state_of(c, leader).is_leader,
             "a leader without a quorum steps down",
-            "server %d still leads after it has heard nobody for 4 s", leader);
+            "server %d still leads after it has heard from nobody for 4 s",
+            leader);
     open_all_links(c);
     agree_among(c, all_servers(c));
 }
@@ -43,7 +44,7 @@ PARTIAL_TEST(TestPartialRejoin,
     uint64_t later = state_of(c, follower).term;
     REQUIRE(c, later == term, "a server that cannot win raises no term",
             "server %d went from term %" PRIu64 " to term %" PRIu64
-            " while it reached nobody",
+            " while it could reach nobody",
             follower, term, later);
     open_all_links(c);
     expect_stays(c, leader, FIRST(3), "when a follower came back");

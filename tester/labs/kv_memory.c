@@ -41,8 +41,8 @@ void many_clerks_test(struct cluster *c, size_t clerks, size_t bytes_each,
     }
     size_t after = heap_in_use(c);
     REQUIRE(c, after <= before + clerks * bytes_each, "memory of the server",
-            "%zu clerks have made its heap grow from %zu to %zu bytes, by %.1f "
-            "for each\nthe limit is %zu",
+            "%zu clerks have made the server's heap grow from %zu to %zu "
+            "bytes, by %.1f for each\nthe limit is %zu",
             clerks, before, after, (double)(after - before) / clerks,
             bytes_each);
     kv_check(c, clients[1], "k", value);

@@ -140,7 +140,8 @@ static void large_end(struct cluster *c, struct large large, const char *piece,
     size_t size = copies * strlen(piece);
     size_t bytes = heap_in_use(c);
     REQUIRE(c, bytes < limit, "memory of the server",
-            "its only value has %zu bytes, but its heap %zu; the limit is %zu",
+            "the server stores one value of %zu bytes, but its heap has %zu; "
+            "the limit is %zu",
             size, bytes, limit);
     expect_copies(c, "kvsrv_get", kv_get(c, large.other, "k"), piece, copies);
     client_free(c, large.one);

@@ -217,8 +217,8 @@ static void outstay_releases(struct cluster *c, struct client *holder,
         }
         if (!leave.returned) {
             lab_note(c->lab, "a release waits", "",
-                     "kvlock_release has not returned in the 60 s for which "
-                     "the next client has held the lock");
+                     "kvlock_release has not returned, although the next "
+                     "client has had the lock for 60 s");
             more = false;
         }
         release(c, rival, "l");

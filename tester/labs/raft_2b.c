@@ -43,8 +43,9 @@ LAB_TEST(TestRPCBytes2B, "the leader sends each command to each follower once",
     uint64_t limit = (uint64_t)server_count(c) * COMMANDS * BYTES + SLACK;
     REQUIRE(c, bytes <= limit, "RPC bytes",
             "RPCs took %" PRIu64
-            " bytes for %d commands of %d bytes; the limit "
-            "is %" PRIu64 "\nthat is one copy for each server and some more",
+            " bytes for %d commands of %d bytes; the limit is %" PRIu64
+            "\nthat allows one copy of each command for each server, plus some "
+            "overhead",
             bytes, COMMANDS, BYTES, limit);
 }
 
@@ -323,8 +324,8 @@ static void require_back_up_by_terms(struct cluster *c)
     enum { STEPS_BACK = 20 };
     struct labrpc_steps_back steps = steps_back(c);
     REQUIRE(c, steps.count <= STEPS_BACK, "a leader backs up by terms",
-            "server %d went back by one entry per request, in %" PRIu64
-            " requests to server %d; %d are allowed",
+            "server %d backed up one entry at a time, in %" PRIu64
+            " requests to server %d; the limit is %d",
             steps.from, steps.count, steps.to, STEPS_BACK);
 }
 

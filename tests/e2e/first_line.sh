@@ -110,7 +110,7 @@ TestInitialElection2A|s/reply->term = s->current_term/& + 1/|mistake: at N s ser
 TestInitialElection2A|s/rf->role != LAB_LEADER && now/now/|mistake: at N s server N began an election while it was the leader of term N
 TestBasicAgree2B|s/rf->saved.current_term, command/0, command/|mistake: at N s the leader of term N, server N, sent the entry at index N with term N
 TestLeaderFailure2B|s/rf->saved.current_term, command/1, command/|mistake: at N s the leader of term N, server N, saved a new command at index N with term N
-TestBasicAgree2B|s/is_leader = true/is_leader = false/|observed: server N sends as the leader of term N, and its last N calls of raft_start() said that it is not the leader
+TestBasicAgree2B|s/is_leader = true/is_leader = false/|observed: server N acts as the leader of term N, but its last N calls of raft_start() said that it is not the leader
 TestBasicAgree2B|s/if .rf->role == LAB_LEADER && !rf->dead/log_append(rf, 1, command); save(rf); &/|mistake: at N s raft_start() on server N appended its command to the log, although that server was not the leader
 TestFollowerFailure2B|s/result = .struct/while (rf->commit_index < last_index(rf)) pthread_cond_wait(\&rf->changed, \&rf->mu); &/|observed: the call of raft_start() on server N at N s has not returned
 TestCount2B|s/return result;/nanosleep(\&(struct timespec){.tv_sec = result.is_leader}, NULL); &/|observed: the call of raft_start() on server N at N s took N ms
@@ -119,7 +119,7 @@ TestBasicAgree2B|/\.bytes = bytes_copy/d|mistake: at N s server N delivered no b
 TestSnapshotBasic2D|s/bytes = persister_snapshot/bytes = persister_state/|mistake: at N s server N delivered other bytes for index N in place of the snapshot that it had saved
 TestInitialElection2A|s/MIN_MS = 300/MIN_MS = 50/; s/MAX_MS = 600/MAX_MS = 100/|mistake: at N s server N began an election for term N only N ms after a request of its leader, server N
 TestSnapshotBasic2D|s/prev_log_index = next - 1/& - rf->saved.base_index/|mistake: at N s the leader, server N, sent previous index N with previous term N instead of N
-TestSnapshotBasic2D|s/rf, index, term_at.rf, index./rf, last_index(rf), 1/|mistake: at N s server N trimmed its log up to index N in raft_snapshot() for index N
+TestSnapshotBasic2D|s/rf, index, term_at.rf, index./rf, last_index(rf), 1/|mistake: at N s server N trimmed its log up to index N, but raft_snapshot() was called for index N
 TestPersist12C|s/rf->role = LAB_LEADER;/& log_cut_after(rf, rf->commit_index);/|mistake: at N s server N cut its log from index N back to index N when it became the leader of term N
 TestPersist12C|s/rf->role = LAB_CANDIDATE;/& log_cut_after(rf, rf->commit_index);/|mistake: at N s server N removed the entry at index N, which no leader had told it to overwrite
 TestInitialElection2A|s/rf->role = LAB_LEADER;/& log_append(rf, 1, (struct bytes){0}); save(rf);/|mistake: at N s server N delivered an empty entry at index N, which no call of raft_start() had returned
@@ -135,7 +135,7 @@ tells() {
     shows "$1" "$2" "$3" "$4" --seed 1 --impl "$so" -o "$scratch/told.$ending" "${@:5}"
 }
 plant causes/01
-tells 1 '^  observed: .* refused server . its vote' why TestReElection2A --seconds 1
+tells 1 '^  observed: .* rejected server . in term' why TestReElection2A --seconds 1
 has '^no forbidden step was found'
 plant causes/205
 tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
@@ -148,9 +148,9 @@ for command in why shrink; do
     all=(--verbose)
     [ "$command" = why ] || all=()
     tells 1 "^the test's own steps:" "$command" TestStrictStaleAppendReply --seconds 3600 "${all[@]}"
-    has '^  mistake: .* with acknowledgements of it in that term from 1 of the 4 other servers'
-    has '^ +[0-9]+\. server 0 gets the held reply of server 1 to its AppendEntries of term 1'
-    has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the forbidden step'
+    has '^  mistake: .* but only 1 of the 4 other servers had acknowledged it in that term'
+    has '^ +[0-9]+\. server 0 gets server 1.s delayed reply to its AppendEntries of term 1'
+    has '^ +[0-9]+\. server 0 continues as leader, and reaches server 3  <-- the mistake'
 done
 
 # ---- Correct Rafts ----

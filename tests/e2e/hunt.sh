@@ -56,7 +56,7 @@ fi
 
 mkdir empty
 shows 0 '^0 findings in' hunt --impl "$built/compact.so" --seeds 1 -j 1 -o empty
-has '^  not applicable: the plug-in does not define raft_change'
+has '^  not applicable: the solution does not define raft_change'
 has '^  ended early with "a leader without a quorum steps down"'
 has '^  ended early with "the members make progress"'
 has '^  writes that end later or fail'

@@ -54,7 +54,7 @@ shows 0 '^1 passed' run "$file"
 scenario "$three" "${ask[@]}" 'deliver, "from": 0, "to": 1' 'offer, "command": "x"'
 shows 3 'step 3: no server leads' run "$file"
 scenario "$three" "${ask[@]}" 'lose, "from": 0, "to": 1' 'deliver, "from": 0, "to": 1'
-shows 3 'step 3: no such message is held' run "$file"
+shows 3 'step 3: no such message is delayed' run "$file"
 scenario "$three" "${ask[@]}" 'copy, "from": 0, "to": 1' 'deliver, "from": 0, "to": 1' \
     'deliver, "from": 0, "to": 1, "may_refuse": true'
 shows 0 '^1 passed' run "$file" --log net

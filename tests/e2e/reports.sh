@@ -114,7 +114,7 @@ expect 2 "^  observed: server 2 did get a majority's votes in term 1" student te
 has '^  observed: server 2, last seen as the leader of term 1, sent no request for'
 
 plant b7
-expect 2 "^  observed: at [2-5]\.[0-9]+ s server 2 refused server 1 its vote .*\(index 2, term 2\) .* own \(index 5, term 1\)" \
+expect 2 "^  observed: at [2-5]\.[0-9]+ s server 2 rejected server 1 in term .*\(index 2, term 2\) .* own \(index 5, term 1\)" \
     student test TEST=TestRejoin2B SEEDS=1
 ends 'make why'
 why '^ +raft.c:79 +bool ok = '
@@ -170,8 +170,8 @@ service() {
     patch -s -o - "$data/kvraft.c.txt" "$data/$1"*.patch >../kv.c
     shows 1 "$2" test "$3" --brief --impl ../kv.c
 }
-service k4 '^  observed: no entry of this earlier write was ever applied: clerk_put\("1", "15"\)' TestOnePartition3A
-has 'another command was applied at its index'
+service k4 '^  observed: Raft never delivered this earlier write: clerk_put\("1", "15"\)' TestOnePartition3A
+has 'but Raft delivered another command there'
 service k1 '^  observed: that result repeats the piece from clerk_append' TestUnreliable3A
 has 'delivered to the service at index [0-9]+.* and index [0-9]+$'
 has_no 'that piece is from'

@@ -26,10 +26,10 @@ T
 # ---- Verdicts ----------------------------------------------------------------
 
 figure8=tester/labs/scenarios/TestStrictFigure8Small.json
-shows 0 '^   1\. server 0 becomes leader by the votes of server 1$' run $figure8
+shows 0 '^   1\. server 0 is elected leader by server 1$' run $figure8
 shows 0 '^20 passed, 0 failed$' run $figure8 --seeds 20 --verify
 shows 1 '^0 passed, 200 failed$' run $figure8 --impl "$wrong" --seeds 200
-shows 1 '^  in step 6: server 1 becomes leader by the votes of server 2$' replay
+shows 1 '^  in step 6: server 1 is elected leader by server 2$' replay
 cp $figure8 "$scratch/copy.json"
 hash=$("$lab" run $figure8 | awk '/^pass/ { print $NF }')
 (cd "$scratch" && "$lab" replay copy.json --seed 1) >"$out"

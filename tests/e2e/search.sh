@@ -75,7 +75,7 @@ late() {
 }
 late catalogue/E19 '^fail, terms never go back' --commands 0
 late raft/05 'takes a snapshot' --commands 1
-late blind/10 'are held|is held'
+late blind/10 'are delayed'
 
 # Without optimization, gcc lays out a plug-in's record types in another order.
 counts() { "$lab" search --states 300 -j 1 "$@" | grep -oE '^[0-9]+ steps judged, [0-9]+'; }

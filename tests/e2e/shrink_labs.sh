@@ -46,7 +46,7 @@ while read -r name mutant test seed says; do
     # A tape cannot repeat a check in another run, so the reference may end as not applicable.
     shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" "${right[@]}" --trace "$trace"
 done <<'T'
-raft 01 TestFigure8Unreliable2C 1 1\. server . becomes leader
+raft 01 TestFigure8Unreliable2C 1 1\. server . is elected leader
 kv 01 TestUnreliable3A 1 ^ +clerk . retries its append, which has already reached server
 kv 12 TestLossUnordered 1 \. .*clerk . appends ; ^ +clerk . retries its append
 shardkv 01 TestShardJoinLeave 1 calls Join\(.*\) ; configuration .: shard . moves from group . to group
@@ -54,13 +54,13 @@ shardkv 12 TestShardBacklog 1 all faults end, and shard . must answer ; then: a 
 pb 01 TestViewWaitsForAck 1 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
 pb 12 TestPBLateTransfer 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
 pb 19 TestPBEpisodeTwo 30 Transfer from server . to server . fails, but arrives after ; server . restarts
-pb 24 TestPBLateAnswer 1 the reply to .* Forward from server . to server . is held for
+pb 24 TestPBLateAnswer 1 the reply to .* Forward from server . to server . is delayed for
 paxos 01 TestPaxosManyUnreliable 1 ^shrunk to 2 steps ; calls Start \{.*value: ".*"\} on server .$
-paxos 12 TestPaxosStorms 1 Step from server . to server . is lost ; the reply to .* is held for
-paxos 15 TestPaxosEpisodeTwo 1 1\. the test's own code runs up to its episode ; the test demands progress ; then: paxos_min
+paxos 12 TestPaxosStorms 1 Step from server . to server . is lost ; the reply to .* is delayed for
+paxos 15 TestPaxosEpisodeTwo 1 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
 mapreduce 14 TestMREpisodeOne 2 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
 txn 07 TestTxnUnreliable 1 Decide from server . to server . is lost ; then: client . has waited
-txn 12 TestTxnOvertaken 3 ^shrunk to 4 steps .*20 of 20 ; every Prepare .* is held ; server . restarts$ ; then: T[0-9]+ read "a" without
+txn 12 TestTxnOvertaken 3 ^shrunk to 4 steps .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "a" without
 txn 15 TestTxnLulls 1 ^shrunk to [2-4] steps ; server . (crashes|restarts)$
 T
 counted rows $rows "$(grep -cE '^[a-z]+ [0-9]{2} Test' "$0")"

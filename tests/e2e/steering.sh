@@ -81,7 +81,7 @@ shows 1 'state machine safety' test TestStrictFigure8 --impl "$scratch/figure-8.
 # ---- What cannot be played is never a pass ----
 
 variant asleep "$scratch/stage.c" 's/TIMEOUT_MIN_MS = [0-9]+/TIMEOUT_MIN_MS = 5000/'
-shows 1 'server 0 has heard nobody for 4 s in term 0, but has started no election' \
+shows 1 'server 0 has heard from nobody for 4 s in term 0, but has started no election' \
     test TestStrictOldLeader --impl "$scratch/asleep.so"
 
 variant never-elected "$scratch/stage.c" 's/reply->vote_granted = grant;//'

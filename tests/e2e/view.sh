@@ -182,7 +182,7 @@ has '^pb members: viewservice.pbserver.pbserver$'
 has '^pb arrow labels: .*Transfer'
 has '^pb opens: Client 1, key p\\x00b: get'
 has '^pb story: .*gets Ping \{server: ., number: .\} from server ., and replies \{number: '
-has_no '^pb story: .*of 1000 messages'
+has_no '^pb story: .*in 1000 messages'
 has '^paxos red: .*the test gets a call from server .: Learned'
 has '^paxos story: .*the test calls server .: Start'
 has '^mapreduce members: coordinator.(worker|down)'
@@ -210,5 +210,5 @@ has '^swarm cuts: [1-9]'
 has '^evil red: client 0, key é</script><img src=x><!--: get .*<img>'
 what_if=$(sed -n 's/^found what if: //p' "$out")
 PATH=${lab%/*}:$PATH sh -c "$what_if" >"$out" 2>&1
-has 'by the votes of servers . and .$'
+has 'is elected leader by servers . and .$'
 facts_end

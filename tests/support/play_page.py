@@ -154,7 +154,7 @@ def fast_clicks():
     shows("#caption .large", "^Server 0 becomes leader of term 1.$")
     burst("sssssssW3x4x")
     shows("#servers tr:nth-child(2) .entry", "^a t1.b t1.c t1.d t1.e t1.f t1.g t1$")
-    shows("#caption .large", "between servers 3 and 4 and the rest")
+    shows("#caption .large", "separates servers 3 and 4 from the others")
     check(page.text("#steps .refused") == "")
 
 

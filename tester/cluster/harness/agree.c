@@ -127,9 +127,8 @@ _Noreturn static void fail_agreement(struct cluster *c, uint64_t value,
     uint64_t there = count > 0 ? oracle_command(oracle, index).value : value;
     if (there != value) {
         cluster_fail(c, "agreement",
-                     "%s was not applied within %u s\nat index %" PRIu64
-                     ", which the leader had returned for it, the servers "
-                     "applied %s",
+                     "%s was not applied within %u s\nthe leader had given it "
+                     "index %" PRIu64 ", but the servers applied %s there",
                      name.text, seconds, index,
                      oracle_name(oracle, there).text);
     }

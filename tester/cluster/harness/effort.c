@@ -64,7 +64,7 @@ void effort_add(const struct lab *lab, char *text, size_t size)
                  stats->rpcs, (double)stats->rpc_bytes / 1e9);
     } else if (most == effort.stepping_ns) {
         snprintf(text, size,
-                 "\nit took %.1f million scheduling steps; does a thread poll?",
+                 "\nthe scheduler ran %.1f million times; does a thread poll?",
                  (double)lab->verdict->run.steps / 1e6);
     } else {
         snprintf(text, size,

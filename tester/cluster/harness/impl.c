@@ -49,7 +49,7 @@ static bool complete(struct sim_image *image,
                      const char *header, char *error, size_t error_bytes)
 {
     if (!taken) {
-        snprintf(error, error_bytes, "the plug-in lacks a function of %s",
+        snprintf(error, error_bytes, "the solution lacks a function of %s",
                  header);
         return false;
     }

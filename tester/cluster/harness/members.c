@@ -34,7 +34,7 @@ void require_call(struct cluster *c, enum optional_call call)
     char text[96];
     if (!has_call(c, call)) {
         snprintf(text, sizeof(text),
-                 "the plug-in does not define %s (raftapi/members.h)",
+                 "the solution does not define %s (raftapi/members.h)",
                  names[call]);
         c->lab->not_applicable = !c->lab->run->graded;
         lab_fail(c->lab, "a function is missing", text);

@@ -97,7 +97,8 @@ static _Noreturn void fail(struct cluster *c, unsigned among, const char *what,
         text_put(&text, "%s never applied %s that the others had committed",
                  names_of(last->lacking).text, what);
     } else {
-        text_put(&text, "server %d took %s as leader, but never committed it",
+        text_put(&text,
+                 "server %d accepted %s as leader, but never committed it",
                  last->leader, what);
     }
     cluster_fail(c, "the members make progress",

@@ -81,8 +81,9 @@ static void put_blocked(struct text *to, const struct lin_key_result *key)
     for (size_t i = key->prefix_count - shown; i < key->prefix_count; i++) {
         lin_op_brief(history.lin, key->prefix[i], words, sizeof(words));
         text_put(to, "%sclient %d's %s",
-                 i + shown == key->prefix_count ? "\nthe last that fit: "
-                                                : "; ",
+                 i + shown == key->prefix_count
+                     ? "\nthe last operations that fit: "
+                     : "; ",
                  history.operations[key->prefix[i]].client, words);
     }
 }

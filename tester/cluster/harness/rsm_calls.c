@@ -27,12 +27,12 @@ static void check_result(struct cluster *c, char what, uint64_t before,
             value);
     REQUIRE(c, value >= before + increments, COUNTER_RULE,
             "%s returned %" PRIu64 ", but the counter had reached %" PRIu64
-            " before it was submitted\nM1: rsm_submit returns the result of "
+            " before it was submitted\nrsm_submit must return the result of "
             "its own command",
             increments ? "an increment" : "a read", value, before);
     REQUIRE(c, !increments || !results.given[value], COUNTER_RULE,
             "two increments have both returned %" PRIu64
-            "\nM1: rsm_submit returns the result of its own command, not that "
+            "\nrsm_submit must return the result of its own command, not that "
             "of an equal one",
             value);
     results.given[value] |= increments;

@@ -103,15 +103,16 @@ static void check_election(int server)
         known.rule = "an election after a silence";
         snprintf(
             known.sentence, sizeof(known.sentence),
-            "server %d heard %s for %.1f s of its clock, but sent no "
-            "request\nthat was at %.3f s, when %d of its calls were open",
+            "server %d heard %s for %.1f s by its own clock, but sent no "
+            "request\nthat was at %.3f s, when %d of its calls had not "
+            "returned",
             server,
             w->obsolete_at > w->quiet_since ? "only older terms" : "nobody",
             seconds(now - w->quiet_since), seconds(sim_now()), w->open_calls);
     } else if (now - w->idle_since > election_most) {
         snprintf(text, sizeof(text),
-                 "server %d started no election for %.1f s of its clock, while "
-                 "it heard only servers with outdated logs",
+                 "server %d started no election for %.1f s by its own clock, "
+                 "while it heard only servers with outdated logs",
                  server, seconds(now - w->idle_since));
         lab_note(known.c->lab, "a late election", "", text);
     }
@@ -178,11 +179,11 @@ static void see_leader_again(int server)
     }
     if (w->gap > heartbeat_most && is_bound(server)) {
         known.rule = "a leader sends heartbeats";
-        snprintf(known.sentence, sizeof(known.sentence),
-                 "the leader, server %d, sent nothing to server %d for %.1f s "
-                 "of its clock\nthat was in term %" PRIu64 ", before %.3f s",
-                 server, w->gap_to, seconds(w->gap), w->leads,
-                 seconds(sim_now()));
+        snprintf(
+            known.sentence, sizeof(known.sentence),
+            "the leader, server %d, sent nothing to server %d for %.1f s by "
+            "its own clock\nthat was in term %" PRIu64 ", before %.3f s",
+            server, w->gap_to, seconds(w->gap), w->leads, seconds(sim_now()));
     }
     if (!lab->test->service && results.state.term == w->leads &&
         results.took > 0 && results.took <= results.command) {

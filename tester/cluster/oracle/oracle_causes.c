@@ -311,11 +311,11 @@ static bool blame_saving(struct oracle *oracle, const char *what)
         return false;
     }
     oracle->causes->warned = true;
-    snprintf(
-        sentence, sizeof(sentence),
-        "%s before a majority had saved its state: either a save comes after "
-        "its reply, which fails from part 2C on, or replies are miscounted",
-        what);
+    snprintf(sentence, sizeof(sentence),
+             "%s before a majority had saved its state: either a server "
+             "replies before it saves, which fails from part 2C on, or replies "
+             "are miscounted",
+             what);
     if (oracle->warn) {
         oracle->warn(oracle->context, "late save", sentence);
     }

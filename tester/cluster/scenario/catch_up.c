@@ -323,8 +323,8 @@ static void demand_stay(struct recovery *r, const struct attempt *reign,
     if (!all_follow(c, voters, reign)) {
         cluster_fail(
             c, has_members ? "a leader with a quorum stays" : "a stable leader",
-            "server %d lost its office of term %" PRIu64
-            ", although a majority heard it all the time",
+            "server %d stopped leading term %" PRIu64
+            ", although a majority could hear it all the time",
             reign->leader, reign->term);
     }
 }

@@ -61,21 +61,21 @@ static void check_append(struct witness *w, const struct passage *p)
     } else if (request->count > 0 && request->index < log->base &&
                is_misplaced(w, p)) {
         lapse(w, p->from, NULL,
-              "the leader, server %d, sent another command for index %" PRIu64
-              " than the one that had been applied there",
+              "the leader, server %d, sent a command for index %" PRIu64
+              " that differs from the one applied there",
               p->from, request->index + 1);
     } else if (request->count > 0 && is_saved_wrongly(w, p, log)) {
         lapse(w, p->from, NULL,
-              "the leader, server %d, had saved another command at index "
-              "%" PRIu64 " than the one that raft_start() had accepted",
+              "the leader, server %d, saved a command at index %" PRIu64
+              " that differs from the one that raft_start() accepted",
               p->from, request->index + 1);
     } else if (request->count > 0 &&
                (differs(disk_entry(log, request->index + 1), request->first) ||
                 differs(disk_entry(log, request_end(request)),
                         request->last))) {
         lapse(w, p->from, NULL,
-              "the leader, server %d, sent other entries after index %" PRIu64
-              " than those that it had saved there",
+              "the leader, server %d, sent entries after index %" PRIu64
+              " that differ from its saved log",
               p->from, request->index);
     }
 }
@@ -115,7 +115,7 @@ static void check_snapshot(struct witness *w, const struct passage *p)
         } else {
             lapse(w, p->from, NULL,
                   "the leader, server %d, sent a snapshot for index %" PRIu64
-                  " whose bytes end at index %" PRIu64,
+                  ", but its data covers the log up to index %" PRIu64,
                   p->from, request->index, request->data_index);
         }
     } else if (term != 0 && term != request->index_term) {
@@ -351,8 +351,8 @@ void appends_end(struct witness *w, int server)
     } else if (disk_last(log) == request_end(request) &&
                disk_last(log) > p->last_before && log->term < request->term) {
         lapse(w, server, p,
-              "server %d saved the content of server %d's %s of term %" PRIu64
-              " together with term %" PRIu64,
+              "server %d stored server %d's %s of term %" PRIu64
+              ", but saved %" PRIu64 " as its own term",
               server, p->from, p->method, request->term, log->term);
     } else if (has_taken && first && first->term != request->first.term &&
                disk_entry(log, disk_last(log))->command ==

@@ -33,15 +33,14 @@ static void check_order(struct witness *w, int server,
               " on its apply channel after index %" PRIu64,
               server, what, msg->index, seen->delivered);
     } else if (seen->life == 1) {
-        lapse(w, server, NULL,
-              "server %d put %sindex %" PRIu64 " on its apply channel first",
+        lapse(w, server, NULL, "server %d began by delivering %sindex %" PRIu64,
               server, what, msg->index);
     } else if (!again && log_of(w, server) && w->indexes == AGREES &&
                !w->lab->test->service &&
                seen->disk.base == seen->saved_snapshot) {
         lapse(w, server, NULL,
-              "server %d put %sindex %" PRIu64 " on its apply channel first "
-              "after a restart with a log that started at index %" PRIu64,
+              "after a restart, server %d began by delivering %sindex %" PRIu64
+              ", but its log started at index %" PRIu64,
               server, what, msg->index, seen->delivered + 1);
     }
 }
@@ -102,8 +101,8 @@ static void check_command(struct witness *w, int server,
         return; /* the saved entry is not known to be the right one */
     } else if (other > 0) {
         lapse(w, server, NULL,
-              "server %d delivered for index %" PRIu64
-              " the command that it had saved at index %" PRIu64,
+              "server %d delivered index %" PRIu64
+              " with the command that it had saved at index %" PRIu64,
               server, msg->index, other);
     } else {
         lapse(w, server, NULL,
@@ -130,7 +129,7 @@ static void see_delay(struct witness *w, int server,
     } else if (is_calm && since != 0 && since + SILENCE_MOST / 4 < w->now) {
         claim(w, &w->hints[HINT_LATE_DELIVERY], server, NULL,
               "server %d delivered index %" PRIu64
-              ", and had had committed entries to deliver since %.3f s",
+              ", but committed entries had been waiting since %.3f s",
               server, msg->index, seconds(since));
     }
     if (msg->index >= seen->report.commit_index) {
@@ -165,7 +164,7 @@ static void see_content(struct witness *w, int server,
                slot.started_in == seen->term && msg->bytes.size != slot.size) {
         claim(w, &w->own_entry, server, NULL,
               "server %d delivered %zu bytes for index %" PRIu64
-              ", where its raft_start() had accepted %" PRIu32,
+              ", but the command given to raft_start() had %" PRIu32,
               server, msg->bytes.size, msg->index, slot.size);
     }
 }

@@ -123,9 +123,10 @@ struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
         return nothing;
     }
     if (filled.hash == after.hash) {
-        text_put(text, "the run takes another course if memory lies at other "
-                       "addresses, so the code uses an address as a number, or "
-                       "follows a stray pointer");
+        text_put(
+            text,
+            "the run changes when memory is at different addresses, so the "
+            "code uses an address as a number, or follows a stray pointer");
         return erratic;
     }
     text_put(text,
@@ -133,7 +134,7 @@ struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
              "block from malloc() or a local variable: with other bytes there, "
              "the run %s%s",
              filled.crash.near[0] != '\0' ? "crashes in "
-                                          : "takes another course",
+                                          : "behaves differently",
              filled.crash.near);
     return erratic;
 }

@@ -117,10 +117,10 @@ static void blame_leader(struct witness *w, int server, uint64_t index)
               seen->led, server, index);
     } else {
         lapse(w, server, NULL,
-              "the leader of term %" PRIu64 ", server %d, committed index "
-              "%" PRIu64
-              " with acknowledgements of it in that term from %d of the "
-              "%d other servers",
+              "the leader of term %" PRIu64
+              ", server %d, committed index %" PRIu64
+              ", but only %d of the %d other servers had acknowledged it in "
+              "that term",
               seen->led, server, index,
               __builtin_popcountll(holders(w, server, index)), count - 1);
     }
@@ -133,9 +133,9 @@ static void blame_follower(struct witness *w, int server, uint64_t index)
     if (input->call != 0 && seen->input_kind == GOT_CALL && input->mismatched &&
         seen->handlers > 0) {
         lapse(w, server, NULL,
-              "server %d committed index %" PRIu64 " during an %s whose "
-              "previous entry (index %" PRIu64 ", term %" PRIu64
-              ") it did not have",
+              "server %d committed index %" PRIu64
+              " while handling an %s whose previous entry (index %" PRIu64
+              ", term %" PRIu64 ") it did not have",
               server, index, input->method, input->request.index,
               input->request.index_term);
     } else {
@@ -156,8 +156,8 @@ static void check_own_copy(struct witness *w, int server, uint64_t index)
         (seen->disk.base == 0 || w->base_agrees) &&
         2 * others <= group_of(w, server)->count) {
         lapse(w, server, NULL,
-              "the leader, server %d, counted itself to commit index %" PRIu64
-              ", although its saved log ended at index %" PRIu64,
+              "the leader, server %d, counted itself in the majority for index "
+              "%" PRIu64 ", although its saved log ended at index %" PRIu64,
               server, index, disk_last(&seen->disk));
     }
 }

@@ -93,12 +93,13 @@ static void repeat(struct second_run *second, struct runner_job job)
         findings->is_erratic = verdict->kind != VERDICT_NOT_JUDGED &&
                                verdict->kind != VERDICT_MEMORY &&
                                verdict->kind != VERDICT_INTERNAL;
-        snprintf(findings->unread, sizeof(findings->unread),
-                 "the steps of this run, because %s\n",
-                 findings->is_erratic
-                     ? "it changed when it was repeated; does the code read "
-                       "memory that it does not own, or has not initialized?"
-                     : "it could not be repeated");
+        snprintf(
+            findings->unread, sizeof(findings->unread),
+            "earlier mistakes, because %s\n",
+            findings->is_erratic
+                ? "the run changed when it was repeated; does the code read "
+                  "memory that it does not own, or has not initialized?"
+                : "the run could not be repeated");
     }
     free(verdict);
 }
@@ -221,8 +222,8 @@ static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
     if (has_step && (is_short || !job.run.graded)) {
         find_step(diagnosis, job, ending, options.with_place);
     } else if (has_step) {
-        add_unread(findings, "the steps of this run, because a grade does "
-                             "not repeat such a long one");
+        add_unread(findings, "earlier mistakes, because a grade does not "
+                             "repeat such a long run");
     }
     /* The race detector has seen each access itself. */
     if (only_steps || job.run.race || !may_have_bad_memory(ending)) {
@@ -267,8 +268,9 @@ struct diagnosis diagnosis_of(struct runner_job job,
     LAB_ASSERT(!options.verdict || !options.outcome);
     job.run.branch = failure ? failure->branch : job.run.branch;
     if (options.scope == DIAGNOSE_NOTHING) {
-        add_unread(&diagnosis.findings,
-                   "steps and memory accesses, because of --no-diagnosis");
+        add_unread(
+            &diagnosis.findings,
+            "earlier mistakes and memory accesses, because of --no-diagnosis");
     } else if (options.verdict || options.outcome) {
         const struct ending ending = ending_of(options);
         diagnose(&diagnosis, job, &ending, options);

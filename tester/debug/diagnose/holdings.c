@@ -77,7 +77,8 @@ static void check_entry(struct witness *w, const struct passage *p,
     if (slot->sent_in == term && slot->sent.term != entry.term) {
         lapse(w, p->from, NULL,
               "the leader of term %" PRIu64 ", server %d, sent term %" PRIu64
-              " for index %" PRIu64 ", for which it had sent term %" PRIu64,
+              " for index %" PRIu64 ", but had earlier sent term %" PRIu64
+              " for it",
               term, p->from, entry.term, index, slot->sent.term);
     } else if (is_carried && slot->sent_in == term && slot->was_carried &&
                slot->sent.command != entry.command) {
@@ -183,8 +184,8 @@ void holdings_see_apply(struct witness *w, int server,
         slot->sent.command == slot->command &&
         slot->sent.command != command_mark(msg->bytes)) {
         lapse(w, server, NULL,
-              "server %d delivered another command for index %" PRIu64
-              " than the one that it had %s in term %" PRIu64,
+              "server %d delivered a command for index %" PRIu64
+              " that differs from the one that it had %s in term %" PRIu64,
               server, msg->index,
               w->servers[server].led == slot->sent_in ? "sent" : "acknowledged",
               slot->sent_in);

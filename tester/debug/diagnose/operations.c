@@ -40,14 +40,15 @@ static void put_entry(const struct ledger *ledger, struct text *text,
         }
     } else if (entry->at == 0 || entry->at > copy->answered_at) {
         text_put(text,
-                 "; the handler returned before any server had applied its "
+                 "; the handler returned before any Raft had delivered its "
                  "index, %" PRIu64,
                  copy->index);
     } else {
         text_put(text,
                  entry->digest == copy->digest
-                     ? "; its entry was applied at index %" PRIu64
-                     : "; another command was applied at its index, %" PRIu64,
+                     ? "; Raft delivered its entry at index %" PRIu64
+                     : "; raft_start() had returned index %" PRIu64
+                       ", but Raft delivered another command there",
                  copy->index);
     }
 }
@@ -226,7 +227,7 @@ static void put_lost_write(const struct ledger *ledger, struct text *text,
         const struct order *write = ledger->orders[i];
         if (may_precede(write, read) &&
             write->returned_at <= read->returned_at && is_lost(write)) {
-            text_put(text, "no entry of this earlier write was ever applied: ");
+            text_put(text, "Raft never delivered this earlier write: ");
             put_requests(ledger, text, write, 1);
             return;
         }
@@ -280,10 +281,10 @@ void put_acquisitions(const struct ledger *ledger, struct text *text)
 
 static const char *const phases[] = {
     "before the clerk sent its last request",
-    "between the sending of that request and raft_start()",
-    "between raft_start() and Raft's delivery of the entry",
-    "between Raft's delivery of the entry and the service's taking of it",
-    "between the service's taking of the entry and the handler's reply",
+    "between the clerk's last request and raft_start()",
+    "between raft_start() and apply_put()",
+    "between apply_put() and apply_take()",
+    "between apply_take() and the handler's reply",
     "between the handler's reply and its arrival",
     "between the arrival of the reply and the clerk's return",
 };
@@ -343,8 +344,8 @@ void put_idle_service(const struct ledger *ledger, struct text *text)
             seen->delivered > worker->taken &&
             seen->delivered_at + patience < w->now) {
             text_put(text,
-                     "the service on server %d has left index %" PRIu64
-                     " on its apply channel since %.3f s\n",
+                     "the service on server %d has not taken index %" PRIu64
+                     ", which has been on its apply channel since %.3f s\n",
                      i, seen->delivered, seconds(seen->delivered_at));
             return;
         }

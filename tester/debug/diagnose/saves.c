@@ -145,7 +145,7 @@ static const char *reason_to_keep(const struct witness *w, int server,
         return "it had acknowledged to its current leader";
     }
     if (leads(seen) && seen->led == term) {
-        return "it held as the leader of this term";
+        return "it had to keep as the leader of this term";
     }
     const struct group *group = group_of(w, server);
     for (int i = group->first; i < group_end(group); i++) {
@@ -232,7 +232,7 @@ static void check_snapshot(struct witness *w, int server)
     } else {
         claim(w, debt, server, NULL,
               "server %d saved a log that starts after index %" PRIu64
-              " beside a snapshot that ends at index %" PRIu64,
+              ", but its saved snapshot ends at index %" PRIu64,
               server, base, seen->saved_snapshot);
     }
 }
@@ -256,7 +256,7 @@ static void check_trimming(struct witness *w, int server,
     if (is->base > was->base && is->base > index + !is_exact) {
         lapse(w, server, NULL,
               "server %d trimmed its log up to index %" PRIu64
-              " in raft_snapshot() for index %" PRIu64,
+              ", but raft_snapshot() was called for index %" PRIu64,
               server, is->base, index);
     } else if (is->base == index && index > was->base && was->count > 0 &&
                is->count >= was->count && seen->starting == 0 &&
@@ -431,7 +431,7 @@ void saves_see_term(struct witness *w, int server, uint64_t term)
     const struct seen *seen = &w->servers[server];
     if (seen->restarted && seen->disk.readable && term < seen->disk.term) {
         lapse_in(w, server, "raft_make",
-                 "server %d showed term %" PRIu64
+                 "server %d was in term %" PRIu64
                  " after a restart, but it had saved term %" PRIu64,
                  server, term, seen->disk.term);
     }

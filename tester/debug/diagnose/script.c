@@ -104,7 +104,7 @@ static void tell_message(struct text *text, const struct labrpc_event *rpc)
     bool late = line_at(since) < script.count - (is_reply ? 0 : 1) &&
                 since + 30 * SIM_MS < sim_now();
     if (is_reply && late) {
-        text_put(text, "server %d gets the held reply of server %d to its ",
+        text_put(text, "server %d gets server %d's delayed reply to its ",
                  p->from, p->to);
         put_request(text, p);
     } else if (!is_reply) {
@@ -200,7 +200,7 @@ static void put_line(struct text *text, size_t number, bool is_cause)
         text_put(text, " (%" PRIu64 " times)", line->times);
     }
     text_put(text, "%s%s\n", line->refused ? " (this did not succeed)" : "",
-             is_cause ? "  <-- the forbidden step" : "");
+             is_cause ? "  <-- the mistake" : "");
 }
 
 void script_tell(const struct claim *cause, char *lines, size_t size)

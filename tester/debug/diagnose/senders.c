@@ -170,9 +170,8 @@ void senders_see_apply(struct witness *w, int server,
         disk_entry(&w->servers[next.starter].disk, msg->index);
     if (next.command == command && stored && stored->command == command) {
         lapse_in(w, next.starter, "raft_start",
-                 "server %d had saved a command at index %" PRIu64
-                 ", where it was delivered, but its raft_start() had returned "
-                 "index %" PRIu64,
+                 "server %d saved a command at index %" PRIu64
+                 ", but its raft_start() had returned index %" PRIu64,
                  next.starter, msg->index, msg->index + 1);
     } else if (next.command == command && next.starter == server) {
         lapse(w, server, NULL,

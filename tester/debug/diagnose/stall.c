@@ -65,9 +65,9 @@ static void put_denials(const struct witness *w, struct text *text, int server)
         seen->sent_as_leader_at + SILENCE_MOST > w->now &&
         seen->led_at + SIM_SECOND < w->now) {
         text_put(text,
-                 "server %d sends as the leader of term %" PRIu64
-                 ", and its last %" PRIu64 " calls of %s() said that it is not "
-                 "the leader\n",
+                 "server %d acts as the leader of term %" PRIu64
+                 ", but its last %" PRIu64
+                 " calls of %s() said that it is not the leader\n",
                  server, seen->led, seen->denials[function],
                  function_names[function]);
     }
@@ -87,13 +87,14 @@ void put_elections(const struct witness *w, struct text *text)
     const struct history *history = &w->groups[0];
     if (knows(w, OF_VOTES) && !w->lab->test->service &&
         history->candidacies > (uint64_t)w->count) {
-        text_put(text,
-                 "since %.3f s, connected servers have begun %" PRIu64
-                 " candidacies; %" PRIu64 " got the votes of a majority, "
-                 "counting their own, and %" PRIu64
-                 " became known as leaders\n",
-                 seconds(w->calm_since), history->candidacies,
-                 history->majorities, history->leaders);
+        text_put(
+            text,
+            "since %.3f s, connected servers have started %" PRIu64
+            " elections; %" PRIu64
+            " got a majority, counting the candidate's own vote, and %" PRIu64
+            " produced a leader\n",
+            seconds(w->calm_since), history->candidacies, history->majorities,
+            history->leaders);
     }
 }
 
@@ -119,11 +120,11 @@ void put_untrimmed(const struct witness *w, struct text *text)
         if (disk->readable && seen->pending[CALLS_SNAPSHOT].number == 0 &&
             disk->base + 1 < seen->compacted &&
             disk_last(disk) >= seen->compacted) {
-            text_put(text,
-                     "raft_snapshot() on server %d has returned for index "
-                     "%" PRIu64 ", and its saved log starts at index %" PRIu64
-                     "\n",
-                     i, seen->compacted, disk->base + 1);
+            text_put(
+                text,
+                "raft_snapshot() on server %d has returned for index %" PRIu64
+                ", but its saved log still starts at index %" PRIu64 "\n",
+                i, seen->compacted, disk->base + 1);
             return;
         }
     }

@@ -122,8 +122,8 @@ struct moment put_first_refusal(struct text *text)
     }
     text_put(
         text,
-        "at %.3f s %s, and has given no other kind of answer to the %" PRIu64
-        " such calls since\n",
+        "at %.3f s %s, and gave the same kind of answer to the next %" PRIu64
+        " such calls\n",
         seconds(best->first.at), best->exchange, best->count - 1);
     return best->first;
 }

@@ -131,8 +131,8 @@ static void see_refusal(struct witness *w, const struct passage *p,
                      own.term);
         }
         claim(w, &w->hints[HINT_REFUSED_VOTE], p->to, p,
-              "server %d refused server %d its vote in term %" PRIu64
-              ", and no other vote of it was seen in that term%s",
+              "server %d rejected server %d in term %" PRIu64
+              ", although it was not seen to vote for anyone else%s",
               p->to, p->from, p->request.term, logs);
     }
 }
@@ -162,8 +162,9 @@ void votes_answered(struct witness *w, const struct passage *p,
     }
     if (p->vote_preset && w->servers[p->to].saves == p->saves_before) {
         claim(w, &w->kept_vote, p->to, p,
-              "server %d granted server %d its vote in term %" PRIu64
-              ", which it had saved for that term before that server asked",
+              "server %d voted for server %d in term %" PRIu64
+              ", but that vote was in its saved state before the candidate had "
+              "asked",
               p->to, p->from, request->term);
     }
     cast(w, p->to, request->term, p->from, p);
@@ -197,7 +198,8 @@ static void check_request(struct witness *w, const struct passage *p)
     } else if (request->index_term >= request->term) {
         lapse(w, p->from, NULL,
               "server %d asked for votes in term %" PRIu64
-              " with last term %" PRIu64 ", which no entry of it can have",
+              " with last log term %" PRIu64
+              ", but a candidate's entries are all from earlier terms",
               p->from, request->term, request->index_term);
     }
 }
@@ -292,7 +294,7 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
     if (function) {
         lapse_in(w, server, function,
                  "%s() said that server %d was the leader of term %" PRIu64
-                 ", which had brought it votes from %d of the %d other servers",
+                 ", but it had votes from %d of the %d other servers",
                  function, server, term, votes, others);
     } else {
         lapse(w, server, NULL,

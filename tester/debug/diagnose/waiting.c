@@ -94,7 +94,7 @@ static void put_exchange(const struct witness *w, struct text *text,
     }
     text_put(text,
              times > 1 ? " to %d calls to %s; the last, at %.3f s, was %s"
-                       : " to %d call to %s; that, at %.3f s, was %s",
+                       : " to %d call to %s; that call, at %.3f s, was %s",
              times, server.text, seconds(copy->sent_at), copy->method);
     put_record(text, copy->request.type, copy->request.bytes);
     text_put(text, copy->is_cut && !has_reply
@@ -122,7 +122,8 @@ bool put_waiting_clerk(const struct ledger *ledger, struct text *text)
     if (copy) {
         put_exchange(w, text, copy);
     } else if (order) {
-        text_put(text, "client %d has sent no request in that call\n",
+        text_put(text,
+                 "client %d has not sent any request for that operation\n",
                  order->client);
     }
     return order != NULL;

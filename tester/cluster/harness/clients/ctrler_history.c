@@ -80,16 +80,16 @@ static void remember(struct cluster *c, const struct shard_map *map)
             if (history.maps[i].number == i &&
                 map_moves(map, &history.maps[i]) == 0) {
                 cluster_fail(c, rule,
-                             "ctrler_query returned another configuration %d "
-                             "than before\nit is %s, and was %s\nit now has "
-                             "the owners of configuration %d",
+                             "configuration %d has changed since an earlier "
+                             "ctrler_query\nit is %s, but it was %s\nit now "
+                             "has the owners of configuration %d",
                              map->number, map_text(map).text,
                              map_text(first).text, i);
             }
         }
         cluster_fail(c, rule,
-                     "ctrler_query returned another configuration %d than "
-                     "before\nit is %s, and was %s",
+                     "configuration %d has changed since an earlier "
+                     "ctrler_query\nit is %s, but it was %s",
                      map->number, map_text(map).text, map_text(first).text);
     }
     *first = *map;
@@ -188,16 +188,15 @@ static const struct map_call *place(struct cluster *c,
         }
     }
     LAB_ASSERT(due);
-    cluster_fail(
-        c, "one configuration for each change",
-        "neither %s(%s) nor a change at the same time explains the next "
-        "configuration\nit went from %s to %s; gids added: %s; gids removed: "
-        "%s; shards moved: %d",
-        ctrler_function(due->call.op),
-        numbers_text(due->call.numbers, due->call.count).text,
-        map_text(before).text, map_text(after).text,
-        groups_only_in(after, before).text, groups_only_in(before, after).text,
-        map_moves(before, after));
+    cluster_fail(c, "one configuration for each change",
+                 "neither %s(%s) nor a concurrent change explains the next "
+                 "configuration\nit went from %s to %s; gids added: %s; gids "
+                 "removed: %s; shards moved: %d",
+                 ctrler_function(due->call.op),
+                 numbers_text(due->call.numbers, due->call.count).text,
+                 map_text(before).text, map_text(after).text,
+                 groups_only_in(after, before).text,
+                 groups_only_in(before, after).text, map_moves(before, after));
 }
 
 static void check_step(struct cluster *c, const struct shard_map *before,
@@ -210,9 +209,9 @@ static void check_step(struct cluster *c, const struct shard_map *before,
     }
     if (!map_is_balanced(after)) {
         cluster_fail(c, "shards are balanced",
-                     "after %s(%s) a group has at least two shards more than "
-                     "another\nin configuration %s, it moved %d of the "
-                     "shards, and a balance needs %d to move",
+                     "after %s(%s) a group has at least two more shards than "
+                     "another\nin configuration %s, that call moved %d of the "
+                     "shards, but balancing them needs %d moves",
                      ctrler_function(call->op), given.text,
                      map_text(after).text, map_moves(before, after),
                      map_fewest_moves(before, after));

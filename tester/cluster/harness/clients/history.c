@@ -103,7 +103,7 @@ static void print_event(const struct clients *clients,
     }
     lin_op_text(clients->history, event->which, text, sizeof(text));
     printf("%s %s%s\n", event->kind == CALL ? "calls  " : "returns", text,
-           event->which == blocked ? "  <-- no linearization point" : "");
+           event->which == blocked ? "  <-- fits no order" : "");
 }
 
 static void print_events(const struct clients *clients,
@@ -145,12 +145,12 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
     lin_op_key_text(clients->history, key->blocked, name, sizeof(name));
     lin_op_times(clients->history, key->blocked, &call, &ret);
     c->lab->clients->refuted = (struct refuted){true, key->key, (sim_ns)ret};
-    cluster_fail(c, "linearizability",
-                 "key %s: %s has no linearization point\nit was called "
-                 "at %.6f s and returned at %.6f s; the operations before it "
-                 "leave %s",
-                 name, text, (double)call / 1e9, (double)ret / 1e9,
-                 key->prefix_count > 0 ? state : "another value");
+    cluster_fail(
+        c, "linearizability",
+        "key %s: %s fits no order of the operations\nit was called at %.6f s "
+        "and returned at %.6f s; the operations before it leave %s",
+        name, text, (double)call / 1e9, (double)ret / 1e9,
+        key->prefix_count > 0 ? state : "another value");
 }
 
 struct refuted history_refuted(const struct lab *lab)

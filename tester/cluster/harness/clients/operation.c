@@ -73,8 +73,8 @@ static void require_doubt(struct cluster *c, const struct operation *op)
     }
     if (requests < 2) {
         cluster_fail(c, "status and version",
-                     "%s of key %s returned KV_MAYBE, but its clerk has "
-                     "sent no request twice",
+                     "%s of key %s returned KV_MAYBE, but its clerk has never "
+                     "resent a request",
                      function_of(op), quoted(op->key, QUOTED_LONG).text);
     }
 }

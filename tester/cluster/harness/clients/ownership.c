@@ -165,8 +165,8 @@ static _Noreturn void accuse(struct cluster *c, const struct client *client,
     }
     if (call->floor.number > 0) {
         snprintf(since, sizeof(since),
-                 " from %d on; the owner in that one, or a later owner, had "
-                 "answered at %.3f s",
+                 " from %d on; the shard's owner in that or a later one had "
+                 "already answered at %.3f s",
                  call->floor.number, (double)call->floor.at / 1e9);
     }
     cluster_fail(c, "only the owner answers",

@@ -47,7 +47,7 @@ START_TEST(what_took_most_is_named)
                      "stopped\nthe servers made 800000 calls with 0.1 GB; are "
                      "entries sent again before the peer could answer?");
     ck_assert_ptr_nonnull(strstr(text_of(0, some, 100 * million),
-                                 "\nit took 100.0 million scheduling steps;"));
+                                 "\nthe scheduler ran 100.0 million times;"));
     ck_assert_ptr_nonnull(strstr(text_of(0, none, 9), "account for little"));
     ck_assert_ptr_nonnull(strstr(text_of(0, some, 9), "account for little"));
 }

@@ -52,7 +52,8 @@ START_TEST(an_entry_got_twice_behind_a_snapshot_is_named)
     struct bytes snapshot = oracle_make_snapshot(oracle, 1, 9);
     bytes_free(&snapshot);
     apply(1, 10, 109);
-    ck_assert_ptr_nonnull(strstr(sentence, "applied the command of index 9"));
+    ck_assert_ptr_nonnull(
+        strstr(sentence, "applied the command that belongs at index 9"));
 }
 END_TEST
 

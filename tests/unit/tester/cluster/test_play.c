@@ -48,7 +48,7 @@ static const struct {
     {{.kind = DO_STAND, .server = 0}, "server 0 leads"},
     {{.kind = DO_STAND, .server = 2}, "server 2 is down"},
     {{.kind = DO_RELEASE, .from = 0, .to = 1},
-     "nothing like that is held from server 0 to server 1"},
+     "no such message from server 0 to server 1 is delayed"},
     {{.kind = DO_CRASH, .server = 2}, "server 2 is down already"},
     {{.kind = DO_SNAPSHOT, .server = 0}, "server 0 has applied nothing"},
     {{.kind = DO_AGREE, .with = TO(1) | TO(2), .command = "a"},

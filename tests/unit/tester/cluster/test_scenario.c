@@ -232,10 +232,9 @@ static const struct {
     const char *says;
 } sentences[] = {
     {{.kind = DO_ELECT, .server = 0, .with = 2},
-     "server 0 becomes leader by the votes of server 1"},
+     "server 0 is elected leader by server 1"},
     {{.kind = DO_ELECT, .server = 0, .with = 0, .silent = true},
-     "server 0 becomes leader by the votes of no server, but is silent: "
-     "nothing that it then sends arrives"},
+     "server 0 is elected leader by no server, but stays silent"},
     {{.kind = DO_SUBMIT, .server = 0, .command = "a"},
      "server 0, as leader, takes command a"},
     {{.kind = DO_SUBMIT, .server = 0, .command = "a", .reach = 14},

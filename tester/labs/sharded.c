@@ -8,7 +8,7 @@
 
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/ownership.h"
-#include "tester/util/quoted.h"
+#include "tester/cluster/harness/clients/pieces.h"
 
 const struct lab_groups sharded_groups[] = {
     {ROLE_CTRLER, .count = 1, .servers = GROUP_SIZE},
@@ -71,25 +71,15 @@ void append_key(struct cluster *c, struct sharded *s, struct client *ck,
 
 void check_key(struct cluster *c, struct sharded *s, struct client *ck, int key)
 {
-    enum { BEFORE = 10, SHOWN = 30 };
     struct bytes got = client_get(c, ck, s->keys[key]);
     const char *expected = s->values[key];
     if (expected && !bytes_equal(got, bytes_of_text(expected))) {
-        size_t at = 0;
-        while (at < got.size && expected[at] && got.data[at] == expected[at]) {
-            at++;
-        }
-        at = at > BEFORE ? at - BEFORE : 0;
-        cluster_fail(
-            c, "a shard keeps its values",
-            "key \"%s\" of shard %d has a wrong value\nit should have %zu "
-            "bytes, and shardkv_get returned %zu: from byte %zu on "
-            "%s, not %s",
-            s->keys[key], key % SHARD_COUNT, strlen(expected), got.size, at,
-            quoted(bytes_of(got.size > 0 ? got.data + at : NULL, got.size - at),
-                   SHOWN)
-                .text,
-            quoted(bytes_of_text(expected + at), SHOWN).text);
+        cluster_fail(c, "a shard keeps its values",
+                     "key \"%s\" of shard %d has a wrong value\nit should have "
+                     "%zu bytes, and shardkv_get returned %zu: %s",
+                     s->keys[key], key % SHARD_COUNT, strlen(expected),
+                     got.size,
+                     pieces_difference(got, bytes_of_text(expected)).text);
     }
     bytes_free(&got);
 }

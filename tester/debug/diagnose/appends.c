@@ -103,21 +103,18 @@ static void check_snapshot(struct witness *w, const struct passage *p)
     }
     /* Only the tester's own snapshots say where they end, and a Raft may wrap
      * them in bytes of its own. */
-    if (!w->lab->test->service && !request->in_chunks &&
-        request->data_index != request->index &&
-        (request->data_index == 0 ||
-         (request->data_index < INT32_MAX && w->base_agrees))) {
-        if (request->data_index == 0) {
-            lapse(w, p->from, NULL,
-                  "the leader, server %d, sent a snapshot for index %" PRIu64
-                  " without the service's bytes",
-                  p->from, request->index);
-        } else {
-            lapse(w, p->from, NULL,
-                  "the leader, server %d, sent a snapshot for index %" PRIu64
-                  ", but its data covers the log up to index %" PRIu64,
-                  p->from, request->index, request->data_index);
-        }
+    bool is_other = !w->lab->test->service && !request->in_chunks &&
+                    request->data_index != request->index;
+    if (is_other && request->data_index == 0) {
+        lapse(w, p->from, NULL,
+              "the leader, server %d, sent a snapshot for index %" PRIu64
+              " without the service's bytes",
+              p->from, request->index);
+    } else if (is_other && request->data_index < INT32_MAX && w->base_agrees) {
+        lapse(w, p->from, NULL,
+              "the leader, server %d, sent a snapshot for index %" PRIu64
+              ", but its data covers the log up to index %" PRIu64,
+              p->from, request->index, request->data_index);
     } else if (term != 0 && term != request->index_term) {
         lapse(w, p->from, NULL,
               "the leader, server %d, sent term %" PRIu64

@@ -18,11 +18,9 @@ struct fenced_run {
     uint8_t fill;
     struct text *text;
     /* How it ended: */
-    bool has_access;
-    sim_ns now;
+    struct bad_memory found;
     bool is_repeatable;
     uint64_t hash;
-    struct code_site access;
     struct code_site crash; /* empty if it did not crash */
 };
 
@@ -33,20 +31,6 @@ static void run_fenced(const struct runner_job *job, struct verdict *verdict,
     close(RUNNER_VERDICT_FD);
     sim_fence_heaps(fenced->side);
     lab_test_run(job->test, &job->run, verdict);
-}
-
-static void describe(struct text *text, const struct verdict *verdict)
-{
-    const struct code_site *here = &verdict->sites.at[0];
-    const struct code_site *origin = site_of_block(&verdict->sites);
-    text_put(text, "at %.3f s %.*s", (double)verdict->run.now / 1e9,
-             (int)strcspn(verdict->what, "\n"), verdict->what);
-    if (verdict->sites.count > 0 && here->role == SIM_ACTS && here->near[0]) {
-        text_put(text, ", in %s", here->near);
-    }
-    if (origin) {
-        text_put(text, "; the block was %s in %s", origin->deed, origin->near);
-    }
 }
 
 /* Most fenced runs need no source lines, and finding them costs more than the
@@ -61,18 +45,33 @@ static const struct verdict *with_lines(const struct verdict *verdict)
     return &explained;
 }
 
+/* Describe the bad access that has ended a run. */
+static struct bad_memory describe(struct text *text,
+                                  const struct verdict *ended)
+{
+    const struct verdict *verdict = with_lines(ended);
+    const struct code_site *origin = site_of_block(&verdict->sites);
+    struct bad_memory found = {.has_access = true, .at = verdict->run.now};
+    if (verdict->sites.count > 0) {
+        found.site = verdict->sites.at[0];
+    }
+    text_put(text, "at %.3f s %.*s", (double)found.at / 1e9,
+             (int)strcspn(verdict->what, "\n"), verdict->what);
+    if (found.site.role == SIM_ACTS && found.site.near[0]) {
+        text_put(text, ", in %s", found.site.near);
+    }
+    if (origin) {
+        text_put(text, "; the block was %s in %s", origin->deed, origin->near);
+    }
+    return found;
+}
+
 static void note_end(struct fenced_run *fenced, const struct verdict *verdict)
 {
     bool at_fence = strcmp(verdict->rule, SIM_FENCE_RULE) == 0;
-    fenced->has_access = verdict->kind == VERDICT_HEAP && at_fence;
-    if (fenced->has_access) {
-        const struct verdict *explained = with_lines(verdict);
-        describe(fenced->text, explained);
-        if (explained->sites.count > 0) {
-            fenced->access = explained->sites.at[0];
-        }
+    if (verdict->kind == VERDICT_HEAP && at_fence) {
+        fenced->found = describe(fenced->text, verdict);
     }
-    fenced->now = verdict->run.now;
     fenced->hash = verdict->run.hash;
     fenced->is_repeatable = !at_fence && verdict->kind != VERDICT_NOT_JUDGED &&
                             verdict->kind != VERDICT_INTERNAL &&
@@ -90,10 +89,9 @@ static bool run(struct fenced_run *fenced, struct runner_job job)
                                            .unexplained = true};
     job.run.fill = fenced->fill;
     struct verdict *verdict = diagnose_repeat(options, job, fenced);
-    if (!verdict) {
-        return false;
+    if (verdict) {
+        note_end(fenced, verdict);
     }
-    note_end(fenced, verdict);
     free(verdict);
     return fenced->is_repeatable;
 }
@@ -110,12 +108,9 @@ struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
         return nothing;
     }
     bool is_repeatable = run(&after, job);
-    if (after.has_access || !run(&before, job) || !is_repeatable ||
+    if (after.found.has_access || !run(&before, job) || !is_repeatable ||
         before.hash == after.hash) {
-        return (struct bad_memory){
-            .has_access = after.has_access || before.has_access,
-            .at = after.has_access ? after.now : before.now,
-            .site = after.has_access ? after.access : before.access};
+        return after.found.has_access ? after.found : before.found;
     }
     /* Those two differ in their addresses and in what fresh memory holds. The
      * next two tell these apart. */
@@ -162,11 +157,7 @@ struct bad_memory bad_memory_watch(struct text *text, struct runner_job job,
         (verdict->run.hash != first_hash ||
          strcmp(verdict->rule, first_rule) != 0) &&
         verdict->run.site_count > 0 && verdict->run.sites[0].role == SIM_ACTS) {
-        const struct verdict *explained = with_lines(verdict);
-        describe(text, explained);
-        found = (struct bad_memory){.has_access = true,
-                                    .at = verdict->run.now,
-                                    .site = explained->sites.at[0]};
+        found = describe(text, verdict);
     }
     free(verdict);
     return found;

@@ -14,30 +14,36 @@ struct moment moment_now(const struct witness *w, int server)
     return moment;
 }
 
+void put_passage(struct text *text, const struct passage *p)
+{
+    const struct request *request = &p->request;
+    text_put(text, "%s", p->method);
+    if (request->kind != ASKS_OTHER) {
+        text_put(text, " of term %" PRIu64, request->term);
+    }
+    if (request->has_log && request->kind == ASKS_APPEND) {
+        text_put(text, " (previous index %" PRIu64 ", %" PRIu64 " %s)",
+                 request->index, request->count,
+                 request->count == 1 ? "entry" : "entries");
+    } else if (request->has_log && request->kind == ASKS_SNAPSHOT) {
+        text_put(text, " (up to index %" PRIu64 ")", request->index);
+    }
+}
+
 void put_input(const struct witness *w, struct text *text, int server)
 {
     const struct seen *seen = &w->servers[server];
     const struct passage *input = &seen->input;
     if (seen->input_kind == GOT_FAILURE) {
-        text_put(text, "a failed call to server %d with its %s", input->to,
-                 input->method);
+        text_put(text, "a failed call to server %d with its ", input->to);
     } else if (seen->input_kind == GOT_REPLY) {
-        text_put(text, "server %d's reply to its %s", input->to, input->method);
+        text_put(text, "server %d's reply to its ", input->to);
     } else if (input->from == server) {
-        text_put(text, "its own %s", input->method);
+        text_put(text, "its own ");
     } else {
-        text_put(text, "server %d's %s", input->from, input->method);
+        text_put(text, "server %d's ", input->from);
     }
-    if (input->request.kind != ASKS_OTHER) {
-        text_put(text, " of term %" PRIu64, input->request.term);
-    }
-    if (input->request.has_log && input->request.kind == ASKS_APPEND) {
-        text_put(text, " (previous index %" PRIu64 ", %" PRIu64 " %s)",
-                 input->request.index, input->request.count,
-                 input->request.count == 1 ? "entry" : "entries");
-    } else if (input->request.has_log && input->request.kind == ASKS_SNAPSHOT) {
-        text_put(text, " (up to index %" PRIu64 ")", input->request.index);
-    }
+    put_passage(text, input);
 }
 
 static __attribute__((format(printf, 5, 0))) void

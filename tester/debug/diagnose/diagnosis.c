@@ -31,8 +31,7 @@ struct second_run {
     struct diagnosis *diagnosis;
     const struct ending *ending; /* NULL: any will do */
     struct inquiry inquiry;
-    char last_seen[sizeof(((struct diagnosed *)0)->last_seen)];
-    char guess[sizeof(((struct diagnosed *)0)->guess)];
+    struct diagnosed found;
 };
 
 struct verdict *diagnose_repeat(struct runner_options options,
@@ -65,8 +64,7 @@ static void take_findings(struct second_run *second,
     diagnosis->at = found->at;
     diagnosis->moment = found->moment;
     memcpy(diagnosis->handler, found->handler, sizeof(diagnosis->handler));
-    memcpy(second->last_seen, found->last_seen, sizeof(second->last_seen));
-    memcpy(second->guess, found->guess, sizeof(second->guess));
+    second->found = *found;
     memcpy(diagnosis->occasion, found->occasion, sizeof(diagnosis->occasion));
     memcpy(diagnosis->hints, found->hints, sizeof(diagnosis->hints));
     memcpy(diagnosis->script, found->script, sizeof(diagnosis->script));
@@ -121,7 +119,7 @@ static void try_guess(const struct second_run *first, struct runner_job job)
         .ending = first->ending,
         .inquiry = first->inquiry,
     };
-    again.inquiry.guess = first->guess;
+    again.inquiry.guess = first->found.guess;
     repeat(&again, job);
     if (again.diagnosis->findings.assumed[0] != '\0') {
         *first->diagnosis = *again.diagnosis;
@@ -147,14 +145,14 @@ static void find_step(struct diagnosis *diagnosis, struct runner_job job,
     job.run.callers =
         symptom == LEAKING ? callers_needed(&job.run, true) & SIM_OF_BLOCKS : 0;
     repeat(&second, job);
-    if (second.guess[0] != '\0' && !verdict_passed(ending->kind) &&
+    if (second.found.guess[0] != '\0' && !verdict_passed(ending->kind) &&
         ending->steps <= STEPS_MAX) {
         try_guess(&second, job);
     }
     struct text text = {seen + strlen(seen),
                         seen + sizeof(diagnosis->findings.seen)};
-    if (second.last_seen[0] != '\0') {
-        text_put(&text, "%s\n", second.last_seen);
+    if (second.found.last_seen[0] != '\0') {
+        text_put(&text, "%s\n", second.found.last_seen);
     }
     if (symptom == LEAKING && seen[0] != '\0' && diagnosis->place.near[0]) {
         text_put(&text, "that place is %s\n", diagnosis->place.near);

@@ -77,13 +77,11 @@ static struct exchange *add_copy(struct exchange like, bool is_duplicate)
 {
     struct exchange *copy = lab_xmalloc(sizeof(*copy));
     struct order *order = like.order;
-    *copy = (struct exchange){.order = order,
-                              .is_duplicate = is_duplicate,
-                              .is_cut = like.is_cut,
-                              .to = like.to,
-                              .request = like.request,
-                              .sent_at = like.sent_at};
-    memcpy(copy->method, like.method, METHOD_BYTES);
+    *copy = like;
+    copy->is_duplicate = is_duplicate;
+    copy->next = NULL;
+    copy->index = 0;
+    copy->reply = (struct message){.type = NULL};
     copy->delivered_at = copy->answered_at = copy->returned_at = NEVER;
     copy->started_at = copy->put_at = copy->taken_at = NEVER;
     *(order->last ? &order->last->next : &order->first) = copy;
@@ -94,7 +92,6 @@ static struct exchange *add_copy(struct exchange like, bool is_duplicate)
 
 static void hear_sent(const struct labrpc_event *rpc, sim_ns now)
 {
-    const char *dot = strchr(rpc->method, '.');
     struct order *order = *order_of(rpc->from - kept.ledger.w->count);
     if (!order || order->returned_at != NEVER) {
         return;
@@ -106,7 +103,8 @@ static void hear_sent(const struct labrpc_event *rpc, sim_ns now)
         .request = {rpc->type, keep(rpc->content)},
         .sent_at = now,
     };
-    snprintf(like.method, METHOD_BYTES, "%s", dot ? dot + 1 : rpc->method);
+    memcpy(like.method, kept.ledger.w->calls[rpc->call % CALLS_KEPT].method,
+           METHOD_BYTES);
     order->reached_at = like.is_cut ? order->reached_at : now;
     *copy_of(rpc->call) = add_copy(like, false);
 }
@@ -149,10 +147,7 @@ static void hear_apply(const struct event *event)
     const struct apply_msg *msg = event->apply.msg;
     struct worker *worker = &kept.ledger.workers[event->server];
     bool is_put = event->apply.what == APPLY_PUT;
-    if (!is_put) {
-        worker->taken = msg->index;
-        worker->taken_at = event->at;
-    }
+    worker->taken = is_put ? worker->taken : msg->index;
     if (msg->is_snapshot) {
         claim(kept.ledger.w, &worker->restored, event->server, NULL,
               "the service on server %d was handed a snapshot up to index "
@@ -183,7 +178,6 @@ static void hear_server(const struct event *event)
     } else if (event->kind == EVENT_STEP && seen->life > 1 &&
                step_type_of(event->step.name)->kind == STEP_RESTART) {
         worker->taken = 0;
-        worker->taken_at = event->at;
         claim(kept.ledger.w, &worker->restored, server, NULL,
               "server %d restarted%s", server,
               !role_has_raft(group_of(kept.ledger.w, server)->role) ? ""

@@ -35,8 +35,7 @@ struct exchange {
 
 /* How a service has worked on one server. */
 struct worker {
-    uint64_t taken;        /* the last index from its apply channel, */
-    sim_ns taken_at;       /* and when */
+    uint64_t taken;        /* the last index from its apply channel */
     sim_ns snapshot_at;    /* its last call of raft_snapshot(); 0: none */
     size_t state_bytes;    /* that its Raft has saved */
     struct claim restored; /* its last restart, or snapshot from its Raft */
@@ -87,10 +86,7 @@ void put_snapshots(const struct ledger *ledger, struct text *text);
 /* ---- waiting.c: likewise --------------------------------------------------*/
 
 /* The call of a clerk that has not returned for a second or more, the owner of
- * its key, and ledger_stalled(). False: there is no such call. */
+ * its key, and its most telling request. False: there is no such call. */
 bool put_waiting_clerk(const struct ledger *ledger, struct text *text);
-
-/* The most telling of that call's last requests; NULL: there is none. */
-const struct exchange *ledger_stalled(const struct ledger *ledger);
 
 #endif

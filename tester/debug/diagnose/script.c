@@ -77,20 +77,6 @@ static void see_step(const struct scenario_step *step,
 
 /* ---- Between steps ------------------------------------------------------*/
 
-static void put_request(struct text *text, const struct passage *p)
-{
-    text_put(text, "%s", p->method);
-    if (p->request.kind != ASKS_OTHER) {
-        text_put(text, " of term %" PRIu64, p->request.term);
-    }
-    if (p->request.kind == ASKS_SNAPSHOT && p->request.has_log) {
-        text_put(text, " up to index %" PRIu64, p->request.index);
-    } else if (p->request.count > 0) {
-        text_put(text, " with entries %" PRIu64 " to %" PRIu64,
-                 p->request.index + 1, request_end(&p->request));
-    }
-}
-
 /* Of replies, only those that were held are told. */
 static void tell_message(struct text *text, const struct labrpc_event *rpc)
 {
@@ -106,11 +92,11 @@ static void tell_message(struct text *text, const struct labrpc_event *rpc)
     if (is_reply && late) {
         text_put(text, "server %d gets server %d's delayed reply to its ",
                  p->from, p->to);
-        put_request(text, p);
+        put_passage(text, p);
     } else if (!is_reply) {
         text_put(text, "server %d gets server %d's %s", p->to, p->from,
                  late ? "earlier " : "");
-        put_request(text, p);
+        put_passage(text, p);
     }
 }
 

@@ -125,9 +125,8 @@ void senders_see_reply(struct witness *w, const struct passage *p,
                answer.term < request->term && answer.term == shown) {
         lapse(w, p->to, p,
               "server %d answered server %d's %s of term %" PRIu64
-              " with term %" PRIu64 ", which it also still %s",
-              p->to, p->from, p->method, request->term, answer.term,
-              seen->reported ? "reported" : "had saved");
+              ", but stayed in term %" PRIu64,
+              p->to, p->from, p->method, request->term, answer.term);
     } else if (agrees && seen->reported && seen->disk.readable &&
                knows(w, OF_VOTES) && is_alone(w, p) &&
                answer.term > history_of(w, p->to)->highest_term) {

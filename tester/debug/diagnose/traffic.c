@@ -152,16 +152,24 @@ void put_record(struct text *text, struct record_type *type,
     put_pile(text, &pile);
 }
 
+/* Flows are told together if each BOOL is always true, always false or mixed in
+ * both. So a follower that refuses gets a line of its own. */
+static uint64_t shape_of(const struct pile *pile)
+{
+    uint64_t shape = pile->count > 0;
+    for (size_t i = 0; has_field(pile, i); i++) {
+        const struct field *field = &pile->fields[i];
+        if (record_member(pile->type, i).kind == RECORD_BOOL) {
+            shape = 3 * shape + (field->low != 0) + (field->high != 0);
+        }
+    }
+    return shape;
+}
+
 uint64_t flags_of(struct record_type *type, struct bytes content)
 {
     struct pile pile = pile_of(type, content);
-    uint64_t flags = 0;
-    for (size_t i = 0; has_field(&pile, i); i++) {
-        if (record_member(type, i).kind == RECORD_BOOL) {
-            flags = 2 * flags + pile.fields[i].trues;
-        }
-    }
-    return flags;
+    return shape_of(&pile);
 }
 
 /* ---- Counting -----------------------------------------------------------*/
@@ -243,20 +251,6 @@ void traffic_follow(const struct witness *w, sim_ns end, bool is_long)
 }
 
 /* ---- Telling ------------------------------------------------------------*/
-
-/* Flows are told together if each BOOL is always true, always false or mixed in
- * both. So a follower that refuses gets a line of its own. */
-static uint64_t shape_of(const struct pile *pile)
-{
-    uint64_t shape = pile->count > 0;
-    for (size_t i = 0; has_field(pile, i); i++) {
-        const struct field *field = &pile->fields[i];
-        if (record_member(pile->type, i).kind == RECORD_BOOL) {
-            shape = 3 * shape + (field->low != 0) + (field->high != 0);
-        }
-    }
-    return shape;
-}
 
 /* That of the first server of a set; 0 for clients, or without shards. */
 static int gid_of(uint64_t servers)

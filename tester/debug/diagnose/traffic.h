@@ -21,7 +21,7 @@ void put_traffic(struct text *text, bool with_raft, bool with_clients);
 void put_record(struct text *text, struct record_type *type,
                 struct bytes content);
 
-/* The BOOL fields of one message, as bits. */
+/* A number that is equal for messages whose BOOL fields are. */
 uint64_t flags_of(struct record_type *type, struct bytes content);
 
 #endif

@@ -48,17 +48,16 @@ static int rank_of(const struct witness *w, const struct exchange *copy)
            2 * (copy->index > 0 || leads(&w->servers[copy->to])) + has_reply;
 }
 
-const struct exchange *ledger_stalled(const struct ledger *ledger)
+static const struct exchange *most_telling(const struct witness *w,
+                                           const struct exchange *first)
 {
-    const struct order *order = waiting_order(ledger);
-    const struct exchange *first = order ? order->first : NULL, *best = NULL;
+    const struct exchange *best = NULL;
     size_t left = 0;
     for (const struct exchange *at = first; at; at = at->next) {
         left++;
     }
     for (const struct exchange *at = first; at; at = at->next) {
-        if (left-- <= ROUND &&
-            (!best || rank_of(ledger->w, at) >= rank_of(ledger->w, best))) {
+        if (left-- <= ROUND && (!best || rank_of(w, at) >= rank_of(w, best))) {
             best = at;
         }
     }
@@ -85,12 +84,10 @@ static void put_exchange(const struct witness *w, struct text *text,
     struct server_names server = place_of(w, UINT64_C(1) << copy->to);
     bool has_reply = copy->returned_at != NEVER;
     int times = 1 + times_before(copy);
-    text_put(text, "client %d got ", copy->order->client);
+    text_put(text, "client %d got %s reply", copy->order->client,
+             has_reply ? "the" : "no");
     if (has_reply) {
-        text_put(text, "the reply");
         put_record(text, copy->reply.type, copy->reply.bytes);
-    } else {
-        text_put(text, "no reply");
     }
     text_put(text,
              times > 1 ? " to %d calls to %s; the last, at %.3f s, was %s"
@@ -106,9 +103,11 @@ bool put_waiting_clerk(const struct ledger *ledger, struct text *text)
 {
     const struct witness *w = ledger->w;
     const struct order *order = waiting_order(ledger);
-    const struct exchange *copy = ledger_stalled(ledger);
     struct shard_owner owner;
-    if (order && clients_named(w->lab).client < 0) {
+    if (!order) {
+        return false;
+    }
+    if (clients_named(w->lab).client < 0) {
         text_put(text, "client %d has waited for ", order->client);
         put_call(text, order->function, order);
         text_put(text, " since %.3f s", seconds(order->called_at));
@@ -119,12 +118,12 @@ bool put_waiting_clerk(const struct ledger *ledger, struct text *text)
         }
         text_put(text, "\n");
     }
-    if (copy) {
-        put_exchange(w, text, copy);
-    } else if (order) {
+    if (order->first) {
+        put_exchange(w, text, most_telling(w, order->first));
+    } else {
         text_put(text,
                  "client %d has not sent any request for that operation\n",
                  order->client);
     }
-    return order != NULL;
+    return true;
 }

@@ -376,6 +376,9 @@ void note_sightings(struct witness *w, const struct lab_state_report *report);
  * another had decided at this sighting. */
 void move_lapse(struct witness *w, const struct sighting *to);
 
+/* Add "AppendEntries of term 2 (previous index 4, 1 entry)". */
+void put_passage(struct text *text, const struct passage *p);
+
 /* Add the last message that reached a server, which must have had one. */
 void put_input(const struct witness *w, struct text *text, int server);
 

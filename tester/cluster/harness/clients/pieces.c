@@ -13,14 +13,15 @@ static struct bytes part(struct bytes value, size_t from)
                : (struct bytes){NULL, 0};
 }
 
-/* Where two values begin to differ, at the beginning of a piece. */
+/* Where two values begin to differ, or up to 16 bytes earlier where a piece
+ * does. */
 static size_t first_difference(struct bytes a, struct bytes b)
 {
     size_t at = 0;
     while (at < a.size && at < b.size && a.data[at] == b.data[at]) {
         at++;
     }
-    while (at > 0 && a.data[at - 1] != 'y') {
+    for (int back = 0; back < 16 && at > 0 && a.data[at - 1] != 'y'; back++) {
         at--;
     }
     return at;

@@ -34,4 +34,73 @@ shows 1 'a message that is packed into bytes cannot be checked' \
     test TestStrictTwoVotes --seed 1 --impl "$scratch/opaque.c"
 has_no RAFT_NAMES
 
+# ---- Our own terms ----
+
+mine=$scratch/mine
+"$lab" new "$mine" >/dev/null
+student() { make -s -C "$mine" "$@" 2>&1; }
+for text in README.md DEBUGGING.md; do
+    expect 0 '\[glossary\]\(' cat "$mine/$text"
+done
+
+# What a learner reads: the texts without the targets of their links, and three failures.
+sed 's/rf->term == request.term/true/' "$mine/election.c" >"$mine/late.c"
+sed 's/rf->voted_for = args->candidate_id;//' "$mine/election.c" >"$mine/twice.c"
+{
+    sed 's/\]([^)]*)/]/g' "$mine"/{README.md,DEBUGGING.md,raft.c}
+    jq -r '.steps[].name' course/labs/raft/lab.json
+    for name in raft late twice; do
+        student next RAFT=$name
+        student why RAFT=$name
+    done
+} | tr -s ' \n' ' ' >"$scratch/read"
+counted failures "$(grep -oE ' [0-9]+ passed, [1-9][0-9]* failed' "$scratch/read" | wc -l)" 3
+
+# The terms that a learner met in release 0.5, and the labels that replace some of them.
+while read -r term; do
+    ! grep -qP -- "$term" "$scratch/read" || echo "$term"
+done >"$out" <<'T'
+\bseed
+[vV]irtual time
+[sS]tep \d+:|\*steps\*
+(Step|Task) \d+ of
+forbidden step|first step that| step: | mistake:
+scheduling step
+\bscenario
+\bcontract\b
+\b[RB]\d+\b
+\b[EW]\d{3}\b
+[bB]asic test
+[fF]urther test
+\bstrict\b
+\bswarm\b
+\bepisode
+`search`|a search of
+not applicable
+not run
+safety cap
+\bbudget
+\bjudge
+\bpolicy
+plug-in
+\b(a|the|empty) record\b
+\bgroups?\b
+\b(an|its|each) end\b
+\bpicture
+\bplayground
+\bshrunk
+1-minimal
+(?<!mutex |lock |locks |to be )\bheld\b
+\bc\d+\b
+\b(seen|observed):
+(`|fix this )first:
+also found:
+\bmisuse
+orderly end
+\bverdict
+\bdiagnosis
+T
+terms=$(wc -l <"$out")
+fact "a learner meets $terms of our own terms, which is at most 19" $((terms > 19))
+
 facts_end

@@ -2,13 +2,14 @@
  * variables and the explanations. Layer: tests. The input is a journal. It is
  * also taken for the rows of a map of the code and for a source file, and its
  * last byte chooses the question. Whatever is read must print as plain ASCII,
- * and fit its rows, its width or its limit of JSON. Built by make fuzz. */
+ * and fit its rows or its limit of JSON. Built by make fuzz. */
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "tester/debug/follow/account.h"
+#include "tester/util/terminal.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -50,11 +51,9 @@ static void show(const struct variables *variables)
     free(output.text);
 
     variables_print_final(variables, false, -1, output_open(&output));
-    variables_print_steps(variables, -1, (struct blame){0}, output.stream);
     variables_print_history(variables, "log[1]", -1, SIZE_MAX, &left_out,
                             output.stream);
     variables_print_history(variables, "term", 0, 3, &left_out, output.stream);
-    variables_print_restart(variables, (struct blame){0}, 3, output.stream);
     variables_put_names(&(struct text){names, names + sizeof(names)},
                         variables);
     fputs(names, output.stream);
@@ -132,13 +131,15 @@ static void explain(const struct journal *trace, uint8_t choice)
     source_lines_open(&sources,
                       &(struct variables){.code = &map, .sources = {source}});
     facts_open(&facts, &survey, trace, SERVERS);
-    account_write(&account, &facts, &sources, &wanted);
-    size_t rows = account_print(&account, ROWS, WIDTH, output_open(&output));
-    LAB_ASSERT(output_close(&output) == rows && rows <= ROWS);
-    for (size_t i = 0, column = 0; i < output.size; i++) {
-        column = output.text[i] == '\n' ? 0 : column + 1;
-        LAB_ASSERT(column <= WIDTH);
-    }
+    struct inquiry inquiry = {choice / 32 % 4 == 3 ? INTO_STALL : INTO_SERVICE,
+                              {.at = choice % 2 * SIM_MS},
+                              &(struct code_site){.line = choice % LINES},
+                              NULL};
+    account_write(&account, &inquiry, &facts, &sources, &wanted);
+    size_t rows = account_print(&account, (struct screen){ROWS, WIDTH, NULL, 0},
+                                output_open(&output));
+    output_close(&output);
+    LAB_ASSERT(terminal_rows(output.text, WIDTH) == rows && rows <= ROWS);
     free(output.text);
     facts_close(&facts);
     source_lines_close(&sources);

@@ -20,6 +20,7 @@ struct page {
     size_t line_rows;    /* the most that a step may take */
     size_t first_line;   /* earlier ones are left out, */
     size_t first_detail; /* and so are earlier details */
+    bool has_sentence;
     struct shown {
         bool is_shown;
         int quoted;
@@ -81,7 +82,7 @@ static void print_page(const struct page *page, FILE *to)
             continue;
         }
         if (page->screen.line_count == 0) {
-            snprintf(prefix, sizeof(prefix), "  at %.3f s ",
+            snprintf(prefix, sizeof(prefix), account->facts ? "  at %.3f s " : "  ",
                      (double)item->at / 1e6);
         }
         print_steps(page, &next, item->at, to);
@@ -130,27 +131,25 @@ static void choose_steps(struct page *page)
     }
 }
 
-static void choose_sentences(struct page *page)
+/* Show the sentences of one weight, while the page has at most so many rows.
+ * The very first may take more. */
+static void choose_sentences(struct page *page, enum weight weight, size_t most)
 {
     const struct account *account = page->account;
-    size_t used = rows_of(page), rows = page->screen.rows;
-    size_t most = used < rows ? used + (rows - used) * 2 / 5 : 0;
-    bool is_first = true;
-    for (int weight = DECISIVE; weight >= ASIDE; weight--) {
-        for (size_t i = 0; i < account->item_count; i++) {
-            struct shown *item = &page->items[i];
-            if ((int)account->items[i].weight != weight) {
-                continue;
-            }
-            item->is_shown = true;
-            item->is_shown = rows_of(page) <= (is_first             ? rows
-                                               : weight == DECISIVE ? most + 1
-                                                                    : most);
-            if (item->is_shown) {
-                is_first = false;
-                excerpt_of(&item->excerpt, account->facts, account->sources,
-                           account->items[i].aim);
-            }
+    for (size_t i = 0; i < account->item_count; i++) {
+        struct shown *item = &page->items[i];
+        struct aim aim = account->items[i].aim;
+        if (account->items[i].weight != weight) {
+            continue;
+        }
+        item->is_shown = true;
+        item->is_shown =
+            rows_of(page) <= (page->has_sentence ? most : page->screen.rows);
+        page->has_sentence |= item->is_shown;
+        if (item->is_shown && aim.turn > 0) {
+            excerpt_of(&item->excerpt, account->facts, account->sources, aim);
+        } else if (item->is_shown && aim.row) {
+            excerpt_around(&item->excerpt, account->sources, aim.row);
         }
     }
 }
@@ -163,7 +162,7 @@ static bool is_quoted(const struct page *page, const struct statement *own)
              k++) {
             const struct statement *other = &excerpt->at[k].statement;
             if (excerpt->at[k].is_chosen && other->file == own->file &&
-                other->first == own->first) {
+                other->first <= own->last && own->first <= other->last) {
                 return true;
             }
         }
@@ -189,8 +188,8 @@ static int worth_of(const struct shown *item, int weight,
            weight * weight * weight * DECAY / (DECAY + item->quoted);
 }
 
-/* False: no statement is left to try. */
-static bool try_quote(struct page *page)
+/* False: no statement with at least this score is left to try. */
+static bool try_quote(struct page *page, int least)
 {
     const struct account *account = page->account;
     struct shown *owner = NULL;
@@ -202,13 +201,14 @@ static bool try_quote(struct page *page)
     }
     for (size_t i = 0; i < account->item_count; i++) {
         struct shown *item = &page->items[i];
-        bool may = item->quoted > 0 || listings < 2 ||
+        bool may = item->quoted > 0 || listings < 2 || !account->facts ||
                    listings < page->screen.rows / ROWS_PER_LISTING;
         for (size_t k = 0; may && k < item->excerpt.count; k++) {
             struct quote *quote = &item->excerpt.at[k];
             int worth = worth_of(item, (int)account->items[i].weight, quote);
-            if (worth > most && !quote->is_too_long &&
-                !is_quoted(page, &quote->statement)) {
+            if (worth > most && quote->score >= least && !quote->is_too_long &&
+                !quote->is_chosen &&
+                !(account->facts && is_quoted(page, &quote->statement))) {
                 owner = item;
                 best = quote;
                 most = worth;
@@ -248,11 +248,18 @@ size_t account_print(const struct account *account, struct screen screen,
     page->screen.width = screen.width > WIDTH_LEAST ? screen.width : WIDTH_LEAST;
     page->line_rows = 3;
     choose_steps(page);
-    choose_sentences(page);
-    while (try_quote(page)) {
+    size_t used = rows_of(page);
+    size_t most = used + (screen.rows > used ? screen.rows - used : 0) * 2 / 5;
+    choose_sentences(page, DECISIVE, most + 1);
+    choose_sentences(page, LIKELY, most);
+    while (try_quote(page, SCORE_LEAST)) {
     }
     drop_asides(page);
-    while (try_quote(page)) {
+    choose_sentences(page, ASIDE, screen.rows * 7 / 8);
+    while (try_quote(page, SCORE_LEAST)) {
+    }
+    drop_asides(page);
+    while (try_quote(page, 0)) {
     }
     print_page(page, to);
     size_t rows = rows_of(page);

@@ -111,8 +111,9 @@ struct text tell_answer(struct account *account, enum weight weight,
     return text;
 }
 
-void tell_turn(struct account *account, enum weight weight, uint32_t number)
+void tell_turn(struct account *account, enum weight weight, struct aim aim)
 {
+    uint32_t number = aim.turn;
     const struct facts *facts = account->facts;
     const struct turn *turn = turn_at(facts, number);
     const struct journal_call *call = call_at(facts, turn->call);
@@ -120,18 +121,16 @@ void tell_turn(struct account *account, enum weight weight, uint32_t number)
         return;
     }
     struct text text =
-        account_turn(account, weight, (struct aim){.turn = number});
+        account_turn(account, weight, aim);
     if (turn->call > 0 && turn->kind == TURN_HANDLER) {
         text_put(&text, "got %s, ", text_at(facts, call->request));
         if (call->handler == number && call->answered > 0) {
             text_put(&text, "answered %s, ", text_at(facts, call->reply));
         }
     } else if (turn->call > 0) {
-        text_put(&text, "got %s from server %d for ",
+        text_put(&text, "got %s from server %d for its %s, ",
                  call->has_returned ? text_at(facts, call->reply) : "no reply",
-                 call->to);
-        put_request(&text, facts, turn->call);
-        text_put(&text, ", ");
+                 call->to, text_at(facts, call->method));
     }
     text_put(&text, "%s", turn->call > 0 ? "and " : "");
     put_effects(&text, facts, number);
@@ -181,7 +180,10 @@ void tell_recent(struct account *account, enum weight weight, int server,
             }
             best = is_better ? i : best;
         }
-        tell_turn(account, weight, best);
+        /* What a Raft makes of a reply decides whether anything advances. */
+        bool has_reply = facts->is_of_raft && turn_at(facts, best)->call > 0 &&
+                         turn_at(facts, best)->kind == TURN_THREAD;
+        tell_turn(account, has_reply ? DECISIVE : weight, (struct aim){.turn = best});
     }
 }
 
@@ -344,7 +346,7 @@ void tell_inputs(struct account *account, enum weight weight, uint32_t turn,
             effect = first;
         }
         tell_effect(account, i == 0 || weight == DECISIVE ? weight : ASIDE,
-                    effect, most == 1);
+                    effect, most == 1 && !facts->is_of_raft);
         /* A group may wait for a shard that another has given up. */
         if (i == 0 && facts->has_groups &&
             facts->survey->question == ASKS_STALL &&

@@ -14,7 +14,7 @@ enum {
     SCORE_NEIGHBOR = 16,    /* it may have been the anchor just as well */
     SCORE_NEAR_CALLER = 12, /* of the anchor; a far one gets SCORE_GUARD */
     SCORE_FIELD = 10,
-    SCORE_MEMBER = 9, /* it fills in a member of the message */
+    SCORE_MEMBER = 12, /* it fills in a member of the message */
     SCORE_CONDITION = 8,
     SCORE_COMPARISON = 7,
     SCORE_HANDLER = 7, /* of a call in a handler's own function */
@@ -32,6 +32,7 @@ enum {
 struct activation {
     bool leads_to_anchor, has_anchor, has_caller, is_predicate, loops, calls,
         stores, writes;
+    uint32_t statements;
 };
 
 /* What is known of one statement. */
@@ -99,6 +100,7 @@ static void count_run(struct ranking *ranking, size_t number,
     if (tally->frame != run->frame || tally->times == 0) {
         tally->position = position;
         tally->times = 0;
+        ranking->frames[run->frame].statements++;
     }
     if (is_again || tally->times == 0) {
         tally->times++;
@@ -111,6 +113,7 @@ static void count_run(struct ranking *ranking, size_t number,
     tally->touches_state |= run->write > 0;
     /* Only after a store is it certain which line has made the change. */
     if (run->is_store && run->write > 0 &&
+        write_at(ranking->facts, run->write)->value.kind != VALUE_NONE &&
         !(write_at(ranking->facts, run->write)->flags & WRITE_IS_BYTES)) {
         quote->store = run->write;
     }
@@ -170,6 +173,15 @@ static bool fills_member(const char *text, const char *message)
     return false;
 }
 
+/* The bounds of a Raft's loop decide which entries count. */
+static bool is_main_loop(const struct ranking *ranking,
+                         const struct tally *tally,
+                         const struct statement *statement)
+{
+    return statement->kind == STATEMENT_LOOP && ranking->facts->is_of_raft &&
+           ranking->frames[tally->frame].leads_to_anchor;
+}
+
 static int base_score(const struct ranking *ranking, const struct tally *tally,
                       const struct statement *statement)
 {
@@ -178,11 +190,11 @@ static int base_score(const struct ranking *ranking, const struct tally *tally,
         uint32_t shallow = (ranking->level > 1 ? ranking->level : 1) + 1;
         return SCORE_CONDITION - (kind == STATEMENT_JUMP ? SCORE_LATE : 0) +
                (tally->touches_state ? SCORE_STATE : 0) -
-               (tally->level > shallow
+               (tally->level > shallow && !ranking->aim.message
                     ? PENALTY_DEEP * (int)(tally->level - shallow)
                     : 0);
     }
-    if (kind == STATEMENT_CONDITION ||
+    if (kind == STATEMENT_CONDITION || is_main_loop(ranking, tally, statement) ||
         (kind == STATEMENT_DISPATCH && tally->touches_state)) {
         return SCORE_CONDITION;
     }
@@ -204,6 +216,26 @@ static int base_score(const struct ranking *ranking, const struct tally *tally,
                : 0;
 }
 
+/* A function that only returns a value or one comparison. */
+static bool is_accessor(const struct activation *frame, const char *text)
+{
+    return frame->has_caller && frame->statements == 1 &&
+           !frame->leads_to_anchor && !strpbrk(text, "&|") &&
+           strncmp(text, "return ", strlen("return ")) == 0;
+}
+
+/* Every handler of a Raft checks terms and roles. Its mistake is more likely in
+ * its own function, in one that changes something, or near the end. */
+static int raft_score(const struct ranking *ranking, const struct tally *tally,
+                      size_t end)
+{
+    const struct activation *frame = &ranking->frames[tally->frame];
+    bool is_on_path = frame->leads_to_anchor && !frame->has_anchor;
+    return (tally->level == 0 ? SCORE_GUARD : 0) +
+           (frame->writes ? SCORE_GUARD : 0) + (is_on_path ? SCORE_GUARD : 0) +
+           (int)(SCORE_GUARD * (size_t)tally->latest / end) - SCORE_LATE;
+}
+
 static int score_of(const struct ranking *ranking, size_t number, size_t end)
 {
     const struct tally *tally = &ranking->tallies[number];
@@ -214,6 +246,10 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
     bool is_detail = frame->has_anchor && frame->writes && tally->level > 1 &&
                      !tally->touches_state && !strpbrk(statement->text, "&|[");
     int score = base_score(ranking, tally, statement);
+    if (is_accessor(frame, statement->text)) {
+        return -1;
+    }
+    score += ranking->facts->is_of_raft ? raft_score(ranking, tally, end) : 0;
     score += tally->touches_state ? SCORE_STATE : 0;
     score += !tally->writes && fills_member(statement->text, ranking->aim.message)
                  ? SCORE_MEMBER
@@ -230,7 +266,7 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
     score -= tally->times > 2 && !is_data ? PENALTY_REPEATED : 0;
     score -= is_boilerplate(ranking, statement->text) ? PENALTY_ROUTINE : 0;
     if (tally->loads_capacity ||
-        (statement->kind == STATEMENT_LOOP && !is_data) ||
+        (statement->kind == STATEMENT_LOOP && !is_data && !is_main_loop(ranking, tally, statement)) ||
         is_lookup(ranking, number)) {
         score -= PENALTY_LOOKUP;
     }
@@ -302,7 +338,7 @@ static void favor_anchor(struct ranking *ranking, const struct runs *all,
         size_t number = quote_of(ranking->excerpt, sources, runs[at - 1].row);
         ranking->frames[runs[at - 1].frame].leads_to_anchor =
             ranking->aim.style != AIM_GUARDS || at <= anchor ||
-            runs[anchor].level < 2;
+            runs[anchor].level == 0;
         if (number < QUOTES_MAX) {
             ranking->tallies[number].position = (uint32_t)at - 1;
             ranking->tallies[number].bonus = level == 0   ? SCORE_ANCHOR
@@ -331,6 +367,7 @@ static void count_callers(struct ranking *ranking, const struct runs *all,
         bool decides =
             ranking->excerpt->at[number].statement.kind == STATEMENT_CONDITION;
         frame->is_predicate = decides;
+        ranking->tallies[number].writes |= ranking->facts->is_of_raft && run->write > 0;
         ranking->tallies[number].touches_state |=
             decides || ranking->aim.style == AIM_DATA;
     }
@@ -391,6 +428,10 @@ static void rank(struct ranking *ranking, const struct runs *all,
     size_t anchor = aim.anchor > 0
                         ? run_behind(all, sources, aim.anchor, aim.word)
                         : SIZE_MAX;
+    for (size_t i = 0; aim.row && i < all->count; i++) {
+        const struct code_row *row = all->at[i].row;
+        anchor = row->file == aim.row->file && row->line == aim.row->line ? i : anchor;
+    }
     size_t end = anchor != SIZE_MAX ? anchor + 1 : all->count;
     size_t first = narrow(ranking, all, sources, &end);
     /* The latest statement of each frame, to tell when one runs again. */

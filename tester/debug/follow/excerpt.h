@@ -21,6 +21,7 @@ struct aim {
     const char *word; /* that the anchor's statement contains; may be NULL */
     uint32_t field;   /* whose loads and stores count most; 0: none */
     const char *message; /* whose members count more; may be NULL */
+    const struct code_row *row; /* the anchor, if only its line is known */
 };
 
 struct quote {
@@ -42,5 +43,9 @@ struct excerpt {
 /* The excerpt is empty unless the trace has the turn's moves. */
 void excerpt_of(struct excerpt *excerpt, const struct facts *facts,
                 const struct source_lines *sources, struct aim aim);
+
+/* A line of the source, and those before it: explain_places.c. */
+void excerpt_around(struct excerpt *excerpt, const struct source_lines *sources,
+                    const struct code_row *row);
 
 #endif

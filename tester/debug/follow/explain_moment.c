@@ -1,7 +1,7 @@
 /* explain_moment.c - shows what a server's code did at one moment.
  * Layer: tester/debug/follow. See account.h.
  *
- * The moment is that of a mistake, a crash, or the end of progress. The turn
+ * The moment is that of a mistake, or the end of progress. The turn
  * that ran then often only acts on what an earlier one has left behind. */
 #include <stdlib.h>
 
@@ -80,7 +80,7 @@ static size_t find_contrasts(const struct facts *facts, uint32_t turn,
         struct contrast pair = {journal_write_before(trace, i, order),
                                 value_on(facts, server, cell, other_order)};
         if (pair.own > 0 && pair.other > 0 &&
-            !(write_at(facts, pair.own)->flags & WRITE_IS_BYTES) &&
+            write_at(facts, pair.own)->value.kind <= VALUE_UNSIGNED &&
             write_at(facts, pair.own)->digest !=
                 write_at(facts, pair.other)->digest) {
             found[count++] = pair;
@@ -120,7 +120,7 @@ static bool tell_restart_before(struct account *account, uint32_t turn)
     }
     if (count > 0) {
         struct text text = account_turn(
-            account, turn == make ? DECISIVE : LIKELY,
+            account, turn == make ? DECISIVE : turn_at(facts, turn)->kind == TURN_HANDLER ? LIKELY : ASIDE,
             aim_at_restoring(make, cell_of(facts, found[0].own)->field));
         text_put(&text, "came back with ");
         put_contrasts(&text, facts, found, count, "before the crash: ");
@@ -141,7 +141,8 @@ static void tell_difference(struct account *account, uint32_t number)
         find_contrasts(facts, number, turn->order, other, turn->order, found);
     if (count > 0) {
         struct text text =
-            account_item(account, LIKELY, turn->order - 1, turn->at, NO_CODE);
+            account_item(account, ASIDE, turn->order - 1, turn->at, NO_CODE);
+        account_needs_code(account, false);
         snprintf(words, sizeof(words), "server %d: ", other);
         text_put(&text, "server %d had ", turn->host);
         put_contrasts(&text, facts, found, count, words);
@@ -169,21 +170,21 @@ void explain_moment(struct account *account)
     if (turn == 0) {
         return;
     }
-    if (inquiry->kind == INTO_CRASH) {
-        struct text text = account_turn(
-            account, DECISIVE, (struct aim){turn, .anchor = UINT32_MAX});
-        text_put(&text, "had got this far when the run ended");
-    } else if (sent > 0 && own->kind == TURN_THREAD) {
+    if (sent > 0 && own->kind == TURN_THREAD) {
         turn = tell_sending(account, DECISIVE, sent);
     } else if (own->kind != TURN_MAKE || !tell_restart_before(account, turn)) {
-        tell_turn(account, DECISIVE, turn);
+        const struct code_site *place = inquiry->place;
+        const struct code_map *code = account->sources->code;
+        tell_turn(account, DECISIVE,
+                  (struct aim){turn, AIM_GUARDS,
+                               .row = code_row_of(code, place->function, place->line)});
     }
     if (inquiry->kind == INTO_STALL && own->kind == TURN_HANDLER) {
-        tell_turn(account, LIKELY, resumer_of(facts, own->call));
+        tell_turn(account, LIKELY, (struct aim){.turn = resumer_of(facts, own->call)});
         tell_sending(account, LIKELY, own->call);
     }
     if (own->kind != TURN_MAKE && !tell_restart_before(account, turn)) {
-        tell_inputs(account, LIKELY, turn, 1);
+        tell_inputs(account, ASIDE, turn, 1);
     }
     tell_difference(account, turn);
 }

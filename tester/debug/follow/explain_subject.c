@@ -204,37 +204,60 @@ static void tell_last_turn(struct account *account, uint32_t turn)
     }
 }
 
-/* Ballots and promises only grow. Show a number about the subject that falls,
- * although its field rises three times as often. A turn with many effects may
- * only have moved the elements of a list. */
+/* Has a message about the subject caused one of a variable's last changes? A
+ * server that asks itself sends none. */
+static bool concerns_subject(const struct facts *facts, uint32_t write)
+{
+    enum { WRITES_TRIED = 4 };
+    bool concerns = false;
+    for (int i = 0; i < WRITES_TRIED && write > 0; i++) {
+        const struct turn *turn = turn_at(facts, write_at(facts, write)->turn);
+        concerns |= is_about(call_at(facts, turn->call));
+        write = write_at(facts, write)->before;
+    }
+    return concerns;
+}
+
+/* 1: the effect raises a number; -1: it lowers it. A turn with many effects may
+ * only have moved the elements of a list, so it does not count. */
+static int direction_of(const struct facts *facts, uint32_t number)
+{
+    enum { NEAR = 3 };
+    struct effect effect = facts->effects.at[number];
+    struct value before = write_at(facts, effect.before)->value;
+    const struct journal_write *after = write_at(facts, effect.after);
+    uint32_t near = 0;
+    for (uint32_t i = number > NEAR ? number - NEAR : 0;
+         i <= number + NEAR && i < facts->effects.count; i++) {
+        near += write_at(facts, facts->effects.at[i].after)->turn == after->turn;
+    }
+    if (near > NEAR || before.kind != after->value.kind ||
+        before.kind > VALUE_UNSIGNED || (int64_t)after->value.bits <= 0) {
+        return 0;
+    }
+    return (int64_t)after->value.bits > (int64_t)before.bits ? 1 : -1;
+}
+
+/* Ballots and promises only grow. Show the last number about the subject that
+ * falls, although its field rises at least three times as often. */
 static void tell_fall(struct account *account)
 {
     const struct facts *facts = account->facts;
     int *balance = lab_xcalloc(facts->trace->field_count, sizeof(*balance));
-    struct effect found = {0, 0};
-    for (uint32_t i = 0; i < 2 * facts->effects.count; i++) {
-        struct effect effect = facts->effects.at[i % facts->effects.count];
-        struct value before = write_at(facts, effect.before)->value;
-        const struct journal_write *after = write_at(facts, effect.after);
-        int *own = &balance[cell_of(facts, effect.after)->field];
-        const struct turn *turn = turn_at(facts, after->turn);
-        uint32_t near = 0;
-        for (uint32_t k = i - 3; k != i + 4; k++) {
-            uint32_t write = facts->effects.at[k % facts->effects.count].after;
-            near += write_at(facts, write)->turn == after->turn;
-        }
-        if (near > 3 || before.kind != after->value.kind || before.kind > VALUE_UNSIGNED ||
-            turn->call == 0 || (int64_t)after->value.bits <= 0) {
-            continue;
-        }
-        bool falls = (int64_t)after->value.bits < (int64_t)before.bits;
-        if (i < facts->effects.count) {
-            *own += falls ? -3 : 1;
-        } else if (falls && *own >= 0 && is_about(call_at(facts, turn->call))) {
-            found = effect;
+    for (uint32_t i = 0; i < facts->effects.count; i++) {
+        int direction = direction_of(facts, i);
+        balance[cell_of(facts, facts->effects.at[i].after)->field] +=
+            direction < 0 ? -3 : direction;
+    }
+    for (uint32_t i = facts->effects.count; i-- > 0;) {
+        uint32_t write = facts->effects.at[i].after;
+        if (direction_of(facts, i) < 0 &&
+            balance[cell_of(facts, write)->field] >= 0 &&
+            concerns_subject(facts, write)) {
+            tell_effect(account, DECISIVE, facts->effects.at[i], false);
+            break;
         }
     }
-    tell_effect(account, DECISIVE, found, false);
     free(balance);
 }
 
@@ -263,7 +286,7 @@ static void tell_number(struct account *account)
     }
     if (rival > 0) {
         /* What the later proposer was told is a result of what came before. */
-        tell_inputs(account, DECISIVE, told.handler, 1);
+        tell_inputs(account, ASIDE, told.handler, 1);
         tell_rounds_before(account, LIKELY, rival, 1, &told);
     }
 }

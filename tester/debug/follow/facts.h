@@ -76,7 +76,7 @@ static inline const char *text_at(const struct facts *facts, uint32_t text)
 /* Is it in the last seconds of the trace? */
 static inline bool is_recent(const struct facts *facts, uint64_t at)
 {
-    return at + 4000000 >= facts->trace->end;
+    return at + (facts->is_of_raft ? 1000000 : 4000000) >= facts->trace->end;
 }
 
 /* The name of a write's variable, until the end of the enclosing block. */

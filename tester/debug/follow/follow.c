@@ -86,11 +86,13 @@ static bool take_trace(struct journal *trace, const struct followed_run *run,
     return is_taken;
 }
 
+static struct account account;
+
 static bool follow(const struct followed_run *run, const struct survey *survey,
-                   const struct inquiry *inquiry, struct screen screen,
+                   const struct inquiry *inquiry,
+                   const struct source_lines *sources, struct screen screen,
                    FILE *to)
 {
-    static struct account account;
     struct tracing tracing = {
         .sought = {bytes_of(survey->value.data, survey->value.size),
                    survey->result_digest,
@@ -103,8 +105,6 @@ static bool follow(const struct followed_run *run, const struct survey *survey,
     struct recorder_plan plan = {layout, 0, true, &tracing};
     uint64_t hash = choose_events(survey, inquiry, &plan, &tracing.last_event);
     bool is_told = false;
-    struct source_lines sources;
-    source_lines_open(&sources, run->variables);
     for (int i = 1, is_done = !layout; !is_done; i++) {
         struct journal trace;
         struct facts facts;
@@ -112,7 +112,7 @@ static bool follow(const struct followed_run *run, const struct survey *survey,
         is_done = !take_trace(&trace, run, &plan, hash) || *interrupt_watch();
         if (!is_done) {
             facts_open(&facts, survey, &trace, run->job.test->servers);
-            account_write(&account, inquiry, &facts, &sources, &tracing.focus);
+            account_write(&account, inquiry, &facts, sources, &tracing.focus);
             is_done = i == TRACES_MAX || tracing.focus.count == focused;
             is_told = is_done && account.item_count > 0;
             if (is_told) {
@@ -122,7 +122,6 @@ static bool follow(const struct followed_run *run, const struct survey *survey,
         }
         journal_free(&trace);
     }
-    source_lines_close(&sources);
     free(layout);
     return is_told;
 }
@@ -131,11 +130,19 @@ bool follow_print(struct followed_run run, const struct inquiry *inquiry,
                   struct screen screen, FILE *to)
 {
     static struct survey survey;
-    static const struct account nothing;
-    bool is_told = run.variables->code && take_survey(&survey, &run) &&
-                   follow(&run, &survey, inquiry, screen, to);
-    if (!is_told) {
-        account_print(&nothing, screen, to);
+    struct source_lines sources;
+    bool is_told = false;
+    source_lines_open(&sources, run.variables);
+    if (sources.code && inquiry->kind == INTO_CRASH) {
+        account_write(&account, inquiry, NULL, &sources, &(struct focus){0});
+        is_told = account_print(&account, screen, to) > 0;
+    } else if (sources.code && take_survey(&survey, &run)) {
+        is_told = follow(&run, &survey, inquiry, &sources, screen, to);
     }
+    if (!is_told) {
+        account = (struct account){.item_count = 0};
+        account_print(&account, screen, to);
+    }
+    source_lines_close(&sources);
     return is_told;
 }

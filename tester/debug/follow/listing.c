@@ -24,6 +24,11 @@ static void put_value(struct text *to, const struct facts *facts,
     text_put(to, "%s %s %s", label, verb, value_of(facts, write, value));
 }
 
+static bool has_decided(const struct quote *quote)
+{
+    return quote->loads[0] > 0 && quote->statement.kind >= STATEMENT_COMPARISON;
+}
+
 /* What a statement has stored, or what a decision has read. */
 static void put_values(struct text *to, const struct facts *facts,
                        const struct quote *quote)
@@ -68,17 +73,16 @@ static void print_quote(const struct listing *listing,
     snprintf(number, sizeof(number), "%s%u", follows_gap ? ".." : "",
              quote->statement.first % 100000);
     snprintf(gutter, sizeof(gutter), "%c %7s", is_marked ? '>' : ' ', number);
-    if (is_marked || quote->store > 0 ||
-        quote->statement.kind >= STATEMENT_COMPARISON) {
+    if (is_marked || quote->store > 0 || has_decided(quote)) {
         put_values(&(struct text){values + 3, values + sizeof(values)},
                    listing->facts, quote);
     }
     bool has_values = values[3] != '\0';
     const char *rest = quote->statement.text;
-    if (GUTTER + indent + strlen(rest) > width) {
+    for (int i = 1; i < (is_marked ? 4 : 2) && GUTTER + indent + strlen(rest) > width; i++) {
         rest = print_row(gutter, indent, rest, width, false, to);
         gutter[0] = '\0';
-        indent += HANGING;
+        indent += i == 1 ? HANGING : 0;
     }
     snprintf(row, sizeof(row), "%s  %s", rest, values);
     bool fits = has_values && GUTTER + indent + strlen(row) <= width;
@@ -138,7 +142,7 @@ void listing_print(struct listing *listing, const struct excerpt *excerpt,
     for (size_t i = 0; i < excerpt->count; i++) {
         const struct quote *quote = &excerpt->at[i];
         if (quote->is_chosen &&
-            (quote->is_anchor || quote->store + quote->loads[0] > 0) &&
+            (quote->is_anchor || quote->store > 0 || has_decided(quote)) &&
             (!marked || quote->score > marked->score)) {
             marked = quote;
         }

@@ -14,10 +14,13 @@ struct inquiry {
         INTO_SERVICE, /* the failure of a service or of a course's protocol */
         INTO_MISTAKE, /* of a Raft, at the moment */
         INTO_STALL,   /* any other failure of a Raft; the moment may be none */
-        INTO_CRASH,   /* the moment is the end of the run */
+        INTO_CRASH,   /* also a deadlock or a bad access, at the sites */
         INTO_SERVER,  /* what the moment's server did last */
     } kind;
     struct moment moment;
+    /* Borrowed. The place is that of the mistake or of the bad access. */
+    const struct code_site *place;
+    const struct code_sites *sites;
 };
 
 /* A numbered step of a scenario, or a detail of one, with its indentation. */

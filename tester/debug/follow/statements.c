@@ -8,7 +8,7 @@
 
 #include "tester/util/text.h"
 
-enum { STATEMENT_LINES = 5 };
+enum { STATEMENT_LINES = 8 };
 
 void source_lines_open(struct source_lines *all,
                        const struct variables *variables)

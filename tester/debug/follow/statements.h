@@ -7,7 +7,7 @@
 
 #include "tester/debug/variables/views.h"
 
-enum { STATEMENT_BYTES = 240 };
+enum { STATEMENT_BYTES = 280 };
 
 enum statement_kind {
     STATEMENT_ROUTINE, /* punctuation, locks, assertions and the like */
@@ -34,7 +34,7 @@ struct source_lines {
     JOURNAL_LIST(const char *) files[CODE_FILES]; /* where each line begins */
 };
 
-/* It borrows from the variables, which must have a map of the code. */
+/* It borrows from the variables. */
 void source_lines_open(struct source_lines *all,
                        const struct variables *variables);
 void source_lines_close(struct source_lines *all);

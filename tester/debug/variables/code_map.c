@@ -45,6 +45,18 @@ uint32_t code_rows_up_to(const struct code_map *map, uint32_t offset)
     return low;
 }
 
+const struct code_row *code_row_of(const struct code_map *map,
+                                   const char *function, int line)
+{
+    for (uint32_t i = 0; line > 0 && i < map->row_count; i++) {
+        if (map->rows[i].line == (uint32_t)line &&
+            strcmp(map->functions[map->rows[i].function], function) == 0) {
+            return &map->rows[i];
+        }
+    }
+    return NULL;
+}
+
 /* Find the first of the solution's lines from frame *next on. */
 static const struct code_row *next_frame(const struct code_map *map,
                                          const struct journal_places *site,

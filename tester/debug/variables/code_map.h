@@ -43,6 +43,10 @@ void code_map_check(struct code_map *map);
 /* The number of rows that begin at or before this offset. */
 uint32_t code_rows_up_to(const struct code_map *map, uint32_t offset);
 
+/* The first row of a function's line; NULL: there is none. */
+const struct code_row *code_row_of(const struct code_map *map,
+                                   const char *function, int line);
+
 /* Append "raft.c:94 in see_term, called at raft.c:120", or nothing. */
 void code_put_site(struct text *to, const struct code_map *map,
                    const struct journal_places *site);

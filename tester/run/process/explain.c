@@ -225,6 +225,7 @@ static struct code_site site_of(const struct calls *path)
         memcpy(site.function, path->at[0].function, sizeof(site.function));
     }
     if (path->count > 0 && path->at[0].file[0] != '\0') {
+        site.line = path->at[0].line;
         write_path(path, 1, site.first, sizeof(site.first));
         write_path(path, 2, site.near, sizeof(site.near));
         write_path(path, SHOWN_MAX, site.path, sizeof(site.path));

@@ -23,7 +23,7 @@ struct page {
     bool has_sentence;
     struct shown {
         bool is_shown;
-        int quoted;
+        int weight, quoted;
         struct excerpt excerpt;
     } items[ITEMS_MAX];
 };
@@ -132,19 +132,25 @@ static void choose_steps(struct page *page)
 }
 
 /* Show the sentences of one weight, while the page has at most so many rows.
- * The very first may take more. */
+ * They count in the order in which they were written, and the very first gets
+ * more room and more code. */
 static void choose_sentences(struct page *page, enum weight weight, size_t most)
 {
     const struct account *account = page->account;
-    for (size_t i = 0; i < account->item_count; i++) {
-        struct shown *item = &page->items[i];
-        struct aim aim = account->items[i].aim;
-        if (account->items[i].weight != weight) {
+    for (size_t number = 0; number < ITEMS_MAX; number++) {
+        size_t i = 0;
+        while (i < account->item_count && account->items[i].number != number) {
+            i++;
+        }
+        if (i == account->item_count || account->items[i].weight != weight) {
             continue;
         }
+        struct shown *item = &page->items[i];
+        struct aim aim = account->items[i].aim;
         item->is_shown = true;
         item->is_shown =
             rows_of(page) <= (page->has_sentence ? most : page->screen.rows);
+        item->weight = (int)weight + !page->has_sentence;
         page->has_sentence |= item->is_shown;
         if (item->is_shown && aim.turn > 0) {
             excerpt_of(&item->excerpt, account->facts, account->sources, aim);
@@ -172,8 +178,7 @@ static bool is_quoted(const struct page *page, const struct statement *own)
 
 /* An item's further statements are worth less and less. One in a function that
  * is not named yet costs a row more, and so it must be a good one. */
-static int worth_of(const struct shown *item, int weight,
-                    const struct quote *quote)
+static int worth_of(const struct shown *item, const struct quote *quote)
 {
     enum { DECAY = 16, NEW_FUNCTION = 3 };
     bool is_named = item->quoted == 0 && quote->score >= SCORE_LEAST;
@@ -184,8 +189,8 @@ static int worth_of(const struct shown *item, int weight,
     if (quote->score < (is_named ? 0 : SCORE_LEAST)) {
         return 0;
     }
-    return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * weight *
-           weight * weight * weight * DECAY / (DECAY + item->quoted);
+    int square = item->weight * item->weight;
+    return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * square * square * DECAY / (DECAY + item->quoted);
 }
 
 /* False: no statement with at least this score is left to try. */
@@ -205,7 +210,7 @@ static bool try_quote(struct page *page, int least)
                    listings < page->screen.rows / ROWS_PER_LISTING;
         for (size_t k = 0; may && k < item->excerpt.count; k++) {
             struct quote *quote = &item->excerpt.at[k];
-            int worth = worth_of(item, (int)account->items[i].weight, quote);
+            int worth = worth_of(item, quote);
             if (worth > most && quote->score >= least && !quote->is_too_long &&
                 !quote->is_chosen &&
                 !(account->facts && is_quoted(page, &quote->statement))) {

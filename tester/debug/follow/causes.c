@@ -180,10 +180,14 @@ void tell_recent(struct account *account, enum weight weight, int server,
             }
             best = is_better ? i : best;
         }
+        if (best == 0) {
+            return;
+        }
         /* What a Raft makes of a reply decides whether anything advances. */
         bool has_reply = facts->is_of_raft && turn_at(facts, best)->call > 0 &&
                          turn_at(facts, best)->kind == TURN_THREAD;
         tell_turn(account, has_reply ? DECISIVE : weight, (struct aim){.turn = best});
+        account_needs_code(account, !has_reply);
     }
 }
 

@@ -30,7 +30,7 @@ ROOT = Path(__file__).resolve().parents[2]
 LAB, BUILDER = "build/plain/raftlab", "tools/mutants/mutant_build.sh"
 CC = shlex.split(os.environ.get("CC") or "cc")
 LABS = {path.parent.name: json.loads(path.read_text()) for path in sorted(ROOT.glob("course/labs/*/lab.json"))}
-WORDS_MAX, LINES_MAX = 25, 14
+WORDS_MAX, LINES_MAX, COLUMNS = 25, 14, 80
 NO_FAILURE = ("pass", "not applicable", "not run", "not judged", "internal")
 OF_PATCH = ("Bug", "Correct", "Harm", "Base", "Why", "Note", "Zoo", "Harmless")
 OF_CASE = ("Level", "Lab", "Verdict", "Rule", "Says", "Begins", "Mistake", "Clause")
@@ -146,14 +146,15 @@ class Run(NamedTuple):
         return self
 
 
-def raftlab(*arguments: object, parallel: bool = False, cpu_s: int = 0, program: str = LAB) -> Run:
+def raftlab(*arguments: object, parallel: bool = False, cpu_s: int = 0, program: str = LAB, columns: int = 0) -> Run:
+    """With `columns`, the output is wrapped as on a terminal, and lacks standard error."""
     with TemporaryDirectory() as folder:
         report = Path(folder, "report.json")
         command = [program, *map(str, arguments), "--json", str(report), *([] if parallel else ["-j1"])]
         done = subprocess.run(["prlimit", f"--cpu={cpu_s}", *command] if cpu_s else command,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, encoding="utf-8", errors="replace",
-                              env={**os.environ, "XDG_STATE_HOME": folder, "NO_COLOR": "1"})
+                              stderr=subprocess.DEVNULL if columns else subprocess.STDOUT, encoding="utf-8", errors="replace",
+                              env={**os.environ, "XDG_STATE_HOME": folder, "NO_COLOR": "1", "COLUMNS": str(columns)})
         text = report.read_bytes() if report.exists() else b""
     return Run(done.returncode, done.stdout, json.loads(text or '{"tests": []}'))
 
@@ -334,24 +335,50 @@ def judge_coverage(patches: list[Patch]) -> Iterator[str]:
 
 # ---- What patches say ----
 
-def judge_case(patch: Patch, case: Lines) -> tuple[list[str], str]:
-    """Returns what is wrong, and the output that shows it."""
-    command = [*case.get("Test").split(), *([] if patch.lab_option else ["--impl", plug_in(patch)])]
-    if not any(map(case.get, ("Says", "Begins", "Mistake"))):  # it tests no wording
-        command.append("--no-diagnosis")
+def judge_width(output: str) -> Iterator[str]:
+    """Only a word that cannot be broken, such as a long path, may stick out."""
+    for row in output.splitlines():
+        if len(row.rstrip()) > COLUMNS and max(map(len, row.split())) <= COLUMNS // 2:
+            yield f"this row is wider than {COLUMNS} columns: {row}"
+
+
+def unwrapped(output: str) -> str:
+    """Joins each row to the one before it, if its first word did not fit there."""
+    text, before = "", ""
+    for row in output.splitlines():
+        continues = before and row.strip() and len(before) + 1 + len(row.split()[0]) > COLUMNS
+        text += " " + row.lstrip() if continues else "\n" + row
+        before = row
+    return text + "\n"
+
+
+def try_case(patch: Patch, case: Lines, command: list[str], columns: int) -> tuple[list[str], str]:
     if case.get("Lab"):
-        for seeds in ("--seeds 1", ""):  # the first seed is mostly enough
-            run = raftlab("grade", *command, "--lab", case.get("Lab"), "--no-judge",
-                          *seeds.split())
-            if not (wrong := list(judge_grade(case, run))):
-                break
+        attempts = [["grade", *command, "--lab", case.get("Lab"), "--no-judge", *seeds.split()]
+                    for seeds in ("--seeds 1", "")]  # the first seed is mostly enough
     else:
-        with TemporaryDirectory() as folder:  # make builds only the plug-ins of tests/mutants/
-            run = raftlab("test", *command, *(planted(patch, folder) if patch.lab_option else []))
-        wrong = [*judge_test(case, run), *judge_unpatched(patch, case)]
+        attempts = [["test", *command]]
+    for attempt in attempts:
+        shown = raftlab(*attempt, columns=columns)
+        run = shown._replace(output=unwrapped(shown.output)) if columns else shown
+        if not (wrong := list((judge_grade if case.get("Lab") else judge_test)(case, run))):
+            break
     wrong += [f"the report lacks: {text}" for text in case.all("Says")
               if not re.search(pattern(text), run.output)]
-    return wrong, run.output
+    return wrong, shown.output
+
+
+def judge_case(patch: Patch, case: Lines) -> tuple[list[str], str]:
+    """Returns what is wrong, and the output that shows it."""
+    with TemporaryDirectory() as folder:  # make builds only the plug-ins of tests/mutants/
+        command = [*case.get("Test").split(), *(planted(patch, folder) if patch.lab_option else ["--impl", plug_in(patch)])]
+        if not any(map(case.get, ("Says", "Begins", "Mistake"))):  # it tests no wording
+            command.append("--no-diagnosis")
+        wrong, output = try_case(patch, case, command, COLUMNS)
+        too_wide = list(judge_width(output))
+        if wrong or case.get("Begins"):  # unwrapped() can join too much, so the real lines decide
+            wrong, output = try_case(patch, case, command, 0)
+    return [*wrong, *too_wide, *([] if case.get("Lab") else judge_unpatched(patch, case))], output
 
 
 def judge_lines(patch: Patch) -> Iterator[str]:

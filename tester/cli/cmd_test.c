@@ -87,16 +87,9 @@ static void test_ended(struct suite *suite, const struct tally *result)
     }
 }
 
-/* The output of a run that died may be the tester's or libc's last words. */
-static bool has_printed(const struct outcome *outcome)
-{
-    return outcome->printed && outcome->kind != VERDICT_CRASH &&
-           outcome->kind != VERDICT_INTERNAL;
-}
-
 static bool has_printed_and_failed(const struct outcome *outcome)
 {
-    return has_printed(outcome) && !verdict_passed(outcome->kind);
+    return outcome_has_printed(outcome) && !verdict_passed(outcome->kind);
 }
 
 static void print_replay_of(struct options options, const struct lab_test *test,
@@ -113,7 +106,8 @@ static void print_where_output_is(const struct suite *suite)
     const struct lab_test *test;
     const struct outcome *outcome =
         results_find(results, has_printed_and_failed, &test);
-    outcome = outcome ? outcome : results_find(results, has_printed, &test);
+    outcome =
+        outcome ? outcome : results_find(results, outcome_has_printed, &test);
     if (outcome && !suite->options->log_topics && !suite->options->real) {
         fputs("to see what your code printed, replay a run: ", stdout);
         print_replay_of(*suite->options, test, outcome);
@@ -148,9 +142,9 @@ static void print_left_out(const struct suite *suite)
         printf("not checked: %s\n", unchecked);
     }
     if (suite->results.not_run > 0 && !suite->options->fail_fast) {
-        printf("%" PRIu64 " runs were left out: too many before them had to be "
-               "stopped, which costs seconds or minutes each. Correct the "
-               "first of those.\n",
+        printf("%" PRIu64
+               " runs were skipped, because too many earlier ones hung or "
+               "ran for too long. Fix the first of those failures.\n",
                suite->results.not_run);
     }
 }

@@ -157,6 +157,12 @@ static bool check_passes(const struct suite *suite, struct findings *unread)
     return false;
 }
 
+bool outcome_has_printed(const struct outcome *outcome)
+{
+    return outcome->printed && outcome->kind != VERDICT_CRASH &&
+           outcome->kind != VERDICT_INTERNAL;
+}
+
 void closing_print(struct suite *suite)
 {
     enum { UNREAD_LINES = 4, HEADING_ROWS = 2 };

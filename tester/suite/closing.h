@@ -11,4 +11,8 @@
  * the warnings. Only the step is new if the style has shown all failures. */
 void closing_print(struct suite *suite);
 
+/* Has the solution printed something? The output of a run that died may be the
+ * tester's or libc's last words. */
+bool outcome_has_printed(const struct outcome *outcome);
+
 #endif

@@ -5,6 +5,8 @@
 # thorough-needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/07-*.so
 # thorough-needs: mutants/raft/11-*.so mutants/kv/06-*.so mutants/student/31-*.so
 # thorough-needs: mutants/shardkv/18-*.so mutants/shardkv/12-*.so mutants/kv/01-*.so deps-browser
+# thorough-needs: mutants/kv/09-*.so mutants/services/01-*.so mutants/services/09-*.so
+# thorough-needs: mutants/services/48-*.so mutants/shardctrler/08-*.so
 #
 # Pages and exports say what their tapes say. Needs jq; the facts about what a
 # page shows need Chromium. Last line: "N passed, N failed".
@@ -65,6 +67,18 @@ draw busy test TestInitialElection2A --time-limit 1 --impl ./busy.so
 draw long test TestSnapshotRecoverManyClients3B --seed 7
 draw shards test TestShardStaleClerk --impl "$root"/build/plain/mutants/shardkv/18-*.so
 draw stale test TestUnreliable3A --impl ./stale.so
+while read -r name mutant test; do
+    draw "$name" test "$test" --impl "$root/build/plain/mutants/$mutant"-*.so
+done <<'T'
+lost kv/09 TestOnePartition3A
+kvsrv services/01 TestUnreliableKVSrv
+lock services/09 TestInterruptedLock
+rsm services/48 TestRestartReplayRSM
+ctrler shardctrler/08 TestCtrlerUnreliable
+T
+echo '{"format": "raftlab-scenario/1", "title": "split", "servers": 3, "steps": [
+  {"do": "partition", "with": [2]}, {"do": "wait", "ms": 1000}]}' >split.json
+draw split run split.json
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
 "$lab" shrink TestFigure8Unreliable2C --seed 1 --impl ./logs.so --seconds 600 >/dev/null
 
@@ -91,6 +105,9 @@ sed 's/peer->match_index = index;/peer->match_index = last_index(rf) + 1;/' \
 shrunk match TestBasicAgree2B 1 --impl match.c
 sed 's/int stored = 1;/int stored = 2;/' "$root/tests/plugins/compact/raft.c" >counts.c
 shrunk counts TestFailNoAgree2B 1 --impl counts.c
+# A candidate that does not describe its log.
+sed '/\.last_log_index = /d; s/\.last_log_term = .*}/}/' "$root/tests/plugins/compact/raft.c" >votes.c
+shrunk votes TestRejoin2B 1 --impl votes.c
 
 [ "$(wc -c <eight.html)" -le 250000 ] && [ "$(wc -c <long.html)" -le 2000000 ]
 fact "pages are small" $?
@@ -127,10 +144,10 @@ shows 0 ': linearizable' lincheck right.edn
 
 needs chromium "what the pages show" 70 || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil links swarm \
-    stuck retry pb paxos mapreduce single phone match counts; do
+    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     case $page in
-    links | stuck | retry | pb | paxos | mapreduce) size='width=1280 height=720' ;;
+    links | stuck | retry | pb | paxos | mapreduce | lost | kvsrv | lock | rsm | ctrler | votes) size='width=1280 height=720' ;;
     phone) size='width=360 height=700' ;;
     *) size='width=1400 height=900' ;;
     esac
@@ -141,9 +158,26 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 44 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 58 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x[,;].*The rule: '
+has_no '^[a-z]+ overlaps: .'
+has_no '^[a-z]+ labels: .*\|([LC][0-9]+|[0-9]+ [a-z][0-9]*|[0-9]+ [a-z]+_[a-z]+)\|'
+has_no '^(eight|lost|pb|paxos|votes) small print: [1-9]'
+has_no '^[a-z]+ opens: .* is broken'
+for page in eight stale lost kvsrv lock rsm ctrler stuck pb paxos mapreduce; do has "^$page red in sight: true$"; done
+has '^lost opens: Server . has answered client ..s put\(1, 15\), but that command was never applied'
+has '^lost red calls: .*✕ put "15"'
+has '^lost red entries: put\(1, 14\)'
+has '^kvsrv opens: Client .*append .*no order of the calls explains its result'
+has '^lock opens: .*the test fails when this call returns'
+has '^lock red calls: ✕ acquire\(l\)'
+has '^rsm opens: Server . answers the test.s call of rsm_submit'
+has '^ctrler opens: Client [0-9]+: query\(-1\)'
+has '^votes opens: .* It sent the request in ask_for_vote .*just after it had run .*stand_for_election'
+has '^split bands: .*cut off'
+has '^split timeline: start.1\. partition.2\. wait$'
+has '^eight breaks: [0-9]+ ms pass'
 has '^eight lanes: 5$'
 has '^eight red: .*broken.server 4 applies y at index 2.server 0 applies x at index 2$'
 has '^eight logs: (first t1.x t1.){2}(first t1.y t2.?){3}$'
@@ -161,20 +195,20 @@ fact "a heartbeat stays hidden if its save has nothing new" $?
 has '^busy details: .*Warnings.*invalid time: .* in ticker'
 has '^long report: Left out .* [0-9]+ heartbeats'
 has '^long brushed: true$'
-has '^stale red: client .* get .* is impossible$'
+has '^stale red: client .* get .*; no order of the calls explains its result$'
 has '^shards groups: controller.group 1.group 2.group 3$'
 has '^shards lanes: [5-7]$'
 has '^shards bands: .*6 cut off'
-has '^shards arrow labels: .*to 6'
+has '^shards arrow labels: .*to server 6'
 has '^shards owners: .*group 3.✕shard 0$'
 has '^shards opens: Configuration [0-9]+ moves shard 0 from group . to group 3'
 has '^shards shards: controller configuration .*group 3 shards ✕0'
 has '^shards story: .*configuration 5 .* shard 0 .*to group 3.* gets Install \{.*\} from'
-has '^shards red: client [0-9]+, key d0: get [^|]* is impossible$'
+has '^shards red: client [0-9]+, key d0: get [^|]*; no order of the calls explains its result$'
 has '^stuck opens: Configuration [0-9]+ moves shard 1 '
 has '^stuck red: client [0-9]+, key e: get .never returned.$'
 has '^stuck story: .*all faults end'
-has '^retry logs: .*x\+=a t[0-9].get x t'
+has '^retry logs: .*append\(x, a\) t[0-9].get\(x\) t'
 has '^retry story: .*; client . retries'
 has '^retry ring: . ↔ .: loses its messages in this step'
 has '^pb bands: viewservice.pbserver'
@@ -192,7 +226,7 @@ for page in pb paxos mapreduce single; do
 done
 for page in stuck retry pb paxos; do has "^$page in sight: true$"; done
 has '^phone head fits: true$'
-has "^match own match: ◆ The leader's peers\[.\].match_index is [0-9]+, but its replies show"
+has "^match own match: ◆ The leader's peers\[.\].match_index is [0-9]+, but that follower has acknowledged"
 has '^counts own match: $'
 has '^found red: .*its second vote in this term'
 has '^found fields: RequestVote term.*candidate_id'

@@ -31,6 +31,24 @@
     say('red', texts('#chart .wrong > title'));
     const {top, bottom} = byId('chart').getBoundingClientRect();
     say('in sight', top > 0 && bottom <= byId('diagram').getBoundingClientRect().bottom + 1 && byId('app').offsetHeight <= innerHeight);
+    // A text's box has some room above and below its letters.
+    const meet = (a, b) => {
+        const [p, q] = [a, b].map(element => element.getBoundingClientRect());
+        return Math.min(p.right, q.right) - Math.max(p.left, q.left) > 1 && Math.min(p.bottom, q.bottom) - Math.max(p.top, q.top) > 3;
+    };
+    const overlaps = (some, others) => all(some).flatMap(a =>
+        all(others).filter(b => a !== b && meet(a, b)).map(b => `${a.textContent}/${b.textContent}`));
+    say('overlaps', [...overlaps('#chart text', '#chart text'), ...overlaps('#ring .letter rect', '#ring .badge')]);
+    say('labels', `|${texts('#chart text')}|`);
+    say('breaks', texts('#chart .break'));
+    say('timeline', texts('#steps button'));
+    say('small print', all('#ring text').filter(text => text.textContent &&
+        parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a < 9.5).length);
+    say('red in sight', all('#chart .wrong text').some(text => text.getBoundingClientRect().bottom <= byId('diagram').getBoundingClientRect().bottom));
+    say('red entries', texts('#servers .wrong'));
+    open('clerks');
+    say('red calls', texts('#history .wrong'));
+    open('diagram');
     say('bad numbers', /NaN|undefined/.test(document.querySelector('main').outerHTML));
     press('End');
     say('logs', texts('#servers .entry'));

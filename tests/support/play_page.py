@@ -86,7 +86,7 @@ def figure_8_story():
     same_hash(13, 0, "--impl", WRONG)
     page.click("[data-pane=events]")
     page.until(lambda: "4. server 0 crashes" in page.text("#story"))
-    page.script("[...byId('story').children].find(line => line.textContent.includes('takes x')).click()")
+    page.script("[...byId('story').children].find(line => line.textContent.includes('adds x')).click()")
     shows("#caption", "Step 3 of 15")
     check(links("cut") == ["0 ↔ 2", "0 ↔ 3", "0 ↔ 4"] and links("open") == ["0 ↔ 1"], links("cut"))
     page.click("[data-pane=held]")
@@ -263,13 +263,13 @@ def layouts():
 def clerks():
     """The page opens with clerks, one of which keeps asking a deposed leader."""
     page.do("time_out 0", "wait 1000", "put 0", "wait 1000", "get 1", "wait 1000", "split 0", "put 0")
-    shows("#history", 'Clerk 0.*x: put "a" x: put b ….*Clerk 1.*x: get -> "a"')
+    shows("#history", 'Clerk 0.*x: put "a" key x: put b ….*Clerk 1.*x: get -> "a"')
     while not page.script("return document.querySelector('[data-do=\"put 0\"]:enabled')"):
         page.do("wait 1000")
     check(page.text("#head") == "")
     page.do("get 1")
     shows("#head", "linearizability")
-    shows("#history", '#1 x: put "a" #3 x: put "b".*#2 x: get -> "a" ✕ x: get -> "a".*not linearizable')
+    shows("#history", '#1 put "a" #3 put "b".*#2 get -> "a" ✕ get -> "a".*key x.*not linearizable')
     check(current_hash() == same_hash(page.script("return session.position"), 1, "--impl", STALE))
 
 
@@ -383,7 +383,7 @@ def story_stops():
         page.until(lambda: "Step 1 " in page.text("#caption"))
         page.choose("Split vote")
         page.press(Keys.END)
-        shows("#head", "leaves the story here")
+        shows("#head", "does not do what the story expects")
         shows("#caption", "^Step 1 of 8")
 
 
@@ -399,10 +399,10 @@ def vote_stories() -> None:
             if story != "Saved vote":
                 page.choose("Saved vote")
                 page.click('[data-step="7"]')
-                shows("#caption", "As expected of a Raft")
+                shows("#caption", "Your code does what is expected")
             page.choose(story)
             page.press(Keys.END)
-            shows("#head", "leaves the story here")
+            shows("#head", "does not do what the story expects")
             shows("#caption", f"^Step {step} of")
 
 
@@ -432,7 +432,7 @@ def lessons():
     check(links("cut") == ["0 ↔ 1"], links("cut"))
     page.choose("Lost reply")
     page.press(Keys.END)
-    shows("#servers .leader .entry", r"^x\+=a t1.x\+=a t2.get x t2$")
+    shows("#servers .leader .entry", r"^append\(x, a\) t1.append\(x, a\) t2.get\(x\) t2$")
     page.do("append 0", "wait 1000", "get 1", "wait 1000")
     shows("#history", 'get -> "a".*get -> "ab"')
     accessible()

@@ -16,77 +16,82 @@ enum {
 
 /* ---- Operations of clerks ------------------------------------------------*/
 
-struct beginning {
-    uint8_t bytes[KEPT_BYTES];
-    size_t size;
-};
-
 struct operation {
-    char name[VIEW_WORDS_BYTES]; /* "": none is open */
-    struct beginning key, value;
+    char name[VIEW_WORDS_BYTES];   /* "": none is open */
+    uint8_t begins[2][KEPT_BYTES]; /* of its key and its value */
+    size_t sizes[2];
+    bool writes;
+    struct row *row; /* NULL: it has none, or gets one from the history */
 };
 
-static struct beginning beginning_of(struct bytes bytes)
+static void add_argument(struct operation *op, int i, struct bytes bytes,
+                         struct text *name)
 {
-    struct beginning kept = {.size = bytes.size < KEPT_BYTES ? bytes.size
-                                                             : KEPT_BYTES};
-    if (kept.size > 0) {
-        memcpy(kept.bytes, bytes.data, kept.size);
-    }
-    return kept;
+    op->sizes[i] = bytes.size < KEPT_BYTES ? bytes.size : KEPT_BYTES;
+    memcpy(op->begins[i], bytes.size > 0 ? bytes.data : (uint8_t *)"",
+           op->sizes[i]);
+    /* A scenario ends each piece with a blank. */
+    bytes.size -= i > 0 && bytes.size > 1 && bytes.data[bytes.size - 1] == ' ';
+    text_put(name, i == 0 ? "(" : ", ");
+    put_brief(name, bytes, i == 0 ? KEY_COLUMNS : VALUE_COLUMNS);
 }
 
-static bool holds(struct bytes command, const struct beginning *part)
+static bool holds(struct bytes command, const struct operation *op, int i)
 {
-    return part->size == 0 ||
+    return op->sizes[i] == 0 ||
            (command.size > 0 &&
-            memmem(command.data, command.size, part->bytes, part->size));
-}
-
-static void name_operation(struct operation *op, const struct event_call *call,
-                           enum lin_function function)
-{
-    struct text text = {op->name, op->name + sizeof(op->name)};
-    struct bytes value = call->value;
-    op->key = beginning_of(call->key);
-    text_put(&text, "%s", function == LIN_READ ? "get " : "");
-    put_brief(&text, call->key, KEY_COLUMNS);
-    if (function != LIN_READ) {
-        op->value = beginning_of(value);
-        /* A scenario ends each piece with a blank. */
-        value.size -= value.size > 1 && value.data[value.size - 1] == ' ';
-        text_put(&text, function == LIN_APPEND ? "+=" : "=");
-        put_brief(&text, value, VALUE_COLUMNS);
-    }
+            memmem(command.data, command.size, op->begins[i], op->sizes[i]));
 }
 
 static void read_operation(struct callers *callers, const struct event *event)
 {
-    static const char prefix[] = "ctrler_";
     const struct event_call *call = &event->call;
     enum lin_function function;
-    int64_t clerk = call->client;
+    int64_t clerk = call->client, now = (int64_t)(event->at / SIM_US);
     struct operation *op =
         map_at(&callers->operations, KEY(clerk), sizeof(*op));
+    if (op->row && event->kind == EVENT_RETURN) {
+        op->row->number[0] = now - op->row->at + 1;
+    }
     *op = (struct operation){.name = ""};
-    if (event->kind == EVENT_CALL && facts_clerk(event, &function)) {
-        name_operation(op, call, function);
-    } else if (event->kind == EVENT_CALL &&
-               strncmp(call->function, prefix, strlen(prefix)) == 0) {
-        struct text text = {op->name, op->name + sizeof(op->name)};
-        text_put(&text, "%s ", call->function + strlen(prefix));
-        put_brief(&text, call->key, KEY_COLUMNS);
+    bool has_key = facts_clerk(event, &function);
+    if (event->kind != EVENT_CALL ||
+        !(has_key || strncmp(call->function, "ctrler_", 7) == 0 ||
+          strncmp(call->function, "kvlock_", 7) == 0)) {
+        return;
+    }
+    struct text name = {op->name, op->name + sizeof(op->name)};
+    text_put(&name, "%s", strchr(call->function, '_') + 1);
+    add_argument(op, 0, call->key, &name);
+    op->writes = function != LIN_READ;
+    if (op->writes) {
+        add_argument(op, 1, call->value, &name);
+    }
+    text_put(&name, ")");
+    /* A controller's numbers are text on the tape only. */
+    op->sizes[0] *= has_key;
+    if (!has_key && !callers->has_groups) {
+        struct view_item *words = sheet_text(callers->sheet, op->name);
+        op->row = sheet_add(
+            callers->sheet,
+            (struct row){.kind = ROW_OP,
+                         .rank = RANK_DATA,
+                         .at = now,
+                         .lane = callers->servers + clerk,
+                         .item = {words, sheet_text(callers->sheet, "")}});
     }
 }
 
-struct view_item *callers_name(const struct callers *callers, int64_t clerk,
-                               struct bytes command)
+void callers_name(const struct callers *callers, int64_t lane,
+                  struct bytes command, struct row *submit)
 {
+    int64_t clerk = lane - callers->servers;
     const struct operation *op = map_find(callers->operations, KEY(clerk));
-    return op && op->name[0] != '\0' && holds(command, &op->key) &&
-                   holds(command, &op->value)
-               ? sheet_text(callers->sheet, op->name)
-               : NULL;
+    if (op && op->name[0] != '\0' && holds(command, op, 0) &&
+        holds(command, op, 1)) {
+        submit->item[0] = sheet_text(callers->sheet, op->name);
+        submit->number[4] = op->writes ? lane : 0;
+    }
 }
 
 /* ---- Calls between the test and a server ---------------------------------*/
@@ -112,13 +117,16 @@ static struct row *add_call(struct callers *callers, const struct event *event,
 
 static void read_call(struct callers *callers, const struct event *event)
 {
+    bool is_logged = facts_calls(event, "call_server");
     struct row **row =
         map_at(&callers->calls, KEY(event->call.number), sizeof(*row));
     if (event->kind == EVENT_CALL) {
-        *row = add_call(callers, event, event->server, event->call.key);
+        *row = add_call(callers, event, event->server,
+                        is_logged ? event->call.key
+                                  : bytes_of_text(event->call.function));
     } else if (*row) {
         (*row)->number[1] = (int64_t)(event->at / SIM_US) - (*row)->at;
-        callers->call = *row;
+        callers->call = is_logged ? *row : NULL;
     }
 }
 
@@ -161,7 +169,8 @@ void callers_read(struct callers *callers, const struct event *event)
     } else if (event->kind == EVENT_LOG && callers->call &&
                strcmp(event->log.topic, "tester") == 0) {
         end_call(callers, event->log.text);
-    } else if (facts_calls(event, "call_server")) {
+    } else if (facts_calls(event, "call_server") ||
+               facts_calls(event, "rsm_submit")) {
         read_call(callers, event);
     } else if ((event->kind == EVENT_CALL || event->kind == EVENT_RETURN) &&
                event->call.client >= 0) {

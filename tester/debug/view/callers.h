@@ -10,17 +10,19 @@
 struct callers {
     struct view_sheet *sheet;
     int servers;
+    bool has_groups;
     struct map *operations, *calls, *seen;
     struct row *call; /* of ROW_CALL, whose text is still to come */
 };
 
-/* Follow each event of a tape. Adds the rows of ROW_KIND and ROW_CALL. */
+/* Follow each event of a tape. Adds the rows of ROW_KIND and ROW_CALL, and
+ * those of ROW_OP that no history has. */
 void callers_read(struct callers *callers, const struct event *event);
 
-/* The name of the clerk's open operation, such as "x+=a". NULL unless it has
- * one, and the command holds its key and its value. */
-struct view_item *callers_name(const struct callers *callers, int64_t clerk,
-                               struct bytes command);
+/* Name a ROW_SUBMIT after the open operation of the clerk on that lane, as in
+ * "append(x, a)", if the command holds its key and its value. */
+void callers_name(const struct callers *callers, int64_t lane,
+                  struct bytes command, struct row *submit);
 
 void callers_release(struct callers *callers);
 

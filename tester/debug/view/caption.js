@@ -1,5 +1,5 @@
 // caption.js - the two lines above the ring: the step, and what came of it.
-/* global noteOf, questionNow, isPicture, STORIES, data, session, sentence, beginsLife, search, hasEnded, html, update */
+/* global SOON_US, capitalized, noteOf, questionNow, isPicture, STORIES, data, session, sentence, beginsLife, search, hasEnded, html, update */
 /* exported showCaption, isStory */
 
 // Events that explain a step, with the most important ones first.
@@ -13,7 +13,7 @@ const WITHOUT_EFFECT = {
 };
 
 const isStory = ({title}) => STORIES.some(story => story.title === title);
-const asSentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`;
+const asSentence = text => `${capitalized(text)}.`;
 const sayEvent = event => asSentence(event.kind === 'op'
     ? `clerk ${event.lane - session.film.run.servers} has its answer for the key ${event.key}: ${event.words}`
     : sentence({...session.film.run, brief: true}, event));
@@ -48,10 +48,21 @@ function captionOfStep(moment) {
                 : step.do === 'run' ? latestNews(moment) : effectsText(position)];
 }
 
+// The thread that sends a request may only pass on what another has prepared, so name what ran just before, too.
+function placeOfMark({mark_place, mark_at, events, variables}) {
+    const sender = events.find(event => event.method && event.sent === mark_at)?.lane;
+    const writes = variables?.writes.filter(([at, server]) => server === sender && at <= mark_at && mark_at - at < SOON_US) ?? [];
+    const names = [...new Set(writes.flatMap(write => / in ([^,]+)/.exec(variables.texts[write[5]])?.[1] ?? []))].slice(-3);
+    return !mark_place ? '' : !names.length ? ` In your code: ${mark_place}`
+        : ` It sent the request in ${mark_place}, just after it had run ${new Intl.ListFormat('en-GB').format(names)}.`;
+}
+
 function captionOfEvent({run, cursor}) {
-    const {position, scenario} = session;
+    const {position, scenario, film} = session;
+    const last = cursor.kind === 'end' && film.told.findLast(event => !['end', 'step'].includes(event.kind));
     return [position ? `Step ${position} of ${scenario.steps.length}: ${run.steps[position - 1]}` : 'Press ← and → to move through the events.',
-            asSentence(sentence(run, cursor)) + (cursor.kind === 'mark' && run.mark_place ? ` In your code: ${run.mark_place}` : '')];
+            last ? `The run ends here. Its last event: ${sentence(run, last)}.`
+                : asSentence(sentence(run, cursor)) + (cursor.kind === 'mark' ? placeOfMark(run) : '')];
 }
 
 // The part of the Raft lab that a solution must have reached to play all steps of a story.

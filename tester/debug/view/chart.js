@@ -1,10 +1,10 @@
 // chart.js - draws lanes and arrows. Only what is in sight becomes an element,
 // so a long run costs no more than a short one.
 
-const LEFT = 62, RIGHT = 64, TOP = 70, BAND = 20, CLIENT_LANE = 28, SHARD_LANE = 26, STEP_ROW = 20;
-const LETTER = 6.6;       // the width of one, about
+const LEFT = 62, RIGHT = 64, TOP = 66, BAND = 20, CLIENT_LANE = 28, SHARD_LANE = 34, STEP_ROW = 20;
+const LANE_LEAST = 40, LANES_FIT = 5, ROW = 12, TICK_GAP = 40;
+const LONG_WAIT_US = 20000, BREAKS_MOST = 6;
 const EVENTS_MOST = 1500; // more are a carpet
-const BURST_US = 150;
 
 // All text enters the page here, as text nodes.
 function fill(element, attributes, children) {
@@ -16,6 +16,9 @@ const html = (tag, attributes, ...children) =>
     fill(document.createElement(tag), attributes, children);
 const svg = (tag, attributes, ...children) =>
     fill(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
+const paragraph = (style, ...texts) => texts.at(-1) && html('p', {class: style}, texts);
+const folded = (title, text, isOpen) => text && html('details', isOpen ? {open: ''} : {},
+    html('summary', {}, title), html('pre', {}, text));
 const byId = id => document.getElementById(id);
 const put = (id, ...children) =>
     byId(id).replaceChildren(...children.flat().filter(Boolean));
@@ -24,6 +27,19 @@ const line = (x1, y1, x2, y2, style = '') => svg('line', {x1, y1, x2, y2, class:
 const label = (x, y, text, style = '') => svg('text', {x, y, class: style}, text);
 const box = (x, y, width, height, style) =>
     svg('rect', {x, y, width: Math.max(width, 1), height, class: style});
+const ruler = document.createElement('canvas').getContext('2d');
+function widthOf(text, isBold) {
+    ruler.font = `${isBold ? 'bold ' : ''}11px system-ui, sans-serif`; // as in page.css
+    return ruler.measureText(text).width;
+}
+
+// As much of a text as fits; '' if that is next to nothing.
+function cutTo(text, width, isBold) {
+    let most = Math.min(text.length, Math.floor(width / 3));
+    while (most > 3 && widthOf(abridged(text, most), isBold) > width) most--;
+    return most > 3 || most === text.length ? abridged(text, most) : '';
+}
+
 const termStyle = term => 't' + (term > 0 ? (term - 1) % 5 + 1 : 0);
 
 // Places on the axis: linear within a burst of events, logarithmic between
@@ -34,7 +50,7 @@ function makeAxis(run, events) {
     const times = Float64Array.from(all).sort().filter((at, i, of) => at !== of[i - 1]);
     const places = new Float64Array(times.length);
     for (let i = 1; i < times.length; i++) {
-        const gap = (times[i] - times[i - 1]) / BURST_US;
+        const gap = (times[i] - times[i - 1]) / SOON_US;
         places[i] = places[i - 1] +
             (!run.servers ? 3 : gap < 1 ? gap : 1 + Math.log(gap) / 4);
     }
@@ -43,7 +59,7 @@ function makeAxis(run, events) {
         if (i < 0 || i === from.length - 1) return to[Math.max(i, 0)];
         return to[i] + (to[i + 1] - to[i]) * (value - from[i]) / (from[i + 1] - from[i]);
     };
-    return {length: places.at(-1) || 1, place: convert(times, places),
+    return {times, length: places.at(-1) || 1, place: convert(times, places),
             time: convert(places, times)};
 }
 
@@ -57,41 +73,50 @@ function makeFrame(view, width) {
     const crowded = sight.length > EVENTS_MOST;
     const events = !crowded ? sight : sight.filter(
         event => event.wrong || ['step', 'mark', 'config'].includes(event.kind));
+    // The clerks at fault come first, so that they are in sight.
+    const isRight = lane => !events.some(event => event.wrong && event.lane === lane);
     const clients = [...new Set(events.map(event => event.lane))]
-        .filter(lane => lane >= run.servers).sort((a, b) => a - b);
-    // A group is one lane, unless its Raft is shown.
-    const isMerged = run.isOfGroups && !byId('dull').checked, count = isMerged ? run.groups.length : run.servers;
-    const rowOf = lane => isMerged ? run.groups.indexOf(groupOf(run, lane)) : lane;
+        .filter(lane => lane >= run.servers).sort((a, b) => isRight(a) - isRight(b) || a - b);
+    // A group is one lane, unless its Raft is shown. Of many lanes, the idle ones are left out.
+    const isMerged = run.isOfGroups && !byId('dull').checked, laneOf = lane => isMerged ? groupOf(run, lane)?.first : lane;
+    const all = [...new Set(run.states.map((_, lane) => laneOf(lane)))], owners = run.move ? [run.move, run.move.before] : [];
+    const busy = new Set([...events.flatMap(({lane, to}) => [lane, to].map(laneOf)),
+                          ...run.groups.filter(({gid}) => owners.some(config => config.owners[run.shard] === gid)).map(({first}) => first)]);
+    const hidesIdle = all.length > LANES_FIT && (isMerged || !run.groups.length) && all.some(lane => busy.has(lane));
+    const lanes = all.filter(lane => !hidesIdle || busy.has(lane));
     const shards = run.configs.length ? shardsShown(run) : [], first = isMerged && !run.scenario ? TOP - STEP_ROW : TOP;
-    const top = first + shards.length * SHARD_LANE;
-    const room = byId('diagram').clientHeight - byId('overview').clientHeight - top - (isMerged ? 14 : 50) - clients.length * CLIENT_LANE;
+    const top = first + shards.length * SHARD_LANE, foot = clients.length ? 0 : 30;
+    // The details of an event may cover the end of the chart, but do not move its lanes.
+    const room = byId('diagram').clientHeight + byId('detail').offsetHeight - byId('overview').clientHeight -
+        top - foot - clients.length * CLIENT_LANE - 30;
     const gap = run.groups.length && !isMerged ? GROUPED_LANE
-        : Math.min(Math.max(room / (count - !clients.length || 1), isMerged ? 34 : 46), 110);
-    const below = top + count * gap, taken = [];
+        : Math.min(Math.max(room / (lanes.length - !clients.length || 1), isMerged ? 36 : LANE_LEAST), 110);
+    const below = top + lanes.length * gap, taken = [];
     const x = at => LEFT + (axis.place(at) - from) / (to - from) * (width - LEFT - RIGHT);
     return {
-        run, begin, end, events, crowded, clients, width, x, isMerged, shards, first,
-        height: below + clients.length * CLIENT_LANE + (clients.length ? 10 : 46 - gap),
+        run, begin, end, events, crowded, lanes, clients, width, x, isMerged, shards, first,
+        height: below + clients.length * CLIENT_LANE + (clients.length ? 0 : foot - gap),
         inside: at => Math.min(Math.max(x(at), LEFT), width - RIGHT),
-        y: lane => lane < run.servers ? top + rowOf(lane) * gap
+        y: lane => lane < run.servers ? top + lanes.indexOf(laneOf(lane)) * gap
             : below + clients.indexOf(lane) * CLIENT_LANE,
-        // Reserve room for a label. False: another one is there.
-        claim: (left, y, size) =>
-            !taken.some(([l, r, at]) => Math.abs(at - y) < 11 && l < left + size && left < r) &&
+        // Reserve room for a label. False: another one is there, or the chart ends.
+        claim: (left, y, size) => left >= LEFT - 4 && left + size <= width &&
+            !taken.some(([l, r, at]) => Math.abs(at - y) < ROW && l < left + size + 3 && left < r + 3) &&
             taken.push([left, left + size, y]) > 0,
     };
 }
 
-function freeLabel(frame, x, y, text, style = '') {
-    return text && frame.claim(x, y, text.length * LETTER + 5) &&
-        label(x, y, text, 'halo ' + style);
+// It begins at x, or with the style "right" it ends there.
+function freeLabel(frame, x, y, text, style = '', isBold = false) {
+    const width = text && widthOf(text, isBold);
+    return text && frame.claim(style.includes('right') ? x - width : x, y, width) && label(x, y, text, 'halo ' + style);
 }
 
 // Each span is a box with the longest of its texts that fits.
-function drawSpans({inside}, y, spans) {
+function drawSpans({inside, claim}, y, spans) {
     return spans.filter(span => inside(span.until) > inside(span.at)).flatMap(({at, until, style, texts, role}) => {
-        const x = inside(at), width = inside(until) - x;
-        const text = texts.find(text => text.length * (LETTER + .4) + 3 < width);
+        const x = inside(at), width = inside(until) - x, size = text => widthOf(text, role === 'leader');
+        const text = texts.find(text => size(text) + 5 < width && claim(x + 3, y + 4, size(text)));
         return [box(x, y - BAND / 2, width, BAND, style), text && label(x + 3, y + 4, text, role)];
     });
 }
@@ -102,22 +127,23 @@ function bandsOf(run, lane, isMerged) {
     return (run.bands[lane] ?? []).map(band => {
         const {role, term} = band;
         return {...band, style: kind ? `${role} ${kindStyle(run, lane)}` : `${role} ${termStyle(term)}`,
-                texts: role === 'down' ? ['down'] : kind ? [kind.name] : role === 'follower' ? [`term ${term}`, `${term}`]
-                    : [`${role}, term ${term}`, `${role} ${term}`, role[0].toUpperCase() + term]};
+                texts: role === 'down' ? ['down'] : kind ? [kind.name] : role === 'follower' ? [`term ${term}`]
+                    : [`${role}, term ${term}`, role, `term ${term}`]};
     });
 }
 
 const cutsOf = (run, lane, isMerged) => (isMerged ? peersOf(run, lane) : [lane])
-    .flatMap(server => (run.cuts[server] ?? []).filter(span => span.cut).map(span => ({...span, server})));
+    .flatMap(server => (run.cuts[server] ?? []).filter(span => span.cut || span.apart).map(span => ({...span, server})));
 
 // The lane of a group says which of its servers are cut off.
 function drawLane(frame, lane) {
     const {run, inside} = frame, isMerged = frame.isMerged && lane < run.servers, y = frame.y(lane), above = y - BAND / 2 - 4;
     const cuts = cutsOf(run, lane, isMerged).filter(span => inside(span.until) > inside(span.at));
-    const names = ({at}) => cuts.filter(other => Math.abs(inside(other.at) - inside(at)) < BAND).map(({server}) => server).join(', ') + ' cut off';
+    const servers = ({at}) => cuts.filter(other => Math.abs(inside(other.at) - inside(at)) < BAND).map(({server}) => server);
+    const words = span => isMerged ? `server ${servers(span).join(', ')} cut off` : 'cut off';
     return svg('g', {class: 'lane'}, drawSpans(frame, y, bandsOf(run, lane, isMerged)),
         cuts.map(span => line(inside(span.at), above, inside(span.until), above, 'cut')),
-        isMerged && cuts.map(span => freeLabel(frame, Math.max(inside(span.at) - names(span).length * LETTER, LEFT), above + 2, names(span), 'vote')));
+        cuts.map(span => freeLabel(frame, inside(span.at), above + 1, words(span), 'vote')));
 }
 
 // One that does not arrive is a stub, with a cross if it is lost.
@@ -125,23 +151,23 @@ function drawArrow(frame, from, to, sent, arrived, style, text, lost) {
     const way = Math.sign(frame.y(to) - frame.y(from));
     const x1 = frame.x(sent), y1 = frame.y(from) + way * BAND / 2;
     if (arrived === undefined) {
-        return [line(x1, y1, x1 + 3, y1 + way * 22, style + ' aside'),
-                freeLabel(frame, x1 - 1, y1 + way * 26 + 4, lost ? '✕' : '…')];
+        return [line(x1, y1, x1 + 3, y1 + way * 8, style + ' aside'),
+                freeLabel(frame, x1 - 1, y1 + way * 12 + 4, lost ? '✕' : '…')];
     }
     const x2 = frame.x(arrived), y2 = frame.y(to) - way * BAND / 2;
     const angle = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
     return [line(x1, y1, x2, y2, style), line(x1, y1, x2, y2, 'target'),
             svg('path', {d: 'M0 0L-8 3V-3z', transform: `translate(${x2} ${y2}) rotate(${angle})`}),
             style ? freeLabel(frame, x1 + 5, y1 + way * 9 + 4, text)
-                : freeLabel(frame, x2 - 6 - text?.length * LETTER, y2 - way * 9 + 4, text)];
+                : freeLabel(frame, x2 - 8, y2 - way * 9 + 4, text, 'right')];
 }
 
 function drawMessage(frame, message) {
     const {lane, to, sent, arrived, answered, returned, why} = message;
     const {entries, style, yes, snapshot} = gist(frame.run, message);
     const answer = yes === false ? 'no' : yes && style === 'vote' && 'yes';
-    const text = entries ?? (snapshot ? 'snapshot' : message.isRetry ? 'retry'
-        : frame.isMerged && lane >= frame.run.servers ? `to ${to}` : isOwnProtocol(frame.run, message) && message.method);
+    const text = entries ?? (style === 'vote' ? 'vote?' : snapshot ? 'snapshot' : message.isRetry ? 'retry'
+        : frame.isMerged && lane >= frame.run.servers ? `to server ${to}` : isOwnProtocol(frame.run, message) && message.method);
     return svg('g', {class: message.wrong ? '' : message.struck ? 'vote' : style},
         drawArrow(frame, lane, to, sent, arrived, '', text, why),
         message.reply && drawArrow(frame, to, lane, answered, returned, 'reply', answer, why));
@@ -153,27 +179,38 @@ function drawOp(frame, op) {
     const text = (op.wrong ? '✕ ' : op.order ? `#${op.order} ` : '') + op.words;
     const next = frame.events.find(e => e.id > op.id && e.kind === 'op' && e.lane === op.lane);
     const free = (next ? frame.inside(next.sent) : frame.width) - x;
-    const room = Math.max(Math.floor((free - 4) / LETTER), op.wrong ? 16 : 0);
-    const elsewhere = run.impossible && !op.wrong && run.impossible.key !== op.key;
+    const shown = cutTo(text, Math.max(free - 6, op.wrong ? 120 : 0), op.wrong), size = widthOf(shown, op.wrong);
+    const left = Math.min(x + 3, frame.width - size), elsewhere = run.impossible && !op.wrong && run.impossible.key !== op.key;
     return svg('g', {class: elsewhere ? 'aside' : ''},
-        box(x, y - BAND / 2, width, BAND, op.order && !elsewhere ? 'box t1' : 'box'),
-        room > 2 && label(Math.min(x + 3, frame.width - Math.min(text.length, room) * (op.wrong ? LETTER + .8 : 0)), y + 4,
-                          abridged(text, room), op.wrong ? 'halo' : ''));
+        box(x, y - BAND / 2, width, BAND, op.order && !elsewhere && !op.wrong ? 'box t1' : 'box'),
+        shown && frame.claim(left, y + 4, size) && label(left, y + 4, shown, op.wrong ? 'halo' : ''));
 }
 
-function drawTag(frame, x, y, text, always) {
-    const width = text.length * (LETTER + .5) + 6;
-    x = Math.min(x, frame.width - width - 2);
-    return frame.claim(x, y + 24, width) || always
-        ? [box(x, y + 12, width, 15, 'box'), label(x + 3, y + 24, text)]
-        : line(x, y + 10, x, y + 14);
+// A tick below the lane, and a box with the first of the texts for which there is room.
+function drawTag(frame, {wrong}, x, y, ...texts) {
+    const width = text => widthOf(text, wrong) + 6, left = text => Math.min(x, frame.width - width(text) - 2);
+    const text = texts.find(text => frame.claim(left(text), y + 23, width(text)));
+    return [line(x, y + 10, x, y + 14), text && box(left(text), y + 12, width(text), 14, 'box'), text && label(left(text) + 3, y + 23, text)];
+}
+
+// Steps that begin at almost the same place share a label.
+function drawStep(frame, event, x) {
+    const steps = frame.events.filter(({kind}) => kind === 'step'), isNear = (a, b) => a && b && frame.x(b.at) - frame.x(a.at) < 14;
+    let first = steps.indexOf(event);
+    const next = steps[first + 1], room = (next ? frame.x(next.at) : frame.width) - x - 8;
+    while (isNear(steps[first - 1], steps[first])) first--;
+    const numbers = steps[first] === event ? `${event.number}` : `${steps[first].number}–${event.number}`;
+    const words = steps[first] === event && room > 110 ? cutTo(sentence(frame.run, event), room, true)
+        : `step${steps[first] === event ? '' : 's'} ${numbers}`;
+    const text = widthOf(words, true) <= room ? words : numbers, at = y => freeLabel(frame, x + 3, y, text, '', true);
+    return [line(x, 20, x, frame.height), !isNear(event, next) && (at(31) || at(43))];
 }
 
 // A slow write is a bracket below the lane, for as long as it takes.
 function drawWrite(frame, event, x, y) {
     if (event.name !== 'write_begins') {
-        const words = {write_is_held: 'write held', write_fails: '✕ write', writes_are_lost: '✕ open writes'};
-        return drawTag(frame, x, y, words[event.name] ?? 'write');
+        const words = {write_is_held: 'write is held', write_fails: 'write fails', writes_are_lost: 'open writes are lost'};
+        return drawTag(frame, event, x, y, words[event.name] ?? 'write');
     }
     const end = frame.inside(event.at + event.value / 1000);
     return [line(x, y + 9, x, y + 13), line(x, y + 11, end, y + 11), line(end, y + 9, end, y + 13)];
@@ -182,38 +219,52 @@ function drawWrite(frame, event, x, y) {
 function shapesOf(frame, event) {
     const {run, height} = frame, x = frame.x(event.at), y = frame.y(event.lane);
     const name = commandName(run, event.command);
-    const flag = (text, at) => [line(x, 22, x, height), x > frame.width / 2
-        ? label(x - 5, at, text, 'halo right') : label(x + 5, at, text, 'halo')];
+    const tag = (...texts) => drawTag(frame, event, x, y, ...texts), isRed = event.wrong || event.kind === 'mark';
+    const beside = (text, at, style) => freeLabel(frame, x + 5, at, text, style, isRed) || freeLabel(frame, x - 5, at, text, 'right ' + style, isRed);
+    const flag = text => [line(x, frame.first - 31, x, height), beside(text, frame.first - 22, '')];
     switch (event.kind) {
     case 'message': return drawMessage(frame, event);
     case 'op': return drawOp(frame, event);
+    case 'step': return drawStep(frame, event, x);
     case 'log': return line(x, y + 7, x, y + 10, 'faint');
-    case 'call': return drawTag(frame, x, y, (event.byServer ? '' : '▲') + event.title, event.wrong);
-    case 'config': return [line(x, frame.first - 26, x, height), freeLabel(frame, x + 3, frame.first - 15, `configuration ${event.number}`)];
-    case 'mark': return flag('look here', 54);
-    case 'end': return !run.impossible && flag(verdictText(run), height - 4);
-    case 'state': return event.wrong && drawTag(frame, x, y, 'leader', true);
-    case 'save': return event.wrong && drawTag(frame, x, y, 'saves', true);
+    case 'call': return tag(`${event.byServer ? 'calls' : 'the test calls'} ${event.title}`, event.title);
+    case 'return': return tag(`${event.call.title} returns`);
+    case 'config': return [line(x, frame.first - 26, x, height), beside(`configuration ${event.number}`, frame.first - 14, '')];
+    case 'mark': return flag('look here');
+    case 'end': return !run.impossible && flag(run.unfinished ? 'now' : run.failed ? 'the run fails' : 'the run ends');
+    case 'state': return event.wrong && tag('becomes leader');
+    case 'save': return event.wrong && tag('saves its log');
     case 'apply':
-        if (event.joined) return line(x, y + 10, x, y + 14);
-        if (event.first) return drawTag(frame, x, y, `${event.first}–${event.index}`);
-        return drawTag(frame, x, y, `${event.index} ${event.snapshot ? 'snap' : name}`, event.wrong);
+        return event.joined ? tag() : event.snapshot ? tag('applies a snapshot')
+            : event.first ? tag(`applies entries ${event.first}–${event.index}`)
+            : tag(...event.wrong ? [`applies ${name} at index ${event.index}`] : [], `applies ${name}`);
     case 'submit':
-        return freeLabel(frame, x - 4, y - 14, (event.refused ? '▽' : '▼') + name, 'entries');
+        return [`▼${name}`, '▼'].reduce((drawn, text) => drawn || freeLabel(frame, x - 4, y - 14,
+            event.refused ? text.replace('▼', '▽') : text, event.wrong ? '' : 'entries', isRed), false);
     case 'fault':
         if (event.name.startsWith('write')) return drawWrite(frame, event, x, y);
-        if (event.name === 'premise') return flag('faults end', frame.first - 15);
-        if (event.name === 'crash' && frame.isMerged) return freeLabel(frame, x - 4, y + 22, `✕ ${event.lane}`);
+        if (event.name === 'premise') return flag('faults end');
+        if (event.name === 'crash' && frame.isMerged) return tag(`server ${event.lane} crashes`);
         return event.name === 'start' && event.value > 1 &&
-            [line(x, y - 14, x, y + 10), freeLabel(frame, x - 4, y - 16, `↻ ${frame.isMerged ? event.lane : 'restart'}`)];
-    case 'step': {
-        const next = frame.events.find(e => e.kind === 'step' && e.id > event.id);
-        const text = `${event.number} ${run.scenario?.steps[event.number - 1]?.do ?? ''}`;
-        const fits = !next || frame.x(next.at) - x > text.length * (LETTER + 1);
-        const at = y => freeLabel(frame, x + 3, y, fits ? text : `${event.number}`);
-        return [line(x, 20, x, height), at(30) || at(42)];
+            [line(x, y - 14, x, y + 10), freeLabel(frame, x - 4, y - 16, frame.isMerged ? `server ${event.lane} restarts` : 'restarts')];
     }
-    }
+}
+
+// The axis is not linear, so its ticks stand at events, and its longest waits are drawn as breaks.
+function drawAxis(frame, {times}) {
+    const {run, begin, end, x, width} = frame, digits = end - begin < LONG_WAIT_US ? 6 : 3;
+    const shown = [...times.subarray(search(times, begin - 1, at => at) + 1, search(times, end, at => at) + 1)];
+    const waits = shown.slice(1).map((to, i) => [shown[i], to]).filter(([from, to]) => run.servers && to - from >= LONG_WAIT_US)
+        .sort(([a, b], [c, d]) => d - c - (b - a)).slice(0, BREAKS_MOST);
+    const tick = (at, gap) => {
+        const text = timeText(run, at, digits) + (run.servers ? ' s' : '');
+        return frame.claim(x(at) - gap, 11, widthOf(text) + 3 + gap) && [line(x(at), 4, x(at), 18, 'faint'), label(x(at) + 3, 11, text, 'faint')];
+    };
+    const every = Math.ceil(shown.length / 100);
+    return svg('g', {class: 'axis'}, line(LEFT, 18, width - RIGHT, 18, 'aside'),
+        waits.flatMap(([from, to]) => [tick(to, 0) || [], svg('path', {class: 'break', d: `M${(x(from) + x(to)) / 2 - 4} 23l4 -10m4 0l-4 10`},
+            svg('title', {}, `${Math.round((to - from) / 1000)} ms pass`))].flat()),
+        shown.filter((_, i) => i % every === 0).flatMap((at, i) => tick(at, i && TICK_GAP) || []));
 }
 
 function styleOf(view, event) {
@@ -223,29 +274,25 @@ function styleOf(view, event) {
 function drawChart(view) {
     const {run} = view, width = byId('chart').clientWidth;
     const frame = makeFrame(view, width), {height} = frame;
-    const lanes = [...frame.isMerged ? run.groups.map(({first}) => first) : run.states.keys(), ...frame.clients], ticks = [];
-    const digits = frame.end - frame.begin < 20000 ? 6 : 3;
-    for (let x = LEFT; x < width - RIGHT; x += 110) {
-        const at = Math.round(view.axis.time(placeAt(view, x)));
-        ticks.push(line(x, 4, x, 16, 'faint'),
-                   label(x + 3, 13, timeText(run, at, digits) + (run.servers ? ' s' : ''), 'faint'));
-    }
+    const lanes = [...frame.lanes, ...frame.clients];
     // What matters most claims its room first, and lies on top.
     const isBlamed = ({lane, sent}) => lane === run.impossible?.lane && sent >= run.impossible.sent && frame.isMerged;
-    const weight = event => event.wrong || event === run.move || isBlamed(event) ? 0 : !event.method || event.struck ? 1
-        : gist(run, event).entries ? 2 : 3;
-    const events = [...frame.events].sort((a, b) => weight(a) - weight(b)).map(event => {
+    const weight = event => event.wrong || event.kind === 'mark' ? 0 : event === run.move || isBlamed(event) ? 1
+        : event.kind === 'apply' ? 3 : !event.method || event.struck ? 2 : gist(run, event).entries ? 4 : 5;
+    const draw = events => events.map(event => {
         const shapes = shapesOf(frame, event);
         return shapes && svg('g', {class: styleOf(view, event), 'data-event': event.id},
                              svg('title', {}, sentence(run, event)), shapes);
     }).reverse();
+    const sorted = [...frame.events].sort((a, b) => weight(a) - weight(b)), red = draw(sorted.filter(event => !weight(event)));
+    const bands = lanes.map(lane => drawLane(frame, lane)), others = draw(sorted.filter(weight));
     const cursor = frame.x(view.cursor.at);
     byId('chart').setAttribute('viewBox', `0 0 ${width} ${height}`);
-    put('chart', ticks, lanes.map(lane => drawLane(frame, lane)),
-        line(cursor, 18, cursor, height, 'cursor'), events, box(0, 0, LEFT - 4, height, ''),
+    put('chart', bands, line(cursor, 18, cursor, height, 'cursor'), others, red, drawAxis(frame, view.axis),
+        box(0, 0, LEFT - 4, height, ''),
         lanes.map(lane => !(frame.isMerged && lane < run.servers) && label(0, frame.y(lane) + 4, hostName(run, lane))),
         drawGroups(frame), frame.shards.map((shard, i) => drawShard(frame, shard, frame.first + i * SHARD_LANE)),
-        frame.crowded && label(LEFT, 46, 'Too much to draw: zoom in, or drag over the overview.', 'halo'));
+        frame.crowded && label(LEFT, 46, 'There are too many events to draw. Zoom in, or drag over the overview.', 'halo'));
 }
 
 function placeAt(view, x) {
@@ -257,18 +304,18 @@ function placeAt(view, x) {
 function drawOverview(view) {
     const {run, axis} = view, width = byId('chart').clientWidth, begin = axis.time(0);
     const lanes = run.isOfGroups ? run.groups.map(({first}) => first) : [...run.states.keys()];
-    const height = Math.max(lanes.length, 2) * 6 + 10;
+    const height = 26, step = 16 / Math.max(lanes.length, 2);
     const x = at => LEFT + Math.max(at - begin, 0) / (run.end - begin || 1) * (width - LEFT - RIGHT);
     const strip = (span, y, size, style) => box(x(span.at), y, x(span.until) - x(span.at), size, style);
     const stroke = (span, y, style) => line(x(span.at), y, x(span.until), y, style);
     byId('overview').setAttribute('viewBox', `0 0 ${width} ${height}`);
-    put('overview', label(0, height / 2 + 6, 'overview', 'faint'),
-        run.servers > 0 && label(width, height / 2 + 6, `all ${timeText(run, run.end, run.end < 1e8 ? 1 : 0)} s`, 'faint right'),
+    put('overview', label(0, height / 2 + 6, 'whole run', 'faint'),
+        run.servers > 0 && label(width, height / 2 + 6, `${timeText(run, run.end, run.end < 1e6 ? 3 : 1)} s`, 'faint right'),
         lanes.flatMap((lane, row) => [
             ...bandsOf(run, lane, run.isOfGroups).flatMap(band => [
-                !band.style.startsWith('down') && strip(band, 7 + row * 6, 5, band.style.split(' ').at(-1)),
-                band.role === 'leader' && stroke(band, 9.5 + row * 6)]),
-            ...cutsOf(run, lane, run.isOfGroups).map(span => stroke(span, 7.5 + row * 6, 'vote reply'))]),
+                !band.style.startsWith('down') && strip(band, 7 + row * step, step * .85, band.style.split(' ').at(-1)),
+                band.role === 'leader' && stroke(band, 7 + (row + .4) * step)]),
+            ...cutsOf(run, lane, run.isOfGroups).map(span => stroke(span, 7.5 + row * step, 'vote reply'))]),
         stroke({at: begin, until: run.end}, height - 1, 'aside'),
         strip({at: axis.time(view.from), until: axis.time(view.to)}, 4, height - 5, 'window'));
 }

@@ -1,11 +1,11 @@
 // clerks.js - the clerks of a key/value service: their controls, and the history of their calls.
 /* global abridged, session, html, svg, label, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps,
-          stagePoint */
+          stage, stagePoint, isPicture */
 /* exported showClerks, drawClerks */
 
 const CALLS_SHOWN = 6;
 const CALL_WORDS = {begin_put: 'put', put: 'put', begin_append: 'append', append: 'append', begin_get: 'get', get: 'get'};
-const CORNERS = [[-188, -146], [188, -146], [-196, 156], [196, 156]];
+const CORNERS = [[-188, -1], [188, -1], [-196, 1], [196, 1]];
 
 const clerkNumbers = () => [...Array(session.scenario.clerks ?? 0).keys()];
 
@@ -14,9 +14,9 @@ function callsAt({run, at}) {
     const {film, scenario, position} = session;
     return film.calls.filter(op => op.sent <= at && stepAt(film, op.sent) <= position).map(op => {
         const step = scenario.steps[stepAt(film, op.sent) - 1], isOver = op.returned <= at;
-        const begun = CALL_WORDS[step?.do] ? `${CALL_WORDS[step.do]} ${step.command ?? ''}`.trim() : op.words;
+        const begun = CALL_WORDS[step?.do] ? `${CALL_WORDS[step.do]} ${step.command ?? ''}`.trim() : op.words.split(' -> ')[0];
         return {...op, clerk: op.lane - run.servers, returned: isOver ? op.returned : Infinity,
-                text: `${abridged(op.key, 16)}: ${isOver ? op.words : begun + ' …'}`};
+                words: isOver ? op.words : begun + ' …'};
     });
 }
 
@@ -24,7 +24,7 @@ function callsAt({run, at}) {
 function drawClerks(moment) {
     const {run, at} = moment, clerks = clerkNumbers(), calls = clerks.length ? callsAt(moment) : [];
     return clerks.map(clerk => {
-        const [x, y] = CORNERS[clerk], call = calls.find(call => call.clerk === clerk && call.returned > at);
+        const x = CORNERS[clerk][0], y = CORNERS[clerk][1] * (stage.y + 28), call = calls.find(call => call.clerk === clerk && call.returned > at);
         const asked = call && run.events.findLast(event => event.kind === 'message' && event.lane === call.lane &&
                                                            event.sent >= call.sent && event.sent <= at);
         const [x2, y2] = asked?.arrived <= at && !(asked.returned <= at) ? stagePoint(run, asked.to) : [x, y];
@@ -34,16 +34,26 @@ function drawClerks(moment) {
 }
 
 // Only the order of calls and returns matters for linearizability, so each gets a column.
-function historyRows(calls, clerks) {
-    const ended = hasEnded(), wrong = ended && calls.find(call => call.wrong);
-    const shown = calls.filter(call => !wrong || call.key === wrong.key)
-        .filter((call, i, all) => i >= all.length - CALLS_SHOWN || call.returned === Infinity || call === wrong);
-    const times = [...new Set(shown.flatMap(call => [call.sent, call.returned]))].sort((a, b) => a - b);
+function historyRows(calls, clerks, wrong) {
+    const shown = calls.filter(call => !wrong.length || call.key === wrong[0].key)
+        .filter((call, i, all) => i >= all.length - CALLS_SHOWN || call.returned === Infinity || wrong.includes(call));
+    // A clerk may begin a call at the instant at which its last one returns.
+    const end = call => Math.max(call.returned - .5, call.sent);
+    const times = [...new Set(shown.flatMap(call => [call.sent, end(call)]))].sort((a, b) => a - b);
     const percent = time => 100 * times.indexOf(time) / times.length;
+    const text = ({key, words}) => key ? `key ${abridged(key, 16)}: ${words}` : words;
     return clerks.map(clerk => shown.filter(call => call.clerk === clerk).map(call => html('span', {
-        class: `call${call === wrong ? ' wrong' : call.returned === Infinity ? ' open' : ''}`, title: call.text,
-        style: `left:${percent(call.sent)}%;width:${percent(call.returned) - percent(call.sent) + 100 / times.length}%`},
-        call === wrong ? '✕ ' : wrong && call.order ? `#${call.order} ` : '', call.text)));
+        class: `call${wrong.includes(call) ? ' wrong' : call.returned === Infinity ? ' open' : ''}`, title: text(call),
+        style: `left:${percent(call.sent)}%;width:${percent(end(call)) - percent(call.sent) + 100 / times.length}%`},
+        wrong.includes(call) ? '✕ ' : wrong.length && call.order ? `#${call.order} ` : '', wrong.length ? call.words : text(call))));
+}
+
+// Why a call is red.
+function wrongCallText(run, call) {
+    return call.submit ? `The write marked ✕ has returned, but server ${call.submit.lane} applied another command at its index.`
+        : run.events[call.id].returned === undefined ? 'The call marked ✕ never returns.'
+        : call.isRejected ? 'The test fails when the call marked ✕ returns.'
+        : 'This history is not linearizable: no order of the calls explains the one marked ✕.';
 }
 
 function clerkButtons(clerk, calls) {
@@ -57,14 +67,14 @@ function clerkButtons(clerk, calls) {
 
 function showClerks(moment) {
     const calls = callsAt(moment), numbered = clerkNumbers();
-    const clerks = [...new Set([...numbered, ...calls.map(call => call.clerk)])], rows = historyRows(calls, clerks);
-    const wrong = hasEnded() && calls.find(call => call.wrong);
+    const clerks = [...new Set([...numbered, ...calls.map(call => call.clerk)])], wrong = calls.filter(call => call.wrong && (isPicture || hasEnded()));
+    const rows = historyRows(calls, clerks, wrong);
     byId('clerkChoices').hidden = !numbered.length || !!whyNoSteps();
     update('clerkReach', html('option', {value: ''}, 'all servers'),
            moment.states.map((_, server) => html('option', {value: server}, `only server ${server}`)));
     update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, `Clerk ${clerk}`),
             numbered.includes(clerk) && clerkButtons(clerk, calls), html('div', {class: 'calls'}, rows[i]))),
-        html('p', {class: wrong ? 'wrong' : 'faint'}, wrong?.returned === Infinity ? 'The call marked ✕ does not return.' : wrong
-            ? 'This history is not linearizable: no order of the calls explains the one marked ✕.'
-            : 'A bar lasts from a call to its return. The cluster must run for a call to return.'));
+        html('p', {class: wrong.length ? 'wrong' : 'faint'}, wrong.length
+            ? (wrong[0].key && `These are the calls on key ${abridged(wrong[0].key, 16)}. `) + wrongCallText(moment.run, wrong.at(-1))
+            : `A bar lasts from a call to its return.${isPicture ? '' : ' The cluster must run for a call to return.'}`));
 }

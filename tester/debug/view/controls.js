@@ -1,5 +1,5 @@
 // controls.js - what can be clicked, and the steps that a click adds.
-/* global configAt, shardsShown, data, session, playback, html, update, stateAt, pairsOf, lastingFlow, stepsSoFar, stepsOfAll */
+/* global newestLeader, isOpenPair, configAt, shardsShown, data, session, playback, html, update, pairsOf, stepsSoFar, stepsOfAll */
 /* exported controls, adding, stepButton, unusedCommand, whyNoSteps, selectedServer, showControls */
 
 const controls = {
@@ -39,15 +39,13 @@ function whyNoSteps() {
 }
 
 // Until the user chooses one, it is the newest leader.
-function selectedServer({run, cursor}) {
+function selectedServer({run, cursor, states}) {
     if (run.groups.length && controls.chosen < 0) {
         const gid = configAt(run, cursor.at)?.owners[shardsShown(run)[0]];
         return [...cursor.dull ? [] : [cursor.to, cursor.lane], run.events.find(event => event.wrong && event.old)?.lane,
                 run.groups.find(group => gid ? group.gid === gid : group.gid)?.first].find(lane => lane >= 0 && lane < run.servers) ?? 0;
     }
-    const terms = run.states.map((_, server) => stateAt(run, server, cursor))
-        .map(({role, term}) => role === 'leader' ? term : 0);
-    return controls.chosen >= 0 ? controls.chosen : terms.indexOf(Math.max(...terms));
+    return controls.chosen >= 0 ? controls.chosen : Math.max(newestLeader(states), 0);
 }
 
 function serverButtons(run, server, {role}) {
@@ -73,18 +71,17 @@ function serverButtons(run, server, {role}) {
 }
 
 function showControls(moment) {
-    const {run, cursor, selected} = moment, reason = whyNoSteps();
+    const {run, states, selected} = moment, reason = whyNoSteps();
     if (reason) return update('actions', html('p', {class: 'faint'}, reason));
-    const isOpen = ([a, b]) => [[a, b], [b, a]].every(link => lastingFlow(run, cursor, ...link).state === 'open');
     const group = (title, ...buttons) => html('div', {class: 'group', role: 'group', 'aria-label': title},
         html('b', {}, title), html('span', {class: 'joined'}, ...buttons));
     adding('wait 100', [{do: 'wait', ms: 100}]);
     update('actions',
-        group(`Server ${selected}`, serverButtons(run, selected, stateAt(run, selected, cursor))),
+        group(`Server ${selected}`, serverButtons(run, selected, states[selected])),
         group('Network',
             stepButton('deliver all', 'Deliver all', 'Deliver the messages in flight, but not yet their replies (d)',
                        !playback.playing && stepsOfAll(moment)),
-            stepButton('heal', 'Heal all links', 'Open every link (h)', !pairsOf(run).every(isOpen) && [{do: 'heal'}]),
+            stepButton('heal', 'Heal all links', 'Open every link (h)', !pairsOf(run).every(pair => isOpenPair(moment, pair)) && [{do: 'heal'}]),
             stepButton('wait 1000', 'Skip 1 s', 'Run all clocks for a second, on a fast network (W)',
                        [{do: 'wait', ms: 1000}])));
 }

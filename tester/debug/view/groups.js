@@ -24,12 +24,10 @@ function followGroups(run) {
     run.configs.forEach((config, i) => config.before = run.configs[i - 1]);
 }
 
-// The story is what goes on between groups, unless a Raft is at fault. A check
-// of an answer fails at its return.
+// The story is what goes on between groups, unless a Raft is at fault.
 function hideReplication(run) {
     run.isOfGroups = run.groups.length > 0 && !run.events.some(event => event.wrong && event.old);
     if (!run.isOfGroups) return;
-    const ops = run.events.filter(event => event.kind === 'op');
     for (const event of run.events) {
         const callee = groupOf(run, event.to);
         event.dull ||= ['save', 'apply', 'snapshot', 'late'].includes(event.kind) ||
@@ -37,11 +35,7 @@ function hideReplication(run) {
             event.kind === 'state' && (event.role !== 'leader' || event.old.role === 'leader') ||
             event.kind === 'message' && (!callee?.gid || callee === groupOf(run, event.lane) || gist(run, event).yes === false);
     }
-    const blamed = ['only the owner answers', 'a shard keeps its values'].includes(run.rule) ? ops.findLast(op => op.returned === run.end)
-        : (run.rule === 'every shard answers' || run.verdict === 'timeout') && stuckOperation(run, ops);
-    if (blamed) blamed.wrong = true;
-    const wrong = ops.find(op => op.wrong);
-    if (wrong) focusOnKey(run, wrong);
+    if (run.impossible) focusOnKey(run, run.impossible);
 }
 
 // The test asks several shards at once, and names the first one that is overdue.
@@ -122,7 +116,7 @@ function leadersOf(run, group) {
         const [leader] = up.filter(({role}) => role === 'leader').sort((a, b) => b.term - a.term);
         const [style, ...texts] = 2 * up.length <= peers.length ? ['down', up.length ? 'no majority' : 'down']
             : kindOf(run, group.first) ? [groupStyle(group.gid), '']
-            : leader ? [groupStyle(group.gid), `server ${leader.lane} leads`, `${leader.lane}`] : ['t0', 'no leader'];
+            : leader ? [groupStyle(group.gid), `server ${leader.lane} leads`, `server ${leader.lane}`] : ['t0', 'no leader'];
         if (texts[0] !== spans.at(-1)?.texts[0]) spans.push({at: change.at, style, texts});
     }
     return spans.map((span, i) => ({...span, until: spans[i + 1]?.at ?? run.end}));
@@ -131,13 +125,13 @@ function leadersOf(run, group) {
 function drawShard(frame, shard, y) {
     const {run} = frame, hasFailed = shard === run.shard;
     return svg('g', {class: 'owner'}, drawSpans(frame, y, ownersOf(run, shard).map(span =>
-        ({...span, style: groupStyle(span.gid), texts: span.gid ? [`owned by group ${span.gid}`, `group ${span.gid}`, `${span.gid}`] : []}))),
+        ({...span, style: groupStyle(span.gid), texts: span.gid ? [`owned by group ${span.gid}`, `group ${span.gid}`] : []}))),
         box(0, y - BAND / 2, LEFT - 4, BAND, ''), label(0, y + 4, `${hasFailed ? '✕' : ''}shard ${shard}`, hasFailed ? 'wrong' : ''));
 }
 
 // With a lane for each server: a line above each group, and its name in the right margin.
 function drawGroups(frame) {
-    return frame.run.groups.map(group => {
+    return frame.run.groups.filter(group => frame.lanes.includes(group.first)).map(group => {
         const y = frame.y(group.first);
         return svg('g', {class: 'group'}, frame.isMerged ? label(0, y + 4, groupName(group))
             : [line(0, y - GROUPED_LANE / 2, frame.width, y - GROUPED_LANE / 2, 'aside'), label(frame.width, y + 4, groupName(group), 'halo right')]);

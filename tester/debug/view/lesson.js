@@ -6,7 +6,7 @@
 //     differs  how designs differ there; such a step may also be impossible
 //     ask      a question before the step: [question, right answer, wrong answer]
 //     without  the note for a Raft that lacks the story's `rule`
-/* global data, session, stateAt, knownLog, commandName, cursorAt, stepAt, utf8, renamed, gist, legsAt, html, put, byId */
+/* global capitalized, paragraph, data, session, stateAt, knownLog, commandName, cursorAt, stepAt, utf8, renamed, gist, legsAt, html, put, byId */
 /* exported STORIES, storyScenario, storyStep, findDifference, noteOf, showDifference, questionNow */
 
 const STORIES = data.stories ?? [];
@@ -88,8 +88,7 @@ function findDifference() {
         const missed = ends[number] && judge(step.expect, number).find(fact => fact.holds === false);
         const refused = ends[number]?.refused;
         if (forbidden && stepAt(film, forbidden.at) === number) {
-            const did = renamed(film.run, utf8(forbidden.what));
-            return {...forbidden, number, expected: step.note, did: `${did[0].toUpperCase()}${did.slice(1)}.`};
+            return {...forbidden, number, expected: step.note, did: `${capitalized(renamed(film.run, utf8(forbidden.what)))}.`};
         }
         if (refused && step.expect) {
             return {number, server: step.server ?? step.to, expected: step.note, isLegal: !!step.differs,
@@ -101,7 +100,7 @@ function findDifference() {
 
 // The note of a story's step, unless the run contradicts it; and what can be said of the step's facts.
 function noteOf(number) {
-    const step = storyStep(number), {difference, ends, film} = session;
+    const step = storyStep(number), {difference, ends} = session;
     if (!step) return {note: session.scenario.steps[number - 1].note};
     if (data.saved?.isRemoved && STORIES[0].steps.slice(0, number).some(({without}) => without)) return {note: step.without};
     if (number >= difference?.number || !ends[number]) return {};
@@ -109,7 +108,7 @@ function noteOf(number) {
     const isUsual = !ends[number].refused && usual.every(fact => fact.holds !== false);
     const remark = !isUsual ? `Designs may differ here. ${step.differs ?? ''}` : !data.impl ? ''
         : !expected.length ? 'Designs may differ here, so nothing is checked.'
-        : expected.every(fact => fact.holds) ? `✓ As expected of ${film.calls.length ? 'a service' : 'a Raft'}.` : 'The logs could not be checked.';
+        : expected.every(fact => fact.holds) ? '✓ Your code does what is expected.' : 'The logs could not be checked.';
     return {note: isUsual ? step.note : undefined, remark};
 }
 
@@ -122,18 +121,18 @@ function linesOf({number, server, at, place}) {
         .map(([, , name, , , site]) => `${variables.names[name]} at ${variables.texts[site]}`) : [];
     return [place && `${utf8(place)}.`, sites.length && `It wrote ${[...new Set(sites)].join('; ')}.`,
             lines ? `${variables.texts[thread]} ran ${lines}.` : !place && (variables?.note ||
-                index < 0 && `None of them changed a variable of server ${server} in this step.`)].filter(Boolean).join(' ');
+                index < 0 && `No line changed a variable of server ${server} in this step.`)].filter(Boolean).join(' ');
 }
 
 function showDifference() {
     const {difference, position, now} = session;
     if (difference?.number !== position || now < Infinity || data.saved?.isRemoved) return;
     const {expected, did, isLegal} = difference, lines = !isLegal && linesOf(difference);
-    const paragraph = (title, text) => text && html('p', {}, html('b', {}, title), text);
+    const titled = (title, text) => paragraph('', html('b', {}, title), text);
     byId('head').hidden = false;
-    put('head', html('h2', {class: isLegal ? '' : 'wrong'}, isLegal ? 'The story ends here for this design' : 'Your code leaves the story here'),
-        paragraph('Expected: ', expected), paragraph('Your code: ', did),
-        isLegal ? paragraph('', storyStep(position).differs) : paragraph('Your lines: ', lines));
+    put('head', html('h2', {class: isLegal ? '' : 'wrong'}, isLegal ? 'Your design may differ here, so the story cannot go on' : 'Your code does not do what the story expects'),
+        titled('Expected: ', expected), titled('Your code: ', did),
+        isLegal ? paragraph('', storyStep(position).differs) : titled('Your lines: ', lines));
 }
 
 // A story of the manual asks before it shows a step.

@@ -2,8 +2,13 @@
 'use strict';
 
 const ROLES = ['follower', 'candidate', 'leader'];
-const RANK_DULL = 3;
+const RANK_DATA = 1, RANK_DULL = 3;
 const LAST_CALLS = 12;
+// The tests check these rules as soon as a call returns.
+const RULES_OF_ANSWERS = ['a get returns what was put', 'every append once and in order', 'a change is committed',
+    'status and version', 'mutual exclusion', 'results are those of the machine', 'a configuration is well-formed',
+    'one configuration for each change', 'a configuration never changes', 'shards are balanced',
+    'the fewest shards move', 'only the owner answers', 'a shard keeps its values'];
 const SOON_US = 150; // as in rows.c
 const LATE_US = 30000; // more than an unreliable network delays a message
 
@@ -30,6 +35,7 @@ function escaped(bytes) {
     return text.includes('\ufffd') ? bytes.replace(/[^ -~]/g, hex) : text.replace(/[\0-\x1f\x7f-\x9f]/g, hex);
 }
 
+const capitalized = text => text[0].toUpperCase() + text.slice(1);
 const abridged = (text, most) => text.length > most ? text.slice(0, most - 1) + '…' : text;
 
 // In the order of enum row_kind.
@@ -44,8 +50,8 @@ function rowReaders(run) {
             ({kind: 'state', role: ROLES[role], term, commit: commit - 1, last}),
         (at, [entry], bytes = 0, snapshot = 0) =>
             ({kind: 'save', entry, bytes, snapshot}),
-        (at, [name], command, index, term, members) =>
-            ({kind: 'submit', command, index, term, members, operation: name && text(name).replaceAll('...', '…')}),
+        (at, [name], command, index, term, members, writer) =>
+            ({kind: 'submit', command, index, term, members, writer, operation: name && text(name).replaceAll('...', '…')}),
         (at, items, command = 0, index = 0, term = 0, snapshot = 0) =>
             ({kind: 'apply', command, index, term, snapshot}),
         (at, [method, request, reply], to = 0, there, answered, back, why) => ({
@@ -68,7 +74,7 @@ function rowReaders(run) {
         (at, [name], first = 0, size = 0) => ({kind: 'kind', name: text(name) || 'server', first, size}),
         (at, [method, words], byServer, duration = 0) => ({
             kind: 'call', title: text(method).replace(/.*\./, ''), byServer, until: at + duration,
-            words: text(words).replace(/( ->)? \{"unused":false\}/g, '')}),
+            words: text(words).replace(/( ->)? \{"unused":false\}/g, '').replace(/([{,])"(\w+)":/g, '$1 $2: ').replaceAll('{ ', '{')}),
     ];
 }
 
@@ -118,7 +124,7 @@ function clockAt(run, lane, at) {
 // A message is told when it arrives, an operation when it returns.
 function readEvents(run) {
     const readers = rowReaders(run);
-    const events = [];
+    const events = [], lastOps = [];
     let at = 0;
     for (const [kind, rank, since, lane, items, ...numbers] of run.rows) {
         at += since;
@@ -126,6 +132,13 @@ function readEvents(run) {
         if (event?.kind === 'clock') (run.clocks[lane] ??= []).push({at, rate: event.rate, shows: clockAt(run, lane, at)});
         if (event?.kind === 'kind') run.kinds.push(event);
         if (!event || event.kind === 'clock' || event.kind === 'kind') continue;
+        // rows.c adds a get beside an append that returns a value.
+        const twin = event.kind === 'op' && run.servers && lastOps[lane];
+        if (twin && twin.sent === at && twin.returned === event.returned && twin.returned > at) {
+            twin.wrong ||= event.wrong;
+            continue;
+        }
+        if (event.kind === 'op') lastOps[lane] = event;
         event.at = event.arrived ?? event.returned ?? at;
         event.lane = lane;
         event.dull = rank === RANK_DULL;
@@ -135,6 +148,7 @@ function readEvents(run) {
         if (event.returned - event.answered > LATE_US) {
             events.push({kind: 'late', at: event.returned, lane, dull: event.dull, message: event});
         }
+        if (event.until - at > SOON_US) events.push({kind: 'return', at: event.until, lane, dull: event.dull, call: event});
         run.end = Math.max(run.end ?? at, event.returned ?? event.at);
     }
     run.end ??= 0;
@@ -161,6 +175,11 @@ function changeOf(run, event, lane, old) {
         return {cut: true, side: -1 - lane};
     case 'connect': case 'connect_all':
         return old.cut || old.side ? {cut: false, side: 0} : undefined;
+    case 'links': {
+        const reached = run.states.filter((_, to) => to === lane || flowOf(run, event.words, lane, to).state !== 'cut');
+        const apart = 2 * reached.length <= run.servers;
+        return apart === !!old.apart ? undefined : {apart};
+    }
     case 'pause': case 'resume':
         return {paused: name === 'pause'};
     case 'partition':
@@ -186,7 +205,12 @@ function followServers(run) {
         .filter((state, i) => i > 0 && look(state) !== look(states[i - 1]))
         .map((state, i, all) => ({...state, until: all[i + 1]?.at ?? run.end})));
     run.bands = spans(state => state.role + state.term);
-    run.cuts = spans(state => !!state.cut);
+    run.cuts = spans(state => !!(state.cut || state.apart));
+}
+
+// The server that leads in the highest term; -1: none leads.
+function newestLeader(states, servers = [...states.keys()]) {
+    return servers.filter(server => states[server].role === 'leader').sort((a, b) => states[b].term - states[a].term)[0] ?? -1;
 }
 
 function stateAt(run, lane, event) {
@@ -205,10 +229,11 @@ function findContradictions(run) {
         if (other !== value) event.wrong = earlier.wrong = true;
     };
     // The test checks each call of or by a server at once.
-    const call = run.events.findLast(event => event.kind === 'call' && run.end - event.until < SOON_US);
-    if (call && run.verdict === 'fail') Object.assign(call, {wrong: true, dull: false});
+    const call = run.events.findLast(event => ['call', 'return'].includes(event.kind) &&
+        run.end - (event.until ?? event.at) < SOON_US);
+    if (call && run.verdict === 'fail' && (!run.hasRaft || RULES_OF_ANSWERS.includes(run.rule))) Object.assign(call, {wrong: true, dull: false});
     // A batch of entries is applied at one instant.
-    const lastApply = run.events.findLast(event => event.kind === 'apply');
+    const lastApply = !RULES_OF_ANSWERS.includes(run.rule) && run.events.findLast(event => event.kind === 'apply');
     const reads = run.rule === 'no stale read' && run.events.findLast(event => event.name === 'raft_read');
     const loses = run.rule === 'no committed command is lost' && run.events.findLast(event => event.kind === 'save');
     for (const event of run.events) {
@@ -239,6 +264,40 @@ function findSecondVotes(run) {
     }
 }
 
+// The call whose result a test has rejected, or that it has waited for in vain.
+function findRejectedCall(run) {
+    const ops = run.events.filter(event => event.kind === 'op');
+    const isStuck = run.groups.length && (run.rule === 'every shard answers' || run.verdict === 'timeout');
+    const op = RULES_OF_ANSWERS.includes(run.rule) ? ops.findLast(op => op.returned === run.end) : isStuck && stuckOperation(run, ops);
+    if (op && !op.wrong) op.wrong = op.isRejected = true;
+    run.impossible = op || ops.find(op => op.wrong);
+}
+
+// An earlier write on that call's key which has returned, although none of its entries was ever applied.
+function findLostWrite(run) {
+    const {impossible, events} = run, applies = events.filter(event => event.kind === 'apply' && !event.snapshot);
+    const applied = new Set(applies.map(event => event.command)), submits = new Map();
+    const entries = new Map(); // of each write
+    for (const event of events) {
+        if (event.writer && event.index) submits.set(event.writer, [...submits.get(event.writer) ?? [], event]);
+        if (event.kind !== 'op' || !submits.has(event.lane)) continue;
+        if (event.key === impossible.key && event.returned <= impossible.returned) entries.set(event, submits.get(event.lane));
+        submits.delete(event.lane);
+    }
+    const [write, tries] = [...entries].findLast(([, tries]) => !tries.some(({command}) => applied.has(command))) ?? [];
+    // The reply that ended the call tells which server has acknowledged it.
+    const answer = write && events.findLast(event => event.reply && event.lane === write.lane && Math.abs(write.returned - event.returned) < SOON_US);
+    const submit = answer && tries.findLast(({lane}) => lane === answer.to);
+    const apply = submit && applies.find(({lane, index}) => lane === submit.lane && index === submit.index);
+    if (!apply) return;
+    run.lostWrite = Object.assign(write, {submit, apply});
+    for (const event of [write, submit, apply]) Object.assign(event, {wrong: true, dull: false});
+}
+
+// Where a picture opens: at the earliest cause that is known, or else where the failure showed.
+const decisiveEvent = ({events, lostWrite, move, impossible}) => events.find(event => event.kind === 'mark') ??
+    lostWrite ?? move ?? impossible ?? events.findLast(event => event.wrong && event.lane >= 0) ?? events.at(-1);
+
 // The story tells applies that follow each other at once as one, the last.
 function joinApplies(run) {
     for (const event of run.events) {
@@ -267,7 +326,7 @@ function revealClues(run) {
         }
     }
     const calls = run.events.filter(event => event.arrived !== undefined || event.refused);
-    if (run.failed && !run.events.some(event => event.wrong && event.lane >= 0)) {
+    if (run.failed && !run.events.some(event => event.wrong && event.lane >= 0 && !event.isRejected)) {
         const changed = run.events.findLast(event => event.old)?.id;
         for (const call of calls.slice(-LAST_CALLS).filter(call => call.id > changed)) {
             call.dull = false;
@@ -328,10 +387,11 @@ function readRun(data) {
     followRetries(run);
     if (run.failed) findContradictions(run);
     findSecondVotes(run);
-    joinApplies(run);
+    findRejectedCall(run);
     revealClues(run);
     hideReplication(run);
-    run.impossible = run.events.find(event => event.kind === 'op' && event.wrong);
+    if (run.impossible && !run.left_out[RANK_DATA]) findLostWrite(run);
+    joinApplies(run);
     if (run.impossible && run.configs.length) followShard(run, run.impossible);
     return run;
 }

@@ -6,7 +6,7 @@ const isPicture = data.runs.length > 0; // of a run that is over; else the page 
 let view;
 
 // In units of the axis: what can be read at one glance.
-const SPAN_WHOLE = 120, SPAN_FIRST = 60, SPAN_LEAST = 2, MOVE_MOST = 150;
+const SPAN_WHOLE = 120, SPAN_FIRST = 60, SPAN_OF_SERVICE = 36, SPAN_LEAST = 2, MOVE_MOST = 150;
 const PHONE_PX = 520; // as in play.css
 
 function show() {
@@ -32,7 +32,7 @@ function choose() {
     view.told = shown.filter(event => dull || isNews(run, event));
     view.axis = makeAxis(run, shown);
     const share = innerWidth < PHONE_PX ? .5 : 1;
-    const span = share * (view.axis.length <= share * SPAN_WHOLE ? SPAN_WHOLE : SPAN_FIRST);
+    const span = share * (view.axis.length <= share * SPAN_WHOLE ? SPAN_WHOLE : run.hasOperations ? SPAN_OF_SERVICE : SPAN_FIRST);
     const place = view.axis.place(view.cursor.at);
     // From a shard's move, the window reaches to the operation that failed.
     if (view.cursor === run.move) {
@@ -41,8 +41,8 @@ function choose() {
     } else {
         setWindow(place - span * .8, span);
     }
-    byId('filter').placeholder = run.hasRaft ? 'server:1 term:3 vote' : 'server:1 lost';
-    put('hidden', `${run.groups.length ? 'and Raft' : run.hasRaft ? 'and heartbeats' : ''} (${run.events.filter(e => e.dull).length})`);
+    byId('filter').placeholder = `Filter, as in server:1 ${run.hasRaft ? 'term:3 vote' : 'lost'}`;
+    put('hidden', `${run.groups.length ? 'and Raft\'s messages' : run.hasRaft ? 'and heartbeats' : ''} (${run.events.filter(e => e.dull).length})`);
     show();
 }
 

@@ -20,28 +20,26 @@ function leftOutText(run) {
                    'messages', 'heartbeats, repeats and log lines'];
     const parts = run.left_out.map((count, i) => count && `${count} ${kinds[i]}`).filter(Boolean);
     return parts.length > 0 && `Left out to keep this file small: ${parts.join('; ')}. ` +
-        'They are those farthest from the end and from where the page opens.';
+        'The page keeps what is closest to the failure.';
 }
 
 function showReport(run, ruleSays) {
-    const paragraph = (style, text) => text && html('p', {class: style}, text);
-    const report = (title, text, open) => text && html('details', open ? {open: ''} : {},
-        html('summary', {}, title), html('pre', {}, renamed(run, text)));
+    const report = (title, text, isOpen) => folded(title, text && renamed(run, text), isOpen);
     const clues = run.events.filter(event => event.kind === 'mark' || event.wrong && event.lane >= 0);
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
-             event.kind === 'mark' ? 'the marked moment' : sentence(run, event))));
+             event.kind === 'mark' ? 'where the trouble begins' : sentence(run, event))));
     put('report', paragraph('', run.failed && run.what && renamed(run, run.what)),
         paragraph('', run.failed && ruleSays && 'The rule: ' + ruleSays),
         isPicture && run.seed && html('p', {}, html('code', {}, run.again || commandLine(run, 'replay', run.test)),
             !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`),
         paragraph('faint', leftOutText(run)),
-        paragraph('faint', run.events.some(event => event.order) && '#1, #2, … is the longest order of the operations ' +
-                  'on a key that explains their results. None explains the one with ✕.'),
+        paragraph('faint', run.events.some(event => event.order) && 'Executing the calls in the order #1, #2, … ' +
+                  'explains their results. No order also explains the call marked ✕.'),
         report('In your code', run.places || run.where, true),
-        report('Details of the verdict', run.notes, true),
+        report('Details of the failure', run.notes, true),
         report('Warnings, which may be the cause', run.failed && run.advice, true),
-        report('Threads at the end', run.threads,
+        report('What the threads were doing at the end', run.threads,
                !run.places && ['deadlock', 'livelock', 'timeout'].includes(run.verdict)));
 }
 
@@ -108,14 +106,14 @@ function stepsThatDeliver(steps, message) {
 function whatIfs(run, event) {
     if (!run.scenario) {
         return run.seed && run.failed && data.runs.length === 1
-            ? [['What if …? First make the run a scenario', commandLine(run, 'shrink', run.test)]] : [];
+            ? [['How can I shrink this run to a few steps?', commandLine(run, 'shrink', run.test)]] : [];
     }
     const {breaks, minimal, origin, steps, ...rest} = run.scenario;
     const step = steps[event.step - 1];
     return [
         ['What if this message arrived?',
          event.method && event.arrived === undefined && stepsThatDeliver(steps, event)],
-        [`What if step ${event.step} (${step?.do}) did not happen?`,
+        [`What if step ${event.step} did not happen?`,
          step && steps.filter(other => other !== step)],
     ].filter(([, steps]) => steps?.length).map(([question, steps]) => {
         const json = JSON.stringify({...rest, title: question, steps},

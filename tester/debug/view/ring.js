@@ -1,6 +1,6 @@
 // ring.js - the links and members of a run.
 /* global search, stateAt */
-/* exported RING_SERVERS_MAX, followLinks, linksSentence, membersText, pairsOf, lastingFlow */
+/* exported RING_SERVERS_MAX, followLinks, linksSentence, membersText, pairsOf, lastingFlow, isOpenPair */
 
 const RING_SERVERS_MAX = 9; // as in links.h
 const LINK_STATES = ['open', 'cut', 'held'];
@@ -75,6 +75,8 @@ function lastWiring(run, cursor, from, to) {
     return run.wirings.findLast(({id, name, lane, value}) => id <= cursor.id &&
         (name === 'cut_calls' ? lane === from && value === to : [-1, from, to].includes(lane)))?.name;
 }
+
+const isOpenPair = ({run, cursor}, [a, b]) => [[a, b], [b, a]].every(link => lastingFlow(run, cursor, ...link).state === 'open');
 
 // The flow at an event, at which a partition may cut the link as well.
 function lastingFlow(run, cursor, from, to) {

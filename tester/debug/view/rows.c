@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lincheck/explain.h"
 #include "tester/cluster/harness/clients/versions.h"
 #include "tester/cluster/harness/steps.h"
 #include "tester/cluster/oracle/command.h"
@@ -227,9 +228,10 @@ static void read_apply(struct reader *in, const struct apply_msg *msg)
     note_change(in);
 }
 
-/* The operation in a command, if the request of just one clerk has reached the
- * server at that instant. */
-static struct view_item *operation_in(struct reader *in, struct bytes command)
+/* Name the operation in a command, if the request of just one clerk has reached
+ * the server at that instant. */
+static void name_submit(struct reader *in, struct row *row,
+                        struct bytes command)
 {
     const struct row *asking = NULL;
     for (int i = 0; i < HEARD && in->server->heard[i]; i++) {
@@ -237,14 +239,14 @@ static struct view_item *operation_in(struct reader *in, struct bytes command)
         if (heard->lane >= in->count && !heard->number[ANSWERED] &&
             in->now - in->server->heard_at[i] <= SOON_US) {
             if (asking) {
-                return NULL;
+                return;
             }
             asking = heard;
         }
     }
-    return asking
-               ? callers_name(&in->callers, asking->lane - in->count, command)
-               : NULL;
+    if (asking) {
+        callers_name(&in->callers, asking->lane, command, row);
+    }
 }
 
 /* The row stands at the call, before the messages that it causes. */
@@ -257,7 +259,7 @@ static void read_submit(struct reader *in, const struct event *event)
                                     .rank = RANK_DATA,
                                     .number = {contents_submit(in->contents,
                                                                call->value)}});
-        (*row)->item[0] = operation_in(in, call->value);
+        name_submit(in, *row, call->value);
         struct command command;
         struct raft_members to;
         if (command_unpack(call->value, &command) &&
@@ -285,14 +287,6 @@ static void add_told(struct reader *in, enum rank rank,
                          .item = {sheet_text(in->sheet, type->name),
                                   sheet_text(in->sheet, words)},
                          .number = {facts.args[0], true}});
-}
-
-/* A transfer when it begins, and a read when it succeeds. */
-static void read_optional(struct reader *in, const struct event *event)
-{
-    int64_t index = (int64_t)event->call.index;
-    add_told(in, RANK_DATA, step_type_of(event->call.function),
-             (struct step_facts){.server = in->lane, .args = {index, index}});
 }
 
 static void read_log(struct reader *in, const struct event *event)
@@ -329,7 +323,11 @@ static void read_at_server(struct reader *in, const struct event *event)
     } else if (event->kind == EVENT_CALL
                    ? facts_calls(event, "raft_transfer")
                    : facts_calls(event, "raft_read") && event->call.yes) {
-        read_optional(in, event);
+        /* A transfer when it begins, and a read when it succeeds. */
+        int64_t index = (int64_t)event->call.index;
+        add_told(
+            in, RANK_DATA, step_type_of(event->call.function),
+            (struct step_facts){.server = in->lane, .args = {index, index}});
     } else if (event->kind == EVENT_LOG) {
         read_log(in, event);
     }
@@ -387,6 +385,24 @@ static void read_write(struct reader *in, const struct event *event)
     }
 }
 
+/* An append of kvsrv returns the old value, which the model knows only of a
+ * get. Add one with the same times, as operation.c does. */
+static void add_sight(struct lin_history *history, size_t append,
+                      const struct event_call *call, struct bytes piece)
+{
+    struct bytes both = {lab_xmalloc(call->value.size + piece.size),
+                         call->value.size + piece.size};
+    struct lin_request get = {.client = (uint32_t)call->client,
+                              .function = LIN_READ,
+                              .key = call->key};
+    struct lin_response response = {.value = &both};
+    memcpy(mempcpy(both.data, call->value.data, call->value.size), piece.data,
+           piece.size);
+    lin_op_times(history, append, &get.at, &response.at);
+    lin_return(history, lin_call(history, &get), &response);
+    bytes_free(&both);
+}
+
 static void read_op(struct reader *in, const struct event *event,
                     enum lin_function function)
 {
@@ -406,8 +422,16 @@ static void read_op(struct reader *in, const struct event *event,
     struct {
         size_t number;
         bool open, reads;
-    } *op = map_at(&in->ops, KEY(call->number), sizeof(*op));
-    if (event->kind == EVENT_CALL) {
+        size_t size; /* of an append's piece */
+        uint8_t piece[];
+    } *op = map_find(in->ops, KEY(call->number));
+    if (event->kind == EVENT_CALL && !op) {
+        size_t size = function == LIN_APPEND ? call->value.size : 0;
+        op = map_at(&in->ops, KEY(call->number), sizeof(*op) + size);
+        op->size = size;
+        if (size > 0) {
+            memcpy(op->piece, call->value.data, size);
+        }
         op->open = true;
         op->reads = function == LIN_READ;
         op->number = lin_call(
@@ -418,7 +442,7 @@ static void read_op(struct reader *in, const struct event *event,
                                   .key = call->key,
                                   .version = versioned ? call->index : 0,
                                   .value = op->reads ? NULL : &call->value});
-    } else if (op->open) {
+    } else if (event->kind == EVENT_RETURN && op && op->open) {
         op->open = false;
         lin_return(
             in->history, op->number,
@@ -428,6 +452,10 @@ static void read_op(struct reader *in, const struct event *event,
                                                   : LIN_OK,
                                    .version = versioned ? call->index : 0,
                                    .value = op->reads ? &call->value : NULL});
+        if (op->size > 0 && call->value.size > 0) {
+            add_sight(in->history, op->number, call,
+                      bytes_of(op->piece, op->size));
+        }
     }
 }
 
@@ -487,6 +515,7 @@ static void read_thread(struct reader *in, const struct event_step *step)
                              .item = {sheet_text(in->sheet, args[0].text)}});
     } else if (count == 3 && strcmp(step->name, "group") == 0) {
         row.kind = ROW_GROUP;
+        in->callers.has_groups = true;
         add(in, row);
         /* Groups come in the order of their servers. */
         for (int64_t i = args[1].value; i >= 0 && i < in->count; i++) {

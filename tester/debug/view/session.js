@@ -1,5 +1,5 @@
 // session.js - the scenario of the playground, and its runs on the server.
-/* global findDifference, storyStep, ROW_STEP, isPicture, data, byId, utf8, stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
+/* global decisiveEvent, findDifference, storyStep, ROW_STEP, isPicture, data, byId, utf8, stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
 /* exported session, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
             moveToEvent, openPicture,
             inTurn, post, fetchVariables, watchEdits, announce, saveScenario, savePage */
@@ -177,8 +177,7 @@ function openPicture(run) {
     session.scenario = {title: utf8(run.test), ...head};
     takeResult({runs: [run], rule_says: data.rule_says, withVariables: true}, hasSteps ? steps : [],
                hasSteps ? stepEnds(run) : Object.assign([], {begun: 0}));
-    const {events, impossible, move} = session.film.run, mark = events.find(event => event.kind === 'mark');
-    moveToEvent(mark ?? move ?? impossible ?? events.findLast(event => event.kind === 'call' && event.wrong) ?? events.at(-1));
+    moveToEvent(decisiveEvent(session.film.run));
 }
 
 async function watchEdits() {

@@ -20,13 +20,13 @@ struct view_item {
 
 /* The kinds of rows, with their items; and their numbers. */
 enum row_kind {
-    ROW_STEP,    /* of the scenario: ; number */
-    ROW_FAULT,   /* of the harness: name, words; first argument, a sentence? */
-    ROW_STATE,   /* ; role, term, commit index + 1 if known, last index */
-    ROW_SAVE,    /* last entry; bytes, index of the snapshot */
-    ROW_SUBMIT,  /* its operation; command, index, term, voters + 256 * learners
-                  */
-    ROW_APPLY,   /* ; command, index, term, is it a snapshot? */
+    ROW_STEP,   /* of the scenario: ; number */
+    ROW_FAULT,  /* of the harness: name, words; first argument, a sentence? */
+    ROW_STATE,  /* ; role, term, commit index + 1 if known, last index */
+    ROW_SAVE,   /* last entry; bytes, index of the snapshot */
+    ROW_SUBMIT, /* its operation; command, index, term, voters + 256 * learners,
+                   the lane of its clerk if it is a write */
+    ROW_APPLY,  /* ; command, index, term, is it a snapshot? */
     ROW_MESSAGE, /* method, request, reply; enum message_number */
     ROW_LOG,     /* topic, text */
     ROW_OP, /* text, key; duration + 1, place in the order, impossible?, shard
@@ -82,7 +82,7 @@ FILE *sheet_draft(struct view_sheet *sheet);
 struct view_item *sheet_item(struct view_sheet *sheet, struct view_item *needs);
 struct view_item *sheet_text(struct view_sheet *sheet, const char *text);
 
-/* Write "rows", "items" and "left_out", as members of an object, in
+/* Write "rows", "items" and "left_out", as further members of an object, in
  * `budget` bytes at most. */
 void sheet_write(struct view_sheet *sheet, size_t budget, FILE *to);
 

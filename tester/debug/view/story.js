@@ -1,10 +1,10 @@
 // story.js - events in sentences. If a run is `brief`, they leave out details.
 
 // In the order of enum labrpc_why.
-const WHYS = ['still on its way', 'out of reach', 'lost', 'dropped by the test',
+const WHYS = ['it is still on its way', 'there is no connection', 'the network lost it', 'the test dropped it',
               'the server crashed or was cut off', 'the caller crashed'];
 
-const KEY_MOST = 40, FIELDS_MOST = 90, CALL_MOST = 160; // characters
+const KEY_MOST = 40, FIELDS_MOST = 90, CALL_MOST = 160, NAMES_MOST = 16; // characters
 
 function timeText(run, at, digits = 3) {
     return run.servers ? (at / 1e6).toFixed(digits) : String(at);
@@ -15,7 +15,7 @@ function hostName(run, lane) {
 }
 
 function commandName(run, command) {
-    return run.names.get(command) ?? (command > 0 ? 'c' + command : '–');
+    return run.names.get(command) ?? (command > 0 ? 'c' + command : 'no-op');
 }
 
 // A text of the tester, with the names that the scenario has for commands.
@@ -24,8 +24,8 @@ function renamed(run, text) {
 }
 
 function commandsText(run, commands, count = commands.length) {
-    const names = commands.slice(0, count > 3 ? 1 : 3).map(c => commandName(run, c));
-    return names.join(' ') + (count > 3 ? ` +${count - 1}` : '');
+    const names = commands.map(c => commandName(run, c)).join(', ');
+    return count > 3 || count > 1 && names.length > NAMES_MOST ? `${count} entries` : names;
 }
 
 // What a message is about, as far as its fields tell.
@@ -68,12 +68,12 @@ function messageSentence(run, message) {
         : isOwn ? `${to} gets ${what}${reply ? `, and replies${reply}` : ''}`
         : `${to} ${yes === false ? 'refuses' : 'gets'} ${what}`) +
         (message.isRetry ? `; ${from} retries` : '') +
-        (yes === false && message.repeats > 1 ? `, after ${message.repeats} equal requests` : '') +
+        (yes === false && message.repeats > 1 ? `, after ${message.repeats} identical requests` : '') +
         (message.wrong ? ', its second vote in this term' : '') +
         (!run.brief && message.arrived - message.sent > LATE_US
             ? `, sent at ${timeText(run, message.sent)} s` : '') +
         (message.returned !== undefined || run.brief && !(message.reply && message.why) ? ''
-            : message.reply ? `; reply: ${why}` : '; no reply');
+            : message.reply ? `; the reply does not arrive: ${why}` : '; it does not reply');
 }
 
 function lateReplySentence(run, event) {
@@ -106,17 +106,17 @@ const beginsLife = ({old, commit, role}) => role === 'follower' && old.commit < 
 function stateSentence(run, event) {
     const {old, role, term} = event;
     if (beginsLife(event)) {
-        return `begins in term ${term}, with last index ${event.last}` +
+        return `starts in term ${term}, with last index ${event.last}` +
             (old.last === undefined ? '' : ` (before: term ${old.term}, last index ${old.last})`);
     }
     if (role !== old.role || term !== old.term) {
         return role === 'leader' ? `becomes leader of term ${term}`
             : role === 'candidate' ? `stands for election in term ${term}` + (!event.heard ? ''
-                : `, ${Math.round((event.at - event.heard.at) / 1000)} ms after it heard its leader`)
-            : `${old.role === 'leader' ? 'steps down' : 'is follower'} in term ${term}`;
+                : `, ${Math.round((event.at - event.heard.at) / 1000)} ms after it last heard from its leader`)
+            : `${old.role === 'leader' ? 'steps down' : 'becomes a follower'} in term ${term}`;
     }
     return event.commit !== old.commit ? commitSentence(run, event)
-        : `has a log up to index ${event.last}`;
+        : `now has a log that ends at index ${event.last}`;
 }
 
 function saveSentence(run, save) {
@@ -124,7 +124,7 @@ function saveSentence(run, save) {
     if (save.old.leftOut) return plain;
     if (save.snapshot !== (before?.snapshot ?? 0)) {
         return save.snapshot ? `saves a snapshot up to index ${save.snapshot}`
-            : 'saves no snapshot, or one that no service has made';
+            : 'saves either no snapshot, or one that did not come from raft_snapshot()';
     }
     const shared = sharedEntry(run, before?.entry, save.entry);
     const [old, now] = [before, save].map(of => logOf(run, of, entry => entry.number <= shared));
@@ -152,9 +152,19 @@ function faultSentence(run, event) {
     return isSentence ? words : `${lane < 0 ? 'the test' : who}: ${words}`;
 }
 
+function operationSentence(run, op) {
+    const {key, words, submit, apply} = op, who = hostName(run, op.lane);
+    if (submit) {
+        return `server ${submit.lane} has answered ${who}'s ${submit.operation}, but that command was never applied: ` +
+            `the server applied ${run.names.has(apply.command) ? commandName(run, apply.command) : 'another one'} at its index, ${submit.index}`;
+    }
+    return `${who}${key && ', key ' + abridged(key, KEY_MOST)}: ${words}` + (op.returned === undefined || !op.wrong ? ''
+        : op.isRejected ? '; the test fails when this call returns' : '; no order of the calls explains its result');
+}
+
 function verdictText(run) {
     if (run.unfinished) return 'now';
-    return run.verdict === 'fail' && run.rule ? `“${run.rule}” is broken`
+    return run.verdict === 'fail' && run.rule ? `the rule “${run.rule}” is broken`
         : run.rule && run.rule !== run.verdict ? `${run.verdict}: ${run.rule}` : run.verdict;
 }
 
@@ -172,20 +182,20 @@ function sentence(run, event) {
     case 'mark': return renamed(run, run.mark);
     case 'group': return `${groupName(event)}: servers ${peersOf(run, event.first).join(', ')}`;
     case 'config': return event === run.move ? moveSentence(run) : configSentence(event);
-    case 'call': return abridged(!event.words ? `${who}: ${event.title}` : `the test ${event.byServer ? 'gets a call ' : ''}${event.words}`, CALL_MOST);
+    case 'return': return `${who} answers the test's call of ${event.call.title}${event.wrong ? ', and the test fails' : ''}`;
+    case 'call': return abridged(!event.words ? `${event.byServer ? who : 'the test'} calls ${event.title}${event.byServer ? '' : ' on ' + who}`
+        : `the test ${event.byServer ? 'gets a call ' : ''}${event.words}`, CALL_MOST);
     case 'gap': return 'from here on, details are left out to keep this file small';
     case 'end': return verdictText(run);
     case 'submit':
-        return event.index ? `${who} takes ${name} for index ${event.index}` +
+        return event.index ? `${who} adds ${name} to its log at index ${event.index}` +
                 (event.members ? `, a change to ${membersText(event.members)}` : '')
             : `${who} ${event.refused ? 'refuses' : 'is offered'} ${name}`;
     case 'apply':
-        if (event.first) return `${who} applies indexes ${event.first} to ${event.index}`;
+        if (event.first) return `${who} applies the entries ${event.first} to ${event.index}`;
         return `${who} applies ${event.snapshot ? 'a snapshot up to' : name + ' at'}` +
             ` index ${event.index}`;
-    case 'op':
-        return `${who}${event.key && ', key ' + abridged(event.key, KEY_MOST)}: ${event.words}` +
-            (event.wrong && event.returned !== undefined ? ' is impossible' : '');
+    case 'op': return operationSentence(run, event);
     }
 }
 

@@ -1,7 +1,7 @@
 // variables.js - the solution's own variables at a time, and the writes of one of them.
 // A cell is one variable, or one element of an array, on one server. Names and values
 // come from untrusted code, and html() inserts them as text.
-/* global SOON_US, clockAt, html, search, timeText, renamed */
+/* global SOON_US, capitalized, clockAt, html, search, timeText, renamed */
 /* exported variablesPanel, spanAtCursor, toggleCell, logInMemory */
 
 const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 8, WRITES_SHOWN = 60;
@@ -160,7 +160,7 @@ function writesOf(run, cell, at) {
 // The values at span.at, marked if they differ from those at span.since.
 function variablesPanel(run, span) {
     const {note, names, since} = run.variables;
-    const remark = text => text && html('p', {class: 'faint'}, text[0].toUpperCase() + text.slice(1).replace(/\.?$/, '.'));
+    const remark = text => text && html('p', {class: 'faint'}, capitalized(text).replace(/\.?$/, '.'));
     if (!names.length) return [remark(note)];
     if (span.at < since) return [remark(`The variables are recorded from ${timeText(run, since)} s on.`)];
     const {byKey, rows} = cellsOf(run), cell = byKey.get(openCell);

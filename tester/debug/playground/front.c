@@ -38,41 +38,19 @@ extern const char front_stories[];
  * object. tools/site/story.py records them. */
 extern const char front_recordings[];
 
-static FILE *open_text(char **text, size_t *size)
-{
-    FILE *to = open_memstream(text, size);
-    LAB_ASSERT(to); /* like lab_xmalloc() */
-    return to;
-}
-
-static void close_text(FILE *to)
-{
-    int closed = fclose(to);
-    LAB_ASSERT(closed == 0);
-}
-
-static char *page_with(const char *members)
-{
-    char *page;
-    size_t size;
-    FILE *to = open_text(&page, &size);
-    page_write_live(members, to);
-    close_text(to);
-    return page;
-}
-
 char *front_page(const char *impl, const struct scenario *first)
 {
     char *members, *text = first ? scenario_text(first) : NULL;
     size_t size;
-    FILE *to = open_text(&members, &size);
-    fprintf(to, "\"stories\":[%s],\"compiles\":%d,\"impl\":", front_stories,
+    FILE *to = open_memstream(&members, &size);
+    LAB_ASSERT(to); /* like lab_xmalloc() */
+    fprintf(to, "\"stories\":[%s],\"compiles\":%d", front_stories,
             impl && from_source_applies(impl));
-    quote_text(impl, SIZE_MAX, to);
-    fputs(",\"first\":", to);
-    quote_text(text, SIZE_MAX, to);
-    close_text(to);
-    char *page = page_with(members);
+    quote_member("impl", impl, SIZE_MAX, to);
+    quote_member("first", text, SIZE_MAX, to);
+    int closed = fclose(to);
+    LAB_ASSERT(closed == 0);
+    char *page = page_live(members, size);
     free(members);
     free(text);
     return page;
@@ -84,10 +62,7 @@ char *front_recording(const char *name)
     for (const char *at = front_recordings; *at != '\0' && !page;) {
         const char *data = at + strlen(at) + 1;
         if (strcmp(at, name) == 0) {
-            int size = (int)(strrchr(data, '}') - data) - 1;
-            char *members = text_of("%.*s", size, data + 1);
-            page = page_with(members);
-            free(members);
+            page = page_live(data + 1, (size_t)(strrchr(data, '}') - data) - 1);
         }
         text_add(&names, " %s", at);
         at = data + strlen(data) + 1;

@@ -50,12 +50,6 @@ static void tell_step_end(const struct scenario_step *step,
     tell_thread("step_end", ARGS(WORD("refused", *result != PLAYED, why)));
 }
 
-static void write_text(const char *name, const char *text, FILE *to)
-{
-    fprintf(to, ",\"%s\":", name);
-    quote_text(text, TEXT_BYTES, to);
-}
-
 static void write_picture(const struct options *options, struct tape *tape,
                           const struct variables *variables, FILE *to)
 {
@@ -82,7 +76,7 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
     if (verdict->kind == VERDICT_FAIL) {
         diagnosis = diagnosis_of(job, asked);
         char *lines = findings_text(findings, 0);
-        write_text("cause", lines, to);
+        quote_member("cause", lines, TEXT_BYTES, to);
         free(lines);
     } else if (is_story) {
         asked.scope = DIAGNOSE_STEPS;
@@ -91,8 +85,8 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
     if (is_story && findings->step[0] != '\0') {
         fprintf(to, ",\"forbidden\":{\"at\":%" PRIu64 ",\"server\":%d",
                 diagnosis.at / SIM_US, findings->server);
-        write_text("what", findings->step, to);
-        write_text("place", findings->place, to);
+        quote_member("what", findings->step, TEXT_BYTES, to);
+        quote_member("place", findings->place, TEXT_BYTES, to);
         putc('}', to);
     }
 }
@@ -124,7 +118,7 @@ static void play(const struct options *options,
                : NULL;
     if (tape) {
         fprintf(to, ",\"hash\":\"%016" PRIx64 "\"", verdict.run.hash);
-        write_text("output", verdict.output, to);
+        quote_member("output", verdict.output, TEXT_BYTES, to);
         write_cause(job, &verdict, kind == TURN_STORY, to);
         struct variables variables = {.note = NULL};
         if (kind != TURN_RUN) {
@@ -177,36 +171,21 @@ static void open_and_play(const struct options *options, const char *cache,
     scenario_release(&scenario);
 }
 
-/* Collect standard error in memory. If that fails, messages still reach the
- * terminal. Returns the descriptor, or -1. */
-static int begin(const struct options *options, struct digest *stamp, FILE *to)
-{
-    int messages = memfd_create("messages", MFD_CLOEXEC);
-    if (messages >= 0 && dup2(messages, STDERR_FILENO) < 0) {
-        close(messages);
-        messages = -1;
-    }
-    *stamp = solution_stamp(options);
-    fprintf(to, "{\"stamp\":\"%s\"", stamp->hex);
-    return messages;
-}
-
-static void end(int messages, FILE *to)
-{
-    static char text[TEXT_BYTES];
-    ssize_t size = messages < 0 ? 0 : pread(messages, text, TEXT_BYTES - 1, 0);
-    text[size > 0 ? size : 0] = '\0';
-    write_text("messages", text, to);
-    fputs("}\n", to);
-}
-
 void turn_take(const struct options *options, const char *cache,
                enum turn_kind kind, struct bytes scenario, FILE *to)
 {
-    struct digest stamp;
-    int messages = begin(options, &stamp, to);
+    static char text[TEXT_BYTES];
+    /* Collect standard error in memory. If that fails, messages still reach the
+     * terminal. */
+    int messages = memfd_create("messages", MFD_CLOEXEC);
+    bool collects = messages >= 0 && dup2(messages, STDERR_FILENO) >= 0;
+    struct digest stamp = solution_stamp(options);
+    fprintf(to, "{\"stamp\":\"%s\"", stamp.hex);
     if (kind != TURN_STAMP) {
         open_and_play(options, cache, &stamp, scenario, kind, to);
     }
-    end(messages, to);
+    ssize_t size = collects ? pread(messages, text, TEXT_BYTES - 1, 0) : 0;
+    text[size > 0 ? size : 0] = '\0';
+    quote_member("messages", text, TEXT_BYTES, to);
+    fputs("}\n", to);
 }

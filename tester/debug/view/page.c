@@ -14,6 +14,7 @@
 #include "tester/debug/view/facts.h"
 #include "tester/debug/view/quote.h"
 #include "tester/debug/view/rows.h"
+#include "tester/util/text.h"
 
 /* These files are part of the program, so that it works wherever it is. */
 #define FILE_TEXT(name) ".incbin \"tester/debug/view/" name "\"\n"
@@ -41,13 +42,6 @@ enum { SHRUNK_BYTES = 75000, WHOLE_BYTES = 1680000, TEXT_MOST = 6000 };
 /* Variables add this much at most, which the tabs share. */
 enum { VARIABLES_BYTES = 990000 };
 
-static void write_member(const char *name, const char *text, FILE *to)
-{
-    fprintf(to, "\"%s\":", name);
-    quote_text(text, TEXT_MOST, to);
-    fputs(",\n", to);
-}
-
 static void write_scenario(const char *text, FILE *to)
 {
     char error[SCENARIO_ERROR_BYTES], sentence[256];
@@ -55,22 +49,24 @@ static void write_scenario(const char *text, FILE *to)
     if (!text || !scenario_parse("", bytes_of_text(text), &scenario, error)) {
         return;
     }
-    fputs("\"scenario\":", to);
-    quote_text(text, SCENARIO_BYTES_MAX, to);
+    quote_member("scenario", text, SCENARIO_BYTES_MAX, to);
     fputs(",\"steps\":[", to);
     for (size_t i = 0; i < scenario.count; i++) {
         step_sentence(&scenario.steps[i], sentence, sizeof(sentence));
         fputs(i > 0 ? "," : "", to);
         quote_text(sentence, sizeof(sentence), to);
     }
-    fputs("],\n", to);
+    putc(']', to);
     scenario_release(&scenario);
 }
 
-static void write_head(const struct page_run *run, FILE *to)
+static void write_head(const struct page *page, const struct page_run *run,
+                       FILE *to)
 {
     const struct tape_head *head = tape_head(run->tape);
     const char *const texts[][2] = {
+        {"program", page->program},
+        {"impl_path", page->impl},
         {"test", head->test},
         {"policy", head->policy},
         {"impl", head->impl},
@@ -87,26 +83,15 @@ static void write_head(const struct page_run *run, FILE *to)
         {"advice", head->advice},
         {"mark_place", run->mark_place},
     };
-    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
-        write_member(texts[i][0], texts[i][1], to);
-    }
     fprintf(to,
-            "\"seed\":\"%" PRIu64 "\",\"servers\":%d,\"line\":%d,\"race\":%d,"
-            "\"end\":%" PRIu64 ",\"mark_at\":%" PRIu64 ",\n",
+            "{\"seed\":\"%" PRIu64 "\",\"servers\":%d,\"line\":%d,\"race\":%d,"
+            "\"end\":%" PRIu64 ",\"mark_at\":%" PRIu64,
             head->seed, facts_servers(run->tape), head->line, head->race,
             head->end_ns / SIM_US, run->mark_ns / SIM_US);
-    write_scenario(head->scenario, to);
-}
-
-static void write_variables(const struct page *page,
-                            const struct variables *variables, FILE *to)
-{
-    size_t tabs = page->shrunk.tape && page->whole.tape ? 2 : 1;
-    if (variables && (variables->note || variables_exist(variables))) {
-        fputs("\"variables\":", to);
-        variables_write_json(variables, VARIABLES_BYTES / tabs, to);
-        fputs(",\n", to);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        quote_member(texts[i][0], texts[i][1], TEXT_MOST, to);
     }
+    write_scenario(head->scenario, to);
 }
 
 static void write_run(const struct page *page, const struct page_run *run,
@@ -123,11 +108,12 @@ static void write_run(const struct page *page, const struct page_run *run,
     if (run->mark) {
         sheet.focus = (int64_t)(run->mark_ns / SIM_US);
     }
-    putc('{', to);
-    write_member("program", page->program, to);
-    write_member("impl_path", page->impl, to);
-    write_head(run, to);
-    write_variables(page, run->variables, to);
+    write_head(page, run, to);
+    if (sheet.has_clocks || (run->variables && run->variables->note)) {
+        size_t tabs = page->shrunk.tape && page->whole.tape ? 2 : 1;
+        fputs(",\n\"variables\":", to);
+        variables_write_json(run->variables, VARIABLES_BYTES / tabs, to);
+    }
     sheet_write(&sheet, budget, to);
     putc('}', to);
     lin_result_release(&result);
@@ -136,23 +122,13 @@ static void write_run(const struct page *page, const struct page_run *run,
     sheet_release(&sheet);
 }
 
-static void begin(FILE *to)
-{
-    fprintf(to,
-            "%s<style>\n%s</style>\n"
-            "<script id=\"data\" type=\"application/json\">\n{",
-            page_html, page_style);
-}
-
-static void end(FILE *to)
-{
-    fprintf(to, "}\n</script>\n<script>\n%s</script>\n", page_scripts);
-}
+#define PAGE_BEGINS                                                            \
+    "%s<style>\n%s</style>\n<script id=\"data\" type=\"application/json\">\n{"
+#define PAGE_ENDS "}\n</script>\n<script>\n%s</script>\n"
 
 void page_write_runs(const struct page *page, FILE *to)
 {
     LAB_ASSERT(page->shrunk.tape || page->whole.tape);
-    write_member("rule_says", page->rule_says, to);
     fputs("\"runs\":[", to);
     if (page->shrunk.tape) {
         write_run(page, &page->shrunk, SHRUNK_BYTES, to);
@@ -162,20 +138,20 @@ void page_write_runs(const struct page *page, FILE *to)
         write_run(page, &page->whole, WHOLE_BYTES, to);
     }
     putc(']', to);
+    quote_member("rule_says", page->rule_says, TEXT_MOST, to);
 }
 
 void page_write(const struct page *page, FILE *to)
 {
-    begin(to);
+    fprintf(to, PAGE_BEGINS, page_html, page_style);
     page_write_runs(page, to);
-    end(to);
+    fprintf(to, PAGE_ENDS, page_scripts);
 }
 
-void page_write_live(const char *members, FILE *to)
+char *page_live(const char *members, size_t size)
 {
-    begin(to);
-    fprintf(to, "\"runs\":[],%s", members);
-    end(to);
+    return text_of(PAGE_BEGINS "\"runs\":[],%.*s" PAGE_ENDS, page_html,
+                   page_style, (int)size, members, page_scripts);
 }
 
 void page_write_history(const char *name, const struct lin_history *history,
@@ -185,14 +161,14 @@ void page_write_history(const char *name, const struct lin_history *history,
     FILE *notes = sheet_draft(&sheet);
     lin_explain(history, result, NULL, notes);
     fflush(notes);
-    begin(to);
-    fputs("\"runs\":[{\"servers\":0,", to);
-    write_member("test", name, to);
-    write_member("verdict", lin_verdict_text(result->verdict), to);
-    write_member("notes", sheet.text, to);
+    fprintf(to, PAGE_BEGINS, page_html, page_style);
+    fputs("\"runs\":[{\"servers\":0", to);
+    quote_member("test", name, TEXT_MOST, to);
+    quote_member("verdict", lin_verdict_text(result->verdict), TEXT_MOST, to);
+    quote_member("notes", sheet.text, TEXT_MOST, to);
     rows_of_history(&sheet, history, result, 0, 1);
     sheet_write(&sheet, WHOLE_BYTES, to);
     fputs("}]", to);
-    end(to);
+    fprintf(to, PAGE_ENDS, page_scripts);
     sheet_release(&sheet);
 }

@@ -39,9 +39,10 @@ void page_write(const struct page *page, FILE *to);
  * "runs" of a JSON object. */
 void page_write_runs(const struct page *page, FILE *to);
 
-/* Write the page without runs, which it then asks of the playground's server.
- * members: its data, as members of a JSON object that contain no "<". */
-void page_write_live(const char *members, FILE *to);
+/* Return the page without runs, which it then asks of the playground's server.
+ * members: its data, as members of a JSON object that contain no "<". The
+ * caller frees the page. */
+char *page_live(const char *members, size_t size);
 
 /* Write the page of a history that was checked. */
 void page_write_history(const char *name, const struct lin_history *history,

@@ -27,6 +27,12 @@ void quote_text(const char *text, size_t most, FILE *to)
     quote_bytes(bytes_of(text, text ? strnlen(text, most) : 0), to);
 }
 
+void quote_member(const char *name, const char *text, size_t most, FILE *to)
+{
+    fprintf(to, ",\"%s\":", name);
+    quote_text(text, most, to);
+}
+
 void put_brief(struct text *text, struct bytes bytes, size_t columns)
 {
     struct quoted whole = quoted(bytes, columns);

@@ -123,7 +123,7 @@ static bool try_choice(struct view_sheet *sheet, struct choice choice,
     const struct row *before = NULL;
     bool in_gap = false;
     sheet->pass++;
-    fputs("\"rows\":[", to);
+    fputs(",\n\"rows\":[", to);
     for (size_t i = 0; i < sheet->count; i++) {
         struct row row = *sheet->rows[i];
         bool chosen = is_chosen(sheet, choice, i), was_in_gap = in_gap;

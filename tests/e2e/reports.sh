@@ -80,7 +80,7 @@ has 'add ARGS=--verbose$'
 expect 0 '^TestBasicAgree2B, seed 6: E106 no commit without a majority' student explain
 if needs gdb 'make debug' 3; then
     printf 'backtrace\ncontinue\n' | student debug >"$out"
-    has '^The forbidden step: .* committed index 3 '
+    has '^The forbidden step: .* committed index 3, '
     has ' try_commit .* at raft.c:149$'
     has '^The run ends: no commit without a majority'
 fi
@@ -173,7 +173,7 @@ service() {
 service k4 '^  observed: Raft never delivered this earlier write: clerk_put\("1", "15"\)' TestOnePartition3A
 has 'but Raft delivered another command there'
 service k1 '^  observed: that result repeats the piece from clerk_append' TestUnreliable3A
-has 'delivered to the service at index [0-9]+.* and index [0-9]+$'
+counted 'requests with different numbers' "$(grep -c '^  observed: its Request .* delivered to the service at index' "$out")" 2
 has_no 'that piece is from'
 ends 'make why'
 

@@ -61,7 +61,8 @@ static void print_steps(const struct page *page, size_t *next, uint64_t at,
         }
         if (*next >= page->first_line &&
             (!line->is_detail || *next >= page->first_detail)) {
-            print_cut("", line->text, STEP_TAIL, screen->width, page->line_rows, to);
+            print_cut("", line->text, STEP_TAIL, screen->width, page->line_rows,
+                      to);
         }
     }
 }
@@ -82,7 +83,8 @@ static void print_page(const struct page *page, FILE *to)
             continue;
         }
         if (page->screen.line_count == 0) {
-            snprintf(prefix, sizeof(prefix), account->facts ? "  at %.3f s " : "  ",
+            snprintf(prefix, sizeof(prefix),
+                     account->facts ? "  at %.3f s " : "  ",
                      (double)item->at / 1e6);
         }
         print_steps(page, &next, item->at, to);
@@ -190,7 +192,8 @@ static int worth_of(const struct shown *item, const struct quote *quote)
         return 0;
     }
     int square = item->weight * item->weight;
-    return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * square * square * DECAY / (DECAY + item->quoted);
+    return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * square *
+           square * DECAY / (DECAY + item->quoted);
 }
 
 /* False: no statement with at least this score is left to try. */
@@ -250,7 +253,8 @@ size_t account_print(const struct account *account, struct screen screen,
     struct page *page = lab_xcalloc(1, sizeof(*page));
     page->account = account;
     page->screen = screen;
-    page->screen.width = screen.width > WIDTH_LEAST ? screen.width : WIDTH_LEAST;
+    page->screen.width =
+        screen.width > WIDTH_LEAST ? screen.width : WIDTH_LEAST;
     page->line_rows = 3;
     choose_steps(page);
     size_t used = rows_of(page);

@@ -120,8 +120,7 @@ void tell_turn(struct account *account, enum weight weight, struct aim aim)
     if (number == 0 || account_has(account, number)) {
         return;
     }
-    struct text text =
-        account_turn(account, weight, aim);
+    struct text text = account_turn(account, weight, aim);
     if (turn->call > 0 && turn->kind == TURN_HANDLER) {
         text_put(&text, "got %s, ", text_at(facts, call->request));
         if (call->handler == number && call->answered > 0) {
@@ -186,7 +185,8 @@ void tell_recent(struct account *account, enum weight weight, int server,
         /* What a Raft makes of a reply decides whether anything advances. */
         bool has_reply = facts->is_of_raft && turn_at(facts, best)->call > 0 &&
                          turn_at(facts, best)->kind == TURN_THREAD;
-        tell_turn(account, has_reply ? DECISIVE : weight, (struct aim){.turn = best});
+        tell_turn(account, has_reply ? DECISIVE : weight,
+                  (struct aim){.turn = best});
         account_needs_code(account, !has_reply);
     }
 }

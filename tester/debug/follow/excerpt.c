@@ -194,7 +194,8 @@ static int base_score(const struct ranking *ranking, const struct tally *tally,
                     ? PENALTY_DEEP * (int)(tally->level - shallow)
                     : 0);
     }
-    if (kind == STATEMENT_CONDITION || is_main_loop(ranking, tally, statement) ||
+    if (kind == STATEMENT_CONDITION ||
+        is_main_loop(ranking, tally, statement) ||
         (kind == STATEMENT_DISPATCH && tally->touches_state)) {
         return SCORE_CONDITION;
     }
@@ -251,9 +252,10 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
     }
     score += ranking->facts->is_of_raft ? raft_score(ranking, tally, end) : 0;
     score += tally->touches_state ? SCORE_STATE : 0;
-    score += !tally->writes && fills_member(statement->text, ranking->aim.message)
-                 ? SCORE_MEMBER
-                 : 0;
+    score +=
+        !tally->writes && fills_member(statement->text, ranking->aim.message)
+            ? SCORE_MEMBER
+            : 0;
     score += tally->touches_field ? SCORE_FIELD : 0;
     score += is_detail                                       ? -PENALTY_DEEP
              : frame->is_predicate || frame->leads_to_anchor ? SCORE_GUARD
@@ -266,12 +268,15 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
     score -= tally->times > 2 && !is_data ? PENALTY_REPEATED : 0;
     score -= is_boilerplate(ranking, statement->text) ? PENALTY_ROUTINE : 0;
     if (tally->loads_capacity ||
-        (statement->kind == STATEMENT_LOOP && !is_data && !is_main_loop(ranking, tally, statement)) ||
+        (statement->kind == STATEMENT_LOOP && !is_data &&
+         !is_main_loop(ranking, tally, statement)) ||
         is_lookup(ranking, number)) {
         score -= PENALTY_LOOKUP;
     }
     /* What goes into a request says more than the line that sends it. */
-    return tally->bonus > 0 && !ranking->aim.message && tally->bonus > score ? tally->bonus : score;
+    return tally->bonus > 0 && !ranking->aim.message && tally->bonus > score
+               ? tally->bonus
+               : score;
 }
 
 /* An early exit reads best beside its condition. */
@@ -321,7 +326,8 @@ static void favor_anchor(struct ranking *ranking, const struct runs *all,
 {
     const struct run *runs = all->at;
     /* All entries are started by the same line. */
-    bool is_detail = ranking->aim.style == AIM_GUARDS ||
+    bool is_detail =
+        ranking->aim.style == AIM_GUARDS ||
         (ranking->aim.word && strcmp(ranking->aim.word, "raft_start") == 0);
     int level = is_detail ? 2 : 0;
     ranking->frames[runs[anchor].frame].has_anchor = true;
@@ -367,7 +373,8 @@ static void count_callers(struct ranking *ranking, const struct runs *all,
         bool decides =
             ranking->excerpt->at[number].statement.kind == STATEMENT_CONDITION;
         frame->is_predicate = decides;
-        ranking->tallies[number].writes |= ranking->facts->is_of_raft && run->write > 0;
+        ranking->tallies[number].writes |=
+            ranking->facts->is_of_raft && run->write > 0;
         ranking->tallies[number].touches_state |=
             decides || ranking->aim.style == AIM_DATA;
     }
@@ -430,7 +437,9 @@ static void rank(struct ranking *ranking, const struct runs *all,
                         : SIZE_MAX;
     for (size_t i = 0; aim.row && i < all->count; i++) {
         const struct code_row *row = all->at[i].row;
-        anchor = row->file == aim.row->file && row->line == aim.row->line ? i : anchor;
+        anchor = row->file == aim.row->file && row->line == aim.row->line
+                     ? i
+                     : anchor;
     }
     size_t end = anchor != SIZE_MAX ? anchor + 1 : all->count;
     size_t first = narrow(ranking, all, sources, &end);

@@ -10,17 +10,17 @@ enum { QUOTES_MAX = 160, QUOTE_LOADS = 2, SCORE_LEAST = 8 /* to be quoted */ };
 
 /* What an excerpt should explain. Orders are those of the trace. */
 struct aim {
-    uint32_t turn;                          /* 0: there is nothing to quote */
+    uint32_t turn; /* 0: there is nothing to quote */
     enum {
         AIM_DECISIONS,
         AIM_DATA,   /* what it copied to or fro */
         AIM_GUARDS, /* what let it reach the anchor, which is a detail */
     } style;
-    uint32_t from;                          /* 0: the turn's beginning */
+    uint32_t from;    /* 0: the turn's beginning */
     uint32_t anchor;  /* the event to which it leads; 0: none, take the rest */
     const char *word; /* that the anchor's statement contains; may be NULL */
     uint32_t field;   /* whose loads and stores count most; 0: none */
-    const char *message; /* whose members count more; may be NULL */
+    const char *message;        /* whose members count more; may be NULL */
     const struct code_row *row; /* the anchor, if only its line is known */
 };
 

@@ -110,17 +110,20 @@ static bool tell_restart_before(struct account *account, uint32_t turn)
     uint32_t make = life_of(facts, turn)->make, count = 0;
     uint32_t order = turn == make ? turn_at(facts, make)->last_order + 1
                                   : turn_at(facts, turn)->order;
-    size_t tried =
-        make > 0 ? find_contrasts(facts, turn, order, turn_at(facts, turn)->host,
-                                  turn_at(facts, make)->order, all)
-                 : 0;
+    size_t tried = make > 0 ? find_contrasts(facts, turn, order,
+                                             turn_at(facts, turn)->host,
+                                             turn_at(facts, make)->order, all)
+                            : 0;
     for (size_t i = 0; i < tried; i++) {
         found[count] = all[i];
         count += write_at(facts, all[i].own)->turn == make;
     }
     if (count > 0) {
         struct text text = account_turn(
-            account, turn == make ? DECISIVE : turn_at(facts, turn)->kind == TURN_HANDLER ? LIKELY : ASIDE,
+            account,
+            turn == make                                 ? DECISIVE
+            : turn_at(facts, turn)->kind == TURN_HANDLER ? LIKELY
+                                                         : ASIDE,
             aim_at_restoring(make, cell_of(facts, found[0].own)->field));
         text_put(&text, "came back with ");
         put_contrasts(&text, facts, found, count, "before the crash: ");
@@ -176,11 +179,13 @@ void explain_moment(struct account *account)
         const struct code_site *place = inquiry->place;
         const struct code_map *code = account->sources->code;
         tell_turn(account, DECISIVE,
-                  (struct aim){turn, AIM_GUARDS,
-                               .row = code_row_of(code, place->function, place->line)});
+                  (struct aim){
+                      turn, AIM_GUARDS,
+                      .row = code_row_of(code, place->function, place->line)});
     }
     if (inquiry->kind == INTO_STALL && own->kind == TURN_HANDLER) {
-        tell_turn(account, LIKELY, (struct aim){.turn = resumer_of(facts, own->call)});
+        tell_turn(account, LIKELY,
+                  (struct aim){.turn = resumer_of(facts, own->call)});
         tell_sending(account, LIKELY, own->call);
     }
     if (own->kind != TURN_MAKE && !tell_restart_before(account, turn)) {

@@ -117,7 +117,7 @@ struct tries {
     uint32_t alike;    /* earlier ones with the same reply and no change */
     uint32_t changing; /* earlier ones that have changed the state */
     bool is_last, has_other_reply;
-    bool overtakes; /* it is answered while an earlier one still waits */
+    bool overtakes;       /* it is answered while an earlier one still waits */
     bool follows_restart; /* of a server that had heard of the operation */
 };
 
@@ -162,14 +162,18 @@ static void tell_handler(struct account *account, enum weight usual,
     bool is_alive = life_after(facts, turn_at(facts, call->handler)->life) == 0;
     bool hangs = call->answered == 0 && is_alive && call->ended == 0 &&
                  call->at + SILENCE_US < facts->trace->end;
-    bool is_repeated = tries.overtakes || (changes && tries.changing > 0 && !tries.follows_restart) ||
-                       (tries.has_other_reply && call->answered > 0);
+    bool is_repeated =
+        tries.overtakes ||
+        (changes && tries.changing > 0 && !tries.follows_restart) ||
+        (tries.has_other_reply && call->answered > 0);
     /* What a handler has not answered yet, it need not have saved. */
     bool is_lost = call->answered > 0 && tell_loss(account, call->handler);
     bool is_direct = call->flags & CALL_IS_DIRECT;
     bool is_odd =
         (hangs && !is_direct && usual != ASIDE) || is_repeated || is_lost;
-    enum weight weight = is_odd ? DECISIVE : is_direct && call->answered == 0 ? ASIDE : usual;
+    enum weight weight = is_odd                             ? DECISIVE
+                         : is_direct && call->answered == 0 ? ASIDE
+                                                            : usual;
     if (tries.follows_restart && usual != ASIDE) {
         tell_restart(account, call->handler);
     }
@@ -178,7 +182,8 @@ static void tell_handler(struct account *account, enum weight usual,
         text_put(&text, ", and had not returned by %.3f s",
                  (double)facts->trace->end / 1e6);
     } else if (tries.overtakes) {
-        text_put(&text, ", while the handler of an earlier copy was still waiting");
+        text_put(&text,
+                 ", while the handler of an earlier copy was still waiting");
     } else if (!is_direct) {
         text_put(&text, ", and ");
         put_effects(&text, facts, call->handler);

@@ -45,9 +45,9 @@ void excerpt_around(struct excerpt *excerpt, const struct source_lines *sources,
         }
         if (is_first || strlen(statement.text) > 1) {
             int score = 2 * BEFORE - (int)excerpt->count;
-            excerpt->at[excerpt->count++] =
-                (struct quote){statement, row->function,
-                               is_first ? 8 * BEFORE : score, .is_anchor = is_first};
+            excerpt->at[excerpt->count++] = (struct quote){
+                statement, row->function, is_first ? 8 * BEFORE : score,
+                .is_anchor = is_first};
         }
         line = statement.first - 1;
     }

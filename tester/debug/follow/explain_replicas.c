@@ -307,8 +307,7 @@ static void tell_restoring(struct account *account, uint32_t turn,
     struct text text =
         account_turn(account, DECISIVE, aim_at_restoring(turn, field));
     text_put(&text, "%s",
-             !own->has_writes
-                 ? "changed no visible variable"
+             !own->has_writes         ? "changed no visible variable"
              : own->kind != TURN_MAKE ? "installed it"
              : own->origin > 0        ? "found that snapshot on its disk"
                                       : "set up its variables");
@@ -349,7 +348,9 @@ static void tell_steps(struct account *account, struct difference difference,
         is_outside |=
             writes[i] > 0 && write_at(facts, writes[i])->turn != steps[i];
     }
-    for (int i = 0; i < 2 && steps[0] > 0 && steps[1] > 0 && writes[0] + writes[1] > 0; i++) {
+    for (int i = 0;
+         i < 2 && steps[0] > 0 && steps[1] > 0 && writes[0] + writes[1] > 0;
+         i++) {
         uint32_t writer = write_at(facts, writes[i])->turn;
         if (is_outside && (writes[i] == 0 || writer == steps[i])) {
             continue;
@@ -357,7 +358,8 @@ static void tell_steps(struct account *account, struct difference difference,
         struct aim aim = writes[i] > 0 ? aim_at_write(facts, writes[i])
                                        : (struct aim){.turn = steps[i]};
         struct text text = account_turn(account, DECISIVE, aim);
-        text_put(&text, "%s %s%s", writes[i] == 0 ? "did not change" : "changed",
+        text_put(&text, "%s %s%s",
+                 writes[i] == 0 ? "did not change" : "changed",
                  LABEL_OF(facts, writes[writes[i] > 0 ? i : !i]),
                  is_outside ? " outside the log" : "");
     }
@@ -388,8 +390,9 @@ void explain_replicas(struct account *account)
     if (best > 0) {
         struct point later = found[best].later;
         tell_steps(account, found[best], best);
-        struct text text = account_item(account, DECISIVE, later.order,
-                                        turn_at(facts, later.turn)->at, NO_CODE);
+        struct text text =
+            account_item(account, DECISIVE, later.order,
+                         turn_at(facts, later.turn)->at, NO_CODE);
         text_put(&text, "the replicas differ before entry %" PRIu64 ": ",
                  later.index);
         put_difference(&text, facts, found[best], best);

@@ -218,8 +218,7 @@ void explain_stall(struct account *account)
     struct text heading = account_heading(account);
     uint32_t worker = 0;
     if (facts->survey->question == ASKS_STALL) {
-        text_put(&heading,
-                 "what happened while %s was waiting:", op->text);
+        text_put(&heading, "what happened while %s was waiting:", op->text);
         worker = tell_operation(account);
     } else if (last_question(facts) > 0) {
         text_put(&heading, "what led to the last reply that the test got:");

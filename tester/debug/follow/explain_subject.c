@@ -197,8 +197,8 @@ static void tell_last_turn(struct account *account, uint32_t turn)
     }
     if (last != turn &&
         turn_at(facts, last)->at + SILENCE_US < facts->trace->end) {
-        struct text text = account_turn(
-            account, DECISIVE, (struct aim){last, .style = AIM_DATA});
+        struct text text = account_turn(account, DECISIVE,
+                                        (struct aim){last, .style = AIM_DATA});
         text_put(&text, "ran, but then not again until the end at %.3f s",
                  (double)facts->trace->end / 1e6);
     }
@@ -229,7 +229,8 @@ static int direction_of(const struct facts *facts, uint32_t number)
     uint32_t near = 0;
     for (uint32_t i = number > NEAR ? number - NEAR : 0;
          i <= number + NEAR && i < facts->effects.count; i++) {
-        near += write_at(facts, facts->effects.at[i].after)->turn == after->turn;
+        near +=
+            write_at(facts, facts->effects.at[i].after)->turn == after->turn;
     }
     if (near > NEAR || before.kind != after->value.kind ||
         before.kind > VALUE_UNSIGNED || (int64_t)after->value.bits <= 0) {
@@ -401,8 +402,7 @@ void explain_subject(struct account *account)
                  subject->number);
         tell_number(account);
     } else {
-        text_put(&heading, "what happened to \"%s\":",
-                 subject->text);
+        text_put(&heading, "what happened to \"%s\":", subject->text);
         tell_text(account);
     }
 }

@@ -286,8 +286,8 @@ static bool tell_loss(struct search *search, uint32_t life, uint32_t order)
             maker->snapshot.index >= maker->index &&
             is_held(&search->places, maker->life, maker->last_order + 1)) {
             tell_early_snapshot(search->account, turn->origin);
-            struct text text =
-                account_turn(search->account, LIKELY, aim_at_restoring(culprit, 0));
+            struct text text = account_turn(search->account, LIKELY,
+                                            aim_at_restoring(culprit, 0));
             text_put(&text, "restored that snapshot");
             return true;
         }
@@ -394,9 +394,7 @@ static bool tell_skipped(struct search *search, uint32_t entry)
             struct text text =
                 account_turn(search->account, DECISIVE,
                              aim_at_restoring(i, search->account->store_field));
-            text_put(&text,
-                     "skipped entry %" PRIu64 ", and ",
-                     index);
+            text_put(&text, "skipped entry %" PRIu64 ", and ", index);
             put_effects(&text, facts, i);
         }
         return turn->kind == TURN_SNAPSHOT;
@@ -597,11 +595,13 @@ static void tell_result(struct search *search)
     enum { WRITES_TRIED = 20 };
     const struct facts *facts = search->facts;
     uint32_t reader = worker_of(facts, search->read), write = 0;
-    for (uint32_t i = 1; search->read > 0 && i < facts->trace->writes.count &&
-                         write_at(facts, i)->order < turn_at(facts, reader)->order;
+    for (uint32_t i = 1;
+         search->read > 0 && i < facts->trace->writes.count &&
+         write_at(facts, i)->order < turn_at(facts, reader)->order;
          i++) {
-        bool is_result = (write_at(facts, i)->flags & WRITE_IS_RESULT) &&
-                         cell_of(facts, i)->life == turn_at(facts, reader)->life;
+        bool is_result =
+            (write_at(facts, i)->flags & WRITE_IS_RESULT) &&
+            cell_of(facts, i)->life == turn_at(facts, reader)->life;
         write = is_result ? i : write;
     }
     for (int i = 0; write > 0 && i < WRITES_TRIED; i++) {
@@ -631,11 +631,11 @@ void explain_write(struct account *account)
         tell_result(&search);
         return;
     }
-    text_put(&heading, "what happened to %s, which the get %s:", survey->write.text,
-             survey->question == ASKS_LACK ? "lacks"
-             : survey->question == ASKS_REPEAT
-                 ? "shows twice"
-                 : "shows out of order");
+    text_put(&heading,
+             "what happened to %s, which the get %s:", survey->write.text,
+             survey->question == ASKS_LACK     ? "lacks"
+             : survey->question == ASKS_REPEAT ? "shows twice"
+                                               : "shows out of order");
     search.ack = last_request(facts, &survey->write, true);
     whereabouts_open(&search.places, facts);
     account->store_field = search.places.store_field;

@@ -13,8 +13,8 @@ struct field_facts {
     bool changes;       /* after the make function */
     bool is_capacity;   /* of a block */
     bool is_replicated; /* one entry changes it on several servers */
-    bool is_routine; /* one variable that almost every entry or snapshot changes,
-                        or a timer of a Raft */
+    bool is_routine;    /* one variable that almost every entry or snapshot
+                           changes,    or a timer of a Raft */
 
     bool is_state; /* it changes, and is no capacity and not routine */
 };

@@ -35,8 +35,8 @@ static uint64_t choose_events(const struct survey *survey,
             ? survey->failed.called + STALL_US
             : NEVER;
     if (inquiry->kind != INTO_SERVICE) {
-        uint64_t steps = inquiry->moment.at > 0 ? inquiry->moment.steps
-                                                : points[last].steps;
+        uint64_t steps =
+            inquiry->moment.at > 0 ? inquiry->moment.steps : points[last].steps;
         while (last > 0 && points[last - 1].steps > steps + MARGIN_STEPS) {
             last--;
         }
@@ -79,8 +79,8 @@ static bool take_trace(struct journal *trace, const struct followed_run *run,
                        const struct recorder_plan *plan, uint64_t hash)
 {
     struct bytes written = variables_repeat(
-        run->solution, run->job, (struct repetition){recorder_begin, plan, true},
-        &(uint64_t){0});
+        run->solution, run->job,
+        (struct repetition){recorder_begin, plan, true}, &(uint64_t){0});
     bool is_taken = journal_read(trace, written) && trace->hash == hash;
     bytes_free(&written);
     return is_taken;

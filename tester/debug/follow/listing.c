@@ -79,7 +79,9 @@ static void print_quote(const struct listing *listing,
     }
     bool has_values = values[3] != '\0';
     const char *rest = quote->statement.text;
-    for (int i = 1; i < (is_marked ? 4 : 2) && GUTTER + indent + strlen(rest) > width; i++) {
+    for (int i = 1;
+         i < (is_marked ? 4 : 2) && GUTTER + indent + strlen(rest) > width;
+         i++) {
         rest = print_row(gutter, indent, rest, width, false, to);
         gutter[0] = '\0';
         indent += i == 1 ? HANGING : 0;

@@ -61,7 +61,7 @@ static void put_member(struct text *to, const struct member *member)
 
 /* Empty texts are left out, as are the false flags of a request. */
 static void put_brief_members(struct text *to, const struct members *members,
-                       bool is_reply)
+                              bool is_reply)
 {
     const char *comma = "";
     text_put(to, "{");

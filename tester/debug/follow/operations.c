@@ -219,7 +219,7 @@ static bool repeats(const struct order *get, const struct order *write)
         bool counts =
             may_precede(ops[i], get) && !(base && is_before(ops[i], base));
         if ((counts ? occurrences(ops[i]->value, write->value) : 0) !=
-            (ops[i] == write) ||
+                (ops[i] == write) ||
             (counts && ends_within(ops[i]->value, write->value))) {
             return false;
         }

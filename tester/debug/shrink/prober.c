@@ -35,7 +35,8 @@ void prober_close(struct prober *prober)
 
 bool prober_spent(const struct prober *prober)
 {
-    return (prober->is_hurried && prober->allowance <= 0) || prober->work <= 0 || prober->late || prober->error != 0 ||
+    return (prober->is_hurried && prober->allowance <= 0) ||
+           prober->work <= 0 || prober->late || prober->error != 0 ||
            *prober->interrupted;
 }
 

@@ -307,15 +307,15 @@ static void read_end(struct reader *in)
 }
 
 static void (*const readers[JOURNAL_END + 1])(struct reader *) = {
-    [JOURNAL_TIME] = read_time,       [JOURNAL_TEXT] = read_text,
-    [JOURNAL_NAME] = read_name,       [JOURNAL_CELL] = read_cell,
-    [JOURNAL_WRITE] = read_write,     [JOURNAL_SENT] = read_sent,
-    [JOURNAL_REPLY] = read_reply,     [JOURNAL_OUTCOME] = read_outcome,
-    [JOURNAL_SITE] = read_site,       
-    [JOURNAL_COMMAND] = read_command, [JOURNAL_LIFE] = read_life,
-    [JOURNAL_TURN] = read_turn,       [JOURNAL_PAUSE] = read_pause,
-    [JOURNAL_SPAWN] = read_spawn,     [JOURNAL_HANDED] = read_handed,
-    [JOURNAL_MOVE] = read_move,       [JOURNAL_END] = read_end,
+    [JOURNAL_TIME] = read_time,     [JOURNAL_TEXT] = read_text,
+    [JOURNAL_NAME] = read_name,     [JOURNAL_CELL] = read_cell,
+    [JOURNAL_WRITE] = read_write,   [JOURNAL_SENT] = read_sent,
+    [JOURNAL_REPLY] = read_reply,   [JOURNAL_OUTCOME] = read_outcome,
+    [JOURNAL_SITE] = read_site,     [JOURNAL_COMMAND] = read_command,
+    [JOURNAL_LIFE] = read_life,     [JOURNAL_TURN] = read_turn,
+    [JOURNAL_PAUSE] = read_pause,   [JOURNAL_SPAWN] = read_spawn,
+    [JOURNAL_HANDED] = read_handed, [JOURNAL_MOVE] = read_move,
+    [JOURNAL_END] = read_end,
 };
 
 static void begin_lists(struct reader *in)

@@ -63,7 +63,8 @@ struct handed {
 };
 
 /* A handler, a make function, the work for one message of apply_take(), or what
- * any other thread does between two waits. Outside a trace, each wait ends one. */
+ * any other thread does between two waits. Outside a trace, each wait ends one.
+ */
 struct turn {
     int host;      /* -1: a clerk that has sent nothing yet */
     uint32_t life; /* 0: it runs on a clerk */

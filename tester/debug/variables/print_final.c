@@ -300,7 +300,8 @@ static int worth_of(const struct table *table, const struct row *row,
     }
     bool is_deep = (name->rank << 24) != 0 || name->index_count > 1;
     return values == 0 ? 0
-           : is_timer  ? 1
+           : is_timer
+               ? 1
                : 1 + !is_deep +
                      SERVICE_WORTH * is_of_service(table->journal, row->name) +
                      2 * differs_between(table, row, part->servers,

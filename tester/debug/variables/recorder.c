@@ -459,7 +459,7 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
 static void hear_message(const struct labrpc_event *rpc, uint32_t number)
 {
     struct journal_call call = {.turn = 0};
-    struct thread *thread = now.trace                ? traced_thread()
+    struct thread *thread = now.trace                 ? traced_thread()
                             : server_of(sim_server()) ? thread_here()
                                                       : NULL;
     if (now.trace) {

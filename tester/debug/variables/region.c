@@ -149,9 +149,8 @@ void region_set(struct region *region, size_t element, size_t leaf,
         cell->number = emit_cell(region, element, leaf);
     }
     struct author by = shadow.author();
-    EMIT(JOURNAL_WRITE, cell->number, by.site, by.turn,
-         sight.value.kind, sight.value.bits, sight.digest, sight.copies,
-         sight.flags);
+    EMIT(JOURNAL_WRITE, cell->number, by.site, by.turn, sight.value.kind,
+         sight.value.bits, sight.digest, sight.copies, sight.flags);
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): DEPTH_MAX bounds it */

@@ -79,7 +79,9 @@ static size_t hang_of(const char *line, size_t columns)
     } else if (strncmp(line, "- ", 2) == 0) {
         hang = 2;
     }
-    for (const char *at = line + indent; (at = strstr(at, "  "));) {
+    const char *label = strstr(line, ": "); /* a sentence follows it */
+    for (const char *at = line + indent;
+         (at = strstr(at, "  ")) && (!label || at <= label + 1);) {
         at += strspn(at, " ");
         size_t column = width_of(line, (size_t)(at - line));
         hang = column <= columns / 2 ? column : hang;

@@ -55,8 +55,8 @@ fact "only the first failure has them, in 25 lines at most" $?
 shows 0 '^1 passed' test TestInitialElection2A --impl ./plain.so
 has_no variables
 
-# ---- Steps
-shows 1 '^the last different steps' "${why[@]}" --lines-impl ./lines.so
+# ---- The whole table, and what one server did
+shows 1 '^your variables at' "${why[@]}" --lines-impl ./lines.so
 has '^  odd +5 +5 +5$'
 has '^  motto +"</script>" '
 has '^  unset\[\] +\(unset\) 3 '
@@ -69,19 +69,13 @@ has '^  ring\[\]\.id +0 +0 +0$'
 has '^  endless +\(linked, too long\) '
 has '^  starts .*2'
 has_no '^  (self|record_unit|config)'
-has "^ +$(line_of 'int stored = 0;')  int stored = 0; /\* \?\[31m"
+has "^[> .]+$(line_of 'int stored = 0;') \| +int stored = 0;$"
 has_no $'\033'
-has_no "^ +$(line_of 'rf->role = LAB_FOLLOWER;')  "
-has 'continues after the reply to its Raft.AppendEntries from server'
-has '^    reply: +\{term:1, success:true'
-has '^    request: \{term:1, .*entries:\[\{term:1, command:c2\}\]'
-has "^ +$(line_of 'struct peer *peer = &rf->peers[call->peer];')  struct peer" # before the call
-has "^    changed election_at_ms: [0-9]+ -> [0-9]+ \(bug.c:$(line_of 'rf->election_at_ms =')\)"
-shows 1 'the last different steps' "${why[@]}" --server 2
-has '^lines are not shown for a compiled plug-in'
-has '^    changed peers\[1\].match_index: 1 -> 2$'
-has_no '^  at .* s, server[01]/|^    ran '
-has_no 'not known|without ([0-9]+) of the test.s \1 '
+shows 1 '^what your code did at the end:' "${why[@]}" --server 2 --lines-impl ./lines.so
+has 'server 2, in [a-z_]+\(\), got \{term:1, success:true.* from server . for its AppendEntries'
+has_no '^  at .* s server [01],'
+shows 1 '^lines are not shown for a compiled plug-in' why "${failing[@]}" --seconds 1 --impl ./plain.so --server 2
+has '^  commit_index +1 +1 +1$'
 
 thorough || facts_exit
 
@@ -123,22 +117,17 @@ handler='/^void on_AppendEntries/,/^}/'
 variant trusting "s/term_at(rf, prev) == args->prev_log_term/true/
     $handler s/pthread_mutex_unlock(&rf->mu);/& for (int i = 0; i < 999; i++) { pthread_mutex_lock(\&rf->mu); & }/"
 shows 1 'state machine safety' why TestRejoin2B "${with[@]}"
-grep '^  at .* s, server' "$out" | tail -n 2 | tr -d '\n' | grep -q 'AppendEntries handles.*/applier'
-fact "a step that has not ended is listed, before the one that it woke" $?
+has '^  at .* s server ., handling AppendEntries'
 variant forgetful '/^struct raft \*raft_make/,/^}/ s/restore(rf);/& rf->saved.log_count = 0;/'
-shows 1 '^  at .* s, server./raft_make' why TestPersist12C "${with[@]}"
-has '^    added saved.current_term: [1-9]'
-# A stall shows the decisive step and the changes before it, but no change twice.
+shows 1 'while starting, came back with saved.log_count = 0 \(before the crash: [1-9]' why TestPersist12C "${with[@]}"
+# A stall shows the refusal at which progress stopped, and what the leader made of it.
 sed 's/refused(rf, peer, &reply);/rf->role = LAB_FOLLOWER; reset_election_timer(rf); report(rf);/' \
     "$root/tests/plugins/compact/raft.c" >refusing.c
-shows 1 '^the last changes of server 0.s variables before that:' why TestFailAgree2B --seed 1 --seconds 1 --impl refusing.c
-has '^    changed '
-holds 'no change is listed twice' test -z "$(grep -oE '[^ ]+: [^ ]+ -> [^ ]+' "$out" | sort | uniq -d)"
+shows 1 'changed .*role from LAB_LEADER to LAB_FOLLOWER' why TestFailAgree2B --seed 1 --seconds 3600 --impl refusing.c
 # This one is slow once the time of the failure has passed, as in a storm of messages.
 variant slow "s/int stored = 1;/int stored = 0;/
     $handler s/pthread_mutex_lock(&rf->mu);/& if (now_ms() > 3603000) for (volatile int i = 0; i < 200000000; i++) {}/"
 expect 1 '^picture: ' timeout 600 "$lab" why TestFailAgree2B "${with[@]}"
-has_no 'not known|passes without|continuations'
 
 # ---- The history of a variable, with each compiler
 for compiler in gcc clang; do

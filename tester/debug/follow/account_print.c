@@ -12,7 +12,7 @@
 #include "tester/debug/follow/listing.h"
 #include "tester/util/terminal.h"
 
-enum { WIDTH_LEAST = 48, ROWS_PER_LISTING = 8, STEP_TAIL = 23 };
+enum { WIDTH_LEAST = 48, ROWS_PER_LISTING = 5, STEP_TAIL = 23 };
 
 struct page {
     const struct account *account;
@@ -260,6 +260,7 @@ size_t account_print(const struct account *account, struct screen screen,
     size_t used = rows_of(page);
     size_t most = used + (screen.rows > used ? screen.rows - used : 0) * 2 / 5;
     choose_sentences(page, DECISIVE, most + 1);
+    choose_sentences(page, PROMOTED, most);
     choose_sentences(page, LIKELY, most);
     while (try_quote(page, SCORE_LEAST)) {
     }

@@ -10,7 +10,7 @@
 
 /* What makes a statement worth quoting. */
 enum {
-    SCORE_ANCHOR = 24,
+    SCORE_ANCHOR = 20,
     SCORE_NEIGHBOR = 16,    /* it may have been the anchor just as well */
     SCORE_NEAR_CALLER = 12, /* of the anchor; a far one gets SCORE_GUARD */
     SCORE_FIELD = 10,
@@ -49,6 +49,7 @@ struct ranking {
     struct tally tallies[QUOTES_MAX];
     struct activation *frames;
     uint32_t level; /* of the call of raft_snapshot() */
+    uint32_t line;  /* of the anchor */
 };
 
 /* The quote for the statement of a run; QUOTES_MAX: there is no room. */
@@ -247,9 +248,13 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
     bool is_detail = frame->has_anchor && frame->writes && tally->level > 1 &&
                      !tally->touches_state && !strpbrk(statement->text, "&|[");
     int score = base_score(ranking, tally, statement);
-    if (is_accessor(frame, statement->text)) {
+    bool only_stores = ranking->aim.style == AIM_GUARDS && frame->has_anchor &&
+                       !ranking->aim.row && tally->level > 0 && statement->kind == STATEMENT_PLAIN;
+    if (is_accessor(frame, statement->text) || only_stores) {
         return -1;
     }
+    /* What is handed on is often prepared just before. */
+    score += is_data && frame->has_anchor && ranking->line - statement->first <= 3 ? SCORE_FIELD : 0;
     score += ranking->facts->is_of_raft ? raft_score(ranking, tally, end) : 0;
     score += tally->touches_state ? SCORE_STATE : 0;
     score +=
@@ -331,6 +336,7 @@ static void favor_anchor(struct ranking *ranking, const struct runs *all,
         (ranking->aim.word && strcmp(ranking->aim.word, "raft_start") == 0);
     int level = is_detail ? 2 : 0;
     ranking->frames[runs[anchor].frame].has_anchor = true;
+    ranking->line = runs[anchor].row->line;
     ranking->level = ranking->aim.word ? runs[anchor].level : 0;
     for (size_t i = anchor; i-- > 0 && runs[i].after == runs[anchor].after &&
                             !runs[anchor].is_store && level == 0;) {
@@ -469,7 +475,7 @@ static void rank(struct ranking *ranking, const struct runs *all,
     for (size_t i = 0; i < ranking->excerpt->count; i++) {
         struct quote *quote = &ranking->excerpt->at[i];
         quote->score = score_of(ranking, i, end);
-        quote->is_anchor = quote->score == SCORE_ANCHOR ||
+        quote->is_anchor = (ranking->tallies[i].bonus == SCORE_ANCHOR && !aim.message) ||
                            fills_member(quote->statement.text, aim.message);
     }
     join_jumps(ranking);

@@ -365,7 +365,7 @@ static const struct journal_life *life_of_cell(const struct facts *facts,
     return &facts->trace->lives.at[cell_of(facts, write)->life];
 }
 
-/* Make decisive what a server has done for other servers, from an item on. */
+/* Give more weight to what a server has done for other servers, from an item on. */
 static void promote(struct account *account, size_t first, int server)
 {
     const struct facts *facts = account->facts;
@@ -374,7 +374,7 @@ static void promote(struct account *account, size_t first, int server)
         if ((server == ANY_SERVER || server_of(account, i) == server) &&
             turn->kind == TURN_HANDLER && account->items[i].weight == LIKELY &&
             !(call_at(facts, turn->call)->flags & CALL_IS_DIRECT)) {
-            account->items[i].weight = DECISIVE;
+            account->items[i].weight = PROMOTED;
         }
     }
 }
@@ -387,7 +387,7 @@ static void keep_unusual_servers(struct account *account)
     uint64_t unusual = 0;
     size_t kept = 0;
     for (size_t i = 0; i < account->item_count; i++) {
-        if (account->items[i].weight == DECISIVE) {
+        if (account->items[i].weight >= PROMOTED) {
             unusual |= UINT64_C(1) << (server_of(account, i) & 63);
         }
     }
@@ -404,7 +404,7 @@ static void keep_unusual_servers(struct account *account)
 static bool has_decisive(const struct account *account)
 {
     for (size_t i = 0; i < account->item_count; i++) {
-        if (account->items[i].weight == DECISIVE) {
+        if (account->items[i].weight >= PROMOTED) {
             return true;
         }
     }

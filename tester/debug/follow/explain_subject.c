@@ -106,7 +106,7 @@ static uint32_t tell_round(struct account *account, enum weight weight,
     put_request(&text, facts, first);
     put_outcomes(&text, facts, first);
     if (handler > 0) {
-        text = account_turn(account, weight, (struct aim){.turn = handler});
+        text = account_turn(account, ASIDE, (struct aim){.turn = handler});
         put_effects(&text, facts, handler);
         account_needs_code(account, true);
     }
@@ -239,7 +239,7 @@ static int direction_of(const struct facts *facts, uint32_t number)
     return (int64_t)after->value.bits > (int64_t)before.bits ? 1 : -1;
 }
 
-/* Ballots and promises only grow. Show the last number about the subject that
+/* Ballots and promises only grow. Show the first number about the subject that
  * falls, although its field rises at least three times as often. */
 static void tell_fall(struct account *account)
 {
@@ -250,7 +250,7 @@ static void tell_fall(struct account *account)
         balance[cell_of(facts, facts->effects.at[i].after)->field] +=
             direction < 0 ? -3 : direction;
     }
-    for (uint32_t i = facts->effects.count; i-- > 0;) {
+    for (uint32_t i = 0; i < facts->effects.count; i++) {
         uint32_t write = facts->effects.at[i].after;
         if (direction_of(facts, i) < 0 &&
             balance[cell_of(facts, write)->field] >= 0 &&

@@ -80,8 +80,7 @@ static void tell_event(struct search *search, enum weight weight,
     struct text text =
         account_turn(search->account, weight,
                      is_restored ? aim_at_restoring(event->turn, 0)
-                     : facts->survey->question == ASKS_REPEAT
-                         ? aim_at_guards(facts, event->write)
+                     : event->kind <= STORED_AGAIN ? aim_at_guards(facts, event->write)
                          : aim_at_write(facts, event->write));
     text_put(&text, "%s %s",
              is_restored && event->kind == STORED ? "restored the value to"
@@ -521,7 +520,16 @@ static void tell_executions(struct search *search)
             return;
         }
     }
-    tell_get(search, DECISIVE);
+    /* The store is not visible, so show the log's last copy of the write. */
+    for (uint32_t i = worker_of(facts, search->read); i-- > 1;) {
+        if (turn_at(facts, i)->kind == TURN_ENTRY &&
+            is_request_of(facts, cause_of(facts, i), search->write)) {
+            struct text text = account_turn(search->account, DECISIVE, (struct aim){.turn = i});
+            text_put(&text, "got the last copy of the write before the get");
+            break;
+        }
+    }
+    tell_get(search, LIKELY);
 }
 
 static void tell_repeat(struct search *search)

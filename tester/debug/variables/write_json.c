@@ -83,7 +83,7 @@ static void add_step(struct draft *draft, uint32_t number)
     bool serves = turn->kind == TURN_HANDLER;
     bool follows = turn->call > 0 && (serves || call->has_returned);
     fprintf(next_in(&draft->steps),
-            "[%" PRIu64 ",%" PRIu64 ",%d,%ld,-1,%d,%" PRId64 ",%d]", turn->at,
+            "[%" PRIu64 ",%" PRIu64 ",%d,%ld,%d,%" PRId64 ",%d]", turn->at,
             turn->until, turn->host,
             (long)number_text(draft, thread[0] != '\0' ? thread : "?") - 1,
             follows ? call->from : -1, follows ? (int64_t)call->at : -1,

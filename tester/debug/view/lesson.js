@@ -112,15 +112,14 @@ function noteOf(number) {
     return {note: isUsual ? step.note : undefined, remark};
 }
 
-// The lines of the last thread that changed a variable of the server in the step, and those changes.
+// The last thread that changed a variable of the server in the step, and the lines that did so.
 function linesOf({number, server, at, place}) {
     const {variables} = session.film.run, {begin, end} = session.film.steps[number];
     const index = variables?.steps.findLastIndex(([from, to, of]) => of === server && to >= begin && from <= (at ?? end));
-    const [, , , thread, path] = variables?.steps[index] ?? [], lines = variables?.texts[path];
-    const sites = lines ? variables.writes.filter(write => write[4] === index && write[5] >= 0).slice(-3)
+    const sites = index >= 0 ? variables.writes.filter(write => write[4] === index && write[5] >= 0).slice(-3)
         .map(([, , name, , , site]) => `${variables.names[name]} at ${variables.texts[site]}`) : [];
-    return [place && `${utf8(place)}.`, sites.length && `It wrote ${[...new Set(sites)].join('; ')}.`,
-            lines ? `${variables.texts[thread]} ran ${lines}.` : !place && (variables?.note ||
+    return [place && `${utf8(place)}.`,
+            sites.length ? `${variables.texts[variables.steps[index][3]]} wrote ${[...new Set(sites)].join('; ')}.` : !place && (variables?.note ||
                 index < 0 && `No line changed a variable of server ${server} in this step.`)].filter(Boolean).join(' ');
 }
 

@@ -189,7 +189,7 @@ function spanAtCursor({run, cursor, told}) {
     const server = cursor.kind === 'message' ? cursor.to : cursor.lane, steps = run.variables?.steps ?? [];
     const first = search(steps, cursor.at - 1, ([, end]) => end) + 1;
     const step = steps.slice(first, search(steps, cursor.at + SOON_US, ([, end]) => end) + 1)
-        .find(([begin, , of, , , from, sent, isReply]) => of === server && (cursor.kind === 'message'
+        .find(([begin, , of, , from, sent, isReply]) => of === server && (cursor.kind === 'message'
             ? !isReply && from === cursor.lane && sent === cursor.sent : begin <= cursor.at));
     const before = told[search(told, cursor.id - 1, event => event.id)];
     return step ? {since: step[0] - 1, at: step[1]}

@@ -54,6 +54,7 @@ static size_t width_of(const char *text, size_t size)
  * variables tell it from a sentence about make or raftlab. */
 static const char *command_in(const char *line)
 {
+    const char *none = line + strlen(line);
     for (const char *at = line; at; at = strstr(at, ": ")) {
         at += strspn(at, ": ");
         const char *end = at + strcspn(at, " ");
@@ -64,7 +65,7 @@ static const char *command_in(const char *line)
             return at;
         }
     }
-    return line + strlen(line);
+    return none;
 }
 
 /* The indentation of a line's later rows. */

@@ -2,21 +2,49 @@
  * Layer: tester/debug/search. See confirm.h. */
 #include "tester/debug/search/confirm.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/assert.h"
 #include "tester/cluster/scenario/scenario_test.h"
 
-void finding_take(struct finding *finding, const struct search_bounds *bounds,
-                  const struct schedule *schedule)
+struct scenario finding_scenario(const struct finding *finding,
+                                 const struct lab_run *run)
+{
+    return (struct scenario){.title = "search",
+                             .servers = finding->servers,
+                             .voters = finding->voters,
+                             .seed = run->seed,
+                             .policy = (int)run->policy,
+                             .steps = (struct scenario_step *)finding->steps,
+                             .count = finding->count};
+}
+
+static bool seed_done(const struct runner_job *job,
+                      const struct verdict *verdict, void *context)
+{
+    struct finding *finding = context;
+    bool failed =
+        !verdict_passed(verdict->kind) && verdict->kind != VERDICT_NOT_JUDGED;
+    finding->seeds++;
+    finding->failed += failed;
+    if (failed && (finding->failed == 1 || job->run.seed < finding->seed)) {
+        finding->seed = job->run.seed;
+        finding->verdict = *verdict;
+    }
+    return !verdict_is_costly(verdict->kind) && verdict->kind != VERDICT_MEMORY;
+}
+
+enum lab_err finding_confirm(struct finding *finding,
+                             const struct search_bounds *bounds,
+                             const struct schedule *schedule,
+                             const struct lab_run *run,
+                             struct runner_options options)
 {
     static struct moves moves;
+    struct runner_job jobs[CONFIRM_SEEDS];
     struct path path = {.length = 0};
     moves_list(bounds, &moves);
-    memset(finding, 0, sizeof(*finding));
-    finding->servers = bounds->servers;
-    finding->voters = bounds_voters(bounds);
+    *finding = (struct finding){.servers = bounds->servers,
+                                .voters = bounds_voters(bounds)};
+    /* Code under test may have written to the board, so only the numbers of
+     * steps are taken from there. */
     for (int i = 0; i < schedule->length && i < SEARCH_DEPTH_MAX; i++) {
         if (schedule->moves[i] < moves.count) {
             struct scenario_step *step = &finding->steps[finding->count++];
@@ -24,69 +52,16 @@ void finding_take(struct finding *finding, const struct search_bounds *bounds,
             path_add(&path, step);
         }
     }
-}
-
-/* ---- Runs ---------------------------------------------------------------*/
-
-/* Several seeds of one list of steps. */
-struct trial {
-    const struct finding *finding;
-    int seeds, ended, failed;
-    uint64_t first; /* the lowest seed that has failed, and its verdict */
-    struct verdict *verdict;
-};
-
-static bool takes_long(const struct verdict *verdict)
-{
-    return verdict_is_costly(verdict->kind) || verdict->kind == VERDICT_MEMORY;
-}
-
-static bool trial_done(const struct runner_job *job,
-                       const struct verdict *verdict, void *context)
-{
-    struct trial *trial = context;
-    bool failed =
-        !verdict_passed(verdict->kind) && verdict->kind != VERDICT_NOT_JUDGED;
-    trial->ended++;
-    trial->failed += failed;
-    if (failed && (trial->failed == 1 || job->run.seed < trial->first)) {
-        trial->first = job->run.seed;
-        memcpy(trial->verdict, verdict, sizeof(*verdict));
+    if (finding->count == 0) {
+        return LAB_OK;
     }
-    return !takes_long(verdict);
-}
-
-static enum lab_err try(struct trial *trial, const struct lab_run *run,
-                        const struct runner_options *options)
-{
-    struct runner_job jobs[CONFIRM_SEEDS];
-    struct scenario scenario = {
-        .title = "search",
-        .servers = trial->finding->servers,
-        .voters = trial->finding->voters,
-        .steps = lab_xcalloc(SEARCH_DEPTH_MAX, sizeof(scenario.steps[0])),
-        .count = trial->finding->count,
-    };
-    LAB_ASSERT(trial->seeds <= CONFIRM_SEEDS);
-    memcpy(scenario.steps, trial->finding->steps,
-           trial->finding->count * sizeof(scenario.steps[0]));
-    const struct lab_test *test = scenario_test("search", "search", &scenario);
-    for (int i = 0; i < trial->seeds; i++) {
-        jobs[i] = (struct runner_job){.test = test, .run = *run};
+    options.copies = bounds->servers + 1; /* one for clerks */
+    options.tick = NULL;
+    struct scenario scenario = finding_scenario(finding, run);
+    struct lab_test test = scenario_as_test("search", "search", &scenario);
+    for (int i = 0; i < CONFIRM_SEEDS; i++) {
+        jobs[i] = (struct runner_job){.test = &test, .run = *run};
         jobs[i].run.seed += (uint64_t)i;
     }
-    return runner_run(options, jobs, (size_t)trial->seeds, trial_done, trial);
-}
-
-enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
-                             const struct runner_options *options)
-{
-    struct trial trial = {.finding = finding,
-                          .seeds = CONFIRM_SEEDS,
-                          .verdict = &finding->verdict};
-    enum lab_err err = try(&trial, run, options);
-    finding->failed = trial.failed;
-    finding->seed = trial.first;
-    finding->seeds = trial.ended;
-    return err;
+    return runner_run(&options, jobs, CONFIRM_SEEDS, seed_done, finding);
 }

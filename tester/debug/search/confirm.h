@@ -20,15 +20,17 @@ struct finding {
     uint64_t seed;          /* and its seed */
 };
 
-/* What a search within these bounds has found, as steps. Code under test may
- * have written to the board, so only numbers of steps are taken from there. */
-void finding_take(struct finding *finding, const struct search_bounds *bounds,
-                  const struct schedule *schedule);
+/* Its steps as a scenario, which borrows them. */
+struct scenario finding_scenario(const struct finding *finding,
+                                 const struct lab_run *run);
 
-/* Play the steps as an ordinary scenario, at seeds from that of *run on. One
- * that hangs or eats memory is tried at one seed. Returns what runner_run()
- * does. */
-enum lab_err finding_confirm(struct finding *finding, const struct lab_run *run,
-                             const struct runner_options *options);
+/* Take the steps that a search within these bounds has found, and play them as
+ * an ordinary scenario, at seeds from that of *run on. One that hangs or eats
+ * memory is tried at one seed. Returns what runner_run() does. */
+enum lab_err finding_confirm(struct finding *finding,
+                             const struct search_bounds *bounds,
+                             const struct schedule *schedule,
+                             const struct lab_run *run,
+                             struct runner_options options);
 
 #endif

@@ -1,7 +1,5 @@
 /* searching.c - a search, from its bounds to what it says.
- * Layer: tester/debug/search. See searching.h; the search itself is in
- * tester/debug/search/.
- */
+ * Layer: tester/debug/search. See searching.h. */
 #include "tester/debug/search/searching.h"
 
 #include <errno.h>
@@ -170,9 +168,8 @@ static void show_progress(void *context)
 static bool search_done(const struct runner_job *job,
                         const struct verdict *verdict, void *context)
 {
-    struct searching *search = context;
     (void)job;
-    memcpy(&search->verdict, verdict, sizeof(*verdict));
+    ((struct searching *)context)->verdict = *verdict;
     return true;
 }
 
@@ -190,9 +187,8 @@ static int status_of_failure(const struct verdict *verdict)
  */
 static void shorten(struct searching *search)
 {
-    enum {
-        SECONDS = 3600
-    }; /* never reached, so results do not depend on speed */
+    /* This limit is never reached, so results do not depend on speed. */
+    enum { SECONDS = 3600 };
     static struct prober prober;
     static struct shrink_plan plan;
     struct finding *finding = &search->finding;
@@ -201,11 +197,7 @@ static void shorten(struct searching *search)
                              .interrupted = interrupt_watch(),
                              .key = key_of(&finding->verdict),
                              .work = INT64_MAX};
-    plan.head = (struct scenario){.title = "search",
-                                  .servers = finding->servers,
-                                  .voters = finding->voters,
-                                  .seed = search->run.seed,
-                                  .policy = (int)search->run.policy};
+    plan.head = finding_scenario(finding, &search->run);
     plan.count = finding->count;
     memcpy(plan.steps, finding->steps, sizeof(finding->steps));
     prober_open(&prober, SECONDS);
@@ -227,12 +219,9 @@ static void shorten(struct searching *search)
 static int confirm(struct searching *search,
                    const struct runner_options *options)
 {
-    struct runner_options confirm = *options;
-    confirm.copies = search->bounds.servers + 1; /* one for clerks */
-    confirm.tick = NULL;
-    finding_take(&search->finding, &search->bounds, &search->board->finding);
-    if (search->finding.count > 0 &&
-        finding_confirm(&search->finding, &search->run, &confirm) != LAB_OK) {
+    if (finding_confirm(&search->finding, &search->bounds,
+                        &search->board->finding, &search->run,
+                        *options) != LAB_OK) {
         complain_of_runs(errno);
         return STATUS_USAGE;
     }
@@ -268,17 +257,14 @@ static int search_once(struct searching *search,
 
 /* What was found, but is none: a step that needs more memory than a copy has,
  * for instance. */
-static bool rule_out(struct searching *search, const struct board *before)
+static void rule_out(struct board *board, const struct board *before)
 {
-    struct board *board = search->board;
     int count = before->ruled_out_count;
-    if (before->finding.length == 0 || count < 0 || count >= RULED_OUT_MAX) {
-        return false;
+    if (before->finding.length != 0 && count >= 0 && count < RULED_OUT_MAX) {
+        memcpy(board->ruled_out, before->ruled_out, sizeof(board->ruled_out));
+        board->ruled_out[count] = before->finding;
+        board->ruled_out_count = count + 1;
     }
-    memcpy(board->ruled_out, before->ruled_out, sizeof(board->ruled_out));
-    board->ruled_out[count] = before->finding;
-    board->ruled_out_count = count + 1;
-    return true;
 }
 
 static int run_pass(struct searching *search, size_t number,
@@ -300,7 +286,7 @@ static int run_pass(struct searching *search, size_t number,
             return STATUS_USAGE;
         }
         if (before) {
-            rule_out(search, before);
+            rule_out(pass->board, before);
         }
         status = search_once(search, runner);
         again = pass->board->finding.length > 0 && !search->late &&
@@ -311,26 +297,21 @@ static int run_pass(struct searching *search, size_t number,
     return status;
 }
 
-static bool trial_done(const struct runner_job *job,
-                       const struct verdict *verdict, void *context)
-{
-    struct searching *search = context;
-    (void)job;
-    memcpy(&search->trial, verdict, sizeof(*verdict));
-    return true;
-}
-
 static int try_out(struct searching *search,
                    const struct runner_options *options)
 {
-    if (search_trial(&search->passes[0].bounds, &search->run, options,
-                     trial_done, search) != LAB_OK) {
+    struct verdict *verdict =
+        search_trial(&search->passes[0].bounds, &search->run, *options);
+    if (*options->stop) {
+        free(verdict);
+        return STATUS_INTERRUPTED;
+    }
+    if (!verdict) {
         complain_of_runs(errno);
         return STATUS_USAGE;
     }
-    if (*options->stop) {
-        return STATUS_INTERRUPTED;
-    }
+    search->trial = *verdict;
+    free(verdict);
     if (search->trial.kind == VERDICT_INTERNAL) {
         return status_of_failure(&search->trial);
     }
@@ -355,17 +336,14 @@ int searching_run(struct searching *search, const struct options *options,
     int status = STATUS_PASSED;
     search->options = options;
     search->look = look;
-    search->impl_path = impl->path;
     search->began_s = wall_s();
     if (!read_bounds(options, impl, &search->bounds)) {
         return STATUS_USAGE;
     }
     needed.service = bounds_have_clerks(&search->bounds) ? ROLE_KV : 0;
     needed.voters = bounds_voters(&search->bounds);
-    if (!implementation_has(impl, &needed)) {
-        return STATUS_USAGE;
-    }
-    if (!has_functions(implementation_raft(impl, &needed),
+    if (!implementation_has(impl, &needed) ||
+        !has_functions(implementation_raft(impl, &needed),
                        search->bounds.kinds)) {
         return STATUS_USAGE;
     }

@@ -102,18 +102,6 @@ static char *saved_text(const struct server *server, struct bytes state)
     return text;
 }
 
-static bool has_word(const char *name, size_t size, const char *word)
-{
-    size_t length = strlen(word);
-    for (size_t i = 0; i + length <= size; i++) {
-        if (tolower((unsigned char)name[i]) == *word &&
-            strncasecmp(name + i, word, length) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The end of a string of JSON, behind its quote. */
 static char *string_end(char *at)
 {
@@ -124,17 +112,14 @@ static char *string_end(char *at)
 }
 
 /* A number behind the name of a field: blank it if it is a term or a server. */
-static void take_number(struct shape *shape, const char *name, size_t size,
-                        char *value)
+static void take_number(struct shape *shape, const char *name, char *value)
 {
     char *end = value;
     long long number = strtoll(value, &end, 10);
-    if (has_word(name, size, "term")) {
+    if (strcasestr(name, "term")) {
         shape_add_term(shape, (uint64_t)number);
-    } else if ((has_word(name, size, "vote") &&
-                !has_word(name, size, "voters")) ||
-               has_word(name, size, "leader") ||
-               has_word(name, size, "candidate")) {
+    } else if ((strcasestr(name, "vote") && !strcasestr(name, "voters")) ||
+               strcasestr(name, "leader") || strcasestr(name, "candidate")) {
         shape_add_server(shape, (int)number);
     } else {
         return;
@@ -150,7 +135,9 @@ static void take_numbers(struct shape *shape, char *text)
         }
         char *end = string_end(at);
         if (*end == ':' && (isdigit((unsigned char)end[1]) || end[1] == '-')) {
-            take_number(shape, at, (size_t)(end - at), end + 1);
+            *end = '\0';
+            take_number(shape, at, end + 1);
+            *end = ':';
         }
         at = end - 1;
     }
@@ -229,13 +216,6 @@ static void rank_terms(struct ranks *ranks, const struct shape *shapes,
     }
 }
 
-static uint64_t rank_of(const struct ranks *ranks, uint64_t term)
-{
-    const uint64_t *found =
-        bsearch(&term, ranks->terms, ranks->count, sizeof(uint64_t), by_value);
-    return ranks->ranks[found - ranks->terms];
-}
-
 /* order[k]: the server that gets number k; number[]: the inverse. */
 static uint64_t key_in_order(const struct shape *shapes, int count,
                              const int *order)
@@ -277,8 +257,7 @@ static uint64_t least_key(const struct shape *shapes, int count, int *order,
     return least;
 }
 
-/* The first `fixed` servers keep their numbers. */
-static uint64_t key_of_all(const struct shape *shapes, int count, int fixed)
+uint64_t shapes_key(const struct shape *shapes, int count, int fixed)
 {
     struct shape ranked[SEARCH_SERVERS_MAX];
     struct ranks ranks;
@@ -288,18 +267,11 @@ static uint64_t key_of_all(const struct shape *shapes, int count, int fixed)
         order[i] = i;
         ranked[i] = shapes[i];
         for (size_t k = 0; k < shapes[i].term_count; k++) {
-            shape_add(&ranked[i], rank_of(&ranks, shapes[i].terms[k]));
+            const uint64_t *found =
+                bsearch(&shapes[i].terms[k], ranks.terms, ranks.count,
+                        sizeof(uint64_t), by_value);
+            shape_add(&ranked[i], ranks.ranks[found - ranks.terms]);
         }
     }
     return least_key(ranked, count, order, fixed);
-}
-
-uint64_t shapes_key(const struct shape *shapes, int count)
-{
-    return key_of_all(shapes, count, 0);
-}
-
-uint64_t shapes_key_in_place(const struct shape *shapes, int count)
-{
-    return key_of_all(shapes, count, count);
 }

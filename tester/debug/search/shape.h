@@ -37,11 +37,9 @@ void shape_add_message(struct shape *shape, const struct server *server,
 
 /* A number for all servers together that is the same for two clusters if one
  * becomes the other when servers are renumbered and terms are replaced by
- * others in the same order; terms that follow each other stay so. */
-uint64_t shapes_key(const struct shape *shapes, int count);
-
-/* The same, but servers keep their numbers: for states that hold sets of them.
- */
-uint64_t shapes_key_in_place(const struct shape *shapes, int count);
+ * others in the same order; terms that follow each other stay so. The first
+ * `fixed` servers keep their numbers, as all must in states that hold sets of
+ * them. */
+uint64_t shapes_key(const struct shape *shapes, int count, int fixed);
 
 #endif

@@ -80,13 +80,12 @@ struct sight sight_of(struct cluster *c, const struct path *path)
         sight.quorums |= (uint32_t)oracle_is_quorum(c->lab->oracle, set, 0)
                          << set;
     }
-    sight.key =
-        (members ? shapes_key_in_place : shapes_key)(shapes, c->lab->count) +
-        clerks_digest() +
-        (uint64_t)(members && path->elected) * 0xd6e8feb86659fd93 +
-        (uint64_t)path->disk_steps * 0xff51afd7ed558ccd +
-        (uint64_t)path->commands * 0x9e3779b97f4a7c15 +
-        (uint64_t)path->faults * 0xc2b2ae3d27d4eb4f;
+    sight.key = shapes_key(shapes, c->lab->count, members ? c->lab->count : 0) +
+                clerks_digest() +
+                (uint64_t)(members && path->elected) * 0xd6e8feb86659fd93 +
+                (uint64_t)path->disk_steps * 0xff51afd7ed558ccd +
+                (uint64_t)path->commands * 0x9e3779b97f4a7c15 +
+                (uint64_t)path->faults * 0xc2b2ae3d27d4eb4f;
     if (sight.key < OUTCOMES) {
         sight.key += OUTCOMES;
     }

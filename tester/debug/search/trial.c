@@ -56,16 +56,14 @@ static void play_trial(struct cluster *c)
     }
 }
 
-enum lab_err search_trial(const struct search_bounds *bounds,
-                          const struct lab_run *run,
-                          const struct runner_options *options,
-                          runner_done done, void *context)
+struct verdict *search_trial(const struct search_bounds *bounds,
+                             const struct lab_run *run,
+                             struct runner_options options)
 {
     struct lab_test test = search_test(bounds, play_trial);
     struct runner_job job = {.test = &test, .run = *run};
-    struct runner_options own = *options;
-    own.copies = lab_test_copies(&test);
-    own.tick = NULL;
+    options.copies = lab_test_copies(&test);
+    options.tick = NULL;
     tried = *bounds;
-    return runner_run(&own, &job, 1, done, context);
+    return runner_run_one(options, &job, NULL);
 }

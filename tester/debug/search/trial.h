@@ -12,11 +12,10 @@
 #include "tester/run/process/runner.h"
 
 /* Elect one server and then another, each by all votes; if the bounds have
- * commands, each leader must commit one. Waits for the run, and passes its
- * verdict to done: a pass, or else why not. Returns what runner_run() does. */
-enum lab_err search_trial(const struct search_bounds *bounds,
-                          const struct lab_run *run,
-                          const struct runner_options *options,
-                          runner_done done, void *context);
+ * commands, each leader must commit one. Waits for the run, and returns its
+ * verdict as runner_run_one() does: a pass, or else why not. */
+struct verdict *search_trial(const struct search_bounds *bounds,
+                             const struct lab_run *run,
+                             struct runner_options options);
 
 #endif

@@ -24,11 +24,6 @@ static void write_fault(const struct event *event, FILE *to)
     putc('}', to);
 }
 
-struct written {
-    size_t size;
-    uint8_t data[];
-};
-
 /* The completion of a write repeats its value, which the event does not. */
 static void write_op(const struct event *event, bool reads, struct map **writes,
                      FILE *to)
@@ -36,13 +31,6 @@ static void write_op(const struct event *event, bool reads, struct map **writes,
     static const char *const types[] = {
         [LIN_OK] = "ok", [LIN_MISMATCH] = "fail", [LIN_MAYBE] = "info"};
     const struct event_call *call = &event->call;
-    struct written *value = map_find(*writes, KEY(call->number));
-    if (!reads && !value && call->value.size > 0) {
-        value = map_at(writes, KEY(call->number),
-                       sizeof(*value) + call->value.size);
-        value->size = call->value.size;
-        memcpy(value->data, call->value.data, value->size);
-    }
     fprintf(to, ":type :%s, :process %d, :f :%s, :key ",
             event->kind == EVENT_CALL
                 ? "invoke"
@@ -56,7 +44,8 @@ static void write_op(const struct event *event, bool reads, struct map **writes,
     if (reads && event->kind == EVENT_CALL) {
         fputs("nil", to);
     } else {
-        quote_bytes(value ? bytes_of(value->data, value->size) : call->value,
+        quote_bytes(reads ? call->value
+                          : map_keep(writes, KEY(call->number), call->value),
                     to);
     }
 }

@@ -32,6 +32,16 @@ void *map_at(struct map **map, struct bytes key, size_t size)
     return added->block;
 }
 
+struct bytes map_keep(struct map **map, struct bytes key, struct bytes value)
+{
+    struct bytes *kept = map_at(map, key, sizeof(*kept) + value.size);
+    if (!kept->data) {
+        *kept = (struct bytes){(uint8_t *)(kept + 1), value.size};
+        memcpy(kept + 1, value.size > 0 ? (void *)value.data : "", value.size);
+    }
+    return *kept;
+}
+
 void map_free(struct map **map)
 {
     struct map *next = *map;

@@ -16,6 +16,10 @@ void *map_find(struct map *map, struct bytes key);
 /* The same, but a new key gets a block of so many zeros. Blocks never move. */
 void *map_at(struct map **map, struct bytes key, size_t size);
 
+/* A copy of the first value that was given for a key, for maps of nothing else.
+ */
+struct bytes map_keep(struct map **map, struct bytes key, struct bytes value);
+
 void map_free(struct map **map);
 
 #endif

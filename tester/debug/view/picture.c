@@ -56,9 +56,7 @@ struct tape *picture_record(struct runner_job job, const char *impl,
         return NULL;
     }
     recording_end(&recording, &job, found, impl);
-    if (verdict) {
-        *verdict = *found;
-    }
+    *verdict = *found;
     free(found);
     struct tape *tape = tape_read(events, "the tape", error, sizeof(error));
     errno = recording.error ? recording.error : EIO;
@@ -68,13 +66,14 @@ struct tape *picture_record(struct runner_job job, const char *impl,
 bool picture_take(struct runner_job job, const char *impl, const char *again,
                   const struct options *options, const char *path)
 {
+    static struct verdict verdict;
     struct new_file file;
     FILE *events = tmpfile();
     if (!events) {
         return false;
     }
     struct tape *tape = picture_record(
-        job, impl, (struct runner_options){.limit_s = 0}, events, NULL);
+        job, impl, (struct runner_options){.limit_s = 0}, events, &verdict);
     bool written = tape && new_file_open(&file, path) == LAB_OK;
     if (written) {
         struct page page = picture_page(tape, again, options);

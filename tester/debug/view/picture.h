@@ -19,7 +19,7 @@ struct page picture_page(struct tape *tape, const char *again,
 
 /* Run a job in the cage and wait for it, with the limits and the stop flag of
  * these options. events is an empty file, which must stay open until the caller
- * has closed the tape. verdict may be NULL. Returns NULL with errno if there is
+ * has closed the tape. Returns NULL with errno if there is
  * no tape. */
 struct tape *picture_record(struct runner_job job, const char *impl,
                             struct runner_options limits, FILE *events,

@@ -44,7 +44,7 @@ struct reader {
     int count;
     struct server servers[VIEW_SERVERS_MAX];
     struct map *messages, *submits; /* rows, by the number of the call */
-    struct map *ops, *snapshots, *seen;
+    struct map *ops, *pieces, *snapshots, *seen;
     struct view_links links;
     struct callers callers;
     size_t log_bytes;
@@ -422,16 +422,11 @@ static void read_op(struct reader *in, const struct event *event,
     struct {
         size_t number;
         bool open, reads;
-        size_t size; /* of an append's piece */
-        uint8_t piece[];
-    } *op = map_find(in->ops, KEY(call->number));
-    if (event->kind == EVENT_CALL && !op) {
-        size_t size = function == LIN_APPEND ? call->value.size : 0;
-        op = map_at(&in->ops, KEY(call->number), sizeof(*op) + size);
-        op->size = size;
-        if (size > 0) {
-            memcpy(op->piece, call->value.data, size);
-        }
+    } *op = map_at(&in->ops, KEY(call->number), sizeof(*op));
+    struct bytes piece =
+        map_keep(&in->pieces, KEY(call->number),
+                 function == LIN_APPEND ? call->value : bytes_of_text(""));
+    if (event->kind == EVENT_CALL) {
         op->open = true;
         op->reads = function == LIN_READ;
         op->number = lin_call(
@@ -442,7 +437,7 @@ static void read_op(struct reader *in, const struct event *event,
                                   .key = call->key,
                                   .version = versioned ? call->index : 0,
                                   .value = op->reads ? NULL : &call->value});
-    } else if (event->kind == EVENT_RETURN && op && op->open) {
+    } else if (op->open) {
         op->open = false;
         lin_return(
             in->history, op->number,
@@ -452,9 +447,8 @@ static void read_op(struct reader *in, const struct event *event,
                                                   : LIN_OK,
                                    .version = versioned ? call->index : 0,
                                    .value = op->reads ? &call->value : NULL});
-        if (op->size > 0 && call->value.size > 0) {
-            add_sight(in->history, op->number, call,
-                      bytes_of(op->piece, op->size));
+        if (piece.size > 0 && call->value.size > 0) {
+            add_sight(in->history, op->number, call, piece);
         }
     }
 }
@@ -574,6 +568,7 @@ struct lin_history *rows_of_tape(struct contents *contents, struct tape *tape)
     map_free(&in.messages);
     map_free(&in.submits);
     map_free(&in.ops);
+    map_free(&in.pieces);
     map_free(&in.snapshots);
     map_free(&in.seen);
     callers_release(&in.callers);

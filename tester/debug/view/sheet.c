@@ -36,11 +36,7 @@ FILE *sheet_draft(struct view_sheet *sheet)
 
 struct view_item *sheet_item(struct view_sheet *sheet, struct view_item *needs)
 {
-    if (needs) {
-        fprintf(sheet->draft, ",%zu", needs->number);
-    } else {
-        fputs(",0", sheet->draft);
-    }
+    fprintf(sheet->draft, ",%zu", needs ? needs->number : 0);
     fflush(sheet->draft);
     struct view_item *item =
         map_at(&sheet->items, bytes_of(sheet->text, sheet->size),

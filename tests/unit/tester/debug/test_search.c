@@ -54,11 +54,11 @@ START_TEST(states_are_one_if_only_numbers_differ)
     struct shape latest[] = {server(9, 0, 7), server(9, 0, 7),
                              server(5, -1, 8)};
     struct shape other[] = {server(1, 1, 7), server(1, 0, 7), server(0, -1, 8)};
-    uint64_t key = shapes_key(state, 3);
-    ck_assert_uint_eq(key, shapes_key(same, 3));
-    ck_assert_uint_eq(shapes_key(later, 3), shapes_key(latest, 3));
-    ck_assert_uint_ne(key, shapes_key(later, 3)); /* there a term is between */
-    ck_assert_uint_ne(key, shapes_key(other, 3)); /* voted for itself */
+    uint64_t key = shapes_key(state, 3, 0);
+    ck_assert_uint_eq(key, shapes_key(same, 3, 0));
+    ck_assert_uint_eq(shapes_key(later, 3, 0), shapes_key(latest, 3, 0));
+    ck_assert_uint_ne(key, shapes_key(later, 3, 0)); /* a term is between */
+    ck_assert_uint_ne(key, shapes_key(other, 3, 0)); /* voted for itself */
 }
 END_TEST
 

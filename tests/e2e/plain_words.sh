@@ -46,15 +46,15 @@ done
 # What a learner reads: the texts without the targets of their links, and three failures.
 sed 's/rf->term == request.term/true/' "$mine/election.c" >"$mine/late.c"
 sed 's/rf->voted_for = args->candidate_id;//' "$mine/election.c" >"$mine/twice.c"
+for name in raft late twice; do
+    student next RAFT=$name
+    student why RAFT=$name
+done >"$scratch/failures"
+counted failures "$(grep -c '^Next: make why' "$scratch/failures")" 3
 {
-    sed 's/\]([^)]*)/]/g' "$mine"/{README.md,DEBUGGING.md,raft.c}
+    sed 's/\]([^)]*)/]/g' "$mine"/{README.md,DEBUGGING.md,raft.c} "$scratch/failures"
     jq -r '.steps[].name' course/labs/raft/lab.json
-    for name in raft late twice; do
-        student next RAFT=$name
-        student why RAFT=$name
-    done
 } | tr -s ' \n' ' ' >"$scratch/read"
-counted failures "$(grep -oE ' [0-9]+ passed, [1-9][0-9]* failed' "$scratch/read" | wc -l)" 3
 
 # The terms that a learner met in release 0.5, and the labels that replace some of them.
 while read -r term; do

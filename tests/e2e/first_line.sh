@@ -38,8 +38,8 @@ reports() {
 
 if thorough; then
     plant causes/604
-    shows 1 '^hint .*: at [0-9.]+ s server . restarted from a snapshot' \
-        why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html"
+    shows 1 '^  hint .*: at [0-9.]+ s server . restarted from a snapshot' \
+        why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html" --verbose
     plant kv/11
     reports 'got the reply {done: false} to N calls to server N' test TestOnePartition3A
     has '^  observed: since .*, no call from clients to servers'
@@ -135,14 +135,14 @@ tells() {
     shows "$1" "$2" "$3" "$4" --seed 1 --impl "$so" -o "$scratch/told.$ending" "${@:5}"
 }
 plant causes/01
-tells 1 '^  observed: .* rejected server . in term' why TestReElection2A --seconds 1
-has '^no forbidden step was found'
+tells 1 '^  observed: .* rejected server . in term' why TestReElection2A --seconds 3600 --verbose
+has '^  no mistake against Figure 2 was found'
 plant causes/205
 tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B --seconds 1
 plant causes/283
 tells 0 '^  but .* by a snapshot, but kept the entries after it' why TestStrictSnapshotOverConflict
 plant causes/29
-tells 1 '^that step became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 1
+tells 1 '^  that mistake became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 1
 plant blind/08
 for command in why shrink; do
     all=(--verbose)

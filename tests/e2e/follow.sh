@@ -62,7 +62,6 @@ quotes_are_true() {
 # The screen is joined into one line for the expressions.
 explains() {
     local expression
-    [[ $1 =~ ${ONLY:-} ]] || return
     holds "$1 is planted" write_draft "$2" "$3"
     # shellcheck disable=SC2086 # the options are words
     COLUMNS=80 shows 1 '^Next, after a fix: ' why $4 --impl "$draft" --seconds 3600
@@ -75,6 +74,18 @@ explains() {
         has "$expression"
     done
     has_no 'changed ([^ ]+ from [0-9]+ to [0-9]+), \1'
+    last=$4
+}
+
+# verbose_has <regular expression...>: what the last case has no room for in 23 rows.
+verbose_has() {
+    local expression
+    # shellcheck disable=SC2086 # the options are words
+    shows 1 '^your variables at' why $last --impl "$draft" --seconds 3600 --verbose
+    sed 's/^ *| //' "$out" | tr -s ' \n' ' ' >why.txt && cp why.txt "$out"
+    for expression; do
+        has "$expression"
+    done
 }
 
 # ---- A Raft
@@ -151,8 +162,9 @@ has '\| if \(w->start.index == msg->index\)'
 
 explains 'a shard that is served early' shardkv 's/return mine && !kv->state.shards.*/return mine;/' 'TestShardRejection --seed 1' \
     'of group 2, applying entry [0-9]+, stored the value in state\.shards' 'of group 2, applying entry [0-9]+, removed the value from' \
-    '\| FREE\(shard, shard\);' '\| return mine;' 
+    '\| FREE\(shard, shard\);'
 has_no 'FREE\(parcel|--state->outbox_count'
+verbose_has '\| return mine;'
 
 explains 'an empty transfer' pb 05-empty-transfer.patch 'TestPBFailover --seed 1' \
     'what happened to put\("a", ' 'sent Transfer \{view:2\} to server' 'PACK\(store, &\(struct store\)\{0\}\)' \
@@ -178,7 +190,8 @@ explains 'an ignored snapshot' kvraft '/^            restore(kv, msg.bytes);/d' 
 no_outbox='s/struct bytes snapshot = PACK(state, &kv->state);/struct state kept = kv->state;\nkept.outbox_count = 0;\nstruct bytes snapshot = PACK(state, \&kept);/'
 explains 'a snapshot without the outbox' shardkv "$no_outbox" 'TestShardInterruptedMove --seed 1' \
     'before entry [0-9]+: state\.outbox_count was [1-9] on server [0-9].*, but 0 on' 'made a snapshot for index' \
-    '\| kept.outbox_count = 0;' 'UNPACK\(state'
+    '\| kept.outbox_count = 0;'
+verbose_has 'UNPACK\(state'
 
 # The references have hash tables, capacities and counters that differ between replicas.
 for name in kvraft shardkv; do
@@ -201,8 +214,9 @@ shows 1 '^ +group 1 \(server [0-9]\) +group 2 \(server [0-9]\)' test "${test[@]}
 # ---- Stalls
 early='s/\(step->number <= state->current->number\) && !awaited/\1/'
 explains 'a shard that is discarded early' shardkv "$early" 'TestShardJoinLeave --seed 1 --time-limit 8' \
-    'what happened while get\(' '\| if \(!serves\(kv, shard\)\) return;' \
+    'what happened while get\(' \
     'with \{done:false\}; that request was sent [0-9]+ times' '\| outcome->done = step->number <= state->current->number;'
+verbose_has '\| if \(!serves\(kv, shard\)\) return;'
 # on_terminal <arguments of raftlab>: the pager only counts what it gets.
 on_terminal() { RAFTLAB_PAGER='wc -l' script -qec "stty cols 80 rows 24; $(printf '%q ' "$lab" "$@")" /dev/null </dev/null | tr -d '\r'; }
 stall=(why TestShardJoinLeave --seed 1 --time-limit 8 --impl "$draft" --seconds 3600)
@@ -217,17 +231,19 @@ explains 'a clerk that asks one server' kvraft 's/ck->leader = (ck->leader + 1) 
 explains 'tasks that are never assigned again' mapreduce 06-no-timeout.patch 'TestMRCrashes --seed 1' \
     'GetTask from server [0-9], answered .* was sent [0-9]+ times' '\| if .*assigned_until\[i\] == 0'
 explains 'views that do not wait' pb 01-no-wait-for-ack.patch 'TestViewWaitsForAck --seed 1' \
-    'what led to the last reply that the test got:' 'in reconsider\('
+    'what led to the last reply that the test got:'
+verbose_has 'in reconsider\('
 
 # ---- The subject of a rule
 explains 'a proposer that ignores accepted values' paxos 01-ignores-accepted.patch 'TestPaxosDeaf --seed 1' \
-    'what happened to seq 0:' 'sent Step \{kind:0, seq:0, .*and got \{ok:true, promised:[0-9]+, accepted:[1-9]' 'in cast_vote\('
+    'what happened to seq 0:' 'sent Step \{kind:0, seq:0, .*and got \{ok:true, promised:[0-9]+, accepted:[1-9]'
+verbose_has 'in cast_vote\('
 # A solution has its own name for the instance.
 sed -i -E '/^RECORD\(message/,/;/s/INT\(seq\)/INT(at)/; s/(message|proposal)->seq/\1->at/; s/\.seq( = seq, \.value)/.at\1/' "$draft/paxos.c"
 shows 1 'sent Step \{kind:1, at:0' why TestPaxosDeaf --seed 1 --impl "$draft"
 explains 'a reduce that begins early' mapreduce 01-early-reduce.patch 'TestMRParallel --seed 1' \
-    'what happened to "out-0"' 'called Read \{name:"mr-[0-9]-0"\} and got \{found:false\}' 'called Rename .*to:"mr-[0-9]-0"' \
-    '\| if \(number < 0 && kind == MAP\)'
+    'what happened to "out-0"' 'called Read \{name:"mr-[0-9]-0"\} and got \{found:false\}' 
+verbose_has 'called Rename .*to:"mr-[0-9]-0"' '\| if \(number < 0 && kind == MAP\)'
 explains 'a promise that falls' paxos paxos-promise-falls.patch 'TestPaxosStorms --seed 1 --policy mixed' \
     'promised from 6 to 5' '> \.*[0-9]+ \| +own->promised = vote.promised;'
 
@@ -242,7 +258,8 @@ explains 'a decision that is sent once' txn 07-decides-once.patch 'TestTxnUnreli
     'what happened to id [0-9]+, which is still in disk\.prepared\[0\]\.id of server' \
     'in announce\(\), got no reply from server . to its last Decide' '\| if \(!call_Decide'
 explains 'a Prepare after its decision' txn 08-late-prepare.patch 'TestTxnUnreliable --seed 2 --policy stall' \
-    'got another copy of \{id:[0-9]+, .*changed disk\.prepared' '\| return share->id < '
+    'got another copy of \{id:[0-9]+, .*changed disk\.prepared'
+verbose_has '\| return share->id < '
 explains 'a decision that is not saved' txn 15-decision-unsaved.patch 'TestTxnParticipantCrash --seed 1' \
     'while starting, came back with disk\..*\(before the crash: ' 'in on_Decide\('
 explains 'a participant that gives up' txn 16-times-out.patch 'TestTxnCoordinatorCrash --seed 5 --policy mixed' \

@@ -33,7 +33,7 @@ ends() {
 # why <regular expression> [argument of make...]
 why() {
     expect 0 "$1" student why "${@:2}"
-    fact 'in at most 45 lines' $(($(wc -l <"$out") > 45))
+    fact 'in at most 23 lines' $(($(wc -l <"$out") > 23))
 }
 
 expect 0 '^No failure is remembered' student explain
@@ -117,8 +117,7 @@ plant b7
 expect 2 "^  observed: at [2-5]\.[0-9]+ s server 2 rejected server 1 in term .*\(index 2, term 2\) .* own \(index 5, term 1\)" \
     student test TEST=TestRejoin2B SEEDS=1
 ends 'make why'
-why '^ +raft.c:79 +bool ok = '
-has '^no forbidden step was found'
+why '^[> .]+79 \| +bool ok = ' ARGS='--seconds 3600'
 expect 0 'voters compare logs wrongly' student explain
 
 plant b2
@@ -127,8 +126,7 @@ expect 0 'wakes its applier late' student explain
 
 plant c3
 expect 2 '^  mistake: .* voted for server 0 and then for server 1' student test TEST=TestStrictVoteNotDurable SEEDS=1
-why "^what differs after server 2's restart"
-has '^  .*saved.voted_for: 0 -> -1'
+why 'server 2, while starting, came back with saved.voted_for = -1 \(before the crash: 0\)'
 expect 2 '^ +-[0-9.]+  election safety \(E101\), in TestStrictVoteNotDurable and' student grade PART=2C SEEDS=1
 [ "$(sed '1,/ passed, .* failed$/d' "$out" | wc -l)" -le 21 ] && [ "$(grep -c '^  mistake: ' "$out")" = 1 ] &&
     [ "$(tail -n 1 "$out")" = 'Next: make why TEST=TestStrictVoteNotDurable SEED=1' ]
@@ -140,7 +138,7 @@ expect 2 "$refusal" student test TEST=TestFailAgree2B SEEDS=1 ARGS='--time-limit
 plant long-run "$compact" 's/success/taken/g'
 expect 2 "^  observed: at 2\.[0-9]+ s server 0 answered server 2's AppendEntries .* taken: false" \
     student test TEST=TestFailAgree2B SEEDS=1 ARGS='--time-limit 4 --policy random'
-why '^the last changes of server 0.s variables before that' ARGS='--seconds 3600'
+why 'server 0, handling AppendEntries from server 2' ARGS='--seconds 3600'
 has '^  assumed: RAFT_NAMES..taken=success'
 
 # ---- Calls are not elections ----

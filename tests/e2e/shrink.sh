@@ -46,16 +46,14 @@ shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
 shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 
 # ---- Why ----
-shows 1 '^that step became visible in .*on_RequestVote' \
+shows 1 '^  that mistake became visible in .*on_RequestVote' \
     why TestRejoin2B --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
 
 thorough || facts_exit
 
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
-has "^it passes without 1 of the test's .*1-minimal"
-has ' of 50  <-- most of them'
-has '^that step became visible in .*on_RequestVote \(.*vote.c:[0-9]+\)'
+has '^  that mistake became visible in .*on_RequestVote \(.*vote.c:[0-9]+\)'
 grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
 

@@ -178,8 +178,9 @@ static bool is_quoted(const struct page *page, const struct statement *own)
     return false;
 }
 
-/* An item's further statements are worth less and less. One in a function that
- * is not named yet costs a row more, and so it must be a good one. */
+/* An item's first statement is worth most, and further ones less and less. One
+ * in a function that is not named yet costs a row more, and so it must be a
+ * good one. */
 static int worth_of(const struct shown *item, const struct quote *quote)
 {
     enum { DECAY = 16, NEW_FUNCTION = 3 };
@@ -192,8 +193,10 @@ static int worth_of(const struct shown *item, const struct quote *quote)
         return 0;
     }
     int square = item->weight * item->weight;
-    return (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * square *
-           square * DECAY / (DECAY + item->quoted);
+    int worth =
+        (quote->score + 1 - (is_named ? 0 : NEW_FUNCTION)) * square * square;
+    return item->quoted == 0 ? 2 * worth
+                             : worth * DECAY / (DECAY + item->quoted);
 }
 
 /* False: no statement with at least this score is left to try. */

@@ -249,12 +249,16 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
                      !tally->touches_state && !strpbrk(statement->text, "&|[");
     int score = base_score(ranking, tally, statement);
     bool only_stores = ranking->aim.style == AIM_GUARDS && frame->has_anchor &&
-                       !ranking->aim.row && tally->level > 0 && statement->kind == STATEMENT_PLAIN;
+                       !ranking->aim.row && tally->level > 0 &&
+                       statement->kind == STATEMENT_PLAIN;
     if (is_accessor(frame, statement->text) || only_stores) {
         return -1;
     }
     /* What is handed on is often prepared just before. */
-    score += is_data && frame->has_anchor && ranking->line - statement->first <= 3 ? SCORE_FIELD : 0;
+    score +=
+        is_data && frame->has_anchor && ranking->line - statement->first <= 3
+            ? SCORE_FIELD
+            : 0;
     score += ranking->facts->is_of_raft ? raft_score(ranking, tally, end) : 0;
     score += tally->touches_state ? SCORE_STATE : 0;
     score +=
@@ -475,8 +479,9 @@ static void rank(struct ranking *ranking, const struct runs *all,
     for (size_t i = 0; i < ranking->excerpt->count; i++) {
         struct quote *quote = &ranking->excerpt->at[i];
         quote->score = score_of(ranking, i, end);
-        quote->is_anchor = (ranking->tallies[i].bonus == SCORE_ANCHOR && !aim.message) ||
-                           fills_member(quote->statement.text, aim.message);
+        quote->is_anchor =
+            (ranking->tallies[i].bonus == SCORE_ANCHOR && !aim.message) ||
+            fills_member(quote->statement.text, aim.message);
     }
     join_jumps(ranking);
     sort_by_position(ranking);

@@ -365,7 +365,8 @@ static const struct journal_life *life_of_cell(const struct facts *facts,
     return &facts->trace->lives.at[cell_of(facts, write)->life];
 }
 
-/* Give more weight to what a server has done for other servers, from an item on. */
+/* Give more weight to what a server has done for other servers, from an item
+ * on. */
 static void promote(struct account *account, size_t first, int server)
 {
     const struct facts *facts = account->facts;

@@ -77,11 +77,11 @@ static void tell_event(struct search *search, enum weight weight,
         return;
     }
     bool is_restored = restores(turn_at(facts, event->turn));
-    struct text text =
-        account_turn(search->account, weight,
-                     is_restored ? aim_at_restoring(event->turn, 0)
-                     : event->kind <= STORED_AGAIN ? aim_at_guards(facts, event->write)
-                         : aim_at_write(facts, event->write));
+    struct text text = account_turn(
+        search->account, weight,
+        is_restored                   ? aim_at_restoring(event->turn, 0)
+        : event->kind <= STORED_AGAIN ? aim_at_guards(facts, event->write)
+                                      : aim_at_write(facts, event->write));
     text_put(&text, "%s %s",
              is_restored && event->kind == STORED ? "restored the value to"
                                                   : verbs[event->kind],
@@ -219,7 +219,7 @@ static void tell_transfer(struct search *search, enum weight weight,
         text_put(&text, "took state from server %d, and ",
                  turn_at(facts, partner_of(facts, turn))->host);
         put_effects(&text, facts, turn);
-        tell_origin(search->account, LIKELY, turn);
+        tell_origin(search->account, PROMOTED, turn);
     }
 }
 
@@ -310,7 +310,7 @@ static void tell_forwards(struct search *search, uint32_t turn, int reader,
         }
         if (call->handler > 0 && call->answered > 0 && call->has_returned) {
             if (!account_has(search->account, call->handler)) {
-                tell_answer(search->account, LIKELY, i, NULL);
+                tell_answer(search->account, PROMOTED, i, NULL);
             }
             return;
         }
@@ -333,9 +333,9 @@ static void tell_absence(struct search *search, const struct whereabout *first,
     bool is_behind = facts->has_log && life_of(facts, reader)->group ==
                                            life_of(facts, first->turn)->group;
     struct text text =
-        tell_answer(search->account, DECISIVE, search->read, "the get");
+        tell_answer(search->account, LIKELY, search->read, "the get");
     text_put(&text, ", and did not have the value");
-    tell_event(search, is_behind ? ASIDE : DECISIVE, first);
+    tell_event(search, is_behind ? ASIDE : LIKELY, first);
     if (is_behind) {
         return;
     }
@@ -344,7 +344,7 @@ static void tell_absence(struct search *search, const struct whereabout *first,
     const struct whereabout *last =
         whereabout_before(&search->places, first->life, until);
     tell_event(search, LIKELY, last);
-    tell_transfer(search, LIKELY, own->life, until);
+    tell_transfer(search, PROMOTED, own->life, until);
     tell_inputs(search->account, ASIDE, reader, 1);
 }
 
@@ -524,7 +524,8 @@ static void tell_executions(struct search *search)
     for (uint32_t i = worker_of(facts, search->read); i-- > 1;) {
         if (turn_at(facts, i)->kind == TURN_ENTRY &&
             is_request_of(facts, cause_of(facts, i), search->write)) {
-            struct text text = account_turn(search->account, DECISIVE, (struct aim){.turn = i});
+            struct text text = account_turn(search->account, DECISIVE,
+                                            (struct aim){.turn = i});
             text_put(&text, "got the last copy of the write before the get");
             break;
         }

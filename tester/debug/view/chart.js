@@ -143,7 +143,7 @@ function drawLane(frame, lane) {
     const words = span => isMerged ? `server ${servers(span).join(', ')} cut off` : 'cut off';
     return svg('g', {class: 'lane'}, drawSpans(frame, y, bandsOf(run, lane, isMerged)),
         cuts.map(span => line(inside(span.at), above, inside(span.until), above, 'cut')),
-        cuts.map(span => freeLabel(frame, inside(span.at), above + 1, words(span), 'vote')));
+        cuts.map(span => freeLabel(frame, inside(span.at), above - 4, words(span), 'vote')));
 }
 
 // One that does not arrive is a stub, with a cross if it is lost.

@@ -366,7 +366,6 @@ static void print_closing(const struct terms *terms, const json_t *row)
     bool is_race = member_is(row, "kind", "races");
     putchar('\n');
     print_fitting(body, MESSAGE_LINES, 2); /* a long command, and the task */
-    ;
     fputs("Next: ", stdout);
     /* The make targets repeat a run only with the default policy and traits. */
     if (in_lab_folder() && terms->options.mixed &&

@@ -66,10 +66,3 @@ void action_say(struct text *text, const struct call *call)
         text_put(text, ", cut off from the others");
     }
 }
-
-void action_print(const struct call *call, FILE *to)
-{
-    char line[256] = "";
-    action_say(&(struct text){line, line + sizeof(line)}, call);
-    fprintf(to, "at %.3f s: %s", (double)call->at / 1e9, line);
-}

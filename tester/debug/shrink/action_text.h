@@ -3,8 +3,6 @@
 #ifndef TESTER_DEBUG_SHRINK_ACTION_TEXT_H
 #define TESTER_DEBUG_SHRINK_ACTION_TEXT_H
 
-#include <stdio.h>
-
 #include "tester/cluster/calls/calls.h"
 
 /* Others only carry a test: its threads, sleeps and clerks. */
@@ -28,8 +26,5 @@ void put_fields(struct text *text, struct record_type *type,
 /* Append "server 0 crashes". A call without a kind is the network that is
  * unreliable from the start. */
 void action_say(struct text *text, const struct call *call);
-
-/* The same with its time: "at 1.250 s: server 0 crashes". */
-void action_print(const struct call *call, FILE *to);
 
 #endif

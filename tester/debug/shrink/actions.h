@@ -17,7 +17,7 @@ enum ending {
     ENDING_HISTORY, /* the calls of clerks are linearizable, if there are any */
     ENDING_PROGRESS, /* premise.h: a command or a call must complete, */
     ENDING_LEADER,   /* or only an election */
-    ENDING_OWN,      /* the test's body runs itself: actions_open_any() */
+    ENDING_OWN,      /* the test's body runs itself: actions_open() */
 };
 
 struct actions {
@@ -46,17 +46,14 @@ enum actions_fit {
 /* Read the tape of the prober's last run, play it exactly, and find the ending
  * with which it breaks the same rule. If a test's own check of a service's
  * answers failed, linearizability takes its place, and the prober gets that
- * key. The struct may not move. */
+ * key. The struct may not move.
+ *
+ * A course's own lab never gives ACTIONS_PASS. Only its tests know when
+ * progress is due, so the body runs as it is, with all its checks. The actions
+ * are what any test must do without: operations of episodes, and later single
+ * messages. */
 enum actions_fit actions_open(struct actions *actions, struct prober *prober,
                               FILE *tape);
-
-/* The same, but never ACTIONS_PASS in a course's own lab. Only its tests know
- * when progress is due, so the body runs as it is, with all its checks. The
- * actions are what any test must do without: operations of episodes, and later
- * single messages.
- */
-enum actions_fit actions_open_any(struct actions *actions,
-                                  struct prober *prober, FILE *tape);
 
 void actions_close(struct actions *actions);
 

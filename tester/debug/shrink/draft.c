@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "base/random.h"
 
 static const struct draft *playing; /* a body has no argument */

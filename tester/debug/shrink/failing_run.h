@@ -5,13 +5,6 @@
 
 #include "tester/debug/shrink/story.h"
 
-struct failing_run_command {
-    const char *name;
-    const char *output; /* without -o, which must have the same ending */
-    /* Print what there is to say. False: one line says what went wrong. */
-    bool (*tell)(struct story *story, const char *stem);
-};
-
 /* The test that a command line names, or else that of the last failure, which
  * then fills in the options. NULL: one line says what is wrong. */
 const struct lab_test *failing_run_test(struct options *options,
@@ -24,9 +17,8 @@ bool failing_run_stem(const char *path, const char *ending,
 
 int failing_run_seconds(const struct options *options);
 
-/* Record the run, print its failure, call tell, and draw the picture. Returns
+/* Record the run, print its failure, shrink it, and draw the picture. Returns
  * the exit status. */
-int failing_run_main(const struct options *options,
-                     const struct failing_run_command *command);
+int failing_run_shrink(const struct options *options);
 
 #endif

@@ -27,13 +27,6 @@ void plan_add(struct shrink_plan *plan, struct scenario_step step);
 /* plan: a struct shrink_plan, as ddmin.h passes it. */
 void plan_remove(void *plan, size_t from, size_t to);
 
-/* May it end in an agreement? That brings to light what is wrong in the logs,
- * and is the premise of a failure of liveness. */
-static inline bool plan_may_agree(const struct shrink_plan *plan, bool clerks)
-{
-    return !clerks && (plan->may_use & USES_COMMANDS);
-}
-
 /* Valid until the plan changes. */
 const struct scenario *plan_scenario(struct shrink_plan *plan);
 

@@ -4,8 +4,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "tester/cluster/tape/write.h"
@@ -13,8 +11,8 @@
 #include "tester/util/wall_clock.h"
 
 enum {
-    BATCH = PROBE_BATCH,
     PROCESS_WORK = 10000, /* a process costs about as much as so many steps */
+    FORK_WORK = 5000,     /* and so many more of the allowance */
 };
 
 static const double seeds_grace_s = 0.5; /* behind the deadline */
@@ -47,7 +45,7 @@ struct batch {
     struct subject subject;
     const struct changes *changes; /* NULL: none, and all jobs count */
     struct lab_test test;
-    struct runner_job jobs[BATCH];
+    struct runner_job jobs[PROBE_BATCH];
     size_t count;
     size_t hit;    /* the first job that is as wanted; count: none */
     uint32_t hits; /* a bit for each job */
@@ -138,8 +136,6 @@ static void watch_time(void *context)
     batch->stop = late || *batch->prober->interrupted;
 }
 
-enum { FORK_WORK = 5000 }; /* what a process costs, in scheduling steps */
-
 static void run_batch(struct batch *batch)
 {
     struct prober *prober = batch->prober;
@@ -187,7 +183,7 @@ bool probe_changes(struct prober *prober, struct subject subject,
     while (next < changes->end && !prober_spent(prober)) {
         struct batch batch = {
             .prober = prober, .subject = subject, .changes = changes};
-        for (; next < changes->end && batch.count < BATCH; next++) {
+        for (; next < changes->end && batch.count < PROBE_BATCH; next++) {
             if (!changes->exists || changes->exists(changes->context, next)) {
                 add_job(&batch, next);
             }
@@ -205,7 +201,7 @@ bool probe_changes(struct prober *prober, struct subject subject,
 int probe_seeds(struct prober *prober, struct subject subject, int seeds)
 {
     struct batch batch = {.prober = prober, .subject = subject};
-    for (int i = 0; i < seeds && i < BATCH; i++) {
+    for (int i = 0; i < seeds && i < PROBE_BATCH; i++) {
         add_job(&batch, 0)->run.seed += (uint64_t)i;
     }
     run_batch(&batch);
@@ -216,7 +212,7 @@ uint32_t probe_from(struct prober *prober, struct subject subject,
                     uint64_t first, int seeds)
 {
     struct batch batch = {.prober = prober, .subject = subject};
-    for (int i = 0; i < seeds && i < BATCH; i++) {
+    for (int i = 0; i < seeds && i < PROBE_BATCH; i++) {
         add_job(&batch, 0)->run.seed = first + (uint64_t)i;
     }
     run_batch(&batch);

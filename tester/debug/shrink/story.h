@@ -66,9 +66,6 @@ void story_print(const struct story *story, FILE *to);
 /* Print the steps of a directed test, which diagnosis.script must hold. */
 void story_print_script(const struct story *story, FILE *to);
 
-/* Why nothing can be left out of a run, as a clause. */
-const char *story_obstacle(enum actions_fit fit);
-
 /* Write the page to STEM.html. */
 bool story_draw(struct story *story, const char *stem);
 

@@ -15,7 +15,7 @@ enum journal_record {
     JOURNAL_TIME,    /* microseconds that have passed since the last one */
     JOURNAL_TEXT,    /* size, bytes */
     JOURNAL_NAME,    /* text, rank in the order of declaration, indexes,
- is_in_node */
+                        is_in_node */
     JOURNAL_CELL,    /* server, life, name, its indexes */
     JOURNAL_WRITE,   /* cell, site, turn, and a struct sight */
     JOURNAL_SENT,    /* turn, from + 1, to + 1, method, request, digest, flags,

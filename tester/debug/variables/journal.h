@@ -28,7 +28,7 @@ struct journal_name {
     uint32_t field; /* the same for all names of one rank */
     int index_count;
     bool is_in_node; /* one index is a number of arrival, which another life or
- server need not give to the same node */
+                        server need not give to the same node */
 };
 
 /* One variable of one server, such as log[3].term. In a trace, each life of

@@ -46,7 +46,7 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--seal", "KEY", grade.key,
              "sign reports and cases with this file of 32 random bytes"),
     OPT_FLAG("--no-judge", unjudged,
-             "take the word of each run, which saves time on your own code "
+             "do not confirm passes, which saves time on your own code "
              "(docs/judge.md); the report says so, and cannot be sealed"),
     OPT_FLAG("--brief", brief,
              "omit passes, and end with the most expensive failure"),

@@ -111,7 +111,7 @@ const struct option_row suite_options[] = OPT_LIST(
     OPT_FLAG("--fail-fast", fail_fast, "stop after the first failure"),
     OPT_FLAG("--brief", brief,
              "as in a lab's folder, end with one failure on one screen, "
-             "or else look for forbidden steps in a few passing runs; "
+             "or else look for mistakes in a few passing runs; "
              "--verbose shows all failures again"),
     OPT_ALSO(jobs_option), OPT_ALSO(run_options), OPT_ALSO(watch_options),
     OPT_ALSO(report_options));

@@ -33,13 +33,13 @@ lab='make' shows 2 'election safety' 2A
 thorough || facts_exit
 
 lab='make' shows 0 'failure.html' picture
-! needs gdb || lab='make' shows 0 '^The forbidden step: .* voted for' debug
+! needs gdb || lab='make' shows 0 '^The mistake: .* voted for' debug
 lab='make' shows 0 'election safety' explain CODE=E101
 shows 1 'election safety' search --impl raft.c --states 500
 shows 1 'election safety' run found.json --impl .
 shows 1 'election safety' shrink
 shows 1 'election safety' why --seconds 1
-! needs gdb || shows 0 '^The (forbidden step|run ends): ' debug
+! needs gdb || shows 0 '^The (mistake|run ends): ' debug
 shows 1 'election safety' test 2A --seeds 20 --impl raft.c
 cp ../correct.c raft.c
 shows 0 '^pass ' replay

@@ -80,7 +80,7 @@ has 'add ARGS=--verbose$'
 expect 0 '^TestBasicAgree2B, seed 6: E106 no commit without a majority' student explain
 if needs gdb 'make debug' 3; then
     printf 'backtrace\ncontinue\n' | student debug >"$out"
-    has '^The forbidden step: .* committed index 3, '
+    has '^The mistake: .* committed index 3, '
     has ' try_commit .* at raft.c:149$'
     has '^The run ends: no commit without a majority'
 fi

@@ -29,7 +29,7 @@ states() {
 }
 
 # ---- Steps ----
-shrinks '^shrunk to 3 steps .*1-minimal, fails at 20 of 20 seeds' TestSwarmThree 1 "$votes" -j 1
+shrinks '^shrunk to 3 steps .*each is needed, fails at 20 of 20 seeds' TestSwarmThree 1 "$votes" -j 1
 states '.breaks.rule == "leader completeness"'
 shows 1 '0 passed, 5 failed' run "$file" --seed 100 --seeds 5 --impl "$votes"
 shows 3 'not applicable' run "$file"
@@ -46,14 +46,14 @@ shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
 shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 
 # ---- Why ----
-shows 1 '^  that mistake became visible in .*on_RequestVote' \
+shows 1 '^  that mistake became visible in .*handle_vote_request' \
     why TestRejoin2B --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
 
 thorough || facts_exit
 
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
-has '^  that mistake became visible in .*on_RequestVote \(.*vote.c:[0-9]+\)'
+has '^  that mistake became visible in .*handle_vote_request \(.*vote.c:[0-9]+\)'
 grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
 
@@ -78,7 +78,7 @@ shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" 
 # ---- Where it appears by itself; how far it gets there depends on the machine ----
 shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
     grade "${failing[@]}" --seeds 1 --explain "$scratch/told" --json "$file"
-grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search of episodes finds)'
+grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search finds)'
 fact "the story follows the rule" $?
 states '[.. | objects | select(.story and .picture)] | length == 1'
 shows 1 '^  shrink and draw it: .* shrink TestSwarmThree --seed 1 --impl ' replay "${failing[@]}"
@@ -95,7 +95,7 @@ shrinks ' steps with 3 servers' TestUnreliable3A 1 "$mutants"/kv/06-*.so
 states '.breaks.detail == "by a stale or lost value"'
 shrinks 'get -> "a a "' TestUnreliable3A 1 "$mutants"/kv/01-*.so
 states '.breaks.detail == "by an append that counts twice"'
-shrinks '1-minimal' TestSwarmThree 1 "$mutants"/student/22-*.so
+shrinks 'each is needed' TestSwarmThree 1 "$mutants"/student/22-*.so
 states '.breaks.rule == "double free" and (.breaks.detail | startswith("in "))'
 shrinks ' 1 step with 3 servers' TestInitialElection2A 1 build/plain/race/get-state-without-lock.so --race
 shrinks '^not shrunk: only the test' TestSnapshotSize3B 1 "$mutants"/kv/14-*.so
@@ -113,7 +113,7 @@ shrinks 'must agree on a command called' TestBasicAgree2B 1 "$scratch/stuck.so"
 shows 0 '1 passed' run "$file"
 
 shrinks 'the rsm of server . is asked to increment' TestLeaderPartitionRSM 1 "$mutants"/raft/03-*.so
-has '^a search of episodes finds'
+has '^a search finds'
 
 # A log without an order has no steps, so its runs keep their times.
 shrinks "clerk . retries its append" TestLossUnordered 1 "$mutants"/kv/12-*.so

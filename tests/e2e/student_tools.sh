@@ -62,10 +62,10 @@ has_no 'command'
 # when it restarts.
 plant 's/at(rf, index)->term != args->prev_term/last_index(rf) < 30 \&\& &/' ../2B.c
 expect 0 '^  state machine safety: ' picture TEST=TestBackup2B
-has '^(shrunk to|a search of episodes finds the same failure in) [0-9]+ steps'
+has '^(shrunk to|a search finds the same failure in) [0-9]+ steps'
 has_no 'restarts'
 plant 's/index > rf->saved.base && at(rf, index)->term != args->prev_term/false/' ../2B.c
-expect 0 '^a search of episodes finds the same failure' picture TEST=TestRejoin2B
+expect 0 '^a search finds the same failure' picture TEST=TestRejoin2B
 json_has build/failure.json '.no_snapshots'
 shows 0 '^5 passed' run build/failure.json --impl ../2B.c --seeds 5
 

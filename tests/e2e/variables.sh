@@ -71,11 +71,11 @@ has '^  starts .*2'
 has_no '^  (self|record_unit|config)'
 has "^[> .]+$(line_of 'int stored = 0;') \| +int stored = 0;$"
 has_no $'\033'
-shows 1 '^what your code did at the end:' "${why[@]}" --server 2 --lines-impl ./lines.so
+shows 1 '^what your code did before the failure:' "${why[@]}" --server 2 --lines-impl ./lines.so
 has 'server 2, in [a-z_]+\(\), got \{term:1, success:true.* from server . for its AppendEntries'
 has_no '^  at .* s server [01],'
 shows 1 '^lines are not shown for a compiled plug-in' why "${failing[@]}" --seconds 1 --impl ./plain.so --server 2
-has '^  commit_index +1 +1 +1$'
+has '^  saved.log_count +1 +2 +2$'
 
 thorough || facts_exit
 

@@ -218,12 +218,15 @@ static int base_score(const struct ranking *ranking, const struct tally *tally,
                : 0;
 }
 
-/* A function that only returns a value or one comparison. */
-static bool is_accessor(const struct activation *frame, const char *text)
+/* A function that only returns a value, other than the truth of a condition. */
+static bool is_accessor(const struct activation *frame,
+                        const struct statement *statement)
 {
     return frame->has_caller && frame->statements == 1 &&
-           !frame->leads_to_anchor && !strpbrk(text, "&|") &&
-           strncmp(text, "return ", strlen("return ")) == 0;
+           !frame->leads_to_anchor &&
+           strncmp(statement->text, "return ", strlen("return ")) == 0 &&
+           (statement->kind != STATEMENT_COMPARISON ||
+            strchr(statement->text, '?'));
 }
 
 /* Every handler of a Raft checks terms and roles. Its mistake is more likely in
@@ -251,7 +254,7 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
     bool only_stores = ranking->aim.style == AIM_GUARDS && frame->has_anchor &&
                        !ranking->aim.row && tally->level > 0 &&
                        statement->kind == STATEMENT_PLAIN;
-    if (is_accessor(frame, statement->text) || only_stores) {
+    if (is_accessor(frame, statement) || only_stores) {
         return -1;
     }
     /* What is handed on is often prepared just before. */

@@ -133,6 +133,7 @@ static void explain(const struct journal *trace, uint8_t choice)
     facts_open(&facts, &survey, trace, SERVERS);
     struct inquiry inquiry = {choice / 32 % 4 == 3 ? INTO_STALL : INTO_SERVICE,
                               {.at = choice % 2 * SIM_MS},
+                              0,
                               &(struct code_site){.line = choice % LINES},
                               NULL};
     account_write(&account, &inquiry, &facts, &sources, &wanted);

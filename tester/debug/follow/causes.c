@@ -172,7 +172,8 @@ void tell_recent(struct account *account, enum weight weight, int server,
                              turn->life > 0 &&
                              (server < 0 || turn->host == server) &&
                              !account_has(account, i);
-            for (size_t k = first; is_better && k < account->item_count; k++) {
+            for (size_t k = facts->is_of_raft ? 0 : first;
+                 is_better && k < account->item_count; k++) {
                 is_better =
                     strcmp(function_of(facts, account->items[k].aim.turn),
                            function_of(facts, i)) != 0;
@@ -183,9 +184,10 @@ void tell_recent(struct account *account, enum weight weight, int server,
             return;
         }
         /* What a Raft makes of a reply decides whether anything advances. */
-        bool has_reply = facts->is_of_raft && turn_at(facts, best)->call > 0 &&
-                         turn_at(facts, best)->kind == TURN_THREAD;
-        tell_turn(account, has_reply ? DECISIVE : weight,
+        bool has_reply =
+            facts->is_of_raft && handles_reply(turn_at(facts, best));
+        tell_turn(account,
+                  has_reply ? (first == 0 ? DECISIVE : PROMOTED) : weight,
                   (struct aim){.turn = best});
         account_needs_code(account, !has_reply);
     }

@@ -39,7 +39,7 @@ struct counts {
     uint32_t numbers, capacities; /* values that are large enough to tell */
     uint32_t entries, snapshots, last_entry; /* turns that change it */
     uint32_t role;
-    uint32_t changes, times;
+    uint32_t changes, times, replies;
     uint32_t last_cell;
     bool has_many_cells;
 };
@@ -105,7 +105,9 @@ static void classify(struct facts *facts, struct field_facts *field,
     field->is_capacity = counts->capacities > counts->numbers / 4 * 3;
 
     field->is_routine =
-        (facts->is_of_raft && is_most(counts->times, counts->changes)) ||
+        (facts->is_of_raft && (is_most(counts->times, counts->changes) ||
+                               (!counts->has_many_cells &&
+                                is_most(counts->replies, facts->replies)))) ||
         is_most(counts->entries, entries) ||
         (snapshots > 3 && is_most(counts->snapshots, snapshots));
     field->is_state =
@@ -125,6 +127,7 @@ static void classify_fields(struct facts *facts)
         enum turn_cause kind = turn_at(facts, write->turn)->kind;
         counts->changes += write->digest != 0;
         counts->times += is_time(write);
+        counts->replies += handles_reply(turn_at(facts, write->turn));
         counts->numbers += write->digest >= CAPACITY_LEAST;
         counts->capacities += (write->flags & WRITE_IS_CAPACITY) != 0;
         counts->has_many_cells |=
@@ -156,6 +159,7 @@ void facts_open(struct facts *facts, const struct survey *survey,
         facts->has_log |= turn_at(facts, i)->kind == TURN_ENTRY;
         facts->is_of_raft |= life_of(facts, i)->server >= 0 &&
                              life_of(facts, i)->role <= ROLE_RAFT;
+        facts->replies += handles_reply(turn_at(facts, i));
         facts->has_groups |= life_of(facts, i)->gid > 0;
     }
 

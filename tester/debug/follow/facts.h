@@ -14,7 +14,8 @@ struct field_facts {
     bool is_capacity;   /* of a block */
     bool is_replicated; /* one entry changes it on several servers */
     bool is_routine;    /* one variable that almost every entry or snapshot
-                           changes,    or a timer of a Raft */
+                           changes,    or in a Raft, a timer or a count of replies
+                         */
 
     bool is_state; /* it changes, and is no capacity and not routine */
 };
@@ -29,6 +30,7 @@ struct facts {
     const struct journal *trace;
     int servers;
     bool has_log, has_groups, is_of_raft;
+    uint32_t replies; /* turns that handle one */
     struct field_facts *fields;
     JOURNAL_LIST(struct effect) effects; /* in the order of their last writes */
 };
@@ -104,6 +106,11 @@ static inline bool are_namesakes(const struct journal_cell *one,
 {
     return one->field == other->field &&
            memcmp(one->indexes, other->indexes, sizeof(one->indexes)) == 0;
+}
+
+static inline bool handles_reply(const struct turn *turn)
+{
+    return turn->kind == TURN_THREAD && turn->call > 0;
 }
 
 /* Does it install a snapshot, at a start or from apply_take()? */

@@ -35,6 +35,11 @@ static uint64_t choose_events(const struct survey *survey,
             ? survey->failed.called + STALL_US
             : NEVER;
     if (inquiry->kind != INTO_SERVICE) {
+        while (inquiry->kind == INTO_STALL && inquiry->moment.at == 0 &&
+               last > 0 &&
+               points[last - 1].at > inquiry->last_fault + STALL_US) {
+            last--;
+        }
         uint64_t steps =
             inquiry->moment.at > 0 ? inquiry->moment.steps : points[last].steps;
         while (last > 0 && points[last - 1].steps > steps + MARGIN_STEPS) {

@@ -18,6 +18,7 @@ struct inquiry {
         INTO_SERVER,  /* what the moment's server did last */
     } kind;
     struct moment moment;
+    uint64_t last_fault; /* its time in microseconds, if there is no moment */
     /* Borrowed. The place is that of the mistake or of the bad access. */
     const struct code_site *place;
     const struct code_sites *sites;

@@ -153,7 +153,7 @@ static bool is_lookup(const struct ranking *ranking, size_t number)
     bool is_choice = strncmp(text, "if", 2) == 0 &&
                      (strpbrk(text, "|") || strstr(text, "&&") ||
                       strstr(text, " < ") || strstr(text, " > "));
-    return frame->loops && !frame->calls &&
+    return frame->loops && !frame->calls && !ranking->facts->is_of_raft &&
            !(frame->stores && strncmp(text, "if", 2) == 0) &&
            !frame->leads_to_anchor && frame->has_caller && !is_choice &&
            !tally->touches_field && ranking->aim.style != AIM_DATA;
@@ -229,16 +229,19 @@ static bool is_accessor(const struct activation *frame,
             strchr(statement->text, '?'));
 }
 
-/* Every handler of a Raft checks terms and roles. Its mistake is more likely in
- * its own function, in one that changes something, or near the end. */
+/* Every handler of a Raft checks terms and roles. A mistake is more likely in
+ * a handler's own function, in one that changes something, or near the end. */
 static int raft_score(const struct ranking *ranking, const struct tally *tally,
                       size_t end)
 {
     const struct activation *frame = &ranking->frames[tally->frame];
     bool is_on_path = frame->leads_to_anchor && !frame->has_anchor;
-    return (tally->level == 0 ? SCORE_GUARD : 0) +
+    bool is_handler =
+        turn_at(ranking->facts, ranking->aim.turn)->kind == TURN_HANDLER;
+    int late = is_handler ? SCORE_GUARD : SCORE_NEAR_CALLER;
+    return (tally->level == 0 && is_handler ? SCORE_GUARD : 0) +
            (frame->writes ? SCORE_GUARD : 0) + (is_on_path ? SCORE_GUARD : 0) +
-           (int)(SCORE_GUARD * (size_t)tally->latest / end) - SCORE_LATE;
+           (int)((size_t)late * tally->latest / end) - SCORE_LATE;
 }
 
 static int score_of(const struct ranking *ranking, size_t number, size_t end)

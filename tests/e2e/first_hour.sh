@@ -26,7 +26,7 @@ for text in course/labs/*/README.md; do
     holds "$text estimates its time" grep -qE 'estimate, this lab takes [0-9]+ to [0-9]+ hours' "$text"
     holds "$text links the glossary" grep -qF '](../../../docs/glossary.md)' "$text"
 done
-expect 0 '^ +request: \{term:1' cat "$mine/DEBUGGING.md"
+expect 0 'got \{term:1, vote_granted:true\}' cat "$mine/DEBUGGING.md"
 has_no '<!--'
 # A course may hide any test, and its handout has this guide, too.
 has_no 'Test[A-Z]'

@@ -102,6 +102,9 @@ explains 'an election that needs all votes' raft 'causes/03-*.patch' 'TestReElec
     'so does this shorter run' ' 1\. server . is cut off' '\| if \(rf->votes >= rf->config.count\) // votes is 2'
 explains 'a double free' raft 'student/22-*.patch' 'TestFailAgree2B --seed 1' \
     '> \.*257 \| free\(call\);' 'freed here: .*> \.*254 \| free\(call\);' 'allocated here: in stand_for_election'
+design=learner explains 'a null pointer' raft '/rf->match_index = lab_xcalloc/d' 'TestInitialElection2A --seed 1' \
+    'the run ended here: in becomeLeader\(\), raft.c: .*> \.*[0-9]+ \| +rf->match_index\['
+has_no 'not shown'
 explains 'a call with the mutex' raft 'student/01-*.patch' 'TestManyElections2A --seed 1' \
     'locked it here: .*> \.*246 \| pthread_mutex_lock'
 

@@ -142,6 +142,8 @@ bool follow_print(struct followed_run run, const struct inquiry *inquiry,
         account_write(&account, inquiry, NULL, &sources, &(struct focus){0});
         is_told = account_print(&account, screen, to) > 0;
     } else if (sources.code && take_survey(&survey, &run)) {
+        survey.question =
+            inquiry->kind == INTO_SERVICE ? survey.question : ASKS_NOTHING;
         is_told = follow(&run, &survey, inquiry, &sources, screen, to);
     }
     if (!is_told) {

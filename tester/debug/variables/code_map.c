@@ -71,8 +71,8 @@ static const struct code_row *next_frame(const struct code_map *map,
     return NULL;
 }
 
-void code_put_site(struct text *to, const struct code_map *map,
-                   const struct journal_places *site)
+const char *code_put_site(struct text *to, const struct code_map *map,
+                          const struct journal_places *site)
 {
     uint32_t next = 0;
     const struct code_row *own = next_frame(map, site, &next);
@@ -85,4 +85,5 @@ void code_put_site(struct text *to, const struct code_map *map,
         text_put(to, ", called at %s:%u", code_file_name(map, caller->file),
                  caller->line);
     }
+    return own ? map->functions[own->function] : "";
 }

@@ -47,9 +47,10 @@ uint32_t code_rows_up_to(const struct code_map *map, uint32_t offset);
 const struct code_row *code_row_of(const struct code_map *map,
                                    const char *function, int line);
 
-/* Append "raft.c:94 in see_term, called at raft.c:120", or nothing. */
-void code_put_site(struct text *to, const struct code_map *map,
-                   const struct journal_places *site);
+/* Append "raft.c:94 in see_term, called at raft.c:120", or nothing.
+ * Returns the first function's name, which is borrowed, or "". */
+const char *code_put_site(struct text *to, const struct code_map *map,
+                          const struct journal_places *site);
 
 /* The name of a file without its folder; borrowed. */
 const char *code_file_name(const struct code_map *map, uint16_t file);

@@ -339,7 +339,7 @@ static bool is_library(uintptr_t pc)
  * sense halfway. So a call of the library counts as one store. To copy a
  * struct, the code reports the store and then the load. */
 static void note_store(struct thread *thread, enum sim_move move, uintptr_t pc,
-                       struct bytes target)
+                       const void *address, size_t size)
 {
     struct store *store = &now.store;
     bool is_own = !is_library(pc);
@@ -348,12 +348,11 @@ static void note_store(struct thread *thread, enum sim_move move, uintptr_t pc,
     }
     now.block = is_own && move == SIM_BRANCHES ? pc : now.block;
     if (move != SIM_STORES || (store->address && store->size == 0) ||
-        !shadow_covers(thread->host, target.data)) {
+        !shadow_covers(thread->host, address)) {
         return;
     }
     close_store(thread);
-    *store =
-        (struct store){target.data, is_own ? target.size : 0, {pc}, is_own, 0};
+    *store = (struct store){address, is_own ? size : 0, {pc}, is_own, 0};
     for (size_t depth = thread->depth <= CALLERS_MAX ? thread->depth : 0;
          depth > 0 && store->frame_count < JOURNAL_FRAMES_MAX; depth--) {
         store->frames[store->frame_count] = thread->callers[depth - 1];
@@ -446,7 +445,7 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
     if (now.trace && turn_of(thread) > 0) {
         trace_move(thread, move, pc, address);
     } else if (!now.trace && is_on() && server_of(thread->host)) {
-        note_store(thread, move, pc, bytes_of(address, size));
+        note_store(thread, move, pc, address, size);
     }
     if (move == SIM_CALLS && thread->depth++ < CALLERS_MAX) {
         thread->callers[thread->depth - 1] = pc;

@@ -38,6 +38,7 @@ enum want {
     WANT_FINAL,   /* the final values */
     WANT_WRITES,  /* also each change, with lines if possible */
     WANT_SOURCES, /* also the texts of the sources */
+    WANT_PLACES,  /* the same, but the lines need not fit the run */
     WANT_HISTORY, /* as WANT_WRITES, but further back in a long run */
 };
 

@@ -25,7 +25,7 @@ struct part {
 /* One attempt to fit the writes from some position on. */
 struct draft {
     const struct variables *variables;
-    struct part texts, writes, steps;
+    struct part texts, writes, steps, functions;
     struct number_map known; /* the positions of texts, by their hash */
     /* Positions in the output plus 1, by the numbers in the journal: */
     uint32_t *names, *step_numbers, *sites;
@@ -67,9 +67,13 @@ static long site_text(struct draft *draft, uint32_t site)
     const struct variables *variables = draft->variables;
     char words[512] = "";
     if (draft->sites[site] == 0 && site > 0 && variables->code) {
-        code_put_site(&(struct text){words, words + sizeof(words)},
-                      variables->code, &variables->journal.sites.at[site]);
+        const char *function =
+            code_put_site(&(struct text){words, words + sizeof(words)},
+                          variables->code, &variables->journal.sites.at[site]);
         draft->sites[site] = number_text(draft, words);
+        long name = (long)number_text(draft, function) - 1;
+        fprintf(next_in(&draft->functions), "[%ld,%ld]",
+                (long)draft->sites[site] - 1, name);
     }
     return (long)draft->sites[site] - 1;
 }
@@ -221,11 +225,13 @@ static void write_from(const struct variables *variables, uint32_t first,
     part_open(&draft.texts);
     part_open(&draft.writes);
     part_open(&draft.steps);
+    part_open(&draft.functions);
     add_steps(&draft, first);
     add_writes(&draft, first);
     part_close(&draft.texts, "texts", to);
     part_close(&draft.writes, "writes", to);
     part_close(&draft.steps, "steps", to);
+    part_close(&draft.functions, "functions", to);
     putc('}', to);
     number_map_free(&draft.known);
     free(draft.names);

@@ -52,7 +52,8 @@ function captionOfStep(moment) {
 function placeOfMark({mark_place, mark_at, events, variables}) {
     const sender = events.find(event => event.method && event.sent === mark_at)?.lane;
     const writes = variables?.writes.filter(([at, server]) => server === sender && at <= mark_at && mark_at - at < SOON_US) ?? [];
-    const names = [...new Set(writes.flatMap(write => / in ([^,]+)/.exec(variables.texts[write[5]])?.[1] ?? []))].slice(-3);
+    const functions = new Map(variables?.functions);
+    const names = [...new Set(writes.flatMap(write => variables.texts[functions.get(write[5])] ?? []))].slice(-3);
     return !mark_place ? '' : !names.length ? ` In your code: ${mark_place}`
         : ` It sent the request in ${mark_place}, just after it had run ${new Intl.ListFormat('en-GB').format(names)}.`;
 }

@@ -36,7 +36,7 @@ write_draft() {
     fi
     before=$(cat "$draft"/*)
     if [[ $2 == *.patch && $1 == raft ]]; then
-        patch -s "$draft/raft.c" "$root"/tests/mutants/$2
+        patch -s "$draft/raft.c" "$(compgen -G "$root/tests/mutants/$2")"
     elif [[ $2 == "$1"-*.patch ]]; then
         patch -s -p5 -d "$draft" -i "$root/tests/data/learner/$2"
     elif [[ $2 == *.patch ]]; then
@@ -245,7 +245,7 @@ verbose_has 'in cast_vote\('
 sed -i -E '/^RECORD\(message/,/;/s/INT\(seq\)/INT(at)/; s/(message|proposal)->seq/\1->at/; s/\.seq( = seq, \.value)/.at\1/' "$draft/paxos.c"
 shows 1 'sent Step \{kind:1, at:0' why TestPaxosDeaf --seed 1 --impl "$draft"
 explains 'a reduce that begins early' mapreduce 01-early-reduce.patch 'TestMRParallel --seed 1' \
-    'what happened to "out-0"' 'called Read \{name:"mr-[0-9]-0"\} and got \{found:false\}' 
+    'what happened to "out-0"' 'called Read \{name:"mr-[0-9]-0"\} and got \{found:false\}'
 verbose_has 'called Rename .*to:"mr-[0-9]-0"' '\| if \(number < 0 && kind == MAP\)'
 explains 'a promise that falls' paxos paxos-promise-falls.patch 'TestPaxosStorms --seed 1 --policy mixed' \
     'promised from 6 to 5' '> \.*[0-9]+ \| +own->promised = vote.promised;'

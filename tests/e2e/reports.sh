@@ -73,10 +73,10 @@ expect 2 'became visible in .*try_commit \(raft.c:149\)' student 2B SEEDS=6 ARGS
 has_no 'late save|applier'
 ends 'make why'
 json_has all.json '[.tests[] | select(.failed > 0)] | length > 1 and all([.. | .step? | strings] | length > 0)'
-why '^ +raft.c:172 +uint64_t m = last_idx\(rf\);'
-has '^    changed match_index\[2\]: 2 -> 3 \(raft.c:174\)'
-has '^your variables at '
-has 'add ARGS=--verbose$'
+why '^[> .]+172 \| +uint64_t m = last_idx\(rf\);'
+has 'changed match_index\[2\] from 2 to 3'
+has_no '^your variables at '
+has 'ARGS=--verbose shows more'
 expect 0 '^TestBasicAgree2B, seed 6: E106 no commit without a majority' student explain
 if needs gdb 'make debug' 3; then
     printf 'backtrace\ncontinue\n' | student debug >"$out"
@@ -95,7 +95,7 @@ has '^8 passed, 0 failed$'
 has '^  mistake: .* before a majority had acknowledged an entry of its own term'
 has 'became visible in .*try_commit \(raft.c:148\)'
 ends 'make why'
-why '^ +raft.c:147 +rf->commit_index = n;'
+why '^[> .]+147 \| +rf->commit_index = n;'
 expect 0 'seed 1: W107 forbidden step' student explain
 
 plant b5
@@ -108,7 +108,7 @@ ends 'make why'
 plant a7
 expect 2 '^  observed: server ., last seen as the leader of term .*, sent no request for [0-9]{3} ms' student 2A SEEDS=1
 ends 'make why'
-why 'server./beater +hb.on: true -> false +raft.c:275'
+why 'in beater\(\), changed .*hb.on from true to false|^[> .]+275 \| '
 expect 0 'the leader stops sending heartbeats' student explain
 expect 2 "^  observed: server 2 did get a majority's votes in term 1" student test TEST=TestReElection2A SEEDS=1
 has '^  observed: server 2, last seen as the leader of term 1, sent no request for'

@@ -26,6 +26,7 @@
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_table.h"
 #include "tester/run/report/report.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/options.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -140,6 +141,11 @@ void cage_close_door(void)
 }
 
 const char sim_fork_door[1];
+
+bool in_lab_folder(void)
+{
+    return false;
+}
 
 void cage_begin_run(const void *fork_door)
 {

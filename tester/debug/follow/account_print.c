@@ -262,7 +262,7 @@ size_t account_print(const struct account *account, struct screen screen,
     choose_steps(page);
     size_t used = rows_of(page);
     size_t most = used + (screen.rows > used ? screen.rows - used : 0) * 2 / 5;
-    choose_sentences(page, DECISIVE, most + 1);
+    choose_sentences(page, DECISIVE, most + (screen.rows < 13 ? 2 : 1));
     choose_sentences(page, PROMOTED, most);
     choose_sentences(page, LIKELY, most);
     while (try_quote(page, SCORE_LEAST)) {

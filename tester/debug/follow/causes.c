@@ -135,8 +135,7 @@ void tell_turn(struct account *account, enum weight weight, struct aim aim)
     put_effects(&text, facts, number);
 }
 
-uint32_t tell_sending(struct account *account, enum weight weight,
-                      uint32_t call)
+void tell_sending(struct account *account, enum weight weight, uint32_t call)
 {
     const struct facts *facts = account->facts;
     struct aim aim = aim_at_sending(facts, first_try(facts, call));
@@ -147,7 +146,6 @@ uint32_t tell_sending(struct account *account, enum weight weight,
         put_request(&text, facts, call);
         text_put(&text, " to server %d", call_at(facts, call)->to);
     }
-    return aim.turn;
 }
 
 /* The name of a turn's thread, without that of its server. */
@@ -236,6 +234,93 @@ struct text tell_snapshot(struct account *account, enum weight weight,
     struct text text = account_turn(account, weight, aim);
     text_put(&text, "made a snapshot for index %" PRIu64, turn->snapshot.index);
     return text;
+}
+
+void tell_changed_request(struct account *account, const struct clerk_op *op)
+{
+    const struct facts *facts = account->facts;
+    uint32_t first = 0;
+    for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
+        if (!is_request_of(facts, i, op)) {
+            continue;
+        }
+        const struct journal_call *call = call_at(facts, i);
+        first = first > 0 ? first : i;
+        if (call->method == call_at(facts, first)->method &&
+            call->request != call_at(facts, first)->request) {
+            struct aim aim = aim_at_sending(facts, i);
+            aim.style = AIM_DATA;
+            struct text text = account_turn(account, DECISIVE, aim);
+            text_put(&text, "first sent %s, but retried with %s",
+                     text_at(facts, call_at(facts, first)->request),
+                     text_at(facts, call->request));
+            return;
+        }
+    }
+}
+
+void tell_last_reply(struct account *account, enum weight weight,
+                     const struct clerk_op *op)
+{
+    const struct facts *facts = account->facts;
+    uint32_t last = last_request(facts, op, false);
+    uint32_t turn = resumer_of(facts, last);
+    if (turn > 0 && op->returned != NEVER) {
+        struct text text =
+            account_turn(account, weight, (struct aim){.turn = turn});
+        text_put(&text, "got %s reply to its last request for %s, and returned",
+                 call_at(facts, last)->has_returned ? "a" : "no", op->text);
+    }
+}
+
+/* The last turn of a life that has taken state from a server of its own kind,
+ * and not for a clerk. One that has changed the store counts first. */
+static uint32_t last_transfer(const struct account *account, uint32_t life,
+                              uint32_t before)
+{
+    const struct facts *facts = account->facts;
+    uint32_t tried = 0, found = 0;
+    bool is_transfer = false;
+    for (uint32_t i = facts->effects.count; i-- > 0;) {
+        uint32_t number = facts->effects.at[i].after;
+        const struct journal_write *write = write_at(facts, number);
+        const struct journal_cell *cell = cell_of(facts, number);
+        if (write->at < facts->survey->write.called) {
+            break;
+        }
+        if (cell->life != life || write->order > before ||
+            !facts->fields[cell->field].is_state) {
+            continue;
+        }
+        if (write->turn != tried) {
+            uint32_t partner = partner_of(facts, write->turn);
+            tried = write->turn;
+            is_transfer =
+                partner > 0 &&
+                life_of(facts, partner)->role == life_of(facts, tried)->role &&
+                call_at(facts, cause_of(facts, partner))->from < facts->servers;
+        }
+        if (is_transfer && cell->field == account->store_field) {
+            return number;
+        }
+        found = found == 0 && is_transfer ? number : found;
+    }
+    return found;
+}
+
+void tell_transfer(struct account *account, enum weight weight, uint32_t life,
+                   uint32_t before)
+{
+    const struct facts *facts = account->facts;
+    uint32_t turn = write_at(facts, last_transfer(account, life, before))->turn;
+    if (turn > 0 && !account_has(account, turn)) {
+        struct text text = account_turn(account, weight,
+                                        (struct aim){turn, .style = AIM_DATA});
+        text_put(&text, "took state from server %d, and ",
+                 turn_at(facts, partner_of(facts, turn))->host);
+        put_effects(&text, facts, turn);
+        tell_origin(account, PROMOTED, turn);
+    }
 }
 
 void tell_early_snapshot(struct account *account, uint32_t number)

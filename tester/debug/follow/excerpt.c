@@ -294,6 +294,29 @@ static int score_of(const struct ranking *ranking, size_t number, size_t end)
                : score;
 }
 
+/* A number or flag such as "uint64_t m = ...;" counts almost as much as the
+ * best statement that uses it. */
+static void favor_locals(struct excerpt *excerpt)
+{
+    char name[32], equals;
+    for (struct quote *own = excerpt->at; own < excerpt->at + excerpt->count;
+         own++) {
+        if (sscanf(own->statement.text, "%*[a-z0-9_] %31[A-Za-z0-9_] %c", name,
+                   &equals) != 2 ||
+            equals != '=') {
+            continue;
+        }
+        for (struct quote *user = own + 1; user < excerpt->at + excerpt->count;
+             user++) {
+            if (user->function == own->function &&
+                user->score - 1 > own->score &&
+                has_word(user->statement.text, name)) {
+                own->score = user->score - 1;
+            }
+        }
+    }
+}
+
 /* An early exit reads best beside its condition. */
 static void join_jumps(struct ranking *ranking)
 {
@@ -491,6 +514,9 @@ static void rank(struct ranking *ranking, const struct runs *all,
     }
     join_jumps(ranking);
     sort_by_position(ranking);
+    if (ranking->facts->is_of_raft) {
+        favor_locals(ranking->excerpt);
+    }
 }
 
 void excerpt_of(struct excerpt *excerpt, const struct facts *facts,

@@ -168,13 +168,21 @@ void explain_moment(struct account *account)
     const struct facts *facts = account->facts;
     const struct inquiry *inquiry = account->inquiry;
     uint32_t turn = turn_at_moment(facts, &inquiry->moment);
+    if (strcmp(inquiry->place->function, "raft_make") == 0 &&
+        life_of(facts, turn)->make > 0) {
+        turn =
+            life_of(facts, turn)->make; /* its mistake has shown only later */
+    }
     uint32_t sent = sent_at(facts, turn, inquiry->moment.at / SIM_US);
     const struct turn *own = turn_at(facts, turn);
     if (turn == 0) {
         return;
     }
     if (sent > 0 && own->kind == TURN_THREAD) {
-        turn = tell_sending(account, DECISIVE, sent);
+        turn = aim_at_sending(facts, sent).turn;
+    }
+    if (sent > 0 && own->kind == TURN_THREAD && inquiry->kind == INTO_MISTAKE) {
+        tell_sending(account, DECISIVE, sent);
     } else if (own->kind != TURN_MAKE || !tell_restart_before(account, turn)) {
         const struct code_site *place = inquiry->place;
         const struct code_map *code = account->sources->code;
@@ -184,7 +192,7 @@ void explain_moment(struct account *account)
                       .row = code_row_of(code, place->function, place->line)});
     }
     if (inquiry->kind == INTO_STALL && own->kind == TURN_HANDLER) {
-        tell_turn(account, LIKELY,
+        tell_turn(account, DECISIVE,
                   (struct aim){.turn = resumer_of(facts, own->call)});
         tell_sending(account, LIKELY, own->call);
     }

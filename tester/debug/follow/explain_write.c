@@ -88,46 +88,6 @@ static void tell_event(struct search *search, enum weight weight,
              LABEL_OF(facts, event->write));
 }
 
-/* A clerk that changes its request for a retry defeats the duplicate table. */
-static void tell_changed_request(struct search *search,
-                                 const struct clerk_op *op)
-{
-    const struct facts *facts = search->facts;
-    uint32_t first = 0;
-    for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
-        if (!is_request_of(facts, i, op)) {
-            continue;
-        }
-        const struct journal_call *call = call_at(facts, i);
-        first = first > 0 ? first : i;
-        if (call->method == call_at(facts, first)->method &&
-            call->request != call_at(facts, first)->request) {
-            struct aim aim = aim_at_sending(facts, i);
-            aim.style = AIM_DATA;
-            struct text text = account_turn(search->account, DECISIVE, aim);
-            text_put(&text, "first sent %s, but retried with %s",
-                     text_at(facts, call_at(facts, first)->request),
-                     text_at(facts, call->request));
-            return;
-        }
-    }
-}
-
-/* The clerk may have taken a refusal or a failure for a success. */
-static void tell_return(struct search *search, enum weight weight,
-                        const struct clerk_op *op)
-{
-    const struct facts *facts = search->facts;
-    uint32_t last = last_request(facts, op, false);
-    uint32_t turn = resumer_of(facts, last);
-    if (turn > 0 && op->returned != NEVER) {
-        struct text text =
-            account_turn(search->account, weight, (struct aim){.turn = turn});
-        text_put(&text, "got %s reply to its last request for %s, and returned",
-                 call_at(facts, last)->has_returned ? "a" : "no", op->text);
-    }
-}
-
 static void tell_get(struct search *search, enum weight weight)
 {
     if (search->read > 0 &&
@@ -173,56 +133,6 @@ static uint32_t last_chance(const struct search *search, uint32_t life,
     return restorer;
 }
 
-/* The last turn of a life that has taken state from a server of its own kind,
- * and not for a clerk. One that has changed the store counts first. */
-static uint32_t last_transfer(const struct search *search, uint32_t life,
-                              uint32_t before)
-{
-    const struct facts *facts = search->facts;
-    uint32_t tried = 0, found = 0;
-    bool is_transfer = false;
-    for (uint32_t i = facts->effects.count; i-- > 0;) {
-        uint32_t number = facts->effects.at[i].after;
-        const struct journal_write *write = write_at(facts, number);
-        const struct journal_cell *cell = cell_of(facts, number);
-        if (write->at < search->write->called) {
-            break;
-        }
-        if (cell->life != life || write->order > before ||
-            !facts->fields[cell->field].is_state) {
-            continue;
-        }
-        if (write->turn != tried) {
-            uint32_t partner = partner_of(facts, write->turn);
-            tried = write->turn;
-            is_transfer =
-                partner > 0 &&
-                life_of(facts, partner)->role == life_of(facts, tried)->role &&
-                call_at(facts, cause_of(facts, partner))->from < facts->servers;
-        }
-        if (is_transfer && cell->field == search->account->store_field) {
-            return number;
-        }
-        found = found == 0 && is_transfer ? number : found;
-    }
-    return found;
-}
-
-static void tell_transfer(struct search *search, enum weight weight,
-                          uint32_t life, uint32_t before)
-{
-    const struct facts *facts = search->facts;
-    uint32_t turn = write_at(facts, last_transfer(search, life, before))->turn;
-    if (turn > 0 && !account_has(search->account, turn)) {
-        struct text text = account_turn(search->account, weight,
-                                        (struct aim){turn, .style = AIM_DATA});
-        text_put(&text, "took state from server %d, and ",
-                 turn_at(facts, partner_of(facts, turn))->host);
-        put_effects(&text, facts, turn);
-        tell_origin(search->account, PROMOTED, turn);
-    }
-}
-
 static void tell_refusal(struct search *search, uint32_t number)
 {
     const struct facts *facts = search->facts;
@@ -234,7 +144,7 @@ static void tell_refusal(struct search *search, uint32_t number)
              is_snapshot ? "a snapshot with the value" : "the value");
     put_effects(&text, facts, number);
     if (!is_snapshot) {
-        tell_transfer(search, DECISIVE, turn_at(facts, number)->life,
+        tell_transfer(search->account, DECISIVE, turn_at(facts, number)->life,
                       turn_at(facts, number)->order);
         tell_inputs(search->account, LIKELY, number, 1);
         tell_origin(search->account, ASIDE, number);
@@ -344,7 +254,7 @@ static void tell_absence(struct search *search, const struct whereabout *first,
     const struct whereabout *last =
         whereabout_before(&search->places, first->life, until);
     tell_event(search, LIKELY, last);
-    tell_transfer(search, PROMOTED, own->life, until);
+    tell_transfer(search->account, PROMOTED, own->life, until);
     tell_inputs(search->account, ASIDE, reader, 1);
 }
 
@@ -449,7 +359,8 @@ static void tell_execution(struct search *search)
         tell_get(search, LIKELY);
     } else {
         tell_inputs(search->account, LIKELY, turn, 1);
-        tell_return(search, is_entry ? ASIDE : LIKELY, search->write);
+        tell_last_reply(search->account, is_entry ? ASIDE : LIKELY,
+                        search->write);
     }
 }
 
@@ -464,13 +375,13 @@ static void tell_lack(struct search *search)
     const struct whereabout *first = whereabout_first(&search->places, STORED);
     if (search->read == 0 ||
         search->read != last_request(facts, &facts->survey->failed, false)) {
-        tell_return(search, DECISIVE, &facts->survey->failed);
+        tell_last_reply(search->account, DECISIVE, &facts->survey->failed);
     }
     if (!first || write_at(facts, first->write)->at > search->write->returned) {
         if (search->ack > 0) {
             tell_execution(search);
         } else {
-            tell_return(search, DECISIVE, search->write);
+            tell_last_reply(search->account, DECISIVE, search->write);
         }
     } else if (search->read > 0 && is_held(&search->places, life, order)) {
         struct text text =
@@ -479,7 +390,7 @@ static void tell_lack(struct search *search)
         tell_event(search, LIKELY,
                    whereabout_before(&search->places, life, order));
         tell_inputs(search->account, ASIDE, reader, 1);
-        tell_return(search, ASIDE, &facts->survey->failed);
+        tell_last_reply(search->account, ASIDE, &facts->survey->failed);
     } else if (search->read > 0 && tell_loss(search, life, order)) {
         tell_event(
             search, facts->has_groups || !facts->has_log ? LIKELY : ASIDE,
@@ -515,7 +426,7 @@ static void tell_executions(struct search *search)
             text = account_turn(search->account, LIKELY,
                                 aim_at_guards(facts, first));
             text_put(&text, "executed the write");
-            tell_changed_request(search, search->write);
+            tell_changed_request(search->account, search->write);
             tell_inputs(search->account, LIKELY, turn, 1);
             return;
         }
@@ -547,7 +458,7 @@ static void tell_repeat(struct search *search)
         whereabout_of(&search->places, STORED, again->life, order);
     const struct whereabout *first = whereabout_first(&search->places, STORED);
     tell_event(search, DECISIVE, again);
-    tell_changed_request(search, search->write);
+    tell_changed_request(search->account, search->write);
     if (own && restores(turn_at(facts, own->turn))) {
         own = whereabout_in_group(&search->places,
                                   life_of(facts, own->turn)->group);
@@ -624,8 +535,8 @@ static void tell_result(struct search *search)
         tell_answer(search->account, DECISIVE, search->read, NULL);
         tell_inputs(search->account, LIKELY, reader, 2);
     }
-    tell_changed_request(search, &facts->survey->failed);
-    tell_return(search, LIKELY, &facts->survey->failed);
+    tell_changed_request(search->account, &facts->survey->failed);
+    tell_last_reply(search->account, LIKELY, &facts->survey->failed);
 }
 
 void explain_write(struct account *account)

@@ -107,11 +107,22 @@ static bool has_any(const char *text, const char *const *words)
     return *words != NULL;
 }
 
+static bool is_in_word(char c)
+{
+    return isalnum((unsigned char)c) || c == '_';
+}
+
 static bool begins_with_word(const char *text, const char *word)
 {
-    size_t size = strlen(word);
-    return begins(text, word) && !isalnum((unsigned char)text[size]) &&
-           text[size] != '_';
+    return begins(text, word) && !is_in_word(text[strlen(word)]);
+}
+
+bool has_word(const char *text, const char *word)
+{
+    while (*text != '\0' && !begins_with_word(text, word)) {
+        text += 1 + (is_in_word(*text) ? strcspn(text + 1, " ()[],;!-") : 0);
+    }
+    return *text != '\0';
 }
 
 /* As in "if (op->kind == GET)" and "if (found != NULL)". */

@@ -39,6 +39,9 @@ void source_lines_open(struct source_lines *all,
                        const struct variables *variables);
 void source_lines_close(struct source_lines *all);
 
+/* Does the text have this identifier? */
+bool has_word(const char *text, const char *word);
+
 /* The statement to which a line belongs; an empty routine one if unknown. */
 struct statement statement_at(const struct source_lines *all, uint16_t file,
                               uint32_t line);

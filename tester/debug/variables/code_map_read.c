@@ -137,14 +137,6 @@ static bool is_generated(const char *name, const struct code_row *rows,
     return is_named;
 }
 
-static uint64_t number_of(Dwarf_Die *die, unsigned name)
-{
-    Dwarf_Attribute attribute;
-    Dwarf_Word word = 0;
-    return dwarf_formudata(dwarf_attr(die, name, &attribute), &word) == 0 ? word
-                                                                          : 0;
-}
-
 /* The helpers of the labs are inlined. Their code counts as the line that calls
  * them, which is that of the outermost call around this offset. */
 static void take_caller(struct reading *in, Dwarf_Die scope,
@@ -160,9 +152,9 @@ static void take_caller(struct reading *in, Dwarf_Die scope,
                    : dwarf_siblingof(&scope, &scope) == 0;
     }
     if (more && dwarf_getsrcfiles(in->unit, &files, &count) == 0) {
-        size_t file = number_of(&scope, DW_AT_call_file);
+        size_t file = die_number(&scope, DW_AT_call_file);
         row->file = number_file(in, dwarf_filesrc(files, file, NULL, NULL));
-        row->line = (uint32_t)number_of(&scope, DW_AT_call_line);
+        row->line = (uint32_t)die_number(&scope, DW_AT_call_line);
     }
 }
 

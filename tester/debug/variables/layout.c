@@ -29,14 +29,6 @@ struct reading {
 
 /* ---- Entries of DWARF ----------------------------------------------------*/
 
-static uint64_t number_of(Dwarf_Die *die, unsigned name)
-{
-    Dwarf_Attribute attribute;
-    Dwarf_Word word = 0;
-    return dwarf_formudata(dwarf_attr(die, name, &attribute), &word) == 0 ? word
-                                                                          : 0;
-}
-
 static const char *name_of(Dwarf_Die *die)
 {
     const char *name = dwarf_diename(die);
@@ -111,8 +103,8 @@ static bool is_same_type(Dwarf_Die *one, Dwarf_Die *other)
            (name_of(one)[0] != '\0' && dwarf_tag(one) == dwarf_tag(other) &&
             strcmp(name_of(one), name_of(other)) == 0 &&
             size_of(one) == size_of(other) &&
-            number_of(one, DW_AT_decl_line) ==
-                number_of(other, DW_AT_decl_line));
+            die_number(one, DW_AT_decl_line) ==
+                die_number(other, DW_AT_decl_line));
 }
 
 /* A new shape gets its leaves later, so that they lie side by side. */
@@ -134,7 +126,7 @@ static uint32_t shape_of(struct reading *in, Dwarf_Die *type)
 
 static enum leaf_kind kind_of_number(Dwarf_Die *type)
 {
-    switch (number_of(type, DW_AT_encoding)) {
+    switch (die_number(type, DW_AT_encoding)) {
     case DW_ATE_boolean:
         return LEAF_BOOL;
     case DW_ATE_float:
@@ -169,7 +161,7 @@ static bool read_enumerators(struct reading *in, Dwarf_Die *type,
         snprintf(layout->enumerators[at].name, LAYOUT_NAME_BYTES, "%s",
                  name_of(&one));
         layout->enumerators[at].value = leaf_widen(
-            number_of(&one, DW_AT_const_value), width, leaf->is_signed);
+            die_number(&one, DW_AT_const_value), width, leaf->is_signed);
         leaf->count++;
     }
     return true;
@@ -177,7 +169,7 @@ static bool read_enumerators(struct reading *in, Dwarf_Die *type,
 
 static bool is_byte(Dwarf_Die *type)
 {
-    uint64_t encoding = number_of(type, DW_AT_encoding);
+    uint64_t encoding = die_number(type, DW_AT_encoding);
     return encoding == DW_ATE_signed_char || encoding == DW_ATE_unsigned_char;
 }
 
@@ -226,7 +218,7 @@ static bool read_leaf(struct reading *in, Dwarf_Die *type, struct leaf *leaf)
         return read_enumerators(in, type, leaf);
     }
     if (tag == DW_TAG_base_type) {
-        uint64_t encoding = number_of(type, DW_AT_encoding);
+        uint64_t encoding = die_number(type, DW_AT_encoding);
         leaf->kind = kind_of_number(type);
         return fits && encoding != DW_ATE_complex_float &&
                encoding != DW_ATE_decimal_float &&
@@ -266,17 +258,17 @@ static struct leaf named(struct leaf leaf, const char *member)
 static bool enter_member(Dwarf_Die *member, Dwarf_Die *type, struct leaf *leaf)
 {
     *leaf = named(*leaf, name_of(member));
-    leaf->offset += (uint32_t)number_of(member, DW_AT_data_member_location);
+    leaf->offset += (uint32_t)die_number(member, DW_AT_data_member_location);
     leaf->size = size_of(type);
-    leaf->bits = (uint32_t)number_of(member, DW_AT_bit_size);
+    leaf->bits = (uint32_t)die_number(member, DW_AT_bit_size);
     if (leaf->bits == 0) {
         return true;
     }
     /* DWARF 4 counts from the most significant bit of the storage unit. */
     uint64_t bit = dwarf_hasattr(member, DW_AT_data_bit_offset)
-                       ? number_of(member, DW_AT_data_bit_offset)
+                       ? die_number(member, DW_AT_data_bit_offset)
                        : 8 * (uint64_t)leaf->size - leaf->bits -
-                             number_of(member, DW_AT_bit_offset);
+                             die_number(member, DW_AT_bit_offset);
     leaf->offset += (uint32_t)(bit / 8);
     leaf->first_bit = (uint32_t)(bit % 8);
     leaf->size = (leaf->first_bit + leaf->bits + 7) / 8;

@@ -175,7 +175,7 @@ const char *cxx_name(Dwarf_Die *function, int *length)
     return name;
 }
 
-static Dwarf_Word number_of(Dwarf_Die *die, unsigned name)
+uint64_t die_number(Dwarf_Die *die, unsigned name)
 {
     Dwarf_Attribute attribute;
     Dwarf_Word word = 0;
@@ -209,8 +209,8 @@ int cxx_functions_find(const struct cxx_functions *functions, uint64_t offset,
             *call = (struct cxx_call){.path = path, .line = number};
             call->function = cxx_name(&chain[depth], &call->function_length);
         }
-        number = (int)number_of(&chain[depth], DW_AT_call_line);
-        path = dwarf_filesrc(files, number_of(&chain[depth], DW_AT_call_file),
+        number = (int)die_number(&chain[depth], DW_AT_call_line);
+        path = dwarf_filesrc(files, die_number(&chain[depth], DW_AT_call_file),
                              NULL, NULL);
     }
     return count;

@@ -31,6 +31,9 @@ struct cxx_call {
 int cxx_functions_find(const struct cxx_functions *functions, uint64_t offset,
                        struct cxx_call *calls, int max, Dwarf_Die *unit);
 
+/* The value of a numeric attribute; 0: the entry has none. */
+uint64_t die_number(Dwarf_Die *die, unsigned name);
+
 /* Is this a unit of C++? */
 bool cxx_is_unit(Dwarf_Die *unit);
 

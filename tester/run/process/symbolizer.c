@@ -154,14 +154,6 @@ static void put_line(Dwarf_Die *unit, uint64_t offset, struct code_place *place)
     }
 }
 
-static int number_of(Dwarf_Die *die, unsigned name)
-{
-    Dwarf_Attribute attribute;
-    Dwarf_Word word = 0;
-    dwarf_formudata(dwarf_attr(die, name, &attribute), &word);
-    return (int)word;
-}
-
 /* Store the line of the call of an inlined function: it lies in the function
  * that is found next. */
 static void put_call(Dwarf_Die *unit, Dwarf_Die *inlined,
@@ -169,8 +161,8 @@ static void put_call(Dwarf_Die *unit, Dwarf_Die *inlined,
 {
     Dwarf_Files *files;
     size_t count;
-    int file = number_of(inlined, DW_AT_call_file);
-    place->line = number_of(inlined, DW_AT_call_line);
+    int file = (int)die_number(inlined, DW_AT_call_file);
+    place->line = (int)die_number(inlined, DW_AT_call_line);
     if (dwarf_getsrcfiles(unit, &files, &count) == 0) {
         const char *path = dwarf_filesrc(files, (size_t)file, NULL, NULL);
         if (path) {

@@ -41,7 +41,7 @@ build() {
 data_of() { sed -n '/^<script id="data"/,/^<\/script>/p' "$1" | sed '1d; $d' >"$1.json"; }
 build plain.so '' && build lines.so --lines || exit 2
 failing=(TestFailAgree2B --seed 1)
-why=(why "${failing[@]}" --seconds 1 --verbose --impl ./plain.so)
+why=(why "${failing[@]}" --seconds 3600 --verbose --impl ./plain.so)
 
 # ---- The final variables
 shows 1 '^  your variables at [0-9.]+ s:$' test TestFailAgree2B TestRejoin2B --impl ./plain.so --verbose
@@ -56,7 +56,7 @@ shows 0 '^1 passed' test TestInitialElection2A --impl ./plain.so
 has_no variables
 
 # ---- The whole table, and what one server did
-shows 1 '^your variables at' "${why[@]}" --lines-impl ./lines.so
+shows 1 '^your variables at' "${why[@]}" --server 2 --lines-impl ./lines.so
 has '^  odd +5 +5 +5$'
 has '^  motto +"</script>" '
 has '^  unset\[\] +\(unset\) 3 '
@@ -69,11 +69,11 @@ has '^  ring\[\]\.id +0 +0 +0$'
 has '^  endless +\(linked, too long\) '
 has '^  starts .*2'
 has_no '^  (self|record_unit|config)'
-has "^[> .]+$(line_of 'int stored = 0;') \| +int stored = 0;$"
-has_no $'\033'
-shows 1 '^what your code did before the failure:' "${why[@]}" --server 2 --lines-impl ./lines.so
+has '^what your code did before the failure:'
 has 'server 2, in [a-z_]+\(\), got \{term:1, success:true.* from server . for its AppendEntries'
 has_no '^  at .* s server [01],'
+shows 1 "^[> .]+$(line_of 'int stored = 0;') \| +int stored = 0;$" "${why[@]}" --lines-impl ./lines.so
+has_no $'\033'
 shows 1 '^lines are not shown for a compiled plug-in' why "${failing[@]}" --seconds 1 --impl ./plain.so --server 2
 has '^  saved.log_count +1 +2 +2$'
 

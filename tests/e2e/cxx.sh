@@ -137,7 +137,8 @@ has 'modules are not supported'
 
 holds 'raftlab new --c++' "$lab" new --c++ mine
 expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1 CXXFLAGS=-Werror
-expect 0 '^ +role +LAB_FOLLOWER' make -s -C mine why
+expect 0 '^ +role +LAB_FOLLOWER' make -s -C mine why ARGS=--verbose
+has '^      in ask_for_vote\(\), raft.cpp:'
 printf '%s\n' '#if __has_include(<absent>)' '#include <absent>' '#endif' >>mine/raft.cpp
 expect 2 'no connected server became leader' make -s -C mine 2A SEEDS=1
 cp "$root/course/labs/raft/raft.cpp" mine

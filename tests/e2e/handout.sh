@@ -134,7 +134,7 @@ expect 0 '^1 passed' student raft run SEEDS=1
 expect 0 'http://127.0.0.1' until_served student raft play
 expect 0 '^Open build/figure-8.html ' student raft play STORY=figure-8
 expect 0 '\[glossary\]\(\.\./raftlab/docs/glossary.md\)' cat "$kit/raft/README.md"
-expect 0 '^ +request: \{term:1' cat "$kit/DEBUGGING.md"
+expect 0 'got \{term:1, vote_granted:true\}' cat "$kit/DEBUGGING.md"
 has '\[glossary\]\(raftlab/docs/glossary.md\)'
 has_no '<!--'
 expect 0 '^ok +headers' student raft doctor

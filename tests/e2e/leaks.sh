@@ -86,7 +86,8 @@ for seed in "${seeds[@]}"; do
     expect 0 says2 grep -aoFf markers <(unzip -p a/gradescope.zip)
 done
 expect 0 '^open.c$' ls h/raftlab/labs/abd/tests
-expect 2 'majority stores \(ABD2\)' make -s -C h/abd next
+expect 2 'TestAbdBasic, seed 1: fail \(ABD2\)' make -s -C h/abd next
+has '^  majority stores: '
 expect 0 'the writer does not wait' make -s -C h/abd explain clean
 
 # ---- The search finds what the staff add ----

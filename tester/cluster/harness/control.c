@@ -151,8 +151,38 @@ void crash_at(struct cluster *c, int server, enum sim_stop_point point,
     tell_step(
         "crash_at", server,
         ARGS(WORD("point", point, stop_point_text(point)), NUMBER("nth", nth)));
+    lab_server(c->lab, server)->pauses_in = 0;
     sim_node_stop_at(node_of(c, server), point, nth, crash_stopped,
                      lab_server(c->lab, server));
+}
+
+/* A later life may stop while the test waits for it to start. */
+static void keep_stopped(void *argument)
+{
+    struct server *server = argument;
+    if (server->pauses_in == server->life) {
+        tell_step("pause", server->index, NO_ARGS);
+    } else {
+        sim_node_resume(server->node);
+    }
+    server->pauses_in = 0;
+}
+
+void pause_at(struct cluster *c, int server, enum sim_stop_point point,
+              uint64_t nth)
+{
+    struct server *victim = lab_server(c->lab, server);
+    tell_step(
+        "pause_at", server,
+        ARGS(WORD("point", point, stop_point_text(point)), NUMBER("nth", nth)));
+    victim->pauses_in = nth > 0 ? victim->life : 0;
+    sim_node_stop_at(victim->node, point, nth, keep_stopped, victim);
+}
+
+bool is_pause_planned(const struct cluster *c, int server)
+{
+    const struct server *victim = lab_server(c->lab, server);
+    return victim->life > 0 && victim->pauses_in == victim->life;
 }
 
 uint64_t points_passed(const struct cluster *c, int server,

@@ -71,6 +71,12 @@ void share_random(struct cluster *c, int server, int other);
 void crash_at(struct cluster *c, int server, enum sim_stop_point point,
               uint64_t nth);
 
+/* Pause it there instead, unless it has restarted by then. This replaces a
+ * crash_at(), and the other way round. */
+void pause_at(struct cluster *c, int server, enum sim_stop_point point,
+              uint64_t nth);
+bool is_pause_planned(const struct cluster *c, int server);
+
 /* How often it has passed a stop point since the last crash_at(), in all
  * lives. */
 uint64_t points_passed(const struct cluster *c, int server,

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/long_wait.h"
 #include "tester/cluster/harness/test_thread.h"
 
 enum { CALLS_AT_ONCE_MOST = 10000000 };
@@ -93,10 +94,10 @@ void test_sleep(uint64_t ms)
     const uint64_t most_ms = OWN_TIME_LIMIT_S_MOST * UINT64_C(1000);
     const struct lab *lab = lab_running();
     /* A negative difference of two times wraps around, and does not wait. */
-    bool crosses =
-        !sim_is_real() && sim_thread_id() == test.body_thread &&
-        (int64_t)ms > 0 &&
-        sim_now() / SIM_MS + ms > lab_time_limit(lab->test, lab->run) / SIM_MS;
+    bool crosses = !sim_is_real() && sim_thread_id() == test.body_thread &&
+                   (int64_t)ms > 0 &&
+                   (sim_now() - time_passed()) / SIM_MS + ms >
+                       lab_time_limit(lab->test, lab->run) / SIM_MS;
     if (crosses && !test.postponed_ms && (ms > most_ms || body_is_alone(lab))) {
         test.postponed_ms = ms;
     }

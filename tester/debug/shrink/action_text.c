@@ -7,9 +7,12 @@
 #include "tester/cluster/harness/own.h"
 #include "tester/debug/diagnose/traffic.h"
 
+/* A sleep replaces an action that is left out, and would cost more than
+ * pass_time(). */
 bool is_action(const struct call *call)
 {
-    return !call->kind || call->kind->sentence;
+    return !call->kind ||
+           (call->kind->sentence && call->kind->kind != STEP_PASS_TIME);
 }
 
 bool is_workload(const struct call *call)

@@ -56,6 +56,16 @@ static bool make_strike(const struct event *struck, int servers,
     return call_of_event(&step, servers, action, error, sizeof(error));
 }
 
+static void hasten(struct call *losses, size_t count, const struct event *event)
+{
+    struct step_facts facts = step_facts_of(-1, event->step.args);
+    for (size_t i = 0; i < count; i++) {
+        if (losses[i].kind->kind == STEP_STRIKE && facts.args[0]-- == 0) {
+            losses[i].args[5] = facts.args[1];
+        }
+    }
+}
+
 size_t losses_read(struct tape *tape, int servers,
                    struct call losses[LOSSES_MAX])
 {
@@ -70,6 +80,9 @@ size_t losses_read(struct tape *tape, int servers,
         } else if (event->kind == EVENT_THREAD &&
                    strcmp(event->step.name, "struck") == 0) {
             count += make_strike(event, servers, &losses[count]);
+        } else if (event->kind == EVENT_THREAD &&
+                   strcmp(event->step.name, "hastened") == 0) {
+            hasten(losses, count, event);
         }
     }
     free(numbers);

@@ -7,7 +7,7 @@
 #define TESTER_CLUSTER_HARNESS_OWN_H
 
 #define RAFTLAB_HARNESS
-#include "labapi/test_more.h"
+#include "labapi/test_rounds.h"
 #include "tester/cluster/harness/test.h"
 
 enum { OWN_TIME_LIMIT_S_MOST = 36000 };

@@ -28,7 +28,8 @@ struct kv_workload {
     const unsigned *shares;               /* by enum clerk_function */
     bool has_odd_values;
     uint64_t pause_ms;
-    bool stops;
+    int rush; /* operations that are left */
+    bool stops, has_new_clerks;
 };
 
 /* ---- Keys and values -----------------------------------------------------*/
@@ -154,13 +155,36 @@ static void operate(struct cluster *c, struct user *user)
     bytes_free(&value);
 }
 
+/* Such a put neither makes a value long nor hides a repeated write. */
+static void put_aside(struct cluster *c, const struct user *user)
+{
+    struct client *client =
+        user->workload->has_new_clerks ? client_new(c, NULL) : user->client;
+    struct bytes key = bytes_of_text("another"), value = bytes_of_text("v");
+    if (client->impl->versioned_put) {
+        client_put_bytes(c, client, key, value, 0);
+    } else {
+        struct bytes old = client_call(c, client, CLERK_PUT, key, value);
+        bytes_free(&old);
+    }
+    if (client != user->client) {
+        client_free(c, client);
+    }
+}
+
 static void run_user(struct cluster *c, void *argument)
 {
     struct user *user = argument;
-    const struct kv_workload *workload = user->workload;
+    struct kv_workload *workload = user->workload;
     while (!workload->stops) {
-        operate(c, user);
-        sleep_ms(lab_random(c, workload->pause_ms + 1));
+        if (workload->rush == 0 || user != workload->users) {
+            operate(c, user);
+            sleep_ms(lab_random(c, workload->pause_ms + 1));
+        } else if (workload->rush-- % 32 == 0) {
+            operate(c, user);
+        } else {
+            put_aside(c, user);
+        }
     }
     user->is_busy = false;
 }
@@ -203,6 +227,21 @@ void workload_start(struct cluster *c, struct kv_workload *workload,
         user->is_busy = true;
         user->helper = spawn(c, run_user, user);
     }
+}
+
+void workload_rush(struct kv_workload *workload, int count, bool new_clerks,
+                   uint64_t pause_ms)
+{
+    workload->rush = count;
+    workload->has_new_clerks = new_clerks;
+    if (pause_ms > workload->pause_ms) {
+        workload->pause_ms = pause_ms;
+    }
+}
+
+bool workload_is_rushing(const struct kv_workload *workload)
+{
+    return workload->rush > 0;
 }
 
 bool workload_is_busy(const struct kv_workload *workload)

@@ -5,6 +5,8 @@
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/cluster.h"
+#include "tester/cluster/harness/control.h"
+#include "tester/cluster/harness/own.h"
 #include "tester/labs/nemesis.h"
 #include "tester/labs/registry.h"
 
@@ -66,6 +68,46 @@ SWARM_TEST(TestSwarmFive, "the same with five", .servers = 5, .snapshots = true)
 SWARM_TEST(TestSwarmWholeLogs, "the same without snapshots", .servers = 5)
 {
     swarm_raft(c);
+}
+
+static void offer_to_all(struct cluster *c)
+{
+    for (int i = 0; i < server_count(c); i++) {
+        submit(c, i, random_value(c));
+    }
+}
+
+static void agree_on_one(struct cluster *c)
+{
+    agree(c, random_value(c), ALL_SERVERS, RETRY);
+}
+
+static void play_rounds(struct cluster *c, int rounds,
+                        struct round_limits limits)
+{
+    limits.late_ms = 4000; /* R21 */
+    limits.crashes_again = true;
+    test_use_rounds(c, limits.outage_s > 0, &limits);
+    set_long_stalls(c, false);
+    agree_on_one(c);
+    test_play_episode(c, &(struct episode_plan){
+                             agree_on_one, .timeout_ms = 500,
+                             .act = offer_to_all, .rounds = rounds,
+                             .crashes = server_count(c), .duplicates = true});
+}
+
+SWARM_TEST(TestDenseRaft, "servers crash again and again", .servers = 3,
+           .snapshots = true)
+{
+    play_rounds(c, 4, (struct round_limits){.outage_s = 0});
+}
+
+SWARM_TEST(TestAbsencesRaft,
+           "servers return after many commands, or up to an hour", .servers = 3,
+           .snapshots = true)
+{
+    play_rounds(c, 2,
+                (struct round_limits){.outage_s = 3600, .operations = 400});
 }
 
 /* ---- With a key/value service -------------------------------------------*/

@@ -12,16 +12,189 @@
 #include "labrpc/flow.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
+#include "tester/cluster/harness/test_thread.h"
+#include "tester/cluster/scenario/live.h"
 #include "tester/cluster/scenario/play.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/diagnose/diagnosis.h"
-#include "tester/debug/playground/solution.h"
-#include "tester/debug/playground/timers.h"
+#include "tester/debug/variables/variables.h"
 #include "tester/debug/view/picture.h"
 #include "tester/debug/view/quote.h"
+#include "tester/run/process/runner.h"
 #include "tester/run/report/findings.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/setup/building.h"
+#include "tester/run/setup/from_source.h"
+#include "tester/run/setup/implementation.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/util/files.h"
+#include "tester/util/hash.h"
+#include "tester/util/seal.h"
+#include "tester/util/text.h"
+
+/* ---- The solution, as it is on disk now -----------------------------------*/
+
+static struct options to_build(const struct options *options)
+{
+    return (struct options){.program = options->program,
+                            .names = &options->impl,
+                            .name_count = 1,
+                            .grade = options->grade,
+                            .weak_cage = true,
+                            .quiet = true};
+}
+
+/* A text that changes whenever options->impl is edited. It is empty for the
+ * reference, and for files that cannot be read. */
+static struct digest solution_stamp(const struct options *options)
+{
+    struct digest stamp = {""};
+    if (options->impl && from_source_applies(options->impl)) {
+        struct submission submission;
+        struct options build = to_build(options);
+        if (building_read(&build, &submission)) {
+            stamp = submission.hash;
+        }
+        submission_free(&submission);
+    } else if (options->impl) {
+        snprintf(stamp.hex, sizeof(stamp.hex), "%s",
+                 hash_file_or_empty(options->impl).text);
+    }
+    return stamp;
+}
+
+/* A plug-in gets its name in the cache only after it has passed all checks, so
+ * that later clicks can skip them. */
+static bool build_and_check(const struct options *options, const char *cache,
+                            const char *plugin)
+{
+    struct implementation impl;
+    char *draft = text_of("%s/%d.so", cache, (int)getpid());
+    struct options build = to_build(options), built = *options;
+    build.output_path = built.impl = draft;
+    folder_clear(cache, "*.so");
+    bool usable = building_run(&build) == STATUS_PASSED &&
+                  implementation_open(&built, &impl);
+    if (usable) {
+        implementation_close(&impl);
+        if (rename(draft, plugin) != 0) {
+            complain("cannot write %s: %s", plugin, strerror(errno));
+            usable = false;
+        }
+    }
+    free(draft);
+    return usable;
+}
+
+/* Open the solution that has this stamp. Sources are compiled into the folder
+ * `cache`, unless their plug-in is still there. False: the reason, such as the
+ * compiler's messages, has been printed to standard error. */
+static bool solution_open(const struct options *options,
+                          const struct digest *stamp, const char *cache,
+                          struct implementation *impl)
+{
+    if (!options->impl || !from_source_applies(options->impl)) {
+        return implementation_open(options, impl);
+    }
+    if (stamp->hex[0] == '\0') {
+        return false; /* solution_stamp() has said why */
+    }
+    char *plugin = text_of("%s/%s.so", cache, stamp->hex);
+    bool opened = (access(plugin, F_OK) == 0 ||
+                   build_and_check(options, cache, plugin)) &&
+                  implementation_open_unprobed(plugin, false, impl);
+    free(plugin);
+    return opened;
+}
+
+/* Record the variables of a job that has ended with this verdict, as
+ * variables_take() does. The build that reports lines is cached, too. A run
+ * that had to be stopped leaves *variables as it is. */
+static void solution_variables(const struct options *options,
+                               const struct implementation *impl,
+                               struct runner_job job,
+                               const struct verdict *verdict,
+                               struct variables *variables)
+{
+    struct options cached = *options, build = to_build(options);
+    struct recordable solution = recordable_of(&cached, impl);
+    /* It lies beside the plug-in, and is removed with that. */
+    char *lined = text_of("%s.lines.so", impl->path);
+    build.output_path = lined;
+    build.lines = true;
+    if (solution.impl && from_source_applies(options->impl) &&
+        (access(lined, F_OK) == 0 || building_run(&build) == STATUS_PASSED)) {
+        cached.lines_impl = lined;
+    }
+    if (!verdict_is_costly(verdict->kind)) {
+        variables_take(variables, &solution, job, verdict->run.hash,
+                       verdict->run.steps, WANT_WRITES);
+    }
+    recordable_close(&solution);
+    free(lined);
+}
+
+/* ---- When each server would next send -------------------------------------*/
+
+static const struct lab_test *played;
+
+/* The run needs no tape, so that descriptor carries the answer. */
+static void play_and_look(struct cluster *c)
+{
+    int ms[SCENARIO_SERVERS_MAX] = {0};
+    played->body(c);
+    live_look_ahead(c, ms);
+    if (write(RUNNER_TRACE_FD, ms, sizeof(ms)) != (ssize_t)sizeof(ms)) {
+        _exit(1); /* the page then gets no timers */
+    }
+}
+
+static void run_without_tape(const struct runner_job *job,
+                             struct verdict *verdict, void *context)
+{
+    struct lab_test test = *job->test;
+    struct lab_run run = job->run;
+    (void)context;
+    close(RUNNER_VERDICT_FD);
+    played = job->test;
+    test.body = play_and_look;
+    run.tape_fd = 0;
+    lab_test_run(&test, &run, verdict);
+}
+
+/* Play the job's scenario in the cage, let all clocks run on while no message
+ * arrives, and block until that is done. Then write the member "timers" of a
+ * JSON object, after a comma: each server's milliseconds until its next
+ * request, or -1 if it sends none. Writes nothing if the run does not get that
+ * far. */
+static void timers_write(struct runner_job job, struct runner_options limits,
+                         FILE *to)
+{
+    int ms[SCENARIO_SERVERS_MAX];
+    const struct scenario *scenario = job.test->scenario;
+    /* Clocks stand still only between steps that have no groups or times. */
+    FILE *answer = scenario->groups == 0 && scenario->steps[0].at_ns == 0
+                       ? tmpfile()
+                       : NULL;
+    if (!answer) {
+        return;
+    }
+    limits.child = run_without_tape;
+    limits.copies = lab_test_copies(job.test);
+    limits.unexplained = true;
+    job.run.tape_fd = fileno(answer);
+    free(runner_run_one(limits, &job, NULL));
+    if (pread(fileno(answer), ms, sizeof(ms), 0) == (ssize_t)sizeof(ms)) {
+        for (int i = 0; i < scenario->servers; i++) {
+            fprintf(to, "%s%d", i > 0 ? "," : ",\"timers\":[",
+                    ms[i] > 0 && ms[i] <= LOOK_AHEAD_MS ? ms[i] : -1);
+        }
+        putc(']', to);
+    }
+    fclose(answer);
+}
+
+/* ---- The answer -----------------------------------------------------------*/
 
 enum {
     CPU_S = 5, /* somebody is waiting; 1000 steps take less than 1 s */

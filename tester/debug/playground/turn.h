@@ -3,7 +3,7 @@
  * error, and returns early after SIGTERM. Call it once in a process.
  *
  * The answer is a JSON object. Its texts have one character for each byte.
- *     stamp       solution.h
+ *     stamp       changes whenever the solution is edited
  *     messages    what the compiler and raftlab had to say
  * If the scenario could be run, it also has:
  *     has_service            the solution is a key/value service
@@ -23,7 +23,7 @@ enum turn_kind {
     TURN_RUN,
     TURN_VARIABLES, /* also record those, which doubles the cost */
     TURN_STORY,     /* also those, and look for a forbidden step */
-    TURN_TIMERS,    /* answer with "timers" in place of the run: timers.h */
+    TURN_TIMERS,    /* answer with "timers" in place of the run */
 };
 
 /* Play the text of a scenario from its start, in the cage. cache: a folder for

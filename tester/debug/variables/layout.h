@@ -102,10 +102,6 @@ static inline uint64_t leaf_widen(uint64_t bits, uint32_t width, bool is_signed)
     return is_signed ? (bits ^ sign) - sign : bits;
 }
 
-/* Fill in `functions`, for layout_read(): layout_code.c. */
-struct Dwarf;
-void layout_read_functions(struct layout *layout, struct Dwarf *dwarf);
-
 /* Does the code at this offset belong to the C++ library? */
 bool layout_is_library(const struct layout *layout, uint32_t offset);
 

@@ -5,11 +5,8 @@
 #include <string.h>
 
 #include "sim/site.h"
-#include "tester/debug/diagnose/guess.h"
 #include "tester/debug/diagnose/ledger.h"
-#include "tester/debug/diagnose/script.h"
-#include "tester/debug/diagnose/traffic.h"
-#include "tester/debug/diagnose/turning.h"
+#include "tester/debug/diagnose/witness.h"
 #include "tester/debug/view/forms.h"
 
 static struct witness *witness_new(int servers, bool with_sites)

@@ -10,12 +10,12 @@
  *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
  *                    the first step that Figure 2 forbids
  *     holdings.c     what messages show of a log that is not saved
- *     traffic.h      who called whom; stall.c has what else did not happen
- *     turning.h      the moment at which progress stopped
- *     names.c        a proposal for RAFT_NAMES(); guess.h checks it
+ *     traffic.c      who called whom; stall.c has what else did not happen
+ *     turning.c      the moment at which progress stopped
+ *     names.c        a proposal for RAFT_NAMES(); guess.c checks it
  *     ledger.h       what was seen of a service; operations.c tells it
  *     waiting.c      the clerk that waits, and what it keeps hearing
- *     script.h       the steps of a directed test, in words */
+ *     script.c       the steps of a directed test, in words */
 #ifndef TESTER_DEBUG_DIAGNOSE_DIAGNOSE_H
 #define TESTER_DEBUG_DIAGNOSE_DIAGNOSE_H
 

@@ -1,9 +1,8 @@
 /* guess.c - checks a guess of RAFT_NAMES() against how the fields behave.
- * Layer: tester/debug/diagnose. See guess.h. */
-#include "tester/debug/diagnose/guess.h"
-
+ * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
+#include "tester/debug/diagnose/witness.h"
 #include "tester/debug/view/forms.h"
 #include "tester/debug/view/map.h"
 #include "tester/util/wire_field.h"

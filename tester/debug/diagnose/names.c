@@ -2,7 +2,7 @@
  * Layer: tester/debug/diagnose. See witness.h.
  *
  * It guesses from the kinds and the order of the fields. No check relies on a
- * guess unless guess.h has confirmed it, or the author has pasted the line. */
+ * guess unless guess.c has confirmed it, or the author has pasted the line. */
 #include "tester/debug/diagnose/witness.h"
 
 #include <string.h>

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "tester/debug/diagnose/ledger.h"
-#include "tester/debug/diagnose/traffic.h"
+#include "tester/debug/diagnose/witness.h"
 #include "tester/util/occurrences.h"
 
 enum { EXCHANGES_SHOWN = 3, SAMPLES = 200 };

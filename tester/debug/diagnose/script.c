@@ -1,10 +1,9 @@
 /* script.c - the steps of a directed test, in words.
- * Layer: tester/debug/diagnose. See script.h. */
-#include "tester/debug/diagnose/script.h"
-
+ * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
 #include "tester/cluster/scenario/play.h"
+#include "tester/debug/diagnose/witness.h"
 
 enum { LINE_BYTES = 200, BEFORE_CAUSE = 14, AFTER_CAUSE = 5 };
 

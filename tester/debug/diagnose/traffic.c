@@ -1,9 +1,8 @@
 /* traffic.c - who called whom before a run ended, and with what.
- * Layer: tester/debug/diagnose. See traffic.h. */
-#include "tester/debug/diagnose/traffic.h"
-
+ * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
+#include "tester/debug/diagnose/witness.h"
 #include "tester/util/quoted.h"
 #include "tester/util/wire_field.h"
 

@@ -1,10 +1,8 @@
 /* turning.c - the moment at which a stalled run stopped making progress.
- * Layer: tester/debug/diagnose. See turning.h. */
-#include "tester/debug/diagnose/turning.h"
-
+ * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
-#include "tester/debug/diagnose/traffic.h"
+#include "tester/debug/diagnose/witness.h"
 
 enum { METHODS_MAX = 4, REQUESTS_KEPT = 256, REFUSALS_LEAST = 3 };
 

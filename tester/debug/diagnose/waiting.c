@@ -5,7 +5,7 @@
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/clients/ownership.h"
 #include "tester/debug/diagnose/ledger.h"
-#include "tester/debug/diagnose/traffic.h"
+#include "tester/debug/diagnose/witness.h"
 
 /* A clerk tries every server, and may ask a controller, within so many calls.
  */

@@ -516,4 +516,68 @@ void put_untrimmed(const struct witness *w, struct text *text);
 void put_hoard(const struct witness *w, struct text *text,
                struct sim_site *site);
 
+/* ---- traffic.c: who called whom before a run ended, and with what ---------*/
+
+/* It needs no names: each field is shown with the range of its values. */
+
+/* Before the run, which will end at this time, and after the witness has begun
+ * to listen. It counts the calls since the test last changed the network, and
+ * at most those of the last 10 s. Unless `is_long`, a short wait is described
+ * by its last 1.5 s, when the cluster has settled. */
+void traffic_follow(const struct witness *w, sim_ns end, bool is_long);
+
+/* After it: add a few lines. Calls within a group are told only `with_raft`,
+ * and only if there are no others. */
+void put_traffic(struct text *text, bool with_raft, bool with_clients);
+
+/* Add " {term: 2, entries: 3 items}" for one message. */
+void put_record(struct text *text, struct record_type *type,
+                struct bytes content);
+
+/* A number that is equal for messages whose BOOL fields are. */
+uint64_t flags_of(struct record_type *type, struct bytes content);
+
+/* ---- turning.c: the moment at which progress stopped ----------------------*/
+
+/* The end of a wait shows only what kept repeating. The mistake usually lies
+ * where the repetition began. Nothing here needs the names of fields. */
+
+/* Before the run, and after the witness has begun to listen. */
+void turning_follow(const struct witness *w);
+
+/* After it, each adds a line and returns its moment, or adds nothing and
+ * returns a moment whose time is 0. */
+
+/* The longest time in which a leader sent nothing, if that breaks R5. */
+struct moment put_silence(struct text *text);
+
+/* The first of the refusals with which a link between two servers ends. */
+struct moment put_first_refusal(struct text *text);
+
+/* ---- script.c: the steps of a directed test, in words ---------------------*/
+
+/* A script plays steps of scenarios, and between them moves single messages.
+ * The former are told as in a scenario, the latter by what they do. */
+
+/* Before the run, and after the witness has begun to listen. */
+void script_follow(const struct witness *w);
+
+/* After it: write numbered lines for the steps that lead to a lapse, which
+ * may be NULL, and for the last ones. "": the test has played no step. */
+void script_tell(const struct claim *cause, char *lines, size_t size);
+
+/* ---- guess.c: checks a guess of RAFT_NAMES() ------------------------------*/
+
+/* The run is read as if the guess had been declared. Each guessed field is
+ * compared with what needs no names: the calls of the test, and lab_state().
+ * A guess fits only if the run has also refuted every other order of these
+ * fields. A bug in one of them therefore costs the step, but falsifies none. */
+
+/* Before the run, and after the witness, which has the guess, has begun to
+ * listen. */
+void guess_follow(const struct witness *w);
+
+/* After it. */
+bool guess_fits(void);
+
 #endif

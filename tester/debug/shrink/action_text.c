@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "tester/cluster/harness/own.h"
-#include "tester/debug/diagnose/traffic.h"
+#include "tester/debug/diagnose/witness.h"
 
 /* A sleep replaces an action that is left out, and would cost more than
  * pass_time(). */

@@ -1,12 +1,12 @@
 /* cmd_search.c - raftlab search: looks for a schedule that breaks a rule.
  * Layer: tester/cli. */
-#include "tester/cli/cmd.h"
-
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cli/cmd.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/search/searching.h"
 #include "tester/debug/view/picture.h"
@@ -44,7 +44,9 @@ static int report(const struct searching *search, struct new_file *file,
         return status;
     }
     bool is_regular = file->temporary != NULL;
-    searching_write(search, file->stream);
+    char *text = searching_scenario(search);
+    fputs(text, file->stream);
+    free(text);
     if (new_file_keep(file) != LAB_OK) {
         complain("cannot write %s: %s", path, strerror(errno));
         return STATUS_USAGE;

@@ -7,9 +7,27 @@
 
 #include <jansson.h>
 
-#include "tester/debug/search/confirm.h"
+#include "tester/debug/search/board.h"
+#include "tester/run/process/runner.h"
 #include "tester/run/report/print.h"
 #include "tester/run/setup/implementation.h"
+
+enum { CONFIRM_SEEDS = 20 };
+
+struct finding {
+    struct scenario_step steps[SEARCH_DEPTH_MAX];
+    size_t count;
+    int servers;
+    uint32_t voters; /* as in a scenario */
+    int failed;      /* at so many seeds; 0: it is none */
+    int seeds; /* that were tried: CONFIRM_SEEDS, or fewer if each takes long */
+    struct verdict verdict; /* of the first of these */
+    uint64_t seed;          /* and its seed */
+};
+
+/* Its steps as a scenario, which borrows them. */
+struct scenario finding_scenario(const struct finding *finding,
+                                 const struct lab_run *run);
 
 /* One search within its bounds. The board is NULL if it has not begun. */
 struct search_pass {
@@ -50,8 +68,8 @@ int searching_run(struct searching *search, const struct options *options,
  */
 void searching_print(const struct searching *search);
 
-/* Write the finding as a scenario. Errors are left in the stream. */
-void searching_write(const struct searching *search, FILE *to);
+/* The finding as the text of a scenario; the caller frees it. */
+char *searching_scenario(const struct searching *search);
 
 /* The same results for a report; the caller owns the object. */
 json_t *searching_json(const struct searching *search);

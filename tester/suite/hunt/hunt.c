@@ -287,12 +287,7 @@ struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
 static bool add_search_result(struct hunt *hunt, const struct searching *search,
                               const char *name)
 {
-    char *text = NULL;
-    size_t size;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
-    searching_write(search, to);
-    fclose(to);
+    char *text = searching_scenario(search);
     struct hunted *hunted = hunt_add_scenario(hunt, HUNTED_FOUND, name, text);
     free(text);
     if (!hunted) {

@@ -2,11 +2,87 @@
  * Layer: tester/run/process. See watchdog.h. */
 #include "tester/run/process/watchdog.h"
 
+#include <dirent.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/types.h>
 #include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "tester/run/cage/cage.h"
-#include "tester/run/process/family.h"
+
+/* ---- What a run and its copies take of the machine ------------------------*/
+
+/* All is 0 without /proc. */
+
+struct family {
+    uint64_t processes;
+    uint64_t bytes; /* a page that several of them share counts for each */
+};
+
+/* What a process has in memory, or had there, with the tables of its pages:
+ * they are large if it touches a little everywhere. 0: it has ended. */
+static uint64_t family_member_bytes(pid_t pid)
+{
+    static const char *const names[] = {"VmRSS:", "VmPTE:", "VmSwap:"};
+    char line[128];
+    uint64_t kib = 0;
+    snprintf(line, sizeof(line), "/proc/%d/status", (int)pid);
+    FILE *file = fopen(line, "re");
+    while (file && fgets(line, sizeof(line), file)) {
+        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+            if (strncmp(line, names[i], strlen(names[i])) == 0) {
+                kib += strtoull(line + strlen(names[i]), NULL, 10);
+            }
+        }
+    }
+    if (file) {
+        fclose(file);
+    }
+    return kib * 1024;
+}
+
+/* Does it wait in a system call for an event, and not for a processor or the
+ * disk? False if that is unknown.
+ * proc(5): the state follows the name, which may hold any character. */
+static bool family_member_sleeps(pid_t pid)
+{
+    char line[128];
+    snprintf(line, sizeof(line), "/proc/%d/stat", (int)pid);
+    FILE *file = fopen(line, "re");
+    size_t size = file ? fread(line, 1, sizeof(line) - 1, file) : 0;
+    if (file) {
+        fclose(file);
+    }
+    line[size] = '\0';
+    const char *name_end = strrchr(line, ')');
+    return name_end && strncmp(name_end, ") S", 3) == 0;
+}
+
+/* The processes of two process groups. No run can leave its group. */
+static struct family family_count(pid_t group, pid_t other_group)
+{
+    struct family family = {0, 0};
+    DIR *all = opendir("/proc");
+    for (struct dirent *entry; all && (entry = readdir(all));) {
+        pid_t pid = (pid_t)atoi(entry->d_name);
+        pid_t its = pid > 0 ? getpgid(pid) : -1;
+        if (its > 0 && (its == group || its == other_group)) {
+            family.processes++;
+            family.bytes += family_member_bytes(pid);
+        }
+    }
+    if (all) {
+        closedir(all);
+    }
+    return family;
+}
+
+/* ---- Watching -------------------------------------------------------------*/
 
 static void stop_child(struct slot *slot, enum runner_stop why)
 {

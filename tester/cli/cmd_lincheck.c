@@ -86,12 +86,10 @@ static const char *advice(const struct work *work,
 static void print_line(const struct work *work, const char *path,
                        enum lin_verdict verdict)
 {
-    bool right = verdict == LIN_LINEARIZABLE;
-    printf("%s: %s%s%s\n", path,
-           !work->look.colour ? ""
-           : right            ? "\033[32m"
-                              : "\033[31m",
-           lin_verdict_text(verdict), work->look.colour ? "\033[0m" : "");
+    printf("%s: ", path);
+    print_word_of_verdict(&work->look, lin_verdict_text(verdict),
+                          verdict == LIN_LINEARIZABLE, 0);
+    putchar('\n');
     fflush(stdout);
 }
 

@@ -407,10 +407,7 @@ void candidate_restore(struct candidate *candidate, const struct terms *terms,
 
 void candidate_close(struct candidate *candidate)
 {
-    if (candidate->scratch) {
-        remove_folder(candidate->scratch);
-    }
-    free(candidate->scratch);
+    discard_folder(candidate->scratch);
     free(candidate->plain.path);
     free(candidate->plain.problem);
     free(candidate->race.path);

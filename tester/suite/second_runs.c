@@ -18,6 +18,7 @@
 #include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/clean_text.h"
+#include "tester/util/text.h"
 
 struct runner_job suite_job(const struct suite *suite,
                             const struct lab_test *test,
@@ -269,9 +270,7 @@ static void tell(struct suite *suite, const struct tally *result,
         LAB_ASSERT(text);
         story_print(&story, text);
         fclose(text);
-        size = strlen(stem) + sizeof(".html");
-        failure->picture = lab_xmalloc(size);
-        snprintf(failure->picture, size, "%s.html", stem);
+        failure->picture = text_of("%s.html", stem);
     }
     story_close(&story);
 }
@@ -280,14 +279,13 @@ void stories_add(struct suite *suite, const struct tally *result)
 {
     const struct options *options = suite->options;
     const struct outcome *outcome = result->detailed;
-    const char *slash = strrchr(result->test->name, '/');
     char stem[PATH_MAX];
     if (!outcome || !story_is_possible(outcome->kind) || options->real) {
         return;
     }
     if (options->explain_path) {
         snprintf(stem, sizeof(stem), "%s/%s-%" PRIu64 "%s",
-                 options->explain_path, slash ? slash + 1 : result->test->name,
+                 options->explain_path, text_base_name(result->test->name),
                  outcome->seed, options->race ? "-race" : "");
         tell(suite, result, stem, asked_s);
     } else if (options->interactive && !suite->style->one_failure &&

@@ -1,6 +1,7 @@
 /* applies.c - compares what a server delivers with what it has saved.
  * Layer: tester/debug/diagnose. See witness.h. Paper: Figure 2, the first rule
  * for all servers, and step 8 of Figure 13. */
+#include "tester/cluster/oracle/oracle_apply.h"
 #include "tester/debug/diagnose/witness.h"
 
 /* Where the log has the command; 0: nowhere. */
@@ -68,7 +69,7 @@ static void check_snapshot(struct witness *w, int server,
               "%" PRIu64 ", with index %" PRIu64,
               server, seen->saved_snapshot, msg->index);
     } else if (msg->is_snapshot && msg->index == seen->saved_snapshot &&
-               snapshot_end(msg->bytes) != msg->index) {
+               oracle_snapshot_index(msg->bytes) != msg->index) {
         lapse(w, server, NULL,
               "server %d delivered %s for index %" PRIu64
               " in place of the snapshot that it had saved",

@@ -1,9 +1,10 @@
 /* saves.c - compares each save with the one before, and with what was promised.
  * Layer: tester/debug/diagnose. See witness.h. Paper: Figure 2, persistent
  * state. */
-#include "tester/debug/diagnose/witness.h"
-
 #include <string.h>
+
+#include "tester/cluster/oracle/oracle_apply.h"
+#include "tester/debug/diagnose/witness.h"
 
 bool term_at(const struct disk *log, uint64_t index, uint64_t *term)
 {
@@ -359,7 +360,7 @@ void saves_see(struct witness *w, int server,
         *is = (struct disk){.log = is->log, .room = is->room};
     }
     seen->saves++;
-    seen->saved_snapshot = snapshot_end(save->snapshot);
+    seen->saved_snapshot = oracle_snapshot_index(save->snapshot);
     bool same_snapshot = seen->snapshot_mark == command_mark(save->snapshot);
     seen->snapshot_mark = command_mark(save->snapshot);
     seen->last_save = sight(w, server, 0);

@@ -9,6 +9,7 @@
 #include "base/record_fields.h"
 #include "sim/sim.h"
 #include "tester/cluster/oracle/command.h"
+#include "tester/cluster/oracle/oracle_apply.h"
 #include "tester/debug/view/forms.h"
 #include "tester/util/wire_field.h"
 
@@ -93,11 +94,6 @@ static bool next_entry(const struct layout *layout, struct bytes from,
     return false;
 }
 
-uint64_t snapshot_end(struct bytes snapshot)
-{
-    return snapshot.size < 8 ? 0 : take_u64(snapshot.data);
-}
-
 /* ---- Messages -----------------------------------------------------------*/
 
 enum request_kind method_kind(const char *method)
@@ -163,7 +159,7 @@ struct request read_request(const struct labrpc_event *rpc)
     request.commit = values.of[COMMIT];
     request.in_chunks = has(layout, OFFSET);
     request.unfinished = has(layout, OFFSET) && !values.of[FLAG];
-    request.data_index = snapshot_end(values.data);
+    request.data_index = oracle_snapshot_index(values.data);
     if (request.count > 0) {
         request.has_plain_entries = !has(entry_layout(layout), UNKNOWN);
         request.first = read_entry(entry_layout(layout), values.first);

@@ -34,7 +34,7 @@ struct request {
     struct logged first, last;
     bool has_plain_entries;     /* they hold only a term and a command */
     bool in_chunks, unfinished; /* of a snapshot */
-    uint64_t data_index;        /* snapshot_end() of its bytes */
+    uint64_t data_index;        /* oracle_snapshot_index() of its bytes */
 };
 struct request read_request(const struct labrpc_event *rpc);
 
@@ -71,9 +71,6 @@ struct answer read_answer(const struct labrpc_event *rpc);
 /* For a message that was not read, or lacks has_log: add a clause that names
  * it, and the methods or fields that are not recognized. */
 void put_unread(struct text *text, const struct labrpc_event *rpc);
-
-/* The index at which a snapshot of the tester's own service ends; 0: none. */
-uint64_t snapshot_end(struct bytes snapshot);
 
 /* What a server has saved. Begins with zeros; the owner frees `log`. */
 struct disk {

@@ -116,10 +116,7 @@ void roster_free(struct roster *roster)
         json_decref(roster->people[i]->standing);
         free(roster->people[i]);
     }
-    if (roster->scratch) {
-        remove_folder(roster->scratch);
-    }
-    free(roster->scratch);
+    discard_folder(roster->scratch);
     free(roster->students);
     free(roster->people);
     json_decref(roster->index);

@@ -68,6 +68,14 @@ void remove_folder(const char *path)
     nftw(path, remove_one, OPEN, FTW_DEPTH | FTW_PHYS);
 }
 
+void discard_folder(char *path)
+{
+    if (path) {
+        remove_folder(path);
+    }
+    free(path);
+}
+
 /* Tool chains differ too much for a list of allowed calls. This filter denies
  * what none of them needs and what Landlock, in some version, lets through. */
 static scmp_filter_ctx make_filter(void)

@@ -19,4 +19,7 @@ _Noreturn void compile_enter(const struct compile_job *job,
 /* Remove a folder with all that is in it. */
 void remove_folder(const char *path);
 
+/* The same, and free the path, which may be NULL. */
+void discard_folder(char *path);
+
 #endif

@@ -40,13 +40,9 @@ struct table table_for(const struct look *look, const struct results *results)
                           .seed_width = 4};
     for (size_t i = 0; i < results->test_count; i++) {
         int length = (int)strlen(results->tests[i].test->name);
-        if (length > table.name_width) {
-            table.name_width = length;
-        }
+        table.name_width = MAX(table.name_width, length);
     }
-    if (digits(results->first_seed) > table.seed_width) {
-        table.seed_width = digits(results->first_seed);
-    }
+    table.seed_width = MAX(table.seed_width, digits(results->first_seed));
     for (size_t i = 0; i < results->test_count; i++) {
         table.ops |= (results->tests[i].test->service & ~ROLE_RSM) != 0;
         if (strcmp(results->tests[i].test->part, "S") == 0) {

@@ -18,13 +18,6 @@
 
 /* ---- JSON ---------------------------------------------------------------*/
 
-static json_t *number_text(const char *format, uint64_t number)
-{
-    char buffer[32];
-    snprintf(buffer, sizeof(buffer), format, number);
-    return json_string(buffer);
-}
-
 #define DECIMAL "%" PRIu64
 #define HASH    "%016" PRIx64
 
@@ -47,10 +40,7 @@ static void put_failure(json_t *row, const struct failure *failure)
     put_text(row, "cause", failure->cause);
     put_text(row, "rule", failure->rule);
     put_text(row, "what", failure->what);
-    json_t *diagnosis = findings_json(failure->findings);
-    if (diagnosis) {
-        json_object_set_new(row, "diagnosis", diagnosis);
-    }
+    json_object_set_new(row, "diagnosis", findings_json(failure->findings));
     put_text(row, "thread", failure->thread);
     put_text(row, "where", failure->where);
     put_text(row, "steps", failure->steps);
@@ -92,7 +82,7 @@ static void put_stats(json_t *row, const struct lab_stats *stats)
 static json_t *run_row(const struct outcome *outcome)
 {
     json_t *row = json_object();
-    json_object_set_new(row, "seed", number_text(DECIMAL, outcome->seed));
+    json_object_set_new(row, "seed", json_sprintf(DECIMAL, outcome->seed));
     put_text(row, "policy", policy_text(outcome->policy));
     json_object_set_new(row, "verdict",
                         json_string(verdict_text(outcome->kind)));
@@ -101,9 +91,9 @@ static json_t *run_row(const struct outcome *outcome)
     json_object_set_new(row, "virtual_s",
                         json_real((double)outcome->now / (double)SIM_SECOND));
     json_object_set_new(row, "wall_s", json_real(outcome->wall_s));
-    json_object_set_new(row, "steps", number_text(DECIMAL, outcome->steps));
+    json_object_set_new(row, "steps", json_sprintf(DECIMAL, outcome->steps));
     json_object_set_new(row, "hash",
-                        outcome->hash ? number_text(HASH, outcome->hash)
+                        outcome->hash ? json_sprintf(HASH, outcome->hash)
                                       : json_null());
     put_stats(row, &outcome->stats);
     if (outcome->stats.storm_percent > 0) {
@@ -213,7 +203,7 @@ static json_t *report_json(const struct results *results)
                             json_integer(results->time_limit_s));
     }
     json_object_set_new(root, "first_seed",
-                        number_text(DECIMAL, results->first_seed));
+                        json_sprintf(DECIMAL, results->first_seed));
     put_count(root, "seeds", results->seed_count);
     put_count(root, "passed", results->passed);
     put_count(root, "failed", results->failed);

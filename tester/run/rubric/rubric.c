@@ -299,15 +299,7 @@ uint64_t rubric_first_seed(const struct rubric *rubric, const struct item *item)
 
 char *scenario_text_of(const struct lab_test *test)
 {
-    char *text = NULL;
-    size_t size;
-    if (test->scenario) {
-        FILE *stream = open_memstream(&text, &size);
-        LAB_ASSERT(stream);
-        scenario_write(test->scenario, stream);
-        fclose(stream);
-    }
-    return text;
+    return test->scenario ? scenario_text(test->scenario) : NULL;
 }
 
 static json_t *item_essence(const struct rubric *rubric,

@@ -42,11 +42,3 @@ char *from_source_build(const struct options *options, char **scratch)
     }
     return plugin;
 }
-
-void from_source_remove(char *scratch)
-{
-    if (scratch) {
-        remove_folder(scratch);
-    }
-    free(scratch);
-}

@@ -10,10 +10,7 @@ bool from_source_applies(const char *path);
 
 /* Compile options->impl as a grade would, and block until that is done. Returns
  * the path of the plug-in, or NULL after printing why there is none. The caller
- * frees it, and passes *scratch to from_source_remove() in either case. */
+ * frees it, and passes *scratch to discard_folder() in either case. */
 char *from_source_build(const struct options *options, char **scratch);
-
-/* Delete what was built, and free scratch, which may be NULL. */
-void from_source_remove(char *scratch);
 
 #endif

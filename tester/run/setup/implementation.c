@@ -19,6 +19,7 @@
 #include "tester/cluster/harness/impl.h"
 #include "tester/cluster/harness/traits.h"
 #include "tester/run/cage/cage.h"
+#include "tester/run/cage/compile_enter.h"
 #include "tester/run/cage/direct_calls.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/process/runner.h"
@@ -29,6 +30,7 @@
 #include "tester/util/hash.h"
 #include "tester/util/program_path.h"
 #include "tester/util/shell_limits.h"
+#include "tester/util/text.h"
 
 static bool machine_failed;
 
@@ -41,9 +43,7 @@ bool implementation_machine_failed(void)
 static char *reference_path(const char *name, bool race)
 {
     char *directory = program_directory();
-    size_t size = strlen(directory) + strlen(name) + sizeof("/-race.so");
-    char *path = lab_xmalloc(size);
-    snprintf(path, size, "%s/%s%s.so", directory, name, race ? "-race" : "");
+    char *path = text_of("%s/%s%s.so", directory, name, race ? "-race" : "");
     free(directory);
     return path;
 }
@@ -551,7 +551,7 @@ bool implementation_open(const struct options *options,
         note_missing_cage(options);
         impl->scratch = scratch;
     } else {
-        from_source_remove(scratch);
+        discard_folder(scratch);
     }
     free(path);
     return usable;
@@ -563,7 +563,7 @@ void implementation_close(struct implementation *impl)
         sim_plugin_free(impl->service);
     }
     sim_plugin_free(impl->raft);
-    from_source_remove(impl->scratch);
+    discard_folder(impl->scratch);
     free(impl->full_path);
     free(impl->path);
     *impl = (struct implementation){.path = NULL};

@@ -195,9 +195,8 @@ static bool take(struct options *options, json_t *content)
     options->seed_given = true;
     options->impl = options->impl || !impl[0] ? options->impl : impl;
     options->race |= race != 0;
-    options->judge |= json_is_true(json_object_get(content, "judge"));
-    options->state_warns |=
-        json_is_true(json_object_get(content, "state_warns"));
+    options->judge |= member_flag(content, "judge");
+    options->state_warns |= member_flag(content, "state_warns");
     const json_t *ignored = json_object_get(content, "ignored_traits");
     if (ignored && !options->traits_given) {
         options->ignored_traits = (unsigned)json_integer_value(ignored);

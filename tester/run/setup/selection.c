@@ -16,6 +16,7 @@
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
 #include "tester/run/setup/lab_program.h"
+#include "tester/util/text.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
 
@@ -70,12 +71,6 @@ bool selection_read(const char *word)
     }
     complain("%s", error);
     return false;
-}
-
-static bool is_file(const char *word)
-{
-    size_t length = strlen(word);
-    return length > 5 && strcmp(word + length - 5, ".json") == 0;
 }
 
 /* Mark the tests that a word selects; false if there are none. `lab` is that of
@@ -284,7 +279,8 @@ bool selection_make(const struct options *options, struct selection *selection)
 {
     size_t count = 0;
     for (int i = 0; i < options->name_count; i++) {
-        if (is_file(options->names[i]) && !selection_read(options->names[i])) {
+        if (text_ends_with(options->names[i], ".json") &&
+            !selection_read(options->names[i])) {
             return false;
         }
     }

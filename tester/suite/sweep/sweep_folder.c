@@ -17,6 +17,7 @@
 #include "tester/run/setup/implementation.h"
 #include "tester/run/setup/policy.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/files.h"
 #include "tester/util/first_build.h"
 #include "tester/util/new_file.h"
 #include "tester/util/program_path.h"
@@ -29,13 +30,6 @@ struct draft {
     json_t *program, *plugins, *tests, *policies;
     json_t *sources; /* path in the folder -> the file to copy there */
 };
-
-static bool ends_with(const char *word, const char *end)
-{
-    size_t length = strlen(word);
-    return length > strlen(end) &&
-           strcmp(word + length - strlen(end), end) == 0;
-}
 
 /* ---- The plan -----------------------------------------------------------*/
 
@@ -60,7 +54,8 @@ static bool add_file(struct draft *draft, json_t *files, const char *name,
 
 static int is_library(const struct dirent *entry)
 {
-    return ends_with(entry->d_name, ".so") || strstr(entry->d_name, ".so.");
+    return text_ends_with(entry->d_name, ".so") ||
+           strstr(entry->d_name, ".so.");
 }
 
 /* With the references beside it, which fill the roles that a plug-in lacks,
@@ -117,7 +112,7 @@ static bool add_plugins(struct draft *draft)
     bool named = false, usable = true;
     for (int i = 0; i < draft->options->name_count; i++) {
         const char *name = draft->options->names[i];
-        if (ends_with(name, ".so")) {
+        if (text_ends_with(name, ".so")) {
             named = true;
             usable &= add_plugin(draft, name);
         }
@@ -135,8 +130,8 @@ static bool add_tests(struct draft *draft)
     options.name_count = 0;
     for (int i = 0; i < draft->options->name_count; i++) {
         const char *name = draft->options->names[i];
-        built_in &= !ends_with(name, ".json");
-        if (!ends_with(name, ".so")) {
+        built_in &= !text_ends_with(name, ".json");
+        if (!text_ends_with(name, ".so")) {
             names[options.name_count++] = name;
         }
     }
@@ -285,13 +280,6 @@ static bool occupy(const char *folder)
     return true;
 }
 
-static bool has(const char *folder, const char *name)
-{
-    char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/%s", folder, name);
-    return access(path, F_OK) == 0;
-}
-
 /* Do not scatter files among the user's, or replace their bin/raftlab. */
 static bool is_available(const char *folder)
 {
@@ -303,7 +291,8 @@ static bool is_available(const char *folder)
         }
         closedir(listing);
     }
-    if (entries > 2 && !has(folder, "shards") && !has(folder, "plan.json")) {
+    if (entries > 2 && !file_exists(folder, "shards") &&
+        !file_exists(folder, "plan.json")) {
         complain("%s holds other files; name a new or empty folder", folder);
         return false;
     }
@@ -350,10 +339,10 @@ static bool begin(const struct options *options, struct plan *plan)
         .policies = json_array(),
         .sources = json_object(),
     };
-    bool ready = is_available(folder) && make_plan(&draft, plan) &&
-                 occupy(folder) &&
-                 (has(folder, "plan.json") ? holds_same(folder, plan)
-                                           : fill(folder, draft.sources, plan));
+    bool ready =
+        is_available(folder) && make_plan(&draft, plan) && occupy(folder) &&
+        (file_exists(folder, "plan.json") ? holds_same(folder, plan)
+                                          : fill(folder, draft.sources, plan));
     free(draft.selection.tests);
     json_decref(draft.program);
     json_decref(draft.plugins);

@@ -182,17 +182,22 @@ static struct estimate estimate(const struct bench *bench, int row, int log,
 #define ESTIMATE(bench, row, log, figure)                                      \
     estimate(bench, row, log, offsetof(struct figures, figure))
 
-static void print_networks(const struct bench *bench)
+static void print_heading(const char *labels, const char *rule)
 {
-    printf("| servers | jitter | loss |");
+    fputs(labels, stdout);
     for (int log = 0; log < LOGS; log++) {
         printf(" %s |", logs[log].name);
     }
-    printf("\n|---|---|---|");
+    printf("\n%s", rule);
     for (int log = 0; log < LOGS; log++) {
         printf("---|");
     }
     printf("\n");
+}
+
+static void print_networks(const struct bench *bench)
+{
+    print_heading("| servers | jitter | loss |", "|---|---|---|");
     for (int row = 0; row < NETWORKS; row++) {
         struct conditions is = conditions_of(row);
         printf("| %d | %d ms | %d %% |", is.servers, (int)(is.jitter_ns / MS),
@@ -226,15 +231,7 @@ static void print_details(const struct bench *bench)
         {"crash of the leader: no-ops", CRASH, 1, FIGURE(noops)},
 #undef FIGURE
     };
-    printf("| 3 servers, 2 ms, 5 %% |");
-    for (int log = 0; log < LOGS; log++) {
-        printf(" %s |", logs[log].name);
-    }
-    printf("\n|---|");
-    for (int log = 0; log < LOGS; log++) {
-        printf("---|");
-    }
-    printf("\n");
+    print_heading("| 3 servers, 2 ms, 5 % |", "|---|");
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
         printf("| %s |", lines[i].name);
         for (int log = 0; log < LOGS; log++) {

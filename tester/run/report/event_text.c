@@ -130,20 +130,6 @@ static void add_record(struct text *to, char *json)
     }
 }
 
-char *event_text_message(const struct labrpc_event *rpc)
-{
-    char *json = labrpc_print(rpc);
-    if (!json) {
-        return NULL;
-    }
-    size_t size = 2 * strlen(json) + 1; /* "0x00" may become (1 bytes) */
-    char *text = lab_xcalloc(size, 1);
-    here.oracle = oracle_at(rpc->to);
-    add_record(&(struct text){text, text + size}, json);
-    free(json);
-    return text;
-}
-
 /* ---- The network ---------------------------------------------------------*/
 
 static const char *reason(const struct labrpc_event *rpc)

@@ -28,8 +28,4 @@ const char *event_topic(const struct event *event);
  * nowhere; clerk k is number servers + k. */
 int event_describe(const struct event *event, char *text, size_t size);
 
-/* The fields of a message as the log writes them, for the caller to free; NULL
- * as for labrpc_print(). It needs no event_text_begin(). */
-char *event_text_message(const struct labrpc_event *rpc);
-
 #endif

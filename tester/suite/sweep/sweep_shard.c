@@ -79,12 +79,6 @@ static void all_ended(struct suite *suite)
     }
 }
 
-static void no_line(struct suite *suite, const struct tally *tally)
-{
-    (void)suite;
-    (void)tally;
-}
-
 /* The caller owns attempt->result, which is complete if the status is 0. */
 static int run_once(struct attempt *attempt, const struct plan *plan,
                     struct plan_shard shard)
@@ -94,7 +88,6 @@ static int run_once(struct attempt *attempt, const struct plan *plan,
         .undiagnosed = true,
         .nested = true,
         .unattended = true,
-        .test_ended = no_line,
         .all_ended = all_ended,
     };
     struct options *options = &attempt->options;

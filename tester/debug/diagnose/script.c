@@ -4,6 +4,7 @@
 
 #include "tester/cluster/scenario/play.h"
 #include "tester/debug/diagnose/witness.h"
+#include "tester/util/append.h"
 
 enum { LINE_BYTES = 200, BEFORE_CAUSE = 14, AFTER_CAUSE = 5 };
 
@@ -18,7 +19,7 @@ struct line {
 static struct {
     const struct witness *w;
     struct line *lines;
-    size_t count, room;
+    size_t count;
     bool begun, in_step;
     bool releasing; /* the step says itself that held messages arrive */
 } script;
@@ -31,12 +32,7 @@ static void add(const char *text)
         last->times++;
         return;
     }
-    if (!script.lines || script.count == script.room) {
-        script.room = 2 * script.room + 64;
-        script.lines =
-            lab_xrealloc(script.lines, script.room * sizeof(struct line));
-    }
-    last = &script.lines[script.count++];
+    last = APPEND_TO(script.lines, script.count);
     *last = (struct line){.at = sim_now(), .times = 1};
     snprintf(last->text, LINE_BYTES, "%s", text);
 }

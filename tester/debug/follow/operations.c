@@ -13,6 +13,7 @@
 #include "tester/debug/follow/messages.h"
 #include "tester/debug/follow/survey.h"
 #include "tester/debug/view/facts.h"
+#include "tester/util/append.h"
 #include "tester/util/number_map.h"
 #include "tester/util/occurrences.h"
 #include "tester/util/quoted.h"
@@ -56,10 +57,7 @@ struct order *operations_hear(const struct event *event)
             op->kind = kinds[function];
         }
         number_map_add(&by_number, call->number, op);
-        if ((count & (count - 1)) == 0) {
-            ops = lab_xrealloc(ops, (2 * count + 1) * sizeof(struct order *));
-        }
-        ops[count++] = op;
+        *APPEND_TO(ops, count) = op;
     }
     return op;
 }

@@ -18,16 +18,6 @@ struct reader {
     uint32_t order;
 };
 
-/* A list doubles whenever its count is a power of two. */
-void *journal_grown(void *list, uint32_t count, size_t size)
-{
-    if ((count & (count - 1)) == 0) {
-        list = lab_xrealloc(list, (count > 0 ? 2 * (size_t)count : 1) * size);
-    }
-    memset((char *)list + count * size, 0, size);
-    return list;
-}
-
 void journal_make_printable(char *text, size_t size)
 {
     text[size - 1] = '\0';

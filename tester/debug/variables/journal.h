@@ -10,6 +10,7 @@
 
 #include "base/bytes.h"
 #include "tester/debug/variables/format.h"
+#include "tester/util/append.h"
 
 enum {
     JOURNAL_SERVERS_MAX = 64,
@@ -122,10 +123,7 @@ struct journal_places {
     }
 
 /* Append an element of zeros to such a list, and return its address. */
-#define JOURNAL_ADD(list)                                                      \
-    ((list).at = journal_grown((list).at, (list).count, sizeof(*(list).at)),   \
-     &(list).at[(list).count++])
-void *journal_grown(void *list, uint32_t count, size_t size);
+#define JOURNAL_ADD(list) APPEND_TO((list).at, (list).count)
 
 struct journal {
     uint64_t begin, end; /* the first write, and the end of the run */

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "tester/grade/class/matching.h"
 #include "tester/run/cage/compile_enter.h"
+#include "tester/util/append.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
@@ -24,10 +25,7 @@ struct student *roster_add_student(struct roster *roster, const char *name,
     student->name = lab_xstrdup(name);
     student->path = lab_xstrdup(path);
     student->standing = json_object();
-    roster->students =
-        lab_xrealloc(roster->students,
-                     (roster->student_count + 1) * sizeof(struct student *));
-    roster->students[roster->student_count++] = student;
+    *APPEND_TO(roster->students, roster->student_count) = student;
     return student;
 }
 
@@ -40,9 +38,7 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
                               .student = student,
                               .ids = json_object(),
                               .standing = json_object()};
-    roster->people = lab_xrealloc(roster->people, (roster->people_count + 1) *
-                                                      sizeof(struct person *));
-    roster->people[roster->people_count++] = person;
+    *APPEND_TO(roster->people, roster->people_count) = person;
     matching_add_name(roster, roster->people_count - 1, person->name);
     matching_add_id(roster, roster->people_count - 1, "id", person->id);
     if (student) {

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "tester/grade/similar/winnow.h"
+#include "tester/util/append.h"
 
 /* Where an author has a fingerprint for the first time. */
 struct holder {
@@ -52,16 +53,6 @@ struct pair {
 
 /* ---- Collecting ---------------------------------------------------------*/
 
-/* Make room for one more element in an array whose room is a power of two. */
-static void *grown(void *array, size_t count, size_t size)
-{
-    bool full = (count & (count - 1)) == 0;
-    return full ? lab_xrealloc(array, (count ? 2 * count : 1) * size) : array;
-}
-#define APPEND(array, count, ...)                                              \
-    ((array) = grown(array, count, sizeof(*(array))),                          \
-     (array)[(count)++] = __VA_ARGS__)
-
 struct corpus *corpus_new(void)
 {
     return lab_xcalloc(1, sizeof(struct corpus));
@@ -88,14 +79,14 @@ void corpus_free(struct corpus *corpus)
 
 static const char *keep_name(struct corpus *corpus, const char *name)
 {
-    return APPEND(corpus->names, corpus->name_count, lab_xstrdup(name));
+    return *APPEND_TO(corpus->names, corpus->name_count) = lab_xstrdup(name);
 }
 
 void corpus_add_author(struct corpus *corpus, const char *name,
                        enum author_kind kind)
 {
     struct author author = {.name = keep_name(corpus, name), .kind = kind};
-    APPEND(corpus->authors, corpus->author_count, author);
+    *APPEND_TO(corpus->authors, corpus->author_count) = author;
 }
 
 static struct print *print_of(struct corpus *corpus, uint64_t hash)
@@ -119,11 +110,11 @@ static void add_use(struct corpus *corpus, const char *file, struct gram gram)
                     print->holders[print->holder_count - 1].author == number;
     print->in_base |= author->kind == AUTHOR_BASE;
     if (!repeated) {
-        APPEND(print->holders, print->holder_count,
-               (struct holder){number, author->use_count});
+        *APPEND_TO(print->holders, print->holder_count) =
+            (struct holder){number, author->use_count};
     }
     struct use use = {print, file, gram.first_line, gram.last_line, repeated};
-    APPEND(author->uses, author->use_count, use);
+    *APPEND_TO(author->uses, author->use_count) = use;
 }
 
 /* Of the base every run counts: next to new code, winnowing picks others. */

@@ -9,6 +9,7 @@
 
 #include "base/random.h"
 #include "tester/run/intake/opt_out.h"
+#include "tester/util/append.h"
 #include "tester/util/text.h"
 
 enum { WORD_BYTES = 128, SCOPES_MAX = 16 };
@@ -183,10 +184,7 @@ static void read_include(struct scan *scan)
         end++;
     }
     if (peek(scan, end) == ends[0]) {
-        outline->includes =
-            lab_xrealloc(outline->includes,
-                         (outline->include_count + 1) * sizeof(struct include));
-        outline->includes[outline->include_count++] =
+        *APPEND_TO(outline->includes, outline->include_count) =
             (struct include){scan->at + 1, end - 1, is_angled};
     }
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/util/append.h"
 #include "tester/util/text.h"
 
 enum { NESTING_MAX = 64 };
@@ -16,7 +17,7 @@ struct cxx_functions {
         Dwarf_Addr low, high;
         Dwarf_Die function;
     } * spans;
-    size_t count, room;
+    size_t count;
 };
 
 static void add_spans(struct cxx_functions *functions, Dwarf_Die *function)
@@ -29,12 +30,7 @@ static void add_spans(struct cxx_functions *functions, Dwarf_Die *function)
         if (span.low <= 1) {
             continue; /* the linker has dropped it */
         }
-        if (functions->count == functions->room) {
-            functions->room = 2 * functions->room + 64;
-            functions->spans =
-                lab_xrealloc(functions->spans, functions->room * sizeof(span));
-        }
-        functions->spans[functions->count++] = span;
+        *APPEND_TO(functions->spans, functions->count) = span;
     }
 }
 

@@ -6,6 +6,7 @@
 #include "base/assert.h"
 #include "tester/cluster/episode/episode.h"
 #include "tester/suite/hunt/hunt.h"
+#include "tester/util/append.h"
 #include "tester/util/text.h"
 
 /* ---- One failure --------------------------------------------------------*/
@@ -180,9 +181,7 @@ static void add_group(struct cause *cause, struct run_group more)
             return;
         }
     }
-    cause->groups =
-        lab_xrealloc(cause->groups, ++cause->group_count * sizeof(more));
-    cause->groups[cause->group_count - 1] = more;
+    *APPEND_TO(cause->groups, cause->group_count) = more;
     qsort(cause->groups, cause->group_count, sizeof(more), compare_groups);
 }
 
@@ -209,9 +208,7 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
     struct cause *cause = find_cause(hunt, &key, feature);
     bool is_new = !cause;
     if (is_new) {
-        hunt->causes = lab_xrealloc(hunt->causes, ++hunt->cause_count *
-                                                      sizeof(*hunt->causes));
-        cause = &hunt->causes[hunt->cause_count - 1];
+        cause = APPEND_TO(hunt->causes, hunt->cause_count);
         *cause = (struct cause){.key = key,
                                 .feature = feature,
                                 .verdict = lab_xmalloc(sizeof(*verdict))};

@@ -1,0 +1,25 @@
+/* append.h - arrays on the heap that grow at their end.
+ * Layer: tester/util. Any thread. Ends the program if there is no memory. */
+#ifndef TESTER_UTIL_APPEND_H
+#define TESTER_UTIL_APPEND_H
+
+#include <string.h>
+
+#include "base/bytes.h"
+
+/* Append an element of zeros, and return its address. The array starts as NULL,
+ * may move, and must get all of its room here. The caller frees it. */
+#define APPEND_TO(array, count)                                                \
+    ((array) = array_grown(array, count, sizeof(*(array))), &(array)[(count)++])
+
+/* An array doubles whenever its count is a power of two. */
+static inline void *array_grown(void *array, size_t count, size_t size)
+{
+    if (!array || (count & (count - 1)) == 0) {
+        array = lab_xrealloc(array, (count > 0 ? 2 * count : 1) * size);
+    }
+    memset((char *)array + count * size, 0, size);
+    return array;
+}
+
+#endif

@@ -9,7 +9,6 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "base/assert.h"
 #include "base/bytes.h"
 #include "hosts/compare/compare.h"
 #include "tester/cluster/scenario/load.h"

@@ -3,7 +3,6 @@
 #include "tester/debug/diagnose/witness.h"
 
 #include "sim/site.h"
-#include "tester/cluster/harness/servers.h"
 
 /* The policy may have held a thread for seconds. */
 static sim_ns patience(const struct witness *w)

@@ -4,8 +4,6 @@
 
 #include <string.h>
 
-#include "tester/cluster/harness/servers.h"
-
 /* A wrong Raft may name any index. */
 enum { SLOTS_MAX = 1 << 20 };
 

@@ -3,7 +3,6 @@
  *
  * The moment is that of a mistake, or the end of progress. The turn
  * that ran then often only acts on what an earlier one has left behind. */
-#include <stdlib.h>
 
 #include "tester/debug/follow/account.h"
 

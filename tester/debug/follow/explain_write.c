@@ -4,7 +4,6 @@
  * A distinctive value is followed by its bytes, which needs no names. Any other
  * is followed through the entries and handlers of its requests. */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "tester/debug/follow/account.h"
 #include "tester/debug/follow/whereabouts.h"

@@ -2,12 +2,9 @@
  * Layer: tester/grade/class. See batch.h. */
 #include "tester/grade/class/batch.h"
 
-#include <string.h>
-
 #include "tester/grade/candidate.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/class/workforce.h"
-#include "tester/grade/feedback.h"
 #include "tester/grade/grading.h"
 #include "tester/grade/status.h"
 #include "tester/run/intake/account.h"

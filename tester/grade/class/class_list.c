@@ -7,7 +7,6 @@
 #include "base/bytes.h"
 #include "tester/grade/class/matching.h"
 #include "tester/run/intake/submission.h"
-#include "tester/util/complain.h"
 #include "tester/util/text.h"
 
 struct row {

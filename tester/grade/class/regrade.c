@@ -6,7 +6,6 @@
  * operation. */
 #include "tester/grade/class/regrade.h"
 
-#include <string.h>
 #include <unistd.h>
 
 #include "tester/grade/class/summary.h"

@@ -5,7 +5,6 @@
 #include "tester/grade/similar/corpus.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <uthash.h>
 
 #include "base/assert.h"

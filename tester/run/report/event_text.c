@@ -4,8 +4,6 @@
 #include "tester/run/report/event_text.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
  * Layer: tester/run/report. See report.h. */
 #include "tester/run/report/report.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
@@ -12,7 +11,6 @@
 #include "tester/run/cage/survey.h"
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/findings.h"
-#include "tester/run/setup/options.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
 

@@ -4,7 +4,6 @@
 
 #include <sys/stat.h>
 
-#include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/setup/building.h"
 #include "tester/util/text.h"

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "tester/run/setup/options.h"
 #include "tester/run/setup/policy.h"
 #include "tester/suite/suite.h"
 #include "tester/suite/sweep/shard_file.h"

@@ -2,7 +2,6 @@
  * Layer: tester/grade. See candidate.h. */
 #include "tester/grade/candidate.h"
 
-#include <errno.h>
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
@@ -14,7 +13,6 @@
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/submission.h"
 #include "tester/run/setup/interrupt.h"
-#include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
 /* Inside --out, the next grader removes what a killed one has left. */

@@ -3,7 +3,6 @@
 #include "tester/grade/earlier.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>

@@ -2,10 +2,7 @@
  * Layer: tester/suite. See second_runs.h. */
 #include "tester/suite/second_runs.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -3,7 +3,6 @@
 #include "tester/debug/follow/account.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 static struct text text_in(char sentence[SENTENCE_BYTES])
 {

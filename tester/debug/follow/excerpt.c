@@ -3,7 +3,6 @@
 #include "tester/debug/follow/excerpt.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "tester/debug/follow/runs.h"
 #include "tester/util/text.h"

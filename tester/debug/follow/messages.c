@@ -3,7 +3,6 @@
 #include "tester/debug/follow/messages.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "tester/debug/variables/emit.h"
 #include "tester/util/occurrences.h"

@@ -6,8 +6,6 @@
  * is found at the second move. */
 #include "tester/debug/follow/runs.h"
 
-#include <string.h>
-
 #include "sim/probe.h"
 
 enum { FRAMES_MAX = 64, RUNS_MAX = 1 << 17, ROWS_OF_BLOCK = 256 };

@@ -11,7 +11,6 @@
  *     GET  /TOKEN/stamp      has the solution been edited? */
 #include "tester/debug/playground/server.h"
 
-#include <errno.h>
 #include <event2/buffer.h>
 #include <event2/event.h>
 #include <event2/http.h>

@@ -2,7 +2,6 @@
  * Layer: tester/debug/playground. See turn.h. */
 #include "tester/debug/playground/turn.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

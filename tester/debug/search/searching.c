@@ -2,7 +2,6 @@
  * Layer: tester/debug/search. See searching.h. */
 #include "tester/debug/search/searching.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,14 +12,12 @@
 #include "tester/cluster/scenario/play.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/cluster/scenario/steer.h"
-#include "tester/debug/search/moves.h"
 #include "tester/debug/search/search.h"
 #include "tester/debug/shrink/ddmin.h"
 #include "tester/debug/shrink/plan.h"
 #include "tester/run/process/explain.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/setup/interrupt.h"
-#include "tester/run/setup/options.h"
 #include "tester/util/wall_clock.h"
 
 /* ---- The bounds ---------------------------------------------------------*/

@@ -2,8 +2,6 @@
  * Layer: tester/debug/variables. See code_map.h. */
 #include "tester/debug/variables/code_map.h"
 
-#include <string.h>
-
 void code_map_check(struct code_map *map)
 {
     if (map->file_count > CODE_FILES || map->function_count > CODE_FUNCTIONS ||

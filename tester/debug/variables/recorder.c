@@ -7,7 +7,6 @@
  * of those in focus. */
 #include "tester/debug/variables/recorder.h"
 
-#include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 

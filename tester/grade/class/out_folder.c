@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 

@@ -15,7 +15,6 @@
 #include "tester/run/intake/upload.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
-#include "tester/util/files.h"
 #include "tester/util/text.h"
 
 /* ---- The hash of the sources in reports of version 0.1 --------------------*/

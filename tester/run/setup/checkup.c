@@ -3,7 +3,6 @@
  * solution, because a handout may have neither. */
 #include "tester/run/setup/checkup.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>

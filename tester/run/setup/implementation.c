@@ -5,7 +5,6 @@
 #include "tester/run/setup/implementation.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +12,6 @@
 #include <unistd.h>
 
 #include "base/assert.h"
-#include "base/bytes.h"
 #include "sim/image/mangled.h"
 #include "tester/cluster/harness/impl.h"
 #include "tester/cluster/harness/traits.h"

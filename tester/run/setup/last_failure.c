@@ -11,7 +11,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/run/setup/lab_program.h"
 #include "tester/run/setup/policy.h"

@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/bytes.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/years.h"

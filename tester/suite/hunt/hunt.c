@@ -3,7 +3,6 @@
 #include "tester/suite/hunt/hunt.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>

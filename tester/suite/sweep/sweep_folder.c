@@ -3,7 +3,6 @@
 #include "tester/suite/sweep/sweep_folder.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -12,7 +11,6 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "base/bytes.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/run/setup/policy.h"
 #include "tester/run/setup/selection.h"

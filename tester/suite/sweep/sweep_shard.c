@@ -2,14 +2,12 @@
  * Layer: tester/suite/sweep. See sweep_shard.h. */
 #include "tester/suite/sweep/sweep_shard.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "tester/run/setup/policy.h"
 #include "tester/suite/suite.h"
 #include "tester/suite/sweep/shard_file.h"

@@ -32,9 +32,9 @@ CC = shlex.split(os.environ.get("CC") or "cc")
 LABS = {path.parent.name: json.loads(path.read_text()) for path in sorted(ROOT.glob("course/labs/*/lab.json"))}
 WORDS_MAX, LINES_MAX, COLUMNS = 25, 14, 80
 NO_FAILURE = ("pass", "not applicable", "not run", "not judged", "internal")
-OF_PATCH = ("Bug", "Correct", "Harm", "Base", "Why", "Note", "Zoo", "Harmless")
+OF_PATCH = ("Bug", "Correct", "Harm", "Base", "Why", "Note", "Zoo", "Harmless", "Warning")
 OF_CASE = ("Level", "Lab", "Verdict", "Rule", "Says", "Begins", "Mistake", "Clause")
-REPEATABLE = ("Harmless", "Says", "Mistake", "Clause")
+REPEATABLE = ("Harmless", "Warning", "Says", "Mistake", "Clause")
 
 
 # ---- Reading patches ----
@@ -74,6 +74,12 @@ class Patch(Lines):
         """Only the tests of a lab on labapi/ have to be asked for."""
         return [] if "built_in" in LABS[self.lab] else ["--lab", self.lab]
 
+    @property
+    def base(self) -> str:
+        """The path of the patch to apply first, if there is one."""
+        folder = f"course/labs/{self.lab}" if self.lab_option else "tests"
+        return self.get("Base") and f"{folder}/mutants/{self.get('Base')}.patch"
+
 
 def read(path: Path) -> Patch:
     patch = Patch(path=path, text=path.read_text(errors="replace"))
@@ -94,9 +100,11 @@ def read(path: Path) -> Patch:
                 owner.values.setdefault(key, []).append(value)
     for case in patch.cases if patch.lab_option else []:
         rules = promises(patch.lab, f"{patch.get('Bug')} |")
-        if not rules or case.get("Rule") or case.get("Lab"):
-            patch.problems.append("its Bug: must be a common mistake of the lab text, whose row replaces Rule: and Lab:")
-        case.values["Rule"] = rules
+        if not rules and not patch.get("Warning"):
+            patch.problems.append("its Bug: must be a common mistake of the lab text, or it needs a Warning:")
+        if case.get("Lab") or (rules and case.get("Rule") and not patch.base):
+            patch.problems.append("it may have no Lab:, and in the reference the row of its mistake replaces Rule:")
+        case.values.setdefault("Rule", rules)
     return patch
 
 
@@ -391,6 +399,8 @@ def judge_lines(patch: Patch) -> Iterator[str]:
         yield "it has no line Bug:"
     if not patch.cases and not patch.get("Why"):
         yield "it has neither Test: nor Why:"
+    yield from (f"the text of {patch.lab} lacks: {words}" for words in patch.all("Warning")
+                if words not in " ".join(lab_text(patch.lab).split()))
     for case in patch.cases:
         if not any(map(case.get, ("Rule", "Says", "Begins", "Lab"))):
             yield f"{case.get('Test')} needs one of Rule:, Says:, Begins: and Lab:"
@@ -402,9 +412,11 @@ def judge_lines(patch: Patch) -> Iterator[str]:
 
 
 def judge_diffs(patches: list[Patch]) -> Iterator[str]:
-    for base, exact in sorted({(patch.get("Base"), bool(patch.lab_option)) for patch in patches}):
-        group = [patch for patch in patches if (patch.get("Base"), bool(patch.lab_option)) == (base, exact)]
-        first = read(Path(f"tests/mutants/{base}.patch")).diff if base else ""
+    for base, exact in sorted({(patch.base, bool(patch.lab_option)) for patch in patches}):
+        group = [patch for patch in patches if (patch.base, bool(patch.lab_option)) == (base, exact)]
+        if base and not Path(base).is_file():
+            raise Refusal(f"{group[0].path}: its base {base} does not exist")
+        first = read(Path(base)).diff if base else ""
         yield from (f"{patch.path} does not apply" for patch in unapplied(group, first, 0 if exact else 2))
 
 

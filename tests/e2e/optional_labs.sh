@@ -5,7 +5,7 @@
 # needs: kit
 #
 # The labs that use only labapi/. The reference earns all points and the skeleton none.
-# Each patch in mutants/ breaks the rule that its row of "Common mistakes" promises.
+# Each patch in mutants/ breaks the rule that its row of "Common mistakes" or its line Rule: promises.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -30,9 +30,10 @@ ROOT = Path(__file__).resolve().parents[2]
 LAB, BUILDER = "build/plain/raftlab", "tools/mutants/mutant_build.sh"
 CC = shlex.split(os.environ.get("CC") or "cc")
 LABS = {path.parent.name: json.loads(path.read_text()) for path in sorted(ROOT.glob("course/labs/*/lab.json"))}
+IN_TWO_DESIGNS = ("raft", "kvraft", "pb", "paxos", "txn")
 WORDS_MAX, LINES_MAX, COLUMNS = 25, 14, 80
 NO_FAILURE = ("pass", "not applicable", "not run", "not judged", "internal")
-OF_PATCH = ("Bug", "Correct", "Harm", "Base", "Why", "Note", "Zoo", "Harmless", "Warning")
+OF_PATCH = ("Bug", "Correct", "Harm", "Base", "Why", "Note", "Zoo", "Harmless", "Warning", "Alone")
 OF_CASE = ("Level", "Lab", "Verdict", "Rule", "Says", "Begins", "Mistake", "Clause")
 REPEATABLE = ("Harmless", "Warning", "Says", "Mistake", "Clause")
 
@@ -79,6 +80,12 @@ class Patch(Lines):
         """The path of the patch to apply first, if there is one."""
         folder = f"course/labs/{self.lab}" if self.lab_option else "tests"
         return self.get("Base") and f"{folder}/mutants/{self.get('Base')}.patch"
+
+    @property
+    def design(self) -> str:
+        """The solution that has the bug. A variant in tests/mutants/ changes too little to count as another."""
+        folders = re.findall(r"^\+\+\+ [^/]*/(\S*)/", self.diff, re.M)
+        return self.base if self.base and self.lab_option else min(folders, default="")
 
 
 def read(path: Path) -> Patch:
@@ -326,15 +333,26 @@ def judge_grade(case: Lines, run: Run) -> Iterator[str]:
             yield f"the report has none of the words that the lab text promises: {promised}"
 
 
+def judge_row(lab: str, row: str, makers: list[Patch]) -> Iterator[str]:
+    designs = {patch.design for patch in makers}
+    excused = any(patch.get("Alone") for patch in makers)
+    if not designs:
+        yield f"{lab} names a mistake that no mutant makes: {row}"
+    elif len(designs) == 1 and lab in IN_TWO_DESIGNS and not excused:
+        yield f"{lab} needs a mutant in a second design, or a line Alone: in {makers[0].path}, for: {row}"
+    elif len(designs) > 1 and excused:
+        yield f"{lab} has mutants in two designs, so remove the line Alone: for: {row}"
+
+
 def judge_coverage(patches: list[Patch]) -> Iterator[str]:
     cases = [case for patch in patches for case in patch.cases]
     for lab in LABS:
-        named = [words for case in cases if case.get("Lab") == lab for words in case.all("Mistake")]
-        named += [f"{patch.get('Bug')} |" for patch in patches if lab in patch.lab_option and patch.cases]
+        named = [(words, patch) for patch in patches for case in patch.cases if case.get("Lab") == lab for words in case.all("Mistake")]
+        named += [(f"{patch.get('Bug')} |", patch) for patch in patches if lab in patch.lab_option and patch.cases]
         if not common_mistakes(lab):
             yield f"the text of {lab} has no table under 'Common mistakes'"
-        yield from (f"{lab} names a mistake that no mutant makes: {row}"
-                    for row in common_mistakes(lab) if not any(f"| {words}" in row for words in named))
+        for row in common_mistakes(lab):
+            yield from judge_row(lab, row, [patch for words, patch in named if f"| {words}" in row])
     clauses = re.findall(r"^\| ([A-Z][0-9]+) \|", Path("docs/raft-contract.md").read_text(), re.M)
     broken = {clause for case in cases for clause in case.all("Clause")}
     yield from (f"no mutant breaks clause {each}" for each in clauses if each not in broken)

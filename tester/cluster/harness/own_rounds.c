@@ -143,7 +143,7 @@ static void op_stop(struct round *r, int victim)
 void round_before_call(struct cluster *c, int server)
 {
     if (dense.has_late_calls && (dense.round->crashed & SERVER(server)) &&
-        chance_one_in(c, 2)) {
+        !chance_one_in(c, 4)) {
         int most_ms = TIMEOUTS_PER_WAIT * dense.round->plan->timeout_ms;
         sleep_ms(lab_random(c, (uint64_t)most_ms));
     }
@@ -163,10 +163,13 @@ static void draw_dense(struct round *r)
         dense.forgetful = dense.fragile;
     }
     dense.nth_most = 3 * chance_log(c, 7);
-    dense.has_late_calls = chance_one_in(c, 2);
+    dense.has_late_calls = !chance_one_in(c, 3);
     round_draw_operations(r, dense.fragile ? 8 : 3);
     unsigned faults = (unsigned)lab_random(c, MESSAGE_FAULTS + 1);
-    if (chance_one_in(c, 2)) {
+    if (!chance_one_in(c, 3)) {
+        if (!chance_one_in(c, 3)) { /* a failed call often ends an exchange */
+            faults &= ~(unsigned)(LOSSES | ORPHAN_REQUEST);
+        }
         disturb(r, faults | DELAYS | UNTIL_EVENT, 1000, r->most_ms);
     } else {
         disturb(r, faults | UNTIL_EVENT, 600 / (unsigned)chance_log(c, 7),

@@ -17,6 +17,7 @@ static struct stale {
     uint64_t number, method;
     int caller, callee;
     enum stale_event awaits;
+    int skips; /* of those events */
     sim_ns since, least, most, gap;
     size_t told;
 } * waiting;
@@ -40,6 +41,7 @@ void stale_keep(struct cluster *stream, const struct flow_message *message,
         .told = told,
     };
     stale->gap = (sim_ns)chance_log(stream, GAP_UNITS) * GAP_UNIT_US * SIM_US;
+    stale->skips = chance_log(stream, 3) - 1;
     LL_PREPEND(waiting, stale);
 }
 
@@ -81,7 +83,7 @@ static void release_due(enum stale_event event, int server,
     LL_FOREACH_SAFE(waiting, stale, next)
     {
         if (sim_now() >= stale->since + stale->most ||
-            is_due(stale, event, server, request)) {
+            (is_due(stale, event, server, request) && stale->skips-- == 0)) {
             release(stale);
         }
     }

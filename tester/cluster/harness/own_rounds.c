@@ -245,21 +245,22 @@ static void op_restart(struct round *r, int victim)
     }
 }
 
-/* The outage may block the work, so it is awaited only for a while. */
+/* The outage may block the work, so it is awaited only while it proceeds. */
 static void rush(struct round *r, int count)
 {
-    enum { ACT_MS = 10, POLL_MS = 100, OPERATION_MS = 20 };
+    enum { ACT_MS = 10, CLERK_COST = 3 /* operations */ };
     struct kv_workload *load = r->plan->load;
     for (int i = 0; r->plan->act && i < count; i++) {
         round_act(r);
         sleep_ms(ACT_MS);
     }
     if (load) {
-        workload_rush(load, count, chance_one_in(r->c, 3),
+        bool new_clerks = chance_one_in(r->c, 2);
+        workload_rush(load, new_clerks ? count / CLERK_COST : count, new_clerks,
                       (uint64_t)r->most_ms);
-        for (int ms = 0; ms < count * OPERATION_MS && workload_is_rushing(load);
-             ms += POLL_MS) {
-            sleep_ms(POLL_MS);
+        for (int left = 0; left != workload_rush_left(load);) {
+            left = workload_rush_left(load);
+            sleep_ms(left > 0 ? TIMEOUTS_PER_WAIT * (uint64_t)r->most_ms : 0);
         }
         workload_rush(load, 0, false, 0);
     }
@@ -268,7 +269,7 @@ static void rush(struct round *r, int count)
 static void stay_away(struct round *r)
 {
     struct cluster *c = r->c;
-    bool counts = chance_one_in(c, 3);
+    bool counts = chance_one_in(c, 2);
     rush(r, counts ? chosen.limits.operations / chance_log(c, 7) : 0);
     int seconds = chosen.limits.outage_s / chance_log(c, 31);
     unsigned awake = r->plan->spared;

@@ -239,9 +239,9 @@ void workload_rush(struct kv_workload *workload, int count, bool new_clerks,
     }
 }
 
-bool workload_is_rushing(const struct kv_workload *workload)
+int workload_rush_left(const struct kv_workload *workload)
 {
-    return workload->rush > 0;
+    return workload->rush;
 }
 
 bool workload_is_busy(const struct kv_workload *workload)

@@ -33,10 +33,10 @@ bool workload_stop(struct kv_workload *workload, uint64_t wait_ms);
 /* Let client 0 make so many further operations without a rest, mostly puts to a
  * key that nobody reads, and perhaps each of those by a new clerk. Afterwards,
  * all clients rest for up to pause_ms, if that is longer than before. Returns
- * at once; the second function says whether any are left. */
+ * at once; the second function says how many are left. */
 void workload_rush(struct kv_workload *workload, int count, bool new_clerks,
                    uint64_t pause_ms);
-bool workload_is_rushing(const struct kv_workload *workload);
+int workload_rush_left(const struct kv_workload *workload);
 
 /* Is any client still working? */
 bool workload_is_busy(const struct kv_workload *workload);

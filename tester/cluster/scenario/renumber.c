@@ -1,4 +1,4 @@
-/* renumber.c - moves steps to a cluster that has only some of their servers.
+/* renumber.c - gives the servers and clerks of steps other numbers.
  * Layer: tester/cluster/scenario. See renumber.h. */
 #include "tester/cluster/scenario/renumber.h"
 
@@ -35,4 +35,20 @@ bool step_renumber(struct scenario_step *step, uint32_t kept)
     }
     return possible &&
            (step->kind != DO_LINKS || (step->senders && step->receivers));
+}
+
+void clerks_renumber(struct scenario_step *steps, size_t count)
+{
+    int places[LIKE_CLERKS_MAX] = {0}, known = 0; /* from 1 */
+    for (struct scenario_step *step = steps; step < steps + count; step++) {
+        if (step->caller < 0) {
+            int *place = &places[HOST_CLERK(step->caller)];
+            *place = *place ? *place : ++known;
+            step->caller = HOST_CLERK(*place - 1);
+        } else if (step_key(step->kind, "clerk")) {
+            int *place = &places[step->numbers[0]];
+            *place = *place ? *place : ++known;
+            step->numbers[0] = *place - 1;
+        }
+    }
 }

@@ -1,4 +1,4 @@
-/* renumber.h - moves steps to a cluster that has only some of their servers.
+/* renumber.h - gives the servers and clerks of steps other numbers.
  * Layer: tester/cluster/scenario. Thread-safe. Sets of servers are bits. */
 #ifndef TESTER_CLUSTER_SCENARIO_RENUMBER_H
 #define TESTER_CLUSTER_SCENARIO_RENUMBER_H
@@ -10,5 +10,9 @@ uint32_t servers_renumbered(uint32_t servers, uint32_t kept);
 
 /* Renumber all servers of a step. False: it needs one that is not kept. */
 bool step_renumber(struct scenario_step *step, uint32_t kept);
+
+/* Number the clerks in the order of their first mention, as a run does. The
+ * steps are like a test, but do not run its code. */
+void clerks_renumber(struct scenario_step *steps, size_t count);
 
 #endif

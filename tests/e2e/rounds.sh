@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# group: tools
+# level: thorough
+# covers: labapi/test_rounds.h tester/cluster/harness/own_round* tester/cluster/harness/stale.c
+# covers: tester/cluster/harness/long_wait.c tester/cluster/harness/message_faults.c tests/data/episodes/rounds.c
+# needs: kit mutants/right/ticker-catches-up.so
+#
+# Dense and long rounds keep their limits, tapes repeat them, and they are fair to a ticker
+# that catches up. shrink_labs.sh shrinks their failures.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+# shellcheck source=tests/support/facts.sh
+. tests/support/facts.sh
+unset MAKEFLAGS MAKELEVEL CC SEEDS
+export XDG_CACHE_HOME=$scratch/cache
+root=$PWD catches_up=$PWD/build/plain/mutants/right/ticker-catches-up.so
+cd "$scratch" || exit 2
+
+mkdir -p cs/tests && cp "$root/tests/data/episodes/rounds.c" cs/tests
+echo '{"format": "raftlab-course/1", "tests": ["tests/*.c"], "labs": {"raft": {}}}' >cs/course.json
+shows 0 '^8 passed, 0 failed' test limits --course cs --seeds 2 --policy mixed --judge
+"$lab" test TestTooLong --course cs >"$out" 2>&1
+has 'an .outage_s from 0 to 3600'
+"$lab" test TestNoLength --course cs >"$out" 2>&1
+has 'use_long_rounds\(\) needs .outage_s or .operations'
+
+for test in TestDenseRaft TestAbsencesRaft TestDenseService TestAbsencesService \
+    TestTxnDense TestTxnAbsences TestPBAbsences TestPaxosKVDense; do
+    shows 0 '^pass ' replay $test --seed 2 --tape run.tape
+    shows 0 'the same run as on the tape' replay run.tape
+done
+
+# scenario <steps>
+scenario() { echo "{\"format\": \"raftlab-scenario/1\", \"title\": \"t\", \"like\": \"TestDenseRaft\", \"steps\": [$1]}" >s.json; }
+demand='{"do": "demand", "what": "progress", "after_ms": 3000}'
+
+scenario '{"do": "pass_time", "s": 3600}, '"$demand"
+shows 0 '^1 passed' run s.json --seeds 1 --report hour.json
+json_has hour.json '.tests[0].runs[0] | .virtual_s > 3600 and .rpcs < 5000'
+shows 0 '^10 passed' run s.json --seeds 10 --impl "$catches_up" --judge
+has_no warning
+
+# A restart calls a planned pause off, and a pause that never comes is no pass.
+scenario '{"do": "pause_at", "server": 0, "point": "after save", "nth": 1}, '"$demand"
+shows 0 '^1 passed' run s.json --seeds 1
+scenario '{"do": "pause_at", "server": 0, "point": "after save", "nth": 1}, {"do": "restart", "server": 0}, '"$demand"
+"$lab" run s.json --seeds 1 >"$out" 2>&1
+has 'the server has not come to that point'
+facts_end

@@ -1,5 +1,5 @@
-/* objections.h - what the keys of a step must mean together, for services,
- * bursts and spans. Layer: tester/cluster/scenario, internal. */
+/* objections.h - what the keys of a step must mean together.
+ * Layer: tester/cluster/scenario, internal. */
 #ifndef TESTER_CLUSTER_SCENARIO_OBJECTIONS_H
 #define TESTER_CLUSTER_SCENARIO_OBJECTIONS_H
 
@@ -13,6 +13,9 @@ const char *step_objection(const struct scenario *scenario,
 /* The same for a step of like_steps.def. */
 const char *like_objection(const struct scenario *scenario,
                            const struct scenario_step *step);
+
+/* What to say about a step of this kind in a scenario without groups. */
+const char *groups_missing(enum scenario_kind kind);
 
 /* Why a file cannot have this key with or without "like"; NULL: it can. */
 const char *key_objection(const char *name, bool is_like);

@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: tester/debug/diagnose tester/run/report tester/suite/closing.c tester/cluster/harness/clients
-# covers: tester/cluster/harness/group_names.c tests/data/learner
+# covers: tester/cluster/harness/steps.c tests/data/learner
 # needs: kit
 #
 # What a learner reads after one mistake in a service. Last line: "N passed, N failed".

@@ -225,6 +225,28 @@ void steps_note(struct steps *steps, int servers, const char *name, int server,
     }
 }
 
+bool put_groups(struct text *text, uint64_t servers, const struct gids *gids)
+{
+    int found[64], count = 0;
+    for (uint64_t rest = servers; rest != 0; count++) {
+        uint64_t group = 0;
+        found[count] = gids->of[__builtin_ctzll(rest)];
+        for (int i = 0; i < 64; i++) {
+            group |= (uint64_t)(gids->of[i] == found[count]) << i;
+        }
+        if (found[count] <= 0 || (group & ~servers) != 0) {
+            return false;
+        }
+        rest &= ~group;
+    }
+    for (int i = 0; i < count; i++) {
+        const char *before = i > 0 ? ", " : count > 1 ? "groups " : "group ";
+        text_put(text, "%s%d", i > 0 && i == count - 1 ? " and " : before,
+                 found[i]);
+    }
+    return count > 0;
+}
+
 static void put_step(struct text *text, const struct step *step, int servers,
                      const struct gids *gids)
 {

@@ -7,7 +7,6 @@
 
 #include "base/text.h"
 #include "sim/sim.h"
-#include "tester/cluster/harness/group_names.h"
 
 enum step_kind {
 #define STEP(kind, ...) STEP_##kind,
@@ -78,6 +77,15 @@ struct steps {
  * changes nothing does not count. */
 void steps_note(struct steps *steps, int servers, const char *name, int server,
                 int64_t argument);
+
+/* By server. Only a positive number is the gid of a group with shards. */
+struct gids {
+    int of[64];
+};
+
+/* Add "group 2" or "groups 1 and 2" if the set, which has a bit for each
+ * server, consists of whole groups. Otherwise add nothing and return false. */
+bool put_groups(struct text *text, uint64_t servers, const struct gids *gids);
 
 /* Write "disconnected servers 0, 3 at 1.010 s, then ..." into text; "" if there
  * is nothing to say. The cluster has `servers`. *steps may hold anything. */

@@ -4,7 +4,7 @@
  * The tester shows the oracle the events that it sees anyway: results of
  * raft_start() and raft_get_state() (oracle_calls.h), messages of the apply
  * channels and starts of servers (oracle_apply.h), and what implementations say
- * by lab_state() (oracle_report.h). The oracle never calls a server. Each event
+ * by lab_state() (oracle_report.c). The oracle never calls a server. Each event
  * takes constant time; a snapshot takes one pass over its bytes.
  *
  * The rules hold for every correct Raft under every schedule. The .c file of
@@ -34,12 +34,12 @@
 #ifndef TESTER_CLUSTER_ORACLE_ORACLE_H
 #define TESTER_CLUSTER_ORACLE_ORACLE_H
 
+#include "raftapi/service.h"
 #include "tester/cluster/oracle/oracle_apply.h"
 #include "tester/cluster/oracle/oracle_calls.h"
 #include "tester/cluster/oracle/oracle_causes.h"
 #include "tester/cluster/oracle/oracle_members.h"
 #include "tester/cluster/oracle/oracle_names.h"
-#include "tester/cluster/oracle/oracle_report.h"
 #include "tester/cluster/oracle/oracle_stable.h"
 
 /* Called with the rule and a sentence for each violation. It need not return;
@@ -64,6 +64,10 @@ void oracle_set_reports_aside(struct oracle *oracle, oracle_broken warn);
 /* Commands and snapshots are those of a service: only check that commands are
  * equal and where snapshots end. */
 void oracle_of_service(struct oracle *oracle);
+
+/* Check a report of a server. */
+void oracle_saw_report(struct oracle *oracle,
+                       const struct lab_state_report *report);
 
 /* What is known of a server, for failure texts. */
 struct oracle_view {

@@ -3,7 +3,6 @@
  *
  * A server reports under its lock at each change. So its reports arrive in the
  * order of the changes, and each is true when it arrives. */
-#include "tester/cluster/oracle/oracle_report.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -55,14 +55,12 @@ static void cut_slow_leaders_off(struct cluster *c, void *argument)
 {
     struct helper_state *state = argument;
     while (!state->over) {
-        bool side[SERVERS];
         int leader = check_one_leader(c);
         for (int i = 0; i < SERVERS; i++) {
             set_clock(c, i, i == leader ? 10 : 11, 10);
-            side[i] = i == leader;
         }
         sleep_ms(700 + lab_random(c, 100));
-        partition(c, side);
+        partition(c, SIDE_OF(1U << leader));
         sleep_ms(1000);
         connect_all(c);
     }

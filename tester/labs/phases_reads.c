@@ -10,6 +10,7 @@
 #include "tester/cluster/harness/clients/ctrler_history.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/partition.h"
 #include "tester/labs/deployment.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/kv_memory.h"
@@ -91,11 +92,7 @@ static void run_refused_put(struct cluster *c, struct background *call)
 static void confine(struct cluster *c, const struct stage *s,
                     struct client *client, unsigned servers)
 {
-    bool reached[LAB_SERVERS_MAX];
-    for (int i = 0; i < server_count(c); i++) {
-        reached[i] = (servers | ~s->members) & SERVER(i);
-    }
-    client_connect(c, client, reached);
+    client_connect(c, client, SIDE_OF(servers | ~s->members));
 }
 
 static void start_write(struct cluster *c, struct stage *s, unsigned servers)

@@ -6,6 +6,11 @@
 
 #include "tester/cluster/harness/test_thread.h"
 
+/* A set with a bit for each server, as a side for partition() or for a clerk.
+ * It lives until the end of the caller's block. */
+#define SIDE_OF(set) side_fill((set), (bool[LAB_SERVERS_MAX]){false})
+const bool *side_fill(uint64_t set, bool side[LAB_SERVERS_MAX]);
+
 /* Connect every server with every other. */
 #define connect_all(c) cluster_connect_all(HERE(c))
 void cluster_connect_all(struct cluster *c);

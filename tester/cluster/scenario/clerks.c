@@ -10,6 +10,7 @@
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/versions.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/rsm_calls.h"
 
 static const char key[] = "x";
@@ -118,12 +119,8 @@ struct clerk_call *clerk_call(struct cluster *c,
 static void connect_clerk(struct cluster *c, const struct clerk_call *call,
                           unsigned servers)
 {
-    bool side[SCENARIO_SERVERS_MAX];
-    for (int i = 0; i < SCENARIO_SERVERS_MAX; i++) {
-        side[i] = (servers >> i & 1) != 0;
-    }
     if (call->client) {
-        client_connect(c, call->client, side);
+        client_connect(c, call->client, SIDE_OF(servers));
     }
 }
 
@@ -211,7 +208,6 @@ static void run_numbered(struct cluster *c, void *argument)
 bool clerk_begin(struct cluster *c, const struct scenario_step *step)
 {
     struct numbered *clerk = &numbered[step->clerk];
-    bool side[SCENARIO_SERVERS_MAX];
     if (clerk->busy) {
         return false;
     }
@@ -221,10 +217,7 @@ bool clerk_begin(struct cluster *c, const struct scenario_step *step)
             numbered[i].client = client_new(c, NULL);
         }
     }
-    for (int i = 0; i < SCENARIO_SERVERS_MAX; i++) {
-        side[i] = step->with == 0 || (step->with >> i & 1) != 0;
-    }
-    client_connect(c, clerk->client, side);
+    client_connect(c, clerk->client, step->with ? SIDE_OF(step->with) : NULL);
     clerk->busy = true;
     clerk->call = *step;
     detach(spawn(c, run_numbered, clerk));

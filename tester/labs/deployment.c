@@ -35,14 +35,9 @@ void deployment_check(struct cluster *c, struct deployment *d)
     }
 }
 
-static void get_key(struct cluster *c, struct background *get)
-{
-    get_version(c, get->client, get->argument);
-}
-
 void check_served(struct cluster *c, struct deployment *d, char *key)
 {
-    struct background get = {"a get after a change", get_key, d->clerk,
+    struct background get = {"a get after a change", get_key_version, d->clerk,
                              .argument = key};
     background_start(c, &get);
     finish(c, &get);

@@ -16,6 +16,13 @@ unsigned group_members(const struct cluster *c, int group)
     return (SERVER(group_size(c, group)) - 1) << group_server(c, group, 0);
 }
 
+void set_between(struct cluster *c, int one, int other, enum flow_fate fate)
+{
+    for (int i = 0; i < group_size(c, one); i++) {
+        set_links(c, group_server(c, one, i), group_members(c, other), fate);
+    }
+}
+
 void require_control(struct cluster *c)
 {
     if (sim_is_real()) {

@@ -3,6 +3,7 @@
 #ifndef TESTER_LABS_DEPOSE_H
 #define TESTER_LABS_DEPOSE_H
 
+#include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/test_thread.h"
 
 enum leader_fault {
@@ -25,6 +26,9 @@ int await_leader(struct cluster *c, int group);
 
 /* The servers of a group, as a set (flows.h). */
 unsigned group_members(const struct cluster *c, int group);
+
+/* Set the fate of all flows between two groups. */
+void set_between(struct cluster *c, int one, int other, enum flow_fate fate);
 
 /* Wait until one of these servers has led for longer than a heartbeat takes.
  * False: none has within 10 s. */

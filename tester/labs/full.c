@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "raftapi/traits.h"
+#include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/durable.h"
 #include "tester/labs/nemesis.h"
 
@@ -40,9 +41,7 @@ void isolate(struct cluster *c, unsigned servers)
 
 void open_all_links(struct cluster *c)
 {
-    for (int i = 1; i < server_count(c); i++) {
-        set_links(c, i, FIRST(i), FLOW_PASS);
-    }
+    set_all_flows(c, FLOW_PASS);
 }
 
 void crash_all(struct cluster *c, unsigned servers)
@@ -102,28 +101,19 @@ struct user {
     struct helper *administrator, *reader;
 };
 
-static unsigned any_servers(struct cluster *c)
-{
-    return (unsigned)lab_random(c, all_servers(c) + 1);
-}
-
-static int any_server(struct cluster *c)
-{
-    return (int)lab_random(c, (uint64_t)server_count(c));
-}
-
 /* Half of the changes build on this thread's own last one, committed or not,
  * which a leader must refuse while that is open. */
 static void offer_change(struct cluster *c, const struct user *user,
                          uint64_t *own)
 {
     uint64_t voters = lab_random(c, 2) ? *own : members_now(c).voters;
-    voters = user->joint && lab_random(c, 2) ? any_servers(c)
-                                             : voters ^ SERVER(any_server(c));
+    voters = user->joint && lab_random(c, 2)
+                 ? chance_servers(c, ~0U)
+                 : voters ^ SERVER(chance_server(c));
     if (voters == 0 || (__builtin_popcountll(voters) < 3 && lab_random(c, 4))) {
         return;
     }
-    struct raft_members to = {voters, any_servers(c) & ~voters};
+    struct raft_members to = {voters, chance_servers(c, ~0U) & ~voters};
     if (submit(c, user->server, change_value(to, random_value(c))).is_leader) {
         *own = voters;
     }
@@ -135,7 +125,8 @@ static void offer_modest_change(struct cluster *c, const struct user *user,
                                 struct raft_members *own)
 {
     struct raft_members to = lab_random(c, 2) ? *own : members_now(c);
-    uint64_t members = to.voters | to.learners, server = SERVER(any_server(c));
+    uint64_t members = to.voters | to.learners,
+             server = SERVER(chance_server(c));
     bool leaves =
         has_trait(c, RAFT_REMOVED_RETIRE)
             ? __builtin_popcountll(members) > 3 && lab_random(c, 32) == 0
@@ -146,7 +137,8 @@ static void offer_modest_change(struct cluster *c, const struct user *user,
     } else if (leaves) {
         members &= ~server;
     } else {
-        to.voters ^= user->joint && lab_random(c, 2) ? any_servers(c) : server;
+        to.voters ^=
+            user->joint && lab_random(c, 2) ? chance_servers(c, ~0U) : server;
     }
     to = (struct raft_members){members & to.voters, members & ~to.voters};
     if (to.voters != 0 &&
@@ -163,7 +155,7 @@ static void administer(struct cluster *c, void *argument)
     while (!user->nemesis->over) {
         sleep_ms(1 + lab_random(c, 200));
         uint64_t choice = lab_random(c, 10);
-        int target = any_server(c);
+        int target = chance_server(c);
         if (choice > 0 && has_call(c, CALL_CHANGE)) {
             if (has_trait(c, RAFT_ONE_CHANGE | RAFT_REMOVED_RETIRE)) {
                 offer_modest_change(c, user, &own);
@@ -203,7 +195,7 @@ static void recover(struct cluster *c, struct user *users)
     unsigned majority = (unsigned)members_now(c).voters;
     for (int spare = (__builtin_popcount(majority) - 1) / 2; spare > 0;
          spare--) {
-        majority &= ~SERVER(next_of(c, any_server(c), majority));
+        majority &= ~SERVER(next_of(c, chance_server(c), majority));
     }
     crash_all(c, all_servers(c));
     restart_all(c, majority);

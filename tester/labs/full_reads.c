@@ -34,18 +34,13 @@ static struct helper *begin_read(struct cluster *c, int server)
 
 static void finish(struct cluster *c, struct helper **readers, size_t count)
 {
-    struct flow_message kept;
     open_all_links(c);
-    while (flow_kept(c->lab->net, 0, &kept)) {
-        discard_message(c, kept.number);
-    }
+    discard_kept(c);
     for (int i = 0; i < server_count(c); i++) {
         mend_server(c, i);
     }
     read_among(c, all_servers(c));
-    for (size_t i = 0; i < count; i++) {
-        join(readers[i]);
-    }
+    join_all(readers, (int)count);
 }
 
 /* The leader notices nothing for as long as the Raft's assumptions allow. */

@@ -74,9 +74,7 @@ void one_key_test(struct cluster *c)
         appenders[i].number = i;
         helpers[i] = spawn(c, append_pieces, &appenders[i]);
     }
-    for (int i = 0; i < APPENDERS; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, APPENDERS);
     struct bytes value = kv_get(c, client, "k");
     for (int i = 0; i < APPENDERS; i++) {
         check_appends(c, i, value, PIECES);

@@ -74,8 +74,7 @@ static void read_only(struct cluster *c, void *argument)
     while (!state->over) {
         char key[KEY_BYTES];
         snprintf(key, sizeof(key), "%d", (int)lab_random(c, WRITERS));
-        struct bytes value = kv_get(c, client, key);
-        bytes_free(&value);
+        client_read(HERE(c), client, key);
     }
     client_free(c, client);
 }
@@ -91,9 +90,7 @@ UNORDERED_TEST(TestClocksUnordered,
     }
     generic_test(c, .clients = WRITERS, .random_keys = true);
     state.over = true;
-    for (int i = 0; i <= READERS; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, 1 + READERS);
 }
 
 /* ---- Members -------------------------------------------------------------*/

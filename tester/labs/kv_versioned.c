@@ -60,9 +60,9 @@ static void put_k(struct cluster *c, struct background *call)
     put_random(c, call->client, "k", *(uint64_t *)call->argument);
 }
 
-static void get_k(struct cluster *c, struct background *call)
+void get_key_version(struct cluster *c, struct background *get)
 {
-    get_version(c, call->client, "k");
+    get_version(c, get->client, get->argument);
 }
 
 /* A clerk does not give up, however long no server answers. */
@@ -104,7 +104,7 @@ void interrupted_put_test(struct cluster *c,
             check_linearizable(c);
         }
     }
-    struct background get = {"a get", get_k, .client = rival};
+    struct background get = {"a get", get_key_version, rival, .argument = "k"};
     version = get_version(c, rival, "k");
     expect_patience(c, &put);
     expect_patience(c, &get);

@@ -8,6 +8,10 @@
 /* Get the key, and put a value that nobody else puts at that version. */
 void update(struct cluster *c, struct client *client, const char *key);
 
+/* A call for background.h, whose argument is the key. */
+struct background;
+void get_key_version(struct cluster *c, struct background *get);
+
 /* One clerk meets each status. */
 void status_test(struct cluster *c);
 

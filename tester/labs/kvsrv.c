@@ -55,12 +55,6 @@ static void append_mine(struct cluster *c, struct background *call)
     kv_append(c, call->client, "k", ", and mine");
 }
 
-static void read_k(struct cluster *c, struct client *client)
-{
-    struct bytes value = kv_get(c, client, "k");
-    bytes_free(&value);
-}
-
 /* No other test overwrites a key between a write and its retry. */
 static void overwrite_before_retry(struct cluster *c,
                                    void (*write)(struct cluster *,
@@ -72,10 +66,10 @@ static void overwrite_before_retry(struct cluster *c,
     for (int round = 0; more; round++) {
         kv_put(c, rival, "k", "before");
         more = interrupt(c, &call, round);
-        read_k(c, rival);
+        client_read(HERE(c), rival, "k");
         kv_put(c, rival, "k", "overwritten meanwhile");
         resume(c, &call);
-        read_k(c, rival);
+        client_read(HERE(c), rival, "k");
         check_linearizable(c);
     }
     client_free(c, rival);

@@ -146,9 +146,7 @@ static void contest_test(struct cluster *c, int clients)
     for (int i = 0; i < clients; i++) {
         helpers[i] = spawn(c, contend, &contest);
     }
-    for (int i = 0; i < clients; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, clients);
     check_linearizable(c);
     free(contest.names[0]);
     free(contest.names[1]);

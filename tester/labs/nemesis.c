@@ -7,16 +7,12 @@
 #include "tester/labs/nemesis.h"
 
 #include "base/assert.h"
+#include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/labs/strict.h"
 
 enum { LOOK_MS = 60, DELAY_MS = 400, JUMP_MS = 2000 }; /* each at most */
-
-static bool one_in(struct cluster *c, uint64_t n)
-{
-    return lab_random(c, n) == 0;
-}
 
 /* Draw most, or half of it, or a quarter, ...: one of this many values. */
 static uint64_t draw_scale(struct cluster *c, uint64_t most, uint64_t values)
@@ -24,29 +20,12 @@ static uint64_t draw_scale(struct cluster *c, uint64_t most, uint64_t values)
     return most >> lab_random(c, values);
 }
 
-static int any_server(struct cluster *c)
-{
-    return (int)lab_random(c, (uint64_t)server_count(c));
-}
-
-static unsigned any_servers(struct cluster *c)
-{
-    return (unsigned)lab_random(c, all_servers(c) + 1);
-}
-
 /* ---- Faults: each hits one server ---------------------------------------*/
-
-static void open_links(struct cluster *c)
-{
-    for (int i = 1; i < server_count(c); i++) {
-        set_links(c, i, SERVER(i) - 1, FLOW_PASS);
-    }
-}
 
 /* Cut the links between two sets, and only these. */
 static void separate(struct cluster *c, unsigned these, unsigned those)
 {
-    open_links(c);
+    set_all_flows(c, FLOW_PASS);
     for (int i = 0; i < server_count(c); i++) {
         if (is_in(these, i)) {
             set_links(c, i, those, FLOW_DROP);
@@ -60,7 +39,7 @@ static void cut_off(struct cluster *c, struct nemesis *n, int server)
     unsigned side = SERVER(server);
     (void)n;
     for (int size = 2; size <= server_count(c) / 2; size++) {
-        side |= SERVER(any_server(c));
+        side |= SERVER(chance_server(c));
     }
     separate(c, side, ~side);
 }
@@ -68,18 +47,18 @@ static void cut_off(struct cluster *c, struct nemesis *n, int server)
 /* The server reaches both sides of a partition. */
 static void bridge(struct cluster *c, struct nemesis *n, int server)
 {
-    unsigned side = any_servers(c);
+    unsigned side = chance_servers(c, ~0U);
     (void)n;
     separate(c, side & ~SERVER(server), ~side & ~SERVER(server));
 }
 
 static void cut_one_way(struct cluster *c, struct nemesis *n, int server)
 {
-    bool out = one_in(c, 2);
+    bool out = chance_one_in(c, 2);
     enum flow_kind kinds = (enum flow_kind)(1 + lab_random(c, FLOW_BOTH));
     (void)n;
     for (int i = 0; i < server_count(c); i++) {
-        if (!one_in(c, 3)) {
+        if (!chance_one_in(c, 3)) {
             set_flow(c, out ? server : i, out ? i : server, kinds, FLOW_DROP);
         }
     }
@@ -87,7 +66,7 @@ static void cut_one_way(struct cluster *c, struct nemesis *n, int server)
 
 static void narrow_link(struct cluster *c, struct nemesis *n, int server)
 {
-    int to = any_server(c);
+    int to = chance_server(c);
     (void)n;
     set_capacity(c, server, to, draw_scale(c, 4000, 5));
 }
@@ -132,7 +111,7 @@ static void jump_clock(struct cluster *c, struct nemesis *n, int server)
 
 static void crash_now(struct cluster *c, struct nemesis *n, int server)
 {
-    unsigned also = one_in(c, 4) ? any_servers(c) : 0;
+    unsigned also = chance_one_in(c, 4) ? chance_servers(c, ~0U) : 0;
     (void)n;
     for (int i = 0; i < server_count(c); i++) {
         if (i == server || is_in(also, i)) {
@@ -176,7 +155,7 @@ static void look_at(struct cluster *c, struct nemesis *n, int server)
     if (!c->lab->test->service && lab_random(c, 100) < n->load) {
         do {
             submit(c, server, random_value(c));
-        } while (one_in(c, 3));
+        } while (chance_one_in(c, 3));
     }
 }
 
@@ -202,7 +181,7 @@ void nemesis_begin(struct cluster *c, struct nemesis *n)
     LAB_ASSERT(server_count(c) <= NEMESIS_SERVERS);
     strict_begin(c);
     *n = (struct nemesis){.drift = allowed_drift(c)};
-    open_links(c);
+    set_all_flows(c, FLOW_PASS);
     for (int i = 0; i < server_count(c); i++) {
         run_clock(c, i);
         n->attendants[i] = (struct attendant){n, i, NULL};
@@ -212,7 +191,7 @@ void nemesis_begin(struct cluster *c, struct nemesis *n)
 
 static uint32_t draw_share(struct cluster *c)
 {
-    return one_in(c, 3) ? 0 : (uint32_t)draw_scale(c, 400, 3);
+    return chance_one_in(c, 3) ? 0 : (uint32_t)draw_scale(c, 400, 3);
 }
 
 static void draw_disks(struct cluster *c)
@@ -222,7 +201,7 @@ static void draw_disks(struct cluster *c)
     enum disk_state state =
         states[lab_random(c, 3 + allows_writes(c, DISK_FLAKY))];
     for (int i = 0; i < server_count(c); i++) {
-        set_writes(c, i, one_in(c, 4) ? DISK_OPEN : state);
+        set_writes(c, i, chance_one_in(c, 4) ? DISK_OPEN : state);
     }
 }
 
@@ -238,9 +217,9 @@ static void draw_configuration(struct cluster *c, struct nemesis *n)
     late.replies = draw_share(c);
     late.copies = draw_share(c);
     set_late(c, late);
-    set_reliable(c, !one_in(c, 3));
-    set_long_stalls(c, one_in(c, 3));
-    bool snapshots = !one_in(c, 3);
+    set_reliable(c, !chance_one_in(c, 3));
+    set_long_stalls(c, chance_one_in(c, 3));
+    bool snapshots = !chance_one_in(c, 3);
     for (int i = 0; i < server_count(c); i++) {
         uint64_t every = snapshots ? 1 + lab_random(c, 12) : SNAPSHOTS_NEVER;
         set_snapshots(c, i, every, lab_random(c, 3));
@@ -257,11 +236,12 @@ void nemesis_run(struct cluster *c, struct nemesis *n, uint64_t ms)
     while (sim_now() < end) {
         uint64_t kind = lab_random(c, FAULTS);
         if (n->kinds >> kind & 1) {
-            faults[kind](c, n, one_in(c, 2) ? n->leader : any_server(c));
+            faults[kind](c, n,
+                         chance_one_in(c, 2) ? n->leader : chance_server(c));
             sleep_ms(lab_random(c, n->pace_ms));
-            mend_server(c, any_server(c));
-            if (one_in(c, 4)) {
-                open_links(c);
+            mend_server(c, chance_server(c));
+            if (chance_one_in(c, 4)) {
+                set_all_flows(c, FLOW_PASS);
             }
         }
     }
@@ -273,7 +253,7 @@ void nemesis_rest(struct cluster *c, struct nemesis *n)
     set_late(c, (struct labrpc_late){0, 0, 0});
     set_reliable(c, true);
     set_long_stalls(c, false);
-    open_links(c);
+    set_all_flows(c, FLOW_PASS);
     for (int i = 0; i < server_count(c); i++) {
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
         mend_server(c, i);
@@ -300,13 +280,13 @@ int nemesis_heal(struct cluster *c, struct nemesis *n)
     for (int i = 0; i < server_count(c); i++) {
         int group = lab_server(c->lab, i)->group->index;
         if (group_connected(c, group) - 1 <= group_size(c, group) / 2 ||
-            one_in(c, 2)) {
+            chance_one_in(c, 2)) {
             continue;
         }
         up--;
         /* A clerk may wait at a disconnected leader for ever
          * (docs/raft-contract.md, S6). */
-        if (c->lab->test->service || one_in(c, 2)) {
+        if (c->lab->test->service || chance_one_in(c, 2)) {
             crash(c, i);
         } else {
             disconnect(c, i);

@@ -72,8 +72,7 @@ static void run_get(struct cluster *c, struct background *call)
     if (is_ctrler(c)) {
         map_query(c, call->client, LATEST);
     } else {
-        struct bytes value = kv_get(c, call->client, "k");
-        bytes_free(&value);
+        client_read(HERE(c), call->client, "k");
     }
 }
 

@@ -45,20 +45,13 @@ struct trip {
     bool deletes;          /* old copies must go */
 };
 
-static void set_ctrler(struct cluster *c, int group, enum flow_fate fate)
-{
-    for (int i = 0; i < GROUP_SIZE; i++) {
-        set_links(c, group_server(c, group, i), group_members(c, CTRLER), fate);
-    }
-}
-
 /* False: the move has no such phase. */
 static bool stop_move(struct cluster *c, struct trip *trip, int phase)
 {
     unsigned speakers = 0;
     boundary_close(c, &trip->between);
     if (phase < BOTH_KNOW) {
-        set_ctrler(c, phase == ONLY_SENDER ? AWAY : HOME, FLOW_DROP);
+        set_between(c, phase == ONLY_SENDER ? AWAY : HOME, CTRLER, FLOW_DROP);
     }
     CHANGE(c, trip->s, MOVE, 0, AWAY);
     sleep_ms(NOTICE_MS);
@@ -85,7 +78,7 @@ static void begin_fault(struct cluster *c, struct trip *trip, enum fault fault)
             sever_leader(c, group, trip->leaders[group]);
             replace_leader(c, group, trip->leaders[group], LEADER_CUT_OFF);
         } else if (fault == CTRLER_CUT_OFF) {
-            set_ctrler(c, group, FLOW_DROP);
+            set_between(c, group, CTRLER, FLOW_DROP);
         }
     }
 }
@@ -95,7 +88,7 @@ static void begin_fault(struct cluster *c, struct trip *trip, enum fault fault)
 static void end_fault(struct cluster *c, struct trip *trip, enum fault fault)
 {
     for (int group = HOME; group <= AWAY; group++) {
-        set_ctrler(c, group, FLOW_PASS);
+        set_between(c, group, CTRLER, FLOW_PASS);
         if (replaces_leaders(fault) &&
             !elect_again(c, group, trip->leaders[group])) {
             note_untested(
@@ -128,7 +121,7 @@ static int go_on(struct cluster *c, struct trip *trip, enum fault fault)
 {
     boundary_open(c, &trip->between);
     for (int group = HOME; fault != CTRLER_CUT_OFF && group <= AWAY; group++) {
-        set_ctrler(c, group, FLOW_PASS);
+        set_between(c, group, CTRLER, FLOW_PASS);
     }
     if (!is_served(trip) || fault != LEADERS_RETURN_LATE) {
         return AWAY;

@@ -233,9 +233,7 @@ LAB_TEST(TestUnreliableAgree2C,
     }
 
     set_reliable(c, true);
-    for (size_t i = 0; i < count; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, (int)count);
 
     /* Do all servers agree on a reliable network? */
     agree(c, 100, ALL_SERVERS, RETRY);

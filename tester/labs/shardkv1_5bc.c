@@ -126,9 +126,7 @@ static void run_rivals(struct cluster *c, struct deployment *d, sim_ns seconds)
         start_group(c, rivals[i].gid);
         helpers[i] = spawn(c, compete, &rivals[i]);
     }
-    for (int i = 0; i < RIVALS; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, RIVALS);
     REQUIRE(c, query(c, d->controller).number > 1, "a change is carried out",
             "%d controllers have tried to change configuration 1, and none has",
             RIVALS);

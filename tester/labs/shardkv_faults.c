@@ -22,15 +22,6 @@ struct strike {
     enum leader_fault fault;
 };
 
-static void set_between(struct cluster *c, int one, int other,
-                        enum flow_fate fate)
-{
-    unsigned others = (SERVER(GROUP_SIZE) - 1) << group_server(c, other, 0);
-    for (int i = 0; i < GROUP_SIZE; i++) {
-        set_links(c, group_server(c, one, i), others, fate);
-    }
-}
-
 /* Let two servers talk until their nth reply is held. False: there are fewer.
  */
 static bool hold_reply(struct cluster *c, int a, int b, int nth,

@@ -42,12 +42,6 @@ static void write_key(struct cluster *c, struct client *client, const char *key)
     }
 }
 
-static void read_key(struct cluster *c, struct client *client, const char *key)
-{
-    struct bytes value = client_get(c, client, key);
-    bytes_free(&value);
-}
-
 static void run_write(struct cluster *c, struct background *call)
 {
     write_key(c, call->client, call->argument);
@@ -79,8 +73,8 @@ void traveller_begin(struct cluster *c, struct traveller *t, const char *key,
     /* A group may remember a clerk's latest call, so that has no mark. */
     client_put(c, t->writer, t->keys[MARK_KEY], t->mark);
     write_key(c, t->writer, t->keys[NEAR_KEY]);
-    read_key(c, t->near.client, t->keys[NEAR_KEY]);
-    read_key(c, t->far.client, t->keys[FAR_KEY]);
+    client_read(c, t->near.client, t->keys[NEAR_KEY]);
+    client_read(c, t->far.client, t->keys[FAR_KEY]);
 }
 
 void traveller_end(struct cluster *c, struct traveller *t)
@@ -122,13 +116,13 @@ void start_clerks(struct cluster *c, struct traveller *t)
 void use_shard(struct cluster *c, struct traveller *t, struct boundary *all,
                int count, int released)
 {
-    read_key(c, t->writer, t->keys[NEAR_KEY]);
+    client_read(c, t->writer, t->keys[NEAR_KEY]);
     write_key(c, t->writer, t->keys[NEAR_KEY]);
     repeat_requests(c, all, count);
     for (int i = 0; i < released; i++) {
         boundary_release(c, &all[i]);
     }
-    read_key(c, t->near.client, t->keys[NEAR_KEY]);
+    client_read(c, t->near.client, t->keys[NEAR_KEY]);
     cluster_check_linearizable(c);
 }
 
@@ -136,7 +130,7 @@ void recall_clerk(struct cluster *c, struct traveller *t)
 {
     client_connect(c, t->far.client, NULL);
     background_finish(c, &t->far);
-    read_key(c, t->far.client, t->keys[FAR_KEY]);
+    client_read(c, t->far.client, t->keys[FAR_KEY]);
     cluster_check_linearizable(c);
 }
 

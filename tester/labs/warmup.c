@@ -97,9 +97,7 @@ LAB_TEST(TestManyThreads0A, "concurrent commands get indexes of their own",
     for (int i = 0; i < THREADS; i++) {
         helpers[i] = spawn(c, give_into, &taken[i]);
     }
-    for (int i = 0; i < THREADS; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, THREADS);
     one_by_one(c, 1); /* wakes an applier that has the bug of part 0B */
     for (int i = 0; i < THREADS; i++) {
         expect(c, taken[i], ALL_SERVERS);

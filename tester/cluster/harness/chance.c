@@ -44,6 +44,11 @@ int chance_member(struct cluster *c, unsigned set)
     return __builtin_ctz(set);
 }
 
+int chance_server(struct cluster *c)
+{
+    return (int)lab_random(c, (uint64_t)c->lab->count);
+}
+
 unsigned chance_servers(struct cluster *c, unsigned set)
 {
     LAB_ASSERT(c->lab->count < 32);

@@ -19,7 +19,8 @@ size_t chance_weighted(struct cluster *c, const unsigned *weights,
 /* Draw a member of a set that is not empty. */
 int chance_member(struct cluster *c, unsigned set);
 
-/* Draw any subset of a set of servers. */
+/* Draw any server; any subset of a set of servers. */
+int chance_server(struct cluster *c);
 unsigned chance_servers(struct cluster *c, unsigned set);
 
 #endif

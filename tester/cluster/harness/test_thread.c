@@ -149,6 +149,13 @@ void join(struct helper *helper)
     free(helper);
 }
 
+void join_all(struct helper **helpers, int count)
+{
+    for (int i = 0; i < count; i++) {
+        join(helpers[i]);
+    }
+}
+
 void detach(struct helper *helper)
 {
     LAB_ASSERT(!sim_is_real());

@@ -63,6 +63,7 @@ struct helper *spawn(struct cluster *c,
 
 /* Wait until the thread has ended, and free it. */
 void join(struct helper *helper);
+void join_all(struct helper **helpers, int count);
 
 /* In place of join(): the thread frees itself, and may outlive the body. */
 void detach(struct helper *helper);

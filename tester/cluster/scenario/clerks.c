@@ -198,8 +198,7 @@ static void run_numbered(struct cluster *c, void *argument)
     } else if (call->kind == DO_BEGIN_APPEND) {
         kv_append(c, clerk->client, call->key, call->command);
     } else {
-        struct bytes value = kv_get(c, clerk->client, call->key);
-        bytes_free(&value);
+        client_read(HERE(c), clerk->client, call->key);
     }
     check_linearizable(c);
     clerk->busy = false;

@@ -26,7 +26,6 @@ static const sim_ns drain = LABRPC_LATE_MOST + FLOW_QUEUE_MOST + 7 * SIM_SECOND;
 
 static void mend_flows(struct cluster *c)
 {
-    struct flow_message message;
     for (int i = 0; i < server_count(c); i++) {
         for (int k = 0; k < server_count(c); k++) {
             set_link(c, i, k, FLOW_BOTH, FLOW_PASS);
@@ -39,9 +38,7 @@ static void mend_flows(struct cluster *c)
             set_client_flow(c, k, i, FLOW_BOTH, FLOW_PASS);
         }
     }
-    while (flow_kept(c->lab->net, 0, &message)) {
-        discard_message(c, message.number);
-    }
+    discard_kept(c);
 }
 
 static int count_answering(const struct cluster *c)

@@ -54,9 +54,7 @@ static void change(struct cluster *c, struct map_call call)
 
 static void read_shard(struct cluster *c, struct client *client, int shard)
 {
-    struct bytes value =
-        client_get(c, client, (char[]){shard_letter(shard), '\0'});
-    bytes_free(&value);
+    client_read(c, client, (char[]){shard_letter(shard), '\0'});
 }
 
 /* Readers and writers have clerks of their own, so that a reader can have an

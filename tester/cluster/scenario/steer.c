@@ -66,6 +66,16 @@ struct raft_state state_of(struct cluster *c, int server)
     return state;
 }
 
+uint64_t highest_term_of(struct cluster *c, unsigned servers)
+{
+    uint64_t highest = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        uint64_t term = is_in(servers, i) ? state_of(c, i).term : 0;
+        highest = term > highest ? term : highest;
+    }
+    return highest;
+}
+
 /* ---- Commands -----------------------------------------------------------*/
 
 static bool is_open(const struct cluster *c, int from, int to)

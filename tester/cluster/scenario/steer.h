@@ -34,6 +34,9 @@ _Noreturn void end_not_applicable(struct cluster *c, const char *step,
 /* The result of raft_get_state(); {false, 0} if the server is down. */
 struct raft_state state_of(struct cluster *c, int server);
 
+/* Ask each server of a set, and return the highest of their terms. */
+uint64_t highest_term_of(struct cluster *c, unsigned servers);
+
 /* Compare the terms of two servers, with a result like that of strcmp(). Asking
  * a server advances the run, so `a` is always asked first. */
 static inline int compare_terms(struct cluster *c, int a, int b)

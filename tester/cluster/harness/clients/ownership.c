@@ -211,9 +211,8 @@ static void run_probe(struct cluster *c, void *argument)
     struct probe *probe = argument;
     struct client *client = client_new(c, NULL);
     probe->client = client->number;
-    struct bytes value = client_get(c, client, probe->key);
+    client_read(c, client, probe->key);
     probe->answered = true;
-    bytes_free(&value);
     client_free(c, client);
 }
 

@@ -7,6 +7,7 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/labs/pace.h"
 #include "tester/labs/registry.h"
+#include "tester/util/append.h"
 
 LAB_TEST(TestPersist12C,
          "servers agree after all of them, or one, have restarted",
@@ -253,18 +254,8 @@ struct client {
     struct pace *pace;
     uint64_t me;
     uint64_t *seen;
-    size_t count, room;
+    size_t count;
 };
-
-static void remember(struct client *client, uint64_t value)
-{
-    if (client->count == client->room) {
-        client->room = client->room ? 2 * client->room : 256;
-        client->seen =
-            lab_xrealloc(client->seen, client->room * sizeof(client->seen[0]));
-    }
-    client->seen[client->count++] = value;
-}
 
 /* Wait up to 380 ms until the index is applied, and remember the command if it
  * is the one that got the index. */
@@ -275,7 +266,7 @@ static void watch_index(struct cluster *c, struct client *client,
     for (size_t i = 0; i < sizeof(pause_ms) / sizeof(pause_ms[0]); i++) {
         if (committed(c, index) > 0) {
             if (committed_value(c, index) == value) {
-                remember(client, value);
+                *APPEND_TO(client->seen, client->count) = value;
             }
             return;
         }

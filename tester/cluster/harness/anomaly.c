@@ -13,6 +13,7 @@
 
 #include "base/assert.h"
 #include "lincheck/explain.h"
+#include "tester/util/append.h"
 
 enum {
     TRANSACTIONS_MOST = 1500, /* time and memory grow with its square */
@@ -360,9 +361,7 @@ static bool take_read(struct graph *graph, int reader, size_t position)
     if (own.replaces) {
         return false;
     }
-    graph->reads = lab_xrealloc(graph->reads, (graph->read_count + 1) *
-                                                  sizeof(*graph->reads));
-    struct known_read *read = &graph->reads[graph->read_count++];
+    struct known_read *read = APPEND_TO(graph->reads, graph->read_count);
     *read = (struct known_read){
         reader, key,
         write_chain_of(graph->all, (size_t)graph->count, *key, value)};

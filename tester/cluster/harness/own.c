@@ -9,6 +9,7 @@
 
 #include "base/text_file.h"
 #include "lincheck/lincheck.h"
+#include "tester/util/append.h"
 #include "tester/util/text.h"
 
 enum { SERVERS_MOST = 31, KINDS_MOST = 4 };
@@ -57,8 +58,7 @@ void own_choose_lab(const char *lab)
     const struct test_entry *entry, **kept = NULL;
     for (size_t i = 0; (entry = own_entry(i)) != NULL; i++) {
         if (entry->lab && strcmp(entry->lab, lab) == 0) {
-            kept = lab_xrealloc(kept, (chosen_count + 1) * sizeof(entry));
-            kept[chosen_count++] = entry;
+            *APPEND_TO(kept, chosen_count) = entry;
         }
     }
     chosen = kept;
@@ -214,8 +214,7 @@ static void add_test(const struct test_entry *entry)
     const struct test_body *body = entry->data;
     const struct test_settings *settings = body->settings;
     const char *part = entry->lab ? entry->lab : "own";
-    tests = lab_xrealloc(tests, (test_count + 1) * sizeof(*tests));
-    struct lab_test *test = &tests[test_count++];
+    struct lab_test *test = APPEND_TO(tests, test_count);
     *test = (struct lab_test){
         .name = entry->name,
         .title = text_as_utf8(body->title ? body->title : ""),

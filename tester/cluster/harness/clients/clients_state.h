@@ -49,7 +49,7 @@ struct clients {
     struct proposal *proposals; /* controllers.c */
     bool has_config;            /* shardkv1_init() has returned */
     struct fault *faults;
-    size_t fault_count, fault_room;
+    size_t fault_count;
 };
 
 /* Wait for run(argument) on a thread of the clerks' node, where it calls the

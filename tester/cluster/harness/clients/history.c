@@ -12,6 +12,7 @@
 #include "lincheck/explain.h"
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/util/append.h"
 
 enum { SHOWN_BEFORE = 20, SHOWN_AFTER = 5 };
 
@@ -34,13 +35,7 @@ void history_note_fault(struct lab *lab, const char *format, ...)
     if (!clients) {
         return;
     }
-    if (clients->fault_count == clients->fault_room) {
-        clients->fault_room =
-            clients->fault_room ? 2 * clients->fault_room : 64;
-        clients->faults = lab_xrealloc(
-            clients->faults, clients->fault_room * sizeof(clients->faults[0]));
-    }
-    struct fault *fault = &clients->faults[clients->fault_count++];
+    struct fault *fault = APPEND_TO(clients->faults, clients->fault_count);
     va_list arguments;
     va_start(arguments, format);
     fault->at = sim_now();

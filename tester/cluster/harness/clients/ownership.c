@@ -13,6 +13,7 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/observe.h"
+#include "tester/util/append.h"
 
 /* Of this run: a process has one. */
 static struct {
@@ -49,9 +50,7 @@ void announce_owners(struct cluster *c, int number, uint64_t owners)
     tell_thread("configuration",
                 ARGS(NUMBER("number", number), WORD("owners", owners, words)));
     history_note_fault(c->lab, "configuration %d: %s", number, words);
-    known.configs = lab_xrealloc(known.configs,
-                                 (known.count + 1) * sizeof(known.configs[0]));
-    known.configs[known.count++] = (struct announced){number, owners};
+    *APPEND_TO(known.configs, known.count) = (struct announced){number, owners};
     known.changing = false;
 }
 

@@ -48,17 +48,13 @@ void speed_test(struct cluster *c)
 
 enum { APPENDERS = 5, PIECES = 10 };
 
-struct appender {
-    int number;
-};
-
 static void append_pieces(struct cluster *c, void *argument)
 {
-    const struct appender *appender = argument;
+    const int *number = argument;
     struct client *client = client_new(c, NULL);
     for (int i = 0; i < PIECES; i++) {
         char piece[32];
-        snprintf(piece, sizeof(piece), "x %d %d y", appender->number, i);
+        snprintf(piece, sizeof(piece), "x %d %d y", *number, i);
         kv_append(c, client, "k", piece);
     }
     client_free(c, client);
@@ -67,12 +63,12 @@ static void append_pieces(struct cluster *c, void *argument)
 void one_key_test(struct cluster *c)
 {
     struct client *client = client_new(c, NULL);
-    struct appender appenders[APPENDERS];
+    int numbers[APPENDERS];
     struct helper *helpers[APPENDERS];
     kv_put(c, client, "k", "");
     for (int i = 0; i < APPENDERS; i++) {
-        appenders[i].number = i;
-        helpers[i] = spawn(c, append_pieces, &appenders[i]);
+        numbers[i] = i;
+        helpers[i] = spawn(c, append_pieces, &numbers[i]);
     }
     join_all(helpers, APPENDERS);
     struct bytes value = kv_get(c, client, "k");

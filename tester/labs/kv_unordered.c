@@ -42,9 +42,7 @@ UNORDERED_TEST(TestValuesUnordered, "S11: keys and values are any bytes",
     restarted_values_test(c);
 }
 
-struct helper_state {
-    bool over; /* the helper ends when it sees it */
-};
+/* Each helper below ends when the flag in its argument is set. */
 
 /* ---- Leases --------------------------------------------------------------*/
 
@@ -53,8 +51,8 @@ struct helper_state {
  * the others elect a new one as early as they can. */
 static void cut_slow_leaders_off(struct cluster *c, void *argument)
 {
-    struct helper_state *state = argument;
-    while (!state->over) {
+    const bool *over = argument;
+    while (!*over) {
         int leader = check_one_leader(c);
         for (int i = 0; i < SERVERS; i++) {
             set_clock(c, i, i == leader ? 10 : 11, 10);
@@ -69,9 +67,9 @@ static void cut_slow_leaders_off(struct cluster *c, void *argument)
 /* Whoever also writes soon waits for the new leader. */
 static void read_only(struct cluster *c, void *argument)
 {
-    struct helper_state *state = argument;
+    const bool *over = argument;
     struct client *client = client_new(c, NULL);
-    while (!state->over) {
+    while (!*over) {
         char key[KEY_BYTES];
         snprintf(key, sizeof(key), "%d", (int)lab_random(c, WRITERS));
         client_read(HERE(c), client, key);
@@ -82,14 +80,14 @@ static void read_only(struct cluster *c, void *argument)
 UNORDERED_TEST(TestClocksUnordered,
                "leaders whose clocks are a tenth slower are cut off")
 {
-    struct helper_state state = {.over = false};
+    bool over = false;
     struct helper *helpers[1 + READERS] = {
-        spawn(c, cut_slow_leaders_off, &state)};
+        spawn(c, cut_slow_leaders_off, &over)};
     for (int i = 1; i <= READERS; i++) {
-        helpers[i] = spawn(c, read_only, &state);
+        helpers[i] = spawn(c, read_only, &over);
     }
     generic_test(c, .clients = WRITERS, .random_keys = true);
-    state.over = true;
+    over = true;
     join_all(helpers, 1 + READERS);
 }
 
@@ -99,9 +97,9 @@ UNORDERED_TEST(TestClocksUnordered,
  * For a service that does not know it, it is a key like any other. */
 static void change_voters(struct cluster *c, void *argument)
 {
-    struct helper_state *state = argument;
+    const bool *over = argument;
     struct client *client = client_new(c, NULL);
-    while (!state->over) {
+    while (!*over) {
         char voters[2 * SERVERS + 1] = "";
         int count = 0;
         for (int i = 0; i < SERVERS; i++) {
@@ -122,10 +120,10 @@ UNORDERED_TEST(TestMembersUnordered,
                "vote again and again",
                .unreliable = true, .max_raft_state = 1000)
 {
-    struct helper_state state = {.over = false};
-    struct helper *helper = spawn(c, change_voters, &state);
+    bool over = false;
+    struct helper *helper = spawn(c, change_voters, &over);
     generic_test(c, .clients = 10, .crash = true, .partitions = true,
                  .random_keys = true);
-    state.over = true;
+    over = true;
     join(helper);
 }

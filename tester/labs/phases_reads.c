@@ -312,8 +312,7 @@ static bool play(struct cluster *c, struct stage *s, const struct scene *scene)
     return s->arranged;
 }
 
-/* Returns a scene that could not be arranged; NULL: all were. */
-static const struct scene *play_all(struct cluster *c, int group)
+static void reads_test(struct cluster *c, int group)
 {
     enum { TRIES = 3 };
     const struct scene *missed = NULL;
@@ -333,12 +332,6 @@ static const struct scene *play_all(struct cluster *c, int group)
         check_maps(c, s.write.client);
     }
     client_free(c, s.write.client);
-    return missed;
-}
-
-static void reads_test(struct cluster *c, int group)
-{
-    const struct scene *missed = play_all(c, group);
     if (missed) {
         not_applicable(c, "read", "no read could be aimed at %s", missed->what);
     }

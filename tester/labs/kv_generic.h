@@ -20,8 +20,8 @@ struct generic {
 /* Run three rounds in which clients append and get for five seconds. Every
  * append must take effect once, and the history of all calls must be
  * linearizable. */
-#define generic_test(c, ...)                                                   \
-    generic_run(HERE(c), &(struct generic){__VA_ARGS__})
+#define generic_test(c, ...) generic_run(HERE(c), LOAD(__VA_ARGS__))
+#define LOAD(...)            (&(struct generic){__VA_ARGS__})
 
 void generic_run(struct cluster *c, const struct generic *generic);
 

@@ -152,27 +152,21 @@ static void contest_test(struct cluster *c, int clients)
     free(contest.names[1]);
 }
 
-LOCK_TEST(TestOneClientReliableLock, "one client", .points = 5)
-{
-    contest_test(c, 1);
-}
+#define CONTEST_TEST(test, title, clients, ...)                                \
+    LOCK_TEST(test, title, __VA_ARGS__)                                        \
+    {                                                                          \
+        contest_test(c, clients);                                              \
+    }
 
-LOCK_TEST(TestManyClientsReliableLock, "many clients", .points = 10)
-{
-    contest_test(c, 10);
-}
+CONTEST_TEST(TestOneClientReliableLock, "one client", 1, .points = 5)
 
-LOCK_TEST(TestOneClientUnreliableLock, "unreliable network, one client",
-          .points = 5, .unreliable = true)
-{
-    contest_test(c, 1);
-}
+CONTEST_TEST(TestManyClientsReliableLock, "many clients", 10, .points = 10)
 
-LOCK_TEST(TestManyClientsUnreliableLock, "unreliable network, many clients",
-          .points = 10, .unreliable = true)
-{
-    contest_test(c, 10);
-}
+CONTEST_TEST(TestOneClientUnreliableLock, "unreliable network, one client", 1,
+             .points = 5, .unreliable = true)
+
+CONTEST_TEST(TestManyClientsUnreliableLock, "unreliable network, many clients",
+             10, .points = 10, .unreliable = true)
 
 /* ---- Retries --------------------------------------------------------------*/
 

@@ -76,40 +76,29 @@ static void snapshot_rounds(struct cluster *c, enum failure failure)
     check_snapshot_saved(c, ANY_SAVER);
 }
 
-LAB_TEST(TestSnapshotBasic2D, "servers trim their logs at snapshots",
-         .part = "2D", .servers = SERVERS, .points = 3, .snapshots = true)
-{
-    snapshot_rounds(c, NONE);
-}
+#define ROUNDS_TEST(test, title, failure, ...)                                 \
+    LAB_TEST(test, title, .servers = SERVERS, .snapshots = true, __VA_ARGS__)  \
+    {                                                                          \
+        snapshot_rounds(c, failure);                                           \
+    }
 
-LAB_TEST(TestSnapshotInstall2D, "a disconnected server receives a snapshot",
-         .part = "2D", .servers = SERVERS, .points = 4, .snapshots = true)
-{
-    snapshot_rounds(c, DISCONNECTED);
-}
+ROUNDS_TEST(TestSnapshotBasic2D, "servers trim their logs at snapshots", NONE,
+            .part = "2D", .points = 3)
 
-LAB_TEST(TestSnapshotInstallUnreliable2D,
-         "a disconnected server receives a snapshot, unreliable network",
-         .part = "2D", .servers = SERVERS, .points = 4, .snapshots = true,
-         .unreliable = true)
-{
-    snapshot_rounds(c, DISCONNECTED);
-}
+ROUNDS_TEST(TestSnapshotInstall2D, "a disconnected server receives a snapshot",
+            DISCONNECTED, .part = "2D", .points = 4)
 
-LAB_TEST(TestSnapshotInstallCrash2D,
-         "a server that crashed receives a snapshot", .part = "2D",
-         .servers = SERVERS, .points = 4, .snapshots = true)
-{
-    snapshot_rounds(c, CRASHED);
-}
+ROUNDS_TEST(TestSnapshotInstallUnreliable2D,
+            "a disconnected server receives a snapshot, unreliable network",
+            DISCONNECTED, .part = "2D", .points = 4, .unreliable = true)
 
-LAB_TEST(TestSnapshotInstallUnCrash2D,
-         "a server that crashed receives a snapshot, unreliable network",
-         .part = "2D", .servers = SERVERS, .points = 4, .snapshots = true,
-         .unreliable = true)
-{
-    snapshot_rounds(c, CRASHED);
-}
+ROUNDS_TEST(TestSnapshotInstallCrash2D,
+            "a server that crashed receives a snapshot", CRASHED, .part = "2D",
+            .points = 4)
+
+ROUNDS_TEST(TestSnapshotInstallUnCrash2D,
+            "a server that crashed receives a snapshot, unreliable network",
+            CRASHED, .part = "2D", .points = 4, .unreliable = true)
 
 /* ---- Snapshots at different indexes -------------------------------------*/
 
@@ -117,21 +106,14 @@ LAB_TEST(TestSnapshotInstallUnCrash2D,
  * snapshot may end between the follower's and what the follower has applied:
  * then it is late, although it is newer than the follower's own. Not in the Go
  * labs. */
-LAB_TEST(TestStrictUnevenInstall,
-         "each server makes snapshots at other indexes; one is disconnected",
-         .part = "S", .servers = SERVERS, .points = 0, .snapshots = true,
-         .uneven = true, .unreliable = true)
-{
-    snapshot_rounds(c, DISCONNECTED);
-}
+ROUNDS_TEST(TestStrictUnevenInstall,
+            "each server makes snapshots at other indexes; one is disconnected",
+            DISCONNECTED, .part = "S", .points = 0, .uneven = true,
+            .unreliable = true)
 
-LAB_TEST(TestStrictUnevenCrash,
-         "each server makes snapshots at other indexes; one crashes",
-         .part = "S", .servers = SERVERS, .points = 0, .snapshots = true,
-         .uneven = true)
-{
-    snapshot_rounds(c, CRASHED);
-}
+ROUNDS_TEST(TestStrictUnevenCrash,
+            "each server makes snapshots at other indexes; one crashes",
+            CRASHED, .part = "S", .points = 0, .uneven = true)
 
 /* ---- Crashes of all -----------------------------------------------------*/
 

@@ -277,34 +277,27 @@ static void recovery_test(struct cluster *c, bool reliable, int clerks)
     deployment_end(c, d);
 }
 
-SHARDKV1_TEST(TestPartitionRecoveryReliableNoClerk5C,
-              "controllers are replaced and come back", 2, .part = "5C",
-              .points = 4, SHORT_LOGS)
-{
-    recovery_test(c, true, 0);
-}
+#define RECOVERY_TEST(test, title, reliable, clerks, ...)                      \
+    SHARDKV1_TEST(test, title, 2, .part = "5C", SHORT_LOGS, __VA_ARGS__)       \
+    {                                                                          \
+        recovery_test(c, reliable, clerks);                                    \
+    }
 
-SHARDKV1_TEST(TestPartitionRecoveryUnreliableNoClerk5C,
-              "unreliable network, controllers are replaced and come back", 2,
-              .part = "5C", .points = 4, SHORT_LOGS, UNRELIABLE)
-{
-    recovery_test(c, false, 0);
-}
+RECOVERY_TEST(TestPartitionRecoveryReliableNoClerk5C,
+              "controllers are replaced and come back", true, 0, .points = 4)
 
-SHARDKV1_TEST(TestPartitionRecoveryReliableClerks5C,
-              "controllers are replaced and come back, clerks put", 2,
-              .part = "5C", .points = 4, SHORT_LOGS)
-{
-    recovery_test(c, true, 5);
-}
+RECOVERY_TEST(TestPartitionRecoveryUnreliableNoClerk5C,
+              "unreliable network, controllers are replaced and come back",
+              false, 0, .points = 4, UNRELIABLE)
 
-SHARDKV1_TEST(
+RECOVERY_TEST(TestPartitionRecoveryReliableClerks5C,
+              "controllers are replaced and come back, clerks put", true, 5,
+              .points = 4)
+
+RECOVERY_TEST(
     TestPartitionRecoveryUnreliableClerks5C,
-    "unreliable network, controllers are replaced and come back, clerks put", 2,
-    .part = "5C", .points = 4, SHORT_LOGS, UNRELIABLE)
-{
-    recovery_test(c, false, 5);
-}
+    "unreliable network, controllers are replaced and come back, clerks put",
+    false, 5, .points = 4, UNRELIABLE)
 
 enum meanwhile { NOTHING_ELSE, MOVE_BACK, RESTART_GROUPS };
 

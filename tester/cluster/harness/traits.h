@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "raftapi/traits.h"
 
 enum {
@@ -42,15 +43,11 @@ struct traits_text {
 static inline struct traits_text traits_text(unsigned traits)
 {
     struct traits_text list = {"none"};
-    size_t used = 0;
+    struct text to = {list.text, list.text + sizeof(list.text)};
     for (unsigned trait = 1; trait & TRAITS_KNOWN; trait <<= 1) {
         if (traits & trait) {
-            size_t length = strlen(trait_name(trait));
-            if (used > 0) {
-                list.text[used++] = ',';
-            }
-            memcpy(list.text + used, trait_name(trait), length + 1);
-            used += length;
+            text_put(&to, "%s%s", to.at > list.text ? "," : "",
+                     trait_name(trait));
         }
     }
     return list;

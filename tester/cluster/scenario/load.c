@@ -32,16 +32,6 @@ static enum flow_fate lose(void *context, const struct flow_message *message,
     return draw < (uint64_t)load.is->loss_permille ? FLOW_DROP : fate;
 }
 
-/* Commands travel as they are (docs/raft-contract.md, R2). */
-static uint64_t count_commands(struct bytes content)
-{
-    uint64_t count = 0;
-    for (uint64_t value; command_next(&content, &value);) {
-        count++;
-    }
-    return count;
-}
-
 static void watch(void *context, const struct event *event)
 {
     (void)context;
@@ -51,7 +41,11 @@ static void watch(void *context, const struct event *event)
     }
     if (event->kind == EVENT_RPC && event->rpc->what == LABRPC_SENT) {
         load.work.messages++;
-        load.work.copies += count_commands(event->rpc->content);
+        /* Commands travel as they are (docs/raft-contract.md, R2). */
+        struct bytes rest = event->rpc->content;
+        for (uint64_t value; command_next(&rest, &value);) {
+            load.work.copies++;
+        }
     } else if (event->kind == EVENT_RPC &&
                event->rpc->what == LABRPC_ANSWERED) {
         load.work.messages++;

@@ -3,8 +3,9 @@
 #include "tester/cluster/scenario/place.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <string.h>
+
+#include "base/text.h"
 
 static const char *skip_space(const char *at)
 {
@@ -80,26 +81,24 @@ int place_line(const struct place *place, const char *text)
     return line;
 }
 
-static void print_name(const struct place *place, FILE *to)
+static void print_name(const struct place *place, struct text *to)
 {
     if (place->in) {
         print_name(place->in, to);
     }
     if (place->key) {
-        fprintf(to, "%s%s", place->in ? "." : "", place->key);
+        text_put(to, "%s%s", place->in ? "." : "", place->key);
     } else {
-        fprintf(to, "[%zu]", place->index);
+        text_put(to, "[%zu]", place->index);
     }
 }
 
 void place_name(const struct place *place, char *text, size_t size)
 {
     text[0] = '\0';
-    FILE *to = place ? fmemopen(text, size, "w") : NULL;
-    if (to) {
-        print_name(place, to);
-        fputs(": ", to);
-        fclose(to);
-        text[size - 1] = '\0';
+    if (place) {
+        struct text to = {text, text + size};
+        print_name(place, &to);
+        text_put(&to, ": ");
     }
 }

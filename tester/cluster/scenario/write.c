@@ -22,18 +22,6 @@ static json_t *servers_json(uint32_t servers)
     return list;
 }
 
-static json_t *seed_json(uint64_t seed)
-{
-    char digits[24];
-    snprintf(digits, sizeof(digits), "%" PRIu64, seed);
-    return json_string(digits);
-}
-
-static json_t *count_json(int count)
-{
-    return count > 0 ? json_integer(count) : NULL;
-}
-
 static json_t *bytes_json(struct bytes bytes)
 {
     bool is_text = bytes.size < 2 || memcmp(bytes.data, "0x", 2) != 0;
@@ -104,7 +92,7 @@ static json_t *value_json(const struct key *key, const void *base)
     case KEY_SIZE:
     case KEY_MS:
     case KEY_COUNT:
-        return count_json(*number);
+        return *number > 0 ? json_integer(*number) : NULL;
     case KEY_TIME:
         return *(const int64_t *)at > 0 ? json_integer(*(const int64_t *)at)
                                         : NULL;
@@ -130,8 +118,9 @@ static json_t *value_json(const struct key *key, const void *base)
     case KEY_TEXT:
         return *(char *const *)at ? json_string(*(char *const *)at) : NULL;
     case KEY_SEED:
-        return *(const uint64_t *)at > 0 ? seed_json(*(const uint64_t *)at)
-                                         : NULL;
+        return *(const uint64_t *)at > 0
+                   ? json_sprintf("%" PRIu64, *(const uint64_t *)at)
+                   : NULL;
     case KEY_RANGE:
         return number[0] > 0 ? json_pack("[i, i]", number[0], number[1]) : NULL;
     case KEY_OBJECT:

@@ -35,14 +35,6 @@ static bool turn(struct coder *coder)
     return got > 0;
 }
 
-static struct tape *reject(struct tape *tape, const char *name,
-                           const char *wrong, char *error, size_t size)
-{
-    snprintf(error, size, "%s %s", name, wrong);
-    tape_close(tape);
-    return NULL;
-}
-
 struct tape *tape_read(FILE *file, const char *name, char *error, size_t size)
 {
     struct tape *tape = lab_xcalloc(1, sizeof(*tape));
@@ -52,7 +44,9 @@ struct tape *tape_read(FILE *file, const char *name, char *error, size_t size)
     tape->coder.turn = turn;
     const char *wrong = head_read(file, &tape->head, &tape->left);
     if (wrong) {
-        return reject(tape, name, wrong, error, size);
+        snprintf(error, size, "%s %s", name, wrong);
+        tape_close(tape);
+        return NULL;
     }
     tape->left -= (long)strlen(TAPE_BEGINS);
     return tape;

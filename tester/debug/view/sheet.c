@@ -8,19 +8,16 @@
 
 #include "base/assert.h"
 #include "tester/debug/view/quote.h"
+#include "tester/util/append.h"
 
 enum { TEXT_MOST = 300, ENTRIES_MOST = 1000 /* of the end of a log */ };
 
 struct row *sheet_add(struct view_sheet *sheet, struct row row)
 {
-    if ((sheet->count & (sheet->count - 1)) == 0) { /* 0, 1, 2, 4, ... */
-        sheet->rows = lab_xrealloc(sheet->rows, (2 * sheet->count + 1) *
-                                                    sizeof(sheet->rows[0]));
-    }
     struct row *kept = lab_xmalloc(sizeof(*kept));
     *kept = row;
     kept->serial = sheet->count;
-    sheet->rows[sheet->count++] = kept;
+    *APPEND_TO(sheet->rows, sheet->count) = kept;
     return kept;
 }
 

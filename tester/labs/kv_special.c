@@ -8,6 +8,7 @@
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/partition.h"
+#include "tester/labs/background.h"
 
 /* ---- Speed ---------------------------------------------------------------*/
 
@@ -82,30 +83,20 @@ void one_key_test(struct cluster *c)
 
 /* ---- One partition -------------------------------------------------------*/
 
-/* A call in the minority, which must not return before the partition heals. */
-struct waiting {
-    struct client *client;
-    bool returned;
-    struct bytes value;
-};
-
-static void put_15(struct cluster *c, void *argument)
+/* Calls in the minority, which must not return before the partition heals. */
+static void put_15(struct cluster *c, struct background *put)
 {
-    struct waiting *waiting = argument;
-    kv_put(c, waiting->client, "1", "15");
-    waiting->returned = true;
+    kv_put(c, put->client, "1", "15");
 }
 
-static void get_1(struct cluster *c, void *argument)
+static void get_1(struct cluster *c, struct background *get)
 {
-    struct waiting *waiting = argument;
-    waiting->value = kv_get(c, waiting->client, "1");
-    waiting->returned = true;
+    client_read(HERE(c), get->client, "1");
 }
 
 /* Do both calls in the minority still wait? */
-static void require_waiting(struct cluster *c, const struct waiting *put,
-                            const struct waiting *get)
+static void require_waiting(struct cluster *c, const struct background *put,
+                            const struct background *get)
 {
     REQUIRE(c, !put->returned, "no progress in the minority",
             "clerk_put returned, but its clerk reaches only two of five "
@@ -117,8 +108,7 @@ static void require_waiting(struct cluster *c, const struct waiting *put,
 
 /* Does the call return? A server of the minority may force an election first:
  * docs/oracles.md, "How long a test waits". */
-static void require_return(struct cluster *c, const struct waiting *waiting,
-                           const char *what)
+static void require_return(struct cluster *c, const struct background *waiting)
 {
     for (int i = 0; i < 6000 && !waiting->returned; i++) {
         sleep_ms(10);
@@ -127,11 +117,12 @@ static void require_return(struct cluster *c, const struct waiting *waiting,
         c, waiting->returned, "progress after a partition heals",
         "%s, called in the minority, has not returned 60 s after all servers "
         "were connected again",
-        what);
+        waiting->what);
 }
 
 static void in_partition(struct cluster *c, struct client *majority,
-                         const struct waiting *put, const struct waiting *get)
+                         const struct background *put,
+                         const struct background *get)
 {
     /* Does the majority make progress meanwhile, and the minority none? */
     sleep_ms(1000);
@@ -143,18 +134,17 @@ static void in_partition(struct cluster *c, struct client *majority,
 }
 
 static void after_heal(struct cluster *c, struct client *everywhere,
-                       struct waiting *put, struct waiting *get,
-                       struct helper *helpers[2])
+                       struct background *put, struct background *get)
 {
     /* Do the calls return when the partition heals, and is the put executed? */
     connect_all(c);
     client_connect(c, put->client, NULL);
     client_connect(c, get->client, NULL);
     sleep_ms(1000);
-    require_return(c, put, "clerk_put");
-    require_return(c, get, "clerk_get");
-    join(helpers[0]);
-    join(helpers[1]);
+    require_return(c, put);
+    require_return(c, get);
+    join(put->helper);
+    join(get->helper);
     kv_check(c, everywhere, "1", "15");
 }
 
@@ -171,17 +161,17 @@ void one_partition_test(struct cluster *c)
         other[i] = !side[i];
     }
     struct client *majority = client_new(c, side);
-    struct waiting put = {.client = client_new(c, other)};
-    struct waiting get = {.client = client_new(c, other)};
+    struct background put = {"clerk_put", put_15,
+                             .client = client_new(c, other)};
+    struct background get = {"clerk_get", get_1,
+                             .client = client_new(c, other)};
     kv_put(c, majority, "1", "14");
     kv_check(c, majority, "1", "14");
 
-    struct helper *helpers[2];
-    helpers[0] = spawn(c, put_15, &put);
-    helpers[1] = spawn(c, get_1, &get);
+    background_start(c, &put);
+    background_start(c, &get);
     in_partition(c, majority, &put, &get);
-    after_heal(c, client, &put, &get, helpers);
-    bytes_free(&get.value);
+    after_heal(c, client, &put, &get);
     check_linearizable(c); /* also checks the value that the get returned */
     client_free(c, put.client);
     client_free(c, get.client);

@@ -237,9 +237,7 @@ static bool try_concurrent_starts(struct cluster *c)
         starters[i] = (struct starter){leader, 100 + (uint64_t)i, {0}};
         helpers[i] = spawn(c, start_one, &starters[i]);
     }
-    for (int i = 0; i < STARTERS; i++) {
-        join(helpers[i]);
-    }
+    join_all(helpers, STARTERS);
 
     /* Are all five applied? After an election nothing can be said: try again.
      */
@@ -247,9 +245,14 @@ static bool try_concurrent_starts(struct cluster *c)
            starts_are_applied(c, first.term, starters);
 }
 
-/* A try also ends if raft_start() accepts nothing, so rule that out first. */
-static void require_done(struct cluster *c, bool done)
+static void try_within_term(struct cluster *c, bool (*try)(struct cluster *c))
 {
+    bool done = try(c);
+    for (int i = 1; i < TRIES && !done; i++) {
+        sleep_ms(TRY_PAUSE_MS); /* let the elections end */
+        done = try(c);
+    }
+    /* A try also ends if raft_start() accepts nothing, so rule that out. */
     if (!done) {
         agree(c, random_value(c), 1, RETRY);
     }
@@ -261,14 +264,7 @@ LAB_TEST(TestConcurrentStarts2B,
          "a leader commits five commands that are submitted concurrently",
          .part = "2B", .servers = 3, .points = 3)
 {
-    bool done = false;
-    for (int i = 0; i < TRIES && !done; i++) {
-        if (i > 0) {
-            sleep_ms(TRY_PAUSE_MS); /* let the elections end */
-        }
-        done = try_concurrent_starts(c);
-    }
-    require_done(c, done);
+    try_within_term(c, try_concurrent_starts);
 }
 
 /* ---- Rejoin and Backup --------------------------------------------------*/
@@ -470,14 +466,7 @@ LAB_TEST(TestCount2B, "the servers send no more RPCs than needed", .part = "2B",
             used, ELECTION_RPCS);
 
     /* Does agreement on many commands take few RPCs? */
-    bool done = false;
-    for (int i = 0; i < TRIES && !done; i++) {
-        if (i > 0) {
-            sleep_ms(TRY_PAUSE_MS);
-        }
-        done = count_batch(c);
-    }
-    require_done(c, done);
+    try_within_term(c, count_batch);
 
     /* Does an idle cluster send few RPCs: only heartbeats? */
     used = rpc_count(c);

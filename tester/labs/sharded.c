@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/ownership.h"
 #include "tester/cluster/harness/clients/pieces.h"
+#include "tester/util/text.h"
 
 const struct lab_groups sharded_groups[] = {
     {ROLE_CTRLER, .count = 1, .servers = GROUP_SIZE},
@@ -63,9 +64,7 @@ void append_key(struct cluster *c, struct sharded *s, struct client *ck,
 {
     char *piece = letters(c, bytes);
     client_append(c, ck, s->keys[key], piece);
-    size_t size = strlen(s->values[key]);
-    s->values[key] = lab_xrealloc(s->values[key], size + bytes + 1);
-    memcpy(s->values[key] + size, piece, bytes + 1);
+    text_add(&s->values[key], "%s", piece);
     free(piece);
 }
 

@@ -65,8 +65,11 @@ bool lab_test_is_graded(const struct lab_test *test);
  * it ("TestBackup3B"), or in a given one ("2025:TestBasic4A"). NULL: none. */
 const struct lab_test *lab_test_find(const char *name);
 
-/* The same among the tests of first_steps.h alone. lab_tests() leaves these
+/* The same among the tests of first_steps.c alone. lab_tests() leaves these
  * out, so that no part, pattern or rubric can select them. */
 const struct lab_test *lab_step_find(const char *name);
+
+/* Those tests. The last one has no name. */
+extern const struct lab_test first_steps[];
 
 #endif

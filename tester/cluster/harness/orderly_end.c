@@ -1,6 +1,6 @@
 /* orderly_end.c - ends the servers after the body of a test.
- * Layer: tester/cluster/harness. See orderly_end.h. */
-#include "tester/cluster/harness/orderly_end.h"
+ * Layer: tester/cluster/harness. See lab.h. */
+#include "tester/cluster/harness/lab.h"
 
 #include <stdio.h>
 

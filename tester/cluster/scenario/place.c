@@ -1,6 +1,6 @@
 /* place.c - where in a JSON document a value stands. Jansson forgets it.
- * Layer: tester/cluster/scenario. See place.h. */
-#include "tester/cluster/scenario/place.h"
+ * Layer: tester/cluster/scenario. See reader.h. */
+#include "tester/cluster/scenario/reader.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -40,7 +40,6 @@
 #include "tester/cluster/oracle/oracle_causes.h"
 #include "tester/cluster/oracle/oracle_members.h"
 #include "tester/cluster/oracle/oracle_names.h"
-#include "tester/cluster/oracle/oracle_stable.h"
 
 /* Called with the rule and a sentence for each violation. It need not return;
  * if it does, the oracle treats the event as if it were lawful. */
@@ -68,6 +67,13 @@ void oracle_of_service(struct oracle *oracle);
 /* Check a report of a server. */
 void oracle_saw_report(struct oracle *oracle,
                        const struct lab_state_report *report);
+
+/* For the rule of a stable leader: has each server run, and heard each other,
+ * since this time and for so long that it has heard its leader? Without such a
+ * function the rule is silent. The context is that of oracle_new(). */
+void oracle_expect_stability(struct oracle *oracle,
+                             bool (*undisturbed)(const void *context,
+                                                 sim_ns since));
 
 /* What is known of a server, for failure texts. */
 struct oracle_view {

@@ -1,8 +1,5 @@
 /* oracle_stable.c - a leader that is heard stays.
- * Layer: tester/cluster/oracle. See oracle_stable.h; the argument:
- * docs/oracles.md. */
-#include "tester/cluster/oracle/oracle_stable.h"
-
+ * Layer: tester/cluster/oracle. The argument: docs/oracles.md. */
 #include <inttypes.h>
 #include <stdio.h>
 

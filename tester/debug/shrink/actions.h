@@ -9,6 +9,7 @@
 
 #include "tester/cluster/calls/calls.h"
 #include "tester/cluster/scenario/premise.h"
+#include "tester/cluster/tape/read.h"
 #include "tester/debug/shrink/prober.h"
 
 /* What judges the run beside the oracle. */
@@ -25,7 +26,7 @@ struct actions {
     struct call **calls; /* those that are left, by time */
     size_t count;
     struct call unreliable; /* stands for a network that is so from the start */
-    struct call *losses;    /* losses.h */
+    struct call *losses;    /* losses.c */
     size_t loss_count;
     bool has_losses, has_strikes; /* among them: no other of that kind occurs */
     enum ending ending;
@@ -69,5 +70,15 @@ bool actions_shrink(struct actions *actions, struct prober *prober);
  * its own, and shrink again. Once. True: the result is 1-minimal. False: there
  * is none or too many, and the actions are as before. */
 bool actions_single_out(struct actions *actions, struct prober *prober);
+
+/* ---- losses.c ------------------------------------------------------------*/
+
+enum { LOSSES_MAX = 1000 };
+
+/* Read the rest of a tape, and store an "allow_loss" for each message that the
+ * unreliable network has lost, and a "strike" for each fault of
+ * message_faults.h, by time. Return how many there are; 0 if too many. */
+size_t losses_read(struct tape *tape, int servers,
+                   struct call losses[LOSSES_MAX]);
 
 #endif

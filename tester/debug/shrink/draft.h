@@ -3,7 +3,7 @@
  *
  * The exhaustive search of tester/debug/search ends at the first rule that is
  * broken, whichever it is, and takes long beyond six steps. An episode meets a
- * deep failure sooner, and simplify.h makes it short. */
+ * deep failure sooner, and simplify() makes it short. */
 #ifndef TESTER_DEBUG_SHRINK_DRAFT_H
 #define TESTER_DEBUG_SHRINK_DRAFT_H
 

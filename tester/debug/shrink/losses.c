@@ -1,7 +1,7 @@
 /* losses.c - the single faults of messages in a run, as actions.
- * Layer: tester/debug/shrink. See losses.h. A message is named by its number on
- * its end, so what happens on other ends does not rename it. */
-#include "tester/debug/shrink/losses.h"
+ * Layer: tester/debug/shrink. See actions.h. A message is named by its number
+ * on its end, so what happens on other ends does not rename it. */
+#include "tester/debug/shrink/actions.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -35,4 +35,29 @@ bool plan_is_valid(struct shrink_plan *plan);
 
 struct subject plan_subject(struct shrink_plan *plan);
 
+/* ---- lift.c --------------------------------------------------------------*/
+
+/* It retells a recorded run as steps without times, and knows no message by
+ * name. Who leads comes from lab_state(), voters are those who answered the
+ * candidate, and a leader reaches a server if that saves or commits after its
+ * request. The result is a guess that a run must confirm. */
+
+/* Append the steps to a plan with as many servers as the tape has. clerks: the
+ * run has a key/value service. */
+void lift(struct tape *tape, bool clerks, struct shrink_plan *plan);
+
+/* ---- simplify.c ----------------------------------------------------------*/
+
+/* The plan has failed in the prober's last run. Leave out steps, servers and
+ * members of sets, and call commands a, b, c. It is 1-minimal then, unless the
+ * prober is spent. False: it fails only as a lenient plan. */
+bool simplify(struct shrink_plan *plan, struct prober *prober);
+
+/* Only leave out steps. */
+void simplify_steps(struct shrink_plan *plan, struct prober *prober);
+
+/* Let a correct Raft refuse any step, so that it plays the plan to its end. A
+ * step that this Raft refuses, too, gets a note that says so. */
+void allow_refusals(struct shrink_plan *plan, struct prober *prober);
+
 #endif

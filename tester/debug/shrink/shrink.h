@@ -6,9 +6,9 @@
  *     actions.h      a run as what the test did, at its times
  *     action_text.h  the same in words
  *     retell.h       the steps in words, with what came of them
- *     losses.h       lost, late and repeated messages as actions
+ *     losses.c       lost, late and repeated messages as actions
  *     uses.h         which parts of the lab a candidate may use
- *     plan.h         a run as steps; from lift.h or draft.h, to simplify.h
+ *     plan.h         a run as steps; from lift.c or draft.h, to simplify.c
  *     choose.h       else a scenario like the test: transcribe.h, polish.h
  *     breach.h       when the saved logs first were wrong */
 #ifndef TESTER_DEBUG_SHRINK_SHRINK_H

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "tester/cluster/tape/code.h"
 
 struct tape {

@@ -20,6 +20,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <unistd.h>
@@ -28,7 +29,6 @@
 #include "base/descriptors.h"
 #include "tester/run/cage/kernel.h"
 #include "tester/run/cage/mount_api.h"
-#include "tester/run/cage/own_root.h"
 #include "tester/run/cage/survey.h"
 
 /* Avoids stdio streams, whose system calls an earlier filter may trap. */
@@ -247,6 +247,59 @@ static void drop_capabilities(void)
     struct __user_cap_data_struct none[2] = {{0, 0, 0}, {0, 0, 0}};
     must(syscall(SYS_capset, &header, none) == 0 || geteuid() != 0,
          "dropping capabilities");
+}
+
+/* ---- A root folder of its own --------------------------------------------*/
+
+/* It has only what /proc says of this process. For runs that may open files,
+ * where there is no Landlock to tell these from others. */
+
+static bool write_file(const char *path, const char *text)
+{
+    int fd = open(path, O_WRONLY | O_CLOEXEC);
+    bool written = fd >= 0 && write(fd, text, strlen(text)) > 0;
+    if (fd >= 0) {
+        close(fd);
+    }
+    return written;
+}
+
+/* This user stays itself: others cannot make a folder. */
+static bool enter_as_same_user(void)
+{
+    char user[64], group[64];
+    snprintf(user, sizeof(user), "%u %u 1", geteuid(), geteuid());
+    snprintf(group, sizeof(group), "%u %u 1", getegid(), getegid());
+    return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 &&
+           write_file("/proc/self/setgroups", "deny") &&
+           write_file("/proc/self/uid_map", user) &&
+           write_file("/proc/self/gid_map", group);
+}
+
+/* Enter it, in namespaces for users and mounts. While there is one thread, and
+ * before the process gives up privileges: with them it could leave again. False
+ * where survey.h says that one of these namespaces is unavailable: then files
+ * stay in reach. */
+static bool own_root_enter(void)
+{
+    if (!enter_as_same_user()) {
+        return false;
+    }
+    /* In place of /proc, a folder that each system has. */
+    int own = (int)syscall(SYS_open_tree, AT_FDCWD, "/proc/self",
+                           OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC);
+    bool entered = own >= 0 &&
+                   mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 &&
+                   mount("raftlab", "/proc", "tmpfs", 0, "size=4k") == 0 &&
+                   chdir("/proc") == 0 && mkdir("proc", 0755) == 0 &&
+                   mkdir("proc/self", 0755) == 0 &&
+                   syscall(SYS_move_mount, own, "", AT_FDCWD, "proc/self",
+                           MOVE_MOUNT_F_EMPTY_PATH) == 0 &&
+                   chroot(".") == 0;
+    if (own >= 0) {
+        close(own);
+    }
+    return entered;
 }
 
 /* ---- Processes and threads ----------------------------------------------*/

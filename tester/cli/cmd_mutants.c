@@ -1,6 +1,6 @@
 /* cmd_mutants.c - raftlab mutants: which planted bugs do the tests catch?
- * Layer: tester/cli. tools/mutants/judge.py does the work for a patch, as for
- * `make mutants`, and survivors.py beside it does that for a lab. */
+ * Layer: tester/cli. tools/mutants/margin.py does the work for a patch, and
+ * survivors.py beside it does that for a lab. */
 #include "tester/cli/cmd.h"
 
 #include <errno.h>
@@ -85,9 +85,8 @@ static void judge_patch(const struct options *options)
         snprintf(text, sizeof(text), "/proc/self/fd/%d", fileno(copy));
         snprintf(seed, sizeof(seed), "%" PRIu64, options->seed);
         snprintf(seeds, sizeof(seeds), "%" PRIu64, options->seeds);
-        run_script(
-            "judge.py", needs,
-            (const char *[5]){"--show", options->patch, seed, seeds, text});
+        run_script("margin.py", needs,
+                   (const char *[5]){options->patch, seed, seeds, text});
         fclose(copy);
     }
 }
@@ -230,7 +229,9 @@ const struct command command_mutants = {
              "With --patch, it builds a patched solution without its "
              "assertions, and says at which seed the standard, directed and "
              "swarm tests first fail (docs/kill-matrix.md). The exit status is "
-             "0 if they catch the bug and 1 if it survives.",
+             "0 if they catch the bug and 1 if it survives.\n\n"
+             "Both forms count the runs of a default grade that a bug fails, "
+             "and call one or two 'by luck'.",
     .options = option_rows,
     .defaults = {.seeds = OPTIONS_MANY_SEEDS},
     .run = cmd_mutants,

@@ -43,9 +43,28 @@ holds "such a mutant is a survivor only where the suites have 20 seeds" \
 expect 2 "there is no corpus 'right'" tools/mutants/kill_matrix.py right
 expect 2 "there is no corpus 'causes'" tools/mutants/kill_matrix.py causes
 
+# counts <words> <verdicts>: the margin in a test with nine seeds, which pass but for these.
+counts() {
+    local run="dict(seed=a[3], verdict={$2}.get(a[3], 'pass'))"
+    expect 0 "^$1\$" value "in_words((m := sys.modules['margin']).count({'T': range(1, 10)},
+        lambda *a: m.Run(0, '', dict(tests=[dict(name=name, runs=[$run]) for name in ('T', 'TLonger')])), []))"
+}
+counts '2 \(by luck\)' '1: "fail", 9: "crash", 10: "fail"'
+counts '3 or more' '1: "fail", 4: "fail", 5: "fail", 6: "fail"'
+counts 'not measured \(at least 1\)' '1: "fail", 2: "unknown"'
+lucky="dict($result, margin=dict(runs=2, exact=True))"
+expect 0 'kv/99-new should fail 3 runs.* 2 \(by luck\)' value "complain_of_luck([dict($lucky, why='')])"
+expect 0 '^False$' value "complain_of_luck([$lucky])"
+cp docs/kill-matrix.md "$scratch/new"
+value "write_tables(Path('$scratch/new'), margin_totals, {'kv': [$lucky]}, (MARGINS, NARROW))" >"$out"
+holds "margins have a row of their own" grep -qxF '| kv | 1 | 0 | 1 | 0 | 0 |' "$scratch/new"
+holds "they leave the row of kills alone" test "$(grep -c '^| kv ' "$scratch/new")" = 2
+expect 2 'have no margins' tools/mutants/kill_matrix.py --margins mechanical
+
 shows 0 '^swarm: Test(Swarm|Episode).* --seed 1: no commit without a majority' \
     mutants --patch tests/mutants/raft/03-commits-one-replica-short.patch --seeds 1
 has '^directed: TestContract'
+has '^failing runs in a default grade: 3 or more$'
 shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"
 shows 2 'must change one of raft/' mutants --patch Makefile
 shows 2 'needs --patch FILE' mutants

@@ -36,6 +36,7 @@ shows 1 '^[0-9]+ mutants: [1-9][0-9]* killed, 2 survived, 1 did not compile, 1 c
 has "^$folder/solution/sample.c:[0-9]+: survived: less-or-equal in spare, nth 2$"
 has '^  - n \+= n < 7;$'
 has '^  \+ n \+= n <= 7;$'
+has '^kills: [1-9][0-9]* in 3 or more runs of a grade, 0 by luck$'
 
 # entry <function> <line> <change> [further members]
 entry() { printf '{"file": "sample.c", "function": "%s", "line": "%s", "change": "%s", "why": "unused"%s},' "$1" "$2" "$3" "${4:-}"; }
@@ -62,9 +63,12 @@ shows 1 'notes.json is a copy of harmless.json' handout given --course cs --labs
 
 echo "[$(entry spare 'n -= 1;' never) $(entry on_Take '{' early-return)]" >$folder/harmless.json
 line=$(($(grep -n '^void on_Take' $folder/solution/sample.c | cut -d: -f1) + 2))
+test=$("$lab" rubric --course cs --lab sample --expand | jq '.parts[0].tests[0].test')
+echo '{"seeds": 2, "parts": [{"name": "sample", "tests": [{"test": '"$test"', "points": 10}]}]}' >$folder/rubric.json
 shows 1 'harmless.json: \.\[0\] is stale, because the solution has no such mutant' "${mutants[@]}" "sample.c:$((line - 1))-$line"
 has '\.\[1\] is stale, because a test kills it'
 has '^1 mutant: 1 killed, 0 survived$'
+has ': killed, failing runs 2 \(by luck\): early-return in on_Take$'
 rejects "no mutant in 'other.c'" "${mutants[@]}" other.c
 rejects 'seeds of its rubric' "${mutants[@]}" --seeds 3
 rejects 'or else a lab' "${mutants[@]}" --patch x.patch

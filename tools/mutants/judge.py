@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
-"""Reads, builds, runs and judges mutants. kill_matrix.py, survivors.py and the scripts of tests/zoo/ import it.
+"""Reads, builds, runs and judges mutants. The scripts beside it and those of tests/zoo/ import it.
 
 Usage: tools/mutants/judge.py [--quick | PATCH...]
            Checks that each mutant fails as its patch says (tests/mutants/README.md), after
            make has built the plug-ins. It prints one line for each check: "ok", "not ok"
            with the reasons below it, or "case ok" for a line "Test:". The mutants of a lab on
            labapi/ run only if they are named.
-       tools/mutants/judge.py --show PATCH FIRST_SEED SEEDS COPY
-           raftlab mutants: says which tests kill it. COPY has the decoded text of PATCH.
 
 Paths are relative to the root. JOBS is the number of mutants that run at once.
 """
@@ -19,7 +17,7 @@ import shlex
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
 from tempfile import NamedTemporaryFile, TemporaryDirectory
@@ -510,9 +508,10 @@ def charges(done: Run, harm: str) -> Iterator[Json]:
             yield {**where, "code": run["code"], "rule": run.get("rule") or verdict}
 
 
-def hunt(patch: Patch, mode: str, first: int, seeds: int) -> Json:
+def hunt(patch: Patch, mode: str, first: int, seeds: int, built: Iterable[str] = ()) -> Json:
     """Finds each suite's first kill, and the first failure of another class. The modes "first" and
-    "grade" stop at one kill, "suites" serves the matrix, and "show" gives each suite 20 seeds."""
+    "grade" stop at one kill, "suites" serves the matrix, and "show" gives each suite 20 seeds.
+    `built` is the result of planted(), if the caller has it."""
     harm = patch.get("Harm") or "any"
     if harm not in HARMS:
         raise Refusal(f"{patch.path}: 'Harm: {harm}' must be {', '.join(list(HARMS)[:-1])} or any")
@@ -524,7 +523,7 @@ def hunt(patch: Patch, mode: str, first: int, seeds: int) -> Json:
     earliest: dict[str, Json] = {}  # by suite, or "otherwise"
     cpu_s = 20 if seeds == 1 and mode != "show" else 0  # some mechanical mutants send without end
     with TemporaryDirectory() as folder:
-        options = [*planted(patch, folder), "--policy", "mixed"]
+        options = [*(built or planted(patch, folder)), "--policy", "mixed"]
         for enough, start, end, names in rounds_as_graded(patch, seeds) if mode == "grade" else rounds_by_suite(own, seeds, mode):
             for haste in "--fail-fast", "":  # the first failure is mostly of the right class
                 if not names or earliest.keys() & enough:
@@ -542,23 +541,5 @@ def hunt(patch: Patch, mode: str, first: int, seeds: int) -> Json:
             "kills": kills, "killed_at": min((kill["seeds"] for kill in kills), default=None), "otherwise": earliest.get("otherwise")}
 
 
-def show(path: str, first: str, seeds: str, copy: str) -> int:
-    if len(first) > 15:
-        raise Refusal(f"--seed {first}: must have 15 digits at most")
-    result = hunt(replace(read(Path(copy)), path=Path(path)), "show", int(first), int(seeds))
-    in_words = "{test} --seed {seed}: {rule} ({code})".format_map
-    for suite in result["suites"]:
-        print(f"{suite}:", next((in_words(kill) for kill in result["kills"] if kill["suite"] == suite), "survives"))
-    print(f"{Path(path).name.removesuffix('.patch')}:",
-          f"killed with seed number {result['killed_at']} of {seeds}" if result["kills"] else
-          f"breaks no rule of {result['harm']}, but fails {in_words(result['otherwise'])}" if result["otherwise"] else
-          f"survives {seeds} seeds")
-    return 0 if result["kills"] else 1
-
-
-def main(arguments: list[str]) -> int:
-    return show(*arguments[1:]) if len(arguments) == 5 and arguments[0] == "--show" else check(arguments)
-
-
 if __name__ == "__main__":
-    run_in_root(main, refused=2)
+    run_in_root(check, refused=2)

@@ -14,12 +14,13 @@ import time
 import unicodedata
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Iterator, NamedTuple, Optional
 
-from judge import CC, NO_FAILURE, Json, Refusal, Run, output_of, raftlab
+import margin
+from judge import CC, Json, Refusal, Run, output_of, raftlab
 
 HERE = Path(__file__).resolve().parent
 KILLED, SURVIVED, UNBUILT, UNJUDGED, SAME = "killed", "survived", "did not compile", "could not be judged", "changed no code"
@@ -43,6 +44,7 @@ class Mutant:
     old: str
     new: str
     fate: str = ""
+    margin: Json = field(default_factory=dict)  # if it is killed
 
 
 def squeezed(line: str) -> str:
@@ -158,6 +160,12 @@ def has_doubts(report: Json) -> bool:
     return bool(report.get("status") != "graded" or report["not_judged"] or report.get("test_faults") or report.get("provisional"))
 
 
+def margin_in(report: Json) -> Json:
+    """Counts the failures that have cost points in a whole grade."""
+    runs = sum(item["failed"] for item in report["tests"] if item["points_earned"] < item["points"])
+    return {"runs": runs, "exact": runs > 0 and not has_doubts(report) and not report["not_run"]}
+
+
 class Grader:
     """A grade decides. To save time, runs whose failure is sure to cost points come first."""
 
@@ -208,7 +216,7 @@ class Grader:
         """Remembers the killer. A name may also select the tests that begin with it, so this checks the seed."""
         for item in done.report["tests"]:
             for run in item.get("runs", []):
-                if run["verdict"] not in (*NO_FAILURE, "unknown") and int(run["seed"]) in self.seeds.get(item["name"], []):
+                if margin.fails(run) and int(run["seed"]) in self.seeds.get(item["name"], []):
                     self.kills.append((mutant, item["name"], int(run["seed"])))
                     return True
         return False
@@ -222,13 +230,15 @@ class Grader:
             if not plain:
                 return SAME
             for tests, first, count in self.rounds(mutant):
-                done = self.run("test", *tests, "--impl", plain, "--seed", first, "--seeds", count, "--policy", "mixed",
-                                "--fail-fast", "--no-diagnosis", "--lab-state=warn")
+                done = self.run("test", *tests, "--impl", plain, "--seed", first, "--seeds", count, "--fail-fast", *margin.AS_GRADED)
                 if self.is_killed(mutant, done):
+                    mutant.margin = margin.count(self.seeds, lambda *arguments: self.run(*arguments, "--impl", plain),
+                                                 (run["test"] for run in done.failures()))
                     return KILLED
                 if done.report.get("not_judged"):  # a grade would spend that time again and again
                     return UNJUDGED
             done = self.grade(mutant, Path(folder), plain)
+        mutant.margin = margin_in(done.report)
         return KILLED if self.is_killed(mutant, done) else UNJUDGED if has_doubts(done.report) else \
             KILLED if done.report["score"] < done.report["max_score"] else SURVIVED
 
@@ -260,13 +270,20 @@ def likely_typo(key: Key, fates: dict[Key, str]) -> str:
     return ""
 
 
+def tell_change(mutant: Mutant, what: str, folder: str) -> None:
+    nth = f", nth {mutant.key.nth}" if mutant.key.nth > 1 else ""
+    print(f"{folder}/solution/{mutant.key.file}:{mutant.number}: {what}: {mutant.key.change} in {mutant.key.function}{nth}\n"
+          f"  - {readable(mutant.old)}\n  + {readable(mutant.new)}")
+
+
 def tell(mutants: list[Mutant], chosen: list[Mutant], harmless: dict[Key, Json], folder: str) -> int:
+    narrow = [each for each in chosen if each.fate == KILLED and each.margin["runs"] < margin.ENOUGH]
+    for each in narrow:
+        tell_change(each, f"killed, failing runs {margin.in_words(each.margin)}", folder)
     for fate in UNJUDGED, SURVIVED:
         for each in chosen:
             if each.fate == fate and (fate == UNJUDGED or each.key not in harmless):
-                nth = f", nth {each.key.nth}" if each.key.nth > 1 else ""
-                print(f"{folder}/solution/{each.key.file}:{each.number}: {fate}: {each.key.change} in {each.key.function}{nth}\n"
-                      f"  - {readable(each.old)}\n  + {readable(each.new)}")
+                tell_change(each, fate, folder)
     fates = {each.key: each.fate for each in mutants}
     stale = [key for key in harmless if fates.get(key) not in (SURVIVED, UNJUDGED, "")]
     for key in stale:
@@ -275,6 +292,10 @@ def tell(mutants: list[Mutant], chosen: list[Mutant], harmless: dict[Key, Json],
         print(f"{folder}/harmless.json: .[{harmless[key]['index']}] is stale, because {why}: {key.change} in {key.function}\n"
               f"  - {harmless[key]['line'].strip()}")
     counts = Counter("recorded as harmless" if each.fate == SURVIVED and each.key in harmless else each.fate for each in chosen)
+    if counts[KILLED]:
+        lucky = sum(each.margin["exact"] for each in narrow)
+        print(f"kills: {counts[KILLED] - len(narrow)} in {margin.ENOUGH} or more runs of a grade, {lucky} by luck" +
+              f", {len(narrow) - lucky} not measured" * (lucky < len(narrow)))
     print(f"{len(chosen)} mutant{'s' * (len(chosen) != 1)}: " + ", ".join(
         f"{counts[fate]} {fate}" for fate in (KILLED, SURVIVED, "recorded as harmless", UNJUDGED, UNBUILT, SAME)
         if counts[fate] or fate in (KILLED, SURVIVED)))

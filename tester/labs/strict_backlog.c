@@ -96,3 +96,35 @@ STRICT_TEST(
     send_first_batches(c, A, C, backlog);
     converge(c, BOTH(B, C));
 }
+
+/* A and B share a backlog that A never knew to be committed, and A has stale
+ * entries behind it. If B backs up by terms, its first batch to A ends within
+ * the backlog, but carries a commit index beyond it (Figure 2, step 5). */
+STRICT_TEST(TestStrictCommitBehindBacklog,
+            "a follower commits no stale entry behind a backlog that it gets "
+            "again in batches",
+            .servers = 5)
+{
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
+    MUST(c, SUBMIT, .server = A, .command = "first", .reach = BOTH(B, C));
+    struct backlog backlog = pile_up(c, A);
+    /* No longer than needed, since A hears no majority meanwhile. */
+    set_links(c, A, SERVER(B), FLOW_PASS);
+    for (int ms = 0; ms < 2 * ANSWER_MS && !has_stored(c, B, backlog.last);
+         ms += POLL_MOST_MS) {
+        tick(c, A, POLL_MOST_MS);
+    }
+    settle(c);
+    TRY(c, SUBMIT, .server = A, .command = "stale");
+    /* The second term makes B begin behind A's stale entries. */
+    allow_backlog();
+    for (int term = 0; term < 2; term++) {
+        MUST(c, RESTART, .server = B);
+        MUST(c, ELECT, .server = B, .with = BOTH(C, D));
+        MUST(c, SUBMIT, .server = B, .command = {(char)('y' + term)},
+             .reach = BOTH(C, D));
+    }
+    TRY(c, LEAD, .server = B, .reach = BOTH(C, D) | SERVER(A));
+    converge(c, BOTH(A, B) | SERVER(C));
+}

@@ -143,6 +143,20 @@ STRICT_TEST(TestStrictLeaderAgain,
     lead_twice(c, false);
 }
 
+STRICT_TEST(TestStrictLeaderBacksUpAgain,
+            "a leader replaces an entry that it sent in an earlier term",
+            .servers = 5, .before_saving = true)
+{
+    strict_begin(c);
+    MUST(c, ELECT, .server = A, .with = all_servers(c) & ~SERVER(A));
+    MUST(c, SUBMIT, .server = A, .command = "x", .reach = SERVER(B));
+    MUST(c, ELECT, .server = C, .with = BOTH(D, E));
+    MUST(c, SUBMIT, .server = C, .command = "y",
+         .reach = BOTH(D, E) | SERVER(A));
+    MUST(c, ELECT, .server = A, .with = BOTH(D, E));
+    converge(c, BOTH(A, B) | SERVER(D));
+}
+
 /* ---- Followers ----------------------------------------------------------*/
 
 /* The log of A ends with entries that B has replaced elsewhere, by y and more,

@@ -31,7 +31,7 @@ static const struct row {
     /* Directed tests, which no year has. */
     {"TestInterrupted*", 2016, 2026, NULL, NULL},
     {"TestStatusKVRaft1", 2016, 2026, NULL, NULL},
-    {"TestDeposedLeaderKVRaft1", 2016, 2026, NULL, NULL},
+    {"TestDeposed*KVRaft1", 2016, 2026, NULL, NULL},
     {"TestProgressStuck5A", 2016, 2026, NULL, NULL},
     {"TestLateRequests5C", 2016, 2026, NULL, NULL},
     {"TestWorkload*", 2016, 2026, NULL, NULL},

@@ -90,10 +90,10 @@ grade() {
     local rubric=rubrics/$lab.json
     [ -e "$rubric" ] || rubric=course/labs/$lab/rubric.json impl+=(--lab "$lab")
     # Each version has other secrets, so that no release repeats the runs of the last one.
-    # The candidates of traft never share a term, which rules out nine more scripts.
+    # The candidates of traft never share a term, which rules out ten more scripts.
     jq --arg secret "secret $secret for the designs of $(./raftlab --version)" --arg name "$name" \
         --arg parts "$parts" '.secret = $secret | del(.parts[] | select("no-" + .name == $parts)) |
-        if $name == "raft-traft" then .excused_tests += 9 else . end' \
+        if $name == "raft-traft" then .excused_tests += 10 else . end' \
         "$rubric" >"$out.rubric" || return 0
     [[ $parts != no-* ]] || parts=
     # shellcheck disable=SC2086 # lists of parts and options

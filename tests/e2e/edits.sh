@@ -55,7 +55,7 @@ earns 84 84 '{"TestCount2B": null}'
 parts '"2B": {"TestCount2B": 0, "TestBackup2B": {"points": 7.5}}, "strict": {"TestStrictSplitVote": null}'
 json_has rubric.json "$(rows 2B) | INDEX(.test) | [.TestCount2B.points, .TestBackup2B.points] == [0, 7.5]"
 json_has rubric.json "$(gates 2B) == [\"TestBasicAgree2B\"]"
-json_has rubric.json "$(rows strict) | INDEX(.test) | .TestStrictSplitVote == null and .TestStrictOldLeader.points == 0.93"
+json_has rubric.json "$(rows strict) | INDEX(.test) | .TestStrictSplitVote == null and .TestStrictOldLeader.points == 0.84"
 parts '"2B": {"TestBackup2B": null}'
 json_has rubric.json "$(rows races)[0].races | index(\"TestBackup2B\") == null and length == 6"
 

@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 
 shows 0 '^15 passed, 0 failed' test kvsrv1 lock -j 1
-! thorough || shows 0 '^72 passed, 0 failed' test kvsrv kvraft1 5 -j 1
+! thorough || shows 0 '^73 passed, 0 failed' test kvsrv kvraft1 5 -j 1
 
 # Between them, these call every function of these labs.
 short=(TestInterruptedKVSrv TestManyClientsUnreliableLock TestDeposedLeaderKVRaft1

@@ -478,12 +478,14 @@ Round = tuple[tuple[str, ...], int, int, list[str]]
 
 def rounds_by_suite(tests: list[Json], seeds: int, mode: str) -> Iterator[Round]:
     """Beyond the 20 seeds of a grade, only survivors go on. The totals of the matrix are
-    cumulative, so there a suite stops at 4 seeds if an earlier one kills."""
+    cumulative, so there a suite stops at 4 seeds if an earlier one kills. The long random tests
+    go on, although a grade gives them fewer seeds."""
     ends = [end for end in (0, 1, 4, 20, 100, 400) if end < seeds] + [seeds]
     for done, end in zip(ends, ends[1:]):
         for number, suite in enumerate(SUITES, 1):
             enough = SUITES if mode == "first" or end > 20 else SUITES[:number] if mode == "suites" and end > 4 else (suite,)
-            yield enough, done + 1, end, [test["name"] for test in tests if test["suite"] == suite and not 0 < test["seeds"] < end]
+            yield enough, done + 1, end, [test["name"] for test in tests if test["suite"] == suite and
+                                          (test["part"] in ("2C", "W") or not 0 < test["seeds"] < end)]
 
 
 def rounds_as_graded(patch: Patch, seeds: int) -> Iterator[Round]:

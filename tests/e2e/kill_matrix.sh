@@ -27,7 +27,7 @@ for pair in totals:docs/kill-matrix.md survivors:tests/mutants/RESULTS.md; do
     value "$write, {'kv': [$result]})" >"$out"
     holds "$page keeps the rows of other corpora" \
         diff <(grep -v '^| kv[ /]' "$page") <(grep -v '^| kv[ /]' "$scratch/new")
-    grep '^| kv[ /]' "$scratch/new" >>"$scratch/rows"
+    sed '/^### .*ailing runs/,$d' "$scratch/new" | grep '^| kv[ /]' >>"$scratch/rows"
 done
 cat >"$scratch/expected" <<'END'
 | kv | 1 | 1 | 0 | 0 |

@@ -114,7 +114,7 @@ shows 1 'strict serializability' grade ours --course "$course" --lab txn --impl 
 has_no 'never run'
 json_has "$scratch/report.json" '.tests[0] | .points_earned == 0 and .failure.code == "TX1"'
 shows 0 'reader.json' grade ours --course "$course" --lab txn --impl course/labs/txn/solution --json "$scratch/report.json"
-shows 0 '^txn: 23 of 24 tests' handout "$scratch/given" --course "$course" --labs txn --machines native
+shows 0 '^txn: 27 of 28 tests' handout "$scratch/given" --course "$course" --labs txn --machines native
 expect 0 '^1 passed' "$scratch/given/raftlab/raftlab" run "$scratch/given/raftlab/rubrics/txn/other.json" \
     --impl course/labs/txn/solution
 jq '.labs.txn.parts.recovery.visibility = "hidden" | .labs.txn.parts.isolation.visibility = "hidden"' \

@@ -35,6 +35,8 @@ static const struct row {
     {"TestProgressStuck5A", 2016, 2026, NULL, NULL},
     {"TestLateRequests5C", 2016, 2026, NULL, NULL},
     {"TestWorkload*", 2016, 2026, NULL, NULL},
+    {"TestAbsences*", 2016, 2026, NULL, NULL},
+    {"TestDense*", 2016, 2026, NULL, NULL},
     {"TestValues*", 2016, 2026, NULL, NULL},
     {"TestNamesLock", 2016, 2026, NULL, NULL},
     {"TestLeaderLost5A", 2016, 2026, NULL, NULL},

@@ -18,6 +18,7 @@
 #include "labapi/test_entries.h"
 #include "labapi/test_history.h"
 #include "labapi/test_more.h"
+#include "labapi/test_rounds.h"
 #include "raftapi/lab_helpers.h"
 #include "kvraft/kvraft.h"
 #include "kvraft/rsm.h"
@@ -497,6 +498,16 @@ MEMBER(struct history_response, count, size_t)
 TYPE(test_history_begin, void (struct cluster *, const char *, const struct test_rule *, const char *))
 TYPE(test_history_call, void (struct cluster *, const struct history_request *))
 TYPE(test_history_return, void (struct cluster *, const struct history_response *))
+VALUE(sizeof(struct round_limits), 16)
+OFFSET(struct round_limits, late_ms, 0)
+MEMBER(struct round_limits, late_ms, int)
+OFFSET(struct round_limits, crashes_again, 4)
+MEMBER(struct round_limits, crashes_again, _Bool)
+OFFSET(struct round_limits, outage_s, 8)
+MEMBER(struct round_limits, outage_s, int)
+OFFSET(struct round_limits, operations, 12)
+MEMBER(struct round_limits, operations, int)
+TYPE(test_use_rounds, void (struct cluster *, _Bool, const struct round_limits *))
 TYPE(clock_ms, uint64_t (void))
 VALUE(sizeof(struct thread_group), 168)
 OFFSET(struct thread_group, owner, 0)
@@ -1754,6 +1765,8 @@ TYPE(sim_only_real, _Bool (void))
 TYPE(sim_has_address_sanitizer, _Bool (void))
 TYPE(sim_now, sim_ns (void))
 TYPE(sim_renew_limit, void (sim_ns))
+TYPE(sim_extend_limit, void (sim_ns))
+TYPE(sim_steps, uint64_t (void))
 TYPE(sim_seed, uint64_t (void))
 TYPE(sim_hash, uint64_t (void))
 TYPE(sim_spawn, void (const char *, void (*)(void *), void *))
@@ -2287,6 +2300,8 @@ TYPE(tr_wire_decode_saved, _Bool (struct bytes, struct tr_saved *))
     || !defined(sim_point) \
     || !defined(sleep_ms) \
     || !defined(spawn) \
-    || !defined(submit)
+    || !defined(submit) \
+    || !defined(use_dense_rounds) \
+    || !defined(use_long_rounds)
 #error "a public macro is gone"
 #endif

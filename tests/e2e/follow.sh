@@ -265,7 +265,7 @@ explains 'a Prepare after its decision' txn 08-late-prepare.patch 'TestTxnUnreli
 verbose_has '\| return share->id < '
 explains 'a decision that is not saved' txn 15-decision-unsaved.patch 'TestTxnParticipantCrash --seed 1' \
     'while starting, came back with disk\..*\(before the crash: ' 'in on_Decide\('
-explains 'a participant that gives up' txn 16-times-out.patch 'TestTxnCoordinatorCrash --seed 5 --policy mixed' \
+explains 'a participant that gives up' txn 16-times-out.patch 'TestTxnCoordinatorCrash --seed 1 --policy mixed' \
     'give_up\(\), changed disk\.prepared\[0\]\.id from [0-9]+ to nothing'
 explains 'readers without locks' txn 04-no-read-locks.patch 'TestTxnConcurrent --seed 1' \
     "T[0-9]+ read \"b\" without T[0-9]+'s write, but " 'in must_wait\('

@@ -6,7 +6,7 @@
 # needs: kit mutants/right/ticker-catches-up.so
 #
 # Dense and long rounds keep their limits, tapes repeat them, and they are fair to a ticker
-# that catches up. shrink_labs.sh shrinks their failures.
+# that catches up.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh
@@ -29,6 +29,13 @@ for test in TestDenseRaft TestAbsencesRaft TestDenseService TestAbsencesService 
     shows 0 '^pass ' replay $test --seed 2 --tape run.tape
     shows 0 'the same run as on the tape' replay run.tape
 done
+
+# Of the crashes and the messages that wait for events, the few that matter remain.
+cp -R "$root/course/labs/txn/solution" wrong
+cat "$root"/course/labs/txn/mutants/{right/locks-by-age,22-*}.patch | patch -s -p5 -d wrong
+shows 1 '^shrunk to [5-9] steps' shrink TestTxnDense --seed 56 --policy mixed --impl wrong --seconds 3600
+has 'the reply to .* Ask .* is delayed'
+has 'server . restarts'
 
 # scenario <steps>
 scenario() { echo "{\"format\": \"raftlab-scenario/1\", \"title\": \"t\", \"like\": \"TestDenseRaft\", \"steps\": [$1]}" >s.json; }

@@ -42,6 +42,9 @@ while read -r name mutant test seed says; do
     "$lab" run "$scratch/s.json" >"$out" 2>&1
     has ' 0 failed'
     jq -e .like "$scratch/s.json" >/dev/null || continue
+    # Clerks are numbered by their first mention, as in the run.
+    json_has "$scratch/s.json" '(.steps[0].do | IN("test", "episode")) or
+        ([.steps[] | .clerk // (.from | strings | ltrimstr("clerk ") | tonumber)] | unique | . == [range(length)])'
     shows 1 'the same run as on the tape' replay "$scratch/s.tape" "${wrong[@]}"
     # A tape cannot repeat a check in another run, so the reference may end as not applicable.
     shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" "${right[@]}" --trace "$trace"
@@ -60,8 +63,9 @@ paxos 12 TestPaxosStorms 1 Step from server . to server . is lost ; the reply to
 paxos 15 TestPaxosEpisodeTwo 1 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
 mapreduce 14 TestMREpisodeOne 2 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
 txn 07 TestTxnUnreliable 1 Decide from server . to server . is lost ; then: client . has waited
-txn 12 TestTxnOvertaken 3 ^shrunk to 4 steps .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "a" without
+txn 12 TestTxnLocksRecovered 2 ^shrunk to 4 steps .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "." without
 txn 15 TestTxnLulls 1 ^shrunk to [2-4] steps ; server . (crashes|restarts)$
+txn 21 TestTxnAbsences 6 ^shrunk to [3-8] steps ; up to [0-9]+ s pass
 T
 counted rows $rows "$(grep -cE '^[a-z]+ [0-9]{2} Test' "$0")"
 facts_end

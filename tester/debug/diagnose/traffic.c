@@ -395,7 +395,7 @@ void put_traffic(struct text *text, bool with_raft, bool with_clients)
         return;
     }
     if (traffic.count == 0) {
-        text_put(text, "since %.3f s, nobody has made a call\n",
+        text_put(text, "since %.3f s, no server or clerk has called a server\n",
                  seconds(traffic.since));
     }
     /* Raft's own calls matter little to a service, and hopeless ones to all. */

@@ -172,7 +172,8 @@ void table_run(const struct table *table, const struct results *results,
     print_verdict(table->look, outcome->kind, table->verdict_width);
     print_name(table, verdict_text(outcome->kind), test);
     if (table->narrow) {
-        printf("%6.1fs %5.2fs%6" PRIu64 " %16s\n", seconds(outcome->now),
+        printf("%6.*fs %5.2fs%6" PRIu64 " %16s\n",
+               seconds(outcome->now) < 999.9, seconds(outcome->now),
                outcome->wall_s, stats->rpcs, hash_text(outcome->hash));
     } else {
         printf(" %7.3f s %6.3f s %5d %7" PRIu64 " %9" PRIu64 " %7" PRIu64 " ",

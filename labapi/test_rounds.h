@@ -5,8 +5,8 @@
  *     use_long_rounds(c, .late_ms = 4000, .outage_s = 600, .operations = 500);
  *     play_episode(c, .settle = read_all, .timeout_ms = 1000, .load = load);
  *
- * Neither step waits. Each holds for all later episodes of the run, and takes
- * the place of their .only_storms and .only_lulls. */
+ * Neither step waits. Each holds for the later episodes of the run, until the
+ * next such step, and takes the place of .only_storms and .only_lulls. */
 #ifndef LABAPI_TEST_ROUNDS_H
 #define LABAPI_TEST_ROUNDS_H
 
@@ -19,7 +19,7 @@ struct round_limits {
 
     /* In long rounds, a server, a client or a message stays away for so long,
      * which is at most an hour, and while so much work is done. That is at most
-     * 10,000 operations of .load, or calls of .act. */
+     * 5,000 operations of .load, or calls of .act. */
     int outage_s, operations;
 };
 
@@ -32,13 +32,15 @@ struct round_limits {
     test_use_rounds(TEST_AT(c), false, &(struct round_limits){__VA_ARGS__})
 
 /* Victims go down or are cut off in the middle of their work, clients of .load
- * leave with a call open, and messages are held. All return much later, and
- * that time does not count against .time_limit_s.
+ * leave with a call open, and messages are held. All return much later. The
+ * outage does not count against .time_limit_s, but the operations do: allow a
+ * minute for them in each round.
  *
  * For most of a long outage, the clerks and all servers but the .spared ones
- * are paused. If .victims forbids that, only the last round, which checks
- * safety, has an outage of over a minute. The threads of the test keep running,
- * so do not let them poll. */
+ * are paused. A plan that sets .victims may not have so many paused at once.
+ * Its outages therefore last a minute at most, except in its last round, which
+ * checks only safety. The threads of the test keep running, so do not let them
+ * poll. */
 #define use_long_rounds(c, ...)                                                \
     test_use_rounds(TEST_AT(c), true, &(struct round_limits){__VA_ARGS__})
 

@@ -20,7 +20,9 @@ mkdir -p cs/tests && cp "$root/tests/data/episodes/rounds.c" cs/tests
 echo '{"format": "raftlab-course/1", "tests": ["tests/*.c"], "labs": {"raft": {}}}' >cs/course.json
 shows 0 '^8 passed, 0 failed' test limits --course cs --seeds 2 --policy mixed --judge
 "$lab" test TestTooLong --course cs >"$out" 2>&1
-has 'an .outage_s from 0 to 3600'
+has '.outage_s is 3601, but must be from 0 to 3600'
+"$lab" test TestNoCrashes --course cs >"$out" 2>&1
+has 'needs .crashes for .crashes_again'
 "$lab" test TestNoLength --course cs >"$out" 2>&1
 has 'use_long_rounds\(\) needs .outage_s or .operations'
 
@@ -37,12 +39,17 @@ shows 1 '^shrunk to [5-9] steps' shrink TestTxnDense --seed 56 --policy mixed --
 has 'the reply to .* Ask .* is delayed'
 has 'server . restarts'
 
+# The command that checks a fix of such a rare failure must not pass without one.
+shows 1 '^Next, after a fix: ' why TestTxnDense --seed 56 --policy mixed --impl wrong
+read -ra next < <(sed -n 's/^Next, after a fix: .* test /test /p' "$out")
+shows 1 'strict serializability' "${next[@]}" --fail-fast
+
 # scenario <steps>
 scenario() { echo "{\"format\": \"raftlab-scenario/1\", \"title\": \"t\", \"like\": \"TestDenseRaft\", \"steps\": [$1]}" >s.json; }
 demand='{"do": "demand", "what": "progress", "after_ms": 3000}'
 
 scenario '{"do": "pass_time", "s": 3600}, '"$demand"
-shows 0 '^1 passed' run s.json --seeds 1 --report hour.json
+COLUMNS=80 shows 0 's.json +36[0-9][0-9]s ' run s.json --seeds 1 --report hour.json
 json_has hour.json '.tests[0].runs[0] | .virtual_s > 3600 and .rpcs < 5000'
 shows 0 '^10 passed' run s.json --seeds 10 --impl "$catches_up" --judge
 has_no warning

@@ -17,7 +17,8 @@
 
 enum {
     STOPS_MOST = 48,
-    WORK_MOST = 10000,
+    RUSH_MS = 50000, /* at most */
+    ACT_MS = 10,
     CALL_FAILS_MS = 110, /* after a cut: labrpc/check.c */
     UNPAUSED_S_MOST = 60,
     LOSSES = LOSE_REQUEST | LOSE_REPLY,
@@ -248,8 +249,9 @@ static void op_restart(struct round *r, int victim)
 /* The outage may block the work, so it is awaited only while it proceeds. */
 static void rush(struct round *r, int count)
 {
-    enum { ACT_MS = 10, CLERK_COST = 3 /* operations */ };
+    enum { CLERK_COST = 3 /* operations */ };
     struct kv_workload *load = r->plan->load;
+    sim_ns end = sim_now() + RUSH_MS * SIM_MS;
     for (int i = 0; r->plan->act && i < count; i++) {
         round_act(r);
         sleep_ms(ACT_MS);
@@ -258,7 +260,8 @@ static void rush(struct round *r, int count)
         bool new_clerks = chance_one_in(r->c, 2);
         workload_rush(load, new_clerks ? count / CLERK_COST : count, new_clerks,
                       (uint64_t)r->most_ms);
-        for (int left = 0; left != workload_rush_left(load);) {
+        for (int left = 0;
+             left != workload_rush_left(load) && sim_now() < end;) {
             left = workload_rush_left(load);
             sleep_ms(left > 0 ? TIMEOUTS_PER_WAIT * (uint64_t)r->most_ms : 0);
         }
@@ -318,6 +321,9 @@ static void play_long(struct round *r)
 
 bool round_play_chosen(struct round *r)
 {
+    if (chosen.limits.crashes_again && r->plan->crashes == 0) {
+        own_mistake(r->c, "play_episode() needs .crashes for .crashes_again");
+    }
     if (chosen.play) {
         chosen.play(r);
     }
@@ -329,18 +335,22 @@ bool rounds_are_long(void)
     return chosen.play == play_long;
 }
 
+static void check_limit(struct cluster *c, const char *name, int value,
+                        int most)
+{
+    if (value < 0 || value > most) {
+        own_mistake(c, ".%s is %d, but must be from 0 to %d", name, value,
+                    most);
+    }
+}
+
 void test_use_rounds(struct cluster *c, bool are_long,
                      const struct round_limits *limits)
 {
     own_need_virtual_time(c);
-    if ((unsigned)limits->late_ms > LATE_MS_MOST ||
-        (unsigned)limits->outage_s > LONG_WAIT_S_MOST ||
-        (unsigned)limits->operations > WORK_MOST) {
-        own_mistake(c,
-                    "rounds take a .late_ms from 0 to %d, an .outage_s from 0 "
-                    "to %d, and 0 to %d .operations",
-                    LATE_MS_MOST, LONG_WAIT_S_MOST, WORK_MOST);
-    }
+    check_limit(c, "late_ms", limits->late_ms, LATE_MS_MOST);
+    check_limit(c, "outage_s", limits->outage_s, LONG_WAIT_S_MOST);
+    check_limit(c, "operations", limits->operations, RUSH_MS / ACT_MS);
     if (are_long != (limits->outage_s + limits->operations > 0)) {
         own_mistake(c, "use_long_rounds() needs .outage_s or .operations, and "
                        "use_dense_rounds() takes neither");

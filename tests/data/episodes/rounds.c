@@ -88,3 +88,9 @@ LAB_TEST(TestNoLength, "", .part = "misused", .servers = 3)
 {
     use_long_rounds(c, .late_ms = 10);
 }
+
+LAB_TEST(TestNoCrashes, "", .part = "misused", .servers = 3)
+{
+    use_dense_rounds(c, .crashes_again = true);
+    play_episode(c, .settle = measure, .timeout_ms = 500);
+}

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: sanitizers
-# covers: tester/suite/fresh.* tester/suite/divergence.*
+# covers: tester/suite/fresh.* tester/suite/second_runs.*
 # needs: build/ucontext/raftlab
 # thorough-needs: program-clang program-asan
 #

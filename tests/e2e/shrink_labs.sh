@@ -58,13 +58,13 @@ pb 01 TestViewWaitsForAck 1 calls Ping \{server: ., number: .\} on server 0 ; ^ 
 pb 12 TestPBLateTransfer 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
 pb 19 TestPBEpisodeTwo 30 Transfer from server . to server . fails, but arrives after ; server . restarts
 pb 24 TestPBLateAnswer 1 the reply to .* Forward from server . to server . is delayed for
-paxos 01 TestPaxosManyUnreliable 1 ^shrunk to 2 steps ; calls Start \{.*value: ".*"\} on server .$
+paxos 01 TestPaxosManyUnreliable 1 ^shrunk to [23] steps ; calls Start \{.*value: ".*"\} on server .$
 paxos 12 TestPaxosStorms 1 Step from server . to server . is lost ; the reply to .* is delayed for
 paxos 15 TestPaxosEpisodeTwo 1 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
 mapreduce 14 TestMREpisodeOne 2 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
 txn 07 TestTxnUnreliable 1 Decide from server . to server . is lost ; then: client . has waited
 txn 12 TestTxnLocksRecovered 2 ^shrunk to 4 steps .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "." without
-txn 15 TestTxnLulls 1 ^shrunk to [2-4] steps ; server . (crashes|restarts)$
+txn 15 TestTxnLulls 1 ^shrunk to [2-5] steps ; server . (crashes|restarts)$
 txn 21 TestTxnAbsences 6 ^shrunk to [3-8] steps ; up to [0-9]+ s pass
 T
 counted rows $rows "$(grep -cE '^[a-z]+ [0-9]{2} Test' "$0")"

@@ -19,10 +19,13 @@ cd "$scratch" || exit 2
 mkdir -p cs/tests && cp "$root/tests/data/episodes/rounds.c" cs/tests
 echo '{"format": "raftlab-course/1", "tests": ["tests/*.c"], "labs": {"raft": {}}}' >cs/course.json
 shows 0 '^8 passed, 0 failed' test limits --course cs --seeds 2 --policy mixed --judge
+shows 0 'pause.*after save' replay TestCrashesOnce --seed 1 --course cs --log all
 "$lab" test TestTooLong --course cs >"$out" 2>&1
 has '.outage_s is 3601, but must be from 0 to 3600'
 "$lab" test TestNoCrashes --course cs >"$out" 2>&1
 has 'needs .crashes for .crashes_again'
+"$lab" test TestNoClocks --course cs >"$out" 2>&1
+has 'changes no clock in long rounds'
 "$lab" test TestNoLength --course cs >"$out" 2>&1
 has 'use_long_rounds\(\) needs .outage_s or .operations'
 

@@ -63,7 +63,8 @@ static void plan_stop(struct round *r, int server, int nth_most)
         round_is_paused(r, server)) {
         return;
     }
-    bool saves = chosen.limits.crashes_again;
+    bool saves = chosen.limits.crashes_again ||
+                 persister_saves(lab_server(r->c->lab, server)->persister) > 0;
     uint64_t row = lab_random(r->c, saves ? 5 : 3);
     if ((dense.forgetful & SERVER(server)) && !chance_one_in(r->c, 4)) {
         row = 0;
@@ -323,6 +324,9 @@ bool round_play_chosen(struct round *r)
 {
     if (chosen.limits.crashes_again && r->plan->crashes == 0) {
         own_mistake(r->c, "play_episode() needs .crashes for .crashes_again");
+    }
+    if (rounds_are_long() && (r->plan->drift_per_1000 || r->plan->jump_ms)) {
+        own_mistake(r->c, "play_episode() changes no clock in long rounds");
     }
     if (chosen.play) {
         chosen.play(r);

@@ -94,3 +94,9 @@ LAB_TEST(TestNoCrashes, "", .part = "misused", .servers = 3)
     use_dense_rounds(c, .crashes_again = true);
     play_episode(c, .settle = measure, .timeout_ms = 500);
 }
+
+LAB_TEST(TestNoClocks, "", .part = "misused", .servers = 3)
+{
+    use_long_rounds(c, .outage_s = 1);
+    play_episode(c, .settle = measure, .timeout_ms = 500, .jump_ms = 10);
+}

@@ -73,6 +73,9 @@ sed -i 's/"safety_cap": 0.5/&, "parts": {"failures": {"visibility": "hidden"}}/'
 holds 'also without one part' "$lab" "${handout[@]}" "$scratch/partly"
 holds 'and then without the header' test ! -e "$scratch/partly/raftlab/labs/mapreduce/tests/job.h"
 
+holds 'Paxos is handed out' "$lab" handout "$scratch/peers" --labs paxos --machines native
+holds 'with every file of its tests' diff -r course/labs/paxos/tests "$scratch/peers/raftlab/labs/paxos/tests"
+
 # Calls between the test and the servers must not disturb the recording of the others.
 shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --impl "$scratch/mapreduce" \
     --var completed -o "$scratch/why.html"

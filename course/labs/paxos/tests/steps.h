@@ -1,8 +1,8 @@
-/* steps.h - the rules of progress, and the steps of the tests in peers.c. */
+/* steps.h - the rules of progress, and the steps of the tests in peers.c.
+ * It follows model.h there: a handout has only the headers that a test names.
+ */
 #ifndef LABS_PAXOS_STEPS_H
 #define LABS_PAXOS_STEPS_H
-
-#include "labs/paxos/tests/model.h"
 
 LAB_RULE(peers_decide, "PX6", "a proposer that reaches a majority finishes",
          "a proposer gives up after one round\n"

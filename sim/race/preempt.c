@@ -24,6 +24,7 @@ void race_preempt(struct race_thread *me)
     race_plan_preemption(me);
     if (!sched.inside && !race_only_memory) {
         act_step();
+        me->thread->steps_waited++; /* a long computation is no busy wait */
     }
 }
 

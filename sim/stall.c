@@ -81,6 +81,7 @@ static void lie_still(struct sim_node *node, sim_ns duration, bool whole)
         node->stalled_by = sched.current;
         node_sort_threads(node);
     }
+    node_count_running(node, duration);
     sched_enqueue(&sched.stalled);
     sched_wait(sched.now + duration, "the processor");
     if (whole) {

@@ -26,6 +26,32 @@ void node_sort_threads(struct sim_node *node)
     }
 }
 
+void node_count_running(struct sim_node *node, sim_ns span)
+{
+    struct node_running *running = &node->running;
+    sim_ns from = running->until + (sched.steps - running->steps) * STEP_COST;
+    if (sched.now > from && !node->paused && running->excuses == 0) {
+        running->sum += sched.now - from;
+    }
+    running->steps = sched.steps;
+    if (sched.now + span > running->until) {
+        running->until = sched.now + span;
+    }
+}
+
+sim_ns sim_node_running_time(struct sim_node *node)
+{
+    node_count_running(node, 0);
+    return node->running.sum;
+}
+
+void sim_node_excuse(struct sim_node *node, bool begins)
+{
+    node_count_running(node, 0);
+    node->running.excuses += begins ? 1 : -1;
+    LAB_ASSERT(node->running.excuses >= 0);
+}
+
 void sim_node_pause(struct sim_node *node)
 {
     real_refuse("pausing a server");
@@ -33,6 +59,7 @@ void sim_node_pause(struct sim_node *node)
         return;
     }
     sim_event(&event_pause, (uint64_t)node->index, 0, 0, 0);
+    node_count_running(node, 0);
     node->paused = true;
     node_sort_threads(node);
 }
@@ -45,6 +72,7 @@ void sim_node_resume(struct sim_node *node)
     }
     LAB_ASSERT(node->up); /* a crash ends a pause */
     sim_event(&event_resume, (uint64_t)node->index, 0, 0, 0);
+    node_count_running(node, 0);
     node->paused = false;
     node_sort_threads(node);
 }

@@ -46,6 +46,7 @@ void network_destroy(void *network)
     network_free_names(net);
     free(net->allowed);
     free(net->flows);
+    free(net->links);
     while (net->spare) {
         struct call *call = net->spare;
         net->spare = call->next;

@@ -12,6 +12,7 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/util/quoted.h"
+#include "tester/util/server_names.h"
 
 #define MUTE            .sentence = NULL,
 #define SAYS(text)      .sentence = (text),
@@ -55,13 +56,6 @@ const char *stop_point_text(int64_t point)
         [SIM_BEFORE_REPLY] = "before reply", [SIM_AFTER_REPLY] = "after reply",
     };
     return texts[(unsigned)point % SIM_STOP_POINTS];
-}
-
-static void put_set(struct text *text, uint64_t set)
-{
-    for (const char *before = ""; set != 0; set &= set - 1, before = ", ") {
-        text_put(text, "%s%d", before, __builtin_ctzll(set));
-    }
 }
 
 static void put_disturbance(struct text *text, unsigned bits, int64_t most_ms)
@@ -110,7 +104,7 @@ void step_say(struct text *text, const struct step_type *type,
     for (; at && *at != '\0'; at++) {
         if (*at == '#') {
             text_put(text, "{");
-            put_set(text, (uint32_t)args[*++at - '0']);
+            put_servers(text, (uint32_t)args[*++at - '0'], LONG_ROW, ", ");
             text_put(text, "}");
         } else if (*at == '~') {
             text_put(text, "%.1f ms", (double)args[*++at - '0'] / 1e6);
@@ -258,7 +252,7 @@ static void put_step(struct text *text, const struct step *step, int servers,
         text_put(text, "all servers");
     } else if (!put_groups(text, step->servers, gids)) {
         text_put(text, many ? "servers " : "server ");
-        put_set(text, step->servers);
+        put_servers(text, step->servers, LONG_ROW, ", ");
     }
     text_put(text, "%s at %.3f s",
              step->kind == STEP_PARTITION ? " from the others" : "",

@@ -8,9 +8,10 @@
 
 #define RAFTLAB_HARNESS
 #include "labapi/test_rounds.h"
+#include "labapi/test_traffic.h"
 #include "tester/cluster/harness/test.h"
 
-enum { OWN_TIME_LIMIT_S_MOST = 36000 };
+enum { OWN_TIME_LIMIT_S_MOST = 36000, LINK_MS_MOST = 10000 };
 
 /* Make roles and tests of the entries, once, before any other use. Returns
  * NULL, or what is wrong and where. */
@@ -71,6 +72,13 @@ void own_step(void);
 /* A mistake, unless the test has this server. */
 void own_check_server(struct cluster *c, int server);
 
+/* A mistake, unless the number with this name is within its bounds. */
+void own_check_range(struct cluster *c, const char *name, int value, int least,
+                     int most);
+
+/* The set of the servers that run and are not paused. */
+unsigned own_awake(const struct cluster *c);
+
 /* End a run on real threads as not applicable. */
 void own_need_virtual_time(struct cluster *c);
 
@@ -91,6 +99,9 @@ void own_setup(struct cluster *c);
  */
 void own_check_history(void);
 
+/* For the end of a scenario. False: .setup has no converges_within(). */
+bool own_demand_convergence(struct cluster *c);
+
 /* Before a failure by this rule: note whether its subject is an operation of
  * that history. */
 void own_note_subject(const struct test_rule *rule);
@@ -103,6 +114,28 @@ void own_connect(struct server *server);
  * and a server. It is bound by the rules for listeners in observe.h. */
 extern void (*own_listener)(int server, bool to_server,
                             struct record_type *type, const void *record);
+
+/* A call_server() in progress. */
+struct own_call {
+    struct cluster *c;
+    int server;
+    const struct test_rpc *rpc;
+    struct deadline {
+        int ms;
+        const struct test_rule *rule; /* NULL: demand_answers() applies */
+    } deadline;
+    uint64_t number;         /* in the run */
+    sim_ns called, returned; /* 0: not yet */
+    uint64_t life, timer;    /* for the deadline, */
+    sim_ns ran;              /* like the server's running time at the call */
+    bool is_late;
+};
+bool own_call(struct cluster *c, struct deadline deadline, int server,
+              const struct test_rpc *rpc, const void *args, void *reply);
+
+/* Around its RPC. The run fails if the call misses its deadline. */
+void own_deadline_begin(struct own_call *call);
+void own_deadline_end(struct own_call *call);
 
 /* Repeat a call_server() of a tape, unless the lab has no such call. */
 void own_repeat_call(struct cluster *c, int server, const char *method,

@@ -339,22 +339,13 @@ bool rounds_are_long(void)
     return chosen.play == play_long;
 }
 
-static void check_limit(struct cluster *c, const char *name, int value,
-                        int most)
-{
-    if (value < 0 || value > most) {
-        own_mistake(c, ".%s is %d, but must be from 0 to %d", name, value,
-                    most);
-    }
-}
-
 void test_use_rounds(struct cluster *c, bool are_long,
                      const struct round_limits *limits)
 {
     own_need_virtual_time(c);
-    check_limit(c, "late_ms", limits->late_ms, LATE_MS_MOST);
-    check_limit(c, "outage_s", limits->outage_s, LONG_WAIT_S_MOST);
-    check_limit(c, "operations", limits->operations, RUSH_MS / ACT_MS);
+    own_check_range(c, ".late_ms", limits->late_ms, 0, LATE_MS_MOST);
+    own_check_range(c, ".outage_s", limits->outage_s, 0, LONG_WAIT_S_MOST);
+    own_check_range(c, ".operations", limits->operations, 0, RUSH_MS / ACT_MS);
     if (are_long != (limits->outage_s + limits->operations > 0)) {
         own_mistake(c, "use_long_rounds() needs .outage_s or .operations, and "
                        "use_dense_rounds() takes neither");

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/own.h"
 
 static struct subject subject;
@@ -23,6 +24,20 @@ void subject_is_operation(enum subject_role role, int64_t rival)
 {
     subject.role = role;
     subject.rival = rival;
+}
+
+void subject_is_update(int server, uint64_t called, bool is_lacked)
+{
+    subject_is_call(server, called);
+    subject.role = is_lacked ? SUBJECT_LACKED_UPDATE : SUBJECT_WRONG_UPDATE;
+}
+
+void subject_is_call(int server, uint64_t called)
+{
+    subject.role = SUBJECT_COST;
+    subject.server = server;
+    subject.called = called;
+    lab_running()->verdict->blamed = server + 1;
 }
 
 void test_about_text(const char *text)

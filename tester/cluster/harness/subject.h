@@ -3,6 +3,7 @@
 #ifndef TESTER_CLUSTER_HARNESS_SUBJECT_H
 #define TESTER_CLUSTER_HARNESS_SUBJECT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum { SUBJECT_BYTES = 64 };
@@ -17,12 +18,21 @@ struct subject {
         SUBJECT_PLAIN,
         SUBJECT_WRONG_OPERATION, /* a safety rule is broken */
         SUBJECT_STUCK_OPERATION, /* another rule is */
+        SUBJECT_LACKED_UPDATE,   /* of labapi/test_convergence.h; the text of */
+        SUBJECT_WRONG_UPDATE,    /* an amount is empty */
+        SUBJECT_COST, /* a late call, or with server -1 the traffic; no number
+                       */
     } role;
-    int64_t rival; /* the operation that contradicts it, or itself */
+    int64_t rival;   /* the operation that contradicts it, or itself */
+    int server;      /* at which an update or a call has failed the run */
+    uint64_t called; /* when the test made it, in ns; 0: not known */
 };
 
 /* Say that the number of the subject is that of an operation. */
 void subject_is_operation(enum subject_role role, int64_t rival);
+
+void subject_is_update(int server, uint64_t called, bool is_lacked);
+void subject_is_call(int server, uint64_t called);
 
 /* It is set just before the run fails, and affects nothing in the run. */
 const struct subject *failure_subject(void);

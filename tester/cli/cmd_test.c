@@ -52,7 +52,7 @@ static void print_variables(struct suite *suite, const struct tally *result)
     struct runner_job job = suite_job(suite, result->test, outcome);
     variables_take(&variables, suite->solution, job, outcome->hash,
                    outcome->steps, WANT_FINAL);
-    variables_print_final(&variables, true, outcome->failure->server, stdout);
+    variables_print_final(&variables, true, outcome->failure->blamed, stdout);
     variables_print_note(&variables, 2, stdout);
     if (variables.note || variables_exist(&variables)) {
         putchar('\n');

@@ -14,6 +14,7 @@ static void confirm(struct verdict *claimed, const struct verdict *found)
     claimed->stats = found->stats;
     claimed->stats.situations = own.situations;
     claimed->stats.storm_percent = own.storm_percent;
+    claimed->figures = found->figures;
     claimed->abandoned = found->abandoned;
     claimed->run.now = found->run.now;
     memcpy(claimed->rule, found->rule, sizeof(found->rule));

@@ -91,6 +91,15 @@ static void print_not_applicable(const struct results *results,
     }
 }
 
+static void print_figures(const struct tally *result)
+{
+    for (uint32_t i = 0; !result->failed && i < result->figures.count; i++) {
+        double number = result->figures.at[i].number;
+        printf(number < 100 ? "%*.3g %s\n" : "%*.0f %s\n", VERDICT_WIDTH + 7,
+               number, result->figures.at[i].unit);
+    }
+}
+
 void table_run_heading(const struct table *table)
 {
     printf("%-*s %-*s", table->verdict_width, "verdict", table->name_width,
@@ -185,6 +194,7 @@ void table_run(const struct table *table, const struct results *results,
         printf("%*" PRIu64 " %16s\n", table->seed_width, outcome->seed,
                hash_text(outcome->hash));
     }
+    print_figures(result);
     if (outcome->kind == VERDICT_NOT_APPLICABLE) {
         printf("  %s: %s\n", outcome->failure->rule, outcome->failure->what);
     }
@@ -370,6 +380,7 @@ void table_brief(const struct table *table, const struct tally *result)
     }
     printf("%s%s\n", cause ? "  " : "", cause ? cause : "");
     free(cause);
+    print_figures(result);
 }
 
 /* One slip in a loop shows in many threads and at several lines, so all notes
@@ -418,6 +429,7 @@ void table_test_notes(const struct results *results, const struct tally *result)
     if (result->failed > 0) {
         list_failing_seeds(results, result);
     }
+    print_figures(result);
     print_unknown(result);
     print_not_applicable(results, result);
     print_warned(results, result);

@@ -128,6 +128,14 @@ static json_t *test_row(const struct tally *result)
     if (result->replaced > 0) {
         put_count(row, "replaced", result->replaced);
     }
+    if (result->figures.count > 0 && result->failed == 0) {
+        json_t *figures = json_object();
+        for (uint32_t i = 0; i < result->figures.count; i++) {
+            json_object_set_new(figures, result->figures.at[i].unit,
+                                json_real(result->figures.at[i].number));
+        }
+        json_object_set_new(row, "figures", figures);
+    }
     json_object_set_new(row, "runs", json_array());
     return row;
 }

@@ -174,6 +174,8 @@ static struct failure *failure_of(const struct verdict *verdict)
     failure->file = clean_copy(verdict->file);
     failure->line = verdict->line;
     failure->scenario_step = verdict->scenario_step;
+    bool blames = verdict->blamed > 0 && verdict->blamed <= VERDICT_SERVERS;
+    failure->blamed = blames ? verdict->blamed - 1 : verdict->run.server;
     /* The clerks' node has a number, too, behind those of the servers. */
     int servers = verdict->stats.servers; /* 0: unknown */
     bool is_clerk = servers > 0 && verdict->run.server >= servers;
@@ -274,6 +276,11 @@ void results_add(struct results *results, struct tally *result,
     outcome->advice_count = verdict->run.advice_count;
     outcome->notes = copy_notes(&verdict->noted);
     count_run(results, result, outcome, 1);
+    if (verdict->kind == VERDICT_PASS && verdict->figures.count > 0 &&
+        (result->figures.count == 0 || outcome->seed < result->figures_seed)) {
+        result->figures = verdict->figures;
+        result->figures_seed = outcome->seed;
+    }
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);
     } else if (!verdict_passed(verdict->kind)) {

@@ -18,6 +18,7 @@ struct failure {
     int line;
     int scenario_step;    /* from 1; 0: the test plays no scenario */
     int server;           /* where the run ended; -1: the tester */
+    int blamed;           /* the server that the rule names, or else that one */
     char *thread, *where; /* the place in the code under test; "" unknown */
     char *steps;          /* what the test did to the servers last */
     char *branch;         /* harness/explore.h; "" none */
@@ -64,6 +65,8 @@ struct tally {
     uint64_t replaced;        /* "unknown" runs that gave way to other seeds */
     uint64_t warned;          /* of the passed runs: those with notes */
     struct outcome *detailed; /* the lowest failing seed so far; NULL: none */
+    struct run_figures figures; /* of the lowest passing seed that has any */
+    uint64_t figures_seed;
     struct {
         uint64_t reached[64]; /* by the bit of the situation */
         uint64_t branches;

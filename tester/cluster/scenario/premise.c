@@ -16,6 +16,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/message_faults.h"
+#include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/rsm_calls.h"
 #include "tester/cluster/scenario/steer.h"
@@ -284,6 +285,8 @@ bool premise_suits(const struct lab_test *test, enum demand demand)
         return !service;
     case DEMAND_SHARD:
         return service == ROLE_SHARDKV;
+    case DEMAND_CONVERGENCE:
+        return role_is_own(service);
     case DEMAND_CALLS:
         return service && !role_is_own(service) &&
                (!test->groups || service == ROLE_SHARDKV1);
@@ -301,6 +304,9 @@ bool premise_demand(struct cluster *c, struct call_state *made,
     }
     if (demand == DEMAND_CALLS) {
         return demand_calls(c, made);
+    }
+    if (demand == DEMAND_CONVERGENCE) {
+        return own_demand_convergence(c);
     }
     if (demand == DEMAND_SHARD) {
         return demand_shard(c, made, shard);

@@ -21,6 +21,7 @@ enum demand {
      * without such calls, in shardkv, before shardkv1_init(), or if clients
      * wait for each other's locks. */
     DEMAND_CALLS,
+    DEMAND_CONVERGENCE, /* of all servers: labapi/test_convergence.h */
     /* All servers of a sharded service run. The shard must answer a get, unless
      * the last change is unfinished or leaves a shard without an owner. */
     DEMAND_SHARD,

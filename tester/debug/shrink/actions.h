@@ -33,6 +33,7 @@ struct actions {
     sim_ns end;         /* of the recorded run, or when it began to hang */
     int stuck_shard;    /* that the premise asks, plus 1; 0: none */
     bool watches_saves; /* tester/cluster/harness/durable.h */
+    sim_ns diverges;    /* as in its verdict */
     bool hangs;         /* its time ran out */
     bool awaits_calls;  /* the premise ends in DEMAND_CALLS */
 };

@@ -211,6 +211,31 @@ static uint32_t last_question(const struct facts *facts)
     return call;
 }
 
+/* A late handler waits for a peer itself, or for a thread that does. Too much
+ * traffic shows in the last call of any server. */
+void explain_cost(struct account *account)
+{
+    const struct facts *facts = account->facts;
+    const struct subject *subject = &facts->survey->subject;
+    struct text text = account_heading(account);
+    text_put(&text, "the last calls before the failure:");
+    uint32_t late = 0, sent = 0;
+    for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
+        const struct journal_call *call = call_at(facts, i);
+        if (call->from >= 0 && call->to >= 0 &&
+            (subject->server < 0 || call->from == subject->server)) {
+            sent = i;
+        } else if (!late && call->from < 0 && call->to == subject->server &&
+                   call->at >= subject->called / 1000 && call->handler > 0) {
+            late = i;
+            text = tell_answer(account, DECISIVE, late, NULL);
+            text_put(&text, "%s",
+                     call->answered ? "" : ", and has not returned");
+        }
+    }
+    tell_sending(account, LIKELY, sent);
+}
+
 void explain_stall(struct account *account)
 {
     const struct facts *facts = account->facts;

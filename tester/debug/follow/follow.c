@@ -52,10 +52,11 @@ static uint64_t choose_events(const struct survey *survey,
     while (last > 0 && points[last - 1].at > end) {
         last--;
     }
-    while (
-        points[last].steps - points[first].steps > TRACED_STEPS &&
-        first < last &&
-        (!has_write || points[first + 1].at + LEAD_US < survey->write.called)) {
+    uint64_t begin = has_write ? survey->write.called
+                               : (survey->subject.called + 999) / 1000;
+    while (points[last].steps - points[first].steps > TRACED_STEPS &&
+           first < last &&
+           (begin == 0 || points[first + 1].at + LEAD_US < begin)) {
         first++;
     }
     plan->first_step = first > 0 ? points[first].steps : 0;

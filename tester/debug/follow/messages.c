@@ -11,20 +11,19 @@
 
 enum { TEXT_COLUMNS = 12, LONGEST_NUMBER = 99999999 };
 
-struct members members_of(const struct labrpc_event *rpc)
+struct members members_of(struct record_type *type, struct bytes content)
 {
     struct members members = {.count = 0};
     struct wire_field field;
-    while (rpc->type &&
-           members.count < sizeof(members.at) / sizeof(members.at[0])) {
-        struct record_member member = record_member(rpc->type, members.count);
+    while (type && members.count < sizeof(members.at) / sizeof(members.at[0])) {
+        struct record_member member = record_member(type, members.count);
         if (!member.name) {
             break;
         }
         members.at[members.count++] =
             (struct member){.name = member.name, .kind = member.kind};
     }
-    for (size_t at = 0; wire_take_field(rpc->content, &at, &field);) {
+    for (size_t at = 0; wire_take_field(content, &at, &field);) {
         if (field.number - 1 >= members.count) {
             continue;
         }
@@ -87,6 +86,39 @@ static bool has(struct bytes bytes, const struct needle *needle)
     return occurrences(bytes, bytes_of(needle->data, needle->size)) > 0;
 }
 
+/* Has the record the subject's number in a member of that name? With
+ * `only_lists`, that must be in an element of a list, at any depth. */
+static bool lists(const struct subject *subject, struct record_type *type,
+                  struct bytes content, bool only_lists)
+{
+    struct members members = members_of(type, content);
+    struct wire_field field;
+    bool has_it = false;
+    for (size_t i = 0; !only_lists && i < members.count; i++) {
+        has_it |= is_integer(&members.at[i]) &&
+                  (int64_t)members.at[i].number == subject->number &&
+                  (subject->text[0] == '\0' ||
+                   strcmp(members.at[i].name, subject->text) == 0);
+    }
+    for (size_t at = 0; !has_it && wire_take_field(content, &at, &field);) {
+        has_it = field.number - 1 < members.count &&
+                 members.at[field.number - 1].kind == RECORD_LIST &&
+                 lists(subject, record_member(type, field.number - 1).element,
+                       field.bytes, false);
+    }
+    return has_it;
+}
+
+/* An amount is sought only in the test's requests. */
+static bool carries(const struct subject *subject,
+                    const struct labrpc_event *rpc)
+{
+    bool is_direct = rpc->call & LABRPC_DIRECT;
+    return subject->kind == SUBJECT_NUMBER &&
+           (subject->text[0] != '\0' || (is_direct && subject->called > 0)) &&
+           lists(subject, rpc->type, rpc->content, is_direct && rpc->is_reply);
+}
+
 /* The member in which this method has numbers like the subject, or NULL. */
 static const struct member *numbered_member(const struct survey *survey,
                                             const char *method,
@@ -139,9 +171,17 @@ void message_describe(const void *context, const struct labrpc_event *rpc,
 {
     const struct survey *survey = context;
     char words[JOURNAL_TEXT_MAX] = "";
-    struct members members = members_of(rpc);
-    put_brief_members(&(struct text){words, words + sizeof(words)}, &members,
-                      rpc->is_reply);
+    struct members members = members_of(rpc->type, rpc->content);
+    struct text text = {words, words + sizeof(words)};
+    const struct subject *subject = &survey->subject;
+    put_brief_members(&text, &members, rpc->is_reply);
+    bool has_it = carries(subject, rpc);
+    if (has_it && subject->text[0] != '\0' &&
+        lists(subject, rpc->type, rpc->content, true)) {
+        text_put(&text, " with %s ", subject->text);
+        put_member(&text, &(struct member){.kind = RECORD_U64,
+                                           .number = subject->number});
+    }
     call->request = emit_text(words);
     if (rpc->is_reply) {
         call->flags =
@@ -150,4 +190,5 @@ void message_describe(const void *context, const struct labrpc_event *rpc,
     } else {
         describe_request(survey, rpc, &members, call);
     }
+    call->flags |= has_it * (rpc->is_reply ? CALL_REPLY_LISTS : CALL_LISTS);
 }

@@ -61,7 +61,7 @@ static void hear_request(const struct labrpc_event *rpc)
         is_of_raft(rpc->method)) {
         return;
     }
-    struct members members = members_of(rpc);
+    struct members members = members_of(rpc->type, rpc->content);
     for (size_t i = 0; i < members.count; i++) {
         const struct member *member = &members.at[i];
         struct column *column =

@@ -60,6 +60,8 @@ enum {
     CALL_REPLY_HAS_VALUE = 16,
     CALL_REPLY_IS_EMPTY = 32, /* all its members are zero */
     CALL_HAS_NUMBER = 64,     /* in the member that holds a subject */
+    CALL_LISTS = 128, /* the subject's number, itself or in one of its lists */
+    CALL_REPLY_LISTS = 256, /* in one of its lists */
 
     CALL_NAMES = 2,
 

@@ -1,0 +1,226 @@
+/* explain_spread.c - follows an update to the server that lacks it.
+ * Layer: tester/debug/follow. See account.h and labapi/test_convergence.h.
+ *
+ * Either the server has had the update, or a message with it has failed, or
+ * nobody has sent it one. An amount has no id that a message could list, so the
+ * last message that changed the server is shown instead. */
+#include <inttypes.h>
+
+#include "tester/debug/follow/account.h"
+
+struct spread {
+    int server;
+    uint32_t origin;                   /* the test's call */
+    uint32_t got[JOURNAL_SERVERS_MAX]; /* the turn in which each one got it */
+};
+
+/* Message 2n is the request of call n, and message 2n + 1 its reply. */
+struct message {
+    int from, to;
+    bool exists, has_it;
+};
+
+static struct message message_at(const struct facts *facts, uint32_t number)
+{
+    const struct journal_call *call = call_at(facts, number / 2);
+    struct message is = {call->from, call->to, true, call->flags & CALL_LISTS};
+    if (number % 2) {
+        is = (struct message){call->to, call->from,
+                              call->answered &&
+                                  !(call->flags & CALL_REPLY_IS_EMPTY),
+                              call->flags & CALL_REPLY_LISTS};
+    }
+    is.exists &=
+        is.to >= 0 && is.to < facts->servers && is.from < facts->servers;
+    return is;
+}
+
+/* The turn that has got a message; 0: it did not arrive. */
+static uint32_t receiver_of(const struct facts *facts, uint32_t number)
+{
+    const struct journal_call *call = call_at(facts, number / 2);
+    if (number % 2 == 0) {
+        return call->handler;
+    }
+    return call->has_returned ? resumer_of(facts, number / 2) : 0;
+}
+
+static void find_receipts(const struct facts *facts, struct spread *spread)
+{
+    const struct subject *subject = &facts->survey->subject;
+    bool is_amount = subject->text[0] == '\0';
+    for (uint32_t i = 2; i < 2 * facts->trace->calls.count; i++) {
+        struct message message = message_at(facts, i);
+        bool is_own = message.to == spread->server;
+        if (!message.exists ||
+            !(message.has_it || (is_amount && is_own && message.from >= 0))) {
+            continue;
+        }
+        uint32_t turn = receiver_of(facts, i), *got = &spread->got[message.to];
+        if (turn == 0 || turn_at(facts, turn)->at < subject->called / 1000) {
+            continue;
+        }
+        if (message.from < 0 && !spread->origin) {
+            spread->origin = i / 2;
+        }
+        bool counts_last = is_amount || subject->role == SUBJECT_WRONG_UPDATE;
+        if ((*got == 0 && message.has_it) ||
+            (counts_last && turn > *got && turn_at(facts, turn)->has_writes)) {
+            *got = turn;
+        }
+    }
+}
+
+/* The last message from a server that got the update to one that never did,
+ * preferably one that listed it. 0: there is none. */
+static uint32_t last_chance(const struct facts *facts,
+                            const struct spread *spread)
+{
+    uint32_t last = 0;
+    int best = 0;
+    for (uint32_t i = 2; i < 2 * facts->trace->calls.count; i++) {
+        struct message message = message_at(facts, i);
+        int rank = 2 * message.has_it + (message.to == spread->server);
+        if (message.exists && message.from >= 0 && rank >= best &&
+            spread->got[message.from] && !spread->got[message.to]) {
+            best = rank;
+            last = i;
+        }
+    }
+    return last;
+}
+
+/* Unless the rule names the server, it is the last whose reply to a read lacked
+ * the update. -1: there is none. */
+static int lacking_server(const struct facts *facts)
+{
+    uint32_t read = 0;
+    int server = -1;
+    for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
+        const struct journal_call *call = call_at(facts, i);
+        if (call->from < 0 && (call->flags & CALL_REPLY_LISTS)) {
+            read = call->method;
+        } else if (call->from < 0 && call->method == read && call->answered) {
+            server = call->to;
+        }
+    }
+    return facts->survey->subject.role ? facts->survey->subject.server : server;
+}
+
+/* The make function of the next life after a turn; 0: it has not restarted. */
+static uint32_t restart_after(const struct facts *facts, uint32_t turn)
+{
+    for (uint32_t i = 1; turn > 0 && i < facts->trace->lives.count; i++) {
+        const struct journal_life *life = &facts->trace->lives.at[i];
+        if (life->server == turn_at(facts, turn)->host && life->make > turn) {
+            return life->make;
+        }
+    }
+    return 0;
+}
+
+static void tell_restart(struct account *account, uint32_t turn)
+{
+    const struct facts *facts = account->facts;
+    uint32_t make = restart_after(facts, turn);
+    if (make == 0 || account_has(account, make)) {
+        return;
+    }
+    struct text text = account_turn(account, LIKELY, aim_at_restoring(make, 0));
+    text_put(&text, "had only what it had saved");
+    /* Where the same thread function has taken up its work. */
+    for (uint32_t i = make; turn_at(facts, turn)->kind == TURN_THREAD &&
+                            i < facts->trace->turns.count;
+         i++) {
+        if (turn_at(facts, i)->thread == turn_at(facts, turn)->thread) {
+            text = account_turn(account, DECISIVE,
+                                (struct aim){i, .style = AIM_DATA});
+            text_put(&text, "began again");
+            return;
+        }
+    }
+}
+
+/* The caller decides from the outcome what to send next, often after a sleep.
+ */
+static void tell_exchange(struct account *account, uint32_t message)
+{
+    const struct facts *facts = account->facts;
+    const struct journal_call *call = call_at(facts, message / 2);
+    uint32_t resumer = resumer_of(facts, message / 2), next = resumer + 1;
+    struct text text =
+        account_item(account, DECISIVE, call->order, call->at, NO_CODE);
+    text_put(&text, "server %d sent ", call->from);
+    put_request(&text, facts, message / 2);
+    text_put(&text, " to server %d, and got %s", call->to,
+             call->has_returned ? text_at(facts, call->reply) : "no reply");
+    if (message % 2 || facts->survey->subject.text[0] == '\0') {
+        tell_turn(account, DECISIVE, (struct aim){.turn = call->handler});
+    }
+    while (next < facts->trace->turns.count &&
+           turn_at(facts, next)->previous != resumer) {
+        next++;
+    }
+    bool sleeps = resumer > 0 && next < facts->trace->turns.count &&
+                  !turn_at(facts, next)->call;
+    for (int i = 0; resumer > 0 && i <= sleeps; i++) {
+        text = account_turn(account, DECISIVE,
+                            (struct aim){i ? next : resumer, AIM_DATA,
+                                         .anchor = sleeps ? 0 : UINT32_MAX});
+        text_put(&text,
+                 i || sleeps ? "went on" : "ran up to a wait or its end");
+        account_needs_code(account, true);
+    }
+    tell_restart(account, call->turn);
+}
+
+static void write_heading(struct account *account, const struct spread *spread)
+{
+    const struct facts *facts = account->facts;
+    const struct subject *subject = &facts->survey->subject;
+    struct text heading = account_heading(account);
+    uint32_t make = restart_after(facts, spread->got[spread->server]);
+    if (make > 0) {
+        text_put(&heading, "server %d restarted at %.3f s; ", spread->server,
+                 (double)turn_at(facts, make)->at / 1e6);
+    }
+    if (spread->origin == 0) {
+        text_put(&heading, "what server %d got last:", spread->server);
+    } else if (subject->text[0] == '\0') {
+        text_put(&heading, "what followed the amount %" PRId64 ":",
+                 subject->number);
+    } else {
+        text_put(&heading,
+                 "the way of %s %" PRIu64 " to server %d:", subject->text,
+                 (uint64_t)subject->number, spread->server);
+    }
+}
+
+bool explain_spread(struct account *account)
+{
+    const struct facts *facts = account->facts;
+    struct spread spread = {.server = lacking_server(facts)};
+    if (spread.server < 0 || spread.server >= facts->servers) {
+        return false;
+    }
+    find_receipts(facts, &spread);
+    uint32_t first = call_at(facts, spread.origin)->handler;
+    uint32_t arrival = spread.got[spread.server],
+             last = last_chance(facts, &spread);
+    write_heading(account, &spread);
+    if (arrival > 0) {
+        tell_turn(account, DECISIVE, (struct aim){.turn = arrival});
+        tell_restart(account, arrival);
+    } else if (last > 0) {
+        tell_exchange(account, last);
+    } else if (first > 0) {
+        struct text text = account_item(account, DECISIVE, UINT32_MAX,
+                                        facts->trace->end, NO_CODE);
+        text_put(&text, "server %d had since sent no data to server %d",
+                 turn_at(facts, first)->host, spread.server);
+        tell_restart(account, first);
+    }
+    tell_turn(account, arrival || last ? ASIDE : LIKELY,
+              (struct aim){first, .anchor = UINT32_MAX});
+    return account->item_count > 0;
+}

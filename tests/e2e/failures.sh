@@ -25,7 +25,7 @@ shows 2 "there is no rule 'E1'; nearest: " explain E1
 
 # ---- Repeating the last failure ----------------------------------------------
 
-shows 2 'no failure is remembered: name a test and a seed' replay
+shows 2 'no failure is remembered: run a test first' replay
 shows 1 '^2 passed, 1 failed$' test TestInitialElection2A TestManyElections2A \
     TestBasicAgree2B --policy fifo --seed 3 --impl "$bait/relock.so"
 cd / || exit 2

@@ -228,8 +228,8 @@ bool last_failure_load(struct options *options)
     static json_t *volatile content; /* options points into it */
     content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
     if (!content) {
-        complain("no failure is remembered: name a test and a seed, such as: "
-                 "raftlab replay TestBackup2B --seed 7");
+        complain("no failure is remembered: run a test first, or name one and "
+                 "its --seed");
         return false;
     }
     if (!take(options, content)) {

@@ -138,7 +138,7 @@ shows 2 'is among the submissions' batch class --out class/grades
 touch class/right.zip
 shows 2 'both submissions' "${batch[@]}"
 shows 2 'too short' grade --seal class/right.zip
-shows 2 "no lab 'gossip'; labs: 0-warmup raft" grade --lab gossip
+shows 2 "no lab 'chord'; labs: 0-warmup raft" grade --lab chord
 shows 2 'with its zone' grade --submitted 2027-02-01T12:00:00
 
 # ---- Other programs that read the reports ----

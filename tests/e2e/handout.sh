@@ -58,7 +58,7 @@ for rubric in rubrics/*.json examples/rubric/course.json; do
 done
 
 expect 2 'name the folder' handout DEST=
-refuses "no lab 'gossip'; labs: 0-warmup " --labs gossip
+refuses "no lab 'chord'; labs: 0-warmup " --labs chord
 
 thorough || facts_exit
 

@@ -107,6 +107,7 @@ pb changed pb s/pb->held.=.transfer->view;/pb->store.sessions_count=0;&/
 paxos changed paxos s/\+\+ck->operations/1/
 mapreduce
 txn
+gossip
 kvsrv
 kvsrv1
 lock

@@ -1,0 +1,217 @@
+/* faults.h - the work and the faults that both services must bear. It is a part
+ * of replicas.c, which includes clients.h before it. */
+#ifndef LABS_GOSSIP_FAULTS_H
+#define LABS_GOSSIP_FAULTS_H
+
+#include "labapi/test_rounds.h"
+#include "labapi/test_traffic.h"
+
+enum { TIMER_MS = 400, LATE_MS = 60000, HOUR_S = 3600 };
+
+/* ---- Work ----------------------------------------------------------------*/
+
+/* From 0 ms to about half a second, on a logarithmic scale. */
+static void rest(struct cluster *c)
+{
+    sleep_ms(lab_random(c, UINT64_C(1) << lab_random(c, 10)));
+}
+
+static void update_aside(struct cluster *c, void *server)
+{
+    service.update(c, *(int *)server);
+}
+
+static void update_twice_at_once(struct cluster *c, int server)
+{
+    struct helper *other = spawn(c, update_aside, &server);
+    service.update(c, server);
+    join(other);
+}
+
+/* Later updates arrive while the server is sending the first. */
+static void burst(struct cluster *c, int server)
+{
+    (one_in(c, 8) ? update_twice_at_once : service.update)(c, server);
+    for (int i = 0; i < 3 && one_in(c, 2); i++) {
+        rest(c);
+        service.update(c, server);
+    }
+}
+
+static unsigned writers;
+static void use_server(struct cluster *c, int server)
+{
+    if (writers & SERVER(server)) {
+        burst(c, server);
+    }
+    rest(c);
+    service.read(c, server);
+}
+
+/* An update repairs much of what was lost before it, so some work only reads.
+ * Each server that runs must answer. */
+static void work(struct cluster *c)
+{
+    static int count;
+    writers = count++ > 0 && one_in(c, 3) ? 0 : SERVER(any_server(c));
+    writers |= one_in(c, 4) ? SERVER(any_server(c)) : 0;
+    ask_each_server(c, use_server);
+}
+
+static void read_for_a_while(struct cluster *c, uint64_t ms)
+{
+    for (uint64_t end = now_ms() + ms; now_ms() < end;) {
+        ask_each_server(c, service.read);
+        rest(c);
+    }
+}
+
+/* ---- Directed tests ------------------------------------------------------*/
+
+static void spread_from_each(struct cluster *c)
+{
+    ask_each_server(c, service.read);
+    for (int server = 0; server < cluster_size(c); server++) {
+        service.update(c, server);
+        converge(c);
+    }
+}
+
+static void spread_concurrently(struct cluster *c)
+{
+    set_delay(c, one_in(c, 2) ? 0 : 200);
+    ask_each_server(c, update_twice_at_once);
+    for (int i = 0; i < 3; i++) {
+        ask_each_server(c, burst);
+        converge(c);
+    }
+}
+
+static void answer_with_slow_peers(struct cluster *c)
+{
+    set_link_latency(c, EVERY_SERVER, EVERY_SERVER, 300);
+    for (int server = 0; server < cluster_size(c); server++) {
+        pause_server(c, server);
+        ask_each_server(c, burst);
+        read_for_a_while(c, 1000);
+        resume_server(c, server);
+    }
+    set_link_latency(c, EVERY_SERVER, EVERY_SERVER, 0);
+    converge(c);
+}
+
+static void answer_in_partition(struct cluster *c, uint64_t ms)
+{
+    uint64_t sides = SERVER(cluster_size(c)) - 2;
+    partition(c, 1 + (unsigned)lab_random(c, sides));
+    ask_each_server(c, burst);
+    read_for_a_while(c, 500);
+    sleep_ms(ms + lab_random(c, ms));
+    ask_each_server(c, service.read);
+    connect_all(c);
+    converge(c);
+}
+
+static void stay_apart_then_idle(struct cluster *c)
+{
+    answer_in_partition(c, 300000);
+    sleep_ms(lab_random(c, 300000));
+    spread_from_each(c);
+}
+
+static void restart_all(struct cluster *c)
+{
+    for (int server = 0; server < cluster_size(c); server++) {
+        crash(c, server);
+    }
+    for (int server = 0; server < cluster_size(c); server++) {
+        restart(c, server);
+    }
+    ask_each_server(c, service.read);
+}
+
+/* First, nobody else has the update. Then all have, and none can ask another.
+ */
+static void survive_restarts(struct cluster *c)
+{
+    for (int i = 0; i < 3; i++) {
+        int server = any_server(c);
+        disconnect(c, server);
+        burst(c, server);
+        restart(c, server);
+        converge(c);
+        do {
+            restart_all(c);
+        } while (one_in(c, 3));
+    }
+}
+
+/* Old messages arrive after newer ones, and clients watch meanwhile. */
+static void bear_late_messages(struct cluster *c)
+{
+    set_late_messages(c, 50 + (unsigned)lab_random(c, 400));
+    for (int i = 0; i < 8; i++) {
+        work(c);
+    }
+    set_late_messages(c, 0);
+    read_for_a_while(c, 4000);
+    converge(c);
+}
+
+/* Most updates go to one server, which cannot reach another meanwhile. */
+static void catch_up(struct cluster *c)
+{
+    int busy = any_server(c);
+    use_ids(lab_random(c, ID_FORMS));
+    disconnect(c, one_in(c, 2) ? busy : any_server(c));
+    for (int i = 0; i < UPDATES_MOST; i++) {
+        service.update(c, one_in(c, 50) ? any_server(c) : busy);
+    }
+    connect_all(c);
+    converge(c);
+}
+
+static void restart_with_long_history(struct cluster *c)
+{
+    use_ids(lab_random(c, ID_FORMS));
+    disconnect(c, any_server(c));
+    for (int i = 0; i < 300; i++) {
+        ask_each_server(c, service.update);
+    }
+    restart_all(c);
+    survive_restarts(c);
+}
+
+/* ---- Episodes ------------------------------------------------------------*/
+
+static void episode(struct cluster *c, bool crashes)
+{
+    use_ids(lab_random(c, ID_FORMS));
+    play_episode(c, .act = work, .settle = converge, .timeout_ms = TIMER_MS,
+                 .rounds = 2, .crashes = crashes ? cluster_size(c) : 0,
+                 .duplicates = true);
+    sleep_ms(3 * TIMER_MS); /* a last retry may still do harm */
+    converge(c);
+}
+
+static void dense_episode(struct cluster *c)
+{
+    use_dense_rounds(c, .late_ms = LATE_MS, .crashes_again = true);
+    episode(c, true);
+}
+
+static void long_episode(struct cluster *c)
+{
+    use_long_rounds(c, .late_ms = LATE_MS, .outage_s = HOUR_S,
+                    .operations = 300);
+    episode(c, true);
+}
+
+static void lulls(struct cluster *c)
+{
+    play_episode(c, .act = work, .settle = converge, .timeout_ms = TIMER_MS,
+                 .crashes = cluster_size(c), .duplicates = true,
+                 .only_lulls = true);
+}
+
+#endif

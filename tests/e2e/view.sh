@@ -97,6 +97,9 @@ pb 19 TestPBEpisodeTwo 30
 paxos 01 TestPaxosManyUnreliable 1
 mapreduce 07 TestMRRunsTwice 1
 T
+cp -R "$root/course/labs/gossip/solution" gossip
+patch -s -p5 -d gossip <"$root/course/labs/gossip/mutants/07-gives-up.patch"
+draw gossip test TestGossipTwentyFive --impl gossip --no-diagnosis
 draw single test TestUnreliableOneKeyKVSrv
 cp pb.html phone.html
 # A leader that assumes that its followers have all that it has.
@@ -144,10 +147,10 @@ shows 0 ': linearizable' lincheck right.edn
 
 needs chromium "what the pages show" 70 || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil links swarm \
-    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes; do
+    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes gossip; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     case $page in
-    links | stuck | retry | pb | paxos | mapreduce | lost | kvsrv | lock | rsm | ctrler | votes) size='width=1280 height=720' ;;
+    links | stuck | retry | pb | paxos | mapreduce | lost | kvsrv | lock | rsm | ctrler | votes | gossip) size='width=1280 height=720' ;;
     phone) size='width=360 height=700' ;;
     *) size='width=1400 height=900' ;;
     esac
@@ -158,7 +161,7 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 58 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 60 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x[,;].*The rule: '
 has_no '^[a-z]+ overlaps: .'
@@ -225,6 +228,8 @@ for page in pb paxos mapreduce single; do
     has "^$page shown: (cluster)?$"
 done
 for page in stuck retry pb paxos; do has "^$page in sight: true$"; done
+has '^gossip lanes in sight: 25$'
+has '^gossip opens: Server 0 answers'
 has '^phone head fits: true$'
 has "^match own match: ◆ The leader's peers\[.\].match_index is [0-9]+, but that follower has acknowledged"
 has '^counts own match: $'

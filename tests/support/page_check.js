@@ -44,6 +44,7 @@
     say('timeline', texts('#steps button'));
     say('small print', all('#ring text').filter(text => text.textContent &&
         parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a < 9.5).length);
+    say('lanes in sight', all('#chart .lane').filter(lane => lane.getBoundingClientRect().bottom <= byId('diagram').getBoundingClientRect().bottom).length);
     say('red in sight', all('#chart .wrong text').some(text => text.getBoundingClientRect().bottom <= byId('diagram').getBoundingClientRect().bottom));
     say('red entries', texts('#servers .wrong'));
     open('clerks');

@@ -3,6 +3,7 @@
 
 const LEFT = 62, RIGHT = 64, TOP = 66, BAND = 20, CLIENT_LANE = 28, SHARD_LANE = 34, STEP_ROW = 20;
 const LANE_LEAST = 40, LANES_FIT = 5, ROW = 12, TICK_GAP = 40;
+const THIN_LANE = 11, THIN_BAND = 4, THICK_LANES_MOST = 9;
 const LONG_WAIT_US = 20000, BREAKS_MOST = 6;
 const EVENTS_MOST = 1500; // more are a carpet
 
@@ -89,12 +90,14 @@ function makeFrame(view, width) {
     // The details of an event may cover the end of the chart, but do not move its lanes.
     const room = byId('diagram').clientHeight + byId('detail').offsetHeight - byId('overview').clientHeight -
         top - foot - clients.length * CLIENT_LANE - 30;
+    // Many lanes fit on one screen if they have no words. A Raft needs those for its terms.
+    const isThin = !run.hasRaft && lanes.length > THICK_LANES_MOST, least = isThin ? THIN_LANE : LANE_LEAST;
     const gap = run.groups.length && !isMerged ? GROUPED_LANE
-        : Math.min(Math.max(room / (lanes.length - !clients.length || 1), isMerged ? 36 : LANE_LEAST), 110);
+        : Math.min(Math.max(room / (lanes.length - !clients.length || 1), isMerged ? 36 : least), 110);
     const below = top + lanes.length * gap, taken = [];
     const x = at => LEFT + (axis.place(at) - from) / (to - from) * (width - LEFT - RIGHT);
     return {
-        run, begin, end, events, crowded, lanes, clients, width, x, isMerged, shards, first,
+        run, begin, end, events, crowded, lanes, clients, width, x, isMerged, shards, first, isThin, band: isThin ? THIN_BAND : BAND,
         height: below + clients.length * CLIENT_LANE + (clients.length ? 0 : foot - gap),
         inside: at => Math.min(Math.max(x(at), LEFT), width - RIGHT),
         y: lane => lane < run.servers ? top + lanes.indexOf(laneOf(lane)) * gap
@@ -113,11 +116,11 @@ function freeLabel(frame, x, y, text, style = '', isBold = false) {
 }
 
 // Each span is a box with the longest of its texts that fits.
-function drawSpans({inside, claim}, y, spans) {
+function drawSpans({inside, claim, band, isThin}, y, spans) {
     return spans.filter(span => inside(span.until) > inside(span.at)).flatMap(({at, until, style, texts, role}) => {
         const x = inside(at), width = inside(until) - x, size = text => widthOf(text, role === 'leader');
-        const text = texts.find(text => size(text) + 5 < width && claim(x + 3, y + 4, size(text)));
-        return [box(x, y - BAND / 2, width, BAND, style), text && label(x + 3, y + 4, text, role)];
+        const text = (!isThin || role === 'down') && texts.find(text => size(text) + 5 < width && claim(x + 3, y + 4, size(text)));
+        return [box(x, y - band / 2, width, band, style), text && label(x + 3, y + 4, text, role)];
     });
 }
 
@@ -137,24 +140,24 @@ const cutsOf = (run, lane, isMerged) => (isMerged ? peersOf(run, lane) : [lane])
 
 // The lane of a group says which of its servers are cut off.
 function drawLane(frame, lane) {
-    const {run, inside} = frame, isMerged = frame.isMerged && lane < run.servers, y = frame.y(lane), above = y - BAND / 2 - 4;
+    const {run, inside} = frame, isMerged = frame.isMerged && lane < run.servers, y = frame.y(lane), above = frame.isThin ? y : y - BAND / 2 - 4;
     const cuts = cutsOf(run, lane, isMerged).filter(span => inside(span.until) > inside(span.at));
     const servers = ({at}) => cuts.filter(other => Math.abs(inside(other.at) - inside(at)) < BAND).map(({server}) => server);
     const words = span => isMerged ? `server ${servers(span).join(', ')} cut off` : 'cut off';
     return svg('g', {class: 'lane'}, drawSpans(frame, y, bandsOf(run, lane, isMerged)),
         cuts.map(span => line(inside(span.at), above, inside(span.until), above, 'cut')),
-        cuts.map(span => freeLabel(frame, inside(span.at), above - 4, words(span), 'vote')));
+        cuts.map(span => freeLabel(frame, inside(span.at), above + (frame.isThin ? 4 : -4), words(span), 'vote')));
 }
 
 // One that does not arrive is a stub, with a cross if it is lost.
 function drawArrow(frame, from, to, sent, arrived, style, text, lost) {
     const way = Math.sign(frame.y(to) - frame.y(from));
-    const x1 = frame.x(sent), y1 = frame.y(from) + way * BAND / 2;
+    const x1 = frame.x(sent), y1 = frame.y(from) + way * frame.band / 2;
     if (arrived === undefined) {
         return [line(x1, y1, x1 + 3, y1 + way * 8, style + ' aside'),
-                freeLabel(frame, x1 - 1, y1 + way * 12 + 4, lost ? '✕' : '…')];
+                freeLabel(frame, x1 - 1, y1 + (frame.isThin ? 0 : way * 12) + 4, lost ? '✕' : '…')];
     }
-    const x2 = frame.x(arrived), y2 = frame.y(to) - way * BAND / 2;
+    const x2 = frame.x(arrived), y2 = frame.y(to) - way * frame.band / 2;
     const angle = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
     return [line(x1, y1, x2, y2, style), line(x1, y1, x2, y2, 'target'),
             svg('path', {d: 'M0 0L-8 3V-3z', transform: `translate(${x2} ${y2}) rotate(${angle})`}),
@@ -169,7 +172,7 @@ function drawMessage(frame, message) {
     const text = entries ?? (style === 'vote' ? 'vote?' : snapshot ? 'snapshot' : message.isRetry ? 'retry'
         : frame.isMerged && lane >= frame.run.servers ? `to server ${to}` : isOwnProtocol(frame.run, message) && message.method);
     return svg('g', {class: message.wrong ? '' : message.struck ? 'vote' : style},
-        drawArrow(frame, lane, to, sent, arrived, '', text, why),
+        drawArrow(frame, lane, to, sent, arrived, '', !frame.isThin && text, why),
         message.reply && drawArrow(frame, to, lane, answered, returned, 'reply', answer, why));
 }
 
@@ -188,6 +191,7 @@ function drawOp(frame, op) {
 
 // A tick below the lane, and a box with the first of the texts for which there is room.
 function drawTag(frame, {wrong}, x, y, ...texts) {
+    if (frame.isThin && !wrong) return box(x - 2, y - 3, 5, 6, 'box');
     const width = text => widthOf(text, wrong) + 6, left = text => Math.min(x, frame.width - width(text) - 2);
     const text = texts.find(text => frame.claim(left(text), y + 23, width(text)));
     return [line(x, y + 10, x, y + 14), text && box(left(text), y + 12, width(text), 14, 'box'), text && label(left(text) + 3, y + 23, text)];
@@ -246,7 +250,7 @@ function shapesOf(frame, event) {
         if (event.name === 'premise') return flag('faults end');
         if (event.name === 'crash' && frame.isMerged) return tag(`server ${event.lane} crashes`);
         return event.name === 'start' && event.value > 1 &&
-            [line(x, y - 14, x, y + 10), freeLabel(frame, x - 4, y - 16, frame.isMerged ? `server ${event.lane} restarts` : 'restarts')];
+            [line(x, y - frame.band / 2 - 4, x, y + frame.band / 2), freeLabel(frame, x - 4, frame.isThin ? y + 4 : y - 16, frame.isMerged ? `server ${event.lane} restarts` : 'restarts')];
     }
 }
 

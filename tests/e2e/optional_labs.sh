@@ -28,6 +28,9 @@ for name in $(tools/manifest.sh labapi); do
     mkdir "$scratch/$name" && cp "$folder"/*.c "$scratch/$name"
     shows 1 . grade --lab "$name" --impl "$scratch/$name" --seeds 1 --report "$scratch/$name.json"
     json_has "$scratch/$name.json" '.score == 0 and .intake.unchanged'
+    # A grade stops early, so run each test. None may break down on servers that do nothing.
+    shows 1 . test --lab "$name" --impl "$scratch/$name" --no-diagnosis --report "$scratch/$name.json"
+    json_has "$scratch/$name.json" 'all(.tests[].runs[]; .verdict != "internal")'
     holds "the mutants of $name break the promised rules" tools/mutants/judge.py "$folder"/mutants/*.patch
     cases=$((cases + $(grep -c '^case ok ' "$out")))
 done

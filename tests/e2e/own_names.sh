@@ -14,7 +14,8 @@ unset MAKEFLAGS MAKELEVEL CC
 export LC_ALL=C XDG_CACHE_HOME=$scratch/cache
 root=$PWD
 # Courses have had tests since 0.4, and prefixes have been reserved since the release after 0.5.
-first=$root/tests/releases/0.4 unreserved=$root/tests/releases/0.5
+first=$scratch/public-0.4 unreserved=$scratch/public-0.5
+tools/release.sh recorded 0.4 >"$first" && tools/release.sh recorded 0.5 >"$unreserved" || exit 2
 cd "$scratch" || exit 2
 cp "$root/tests/plugins/compact/raft.c" .
 
@@ -32,7 +33,7 @@ rows() {
 }
 
 # declared <record>: the names in its headers. A macro is written as "#NAME".
-declared() { sed -nE 's/^(TYPE|VALUE|AT_LEAST)\((\w+),.*/\2/p; s/.*defined\((\w+)\).*/#\1/p' "$1/interface.inc" | sort -u; }
+declared() { sed -nE 's/^assert (TYPE|VALUE|AT_LEAST)\((\w+),.*/\2/p; s/^macro /#/p' "$1" | sort -u; }
 
 # ---- A course of 0.4 with names that 0.5 took ----
 
@@ -84,7 +85,7 @@ json_has shardkv1.json 'map(select(.part == "workload").seeds) == [10]'
 # ---- A course that has every new name ----
 
 "$lab" list --json >built-in.json
-sed -n 's/^test //p' "$first/names.txt" >old-tests
+sed -n 's/^test //p' "$first" >old-tests
 jq -r '.[].name' built-in.json | grep -vxFf old-tests >new-tests
 jq -r --rawfile old old-tests 'group_by(.part)[] | select(all(.name | IN($old | splits("\n")) | not))[0].part' \
     built-in.json >new-parts
@@ -133,7 +134,7 @@ holds 'the built-in parts lose only the hidden tests' \
 
 {
     own_names
-    sed -n 's|^#include "\(raftapi/[a-z_]*\.h\)"|&|p; \|labapi/protocol.h|p' "$first/interface.inc"
+    sed -nE 's,^header (raftapi/[a-z_]*\.h|labapi/protocol\.h)$,#include "\1",p' "$first"
     cat raft.c
     echo 'int own_macros(void) { return LAB_NEW(1, 2, 3); }'
     echo 'SERVER_KIND(own);'
@@ -167,7 +168,7 @@ course inside '{"raft": {}}'
 echo 'void workload_start(void); LAB_TEST(TestInside, "", .servers = 1) { (void)c; workload_start(); }' >inside/tests/inside.c
 shows 2 'no test file defines workload_start' list --course inside
 tar -xzf "$root/build/plain/kit.tar.gz" ./internal
-sed -nE 's/^TYPE\(((test|record|lab|bytes)_\w+), .*\(.*/\1/p' "$unreserved/interface.inc" >offered
+sed -nE 's/^assert TYPE\(((test|record|lab|bytes)_\w+), .*\(.*/\1/p' "$unreserved" >offered
 holds 'the functions of the headers are known' grep -x test_play_episode offered
 expect 1 '^0$' grep -cxFf offered internal
 

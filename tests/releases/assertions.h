@@ -1,4 +1,4 @@
-/* assertions.h - the assertions in each version's interface.inc.
+/* assertions.h - the assertions in public.txt.
  * Layer: tests. */
 #ifndef TESTS_RELEASES_ASSERTIONS_H
 #define TESTS_RELEASES_ASSERTIONS_H

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "lincheck/model_registers.h"
 
 /* ---- Sources -------------------------------------------------------------*/
 
@@ -82,6 +83,25 @@ static void replay_prefix(struct diagnosis *diagnosis)
     }
     diagnosis->next[0] = next;
     free(changes);
+}
+
+/* The same for transactions, whose states are too large to build one by one.
+ * They have no sources, so nobody asks what changes the state. One that returns
+ * after the prefix is open in it, so its reads need not fit. */
+static void replay_transactions(struct diagnosis *diagnosis)
+{
+    const struct lin_history *history = diagnosis->history;
+    const struct lin_key_result *key = diagnosis->key;
+    size_t count = 0, *own = lab_xcalloc(key->prefix_count + 1, sizeof(*own));
+    for (size_t i = 0; i < key->prefix_count; i++) {
+        diagnosis->position[key->prefix[i]] = (uint32_t)i + 1;
+        if (history->ops[key->prefix[i]].key == diagnosis->blocked->key) {
+            own[count++] = key->prefix[i];
+        }
+    }
+    diagnosis->has_other_keys = count < key->prefix_count;
+    diagnosis->state = registers_state_after(history, own, count);
+    free(own);
 }
 
 /* Did the operation certainly take effect, and replace whatever state there
@@ -170,7 +190,11 @@ void diagnosis_init(struct diagnosis *diagnosis,
     LAB_ASSERT(diagnosis->blocked->ret != LIN_OPEN);
     diagnosis->state = diagnosis->initial_state;
     find_needed(diagnosis);
-    replay_prefix(diagnosis);
+    if (history->model == &lin_registers) {
+        replay_transactions(diagnosis);
+    } else {
+        replay_prefix(diagnosis);
+    }
     find_overwriter(diagnosis);
 }
 

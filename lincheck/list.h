@@ -24,6 +24,25 @@ bool list_next(struct bytes *list, struct bytes *element);
  * into it. The caller frees it. */
 struct bytes list_unescaped(struct bytes element);
 
+/* Exchange spaces and commas in place. That turns a list into a value that is
+ * one element of another list without backslashes, "1,2,", and back. */
+void list_swap_separators(struct bytes list);
+
+/* Order two elements by their bytes, as strcmp() does. */
+int list_compare(struct bytes a, struct bytes b);
+
+/* A step of a transaction. Name and value are elements, still escaped. */
+struct list_step {
+    char kind; /* 'r', 'w' or 'a' */
+    struct bytes name, value;
+};
+
+/* Take the first step off the list. Return false if there is none. */
+bool list_next_step(struct bytes *list, struct list_step *step);
+
+/* An element that list_add() never writes, and that names no register. */
+#define LIST_RESERVED "\\*"
+
 /* Is this text a list? Are its elements "r", "w" or "a", register, value, and
  * so on?
  */

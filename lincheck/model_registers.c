@@ -3,6 +3,9 @@
  * "r", "w" or "a" (append), register, value. The state is a list of registers
  * and values, sorted. A register that nobody wrote has the initial value, or is
  * nil, which is "". */
+#include "lincheck/model_registers.h"
+
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -21,9 +24,8 @@ static struct bytes value_in(struct bytes state, struct bytes name)
     return bytes_of(NULL, 0);
 }
 
-/* The name of all other registers in a state. list_add() writes none like it.
- */
-#define OTHERS "\\*"
+/* The name of all other registers in a state. */
+#define OTHERS LIST_RESERVED
 
 static uint32_t holding(struct values *values, uint32_t value)
 {
@@ -31,17 +33,16 @@ static uint32_t holding(struct values *values, uint32_t value)
     return values_append(values, name, list_of(values, value));
 }
 
-static struct bytes value_of(struct bytes state, struct bytes name)
+struct bytes registers_value(struct bytes state, struct bytes name)
 {
     struct bytes own = value_in(state, name);
     return own.data ? own : value_in(state, bytes_of_text(OTHERS));
 }
 
-/* With an initial value a read of nil fits any: see lin_set_initial(). */
-static bool can_read(struct bytes state, struct bytes name, struct bytes value)
+struct bytes registers_initial(const struct lin_history *history)
 {
-    return bytes_equal(value_of(state, name), value) ||
-           (value.size == 0 && value_in(state, bytes_of_text(OTHERS)).data);
+    return value_in(values_bytes(history->values, history_initial(history)),
+                    bytes_of_text(OTHERS));
 }
 
 static void add(struct bytes *to, struct bytes element)
@@ -62,10 +63,7 @@ static uint32_t set(struct values *values, struct bytes state,
     struct bytes other, old;
     bool is_done = false;
     while (list_next(&state, &other) && list_next(&state, &old)) {
-        size_t common = other.size < name.size ? other.size : name.size;
-        int order = common > 0 ? memcmp(other.data, name.data, common) : 0;
-        order =
-            order ? order : (other.size > name.size) - (other.size < name.size);
+        int order = list_compare(other, name);
         if (order >= 0 && !is_done) {
             add(&text, name);
             add(&text, value);
@@ -85,25 +83,126 @@ static uint32_t set(struct values *values, struct bytes state,
     return number;
 }
 
-/* What an open transaction has read is not known. */
+/* Return the value of a register after a step, or LIN_IMPOSSIBLE. What an open
+ * transaction has read is not known. */
+static uint32_t execute(struct values *values, uint32_t old,
+                        struct list_step step, const struct lin_op *op,
+                        bool has_initial)
+{
+    if (step.kind == 'r' &&
+        (op->ret == LIN_OPEN || registers_fits_any(has_initial, step.value))) {
+        return old;
+    }
+    uint32_t value = values_intern(values, step.value);
+    if (step.kind == 'a') {
+        return values_append(values, old, value);
+    }
+    return step.kind == 'w' || value == old ? value : LIN_IMPOSSIBLE;
+}
+
 static uint32_t step(struct values *values, uint32_t state,
                      const struct lin_op *op)
 {
-    struct bytes rest = values_bytes(values, op->value), kind, name, value;
-    while (list_next(&rest, &kind) && list_next(&rest, &name) &&
-           list_next(&rest, &value)) {
+    struct bytes rest = values_bytes(values, op->value);
+    for (struct list_step own; list_next_step(&rest, &own);) {
         struct bytes now = values_bytes(values, state);
-        if (kind.data[0] == 'w') {
-            state = set(values, now, name, value);
-        } else if (kind.data[0] == 'a') {
-            uint32_t old = values_intern(values, value_of(now, name));
-            uint32_t new =
-                values_append(values, old, values_intern(values, value));
-            state = set(values, now, name, values_bytes(values, new));
-        } else if (op->ret != LIN_OPEN && !can_read(now, name, value)) {
+        uint32_t old = values_intern(values, registers_value(now, own.name));
+        /* Only nil needs this second pass over the state. */
+        bool has_initial =
+            own.value.size == 0 && value_in(now, bytes_of_text(OTHERS)).data;
+        uint32_t new = execute(values, old, own, op, has_initial);
+        if (new == LIN_IMPOSSIBLE) {
             return LIN_IMPOSSIBLE;
         }
+        if (own.kind != 'r') {
+            state = set(values, now, own.name, values_bytes(values, new));
+        }
     }
+    return state;
+}
+
+/* A register that has been written, during replay(). */
+struct written {
+    struct bytes name;
+    uint32_t value;
+    UT_hash_handle hh;
+};
+
+static struct written *add_written(struct written **all, struct bytes name)
+{
+    struct written *own = lab_xcalloc(1, sizeof(*own));
+    own->name = name;
+    HASH_ADD_KEYPTR(hh, *all, name.data, name.size, own);
+    return own;
+}
+
+static int by_name(const struct written *a, const struct written *b)
+{
+    return list_compare(a->name, b->name);
+}
+
+static uint32_t state_of(struct values *values, struct written **all)
+{
+    size_t size = 1;
+    HASH_SORT(*all, by_name);
+    for (const struct written *own = *all; own; own = own->hh.next) {
+        size += own->name.size + values_size(values, own->value) + 2;
+    }
+    struct bytes text = {lab_xmalloc(size), 0};
+    for (const struct written *own = *all; own; own = own->hh.next) {
+        add(&text, own->name);
+        add(&text, values_bytes(values, own->value));
+    }
+    uint32_t state = values_intern(values, text);
+    bytes_free(&text);
+    return state;
+}
+
+/* Store the last state, unless `state` is NULL. False: a read does not fit. */
+static bool replay(const struct lin_history *history, const size_t *order,
+                   size_t count, uint32_t *state)
+{
+    struct values *values = history->values;
+    uint32_t initial = values_intern(values, registers_initial(history));
+    struct written *all = NULL, *own, *next;
+    bool fits = true;
+    if (history->has_initial) {
+        add_written(&all, bytes_of_text(OTHERS))->value = initial;
+    }
+    for (size_t i = 0; i < count; i++) {
+        const struct lin_op *op = &history->ops[order[i]];
+        struct bytes rest = values_bytes(values, op->value);
+        for (struct list_step one; list_next_step(&rest, &one);) {
+            HASH_FIND(hh, all, one.name.data, one.name.size, own);
+            uint32_t new = execute(values, own ? own->value : initial, one, op,
+                                   history->has_initial);
+            fits &= new != LIN_IMPOSSIBLE;
+            if (one.kind != 'r') {
+                (own ? own : add_written(&all, one.name))->value = new;
+            }
+        }
+    }
+    if (state) {
+        *state = state_of(values, &all);
+    }
+    HASH_ITER (hh, all, own, next) {
+        HASH_DEL(all, own);
+        free(own);
+    }
+    return fits;
+}
+
+bool registers_replay(const struct lin_history *history, const size_t *order,
+                      size_t count)
+{
+    return replay(history, order, count, NULL);
+}
+
+uint32_t registers_state_after(const struct lin_history *history,
+                               const size_t *order, size_t count)
+{
+    uint32_t state;
+    replay(history, order, count, &state);
     return state;
 }
 

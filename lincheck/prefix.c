@@ -78,7 +78,11 @@ static void narrow(struct bisection *bisection, const struct partition *part,
         at++;
         LAB_ASSERT(at < bisection->high);
     }
-    if (found->is_bound || !has_look_ahead(part, bisection->options)) {
+    /* The search also looks ahead when it rejects a pending transaction for its
+     * reads, which a shorter prefix does not know. */
+    if (found->is_bound ||
+        (!has_look_ahead(part, bisection->options) &&
+         bisection->input->history->model != &lin_registers)) {
         bisection->high = at + 1;
     }
     if (!found->is_bound && at >= bisection->low) {
@@ -219,9 +223,14 @@ void prefix_find(struct prefix *prefix, const struct prefix_input *input,
     const struct partition *part = input->part;
     LAB_ASSERT(found->verdict == LIN_NOT_LINEARIZABLE);
     *prefix = (struct prefix){.order = NULL};
+    struct lin_options limits = few_steps(part, options->limits, STEPS_MORE);
+    struct search_options few = *options;
+    few.limits = &limits;
     if (!has_look_ahead(part, options)) {
         if (found->is_bound) {
-            prefix_bisect(prefix, input, options, found);
+            /* Transactions have their proof, which no long search may delay. */
+            bool has_proof = input->history->model == &lin_registers;
+            prefix_bisect(prefix, input, has_proof ? &few : options, found);
         } else {
             take(prefix, part, found);
         }
@@ -230,9 +239,6 @@ void prefix_find(struct prefix *prefix, const struct prefix_input *input,
     if (find_directly(prefix, input, *options, STEPS_MORE_AT_FIRST)) {
         return;
     }
-    struct lin_options limits = few_steps(part, options->limits, STEPS_MORE);
-    struct search_options few = *options;
-    few.limits = &limits;
     prefix_bisect(prefix, input, &few, found);
     if (!prefix->is_certain) {
         find_directly(prefix, input, *options, STEPS_MORE);

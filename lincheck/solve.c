@@ -4,13 +4,15 @@
 
 #include "lincheck/impossible.h"
 #include "lincheck/turns.h"
+#include "lincheck/txn_infer.h"
 #include "lincheck/window.h"
 #include "lincheck/zones.h"
 
 void solve(const struct partition *part, struct lin_history *history,
            const struct search_options *options, struct search_result *result)
 {
-    if (zones_run(part, history, result)) {
+    if (zones_run(part, history, result) ||
+        txn_infer_run(part, history, options->limits, result)) {
         return;
     }
     uint32_t impossible =

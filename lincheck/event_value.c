@@ -27,9 +27,6 @@ static void add_bytes(struct edn *list, struct bytes element)
 }
 
 /* Append a value to the text of a list (list.h). false: it cannot be there. */
-typedef bool add_function(const struct reader *reader, const struct edn *value,
-                          struct edn *list);
-
 static bool add_as(const struct reader *reader, enum value_role role,
                    const struct edn *value, struct edn *list)
 {
@@ -47,7 +44,7 @@ static bool add_plain(const struct reader *reader, const struct edn *value,
 }
 
 static bool add_each(const struct reader *reader, const struct edn *sequence,
-                     add_function *add, struct edn *list)
+                     struct edn *list)
 {
     if (sequence->kind != EDN_SEQUENCE) {
         return false;
@@ -56,25 +53,20 @@ static bool add_each(const struct reader *reader, const struct edn *sequence,
     struct edn element = {.kind = EDN_NONE};
     bool good = true;
     while (good && edn_next(&inside)) {
-        good = edn_read(&inside, &element) && add(reader, &element, list);
+        good = edn_read(&inside, &element) && add_plain(reader, &element, list);
     }
     free(element.scratch.data);
     return good;
 }
 
-/* A list in a register, or one element of it, is one value: "1,2,". Spaces and
- * commas change places, so that it needs no backslashes in explanations. */
+/* A list in a register, or one element of it, is one value: "1,2,". */
 static bool add_nested(const struct reader *reader, const struct edn *value,
                        struct edn *list)
 {
     struct edn inner = {.kind = EDN_NONE};
-    bool good = value->kind == EDN_SEQUENCE
-                    ? add_each(reader, value, add_plain, &inner)
-                    : add_plain(reader, value, &inner);
-    for (size_t i = 0; i < inner.bytes.size; i++) {
-        uint8_t c = inner.bytes.data[i];
-        inner.bytes.data[i] = c == ' ' ? ',' : c == ',' ? ' ' : c;
-    }
+    bool good = value->kind == EDN_SEQUENCE ? add_each(reader, value, &inner)
+                                            : add_plain(reader, value, &inner);
+    list_swap_separators(inner.bytes);
     add_bytes(list, inner.bytes);
     free(inner.scratch.data);
     return good;
@@ -92,23 +84,58 @@ static char kind_of_step(struct bytes word)
     return 0;
 }
 
-/* [:r :x 1] */
+/* [:r :x 1], or [:r :x] in an invocation. *form: enum step_form. */
 static bool add_step(const struct reader *reader, const struct edn *step,
-                     struct edn *list)
+                     struct event *event, uint8_t *form)
 {
     if (step->kind != EDN_SEQUENCE) {
         return false;
     }
     struct reader inside = edn_inside(reader, step);
-    struct edn part = {.kind = EDN_NONE};
+    struct edn part = {.kind = EDN_NONE}, *list = &event->list;
     char kind = edn_read(&inside, &part) ? kind_of_step(part.bytes) : 0;
+    *form = part.bytes.size > 1 ? FORM_WHOLE_WORD : 0;
     add_bytes(list, bytes_of(&kind, 1));
     bool good = kind && edn_read(&inside, &part) &&
-                add_as(reader, ROLE_OF_KEY, &part, list) &&
-                edn_read(&inside, &part) && !edn_next(&inside);
+                add_as(reader, ROLE_OF_KEY, &part, list);
+    if (good && kind == 'r' && event->type == EVENT_INVOKE &&
+        !edn_next(&inside)) {
+        *form |= FORM_NO_VALUE;
+        part.kind = EDN_NIL;
+    } else {
+        good = good && edn_read(&inside, &part) && !edn_next(&inside);
+    }
     bool is_list = kind == 'a' || part.kind == EDN_SEQUENCE;
+    *form |= (is_list ? FORM_NESTED : 0) |
+             (part.kind == EDN_SEQUENCE ? FORM_BRACKETS : 0);
+    reader->history->notation.has_lists |= is_list;
     good = good && (is_list ? add_nested : add_plain)(reader, &part, list);
     free(part.scratch.data);
+    return good;
+}
+
+static bool add_steps(const struct reader *reader, struct event *event,
+                      struct taken *taken)
+{
+    if (event->value.kind != EDN_SEQUENCE) {
+        return false;
+    }
+    struct reader inside = edn_inside(reader, &event->value);
+    struct edn step = {.kind = EDN_NONE};
+    struct scratch forms = {NULL, 0};
+    size_t count = 0;
+    bool good = true;
+    for (; good && edn_next(&inside); count++) {
+        good = edn_read(&inside, &step) &&
+               add_step(reader, &step, event,
+                        scratch_extend(&forms, count + 1) + count);
+    }
+    if (good) {
+        taken->forms =
+            values_intern(reader->history->values, bytes_of(forms.data, count));
+    }
+    free(step.scratch.data);
+    free(forms.data);
     return good;
 }
 
@@ -148,7 +175,7 @@ static const struct bytes *content_of(const struct reader *reader,
 bool event_value_take(const struct reader *reader, struct event *event,
                       enum lin_shape shape, struct taken *taken)
 {
-    *taken = (struct taken){NULL, NULL};
+    *taken = (struct taken){NULL, NULL, VALUE_NIL};
     switch (shape) {
     case LIN_NOTHING:
         return true;
@@ -168,9 +195,11 @@ bool event_value_take(const struct reader *reader, struct event *event,
     case LIN_STEPS:
         event->list.bytes.size = 0;
         taken->value = &event->list.bytes;
-        return (shape == LIN_LIST && event->value.kind == EDN_NIL) ||
-               add_each(reader, &event->value,
-                        shape == LIN_LIST ? add_plain : add_step, &event->list);
+        if (shape == LIN_STEPS) {
+            return add_steps(reader, event, taken);
+        }
+        return event->value.kind == EDN_NIL ||
+               add_each(reader, &event->value, &event->list);
     default:
         LAB_ASSERT(shape == LIN_CHANGE);
         if (!edn_pair(reader, &event->value, event->pair) ||

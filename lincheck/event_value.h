@@ -10,6 +10,7 @@
 /* Borrowed from the event. NULL: nil. */
 struct taken {
     const struct bytes *value, *expected;
+    uint32_t forms; /* as in struct lin_op */
 };
 
 /* types_take() for a plain value or a keyword. */

@@ -253,6 +253,7 @@ static bool begin(struct events *events, struct event *event,
         return false;
     }
     reader->history->ops[op].client_name = name_of(reader, event);
+    reader->history->ops[op].forms = taken.forms;
     process->pending = op + 1;
     process->knows_key = event->key.kind != EDN_NONE;
     return true;
@@ -329,6 +330,7 @@ static bool succeed(struct events *events, struct event *event,
                            edn_shown(&event->value).text);
     }
     lin_return(reader->history, number, &response);
+    reader->history->ops[number].forms = taken.forms;
     return true;
 }
 

@@ -169,6 +169,7 @@ void lin_return(struct lin_history *history, size_t number,
         op->value = response->value && history->model->may_reach
                         ? intern_read(history, op->key, *response->value)
                         : intern(history, response->value);
+        op->forms = VALUE_NIL;
         op->version = response->version;
     }
 }

@@ -11,6 +11,22 @@
 /* The return time of open operations. */
 #define LIN_OPEN INT64_MAX
 
+/* How an event spells a step of a transaction. */
+enum step_form {
+    FORM_WHOLE_WORD = 1, /* :read instead of :r */
+    FORM_NO_VALUE = 2,   /* [:r :x] */
+    FORM_NESTED = 4,     /* the value is kept as a list within a list */
+    FORM_BRACKETS = 8,   /* and was a list in the file, not just one element */
+};
+
+/* How a file spells what the models see as bytes. All zeros: as JSON strings.
+ */
+struct notation {
+    bool is_edn;
+    bool has_lists;    /* some step has FORM_NESTED */
+    unsigned types[2]; /* `seen` of types.h */
+};
+
 struct lin_op {
     int64_t call, ret; /* LIN_OPEN: none */
     uint32_t key;      /* key, value, expected: numbers of values.h */
@@ -19,8 +35,9 @@ struct lin_op {
     uint32_t client;
     uint32_t client_name;    /* in values.h; VALUE_NIL: it has only a number */
     uint32_t line, ret_line; /* of call and return; 0: none */
-    uint8_t function;        /* enum lin_function */
-    uint8_t outcome;         /* enum lin_outcome */
+    uint32_t forms;   /* in values.h: a byte for each step; or VALUE_NIL */
+    uint8_t function; /* enum lin_function */
+    uint8_t outcome;  /* enum lin_outcome */
     bool withdrawn;
     uint64_t version; /* expected by a put, or read */
 };
@@ -45,6 +62,7 @@ struct lin_history {
     uint32_t initial;
     bool has_marks; /* keys and values are marked with their types: types.h */
     char *warning;  /* by the reader; NULL: none */
+    struct notation notation;
 };
 
 /* Return the state of a key before the first operation. */

@@ -141,6 +141,25 @@ enum value_type types_unmark(struct bytes bytes, struct bytes *spelling)
     return type;
 }
 
+enum value_type types_recover(const struct lin_history *history,
+                              enum value_role role, struct bytes bytes,
+                              struct bytes *spelling)
+{
+    unsigned seen = history->notation.types[role];
+    if (history->has_marks && bytes.size > 0) {
+        return types_unmark(bytes, spelling);
+    }
+    *spelling = bytes_copy(bytes);
+    if (bytes.size == 0) {
+        return role == ROLE_OF_VALUE || seen & 1u << TYPE_NIL ? TYPE_NIL
+                                                              : TYPE_STRING;
+    }
+    if (seen & 1u << TYPE_NUMBER && is_integer(bytes)) {
+        return TYPE_NUMBER;
+    }
+    return seen & 1u << TYPE_KEYWORD ? TYPE_KEYWORD : TYPE_STRING;
+}
+
 struct bytes types_of_argument(const char *argument)
 {
     struct bytes text = bytes_of_text(argument);

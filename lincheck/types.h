@@ -42,6 +42,13 @@ void types_finish(struct reader *reader);
  * the marks, which the caller frees. */
 enum value_type types_unmark(struct bytes marked, struct bytes *spelling);
 
+/* Return the type of a register's name or value in any history. Without marks,
+ * no two of the types that occur share a spelling. The caller frees *spelling.
+ */
+enum value_type types_recover(const struct lin_history *history,
+                              enum value_role role, struct bytes bytes,
+                              struct bytes *spelling);
+
 /* Return the marked bytes of a value typed on a command line: 4 is a number,
  * and "4" and anything else is a string. The caller frees them. */
 struct bytes types_of_argument(const char *argument);

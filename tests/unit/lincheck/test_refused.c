@@ -120,9 +120,9 @@ START_TEST(wrong_maps_are_refused)
          "{:process 0 :type :invoke :f :read}",
          "h:3: process 0 invokes :read, but its operation of line 1 has not "
          "returned"},
-        {"{:process 0 :type :invoke :f :txn :value [[:r 1]]}",
+        {"{:process 0 :type :invoke :f :txn :value [[:w 1]]}",
          "h:1: :txn takes a list of [:r, :w or :append, register, value], not "
-         "[[:r 1]]"},
+         "[[:w 1]]"},
         {"{:process 0 :type :invoke :f :read}\n#_ {:a [}\n"
          "{:process 0 :type :ok :f :read :value 3}",
          "h:2: unexpected '}'"},

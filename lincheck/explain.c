@@ -2,83 +2,29 @@
  * Layer: lincheck. */
 #include "lincheck/explain.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "lincheck/anomaly_text.h"
 #include "lincheck/diagnosis.h"
 #include "lincheck/list.h"
 #include "lincheck/model.h"
-#include "lincheck/types.h"
+#include "lincheck/txn_text.h"
+#include "lincheck/value_text.h"
 
 enum { SHOWN = 5, OP_BYTES = 256, WHEN_BYTES = 64 };
 
 /* ---- Pieces of text ------------------------------------------------------*/
 
-static bool is_plain(uint8_t c)
-{
-    return c < 0x80 && isprint(c) && c != '"' && c != '\\';
-}
-
-static void put_bytes(struct text *text, struct bytes bytes)
-{
-    for (size_t i = 0; i < bytes.size; i++) {
-        uint8_t c = bytes.data[i];
-        if (c == '"' || c == '\\') {
-            text_put(text, "\\%c", c);
-        } else {
-            text_put(text, is_plain(c) ? "%c" : "\\x%02x", c);
-        }
-    }
-}
-
-/* Return how many bytes fit into these columns, from the beginning or the
- * end. */
-static size_t fitting(struct bytes bytes, size_t columns, bool from_end)
-{
-    size_t fit = 0, used = 0;
-    while (fit < bytes.size) {
-        uint8_t c = bytes.data[from_end ? bytes.size - 1 - fit : fit];
-        used += is_plain(c) ? 1 : c == '"' || c == '\\' ? 2 : 4;
-        if (used > columns) {
-            break;
-        }
-        fit++;
-    }
-    return fit;
-}
-
-/* Of a long string the end matters most: texts grow there. */
-static void put_string(struct text *text, struct bytes bytes)
-{
-    enum { WHOLE = 48, BEGINNING = 8, END = 32 };
-    text_put(text, "\"");
-    if (fitting(bytes, WHOLE, false) == bytes.size) {
-        put_bytes(text, bytes);
-        text_put(text, "\"");
-        return;
-    }
-    size_t end = fitting(bytes, END, true);
-    LAB_ASSERT(end < bytes.size);
-    put_bytes(text, bytes_of(bytes.data, fitting(bytes, BEGINNING, false)));
-    text_put(text, "...");
-    put_bytes(text, bytes_of(bytes.data + bytes.size - end, end));
-    text_put(text, "\" (%zu bytes)", bytes.size);
-}
-
 static void put_marked(struct text *text, struct bytes marked)
 {
     struct bytes spelling;
     enum value_type type = types_unmark(marked, &spelling);
-    if (type == TYPE_STRING) {
-        put_string(text, spelling);
-    } else {
-        text_put(text, type == TYPE_KEYWORD ? ":" : "");
-        put_bytes(text, spelling);
-    }
+    value_put(text, type, spelling);
     bytes_free(&spelling);
 }
 
@@ -96,7 +42,7 @@ static void put_elements(struct text *text, struct bytes list, bool has_marks)
         if (left <= LAST) {
             struct bytes plain = list_unescaped(element);
             if (!has_marks) {
-                put_string(text, plain);
+                value_put(text, TYPE_STRING, plain);
             } else if (plain.size > 0) {
                 put_marked(text, plain);
             } else {
@@ -120,9 +66,9 @@ static void put_shaped(struct text *text, const struct lin_history *history,
     if (shape >= LIN_LIST) {
         put_elements(text, bytes, history->has_marks);
     } else if (!history->has_marks) {
-        put_string(text, bytes);
+        value_put(text, TYPE_STRING, bytes);
     } else if (shape == LIN_COUNT) {
-        put_bytes(text, bytes);
+        value_put(text, TYPE_NUMBER, bytes);
     } else if (bytes.size == 0 && lin_tells_empty_from_nil(history->model)) {
         text_put(text, "nil");
     } else {
@@ -141,8 +87,11 @@ static void put_response(struct text *text, const struct lin_history *history,
 {
     bool versioned = history->model == &lin_versioned;
     if (op->ret == LIN_OPEN) {
-        text_put(text, " (never returned)");
-    } else if (signature_of(history->model, op)->returns) {
+        text_put(text, op->withdrawn && op->function == LIN_TXN
+                           ? " (aborted)"
+                           : " (never returned)");
+    } else if (signature_of(history->model, op)->returns &&
+               op->function != LIN_TXN) {
         text_put(text, " -> ");
         put_shaped(text, history, op->value,
                    signature_of(history->model, op)->returns);
@@ -156,20 +105,30 @@ static void put_response(struct text *text, const struct lin_history *history,
     }
 }
 
-/* between: what to print after the client's number. */
 /* between: follows the client; NULL leaves out one that has only a number. */
-static void put_request(struct text *text, const struct lin_history *history,
-                        const struct lin_op *op, const char *between)
+static void put_client(struct text *text, const struct lin_history *history,
+                       const struct lin_op *op, const char *between)
 {
-    const struct lin_signature *signature = signature_of(history->model, op);
     if (op->client_name != VALUE_NIL) {
         enum { COLUMNS = 40 };
         struct bytes name = values_bytes(history->values, op->client_name);
         text_put(text, "client ");
-        put_bytes(text, bytes_of(name.data, fitting(name, COLUMNS, false)));
+        value_put_bare(text, name, COLUMNS);
         text_put(text, "%s", between ? between : "  ");
     } else if (between) {
         text_put(text, "client %u%s", op->client, between);
+    }
+}
+
+static void put_request(struct text *text, const struct lin_history *history,
+                        const struct lin_op *op, const char *between)
+{
+    const struct lin_signature *signature = signature_of(history->model, op);
+    put_client(text, history, op, between);
+    if (op->function == LIN_TXN) {
+        text_put(text, "T%td ", op - history->ops);
+        txn_put_steps(text, history, op);
+        return;
     }
     text_put(text, "%s", signature->name);
     if (signature->takes == LIN_CHANGE) {
@@ -211,7 +170,7 @@ void lin_op_key_text(const struct lin_history *history, size_t number,
 
 void lin_bytes_text(struct bytes value, char *buffer, size_t bytes)
 {
-    put_string(&(struct text){buffer, buffer + bytes}, value);
+    value_put(&(struct text){buffer, buffer + bytes}, TYPE_STRING, value);
 }
 
 void lin_op_brief(const struct lin_history *history, size_t number,
@@ -343,9 +302,30 @@ static void put_when(const struct page *page, struct text *text,
     }
 }
 
+/* "T7  line 31..38  client 1", and the steps below. */
+static void print_transaction(const struct page *page, const struct lin_op *op)
+{
+    char buffer[OP_BYTES];
+    struct text text = {buffer, buffer + sizeof(buffer)};
+    put_when(page, &text, op);
+    if (page->diagnosis.has_other_keys) {
+        text_put(&text, "  key ");
+        put_value(&text, page->history, op->key);
+    }
+    text_put(&text, "  ");
+    put_client(&text, page->history, op, "");
+    put_response(&text, page->history, op);
+    fprintf(page->to, "    T%td  %s\n", op - page->history->ops, buffer);
+    txn_print_steps(page->to, 6, page->history, op);
+}
+
 /* "line 31..38  client 1  append ..." */
 static void print_op(const struct page *page, const struct lin_op *op)
 {
+    if (op->function == LIN_TXN) {
+        print_transaction(page, op);
+        return;
+    }
     char buffer[OP_BYTES], when[2 * WHEN_BYTES + 8], name[OP_BYTES] = "";
     struct text text = {when, when + sizeof(when)};
     put_when(page, &text, op);
@@ -381,10 +361,13 @@ static void print_prefix(const struct page *page)
     }
 }
 
-static void put_state(struct text *text, const struct lin_history *history,
-                      uint32_t state)
+static void put_state(struct text *text, const struct diagnosis *diagnosis)
 {
-    if (history->model->split) {
+    const struct lin_history *history = diagnosis->history;
+    uint32_t state = diagnosis->state;
+    if (history->model == &lin_registers) {
+        txn_put_state(text, history, state, diagnosis->blocked);
+    } else if (history->model->split) {
         uint64_t version;
         uint32_t value;
         history->model->split(history->values, state, &version, &value);
@@ -397,12 +380,16 @@ static void put_state(struct text *text, const struct lin_history *history,
 
 static void print_state(const struct page *page)
 {
-    char buffer[OP_BYTES] = "";
-    put_state(&(struct text){buffer, buffer + sizeof(buffer)}, page->history,
-              page->diagnosis.state);
-    fprintf(page->to, "  %s %s\n",
-            page->key->prefix_count > 0 ? "state after it:" : "initial state:",
-            buffer);
+    char buffer[2 * OP_BYTES];
+    struct text text = {buffer, buffer + sizeof(buffer)};
+    text_put(&text, page->key->prefix_count > 0 ? "state after it: "
+                                                : "initial state: ");
+    put_state(&text, &page->diagnosis);
+    if (page->history->model == &lin_registers) {
+        txn_print_wrapped(page->to, 2, buffer);
+    } else {
+        fprintf(page->to, "  %s\n", buffer);
+    }
 }
 
 void lin_state_text(const struct lin_history *history,
@@ -411,7 +398,7 @@ void lin_state_text(const struct lin_history *history,
     struct diagnosis diagnosis;
     diagnosis_init(&diagnosis, history, key);
     text[0] = '\0';
-    put_state(&(struct text){text, text + bytes}, history, diagnosis.state);
+    put_state(&(struct text){text, text + bytes}, &diagnosis);
     diagnosis_release(&diagnosis);
 }
 
@@ -499,6 +486,24 @@ static void print_sources(const struct page *page)
     }
 }
 
+/* False: there is no short proof. */
+static bool print_anomaly(const struct page *page)
+{
+    struct lin_anomaly anomaly;
+    if (!lin_anomaly_find(page->history, page->key, &anomaly)) {
+        return false;
+    }
+    size_t count, *ops = anomaly_transactions(page->history, &anomaly, &count);
+    anomaly_print(page->to, page->history, &anomaly);
+    fprintf(page->to, "  the transaction%s:\n", count == 1 ? "" : "s");
+    for (size_t i = 0; i < count; i++) {
+        print_transaction(page, op_at(page, ops[i]));
+    }
+    free(ops);
+    lin_anomaly_release(&anomaly);
+    return true;
+}
+
 static void print_key(const struct page *page)
 {
     char buffer[OP_BYTES];
@@ -510,7 +515,11 @@ static void print_key(const struct page *page)
         text_put(&text, ": ");
     }
     text_put(&text, "not linearizable");
-    fprintf(page->to, "%s\n  no %s\n", buffer,
+    fprintf(page->to, "%s\n", buffer);
+    if (print_anomaly(page)) {
+        return;
+    }
+    fprintf(page->to, "  no %s\n",
             page->key->is_certain
                 ? "linearization point exists for"
                 : "linearizable prefix includes the return of");

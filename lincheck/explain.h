@@ -53,8 +53,9 @@ void lin_state_text(const struct lin_history *history,
 /* Print, for each key that is not linearizable: the operation without a
  * linearization point; the end of the longest linearizable prefix, and the
  * state after it; from which operations the response could come, and why it
- * does not come from them; and the operations that were pending. time_text may
- * be NULL. */
+ * does not come from them; and the operations that were pending. For
+ * transactions, print the proof of anomaly.h instead if there is one. time_text
+ * may be NULL. */
 void lin_explain(const struct lin_history *history,
                  const struct lin_result *result, lin_time_text time_text,
                  FILE *to);

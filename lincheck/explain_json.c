@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "lincheck/anomaly_text.h"
 #include "lincheck/diagnosis.h"
 #include "lincheck/explain.h"
 #include "lincheck/list.h"
@@ -151,6 +152,72 @@ static json_t *op_json(const struct lin_history *history,
     return line;
 }
 
+/* ---- The proof for transactions ------------------------------------------*/
+
+static void put_register(json_t *object, const struct lin_history *history,
+                         uint32_t name)
+{
+    struct bytes plain = list_unescaped(values_bytes(history->values, name));
+    json_object_set_new(object, "register", key_json(history, plain));
+    bytes_free(&plain);
+}
+
+static json_t *dependency_json(const struct lin_history *history,
+                               const struct lin_dependency *edge)
+{
+    static const char *const kinds[] = {
+        [LIN_WRITE_READ] = "write-read", [LIN_WRITE_WRITE] = "write-write",
+        [LIN_READ_WRITE] = "read-write", [LIN_OVERWRITTEN] = "overwritten",
+        [LIN_REAL_TIME] = "real-time",
+    };
+    char text[ANOMALY_SENTENCE_BYTES];
+    anomaly_put_dependency(&(struct text){text, text + sizeof(text)}, history,
+                           edge);
+    json_t *object =
+        json_pack("{s:s, s:o, s:o, s:s}", "kind", kinds[edge->kind], "from",
+                  number(edge->from), "to", number(edge->to), "text", text);
+    LAB_ASSERT(object);
+    if (edge->kind != LIN_REAL_TIME) {
+        json_object_set_new(object, "reader", number(edge->reader));
+        put_register(object, history, edge->name);
+    }
+    return object;
+}
+
+static json_t *anomaly_json(const struct lin_history *history,
+                            const struct lin_anomaly *anomaly)
+{
+    static const char *const kinds[] = {
+        [LIN_CYCLE] = "cycle",
+        [LIN_INTERNAL_READ] = "internal-read",
+        [LIN_UNWRITTEN_READ] = "unwritten-read",
+        [LIN_ABORTED_READ] = "aborted-read",
+        [LIN_FUTURE_READ] = "future-read",
+        [LIN_DUPLICATE_READ] = "duplicate-read",
+    };
+    json_t *object = json_pack("{s:s}", "kind", kinds[anomaly->kind]);
+    LAB_ASSERT(object);
+    if (anomaly->kind == LIN_CYCLE) {
+        json_t *cycle = json_array();
+        for (size_t i = 0; i < anomaly->length; i++) {
+            json_array_append_new(cycle,
+                                  dependency_json(history, &anomaly->cycle[i]));
+        }
+        json_object_set_new(object, "cycle", cycle);
+        return object;
+    }
+    char text[ANOMALY_SENTENCE_BYTES];
+    anomaly_put_read(&(struct text){text, text + sizeof(text)}, history,
+                     anomaly);
+    json_object_set_new(object, "text", json_string(text));
+    json_object_set_new(object, "reader", number(anomaly->witness));
+    if (anomaly->suspect != anomaly->witness) {
+        json_object_set_new(object, "writer", number(anomaly->suspect));
+    }
+    put_register(object, history, anomaly->name);
+    return object;
+}
+
 /* ---- One key -------------------------------------------------------------*/
 
 static json_t *id_of(const struct diagnosis *diagnosis, const struct lin_op *op)
@@ -259,6 +326,11 @@ static json_t *explain_key(const struct lin_history *history,
     json_object_set_new(object, "could_give", sources(&diagnosis));
     json_object_set_new(object, "pending", pending(&diagnosis));
     json_object_set_new(object, "operations", operations(&diagnosis));
+    struct lin_anomaly anomaly;
+    if (lin_anomaly_find(history, key, &anomaly)) {
+        json_object_set_new(object, "anomaly", anomaly_json(history, &anomaly));
+        lin_anomaly_release(&anomaly);
+    }
     diagnosis_release(&diagnosis);
     return object;
 }

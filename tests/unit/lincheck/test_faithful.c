@@ -59,10 +59,10 @@ static const struct {
     {OP("enqueue", "''") OP("dequeue", "nil"), "dequeue -> nil", NULL},
     {OP("enqueue", "''") OP("dequeue", "''") OP("dequeue", "nil"), NULL, NULL},
     {OP("acquire", "1") OP("release", "'1'"), "release \"1\"", NULL},
-    {OP("txn", "[[:w :x 1] [:r :x '1']]"), ":x 1 \"r\" :x \"1\"]", NULL},
+    {OP("txn", "[[:w :x 1] [:r :x '1']]"), "[[:w :x 1] [:r :x \"1\"]]", NULL},
     {OP("txn", "[[:w :x 1] [:r 'x' nil]]"), NULL, NULL},
     {OP("txn", "[[:r :x '']]"), ":x \"\"]", NULL},
-    {OP("txn", "[[:append 1 2] [:r 1 ['2']]]"), "txn", NULL},
+    {OP("txn", "[[:append 1 2] [:r 1 ['2']]]"), "[:r 1 [\"2\"]]", NULL},
     {OWN("register") DID("1", "write", "'value': 4")
          DID("2", "read", "'value': '4'"),
      "write 4", "mixes types"},
@@ -70,7 +70,7 @@ static const struct {
          DID("2", "read", "'value': ['4']"),
      "-> [\"4\"]", "mixes types"},
     {OWN("registers") DID("1", "txn", "'value': [['w', 1, 2], ['r', '1', 2]]"),
-     "txn", "mixes types"},
+     "[[\"w\", 1, 2], [\"r\", \"1\", 2]]", "mixes types"},
     {OWN("queue") DID("1", "dequeue", "'value': ''"), NULL, NULL},
     {OWN("queue") DID("1", "enqueue", "'value': ''")
          DID("2", "dequeue", "'value': null"),

@@ -35,7 +35,7 @@ function showReport(run, ruleSays) {
             !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`),
         paragraph('faint', leftOutText(run)),
         paragraph('faint', run.events.some(event => event.order) && 'Executing the calls in the order #1, #2, … ' +
-                  'explains their results. No order also explains the call marked ✕.'),
+                  'explains the earlier results. No order also explains the call marked ✕.'),
         report('In your code', run.places || run.where, true),
         report('Details of the failure', run.notes, true),
         report('Warnings, which may be the cause', run.failed && run.advice, true),

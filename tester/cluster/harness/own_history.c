@@ -7,8 +7,9 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "labapi/test_history.h"
+#include "lincheck/anomaly.h"
 #include "lincheck/explain.h"
-#include "tester/cluster/harness/anomaly.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/subject.h"
@@ -22,15 +23,22 @@ enum {
     SHOWN_BEFORE = 3,
 };
 
-/* Operations have the same positions in `lin` and in `operations`, where those
- * of other models than registers are transactions without steps. */
+struct operation {
+    int64_t id, called, returned;
+    int client;
+    enum lin_function function;
+    bool has_returned;
+    struct history_step *steps; /* of a transaction */
+    size_t count;
+};
+
+/* Operations have the same positions in `lin` and in `operations`. */
 static struct {
     struct lin_history *lin;
     const struct lin_model *model;
     const struct test_rule *rule;
     const char *member;
-    struct transaction *operations;
-    enum lin_function *functions;
+    struct operation *operations;
     size_t count, unchecked;
     int64_t stamp;
     struct cluster recorder; /* the place of the last return */
@@ -54,16 +62,22 @@ void test_history_begin(struct cluster *c, const char *model,
 
 /* ---- Checking ------------------------------------------------------------*/
 
+static struct lin_label label_of(size_t position)
+{
+    const struct operation *own = &history.operations[position];
+    return (struct lin_label){own->id, own->returned};
+}
+
 static void put_blocked(struct text *to, const struct lin_key_result *key)
 {
-    const struct transaction *blocked = &history.operations[key->blocked];
+    const struct operation *blocked = &history.operations[key->blocked];
     char words[128];
     if (history.model == &lin_registers) {
         text_put(to,
                  "no order of the transactions explains what T%" PRId64
                  " has read",
                  blocked->id);
-        transaction_put(to, blocked);
+        lin_transaction_put(to, history.lin, key->blocked, label_of);
         return;
     }
     if (key->key.size > 0) {
@@ -99,17 +113,18 @@ static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
     struct text text = {sentence, sentence + sizeof(sentence)};
     size_t last = key->prefix_count > 0 ? key->prefix[key->prefix_count - 1]
                                         : key->blocked;
-    struct suspects suspects = {key->blocked, last};
-    if (history.model != &lin_registers ||
-        !anomaly_explain(history.operations, history.count, &text, &suspects)) {
+    struct lin_anomaly anomaly = {.suspect = key->blocked, .witness = last};
+    if (lin_anomaly_find(history.lin, key, &anomaly)) {
+        lin_anomaly_put(&text, history.lin, &anomaly, label_of);
+    } else {
         put_blocked(&text, key);
     }
     if (history.member) {
-        test_about_number(history.member,
-                          history.operations[suspects.first].id);
+        test_about_number(history.member, label_of(anomaly.suspect).id);
         subject_is_operation(SUBJECT_WRONG_OPERATION,
-                             history.operations[suspects.second].id);
+                             label_of(anomaly.witness).id);
     }
+    lin_anomaly_release(&anomaly);
     own_fail(c, history.rule, sentence);
 }
 
@@ -151,7 +166,7 @@ static int64_t next_stamp(void)
 }
 
 /* NULL: it has not been called. */
-static struct transaction *operation_with(struct cluster *c, int64_t id)
+static struct operation *operation_with(struct cluster *c, int64_t id)
 {
     if (!history.lin) {
         own_mistake(c, "call history_begin() first, in the test's .setup");
@@ -165,7 +180,7 @@ static struct transaction *operation_with(struct cluster *c, int64_t id)
 }
 
 /* The caller frees the result. */
-static struct bytes list_of_steps(const struct transaction *own)
+static struct bytes list_of_steps(const struct operation *own)
 {
     static const char *const kinds[] = {"r", "w", "a"};
     struct bytes list = {0};
@@ -177,7 +192,7 @@ static struct bytes list_of_steps(const struct transaction *own)
     return list;
 }
 
-static void copy_steps(struct cluster *c, struct transaction *own,
+static void copy_steps(struct cluster *c, struct operation *own,
                        const struct history_request *request)
 {
     own->steps = lab_xcalloc(request->count + 1, sizeof(*own->steps));
@@ -201,8 +216,8 @@ void test_history_call(struct cluster *c, const struct history_request *request)
                                .expected = request->expected,
                                .version = request->version};
     const char *name = request->function ? request->function : "";
-    const struct transaction *known = operation_with(c, request->id);
-    if (known && known->fate == FATE_OPEN) {
+    const struct operation *known = operation_with(c, request->id);
+    if (known && !known->has_returned) {
         return;
     }
     if (known) {
@@ -218,7 +233,7 @@ void test_history_call(struct cluster *c, const struct history_request *request)
         own_mistake(c, "an empty .value cannot be told from an empty queue");
     }
     call.at = next_stamp();
-    struct transaction own = {
+    struct operation own = {
         .id = request->id, .client = request->client, .called = call.at};
     struct bytes steps = {0};
     if (call.function == LIN_TXN) {
@@ -233,13 +248,11 @@ void test_history_call(struct cluster *c, const struct history_request *request)
     history.count++;
     history.operations =
         lab_xrealloc(history.operations, history.count * sizeof(own));
-    history.functions =
-        lab_xrealloc(history.functions, history.count * sizeof(call.function));
+    own.function = call.function;
     history.operations[position] = own;
-    history.functions[position] = call.function;
 }
 
-static void take_reads(struct cluster *c, struct transaction *own,
+static void take_reads(struct cluster *c, struct operation *own,
                        const struct history_response *response)
 {
     size_t reads = 0;
@@ -257,8 +270,8 @@ static void take_reads(struct cluster *c, struct transaction *own,
 static void add_response(struct cluster *c, size_t position,
                          const struct history_response *response)
 {
-    struct transaction *own = &history.operations[position];
-    enum lin_function function = history.functions[position];
+    struct operation *own = &history.operations[position];
+    enum lin_function function = own->function;
     struct bytes list = {0};
     struct lin_response own_response = {
         .at = own->returned,
@@ -290,19 +303,18 @@ static void add_response(struct cluster *c, size_t position,
 void test_history_return(struct cluster *c,
                          const struct history_response *response)
 {
-    struct transaction *own = operation_with(c, response->id);
-    if (!own || own->fate != FATE_OPEN) {
+    struct operation *own = operation_with(c, response->id);
+    if (!own || own->has_returned) {
         own_mistake(c,
                     "history_return() has no open operation with .id %" PRId64,
                     response->id);
     }
     size_t position = (size_t)(own - history.operations);
+    own->has_returned = true;
     own->returned = next_stamp();
     if (response->outcome == HISTORY_NO_EFFECT) {
-        own->fate = FATE_ABORTED;
         lin_withdraw(history.lin, position);
     } else {
-        own->fate = FATE_COMMITTED;
         add_response(c, position, response);
     }
     history.recorder = *c;

@@ -1,12 +1,13 @@
 /* fuzz_history.c - libFuzzer target: lin_parse() on arbitrary bytes.
  * Layer: tests. What is refused has a message that begins with name and line.
  * What is accepted is written as JSON, reads back, writes the same bytes again
- * and gets the same verdict. Built by make fuzz. */
+ * and gets the same verdict, which can be explained. Built by make fuzz. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "lincheck/explain.h"
 #include "lincheck/read.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -22,12 +23,29 @@ static struct bytes written(const struct lin_history *history)
     return (struct bytes){(uint8_t *)text, size};
 }
 
+static void explain(const struct lin_history *history,
+                    const struct lin_result *result)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *to = open_memstream(&text, &size);
+    LAB_ASSERT(to);
+    lin_explain(history, result, NULL, to);
+    fclose(to);
+    for (size_t i = 0; i < size; i++) {
+        LAB_ASSERT(text[i] == '\n' || (text[i] >= ' ' && text[i] <= '~'));
+    }
+    free(text);
+    json_decref(lin_explain_json(history, result));
+}
+
 static enum lin_verdict verdict_of(struct lin_history *history)
 {
     struct lin_options options = {.steps = 1000, .bytes = 1 << 20};
     struct lin_result result;
     lin_check(history, &options, &result);
     enum lin_verdict verdict = result.verdict;
+    explain(history, &result);
     lin_result_release(&result);
     return verdict;
 }

@@ -420,7 +420,7 @@ static int check_folder(const char *folder)
 
 START_TEST(small_histories_have_their_verdicts)
 {
-    ck_assert_int_eq(check_folder("tests/data/histories"), 19);
+    ck_assert_int_eq(check_folder("tests/data/histories"), 21);
 }
 END_TEST
 

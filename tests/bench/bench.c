@@ -3,6 +3,7 @@
  * tools/bench.sh runs it twice: under callgrind with BENCH_DUMPS (bench.h),
  * then with BENCH_COUNTS, the file that the first run wrote. */
 #include "tests/bench/bench.h"
+#include "tests/support/txn_history.h"
 
 #include <jansson.h>
 #include <math.h>
@@ -158,6 +159,29 @@ static int put_lincheck_operation(json_t *figures)
     return 0;
 }
 
+static int put_elle(json_t *figures)
+{
+    static const struct txn_history shapes[] = {
+        {10000, 50, .overwrites = false},
+        {100000, 50, .overwrites = false},
+        {1000000, 50, .overwrites = false},
+        {100000, 50, .overwrites = true},
+    };
+    int failed = 0;
+    for (size_t i = 0; i < 2 * sizeof(shapes) / sizeof(shapes[0]); i++) {
+        struct txn_history shape = shapes[i / 2];
+        char name[64];
+        shape.is_wrong = i % 2;
+        snprintf(name, sizeof(name), "elle.%s%d_%s_s",
+                 shape.overwrites ? "register" : "append", shape.transactions,
+                 shape.is_wrong ? "bad" : "ok");
+        double seconds = bench_transactions_s(&shape);
+        put(figures, name, seconds, "s", shape.transactions == 100000 ? 10 : 0);
+        failed += isnan(seconds) != 0;
+    }
+    return failed;
+}
+
 static int put_lincheck(json_t *figures)
 {
     put(figures, "lincheck.etcd_logs_cpu_ms", best(bench_etcd_logs_ms), "ms",
@@ -229,6 +253,7 @@ static const struct {
     {"sim", put_sim_scale, false},
     {"lincheck", put_lincheck_operation, true},
     {"lincheck", put_lincheck, false},
+    {"elle", put_elle, false},
     {"raftcore", put_raftcore, true},
     {"traft", put_traft, true},
     {"traft", put_traft_scale, false},
@@ -252,8 +277,9 @@ int main(int argc, char **argv)
         }
     }
     if (done == 0) {
-        fprintf(stderr, "usage: bench <bench.json> "
-                        "[raft | sim | kv | lincheck | raftcore | traft]\n");
+        fprintf(stderr,
+                "usage: bench <bench.json> "
+                "[raft | sim | kv | lincheck | elle | raftcore | traft]\n");
         return 2;
     }
     put(figures, "bench.calibration_ns", best(bench_calibration), "ns", 0);

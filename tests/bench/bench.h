@@ -45,6 +45,11 @@ double bench_busy_ms(size_t ops, int clients, double *mib);
  * says wrongly that it failed. */
 double bench_wrong_ms(size_t ops, int clients, double *mib);
 
+/* Seconds of CPU that ./raftlab lincheck takes to read, decide and explain such
+ * a history. NAN: it did not give the right verdict. */
+struct txn_history;
+double bench_transactions_s(const struct txn_history *shape);
+
 /* bench_clock.c: clocks of the machine, in ns; outside of simulated runs only.
  */
 uint64_t bench_cpu_ns(void);

@@ -1,14 +1,16 @@
 /* bench_lincheck.c - how long checking histories takes.
- * Layer: tests. Reading files is not part of it. */
+ * Layer: tests. Reading files is part of it only for transactions. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "lincheck/read.h"
 #include "tests/bench/bench.h"
 #include "tests/support/busy_history.h"
 #include "tests/support/large_history.h"
+#include "tests/support/txn_history.h"
 
 static double check_ms(struct lin_history *history, bool whole, size_t *bytes)
 {
@@ -138,4 +140,27 @@ double bench_wrong_ms(size_t ops, int clients, double *mib)
         .wrong = ops / 2,
     };
     return busy_ms(&busy, 3, mib); /* with this seed others do not hide it */
+}
+
+double bench_transactions_s(const struct txn_history *shape)
+{
+    char command[64], report[4096] = "";
+    FILE *file = tmpfile();
+    LAB_ASSERT(file);
+    txn_history_write(shape, 1, file);
+    bool is_written = fflush(file) == 0 && !ferror(file);
+    LAB_ASSERT(is_written);
+    snprintf(command, sizeof(command), "./raftlab lincheck /dev/fd/%d",
+             fileno(file));
+    double before = bench_children_cpu_s();
+    FILE *from = popen(command, "r");
+    LAB_ASSERT(from);
+    report[fread(report, 1, sizeof(report) - 1, from)] = '\0';
+    bool has_failed = pclose(from) != 0;
+    fclose(file);
+    return has_failed == shape->is_wrong &&
+                   strstr(report,
+                          has_failed ? "form a cycle" : ": linearizable")
+               ? bench_children_cpu_s() - before
+               : NAN;
 }

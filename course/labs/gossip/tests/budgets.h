@@ -37,7 +37,7 @@ static struct traffic_sent traffic_since(struct cluster *c,
 
 static void measure_retries(struct cluster *c)
 {
-    enum { SERVERS = 3, WAITING = 12, SPAN_MS = 10000, REQUESTS_MOST = 300 };
+    enum { SERVERS = 3, SPAN_MS = 10000, REQUESTS_MOST = 300 };
     uint64_t before[SERVERS * SERVERS], most = 0;
     int absent = any_server(c);
     set_delay(c, 1); /* a call across a cut then fails within 20 ms */
@@ -47,7 +47,7 @@ static void measure_retries(struct cluster *c)
     } else {
         disconnect(c, absent);
     }
-    for (int i = 0; i < WAITING; i++) {
+    for (int waiting = one_in(c, 3) ? 12 : 300; waiting > 0; waiting--) {
         ask_each_server(c, service.update);
     }
     for (int pass = 0; pass < 2; pass++) {

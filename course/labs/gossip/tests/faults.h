@@ -119,6 +119,37 @@ static void stay_apart_then_idle(struct cluster *c)
     spread_from_each(c);
 }
 
+/* Calls stay open for minutes, and must not spoil the later ones. */
+static void pause_for_long(struct cluster *c)
+{
+    for (int server = 0; server < cluster_size(c); server++) {
+        pause_server(c, server);
+        ask_each_server(c, burst);
+        sleep_ms(LATE_MS + lab_random(c, LATE_MS));
+        resume_server(c, server);
+        converge(c);
+        spread_from_each(c);
+    }
+}
+
+/* A client's update follows a peer's message closely, and the server crashes
+ * before a third save can repair a wrong order of the two. */
+static void race_two_saves(struct cluster *c)
+{
+    for (int i = 0; i < POWERS / 2; i++) {
+        sleep_ms(TIMER_MS + lab_random(c, TIMER_MS));
+        uint64_t seen = await_arrival(c, 0, 0, 0);
+        struct helper *other = spawn(c, update_aside, &(int){1});
+        await_arrival(c, 0, seen, TIMER_MS);
+        service.update(c, 0);
+        join(other);
+        sleep_ms(10); /* the longest stall */
+        restart(c, 0);
+        service.read(c, 0);
+    }
+    converge(c);
+}
+
 static void restart_all(struct cluster *c)
 {
     for (int server = 0; server < cluster_size(c); server++) {

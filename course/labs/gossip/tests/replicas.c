@@ -71,16 +71,40 @@ BROADCAST_TEST(TestGossipLongPartition, "a partition lasts up to ten minutes",
     stay_apart_then_idle(c);
 }
 
+BROADCAST_TEST(TestGossipLongPause, "calls wait for minutes at a paused server",
+               .servers = 2)
+{
+    pause_for_long(c);
+}
+
 BROADCAST_TEST(TestGossipBacklog, "a server misses over a thousand updates",
                .servers = 3)
 {
     catch_up(c);
 }
 
+BROADCAST_TEST(TestGossipMegabyte, "a server misses 100 of the longest rumours",
+               .servers = 2)
+{
+    int server = any_server(c);
+    disconnect(c, server);
+    for (int i = 0; i < 100; i++) {
+        broadcast(c, server, draw_rumour(c, TEXT_BYTES_MOST));
+    }
+    connect_all(c);
+    converge(c);
+}
+
 BROADCAST_TEST(TestGossipRestarts, "one server restarts, and then all do",
                .servers = 3)
 {
     survive_restarts(c);
+}
+
+BROADCAST_TEST(TestGossipTwoSaves, "a client and a peer cause saves at once",
+               .servers = 2)
+{
+    race_two_saves(c);
 }
 
 BROADCAST_TEST(TestGossipHistory, "servers restart after hundreds of updates",
@@ -240,6 +264,12 @@ COUNTER_TEST(TestCounterLongPartition, "a partition lasts up to ten minutes",
     stay_apart_then_idle(c);
 }
 
+COUNTER_TEST(TestCounterLongPause, "calls wait for minutes at a paused server",
+             .servers = 2)
+{
+    pause_for_long(c);
+}
+
 COUNTER_TEST(TestCounterBacklog, "a server misses over a thousand updates",
              .servers = 3)
 {
@@ -250,6 +280,12 @@ COUNTER_TEST(TestCounterRestarts, "one server restarts, and then all do",
              .servers = 3)
 {
     survive_restarts(c);
+}
+
+COUNTER_TEST(TestCounterTwoSaves, "a client and a peer cause saves at once",
+             .servers = 2)
+{
+    race_two_saves(c);
 }
 
 COUNTER_TEST(TestCounterHistory, "servers restart after hundreds of updates",

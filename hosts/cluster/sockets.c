@@ -121,6 +121,13 @@ void thread_start(void *(*body)(void *), void *argument)
     }
 }
 
+void thread_await(sem_t *semaphore)
+{
+    while (sem_wait(semaphore) != 0) {
+        LAB_ASSERT(errno == EINTR);
+    }
+}
+
 struct visit {
     struct gate *gate;
     int fd;

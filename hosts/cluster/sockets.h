@@ -3,6 +3,8 @@
 #ifndef HOSTS_CLUSTER_SOCKETS_H
 #define HOSTS_CLUSTER_SOCKETS_H
 
+#include <semaphore.h>
+
 #include "hosts/cluster/cluster.h"
 
 /* A connection is closed unless it presents the secret within this time. */
@@ -41,5 +43,8 @@ _Noreturn void *gate_run(void *argument);
 
 /* Start a detached thread. Gives up on failure. */
 void thread_start(void *(*body)(void *), void *argument);
+
+/* sem_wait(), which no signal interrupts. */
+void thread_await(sem_t *semaphore);
 
 #endif

@@ -43,6 +43,7 @@ struct resp {
     redisReplyObjectFunctions ours, usual;
     redisReply *last;
     size_t taken; /* bytes of the request so far */
+    uint8_t last_byte;
     bool is_inline;
     char *line; /* these bytes, if it is */
 };
@@ -79,7 +80,7 @@ void resp_free(struct resp *resp)
 
 static void add_word(struct request *request, const char *word, size_t size)
 {
-    if (request->count < sizeof(request->words) / sizeof(request->words[0])) {
+    if (request->count < REQUEST_WORDS_KEPT) {
         request->words[request->count] = bytes_of(word, size);
     }
     request->count++;
@@ -93,10 +94,16 @@ static size_t head_bytes(size_t number)
 static enum resp_result read_array(struct resp *resp, struct bytes piece,
                                    struct request *request)
 {
+    /* Each try searches an unfinished line from its start, so a try after each
+     * lone "\n" would take quadratic time. */
+    uint8_t before =
+        piece.size > 1 ? piece.data[piece.size - 2] : resp->last_byte;
+    resp->last_byte = piece.data[piece.size - 1];
+    bool ends_line = before == '\r' && resp->last_byte == '\n';
     void *reply = NULL;
     if (redisReaderFeed(resp->reader, (char *)piece.data, piece.size) !=
             REDIS_OK ||
-        redisReaderGetReply(resp->reader, &reply) != REDIS_OK) {
+        (ends_line && redisReaderGetReply(resp->reader, &reply) != REDIS_OK)) {
         return RESP_MALFORMED;
     }
     if (!reply) {
@@ -117,9 +124,7 @@ static enum resp_result read_array(struct resp *resp, struct bytes piece,
         size += head_bytes(word->len) + word->len + strlen("\r\n");
     }
     /* hiredis takes any two bytes for the end of a string. */
-    return size == resp->taken && piece.data[piece.size - 1] == '\n'
-               ? RESP_REQUEST
-               : RESP_MALFORMED;
+    return size == resp->taken ? RESP_REQUEST : RESP_MALFORMED;
 }
 
 /* Redis interprets quotes in a line, so they must not pass for data here. */

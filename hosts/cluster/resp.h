@@ -5,11 +5,16 @@
 
 #include "base/bytes.h"
 
-enum { REQUEST_BYTES_MAX = 1 << 20, REQUEST_WORDS_MAX = 1024 };
+enum {
+    REQUEST_BYTES_MAX = 1 << 20,
+    REQUEST_WORDS_MAX = 1024,
+    REQUEST_WORDS_KEPT = 7, /* as many as HELLO takes */
+};
 
 struct request {
-    size_t count;          /* of all words; at least 1 */
-    struct bytes words[3]; /* the first; valid until the reader's next call */
+    size_t count; /* of all words; at least 1 */
+    /* The first, and then empty ones; valid until the reader's next call. */
+    struct bytes words[REQUEST_WORDS_KEPT];
 };
 
 enum resp_result { RESP_REQUEST, RESP_MORE, RESP_MALFORMED, RESP_TOO_LARGE };

@@ -22,7 +22,7 @@ enum {
 
 static size_t pull(void *fd, void *to, size_t most)
 {
-    return socket_receive(*(int *)fd, to, most, 0);
+    return socket_receive(*(int *)fd, to, most);
 }
 
 static bool send_frame(int fd, const char *method, struct record_type *type,
@@ -154,21 +154,9 @@ static bool answer(int fd, const struct frame *request)
     return false;
 }
 
-static bool presents_secret(int fd)
-{
-    uint8_t offered[SECRET_BYTES];
-    int64_t deadline_ms = now_ms() + SECRET_WAIT_MS;
-    size_t got = 0, n = 1;
-    while (got < SECRET_BYTES && n > 0) {
-        n = socket_receive(fd, offered + got, SECRET_BYTES - got, deadline_ms);
-        got += n;
-    }
-    return is_secret(bytes_of(offered, got));
-}
-
 static void serve_caller(int fd)
 {
-    for (bool ok = presents_secret(fd); ok;) {
+    for (bool ok = true; ok;) {
         struct frame request = {0};
         ok = frame_read(pull, &fd, &request) && answer(fd, &request);
         FREE(frame, &request);
@@ -177,9 +165,6 @@ static void serve_caller(int fd)
 
 void calls_serve(struct service *list)
 {
-    static atomic_int open;
-    struct gate gate = {cluster.listeners[cluster.me], serve_caller,
-                        CONNECTIONS_MAX, "", &open};
     services = list;
     for (; list->prefix; list++) {
         /* A record of C++ has no size until it is prepared. */
@@ -188,5 +173,5 @@ void calls_serve(struct service *list)
             record_prepare(list->methods[i]->reply);
         }
     }
-    gate_run(&gate);
+    gate_run(cluster.listeners[cluster.me], serve_caller, CONNECTIONS_MAX);
 }

@@ -8,7 +8,7 @@
  *     redis-cli --RESP--> front (clerks) --labrpc--> servers --> journals
  *
  *     launcher   main.c, folder.c, children.c, console.c
- *     front      front.c, resp.c, history.c
+ *     front      front.c, resp.c, session.c, queue.c, clerks.c, history.c
  *     server     server.c, apply.c, persister.c, journal_*.c
  *     both       plugin.c, cxx.c, calls.c, frame.c, sockets.c */
 #ifndef HOSTS_CLUSTER_CLUSTER_H

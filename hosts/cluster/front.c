@@ -1,6 +1,8 @@
-/* front.c - turns the commands of Redis clients into calls of the clerk.
- * Layer: hosts/cluster. */
-#include <pthread.h>
+/* front.c - the connections of Redis clients, and their limits.
+ * Layer: hosts/cluster. One thread serves them all, and blocks only in poll().
+ * A client has one operation at a time, so a pipeline takes effect in order. */
+#include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,275 +10,324 @@
 #include <unistd.h>
 #include <utlist.h>
 
-#include "hosts/cluster/resp.h"
+#include "hosts/cluster/clerks.h"
 #include "hosts/cluster/sockets.h"
 
-enum { CLIENTS_MAX = 256 };
-
-/* ---- Clerks --------------------------------------------------------------*/
-
-static struct {
-    __typeof__(clerk_make) *make;
-    __typeof__(clerk_get) *get;
-    __typeof__(clerk_put) *put, *append;
-    struct labrpc_end *ends[SERVERS_MAX];
-} service;
-
-/* Each clerk stays in the servers' duplicate table, so idle ones are reused. */
-struct pooled {
-    struct pooled *next;
-    struct clerk *clerk;
-    int number;
+enum {
+    CLIENTS_MAX = CLERKS_MAX,
+    AHEAD_BYTES = 1 << 20,         /* of one client's requests, or replies */
+    REPLIES_BYTES_MAX = 128 << 20, /* that wait for all clients together */
+    STRANGER_BYTES_MAX = 16 << 10, /* that may come before the secret */
+    LINGER_MS = 1000,
 };
-static struct pooled *idle;
-static pthread_mutex_t idle_mu = PTHREAD_MUTEX_INITIALIZER;
 
-static struct pooled *take_clerk(void)
-{
-    static atomic_int made;
-    pthread_mutex_lock(&idle_mu);
-    struct pooled *pooled = idle;
-    idle = pooled ? pooled->next : NULL;
-    pthread_mutex_unlock(&idle_mu);
-    if (!pooled) {
-        /* A counted id would be in that table already after a restart. */
-        struct clerk_config config = {.count = cluster.count,
-                                      .servers = service.ends,
-                                      .id = fresh_number()};
-        pooled = lab_xcalloc(1, sizeof(*pooled));
-        pooled->number = made++;
-        pooled->clerk = service.make(&config);
-    }
-    return pooled;
-}
-
-static void return_clerk(struct pooled *pooled)
-{
-    pthread_mutex_lock(&idle_mu);
-    LL_PREPEND(idle, pooled);
-    pthread_mutex_unlock(&idle_mu);
-}
-
-/* ---- Commands: each returns false if the connection is to end ------------*/
+/* An owner has presented the secret, and has one of CLIENTS_MAX places. Each
+ * other open connection has a deadline. */
+enum standing { STRANGER, OWNER, CLOSED };
 
 struct client {
+    struct client *prev, *next;
     int fd;
-    int64_t deadline_ms; /* for the secret; 0 once it has been presented */
+    enum standing standing;
+    int64_t deadline_ms;
+    struct queue input;
+    size_t parsed_bytes;
+    bool input_ended, output_ended, is_congested;
+    struct resp *resp;
+    struct session session;
+    struct operation operation; /* the current one; it borrows from resp */
+    struct worker *worker;      /* NULL until a clerk has begun it */
 };
 
-static bool say(const struct client *client, const char *reply)
+static struct client *clients; /* the oldest first */
+static int counts[CLOSED + 1];
+
+/* ---- Places --------------------------------------------------------------*/
+
+static void set_standing(struct client *client, enum standing standing)
 {
-    return socket_send(client->fd, bytes_of_text(reply));
+    counts[client->standing]--;
+    client->standing = standing;
+    counts[standing]++;
 }
 
-static bool say_string(const struct client *client, struct bytes value)
+static size_t unsent(const struct client *client)
 {
-    enum { FRAMING_BYTES = 32 };
-    char *reply = lab_xmalloc(value.size + FRAMING_BYTES);
-    size_t size = snprintf(reply, FRAMING_BYTES, "$%zu\r\n", value.size);
-    if (value.size > 0) {
-        memcpy(reply + size, value.data, value.size);
+    return client->session.replies.bytes.size;
+}
+
+/* The client stays in the list until the end of the round. */
+static void disconnect(struct client *client)
+{
+    LAB_ASSERT(client->standing != CLOSED);
+    if (client->worker) {
+        clerks_abandon(client->worker);
     }
-    size += value.size;
-    reply[size++] = '\r';
-    reply[size++] = '\n';
-    bool sent = socket_send(client->fd, bytes_of(reply, size));
-    free(reply);
-    return sent;
+    close(client->fd);
+    resp_free(client->resp);
+    queue_drop(&client->input, client->input.bytes.size);
+    queue_drop(&client->session.replies, unsent(client));
+    set_standing(client, CLOSED);
 }
 
-static bool run_get(struct client *client, const struct request *request)
+/* Over TCP, a client that has left looks like one that has only shut down its
+ * output and awaits its replies. So both are served until a place is needed.
+ * Then one goes that has certainly left, or else the newest. */
+static void make_room(void)
 {
-    struct bytes key = request->words[1];
-    struct pooled *pooled = take_clerk();
-    history_add(pooled->number, false, "get", key, NULL);
-    struct bytes value = service.get(pooled->clerk, key);
-    history_add(pooled->number, true, "get", key, &value);
-    return_clerk(pooled);
-    bool sent = say_string(client, value);
-    bytes_free(&value);
-    return sent;
-}
-
-static bool run_write(struct client *client, const struct request *request,
-                      const char *name, __typeof__(clerk_put) *function)
-{
-    struct bytes key = request->words[1], value = request->words[2];
-    struct pooled *pooled = take_clerk();
-    history_add(pooled->number, false, name, key, &value);
-    function(pooled->clerk, key, value);
-    history_add(pooled->number, true, name, key, &value);
-    return_clerk(pooled);
-    return say(client, "+OK\r\n");
-}
-
-static bool run_set(struct client *client, const struct request *request)
-{
-    return run_write(client, request, "put", service.put);
-}
-
-static bool run_append(struct client *client, const struct request *request)
-{
-    return run_write(client, request, "append", service.append);
-}
-
-/* A get goes first, so that PONG says that the cluster works. */
-static bool run_ping(struct client *client, const struct request *request)
-{
-    struct pooled *pooled = take_clerk();
-    struct bytes value = service.get(pooled->clerk, bytes_of_text("PING"));
-    return_clerk(pooled);
-    bytes_free(&value);
-    return request->count == 2 ? say_string(client, request->words[1])
-                               : say(client, "+PONG\r\n");
-}
-
-static bool is_word(struct bytes word, const char *name)
-{
-    return word.size == strlen(name) &&
-           strncasecmp((char *)word.data, name, word.size) == 0;
-}
-
-static bool run_auth(struct client *client, const struct request *request)
-{
-    if (!is_secret(request->words[request->count - 1]) ||
-        (request->count == 3 && !is_word(request->words[1], "default"))) {
-        return say(client, "-WRONGPASS that is not the secret; each start of "
-                           "the cluster writes a new one\r\n");
-    }
-    client->deadline_ms = 0;
-    return say(client, "+OK\r\n");
-}
-
-static bool run_quit(struct client *client, const struct request *request)
-{
-    (void)request;
-    (void)say(client, "+OK\r\n");
-    return false;
-}
-
-static const struct {
-    const char *name;
-    size_t least, most; /* words */
-    bool (*run)(struct client *client, const struct request *request);
-} commands[] = {
-    {"get", 2, 2, run_get},       {"set", 3, 3, run_set},
-    {"append", 3, 3, run_append}, {"ping", 1, 2, run_ping},
-    {"auth", 2, 3, run_auth},     {"quit", 1, 1, run_quit},
-};
-
-static bool perform(struct client *client, const struct request *request)
-{
-    if (client->deadline_ms > 0 && !is_word(request->words[0], "auth")) {
-        return say(client, "-NOAUTH Authentication required.\r\n");
-    }
-    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-        if (!is_word(request->words[0], commands[i].name)) {
-            continue;
+    struct client *client, *ended = NULL;
+    DL_FOREACH (clients, client) {
+        struct pollfd state = {.fd = client->fd, .events = POLLRDHUP};
+        if (client->standing == OWNER && poll(&state, 1, 0) == 1) {
+            ended = client;
+            if (state.revents & (POLLHUP | POLLERR)) {
+                break;
+            }
         }
-        if (request->count >= commands[i].least &&
-            request->count <= commands[i].most) {
-            return commands[i].run(client, request);
-        }
-        char reply[80];
-        snprintf(reply, sizeof(reply),
-                 "-ERR wrong number of arguments for '%s' command\r\n",
-                 commands[i].name);
-        return say(client, reply);
     }
-    return say(client, "-ERR unknown command; this store has GET, SET, APPEND "
-                       "and PING\r\n");
+    if (ended) {
+        disconnect(ended);
+    }
 }
 
-/* ---- Connections ---------------------------------------------------------*/
-
-static bool perform_all(struct client *client, struct resp *resp,
-                        struct bytes input)
+/* A refusal replaces the replies after the first `kept` bytes. */
+static void admit(struct client *client, size_t kept)
 {
+    if (counts[OWNER] == CLIENTS_MAX) {
+        make_room();
+    }
+    if (counts[OWNER] < CLIENTS_MAX) {
+        set_standing(client, OWNER);
+    } else {
+        client->session.replies.bytes.size = kept;
+        session_quit(&client->session, "-ERR max number of clients reached");
+    }
+}
+
+static void limit_replies(void)
+{
+    struct client *client, *worst = clients;
+    size_t total = 0;
+    DL_FOREACH (clients, client) {
+        total += unsent(client);
+        worst = unsent(client) > unsent(worst) ? client : worst;
+    }
+    if (total > REPLIES_BYTES_MAX) {
+        fprintf(stderr,
+                "more than %d MiB of replies were unread, so the client with "
+                "the most was disconnected\n",
+                REPLIES_BYTES_MAX >> 20);
+        disconnect(worst);
+    }
+}
+
+/* ---- One client ----------------------------------------------------------*/
+
+static bool wants_input(const struct client *client)
+{
+    return !client->input_ended &&
+           (client->session.has_quit || client->input.bytes.size < AHEAD_BYTES);
+}
+
+/* Requests wait for a slow reader. But most libraries write a whole pipeline
+ * before they read, so once the input is full, it is the replies that wait. */
+static bool may_parse(const struct client *client)
+{
+    return client->operation.kind == OP_NONE && !client->session.has_quit &&
+           client->input.bytes.size > 0 &&
+           (unsent(client) < AHEAD_BYTES ||
+            client->input.bytes.size >= AHEAD_BYTES);
+}
+
+static void receive(struct client *client)
+{
+    static uint8_t buffer[64 << 10];
+    ssize_t size = recv(client->fd, buffer, sizeof(buffer), MSG_DONTWAIT);
+    if (size > 0 && !client->session.has_quit) {
+        queue_add(&client->input, bytes_of(buffer, (size_t)size));
+    }
+    client->input_ended = size == 0 || (size < 0 && errno != EAGAIN);
+}
+
+static void parse_request(struct client *client)
+{
+    struct session *session = &client->session;
+    struct bytes rest = client->input.bytes;
     struct request request;
-    enum resp_result result;
-    while ((result = resp_read(resp, &input, &request)) == RESP_REQUEST) {
-        if (!perform(client, &request)) {
-            return false;
+    enum resp_result result = resp_read(client->resp, &rest, &request);
+    size_t size = client->input.bytes.size - rest.size, kept = unsent(client);
+    queue_drop(&client->input, size);
+    client->parsed_bytes += size;
+    if (!session->is_trusted && client->parsed_bytes > STRANGER_BYTES_MAX) {
+        session_quit(session, "-NOAUTH Authentication required.");
+    } else if (result == RESP_TOO_LARGE) {
+        session_quit(session, "-ERR Protocol error: the request exceeds 1 MiB");
+    } else if (result == RESP_MALFORMED) {
+        session_quit(session, "-ERR Protocol error: expected an array of at "
+                              "most 1024 strings");
+    } else if (result == RESP_REQUEST) {
+        client->operation = session_obey(session, &request);
+        if (session->is_trusted && client->standing == STRANGER) {
+            admit(client, kept);
         }
     }
-    if (result != RESP_MORE) {
-        (void)say(client, result == RESP_TOO_LARGE
-                              ? "-ERR Protocol error: the request exceeds "
-                                "1 MiB\r\n"
-                              : "-ERR Protocol error: expected an array of at "
-                                "most 1024 strings\r\n");
-    }
-    return result == RESP_MORE;
 }
 
-/* A client that is still sending would get a reset in place of its error. */
-static void linger(int fd)
+static void finish_operation(void *argument, const struct operation *done)
 {
-    enum { LINGER_MS = 1000 };
-    uint8_t ignored[16384];
-    int64_t deadline_ms = now_ms() + LINGER_MS;
-    shutdown(fd, SHUT_WR);
-    while (socket_receive(fd, ignored, sizeof(ignored), deadline_ms) > 0) {
+    struct client *client = argument;
+    session_finish(&client->session, done);
+    client->operation.kind = OP_NONE;
+    client->worker = NULL;
+    limit_replies();
+}
+
+/* False: the client has left. */
+static bool send_replies(struct client *client)
+{
+    struct queue *replies = &client->session.replies;
+    if (unsent(client) == 0 || client->is_congested) {
+        return true;
+    }
+    ssize_t size = send(client->fd, replies->bytes.data, replies->bytes.size,
+                        MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (size < 0 && errno != EAGAIN) {
+        return false;
+    }
+    queue_drop(replies, size > 0 ? (size_t)size : 0);
+    client->is_congested = unsent(client) > 0;
+    return true;
+}
+
+static bool is_served(const struct client *client)
+{
+    return client->operation.kind == OP_NONE && unsent(client) == 0 &&
+           !may_parse(client);
+}
+
+static void serve(struct client *client, short events)
+{
+    enum { REQUESTS_PER_TURN = 256 };
+    if (events & ~POLLIN) {
+        client->is_congested = false;
+    }
+    if ((events & ~POLLOUT) && wants_input(client)) {
+        receive(client);
+    }
+    for (int i = 0; i < REQUESTS_PER_TURN && may_parse(client); i++) {
+        parse_request(client);
+    }
+    if (client->operation.kind != OP_NONE && !client->worker) {
+        client->worker = clerks_begin(&client->operation, client);
+    }
+    if (!send_replies(client) || (client->input_ended && is_served(client))) {
+        disconnect(client);
+    } else if (client->session.has_quit && is_served(client) &&
+               !client->output_ended) {
+        /* After close(), a client that is still sending would get a reset in
+         * place of its last reply. */
+        shutdown(client->fd, SHUT_WR);
+        client->output_ended = true;
+        client->deadline_ms = now_ms() + LINGER_MS;
+        set_standing(client, STRANGER);
     }
 }
 
-static void serve(struct client client)
-{
-    uint8_t buffer[16384];
-    struct resp *resp = resp_new();
-    size_t size;
-    while ((size = socket_receive(client.fd, buffer, sizeof(buffer),
-                                  client.deadline_ms)) > 0) {
-        if (!perform_all(&client, resp, bytes_of(buffer, size))) {
-            linger(client.fd);
-            break;
-        }
-    }
-    resp_free(resp);
-}
-
-/* A client that reads no replies must not keep its place for ever. */
-static void serve_stranger(int fd)
-{
-    struct timeval limit = {.tv_sec = SECRET_WAIT_MS / 1000};
-    if (setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit)) == 0) {
-        serve((struct client){fd, now_ms() + SECRET_WAIT_MS});
-    }
-}
+/* ---- All clients ---------------------------------------------------------*/
 
 /* redis-benchmark takes a password only on its command line, which all users
  * can read. So on the folder's socket, the kernel vouches for the owner. */
-static void serve_local(int fd)
+static bool is_own_process(int fd)
 {
     struct ucred peer;
     socklen_t size = sizeof(peer);
-    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 &&
-        peer.uid == geteuid()) {
-        serve((struct client){fd, 0});
-    } else {
-        serve_stranger(fd);
+    return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 &&
+           peer.uid == geteuid();
+}
+
+static void accept_client(int listener)
+{
+    static uint64_t accepted;
+    int fd = socket_accept(listener);
+    if (fd < 0) {
+        return;
+    }
+    struct client *client = lab_xmalloc(sizeof(*client));
+    *client =
+        (struct client){.fd = fd,
+                        .deadline_ms = now_ms() + SECRET_WAIT_MS,
+                        .resp = resp_new(),
+                        .session = {.id = ++accepted, .is_secret = is_secret}};
+    DL_APPEND(clients, client);
+    counts[STRANGER]++;
+    if (listener == cluster.local_listener && is_own_process(fd)) {
+        client->session.is_trusted = true;
+        admit(client, 0);
+    }
+    serve(client, POLLIN);
+}
+
+/* Close the strangers that are late or too many, and forget what is closed. */
+static void end_round(void)
+{
+    struct client *client, *next;
+    int64_t now = now_ms();
+    limit_replies();
+    DL_FOREACH_SAFE(clients, client, next)
+    {
+        if (client->standing == STRANGER &&
+            (counts[STRANGER] > STRANGERS_MAX || now >= client->deadline_ms)) {
+            disconnect(client);
+        }
+        if (client->standing == CLOSED) {
+            counts[CLOSED]--;
+            DL_DELETE(clients, client);
+            free(client);
+        }
+    }
+}
+
+enum { CLERKS, TCP, LOCAL, FIRST_CLIENT };
+
+static void await_events(struct pollfd *watched)
+{
+    struct client *client;
+    nfds_t count = FIRST_CLIENT;
+    int wait_ms = counts[STRANGER] > 0 ? DEADLINE_CHECK_MS : -1;
+    LAB_ASSERT(counts[OWNER] + counts[STRANGER] <= CLIENTS_MAX + STRANGERS_MAX);
+    DL_FOREACH (clients, client) {
+        short events = (short)((wants_input(client) ? POLLIN : 0) |
+                               (unsent(client) > 0 ? POLLOUT : 0));
+        /* poll() reports a hang-up even if no event is wanted. */
+        watched[count++] = (struct pollfd){events ? client->fd : -1, events, 0};
+        wait_ms = may_parse(client) ? 0 : wait_ms;
+    }
+    if (poll(watched, count, wait_ms) < 0 && errno != EINTR) {
+        give_up("cannot watch the clients: %s", strerror(errno));
     }
 }
 
 void front_main(void)
 {
-    static const char full[] = "-ERR max number of clients reached\r\n";
-    static atomic_int open;
-    struct gate tcp = {cluster.listeners[cluster.me], serve_stranger,
-                       CLIENTS_MAX, full, &open};
-    struct gate local = {cluster.local_listener, serve_local, CLIENTS_MAX, full,
-                         &open};
-    void *plugin = plugin_load(cluster.service_path);
-    service.make = PLUGIN_FIND(plugin, clerk_make);
-    service.get = PLUGIN_FIND(plugin, clerk_get);
-    service.put = PLUGIN_FIND(plugin, clerk_put);
-    service.append = PLUGIN_FIND(plugin, clerk_append);
-    for (int i = 0; i < cluster.count; i++) {
-        service.ends[i] = end_to(i);
+    struct pollfd watched[FIRST_CLIENT + CLIENTS_MAX + STRANGERS_MAX] = {
+        [CLERKS] = {clerks_open(), POLLIN, 0},
+        [TCP] = {cluster.listeners[cluster.me], POLLIN, 0},
+        [LOCAL] = {cluster.local_listener, POLLIN, 0}};
+    for (;; end_round()) {
+        await_events(watched);
+        if (watched[CLERKS].revents) {
+            clerks_collect(finish_operation);
+        }
+        const struct pollfd *its = &watched[FIRST_CLIENT];
+        for (struct client *at = clients; at; at = at->next, its++) {
+            if (at->standing != CLOSED) {
+                serve(at, its->revents);
+            }
+        }
+        for (int i = TCP; i <= LOCAL; i++) {
+            if (watched[i].revents) {
+                accept_client(watched[i].fd);
+            }
+        }
     }
-    if (local.listener >= 0) {
-        thread_start(gate_run, &local);
-    }
-    gate_run(&tcp);
 }

@@ -1,4 +1,4 @@
-/* sockets.c - connections on 127.0.0.1, each with a thread of its own.
+/* sockets.c - connections on 127.0.0.1, and threads.
  * Layer: hosts/cluster. See sockets.h. */
 #include "hosts/cluster/sockets.h"
 
@@ -33,19 +33,33 @@ static bool send_at_once(int fd)
            0;
 }
 
-/* Accepted sockets inherit TCP_NODELAY, but not O_NONBLOCK. */
+/* Accepted sockets inherit TCP_NODELAY, but not O_NONBLOCK. With
+ * TCP_DEFER_ACCEPT, a client has a second to send the secret before it counts
+ * as a stranger, whom others could displace. */
 int socket_listen(int *port)
 {
     struct sockaddr_in address = loopback(0);
     socklen_t size = sizeof(address);
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     if (fd < 0 || !send_at_once(fd) ||
+        setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){1}, sizeof(int)) !=
+            0 ||
         bind(fd, (struct sockaddr *)&address, size) != 0 ||
         listen(fd, SOMAXCONN) != 0 ||
         getsockname(fd, (struct sockaddr *)&address, &size) != 0) {
         give_up("cannot listen on 127.0.0.1: %s", strerror(errno));
     }
     *port = ntohs(address.sin_port);
+    return fd;
+}
+
+/* Without descriptors, the listener would be ready in a loop. */
+int socket_accept(int listener)
+{
+    int fd = accept(listener, NULL, NULL);
+    if (fd < 0 && errno != EAGAIN && errno != ECONNABORTED) {
+        usleep(1000);
+    }
     return fd;
 }
 
@@ -79,17 +93,10 @@ bool socket_send(int fd, struct bytes bytes)
     return true;
 }
 
-size_t socket_receive(int fd, void *to, size_t most, int64_t deadline_ms)
+size_t socket_receive(int fd, void *to, size_t most)
 {
     ssize_t n;
     do {
-        if (deadline_ms > 0) {
-            struct pollfd input = {.fd = fd, .events = POLLIN};
-            int64_t left_ms = deadline_ms - now_ms();
-            if (left_ms <= 0 || poll(&input, 1, (int)left_ms) != 1) {
-                return 0;
-            }
-        }
         n = recv(fd, to, most, 0);
     } while (n < 0 && errno == EINTR);
     return n > 0 ? (size_t)n : 0;
@@ -128,6 +135,13 @@ void thread_await(sem_t *semaphore)
     }
 }
 
+/* ---- A server's gate -----------------------------------------------------*/
+
+struct gate {
+    void (*serve)(int fd);
+    atomic_int places; /* that are free */
+};
+
 struct visit {
     struct gate *gate;
     int fd;
@@ -135,7 +149,7 @@ struct visit {
 
 static void end_visit(struct visit *visit)
 {
-    --*visit->gate->open;
+    visit->gate->places++;
     close(visit->fd);
     free(visit);
 }
@@ -148,24 +162,48 @@ static void *serve_visit(void *argument)
     return NULL;
 }
 
-void *gate_run(void *argument)
+/* A caller sends the secret in one piece, which loopback does not divide. */
+static void begin_visit(struct gate *gate, int fd)
 {
-    enum { RETRY_MS = 10 };
-    struct gate *gate = argument;
-    for (;;) {
-        int fd = accept(gate->listener, NULL, NULL);
-        if (fd < 0) {
-            /* Without descriptors, the listener would be ready in a loop. */
-            struct pollfd input = {.fd = gate->listener, .events = POLLIN};
-            bool is_idle = errno == EAGAIN;
-            poll(&input, is_idle, is_idle ? -1 : RETRY_MS);
-            continue;
+    uint8_t offered[SECRET_BYTES];
+    struct visit *visit = lab_xmalloc(sizeof(*visit));
+    *visit = (struct visit){gate, fd};
+    if (--gate->places < 0 ||
+        recv(fd, offered, SECRET_BYTES, MSG_DONTWAIT) != SECRET_BYTES ||
+        !is_secret(bytes_of(offered, SECRET_BYTES)) ||
+        try_thread(serve_visit, visit) != 0) {
+        end_visit(visit);
+    }
+}
+
+void gate_run(int listener, void (*serve)(int fd), int most)
+{
+    struct gate gate = {serve, most};
+    /* The strangers follow the listener, the oldest first. */
+    struct pollfd watched[1 + STRANGERS_MAX] = {{listener, POLLIN, 0}};
+    int64_t deadlines_ms[1 + STRANGERS_MAX];
+    for (int count = 1, kept;; count = kept) {
+        if (poll(watched, count, count > 1 ? DEADLINE_CHECK_MS : -1) < 0 &&
+            errno != EINTR) {
+            give_up("cannot watch the callers: %s", strerror(errno));
         }
-        struct visit *visit = lab_xmalloc(sizeof(*visit));
-        *visit = (struct visit){gate, fd};
-        if (++*gate->open > gate->most || try_thread(serve_visit, visit) != 0) {
-            (void)socket_send(fd, bytes_of_text(gate->refusal));
-            end_visit(visit);
+        int fd = watched[0].revents ? socket_accept(listener) : -1;
+        bool is_crowded = fd >= 0 && count > STRANGERS_MAX;
+        int64_t now = now_ms();
+        kept = 1;
+        for (int i = 1; i < count; i++) {
+            if (watched[i].revents) {
+                begin_visit(&gate, watched[i].fd);
+            } else if (now >= deadlines_ms[i] || (i == 1 && is_crowded)) {
+                close(watched[i].fd);
+            } else {
+                watched[kept] = watched[i];
+                deadlines_ms[kept++] = deadlines_ms[i];
+            }
+        }
+        if (fd >= 0) {
+            watched[kept] = (struct pollfd){fd, POLLIN, 0};
+            deadlines_ms[kept++] = now + SECRET_WAIT_MS;
         }
     }
 }

@@ -258,6 +258,7 @@ static void resume_server(int server)
 static void restart_server(int server)
 {
     child_kill(server);
+    folder_warn_of_tear(server);
     child_fork(server);
 }
 

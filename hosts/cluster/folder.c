@@ -116,6 +116,22 @@ static int check_journals(void)
     return servers;
 }
 
+/* Some damage cannot be told from a tear, so none is dropped in silence. */
+void folder_warn_of_tear(int server)
+{
+    char why[128];
+    struct saved saved = {.servers = 0};
+    struct journal journal = journal_of(cluster.folder, server);
+    if (journal_load(&journal, &saved, why, sizeof(why)) && why[0] != '\0') {
+        fprintf(
+            stderr,
+            "raftlab: warning: %s/%s %s, which is dropped; that is harmless "
+            "only if the server stopped during that save\n",
+            cluster.dir, journal.name, why);
+    }
+    saved_release(&saved);
+}
+
 static void create_journals(void)
 {
     struct saved nothing = {.servers = cluster.count};
@@ -172,12 +188,16 @@ bool folder_open(void)
     if (cluster.count == 0) {
         cluster.count = servers > 0 ? servers : USUAL_COUNT;
     }
-    if (servers == 0) {
-        create_journals();
-    } else if (servers != cluster.count) {
+    if (servers > 0 && servers != cluster.count) {
         give_up("%s has the data of %d servers; use --servers %d, or name a "
                 "new folder",
                 cluster.dir, servers, servers);
+    }
+    for (int i = 0; i < cluster.count; i++) {
+        folder_warn_of_tear(i);
+    }
+    if (servers == 0) {
+        create_journals();
     }
     folder_close(); /* after a SIGKILL */
     write_secret();

@@ -1,20 +1,24 @@
 /* journal.h - the file in which one server keeps its state and snapshot.
  * Layer: hosts/cluster. One thread at a time for each journal.
  *
- * The file begins with the line "raftlab journal 1". Records follow, and then
+ * The file begins with the line "raftlab journal 2". Records follow, and then
  * zeros. A record has three little-endian numbers of 64 bits and a body:
  *
  *     the size of the body | XXH3 of the body | XXH3 of these 16 bytes | body
  *
  * The second hash has the record's position as its seed. The body is a packed
  * `change`. Each record is synced before the next is written, so a crash can
- * tear only the last one. */
+ * tear only the last one.
+ *
+ * The top 28 bits of the size count the sectors in which the body has only
+ * zeros, so that these are not mistaken for a tear. Version 1 differs only in
+ * having 0 there. */
 #ifndef HOSTS_CLUSTER_JOURNAL_H
 #define HOSTS_CLUSTER_JOURNAL_H
 
 #include "base/record.h"
 
-#define JOURNAL_TITLE "raftlab journal 1\n"
+#define JOURNAL_TITLE "raftlab journal 2\n"
 enum { JOURNAL_HEAD_BYTES = 24 };
 
 /* Keep `offset` bytes of the state, and put `end` behind them. */
@@ -36,7 +40,8 @@ void saved_release(struct saved *saved);
 void journal_seal(uint8_t *record, size_t body_bytes, size_t position);
 
 /* Replay a file of any origin into an empty *saved, without a torn last record.
- * False: *saved is empty again, and `why` completes "The file ...". */
+ * False: *saved is empty again. Then, or if a record was dropped, `why`
+ * completes "The file ..."; otherwise it is empty. */
 bool journal_replay(struct bytes file, struct saved *saved, char *why,
                     size_t why_bytes);
 

@@ -11,7 +11,7 @@
 #include "base/assert.h"
 #include "hosts/cluster/journal.h"
 
-enum { HEAD = JOURNAL_HEAD_BYTES, SECTOR = 512 };
+enum { HEAD = JOURNAL_HEAD_BYTES, SECTOR = 512, SIZE_BITS = 36 };
 
 void saved_apply(struct saved *saved, const struct change *change)
 {
@@ -36,9 +36,24 @@ void saved_release(struct saved *saved)
     *saved = (struct saved){.servers = 0};
 }
 
+/* In how many sectors are these bytes, at this position, all zero? */
+static uint64_t blank_sectors(const uint8_t *data, size_t size, size_t position)
+{
+    static const uint8_t zeros[SECTOR];
+    uint64_t count = 0;
+    for (size_t at = 0, share; at < size; at += share) {
+        share = SECTOR - (position + at) % SECTOR;
+        share = share < size - at ? share : size - at;
+        count += memcmp(data + at, zeros, share) == 0;
+    }
+    return count;
+}
+
 void journal_seal(uint8_t *record, size_t body_bytes, size_t position)
 {
-    uint64_t head[3] = {htole64(body_bytes),
+    LAB_ASSERT((uint64_t)body_bytes >> SIZE_BITS == 0);
+    uint64_t blanks = blank_sectors(record + HEAD, body_bytes, position + HEAD);
+    uint64_t head[3] = {htole64(blanks << SIZE_BITS | body_bytes),
                         htole64(XXH3_64bits(record + HEAD, body_bytes))};
     head[2] = htole64(XXH3_64bits_withSeed(head, 16, position));
     memcpy(record, head, HEAD);
@@ -57,26 +72,19 @@ static uint64_t body_bytes_at(struct bytes file, size_t at)
     bool intact = file.size - at >= HEAD && number_at(file, at) > 0 &&
                   number_at(file, at + 16) ==
                       XXH3_64bits_withSeed(file.data + at, 16, at);
-    return intact ? number_at(file, at) : 0;
+    return intact ? number_at(file, at) % (UINT64_C(1) << SIZE_BITS) : 0;
 }
 
-/* Has a sector's share of these bytes never been written? */
-static bool has_blank_sector(struct bytes file, size_t at, size_t end)
+static bool is_blank_from(struct bytes file, size_t at)
 {
-    static const uint8_t zeros[SECTOR];
-    while (at < end) {
-        size_t share = SECTOR - at % SECTOR;
-        share = share < end - at ? share : end - at;
-        if (memcmp(file.data + at, zeros, share) == 0) {
-            return true;
-        }
-        at += share;
+    while (at < file.size && file.data[at] == 0) {
+        at++;
     }
-    return false;
+    return at == file.size;
 }
 
-/* A crash leaves a record that is cut off or has blank sectors, as in etcd's
- * isTornEntry(). A later record proves that this one had been synced. */
+/* A crash leaves a record that is cut off or has further blank sectors, as in
+ * etcd's isTornEntry(). A later record proves that this one had been synced. */
 static bool is_torn(struct bytes file, size_t at)
 {
     size_t left = file.size - at;
@@ -89,7 +97,11 @@ static bool is_torn(struct bytes file, size_t at)
             return false;
         }
     }
-    return has_blank_sector(file, at, at + HEAD + size);
+    if (size == 0) {
+        return blank_sectors(file.data + at, HEAD, at) > 0;
+    }
+    return blank_sectors(file.data + at + HEAD, size, at + HEAD) >
+           number_at(file, at) >> SIZE_BITS;
 }
 
 /* Return the position of the next record; 0 if this one is not valid. */
@@ -115,11 +127,12 @@ bool journal_replay(struct bytes file, struct saved *saved, char *why,
                     size_t why_bytes)
 {
     size_t first = strlen(JOURNAL_TITLE), at = first, next;
-    if (file.size < first || memcmp(file.data, JOURNAL_TITLE, first) != 0) {
-        size_t words = first - strlen("1\n");
-        bool is_newer = file.size >= first &&
-                        memcmp(file.data, JOURNAL_TITLE, words) == 0 &&
-                        file.data[words] > '1' && file.data[words] <= '9';
+    size_t words = first - strlen("2\n");
+    bool has_title =
+        file.size >= first && memcmp(file.data, JOURNAL_TITLE, words) == 0;
+    int version = has_title ? file.data[words] - '0' : 0;
+    if (version < 1 || version > 2 || file.data[first - 1] != '\n') {
+        bool is_newer = version > 2 && version <= 9;
         snprintf(why, why_bytes, "%s",
                  is_newer ? "was written by a newer raftlab"
                           : "does not begin as a journal does");
@@ -133,6 +146,11 @@ bool journal_replay(struct bytes file, struct saved *saved, char *why,
         snprintf(why, why_bytes, "is damaged in the record at byte %zu", at);
         saved_release(saved);
         return false;
+    }
+    why[0] = '\0';
+    if (!is_blank_from(file, at)) {
+        snprintf(why, why_bytes,
+                 "ends with an incomplete or damaged record at byte %zu", at);
     }
     return true;
 }

@@ -13,6 +13,9 @@
  * of 0 becomes that of the folder. Returns whether any server has saved. */
 bool folder_open(void);
 
+/* Warn if this server, which is down, will drop its last record. */
+void folder_warn_of_tear(int server);
+
 /* Remove what is of use only while the cluster runs. */
 void folder_close(void);
 

@@ -9,14 +9,16 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+static char why[128];
+
 /* From a copy of exactly that size, so that an overrun shows. */
 static bool replays(const uint8_t *data, size_t size)
 {
-    char why[128] = "";
+    why[0] = '\0';
     struct saved saved = {.servers = 0};
     struct bytes file = bytes_copy(bytes_of(data, size));
     bool ok = journal_replay(file, &saved, why, sizeof(why));
-    LAB_ASSERT(ok == (why[0] == '\0'));
+    LAB_ASSERT(ok || why[0] != '\0');
     LAB_ASSERT(ok == (saved.servers > 0));
     LAB_ASSERT(saved.state.size + saved.snapshot.size <= size);
     saved_release(&saved);
@@ -57,7 +59,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         LAB_ASSERT(replays(file, place) == (place >= begun));
     }
     file[place] ^= data[0] | 1;
-    LAB_ASSERT(!replays(file, end) || place >= begun);
+    bool is_version_1 =
+        place == strlen(JOURNAL_TITLE) - 2 && file[place] == '1';
+    LAB_ASSERT(!replays(file, end) || is_version_1 ||
+               (place >= begun && why[0] != '\0'));
     bytes_free(&first);
     free(file);
     return 0;

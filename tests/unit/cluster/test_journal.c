@@ -103,6 +103,8 @@ START_TEST(any_sectors_of_the_last_record_may_be_unwritten)
             file[at] = set >> (at / SECTOR - first) & 1 ? 0 : whole[at];
         }
         ck_assert_int_eq(records_in(FILE_BYTES), RECORDS - 1);
+        bool left_a_trace = set + 1 < 1U << sectors;
+        ck_assert_int_eq(why[0] != '\0', left_a_trace);
     }
 }
 END_TEST
@@ -116,6 +118,40 @@ START_TEST(a_changed_bit_in_any_byte_is_refused)
         file[at] ^= 1U << at % 8;
     }
     ck_assert_int_eq(records_in(FILE_BYTES), RECORDS);
+}
+END_TEST
+
+static size_t seal_at(size_t at, const struct change *change)
+{
+    size_t size = record_packed_size(&record_change, change);
+    record_pack_into(&record_change, change, file + at + JOURNAL_HEAD_BYTES,
+                     size);
+    journal_seal(file + at, size, at);
+    return at + JOURNAL_HEAD_BYTES + size;
+}
+
+/* At every alignment, since a sector may hold a single byte of a record. */
+START_TEST(zeros_in_the_last_record_do_not_hide_damage)
+{
+    static const uint8_t zeros[1400] = {[40] = 0xff};
+    struct change last = {1, .end = bytes_of(zeros, sizeof(zeros))};
+    for (size_t padding = 0; padding < SECTOR + 8; padding++) {
+        struct change first = {1, .snapshot = bytes_of(zeros, padding)};
+        memset(file, 0, sizeof(file));
+        memcpy(file, JOURNAL_TITLE, sizeof(JOURNAL_TITLE));
+        size_t begin = seal_at(strlen(JOURNAL_TITLE), &first);
+        size_t end = seal_at(begin, &last), body = begin + JOURNAL_HEAD_BYTES;
+        ck_assert(records_in(end) == 2 && why[0] == '\0');
+        for (size_t at = begin; at < end; at += at < body ? 1 : 97) {
+            file[at] ^= 0x40;
+            int records = records_in(end);
+            ck_assert_msg(records == -1 || (at < body && why[0] != '\0'),
+                          "padding %zu, byte %zu", padding, at);
+            file[at] ^= 0x40;
+        }
+        memset(file + body, 0, end - body);
+        ck_assert(records_in(end) == 0 && strstr(why, "incomplete"));
+    }
 }
 END_TEST
 
@@ -145,6 +181,7 @@ START_TEST(a_stored_journal_of_version_1_opens)
     struct journal stored =
         journal_of(open("tests/data/journal-1", O_RDONLY | O_DIRECTORY), 0);
     ck_assert_msg(journal_load(&stored, &saved, why, sizeof(why)), "%s", why);
+    ck_assert(strstr(why, "incomplete"));
     ck_assert_int_eq(saved.servers, 3);
     ck_assert(is_text(saved.state, "term 2, entries 3 4"));
     ck_assert(is_text(saved.snapshot, "entries 1 2"));
@@ -275,6 +312,7 @@ SUITE(cluster_journal)
     tcase_add_test(tcase, truncation_at_any_byte_keeps_the_whole_records);
     tcase_add_test(tcase, any_sectors_of_the_last_record_may_be_unwritten);
     tcase_add_test(tcase, a_changed_bit_in_any_byte_is_refused);
+    tcase_add_test(tcase, zeros_in_the_last_record_do_not_hide_damage);
     tcase_add_test(tcase, a_blank_sector_in_the_middle_is_refused);
     tcase_add_test(tcase, a_newer_version_is_refused);
     tcase_add_test(tcase, a_stored_journal_of_version_1_opens);

@@ -75,10 +75,13 @@ struct service {
 /* Answer calls to these services, whose list ends with a NULL prefix. */
 _Noreturn void calls_serve(struct service *list);
 
-/* In the launcher: set cluster.history, which continues if the servers have
- * data; drop a last line that was torn when the front was killed. */
+/* Each start writes this file in the folder, once the journals exist. */
+#define RECORDED_NAME "recorded"
+
+/* In the launcher: set cluster.history, unless the path is empty. It continues
+ * if the servers have data. Both warn if it lacks an earlier start. */
 void history_open(const char *path, bool has_data);
-void history_trim(void);
+void history_close(const char *path);
 
 /* Record that a clerk begins an operation, or has finished it. value is NULL
  * when a get begins. Any thread; gives up if the file cannot be written. */

@@ -108,7 +108,9 @@ static int check_journals(void)
                     cluster.dir, journal.name, why);
         }
     }
-    if (missing < servers) {
+    /* No journal may be left to tell. A folder of 0.5 has only the log. */
+    bool has_run = has(RECORDED_NAME) || has("front.log");
+    if (missing < servers || (missing == 0 && has_run)) {
         give_up("%s/%s is missing; to start without the data, remove the "
                 "folder",
                 cluster.dir, journal_of(-1, missing).name);

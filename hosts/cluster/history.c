@@ -2,6 +2,7 @@
  * Layer: hosts/cluster. A call is written before the operation begins, and its
  * return after it has ended, so the file is true whenever the front is killed.
  */
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
@@ -9,6 +10,9 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 #include "hosts/cluster/cluster.h"
 
@@ -34,7 +38,9 @@ static _Noreturn void cannot_record(void)
     give_up("cannot write the history: %s", strerror(errno));
 }
 
-void history_trim(void)
+/* Drop a last line that was torn when the front was killed. Returns the size.
+ */
+static uint64_t trim(void)
 {
     off_t size = lseek(cluster.history, 0, SEEK_END), end = size;
     char last;
@@ -45,11 +51,12 @@ void history_trim(void)
     if (end < size && ftruncate(cluster.history, end) != 0) {
         cannot_record();
     }
+    return (uint64_t)end;
 }
 
 /* A history can explain a read only if it has all earlier writes. So a file
  * that exists is continued or refused, but never emptied. */
-void history_open(const char *path, bool has_data)
+static void open_file(const char *path, bool has_data)
 {
     char start[sizeof(LINE_START)] = "";
     cluster.history = open(path, O_RDWR | O_CREAT | O_APPEND, 0600);
@@ -67,12 +74,82 @@ void history_open(const char *path, bool has_data)
                 "remove that one",
                 path, cluster.dir);
     }
-    history_trim();
-    if (has_data && size == 0) {
+}
+
+/* RECORDED_NAME identifies the history that has every start in the folder, by a
+ * prefix, because a killed launcher cannot note the end. It is little-endian.
+ */
+struct prefix {
+    uint64_t size; /* UINT64_MAX: there is no such history */
+    uint64_t hash;
+};
+
+static bool is_complete;
+
+static uint64_t hash_of_prefix(uint64_t size)
+{
+    static char block[64 << 10];
+    uint64_t hash = 0;
+    for (uint64_t at = 0; at < size; at += sizeof(block)) {
+        size_t part = size - at < sizeof(block) ? size - at : sizeof(block);
+        if (pread(cluster.history, block, part, (off_t)at) != (ssize_t)part) {
+            give_up("cannot read the history again");
+        }
+        hash = XXH64(block, part, hash);
+    }
+    return htole64(hash);
+}
+
+/* A folder of 0.5 has no note. */
+static bool has_earlier_starts(uint64_t size)
+{
+    struct prefix noted;
+    int fd = openat(cluster.folder, RECORDED_NAME, O_RDONLY | O_NONBLOCK);
+    if (fd < 0) {
+        return size > 0;
+    }
+    bool matches = read(fd, &noted, sizeof(noted)) == sizeof(noted) &&
+                   size > 0 && le64toh(noted.size) <= size &&
+                   noted.hash == hash_of_prefix(le64toh(noted.size));
+    close(fd);
+    return matches;
+}
+
+static void note_or_warn(const char *path)
+{
+    uint64_t size = cluster.history < 0 ? 0 : trim();
+    struct prefix prefix = {UINT64_MAX, 0};
+    if (is_complete) {
+        prefix = (struct prefix){htole64(size), hash_of_prefix(size)};
+    } else if (cluster.history >= 0) {
         fprintf(stderr,
-                "raftlab: warning: %s has been used before, so lincheck will "
-                "reject a read of any value that is older than %s\n",
+                "raftlab: warning: %s has been used before, and %s may lack "
+                "those writes, so lincheck may reject a correct solution; to "
+                "check one, name a new folder and a new file\n",
                 cluster.dir, path);
+    }
+    int fd = openat(cluster.folder, RECORDED_NAME,
+                    O_WRONLY | O_CREAT | O_NOFOLLOW, 0600);
+    if (fd < 0 || write(fd, &prefix, sizeof(prefix)) != sizeof(prefix) ||
+        fdatasync(fd) != 0 || close(fd) != 0) {
+        give_up("cannot write %s/" RECORDED_NAME ": %s", cluster.dir,
+                strerror(errno));
+    }
+}
+
+void history_open(const char *path, bool has_data)
+{
+    if (path[0] != '\0') {
+        open_file(path, has_data);
+        is_complete = !has_data || has_earlier_starts(trim());
+    }
+    note_or_warn(path);
+}
+
+void history_close(const char *path)
+{
+    if (cluster.history >= 0) {
+        note_or_warn(path);
     }
 }
 

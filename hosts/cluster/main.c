@@ -147,9 +147,7 @@ int main(int argc, char **argv)
     read_arguments(argc, argv);
     int signals = prepare_process();
     bool has_data = folder_open();
-    if (argv[6][0] != '\0') {
-        history_open(argv[6], has_data);
-    }
+    history_open(argv[6], has_data);
     for (int i = 0; i <= cluster.count; i++) {
         cluster.listeners[i] = socket_listen(&cluster.ports[i]);
     }
@@ -162,8 +160,9 @@ int main(int argc, char **argv)
     for (int i = cluster.count; i >= 0; i--) {
         child_kill(i);
     }
-    history_trim();
     folder_close();
     console_end(argv[8]);
+    fflush(stdout); /* a warning follows the command that it is about */
+    history_close(argv[6]);
     return status;
 }

@@ -48,6 +48,7 @@ void child_fork(int index)
         snprintf(name, sizeof(name), "server-%d", index);
     }
     snprintf(log, sizeof(log), "%s.log", name);
+    cluster.gauges[index].crash.count = 0;
     fflush(stdout);
     pid_t launcher = getpid(), pid = pipe(ends) == 0 ? fork() : -1;
     if (pid == 0) {

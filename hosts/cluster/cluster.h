@@ -20,12 +20,21 @@
 
 enum { SERVERS_MAX = 8, SECRET_BYTES = 64 };
 
-/* One server's part of the memory that all processes share. */
+/* The solution's frames on the stack of a child that has crashed. */
+enum { CRASH_FRAMES_MAX = 5 };
+struct crash {
+    bool in_service; /* or else in the Raft */
+    unsigned count;
+    size_t offsets[CRASH_FRAMES_MAX];
+};
+
+/* One child's part of the memory that all processes share. */
 struct gauges {
     atomic_int side;     /* servers reach each other if theirs are equal */
     atomic_int handlers; /* that are running */
     atomic_bool leads, campaigns;
     _Atomic uint64_t term, saves;
+    struct crash crash;
 };
 
 /* Constant once a child has begun its work. */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
+#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -172,6 +173,27 @@ static void print_tail(const struct child *child)
     }
 }
 
+/* The plug-in may exist only as long as this process, so the user could not run
+ * addr2line later. */
+static void print_frames(const struct crash *crash)
+{
+    char offsets[CRASH_FRAMES_MAX][24];
+    char *words[3 + CRASH_FRAMES_MAX + 1] = {
+        "addr2line", "-Cfpse",
+        (char *)(crash->in_service ? cluster.service_path : cluster.raft_path)};
+    for (unsigned i = 0; i < crash->count && i < CRASH_FRAMES_MAX; i++) {
+        snprintf(offsets[i], sizeof(offsets[i]), "%#zx", crash->offsets[i]);
+        words[3 + i] = offsets[i];
+    }
+    printf("It was in these functions, the innermost first:\n");
+    fflush(stdout);
+    pid_t pid;
+    if (posix_spawnp(&pid, words[0], NULL, NULL, words, environ) != 0 ||
+        waitpid(pid, NULL, 0) != pid) {
+        printf("To see them, install binutils, which has addr2line.\n");
+    }
+}
+
 void console_ended(int index, int status)
 {
     hide_table(false);
@@ -190,6 +212,9 @@ void console_ended(int index, int status)
         print_tail(&children[index]);
     }
     putchar('\n');
+    if (cluster.gauges[index].crash.count > 0) {
+        print_frames(&cluster.gauges[index].crash);
+    }
 }
 
 /* A file of the folder, as one word for a shell. */

@@ -1,4 +1,4 @@
-/* plugin.c - loads a solution, and prints its lab_log() and its crashes.
+/* plugin.c - loads a solution, prints its lab_log(), and notes its crashes.
  * Layer: hosts/cluster. */
 #include <dlfcn.h>
 #include <errno.h>
@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/random.h"
 #include "hosts/cluster/cluster.h"
 
 uint64_t fresh_number(void)
@@ -23,49 +24,68 @@ uint64_t fresh_number(void)
     return number;
 }
 
-static const char *loaded[2];
-static size_t loaded_count;
+/* As in the simulator, a seed is mixed with a key of the server. Otherwise
+ * srand(time(NULL)) would give all servers the same timeouts. */
+static uint64_t seed_key;
 
-/* Print the command that names the solution's lines on the stack. The process
- * is about to die, so it may use what is not safe in a signal handler. */
-static void tell_crash(int number)
+void srandom(unsigned seed)
 {
-    enum { FRAMES = 24, SHOWN = 5 };
+    static int32_t state[32]; /* as large as libc's own */
+    initstate((unsigned)random_key(seed_key, seed), (char *)state,
+              sizeof(state));
+}
+
+void srand(unsigned seed)
+{
+    srandom(seed);
+}
+
+void srand48(long seed)
+{
+    uint64_t mixed = random_key(seed_key, (uint64_t)seed);
+    unsigned short state[3];
+    memcpy(state, &mixed, sizeof(state));
+    seed48(state);
+}
+
+/* Leave the frames for the launcher. The process is about to die, so it may use
+ * what is not safe in a signal handler. */
+static void note_crash(int number)
+{
+    enum { FRAMES = 24 };
+    static atomic_bool has_crashed;
+    struct crash *crash = &cluster.gauges[cluster.me].crash;
     void *frames[FRAMES];
-    const char *file = NULL;
+    while (atomic_exchange(&has_crashed, true)) {
+        pause(); /* several clerks often make the same mistake at once */
+    }
     alarm(2); /* if the crash has left a lock of libc held */
     int count = backtrace(frames, FRAMES);
-    for (int i = 0, shown = 0; i < count && shown < SHOWN; i++) {
+    for (int i = 0; i < count && crash->count < CRASH_FRAMES_MAX; i++) {
         Dl_info info;
-        bool is_own = false;
-        for (size_t k = 0; k < loaded_count && !is_own; k++) {
-            is_own = dladdr(frames[i], &info) != 0 &&
-                     strcmp(info.dli_fname, file ? file : loaded[k]) == 0;
+        if (dladdr(frames[i], &info) == 0) {
+            continue;
         }
-        if (is_own && shown++ == 0) {
-            file = info.dli_fname;
-            dprintf(STDERR_FILENO,
-                    "While the cluster runs, this shows where it "
-                    "crashed:\naddr2line -fpse %s",
-                    file);
+        if (crash->count == 0) {
+            crash->in_service =
+                strcmp(info.dli_fname, cluster.service_path) == 0;
         }
-        if (is_own) {
+        if (strcmp(info.dli_fname, crash->in_service
+                                       ? cluster.service_path
+                                       : cluster.raft_path) == 0) {
             /* All but the faulting frame hold the address after a call. */
-            dprintf(STDERR_FILENO, " %#tx",
-                    (char *)frames[i] - (char *)info.dli_fbase - (i > 2));
+            crash->offsets[crash->count++] =
+                (char *)frames[i] - (char *)info.dli_fbase - (i > 2);
         }
     }
-    dprintf(STDERR_FILENO, "%s", file ? "\n" : "");
+    signal(number, SIG_DFL);
     raise(number);
 }
 
-static void watch_crashes(const char *path)
+static void watch_crashes(void)
 {
     static const int fatal[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
-    struct sigaction action = {.sa_handler = tell_crash,
-                               .sa_flags = SA_RESETHAND};
-    LAB_ASSERT(loaded_count < sizeof(loaded) / sizeof(loaded[0]));
-    loaded[loaded_count++] = path;
+    struct sigaction action = {.sa_handler = note_crash};
     backtrace(&(void *){NULL}, 1); /* the first call loads the unwinder */
     for (size_t i = 0; i < sizeof(fatal) / sizeof(fatal[0]); i++) {
         sigaction(fatal[i], &action, NULL);
@@ -75,12 +95,12 @@ static void watch_crashes(const char *path)
 /* RTLD_LOCAL, because a Raft and a service may use the same names. */
 void *plugin_load(const char *path)
 {
-    /* Solutions rely on the tester to give each server other numbers. */
-    srand((unsigned)fresh_number());
-    srand48((long)fresh_number());
+    seed_key = fresh_number();
+    srandom(0);
+    srand48(0);
     /* Only large atomic objects need it; if so, the next call will say that. */
     (void)dlopen("libatomic.so.1", RTLD_NOW | RTLD_GLOBAL);
-    watch_crashes(path);
+    watch_crashes();
     void *plugin = dlopen(path, RTLD_NOW | RTLD_LOCAL);
     if (!plugin) {
         give_up("cannot load the solution: %s", dlerror());

@@ -151,8 +151,7 @@ expect 0 '^int mine;$' cat "$scratch/mine.c"
 # A crash leads to its line, and a Raft that elects nobody to a hint.
 sed 's|^    restore(rf);|& *(volatile int *)0 = 1;|' tests/plugins/compact/raft.c >"$scratch/crashes.c"
 start_anew --servers 1 --impl "$scratch/crashes.c"
-says '^    addr2line '
-expect 0 "^raft_make at crashes.c:$(grep -n 'volatile int' "$scratch/crashes.c" | cut -d: -f1)" sh -c "$(grep '^    addr2line ' "$said")"
+says "^raft_make at crashes.c:$(grep -n 'volatile int' "$scratch/crashes.c" | cut -d: -f1)"
 says '^No server has become leader'
 stop
 

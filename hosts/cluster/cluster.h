@@ -10,7 +10,7 @@
  *     launcher   main.c, folder.c, children.c, console.c
  *     front      front.c, resp.c, session.c, queue.c, clerks.c, history.c
  *     server     server.c, apply.c, persister.c, journal_*.c
- *     both       plugin.c, cxx.c, calls.c, frame.c, sockets.c */
+ *     both       plugin.c, cxx.c, threads.c, calls.c, frame.c, sockets.c */
 #ifndef HOSTS_CLUSTER_CLUSTER_H
 #define HOSTS_CLUSTER_CLUSTER_H
 
@@ -65,6 +65,9 @@ void *plugin_load(const char *path);
 void *plugin_symbol(void *plugin, const char *name);
 #define PLUGIN_FIND(plugin, name)                                              \
     ((__typeof__(&(name)))plugin_symbol((plugin), #name))
+
+/* From now on, each pthread_create() makes a new thread. Any thread. */
+void threads_stop_reuse(void);
 
 /* 64 bits from the kernel. */
 uint64_t fresh_number(void);

@@ -105,6 +105,11 @@ void *plugin_load(const char *path)
     if (!plugin) {
         give_up("cannot load the solution: %s", dlerror());
     }
+    size_t tls_module; /* 0 without thread-local variables */
+    if (dlinfo(plugin, RTLD_DI_TLS_MODID, &tls_module) != 0 ||
+        tls_module != 0) {
+        threads_stop_reuse();
+    }
     return plugin;
 }
 

@@ -1,12 +1,14 @@
 /* fuzz_cluster_wire.c - libFuzzer target: what a cluster reads from sockets.
  * Layer: tests. The readers of frames and of Redis's requests must find the
- * same, however the bytes are divided among reads. */
+ * same, however the bytes are divided among reads. Each request gets one reply,
+ * and none reaches a clerk without the secret or within a transaction. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "base/random.h"
 #include "hosts/cluster/frame.h"
-#include "hosts/cluster/resp.h"
+#include "hosts/cluster/session.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -50,6 +52,47 @@ static void read_frames(struct bytes input, size_t step)
     bytes_free(&wire);
 }
 
+static bool saw_secret;
+
+static bool is_secret(struct bytes offered)
+{
+    bool matches = bytes_equal(offered, bytes_of_text("pw"));
+    saw_secret |= matches;
+    return matches;
+}
+
+static void drop_one_reply(struct queue *replies)
+{
+    for (size_t left = 1; left > 0; left--) {
+        const char *line = (char *)replies->bytes.data;
+        LAB_ASSERT(line);
+        const char *end = memmem(line, replies->bytes.size, "\r\n", 2);
+        LAB_ASSERT(end && strchr("+-:$=*%", line[0]));
+        size_t number = strchr("+-", line[0]) ? 0 : strtoul(line + 1, NULL, 10);
+        left += line[0] == '*' ? number : line[0] == '%' ? 2 * number : 0;
+        end += strchr("$=", line[0]) ? number + 2 : 0;
+        LAB_ASSERT(memcmp(end, "\r\n", 2) == 0);
+        queue_drop(replies, end + 2 - line);
+    }
+}
+
+static void obey(struct session *session, const struct request *request)
+{
+    struct session before = *session;
+    struct operation operation = session_obey(session, request);
+    if (operation.kind != OP_NONE) {
+        LAB_ASSERT(saw_secret && !before.in_transaction);
+        session_finish(session, &operation);
+    }
+    if (session->replies.bytes.data[0] == '-') {
+        LAB_ASSERT(session->is_trusted == before.is_trusted);
+        LAB_ASSERT(session->speaks_resp3 == before.speaks_resp3);
+    }
+    drop_one_reply(&session->replies);
+    LAB_ASSERT(session->replies.bytes.size == 0);
+    session->has_quit = false;
+}
+
 /* Return a hash of the requests up to the first error. */
 static uint64_t read_requests(struct stream stream)
 {
@@ -57,13 +100,17 @@ static uint64_t read_requests(struct stream stream)
     struct request request;
     struct resp *resp = resp_new();
     enum resp_result result = RESP_MORE;
+    struct session session = {.is_secret = is_secret};
+    saw_secret = false;
     LAB_ASSERT(resp);
     while (result == RESP_MORE && stream.rest.size > 0) {
         struct bytes piece = next_piece(&stream, SIZE_MAX);
         while ((result = resp_read(resp, &piece, &request)) == RESP_REQUEST) {
             LAB_ASSERT(request.count > 0);
+            obey(&session, &request);
             hash = random_key(hash, request.count);
-            for (size_t i = 0; i < request.count && i < 3; i++) {
+            for (size_t i = 0; i < request.count && i < REQUEST_WORDS_KEPT;
+                 i++) {
                 for (size_t at = 0; at < request.words[i].size; at++) {
                     hash = random_key(hash + i, request.words[i].data[at]);
                 }

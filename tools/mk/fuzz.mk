@@ -58,7 +58,7 @@ build/fuzz/fuzz_journal: $(call fuzzed,$(patsubst %,tester/util/%.c,clean_text c
 build/fuzz/fuzz_journal: FUZZ_LIBS := -ljansson
 
 build/fuzz/fuzz_cluster_journal: $(call fuzzed,hosts/cluster/journal_format.c)
-build/fuzz/fuzz_cluster_wire: $(call fuzzed,hosts/cluster/frame.c hosts/cluster/resp.c)
+build/fuzz/fuzz_cluster_wire: $(call fuzzed,$(patsubst %,hosts/cluster/%.c,frame queue resp session))
 build/fuzz/fuzz_cluster_wire: FUZZ_LIBS = $(HIREDIS_LIBS)
 
 build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: hosts/cluster tester/cli/cmd_cluster.c tools/mk/cluster.mk tools/hiredis.sh
-# covers: tests/e2e/watched_disk.c tests/support/cluster_doors.py
+# covers: tests/e2e/watched_disk.c tests/e2e/cluster_threads.c tests/support/cluster_*.py
+# covers: tests/support/redis_clients
 # needs: raftcore-queued.so mutants/kv/13-*.so
-# thorough-needs: mutants/kv/26-*.so lib kit build/share/man build/share/completion
+# thorough-needs: mutants/kv/26-*.so lib kit build/share/man build/share/completion deps-npm
 #
-# raftlab cluster, driven by the real redis-cli. Each step waits for an event, and each
+# raftlab cluster, driven by real Redis clients. Each step waits for an event, and each
 # load has a fixed number of operations, so the machine's speed decides nothing.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -131,6 +132,7 @@ survives() {
     start --history "$history" "$@"
     printf 'get %s\n' k0 k1 k2 k3 KEY large | redis >/dev/null
     stop
+    expect 1 '^0$' grep -c 'may lack' "$said"
     # Seven loads were finished. Only those operations are open that the SIGKILL met.
     fact 'all but four operations have returned' \
         $(($(events ok) < 7 * 60 || $(events invoke) - $(events ok) > 4))
@@ -200,6 +202,25 @@ expect 1 ':0$' grep -acFf "$dir/secret" "/proc/$job/cmdline" "/proc/$job/environ
 for check in loopback peers frames requests; do
     holds "its doors: $check" doors $check
 done
+front() { python3 tests/support/cluster_front.py "$(pgrep -P "$job" -x front)" "$dir" "${client##* }" "$@"; }
+for check in hello multi pipeline half_closed large unread; do
+    holds "its front: $check" front $check
+done
+
+# A client that is missing fails these checks.
+pipe() { printf 'SET piped %s\r\n' {1..100} | redis --pipe --pipe-timeout 0; }
+expect 0 '^errors: 0, replies: 100$' pipe
+reads piped '"100"'
+expect 0 'use pipeline\(transaction=False\)' \
+    timeout 600 /usr/bin/python3 tests/support/redis_clients/client.py "$port" "$dir/secret"
+if thorough; then
+    holds "npm's clients are installed" \
+        npm install --prefix "$scratch/npm" --ignore-scripts --no-audit redis@6.4.0 ioredis@6.2.0
+    for library in redis ioredis; do
+        NODE_PATH=$scratch/npm/node_modules expect 0 'has no transactions' \
+            timeout 600 node tests/support/redis_clients/client.js $library "$port" "$dir/secret"
+    done
+fi
 rejects 'another cluster is running in' cluster --dir "$dir"
 reads a '"12"'
 
@@ -208,8 +229,11 @@ fact 'wrong servers are refused' $(($(grep -c 'takes numbers from 0 to 0' "$said
 if thorough; then
     wait "$silence"
     fact 'those who present no secret are dropped' $? "$(<"$scratch/silence")"
-    holds 'its doors: clients and connections' doors clients connections
+    holds 'its doors: strangers and connections' doors strangers connections
+    obeys 'restart 0'
 fi
+holds 'its front: strangers' front strangers
+holds 'its front: full' front full
 kill -KILL "$(pids)"
 says '^Server 0 died of signal 9'
 stop
@@ -229,6 +253,84 @@ says 'warning: .* has been used before'
 kill "$job" && wait "$job"
 fact 'without input, it runs until it is signalled' $?
 job=
+
+# ---- A student's solution ----------------------------------------------------------
+
+tests/stages/cut.sh kvraft 3B >"$scratch/kv.c"
+
+sed 's|^    struct request request = {.kind = APPEND,|*(volatile int *)0 = 1; &|' "$scratch/kv.c" >"$scratch/clerk.c"
+start_anew --servers 1 --impl "$scratch/clerk.c"
+obeys 'kill 0'
+front departed >"$scratch/departed" 2>&1 &
+waiting=$!
+eventually test -s "$scratch/departed"
+obeys 'restart 0'
+wait $waiting
+fact 'without a majority, departed clients free their places' $? "$(<"$scratch/departed")"
+redis append a 1 >/dev/null 2>&1
+wait "$job"
+fact "a clerk's crash ends the cluster with status 1" $(($? != 1))
+job=
+expect 0 "^clerk_append at clerk.c:$(grep -n 'volatile int' "$scratch/clerk.c" | cut -d: -f1)" cat "$said"
+
+draws='srand(1); lab_log("draw", "%d", rand()); srandom(2); lab_log("draw", "%ld", random());'
+draws+=' srand48(3); lab_log("draw", "%ld", lrand48());'
+sed "s|^    restore(rf);|& $draws|" tests/plugins/compact/raft.c >"$scratch/draws.c"
+start_anew --log draw --impl "$scratch/draws.c"
+draws() { cat "$dir"/server-?.log | awk '{ print $NF }'; }
+all_have_drawn() { [ "$(draws | wc -l)" = 9 ]; }
+eventually all_have_drawn
+fact 'servers draw different numbers from the same seed' $(($(draws | sort -u | wc -l) != 9)) "$(draws)"
+stop
+
+read -ra flags < <("$lab" flags)
+cc "${flags[@]}" -w -Dclerk_get=usual_get -c -o "$scratch/kv.o" "$scratch/kv.c"
+for case in NONE:reused VARIABLE:fresh KEY:fresh TSS:fresh; do
+    cc "${flags[@]}" -o "$scratch/threads.so" "-D${case%:*}" tests/e2e/cluster_threads.c "$scratch/kv.o"
+    start_anew --servers 1 --impl "$scratch/threads.so"
+    reads "${case%:*}" "\"${case#*:}\""
+    stop
+done
+
+# ---- What a start finds in the folder ------------------------------------------------
+
+# warns <how often> <options...>: one start, with a write.
+warns() {
+    start --servers 1 "${@:2}"
+    redis set x "$((round += 1))" >/dev/null
+    stop
+    fact "$1 warnings with '${*:2}'" $(($(grep -c 'warning: .* may lack' "$said") != $1)) "$(<"$said")"
+}
+rm -rf "$dir" "$history"
+warns 0 --history "$history"
+cp "$history" "$scratch/older"
+warns 0 --history "$history"
+for other in older before; do
+    cp -R "$dir" "$dir.$other"
+    dir=$dir.$other warns 2 --history "$scratch/$other"
+done
+warns 0
+warns 2 --history "$history"
+warns 2 --history "$history"
+
+start_anew --servers 1
+{ printf MARK && head -c 1100 /dev/zero && printf END; } | redis -x set x >/dev/null
+stop
+journal=$dir/server-0.journal
+mark=$(grep -abo MARK "$journal" | cut -d: -f1)
+printf L | dd of="$journal" bs=1 seek="$mark" conv=notrunc status=none
+rejects 'server-0.journal is damaged' cluster --dir "$dir"
+truncate -s "$mark" "$journal"
+cp "$journal" "$scratch/torn"
+start
+holds 'a start reports a torn record' has_said 'warning: .*server-0.journal ends with an incomplete'
+obeys 'kill 0'
+cp "$scratch/torn" "$journal"
+obeys 'restart 0'
+holds 'and so does a restart' has_said 'warning: .*server-0.journal ends with an incomplete'
+stop
+rm "$journal" "$dir"/*.log
+rejects 'server-0.journal is missing' cluster --dir "$dir" --servers 1
 
 # ---- The disk -------------------------------------------------------------------
 

@@ -61,30 +61,26 @@ def frames() -> None:
 def requests() -> None:
     for data in (b"*2147483647\r\n", b"*1\r\n*1\r\n", b"*1\r\n:1\r\n", b'SET a "b"\r\n'):
         assert answer(FRONT, data).startswith(b"-ERR Protocol error"), data
-    assert b"exceeds 1 MiB" in answer(FRONT, b"*1\r\n$9999999\r\n" + b"x" * (1 << 20))
+    assert answer(FRONT, b"*1\r\n$99999\r\n" + b"x" * (16 << 10)).startswith(b"-NOAUTH")
 
 
-def clients() -> None:
-    held = []
-    while len(held) < 256:  # earlier clients may still be leaving
-        connection = send(FRONT, b"AUTH " + SECRET + b"\r\n")
-        try:
-            held += [connection] if connection.recv(200) == b"+OK\r\n" else []
-        except ConnectionError:
-            pass
-    assert answer(FRONT, b"") == b"-ERR max number of clients reached\r\n"
+def strangers() -> None:
+    held = [send(SERVER, b"") for _ in range(2100)]
+    assert answer(SERVER, SECRET + FRAME)
+    assert held[0].recv(1) == b""  # by now the server has accepted some
+    assert answer(SERVER, SECRET + FRAME)
 
 
 def connections() -> None:
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     held = [send(SERVER, SECRET) for _ in range(2048)]
     assert held and not answer(SERVER, SECRET + FRAME)
 
 
 def silence() -> None:
-    for connection in [send(port, b"*") for port in (SERVER, FRONT)]:
+    for connection in [send(SERVER, b""), send(FRONT, b"*")]:
         assert connection.recv(1) == b""
 
 
+resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 for check in sys.argv[4:]:
     globals()[check]()

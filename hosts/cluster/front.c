@@ -106,13 +106,16 @@ static void admit(struct client *client, size_t kept)
 
 static void limit_replies(void)
 {
-    struct client *client, *worst = clients;
-    size_t total = 0;
-    DL_FOREACH (clients, client) {
-        total += unsent(client);
-        worst = unsent(client) > unsent(worst) ? client : worst;
-    }
-    if (total > REPLIES_BYTES_MAX) {
+    for (;;) {
+        struct client *client, *worst = clients;
+        size_t total = 0;
+        DL_FOREACH (clients, client) {
+            total += unsent(client);
+            worst = unsent(client) > unsent(worst) ? client : worst;
+        }
+        if (total <= REPLIES_BYTES_MAX) {
+            return;
+        }
         fprintf(stderr,
                 "more than %d MiB of replies were unread, so the client with "
                 "the most was disconnected\n",

@@ -18,6 +18,9 @@ enum {
     /* A dead one fails them at once, and a Raft may retry without a pause. */
     FAILURE_MS = 20,
     CONNECTIONS_MAX = 2048,
+    /* Without a majority, the service's handlers pile up. They must leave room
+     * for the calls of Raft, which alone can release them. */
+    HANDLERS_MAX = CONNECTIONS_MAX / 2,
 };
 
 static size_t pull(void *fd, void *to, size_t most)
@@ -144,8 +147,11 @@ static bool answer(int fd, const struct frame *request)
         }
         for (size_t i = 0; service->methods[i]; i++) {
             if (strcmp(name + length, service->methods[i]->name) == 0) {
-                return handle(fd, service->methods[i], service->receiver,
-                              request->body);
+                bool ok = ++service->running <= HANDLERS_MAX &&
+                          handle(fd, service->methods[i], service->receiver,
+                                 request->body);
+                service->running--;
+                return ok;
             }
         }
     }

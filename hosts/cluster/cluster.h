@@ -82,6 +82,7 @@ struct service {
     const char *prefix;
     const struct labrpc_method *const *methods;
     void *_Atomic receiver;
+    atomic_int running; /* handlers */
 };
 
 /* Answer calls to these services, whose list ends with a NULL prefix. */

@@ -177,7 +177,7 @@ done
 dir="$scratch/it's my data"
 start_anew --servers 1
 port=${client##* }
-doors() { python3 tests/support/cluster_doors.py "$job" "$dir" "$port" "$@"; }
+doors() { python3 tests/support/cluster_doors.py "$job" "$dir" "${client##* }" "$@"; }
 if thorough; then
     doors silence >"$scratch/silence" 2>&1 &
     silence=$!
@@ -438,6 +438,12 @@ survives --impl build/plain/raftcore-queued.so
 shows 0 ': linearizable$' lincheck "$history"
 survives --impl build/plain/mutants/kv/26-*.so
 shows 1 'not-linearizable' lincheck --quiet "$history"
+
+sed '/^struct raft_start raft_start(/ { n; s/{/{ nanosleep(\&(struct timespec){9999, 0}, NULL);/ }' \
+    tests/plugins/compact/raft.c >"$scratch/stuck.c"
+start_anew --servers 1 --impl "$scratch/stuck.c"
+holds "the service's handlers leave room for Raft's" doors handlers
+stop
 
 serves() {
     expect 0 '^OK$' redis append greeting hello

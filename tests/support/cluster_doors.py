@@ -4,6 +4,7 @@ Usage: cluster_doors.py LAUNCHER_PID FOLDER FRONT_PORT CHECK...
 """
 import os
 import resource
+import select
 import socket
 import struct
 import sys
@@ -74,6 +75,16 @@ def strangers() -> None:
 def connections() -> None:
     held = [send(SERVER, SECRET) for _ in range(2048)]
     assert held and not answer(SERVER, SECRET + FRAME)
+
+
+def handlers() -> None:
+    """The server's raft_start() never returns."""
+    held, closed = [send(SERVER, SECRET + FRAME) for _ in range(1025)], select.poll()
+    for connection in held:
+        closed.register(connection, select.POLLIN)
+    assert len(closed.poll(600_000)) == 1
+    vote = b"\x0a\x10Raft.RequestVote"
+    assert answer(SERVER, SECRET + struct.pack("<I", len(vote)) + vote)
 
 
 def silence() -> None:

@@ -2,7 +2,6 @@
  * Layer: hosts/cluster. See launcher.h. */
 #include <errno.h>
 #include <fcntl.h>
-#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -32,10 +31,6 @@ static _Noreturn void become(int index, const char *name, int output,
         give_up("cannot start %s: %s", name, strerror(errno));
     }
     prctl(PR_SET_NAME, name);
-    /* A woken thread would preempt its waker, only to wait for the mutex that
-     * the waker still holds. Without this policy, the cluster is merely slower.
-     */
-    (void)sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
     setvbuf(stdout, buffer, _IOLBF, sizeof(buffer));
     if (index == cluster.count) {
         front_main();

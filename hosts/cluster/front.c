@@ -3,6 +3,7 @@
  * A client has one operation at a time, so a pipeline takes effect in order. */
 #include <errno.h>
 #include <poll.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -312,6 +313,10 @@ static void await_events(struct pollfd *watched)
 
 void front_main(void)
 {
+    /* A woken thread would preempt its waker, only to wait for a mutex that the
+     * waker still holds. Without this policy, the front is merely slower. The
+     * servers go without it, because on a busy machine it delays each sync. */
+    (void)sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
     struct pollfd watched[FIRST_CLIENT + CLIENTS_MAX + STRANGERS_MAX] = {
         [CLERKS] = {clerks_open(), POLLIN, 0},
         [TCP] = {cluster.listeners[cluster.me], POLLIN, 0},

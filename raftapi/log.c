@@ -49,6 +49,11 @@ bool lab_log_lists(const char *topics, const char *topic)
     return false;
 }
 
+bool lab_log_shows(const char *topic)
+{
+    return selection.write && lab_log_lists(selection.topics, topic);
+}
+
 void lab_log(const char *topic, const char *format, ...)
 {
     if (!selection.write) {

@@ -52,6 +52,9 @@ void lab_log_select(const char *topics,
 /* Is the topic in such a list? */
 bool lab_log_lists(const char *topics, const char *topic);
 
+/* Would lab_log() write a line of this topic? */
+bool lab_log_shows(const char *topic);
+
 /* ---- state.c: reports of state -------------------------------------------*/
 
 struct lab_state_report {

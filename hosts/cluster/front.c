@@ -168,7 +168,7 @@ static void parse_request(struct client *client)
         session_quit(session, "-ERR Protocol error: the request exceeds 1 MiB");
     } else if (result == RESP_MALFORMED) {
         session_quit(session, "-ERR Protocol error: expected an array of at "
-                              "most 1024 strings");
+                              "most 1024 strings, or a line without quotes");
     } else if (result == RESP_REQUEST) {
         client->operation = session_obey(session, &request);
         if (session->is_trusted && client->standing == STRANGER) {

@@ -237,6 +237,9 @@ struct operation session_obey(struct session *session,
     } else if (!command) {
         say(session,
             "-ERR unknown command; this store has GET, SET, APPEND and PING");
+    } else if (command->operation == OP_PUT && request->count > command->most) {
+        say(session, "-ERR wrong number of arguments: this store's SET has no "
+                     "options, such as EX or NX");
     } else if (request->count < command->least ||
                request->count > command->most) {
         char line[80];

@@ -190,7 +190,7 @@ printf 'x\0\r\ny' | redis -x set bytes >/dev/null
 reads bytes '"x\\x00\\r\\ny"'
 expect 0 '^PONG$' redis ping
 expect 0 '^ERR unknown command' redis del a
-expect 0 "^ERR wrong number of arguments for 'set'" redis set a 1 EX 5
+expect 0 "^ERR wrong number of arguments: .* no options" redis set a 1 EX 5
 expect 0 '^"GET","[0-9]' redis-benchmark -s "$dir/socket" -t ping,set,get -n 40 -c 4 -P 2 --csv
 has '^"PING_INLINE","[0-9]'
 expect 0 '^NOAUTH' env -u REDISCLI_AUTH redis-cli -h 127.0.0.1 -p "$port" get a

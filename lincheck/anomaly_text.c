@@ -155,7 +155,7 @@ void anomaly_print(FILE *to, const struct lin_history *history,
         txn_print_wrapped(to, 2, line);
         return;
     }
-    fputs("  no serial order exists, because these dependencies form a "
+    fputs("  not strictly serializable, because these dependencies form a "
           "cycle:\n",
           to);
     for (size_t i = 0; i < anomaly->length; i++) {

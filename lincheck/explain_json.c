@@ -10,6 +10,7 @@
 #include "lincheck/explain.h"
 #include "lincheck/list.h"
 #include "lincheck/model.h"
+#include "lincheck/txn_text.h"
 #include "lincheck/types.h"
 
 static json_t *number(uint64_t value)
@@ -239,6 +240,13 @@ static json_t *operations(const struct diagnosis *diagnosis)
             diagnosis->position[i] > 0) {
             json_t *object = op_json(history, op);
             json_object_set_new(object, "id", number(i));
+            if (history->model == &lin_registers) {
+                char text[1024];
+                txn_put_steps(&(struct text){text, text + sizeof(text)},
+                              history, op);
+                json_object_set_new(object, "text",
+                                    bytes_json(bytes_of_text(text)));
+            }
             json_array_append_new(array, object);
         }
     }

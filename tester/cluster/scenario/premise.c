@@ -69,6 +69,15 @@ void premise_make(struct cluster *c, struct call_state *made)
         set_writes(c, i, DISK_OPEN);
         mend_server(c, i);
     }
+    /* Convergence needs all servers, so there is nothing to wait for. */
+    if (role_is_own(c->lab->test->service)) {
+        for (int i = 0; i < server_count(c); i++) {
+            if (!is_running(c, i)) {
+                cluster_restart(c, i);
+            }
+        }
+        cluster_connect_all(c);
+    }
     sleep_ns(drain + (disturbance_ends() > sim_now()
                           ? disturbance_ends() - sim_now()
                           : 0));

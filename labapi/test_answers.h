@@ -1,5 +1,5 @@
-/* test_answers.h - demands that servers stay available, whatever their links
- * do. Layer: labapi; public to labs. The guide: docs/own-labs.md. test.h, which
+/* test_answers.h - demands that servers answer, whatever their links do.
+ * Layer: labapi; public to labs. The guide: docs/own-labs.md. test.h, which
  * this header includes, says how threads and errors work.
  *
  *     demand_answers(c, 50, answers_at_once);       in the test's .setup

@@ -42,8 +42,8 @@ struct set_element {
     test_convergence_begin(TEST_AT(c), noun, member, &rule_##invented_rule,    \
                            &rule_##lost_rule)
 
-/* The call adds an element. Use it both before the call and with its reply,
- * unless that is a refusal. */
+/* Before a call: it adds an element, and its reply will acknowledge that.
+ * Saying so again when the reply has come changes nothing. */
 #define record_element(c, id, content)                                         \
     test_record_update(TEST_AT(c), &(struct set_element){id, content}, 0)
 
@@ -66,6 +66,9 @@ struct set_element {
 #define record_amount(c, amount) test_record_update(TEST_AT(c), NULL, amount)
 #define record_sum(c, value)     test_record_sum(TEST_AT(c), value)
 
+/* For either: this reply does not acknowledge its update. */
+#define record_refusal(c) test_record_refusal(TEST_AT(c))
+
 /* ---- Agreement -----------------------------------------------------------*/
 
 /* In .setup: say how long the servers may take to agree, and by which rule they
@@ -74,9 +77,10 @@ struct set_element {
 #define converges_within(c, ms, read, rule)                                    \
     test_converges_within(TEST_AT(c), ms, read, &rule_##rule)
 
-/* End all faults and updates first. This repeats ask_each_server(c, read) until
- * those servers return the same, with each update that any server has
- * acknowledged or shown, or until that time is up. */
+/* End all faults and updates first, and a partition by connect_all(). This
+ * repeats ask_each_server(c, read) until those servers return the same, with
+ * each update that any server has acknowledged or shown, or until that time is
+ * up. */
 #define await_convergence(c) test_await_convergence(TEST_AT(c))
 
 /* ---- What these macros expand to. Use only the macros. -------------------*/
@@ -89,6 +93,7 @@ void test_record_update(struct cluster *c, const struct set_element *element,
                         int64_t amount);
 void test_record_elements(struct cluster *c, const struct set_element *elements,
                           size_t count);
+void test_record_refusal(struct cluster *c);
 void test_record_sum(struct cluster *c, int64_t value);
 void test_converges_within(struct cluster *c, int ms,
                            void (*read)(struct cluster *c, int server),

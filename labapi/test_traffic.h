@@ -4,9 +4,8 @@
  *
  *     set_link_latency(c, EVERY_SERVER, EVERY_SERVER, 100);
  *     ... 50 operations ...
- *     struct traffic_sent sent = traffic_between(c, EVERY_SERVER,
- * EVERY_SERVER); report_figure(c, sent.requests / 50.0, "requests per
- * operation");
+ *     uint64_t bytes = traffic_between(c, SERVER(0), EVERY_SERVER).bytes;
+ *     report_figure(c, bytes / 50.0, "bytes from server 0 per operation");
  *
  * Calls between the test and a server are local, so no step here concerns them.
  * Only await_arrival() waits. */
@@ -15,7 +14,7 @@
 
 #include "labapi/test_more.h"
 
-/* Two further sets, beside those of SERVER(). */
+/* Two further sets, beside those of SERVER(). No step takes an empty one. */
 #define EVERY_SERVER 0x7fffffffU
 #define EVERY_CLERK  0x80000000U
 

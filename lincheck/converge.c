@@ -117,11 +117,16 @@ bool converge_update(struct convergence *history, struct converge_call call,
         history->magnitude += llabs(is.amount);
         update = add(history, call, is);
     }
-    if (call.returned > 0) {
-        note_holder(update, call, true);
-    }
     return update->is.amount == is.amount &&
            bytes_equal(update->is.content, is.content);
+}
+
+void converge_acknowledge(struct convergence *history,
+                          struct converge_call call, uint64_t id)
+{
+    struct update *update = find(history, id);
+    LAB_ASSERT(update && call.returned > 0);
+    note_holder(update, call, true);
 }
 
 /* ---- What a read must have -----------------------------------------------*/

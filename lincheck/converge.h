@@ -44,17 +44,21 @@ struct converge_finding {
 
     bool has_update; /* the rest is set; a wrong sum need not point to one */
     struct converge_update update; /* its content is borrowed */
-    struct converge_call origin;   /* its first call, as far as it is known */
+    struct converge_call origin;   /* its first call */
     size_t lacked_count;           /* updates, with this one */
     int witness;                   /* who has acknowledged or shown it, */
     uint64_t witnessed;            /* and when */
     bool was_acknowledged;
 };
 
-/* Record an update when it is called, and again if it is acknowledged. False:
- * its id had another content, or the absolute amounts reach 2^63. */
+/* Record an update when it is called. False: its id had another content, or the
+ * absolute amounts reach 2^63. */
 bool converge_update(struct convergence *history, struct converge_call call,
                      struct converge_update update);
+
+/* The call of such an update has returned. */
+void converge_acknowledge(struct convergence *history,
+                          struct converge_call call, uint64_t id);
 
 /* Record and check a read that has returned. After a finding other than
  * CONVERGE_FINE, record no more. */

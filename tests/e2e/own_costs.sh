@@ -21,7 +21,7 @@ sed -i 's|"\.\./relay.h"|"labs/relay/relay.h"|' cs/labs/relay/*/*.c
 echo '#include "labs/relay/relay.h"' | tee cs/labs/relay/README.md >cs/labs/relay/relay.c
 sed 's/"sample"/"right"/g' "$root/course/new-lab/rubric.json" >cs/labs/relay/rubric.json
 echo '{"format": "raftlab-course/1", "labs": {"relay": {}}}' >cs/course.json
-shows 0 '^80 passed, 0 failed' test right --course cs --seeds 20 --policy mixed --judge --report right.json
+shows 0 '^100 passed, 0 failed' test right --course cs --seeds 20 --policy mixed --judge --report right.json
 has '^ +12.5 eighths$'
 json_has right.json '[.tests[].figures | values] == [{eighths: 12.5}]'
 shows 0 '^5 passed, 0 failed' test stalled --course cs --seeds 5 --policy stall --judge
@@ -34,6 +34,10 @@ shows 1 '^deadlock ' test stuck --course cs --no-diagnosis
 has 'the deadline is 0, but must be from 1 to 100000'
 has 'this step belongs in a TEST_WATCH'
 has 'records the read of each'
+has 'record an update before its call'
+has 'call connect_all\(\) before'
+has 'this step takes sets'
+shows 1 'a sum that lacks the amount 1, which it acknowledged' test TestForgets --course cs --no-diagnosis
 shows 0 '^pass ' replay TestArrival --seed 1 --course cs --tape run.tape
 shows 0 'the same run as on the tape' replay run.tape --course cs
 
@@ -42,6 +46,8 @@ echo '{"format": "raftlab-scenario/1", "like": "TestDenseRaft", "then_ms": 5000,
     {"do": "latency", "senders": [0, 1, 2], "receivers": [0, 1, 2], "ms": 10000}]}' >slow.json
 shows 0 '^1 passed' run slow.json --seeds 1 --report slow.out
 json_has slow.out '.tests[0].runs[0] | .leaders == 0 and .terms > 1'
+sed -i 's/\[0, 1, 2\]/[]/' slow.json
+rejects 'each need a server' run slow.json
 
 # With the race detector, a search of a long log takes virtual time, but is neither late nor a busy wait.
 cp -R "$root/course/labs/gossip/solution" repair
@@ -66,6 +72,12 @@ on 06 'confirmed = g->log.all_count' why TestGossipConcurrent --seconds 3600
 on 18 '\*share = state->of\[i\]' why TestCounterLate --seconds 3600
 on 05 'also found: mutex held over a call' why TestGossipSlowPeers --seconds 3600
 on 13 'LIST_COPY\(rumour, news.all, g->log.all, 0, end\)' why TestGossipOnlyNews --seconds 3600
+
+# The faults end when the step says so, which is before the first call of the cut-off server.
+echo '{"format": "raftlab-scenario/1", "lab": "gossip", "like": "TestGossipLossy", "steps": [
+    {"do": "disconnect", "server": 1}, {"do": "pause", "server": 1},
+    {"do": "call", "server": 1, "method": "Broadcast"}, {"do": "demand", "what": "convergence", "after_ms": 100}]}' >ends.json
+shows 0 '^1 passed' run ends.json --seeds 1 --impl m07
 
 COLUMNS=80 on 20 '^ +servers 0 to 24: up$' test TestCounterTwentyFive
 blamed=$(sed -n 's/^  nothing forgotten: \(server [0-9]*\) .*/\1/p' "$out")

@@ -128,7 +128,9 @@ struct own_call {
     sim_ns called, returned; /* 0: not yet */
     uint64_t life, timer;    /* for the deadline, */
     sim_ns ran;              /* like the server's running time at the call */
-    bool is_late;
+    bool is_late, is_refused;
+    uint64_t *updates; /* their ids, for labapi/test_convergence.h; owned */
+    size_t update_count;
 };
 bool own_call(struct cluster *c, struct deadline deadline, int server,
               const struct test_rpc *rpc, const void *args, void *reply);
@@ -136,6 +138,9 @@ bool own_call(struct cluster *c, struct deadline deadline, int server,
 /* Around its RPC. The run fails if the call misses its deadline. */
 void own_deadline_begin(struct own_call *call);
 void own_deadline_end(struct own_call *call);
+
+/* After its last watch: a reply acknowledges its updates. It frees them. */
+void own_end_updates(struct own_call *call);
 
 /* Repeat a call_server() of a tape, unless the lab has no such call. */
 void own_repeat_call(struct cluster *c, int server, const char *method,

@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/subject.h"
 #include "tester/cluster/harness/test_thread.h"
+#include "tester/util/append.h"
 
 static struct {
     struct convergence *is;
@@ -54,6 +55,13 @@ static _Noreturn void fail(struct cluster *c, const struct test_rule *rule,
     own_fail(c, rule, sentence);
 }
 
+/* A call may begin at time 0, which stands for no time in a history. */
+static struct converge_call times_of(const struct own_call *call)
+{
+    return (struct converge_call){call->server, call->called + 1,
+                                  call->returned + (call->returned > 0)};
+}
+
 static struct converge_call watched(struct cluster *c, bool of_set, bool reads)
 {
     if (!history.is || of_set != (history.member != NULL)) {
@@ -64,10 +72,7 @@ static struct converge_call watched(struct cluster *c, bool of_set, bool reads)
         own_mistake(c, "this step belongs in a TEST_WATCH()%s",
                     reads ? ", where the reply is not NULL" : "");
     }
-    /* A call may begin at time 0, which stands for no time in a history. */
-    const struct own_call *call = c->watched;
-    return (struct converge_call){call->server, call->called + 1,
-                                  call->returned + (call->returned > 0)};
+    return times_of(c->watched);
 }
 
 void test_record_update(struct cluster *c, const struct set_element *element,
@@ -78,11 +83,31 @@ void test_record_update(struct cluster *c, const struct set_element *element,
     if (element) {
         update = (struct converge_update){element->id, element->content, 0};
     }
+    if (!call.returned) {
+        *APPEND_TO(c->watched->updates, c->watched->update_count) = update.id;
+    } else if (c->watched->update_count == 0) {
+        own_mistake(c, "record an update before its call, when reply is NULL");
+    }
     if (!converge_update(history.is, call, update)) {
         own_mistake(c, element ? "this id was added with another content"
                                : "a call has one amount, and all amounts must "
                                  "add up to less than 2^63");
     }
+}
+
+void test_record_refusal(struct cluster *c)
+{
+    watched(c, history.member != NULL, true);
+    c->watched->is_refused = true;
+}
+
+void own_end_updates(struct own_call *call)
+{
+    bool acknowledges = call->returned && !call->is_refused;
+    for (size_t i = 0; acknowledges && i < call->update_count; i++) {
+        converge_acknowledge(history.is, times_of(call), call->updates[i]);
+    }
+    free(call->updates);
 }
 
 static void check_read(struct cluster *c, struct converge_finding finding)
@@ -139,6 +164,12 @@ void test_await_convergence(struct cluster *c)
     sim_ns began = sim_now(), end = began + (sim_ns)history.most_ms * SIM_MS;
     if (!history.ask) {
         own_mistake(c, "call converges_within() first, in the test's .setup");
+    }
+    for (unsigned left = own_awake(c); left != 0; left &= left - 1) {
+        if (c->lab->partitioned ||
+            !lab_server(c->lab, __builtin_ctz(left))->connected) {
+            own_mistake(c, "call connect_all() before await_convergence()");
+        }
     }
     for (;;) {
         bool is_last = sim_now() >= end;

@@ -18,9 +18,17 @@ static struct labrpc_network *net_of(struct cluster *c)
     return c->lab->net;
 }
 
+static void check_sets(struct cluster *c, unsigned senders, unsigned receivers)
+{
+    if (senders == 0 || receivers == 0) {
+        own_mistake(c, "this step takes sets, so write SERVER(0) for server 0");
+    }
+}
+
 struct traffic_sent test_traffic(struct cluster *c, unsigned senders,
                                  unsigned receivers)
 {
+    check_sets(c, senders, receivers);
     c->lab->counted_at = sim_now();
     struct link_traffic sent = links_traffic(net_of(c), senders, receivers);
     return (struct traffic_sent){sent.requests, sent.replies, sent.bytes};
@@ -30,6 +38,7 @@ void test_set_latency(struct cluster *c, unsigned senders, unsigned receivers,
                       int ms)
 {
     unsigned all = ((UINT64_C(1) << c->lab->count) - 1) & EVERY_SERVER;
+    check_sets(c, senders & all, receivers & all);
     own_check_range(c, "the latency", ms, 0, LINK_MS_MOST);
     tell_step("link_latency", -1,
               ARGS(NUMBER("senders", senders & all),

@@ -32,7 +32,11 @@ static struct converge_call call_at(int server, bool returns)
 static void update(int server, bool returns, uint64_t id, int64_t amount)
 {
     struct converge_update is = {id, bytes_of_text("x"), amount};
-    ck_assert(converge_update(history, call_at(server, returns), is));
+    struct converge_call call = call_at(server, returns);
+    ck_assert(converge_update(history, call, is));
+    if (returns) {
+        converge_acknowledge(history, call, id);
+    }
 }
 
 /* Each digit is an id. */

@@ -145,6 +145,56 @@ RELAY_TEST(TestPausedForGood, "stuck")
     RUN(0, 0);
 }
 
+static enum { UNWATCHED, EARLY, REFUSED, LATE } recording;
+
+/* The server forgets each amount, since every read returns 0. */
+TEST_WATCH(Run)
+{
+    if (recording && args->locks > 0 &&
+        (reply != NULL) == (recording == LATE)) {
+        record_amount(c, args->locks);
+    } else if (recording == REFUSED && args->locks > 0) {
+        record_refusal(c);
+    } else if (recording && args->locks == 0 && reply) {
+        record_sum(c, 0);
+    }
+}
+
+static void add_and_read(struct cluster *c, int how)
+{
+    recording = how;
+    converging_counter(c, in_time, as_stated);
+    converges_within(c, 1000, ask, in_time);
+    RUN(0, .locks = 1);
+    await_convergence(c);
+}
+
+RELAY_TEST(TestRefused, "right")
+{
+    add_and_read(c, REFUSED);
+}
+
+RELAY_TEST(TestForgets, "wrong")
+{
+    add_and_read(c, EARLY);
+}
+
+RELAY_TEST(TestRecordsLate, "misused")
+{
+    add_and_read(c, LATE);
+}
+
+RELAY_TEST(TestStillCut, "misused")
+{
+    disconnect(c, 1);
+    add_and_read(c, REFUSED);
+}
+
+RELAY_TEST(TestNoSet, "misused")
+{
+    traffic_between(c, 0, 1);
+}
+
 RELAY_TEST(TestNoDeadline, "misused")
 {
     demand_answers(c, 0, in_time);

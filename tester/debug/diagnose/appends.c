@@ -88,7 +88,6 @@ void appends_catch_up(struct witness *w, int leader)
             check_append(w, &link->early);
             w->lapse.at = link->early.sent_at;
             move_lapse(w, &link->early_sending);
-            w->lapse.occasion[0] = '\0';
         }
         link->early.call = 0;
     }

@@ -30,22 +30,6 @@ void put_passage(struct text *text, const struct passage *p)
     }
 }
 
-void put_input(const struct witness *w, struct text *text, int server)
-{
-    const struct seen *seen = &w->servers[server];
-    const struct passage *input = &seen->input;
-    if (seen->input_kind == GOT_FAILURE) {
-        text_put(text, "a failed call to server %d with its ", input->to);
-    } else if (seen->input_kind == GOT_REPLY) {
-        text_put(text, "server %d's reply to its ", input->to);
-    } else if (input->from == server) {
-        text_put(text, "its own ");
-    } else {
-        text_put(text, "server %d's ", input->from);
-    }
-    put_passage(text, input);
-}
-
 static __attribute__((format(printf, 5, 0))) void
 make(const struct witness *w, struct claim *made, int server,
      const struct passage *answered, const char *format, va_list arguments)
@@ -63,12 +47,6 @@ make(const struct witness *w, struct claim *made, int server,
         made->moment.events = answered->delivery.events;
     } else if (w->with_sites) {
         sim_site_here(&made->site);
-    }
-    if (!answered && seen->input.call != 0 &&
-        w->now <= seen->input_at + SIM_MS) {
-        put_input(w,
-                  &(struct text){made->occasion, made->occasion + CLAIM_BYTES},
-                  server);
     }
 }
 
@@ -130,9 +108,6 @@ void move_lapse(struct witness *w, const struct sighting *to)
 {
     w->lapse.site = to->site;
     w->lapse.moment = to->moment;
-    if (w->servers[to->moment.server].input_at > to->moment.at) {
-        w->lapse.occasion[0] = '\0';
-    }
 }
 
 struct server_names place_of(const struct witness *w, uint64_t servers)

@@ -80,7 +80,6 @@ static void take_step(struct diagnosed *found, const struct claim *step)
     found->findings.server = step->server;
     snprintf(found->findings.step, sizeof(found->findings.step), "at %.3f s %s",
              seconds(step->at), step->text);
-    snprintf(found->occasion, sizeof(found->occasion), "%s", step->occasion);
 }
 
 static struct sim_site site_of(const struct witness *w,
@@ -278,6 +277,23 @@ struct noting {
     const struct witness *w;
     int crashed;
 };
+
+/* Add the last message that reached a server, which must have had one. */
+static void put_input(const struct witness *w, struct text *text, int server)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct passage *input = &seen->input;
+    if (seen->input_kind == GOT_FAILURE) {
+        text_put(text, "a failed call to server %d with its ", input->to);
+    } else if (seen->input_kind == GOT_REPLY) {
+        text_put(text, "server %d's reply to its ", input->to);
+    } else if (input->from == server) {
+        text_put(text, "its own ");
+    } else {
+        text_put(text, "server %d's ", input->from);
+    }
+    put_passage(text, input);
+}
 
 /* A fatal signal would leave no time for it later. */
 static void take_notes(void *context, const struct event *event)

@@ -243,7 +243,6 @@ static void take_findings(struct second_run *second,
     diagnosis->moment = found->moment;
     memcpy(diagnosis->handler, found->handler, sizeof(diagnosis->handler));
     second->found = *found;
-    memcpy(diagnosis->occasion, found->occasion, sizeof(diagnosis->occasion));
     memcpy(diagnosis->hints, found->hints, sizeof(diagnosis->hints));
     memcpy(diagnosis->script, found->script, sizeof(diagnosis->script));
     if (found->is_complete && second->inquiry.with_sites &&

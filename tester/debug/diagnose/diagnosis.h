@@ -14,8 +14,7 @@ struct recordable;
 struct diagnosis {
     struct findings findings;
     sim_ns at;              /* of the step, */
-    struct code_site place; /* its source lines, */
-    char occasion[320];     /* and the message that came just before it */
+    struct code_site place; /* and its source lines */
     struct moment moment;   /* of that place, or at which progress stopped */
     char handler[48];       /* the method, if that event is a call's arrival */
     char hints[1536];       /* lines: events that need not be mistakes */

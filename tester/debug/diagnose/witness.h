@@ -24,8 +24,7 @@ enum {
 
 /* A statement about one event. */
 struct claim {
-    char text[CLAIM_BYTES];     /* "": none */
-    char occasion[CLAIM_BYTES]; /* the message that the server had just got */
+    char text[CLAIM_BYTES]; /* "": none */
     sim_ns at;
     int server;
     struct moment moment;       /* at which its place was reached */
@@ -378,9 +377,6 @@ void move_lapse(struct witness *w, const struct sighting *to);
 
 /* Add "AppendEntries of term 2 (previous index 4, 1 entry)". */
 void put_passage(struct text *text, const struct passage *p);
-
-/* Add the last message that reached a server, which must have had one. */
-void put_input(const struct witness *w, struct text *text, int server);
 
 /* names_of() for servers of one group, but "group 2" for all of them, and
  * "server 7 of group 2" for some, if that group has shards. */

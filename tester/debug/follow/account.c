@@ -59,8 +59,9 @@ bool account_has(const struct account *account, uint32_t turn)
 
 /* ---- Phrases -------------------------------------------------------------*/
 
-/* A clerk's number would differ from both its id and the test's own number. */
-void put_host(struct text *to, const struct facts *facts, int host)
+/* Append "server 6", "its clerk" or "the test". A clerk's number would differ
+ * from both its id and the test's own number. */
+static void put_host(struct text *to, const struct facts *facts, int host)
 {
     const struct survey *survey = facts->survey;
     bool has_write =

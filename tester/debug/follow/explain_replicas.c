@@ -107,10 +107,8 @@ static struct difference *find_differences(const struct facts *facts)
             }
         }
         if (is_seen[life] && !is_other && marks.count * width < SUMS_MAX) {
-            if (!mark) {
-                mark = lab_xmalloc(sizeof(*mark) + width * sizeof(*own));
-                number_map_add(&marks, key, mark);
-            }
+            mark = number_map_get(&marks, key,
+                                  sizeof(*mark) + width * sizeof(*own));
             mark->point = *point;
             memcpy(mark->sums, own, width * sizeof(*own));
         }
@@ -208,6 +206,16 @@ static struct values values_of(const struct facts *facts, struct point point,
     return values;
 }
 
+static uint32_t count_digest(const struct facts *facts, struct values values,
+                             uint64_t digest)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < values.writes.count; i++) {
+        count += write_at(facts, values.writes.at[i])->digest == digest;
+    }
+    return count;
+}
+
 /* A write of `one` whose value occurs more often there than in `other`. */
 static uint32_t surplus_of(const struct facts *facts, struct values one,
                            struct values other)
@@ -215,30 +223,12 @@ static uint32_t surplus_of(const struct facts *facts, struct values one,
     enum { TRIED_MAX = 2000 };
     for (uint32_t i = 0; i < one.writes.count && i < TRIED_MAX; i++) {
         uint64_t digest = write_at(facts, one.writes.at[i])->digest;
-        int surplus = 0;
-        for (uint32_t k = 0; k < one.writes.count; k++) {
-            surplus += write_at(facts, one.writes.at[k])->digest == digest;
-        }
-        for (uint32_t k = 0; k < other.writes.count; k++) {
-            surplus -= write_at(facts, other.writes.at[k])->digest == digest;
-        }
-        if (digest != 0 && surplus > 0) {
+        if (digest != 0 && count_digest(facts, one, digest) >
+                               count_digest(facts, other, digest)) {
             return one.writes.at[i];
         }
     }
     return 0;
-}
-
-static bool has_digest(const struct facts *facts, struct values values,
-                       uint32_t write)
-{
-    for (uint32_t i = 0; i < values.writes.count; i++) {
-        if (write_at(facts, values.writes.at[i])->digest ==
-            write_at(facts, write)->digest) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* The write of the one cell with the same name; 0: there is no such cell. */
@@ -287,7 +277,8 @@ static void put_difference(struct text *to, const struct facts *facts,
     } else {
         text_put(to, ", but %s",
                  sides[!side].writes.count == 0 ? "there was no such variable"
-                 : has_digest(facts, sides[!side], write)
+                 : count_digest(facts, sides[!side],
+                                write_at(facts, write)->digest) > 0
                      ? "fewer such variables had that value"
                      : "no such variable had that value");
     }

@@ -371,7 +371,8 @@ static void tell_lack(struct search *search)
     uint32_t order = turn_at(facts, reader)->kind == TURN_ENTRY
                          ? turn_at(facts, reader)->order
                          : call_at(facts, search->read)->answered;
-    const struct whereabout *first = whereabout_first(&search->places, STORED);
+    const struct whereabout *first =
+        whereabout_first(&search->places, STORED, ANY_GROUP);
     if (search->read == 0 ||
         search->read != last_request(facts, &facts->survey->failed, false)) {
         tell_last_reply(search->account, DECISIVE, &facts->survey->failed);
@@ -447,7 +448,7 @@ static void tell_repeat(struct search *search)
 {
     const struct facts *facts = search->facts;
     const struct whereabout *again =
-        whereabout_first(&search->places, STORED_AGAIN);
+        whereabout_first(&search->places, STORED_AGAIN, ANY_GROUP);
     if (!again) {
         tell_executions(search);
         return;
@@ -455,12 +456,13 @@ static void tell_repeat(struct search *search)
     uint32_t order = write_at(facts, again->write)->order;
     const struct whereabout *own =
         whereabout_of(&search->places, STORED, again->life, order);
-    const struct whereabout *first = whereabout_first(&search->places, STORED);
+    const struct whereabout *first =
+        whereabout_first(&search->places, STORED, ANY_GROUP);
     tell_event(search, DECISIVE, again);
     tell_changed_request(search->account, search->write);
     if (own && restores(turn_at(facts, own->turn))) {
-        own = whereabout_in_group(&search->places,
-                                  life_of(facts, own->turn)->group);
+        own = whereabout_first(&search->places, STORED,
+                               life_of(facts, own->turn)->group);
     }
     bool has_moved = own && partner_of(facts, own->turn) > 0;
     if (own && !has_moved && !restores(turn_at(facts, own->turn))) {
@@ -468,9 +470,7 @@ static void tell_repeat(struct search *search)
     }
     tell_event(search, LIKELY, first);
     if (has_moved) {
-        struct aim aim = aim_at_write(facts, own->write);
-        aim.style = AIM_DATA;
-        aim.anchor = 0;
+        struct aim aim = {write_at(facts, own->write)->turn, .style = AIM_DATA};
         struct text text = account_turn(search->account, DECISIVE, aim);
         text_put(&text, "got the value from server %d, and ",
                  turn_at(facts, partner_of(facts, own->turn))->host);

@@ -146,11 +146,14 @@ void whereabouts_close(struct whereabouts *places)
 }
 
 const struct whereabout *whereabout_first(const struct whereabouts *places,
-                                          enum whereabout_kind kind)
+                                          enum whereabout_kind kind, int group)
 {
     for (uint32_t i = 0; i < places->events.count; i++) {
-        if (places->events.at[i].kind == kind) {
-            return &places->events.at[i];
+        const struct whereabout *event = &places->events.at[i];
+        if (event->kind == kind &&
+            (group == ANY_GROUP ||
+             life_of(places->facts, event->turn)->group == group)) {
+            return event;
         }
     }
     return NULL;
@@ -179,19 +182,6 @@ const struct whereabout *whereabout_of(const struct whereabouts *places,
                                   write_at(places->facts, event->write)->order);
     }
     return event;
-}
-
-const struct whereabout *whereabout_in_group(const struct whereabouts *places,
-                                             int group)
-{
-    for (uint32_t i = 0; i < places->events.count; i++) {
-        const struct whereabout *event = &places->events.at[i];
-        if (event->kind == STORED &&
-            life_of(places->facts, event->turn)->group == group) {
-            return event;
-        }
-    }
-    return NULL;
 }
 
 bool is_held(const struct whereabouts *places, uint32_t life, uint32_t order)

@@ -39,19 +39,17 @@ static inline bool is_short(const struct facts *facts)
 void whereabouts_open(struct whereabouts *places, const struct facts *facts);
 void whereabouts_close(struct whereabouts *places);
 
-/* The first of a kind in any life; the last of a life before an order; and the
+enum { ANY_GROUP = INT32_MIN };
+
+/* The first of a kind in a group; the last of a life before an order; and the
  * last of a kind there. They are borrowed, or NULL. */
 const struct whereabout *whereabout_first(const struct whereabouts *places,
-                                          enum whereabout_kind kind);
+                                          enum whereabout_kind kind, int group);
 const struct whereabout *whereabout_before(const struct whereabouts *places,
                                            uint32_t life, uint32_t order);
 const struct whereabout *whereabout_of(const struct whereabouts *places,
                                        enum whereabout_kind kind, uint32_t life,
                                        uint32_t order);
-
-/* The first that stores it in a group; likewise. */
-const struct whereabout *whereabout_in_group(const struct whereabouts *places,
-                                             int group);
 
 bool is_held(const struct whereabouts *places, uint32_t life, uint32_t order);
 

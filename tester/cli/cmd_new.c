@@ -2,7 +2,6 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,15 +17,6 @@
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
-static bool is_empty(DIR *directory)
-{
-    int entries = 0;
-    while (readdir(directory)) {
-        entries++;
-    }
-    return entries == 2; /* . and .. */
-}
-
 /* Make the folder, or take one that is empty. False: one line was printed. */
 static bool make_folder(const char *folder, bool *made)
 {
@@ -35,17 +25,13 @@ static bool make_folder(const char *folder, bool *made)
         return true;
     }
     int error = errno;
-    DIR *directory = error == EEXIST ? opendir(folder) : NULL;
-    bool empty = directory && is_empty(directory);
-    if (directory) {
-        closedir(directory);
-    }
-    if (directory && !empty) {
+    int entries = error == EEXIST ? folder_count(folder) : -1;
+    if (entries > 0) {
         complain("new: %s is not empty; name a new folder", folder);
-    } else if (!directory) {
+    } else if (entries < 0) {
         complain("new: cannot make the folder %s: %s", folder, strerror(error));
     }
-    return empty;
+    return entries == 0;
 }
 
 /* False: one line was printed. */

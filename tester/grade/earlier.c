@@ -2,7 +2,6 @@
  * Layer: tester/grade. See earlier.h. */
 #include "tester/grade/earlier.h"
 
-#include <dirent.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -121,16 +120,12 @@ static bool copy_program(const char *to)
         free(base);
     }
     /* A relocatable install has its libraries beside the program. */
-    DIR *folder = opendir(beside);
-    for (struct dirent *entry;
-         ok && folder && (entry = readdir(folder)) != NULL;) {
-        ok = !strstr(entry->d_name, ".so.") ||
-             copy(beside, entry->d_name, to, entry->d_name);
+    struct listing folder = listing_of(beside);
+    for (int i = 0; ok && i < folder.count; i++) {
+        const char *name = folder.entries[i]->d_name;
+        ok = !strstr(name, ".so.") || copy(beside, name, to, name);
     }
-    if (folder) {
-        closedir(folder);
-    }
-    free(beside);
+    listing_free(&folder);
     free(root);
     return ok && copy("/proc/self", "exe", to, "raftlab");
 }

@@ -2,7 +2,6 @@
  * Layer: tester/util. See files.h. */
 #include "tester/util/files.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -188,6 +187,34 @@ int folder_hold(const char *path)
     }
     free(inside);
     return fd;
+}
+
+static int is_own_entry(const struct dirent *entry)
+{
+    return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
+}
+
+struct listing listing_of(char *path)
+{
+    struct listing listing = {.path = path};
+    listing.count = scandir(path, &listing.entries, is_own_entry, alphasort);
+    return listing;
+}
+
+void listing_free(struct listing *listing)
+{
+    for (int i = 0; i < listing->count; i++) {
+        free(listing->entries[i]);
+    }
+    free(listing->entries);
+    free(listing->path);
+}
+
+int folder_count(const char *path)
+{
+    struct listing listing = listing_of(lab_xstrdup(path));
+    listing_free(&listing);
+    return listing.count;
 }
 
 void folder_clear(const char *folder, const char *pattern)

@@ -3,6 +3,7 @@
 #ifndef TESTER_UTIL_FILES_H
 #define TESTER_UTIL_FILES_H
 
+#include <dirent.h>
 #include <jansson.h>
 
 #include "base/bytes.h"
@@ -38,6 +39,19 @@ bool file_mentions(const char *path, const char *phrase);
 /* What a format writes, for the caller to free. */
 struct bytes bytes_formatted(void (*format)(const json_t *, FILE *),
                              const json_t *json);
+
+struct listing {
+    char *path;
+    struct dirent **entries; /* sorted, without "." and ".." */
+    int count;               /* -1: errno says why the folder cannot be read */
+};
+
+/* List a folder. The listing takes over the path, which is on the heap. */
+struct listing listing_of(char *path);
+void listing_free(struct listing *listing);
+
+/* The count that a listing of the folder would have. */
+int folder_count(const char *path);
 
 /* The others print a line if they fail. */
 

@@ -77,7 +77,7 @@ build/fuzz/fuzz_submission build/fuzz/fuzz_course build/fuzz/fuzz_description: b
 build/fuzz/o/build/gen/labs.o: EXTRA := -w
 
 build/fuzz/fuzz_description: $(call fuzzed,$(patsubst %,tester/%.c,run/rubric/description* \
-        run/rubric/json_file util/text util/clean_text))
+        run/rubric/json_file util/text util/clean_text util/complain util/files util/new_file))
 build/fuzz/fuzz_description: FUZZ_LIBS := -ljansson
 
 build/fuzz/fuzz_course: \

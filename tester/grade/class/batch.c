@@ -2,7 +2,6 @@
  * Layer: tester/grade/class. See batch.h. */
 #include "tester/grade/class/batch.h"
 
-#include <dirent.h>
 #include <math.h>
 #include <string.h>
 
@@ -99,12 +98,10 @@ static void on_ended(void *context, size_t number, const json_t *summary)
 /* The report of a submission that is gone must not be handed out. */
 static bool set_aside_strangers(const struct batch *batch)
 {
-    char *path = text_of("%s/reports", batch->out);
-    struct dirent **entries = NULL;
-    int count = scandir(path, &entries, NULL, alphasort);
+    struct listing reports = listing_of(text_of("%s/reports", batch->out));
     bool ok = true;
-    for (int i = 0; i < count; i++) {
-        const char *name = entries[i]->d_name;
+    for (int i = 0; i < reports.count; i++) {
+        const char *name = reports.entries[i]->d_name;
         if (ok && name[0] != '.' &&
             !roster_find(&batch->records->roster, name)) {
             ok = earlier_set_aside(batch->out, name);
@@ -112,10 +109,8 @@ static bool set_aside_strangers(const struct batch *batch)
                    "%s/removed\n",
                    name, batch->out);
         }
-        free(entries[i]);
     }
-    free(entries);
-    free(path);
+    listing_free(&reports);
     return ok;
 }
 

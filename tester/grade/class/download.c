@@ -2,7 +2,6 @@
  * Layer: tester/grade/class. See download.h. */
 #include "tester/grade/class/download.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -19,12 +18,6 @@
 
 enum { RECEIPT_BYTES_MAX = 1 << 20 };
 
-struct listing {
-    char *path;
-    struct dirent **entries; /* sorted */
-    int count;
-};
-
 struct reading {
     struct roster *roster;
     const struct download *download;
@@ -34,33 +27,6 @@ struct reading {
 };
 
 /* ---- Folders ------------------------------------------------------------*/
-
-static int is_own_entry(const struct dirent *entry)
-{
-    return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
-}
-
-static int by_bytes(const struct dirent **a, const struct dirent **b)
-{
-    return strcmp((*a)->d_name, (*b)->d_name);
-}
-
-/* Takes over the path. */
-static struct listing list(char *path)
-{
-    struct listing listing = {.path = path};
-    listing.count = scandir(path, &listing.entries, is_own_entry, by_bytes);
-    return listing;
-}
-
-static void listing_free(struct listing *listing)
-{
-    for (int i = 0; i < listing->count; i++) {
-        free(listing->entries[i]);
-    }
-    free(listing->entries);
-    free(listing->path);
-}
 
 static char *path_of(const struct listing *listing, const char *entry)
 {
@@ -256,7 +222,7 @@ static void descend(struct listing *listing, bool is_unpacked)
         layout_of(listing) != LAYOUT_PLAIN) {
         return;
     }
-    struct listing inner = list(path_of(listing, only));
+    struct listing inner = listing_of(path_of(listing, only));
     if (inner.count > 0 && (is_unpacked || layout_of(&inner) != LAYOUT_PLAIN)) {
         listing_free(listing);
         *listing = inner;
@@ -527,7 +493,7 @@ bool download_read(struct roster *roster, const struct download *download)
     if (!folder) {
         return false;
     }
-    struct listing listing = list(folder);
+    struct listing listing = listing_of(folder);
     if (listing.count < 0) {
         complain("%s: %s", download->path, strerror(errno));
     }

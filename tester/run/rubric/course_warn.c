@@ -2,7 +2,6 @@
  * Layer: tester/run/rubric. See course.h. */
 #include "tester/run/rubric/course.h"
 
-#include <dirent.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -10,6 +9,7 @@
 #include "tester/labs/registry.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
+#include "tester/util/files.h"
 #include "tester/util/text.h"
 
 static void warn_of_secret(const struct course *course,
@@ -214,13 +214,13 @@ static bool is_of_other_lab(const char *path, const char *lab)
 static void warn_of_unused(const char *folder, const char *lab,
                            const json_t *in_use)
 {
-    struct dirent **entries = NULL;
-    int count = scandir(folder, &entries, NULL, alphasort);
-    for (int i = 0; i < count; i++) {
+    struct listing listing = listing_of(lab_xstrdup(folder));
+    for (int i = 0; i < listing.count; i++) {
+        const char *name = listing.entries[i]->d_name;
         struct stat about;
-        char *path = text_of("%s/%s", folder, entries[i]->d_name);
+        char *path = text_of("%s/%s", folder, name);
         char *real = realpath(path, NULL);
-        if (entries[i]->d_name[0] == '.' || !real || lstat(path, &about) != 0) {
+        if (name[0] == '.' || !real || lstat(path, &about) != 0) {
             /* It is no scenario. */
         } else if (S_ISDIR(about.st_mode)) {
             warn_of_unused(path, lab, in_use);
@@ -232,9 +232,8 @@ static void warn_of_unused(const char *folder, const char *lab,
         }
         free(real);
         free(path);
-        free(entries[i]);
     }
-    free(entries);
+    listing_free(&listing);
 }
 
 void rubric_warn(const struct rubric *rubric)

@@ -2,13 +2,13 @@
  * Layer: tester/run/rubric. See description.h. */
 #include "tester/run/rubric/description.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "tester/run/rubric/rubric.h"
+#include "tester/util/files.h"
 #include "tester/util/text.h"
 
 enum { NUMBER_MAX = 100000 };
@@ -165,28 +165,21 @@ json_t *description_parse(const char *path, const char *text,
 
 /* ---- The folder of a course's own lab -------------------------------------*/
 
-static int is_source(const struct dirent *entry)
-{
-    return fnmatch("*.[ch]?(pp)", entry->d_name, FNM_EXTMATCH | FNM_PERIOD) ==
-           0;
-}
-
 /* The lab's header is no part of it, because students must not edit that. */
 static json_t *default_skeleton(const json_t *lab, const char *folder)
 {
-    struct dirent **entries = NULL;
     json_t *files = json_array();
     char *header = text_of("%s.h", member_text(lab, "name"));
-    int count = scandir(folder, &entries, is_source, alphasort);
-    for (int i = 0; i < count; i++) {
-        const char *file = entries[i]->d_name;
-        if (strcmp(file, header) != 0 &&
+    struct listing listing = listing_of(lab_xstrdup(folder));
+    for (int i = 0; i < listing.count; i++) {
+        const char *file = listing.entries[i]->d_name;
+        if (fnmatch("*.[ch]?(pp)", file, FNM_EXTMATCH | FNM_PERIOD) == 0 &&
+            strcmp(file, header) != 0 &&
             !description_has(lab, "skeleton_cxx", file)) {
             json_array_append_new(files, json_string(file));
         }
-        free(entries[i]);
     }
-    free(entries);
+    listing_free(&listing);
     free(header);
     return files;
 }

@@ -2,7 +2,6 @@
  * Layer: tester/run/setup. See lab_program.h. */
 #include "tester/run/setup/lab_program.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -209,18 +208,15 @@ static const char *lab_of_some(const struct course *course,
 static bool tests_mention(const struct course *course, const char *lab,
                           const char *word)
 {
-    char *tests = text_of("%s/labs/%s/tests", course->folder, lab);
-    DIR *folder = opendir(tests);
+    struct listing tests =
+        listing_of(text_of("%s/labs/%s/tests", course->folder, lab));
     bool does = false;
-    for (const struct dirent *file; folder && (file = readdir(folder));) {
-        char *path = text_of("%s/%s", tests, file->d_name);
+    for (int i = 0; i < tests.count; i++) {
+        char *path = text_of("%s/%s", tests.path, tests.entries[i]->d_name);
         does |= file_mentions(path, word);
         free(path);
     }
-    if (folder) {
-        closedir(folder);
-    }
-    free(tests);
+    listing_free(&tests);
     return does;
 }
 

@@ -2,7 +2,6 @@
  * Layer: tester/run/setup. See starter.h. course/handout/lab.mk reads it. */
 #include "tester/run/setup/starter.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -48,19 +47,16 @@ static bool copy_of_lab(const char *root, const char *local, const json_t *lab)
 /* The files directly in one folder of the manual, which a system may lack. */
 static bool copy_pages(const char *base, const char *local, const char *name)
 {
-    char *path = text_of("%s/%s", base, name);
-    DIR *folder = opendir(path);
+    struct listing folder = listing_of(text_of("%s/%s", base, name));
     bool ok = true;
-    for (const struct dirent *at; ok && folder && (at = readdir(folder));) {
-        if (at->d_name[0] != '.' && strchr(at->d_name, '.')) {
-            ok = copy(text_of("%s/%s", path, at->d_name), local,
-                      text_of("%s/%s", name, at->d_name));
+    for (int i = 0; ok && i < folder.count; i++) {
+        const char *file = folder.entries[i]->d_name;
+        if (file[0] != '.' && strchr(file, '.')) {
+            ok = copy(text_of("%s/%s", folder.path, file), local,
+                      text_of("%s/%s", name, file));
         }
     }
-    if (folder) {
-        closedir(folder);
-    }
-    free(path);
+    listing_free(&folder);
     return ok;
 }
 

@@ -2,7 +2,6 @@
  * Layer: tester/suite/hunt. See hunt.h. */
 #include "tester/suite/hunt/hunt.h"
 
-#include <dirent.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -95,17 +94,10 @@ static bool has_what_tests_need(const struct hunt *hunt)
 /* False: errno says why the path is not an empty folder to write into. */
 static bool is_empty_folder(const char *path)
 {
-    DIR *folder = opendir(path);
-    int entries = 0;
-    if (!folder) {
-        return false;
+    int entries = folder_count(path);
+    if (entries > 0) {
+        errno = ENOTEMPTY;
     }
-    for (const struct dirent *each; entries == 0 && (each = readdir(folder));) {
-        entries +=
-            strcmp(each->d_name, ".") != 0 && strcmp(each->d_name, "..") != 0;
-    }
-    closedir(folder);
-    errno = ENOTEMPTY;
     return entries == 0 && access(path, W_OK | X_OK) == 0;
 }
 

@@ -280,15 +280,7 @@ static bool occupy(const char *folder)
 /* Do not scatter files among the user's, or replace their bin/raftlab. */
 static bool is_available(const char *folder)
 {
-    int entries = 0;
-    DIR *listing = opendir(folder);
-    if (listing) {
-        while (readdir(listing)) {
-            entries++;
-        }
-        closedir(listing);
-    }
-    if (entries > 2 && !file_exists(folder, "shards") &&
+    if (folder_count(folder) > 0 && !file_exists(folder, "shards") &&
         !file_exists(folder, "plan.json")) {
         complain("%s holds other files; name a new or empty folder", folder);
         return false;

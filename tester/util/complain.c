@@ -3,21 +3,18 @@
 #include "tester/util/complain.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/bytes.h"
 #include "tester/util/clean_text.h"
+#include "tester/util/text.h"
 
 void complain(const char *format, ...)
 {
     char text[16384];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(text, format);
     /* A submission chooses the names of its files, libraries and functions. */
     clean_text(text, sizeof(text));
     fflush(stdout);

@@ -3,9 +3,19 @@
 #ifndef TESTER_UTIL_TEXT_H
 #define TESTER_UTIL_TEXT_H
 
+#include <stdarg.h>
 #include <stdbool.h>
 
 #include "tester/util/checked_json.h"
+
+/* In a function that ends with (format, ...): print these into an array. */
+#define FORMAT_INTO(array, format)                                             \
+    do {                                                                       \
+        va_list arguments;                                                     \
+        va_start(arguments, format);                                           \
+        vsnprintf(array, sizeof(array), format, arguments);                    \
+        va_end(arguments);                                                     \
+    } while (0)
 
 /* As sprintf(); the caller frees the result. */
 char *text_of(const char *format, ...) __attribute__((format(printf, 1, 2)));

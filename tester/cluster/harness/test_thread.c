@@ -2,7 +2,6 @@
  * Layer: tester/cluster/harness. See test_thread.h. */
 #include "tester/cluster/harness/test_thread.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -11,6 +10,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/stalled_body.h"
+#include "tester/util/text.h"
 
 struct cluster *cluster_at(struct cluster *c, const char *file, int line)
 {
@@ -31,10 +31,7 @@ struct cluster *cluster_at(struct cluster *c, const char *file, int line)
 void cluster_fail(struct cluster *c, const char *rule, const char *format, ...)
 {
     char sentence[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(sentence, sizeof(sentence), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(sentence, format);
     stalled_body_excuse(c, rule, sentence);
     if (c->file) {
         cluster_at(c, c->file, c->line); /* not the step of another thread */
@@ -45,10 +42,7 @@ void cluster_fail(struct cluster *c, const char *rule, const char *format, ...)
 void note(struct cluster *c, const char *format, ...)
 {
     char text[256];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(text, format);
     lab_note(c->lab, "", text, text);
 }
 

@@ -2,17 +2,13 @@
  * Layer: tester/cluster/oracle. See oracle_state.h. */
 #include "tester/cluster/oracle/oracle_state.h"
 
-#include <stdarg.h>
-#include <stdio.h>
+#include "tester/util/text.h"
 
 void oracle_complain(struct oracle *oracle, const char *rule,
                      const char *format, ...)
 {
     char sentence[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(sentence, sizeof(sentence), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(sentence, format);
     oracle->broken(oracle->context, rule, sentence);
 }
 

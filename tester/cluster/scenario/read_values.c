@@ -4,20 +4,17 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/util/text.h"
 
 bool reader_refuse(const struct reader *reader, const struct place *place,
                    const char *format, ...)
 {
     char where[96], what[SCENARIO_ERROR_BYTES - 128];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(what, format);
     place_name(place, where, sizeof(where));
     snprintf(reader->error, SCENARIO_ERROR_BYTES, "%s:%d: %s%s", reader->name,
              place_line(place, reader->text), where, what);

@@ -3,14 +3,13 @@
 #include "tester/cluster/scenario/steer.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "tester/cluster/harness/agree.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/server_calls.h"
+#include "tester/util/text.h"
 
 /* Of this run: whom each leader has reached at the start of which term. */
 static struct reign {
@@ -50,10 +49,7 @@ void end_not_applicable(struct cluster *c, const char *step, const char *format,
                         ...)
 {
     char reason[256];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(reason, sizeof(reason), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(reason, format);
     lab_not_applicable(c->lab, step, reason);
 }
 

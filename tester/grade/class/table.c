@@ -342,10 +342,7 @@ bool table_complain(const struct table *table, size_t row, const char *format,
                     ...)
 {
     char what[768];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(what, format);
     complain("%s:%d: %s", table->path,
              (int)json_integer_value(json_array_get(table->lines, row)), what);
     return false;

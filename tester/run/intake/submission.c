@@ -80,13 +80,9 @@ enum { LISTED_MAX = 30 }; /* of the files that were left out */
 static __attribute__((format(printf, 2, 3))) void
 refuse(struct submission *submission, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
     if (submission->refusal[0] == '\0') {
-        vsnprintf(submission->refusal, sizeof(submission->refusal), format,
-                  arguments);
+        FORMAT_INTO(submission->refusal, format);
     }
-    va_end(arguments);
 }
 
 /* Parts such as "strict" are no stage of the work. */

@@ -3,8 +3,6 @@
 #include "tester/run/judge/provenance.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "tester/cluster/harness/lab.h"
@@ -13,6 +11,7 @@
 #include "tester/cluster/oracle/oracle_members.h"
 #include "tester/cluster/oracle/oracle_names.h"
 #include "tester/util/number_map.h"
+#include "tester/util/text.h"
 
 /* The number of an event, from 1; 0: never. Virtual time has ties. */
 typedef uint64_t moment;
@@ -56,10 +55,7 @@ static __attribute__((format(printf, 2, 3))) _Noreturn void
 accuse(const char *rule, const char *format, ...)
 {
     char sentence[512];
-    va_list args;
-    va_start(args, format);
-    vsnprintf(sentence, sizeof(sentence), format, args);
-    va_end(args);
+    FORMAT_INTO(sentence, format);
     seen.broken = true;
     lab_fail(lab_running(), rule, sentence);
 }

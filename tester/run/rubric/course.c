@@ -18,10 +18,7 @@ static __attribute__((format(printf, 2, 3))) bool wrong(struct course *course,
                                                         const char *format, ...)
 {
     char what[768];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(what, format);
     snprintf(course->error, sizeof(course->error), "%s: %s", course->path,
              what);
     return false;

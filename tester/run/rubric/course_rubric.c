@@ -26,10 +26,7 @@ static __attribute__((format(printf, 3, 4))) bool
 wrong(const struct change *c, const char *part, const char *format, ...)
 {
     char what[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(what, format);
     snprintf(c->rubric->error, sizeof(c->rubric->error),
              "%s: .labs.%s.parts%s%s: %s", c->course->path, c->lab,
              part[0] ? "." : "", part, what);

@@ -33,10 +33,7 @@ static __attribute__((format(printf, 3, 4))) void
 wrong(struct reader *r, const char *member, const char *format, ...)
 {
     char what[640];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(what, format);
     if (!r->failed) {
         snprintf(r->rubric->error, sizeof(r->rubric->error), "%s: %s%s%s: %s",
                  r->file, r->path, member[0] || !r->path[0] ? "." : "", member,

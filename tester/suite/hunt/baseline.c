@@ -3,7 +3,6 @@
 #include "tester/suite/hunt/baseline.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -120,10 +119,7 @@ __attribute__((format(printf, 2, 3))) static bool
 refuse(struct reader *reader, const char *format, ...)
 {
     char what[SCENARIO_ERROR_BYTES];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(what, sizeof(what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(what, format);
     snprintf(reader->error, BASELINE_ERROR_BYTES, "%.180s: %s%s", reader->name,
              reader->place, what);
     clean_line(reader->error, BASELINE_ERROR_BYTES); /* it may quote the file */

@@ -3,7 +3,6 @@
 #include "tester/cluster/harness/clients/history.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -12,6 +11,7 @@
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/util/append.h"
+#include "tester/util/text.h"
 
 enum { SHOWN_BEFORE = 20, SHOWN_AFTER = 5 };
 
@@ -35,11 +35,8 @@ void history_note_fault(struct lab *lab, const char *format, ...)
         return;
     }
     struct fault *fault = APPEND_TO(clients->faults, clients->fault_count);
-    va_list arguments;
-    va_start(arguments, format);
     fault->at = sim_now();
-    vsnprintf(fault->what, sizeof(fault->what), format, arguments);
-    va_end(arguments);
+    FORMAT_INTO(fault->what, format);
 }
 
 /* ---- The events around a violation ---------------------------------------*/

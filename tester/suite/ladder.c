@@ -63,7 +63,7 @@ int ladder_line(const json_t *step, const char *text)
             break;
         }
         if (is_heading && section[0] != '\0' &&
-            strncmp(text + 3, section, strlen(section)) == 0 &&
+            text_begins_with(text + 3, section) &&
             strchr(":\r\n ", text[3 + strlen(section)])) {
             heading = number;
         }

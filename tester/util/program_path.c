@@ -3,12 +3,12 @@
 #include "tester/util/program_path.h"
 
 #include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "tester/util/text.h"
 
 static void remove_last_name(char *path)
 {
@@ -32,10 +32,7 @@ char *program_directory(void)
 
 bool has_lab_headers(const char *root)
 {
-    static const char header[] = "/raftapi/raftapi.h";
-    size_t size = strlen(root) + sizeof(header);
-    char *path = lab_xmalloc(size);
-    snprintf(path, size, "%s%s", root, header);
+    char *path = text_of("%s/raftapi/raftapi.h", root);
     bool there = access(path, R_OK) == 0;
     free(path);
     return there;

@@ -49,6 +49,18 @@ void text_print_lines(const char *prefix, const char *lines, FILE *to)
     }
 }
 
+bool text_begins_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+char *text_as_line(const char *text)
+{
+    char *line = lab_xstrdup(text);
+    clean_line(line, strlen(line) + 1);
+    return line;
+}
+
 bool text_ends_with(const char *text, const char *end)
 {
     size_t length = strlen(text), tail = strlen(end);

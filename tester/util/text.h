@@ -27,7 +27,11 @@ void text_add(char **text, const char *format, ...)
 /* Print each line of a text, which may be NULL, after a prefix. */
 void text_print_lines(const char *prefix, const char *lines, FILE *to);
 
+bool text_begins_with(const char *text, const char *start);
 bool text_ends_with(const char *text, const char *end);
+
+/* A copy after clean_line() of util/clean_text.h, for the caller to free. */
+char *text_as_line(const char *text);
 
 /* What follows the last slash; borrowed. */
 const char *text_base_name(const char *path);

@@ -123,7 +123,7 @@ static void count_run(struct ranking *ranking, size_t number,
                               strstr(quote->statement.text, "PACK("));
     ranking->frames[run->frame].loops |=
         quote->statement.kind == STATEMENT_LOOP ||
-        strncmp(quote->statement.text, "while", strlen("while")) == 0;
+        text_begins_with(quote->statement.text, "while");
     ranking->frames[run->frame].stores |= run->is_store;
     ranking->frames[run->frame].writes |= run->write > 0;
     if (run->load > 0) {
@@ -202,7 +202,7 @@ static int base_score(const struct ranking *ranking, const struct tally *tally,
     if (kind == STATEMENT_COMPARISON ||
         (kind == STATEMENT_PLAIN &&
          ranking->frames[tally->frame].is_predicate &&
-         strncmp(statement->text, "return ", strlen("return ")) == 0)) {
+         text_begins_with(statement->text, "return "))) {
         return SCORE_COMPARISON;
     }
     if (tally->writes) {
@@ -223,7 +223,7 @@ static bool is_accessor(const struct activation *frame,
 {
     return frame->has_caller && frame->statements == 1 &&
            !frame->leads_to_anchor &&
-           strncmp(statement->text, "return ", strlen("return ")) == 0 &&
+           text_begins_with(statement->text, "return ") &&
            (statement->kind != STATEMENT_COMPARISON ||
             strchr(statement->text, '?'));
 }

@@ -29,11 +29,6 @@ void source_lines_close(struct source_lines *all)
     }
 }
 
-static bool begins(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 static const char *line_at(const struct source_lines *all, uint16_t file,
                            uint32_t line)
 {
@@ -62,9 +57,10 @@ static void copy_code(const struct source_lines *all, uint16_t file,
     size_t size = 0;
     bool in_string = false;
     at += strspn(at, " \t");
-    end = *at == '#' || begins(at, "* ") ? at : end;
+    end = *at == '#' || text_begins_with(at, "* ") ? at : end;
     for (; at < end && size + 1 < STATEMENT_BYTES; at++) {
-        if (!in_string && (begins(at, "//") || begins(at, "/*"))) {
+        if (!in_string &&
+            (text_begins_with(at, "//") || text_begins_with(at, "/*"))) {
             const char *close = memmem(at, (size_t)(end - at), "*/", 2);
             at = at[1] == '*' && close ? close + 1 : end - 1;
             continue;
@@ -90,7 +86,7 @@ static bool continues(const struct source_lines *all, uint16_t file,
     size_t size = strlen(own);
     if (text_ends_with(own, "= {") ||
         (text_ends_with(own, "){") && strstr(own, "(struct ")) ||
-        (begins(own, "for (") && text_ends_with(own, ";") &&
+        (text_begins_with(own, "for (") && text_ends_with(own, ";") &&
          !strstr(own, ") "))) {
         return true;
     }
@@ -113,7 +109,7 @@ static bool is_in_word(char c)
 
 static bool begins_with_word(const char *text, const char *word)
 {
-    return begins(text, word) && !is_in_word(text[strlen(word)]);
+    return text_begins_with(text, word) && !is_in_word(text[strlen(word)]);
 }
 
 bool has_word(const char *text, const char *word)
@@ -144,7 +140,7 @@ static enum statement_kind kind_of(const char *text)
                                            "||", " < ", " > ", " ? ", NULL};
     static const char *const constants[] = {" true;", " false;", " NULL;",
                                             " 0;",    " -1;",    NULL};
-    text += begins(text, "else ") ? strlen("else ") : 0;
+    text += text_begins_with(text, "else ") ? strlen("else ") : 0;
     bool is_jump =
         begins_with_word(text, "return") || begins_with_word(text, "break") ||
         begins_with_word(text, "continue") || begins_with_word(text, "goto");
@@ -167,7 +163,8 @@ static enum statement_kind kind_of(const char *text)
     }
     return has_any(text, compares) ? STATEMENT_COMPARISON
            : is_jump &&
-                   (!begins(text, "return ") || has_any(text, constants)) &&
+                   (!text_begins_with(text, "return ") ||
+                    has_any(text, constants)) &&
                    !strchr(text, '(')
                ? STATEMENT_JUMP
                : STATEMENT_PLAIN;

@@ -78,7 +78,7 @@ static bool is_lab_header(const char *path)
             return true;
         }
     }
-    return strncmp(path, "/usr/include/", strlen("/usr/include/")) == 0;
+    return text_begins_with(path, "/usr/include/");
 }
 
 /* CODE_FILES: it is no file of the solution. */
@@ -129,7 +129,7 @@ static bool is_generated(const char *name, const struct code_row *rows,
     static const char *const prefixes[] = {"call_", "handle_", "lab_"};
     bool is_named = false;
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
-        is_named |= strncmp(name, prefixes[i], strlen(prefixes[i])) == 0;
+        is_named |= text_begins_with(name, prefixes[i]);
     }
     for (size_t i = 1; i < count; i++) {
         is_named &= rows[i].line == rows[0].line;

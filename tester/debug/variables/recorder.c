@@ -76,7 +76,7 @@ static struct {
 
 bool is_of_raft(const char *method)
 {
-    return strncmp(method, "Raft.", strlen("Raft.")) == 0;
+    return text_begins_with(method, "Raft.");
 }
 
 static bool is_on(void)
@@ -497,7 +497,7 @@ static void hear_rpc(const struct labrpc_event *rpc)
 static void hear_raft(const struct event_call *call, bool is_call)
 {
     struct thread *thread = traced_thread();
-    if (!thread || strncmp(call->function, "raft_", strlen("raft_")) != 0) {
+    if (!thread || !text_begins_with(call->function, "raft_")) {
         return;
     }
     bool starts = strcmp(call->function, "raft_start") == 0;

@@ -188,7 +188,7 @@ bool matching_is_participant(const char *cell)
                                         "Deelnemer"};
     bool is = false;
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        is |= strncmp(cell, words[i], strlen(words[i])) == 0;
+        is |= text_begins_with(cell, words[i]);
     }
     return is && is_number(cell + strcspn(cell, "0123456789"));
 }

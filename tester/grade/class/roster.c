@@ -8,15 +8,7 @@
 #include "tester/grade/class/matching.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/util/append.h"
-#include "tester/util/clean_text.h"
 #include "tester/util/text.h"
-
-static char *clean_copy(const char *text)
-{
-    char *copy = lab_xstrdup(text);
-    clean_line(copy, strlen(copy) + 1);
-    return copy;
-}
 
 struct student *roster_add_student(struct roster *roster, const char *name,
                                    const char *path)
@@ -33,8 +25,8 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
                                  const char *name, const char *id)
 {
     struct person *person = lab_xcalloc(1, sizeof(*person));
-    *person = (struct person){.name = clean_copy(name),
-                              .id = clean_copy(id),
+    *person = (struct person){.name = text_as_line(name),
+                              .id = text_as_line(id),
                               .student = student,
                               .ids = json_object(),
                               .standing = json_object()};

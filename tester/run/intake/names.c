@@ -191,7 +191,7 @@ static bool is_in_tester(const char *inner)
     bool is = strcmp(inner, "raftlab") == 0 ||
               (strncmp(inner, "labs/", 5) == 0 && strstr(inner, "/tests/"));
     for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
-        is |= strncmp(inner, folders[i], strlen(folders[i])) == 0;
+        is |= text_begins_with(inner, folders[i]);
     }
     for (const char *const *header = lab_headers; *header; header++) {
         is |= strcmp(inner, *header) == 0;

@@ -218,7 +218,7 @@ static void forget(struct upload *upload, const char *prefix)
     struct files *lists[] = {&upload->sources, &upload->archives};
     for (size_t k = 0; k < 2; k++) {
         for (size_t i = lists[k]->count; i-- > 0;) {
-            if (strncmp(lists[k]->at[i].name, prefix, strlen(prefix)) == 0) {
+            if (text_begins_with(lists[k]->at[i].name, prefix)) {
                 files_remove(lists[k], i);
             }
         }

@@ -44,7 +44,7 @@ void test_fault_locate(struct symbolizer *program, struct verdict *verdict)
     char *what =
         text_of("%s%s%s", is_exact ? "" : "after ", place, verdict->what);
     /* lint: sentence it only spots that an assertion has named the place */
-    if (strncmp(verdict->what, place, strlen(place)) != 0) {
+    if (!text_begins_with(verdict->what, place)) {
         snprintf(verdict->what, sizeof(verdict->what), "%s", what);
     }
     free(what);

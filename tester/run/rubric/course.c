@@ -30,7 +30,7 @@ static bool check_format(struct course *course)
     static const char family[] = "raftlab-course/";
     const char *format = member_text(course->top, "format");
     uint64_t version;
-    if (strncmp(format, family, strlen(family)) == 0 &&
+    if (text_begins_with(format, family) &&
         options_number(format + strlen(family), &version) && version > 1) {
         return wrong(course,
                      ".format: this program reads " COURSE_FORMAT

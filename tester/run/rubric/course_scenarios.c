@@ -16,8 +16,7 @@ static bool check_hidden(const struct course *course, struct rubric *rubric)
         const struct item *item = &rubric->items[i];
         const char *path =
             item->kind == ITEM_SCENARIO ? item->tests[0]->name : "";
-        if (item->visibility == VISIBLE &&
-            strncmp(path, folder, strlen(folder)) == 0 &&
+        if (item->visibility == VISIBLE && text_begins_with(path, folder) &&
             path[strlen(folder)] == '/') {
             snprintf(rubric->error, sizeof(rubric->error),
                      "%s%s is visible in part %s; give that part a "

@@ -70,8 +70,7 @@ bool rubric_add_file(struct rubric *rubric, const char *path)
 static bool is_of_lab(const struct test_file *file, const char *lab)
 {
     const char *name = text_base_name(file->path);
-    return strcspn(name, ".") == strlen(lab) &&
-           strncmp(name, lab, strlen(lab)) == 0;
+    return strcspn(name, ".") == strlen(lab) && text_begins_with(name, lab);
 }
 
 const char *rubric_text_of_lab(const char *lab)

@@ -47,7 +47,7 @@ void lab_program_choose(void)
 {
     char *path = realpath("/proc/self/exe", NULL);
     const char *name = path ? strrchr(path, '/') + 1 : "";
-    if (!&is_linked_for_course && strncmp(name, PREFIX, strlen(PREFIX)) == 0) {
+    if (!&is_linked_for_course && text_begins_with(name, PREFIX)) {
         own_choose_lab(name + strlen(PREFIX));
     }
     free(path);

@@ -20,19 +20,12 @@ enum { FILE_BYTES_MAX = 1 << 24 };
 
 /* ---- In memory ----------------------------------------------------------*/
 
-static char *line_of(const char *text)
-{
-    char *line = lab_xstrdup(text);
-    clean_line(line, strlen(line) + 1);
-    return line;
-}
-
 struct known_finding *baseline_add(struct baseline *baseline, const char *title)
 {
     baseline->findings = lab_xrealloc(
         baseline->findings, ++baseline->count * sizeof(*baseline->findings));
     struct known_finding *finding = &baseline->findings[baseline->count - 1];
-    *finding = (struct known_finding){.title = line_of(title)};
+    *finding = (struct known_finding){.title = text_as_line(title)};
     return finding;
 }
 
@@ -41,7 +34,7 @@ struct known_failure *failure_add(struct known_finding *finding,
                                   const char *test, uint64_t seed)
 {
     struct known_failure failure = {
-        .signature = *signature, .test = line_of(test), .seed = seed};
+        .signature = *signature, .test = text_as_line(test), .seed = seed};
     finding->failures =
         lab_xrealloc(finding->failures, ++finding->count * sizeof(failure));
     finding->failures[finding->count - 1] = failure;
@@ -235,7 +228,7 @@ static bool read_root(struct reader *reader, json_t *root,
 {
     const char *format = member_text(root, "format");
     json_t *findings = json_object_get(root, "findings");
-    if (strncmp(format, FORMAT_NAME, strlen(FORMAT_NAME)) != 0) {
+    if (!text_begins_with(format, FORMAT_NAME)) {
         return refuse(reader, "it lacks \"format\": \"" FORMAT "\"; name the "
                               "findings.json of an earlier hunt");
     }

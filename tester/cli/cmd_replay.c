@@ -44,11 +44,8 @@ static void run_test(const struct runner_job *job, struct verdict *verdict,
                      void *context)
 {
     const struct replay *replay = context;
-    close(RUNNER_VERDICT_FD);
     logview_select(replay->options->log_topics, job->test->servers);
-    struct lab_run run = job->run;
-    recording_begin(&run);
-    lab_test_run(job->test, &run, verdict);
+    recording_run(job, verdict, NULL);
 }
 
 /* For --verify: the same run in a freshly executed process. */

@@ -32,23 +32,13 @@ struct page picture_page(struct tape *tape, const char *again,
                          .rule_says = rule ? rule->says : NULL};
 }
 
-static void record(const struct runner_job *job, struct verdict *verdict,
-                   void *context)
-{
-    (void)context;
-    struct lab_run run = job->run;
-    close(RUNNER_VERDICT_FD);
-    recording_begin(&run);
-    lab_test_run(job->test, &run, verdict);
-}
-
 struct tape *picture_record(struct runner_job job, const char *impl,
                             struct runner_options limits, FILE *events,
                             struct verdict *verdict)
 {
     char error[512];
     struct recording recording = {.events = events};
-    limits.child = record;
+    limits.child = recording_run;
     limits.copies = lab_test_copies(job.test);
     job.run.tape_fd = recording_fd(&recording);
     struct verdict *found = runner_run_one(limits, &job, NULL);

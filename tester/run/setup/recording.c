@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/assert.h"
 #include "tester/cluster/tape/json.h"
@@ -41,11 +42,15 @@ int recording_fd(const struct recording *recording)
     return recording->events ? fileno(recording->events) : 0;
 }
 
-void recording_begin(struct lab_run *run)
+void recording_run(const struct runner_job *job, struct verdict *verdict,
+                   void *unused)
 {
-    if (run->tape_fd > 0) {
-        tape_begin(run->tape_fd);
+    (void)unused;
+    close(RUNNER_VERDICT_FD);
+    if (job->run.tape_fd > 0) {
+        tape_begin(job->run.tape_fd);
     }
+    lab_test_run(job->test, &job->run, verdict);
 }
 
 void recording_end(struct recording *recording, const struct runner_job *job,

@@ -23,8 +23,9 @@ bool recording_open(struct recording *recording, const struct options *options);
 /* For lab_run.tape_fd; 0: nothing is recorded. */
 int recording_fd(const struct recording *recording);
 
-/* In the process of the run, before lab_test_run(): start its tape, if any. */
-void recording_begin(struct lab_run *run);
+/* A child for the runner: run the job's test, and write its tape, if any. */
+void recording_run(const struct runner_job *job, struct verdict *verdict,
+                   void *unused);
 
 /* The run has ended with this verdict. impl: the path of the plug-in. */
 void recording_end(struct recording *recording, const struct runner_job *job,

@@ -254,16 +254,6 @@ static void drop_capabilities(void)
 /* It has only what /proc says of this process. For runs that may open files,
  * where there is no Landlock to tell these from others. */
 
-static bool write_file(const char *path, const char *text)
-{
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
-    bool written = fd >= 0 && write(fd, text, strlen(text)) > 0;
-    if (fd >= 0) {
-        close(fd);
-    }
-    return written;
-}
-
 /* This user stays itself: others cannot make a folder. */
 static bool enter_as_same_user(void)
 {
@@ -271,9 +261,9 @@ static bool enter_as_same_user(void)
     snprintf(user, sizeof(user), "%u %u 1", geteuid(), geteuid());
     snprintf(group, sizeof(group), "%u %u 1", getegid(), getegid());
     return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 &&
-           write_file("/proc/self/setgroups", "deny") &&
-           write_file("/proc/self/uid_map", user) &&
-           write_file("/proc/self/gid_map", group);
+           kernel_write_file("/proc/self/setgroups", "deny") &&
+           kernel_write_file("/proc/self/uid_map", user) &&
+           kernel_write_file("/proc/self/gid_map", group);
 }
 
 /* Enter it, in namespaces for users and mounts. While there is one thread, and

@@ -28,4 +28,7 @@ MUST_CHECK bool kernel_allow_path(int rules, const char *path, uint64_t rights);
 /* Enforce the rule set on this thread, and close it. */
 MUST_CHECK bool kernel_enforce(int rules);
 
+/* Write to a file that exists, such as /proc/self/uid_map. */
+MUST_CHECK bool kernel_write_file(const char *path, const char *text);
+
 #endif

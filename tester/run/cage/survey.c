@@ -82,19 +82,6 @@ static bool try_landlock(struct cage_part *part)
     return true;
 }
 
-static bool write_file(const char *path, const char *text)
-{
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
-    size_t length = strlen(text);
-    bool written = fd >= 0 && write(fd, text, length) == (ssize_t)length;
-    int error = errno;
-    if (fd >= 0) {
-        close(fd);
-    }
-    errno = error;
-    return written;
-}
-
 /* Some systems let everybody make a user namespace, but give no rights in it:
  * the map shows that. */
 static bool try_user(struct cage_part *part)
@@ -105,7 +92,7 @@ static bool try_user(struct cage_part *part)
     if (unshare(CLONE_NEWUSER) != 0) {
         return failed(part, "making a user namespace");
     }
-    if (!write_file("/proc/self/uid_map", map)) {
+    if (!kernel_write_file("/proc/self/uid_map", map)) {
         return failed(part, "mapping this user in a user namespace");
     }
     return true;

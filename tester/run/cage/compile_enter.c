@@ -23,6 +23,7 @@
 #include "base/descriptors.h"
 #include "tester/run/cage/kernel.h"
 #include "tester/run/cage/survey.h"
+#include "tester/util/append.h"
 
 /* Where compilers, their headers and libraries lie. Not all of /usr/lib: the
  * reference solutions may be installed there. */
@@ -123,9 +124,7 @@ struct arguments {
 
 static void add(struct arguments *arguments, const char *word)
 {
-    arguments->at = lab_xrealloc(arguments->at, (arguments->count + 1) *
-                                                    sizeof(*arguments->at));
-    arguments->at[arguments->count++] = word;
+    *APPEND_TO(arguments->at, arguments->count) = word;
 }
 
 /* The limit on processes counts those of the user; in a user namespace, which

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/util/append.h"
 #include "tester/util/checked_json.h"
 
 static size_t cell_count(const struct plan *plan)
@@ -79,11 +80,9 @@ static struct merge_cause *cause_named(struct merge_cell *cell,
             return &cell->causes[i];
         }
     }
-    size_t last = cell->cause_count++;
-    cell->causes =
-        lab_xrealloc(cell->causes, cell->cause_count * sizeof(*cell->causes));
-    cell->causes[last] = (struct merge_cause){.cause = lab_xstrdup(name)};
-    return &cell->causes[last];
+    struct merge_cause *added = APPEND_TO(cell->causes, cell->cause_count);
+    added->cause = lab_xstrdup(name);
+    return added;
 }
 
 static void add_failures(struct merge_cell *cell, const json_t *test)

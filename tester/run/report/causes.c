@@ -32,7 +32,16 @@ const struct tally *cause_shown_before(const struct results *results,
     return NULL;
 }
 
-size_t causes_find(const struct results *results, struct cause **causes)
+struct cause {
+    const struct tally *first;     /* the first test with it, */
+    const struct outcome *outcome; /* and its lowest seed */
+    const struct tally *last;      /* the last one so far */
+    size_t tests;
+};
+
+/* Find the causes of all failures, in the order of the tests. The caller frees
+ * *causes. */
+static size_t causes_find(const struct results *results, struct cause **causes)
 {
     struct cause *found = NULL;
     size_t count = 0;
@@ -53,7 +62,6 @@ size_t causes_find(const struct results *results, struct cause **causes)
             }
             found[at].tests += found[at].last != test;
             found[at].last = test;
-            found[at].runs++;
         }
     }
     *causes = found;

@@ -7,17 +7,6 @@
 
 #include "tester/run/report/results.h"
 
-struct cause {
-    const struct tally *first;     /* the first test with it, */
-    const struct outcome *outcome; /* and its lowest seed */
-    const struct tally *last;      /* the last one so far */
-    size_t tests, runs;
-};
-
-/* Find the causes of all failures, in the order of the tests. The caller frees
- * *causes. */
-size_t causes_find(const struct results *results, struct cause **causes);
-
 /* The first earlier test whose failure has the same cause;
  * NULL: there is none. */
 const struct tally *cause_shown_before(const struct results *results,

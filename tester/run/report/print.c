@@ -47,9 +47,9 @@ void print_verdict(const struct look *look, enum verdict_kind kind, int width)
                           width);
 }
 
-void print_note(const char *before, const struct note *note, bool with_code)
+void print_note(const char *before, const struct note *note)
 {
-    const struct rule *rule = with_code ? rule_built_in(note->rule) : NULL;
+    const struct rule *rule = rule_built_in(note->rule);
     printf("%s%s%s%s", before, note->rule, note->rule[0] ? ": " : "",
            note->what);
     if (rule) {

@@ -23,8 +23,8 @@ void print_verdict(const struct look *look, enum verdict_kind kind, int width);
 void print_word_of_verdict(const struct look *look, const char *word,
                            bool is_good, int width);
 
-/* Print a note as one line, with the code of its rule if that is wanted. */
-void print_note(const char *before, const struct note *note, bool with_code);
+/* Print a note as one line, with the code of its rule. */
+void print_note(const char *before, const struct note *note);
 
 /* The last line of test and grade. */
 void print_summary(const struct results *results);

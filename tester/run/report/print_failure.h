@@ -49,9 +49,6 @@ size_t print_step_place(const struct findings *findings);
 void print_screen(const struct lab_test *test, const struct outcome *outcome,
                   size_t rows_above);
 
-/* The text may be NULL. */
-size_t count_lines(const char *text);
-
 /* Print at most `most` lines of a text, indented, and if there are more say so
  * in the last one, unless it is the only one. Return how many were printed. */
 size_t print_lines(const char *text, int indent, size_t most);

@@ -164,7 +164,7 @@ static const struct tally *print_new_notes(const struct results *results,
     for (uint32_t i = 0; outcome && i < outcome->notes->count; i++) {
         earlier = shown_before(results, result, &outcome->notes->at[i]);
         if (!earlier) {
-            print_note(before, &outcome->notes->at[i], true);
+            print_note(before, &outcome->notes->at[i]);
             printed = true;
         }
     }
@@ -206,7 +206,7 @@ void table_run(const struct table *table, const struct results *results,
         }
     } else if (verdict_passed(outcome->kind) && outcome->notes) {
         for (uint32_t i = 0; i < outcome->notes->count; i++) {
-            print_note("  warning: ", &outcome->notes->at[i], true);
+            print_note("  warning: ", &outcome->notes->at[i]);
         }
     }
 }

@@ -8,6 +8,9 @@
 
 #include "tester/util/checked_json.h"
 
+/* A struct text of base/text.h that fills an array. */
+#define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
+
 /* In a function that ends with (format, ...): print these into an array. */
 #define FORMAT_INTO(array, format)                                             \
     do {                                                                       \

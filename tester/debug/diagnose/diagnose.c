@@ -8,6 +8,7 @@
 #include "tester/debug/diagnose/ledger.h"
 #include "tester/debug/diagnose/witness.h"
 #include "tester/debug/view/forms.h"
+#include "tester/util/text.h"
 
 static struct witness *witness_new(int servers, bool with_sites)
 {

@@ -24,8 +24,6 @@
 #include "tester/run/process/runner.h"
 #include "tester/run/report/rules.h"
 
-#define TEXT_IN(array) ((struct text){(array), (array) + sizeof(array)})
-
 struct inquiry {
     enum symptom symptom;
     bool with_sites;

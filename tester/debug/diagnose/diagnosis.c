@@ -16,6 +16,7 @@
 #include "tester/debug/variables/variables.h"
 #include "tester/run/process/explain.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/util/text.h"
 
 /* ---- Bad memory -----------------------------------------------------------*/
 

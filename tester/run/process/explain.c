@@ -133,8 +133,7 @@ static bool is_shown(const struct code_place *place, uint32_t file)
         "tester/cluster/harness/test_thread.c",
     };
     if (file >= SIM_PLUGIN_FILE) {
-        const char *slash = strrchr(place->file, '/');
-        const char *name = slash ? slash + 1 : place->file;
+        const char *name = text_base_name(place->file);
         return strcmp(name, "lab_helpers.h") != 0 &&
                strcmp(name, "race_build.h") != 0;
     }
@@ -346,7 +345,7 @@ static void group_add(struct group *group, int server)
 static void put_group(struct text *text, const struct group *group)
 {
     char line[2 * WHERE_BYTES];
-    struct text one = {line, line + sizeof(line)};
+    struct text one = TEXT_IN(line);
     text_put(&one, "%s", group->line);
     if (group->count > 1) {
         text_put(&one, " (%d threads", group->count);
@@ -396,7 +395,7 @@ static void explain_threads(struct explainer *explainer,
         size_t length = strcspn(at, "\n");
         bool known = i < run->stack_count;
         char line[2 * WHERE_BYTES];
-        struct text text = {line, line + sizeof(line)};
+        struct text text = TEXT_IN(line);
         text_put(&text, "%.*s", (int)length, at);
         if (known) {
             put_thread(explainer, &text, &run->stacks[i]);
@@ -414,10 +413,8 @@ static void explain_threads(struct explainer *explainer,
         groups[k].stuck |= known && is_stuck(verdict, &run->stacks[i]);
         at += length + (at[length] == '\n');
     }
-    struct text text = {verdict->threads,
-                        verdict->threads + sizeof(verdict->threads)};
-    struct text stuck = {verdict->stuck,
-                         verdict->stuck + sizeof(verdict->stuck)};
+    struct text text = TEXT_IN(verdict->threads);
+    struct text stuck = TEXT_IN(verdict->stuck);
     for (size_t k = 0; k < count; k++) {
         put_group(&text, &groups[k]);
         if (groups[k].stuck) {
@@ -450,7 +447,7 @@ static void explain_warning(struct explainer *explainer,
         path_of(explainer, advice->stack.frames, advice->stack.frame_count);
     struct code_site site = site_of(&path);
     char what[sizeof(verdict->advised.what)];
-    struct text text = {what, what + sizeof(what)};
+    struct text text = TEXT_IN(what);
     text_put(&text, "%s %s%s%s", advice->thread, advice->what,
              site.near[0] ? ", in " : "", site.near);
     path = path_of(explainer, advice->stack.held_from, SIM_HELD_FRAMES);
@@ -475,7 +472,7 @@ static void explain_advice(struct explainer *explainer, struct verdict *verdict)
             continue;
         }
         struct note note = {.what = ""};
-        struct text what = {note.what, note.what + sizeof(note.what)};
+        struct text what = TEXT_IN(note.what);
         text_put(&what, "%s %s", advice->thread, advice->what);
         const char *place = what.at;
         put_thread(explainer, &what, &advice->stack);
@@ -530,8 +527,7 @@ static void explain_site(struct explainer *explainer, struct verdict *verdict,
 void explain(struct explainer *explainer, struct verdict *verdict)
 {
     const struct sim_result *run = &verdict->run;
-    struct text places = {verdict->places,
-                          verdict->places + sizeof(verdict->places)};
+    struct text places = TEXT_IN(verdict->places);
     verdict->threads[0] = verdict->where[0] = '\0';
     verdict->places[0] = verdict->stuck[0] = '\0';
     verdict->sites.end = (struct code_site){.role = SIM_ACTS};

@@ -17,6 +17,7 @@
 #include "tester/run/setup/interrupt.h"
 #include "tester/util/checked_json.h"
 #include "tester/util/new_file.h"
+#include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
 
 struct work {
@@ -287,15 +288,13 @@ static int cmd_lincheck(const struct options *options)
         return STATUS_USAGE;
     }
     char *text = NULL;
-    size_t size = 0;
     struct work work = {
         .options = options,
         .look = look_now(options),
         .interrupted = interrupt_watch(),
         .documents = options->json ? json_array() : NULL,
-        .explanations = open_memstream(&text, &size),
+        .explanations = text_stream(&text, NULL),
     };
-    LAB_ASSERT(work.explanations);
     set_limits(&work);
     lab_assert_set_hook(exit_if_out_of_memory);
     check_all(&work);

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/assert.h"
 #include "tester/grade/feedback.h"
 #include "tester/grade/losses.h"
 #include "tester/grade/status.h"
@@ -320,9 +319,7 @@ static void print_situations(json_t *situations, bool each)
 static void set_command(const struct terms *terms, json_t *cause)
 {
     char *text = NULL;
-    size_t size;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
+    FILE *to = text_stream(&text, NULL);
     print_again(terms, member_text(cause, "first"), cause, to);
     fclose(to);
     member_set_text(cause, "command", text);

@@ -8,7 +8,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/assert.h"
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/debug/shrink/story.h"
@@ -262,9 +261,7 @@ static void tell(struct suite *suite, const struct tally *result,
     if (story_open(&story, &options, &suite->impl, result->test, seconds) &&
         story_is_possible(story.first_key.kind) && story_shrink(&story, stem) &&
         story_draw(&story, stem)) {
-        size_t size;
-        FILE *text = open_memstream(&failure->story, &size);
-        LAB_ASSERT(text);
+        FILE *text = text_stream(&failure->story, NULL);
         story_print(&story, text);
         fclose(text);
         failure->picture = text_of("%s.html", stem);

@@ -10,7 +10,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/assert.h"
 #include "base/text_file.h"
 #include "tester/util/complain.h"
 #include "tester/util/new_file.h"
@@ -124,8 +123,7 @@ struct bytes bytes_formatted(void (*format)(const json_t *, FILE *),
 {
     char *text = NULL;
     size_t size = 0;
-    FILE *stream = open_memstream(&text, &size);
-    LAB_ASSERT(stream);
+    FILE *stream = text_stream(&text, &size);
     format(json, stream);
     fclose(stream);
     return bytes_of(text, size);

@@ -235,8 +235,7 @@ void terminal_show(const char *text)
 void capture_begin(struct capture *capture)
 {
     capture->former = stdout;
-    stdout = open_memstream(&capture->text, &capture->size);
-    LAB_ASSERT(stdout);
+    stdout = text_stream(&capture->text, &capture->size);
 }
 
 char *capture_end(struct capture *capture)

@@ -40,6 +40,14 @@ void text_add(char **text, const char *format, ...)
     va_end(arguments);
 }
 
+FILE *text_stream(char **text, size_t *size)
+{
+    static _Thread_local size_t unused;
+    FILE *stream = open_memstream(text, size ? size : &unused);
+    LAB_ASSERT(stream);
+    return stream;
+}
+
 void text_print_lines(const char *prefix, const char *lines, FILE *to)
 {
     while (lines && *lines != '\0') {

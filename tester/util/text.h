@@ -27,6 +27,9 @@ char *text_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void text_add(char **text, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* open_memstream() that never returns NULL. The size may be NULL. */
+FILE *text_stream(char **text, size_t *size);
+
 /* Print each line of a text, which may be NULL, after a prefix. */
 void text_print_lines(const char *prefix, const char *lines, FILE *to);
 

@@ -30,7 +30,7 @@ build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c tester/util/child.c \
     $(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
 build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
 SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,objections place read read_values sentence table write) \
-    $(patsubst %,tester/util/%.c,clean_text complain quoted)
+    $(patsubst %,tester/util/%.c,clean_text complain quoted text)
 build/fuzz/fuzz_scenario: $(call fuzzed,$(SCENARIO_FILES))
 build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_findings: $(call fuzzed,$(SCENARIO_FILES) tester/suite/hunt/baseline.c \

@@ -9,6 +9,7 @@
 #include "tester/cluster/scenario/table.h"
 #include "tester/util/quoted.h"
 #include "tester/util/server_names.h"
+#include "tester/util/text.h"
 
 /* {id: 7, key: "a"} of JSON in ASCII. The file has the rest of a long one. */
 static void print_record(const char *json, FILE *to)
@@ -126,9 +127,7 @@ void step_sentence(const struct scenario_step *step, char *text, size_t size)
 {
     const struct step_row *row = &step_table[step->kind];
     char *whole = NULL;
-    size_t whole_size = 0;
-    FILE *to = open_memstream(&whole, &whole_size);
-    LAB_ASSERT(to);
+    FILE *to = text_stream(&whole, NULL);
     if (step->at_ns > 0) {
         fprintf(to, "at %.6f s: ", (double)step->at_ns / 1e9);
     }

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "tester/debug/follow/account.h"
 #include "tester/debug/follow/excerpt.h"
 #include "tester/util/terminal.h"
+#include "tester/util/text.h"
 
 /* ---- Statements, as a compiler quotes code --------------------------------*/
 
@@ -269,9 +269,7 @@ static void print_page(const struct page *page, FILE *to)
 static size_t rows_of(const struct page *page)
 {
     char *text = NULL;
-    size_t size;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
+    FILE *to = text_stream(&text, NULL);
     print_page(page, to);
     fclose(to);
     size_t rows = terminal_rows(text, page->screen.width);

@@ -42,8 +42,7 @@ char *front_page(const char *impl, const struct scenario *first)
 {
     char *members, *text = first ? scenario_text(first) : NULL;
     size_t size;
-    FILE *to = open_memstream(&members, &size);
-    LAB_ASSERT(to); /* like lab_xmalloc() */
+    FILE *to = text_stream(&members, &size);
     fprintf(to, "\"stories\":[%s],\"compiles\":%d", front_stories,
             impl && from_source_applies(impl));
     quote_member("impl", impl, SIZE_MAX, to);

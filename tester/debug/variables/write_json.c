@@ -8,10 +8,10 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "base/assert.h"
 #include "tester/debug/variables/journal.h"
 #include "tester/debug/variables/views.h"
 #include "tester/util/number_map.h"
+#include "tester/util/text.h"
 
 /* ---- Recognizing the log --------------------------------------------------*/
 
@@ -353,8 +353,7 @@ static void write_names(struct draft *draft, FILE *to)
 
 static void part_open(struct part *part)
 {
-    part->stream = open_memstream(&part->text, &part->size);
-    LAB_ASSERT(part->stream);
+    part->stream = text_stream(&part->text, &part->size);
 }
 
 static void part_close(struct part *part, const char *name, FILE *to)

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "tester/debug/view/quote.h"
 #include "tester/util/append.h"
+#include "tester/util/text.h"
 
 enum { TEXT_MOST = 300, ENTRIES_MOST = 1000 /* of the end of a log */ };
 
@@ -24,8 +24,7 @@ struct row *sheet_add(struct view_sheet *sheet, struct row row)
 FILE *sheet_draft(struct view_sheet *sheet)
 {
     if (!sheet->draft) {
-        sheet->draft = open_memstream(&sheet->text, &sheet->size);
-        LAB_ASSERT(sheet->draft);
+        sheet->draft = text_stream(&sheet->text, &sheet->size);
     }
     rewind(sheet->draft);
     return sheet->draft;

@@ -8,7 +8,6 @@
 
 #include <string.h>
 
-#include "base/assert.h"
 #include "base/text_file.h"
 #include "tester/run/cage/sources.h"
 #include "tester/run/intake/labs.h"
@@ -178,8 +177,7 @@ struct bytes tree_text_to_compile(const struct source *source)
 {
     char *text = NULL;
     size_t size = 0, copied = 0;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
+    FILE *to = text_stream(&text, &size);
     for (size_t k = 0; k < source->outline.include_count; k++) {
         const struct target *target = &source->targets[k];
         struct include include = source->outline.includes[k];

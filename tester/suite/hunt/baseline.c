@@ -415,9 +415,8 @@ static void write_finding(const struct known_finding *finding, FILE *to)
 char *baseline_text(struct baseline *baseline)
 {
     char *text = NULL;
-    size_t size, written = 0;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
+    size_t written = 0;
+    FILE *to = text_stream(&text, NULL);
     for (size_t i = 0; i < baseline->count; i++) {
         struct known_finding *finding = &baseline->findings[i];
         if (finding->count > 0) {

@@ -167,8 +167,7 @@ static bool keep_whole(const struct hunt *hunt, struct story *story,
     const struct scenario *scenario = story->prober.test->scenario;
     char *content = NULL, block[BUFSIZ];
     size_t size;
-    FILE *stream = open_memstream(&content, &size);
-    LAB_ASSERT(stream);
+    FILE *stream = text_stream(&content, &size);
     if (scenario) {
         scenario_write(scenario, stream);
     } else {
@@ -207,7 +206,6 @@ static bool remove_if_written(const char *stem, const char *suffix)
 static bool shrink_and_draw(struct description *t, struct story *story)
 {
     char *text = NULL;
-    size_t size;
     FILE *to = t->to;
     print_diagnosis(t->hunt, &story->diagnosis, to);
     if (!story_shrink(story, t->stem)) {
@@ -220,8 +218,7 @@ static bool shrink_and_draw(struct description *t, struct story *story)
     if (!story_draw(story, t->stem)) {
         return false;
     }
-    FILE *stream = open_memstream(&text, &size);
-    LAB_ASSERT(stream);
+    FILE *stream = text_stream(&text, NULL);
     story_print(story, stream);
     fclose(stream);
     text_print_lines("  ", text, to);
@@ -308,15 +305,13 @@ bool causes_describe(struct hunt *hunt)
     }
     for (size_t i = 0; i < hunt->cause_count;) {
         struct cause *cause = &hunt->causes[i];
-        size_t size;
         struct description t = {
             .hunt = hunt,
             .cause = cause,
             .options = hunt_options(hunt, cause->hunted, cause->seed),
             .stem = stem_of(hunt, i),
-            .to = open_memstream(&cause->text, &size),
+            .to = text_stream(&cause->text, NULL),
         };
-        LAB_ASSERT(t.to);
         if (cause->hunted->kind >= HUNTED_FOUND) {
             cause->path = text_of("%s", cause->hunted->test->file);
         }

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "tester/suite/hunt/hunt.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -145,8 +144,7 @@ int hunt_report(struct hunt *hunt)
 {
     char *text = NULL;
     size_t size = 0;
-    FILE *to = open_memstream(&text, &size);
-    LAB_ASSERT(to);
+    FILE *to = text_stream(&text, &size);
     causes_sort(hunt);
     bool ok = causes_describe(hunt);
     fprintf(to, "raftlab " RAFTLAB_VERSION " on %s%s%s\n\n",

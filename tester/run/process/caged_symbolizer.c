@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
 #include "tester/run/cage/cage.h"
 #include "tester/run/process/runner_child.h"
+#include "tester/util/child.h"
 #include "tester/util/clean_text.h"
 
 enum {
@@ -97,8 +97,7 @@ static void stop(struct caged_symbolizer *symbolizer)
     if (symbolizer->pid != 0) {
         close(symbolizer->socket);
         kill(symbolizer->pid, SIGKILL);
-        while (waitpid(symbolizer->pid, NULL, 0) < 0 && errno == EINTR) {
-        }
+        child_wait(symbolizer->pid);
         symbolizer->pid = 0;
     }
 }

@@ -18,6 +18,7 @@
 #include "tester/run/process/caged.h"
 #include "tester/run/process/parcel.h"
 #include "tester/run/process/setup_error.h"
+#include "tester/util/child.h"
 
 /* The launcher has the socket where a run outside of the cage has the memory of
  * its verdict. */
@@ -242,8 +243,7 @@ void launcher_close(struct launcher *launcher)
          * it has made by then stays here. */
         kill(-launcher->pid, SIGKILL);
         kill(launcher->pid, SIGKILL);
-        while (waitpid(launcher->pid, NULL, 0) < 0 && errno == EINTR) {
-        }
+        child_wait(launcher->pid);
         launcher->pid = 0;
     }
 }

@@ -26,6 +26,7 @@
 #include "tester/run/process/setup_error.h"
 #include "tester/run/process/verdict_check.h"
 #include "tester/run/process/watchdog.h"
+#include "tester/util/child.h"
 #include "tester/util/wall_clock.h"
 
 enum { TICK_MS = WATCHDOG_MS, TRANSCRIPT_PIPE_BYTES = 256 << 10 };
@@ -133,8 +134,7 @@ static void kill_and_wait(pid_t pid)
 {
     kill(-pid, SIGKILL);
     kill(pid, SIGKILL);
-    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
-    }
+    child_wait(pid);
 }
 
 /* End a child, if there is one, whose verdict nobody needs. */

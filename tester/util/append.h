@@ -22,4 +22,19 @@ static inline void *array_grown(void *array, size_t count, size_t size)
     return array;
 }
 
+/* A list that ends with NULL, as execv() needs it. It borrows the words, and
+ * its owner frees `at`. */
+struct word_list {
+    const char **at;
+    int count;
+};
+
+static inline void words_add(struct word_list *words, const char *word)
+{
+    words->at =
+        lab_xrealloc(words->at, ((size_t)words->count + 2) * sizeof(word));
+    words->at[words->count++] = word;
+    words->at[words->count] = NULL;
+}
+
 #endif

@@ -117,19 +117,9 @@ static scmp_filter_ctx make_filter(void)
 
 /* ---- The command --------------------------------------------------------*/
 
-struct arguments {
-    const char **at;
-    size_t count;
-};
-
-static void add(struct arguments *arguments, const char *word)
-{
-    *APPEND_TO(arguments->at, arguments->count) = word;
-}
-
 /* The limit on processes counts those of the user; in a user namespace, which
  * bubblewrap makes, only those in there: so it is set behind that door. */
-static void add_command(struct arguments *arguments,
+static void add_command(struct word_list *arguments,
                         const struct compile_job *job)
 {
     static const char script[] =
@@ -138,17 +128,16 @@ static void add_command(struct arguments *arguments,
         " printf x >&3;"
         " \"$@\" -o \"$TMPDIR/plugin.so\" 3>&- && cat \"$TMPDIR/plugin.so\" "
         ">&3";
-    add(arguments, "/bin/sh");
-    add(arguments, "-c");
-    add(arguments, script);
-    add(arguments, "sh");
+    words_add(arguments, "/bin/sh");
+    words_add(arguments, "-c");
+    words_add(arguments, script);
+    words_add(arguments, "sh");
     for (size_t i = 0; job->command[i]; i++) {
-        add(arguments, job->command[i]);
+        words_add(arguments, job->command[i]);
     }
-    add(arguments, NULL);
 }
 
-static _Noreturn void execute(struct arguments *arguments, const char *scratch,
+static _Noreturn void execute(struct word_list *arguments, const char *scratch,
                               bool own_users)
 {
     char folder[4096];
@@ -168,18 +157,18 @@ static _Noreturn void execute(struct arguments *arguments, const char *scratch,
 
 /* Its root is an empty file system in memory. Files are copied there from
  * descriptors: as root, it could not read those of other users. */
-static void add_file(struct arguments *arguments, const char *path)
+static void add_file(struct word_list *arguments, const char *path)
 {
     char number[16];
     int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     must(fd >= 0, path);
     snprintf(number, sizeof(number), "%d", fd);
-    add(arguments, "--file");
-    add(arguments, lab_xstrdup(number));
-    add(arguments, path);
+    words_add(arguments, "--file");
+    words_add(arguments, lab_xstrdup(number));
+    words_add(arguments, path);
 }
 
-static void add_filter(struct arguments *arguments)
+static void add_filter(struct word_list *arguments)
 {
     static char number[16];
     int fd = memfd_create("filter", 0);
@@ -187,8 +176,8 @@ static void add_filter(struct arguments *arguments)
              lseek(fd, 0, SEEK_SET) == 0,
          "compiling a seccomp filter");
     snprintf(number, sizeof(number), "%d", fd);
-    add(arguments, "--seccomp");
-    add(arguments, number);
+    words_add(arguments, "--seccomp");
+    words_add(arguments, number);
 }
 
 static _Noreturn void enter_bubblewrap(const struct compile_job *job)
@@ -199,21 +188,21 @@ static _Noreturn void enter_bubblewrap(const struct compile_job *job)
         "/lib",     "--symlink",     "usr/lib64",         "/lib64",
         "--dir",    "/tmp",
     };
-    struct arguments arguments = {NULL, 0};
+    struct word_list arguments = {NULL, 0};
     glob_t folders;
     for (size_t i = 0; i < sizeof(beginning) / sizeof(beginning[0]); i++) {
-        add(&arguments, beginning[i]);
+        words_add(&arguments, beginning[i]);
     }
     find_system_folders(&folders);
     for (size_t i = 0; i < folders.gl_pathc; i++) {
-        add(&arguments, "--ro-bind");
-        add(&arguments, folders.gl_pathv[i]);
-        add(&arguments, folders.gl_pathv[i]);
+        words_add(&arguments, "--ro-bind");
+        words_add(&arguments, folders.gl_pathv[i]);
+        words_add(&arguments, folders.gl_pathv[i]);
     }
 #ifdef __aarch64__ /* its dynamic linker is in none of these folders */
-    add(&arguments, "--ro-bind");
-    add(&arguments, "/lib/ld-linux-aarch64.so.1");
-    add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
+    words_add(&arguments, "--ro-bind");
+    words_add(&arguments, "/lib/ld-linux-aarch64.so.1");
+    words_add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
 #endif
     for (size_t i = 0; i < job->file_count; i++) {
         add_file(&arguments, job->files[i]);
@@ -221,9 +210,9 @@ static _Noreturn void enter_bubblewrap(const struct compile_job *job)
     if (cage_has(CAGE_SECCOMP)) {
         add_filter(&arguments);
     }
-    add(&arguments, "--chdir");
-    add(&arguments, job->folder);
-    add(&arguments, "--");
+    words_add(&arguments, "--chdir");
+    words_add(&arguments, job->folder);
+    words_add(&arguments, "--");
     add_command(&arguments, job);
     execute(&arguments, "/tmp", true);
 }
@@ -306,7 +295,7 @@ static void give_up_files(const struct compile_job *job, const char *scratch)
 static _Noreturn void enter_landlock(const struct compile_job *job,
                                      const char *scratch)
 {
-    struct arguments arguments = {NULL, 0};
+    struct word_list arguments = {NULL, 0};
     must(chdir(job->folder) == 0, job->folder);
     bool own_users = leave_namespaces();
     start_first_process(scratch);

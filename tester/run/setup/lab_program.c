@@ -12,6 +12,7 @@
 #include "tester/labs/registry.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
+#include "tester/util/append.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/first_build.h"
@@ -25,23 +26,9 @@
 /* tools/kit/own.sh and kit.sh define it, in each program that they link. */
 extern const bool is_linked_for_course __attribute__((weak));
 
-/* A list that ends with NULL. It borrows the words. */
-struct words {
-    const char **at;
-    int count;
-};
-
-static struct words command_line;
+static struct word_list command_line;
 static bool (*is_known)(const char *word);
 static const char *course_folder;
-
-static void add(struct words *words, const char *word)
-{
-    words->at = lab_xrealloc(words->at,
-                             ((size_t)words->count + 2) * sizeof(*words->at));
-    words->at[words->count++] = word;
-    words->at[words->count] = NULL;
-}
 
 void lab_program_choose(void)
 {
@@ -70,7 +57,7 @@ void lab_program_begin(int argc, char **argv, bool (*knows)(const char *word))
         exit(owns ? STATUS_PASSED : STATUS_FAILED);
     }
     for (int i = 0; i < argc; i++) {
-        add(&command_line, argv[i]);
+        words_add(&command_line, argv[i]);
     }
 }
 
@@ -97,26 +84,26 @@ static bool has_program(const struct course *course, const char *lab)
 }
 
 static _Noreturn void execute(const struct course *course, const char *lab,
-                              struct words arguments)
+                              struct word_list arguments)
 {
-    struct words words = {NULL, 0};
+    struct word_list words = {NULL, 0};
     const char *path;
     if (must_link(course, lab)) {
         const char *labs = !lab                ? course->own_labs
                            : lab_built_in(lab) ? ""
                                                : lab;
         path = text_of("%s/tools/kit/in_course.sh", program_root());
-        add(&words, path);
-        add(&words, program_directory());
-        add(&words, course->folder);
-        add(&words, course->own_tests ? course->own_tests : "");
-        add(&words, labs ? labs : "");
-        add(&words, lab && !lab_built_in(lab) ? "alone" : "together");
+        words_add(&words, path);
+        words_add(&words, program_directory());
+        words_add(&words, course->folder);
+        words_add(&words, course->own_tests ? course->own_tests : "");
+        words_add(&words, labs ? labs : "");
+        words_add(&words, lab && !lab_built_in(lab) ? "alone" : "together");
     } else {
         path = text_of("%s/" PREFIX "%s", program_directory(), lab);
     }
     for (int i = 0; i < arguments.count; i++) {
-        add(&words, arguments.at[i]);
+        words_add(&words, arguments.at[i]);
     }
     execv(path, (char *const *)words.at);
     complain("cannot run %s: %s; run make in the checkout, or install raftlab "
@@ -127,7 +114,7 @@ static _Noreturn void execute(const struct course *course, const char *lab,
 
 /* A lab that does not compile knows nothing, and says nothing. */
 static bool answers(const struct course *course, const char *lab,
-                    struct words question)
+                    struct word_list question)
 {
     int status;
     pid_t child = has_program(course, lab) ? fork() : -1;
@@ -144,26 +131,27 @@ static bool answers(const struct course *course, const char *lab,
 
 /* The labs that a word may belong to. Raft stands for all that are built in,
  * whose program has the course's tests. */
-static struct words candidates(const struct course *course)
+static struct word_list candidates(const struct course *course)
 {
-    struct words labs = {NULL, 0};
-    add(&labs, "raft");
+    struct word_list labs = {NULL, 0};
+    words_add(&labs, "raft");
     for (size_t i = 0; !course->folder && shipped_lab_at(i); i++) {
-        add(&labs, member_text(shipped_lab_at(i), "name"));
+        words_add(&labs, member_text(shipped_lab_at(i), "name"));
     }
     for (void *at = json_object_iter(course->labs); at;
          at = json_object_iter_next(course->labs, at)) {
         if (!lab_built_in(json_object_iter_key(at))) {
-            add(&labs, json_object_iter_key(at));
+            words_add(&labs, json_object_iter_key(at));
         }
     }
     return labs;
 }
 
 /* The first lab that knows all words of the question, or NULL. */
-static const char *ask_labs(const struct course *course, struct words question)
+static const char *ask_labs(const struct course *course,
+                            struct word_list question)
 {
-    struct words labs = candidates(course);
+    struct word_list labs = candidates(course);
     const char *found = NULL;
     for (int i = 0; question.count == 3 && i < labs.count; i++) {
         found = strcmp(labs.at[i], question.at[2]) == 0 ? labs.at[i] : found;
@@ -178,20 +166,20 @@ static const char *ask_labs(const struct course *course, struct words question)
 /* For a question that no lab can answer: the lab of those words that have one,
  * whose program will object to the right word. Exits if they have several. */
 static const char *lab_of_some(const struct course *course,
-                               struct words question)
+                               struct word_list question)
 {
-    struct words known = {NULL, 0};
+    struct word_list known = {NULL, 0};
     const char *found = NULL;
-    add(&known, question.at[0]);
-    add(&known, question.at[1]);
+    words_add(&known, question.at[0]);
+    words_add(&known, question.at[1]);
     for (int i = 2; i < question.count; i++) {
         const char *one[] = {question.at[0], question.at[1], question.at[i],
                              NULL};
-        const char *own = ask_labs(course, (struct words){one, 3});
+        const char *own = ask_labs(course, (struct word_list){one, 3});
         if (!own) {
             continue;
         }
-        add(&known, question.at[i]);
+        words_add(&known, question.at[i]);
         const char *common = found ? ask_labs(course, known) : own;
         if (!common) {
             complain("'%s' belongs to the lab %s, but '%s' to %s; name one "
@@ -229,7 +217,7 @@ static const char *owner_of(const struct course *course, const char *word)
     json_object_foreach(course->labs, lab, changes)
     {
         if (tests_mention(course, lab, word) &&
-            answers(course, lab, (struct words){question, 3})) {
+            answers(course, lab, (struct word_list){question, 3})) {
             return lab;
         }
     }
@@ -241,7 +229,7 @@ static const char *lab_of_file(const struct course *course, const char *path)
 {
     char error[SCENARIO_ERROR_BYTES];
     struct scenario scenario;
-    struct words labs = candidates(course);
+    struct word_list labs = candidates(course);
     const char *found = "raft";
     if (scenario_read(path, &scenario, error)) {
         for (int i = 0; scenario.lab && i < labs.count; i++) {
@@ -257,11 +245,11 @@ static const char *lab_of_file(const struct course *course, const char *path)
 static const char *lab_of_words(const struct course *course,
                                 const struct subject *subject)
 {
-    struct words question = {NULL, 0};
+    struct word_list question = {NULL, 0};
     const char *found = NULL;
     bool is_wide = false;
-    add(&question, "raftlab");
-    add(&question, QUESTION);
+    words_add(&question, "raftlab");
+    words_add(&question, QUESTION);
     for (int i = 0; i < subject->word_count; i++) {
         const char *word = subject->words[i];
         is_wide |= course->folder && strpbrk(word, "*?[");
@@ -271,7 +259,7 @@ static const char *lab_of_words(const struct course *course,
             is_wide |= found && strcmp(found, owner) != 0;
             found = owner;
         } else if (!strpbrk(word, "./")) { /* a tape or a plug-in */
-            add(&question, word);
+            words_add(&question, word);
         }
     }
     if (question.count > 2 && !is_wide) {
@@ -286,14 +274,14 @@ static const char *lab_of_words(const struct course *course,
 }
 
 /* The command line with this --lab, unless it is NULL. */
-static struct words command_with(const char *lab)
+static struct word_list command_with(const char *lab)
 {
-    struct words words = {NULL, 0};
+    struct word_list words = {NULL, 0};
     for (int i = 0; i < command_line.count; i++) {
-        add(&words, command_line.at[i]);
+        words_add(&words, command_line.at[i]);
         if (i == 1 && lab) {
-            add(&words, "--lab");
-            add(&words, lab);
+            words_add(&words, "--lab");
+            words_add(&words, lab);
         }
     }
     return words;

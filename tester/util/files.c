@@ -91,6 +91,16 @@ bool file_read(const char *path, size_t most, struct bytes *content)
     return content->data != NULL;
 }
 
+json_t *file_json(const char *path)
+{
+    struct bytes text;
+    json_t *json = file_read(path, SIZE_MAX, &text)
+                       ? json_loadb((const char *)text.data, text.size, 0, NULL)
+                       : NULL;
+    bytes_free(&text);
+    return json;
+}
+
 /* Whoever opens the path next reports what has failed here. */
 static void make_parents(char *path)
 {
@@ -101,11 +111,9 @@ static void make_parents(char *path)
     }
 }
 
-bool file_write(const char *folder, const char *name, struct bytes content)
+bool file_replace(const char *path, struct bytes content)
 {
     struct new_file file;
-    char *path = text_of("%s/%s", folder, name);
-    make_parents(path);
     bool written = new_file_open(&file, path) == LAB_OK;
     if (written && content.size > 0) {
         fwrite(content.data, 1, content.size, file.stream);
@@ -114,6 +122,14 @@ bool file_write(const char *folder, const char *name, struct bytes content)
     if (!written) {
         complain("cannot write %s: %s", path, strerror(errno));
     }
+    return written;
+}
+
+bool file_write(const char *folder, const char *name, struct bytes content)
+{
+    char *path = text_of("%s/%s", folder, name);
+    make_parents(path);
+    bool written = file_replace(path, content);
     free(path);
     return written;
 }

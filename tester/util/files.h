@@ -32,6 +32,9 @@ bool file_exists(const char *folder, const char *name);
  * errno says why not. */
 bool file_read(const char *path, size_t most, struct bytes *content);
 
+/* The JSON in a regular file, for the caller to release, or NULL. */
+json_t *file_json(const char *path);
+
 /* Does a text file contain the phrase, in any case of letters, and with either
  * spaces or underscores between its words? False if it cannot be read. */
 bool file_mentions(const char *path, const char *phrase);
@@ -55,7 +58,10 @@ int folder_count(const char *path);
 
 /* The others print a line if they fail. */
 
-/* The file appears complete or not at all; its folders are made. */
+/* The file appears complete or not at all. */
+bool file_replace(const char *path, struct bytes content);
+
+/* The same for folder/name, whose folders are made. */
 bool file_write(const char *folder, const char *name, struct bytes content);
 bool file_format(const char *folder, const char *name,
                  void (*format)(const json_t *, FILE *), const json_t *json);

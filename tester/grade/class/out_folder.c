@@ -30,16 +30,6 @@ static const struct output {
     {"rubrics", false, true},     {NULL, false, false},
 };
 
-static json_t *load(const char *path)
-{
-    struct bytes text;
-    json_t *json = file_read(path, SIZE_MAX, &text)
-                       ? json_loadb((const char *)text.data, text.size, 0, NULL)
-                       : NULL;
-    bytes_free(&text);
-    return json;
-}
-
 /* With NULL for the path, does OUT/name exist? */
 static bool is_in_out(const char *out, const char *name, const char *path)
 {
@@ -96,7 +86,7 @@ static bool has_foreign_grades(const char *out)
 static json_t *claimed_names(const char *out)
 {
     char *path = text_of("%s/" CLAIM, out);
-    json_t *names = load(path);
+    json_t *names = file_json(path);
     free(path);
     if (json_is_object(names)) {
         return names;
@@ -269,7 +259,7 @@ json_t *out_folder_command(const char *out)
 {
     const char *name;
     char *path = text_of("%s/" CLAIM, out);
-    json_t *claim = load(path), *value;
+    json_t *claim = file_json(path), *value;
     json_t *command = json_incref(json_object_get(claim, "command"));
     if (json_is_object(claim) && !command) {
         json_t *pairs = json_array();

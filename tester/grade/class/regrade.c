@@ -59,14 +59,6 @@ static json_t *summarize(const json_t *report, const char *work,
     return summary;
 }
 
-static json_t *load(const char *folder, const char *name)
-{
-    struct bytes text;
-    return file_read(text_of("%s/%s", folder, name), SIZE_MAX, &text)
-               ? json_loadb((const char *)text.data, text.size, 0, NULL)
-               : NULL;
-}
-
 json_t *regrade(struct terms *terms, const struct student *student)
 {
     const char *out = terms->options.grade.out, *again = NULL;
@@ -77,7 +69,7 @@ json_t *regrade(struct terms *terms, const struct student *student)
     if (!earlier_bring_back(out, student->name)) {
         return NULL;
     }
-    json_t *old = load(folder, "report.json");
+    json_t *old = file_json(text_of("%s/report.json", folder));
     if (json_object_get(old, "score")) {
         if (!submission_read(&submission, student->path, &assignment)) {
             return NULL;
@@ -95,7 +87,7 @@ json_t *regrade(struct terms *terms, const struct student *student)
         if (!again && stands(terms, student, old, &submission)) {
             return summarize(old, "kept", NULL, old);
         }
-        earlier.spent = load(folder, GRADING_SPENT);
+        earlier.spent = file_json(text_of("%s/" GRADING_SPENT, folder));
         if (!again && !stays_refused && !earlier.spent) {
             again = "its " GRADING_SPENT " is missing";
         }

@@ -65,11 +65,10 @@ static bool copy_pages(const char *base, const char *local, const char *name)
  * written through it. */
 static bool copy_manual(const char *root, const char *local)
 {
-    char *contents = text_of("%s/docs/README.md", root);
     char *link = text_of("%s/docs", local);
-    char *base =
-        text_of("%s%s", root, /* see tools/install.sh */
-                access(contents, F_OK) == 0 ? "" : "/../../share/doc/raftlab");
+    char *base = text_of(
+        "%s%s", root, /* see tools/install.sh */
+        file_exists(root, "docs/README.md") ? "" : "/../../share/doc/raftlab");
     struct stat about;
     bool ok =
         lstat(link, &about) != 0 || S_ISDIR(about.st_mode) || unlink(link) == 0;
@@ -80,7 +79,6 @@ static bool copy_manual(const char *root, const char *local)
          copy_pages(base, local, "docs/pictures");
     free(base);
     free(link);
-    free(contents);
     return ok;
 }
 

@@ -2,7 +2,6 @@
  * Layer: tester/suite/sweep. See sweep_folder.h. */
 #include "tester/suite/sweep/sweep_folder.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
@@ -49,32 +48,24 @@ static bool add_file(struct draft *draft, json_t *files, const char *name,
     return true;
 }
 
-static int is_library(const struct dirent *entry)
-{
-    return text_ends_with(entry->d_name, ".so") ||
-           strstr(entry->d_name, ".so.");
-}
-
 /* With the references beside it, which fill the roles that a plug-in lacks,
  * and the libraries that "make dist" puts there. */
 static bool add_program(struct draft *draft)
 {
     first_build_finish();
-    struct dirent **entries = NULL;
-    char *directory = program_directory();
-    int count = scandir(directory, &entries, is_library, alphasort);
+    struct listing beside = listing_of(program_directory());
     bool added = add_file(draft, draft->program, "raftlab", "/proc/self/exe",
                           "bin/raftlab");
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; added && i < beside.count; i++) {
         char source[PATH_MAX], path[PATH_MAX];
-        const char *name = entries[i]->d_name;
-        snprintf(source, sizeof(source), "%s/%s", directory, name);
+        const char *name = beside.entries[i]->d_name;
+        snprintf(source, sizeof(source), "%s/%s", beside.path, name);
         snprintf(path, sizeof(path), "bin/%s", name);
-        added = added && add_file(draft, draft->program, name, source, path);
-        free(entries[i]);
+        if (text_ends_with(name, ".so") || strstr(name, ".so.")) {
+            added = add_file(draft, draft->program, name, source, path);
+        }
     }
-    free(entries);
-    free(directory);
+    listing_free(&beside);
     return added;
 }
 

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/json_text.h"
 #include "base/text_file.h"
+#include "tester/util/append.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
@@ -22,10 +23,9 @@ enum { FILE_BYTES_MAX = 1 << 24 };
 
 struct known_finding *baseline_add(struct baseline *baseline, const char *title)
 {
-    baseline->findings = lab_xrealloc(
-        baseline->findings, ++baseline->count * sizeof(*baseline->findings));
-    struct known_finding *finding = &baseline->findings[baseline->count - 1];
-    *finding = (struct known_finding){.title = text_as_line(title)};
+    struct known_finding *finding =
+        APPEND_TO(baseline->findings, baseline->count);
+    finding->title = text_as_line(title);
     return finding;
 }
 
@@ -35,9 +35,7 @@ struct known_failure *failure_add(struct known_finding *finding,
 {
     struct known_failure failure = {
         .signature = *signature, .test = text_as_line(test), .seed = seed};
-    finding->failures =
-        lab_xrealloc(finding->failures, ++finding->count * sizeof(failure));
-    finding->failures[finding->count - 1] = failure;
+    *APPEND_TO(finding->failures, finding->count) = failure;
     return &finding->failures[finding->count - 1];
 }
 
@@ -288,12 +286,9 @@ static bool keep_news(const struct baseline *baseline,
 static void merge(struct baseline *baseline, struct baseline *more)
 {
     size_t old_count = baseline->count;
-    baseline->findings =
-        lab_xrealloc(baseline->findings, (old_count + more->count + 1) *
-                                             sizeof(*baseline->findings));
-    const struct baseline old = {.findings = baseline->findings,
-                                 .count = old_count};
     for (size_t i = 0; i < more->count; i++) {
+        const struct baseline old = {.findings = baseline->findings,
+                                     .count = old_count};
         struct known_finding *finding = &more->findings[i];
         for (size_t k = 0; finding->note && k < old_count; k++) {
             if (compare_texts(old.findings[k].note, finding->note) == 0) {
@@ -302,7 +297,7 @@ static void merge(struct baseline *baseline, struct baseline *more)
             }
         }
         if (keep_news(&old, finding)) {
-            baseline->findings[baseline->count++] = *finding;
+            *APPEND_TO(baseline->findings, baseline->count) = *finding;
         } else {
             finding_free(finding);
         }

@@ -26,12 +26,6 @@ static uint64_t depth_of(const struct facts *facts, uint32_t number)
            (uint64_t)(turn->snapshot.order == 0) << 33 | (turn->breadth + 1U);
 }
 
-static bool is_alike(const struct journal_call *one,
-                     const struct journal_call *other)
-{
-    return one->method == other->method && one->digest == other->digest;
-}
-
 struct repeats {
     uint32_t first, best, count;
     uint32_t again; /* of these, to the same server */
@@ -44,7 +38,7 @@ static struct repeats repeats_of(const struct facts *facts, uint32_t number)
     uint64_t deepest = 0;
     for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
         const struct journal_call *call = call_at(facts, i);
-        if (call->from != own->from || !is_alike(call, own)) {
+        if (!is_in_round(call, own)) {
             continue;
         }
         repeats.first = repeats.count++ == 0 ? i : repeats.first;
@@ -73,8 +67,7 @@ static struct repeats oldest_exchange(const struct facts *facts, int group)
         const struct journal_life *to = life_of(facts, call->handler);
         bool is_known = from->server < 0 || to->server < 0;
         for (uint32_t k = 0; k < kinds && !is_known; k++) {
-            is_known = call_at(facts, tried[k])->from == call->from &&
-                       is_alike(call_at(facts, tried[k]), call);
+            is_known = is_in_round(call_at(facts, tried[k]), call);
         }
         if (is_known || (facts->has_groups && to->gid == 0)) {
             continue;

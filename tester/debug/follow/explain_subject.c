@@ -25,14 +25,6 @@ static bool is_direct(const struct journal_call *call)
 
 /* ---- A number: the rounds of a protocol ----------------------------------*/
 
-/* A round is one request that a server sends to several others. */
-static bool is_in_round(const struct journal_call *call,
-                        const struct journal_call *last)
-{
-    return call->from == last->from && call->method == last->method &&
-           call->digest == last->digest;
-}
-
 static void put_outcomes(struct text *to, const struct facts *facts,
                          uint32_t last)
 {

@@ -108,6 +108,14 @@ static inline bool are_namesakes(const struct journal_cell *one,
            memcmp(one->indexes, other->indexes, sizeof(one->indexes)) == 0;
 }
 
+/* A round is one request that a server sends to several others. */
+static inline bool is_in_round(const struct journal_call *call,
+                               const struct journal_call *last)
+{
+    return call->from == last->from && call->method == last->method &&
+           call->digest == last->digest;
+}
+
 static inline bool handles_reply(const struct turn *turn)
 {
     return turn->kind == TURN_THREAD && turn->call > 0;

@@ -384,7 +384,6 @@ static bool add_entry(struct reading *reading, const struct listing *listing,
     if (!student) {
         student = add_student(reading, parsed->student, path);
         student->time = parsed->time[0] ? lab_xstrdup(parsed->time) : NULL;
-        student->is_late = parsed->is_late;
         student->is_on_time =
             roster->layout == LAYOUT_CANVAS && !parsed->is_late;
         if (roster->layout != LAYOUT_GRADESCOPE) {

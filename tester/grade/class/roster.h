@@ -21,12 +21,12 @@ enum layout {
 
 /* One row of the grades: the work of a person or a team. */
 struct student {
-    char *name;               /* unique, and fit for the name of a folder */
-    char *path;               /* a folder, an archive or a .c file */
-    json_t *standing;         /* grade/standing.h */
-    char *time;               /* from the download, as written there; or NULL */
-    bool is_late, is_on_time; /* as Canvas marks it */
-    char *upload;             /* Canvas: the file that feedback answers */
+    char *name;       /* unique, and fit for the name of a folder */
+    char *path;       /* a folder, an archive or a .c file */
+    json_t *standing; /* grade/standing.h */
+    char *time;       /* from the download, as written there; or NULL */
+    bool is_on_time;  /* as Canvas marks it */
+    char *upload;     /* Canvas: the file that feedback answers */
 };
 
 struct person {

@@ -50,10 +50,6 @@ static char *reference_path(const char *name, bool race)
 struct probe {
     const struct implementation *impl;
     struct verdict *verdict;
-    enum verdict_kind kind;
-    unsigned traits;
-    char what[1024];
-    char output[2048]; /* its beginning: there a sanitizer names the fault */
 };
 
 /* Load every role, as a server does; all services from one image. */
@@ -110,21 +106,22 @@ static void probe_child(const struct runner_job *job, struct verdict *verdict,
     }
 }
 
-static bool probe_done(const struct runner_job *job,
-                       const struct verdict *verdict, void *context)
+static void complain_of_probe(const struct verdict *verdict, const char *path,
+                              bool with_output)
 {
-    struct probe *probe = context;
-    const char *what = verdict->what;
-    (void)job;
-    probe->kind = verdict->kind;
-    probe->traits = verdict->traits & TRAITS_KNOWN;
-    if (verdict->run.what[0] != '\0') {
-        what = verdict->run.what;
+    const char *what = verdict->run.what[0] ? verdict->run.what : verdict->what;
+    machine_failed = verdict->kind == VERDICT_INTERNAL;
+    if (machine_failed) {
+        complain("this machine cannot start a run: %s", what);
+    } else if (verdict->kind == VERDICT_FAIL) {
+        complain("%s", what);
+    } else {
+        complain("%s: loading it failed: %s", path, what);
     }
-    snprintf(probe->what, sizeof(probe->what), "%s", what);
-    snprintf(probe->output, sizeof(probe->output), "%.*s",
-             (int)sizeof(probe->output) - 1, verdict->output);
-    return true;
+    if (with_output && verdict->kind != VERDICT_FAIL) {
+        /* A sanitizer names the fault at the beginning. */
+        fprintf(stderr, "%.2047s", verdict->output);
+    }
 }
 
 /* Load the plug-in once in a child process, where its constructors can do no
@@ -139,35 +136,23 @@ static bool probe_plugin(struct implementation *impl, const char *path,
                                      .service = impl->service,
                                      .real = sim_only_real()}};
     struct runner_options options = {
-        .parallel = 1,
         .limit_s = PROBE_LIMIT_S,
         .child = probe_child,
         .copies = COPIES,
         .stop = interrupt_watch(),
     };
-    if (runner_run(&options, &job, 1, probe_done, &probe) != LAB_OK) {
+    struct verdict *verdict = runner_run_one(options, &job, &probe);
+    bool passed = verdict && verdict->kind == VERDICT_PASS;
+    if (passed) {
+        impl->traits = verdict->traits & TRAITS_KNOWN;
+    } else if (verdict && !*options.stop) {
+        complain_of_probe(verdict, path, with_output);
+    } else if (!verdict && errno != EINTR) {
         machine_failed = errno != ELIBBAD;
         complain_of_runs(errno);
-        return false;
     }
-    if (probe.kind == VERDICT_PASS) {
-        impl->traits = probe.traits;
-        return true;
-    }
-    if (*options.stop) {
-        return false;
-    }
-    machine_failed = probe.kind == VERDICT_INTERNAL;
-    if (machine_failed) {
-        complain("this machine cannot start a run: %s", probe.what);
-        fputs(with_output ? probe.output : "", stderr);
-    } else if (probe.kind == VERDICT_FAIL) {
-        complain("%s", probe.what);
-    } else {
-        complain("%s: loading it failed: %s", path, probe.what);
-        fputs(with_output ? probe.output : "", stderr);
-    }
-    return false;
+    free(verdict);
+    return passed;
 }
 
 /* ---- Opening ------------------------------------------------------------*/

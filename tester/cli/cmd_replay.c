@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "tester/cluster/scenario/scenario.h"
 #include "tester/debug/diagnose/callers.h"

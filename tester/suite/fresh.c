@@ -17,7 +17,6 @@
 
 #include "base/random.h"
 #include "tester/labs/registry.h"
-#include "tester/run/cage/survey.h"
 #include "tester/run/process/caged.h"
 #include "tester/run/process/trial.h"
 #include "tester/run/setup/implementation.h"

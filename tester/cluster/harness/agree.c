@@ -4,7 +4,6 @@
 #include "tester/cluster/harness/agree.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "base/assert.h"
 #include "tester/cluster/harness/lab.h"

@@ -10,7 +10,6 @@
  *
  * They are weak, because a program that contains a Raft of its own, like the
  * unit tests, must use that. */
-#include "base/assert.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"

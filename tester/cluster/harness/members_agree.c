@@ -1,8 +1,6 @@
 /* members_agree.c - demands progress of a set of servers whose members change.
  * Layer: tester/cluster/harness. See members.h. The limits are those of
  * agree.c. */
-#include <inttypes.h>
-
 #include "base/text.h"
 #include "tester/cluster/harness/agree.h"
 #include "tester/cluster/harness/flows.h"

@@ -22,7 +22,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/assert.h"
 #include "tester/cluster/oracle/oracle_state.h"
 
 /* How much of each server's doings lies in the past of a host. A stamp has the

@@ -1,7 +1,6 @@
 /* fields.c - the kinds of fields of which the events of a tape consist.
  * Layer: tester/cluster/tape. See code.h. Writing happens in the process of the
  * run, as framework code. Reading takes bytes of any origin. */
-#include <stdlib.h>
 #include <string.h>
 
 #define XXH_INLINE_ALL

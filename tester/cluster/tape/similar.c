@@ -8,7 +8,6 @@
  * copy, the number of new bytes, and these. */
 #include <string.h>
 
-#include "base/assert.h"
 #include "base/bytes.h"
 #include "tester/cluster/tape/code.h"
 

@@ -4,8 +4,6 @@
 
 #include <sys/mman.h>
 
-#include "base/assert.h"
-
 /* Pages that nobody touches cost nothing. */
 static void *share(size_t size)
 {

@@ -2,7 +2,6 @@
  * Layer: tester/debug/search. See sight.h. */
 #include "tester/debug/search/sight.h"
 
-#include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"

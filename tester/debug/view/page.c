@@ -4,7 +4,6 @@
 #include "tester/debug/view/page.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "tester/run/report/rules.h"
 #include "tester/run/setup/recording.h"

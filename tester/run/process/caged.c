@@ -3,7 +3,6 @@
 #include "tester/run/process/caged.h"
 
 #include "base/assert.h"
-#include "tester/run/cage/cage.h"
 
 bool caged_fits_launcher(const struct lab_run *run)
 {

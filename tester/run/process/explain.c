@@ -7,7 +7,6 @@
 #include "tester/run/process/explain.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>

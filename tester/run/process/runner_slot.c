@@ -12,7 +12,6 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
-#include "tester/util/clean_text.h"
 
 enum {
     OUTPUT_KEPT = sizeof(((struct verdict *)0)->output) - 1,

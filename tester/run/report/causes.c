@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/run/report/print.h"
 
 bool cause_exists(const struct outcome *outcome)
 {

@@ -3,7 +3,6 @@
 #include "tester/run/report/print_replay.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,11 +3,9 @@
 #include "tester/run/setup/recording.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/assert.h"
 #include "tester/cluster/tape/json.h"
 #include "tester/cluster/tape/write.h"
 

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "tester/run/report/print_replay.h"
-#include "tester/run/setup/options.h"
 #include "tester/suite/sweep/sweep_shard.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/new_file.h"

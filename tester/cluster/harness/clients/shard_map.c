@@ -3,7 +3,6 @@
 #include "tester/cluster/harness/clients/shard_map.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static int occurrences(const int *numbers, int count, int number)
 {

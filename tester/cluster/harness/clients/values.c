@@ -3,7 +3,6 @@
 #include "tester/cluster/harness/clients/values.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tester/cluster/harness/clients/versions.h"

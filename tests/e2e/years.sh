@@ -26,7 +26,7 @@ for year in 2016 2018 {2020..2026}; do
         mapfile -t names < <(cut -d ' ' -f 1 "$scratch/$year") &&
         diff <(selected "${names[@]/#/$year:}") <(selected "$year:") >"$out" &&
         "$lab" list "${names[@]}" >"$out"
-    fact "$year: $(wc -l <"$scratch/$year") tests, by their names with and without the year" $?
+    fact "$year: the documented tests, by their names with and without the year" $?
 done
 
 if thorough; then

@@ -187,6 +187,7 @@ fi
 
 # ---- Forms of install that are not portable --------------------------------
 
+plant tools/x.sh 'x.sh:3: status: ' $'#!/bin/sh\nfalse\necho "on $(date)" \x24?'
 plant tools/x.sh 'x.sh:2: install: -D' $'#!/bin/sh\ninstall -m 644 -D a b/c'
 plant tools/x.sh 'x.sh:2: install: /dev/stdin' $'#!/bin/sh\necho a | install -m 644 /dev/stdin b'
 plant course/Makefile 'Makefile:3: install: -D' $'all:\n\t@install \\\n\t-TDm644 a b/c'

@@ -34,7 +34,7 @@ dead_machine() {
     status=$?
     [ $status = 1 ] && jq -e '.shards == 20 and (.cost.hosts |
         add == 20 and length > 1 and all(keys[]; test("^n[1-4]$")))' "$s/report.json" >/dev/null
-    fact "20 shards on 4 machines, of which $victim dies: $(jq -c .cost.hosts "$s/report.json")" $?
+    fact "20 shards on 4 machines, of which $victim dies" $? "$(jq -c .cost.hosts "$s/report.json")"
     same "$s" "as on one machine"
     boot "$victim"
 }

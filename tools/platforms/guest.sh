@@ -32,7 +32,7 @@ swap() {
     passes build/plain/test/tester tester_reuse
     kill $pusher
     grep -E '^pswpin [0-9]{4}' /proc/vmstat >"$out"
-    fact "thousands of pages came back from swap: $(<"$out")" $?
+    fact "thousands of pages came back from swap" $?
     swapoff /dev/ram0
 }
 

@@ -10,11 +10,12 @@ LAB_RULE(no_flooding, "GO5",
          "a server sends a peer at most 300 requests in 10 s without updates",
          "a failed call is repeated without a pause\n"
          "each update has a thread of its own that repeats it");
-LAB_RULE(few_messages, "GO6",
+LAB_RULE(message_budget, "GO6",
          "among 25 servers, a rumour costs at most 30 messages",
          "each rumour travels in a call of its own\n"
          "each server passes each rumour on to all others");
-LAB_RULE(few_bytes, "GO7", "servers do not keep sending what their peers have",
+LAB_RULE(byte_budget, "GO7",
+         "servers do not keep sending what their peers have",
          "each call carries the whole log\n"
          "each rumour reaches a server from many neighbours\n"
          "a counter sends a list of all amounts");
@@ -104,7 +105,7 @@ static void measure_old_rumours(struct cluster *c)
     }
     service.update = tell_short;
     uint64_t bytes = cost_of_news(c).bytes;
-    REQUIRE(c, bytes <= BYTES_MOST, few_bytes,
+    REQUIRE(c, bytes <= BYTES_MOST, byte_budget,
             "ten short rumours cost %.0f kB, after %d kB of old ones; the "
             "limit is %d kB",
             (double)bytes / 1000, OLD * TEXT_BYTES_MOST / 1000,
@@ -122,7 +123,7 @@ static void measure_old_amounts(struct cluster *c)
     }
     struct traffic_sent sent = cost_of_news(c);
     double size = (double)sent.bytes / (double)(sent.requests + !sent.requests);
-    REQUIRE(c, size <= BYTES_MOST, few_bytes,
+    REQUIRE(c, size <= BYTES_MOST, byte_budget,
             "after %d amounts, an average call and its reply have %.0f bytes; "
             "the limit is %d",
             OLD, size, BYTES_MOST);
@@ -166,12 +167,12 @@ static struct traffic_sent check_traffic(struct cluster *c)
 {
     struct traffic_sent sent = traffic_since(c, stream.before);
     REQUIRE(c, sent.requests + sent.replies <= MESSAGES_MOST * RUMOURS,
-            few_messages,
+            message_budget,
             "the servers have sent %d messages for the first %d rumours, but "
             "all %d may cost only %d",
             (int)(sent.requests + sent.replies), (int)told.count, RUMOURS,
             MESSAGES_MOST * RUMOURS);
-    REQUIRE(c, sent.bytes <= BYTES_MOST * RUMOURS, few_bytes,
+    REQUIRE(c, sent.bytes <= BYTES_MOST * RUMOURS, byte_budget,
             "the servers have sent %.1f kB for the first %d rumours, but all "
             "%d may cost only %d kB",
             (double)sent.bytes / 1000, (int)told.count, RUMOURS,

@@ -215,6 +215,14 @@ static void restart_with_long_history(struct cluster *c)
 
 /* ---- Episodes ------------------------------------------------------------*/
 
+/* Faults may have prevented every update, which would leave nothing to check.
+ * This one comes last, since it could repair what they have broken. */
+static void update_afterwards(struct cluster *c)
+{
+    service.update(c, any_server(c));
+    converge(c);
+}
+
 static void episode(struct cluster *c, bool crashes)
 {
     use_ids(lab_random(c, ID_FORMS));
@@ -223,6 +231,7 @@ static void episode(struct cluster *c, bool crashes)
                  .duplicates = true);
     sleep_ms(3 * TIMER_MS); /* a last retry may still do harm */
     converge(c);
+    update_afterwards(c);
 }
 
 static void dense_episode(struct cluster *c)

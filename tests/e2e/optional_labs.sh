@@ -25,7 +25,7 @@ for name in $(tools/manifest.sh labapi); do
     holds "the reference of $name is graded" \
         "$lab" grade --lab "$name" --impl "$folder/solution" "${seeds[@]}" --report "$scratch/$name.json"
     json_has "$scratch/$name.json" '.score == 100 and .max_score == 100'
-    mkdir "$scratch/$name" && cp "$folder"/*.c "$scratch/$name"
+    mkdir "$scratch/$name" && cp "$folder"/*.[ch] "$scratch/$name" && rm "$scratch/$name/$name.h"
     shows 1 . grade --lab "$name" --impl "$scratch/$name" --seeds 1 --report "$scratch/$name.json"
     json_has "$scratch/$name.json" '.score == 0 and .intake.unchanged'
     # A grade stops early, so run each test. None may break down on servers that do nothing.

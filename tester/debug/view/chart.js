@@ -84,14 +84,15 @@ function makeFrame(view, width) {
     const busy = new Set([...events.flatMap(({lane, to}) => [lane, to].map(laneOf)),
                           ...run.groups.filter(({gid}) => owners.some(config => config.owners[run.shard] === gid)).map(({first}) => first)]);
     const hidesIdle = all.length > LANES_FIT && (isMerged || !run.groups.length) && all.some(lane => busy.has(lane));
-    const lanes = all.filter(lane => !hidesIdle || busy.has(lane));
+    const needed = all.filter(lane => !hidesIdle || busy.has(lane));
+    // All lanes fit on one screen if they have no words. A Raft needs those for its terms.
+    const isThin = !run.hasRaft && needed.length > THICK_LANES_MOST, least = isThin ? THIN_LANE : LANE_LEAST;
+    const lanes = isThin ? all : needed;
     const shards = run.configs.length ? shardsShown(run) : [], first = isMerged && !run.scenario ? TOP - STEP_ROW : TOP;
     const top = first + shards.length * SHARD_LANE, foot = clients.length ? 0 : 30;
     // The details of an event may cover the end of the chart, but do not move its lanes.
     const room = byId('diagram').clientHeight + byId('detail').offsetHeight - byId('overview').clientHeight -
         top - foot - clients.length * CLIENT_LANE - 30;
-    // Many lanes fit on one screen if they have no words. A Raft needs those for its terms.
-    const isThin = !run.hasRaft && lanes.length > THICK_LANES_MOST, least = isThin ? THIN_LANE : LANE_LEAST;
     const gap = run.groups.length && !isMerged ? GROUPED_LANE
         : Math.min(Math.max(room / (lanes.length - !clients.length || 1), isMerged ? 36 : least), 110);
     const below = top + lanes.length * gap, taken = [];
@@ -192,6 +193,7 @@ function drawOp(frame, op) {
 // A tick below the lane, and a box with the first of the texts for which there is room.
 function drawTag(frame, {wrong}, x, y, ...texts) {
     if (frame.isThin && !wrong) return box(x - 2, y - 3, 5, 6, 'box');
+    if (frame.isThin) y -= 19; // below its own lane, the box would lie on the next
     const width = text => widthOf(text, wrong) + 6, left = text => Math.min(x, frame.width - width(text) - 2);
     const text = texts.find(text => frame.claim(left(text), y + 23, width(text)));
     return [line(x, y + 10, x, y + 14), text && box(left(text), y + 12, width(text), 14, 'box'), text && label(left(text) + 3, y + 23, text)];

@@ -22,6 +22,7 @@ static const char *const passed_over[] = {
 /* A map while it is parsed. */
 struct map {
     uint32_t line;
+    uint32_t unnamed_line; /* of the first map, if that names no process */
     bool has[MAP_KEY_COUNT];
     struct event event;
     struct edn key, word; /* the last key; the value of :type */
@@ -138,6 +139,7 @@ static bool read_entries(struct reader *reader, struct map *map)
 static bool read_map(struct reader *reader, struct events *events,
                      struct map *map)
 {
+    bool is_first = map->line == 0;
     map->line = map->event.line = reader->line;
     map->event.is_named = false;
     memset(map->has, 0, sizeof(map->has));
@@ -152,7 +154,15 @@ static bool read_map(struct reader *reader, struct events *events,
             true; /* Elle has one function, and needs no name for it */
         map->function.kind = reader->is_json ? EDN_TEXT : EDN_KEYWORD;
         map->function.bytes = bytes_of_text("txn");
+        /* Nor do its examples name the process, if they have only one. */
+        if (is_first && !map->has[PROCESS]) {
+            map->unnamed_line = map->line;
+        }
     }
+    if (map->unnamed_line > 0 && map->has[PROCESS]) {
+        return reader_fail(reader, map->unnamed_line, "a map without :process");
+    }
+    map->has[PROCESS] |= map->unnamed_line > 0;
     if (map->event.is_named &&
         !(map->has[TYPE] && map->has[F] && is_name(reader, &map->function))) {
         if (!event_is_of_nemesis(&map->event)) {

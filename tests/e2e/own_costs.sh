@@ -73,6 +73,13 @@ on 18 '\*share = state->of\[i\]' why TestCounterLate --seconds 3600
 on 05 'also found: mutex held over a call' why TestGossipSlowPeers --seconds 3600
 on 13 'LIST_COPY\(rumour, news.all, g->log.all, 0, end\)' why TestGossipOnlyNews --seconds 3600
 
+# With pull, a rumour travels in replies, so the late server's own call matters.
+cp -R "$root/course/labs/gossip/solution" pull
+patch -s -p5 -d pull <"$root/course/labs/gossip/mutants/right/pull.patch"
+sed -i 's/ROUND_MS = 80/ROUND_MS = 400/' pull/gossip.c
+shows 1 'low latency' why TestGossipBudget --seed 1 --impl pull --seconds 3600
+has "server $(sed -n 's/.*server \([0-9]*\) still lacks.*/\1/p' "$out") sent Pull"
+
 # The faults end when the step says so, which is before the first call of the cut-off server.
 echo '{"format": "raftlab-scenario/1", "lab": "gossip", "like": "TestGossipLossy", "steps": [
     {"do": "disconnect", "server": 1}, {"do": "pause", "server": 1},

@@ -71,16 +71,28 @@ static void find_receipts(const struct facts *facts, struct spread *spread)
     }
 }
 
+/* Do the servers pull the update, and get it in replies? */
+static bool is_pulled(const struct facts *facts)
+{
+    bool is = false;
+    for (uint32_t i = 3; i < 2 * facts->trace->calls.count; i += 2) {
+        is |= message_at(facts, i).exists && message_at(facts, i).has_it;
+    }
+    return is;
+}
+
 /* The last message from a server that got the update to one that never did,
- * preferably one that listed it. 0: there is none. */
+ * preferably one that listed it, or could have. 0: there is none. */
 static uint32_t last_chance(const struct facts *facts,
                             const struct spread *spread)
 {
     uint32_t last = 0;
     int best = 0;
+    bool pulls = is_pulled(facts);
     for (uint32_t i = 2; i < 2 * facts->trace->calls.count; i++) {
         struct message message = message_at(facts, i);
-        int rank = 2 * message.has_it + (message.to == spread->server);
+        int rank = 4 * message.has_it + 2 * (pulls && i % 2) +
+                   (message.to == spread->server);
         if (message.exists && message.from >= 0 && rank >= best &&
             spread->got[message.from] && !spread->got[message.to]) {
             best = rank;
@@ -90,17 +102,19 @@ static uint32_t last_chance(const struct facts *facts,
     return last;
 }
 
-/* Unless the rule names the server, it is the last whose reply to a read lacked
- * the update. -1: there is none. */
+/* Unless the rule names the server, it is the last whose reply to a read
+ * reached the test without the update. -1: there is none. */
 static int lacking_server(const struct facts *facts)
 {
-    uint32_t read = 0;
+    uint32_t read = 0, latest = 0;
     int server = -1;
     for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
         const struct journal_call *call = call_at(facts, i);
         if (call->from < 0 && (call->flags & CALL_REPLY_LISTS)) {
             read = call->method;
-        } else if (call->from < 0 && call->method == read && call->answered) {
+        } else if (call->from < 0 && call->method == read &&
+                   call->has_returned && call->ended > latest) {
+            latest = call->ended;
             server = call->to;
         }
     }

@@ -13,7 +13,8 @@ LAB_RULE(no_flooding, "GO5",
 LAB_RULE(message_budget, "GO6",
          "among 25 servers, a rumour costs at most 30 messages",
          "each rumour travels in a call of its own\n"
-         "each server passes each rumour on to all others");
+         "each server passes each rumour on to all others\n"
+         "servers pull too often");
 LAB_RULE(byte_budget, "GO7",
          "servers do not keep sending what their peers have",
          "each call carries the whole log\n"
@@ -22,7 +23,7 @@ LAB_RULE(byte_budget, "GO7",
 LAB_RULE(low_latency, "GO8",
          "rumours reach 25 servers in 2 s in the median, and in 4 s at most",
          "a rumour needs many hops, as in a ring\n"
-         "each hop waits too long for a batch\n"
+         "each hop waits too long for a batch, or servers pull too seldom\n"
          "one thread calls the neighbours in turn");
 
 static struct traffic_sent traffic_since(struct cluster *c,

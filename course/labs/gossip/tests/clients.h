@@ -13,6 +13,7 @@ SAFETY_RULE(nothing_invented, "GO1",
             "a read has only the clients' updates, and each at most once",
             "a rumour that arrives again is stored again\n"
             "a text is copied with strdup(), which stops at a zero byte\n"
+            "a text is assigned instead of copied, and freed with its message\n"
             "a counter adds what a message says, and the message comes twice\n"
             "an id or an amount is kept in an int");
 SAFETY_RULE(nothing_forgotten, "GO2",

@@ -122,6 +122,10 @@ cat >evil.edn <<'END'
 {:process 0, :type :ok, :f :get, :key "é</script><img src=x><!--", :value "<img>"}
 END
 shows 1 not-linearizable lincheck evil.edn --html evil.html
+# Jepsen gives a client a new number after each call that never returns.
+printf '{:process %s :type :invoke :value [[:append :old %s]]}\n' {1..40}{,} |
+    cat - "$root/tests/data/histories/txn-torn-read-bad.edn" | sed '41,$s/:process /&9/' >open.edn
+shows 1 not-linearizable lincheck open.edn --html open.html
 shows 2 'html draws one history' lincheck evil.edn evil.edn --html two.html
 shows 2 'cannot write /none/x' lincheck evil.edn --html /none/x
 shows 2 'cannot write /none/x' view eight.tape -o /none/x
@@ -147,7 +151,7 @@ shows 0 ': linearizable' lincheck right.edn
 
 needs chromium "what the pages show" 70 || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil links swarm \
-    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes gossip; do
+    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes gossip open; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     case $page in
     links | stuck | retry | pb | paxos | mapreduce | lost | kvsrv | lock | rsm | ctrler | votes | gossip) size='width=1280 height=720' ;;
@@ -161,7 +165,7 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 60 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 62 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x[,;].*The rule: '
 has_no '^[a-z]+ overlaps: .'
@@ -230,6 +234,8 @@ done
 for page in stuck retry pb paxos; do has "^$page in sight: true$"; done
 has '^gossip lanes in sight: 25$'
 has '^gossip opens: Server 0 answers'
+has '^open labels: .*[|]client 91[|]client 90[|]client 1[|]'
+has '^open opens: .*the tab Report says why'
 has '^phone head fits: true$'
 has "^match own match: ◆ The leader's peers\[.\].match_index is [0-9]+, but that follower has acknowledged"
 has '^counts own match: $'

@@ -74,10 +74,11 @@ function makeFrame(view, width) {
     const crowded = sight.length > EVENTS_MOST;
     const events = !crowded ? sight : sight.filter(
         event => event.wrong || ['step', 'mark', 'config'].includes(event.kind));
-    // The clerks at fault come first, so that they are in sight.
-    const isRight = lane => !events.some(event => event.wrong && event.lane === lane);
-    const clients = [...new Set(events.map(event => event.lane))]
-        .filter(lane => lane >= run.servers).sort((a, b) => isRight(a) - isRight(b) || a - b);
+    // The clerks at fault come first, so that they are in sight, and those that get no answer come last.
+    const lanesWith = test => new Set(events.filter(test).map(event => event.lane));
+    const atFault = lanesWith(event => event.wrong), answered = lanesWith(event => event.returned !== undefined);
+    const rank = lane => atFault.has(lane) ? 0 : answered.has(lane) ? 1 : 2;
+    const clients = [...lanesWith(event => event.lane >= run.servers)].sort((a, b) => rank(a) - rank(b) || a - b);
     // A group is one lane, unless its Raft is shown. Of many lanes, the idle ones are left out.
     const isMerged = run.isOfGroups && !byId('dull').checked, laneOf = lane => isMerged ? groupOf(run, lane)?.first : lane;
     const all = [...new Set(run.states.map((_, lane) => laneOf(lane)))], owners = run.move ? [run.move, run.move.before] : [];

@@ -159,7 +159,8 @@ function operationSentence(run, op) {
             `the server applied ${run.names.has(apply.command) ? commandName(run, apply.command) : 'another one'} at its index, ${submit.index}`;
     }
     return `${who}${key && ', key ' + abridged(key, KEY_MOST)}: ${words}` + (op.returned === undefined || !op.wrong ? ''
-        : op.isRejected ? '; the test fails when this call returns' : '; no order of the calls explains its result');
+        : op.isRejected ? '; the test fails when this call returns'
+        : `; no order of the calls explains its result${run.servers ? '' : ', and the tab Report says why'}`);
 }
 
 function verdictText(run) {

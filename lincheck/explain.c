@@ -293,8 +293,9 @@ static void put_when(const struct page *page, struct text *text,
     text_put(text, page->time_text || op->line == 0 ? "" : "line ");
     put_time(page, text, op->call, op->line);
     bool one_line = op->line != 0 && op->line == op->ret_line;
-    /* In raftlab's own format call and return are in one line. */
-    if (page->time_text || !one_line) {
+    /* In raftlab's own format call and return are in one line. The end of a
+     * withdrawn operation is not recorded, but it is not open either. */
+    if ((page->time_text || !one_line) && !op->withdrawn) {
         text_put(text, "..");
     }
     if (op->ret != LIN_OPEN && (page->time_text || !one_line)) {

@@ -249,6 +249,13 @@ static bool is_own_process(int fd)
            peer.uid == geteuid();
 }
 
+/* A program that reads the secret's file also gets its line end. */
+static bool is_password(struct bytes offered)
+{
+    offered.size -= offered.size > 0 && offered.data[offered.size - 1] == '\n';
+    return is_secret(offered);
+}
+
 static void accept_client(int listener)
 {
     static uint64_t accepted;
@@ -257,11 +264,11 @@ static void accept_client(int listener)
         return;
     }
     struct client *client = lab_xmalloc(sizeof(*client));
-    *client =
-        (struct client){.fd = fd,
-                        .deadline_ms = now_ms() + SECRET_WAIT_MS,
-                        .resp = resp_new(),
-                        .session = {.id = ++accepted, .is_secret = is_secret}};
+    *client = (struct client){
+        .fd = fd,
+        .deadline_ms = now_ms() + SECRET_WAIT_MS,
+        .resp = resp_new(),
+        .session = {.id = ++accepted, .is_secret = is_password}};
     DL_APPEND(clients, client);
     counts[STRANGER]++;
     if (listener == cluster.local_listener && is_own_process(fd)) {

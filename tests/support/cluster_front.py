@@ -62,6 +62,10 @@ def hello():
         (f"HELLO 3 AUTH other {SECRET}", "-WRONGPASS"), (f"HELLO 4 AUTH default {SECRET}", "-NOPROTO"),
         (f"HELLO 3 AUTH default {SECRET} SETNAME", "-ERR"), ("INFO", "-NOAUTH"), (f"AUTH {SECRET}", "+OK"))
     assert client.ask("HELLO")[4:6] == ["$proto", ":2"]
+    for offered, wanted in ((SECRET + "\n", "+OK"), (SECRET + "x", "-WRONGPASS"), ("\n", "-WRONGPASS")):
+        client = Client(tcp=True)
+        client.socket.sendall(f"*2\r\n$4\r\nAUTH\r\n${len(offered)}\r\n{offered}\r\n".encode())
+        assert client.read().split(" ")[0] == wanted
     client = Client(tcp=True)
     properties = client.ask(f"HELLO 3 SETNAME me AUTH default {SECRET}")
     assert list(properties) == "$server $version $proto $id $mode $role $modules".split()

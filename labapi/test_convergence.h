@@ -61,7 +61,7 @@ struct set_element {
     test_convergence_begin(TEST_AT(c), NULL, NULL, &rule_##invented_rule,      \
                            &rule_##lost_rule)
 
-/* As for a set. Each call adds its amount anew, which may be negative or 0. The
+/* As for a set. Each call adds its own amount, which may be negative or 0. The
  * absolute amounts of a run must add up to less than 2^63. */
 #define record_amount(c, amount) test_record_update(TEST_AT(c), NULL, amount)
 #define record_sum(c, value)     test_record_sum(TEST_AT(c), value)

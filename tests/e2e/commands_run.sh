@@ -26,7 +26,7 @@ expect 1 '^< make check$' opens_like_ci <(grep -v '^    make check' README.md)
 
 # shellcheck disable=SC2016 # for make
 make -s help-all show --eval 'show: ; @printf "stage %s\n" $(IN_CI); printf "make %s\n" $(VARIANTS)' \
-    -j1 >"$scratch/known"
+    GROUP='$(GROUPS)' -j1 >"$scratch/known"
 
 # faults <table>: prints what is wrong with it, and fails if anything is.
 faults() {

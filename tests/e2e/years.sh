@@ -10,10 +10,15 @@ cd "$(dirname "$0")/../.." || exit 2
 
 # documented <year>: lines "name there, name here".
 documented() {
-    sed -n '/^## Every test /,$p' docs/names.md | awk -F ' *[|] *' -v year="$1" '$2 ~ /^Test/ {
-        for (i = split($2, names, ", "); i > 0; i--) {
+    sed -n '/^## Every test /,$p' docs/names.md | tr -d '`' | awk -F ' *[|] *' -v year="$1" '$3 ~ /^Test/ {
+        for (i = split($3, names, ", "); i > 0; i--) {
             n = split(names[i], word, /[ ()-]+/)
-            if (word[2] <= year && year <= word[n - 1]) print word[1], $3
+            if (year < word[2] || year > word[n - 1]) continue
+            for (k = split($2, stems, ", "); k > 0; k--) {
+                pair = word[1] " " $4
+                gsub(/[*]/, stems[k], pair)
+                print pair
+            }
         }
     }'
 }

@@ -206,7 +206,9 @@ void heap_describe_damage(const struct heap_block *block,
     struct sites sites = {.count = 0};
     char what[512];
     const char *rule = describe_damage(block, &sites, what, sizeof(what));
+    /* Further lines advise on the symptom, which is not the bug here. */
     snprintf(result->then, sizeof(result->then), "%.255s", result->what);
+    result->then[strcspn(result->then, "\n")] = '\0';
     snprintf(result->what, sizeof(result->what), "%s", what);
     snprintf(result->rule, sizeof(result->rule), "%s", rule);
     memcpy(result->sites, sites.at, sizeof(sites.at));

@@ -14,23 +14,26 @@ bool key_needs_places(const struct verdict *verdict)
            verdict->kind != VERDICT_TIMEOUT;
 }
 
+/* Where a misused block came from is not where it was misused. */
+static bool is_origin(const struct code_site *site)
+{
+    return site->role == SIM_ALLOCATED || site->role == SIM_FREED;
+}
+
 /* Of places, the one whose function comes first in the alphabet: which of two
  * threads closes a deadlock or a race is chance. Those of a crash include
  * threads that the test holds, so only its end counts. */
-static const char *function_of(const struct verdict *verdict)
+static const struct code_site *site_of(const struct verdict *verdict)
 {
     const struct code_sites *sites = &verdict->sites;
     if (verdict->kind == VERDICT_CRASH && sites->end.function[0] != '\0') {
-        return sites->end.function;
+        return &sites->end;
     }
-    const char *least =
-        sites->count > 0 ? sites->at[0].function : sites->end.function;
+    const struct code_site *least = sites->count > 0 ? sites->at : &sites->end;
     for (uint32_t i = 1; i < sites->count; i++) {
-        const char *function = sites->at[i].function;
-        /* Where a misused block came from is not where it was misused. */
-        if (sites->at[i].role != SIM_ALLOCATED &&
-            sites->at[i].role != SIM_FREED && strcmp(function, least) < 0) {
-            least = function;
+        const struct code_site *site = &sites->at[i];
+        if (!is_origin(site) && strcmp(site->function, least->function) < 0) {
+            least = site;
         }
     }
     return least;
@@ -78,19 +81,26 @@ struct failure_key key_of(const struct verdict *verdict)
 {
     struct failure_key key = {.kind = verdict->kind,
                               .after_test = verdict->after_test != 0};
-    const char *place = key_needs_places(verdict) ? function_of(verdict) : "";
+    const struct code_site *site =
+        key_needs_places(verdict) ? site_of(verdict) : NULL;
     memcpy(key.rule, verdict->rule, sizeof(key.rule));
     if (verdict->kind == VERDICT_CRASH) {
         write_reason(verdict->run.reason, key.reason);
     }
-    if (place[0] != '\0') {
-        snprintf(key.detail, sizeof(key.detail), "in %s", place);
+    if (site && site->function[0] != '\0') {
+        snprintf(key.detail, sizeof(key.detail), "in %s", site->function);
+        key.names_origin = is_origin(site);
     } else if (strcmp(key.rule, "linearizability") == 0) {
         snprintf(key.detail, sizeof(key.detail), "by %s",
                  verdict->append_twice ? "an append that counts twice"
                                        : "a stale or lost value");
     }
     return key;
+}
+
+const char *key_headline(const struct failure_key *key)
+{
+    return key->names_origin ? "" : key->detail;
 }
 
 bool key_equal(const struct failure_key *a, const struct failure_key *b)

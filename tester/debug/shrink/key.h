@@ -13,11 +13,15 @@ struct failure_key {
     /* Where the code crashed, waits or races, "in on_Append"; the kind of a
      * wrong answer; or "". */
     char detail[128];
+    bool names_origin; /* that function only allocated or freed the block */
     /* Of a crash: the failed assertion, the exception or the text of
      * host_fail(), with "#" for numbers; or "". */
     char reason[KEY_REASON_BYTES];
     bool after_test; /* the same crash in raft_kill() is another story */
 };
+
+/* The detail, or "" if it would blame a function that may be correct. */
+const char *key_headline(const struct failure_key *key);
 
 /* Does the key of this verdict need its texts from explain()? */
 bool key_needs_places(const struct verdict *verdict);

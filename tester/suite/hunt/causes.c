@@ -97,9 +97,9 @@ const struct rule *cause_rule(const struct cause *cause)
 char *cause_title(const struct cause *cause)
 {
     const struct rule *rule = cause_rule(cause);
-    return text_of("%s%s%s (%s)%s%s%s%s%s", rule->name,
-                   cause->key.detail[0] ? " " : "", cause->key.detail,
-                   rule->code,
+    const char *detail = key_headline(&cause->key);
+    return text_of("%s%s%s (%s)%s%s%s%s%s", rule->name, detail[0] ? " " : "",
+                   detail, rule->code,
                    cause->key.after_test ? ", after raft_kill()" : "",
                    cause->feature[0] ? ", with " : "", cause->feature,
                    cause->key.reason[0] ? ": " : "", cause->key.reason);

@@ -38,7 +38,9 @@ cd "$scratch" || exit 2
 
 shows 1 '^finding 1: ' hunt --impl ./figure8.so --seeds 1 -j 1 "${unhurried[@]}"
 has '^    TestStrictFigure8Small: 1 of 1 runs$'
+has_no 'raftlab test' # without --impl, that command would test the reference
 sed -n '/^raftlab /,$p' "$out" >printed
+expect 0 'finding 1: ' tail -n 10 printed
 holds 'the report is what was printed' diff printed hunt-1/report.txt
 mapfile -t commands < <(sed -nE 's/^  (scenario|the whole run|no scenario.*the tape): //p' hunt-1/report.txt)
 mapfile -t pictures < <(sed -n 's/^  picture: //p' hunt-1/report.txt)

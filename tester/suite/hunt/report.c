@@ -36,6 +36,17 @@ static void print_cause(const struct hunt *hunt, size_t number, FILE *to)
     free(title);
 }
 
+/* The list of what was not tested may push the findings off the screen. */
+static void print_titles(const struct hunt *hunt, FILE *to)
+{
+    fputs(hunt->cause_count > 0 ? "\ndescribed above:\n" : "", to);
+    for (size_t i = 0; i < hunt->cause_count; i++) {
+        char *title = cause_title(&hunt->causes[i]);
+        fprintf(to, "  finding %zu: %s\n", i + 1, title);
+        free(title);
+    }
+}
+
 /* Returns the number of runs that passed. */
 static uint64_t print_totals(const struct hunt *hunt, size_t known, FILE *to)
 {
@@ -159,6 +170,7 @@ int hunt_report(struct hunt *hunt)
     }
     size_t known = known_settle(hunt, to);
     untested_print(hunt, to);
+    print_titles(hunt, to);
     uint64_t passed = print_totals(hunt, known, to);
     fclose(to);
     ok &= write_findings(hunt);

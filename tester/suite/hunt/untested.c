@@ -121,16 +121,6 @@ static void print_design(const struct hunt *hunt, FILE *to)
     }
 }
 
-static void print_limits_of_lab(FILE *to)
-{
-    fputs("  faults that the lab's tests do not inject, and rules that they do "
-          "not check\n"
-          "  other seeds: schedules are sampled, not searched\n"
-          "  torn writes and corrupt files: they are not simulated\n"
-          "  data races: 'raftlab test --race' looks for them\n",
-          to);
-}
-
 void untested_print(const struct hunt *hunt, FILE *to)
 {
     fputs("not tested:\n", to);
@@ -138,16 +128,19 @@ void untested_print(const struct hunt *hunt, FILE *to)
     print_reasons(hunt, why_partly, to);
     print_reasons(hunt, why_set_aside, to);
     print_reasons(hunt, why_not_run, to);
+    fputs("  data races: test the same code with --race (docs/hunt.md)\n"
+          "  torn writes and corrupt files: they are not simulated\n",
+          to);
     if (hunt->lab) {
-        print_limits_of_lab(to);
+        fputs("  faults that the lab's tests do not inject, and rules that "
+              "they do not check\n"
+              "  other seeds: schedules are sampled, not searched\n",
+              to);
         return;
     }
     print_design(hunt, to);
-    fputs("  the labs' limits on time and traffic: 'raftlab test 2 contract' "
-          "checks them\n",
-          to);
-    fputs("  data races: 'raftlab test swarm --race' looks for them\n"
-          "  torn writes and corrupt files: they are not simulated\n",
+    fputs("  the labs' limits on time and traffic: the parts 2 and contract "
+          "check them\n",
           to);
     fputs(hunt->searched ? hunt->searched : "  the search: not reached\n", to);
 }

@@ -26,6 +26,7 @@ rejects 'no other option than --c\+\+' new --protocol --host mine
 shows 0 'make hunt BUG=1' new --protocol 'my vote'
 rejects 'is not empty' new --protocol 'my vote'
 cd 'my vote' || exit 2
+expect 0 '^make hunt +looks for' make help
 expect 0 '^3 passed, 0 failed' make test SEEDS=20
 has_no 'course|rubric|grade|student|warning'
 junit 3 0 0
@@ -33,6 +34,7 @@ junit 3 0 0
 # ---- From a bug to a regression test ----
 
 expect 2 '^finding 1: one leader per term' make hunt BUG=1 HUNT='--seeds 20 --shrink-seconds 600'
+has_no 'raftlab test' # that command would test the reference Raft
 holds 'the finding has a picture' test -s hunt-1/1-ONE.html
 holds 'and a scenario' cp hunt-1/1-ONE.json 'scenarios/split <vote>.json'
 expect 2 '^FAIL +scenarios/split <vote>.json' make test BUG=1 SEEDS=1

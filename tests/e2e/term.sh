@@ -108,7 +108,7 @@ has '^seal: valid'
 
 # ---- The second deadline ----
 
-records=(--gradebook moodle.csv --submitted moodle.csv --submitted "2A=2A/grades.csv"
+records=(--gradebook moodle.csv --submitted moodle.csv --submitted "2A=2A/grades.csv" --seed 2
     --extensions extensions.csv)
 second=(batch moodle.zip 2A 2B "${terms[@]}" "${records[@]}" --out 2B)
 shows 2 '^35 graded, 0 kept from before, 2 not graded' "${second[@]}"
@@ -117,6 +117,8 @@ has "^for the staff: Zeke Zelkova_105 has no score: 'handin.zip/a/raft.c' and"
 has "extensions.csv:5: the row for 'Pia Pine' is empty"
 has '^for the staff: Ian Ironwood_96 now passes tests that no earlier upload passed \(1\)'
 holds 'the scores for 2B' "$course" check_book moodle.csv 2B/gradebook.csv Grade 4 1
+holds 'the second deadline has seeds of its own' jq -se 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
+    2A/reports/birchbo_*/report.json '2B/reports/Bo Birch_129/report.json'
 json_has '2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
 ! grep -rlE 'behind\.json|short log loses' 2B/reports/*/student >"$out"
 fact 'the hidden scenario has run, and no student is shown it' $?

@@ -5,13 +5,18 @@
 # every lab a whole, judged grade under each of several secrets. With the same build it
 # goes on where it ended. A design passes with full points, no undecided run, and no run
 # that has used more than a third of the limit on messages.
-# Usage: tests/e2e/designs.sh [SECRETS [PATTERN]]; PATTERN chooses designs by name.
+# Usage: tests/e2e/designs.sh [SECRETS [PATTERN]]; SECRETS is a count or a range such as
+# 3-5, and PATTERN chooses designs by name.
 # JOBS grades run at once, ARGS adds options of grade, such as --no-judge, and DESIGNS may
 # name a table to use in place of ours.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 secrets=${1:-5} pattern=${2:-.}
-[[ $secrets =~ ^[1-9][0-9]*$ ]] || { echo "SECRETS=$secrets: must be a positive number" >&2 && exit 2; }
+if [[ $secrets =~ ^(([1-9][0-9]*)-)?([1-9][0-9]*)$ && ${BASH_REMATCH[2]:-1} -le ${BASH_REMATCH[3]} ]]; then
+    first=${BASH_REMATCH[2]:-1} last=${BASH_REMATCH[3]}
+else
+    echo "SECRETS=$secrets: must be a positive number, or a range such as 3-5" >&2 && exit 2
+fi
 
 # Each row has a name, a lab, the parts that the design implements ("-" for all, or
 # "no-PART"), and either a plug-in, a patch, or sources with their options. The reference
@@ -121,14 +126,14 @@ sum=$(cat - build/plain/{raftlab,raftlab-*,*.so} "${inputs[@]}" tests/{stages,zo
 export folder=${DESIGNS_OUT:-build/designs}/${sum% *} XDG_STATE_HOME=$PWD/build/state
 export -f build grade
 
-for secret in $(seq "$secrets"); do
+for secret in $(seq "$first" "$last"); do
     mkdir -p "$folder/$secret"
-    echo "Grading $(wc -l <<<"$rows") designs under secret $secret of $secrets, in $folder/$secret"
+    echo "Grading $(wc -l <<<"$rows") designs under secret $secret of $last, in $folder/$secret"
     xargs -L 1 -P "${JOBS:-$(nproc)}" bash -c 'grade "$@"' - "$secret" <<<"$rows" || exit 2
 done
 
 passed=0 failed=0
-for secret in $(seq "$secrets"); do
+for secret in $(seq "$first" "$last"); do
     while read -r name _; do
         out=$folder/$secret/$name
         if said=$(verdict "$out.json" 2>&1); then

@@ -45,6 +45,9 @@ touch "$scratch/resumed"
 expect 2 '^2 passed, 4 failed' "${designs[@]}" SECRETS=2
 has '^not ok wrong, secret 2: 0 of'
 has '^not ok absent, secret 1: it was not graded'
+expect 0 '^ok right, secret 3: ' "${designs[@]}" SECRETS=3-3 ONLY=right
+has '^1 passed, 0 failed'
+expect 2 'or a range such as' "${designs[@]}" SECRETS=3-2
 holds 'a finished grade is kept' test "$scratch"/graded/*/1/right.json -ot "$scratch/resumed"
 holds 'each secret has its own seeds' jq -es 'map(.tests[0].runs[0].seed) | .[0] != .[1]' "$scratch"/graded/*/[12]/right.json
 

@@ -321,7 +321,7 @@ def wrong_commit_index():
         check(page.script("return document.images.length") == 0)
         page.press(Keys.LEFT)
         layouts()
-    subprocess.run([LAB, "shrink", "TestFailNoAgree2B", "--seed", "1", "--seconds", "1", "--impl", "short.c"],
+    subprocess.run([LAB, "shrink", "TestFailNoAgree2B", "--seed", "1", "--seconds", "600", "--impl", "short.c"],
                    capture_output=True)
     page.open(Path("shrunk.html").resolve().as_uri())
     page.press(Keys.END)

@@ -20,7 +20,7 @@ struct failure_key {
     bool after_test; /* the same crash in raft_kill() is another story */
 };
 
-/* The detail, or "" if it would blame a function that may be correct. */
+/* The detail, borrowed from the key; "" if it may blame a correct function. */
 const char *key_headline(const struct failure_key *key);
 
 /* Does the key of this verdict need its texts from explain()? */

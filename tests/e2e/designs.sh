@@ -69,15 +69,17 @@ T
 }
 
 # build <plug-in> <an option of raftlab flags, or ""> <a patch, or sources and options...>
+# All secrets share the plug-in, so it gets its name only when it is complete.
 build() {
-    local out=$1 compiler=${CC:-cc} language=() flags
+    [ ! -e "$1" ] || return 0
+    local out=${1%.so}-$$.so compiler=${CC:-cc} language=() flags
     [[ $3 != *.cpp ]] || compiler=${CXX:-c++} language=(--c++)
     read -ra flags < <(./raftlab flags "${language[@]}" ${2:+"$2"}) || return
     if [[ $3 == *.patch ]]; then
         tools/mutants/mutant_build.sh "$3" "$out" "$compiler" "${flags[@]}" -O1
     else
         "$compiler" "${flags[@]}" -O1 -w -Icourse -DSTAGE=99 -o "$out" "${@:3}"
-    fi
+    fi && mv "$out" "$1"
 }
 
 # grade <secret> <row...>: the report appears only when the grade is complete.
@@ -89,8 +91,8 @@ grade() {
     if [[ ${1-} == *.so ]]; then
         impl=(--impl "$1")
     elif [ $# != 0 ]; then
-        build "$out.so" '' "$@" && build "$out-race.so" --race "$@" || return 0
-        impl=(--impl "$out.so" --race-impl "$out-race.so")
+        build "$folder/$name.so" '' "$@" && build "$folder/$name-race.so" --race "$@" || return 0
+        impl=(--impl "$folder/$name.so" --race-impl "$folder/$name-race.so")
     fi
     local rubric=rubrics/$lab.json
     [ -e "$rubric" ] || rubric=course/labs/$lab/rubric.json impl+=(--lab "$lab")

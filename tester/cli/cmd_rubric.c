@@ -6,6 +6,7 @@
 
 #include "tester/cluster/harness/traits.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/terminal.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
 
@@ -118,6 +119,7 @@ static int cmd_rubric(const struct options *given)
     } else if (ok && lab) {
         fputs(rubric_text_of_lab(lab), stdout);
     } else if (ok) {
+        terminal_wrap_stdout(); /* only here: the other forms are JSON */
         print_items(&rubric);
     }
     rubric_free(&rubric);

@@ -194,6 +194,7 @@ const struct command command_selftest = {
         "name a lab, tests or a solution.",
     .options = option_rows,
     .defaults = {.mixed = true},
+    .output = OUTPUT_WRAPPED,
     .subject = SUBJECT_NAMES,
     .run = cmd_selftest,
 };

@@ -185,5 +185,6 @@ const struct command command_similar = {
         "of them, is ignored. The list has as many pairs as there are "
         "submissions, or 20 if that is more.",
     .options = option_rows,
+    .output = OUTPUT_WRAPPED,
     .run = cmd_similar,
 };

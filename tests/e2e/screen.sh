@@ -2,8 +2,9 @@
 # group: tools
 # covers: tester/util/terminal.c tester/run/report tester/suite/closing.c tester/cli/cmd_next.c
 # covers: tester/grade/print_sheet.c course/handout/lab.mk tests/plugins/learner
+# covers: tester/cli/cmd_rubric.c tester/cli/cmd_batch.c
 #
-# What a learner sees on a terminal of 80 by 24 after one mistake in a working solution.
+# What a terminal of 80 by 24 shows, mostly to a learner after one mistake in a working solution.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -44,6 +45,14 @@ screen '^pass +TestSnapshotUnreliableRecover3B' "$lab test TestSnapshotUnreliabl
 COLUMNS=40 shows 1 ' \\$' test TestInitialElection2A --impl raft.c
 sed -n '/^  replay:/,/--log/p' "$out" | sed '1s/ *replay://' >"$scratch/pasted"
 expect 1 '^TestInitialElection2A, seed 1: fail' sh "$scratch/pasted"
+
+# ---- An instructor's commands ----
+
+"$lab" new --course ../staff >/dev/null && mkdir ../class && cp election.c ../class/ada.c
+screen '^points by part: ' "$lab rubric --course ../staff"
+holds 'a rubric as JSON is not wrapped' \
+    diff <(COLUMNS=20 "$lab" rubric --course ../staff --expand) <("$lab" rubric --course ../staff --expand)
+screen '^1 graded, ' "$lab batch ../class TestInitialElection2A --seeds 1 --course ../staff --out ../grades"
 
 # ---- The task and the headline stay in sight ----
 

@@ -6,7 +6,7 @@
 # thorough-needs: mutants/raft/11-*.so mutants/kv/06-*.so mutants/student/31-*.so
 # thorough-needs: mutants/shardkv/18-*.so mutants/shardkv/12-*.so mutants/kv/01-*.so deps-browser
 # thorough-needs: mutants/kv/09-*.so mutants/services/01-*.so mutants/services/09-*.so
-# thorough-needs: mutants/services/48-*.so mutants/shardctrler/08-*.so
+# thorough-needs: mutants/services/48-*.so mutants/shardctrler/08-*.so mutants/raft/03-*.so
 #
 # Pages and exports say what their tapes say. Needs jq; the facts about what a
 # page shows need Chromium. Last line: "N passed, N failed".
@@ -79,6 +79,10 @@ T
 echo '{"format": "raftlab-scenario/1", "title": "split", "servers": 3, "steps": [
   {"do": "partition", "with": [2]}, {"do": "wait", "ms": 1000}]}' >split.json
 draw split run split.json
+echo '{"format": "raftlab-scenario/1", "title": "it ends in raft_start()", "servers": 3, "steps": [
+  {"do": "elect", "server": 0, "with": [2]}, {"do": "elect", "server": 1, "with": [2]},
+  {"do": "submit", "server": 0, "command": "a"}]}' >early.json
+draw early run early.json --impl "$root"/build/plain/mutants/raft/03-*.so
 shows 1 '^picture: found.html' search --impl ./vote.so -j 1
 "$lab" shrink TestFigure8Unreliable2C --seed 1 --impl ./logs.so --seconds 600 >/dev/null
 
@@ -151,7 +155,7 @@ shows 0 ': linearizable' lincheck right.edn
 
 needs chromium "what the pages show" 70 || facts_exit
 for page in eight core unsaved cuts busy long shards stale found shrunk evil links swarm \
-    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes gossip open; do
+    stuck retry pb paxos mapreduce single phone match counts lost kvsrv lock rsm ctrler split votes gossip open early; do
     echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>$page.html
     case $page in
     links | stuck | retry | pb | paxos | mapreduce | lost | kvsrv | lock | rsm | ctrler | votes | gossip) size='width=1280 height=720' ;;
@@ -165,9 +169,10 @@ done >all.html
 ! grep CONSOLE console | grep -v '"@' >"$out"
 fact "no script complains" $?
 sed -n 's/^[^@]*"@\(.*\)@".*/\1/p' console >"$out"
-[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 62 ]
+[ "$(grep -cE 'bad numbers: false$|elements: 3$' "$out")" = 64 ]
 fact "each page is drawn, and no text has become an element" $?
 has '^eight head: .*state machine safety.* is broken.*server 0 applied x[,;].*The rule: '
+has '^early logs: a t1$'
 has_no '^[a-z]+ overlaps: .'
 has_no '^[a-z]+ labels: .*\|([LC][0-9]+|[0-9]+ [a-z][0-9]*|[0-9]+ [a-z]+_[a-z]+)\|'
 has_no '^(eight|lost|pb|paxos|votes) small print: [1-9]'

@@ -367,6 +367,17 @@ function followSteps(run) {
     }
 }
 
+// Saved bytes count as a log if an entry agrees with a result of raft_start(). A run may end
+// before there is such a result, and then an entry with the term of its leader suffices.
+function hasSavedLogs({events, items}) {
+    const hasResult = events.some(event => event.kind === 'submit' && event.index);
+    const leaders = new Set(events.filter(event => event.role === 'leader').map(({lane, term}) => `${lane} ${term}`));
+    return events.some(({entry, lane}) => {
+        const [, [term, command] = [], , index] = items.get(entry) ?? [];
+        return index || !hasResult && command > 0 && leaders.has(`${lane} ${term}`);
+    });
+}
+
 function readRun(data) {
     const run = Object.fromEntries(
         Object.entries(data).map(([name, value]) => [name, utf8(value)]));
@@ -379,7 +390,7 @@ function readRun(data) {
     run.events.forEach((event, id) => event.id = id);
     run.hasRaft = !kindOf(run, run.servers - 1);
     run.hasOperations = run.events.some(event => event.operation);
-    run.hasLogs = run.events.some(event => run.items.get(event.entry)?.[3]);
+    run.hasLogs = hasSavedLogs(run);
     followGroups(run);
     followServers(run);
     followSteps(run);

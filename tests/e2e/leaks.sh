@@ -64,7 +64,7 @@ T
     cat >c/course.json <<T
 {"format": "raftlab-course/1", "secret": "$(mark secret)", "note": "$(mark note)", "tests": ["tests/*.c"],
  "given_parts": ["abd/basic", "abd/$part", "raft/$ours"],
- "seeds_by_lab": $(draw by_lab true false), "labs": {"abd": {}, "raft": {"deadline": "2041-04-05T12:00:00Z", "parts": {
+ "seeds_by_lab": $(draw by_lab true false), "labs": {"abd": {"seed": 2}, "raft": {"deadline": "2041-04-05T12:00:00Z", "parts": {
   "$ours": {"points": 1, "visibility": "$(draw raft hidden after_due_date after_published)",
     "tests": [{"test": "$ours"}, {"scenario": "$scenario"}]}}}}}
 T
@@ -84,6 +84,7 @@ for seed in "${seeds[@]}"; do
     shows 0 'none is there' autograder a --course c --lab abd
     holds 'nor has the public bundle' has_no_marker a/classroom50
     expect 0 says2 grep -aoFf markers <(unzip -p a/gradescope.zip)
+    expect 0 '^2$' jq .seed <(unzip -p a/gradescope.zip raftlab/rubrics/abd.json)
 done
 expect 0 '^open.c$' ls h/raftlab/labs/abd/tests
 expect 2 'TestAbdBasic, seed 1: fail \(ABD2\)' make -s -C h/abd next

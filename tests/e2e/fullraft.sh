@@ -111,6 +111,15 @@ shows 0 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test Tes
 shows 1 '^total +0 of +95 ' grade --lab fullraft --seeds 1 -j 1 --impl $paper --report "$report"
 json_has "$report" 'any(.tests[]; .name == "TestReadsNoSave" and .failure.code == "E338")'
 
+# A late refusal must not take nextIndex back to matchIndex, or the leader may send its snapshot
+# forever. Few runs show that, and the diagnosis of this one needs many listeners.
+late=(TestEpisodeSpareVoters --seed 3555137776729258 --policy pos --impl "$scratch/raft.c")
+tests/stages/cut.sh fullraft reads >"$scratch/raft.c"
+shows 0 '^1 passed' test "${late[@]}"
+sed -i 's/next - 1 <= rf->match\[peer\]/false/' "$scratch/raft.c"
+shows 1 '^  observed: .* InstallSnapshot' test "${late[@]}"
+has_no 'could not be repeated'
+
 # The skeletons compile, and earn nothing, in a Raft that has finished "partial".
 {
     tests/stages/cut.sh fullraft partial

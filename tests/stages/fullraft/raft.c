@@ -563,6 +563,9 @@ static bool update_once(struct raft *rf, const struct update *update)
     if (reply.success || next != rf->next[peer]) {
         return false;
     }
+    if (next - 1 <= rf->match[peer]) {
+        return false; /* a later request has brought it what it lacked */
+    }
     rf->next[peer] = reply.conflict_index;
     return true;
 }

@@ -3,7 +3,7 @@
 # built-in rubric. One solution is graded for real, and its report is copied.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-lab=$PWD/build/plain/raftlab
+lab=$PWD/build/optimized/raftlab
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 mkdir "$scratch/class"

@@ -55,7 +55,7 @@ def spawn(stack: contextlib.ExitStack, command: list[str], **more: str) -> int:
 
 def start_raftlab(stack: contextlib.ExitStack, folder: Path, name: str, raft: str,
                   loads: dict[int, int], **more: str) -> Store:
-    pid = spawn(stack, ["./raftlab", "cluster", "--dir", str(folder), "--impl", f"build/plain/{raft}.so"], **more)
+    pid = spawn(stack, ["./raftlab", "cluster", "--dir", str(folder), "--impl", f"build/optimized/{raft}.so"], **more)
     wait_for(name, (folder / "socket").exists)
     run("redis-cli", "-s", "socket", "ping", cwd=folder)
 

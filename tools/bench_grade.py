@@ -23,7 +23,7 @@ Word = Union[str, Path]
 Figures = dict[str, float]
 
 ROOT = Path(__file__).resolve().parent.parent
-NEW = ROOT / "build/plain/raftlab"
+NEW = ROOT / "build/optimized/raftlab"
 COMPACT = ROOT / "tests/plugins/compact/raft.c"
 OBJECTS = ROOT / "tests/zoo/objects/raft.cpp"
 RELEASES = {"0.1": "a869873", "0.2": "153b48f"}

@@ -102,7 +102,7 @@ def main(figures_path: str) -> None:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "steps.json")
         path.write_text(scenario())
-        with Server(ROOT / "build/plain/raftlab", path, "--impl",
+        with Server(ROOT / "build/optimized/raftlab", path, "--impl",
                     ROOT / "tests/plugins/compact/raft.c") as server, Browser(path.parent) as page:
             page.open(server.url)
             page.driver.execute_cdp_cmd("Performance.enable", {})

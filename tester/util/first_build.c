@@ -1,5 +1,5 @@
 /* first_build.c - builds what a checkout's first "make grade" has left out.
- * Layer: tester/util. See first_build.h, and FIRST in tools/mk/first.mk. */
+ * Layer: tester/util. See first_build.h, and tools/mk/first.mk. */
 #include "tester/util/first_build.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
 # covers: tests/e2e/watched_disk.c tests/e2e/cluster_threads.c tests/support/cluster_*.py
 # covers: tests/support/redis_clients
 # needs: raftcore-queued.so mutants/kv/13-*.so
-# thorough-needs: mutants/kv/26-*.so lib kit build/share/man build/share/completion deps-npm
+# thorough-needs: mutants/kv/26-*.so lib kit optimized build/share/man build/share/completion deps-npm
 #
 # raftlab cluster, driven by real Redis clients. Each step waits for an event, and each
 # load has a fixed number of operations, so the machine's speed decides nothing.
@@ -473,7 +473,7 @@ home=$scratch/home
 user=(env -i PATH=/usr/bin:/bin HOME="$home")
 [ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups "${user[@]}")
 DPKG_DEB_COMPRESSOR_TYPE=none holds 'make deb' \
-    make -s -o deps -o raftlab -o kit -o lib -o build/plain/raftlab deb DEST="$scratch"
+    make -s -o deps -o raftlab -o kit -o optimized -o lib -o build/plain/raftlab deb DEST="$scratch"
 dpkg-deb -x "$scratch"/*.deb "$scratch/root"
 lab=$scratch/root/usr/bin/raftlab
 mkdir "$home" && chmod 755 "$scratch"

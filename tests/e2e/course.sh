@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/run/rubric tools/kit tests/data/course
-# needs: kit
+# needs: plain-kit
 #
 # A course folder: what its changes mean, what is refused, and that nothing hidden
 # reaches a handout. tests/e2e/term.sh teaches with one from the Debian package.

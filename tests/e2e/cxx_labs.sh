@@ -2,7 +2,7 @@
 # group: labs
 # level: thorough
 # covers: course/labs course/new-lab labapi base/language.h raftapi/cxx raftapi/lab_helpers.h tests/plugins/cxx
-# needs: kit
+# needs: plain-kit
 #
 # Every lab can be solved in C++ (docs/cpp.md).
 set -u

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: smoke
 # covers: **/*.md docs tools/docs
-# needs: kit mutants/raft/03-*.so
+# needs: plain-kit mutants/raft/03-*.so
 # thorough-needs: mutants/raft/01-*.so mutants/raft/02-*.so mutants/raft/06-*.so
 # thorough-needs: mutants/kv/07-*.so mutants/kv/11-*.so mutants/student/01-*.so
 # thorough-needs: plugins/by_address.so plugins/lock_order.so
@@ -76,6 +76,6 @@ holds 'a reader can follow the examples of all documents' tools/docs/examples.py
 sums() { find . -path ./build -prune -o -name '*.md' -print0 | sort -z | xargs -0 cksum; }
 sums >"$scratch/before"
 needs gdb 'the blocks that show gdb'
-holds 'make docs succeeds' make -s -o deps -o deps-check -o raftlab -o kit docs
+holds 'make docs succeeds' make -s -o deps -o deps-check -o raftlab -o plain-kit docs
 holds 'and has nothing to renew; if it had, commit the result' diff "$scratch/before" <(sums)
 facts_end

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # group: tools
-# level: thorough
 # covers: tools/mk/first.mk tools/mk/labs.mk tools/finish_build.sh tester/util/first_build.*
-# covers: tester/run/setup/lab_program.*
-# needs: kit
+# covers: tester/run/setup/lab_program.* tools/mk/optimized.mk
+# needs: kit optimized
 #
 # The first "make grade" builds only what Raft needs, and raftlab builds the rest on demand.
+# No goal compiles an object again, and what leaves the checkout is fully optimized.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -29,31 +29,55 @@ mkdir "$scratch/fresh" && cd "$scratch/fresh" || exit 2
 for entry in "$root"/*; do
     [[ $entry == */build || $entry == */raftlab ]] || ln -s "$entry" .
 done
-unoptimized='-O0 -fno-lto .*-c lincheck/'
 commands() { make -n V=1 "$@" | sed -z 's/\\\n//g'; }
-expect 0 "$unoptimized" commands grade
-has_no 'shardkv\.so|labs-program|cluster-host'
-has_no '-O0 .*-c (sim/sched|sim/race/[a-z]*|raft/[a-z]*)\.c'
-for more in all install 'grade check' 'grade CFLAGS=-g3' 'grade LAB=paxos'; do
+expect 0 '-O0 .*-c tester/cli/main\.c' commands grade
+has_no 'shardkv\.so|-o build/plain/labs-program|cluster-host|build/optimized'
+has_no '-O0 .*-c (base|sim|labrpc|lincheck|raft|raftcore|traft)/'
+
+# compilations <arguments of make...>: without the flags of DEV, which change no code.
+compilations() { commands "$@" | grep -e ' -c .* -o build/plain/' | sed 's|-Werror -isystem tools/c23||' | sort; }
+compilations grade DEV= >"$scratch/first"
+for more in all check handout 'install DEV=1'; do
     # shellcheck disable=SC2086 # several arguments
-    expect 0 labs-program commands $more
-    has_no "$unoptimized"
+    compilations $more | comm -13 - "$scratch/first" >"$out"
+    [[ -s $scratch/first && ! -s $out ]]
+    fact "make $more compiles each object as make grade does" $?
 done
+
+expect 0 '-o build/plain/labs-program' commands grade LAB=paxos
+expect 0 '-o build/plain/labs-program' commands check handout
+has_no build/optimized
+
+# ---- What leaves the checkout ----
+
+cd "$root" || exit 2
+
+# levels <file>: the last -O of each object in it, as gcc has recorded it.
+levels() {
+    readelf --debug-dump=info --dwarf-depth=1 "$1" | sed -n 's/.*DW_AT_producer.* \(-O[0-9gs]\).*/\1/p' | sort -u
+}
+expect 0 '^-O0$' levels build/plain/raftlab
+tar -xzf build/optimized/kit.tar.gz -C "$scratch" ./framework.a ./tests.a
+for file in build/optimized/{raftlab,labs-program} "$scratch"/{framework,tests}.a; do
+    expect 0 '^-O2$' levels "$file"
+    has_no '^-O0$'
+done
+shows 0 . autograder "$scratch/autograder" --tests TestInitialElection2A
+expect 0 '^-O2$' levels "$scratch/autograder/classroom50/raftlab/raftlab"
+has_no '^-O0$'
+
+thorough || facts_exit
 
 # ---- A checkout after its first build ----
 
 copy=$scratch/checkout
-cd "$root" && copy_checkout "$copy" README.md && cp -a --parents -t "$copy" raftlab build/{race-flags,plain/*.so} &&
+copy_checkout "$copy" README.md && cp -a --parents -t "$copy" raftlab build/{race-flags,plain/*.so} &&
     cd "$copy" || exit 2
 lab=./raftlab
-expect 0 labs-program commands grade # a full build is kept
-has_no "$unoptimized"
+expect 0 '^rm -f build/plain/unfinished' commands grade # the other labs stay up to date
 
 # lacks <file of build/plain...>
-lacks() {
-    echo first >build/plain/level && touch -r "$root/build/plain/level" build/plain/level &&
-        (cd build/plain && touch unfinished && rm -f "$@")
-}
+lacks() { (cd build/plain && touch unfinished && rm -f "$@"); }
 building='^raftlab: building the other labs'
 lacks kvsrv.so
 shows 0 '^1 passed' test TestInitialElection2A
@@ -72,8 +96,14 @@ lacks kvsrv.so
 mkdir "$scratch/bin" && printf '#!/bin/sh\necho "make $*"; exit 1\n' >"$scratch/bin/make" && chmod +x "$scratch/bin/make"
 PATH=$scratch/bin:$PATH shows 2 '^raftlab: the other labs could not be built; run make in' test TestBasicKVSrv
 
-# A handout never gets the unoptimized program.
-PATH=$scratch/bin:$PATH shows 2 '^make -s kit$' handout "$scratch/handout" --machines native
-expect 0 '-c lincheck/' commands kit
-has_no "$unoptimized"
+# The first make's settings apply to what is built later, and the caller's do not.
+holds 'make notes its settings' make -s build/plain/settings CFLAGS="-DNAME='a b'"
+CFLAGS=-nonsense PATH=$scratch/bin:$PATH shows 2 "^make .* rest .* CFLAGS=-DNAME='a b' " test TestBasicKVSrv
+holds 'and notes the next ones' make -s build/plain/settings
+
+# A handout gets the other labs, and needs no object again.
+touch "$scratch/before"
+shows 0 "$building" handout "$scratch/handout" --labs 0-warmup --machines native
+holds 'no object is new' test -z "$(find build -name '*.o' -newer "$scratch/before")"
+PATH=$scratch/bin:$PATH shows 2 '^make -s build/optimized/kit.tar.gz ' autograder "$scratch/graders"
 facts_end

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: course tools/kit tester/cli/cmd_handout.c
-# needs: kit
+# needs: plain-kit
 #
 # A handout gives nothing away, and works for an ordinary user in any folder:
 # the skeletons earn nothing, each for the right reason, and solutions earn all.
@@ -16,7 +16,7 @@ kit="$scratch/my labs"
 user=()
 [ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 
-handout() { make -s -o kit -o deps handout DEST="$kit" MACHINES=native "$@"; }
+handout() { make -s -o plain-kit -o deps handout DEST="$kit" MACHINES=native "$@"; }
 
 # refuses <message> [options...]: without make, which takes a second to start.
 refuses() { shows 2 "$1" handout "$kit" --machines native "${@:2}"; }

@@ -13,7 +13,7 @@ kit="$scratch/my labs"
 lab=$kit/raftlab/raftlab
 
 handout() {
-    make -s -o kit handout LABS=raft TESTS=2A "$@" >"$out" 2>&1
+    make -s -o plain-kit handout LABS=raft TESTS=2A "$@" >"$out" 2>&1
 }
 
 # hashes <compiler> <raftlab command...>: builds and tests the example Raft.
@@ -42,7 +42,7 @@ cp $cross/tree/build/plain/kit.tar.gz "$scratch/package/usr/lib/raftlab"
 printf '%s\n' 'Package: raftlab' 'Version: 1' "Architecture: ${cross##*/}" 'Maintainer: test' \
     'Description: test' >"$scratch/package/DEBIAN/control"
 dpkg-deb -Znone --build "$scratch/package" "$scratch/other.deb" >"$out" &&
-    make -s -o raftlab -o kit -o lib -o build/plain/raftlab install PREFIX="$scratch/installed" >"$out" 2>&1 &&
+    make -s -o raftlab -o kit -o optimized -o lib -o build/plain/raftlab install PREFIX="$scratch/installed" >"$out" 2>&1 &&
     "$scratch/installed/bin/raftlab" handout "$scratch/packaged" --labs raft --tests 2A \
         --other "$scratch/other.deb" >"$out" 2>&1 &&
     hashes $cross/cc qemu-$other -L /usr/$other-linux-gnu "$scratch/packaged/raftlab/raftlab-$other" |

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/suite/hunt tester/cli/cmd_hunt.c
-# needs: kit
+# needs: plain-kit
 #
 # raftlab hunt in labs on labapi/ (docs/hunt.md). Last line: "N passed, N failed".
 set -u

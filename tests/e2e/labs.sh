@@ -2,7 +2,7 @@
 # group: tools
 # covers: course tools/kit tools/mk/labs.mk tester/run/setup/lab_program.c tester/run/rubric/description*
 # covers: tester/cli/cmd_labs.c tests/data/abd
-# thorough-needs: kit
+# thorough-needs: plain-kit
 #
 # Each shipped lab works without a course, and the labs of a course do not disturb each other.
 set -u

@@ -3,7 +3,7 @@
 # level: thorough
 # covers: tester/cluster/scenario/like* tester/cluster/harness/own_script.c tester/cluster/harness/message_faults.c
 # covers: tester/run/rubric/course_scenarios.c
-# needs: kit
+# needs: plain-kit
 #
 # Scenarios that are like a test of any lab (docs/scenarios.md). shrink_labs.sh has those that shrink writes.
 set -u

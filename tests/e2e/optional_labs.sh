@@ -2,7 +2,7 @@
 # group: labs
 # level: thorough
 # covers: course/labs labapi tools/mutants
-# needs: kit
+# needs: plain-kit
 #
 # The labs that use only labapi/. The reference earns all points and the skeleton none.
 # Each patch in mutants/ breaks the rule that its row of "Common mistakes" or its line Rule: promises.

@@ -4,7 +4,7 @@
 # covers: labapi/test_answers.h labapi/test_traffic.h labapi/test_convergence.h labrpc/links.c tests/data/relay
 # covers: tester/cluster/harness/own_answers.c tester/cluster/harness/own_traffic.c tester/cluster/harness/own_convergence.c
 # covers: tester/debug/follow/explain_spread.c course/labs/gossip
-# needs: kit
+# needs: plain-kit
 #
 # A course's test can set deadlines and measure traffic, and a failure of gossip is explained.
 set -u

@@ -3,7 +3,7 @@
 # level: thorough
 # covers: labapi/test_history.h tester/cluster/harness/own_history.c lincheck/anomaly_text.c
 # covers: tests/data/histories lincheck/explain.c
-# needs: kit
+# needs: plain-kit
 #
 # A course's test can record a history of each model of lincheck, and a violation is told
 # in the clients' terms. The lab txn has the transactions of real servers.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: labapi course/new-lab tools/kit tester/cluster/harness/own* tests/data/own
-# needs: kit
+# needs: plain-kit
 #
 # A course's own tests and labs (docs/own-labs.md), whose example is course/new-lab.
 set -u

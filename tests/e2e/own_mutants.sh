@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tools/mutants tester/cli/cmd_mutants.c course/new-lab
-# needs: kit
+# needs: plain-kit
 #
 # raftlab mutants --lab (docs/own-labs.md), on the template with a few more lines.
 set -u

@@ -2,7 +2,7 @@
 # group: tools
 # covers: labapi base/language.h raftapi/cxx tools/kit tester/labs/registry.c tester/cli/main.c
 # covers: tester/run/rubric tester/run/report/rules* tester/run/setup
-# needs: kit
+# needs: plain-kit
 # thorough-needs: deps-clang
 #
 # A user's names win over ours (docs/courses.md). The names come from this build and from

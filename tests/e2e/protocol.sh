@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: course/new-protocol tools/kit/protocol.sh tester/cli/cmd_new.c tester/run/setup/starter.c
-# needs: kit
+# needs: plain-kit
 #
 # An engineer goes from "raftlab new --protocol" to a regression test (docs/protocol.md).
 # install.sh does the first steps with an install.

@@ -3,7 +3,7 @@
 # level: thorough
 # covers: labapi/test_rounds.h tester/cluster/harness/own_round* tester/cluster/harness/stale.c
 # covers: tester/cluster/harness/long_wait.c tester/cluster/harness/message_faults.c tests/data/episodes/rounds.c
-# needs: kit mutants/right/ticker-catches-up.so
+# needs: plain-kit mutants/right/ticker-catches-up.so
 #
 # Dense and long rounds keep their limits, tapes repeat them, and they are fair to a ticker
 # that catches up.

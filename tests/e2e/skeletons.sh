@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: tools/kit course/handout/lab.mk tester/run/rubric tester/cli/cmd_build.c tester/cli/cmd_handout.c
-# needs: kit
+# needs: plain-kit
 #
 # A check that did not run has not passed: a handout grades its skeletons and objects to
 # what it cannot search, make handin loads what it wrote, and missing points are named.

@@ -2,7 +2,7 @@
 # group: labs
 # level: thorough
 # covers: tests/stages rubrics course/labs
-# needs: kit
+# needs: plain-kit
 #
 # Takes each solution of tests/stages the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
@@ -144,7 +144,7 @@ labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | 
 if [ -n "${KIT-}" ]; then
     cp -R "$KIT" "$kit"
 else
-    holds "a handout of $labs" make -s -o kit handout MACHINES=native LABS="$labs" DEST="$kit"
+    holds "a handout of $labs" make -s -o plain-kit handout MACHINES=native LABS="$labs" DEST="$kit"
 fi || facts_exit
 mv "$kit" "$scratch/untouched" || exit 2
 for name in "${@##*/}"; do

@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: tests/data/term* tests/support/course.py docs/instructor.md
-# needs: lib kit build/share/man build/share/completion
+# needs: lib kit optimized build/share/man build/share/completion
 # thorough-needs: deps-browser
 #
 # Plays a term with the commands of docs/instructor.md: three deadlines, three platforms,
@@ -17,7 +17,7 @@ unset MAKEFLAGS MAKELEVEL CC
 
 # ---- The installed program ----
 
-built=(make -s -o deps -o raftlab -o kit -o lib -o build/plain/raftlab)
+built=(make -s -o deps -o raftlab -o kit -o optimized -o lib -o build/plain/raftlab)
 if needs dpkg-shlibdeps 'the Debian package, so make install stands in'; then
     DPKG_DEB_COMPRESSOR_TYPE=none holds 'make deb' "${built[@]}" deb DEST="$scratch/package" &&
         dpkg-deb -x "$scratch"/package/*.deb "$scratch/system"

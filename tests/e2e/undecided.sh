@@ -3,7 +3,7 @@
 # level: thorough
 # covers: tester/suite/suite.c tester/run/report/results.c tester/grade/sheet.c tester/grade/cap.c
 # covers: tester/grade/print_sheet.c lincheck/search.c
-# needs: kit mutants/raft/03-*.so
+# needs: plain-kit mutants/raft/03-*.so
 #
 # A run that a check cannot decide is no failure, and an interrupted grade has no score
 # (docs/grading.md).

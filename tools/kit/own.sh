@@ -104,7 +104,7 @@ build_solution() {
 build() {
     local new lab
     [ -z "$COURSE" ] || echo "raftlab: building the tests of $shown" >&2
-    open_kit
+    open_kit plain
     decode_sources
     new=$(mktemp -d -p "$cache" .new.XXXXXX) || fail "cannot write $cache; set XDG_CACHE_HOME"
     # shellcheck disable=SC2064 # the name is known now
@@ -133,7 +133,7 @@ prune() {
         done
 }
 
-needs_kit
+needs_kit plain
 mkdir "$stage"
 : >"$stage/units"
 stage_headers
@@ -147,7 +147,7 @@ cache=${HOME:-$scratch/none}/.cache
 [[ $cache != "$scratch"/* ]] || fail "set HOME or XDG_CACHE_HOME, where the program of $shown can be kept"
 cache+=/raftlab
 (umask 077 && mkdir -p "$cache") 2>/dev/null || fail "cannot write $cache; set XDG_CACHE_HOME"
-folder=$cache/$({ stat -c '%n %s %y' "$raftlab" "$KIT_PROGRAMS/kit.tar.gz" && cd "$stage" &&
+folder=$cache/$({ stat -c '%n %s %y' "$raftlab" "$packed_kit" && cd "$stage" &&
     find . -type f -print0 | sort -z | xargs -0 sha256sum; } | sha256sum | cut -c 1-16)
 if [ ! -x "$folder/raftlab" ]; then
     build >&2

@@ -17,7 +17,7 @@ platforms-sid: deps ## test on Debian sid, with five compilers and Ubuntu's flag
 	@tools/platforms/debian.sh sid test compilers ubuntu
 
 # After the cross-build, whose tree it shares.
-platforms-handout: kit lib $(MANUAL) deps-qemu-user cross-arm64 ## run both programs of a handout
+platforms-handout: kit optimized lib $(MANUAL) deps-qemu-user cross-arm64 ## run both programs of a handout
 	@tests/e2e/handout_machines.sh
 
 platforms-images: deps ## build both Dockerfiles with buildah, and run a lab in each; as root

@@ -1,24 +1,22 @@
-# The first build of a checkout, by "make grade" or "make play". It makes only what Raft
-# needs, and optimizes only the code that every run passes through. raftlab builds the other
-# labs on demand, while build/plain/unfinished exists: tools/finish_build.sh. Any other goal
-# that needs the program recompiles it with optimization, and that level then stays.
+# The first build of a checkout, by "make grade" or "make play", makes only what Raft needs.
+# While build/plain/unfinished exists, raftlab builds the other labs on demand.
 
-LEVEL := build/plain/level
-# A build on demand would not know these settings.
-has_settings := $(filter-out file default,$(origin CC))$(CFLAGS)$(CPPFLAGS)$(LDFLAGS)$(ZYDIS)$(HIREDIS)$(PGO)
-has_settings += $(PKG_CONFIG_PATH) $(filter-out raft,$(LAB))
-wants_more := $(filter-out grade play raft-program rest,$(or $(MAKECMDGOALS),all))
-level_so_far := $(or $(file <$(LEVEL)),$(if $(wildcard build/plain/raftlab),full))
-FIRST := $(if $(strip $(has_settings) $(wants_more) $(filter full,$(level_so_far))),,yes)
+has_other_labs := $(wildcard build/plain/labs-program)
 
-$(LEVEL): FORCE
-	@mkdir -p $(@D) $(if $(FIRST),$(if $(level_so_far),,&& touch $(@D)/unfinished))
-	@echo $(if $(FIRST),first,full) $(IF_CHANGED)
-
-ALWAYS_OPTIMIZED := base/record% sim/heap/heap% sim/race/% %/hot.o
-optimized_later := $(filter-out $(ALWAYS_OPTIMIZED:%=build/plain/%) $(call cold_objects,plain),$(host_plain))
-$(optimized_later): $(LEVEL)
-$(optimized_later): private LEVEL_OPT := $(if $(FIRST),-O0 -fno-lto)
+.PHONY: raft-program
+raft-program: build/plain/raftlab build/plain/raft.so build/plain/raft-race.so \
+              build/plain/kvraft.so
+	@[ -e build/plain/labs-program ] || touch build/plain/unfinished
+	@ln -sf build/plain/raftlab raftlab
 
 # What "make grade" builds. Once the other labs exist, they must stay up to date.
-FOR_GRADE := $(if $(and $(FIRST),$(if $(level_so_far),$(wildcard build/plain/unfinished),new)),raft-program,raftlab)
+FOR_GRADE := $(if $(has_other_labs)$(filter-out raft,$(LAB)),raftlab,raft-program)
+
+# tools/finish_build.sh passes these to make again, so that a build on demand fits the
+# objects that exist.
+SETTINGS := CC CFLAGS CPPFLAGS LDFLAGS ZYDIS HIREDIS PKG_CONFIG PKG_CONFIG_PATH
+
+build/plain/flags: | build/plain/settings
+build/plain/settings: FORCE
+	@mkdir -p $(@D)
+	@printf '%s\n' $(foreach s,$(SETTINGS),$(call quoted,$(s)=$(value $(s)))) $(IF_CHANGED)

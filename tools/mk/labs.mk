@@ -7,10 +7,8 @@ LABAPI_LABS := $(shell tools/manifest.sh labapi)
 define lab_rules
 build/$(1)/course/labs/$(2)/%.o: EXTRA := -O1 -g0 -Icourse '-DRAFTLAB_LAB="$(2)"'
 
-build/$(1)/labs-program $(if $(filter plain,$(1)),build/relocatable/labs-program): \
+build/$(1)/labs-program $(if $(filter plain,$(1)),build/optimized/labs-program build/relocatable/labs-program): \
         $(patsubst %.c,build/$(1)/%.o,$(sort $(wildcard course/labs/$(2)/tests/*.c)))
-build/$(1)/raftlab-$(2): build/$(1)/labs-program
-	$(Q)ln -f $$< $$@ 2>/dev/null || { rm -f $$@ && cp $$< $$@; } # some file systems have no links
 
 build/$(1)/$(2).so build/$(1)/$(2)-race.so: $(sort $(wildcard course/labs/$(2)/solution/*.[ch])) \
         course/labs/$(2)/$(2).h $(LAB_HEADERS) build/$(1)/flags build/race-flags | deps
@@ -27,6 +25,15 @@ build/clang/labs-program: $(host_clang)
 build/plain/labs-program build/clang/labs-program: build/%/labs-program: build/%/exports.list
 	$(LINKING)
 	$(Q)rm -f $@ && $(link_$*) $(LIBS)
+
+# $(1): the folder in build/. Some file systems have no links.
+define link_rule
+$(LABAPI_LABS:%=build/$(1)/raftlab-%): build/$(1)/labs-program
+	$(Q)ln -f $$< $$@ 2>/dev/null || { rm -f $$@ && cp $$< $$@; }
+endef
+$(foreach v,plain clang optimized,$(eval $(call link_rule,$(v))))
+
+optimized: $(LABAPI_LABS:%=build/optimized/raftlab-%)
 
 # $(1): the variant.
 lab_programs = $(foreach l,$(LABAPI_LABS),build/$(1)/raftlab-$(l) build/$(1)/$(l).so)

@@ -33,8 +33,8 @@ $(PAGES:%=platforms-arm64-%): platforms-arm64-%: cross-arm64-tests
 	@tools/platforms/arm64_system.sh $* 'tools/platforms/guest.sh $(PARTS)'
 
 cross-arm64: deps
-	@tools/platforms/cross.sh arm64 DEV=$(DEV) COLD_OPT=-O0 raftlab recorded-plain
+	@tools/platforms/cross.sh arm64 DEV=$(DEV) raftlab recorded-plain
 
 cross-arm64-tests: cross-arm64
-	@tools/platforms/cross.sh arm64 DEV=$(DEV) COLD_OPT=-O0 build/plain/test/sim \
+	@tools/platforms/cross.sh arm64 DEV=$(DEV) build/plain/test/sim \
 	    build/plain/test/tester build/plain/compact.so $(plugins_plain) $(attacks)

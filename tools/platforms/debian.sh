@@ -8,7 +8,7 @@
 #   compilers   builds with each of COMPILERS
 #   ubuntu      imitates the compilers and the default flags of Ubuntu
 # Warnings are errors, and every build is compared with hashes.txt.
-# SYSTEM=folder keeps the system, and reuses it next time. COLD_OPT is passed to make.
+# SYSTEM=folder keeps the system, and reuses it next time.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 usage="usage, as root: $0 SUITE grade|check|installs|test|compilers|ubuntu..."
@@ -29,7 +29,7 @@ as() { $debian run "$system" "$@"; }
 # in_tree <user> <command>
 in_tree() {
     chown -hR 1000:1000 "$system/student"
-    as "$1" "cd /student/raftlab; export DEV=1 ${COLD_OPT:+COLD_OPT=$COLD_OPT}; $2" 2>&1
+    as "$1" "cd /student/raftlab; export DEV=1; $2" 2>&1
 }
 
 apt_install() {

@@ -1,0 +1,17 @@
+/* timed.h - plays the steps of a scenario at given times.
+ * Layer: tester/cluster/scenario; includes scenario and tester/cluster/harness.
+ * Call it on a fiber of the tester.
+ *
+ * The timed form of a scenario: clocks run, servers are connected, and what
+ * happens between the steps follows from the seed. So it repeats a run; at
+ * another seed it may show something else, or nothing. */
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_H
+
+#include "tester/cluster/harness/test.h"
+#include "tester/cluster/scenario/scenario.h"
+
+/* The scenario is borrowed to the end of the run. */
+void play_times(struct cluster *c, const struct scenario *scenario);
+
+#endif

@@ -23,24 +23,4 @@ void suite_diagnose(const struct suite *suite, const struct tally *result);
  * is to fail when it is repeated. */
 void suite_remember_failure(const struct suite *suite);
 
-/* ---- Where two runs of a seed diverge, for --verify -----------------------*/
-
-/* Run a job twice more, in a child of this process and by `fresh` (with its
- * context), with traces of every step. Write what differs first to text, so
- * that it continues a sentence; unchanged if the traces cannot be written. */
-void divergence_find(const struct runner_job *job, runner_child fresh,
-                     void *context, char *text, size_t room);
-
-/* ---- Stories for the failures ---------------------------------------------*/
-
-/* With --explain DIR the first failure of each test gets one. Without it, the
- * first failure of `raftlab test` on a terminal does. */
-
-/* Make the folder of --explain. False: one line says why it cannot be used. */
-bool stories_prepare(const struct options *options);
-
-/* A test has ended: give its failure a story and a picture, if one is due. That
- * changes no verdict, even if it goes wrong. */
-void stories_add(struct suite *suite, const struct tally *result);
-
 #endif

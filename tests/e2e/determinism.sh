@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: sanitizers
-# covers: tester/suite/fresh.* tester/suite/second_runs.*
+# covers: tester/suite/fresh.* tester/suite/second_runs.* tester/suite/divergence.*
 # needs: build/ucontext/raftlab
 # thorough-needs: program-clang program-asan
 #

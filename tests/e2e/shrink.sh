@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # sanitized: yes
-# covers: tester/debug/shrink tester/debug/search tester/suite/second_runs.*
+# covers: tester/debug/shrink tester/debug/search tester/suite/second_runs.* tester/suite/stories.*
 # covers: tester/cli/cmd_shrink.c tester/cli/cmd_why.c
 # needs: mutants/raft/01-*.so
 # thorough-needs: mutants/raft/03-*.so mutants/kv/01-*.so mutants/kv/06-*.so

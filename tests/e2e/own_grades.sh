@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/run/judge/traffic.c tester/grade/cap.c tester/util/checked_json.h tester/cli/cmd_task.c
-# covers: tester/cli/main.c tools/kit/own.sh course/labs/paxos course/new-lab tests/data/abd
+# covers: tester/cli/own_tables.c tools/kit/own.sh course/labs/paxos course/new-lab tests/data/abd
 # thorough-needs: plain-kit
 #
 # In labs on labapi/, servers that share memory are listed, and the safety cap cannot get lost.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: labapi base/language.h raftapi/cxx tools/kit tester/labs/registry.c tester/cli/main.c
+# covers: labapi base/language.h raftapi/cxx tools/kit tester/labs/registry.c tester/cli/own_tables.c
 # covers: tester/run/rubric tester/run/report/rules* tester/run/setup
 # needs: plain-kit
 # thorough-needs: deps-clang

@@ -48,7 +48,7 @@ build/fuzz/fuzz_verdict: \
         tester/cluster/harness/verdict.c tester/run/setup/policy.c \
         $(patsubst %,tester/util/%.c,child clean_text complain new_file own_memory terminal text) \
         $(patsubst %,tester/run/report/%.c,causes coverage findings \
-            print print_failure print_replay print_table report \
+            print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 

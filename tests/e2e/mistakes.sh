@@ -2,6 +2,7 @@
 # group: sanitizers
 # covers: sim/race raftapi/watched.* raftapi/**/race* tester/run/cage/plugin_flags.c
 # covers: tester/run/cage/compiler_trial.c tester/debug/diagnose/diagnosis.c docs/memory.md
+# covers: tester/debug/diagnose/bad_memory.c
 # covers: tests/plugins/mistakes tests/support/mistakes.sh
 #
 # --race against the real sanitizers, on one table of mistakes and idioms. What only they

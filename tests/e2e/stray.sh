@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: sim/heap sim/calls/malloc.c sim/fatal.c sim/run.c tests/plugins/stray
-# covers: tester/debug/diagnose/diagnosis.c tester/suite/second_runs.c tester/grade/exam.c tester/cli/cmd_task.c
+# covers: tester/debug/diagnose/diagnosis.c tester/debug/diagnose/bad_memory.c
+# covers: tester/suite/second_runs.c tester/grade/exam.c tester/cli/cmd_task.c
 # thorough-needs: mutants/causes/311-applier-increments-after.so
 #
 # A memory bug of a plug-in never damages raftlab: whatever it writes or frees near

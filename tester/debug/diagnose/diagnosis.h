@@ -24,7 +24,7 @@ struct diagnosis {
     struct code_site bad_access;
 };
 
-/* How much a diagnosis looks for. Guard pages cost more than the
+/* How much a diagnosis looks for. Guard pages (bad_memory.h) cost more than the
  * run and the rest of its diagnosis together. */
 enum diagnosis_scope {
     DIAGNOSE_ALL,         /* steps, and bad memory if the run has failed */

@@ -23,7 +23,7 @@ enum turn_kind {
     TURN_RUN,
     TURN_VARIABLES, /* also record those, which doubles the cost */
     TURN_STORY,     /* also those, and look for a forbidden step */
-    TURN_TIMERS,    /* answer with "timers" in place of the run */
+    TURN_TIMERS,    /* answer with "timers" in place of the run: timers.h */
 };
 
 /* Play the text of a scenario from its start, in the cage. cache: a folder for

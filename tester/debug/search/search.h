@@ -10,8 +10,8 @@
  *     search.c   goes through it level by level
  *     walk.h     the processes that play the steps
  *     sight.h    what a search sees of a cluster, shape.h when two are alike
- *
- * searching.h makes sure of what was found, or that nothing was. */
+ *     confirm.h  makes sure of what was found
+ *     trial.h    makes sure that finding nothing means something */
 #ifndef TESTER_DEBUG_SEARCH_SEARCH_H
 #define TESTER_DEBUG_SEARCH_SEARCH_H
 

@@ -6,13 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/cluster/harness/lab.h"
-#include "tester/cluster/oracle/oracle.h"
 #include "tester/cluster/scenario/kinds.h"
-#include "tester/cluster/scenario/play.h"
-#include "tester/cluster/scenario/scenario_test.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/debug/search/confirm.h"
 #include "tester/debug/search/search.h"
+#include "tester/debug/search/trial.h"
 #include "tester/debug/shrink/ddmin.h"
 #include "tester/debug/shrink/plan.h"
 #include "tester/run/process/explain.h"
@@ -161,142 +158,6 @@ static void show_progress(void *context)
                 (double)(int)(left_s / 60), (int)left_s % 60);
         fflush(stderr);
     }
-}
-
-/* ---- Can this Raft be searched at all? ------------------------------------*/
-
-/* A search finds nothing in a cluster whose steps are all refused. The trial is
- * one ordinary run of the steps that every Raft must take, so its result
- * depends neither on the budget nor on the board. */
-
-static struct search_bounds tried; /* of this process */
-
-static void must(struct cluster *c, struct scenario_step step)
-{
-    char why[PLAY_WHY_BYTES];
-    if (play_step(c, &step, why, sizeof(why)) != PLAYED) {
-        end_not_applicable(c, step_word(step.kind), "%s", why);
-    }
-}
-
-static void commit(struct cluster *c, int leader, unsigned others)
-{
-    enum { LEADS_MOST = 3 }; /* more than the 2 s of B6 */
-    uint64_t before = oracle_highest(c->lab->oracle);
-    struct scenario_step step = {
-        .kind = bounds_have_clerks(&tried) ? DO_APPEND : DO_SUBMIT,
-        .server = leader,
-        .reach = others,
-        .command = {(char)('a' + leader)},
-    };
-    must(c, step);
-    step.kind = DO_LEAD;
-    for (int i = 0; oracle_highest(c->lab->oracle) == before; i++) {
-        if (i == LEADS_MOST) {
-            end_not_applicable(c, "submit",
-                               "server %d led and reached all others, but no "
-                               "server applied its command",
-                               leader);
-        }
-        must(c, step);
-    }
-}
-
-static void play_trial(struct cluster *c)
-{
-    const unsigned commands =
-        1U << DO_SUBMIT | 1U << DO_APPEND | 1U << DO_CHANGE;
-    play_begin(c);
-    for (int i = 0; i < 2 && i < tried.servers; i++) {
-        unsigned others = all_servers(c) & ~SERVER(i);
-        must(c, (struct scenario_step){
-                    .kind = DO_ELECT, .server = i, .with = others});
-        if (tried.commands > 0 && (tried.kinds & commands) != 0) {
-            commit(c, i, others);
-        }
-    }
-}
-
-/* Elect one server and then another, each by all votes; if the bounds have
- * commands, each leader must commit one. Waits for the run, and returns its
- * verdict as runner_run_one() does: a pass, or else why not. */
-static struct verdict *search_trial(const struct search_bounds *bounds,
-                                    const struct lab_run *run,
-                                    struct runner_options options)
-{
-    struct lab_test test = search_test(bounds, play_trial);
-    struct runner_job job = {.test = &test, .run = *run};
-    options.copies = lab_test_copies(&test);
-    options.tick = NULL;
-    tried = *bounds;
-    return runner_run_one(options, &job, NULL);
-}
-
-/* ---- Making sure of a finding ---------------------------------------------*/
-
-struct scenario finding_scenario(const struct finding *finding,
-                                 const struct lab_run *run)
-{
-    return (struct scenario){.title = "search",
-                             .servers = finding->servers,
-                             .voters = finding->voters,
-                             .seed = run->seed,
-                             .policy = (int)run->policy,
-                             .steps = (struct scenario_step *)finding->steps,
-                             .count = finding->count};
-}
-
-static bool seed_done(const struct runner_job *job,
-                      const struct verdict *verdict, void *context)
-{
-    struct finding *finding = context;
-    bool failed =
-        !verdict_passed(verdict->kind) && verdict->kind != VERDICT_NOT_JUDGED;
-    finding->seeds++;
-    finding->failed += failed;
-    if (failed && (finding->failed == 1 || job->run.seed < finding->seed)) {
-        finding->seed = job->run.seed;
-        finding->verdict = *verdict;
-    }
-    return !verdict_is_costly(verdict->kind) && verdict->kind != VERDICT_MEMORY;
-}
-
-/* Take the steps that a search within these bounds has found, and play them as
- * an ordinary scenario, at seeds from that of *run on. One that hangs or eats
- * memory is tried at one seed. Returns what runner_run() does. */
-static enum lab_err finding_confirm(struct finding *finding,
-                                    const struct search_bounds *bounds,
-                                    const struct schedule *schedule,
-                                    const struct lab_run *run,
-                                    struct runner_options options)
-{
-    static struct moves moves;
-    struct runner_job jobs[CONFIRM_SEEDS];
-    struct path path = {.length = 0};
-    moves_list(bounds, &moves);
-    *finding = (struct finding){.servers = bounds->servers,
-                                .voters = bounds_voters(bounds)};
-    /* Code under test may have written to the board, so only the numbers of
-     * steps are taken from there. */
-    for (int i = 0; i < schedule->length && i < SEARCH_DEPTH_MAX; i++) {
-        if (schedule->moves[i] < moves.count) {
-            struct scenario_step *step = &finding->steps[finding->count++];
-            *step = moves.steps[schedule->moves[i]];
-            path_add(&path, step);
-        }
-    }
-    if (finding->count == 0) {
-        return LAB_OK;
-    }
-    options.copies = bounds->servers + 1; /* one for clerks */
-    options.tick = NULL;
-    struct scenario scenario = finding_scenario(finding, run);
-    struct lab_test test = scenario_as_test("search", "search", &scenario);
-    for (int i = 0; i < CONFIRM_SEEDS; i++) {
-        jobs[i] = (struct runner_job){.test = &test, .run = *run};
-        jobs[i].run.seed += (uint64_t)i;
-    }
-    return runner_run(&options, jobs, CONFIRM_SEEDS, seed_done, finding);
 }
 
 /* ---- Searching ----------------------------------------------------------*/

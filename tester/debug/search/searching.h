@@ -7,27 +7,9 @@
 
 #include <jansson.h>
 
-#include "tester/debug/search/board.h"
-#include "tester/run/process/runner.h"
+#include "tester/debug/search/confirm.h"
 #include "tester/run/report/print.h"
 #include "tester/run/setup/implementation.h"
-
-enum { CONFIRM_SEEDS = 20 };
-
-struct finding {
-    struct scenario_step steps[SEARCH_DEPTH_MAX];
-    size_t count;
-    int servers;
-    uint32_t voters; /* as in a scenario */
-    int failed;      /* at so many seeds; 0: it is none */
-    int seeds; /* that were tried: CONFIRM_SEEDS, or fewer if each takes long */
-    struct verdict verdict; /* of the first of these */
-    uint64_t seed;          /* and its seed */
-};
-
-/* Its steps as a scenario, which borrows them. */
-struct scenario finding_scenario(const struct finding *finding,
-                                 const struct lab_run *run);
 
 /* One search within its bounds. The board is NULL if it has not begun. */
 struct search_pass {

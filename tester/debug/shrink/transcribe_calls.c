@@ -1,0 +1,221 @@
+/* transcribe_calls.c - a test's calls and faults as steps of a scenario.
+ * Layer: tester/debug/shrink. See transcribe_calls.h. */
+#include "tester/debug/shrink/transcribe_calls.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tester/cluster/harness/own.h"
+#include "tester/cluster/scenario/like.h"
+#include "tester/cluster/scenario/table.h"
+#include "tester/util/checked_json.h"
+
+/* Is the last step of this kind, and a part of what now happens to a server? */
+static struct scenario_step *part_before(struct writing *w,
+                                         enum scenario_kind kind)
+{
+    struct scenario_step *last = &w->is.steps[w->is.count - (w->is.count > 0)];
+    return last->kind == kind && last->server == w->event->server &&
+                   w->event->at - (sim_ns)last->at_ns < SIM_MS
+               ? last
+               : NULL;
+}
+
+/* Before a clerk's first call. */
+static void make_clerk(struct writing *w, int64_t on_tape, enum role role)
+{
+    struct clerk *clerk = writing_clerk(w, on_tape);
+    int64_t all = (INT64_C(1) << w->is.servers) - 1;
+    w->is_lost |= clerk->role != role || clerk->group != 0;
+    if (!clerk->is_made && (clerk->reaches & all) != all) {
+        struct scenario_step *step =
+            writing_add(w, LIKE_REACH, w->event->at, false);
+        step->numbers[0] = writing_clerk_number(w, on_tape);
+        step->numbers[1] = (int)(clerk->reaches & all);
+    }
+    clerk->is_made = true;
+}
+
+/* True: the value is zero or empty, like a member that is left out. */
+static bool leave_out_zeros(json_t *value)
+{
+    const char *name;
+    json_t *member;
+    void *next;
+    json_object_foreach_safe(value, next, name, member)
+    {
+        if (leave_out_zeros(member)) {
+            json_object_del(value, name);
+        }
+    }
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        leave_out_zeros(json_array_get(value, i));
+    }
+    return !json_is_true(value) && json_integer_value(value) == 0 &&
+           json_string_length(value) + json_array_size(value) +
+                   json_object_size(value) ==
+               0;
+}
+
+static void write_args(struct writing *w, struct scenario_step *step,
+                       const struct call *call)
+{
+    const char *dot = strchr((const char *)call->key.data, '.');
+    const struct test_entry *entry = dot ? like_rpc(w->is.test, dot + 1) : NULL;
+    const struct test_rpc *rpc = entry ? entry->data : NULL;
+    char *text = rpc ? record_print_packed(rpc->args, call->value) : NULL;
+    json_t *args = text ? json_loads(text, 0, NULL) : NULL;
+    w->is_lost |= !args;
+    if (args) {
+        step->method = lab_xstrdup(dot + 1);
+        step->args =
+            leave_out_zeros(args) ? NULL : json_dumps(args, JSON_ENSURE_ASCII);
+    }
+    json_decref(args);
+    free(text);
+}
+
+/* Take the numbers for which this kind has keys. False: one does not fit. */
+static bool take_numbers(enum scenario_kind kind, const struct call *call,
+                         int numbers[LIKE_NUMBERS])
+{
+    bool fit = strcmp(like_call(kind), call->kind->name) == 0;
+    memset(numbers, 0, LIKE_NUMBERS * sizeof(*numbers));
+    for (const struct key *key = step_table[kind].keys; fit && key->name;
+         key++) {
+        size_t i = (key->offset - offsetof(struct scenario_step, numbers)) /
+                   sizeof(int);
+        if (i < LIKE_NUMBERS) {
+            numbers[i] = (int)call->args[i];
+            fit = key->type != KEY_NUMBER ||
+                  (call->args[i] >= key->least && call->args[i] <= key->most);
+        }
+    }
+    return fit;
+}
+
+static void add_call(struct writing *w, struct call *call)
+{
+    enum scenario_kind kind = SCENARIO_KINDS;
+    int numbers[LIKE_NUMBERS];
+    int64_t clerk = call->args[0];
+    bool of_clerk = call->kind->kind == STEP_CLIENT_CONNECT ||
+                    (w->event->kind == EVENT_CALL && clerk >= 0);
+    call->args[0] = of_clerk ? 0 : clerk;
+    while (kind < ALL_SCENARIO_KINDS && !take_numbers(kind, call, numbers)) {
+        kind++;
+    }
+    if (kind == ALL_SCENARIO_KINDS) {
+        w->is_lost = true;
+        return;
+    }
+    if (of_clerk && kind >= LIKE_GET) {
+        make_clerk(w, clerk, like_role(w->is.test, kind));
+    }
+    struct scenario_step *step = writing_add(w, kind, call->at, false);
+    memcpy(step->numbers, numbers, sizeof(numbers));
+    step->numbers[0] = of_clerk ? writing_clerk_number(w, clerk) : numbers[0];
+    step->server = call->server > 0 ? call->server : 0;
+    step->line = kind >= LIKE_CALL ? (int)w->event->call.number : 0;
+    if (kind == LIKE_CALL) {
+        write_args(w, step, call);
+    } else if (kind == LIKE_DRIFT) {
+        step->numbers[0] = (int)(1000 * call->args[0] / call->args[1]) - 1000;
+    } else if (kind == LIKE_CONFIGURATION) {
+        step->owners = (uint64_t)call->args[1];
+    } else if (kind > LIKE_CALL) {
+        step->key_bytes = call->key;
+        step->value = call->value;
+        call->key = call->value = (struct bytes){NULL, 0};
+    }
+}
+
+/* Does the scenario need no step for it? */
+static bool is_absorbed(struct writing *w, const struct call *call)
+{
+    struct scenario_step *part;
+    const int64_t *args = call->args;
+    struct clerk *clerk;
+    switch (call->kind->kind) {
+    case STEP_CLIENT_NEW:
+    case STEP_CLIENT_NEW_AS:
+        *writing_clerk(w, args[0]) =
+            (struct clerk){.reaches = args[1],
+                           .group = args[4],
+                           .role = args[3] ? args[3] : w->is.test->service};
+        return true;
+    case STEP_CLIENT_CONNECT:
+        clerk = writing_clerk(w, args[0]);
+        clerk->reaches = args[1];
+        return !clerk->is_made && !w->has_body;
+    case STEP_RESTART:
+        if ((part = part_before(w, LIKE_CRASH))) {
+            part->kind = LIKE_START;
+        }
+        return part;
+    case STEP_CONNECT:
+        if ((part = part_before(w, LIKE_START))) {
+            part->kind = LIKE_RESTART;
+        }
+        return part;
+    case STEP_SET_TRAP:
+        w->traps[args[3]] = (uint64_t)args[1];
+        return true;
+    case STEP_OPEN_TRAP:
+        writing_correct_delay(w, FIRST_TRAP - args[0],
+                              w->event->at - w->traps[args[0]]);
+        return true;
+    case STEP_DISTURB_MESSAGES:
+    case STEP_SET_LATE:
+    case STEP_SET_RELIABLE:
+        w->has_chance = true;
+        return w->wording != AS_CHANCE;
+    case STEP_CONFIGURATION: /* like.c does these after each change */
+    case STEP_CTRLER_QUERY:  /* and a demand has queries of its own */
+        return w->is.test->service == ROLE_SHARDKV ||
+               (call->kind->kind == STEP_CTRLER_QUERY &&
+                w->actions->ending == ENDING_PROGRESS);
+    case STEP_ALLOW_LOSS:
+        return true;
+    case STEP_WATCH_SAVES:
+        return w->is.watch_saves = true;
+    default: /* what only carries a test */
+        return !call->kind->sentence && w->event->kind != EVENT_CALL;
+    }
+}
+
+void transcribe_call(struct writing *w)
+{
+    char error[128];
+    struct call call;
+    uint64_t thread = w->event->thread;
+    if (!map_find(w->threads, KEY(thread)) ||
+        !call_of_event(w->event, w->is.servers, &call, error, sizeof(error)) ||
+        !call.kind) {
+        return;
+    }
+    enum step_kind kind = call.kind->kind;
+    w->is.drops |= kind == STEP_CONTROL_CLIENTS && !w->has_body;
+    if (kind == STEP_DISTURB_MESSAGES || kind == STEP_SET_LATE) {
+        w->repeats = kind == STEP_SET_LATE ? call.args[2] > 0
+                                           : call.args[1] & REPEAT_REQUEST;
+    }
+    if ((!w->has_body || (w->takes_faults && thread == w->episode_thread)) &&
+        !is_absorbed(w, &call)) {
+        add_call(w, &call);
+    }
+    call_release(&call);
+}
+
+void transcribe_return(struct writing *w, int number)
+{
+    for (size_t i = 0; number > 0 && i < w->is.count; i++) {
+        struct scenario_step *step = &w->is.steps[i];
+        if (step->line == number && i + 1 == w->is.count) {
+            w->ended[i] = w->event->at + 1;
+        } else if (step->line == number && step->kind >= LIKE_JOIN) {
+            int clerk = step->numbers[0];
+            writing_add(w, LIKE_WAIT, w->event->at, false)->numbers[0] = clerk;
+        }
+    }
+}

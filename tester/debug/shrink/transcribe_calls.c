@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/scenario/like.h"
 #include "tester/cluster/scenario/table.h"
@@ -130,57 +131,133 @@ static void add_call(struct writing *w, struct call *call)
     }
 }
 
-/* Does the scenario need no step for it? */
-static bool is_absorbed(struct writing *w, const struct call *call)
+/* These are positions of arguments in tester/cluster/harness/steps.def. */
+enum {
+    CLIENT_NUMBER = 0,
+    CLIENT_SERVERS = 1,
+    CLIENT_ROLE = 3,
+    CLIENT_GROUP = 4,
+};
+enum { SET_TRAP_KIND = 1, SET_TRAP_NUMBER = 3 };
+enum { OPEN_TRAP_NUMBER = 0 };
+
+static void note_new_clerk(struct writing *w, const int64_t *args)
 {
-    struct scenario_step *part;
-    const int64_t *args = call->args;
-    struct clerk *clerk;
+    int64_t role = args[CLIENT_ROLE];
+
+    *writing_clerk(w, args[CLIENT_NUMBER]) = (struct clerk){
+        .reaches = args[CLIENT_SERVERS],
+        .group = args[CLIENT_GROUP],
+        .role = role != 0 ? role : w->is.test->service,
+    };
+}
+
+/* A clerk that has made no call yet gets this step later, from make_clerk(). */
+static void connect_clerk(struct writing *w, struct call *call)
+{
+    struct clerk *clerk = writing_clerk(w, call->args[CLIENT_NUMBER]);
+    clerk->reaches = call->args[CLIENT_SERVERS];
+
+    if (clerk->is_made || w->has_body) {
+        add_call(w, call);
+    }
+}
+
+/* A server's crash, start and connection are three calls on a tape, but one
+ * step of a scenario if they happen together. */
+static void merge_or_add(struct writing *w, struct call *call,
+                         enum scenario_kind before, enum scenario_kind merged)
+{
+    struct scenario_step *part = part_before(w, before);
+    if (part) {
+        part->kind = merged;
+    } else {
+        add_call(w, call);
+    }
+}
+
+/* A trap becomes a rule only when it catches a message. Its slot holds its kind
+ * until then, and the time of the catch afterwards. */
+static void note_trap_set(struct writing *w, const int64_t *args)
+{
+    int64_t trap = args[SET_TRAP_NUMBER];
+    LAB_ASSERT(trap >= 0 && trap < TRAPS_MAX);
+
+    w->traps[trap] = (uint64_t)args[SET_TRAP_KIND];
+}
+
+static void note_trap_opened(struct writing *w, const int64_t *args)
+{
+    int64_t trap = args[OPEN_TRAP_NUMBER];
+    LAB_ASSERT(trap >= 0 && trap < TRAPS_MAX);
+
+    writing_correct_delay(w, FIRST_TRAP - trap, w->event->at - w->traps[trap]);
+}
+
+/* The other wordings have a rule for each message that chance has struck. */
+static void note_chance(struct writing *w, struct call *call)
+{
+    w->has_chance = true;
+    if (w->wording == AS_CHANCE) {
+        add_call(w, call);
+    }
+}
+
+static bool needs_step(const struct writing *w, const struct call *call)
+{
+    /* For shardkv, like.c queries the configuration after each change. A demand
+     * for progress has queries of its own, too. */
+    bool queries_itself = w->is.test->service == ROLE_SHARDKV;
+
+    switch (call->kind->kind) {
+    case STEP_CONFIGURATION:
+        return !queries_itself;
+    case STEP_CTRLER_QUERY:
+        return !queries_itself && w->actions->ending != ENDING_PROGRESS;
+    case STEP_ALLOW_LOSS:
+        return false;
+    default:
+        /* A step without a sentence only keeps the test going. */
+        return call->kind->sentence || w->event->kind == EVENT_CALL;
+    }
+}
+
+/* A call becomes a step, changes an earlier one, or is noted for later ones. */
+static void write_call(struct writing *w, struct call *call)
+{
     switch (call->kind->kind) {
     case STEP_CLIENT_NEW:
     case STEP_CLIENT_NEW_AS:
-        *writing_clerk(w, args[0]) =
-            (struct clerk){.reaches = args[1],
-                           .group = args[4],
-                           .role = args[3] ? args[3] : w->is.test->service};
-        return true;
+        note_new_clerk(w, call->args);
+        break;
     case STEP_CLIENT_CONNECT:
-        clerk = writing_clerk(w, args[0]);
-        clerk->reaches = args[1];
-        return !clerk->is_made && !w->has_body;
+        connect_clerk(w, call);
+        break;
     case STEP_RESTART:
-        if ((part = part_before(w, LIKE_CRASH))) {
-            part->kind = LIKE_START;
-        }
-        return part;
+        merge_or_add(w, call, LIKE_CRASH, LIKE_START);
+        break;
     case STEP_CONNECT:
-        if ((part = part_before(w, LIKE_START))) {
-            part->kind = LIKE_RESTART;
-        }
-        return part;
+        merge_or_add(w, call, LIKE_START, LIKE_RESTART);
+        break;
     case STEP_SET_TRAP:
-        w->traps[args[3]] = (uint64_t)args[1];
-        return true;
+        note_trap_set(w, call->args);
+        break;
     case STEP_OPEN_TRAP:
-        writing_correct_delay(w, FIRST_TRAP - args[0],
-                              w->event->at - w->traps[args[0]]);
-        return true;
+        note_trap_opened(w, call->args);
+        break;
     case STEP_DISTURB_MESSAGES:
     case STEP_SET_LATE:
     case STEP_SET_RELIABLE:
-        w->has_chance = true;
-        return w->wording != AS_CHANCE;
-    case STEP_CONFIGURATION: /* like.c does these after each change */
-    case STEP_CTRLER_QUERY:  /* and a demand has queries of its own */
-        return w->is.test->service == ROLE_SHARDKV ||
-               (call->kind->kind == STEP_CTRLER_QUERY &&
-                w->actions->ending == ENDING_PROGRESS);
-    case STEP_ALLOW_LOSS:
-        return true;
+        note_chance(w, call);
+        break;
     case STEP_WATCH_SAVES:
-        return w->is.watch_saves = true;
-    default: /* what only carries a test */
-        return !call->kind->sentence && w->event->kind != EVENT_CALL;
+        w->is.watch_saves = true;
+        break;
+    default:
+        if (needs_step(w, call)) {
+            add_call(w, call);
+        }
+        break;
     }
 }
 
@@ -194,15 +271,16 @@ void transcribe_call(struct writing *w)
         !call.kind) {
         return;
     }
+
     enum step_kind kind = call.kind->kind;
     w->is.drops |= kind == STEP_CONTROL_CLIENTS && !w->has_body;
     if (kind == STEP_DISTURB_MESSAGES || kind == STEP_SET_LATE) {
         w->repeats = kind == STEP_SET_LATE ? call.args[2] > 0
                                            : call.args[1] & REPEAT_REQUEST;
     }
-    if ((!w->has_body || (w->takes_faults && thread == w->episode_thread)) &&
-        !is_absorbed(w, &call)) {
-        add_call(w, &call);
+
+    if (!w->has_body || (w->takes_faults && thread == w->episode_thread)) {
+        write_call(w, &call);
     }
     call_release(&call);
 }

@@ -7,6 +7,7 @@
 #include "tester/cluster/harness/clients/ctrler_history.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/workload.h"
+#include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/leader.h"
@@ -222,6 +223,14 @@ static void shardkv1_test(struct cluster *c)
 
 /* ---- Dense and long rounds ------------------------------------------------*/
 
+/* In shardkv1, a single kvsrv1 server keeps the configurations, and no other
+ * can take its place. */
+static unsigned spared_servers(enum role service)
+{
+    enum { CONFIGURATION_SERVER = 0 };
+    return service == ROLE_SHARDKV1 ? SERVER(CONFIGURATION_SERVER) : 0;
+}
+
 /* A single server never crashes, and S8 names late requests only for kvraft.h
  * and shardkv.h. */
 static void play_rounds(struct cluster *c, struct round_limits limits)
@@ -229,15 +238,16 @@ static void play_rounds(struct cluster *c, struct round_limits limits)
     enum role service = c->lab->test->service;
     limits.late_ms = service & (ROLE_KV | ROLE_SHARDKV) ? 4000 : 0;
     limits.crashes_again = role_has_raft(service);
+
     reader.argument = workload_new(c, CLIENTS, 3);
     reader.client = client_new(c, NULL);
     workload_read_all(c, reader.argument, reader.client);
+
     test_use_rounds(c, limits.outage_s > 0, &limits);
     test_play_episode(
         c, &(struct episode_plan){
                stop_and_read, .timeout_ms = 500, .load = reader.argument,
-               .rounds = 2,
-               .spared = service == ROLE_SHARDKV1, /* its kvsrv1 server */
+               .rounds = 2, .spared = spared_servers(service),
                .crashes = limits.crashes_again ? server_count(c) : 0,
                .duplicates = true});
     free_clients(c);

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/assert.h"
 #include "tester/debug/follow/account.h"
 #include "tester/debug/follow/messages.h"
 #include "tester/debug/variables/leaf_value.h"
@@ -20,48 +21,99 @@ enum {
     LEAD_US = 300000,    /* before the write */
 };
 
-/* Choose the events to trace, and return the hash at the last one. */
-static uint64_t choose_events(const struct survey *survey,
-                              const struct inquiry *inquiry,
-                              struct recorder_plan *plan, uint64_t *last_event)
+/* A trace begins at a step of the scheduler. It ends at a checkpoint, whose
+ * hash shows that the run was the same. */
+struct window {
+    uint64_t first_step;
+    const struct checkpoint *last;
+};
+
+static const struct checkpoint *end_of_run(const struct survey *survey)
 {
-    const struct checkpoint *points = survey->checkpoints;
-    bool has_write =
-        survey->question >= ASKS_LACK && survey->question <= ASKS_ORDER;
-    size_t last = survey->checkpoint_count - 1, first = 0;
-    uint64_t end =
-        has_write || survey->question == ASKS_RESULT ? survey->failed.returned
-        : survey->question == ASKS_STALL && points[last].steps > TRACED_STEPS
-            ? survey->failed.called + STALL_US
-            : NEVER;
-    if (inquiry->kind != INTO_SERVICE) {
-        while (inquiry->kind == INTO_STALL && inquiry->moment.at == 0 &&
-               last > 0 &&
-               points[last - 1].at > inquiry->last_fault + STALL_US) {
-            last--;
-        }
-        uint64_t steps =
-            inquiry->moment.at > 0 ? inquiry->moment.steps : points[last].steps;
-        while (last > 0 && points[last - 1].steps > steps + MARGIN_STEPS) {
-            last--;
-        }
-        plan->first_step = steps > RAFT_STEPS ? steps - RAFT_STEPS : 0;
-        *last_event = points[last].events;
-        return points[last].hash;
+    LAB_ASSERT(survey->checkpoint_count > 0);
+    return &survey->checkpoints[survey->checkpoint_count - 1];
+}
+
+/* Returns the first checkpoint after a time, or else the end of the run. */
+static const struct checkpoint *checkpoint_after(const struct survey *survey,
+                                                 uint64_t at_us)
+{
+    const struct checkpoint *point = end_of_run(survey);
+    while (point > survey->checkpoints && point[-1].at > at_us) {
+        point--;
     }
-    while (last > 0 && points[last - 1].at > end) {
+    return point;
+}
+
+/* The window lies around the inquiry's moment. Without one, it ends with the
+ * run, or when a stall has lasted long enough to show its cause. */
+static struct window window_of_moment(const struct survey *survey,
+                                      const struct inquiry *inquiry)
+{
+    bool has_moment = inquiry->moment.at > 0;
+    const struct checkpoint *last = end_of_run(survey);
+    if (inquiry->kind == INTO_STALL && !has_moment) {
+        last = checkpoint_after(survey, inquiry->last_fault + STALL_US);
+    }
+
+    uint64_t steps = has_moment ? inquiry->moment.steps : last->steps;
+    while (last > survey->checkpoints &&
+           last[-1].steps > steps + MARGIN_STEPS) {
         last--;
     }
-    uint64_t begin = has_write ? survey->write.called
-                               : (survey->subject.called + 999) / 1000;
-    while (points[last].steps - points[first].steps > TRACED_STEPS &&
-           first < last &&
-           (begin == 0 || points[first + 1].at + LEAD_US < begin)) {
+
+    return (struct window){
+        .first_step = steps > RAFT_STEPS ? steps - RAFT_STEPS : 0,
+        .last = last,
+    };
+}
+
+static bool asks_about_write(const struct survey *survey)
+{
+    return survey->question == ASKS_LACK || survey->question == ASKS_REPEAT ||
+           survey->question == ASKS_ORDER;
+}
+
+/* Returns when the operations in question begin, or 0 if that is unknown. */
+static uint64_t question_begin_us(const struct survey *survey)
+{
+    if (asks_about_write(survey)) {
+        return survey->write.called;
+    }
+    return (survey->subject.called + SIM_US - 1) / SIM_US;
+}
+
+/* Returns NEVER if everything up to the end of the run may matter. */
+static uint64_t question_end_us(const struct survey *survey)
+{
+    if (asks_about_write(survey) || survey->question == ASKS_RESULT) {
+        return survey->failed.returned;
+    }
+    if (survey->question == ASKS_STALL &&
+        end_of_run(survey)->steps > TRACED_STEPS) {
+        return survey->failed.called + STALL_US;
+    }
+    return NEVER;
+}
+
+/* The window covers a service's operations in question, however long they take,
+ * and as much before them as TRACED_STEPS allows. */
+static struct window window_of_question(const struct survey *survey)
+{
+    const struct checkpoint *first = survey->checkpoints;
+    const struct checkpoint *last =
+        checkpoint_after(survey, question_end_us(survey));
+    uint64_t begin_us = question_begin_us(survey);
+
+    while (first < last && last->steps - first->steps > TRACED_STEPS &&
+           (begin_us == 0 || first[1].at + LEAD_US < begin_us)) {
         first++;
     }
-    plan->first_step = first > 0 ? points[first].steps : 0;
-    *last_event = points[last].events;
-    return points[last].hash;
+
+    return (struct window){
+        .first_step = first > survey->checkpoints ? first->steps : 0,
+        .last = last,
+    };
 }
 
 /* Filled memory shows what was never set, but changes a run that reads it. */
@@ -99,17 +151,22 @@ static bool follow(const struct followed_run *run, const struct survey *survey,
                    const struct source_lines *sources, struct screen screen,
                    FILE *to)
 {
+    struct window window = inquiry->kind == INTO_SERVICE
+                               ? window_of_question(survey)
+                               : window_of_moment(survey, inquiry);
     struct tracing tracing = {
         .sought = {bytes_of(survey->value.data, survey->value.size),
                    survey->result_digest,
                    survey->value.size >= SHORTEST_NEEDLE},
         .is_service = inquiry->kind == INTO_SERVICE,
+        .last_event = window.last->events,
         .describe = message_describe,
         .context = survey};
     struct layout *layout =
         variables_layout(run->solution, run->job.test, tracing.is_service);
-    struct recorder_plan plan = {layout, 0, true, &tracing};
-    uint64_t hash = choose_events(survey, inquiry, &plan, &tracing.last_event);
+    struct recorder_plan plan = {layout, window.first_step, true, &tracing};
+    uint64_t hash = window.last->hash;
+
     bool is_told = false;
     for (int i = 1, is_done = !layout; !is_done; i++) {
         struct journal trace;

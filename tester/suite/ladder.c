@@ -6,7 +6,6 @@
 
 #include "base/assert.h"
 #include "tester/run/rubric/course.h"
-#include "tester/run/setup/selection.h"
 #include "tester/suite/suite.h"
 #include "tester/util/text.h"
 
@@ -108,22 +107,14 @@ static void remove_tests(struct selection *from, const struct selection *tests)
     from->count = kept;
 }
 
-static bool select_new_tests(const json_t *steps, size_t index,
-                             struct selection *selection)
+static void add_tests(struct selection *to, const struct selection *tests)
 {
-    if (!select_tests(json_array_get(steps, index), selection)) {
-        return false;
+    size_t room = to->count + tests->count + 1;
+    to->tests = lab_xrealloc(to->tests, room * sizeof(const struct lab_test *));
+
+    for (size_t i = 0; i < tests->count; i++) {
+        to->tests[to->count++] = tests->tests[i];
     }
-    for (size_t i = 0; i < index; i++) {
-        struct selection earlier;
-        if (!select_tests(json_array_get(steps, i), &earlier)) {
-            free(selection->tests);
-            return false;
-        }
-        remove_tests(selection, &earlier);
-        free(earlier.tests);
-    }
-    return true;
 }
 
 /* A suite passes no context to the functions of its style. */
@@ -157,8 +148,8 @@ static void find_failure(struct suite *suite)
     }
 }
 
-int ladder_try(const json_t *steps, size_t index, const struct options *options,
-               struct step_result *result)
+int ladder_try(const json_t *step, struct selection *tried,
+               const struct options *options, struct step_result *result)
 {
     static const struct suite_style style = {
         .command = "next",
@@ -170,9 +161,12 @@ int ladder_try(const json_t *steps, size_t index, const struct options *options,
         .all_ended = find_failure,
     };
     struct selection selection;
-    if (!select_new_tests(steps, index, &selection)) {
+    if (!select_tests(step, &selection)) {
         return STATUS_USAGE;
     }
+    remove_tests(&selection, tried);
+    add_tests(tried, &selection);
+
     const char **names = lab_xcalloc(selection.count + 1, sizeof(*names));
     for (size_t i = 0; i < selection.count; i++) {
         names[i] = selection.tests[i]->name;
@@ -183,7 +177,7 @@ int ladder_try(const json_t *steps, size_t index, const struct options *options,
     quiet.name_count = (int)selection.count;
     quiet.fail_fast = true;
     if (!options->seeds_given) {
-        double seeds = member_number(json_array_get(steps, index), "seeds");
+        double seeds = member_number(step, "seeds");
         quiet.seeds = seeds >= 1 ? (uint64_t)seeds : DEFAULT_SEEDS;
     }
     found = (struct step_result){.passed = 0};

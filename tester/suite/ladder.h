@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "tester/run/setup/options.h"
+#include "tester/run/setup/selection.h"
 
 /* The steps of --lab, a list that the caller releases with json_decref().
  * NULL: one line says what is wrong. */
@@ -25,10 +26,11 @@ struct step_result {
     uint64_t seed;                 /* of that run */
 };
 
-/* Run the tests of a step, except those that an earlier step names, until one
- * fails. Prints only errors. Returns the exit status that "test" would, but
+/* Run those tests of a step that `tried` lacks, until one fails, and add them
+ * to it. The caller begins with an empty selection, and frees its tests.
+ * Prints only errors. Returns the exit status that "test" would, but
  * STATUS_FAILED for an unsafe run, too. Not thread-safe. */
-int ladder_try(const json_t *steps, size_t index, const struct options *options,
-               struct step_result *result);
+int ladder_try(const json_t *step, struct selection *tried,
+               const struct options *options, struct step_result *result);
 
 #endif

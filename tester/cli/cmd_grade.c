@@ -4,30 +4,54 @@
 
 #include "tester/grade/class/records.h"
 #include "tester/grade/grading.h"
+#include "tester/grade/retry.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/util/text.h"
 
+static int grade_all(struct terms *terms, const json_t *standing)
+{
+    last_failure_forget();
+    json_t *report = grading_run(terms, standing, NULL);
+
+    int status = grading_status(report);
+    if (status == STATUS_PASSED && member_number(report, "passed") == 0) {
+        complain("no run has passed or failed, so nothing was tested");
+        status = STATUS_NOT_APPLICABLE;
+    }
+
+    json_decref(report);
+    return status;
+}
+
 static int cmd_grade(const struct options *options)
 {
+    if (options->grade.failed_first && options->grade.out) {
+        complain("--failed-first may end without a grade, so it cannot be "
+                 "combined with --out; drop one of them");
+        return STATUS_USAGE;
+    }
+
     struct terms terms;
     struct records records = {.roster = {.layout = LAYOUT_PLAIN}};
     const struct student *student = records_add_path(&records, options->impl);
-    json_t *report = NULL;
+    int status;
+
     if (terms_open(&terms, options) &&
         records_read_one(&records, &terms, student)) {
         if (!options->json_path && !options->grade.out) {
             terms.options.json_path = "report.json";
         }
         terms.remembers = true;
-        last_failure_forget();
-        report = grading_run(&terms, student->standing, NULL);
+
+        status =
+            options->grade.failed_first ? retry_failed(&terms) : STATUS_PASSED;
+        if (status == STATUS_PASSED) {
+            status = grade_all(&terms, student->standing);
+        }
+    } else {
+        status = grading_status(NULL);
     }
-    int status = grading_status(report);
-    if (status == STATUS_PASSED && member_number(report, "passed") == 0) {
-        complain("no run has passed or failed, so nothing was tested");
-        status = STATUS_NOT_APPLICABLE;
-    }
-    json_decref(report);
+
     records_free(&records);
     terms_close(&terms);
     return status;
@@ -48,6 +72,9 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_FLAG("--no-judge", unjudged,
              "do not confirm passes, which saves time on your own code "
              "(docs/judge.md); the report says so, and cannot be sealed"),
+    OPT_FLAG("--failed-first", grade.failed_first,
+             "begin with the test that failed last time; if it fails again, "
+             "stop without a score or a new report"),
     OPT_FLAG("--brief", brief,
              "omit passes, and end with the most expensive failure"),
     OPT_FLAG("--verbose", verbose,

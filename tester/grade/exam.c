@@ -176,6 +176,9 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
     if (terms->options.verify) {
         worker_add(&worker, "--verify");
     }
+    if (exam->fails_fast) {
+        worker_add(&worker, "--fail-fast");
+    }
     if (terms->options.no_diagnosis) {
         worker_add(&worker, "--no-diagnosis");
     }

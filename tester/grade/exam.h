@@ -17,6 +17,7 @@ struct exam {
     json_t *spent;      /* in a batch, the record of the budget; else NULL */
     /* A mark has its points. False ends the exam. */
     bool (*marked)(struct exam *exam, const struct mark *mark);
+    bool fails_fast; /* a test ends at its first failure, so points are void */
     uint64_t stopped_tests;
     bool has_failure;
 };

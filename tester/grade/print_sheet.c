@@ -122,16 +122,6 @@ void print_mark(const struct terms *terms, const struct mark *mark)
     json_decref(row);
 }
 
-static const struct item *item_named(const struct terms *terms,
-                                     const char *name)
-{
-    const struct item *item = terms->rubric.items;
-    while (strcmp(name, item->name) != 0) {
-        item++;
-    }
-    return item;
-}
-
 /* The options that repeat a failure of an item on this machine. */
 static struct options options_again(const struct terms *terms,
                                     const struct item *item,
@@ -159,7 +149,8 @@ static bool remember(const struct terms *terms, const json_t *row)
     if (!terms->remembers || !json_object_get(failure, "test")) {
         return false;
     }
-    const struct item *item = item_named(terms, member_text(row, "name"));
+    const struct item *item =
+        rubric_item_named(&terms->rubric, member_text(row, "name"));
     struct options again = options_again(terms, item, failure);
     if (!item_is_open(item) && again.impl &&
         !submission_is_plugin(again.impl)) {
@@ -188,7 +179,7 @@ static void remember_first(const struct terms *terms, const json_t *report)
 static void print_again(const struct terms *terms, const char *name,
                         const json_t *failure, FILE *to)
 {
-    const struct item *item = item_named(terms, name);
+    const struct item *item = rubric_item_named(&terms->rubric, name);
     struct options again = options_again(terms, item, failure);
     uint64_t seed = strtoull(member_text(failure, "seed"), NULL, 10);
     if (item->kind == ITEM_SEARCH) {
@@ -354,7 +345,8 @@ static const json_t *print_causes(const struct terms *terms,
 }
 
 /* One failure and the command to run next, in at most 20 lines. */
-static void print_closing(const struct terms *terms, const json_t *row)
+static void print_closing(const struct terms *terms, const json_t *row,
+                          size_t rows_above)
 {
     enum { MESSAGE_LINES = 19 };
     const json_t *failure = json_object_get(row, "failure");
@@ -362,7 +354,8 @@ static void print_closing(const struct terms *terms, const json_t *row)
                          member_text(failure, "message"));
     bool is_race = member_is(row, "kind", "races");
     putchar('\n');
-    print_fitting(body, MESSAGE_LINES, 2); /* a long command, and the task */
+    /* Two more rows are for a long command, and the task. */
+    print_fitting(body, MESSAGE_LINES, rows_above + 2);
     fputs("Next: ", stdout);
     /* The make targets repeat a run only with the default policy and traits. */
     if (in_lab_folder() && terms->options.mixed &&
@@ -375,6 +368,27 @@ static void print_closing(const struct terms *terms, const json_t *row)
     }
     putchar('\n');
     free(body);
+}
+
+void print_sheet_retried(const struct terms *terms, const struct mark *mark)
+{
+    json_t *row = mark_row(mark);
+    char *heading = text_of("%s fails again, so the rest was not graded.\n",
+                            mark->item->name);
+
+    fputs(heading, stdout);
+    if (is_brief(&terms->options)) {
+        print_closing(terms, row, terminal_rows(heading, terminal_width()) + 1);
+    } else {
+        print_message(terms, row);
+    }
+
+    if (!remember(terms, row)) {
+        last_failure_forget();
+    }
+
+    free(heading);
+    json_decref(row);
 }
 
 void print_sheet_interrupted(const struct terms *terms,
@@ -472,7 +486,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
         .not_run = (uint64_t)member_number(report, "not_run"),
     });
     if (costliest) {
-        print_closing(terms, costliest);
+        print_closing(terms, costliest, 0);
     }
     if (!remember(terms, costliest)) {
         remember_first(terms, report);

@@ -9,6 +9,9 @@
 void print_sheet_heading(const struct terms *terms);
 void print_mark(const struct terms *terms, const struct mark *mark);
 
+/* The failure of a mark that was run alone (retry.h), without any points. */
+void print_sheet_retried(const struct terms *terms, const struct mark *mark);
+
 /* The causes of the failures so far, without any points. */
 void print_sheet_interrupted(const struct terms *terms,
                              const struct sheet *sheet);

@@ -100,11 +100,11 @@ expect 0 'cd \.\./lock' in_lab kvraft lab NAME=lock
 expect 2 '^This lab runs on your kvsrv1. Add that first: make lab NAME=kvsrv1$' in_lab lock next
 expect 0 'cd kvsrv1' in_lab . lab NAME=kvsrv1
 tests/stages/cut.sh kvsrv1 kvsrv1 >"$mine/kvsrv1/kvsrv1.c"
-expect 0 '^You have finished this lab' in_lab kvsrv1 next SEEDS=1
+expect 0 '^You have finished this lab' in_lab kvsrv1 next
 tests/stages/cut.sh lock reliable >"$mine/lock/lock.c"
 stops_at lock 'a client finds out that its uncertain put took the lock'
 tests/stages/cut.sh lock lock >"$mine/lock/lock.c"
-expect 0 '^Task 4 of 4: make grade$' in_lab lock next SEEDS=1
+expect 0 '^Task 4 of 4: make grade$' in_lab lock next
 has '^You have finished this lab. Next: "make lab" adds the lab shardctrler\.$'
 expect 0 'Next: make grade PART=lock$' in_lab . lock SEEDS=1
 expect 0 '^pass +TestManyClientsReliableLock' in_lab lock test SEEDS=1

@@ -282,6 +282,17 @@ bool rubric_has_private_secret(const struct rubric *rubric)
                   "replace this with the output of: openssl rand -hex 16") != 0;
 }
 
+const struct item *rubric_item_named(const struct rubric *rubric,
+                                     const char *name)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (strcmp(rubric->items[i].name, name) == 0) {
+            return &rubric->items[i];
+        }
+    }
+    return NULL;
+}
+
 uint64_t rubric_first_seed(const struct rubric *rubric, const struct item *item)
 {
     enum { DIGITS = 13 }; /* 52 bits: exact as a number of JSON */

@@ -171,6 +171,10 @@ json_t *rubric_file_of_lab(const char *lab);
 const struct item *rubric_find(const struct rubric *rubric,
                                const struct lab_test *test);
 
+/* The item of that name, borrowed from the rubric; NULL if it has none. */
+const struct item *rubric_item_named(const struct rubric *rubric,
+                                     const char *name);
+
 /* Has it a secret, other than the samples that the manual prints? */
 bool rubric_has_private_secret(const struct rubric *rubric);
 

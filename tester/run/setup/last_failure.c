@@ -256,6 +256,16 @@ bool last_failure_load(struct options *options)
     return true;
 }
 
+char *last_failure_test(void)
+{
+    char path[PATH_BYTES];
+    json_t *content = find_path(path) ? json_load_file(path, 0, NULL) : NULL;
+    char *test = lab_xstrdup(member_text(content, "test"));
+
+    json_decref(content);
+    return test;
+}
+
 struct last_rule last_failure_rule(void)
 {
     char path[PATH_BYTES];

@@ -31,6 +31,9 @@ void last_failure_forget(void);
  * says so. What options points to stays until the program ends. */
 bool last_failure_load(struct options *options);
 
+/* The name of its test, to be freed with free(); "" if none is remembered. */
+char *last_failure_test(void);
+
 /* The remembered run, for readers. If it was of a course's own test, this and
  * last_failure_load() call lab_program_enter(). */
 struct last_rule {

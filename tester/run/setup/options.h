@@ -111,6 +111,7 @@ struct options {
         const char *batch; /* appeal: the folder whose options apply */
         bool check;        /* batch: only unpack and compile */
         bool expand;       /* rubric: print a row for each item */
+        bool failed_first; /* grade: see grade/retry.h */
     } grade;
     struct { /* handout, autograder; NULL: not given */
         const char *labs, *tests, *rubrics, *machines, *other;

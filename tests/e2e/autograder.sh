@@ -1,10 +1,14 @@
 #!/usr/bin/env bash
-# group: none
+# group: platforms
+# covers: course/autograder tools/kit/autograder.sh
+# needs: kit
+# thorough-needs: deps-course-check
 #
 # Runs what "make autograder" writes as the platforms do: in a root of its own,
 # where setup.sh has installed all there is; as in a container, without
 # namespaces, mounts, cgroups and network; on one processor, with 768 MB. It prints
 # the CPU times, which "make bench" judges. Needs root, and apt's mirror.
+# The short form borrows this machine's programs, so it needs no mirror and runs no setup.sh.
 # Usage: tests/e2e/autograder.sh [ROOT]    a system that it may change; default:
 #                                          a new Debian 13
 # Last line: "N passed, N failed".
@@ -16,8 +20,18 @@ root=${1:-$scratch/root}
 home=$root/autograder
 results=$home/results/results.json
 compact=tests/plugins/compact/raft.c
-[ "$(id -u)" = 0 ] || { echo "$0: needs root" >&2 && exit 2; }
-[ $# = 1 ] || tools/platforms/debian_root.sh new "$root" trixie >"$out" || exit 2
+[ "$(id -u)" = 0 ] || { skip 'the autograders' 'needs root' && facts_exit; }
+[ $# = 0 ] || THOROUGH=1
+
+borrowed=()
+if thorough; then
+    [ $# = 1 ] || tools/platforms/debian_root.sh new "$root" trixie >"$out" || exit 2
+else
+    install -d -m 755 "$root" && install -d -m 1777 "$root/tmp" || exit 2
+    for folder in /usr /etc /bin /sbin /lib*; do
+        borrowed+=(--ro-bind "$folder" "$folder")
+    done
+fi
 
 # memory_of <pid>: the MB of all processes below it, and the largest of them.
 memory_of() {
@@ -48,7 +62,7 @@ contained() {
         rights+=(--cap-add "CAP_$right")
     done
     processor=$(taskset -cp $$ | grep -o '[0-9]*$')
-    taskset -c "$processor" bwrap --bind "$root" / --proc /proc --dev /dev \
+    taskset -c "$processor" bwrap --bind "$root" / "${borrowed[@]}" --proc /proc --dev /dev \
         --unshare-pid --unshare-net --die-with-parent --cap-drop ALL "${rights[@]}" \
         --clearenv --setenv PATH /usr/bin:/bin --chdir /autograder --seccomp 9 \
         bash -c "TIMEFORMAT='%0U %0S'; time { $2; }" >"$out" 2>&1 \
@@ -73,10 +87,11 @@ deploy() {
     mkdir -p "$home/source"
     make -s -o kit autograder DEST="$scratch/made" "$@" >"$out" 2>&1 &&
         unzip -q "$scratch/made/gradescope.zip" -d "$home/source" &&
-        cp "$home/source/run_autograder" "$home" &&
-        bwrap --bind "$root" / --proc /proc --dev /dev --unshare-pid --cap-add ALL \
-            bash /autograder/source/setup.sh >"$out" 2>&1
-    fact "make autograder $*, and its setup.sh" $?
+        cp "$home/source/run_autograder" "$home"
+    fact "make autograder $*" $?
+
+    ! thorough || holds 'and its setup.sh' bwrap --bind "$root" / --proc /proc --dev /dev \
+        --unshare-pid --cap-add ALL bash /autograder/source/setup.sh
 }
 
 # gradescope <parts that the system lacks> <file or folder> [when]
@@ -90,10 +105,12 @@ gradescope() {
 }
 
 score='(.score // ([.tests[].score] | add))'
-deploy LAB=raft MINUTES=40
-gradescope namespaces $compact
-json_holds "a right Raft earns all of the default rubric" "$results" \
-    "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
+if thorough; then
+    deploy LAB=raft MINUTES=40
+    gradescope namespaces $compact
+    json_holds "a right Raft earns all of the default rubric" "$results" \
+        "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
+fi
 
 mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
 head -c 32 /dev/urandom >"$scratch/staff/key"
@@ -127,32 +144,36 @@ for lacks in namespaces namespaces,landlock; do
     json_holds "an upload without sources has no score" "$results" \
         '(has("score") | not) and (.output | test("it has no .c file"))'
 done
-mkdir "$scratch/objects"
-cp tests/zoo/objects/raft.cpp "$scratch/objects"
-echo 'int class = sizeof(_Bool); /* only C takes this */' >"$scratch/objects/helper.c"
-gradescope namespaces,landlock "$scratch/objects"
-json_holds "without a cage for the compiler, C++ is graded too" "$results" \
-    "$score == 4 and (.output | test(\"with libstdc\"))"
+if thorough; then
+    mkdir "$scratch/objects"
+    cp tests/zoo/objects/raft.cpp "$scratch/objects"
+    echo 'int class = sizeof(_Bool); /* only C takes this */' >"$scratch/objects/helper.c"
+    gradescope namespaces,landlock "$scratch/objects"
+    json_holds "without a cage for the compiler, C++ is graded too" "$results" \
+        "$score == 4 and (.output | test(\"with libstdc\"))"
+fi
 gradescope namespaces $compact 2027-03-01
 json_holds "what is late earns 0" "$results" "$score == 0"
-sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
-    $compact >"$scratch/hog.c"
-gradescope namespaces "$scratch/hog.c"
-json_holds "what takes all memory earns 0" "$results" "$score == 0"
-# So many seeds that no machine is done in time.
-rubric=$home/source/raftlab/rubrics/raft.json
-jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
-# A slow machine gets more time, until the first test fits into it.
-for minutes in 0.75 1.5 4 12; do
-    echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
-    gradescope namespaces $compact
-    ! jq -e "$score > 0" "$results" >/dev/null || break
-done
-json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
+if thorough; then
+    sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
+        $compact >"$scratch/hog.c"
+    gradescope namespaces "$scratch/hog.c"
+    json_holds "what takes all memory earns 0" "$results" "$score == 0"
+    # So many seeds that no machine is done in time.
+    rubric=$home/source/raftlab/rubrics/raft.json
+    jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
+    # A slow machine gets more time, until the first test fits into it.
+    for minutes in 0.75 1.5 4 12; do
+        echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
+        gradescope namespaces $compact
+        ! jq -e "$score > 0" "$results" >/dev/null || break
+    done
+    json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
+fi
 
 ! grep -rlE 'covert|TestFailAgree2B' "$scratch/made/classroom50" >"$out"
 fact "the bundle for Classroom 50 has no secret" $?
-DEBIAN_FRONTEND=noninteractive chroot "$root" \
+! thorough || DEBIAN_FRONTEND=noninteractive chroot "$root" \
     apt-get install -y --no-install-recommends python3 >"$out" 2>&1
 cp -r "$scratch/made/classroom50" "$scratch/repository" "$home"
 checkout=$home/repository

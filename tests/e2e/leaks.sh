@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: tools
-# level: thorough
 # covers: tools/kit labapi/test_entries.h tester/run/rubric/course* tests/data/abd
 # needs: kit
 #
@@ -106,6 +105,8 @@ has "^settings.gz/content has the course's key"
 has '^commented.txt has [0-9]+ % of labs/abd/solution/abd.c'
 has '^built is a compiled solution'
 has_no 'none is there'
+
+thorough || facts_exit
 
 # ---- A skeleton that is solved ----
 

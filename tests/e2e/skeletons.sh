@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: tools
-# level: thorough
 # covers: tools/kit course/handout/lab.mk tester/run/rubric tester/cli/cmd_build.c tester/cli/cmd_handout.c
 # needs: plain-kit
 #
@@ -59,6 +58,8 @@ shows 2 '^sample: the skeleton earns 40 of 100 points \(second 40\) with all see
 has '^    "given_parts": \["sample/second"\]$'
 has_no 'none is there'
 holds 'nothing is written' test ! -e h
+
+thorough || facts_exit
 
 course '"given": ["sample/other.c"]'
 shows 0 '^sample: the skeleton earns 40 of 100 points \(second 40\) with one seed$' "${handout[@]}"

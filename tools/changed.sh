@@ -49,7 +49,7 @@ done <<<"$paths"
 mapfile -t rest < <(comm -23 <(sort -u <<<"$paths") <(sort -u <<<"$covered") | grep .)
 if [ ${#rest[@]} != 0 ]; then
     others=" and $((${#rest[@]} - 1)) more"
-    echo "No stage covers ${rest[0]}${rest[1]:+$others}, so make check runs as well." >&2
+    echo "No stage covers ${rest[0]}${rest[1]:+$others}, so every short form runs as well." >&2
     stages+=(check)
 fi
 [ ${#stages[@]} = 0 ] || printf '%s\n' "${stages[@]}" | sort -u

@@ -14,7 +14,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {group: smoke, weekly: platforms-sid-check}
+          - {group: '', weekly: platforms-sid-check} # a plain .ci/run
+          - {group: smoke, weekly: check-all GROUP=smoke}
           - {group: labs, weekly: check-all GROUP=labs}
           - {group: platforms, weekly: check-all GROUP=platforms && make attacks determinism course-check}
           - {group: tools, weekly: check-all GROUP=tools}

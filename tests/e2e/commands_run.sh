@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: smoke
-# level: thorough
 # covers: README.md .ci .github tests/targets.txt
 #
 # Every command that we offer is run by something: the README opens with the commands
@@ -14,7 +13,7 @@ export LC_ALL=C
 mkdir "$scratch/bin"
 printf '%s\n' '#!/bin/sh' 'echo make "$@"' >"$scratch/bin/make" && chmod +x "$scratch/bin/make"
 ln -s make "$scratch/bin/ccache" # so that nothing is installed
-PATH=$scratch/bin:$PATH .ci/run >"$scratch/ci"
+PATH=$scratch/bin:$PATH .ci/run | grep '^make ' >"$scratch/ci"
 
 # opens_like_ci <README>: its first two commands are on a screen of 24 lines.
 opens_like_ci() {

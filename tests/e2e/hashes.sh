@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: smoke
+# level: quick
 # covers: tester/labs tools/platforms/hashes.* tools/mk/labs.mk
 # needs: recorded-plain
 #

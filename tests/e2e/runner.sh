@@ -41,7 +41,8 @@ expect 1 '^#   at .*/a.sh:2, called from .*/a.sh:3$' bash "$scratch/a.sh"
 
 for i in {1..11}; do echo "$i 0,25 $((2 * i)).5" >"$STAGES/s$i.time"; done
 shows 0 '^ +11 s,  22.75 s of CPU  s11$' longest s{1..11}
-has_no ' s1$'
+has ' s7$'
+has_no ' s6$'
 printf '%s\n' '1 0.25 build/asan/a.o' '2 0 build/asan/sim/b.o' '4 0 build/plain/mutants/c.so' >"$scratch/times"
 TIMES=1 shows 0 ' s1$' longest s{1..11}
 has ' 3.25 s of CPU  asan$'
@@ -49,35 +50,51 @@ has ' 4.00 s of CPU  plain/mutants$'
 expect 3 '^wrong$' env -C "$scratch" "$PWD/tools/timed.sh" build/a.o -c 'echo wrong >&2; exit 3'
 expect 0 '^[0-9.,]+ [0-9.,]+ build/a.o$' cat "$scratch/build/times"
 
+# The cost includes children. This one ends when it has used one second of CPU time.
+expect 0 ': [12] s of CPU, [1-9][0-9]* s of waiting' \
+    bash -c "(ulimit -t 1; while :; do :; done); $lab cost \$\$; true"
+
 # ---- A stage whose prerequisite fails is named, whatever it said last time ----
 
 cat >"$scratch/stages.mk" <<'M'
 made := $(call stage,built,smoke,,true) $(call stage,unbuilt,smoke,fails-to-build,true)
 fails-to-build: ; @false
 M
-for goal in check check-ci check-all; do
+for goal in check check-short check-ci check-all; do
     shows 0 '^1 passed' run unbuilt true
     expect 2 '^Did not run, because a prerequisite failed: unbuilt$' \
-        make -s -f Makefile -f "$scratch/stages.mk" $goal {QUICK,IN_CI,ALL}='unbuilt built'
+        make -s -f Makefile -f "$scratch/stages.mk" $goal {QUICK,SHORT_FORMS,IN_CI,ALL}='unbuilt built'
     has '^again: make check-unbuilt$'
+    has ' s of CPU  built$'
+    has '^Cost'
     has '^1 passed, 1 failed$'
 done
 expect 0 '^2 passed, 0 failed$' make -s -f Makefile -f "$scratch/stages.mk" -o fails-to-build check QUICK='unbuilt built'
 
-# In CI, each stage of make check runs once: there, or later in its thorough form.
+# ---- Each tier includes the one before it ----
+
 listed() { make -s -f Makefile -f <(echo "listed: ; @echo \$($1)") listed "${@:2}" | tr " " "\n" | sort; }
-listed QUICK THOROUGH_LATER=1 >"$scratch/once" && listed IN_CI >"$scratch/in-ci"
-expect 0 '^plain-raft$' cat "$scratch/once"
-has_no '^(shrink|plain-sim)$'
-holds 'what make check leaves out runs later' test -z "$(listed QUICK | comm -23 - "$scratch/once" |
-    sed 's/$/-all/' | sort | comm -23 - "$scratch/in-ci")"
+for tier in QUICK IN_CI ALL; do
+    listed $tier | sed 's/-all$//' | sort -u >"$scratch/$tier"
+done
+
+# lacks_none <tier> <stage...>
+lacks_none() { [ $# -gt 1 ] && ! printf '%s\n' "${@:2}" | grep -vxFf "$scratch/$1"; }
+mapfile -t quick <"$scratch/QUICK"
+mapfile -t landing <"$scratch/IN_CI"
+mapfile -t scripts < <(grep -L '^# group: none' tests/e2e/*.sh | xargs basename -s .sh)
+holds 'make check has the record, the starts and the libraries' lacks_none QUICK hashes starts plain-{sim,raftcore,traft,lincheck}
+holds 'CI has all of make check' lacks_none IN_CI "${quick[@]}"
+holds 'and what guards against lasting harm' lacks_none IN_CI leaks skeletons cage judge autograder right_designs releases
+holds 'make check-all has all of CI, and every script' lacks_none ALL "${landing[@]}" "${scripts[@]}"
+holds 'the workflow runs each group' diff <(listed GROUPS) <(sed -n 's/.*{group: \([a-z]*\),.*/\1/p' .github/workflows/*.yml | sort)
 
 # .ci/run says what a failure has kept from running.
 # shellcheck disable=SC2016 # the stand-in for make expands them
 mkdir "$scratch/bin" && printf '#!/bin/sh\n[ "$*" != "$FAILS" ]\n' >"$scratch/bin/make" && chmod +x "$scratch/bin/make"
 ln -s make "$scratch/bin/ccache" # so that nothing is installed
 PATH=$scratch/bin:$PATH FAILS=check expect 1 '^Did not run, because make check failed: make check-ci$' .ci/run
-PATH=$scratch/bin:$PATH FAILS='-k check-ci GROUP=smoke PASSED=check' expect 1 'failed: the other groups$' .ci/run
+PATH=$scratch/bin:$PATH FAILS='-k check-ci PASSED=check' expect 1 '^Cost' .ci/run
 PATH=$scratch/bin:$PATH FAILS='' holds '.ci/run passes if make does' .ci/run
 
 # ---- What the scripts declare ----
@@ -118,7 +135,7 @@ selects 'hashes top' 'echo >>tests/e2e/top.sh'
 selects 'hashes plain-lib' 'echo >tests/unit/lib/test_a.c'
 selects 'check hashes' 'echo >>tests/e2e/apart.sh'
 selects 'check hashes plain-lib top' 'echo >lib/a.c; echo >other.c'
-has '^No stage covers other.c, so make check runs'
+has '^No stage covers other.c, so every short form runs'
 expect 2 "'nowhere' is no commit" "$root/tools/changed.sh" nowhere
 
 thorough || facts_exit

@@ -2,7 +2,7 @@
 # Tests this source tree in a bare Debian. Needs root and apt's mirror.
 # Usage: tools/platforms/debian.sh SUITE STEP...
 #   grade       "make grade", starting with nothing but make
-#   check       "make grade" and "make check" as an ordinary user
+#   check       "make grade", "make check" and "make check-short" as an ordinary user
 #   installs    the deb, the tarball and "make install", each in a new system
 #   test        "make test"
 #   compilers   builds with each of COMPILERS
@@ -44,7 +44,7 @@ step_grade() {
 step_check() {
     [ -z "${RAFTLAB_TESTDATA-}" ] || cp -RT "$RAFTLAB_TESTDATA/" "$system/student/testdata"
     in_tree root 'tools/deps.sh check'
-    in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make -k check"
+    in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make check; make check-short PASSED=check"
 }
 
 step_test() {

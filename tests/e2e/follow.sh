@@ -1,17 +1,22 @@
 #!/usr/bin/env bash
 # group: tools
-# level: thorough
 # covers: tester/debug/follow tester/debug/variables tester/cli/cmd_why.c
+# covers: tests/screens/why tests/support/screens.sh
 #
 # `why` explains a failure in the solution's own lines
 # (docs/variables.md). Each case plants one mistake. Its explanation must fit the screen,
-# quote only lines that the source has, and lead to that mistake.
+# quote only lines that the source has, and lead to that mistake. The wording is in the
+# stored screens (tests/screens/README.md).
+#
+# The cheap cases of each kind of explanation come first, and make up the short form.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
+. tests/support/screens.sh
 root=$PWD
 export XDG_CACHE_HOME=$scratch/cache
 draft=draft
+misses=0
 cd "$scratch" || exit 2
 # The length of the last command decides how many rows the code gets.
 ln -s "$lab" raftlab && lab=./raftlab
@@ -47,90 +52,295 @@ write_draft() {
     [ -z "$2" ] || [ "$before" != "$(cat "$draft"/*)" ]
 }
 
-# Each quoted statement begins with what its line has, and follows its predecessor unless a gap is marked.
+# plant <what> <lab> <edit>
+plant() { holds "$1 is planted" write_draft "$2" "$3"; }
+
+# Prints the file, the line and the first row of each statement on the screen, without
+# the values that follow it.
+quoted_rows() {
+    awk '/^      in .*\(\), [a-z_.]+:$/ { file = substr($NF, 1, length($NF) - 1) }
+        /^[> ] +(\.\.)?[0-9]+ \| / {
+            text = $0
+            sub(/^[^|]*\| +/, "", text)
+            sub(/  \/\/ .*/, "", text)
+            sub(/^[> .]+/, "")
+            print file "\t" $1 "\t" text
+        }' "$screen"
+}
+
+# A quote joins the lines of a statement, and leaves out comments and the braces of blocks.
+bare_code() { sed -E 's,/\*[^*]*\*/,,g; s,//.*,,' | tr -d ' \n{}'; }
+
+# The whole first row of each quote is what the source has from that line on.
 quotes_are_true() {
-    local file line text count=0
+    local file line text code count=0
+
     while IFS=$'\t' read -r file line text; do
         count=$((count + 1))
-        sed -n "${line}p" "$draft/$file" | grep -qF -- "${text:0:8}" || { echo "$file:$line is not '$text'" && return 1; }
-    done < <(awk '/^      in [A-Za-z_0-9]+\(\), [a-z_.]+:$/ { file = substr($3, 1, length($3) - 1) }
-        /^[> ] +(\.\.)?[0-9]+ \| / { text = $0; sub(/^[^|]*\| +/, "", text); sub(/^[> .]+/, ""); print file "\t" $1 "\t" text }' "$1")
+        # No quote begins at a line without code.
+        code=$(sed -n "$line{/[[:alnum:]]/!q}; $line,+9p" "$draft/$file" | bare_code)
+        if [[ $code != "$(bare_code <<<"$text")"* ]]; then
+            echo "$file:$line is not '$text'"
+            return 1
+        fi
+    done < <(quoted_rows)
+
     [ $count -gt 0 ]
 }
 
-# explains <what> <lab> <edit> <test and options> <regular expression...>
-# The screen is joined into one line for the expressions.
-explains() {
-    local expression
-    holds "$1 is planted" write_draft "$2" "$3"
-    # shellcheck disable=SC2086 # the options are words
-    COLUMNS=80 shows 1 '^Next, after a fix: ' why $4 --impl "$draft" --seconds 3600
-    sed -n '/^Test[A-Za-z0-9]*, seed/,$p' "$out" >why.txt
-    [ -z "${SHOW:-}" ] || cat why.txt
-    holds 'in 23 rows of 80 columns' test "$(wc -l <why.txt)" -le 23 -a "$(wc -L <why.txt)" -le 80
-    holds 'which quote the source' quotes_are_true why.txt
-    sed 's/^ *| //' why.txt | tr -s ' \n' ' ' >"$out"
-    for expression in "${@:5}"; do
-        has "$expression"
-    done
+# joined <file>: prints it as one line, so that an expression matches however it is wrapped.
+joined() { sed 's/^ *| //' "$1" | tr -s ' \n' ' '; }
+
+# explain <test and options...>: runs `why` on the draft, and checks what must hold of
+# every screen. After it, `has` and `has_no` see the joined screen.
+explain() {
+    why=("$lab" why "$@" --impl "$draft" --seconds 3600)
+    capture 1 "${why[@]}"
+    fits_the_rows
+    holds 'and quotes the source' quotes_are_true
+
+    joined "$screen" >"$out"
     has_no 'changed ([^ ]+ from [0-9]+ to [0-9]+), \1'
-    last=$4
 }
 
-# verbose_has <regular expression...>: what the last case has no room for in 23 rows.
-verbose_has() {
-    local expression
-    # shellcheck disable=SC2086 # the options are words
-    shows 1 '^your variables at' why $last --impl "$draft" --seconds 3600 --verbose
-    sed 's/^ *| //' "$out" | tr -s ' \n' ' ' >why.txt && cp why.txt "$out"
-    for expression; do
-        has "$expression"
-    done
+# quotes <code>: the first row of some quote contains this text.
+quotes() {
+    quoted_rows | grep -qF -- "$1"
+    out=$screen fact "and quotes '$1'" $?
+}
+
+# marks <code>: a row with an arrow contains this text.
+marks() {
+    grep '^>' "$screen" | grep -qF -- "$1"
+    out=$screen fact "and marks '$1'" $?
+}
+
+# known_miss <name> <regular expression> [compiler]: the screen should show this, but does
+# not. That is neither a pass nor a skip. It fails once `why` is repaired, but only with
+# the compiler of the stored screens, since other compilers have other misses.
+known_miss() {
+    joined "$screen" | grep -qE -- "$2"
+    if [ $? = 1 ]; then
+        misses=$((misses + 1))
+        echo "# known miss $misses: the screen lacks $1"
+    elif is_usual_compiler "${3:-${CC:-cc}}"; then
+        out=$screen fact "$1 is still a known miss" 1 "If the screen shows '$2' now, assert that instead."
+    fi
+}
+
+# known_miss_unless_verbose <name> <regular expression>: the same, but --verbose must show it.
+known_miss_unless_verbose() {
+    known_miss "$1" "$2"
+
+    "${why[@]}" --verbose >verbose.txt 2>&1 </dev/null
+    status=$?
+    [ $status = 1 ] && joined verbose.txt | grep -qE -- "$2"
+    out=verbose.txt fact "--verbose shows '$2'" $?
 }
 
 # ---- A Raft
-design=learner explains 'a request without the last entry' raft '/last_log_index = lastIdx/d; s/\.last_log_term = termAt(rf, lastIdx(rf))//' \
-    'TestLeaderFailure2B --seed 1' 'sent RequestVote \{' 'in stand_for_election\(\), raft.c: .* > \.*[0-9]+ \| +struct vote_call call'
+
+design=learner plant 'a request without the last entry' raft \
+    '/last_log_index = lastIdx/d; s/\.last_log_term = termAt(rf, lastIdx(rf))//'
+explain TestLeaderFailure2B --seed 1
+marks 'struct vote_call call'
 has_no 'changed no|shorter run'
-explains 'a vote that is not saved' raft 'student/07-*.patch' 'TestStrictVoteInKnownTerm --seed 1' \
-    'handling RequestVote from server 1' '\| s->voted_for = args->candidate_id; // saved.voted_for becomes 1 [0-9]+ \| if \(is_new_term\)'
-has_no 'mutex|your variables'
-explains 'an entry of an older term that is committed' raft 'student/12-*.patch' 'TestStrictFigure8 --seed 1' \
-    'in advance_commit_index\(\), raft.c: [0-9]+ \| for \(' 'commit_index becomes 2'
+screen_is why/raft-request-without-last-entry
+
+plant 'an entry of an older term that is committed' raft 'student/12-*.patch'
+# The failed assertion would show the scratch folder, whose length decides how it wraps.
+sed -i '1i #define __FILE__ "raft.c"' "$draft/raft.c"
+explain TestStrictFigure8 --seed 1
+quotes 'rf->commit_index = n;'
 has_no 'in (term_at|last_index)\('
-explains 'an election that needs all votes' raft 'causes/03-*.patch' 'TestReElection2A --seed 1' \
-    'so does this shorter run' ' 1\. server . is cut off' '\| if \(rf->votes >= rf->config.count\) // votes is 2'
-explains 'a double free' raft 'student/22-*.patch' 'TestFailAgree2B --seed 1' \
-    '> \.*257 \| free\(call\);' 'freed here: .*> \.*254 \| free\(call\);' 'allocated here: in stand_for_election'
-design=learner explains 'a null pointer' raft '/rf->match_index = lab_xcalloc/d' 'TestInitialElection2A --seed 1' \
-    'the run ended here: in becomeLeader\(\), raft.c: .*> \.*[0-9]+ \| +rf->match_index\['
+screen_is why/raft-commits-older-term
+
+plant 'an election that needs all votes' raft 'causes/03-*.patch'
+explain TestReElection2A --seed 1
+quotes 'if (rf->votes >= rf->config.count)'
+screen_is why/raft-needs-all-votes
+
+plant 'a double free' raft 'student/22-*.patch'
+explain TestFailAgree2B --seed 1
+marks '254 | free(call);'
+marks '257 | free(call);'
+screen_is why/raft-double-free
+
+design=learner plant 'a null pointer' raft '/rf->match_index = lab_xcalloc/d'
+explain TestInitialElection2A --seed 1
+marks 'rf->match_index[i] = 0;'
 has_no 'not shown'
-explains 'a call with the mutex' raft 'student/01-*.patch' 'TestManyElections2A --seed 1' \
-    'locked it here: .*> \.*246 \| pthread_mutex_lock'
+screen_is why/raft-null-pointer
+
+plant 'a call with the mutex' raft 'student/01-*.patch'
+explain TestManyElections2A --seed 1
+marks '246 | pthread_mutex_lock'
+screen_is why/raft-call-with-mutex
 
 # ---- A learner's service
-design=learner explains 'a snapshot before its entry' kvraft '/^ *applyOne(kv, &msg);/{h;d}; /maybeSnapshot(kv, msg.index);/G' \
-    'TestSnapshotRecover3B --seed 1' 'made the snapshot for index 1 before it executed that entry' '> \.*[0-9]+ \| raft_snapshot\(' \
-    '[0-9]\. all servers crash'
+
+design=learner plant 'a snapshot before its entry' kvraft \
+    '/^ *applyOne(kv, &msg);/{h;d}; /maybeSnapshot(kv, msg.index);/G'
+explain TestSnapshotRecover3B --seed 1
+marks 'raft_snapshot('
 has_no 'did not change'
-design=learner explains 'a first number that is not recorded' kvraft 's/seen c = {op->who, op->seq}/seen c = {.who = op->who}/' \
-    'TestPersistPartitionUnreliableLinearizable3A --seed 1' 'a second time' 'if \(op->seq <= c->seq\) // db.clients\[0\].seq is 0'
-design=learner explains 'a put that runs again' kvraft 's/op.kind != GET && isNew(kv, &op)/op.kind == PUT || (op.kind == APPEND \&\& isNew(kv, \&op))/' \
-    'TestPersistPartitionUnreliableLinearizable3A --seed 1' 'executed (Request \{[^}]*\}).*executed \1 a second time' '\| if \(op.kind == PUT'
-design=learner explains 'a waiter that ignores the term' kvraft '/if (w->term != msg->term) {/,/}/d' 'TestOnePartition3A --seed 1' \
-    'found another command there than the one for which its handler was waiting' '\| if \(w->idx != msg->index\)'
+screen_is why/kvraft-snapshot-before-entry
+
+design=learner plant 'a waiter that ignores the term' kvraft '/if (w->term != msg->term) {/,/}/d'
+explain TestOnePartition3A --seed 1
+quotes 'if (w->idx != msg->index)'
+screen_is why/kvraft-waiter-ignores-term
 
 # ---- The way of a write
-explains 'a retry that runs again' kvraft 's/} else if (first_time(.*/} else {/' 'TestUnreliable3A --seed 1' \
-    'so does this shorter run: .*what happened to append\(.*which the get shows twice: 1\. ' \
-    'entry [0-9]+, stored the value in values\.rows\[[0-9]\]\.value' 'entry [0-9]+, stored the value a second time in' \
-    '\| table_write\(&kv->values'
-has_no 'before entry'
 
 again='s/} else if (first_time(.*/} else {/'
-explains 'the same with a table at file scope' kvraft \
-    "$again; s/table values, clerks/table clerks/; s/kv->values/values/g; s/^struct kv_server {/static struct table values;\n&/" \
-    'TestUnreliable3A --seed 1' 'stored the value a second time in values\.rows\[[0-9]\]\.value'
+# C must show the words that C++ misses, so that new wording cannot hide a repair.
+second_store='a second time'
+
+plant 'a retry that runs again' kvraft "$again"
+explain TestUnreliable3A --seed 1
+quotes 'table_write(&kv->values'
+has "$second_store"
+has_no 'before entry'
+screen_is why/kvraft-retry-runs-again
+
+if needs "${CXX:-c++}"; then
+    rm -rf "$draft" && mkdir "$draft"
+    sed 's/number > last\[/number >= last[/' "$root/tests/plugins/cxx/kv.cpp" >"$draft/kv.cpp"
+    explain TestUnreliable3A --seed 1
+    quotes 'if (args.number >= last['
+    known_miss 'the second store in C++' "$second_store" "${CXX:-c++}"
+    screen_is why/kvraft-retry-in-cxx "${CXX:-c++}"
+fi
+
+plant 'a first number that looks old' kvraft 's/request.seq = ++ck->seq/request.seq = ck->seq++/'
+explain TestStepPut --seed 1
+quotes 'if (seq <= row->number) return false;'
+has_no 'another command'
+screen_is why/kvraft-first-number-looks-old
+
+plant 'a waiter that accepts any entry at its index' kvraft ''
+sed -i 's/ && w->start.term == msg->term//; /me.decided |= /d' "$draft/waiters.h"
+explain TestOnePartition3A --seed 1
+quotes 'if (w->start.index == msg->index)'
+screen_is why/kvraft-waiter-accepts-any-entry
+
+plant 'a shard that is served early' shardkv 's/return mine && !kv->state.shards.*/return mine;/'
+explain TestShardRejection --seed 1
+quotes 'FREE(shard, shard);'
+has_no 'FREE\(parcel|--state->outbox_count'
+known_miss_unless_verbose 'the line that serves a shard early' '\| return mine;'
+screen_is why/shardkv-served-early
+
+plant 'an empty transfer' pb 05-empty-transfer.patch
+explain TestPBFailover --seed 1
+has 'PACK\(store, &\(struct store\)\{0\}\)'
+screen_is why/pb-empty-transfer
+
+design=batches plant 'a transfer that merges' pb pb-transfer-merges.patch
+explain TestPBEpisodeTwo --seed 7 --policy mixed
+quotes '*session_of(&pb->store'
+screen_is why/pb-transfer-merges
+
+plant 'a forward from any view' pb 11-accepts-any-forward.patch
+explain TestPBDeposedPrimary --seed 1
+quotes 'answer->ok = pb->held >= request->view;'
+screen_is why/pb-forward-from-any-view
+
+# ---- Replicas at equal indexes
+
+plant 'an ignored snapshot' kvraft '/^            restore(kv, msg.bytes);/d'
+explain TestSnapshotUnreliableRecover3B --seed 1
+quotes 'if (msg.is_snapshot)'
+has 'values\.rows_count'
+screen_is why/kvraft-ignored-snapshot
+
+# ---- Stalls
+
+plant 'a clerk that asks one server' kvraft 's/ck->leader = (ck->leader + 1) %.*//'
+explain TestOnePartition3A --seed 1 --time-limit 10
+quotes 'call_Request(ck->config.servers[ck->leader]'
+screen_is why/kvraft-clerk-asks-one-server
+
+plant 'a view service that does not wait' pb 01-no-wait-for-ack.patch
+explain TestViewWaitsForAck --seed 1
+quotes 'vs->view = (struct view){vs->view.number + 1'
+known_miss_unless_verbose 'the function that changes a view early' 'in reconsider\('
+screen_is why/pb-views-do-not-wait
+
+# ---- The subject of a rule
+
+plant 'a proposer that ignores accepted values' paxos 01-ignores-accepted.patch
+explain TestPaxosDeaf --seed 1
+has '\{kind:0, seq:0, .*\{ok:true, promised:[0-9]+, accepted:[1-9]'
+known_miss_unless_verbose 'the function that gets the accepted value' 'in cast_vote\('
+screen_is why/paxos-ignores-accepted
+
+# A solution has its own name for the instance.
+sed -i -E '/^RECORD\(message/,/;/s/INT\(seq\)/INT(at)/; s/(message|proposal)->seq/\1->at/; s/\.seq( = seq, \.value)/.at\1/' "$draft/paxos.c"
+explain TestPaxosDeaf --seed 1
+has 'Step \{kind:1, at:0'
+screen_is why/paxos-own-name-for-instance
+
+plant 'a reduce that begins early' mapreduce 01-early-reduce.patch
+explain TestMRParallel --seed 1
+has 'Read \{name:"mr-[0-9]-0"\}[^{]*\{found:false\}'
+known_miss_unless_verbose 'the late output of the map task' 'Rename .*to:"mr-[0-9]-0"'
+known_miss_unless_verbose 'the line that assigns a reduce early' '\| if \(number < 0 && kind == MAP\)'
+screen_is why/mapreduce-early-reduce
+
+# ---- An operation of a history
+
+plant 'a decision that is sent once' txn 07-decides-once.patch
+explain TestTxnUnreliable --seed 1
+quotes 'if (!call_Decide'
+screen_is why/txn-decision-sent-once
+
+plant 'a decision that is not saved' txn 15-decision-unsaved.patch
+explain TestTxnParticipantCrash --seed 1
+has 'in on_Decide\('
+screen_is why/txn-unsaved-decision
+
+plant 'a reader without locks' txn 04-no-read-locks.patch
+explain TestTxnConcurrent --seed 1
+has 'in must_wait\('
+screen_is why/txn-readers-without-locks
+
+expect 1 '^  disk\.prepared' "${why[@]}" --verbose
+has_no '^  config\.'
+
+thorough || facts_exit
+
+# ---- A Raft, continued
+
+# This case is cheap, but with clang the screen lacks the faulty line.
+plant 'a vote that is not saved' raft 'student/07-*.patch'
+explain TestStrictVoteInKnownTerm --seed 1
+quotes 'if (is_new_term)'
+has_no 'mutex|your variables'
+screen_is why/raft-unsaved-vote
+
+# ---- A learner's service, continued
+
+design=learner plant 'a first number that is not recorded' kvraft \
+    's/seen c = {op->who, op->seq}/seen c = {.who = op->who}/'
+explain TestPersistPartitionUnreliableLinearizable3A --seed 1
+quotes 'if (op->seq <= c->seq)'
+screen_is why/kvraft-first-number-not-recorded
+
+design=learner plant 'a put that runs again' kvraft \
+    's/op.kind != GET && isNew(kv, &op)/op.kind == PUT || (op.kind == APPEND \&\& isNew(kv, \&op))/'
+explain TestPersistPartitionUnreliableLinearizable3A --seed 1
+quotes 'if (op.kind == PUT'
+screen_is why/kvraft-put-runs-again
+
+# ---- The way of a write, continued
+
+plant 'a retry that runs again on a table at file scope' kvraft \
+    "$again; s/table values, clerks/table clerks/; s/kv->values/values/g; s/^struct kv_server {/static struct table values;\n&/"
+explain TestUnreliable3A --seed 1
+has '( values\.rows\[[0-9]\]\.value).*\1'
+screen_is why/kvraft-retry-with-file-scope
 
 # Each key has a node, and the newest is the first.
 linked='s/^struct kv_server {/struct node { struct bytes key; struct table own; struct node *next; };\
@@ -140,61 +350,82 @@ while (at \&\& !bytes_equal(at->key, key)) at = at->next;\
 if (!at) { at = lab_xmalloc(sizeof(*at)); *at = (struct node){bytes_copy(key), .next = *head}; *head = at; }\
 return \&at->own; }\
 & struct node *head;/; s/&kv->values, request.key/table_of(\&kv->head, request.key), request.key/'
-explains 'the same with a linked list' kvraft "$again; $linked" 'TestUnreliable3A --seed 1' \
-    'stored the value a second time in head\[[0-9]\]\.own\.rows\[0\]\.value'
+plant 'a retry that runs again on a linked list' kvraft "$again; $linked"
+explain TestUnreliable3A --seed 1
+has '(head\[[0-9]\]\.own\.rows\[0\]\.value).*\1'
 has_no 'moved the|before entry'
+screen_is why/kvraft-retry-with-linked-list
 
-raft=raft explains 'one number for all clerks, above an own Raft' kvraft 's/request.clerk, request.seq/0, request.seq/' \
-    'TestBasic3A --seed 1' 'which the get lacks:' \
-    'executed the write, and changed no visible variable' 'first_time\(&kv->clerks, 0, request.seq\)' \
-    'if \(seq <= row->number\) return false; // clerks.rows\[0\].number is [0-9]+'
+raft=raft plant 'one number for all clerks, above an own Raft' kvraft 's/request.clerk, request.seq/0, request.seq/'
+explain TestBasic3A --seed 1
+quotes 'first_time(&kv->clerks, 0, request.seq)'
 has_no ' raft\.c:'
+screen_is why/kvraft-one-number-for-all-clerks
 
-explains 'a new number for each try' kvraft 's/struct answer answer = {0};/&\n request.seq = ++ck->seq;/' \
-    'TestUnreliable3A --seed 1' 'its clerk first sent \{.*seq:[0-9]+\}, but retried with' '\| request.seq = \+\+ck->seq;'
+plant 'a new number for each try' kvraft 's/struct answer answer = {0};/&\n request.seq = ++ck->seq;/'
+explain TestUnreliable3A --seed 1
+quotes 'request.seq = ++ck->seq;'
+screen_is why/kvraft-new-number-for-each-try
 
-explains 'a first number that looks old' kvraft 's/request.seq = ++ck->seq/request.seq = ck->seq++/' 'TestStepPut --seed 1' \
-    'entry 1, executed the write' 'return false; // clerks.rows\[0\].number is 0'
-has_no 'another command'
+plant 'a store without a duplicate table' paxos 09-no-duplicate-table.patch
+explain TestPaxosKVUnreliable --seed 1
+has '(store\.rows\[[0-9]\]\.value).*\1'
+screen_is why/paxos-no-duplicate-table
 
-holds 'any entry at its index satisfies a waiter' write_draft kvraft ''
-sed -i 's/ && w->start.term == msg->term//; /me.decided |= /d' "$draft/waiters.h"
-shows 1 '^what happened to put\("1", "15"\)' why TestOnePartition3A --seed 1 --impl "$draft" --seconds 3600
-has 'found another command there'
-has '\| if \(w->start.index == msg->index\)'
-
-explains 'a shard that is served early' shardkv 's/return mine && !kv->state.shards.*/return mine;/' 'TestShardRejection --seed 1' \
-    'of group 2, applying entry [0-9]+, stored the value in state\.shards' 'of group 2, applying entry [0-9]+, removed the value from' \
-    '\| FREE\(shard, shard\);'
-has_no 'FREE\(parcel|--state->outbox_count'
-verbose_has '\| return mine;'
-
-explains 'an empty transfer' pb 05-empty-transfer.patch 'TestPBFailover --seed 1' \
-    'what happened to put\("a", ' 'sent Transfer \{view:2\} to server' 'PACK\(store, &\(struct store\)\{0\}\)' \
-    'did not have the value'
-design=batches explains 'a transfer that merges' pb pb-transfer-merges.patch 'TestPBEpisodeTwo --seed 7 --policy mixed' \
-    'handling Transfer from server 1' '\| +\*session_of\(&pb->store' 'store.sessions\[1\].number is 10'
-explains 'a forward from any view' pb 11-accepts-any-forward.patch 'TestPBDeposedPrimary --seed 1' \
-    'Forward from server [0-9], answered .* with \{ok:true\}' '\| answer->ok = pb->held >= request->view;'
-explains 'a store without a duplicate table' paxos 09-no-duplicate-table.patch 'TestPaxosKVUnreliable --seed 1' \
-    'stored the value a second time in store\.rows'
-
-sed 's/number > last\[/number >= last[/' "$root/tests/plugins/cxx/kv.cpp" >kv.cpp
-if needs c++; then
-    shows 1 'got the last copy of the write' why TestUnreliable3A --seed 1 --impl kv.cpp --seconds 3600
-    has '\| if \(args.number >= last\['
-fi
-
-# ---- Replicas at equal indexes
-explains 'an ignored snapshot' kvraft '/^            restore(kv, msg.bytes);/d' 'TestSnapshotUnreliableRecover3B --seed 1' \
-    'the replicas differ before entry [0-9]+: values\.rows' \
-    'given snapshot [0-9]+, .*changed no visible variable' '\| if \(msg.is_snapshot\)'
+# ---- Replicas at equal indexes, continued
 
 no_outbox='s/struct bytes snapshot = PACK(state, &kv->state);/struct state kept = kv->state;\nkept.outbox_count = 0;\nstruct bytes snapshot = PACK(state, \&kept);/'
-explains 'a snapshot without the outbox' shardkv "$no_outbox" 'TestShardInterruptedMove --seed 1' \
-    'before entry [0-9]+: state\.outbox_count was [1-9] on server [0-9].*, but 0 on' 'made a snapshot for index' \
-    '\| kept.outbox_count = 0;'
-verbose_has 'UNPACK\(state'
+plant 'a snapshot without the outbox' shardkv "$no_outbox"
+explain TestShardInterruptedMove --seed 1
+quotes 'kept.outbox_count = 0;'
+quotes 'UNPACK(state'
+screen_is why/shardkv-snapshot-without-outbox
+
+# ---- Stalls, continued
+
+plant 'a task that is never assigned again' mapreduce 06-no-timeout.patch
+explain TestMRCrashes --seed 1
+quotes 'phase->assigned_until[i] == 0'
+screen_is why/mapreduce-no-timeout
+
+early='s/\(step->number <= state->current->number\) && !awaited/\1/'
+plant 'a shard that is discarded early' shardkv "$early"
+explain TestShardJoinLeave --seed 1 --time-limit 8
+quotes 'outcome->done = step->number <= state->current->number;'
+known_miss_unless_verbose 'the line that refuses the waiting get' '\| if \(!serves\(kv, shard\)\) return;'
+screen_is why/shardkv-discarded-early
+
+# ---- The subject of a rule, continued
+
+plant 'a promise that falls' paxos paxos-promise-falls.patch
+explain TestPaxosStorms --seed 1 --policy mixed
+marks 'own->promised = vote.promised;'
+screen_is why/paxos-promise-falls
+
+# ---- An operation of a history, continued
+
+design=locks-by-age plant 'a second Prepare that skips the wait' txn txn-second-prepare-skips-wait.patch
+explain TestTxnEpisodeOne --seed 2 --policy mixed
+quotes 'rehearse(pt, share, vote)'
+screen_is why/txn-second-prepare-skips-wait
+
+design=locks-by-age plant 'a restart after which nobody asks' txn txn-no-asking-after-restart.patch
+explain TestTxnRestarts --seed 4 --policy mixed
+quotes 'add_claim(pt, &pt->disk.prepared[i]);'
+has_no 'before the crash'
+screen_is why/txn-no-asking-after-restart
+
+plant 'a Prepare after its decision' txn 08-late-prepare.patch
+explain TestTxnUnreliable --seed 2 --policy stall
+quotes 'return share->id < '
+screen_is why/txn-late-prepare
+
+plant 'a participant that gives up' txn 16-times-out.patch
+explain TestTxnCoordinatorCrash --seed 1 --policy mixed
+has 'give_up\(\)'
+screen_is why/txn-participant-gives-up
+
+# ---- Correct replicas do not differ
 
 # The references have hash tables, capacities and counters that differ between replicas.
 for name in kvraft shardkv; do
@@ -214,62 +445,17 @@ for name in kvraft shardkv; do
 done
 shows 1 '^ +group 1 \(server [0-9]\) +group 2 \(server [0-9]\)' test "${test[@]}" --seed 1 --impl "$draft"
 
-# ---- Stalls
-early='s/\(step->number <= state->current->number\) && !awaited/\1/'
-explains 'a shard that is discarded early' shardkv "$early" 'TestShardJoinLeave --seed 1 --time-limit 8' \
-    'what happened while get\(' \
-    'with \{done:false\}; that request was sent [0-9]+ times' '\| outcome->done = step->number <= state->current->number;'
-verbose_has '\| if \(!serves\(kv, shard\)\) return;'
+# ---- The pager and the progress on a terminal
+
 # on_terminal <arguments of raftlab>: the pager only counts what it gets.
 on_terminal() { RAFTLAB_PAGER='wc -l' script -qec "stty cols 80 rows 24; $(printf '%q ' "$lab" "$@")" /dev/null </dev/null | tr -d '\r'; }
+
+plant 'a shard that is discarded early' shardkv "$early"
 stall=(why TestShardJoinLeave --seed 1 --time-limit 8 --impl "$draft" --seconds 3600)
 expect 0 '^Next, after a fix' on_terminal "${stall[@]}"
 expect 0 '[0-9]$' on_terminal "${stall[@]}" --verbose
 has_no '^Next'
 expect 0 'looking for a shorter run: [0-9]+ tried' on_terminal why TestShardConcurrent1 --seed 1 --impl "$draft" --seconds 3600
-has '^what happened while get\("d"\)'
-
-explains 'a clerk that asks one server' kvraft 's/ck->leader = (ck->leader + 1) %.*//' 'TestOnePartition3A --seed 1 --time-limit 10' \
-    'kept sending its request only to server [0-9]' 'in perform.*call_Request'
-explains 'tasks that are never assigned again' mapreduce 06-no-timeout.patch 'TestMRCrashes --seed 1' \
-    'GetTask from server [0-9], answered .* was sent [0-9]+ times' '\| if .*assigned_until\[i\] == 0'
-explains 'views that do not wait' pb 01-no-wait-for-ack.patch 'TestViewWaitsForAck --seed 1' \
-    'what led to the last reply that the test got:'
-verbose_has 'in reconsider\('
-
-# ---- The subject of a rule
-explains 'a proposer that ignores accepted values' paxos 01-ignores-accepted.patch 'TestPaxosDeaf --seed 1' \
-    'what happened to seq 0:' 'sent Step \{kind:0, seq:0, .*and got \{ok:true, promised:[0-9]+, accepted:[1-9]'
-verbose_has 'in cast_vote\('
-# A solution has its own name for the instance.
-sed -i -E '/^RECORD\(message/,/;/s/INT\(seq\)/INT(at)/; s/(message|proposal)->seq/\1->at/; s/\.seq( = seq, \.value)/.at\1/' "$draft/paxos.c"
-shows 1 'sent Step \{kind:1, at:0' why TestPaxosDeaf --seed 1 --impl "$draft"
-explains 'a reduce that begins early' mapreduce 01-early-reduce.patch 'TestMRParallel --seed 1' \
-    'what happened to "out-0"' 'called Read \{name:"mr-[0-9]-0"\} and got \{found:false\}'
-verbose_has 'called Rename .*to:"mr-[0-9]-0"' '\| if \(number < 0 && kind == MAP\)'
-explains 'a promise that falls' paxos paxos-promise-falls.patch 'TestPaxosStorms --seed 1 --policy mixed' \
-    'promised from 6 to 5' '> \.*[0-9]+ \| +own->promised = vote.promised;'
-
-# ---- An operation of a history
-design=locks-by-age explains 'a second Prepare that skips the wait' txn txn-second-prepare-skips-wait.patch \
-    'TestTxnEpisodeOne --seed 2 --policy mixed' 'what happened to id 3 and id 7' \
-    'while the handler of an earlier copy was still waiting' '\| rehearse\(pt, share, vote\)'
-design=locks-by-age explains 'a restart after which nobody asks' txn txn-no-asking-after-restart.patch \
-    'TestTxnRestarts --seed 4 --policy mixed' 'while starting, restored claims\[0\].share.id to 2000000014'
-has_no 'before the crash'
-explains 'a decision that is sent once' txn 07-decides-once.patch 'TestTxnUnreliable --seed 1' \
-    'what happened to id [0-9]+, which is still in disk\.prepared\[0\]\.id of server' \
-    'in announce\(\), got no reply from server . to its last Decide' '\| if \(!call_Decide'
-explains 'a Prepare after its decision' txn 08-late-prepare.patch 'TestTxnUnreliable --seed 2 --policy stall' \
-    'got another copy of \{id:[0-9]+, .*changed disk\.prepared'
-verbose_has '\| return share->id < '
-explains 'a decision that is not saved' txn 15-decision-unsaved.patch 'TestTxnParticipantCrash --seed 1' \
-    'while starting, came back with disk\..*\(before the crash: ' 'in on_Decide\('
-explains 'a participant that gives up' txn 16-times-out.patch 'TestTxnCoordinatorCrash --seed 1 --policy mixed' \
-    'give_up\(\), changed disk\.prepared\[0\]\.id from [0-9]+ to nothing'
-explains 'readers without locks' txn 04-no-read-locks.patch 'TestTxnConcurrent --seed 1' \
-    "T[0-9]+ read \"b\" without T[0-9]+'s write, but " 'in must_wait\('
-shows 1 '^  disk\.prepared' why TestTxnConcurrent --seed 1 --impl "$draft" --verbose
-has_no '^  config\.'
+has 'get\("d"\)'
 
 facts_end

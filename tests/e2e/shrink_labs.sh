@@ -4,7 +4,7 @@
 # covers: tester/debug/shrink tester/cluster/tape tester/cluster/harness/message_faults.c
 # covers: tester/cluster/scenario/like* tester/cluster/harness/own_script.c tester/cluster/harness/own_episode.c tester/cluster/harness/own_calls.c
 # needs: mutants/raft/01-*.so mutants/kv/01-*.so mutants/kv/12-*.so
-# needs: mutants/shardkv/01-*.so mutants/shardkv/12-*.so
+# needs: mutants/shardkv/01-*.so mutants/shardkv/05-*.so mutants/shardkv/12-*.so
 #
 # Failures of every kind of lab shrink, and their steps say what happened (docs/shrink.md).
 set -u
@@ -13,6 +13,10 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 export XDG_CACHE_HOME=$scratch/cache
 trace=$scratch/trace.json
+
+# The steps must name the messages that matter, which the random faults of
+# tester/cluster/scenario/like_steps.def do not.
+no_random_faults='any(.steps[].do; IN("network", "reordering", "stalls", "late", "disturb")) | not'
 
 # plant <lab> <mutant>: sets $wrong and $right, the options for the mutant and the reference.
 plant() {
@@ -25,22 +29,26 @@ plant() {
     fi
 }
 
-# The lab, its mutant, the test and the seed; then what the steps must say, separated by " ; ".
+# The lab, its mutant, the test, the seed and the number of steps; then what the steps must
+# say, separated by " ; ".
 rows=0
-while read -r name mutant test seed says; do
+while read -r name mutant test seed steps says; do
     rows=$((rows + 1))
     plant "$name" "$mutant"
     rm -f "$scratch"/s.*
-    shows 1 '^(shrunk to|a search of)' shrink "$test" --seed "$seed" "${wrong[@]}" \
+
+    shows 1 "^shrunk to $steps steps? " shrink "$test" --seed "$seed" "${wrong[@]}" \
         -o "$scratch/s.json" --seconds 3600
     while read -r sentence; do has "$sentence"; done <<<"${says// ; /$'\n'}"
     has_no 'maybe not minimal'
-    steps=$(jq '.steps | length' "$scratch/s.json")
-    has "^(shrunk to|a search of .* in) $steps steps? "
     counted "numbered steps" "$(grep -cE '^ +[0-9]+\. ' "$out")" "$steps"
+    json_has "$scratch/s.json" ".steps | length == $steps"
+    json_has "$scratch/s.json" "$no_random_faults"
+
     shows 1 ' [1-9][0-9]* failed' run "$scratch/s.json" "${wrong[@]}"
     "$lab" run "$scratch/s.json" >"$out" 2>&1
     has ' 0 failed'
+
     jq -e .like "$scratch/s.json" >/dev/null || continue
     # Clerks are numbered by their first mention, as in the run.
     json_has "$scratch/s.json" '(.steps[0].do | IN("test", "episode")) or
@@ -49,23 +57,25 @@ while read -r name mutant test seed says; do
     # A tape cannot repeat a check in another run, so the reference may end as not applicable.
     shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" "${right[@]}" --trace "$trace"
 done <<'T'
-raft 01 TestFigure8Unreliable2C 1 1\. server . is elected leader
-kv 01 TestUnreliable3A 1 ^ +clerk . retries its append, which has already reached server
-kv 12 TestLossUnordered 1 \. .*clerk . appends ; ^ +clerk . retries its append
-shardkv 01 TestShardJoinLeave 1 calls Join\(.*\) ; configuration .: shard . moves from group . to group
-shardkv 12 TestShardBacklog 1 all faults end, and shard . must answer ; then: a get of .* has not returned
-pb 01 TestViewWaitsForAck 1 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
-pb 12 TestPBLateTransfer 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
-pb 19 TestPBEpisodeTwo 30 Transfer from server . to server . fails, but arrives after ; server . restarts
-pb 24 TestPBLateAnswer 1 the reply to .* Forward from server . to server . is delayed for
-paxos 01 TestPaxosManyUnreliable 1 ^shrunk to [23] steps ; calls Start \{.*value: ".*"\} on server .$
-paxos 12 TestPaxosStorms 1 Step from server . to server . is lost ; the reply to .* is delayed for
-paxos 15 TestPaxosEpisodeTwo 1 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
-mapreduce 14 TestMREpisodeOne 2 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
-txn 07 TestTxnUnreliable 1 Decide from server . to server . is lost ; then: client . has waited
-txn 12 TestTxnLocksRecovered 2 ^shrunk to 4 steps .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "." without
-txn 15 TestTxnLulls 1 ^shrunk to [2-5] steps ; server . (crashes|restarts)$
-txn 21 TestTxnAbsences 6 ^shrunk to [3-8] steps ; up to [0-9]+ s pass
+raft 01 TestFigure8Unreliable2C 1 3 1\. server . is elected leader
+kv 01 TestUnreliable3A 1 4 ^ +clerk . retries its append, which has already reached server
+kv 12 TestLossUnordered 1 3 \. .*clerk . appends ; ^ +clerk . retries its append
+shardkv 01 TestShardJoinLeave 1 6 calls Join\(.*\) ; configuration .: shard . moves from group . to group
+shardkv 05 TestShardRetryAfterMove 1 10 retries its append ; calls Move\(0, 2\) ; shard 0 moves from group 1 to group 2
+shardkv 12 TestShardBacklog 1 5 all faults end, and shard . must answer ; then: a get of .* has not returned
+pb 01 TestViewWaitsForAck 1 2 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
+pb 12 TestPBLateTransfer 1 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
+pb 19 TestPBEpisodeTwo 30 7 Transfer from server . to server . fails, but arrives after ; server . restarts
+pb 24 TestPBLateAnswer 1 9 the reply to .* Forward from server . to server . is delayed for
+paxos 01 TestPaxosManyUnreliable 1 3 calls Start \{.*value: ".*"\} on server .$
+paxos 12 TestPaxosStorms 1 9 Step from server . to server . is lost ; the reply to .* is delayed for
+paxos 15 TestPaxosEpisodeTwo 1 6 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
+mapreduce 07 TestMRUnreliable 2 6 Report from server . to server 0 arrives again ; then: .* lacks the line
+mapreduce 14 TestMREpisodeOne 2 3 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
+txn 07 TestTxnUnreliable 1 4 Decide from server . to server . is lost ; then: client . has waited
+txn 12 TestTxnLocksRecovered 2 4 ^shrunk to .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "." without
+txn 15 TestTxnLulls 1 5 server . (crashes|restarts)$
+txn 21 TestTxnAbsences 6 4 up to [0-9]+ s pass
 T
 counted rows $rows "$(grep -cE '^[a-z]+ [0-9]{2} Test' "$0")"
 facts_end

@@ -23,7 +23,7 @@ plant() {
 # mutant <folder/number>: sets $wrong.
 mutant() { wrong=$(echo "build/plain/mutants/$1"-*.so); }
 
-# shrinks <test> <seed> <most steps> <the call that hangs>
+# shrinks <test> <seed> <steps> <the call that hangs>
 shrinks() {
     rm -f "$scratch"/s.*
     shows 1 "then: $4" shrink "$1" --seed "$2" --impl "$wrong" -o "$scratch/s.json" --seconds 3600
@@ -31,7 +31,7 @@ shrinks() {
     has 'all faults end, and there must be'
     shows 1 ' [1-9][0-9]* failed' run "$scratch/s.json" --impl "$wrong"
     shows 0 ' 0 failed' run "$scratch/s.json"
-    json_has "$scratch/s.json" ".steps | length <= $3"
+    json_has "$scratch/s.json" ".steps | length == $3"
     shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$wrong"
     # A tape cannot repeat a check in another run, so look at the calls themselves.
     shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" --trace "$scratch/events"
@@ -42,11 +42,11 @@ shrinks() {
 }
 
 mutant services/45
-shrinks TestNamesLock 1 6 'kvlock_acquire of client'
+shrinks TestNamesLock 1 3 'kvlock_acquire of client'
 mutant services/10
-shrinks TestOneClientUnreliableLock 1 12 'kvlock_acquire of client'
+shrinks TestOneClientUnreliableLock 1 4 'kvlock_acquire of client'
 mutant kv/10
-shrinks TestLeaderPartitionRSM 1 6 'rsm_submit has not returned'
+shrinks TestLeaderPartitionRSM 1 3 'rsm_submit has not returned'
 # The test's own commands must never be committed, which is fair only with all its faults.
 holds 'a command that is left may be committed' jq -se \
     'map(select(.function == "rsm_submit" and .kind == "call") | .value) | unique | length == 1' "$scratch/events"
@@ -55,14 +55,14 @@ one_server_less='s/replicas_new(config->count,/replicas_new(config->count - 1,/'
 plant shardctrler/clerk.c "$one_server_less"
 shrinks TestCtrlerBasic 1 6 'ctrler_[a-z]+ of client'
 plant kvraft1/clerk.c "$one_server_less"
-shrinks TestOnePartitionKVRaft1 1 6 'kvraft1_[a-z]+ of client'
+shrinks TestOnePartitionKVRaft1 1 1 'kvraft1_[a-z]+ of client'
 
 # These hang only in a clerk that has met the fault, which a new one has not.
 never_retries='s/ clock_sleep_ms(RETRY_MS);/ for (;;) clock_sleep_ms(1000);/'
 plant kvsrv/clerk.c "$never_retries"
-shrinks TestUnreliableKVSrv 1 6 'kvsrv_[a-z]+ of client'
+shrinks TestUnreliableKVSrv 1 3 'kvsrv_[a-z]+ of client'
 plant kvsrv1/clerk.c "$never_retries"
-shrinks TestUnreliableNetKVSrv1 1 6 'kvsrv1_[a-z]+ of client'
+shrinks TestUnreliableNetKVSrv1 1 3 'kvsrv1_[a-z]+ of client'
 plant shardkv1/clerk.c '/^        FREE(assignment, &ck->config);/d; s/RETRY_MS 20/RETRY_MS 1000/'
-shrinks TestJoinLeaveBasic5A 1 12 'shardkv1_[a-z]+ of client'
+shrinks TestJoinLeaveBasic5A 1 11 'shardkv1_[a-z]+ of client'
 facts_end

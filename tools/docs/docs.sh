@@ -39,7 +39,7 @@ fi
 
 # Leave out what does not make a block stale.
 mask() {
-    sed -E -e 's/\.([ch]):[0-9]+/.\1:N/g' \
+    sed -E -e 's/\.([ch]|mk):[0-9]+/.\1:N/g' \
         -e 's/^((pass|fail|not|crash|exit|timeout|deadlock|livelock) .* [0-9.]+ s) +[0-9.]+ s /\1 - s /' \
         -e 's/, [0-9.]+ s(; report in|$)/, - s\1/'
 }

@@ -29,6 +29,15 @@ holds 'the picture is there' test -s build/gallery/01.html
 
 shows 0 "$all_pass" run TestMembersChangeBeforeCommit
 
+# A late refusal must not take nextIndex back to matchIndex, or the leader may send its snapshot
+# forever. Few runs show that, and the diagnosis of this one needs many listeners.
+late=(TestEpisodeSpareVoters --seed 3555137776729258 --policy pos --impl "$scratch/raft.c")
+tests/stages/cut.sh fullraft reads >"$scratch/raft.c"
+shows 0 '^1 passed' test "${late[@]}"
+sed -i 's/next - 1 <= rf->match\[peer\]/false/' "$scratch/raft.c"
+shows 1 '^  observed: .* InstallSnapshot' test "${late[@]}"
+has_no 'could not be repeated'
+
 thorough || facts_exit
 
 # This test is not a scenario.
@@ -110,15 +119,6 @@ shows 0 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test Tes
 # A plug-in is not checked for races, which have the other 5 points.
 shows 1 '^total +0 of +95 ' grade --lab fullraft --seeds 1 -j 1 --impl $paper --report "$report"
 json_has "$report" 'any(.tests[]; .name == "TestReadsNoSave" and .failure.code == "E338")'
-
-# A late refusal must not take nextIndex back to matchIndex, or the leader may send its snapshot
-# forever. Few runs show that, and the diagnosis of this one needs many listeners.
-late=(TestEpisodeSpareVoters --seed 3555137776729258 --policy pos --impl "$scratch/raft.c")
-tests/stages/cut.sh fullraft reads >"$scratch/raft.c"
-shows 0 '^1 passed' test "${late[@]}"
-sed -i 's/next - 1 <= rf->match\[peer\]/false/' "$scratch/raft.c"
-shows 1 '^  observed: .* InstallSnapshot' test "${late[@]}"
-has_no 'could not be repeated'
 
 # The skeletons compile, and earn nothing, in a Raft that has finished "partial".
 {

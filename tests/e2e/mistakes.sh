@@ -74,6 +74,15 @@ holds 'watched.def lists each' diff <(names <"$scratch/api") \
 holds 'race_build.h copies each struct that is passed or returned' diff \
     <(grep -E 'struct [a-z_]+([,)]| [a-z_]+ \()' "$scratch/api" | names | grep -v '^raft_') \
     <(sed -nE 's/^RAFTLAB_RACE_INLINE\([^,]*, ([a-z_]+),.*/\1/p' raftapi/race_build.h | sort)
+
+# No headline blames the function that has only allocated the block.
+sed 's|/\* Your code here (2A): Figure 2, candidates. \*/|((char *)rf)[sizeof(*rf)] = 1;|' \
+    course/labs/raft/raft.c >"$scratch/raft.c"
+for command in why:html shrink:json; do
+    shows 1 '^TestInitialElection2A, seed 1: memory error at ' "${command%:*}" TestInitialElection2A --seed 1 \
+        --impl "$scratch/raft.c" --seconds 600 -o "$scratch/overflow.${command#*:}"
+done
+
 thorough || facts_exit
 
 check_build clang clang
@@ -155,14 +164,6 @@ has_no raftlab_race
 # An overflow may first show as a damaged mutex. The advice on mutexes would mislead.
 sed 's/sizeof(\*rf)/sizeof(rf)/' course/labs/raft/raft.c >"$scratch/raft.c"
 shows 1 'then: .* was never initialized$' test TestInitialElection2A --impl "$scratch/raft.c"
-
-# No headline blames the function that has only allocated the block.
-sed 's|/\* Your code here (2A): Figure 2, candidates. \*/|((char *)rf)[sizeof(*rf)] = 1;|' \
-    course/labs/raft/raft.c >"$scratch/raft.c"
-for command in why:html shrink:json; do
-    shows 1 '^TestInitialElection2A, seed 1: memory error at ' "${command%:*}" TestInitialElection2A --seed 1 \
-        --impl "$scratch/raft.c" --seconds 600 -o "$scratch/overflow.${command#*:}"
-done
 
 # After the test a race only warns, but with its lines.
 sed 's/^void raft_kill(struct raft \*rf)$/&{ rf->votes = 0; rf->dead = true; void end(struct raft *); end(rf); }\nvoid end(struct raft *rf)/' \

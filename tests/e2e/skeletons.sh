@@ -50,9 +50,31 @@ answering() { sed "s|(void)reply;|reply->number = $1;|; 1a #include <stdlib.h>" 
 handout=(handout h --course c --labs sample --machines native)
 check=(handout h --course c --check)
 
-# ---- Points that a skeleton earns ----
+# ---- A grade without a run ----
+
+only_races=(races --seeds 1 --impl "$root/build/plain/raft.so")
+shows 3 'so nothing was tested$' grade "${only_races[@]}"
+shows 1 '^NO +the solution passes' selftest "${only_races[@]}"
+
+# ---- One thing that cannot be searched is enough for an objection ----
 
 course
+mkdir -p h/{raftlab/rubrics,sample} && cp $folder/{sample,other}.c h/sample
+"$lab" rubric --expand --course c --lab sample | jq 'del(.secret)' >h/raftlab/rubrics/sample.json
+
+zip -qj -P password h/answers.zip $folder/solution/sample.c
+shows 1 '^answers.zip ' "${check[@]}"
+rm h/answers.zip
+
+ln -s ../$folder/solution h/answers
+shows 1 '^answers ' "${check[@]}"
+rm h/answers
+
+holds 'without them, the check passes' "$lab" "${check[@]}"
+rm -r h
+
+# ---- Points that a skeleton earns ----
+
 answering 1 | as_other >$folder/other.c
 shows 2 '^sample: the skeleton earns 40 of 100 points \(second 40\) with all seeds$' "${handout[@]}"
 has '^    "given_parts": \["sample/second"\]$'
@@ -152,9 +174,4 @@ done
 echo '{"parts": [{"name": "all", "tests": [{"test": "TestOther"}]}]}' >own.json
 expect 0 '^raftlab: warning: own.json: \.parts\[0\]\.tests\[0\] sets no points' theirs/raftlab rubric own.json
 
-# ---- A grade without a run ----
-
-only_races=(races --seeds 1 --impl "$root/build/plain/raft.so")
-shows 3 'so nothing was tested$' grade "${only_races[@]}"
-shows 1 '^NO +the solution passes' selftest "${only_races[@]}"
 facts_end

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # group: tools
-# level: thorough
 # covers: tester/suite/suite.c tester/run/report/results.c tester/grade/sheet.c tester/grade/cap.c
 # covers: tester/grade/print_sheet.c lincheck/search.c
 # needs: plain-kit mutants/raft/03-*.so
@@ -51,6 +50,11 @@ rubric() {
 course=(--course staff --lab abd -j 1)
 
 rubric TestSometimes 3
+shows 0 '^total +10 of +10 ' grade "${course[@]}" --no-judge
+json_has report.json '.replaced == 1 and .provisional == null'
+
+thorough || facts_exit
+
 shows 1 '^0 passed, 0 failed, 1 not judged$' test TestSometimes --seed 3 "${course[@]}"
 has 'the search gave up'
 has 'explain E909 --course staff --lab abd$'

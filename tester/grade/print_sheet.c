@@ -373,7 +373,7 @@ static void print_closing(const struct terms *terms, const json_t *row,
 void print_sheet_retried(const struct terms *terms, const struct mark *mark)
 {
     json_t *row = mark_row(mark);
-    char *heading = text_of("%s fails again, so the rest was not graded.\n",
+    char *heading = text_of("\"%s\" fails again, so the rest was not graded.\n",
                             mark->item->name);
 
     fputs(heading, stdout);

@@ -1,9 +1,9 @@
 /* retry.c - grade --failed-first: tries what failed last before a whole grade.
  * Layer: tester/grade. See retry.h.
  *
- * It tries the seeds of an item until one fails, and not only the one that did.
- * Most edits change the schedule, so that a bug which is still there moves to
- * another seed. */
+ * If the run that failed now passes, the item's other seeds follow. Most edits
+ * change the schedule, so that a bug which is still there moves to another
+ * seed. */
 #include "tester/grade/retry.h"
 
 #include <string.h>
@@ -14,6 +14,7 @@
 #include "tester/grade/print_sheet.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/last_failure.h"
+#include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
 
 /* The row of the most expensive cause that is a failed run, or NULL. */
@@ -81,9 +82,37 @@ static int examine_alone(const struct terms *alone, double budget_s)
     return status;
 }
 
-/* An item that these terms lack is not run. */
+/* The earlier grade may have had other seeds or another policy than this one.
+ */
+static int examine_failed_run(struct terms alone, const json_t *failure,
+                              double budget_s)
+{
+    struct item item = alone.rubric.items[0];
+    uint64_t seed;
+    enum sim_policy policy;
+    if (item.kind == ITEM_SEARCH ||
+        !options_number(member_text(failure, "seed"), &seed) ||
+        !policy_named(member_text(failure, "policy"), &policy)) {
+        return STATUS_PASSED;
+    }
+
+    item.seeds = 1;
+    alone.rubric.items = &item;
+    alone.rubric.secret = NULL;
+    alone.rubric.seed = seed;
+
+    /* The make targets repeat a run only under the policy "mixed". */
+    if (policy != policy_of_run(&alone.options, seed)) {
+        alone.options.mixed = false;
+        alone.options.policy = policy;
+    }
+
+    return examine_alone(&alone, budget_s);
+}
+
+/* An item that these terms lack is not run. The failure may be NULL. */
 static int retry_item(const struct terms *terms, const char *name,
-                      const char *test)
+                      const json_t *failure)
 {
     const struct item *named = rubric_item_named(&terms->rubric, name);
     if (!named) {
@@ -91,7 +120,7 @@ static int retry_item(const struct terms *terms, const char *name,
     }
 
     struct item item = *named;
-    narrow_to_test(&item, test);
+    narrow_to_test(&item, member_text(failure, "test"));
 
     /* This copy borrows everything, so it is not closed. */
     struct terms alone = *terms;
@@ -99,7 +128,9 @@ static int retry_item(const struct terms *terms, const char *name,
     alone.rubric.count = 1;
     alone.runs_hashes = &terms->runs_hashes[named - terms->rubric.items];
 
-    return examine_alone(&alone, terms_budget_s(terms));
+    double budget_s = terms_budget_s(terms);
+    int status = examine_failed_run(alone, failure, budget_s);
+    return status == STATUS_PASSED ? examine_alone(&alone, budget_s) : status;
 }
 
 int retry_failed(const struct terms *terms)
@@ -115,13 +146,12 @@ int retry_failed(const struct terms *terms)
 
     const json_t *row = costliest_failure(report);
     const char *name = member_text(row, "name");
-    const char *test = member_text(json_object_get(row, "failure"), "test");
-    int status = retry_item(terms, name, test);
+    int status = retry_item(terms, name, json_object_get(row, "failure"));
 
     /* A grade that was interrupted has left a last failure, but no report. */
     char *last_test = last_failure_test();
     if (status == STATUS_PASSED && strcmp(last_test, name) != 0) {
-        status = retry_item(terms, last_test, last_test);
+        status = retry_item(terms, last_test, NULL);
     }
 
     free(last_test);

@@ -5,10 +5,10 @@
 
 #include "tester/grade/terms.h"
 
-/* Run the item whose failure cost most in the report at --report, and the item
- * of the last failure, with the runs that a grade on these terms has. A missing
- * or damaged report is no error. It writes no report, and blocks until the runs
- * have ended. Not thread-safe.
+/* Repeat the failed run that cost most in the report at --report. Then run its
+ * item, and that of the last failure, as a grade on these terms would. A
+ * missing or damaged report is no error. It writes no report, and blocks until
+ * the runs have ended. Not thread-safe.
  *
  * STATUS_FAILED: a run has failed, and has been printed and remembered.
  * STATUS_PASSED: no run has failed, which says nothing about the grade.

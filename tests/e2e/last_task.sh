@@ -67,7 +67,11 @@ shows 1 "$again" "${grade[@]}" --impl "${wrong[@]}"
 
 # This rubric lacks the item of that report.
 rubric '{"test": "TestInitialElection2A"}'
-shows 1 '^total ' "${grade[@]}" --impl "$root/course/labs/raft/raft.c"
+shows 1 '^total ' "${grade[@]}" --impl "$root/course/labs/raft/raft.c" --seed 700 --policy surw
+
+# The very run comes first, although this grade has neither its seed nor its policy.
+shows 1 "$again" "${grade[@]}" --impl "$root/course/labs/raft/raft.c" --seeds 1
+json_has "$XDG_STATE_HOME/raftlab/last-failure.json" '.seed == "700" and .policy_name == "surw"'
 
 # An interrupted grade leaves only its last failure.
 rm report.json

@@ -21,11 +21,11 @@ sums() {
         find "$@" ! -type d -printf '%m%l  %p\n' | sort
 }
 
-# Other files at the top, such as a log of this very run, are no sources.
+# Other files at the top, such as a log of this very run or a temporary file, are no sources.
 sources() {
     local entry entries=()
-    for entry in */ .[!.]* Makefile *.md; do
-        [[ $entry == build/ || $entry == .git || ! -e $entry ]] || entries+=("$entry")
+    for entry in */ .{ci,clang*,devcontainer,editorconfig,git?*} Makefile *.md; do
+        [[ $entry == build/ || ! -e $entry ]] || entries+=("$entry")
     done
     sums "${entries[@]}" -name __pycache__ -prune -o
 }
@@ -89,16 +89,18 @@ begin() {
         fi
     done
 
-    [ ${#remaining[@]} != $# ] || return 0
-    {
+    if [ ${#remaining[@]} = $# ]; then
+        echo "All $# stages remain, and building for them can take many minutes."
+        echo 'After an interruption, the same command resumes.'
+    else
         echo "Kept: $(($# - ${#remaining[@]})) of $# stages, which have passed on the same input."
         echo "Remaining: ${remaining[*]:-none}" | fold -sw 80
-    } >&2
+    fi >&2
 }
 
 keep() {
     local pass=$folder/$1.pass
-    [ -e "$folder/keys/$1" ] && sources | cmp -s - "$folder/keys/.sources" || return 0
+    [[ -e $folder/keys/$1 && $(sources) == "$(<"$folder/keys/.sources")" ]] || return 0
     { cat "$folder/keys/$1" && packages; } >"$pass.new" && mv "$pass.new" "$pass"
 }
 

@@ -4,7 +4,7 @@
 # needs: compact.so plugins/*.so
 #
 # The judge confirms what is honest, and nothing else: docs/judge.md.
-#     tests/e2e/judge.sh         a choice, for make check
+#     tests/e2e/judge.sh         a choice, for the short form
 #     tests/e2e/judge.sh SEEDS   also all tests with all right solutions: make judged
 set -u
 cd "$(dirname "$0")/../.." || exit 2

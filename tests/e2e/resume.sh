@@ -51,6 +51,7 @@ runs() {
 
 echo 'kill -KILL 0' >"$scratch/two"
 runs 'one two' 'until it is killed'
+has '^All 3 stages'
 
 echo false >"$scratch/two"
 runs 'all-seeing two' 'after that'
@@ -65,7 +66,7 @@ has '^Remaining for the next run: two$'
 echo true >"$scratch/two"
 runs two 'after a skip'
 
-echo 'a log' >check.log && touch lib/a.c && echo 'zip 3 installed' >>"$scratch/packages"
+echo 'a log' >check.log && touch lib/a.c .draft && echo 'zip 3 installed' >>"$scratch/packages"
 runs '' 'with a log, a new date and another package'
 fact 'and succeeds' $status
 has '^3 passed, 0 failed$'

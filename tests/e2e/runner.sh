@@ -51,7 +51,7 @@ expect 3 '^wrong$' env -C "$scratch" "$PWD/tools/timed.sh" build/a.o -c 'echo wr
 expect 0 '^[0-9.,]+ [0-9.,]+ build/a.o$' cat "$scratch/build/times"
 
 # The cost includes children. This one ends when it has used one second of CPU time.
-expect 0 ': [12] s of CPU, [1-9][0-9]* s of waiting' \
+expect 0 ': [12] s of CPU, [1-9][0-9]* s of real time' \
     bash -c "(ulimit -t 1; while :; do :; done); $lab cost \$\$; true"
 
 # ---- A stage whose prerequisite fails is named, whatever it said last time ----

@@ -96,6 +96,7 @@ ln -s make "$scratch/bin/ccache" # so that nothing is installed
 PATH=$scratch/bin:$PATH FAILS=check expect 1 '^Did not run, because make check failed: make check-ci$' .ci/run
 PATH=$scratch/bin:$PATH FAILS='-k check-ci PASSED=check' expect 1 '^Cost' .ci/run
 PATH=$scratch/bin:$PATH FAILS='' holds '.ci/run passes if make does' .ci/run
+has 'make check-all'
 
 # ---- What the scripts declare ----
 

@@ -9,8 +9,8 @@
 # namespaces, mounts, cgroups and network; on one processor, with 768 MB. It prints
 # the CPU times, which "make bench" judges. Needs root, and apt's mirror.
 # The short form borrows this machine's programs, so it needs no mirror and runs no setup.sh.
-# Usage: tests/e2e/autograder.sh [ROOT]    a system that it may change; default:
-#                                          a new Debian 13
+# Usage: tests/e2e/autograder.sh [ROOT]    the thorough form, in a system that it may change;
+#                                          THOROUGH=1 alone makes a new Debian 13
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2

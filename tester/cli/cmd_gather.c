@@ -2,22 +2,8 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
-#include "tester/run/intake/names.h"
 #include "tester/run/setup/building.h"
 #include "tester/util/text.h"
-
-static bool write_zip(const struct submission *submission, const char *path)
-{
-    if (!packing_load()) {
-        return false;
-    }
-    struct bytes zip = packing_write_zip(&submission->files);
-    char *folder = text_of("%.*s.", (int)name_folder_length(path), path);
-    bool written = file_write(folder, text_base_name(path), zip);
-    free(folder);
-    bytes_free(&zip);
-    return written;
-}
 
 static bool is_whole(const struct submission *submission)
 {
@@ -44,7 +30,7 @@ static int cmd_gather(const struct options *given)
     bool done =
         building_read(&options, &submission) &&
         (!options.all_sources || is_whole(&submission)) &&
-        (text_ends_with(to, ".zip") ? write_zip(&submission, to)
+        (text_ends_with(to, ".zip") ? submission_write_zip(&submission, to)
                                     : submission_write(&submission, to));
     if (done && options.json) {
         member_set_text(submission.account, "root", submission.root);
@@ -68,7 +54,7 @@ const struct command command_gather = {
     .about = "Chooses the files of a submission as a grade does "
              "(docs/submissions.md), lists them, and copies them. If the "
              "submission holds several labs, name one with --lab or --rubric. "
-             "'make handin' runs this command.",
+             "'make' and 'make handin' choose in the same way.",
     .options = option_rows,
     .run = cmd_gather,
 };

@@ -153,6 +153,22 @@ static void explain(const struct chooser *chooser, struct source *source)
     source_leave_out(source, lab_xstrdup(why));
 }
 
+/* Is it a changed copy of a chosen helper or header, as "log - Copy.h" is? */
+static bool is_other_version(const struct tree *tree,
+                             const struct source *source)
+{
+    for (const struct source *chosen = tree->at;
+         chosen < tree->at + tree->count; chosen++) {
+        if (chosen->use != SOURCE_LEFT_OUT &&
+            sources_share_folder(chosen, source) &&
+            strcmp(chosen->canonical, source->canonical) == 0) {
+            return chosen->outline.hash != source->outline.hash &&
+                   !source_is_untouched(source);
+        }
+    }
+    return false;
+}
+
 struct choice choose_sources(struct tree *tree,
                              const struct assignment *assignment)
 {
@@ -175,8 +191,14 @@ struct choice choose_sources(struct tree *tree,
     for (int i = 0; i < WANTED_MAX && take_one_that_is_wanted(&chooser); i++) {
     }
     for (size_t i = 0; i < tree->count; i++) {
-        if (tree->at[i].use == SOURCE_LEFT_OUT) {
-            explain(&chooser, &tree->at[i]);
+        struct source *source = &tree->at[i];
+        if (source->use != SOURCE_LEFT_OUT) {
+            continue;
+        }
+        explain(&chooser, source);
+        source->is_other_version = is_other_version(tree, source);
+        if (!chooser.choice.alternative && source->is_other_version) {
+            chooser.choice.alternative = source->name;
         }
     }
     json_decref(chooser.defined);

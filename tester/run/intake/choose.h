@@ -19,6 +19,10 @@ struct assignment {
     /* The first choice did not compile or load. Now only files that the
      * solution needs join it, and <NAME> may include one of its own headers. */
     bool is_second_try;
+    /* The files are to be compiled in a student's folder. No reference can
+     * stand in for a lab that the graded one needs, so its files are chosen
+     * even if they are unchanged or the rubric omits them. */
+    bool is_for_make;
 };
 
 struct choice {

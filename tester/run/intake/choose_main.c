@@ -88,7 +88,7 @@ static int64_t rank(const struct chooser *chooser, const struct source *source,
         is_in_archive(source) + is_in_other_handin(chooser->assignment, source),
         !chooser_rubric_names(chooser, source->name),
         !is_beside_main(chooser->tree, source),
-        lab_of_folder(source->name) != lab,
+        lab_of_folder(source->name) != lab || source->is_inside_lab,
         name_depth(source->name),
         strcmp(source->as_c, lab->file) != 0,
         strcmp(source->as_c, lab->file) != 0 ||
@@ -103,31 +103,98 @@ static int64_t rank(const struct chooser *chooser, const struct source *source,
     return value;
 }
 
-/* NULL: no file defines the lab's function. *rival is a different file of the
- * same rank, or NULL. */
-static struct source *best_for(const struct chooser *chooser,
-                               const struct lab *lab, struct source **rival)
+static bool share_names(const struct source *a, const struct source *b)
 {
-    struct source *best = NULL;
-    int64_t lowest = INT64_MAX;
-    *rival = NULL;
-    for (size_t i = 0; i < chooser->tree->count; i++) {
-        struct source *source = &chooser->tree->at[i];
-        if (!source_is_candidate(source) ||
-            !source_defines(source, lab_function(lab))) {
-            continue;
-        }
-        int64_t value = rank(chooser, source, lab);
-        if (value < lowest) {
-            lowest = value;
-            best = source;
-            *rival = NULL;
-        } else if (best && value == lowest &&
-                   source->outline.hash != best->outline.hash) {
-            *rival = source;
+    json_t *own = a->outline.defines;
+    for (void *at = json_object_iter(own); at;
+         at = json_object_iter_next(own, at)) {
+        if (json_is_true(json_object_iter_value(at)) &&
+            member_flag(b->outline.defines, json_object_iter_key(at))) {
+            return true;
         }
     }
-    return best;
+    return false;
+}
+
+/* A solution may have helpers in raft.c, and raft_make() in another file. */
+static bool is_helper_of(const struct source *source, const struct source *main,
+                         const struct lab *lab)
+{
+    return main && !source_is_untouched(main) && !name_is_spare(main->name) &&
+           strcmp(main->as_c, lab->file) != 0 && !share_names(source, main);
+}
+
+/* Is this a main file although the scan has not found the lab's function, as
+ * after a syntax error or a typo? Then the student needs the compiler's message
+ * about it, and not the results of a copy or an example. `whole` is the best
+ * file that has the function, or NULL. */
+static bool is_draft(const struct source *source, const struct source *whole,
+                     const struct lab *lab)
+{
+    if (source_roles(source) || source_is_program(source)) {
+        return false;
+    }
+    if (source->outline.is_unbalanced &&
+        json_object_get(source->outline.mentions, lab_function(lab))) {
+        return true;
+    }
+    return strcmp(source->as_c, lab->file) == 0 && !source_is_copy(source) &&
+           !is_helper_of(source, whole, lab);
+}
+
+struct contest {
+    struct source *best;  /* NULL: there is no file for the lab */
+    struct source *rival; /* a different file of the same rank, or NULL */
+    int64_t rank;
+};
+
+static void enter(struct contest *contest, struct source *source, int64_t value)
+{
+    if (!contest->best || value < contest->rank) {
+        *contest = (struct contest){.best = source, .rank = value};
+    } else if (value == contest->rank &&
+               source->outline.hash != contest->best->outline.hash) {
+        contest->rival = source;
+    }
+}
+
+static struct contest contest_for(const struct chooser *chooser,
+                                  const struct lab *lab, bool is_graded)
+{
+    struct contest contest = {.best = NULL};
+    struct source *first = chooser->tree->at,
+                  *end = first + chooser->tree->count;
+    for (struct source *source = first; source < end; source++) {
+        if (source_is_candidate(source) &&
+            source_defines(source, lab_function(lab))) {
+            enter(&contest, source, rank(chooser, source, lab));
+        }
+    }
+
+    /* A second try leaves drafts out, but never so that our example is graded.
+     */
+    const struct source *whole = contest.best;
+    if (chooser->assignment->is_second_try &&
+        !(is_graded && whole && source_is_untouched(whole))) {
+        return contest;
+    }
+
+    for (struct source *source = first; source < end; source++) {
+        if (source_is_candidate(source) && is_draft(source, whole, lab)) {
+            enter(&contest, source, rank(chooser, source, lab));
+        }
+    }
+    return contest;
+}
+
+static unsigned all_roles_in(const struct tree *tree)
+{
+    unsigned roles = 0;
+    for (size_t i = 0; i < tree->count; i++) {
+        roles |=
+            source_is_candidate(&tree->at[i]) ? source_roles(&tree->at[i]) : 0;
+    }
+    return roles;
 }
 
 /* Without a rubric, take the labs whose files are nearest to the top. */
@@ -154,17 +221,30 @@ static unsigned roles_at_top(const struct tree *tree)
 static void note_alternative(struct chooser *chooser, const struct lab *lab,
                              const struct source *best)
 {
+    struct contest others = {.best = NULL};
     for (size_t i = 0; i < chooser->tree->count; i++) {
-        const struct source *other = &chooser->tree->at[i];
-        if (!chooser->choice.alternative && source_is_candidate(other) &&
-            json_object_get(other->outline.defines, lab_function(lab)) &&
-            other->outline.hash != best->outline.hash &&
-            !source_is_untouched(other) && !is_of_other_lab(other, lab) &&
-            !(is_of_twin_lab(other, lab) && lab_of_folder(best->name) == lab) &&
-            !name_is_spare(other->name +
-                           name_common_folder(other->name, best->name))) {
-            chooser->choice.alternative = other->name;
+        struct source *other = &chooser->tree->at[i];
+        if (!source_is_candidate(other) ||
+            !(json_object_get(other->outline.defines, lab_function(lab)) ||
+              is_draft(other, best, lab)) ||
+            other->outline.hash == best->outline.hash) {
+            continue;
         }
+
+        if (source_is_untouched(other)) {
+            other->is_displaced = !source_is_untouched(best) &&
+                                  sources_share_folder(other, best) &&
+                                  strcmp(other->as_c, lab->file) == 0 &&
+                                  !source_is_copy(other);
+        } else if (!is_of_other_lab(other, lab) &&
+                   !(is_of_twin_lab(other, lab) &&
+                     !is_of_twin_lab(best, lab))) {
+            enter(&others, other, rank(chooser, other, lab));
+        }
+    }
+
+    if (others.best && !chooser->choice.alternative) {
+        chooser->choice.alternative = others.best->name;
     }
 }
 
@@ -173,14 +253,16 @@ static void note_alternative(struct chooser *chooser, const struct lab *lab,
 static void choose_for(struct chooser *chooser, const struct lab *lab,
                        bool is_needed, bool is_graded)
 {
-    struct source *rival, *best = best_for(chooser, lab, &rival);
+    struct contest contest = contest_for(chooser, lab, is_graded);
+    struct source *best = contest.best;
+    bool may_borrow = !is_graded && !chooser->assignment->is_for_make;
     bool is_named = chooser_rubric_names(chooser, lab->file) ||
                     (best && chooser_rubric_names(chooser, best->name));
     chooser->settled |= lab->role;
     if (json_object_get(chooser->defined, lab_function(lab))) {
         return;
     }
-    if (!is_graded && !is_named) {
+    if (may_borrow && !is_named) {
         if (best) {
             source_leave_out(best,
                              lab_xstrdup("the rubric's \"files\" omits it"));
@@ -192,19 +274,19 @@ static void choose_for(struct chooser *chooser, const struct lab *lab,
     bool is_work = is_own && !source_is_untouched(best);
     if (is_graded && chooser->assignment->roles != 0) {
         chooser->choice.lab = lab->name;
-        chooser->choice.has_lab |= is_own;
     }
+    chooser->choice.has_lab |= is_own && is_graded;
     chooser->choice.has_work |= is_work && is_graded;
     chooser->choice.is_complete &= is_work && !name_is_spare(best->name);
     /* Handing in our skeleton of Raft is the same as handing in no Raft. What
      * a course hands out in its place may be a Raft that works. */
     bool is_void = !is_own || lab_code_is_built_in(best->outline.hash);
-    if (!best || (is_void && !is_graded && lab->role == ROLE_RAFT) ||
+    if (!best || (is_void && may_borrow && lab->role == ROLE_RAFT) ||
         (!is_needed && chooser_clash(chooser, best))) {
         return;
     }
-    if (rival) {
-        chooser_doubt_between(chooser, best, rival);
+    if (contest.rival) {
+        chooser_doubt_between(chooser, best, contest.rival);
     }
     best->is_main = true;
     chooser_take(chooser, best, true);
@@ -220,7 +302,10 @@ void choose_main_files(struct chooser *chooser)
 {
     const struct assignment *assignment = chooser->assignment;
     unsigned graded = assignment->roles, needed = 0;
-    graded = graded ? graded : roles_at_top(chooser->tree);
+    if (graded == 0) {
+        graded = assignment->is_for_make ? all_roles_in(chooser->tree)
+                                         : roles_at_top(chooser->tree);
+    }
     graded |= graded & ROLE_CONTROLLER ? ROLE_SHARDKV1 : 0;
     for (const struct lab *lab = all_labs(); lab->name; lab++) {
         if ((lab->role & (graded | needed)) &&

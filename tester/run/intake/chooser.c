@@ -122,7 +122,7 @@ void chooser_take(struct chooser *chooser, struct source *source, bool compile)
         const struct target *target = &source->targets[k];
         if (target->rival) {
             doubt(chooser, text_of("'%s' includes \"%s\", which may mean '%s' "
-                                   "or '%s'; hand in only one of them",
+                                   "or '%s'; keep only one of them",
                                    source->name, target->written,
                                    target->source->name, target->rival->name));
         }
@@ -177,7 +177,7 @@ void chooser_doubt_between(struct chooser *chooser, const struct source *a,
 {
     if (a->outline.hash != b->outline.hash) {
         doubt(chooser, text_of("'%s' and '%s' are different versions of the "
-                               "same code; hand in only one of them",
+                               "same code; keep only one of them",
                                a->name, b->name));
     }
 }

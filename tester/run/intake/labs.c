@@ -127,7 +127,7 @@ static void add_hash(const struct course *course, json_t *lab, const char *file)
          file_read(own, SIZE_MAX, &text))) {
         struct files files = {.count = 0};
         files_add(&files, file, text);
-        struct tree tree = tree_of(&files, false);
+        struct tree tree = tree_of(&files, NULL, false);
         uint64_t hash = tree.at[0].outline.hash;
         if (!has_hash(lab, hash)) {
             json_object_update_missing_new(lab, json_pack("{s:[]}", "hashes"));

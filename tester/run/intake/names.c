@@ -81,6 +81,33 @@ static size_t without_copy_mark(const char *stem, size_t length)
     return at;
 }
 
+/* These marks go on with a word in the user's language, a date or the name of a
+ * computer: those of Explorer, Dropbox and Nextcloud, Syncthing, and OneDrive.
+ */
+static size_t without_long_mark(const char *stem)
+{
+    static const char *const marks[] = {" - ", " (", ".sync-conflict-",
+                                        "-desktop-", "-laptop-"};
+    size_t length = strlen(stem);
+    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
+        const char *at = strcasestr(stem, marks[i]);
+        if (at && at > stem && (size_t)(at - stem) < length) {
+            length = (size_t)(at - stem);
+        }
+    }
+    return length;
+}
+
+char *name_without_copy_marks(const char *stem)
+{
+    size_t length = without_long_mark(stem);
+    for (size_t before = 0; length > 0 && length != before;) {
+        before = length;
+        length = without_copy_mark(stem, length);
+    }
+    return text_of("%.*s", (int)length, stem);
+}
+
 /* After the seventh upload of a name, Canvas appends "-" and a random UUID
  * (Attachment.make_unique_filename). */
 static void remove_uuids(char *name)
@@ -111,8 +138,11 @@ char *name_canonical(const char *name)
     }
     char *dot = strrchr(base, '.');
     if (dot && dot > base) {
-        size_t stem = without_copy_mark(base, (size_t)(dot - base));
-        memmove(base + stem, dot, strlen(dot) + 1);
+        char *stem = text_of("%.*s", (int)(dot - base), base);
+        char *original = name_without_copy_marks(stem);
+        memmove(base + strlen(original), dot, strlen(dot) + 1);
+        free(original);
+        free(stem);
     }
     /* Canvas numbers a second upload of raft.c.txt as raft.c-1.txt. */
     if (dot && (dot = strrchr(base, '.')) != NULL) {

@@ -13,6 +13,11 @@
  * as code page 437. The result may be "". */
 char *name_tidy(const char *name);
 
+/* A folder's name, or a file's without its ending, without what file managers,
+ * browsers and synchronization add to a copy: "raft - Kopie (2)", "raft copy"
+ * and "raft (conflicted copy)" all become "raft". */
+char *name_without_copy_marks(const char *stem);
+
 /* The base name in lower case, without what browsers and editors add to it:
  * "Raft (1).C.txt", "raft-2.c" and "raft-UUID.c" all become "raft.c". */
 char *name_canonical(const char *name);

@@ -436,6 +436,7 @@ static struct outline scan_all(struct bytes source, bool is_cxx)
         json_object_del(scan.outline.mentions, json_object_iter_key(at));
     }
     json_decref(scan.statics);
+    scan.outline.is_unbalanced = scan.braces > 0;
     return scan.outline;
 }
 

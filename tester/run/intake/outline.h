@@ -27,6 +27,7 @@ struct outline {
     struct include *includes;
     size_t include_count;
     bool computes_include; /* it has "#include MACRO" */
+    bool is_unbalanced;    /* a brace is still open at its end */
     uint64_t hash;         /* of the code, without comments and layout */
     const char *opt_out;   /* the first name of opt_out.h in it, or NULL */
     size_t opt_out_at;     /* the offset of that token */

@@ -8,11 +8,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/assert.h"
 #include "tester/run/cage/sources.h"
 #include "tester/run/intake/first_hash.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/intake/names.h"
-#include "tester/run/intake/upload.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
@@ -225,6 +225,17 @@ static void add_file(struct submission *submission, const struct source *source,
     bytes_free(&text);
 }
 
+static bool is_omitted(const struct source *source)
+{
+    return source->use == SOURCE_LEFT_OUT && name_is_unit(source->name) &&
+           !lab_code_is_ours(source->outline.hash);
+}
+
+static bool is_omitted_work(const struct source *source)
+{
+    return is_omitted(source) && !member_flag(source->outline.defines, "main");
+}
+
 static void collect(struct submission *submission, const struct tree *tree)
 {
     json_t *hashes = json_object();
@@ -241,12 +252,8 @@ static void collect(struct submission *submission, const struct tree *tree)
             add_file(submission, &tree->at[i], hashes);
         }
         const struct source *source = &tree->at[i];
-        bool is_omitted = source->use == SOURCE_LEFT_OUT &&
-                          name_is_unit(source->name) &&
-                          !lab_code_is_ours(source->outline.hash);
-        submission->omits_code |= is_omitted;
-        if (is_omitted && !submission->omitted &&
-            !member_flag(source->outline.defines, "main")) {
+        submission->omits_code |= is_omitted(source);
+        if (is_omitted_work(source) && !submission->omitted) {
             submission->omitted = lab_xstrdup(source->name);
         }
     }
@@ -346,6 +353,22 @@ static void check_unread(struct submission *submission,
     }
 }
 
+/* Refuse what would cost a student all points without being an error in the
+ * code. At home, the compiler's own message is enough. */
+static void check_usable(struct submission *submission,
+                         const struct upload *upload, const struct tree *tree,
+                         struct choice choice)
+{
+    check_includes(submission, tree, upload->left_out);
+    bool any_cxx = compiles_cxx(tree);
+    for (size_t i = 0; i < tree->count; i++) {
+        check_language(submission, &tree->at[i], any_cxx);
+    }
+    if (!choice.has_work) {
+        check_unread(submission, upload);
+    }
+}
+
 /* The lab that a source was written for, or NULL; the caller frees it. A lab on
  * labapi/ shows by its header, even if this program does not have its tests. */
 static char *lab_of_source(const struct source *source, const char *graded)
@@ -398,42 +421,92 @@ static void note_lab(json_t *account, const struct tree *tree,
     }
 }
 
-/* Inner archives are opened only while something is missing. */
+/* Inner archives are opened only while something is missing, and our own output
+ * counts only if the upload has no other file of the lab. */
+static bool choose_in(struct upload *upload,
+                      const struct assignment *assignment, struct tree *tree,
+                      struct choice *choice)
+{
+    bool read = true;
+    for (;;) {
+        upload_set_output_aside(upload);
+        *tree = tree_of(&upload->sources, upload->left_out,
+                        assignment->is_second_try);
+        *choice = choose_sources(tree, assignment);
+
+        bool opens = !choice->is_complete && upload_has_archives(upload);
+        if (!read || !(opens || (!choice->has_lab && upload_output(upload)))) {
+            return read;
+        }
+
+        free(choice->doubt);
+        tree_free(tree);
+        if (opens) {
+            read = upload_open_archives(upload);
+        } else {
+            upload_use_output(upload);
+        }
+    }
+}
+
+/* A file that may hold the work that the student has meant, or NULL. */
+static const char *alternative_of(const struct upload *upload,
+                                  struct choice choice)
+{
+    if (choice.alternative) {
+        return choice.alternative;
+    }
+    const char *archive = upload_closed_archive(upload);
+    if (archive && !strstr(archive, "handin")) {
+        return archive;
+    }
+    return choice.has_work ? NULL : upload_output(upload);
+}
+
+static json_t *passed_over(const struct upload *upload, const struct tree *tree,
+                           struct choice choice)
+{
+    json_t *list = json_array();
+    for (const struct source *at = tree->at; at < tree->at + tree->count;
+         at++) {
+        bool matters =
+            is_omitted_work(at) || at->is_displaced || at->is_other_version;
+        if (at->use == SOURCE_LEFT_OUT && matters) {
+            json_array_append_new(list, json_pack("{s:s, s:s}", "name",
+                                                  at->name, "why", at->why));
+        }
+    }
+
+    const char *archive = upload_closed_archive(upload);
+    if (archive && !choice.has_work) {
+        json_array_append_new(
+            list, json_pack("{s:s, s:s}", "name", archive, "why",
+                            member_text(upload->left_out, archive)));
+    }
+    return list;
+}
+
 static bool read_upload(struct submission *submission, struct upload *upload,
                         const struct assignment *assignment)
 {
-    struct tree tree = tree_of(&upload->sources, assignment->is_second_try);
-    struct choice choice = choose_sources(&tree, assignment);
-    bool read = true;
-    while (read && !choice.is_complete && upload_has_archives(upload)) {
-        free(choice.doubt);
-        tree_free(&tree);
-        read = upload_open_archives(upload);
-        tree = tree_of(&upload->sources, assignment->is_second_try);
-        choice = choose_sources(&tree, assignment);
-    }
+    struct tree tree;
+    struct choice choice;
+    bool read = choose_in(upload, assignment, &tree, &choice);
     int error = errno;
     refuse(submission, "%s", upload->problem);
     refuse(submission, "%s", choice.doubt ? choice.doubt : "");
-    check_includes(submission, &tree, upload->left_out);
-    bool any_cxx = compiles_cxx(&tree);
-    for (size_t i = 0; i < tree.count; i++) {
-        check_language(submission, &tree.at[i], any_cxx);
-    }
-    if (!choice.has_work) {
-        check_unread(submission, upload);
+    if (!assignment->is_for_make) {
+        check_usable(submission, upload, &tree, choice);
     }
     collect(submission, &tree);
+    submission->passed_over = passed_over(upload, &tree, choice);
     submission->account =
         account_of(&tree, upload->left_out, !submission->refusal[0]);
     if (!submission->refusal[0]) {
         note_opt_out(submission->account, &tree, assignment);
     }
-    if (!choice.alternative && upload_has_archives(upload) &&
-        !strstr(upload->archives.at[0].name, "handin")) {
-        choice.alternative = upload->archives.at[0].name;
-    }
-    member_set_text(submission->account, "alternative", choice.alternative);
+    member_set_text(submission->account, "alternative",
+                    alternative_of(upload, choice));
     if (choice.lab) {
         note_lab(submission->account, &tree, choice);
     }
@@ -467,8 +540,18 @@ bool submission_read(struct submission *submission, const char *path,
     return read;
 }
 
+void submission_of_closed(struct submission *submission, struct upload *upload,
+                          const struct assignment *assignment)
+{
+    LAB_ASSERT(upload->keeps_archives_closed);
+    *submission = (struct submission){.refusal = ""};
+    bool read = read_upload(submission, upload, assignment);
+    LAB_ASSERT(read);
+}
+
 void submission_free(struct submission *submission)
 {
+    json_decref(submission->passed_over);
     files_free(&submission->files);
     json_decref(submission->account);
     free(submission->root);
@@ -483,6 +566,19 @@ bool submission_write(const struct submission *submission, const char *folder)
     for (size_t i = 0; written && i < files->count; i++) {
         written = file_write(folder, files->at[i].name, files->at[i].content);
     }
+    return written;
+}
+
+bool submission_write_zip(const struct submission *submission, const char *path)
+{
+    if (!packing_load()) {
+        return false;
+    }
+    struct bytes zip = packing_write_zip(&submission->files);
+    char *folder = text_of("%.*s.", (int)name_folder_length(path), path);
+    bool written = file_write(folder, text_base_name(path), zip);
+    free(folder);
+    bytes_free(&zip);
     return written;
 }
 

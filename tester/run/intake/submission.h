@@ -5,7 +5,7 @@
 #define TESTER_RUN_INTAKE_SUBMISSION_H
 
 #include "tester/run/intake/choose.h"
-#include "tester/run/intake/packing.h"
+#include "tester/run/intake/upload.h"
 #include "tester/run/rubric/rubric.h"
 #include "tester/util/seal.h"
 
@@ -21,6 +21,9 @@ struct submission {
     struct digest hash; /* the same for a folder and an archive of it */
     struct digest first_hash; /* as version 0.1 computed it, for appeals */
     json_t *account;          /* the member "intake" of docs/reports.md */
+    /* The "name" and "why" of each file that was left out although the student
+     * may be editing it. */
+    json_t *passed_over;
     char refusal[PACKING_ERROR_BYTES]; /* "": it is accepted */
 };
 
@@ -33,8 +36,16 @@ bool submission_read(struct submission *submission, const char *path,
                      const struct assignment *assignment);
 void submission_free(struct submission *submission);
 
-/* Write its files below a folder. False: a line says why that failed. */
+/* The same for an upload that keeps its archives closed, which cannot fail. The
+ * result has no first_hash. */
+void submission_of_closed(struct submission *submission, struct upload *upload,
+                          const struct assignment *assignment);
+
+/* Write its files below a folder, or into a zip file. False: a line says why
+ * that failed. */
 bool submission_write(const struct submission *submission, const char *folder);
+bool submission_write_zip(const struct submission *submission,
+                          const char *path);
 
 /* Is this a compiled plug-in? Only staff can name one. */
 bool submission_is_plugin(const char *path);

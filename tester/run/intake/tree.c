@@ -10,6 +10,7 @@
 
 #include "base/text_file.h"
 #include "tester/run/cage/sources.h"
+#include "tester/run/intake/lab_folders.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/text.h"
@@ -114,13 +115,16 @@ static struct source source_of(const struct file *file)
     return source;
 }
 
-struct tree tree_of(const struct files *files, bool with_angled)
+struct tree tree_of(const struct files *files, const json_t *others,
+                    bool with_angled)
 {
     struct tree tree = {lab_xcalloc(files->count + 1, sizeof(struct source)),
                         files->count};
     json_t *namesakes = json_object();
     for (size_t i = 0; i < tree.count; i++) {
         tree.at[i] = source_of(&files->at[i]);
+        tree.at[i].is_inside_lab =
+            lab_folders_is_inside(others, tree.at[i].name);
         const char *canonical = tree.at[i].canonical;
         if (!json_object_get(namesakes, canonical)) {
             json_object_set_new(namesakes, canonical, json_array());

@@ -24,10 +24,13 @@ struct source {
     bool converted; /* from UTF-16 or UTF-32; then it owns its text */
     struct outline outline;
     struct target *targets; /* one for each include of the outline */
+    bool is_inside_lab;     /* see lab_folders_is_inside() */
     /* choose_sources() fills in these: */
     enum { SOURCE_LEFT_OUT, SOURCE_INCLUDED, SOURCE_COMPILED } use;
-    bool is_main; /* it has the functions of a lab */
-    char *why;    /* it is left out; may be NULL */
+    bool is_main;      /* it has the functions of a lab */
+    char *why;         /* it is left out; may be NULL */
+    bool is_displaced; /* a skeleton, left out for a changed file beside it */
+    bool is_other_version; /* a changed copy of a chosen file beside it */
 };
 
 struct tree {
@@ -35,9 +38,11 @@ struct tree {
     size_t count;
 };
 
-/* The files must be sorted by name, and outlive the tree. with_angled: an
- * #include <NAME> may mean one of them, too. */
-struct tree tree_of(const struct files *files, bool with_angled);
+/* The files must be sorted by name, and outlive the tree. `others` is as in
+ * lab_folders.h, or NULL. with_angled: an #include <NAME> may mean one of the
+ * files, too. */
+struct tree tree_of(const struct files *files, const json_t *others,
+                    bool with_angled);
 void tree_free(struct tree *tree);
 
 /* The text with each #include spelled so that the compiler finds its target.

@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <fts.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "tester/run/cage/sources.h"
+#include "tester/run/intake/lab_folders.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/text.h"
 
@@ -48,7 +48,7 @@ static void add_source(struct upload *upload, const char *name,
     if (at < sources->count && strcmp(sources->at[at].name, name) == 0) {
         if (!bytes_equal(sources->at[at].content, content)) {
             snprintf(upload->problem, sizeof(upload->problem),
-                     "it has two different files named '%.200s'; hand in only "
+                     "it has two different files named '%.200s'; keep only "
                      "one of them",
                      name);
         }
@@ -66,6 +66,13 @@ static void add_source(struct upload *upload, const char *name,
     memmove(&sources->at[at + 1], &sources->at[at],
             (sources->count - 1 - at) * sizeof(added));
     sources->at[at] = added;
+}
+
+static void add_archive(struct upload *upload, const char *name,
+                        struct bytes content)
+{
+    files_add(&upload->archives, name, content);
+    member_set_text(upload->left_out, name, "this archive was not opened");
 }
 
 static bool take(void *context, const char *inner, enum packed kind,
@@ -93,16 +100,15 @@ static bool take(void *context, const char *inner, enum packed kind,
     } else if (content.size == 0) {
         leave_out(upload, name, "it is empty");
     } else {
-        files_add(&upload->archives, name, content);
-        member_set_text(upload->left_out, name, "this archive was not opened");
+        add_archive(upload, name, content);
     }
     free(name);
     return true;
 }
 
 /* Archives stay on the disk until they are needed. */
-static bool take_file(struct upload *upload, const char *path, const char *name,
-                      const struct stat *about)
+bool upload_add_file(struct upload *upload, const char *path, const char *name,
+                     const struct stat *about)
 {
     struct bytes content = {NULL, 0};
     size_t limit = upload_limit_of(name);
@@ -111,11 +117,9 @@ static bool take_file(struct upload *upload, const char *path, const char *name,
                     S_ISREG(about->st_mode) ? PACKED_SKIPPED : PACKED_LINK,
                     content);
     }
+    json_object_set_new_nocheck(upload->paths, name, json_string_nocheck(path));
     if (name_is_archive(name)) {
-        member_set_text(upload->left_out, name, "this archive was not opened");
-        json_object_set_new_nocheck(upload->paths, name,
-                                    json_string_nocheck(path));
-        files_add(&upload->archives, name, content);
+        add_archive(upload, name, content);
         return true;
     }
     if (!file_read(path, limit, &content)) {
@@ -144,8 +148,8 @@ static bool read_folder(struct upload *upload, const char *path)
         } else if (entry->fts_errno != 0) {
             error = entry->fts_errno;
         } else if (!S_ISDIR(entry->fts_statp->st_mode) &&
-                   !take_file(upload, entry->fts_path, name,
-                              entry->fts_statp)) {
+                   !upload_add_file(upload, entry->fts_path, name,
+                                    entry->fts_statp)) {
             error = errno;
         }
         free(name);
@@ -164,9 +168,8 @@ static bool can_unpack(void)
     return packing_load();
 }
 
-bool upload_read(struct upload *upload, const char *path)
+void upload_begin(struct upload *upload)
 {
-    struct stat about;
     *upload = (struct upload){
         .left_out = json_object(),
         .unread = json_object(),
@@ -179,6 +182,12 @@ bool upload_read(struct upload *upload, const char *path)
                       .entries_max = PACKING_ENTRIES_MAX,
                       .cpu_s = UNPACKING_CPU_S},
     };
+}
+
+bool upload_read(struct upload *upload, const char *path)
+{
+    struct stat about;
+    upload_begin(upload);
     if (lstat(path, &about) != 0) {
         return false;
     }
@@ -193,7 +202,7 @@ bool upload_read(struct upload *upload, const char *path)
         snprintf(upload->problem, sizeof(upload->problem),
                  "it is a link or a special file; name what it points to");
     } else if (name_is_source(name)) {
-        read = take_file(upload, path, name, &about);
+        read = upload_add_file(upload, path, name, &about);
     } else if (!can_unpack()) {
         read = false;
     } else if (!packing_walk_file(path, &upload->unpacking)) {
@@ -206,10 +215,63 @@ bool upload_read(struct upload *upload, const char *path)
     return read;
 }
 
+static void move_output(struct upload *upload, struct files *from,
+                        struct files *to)
+{
+    for (size_t i = from->count; i-- > 0;) {
+        const struct file *file = &from->at[i];
+        if (lab_folders_is_output(upload->left_out, file->name)) {
+            member_set_text(upload->left_out, file->name,
+                            "\"make handin\" has copied it there");
+            files_add(to, file->name, file->content);
+            files_remove(from, i);
+        }
+    }
+}
+
+void upload_set_output_aside(struct upload *upload)
+{
+    if (!upload->uses_output) {
+        move_output(upload, &upload->sources, &upload->output_sources);
+        move_output(upload, &upload->archives, &upload->output_archives);
+    }
+}
+
+const char *upload_output(const struct upload *upload)
+{
+    const struct files *files = upload->output_archives.count > 0
+                                    ? &upload->output_archives
+                                    : &upload->output_sources;
+    return files->count > 0 ? files->at[0].name : NULL;
+}
+
+void upload_use_output(struct upload *upload)
+{
+    for (size_t i = 0; i < upload->output_sources.count; i++) {
+        const struct file *file = &upload->output_sources.at[i];
+        json_object_del(upload->left_out, file->name);
+        add_source(upload, file->name, file->content);
+    }
+    for (size_t i = 0; i < upload->output_archives.count; i++) {
+        const struct file *file = &upload->output_archives.at[i];
+        add_archive(upload, file->name, file->content);
+    }
+
+    files_free(&upload->output_sources);
+    files_free(&upload->output_archives);
+    upload->uses_output = true;
+}
+
 bool upload_has_archives(const struct upload *upload)
 {
     return upload->archives.count > 0 && !upload->problem[0] &&
-           upload->nesting < UPLOAD_NESTING_MAX;
+           upload->nesting < UPLOAD_NESTING_MAX &&
+           !upload->keeps_archives_closed;
+}
+
+const char *upload_closed_archive(const struct upload *upload)
+{
+    return upload->archives.count > 0 ? upload->archives.at[0].name : NULL;
 }
 
 /* A part of an archive must not be graded as if it were the whole. */
@@ -279,6 +341,8 @@ void upload_free(struct upload *upload)
 {
     files_free(&upload->sources);
     files_free(&upload->archives);
+    files_free(&upload->output_sources);
+    files_free(&upload->output_archives);
     json_decref(upload->left_out);
     json_decref(upload->unread);
     json_decref(upload->paths);

@@ -4,6 +4,8 @@
 #ifndef TESTER_RUN_INTAKE_UPLOAD_H
 #define TESTER_RUN_INTAKE_UPLOAD_H
 
+#include <sys/stat.h>
+
 #include "tester/run/intake/packing.h"
 
 enum { UPLOAD_SOURCES_MAX = 2000, UPLOAD_NESTING_MAX = 3 };
@@ -14,10 +16,13 @@ struct upload {
     struct files sources;
     json_t *left_out; /* for each other name, the reason */
     json_t *unread;   /* those of them that may hold a solution */
+    json_t *paths; /* for each source or archive that is a file on the disk */
     char problem[PACKING_ERROR_BYTES]; /* with the whole upload; "": none */
+    bool keeps_archives_closed;
     /* Private: */
-    struct files archives; /* not opened yet */
-    json_t *paths;         /* of those that are still on the disk */
+    struct files archives;                        /* not opened yet */
+    struct files output_sources, output_archives; /* set aside */
+    bool uses_output;
     const char *prefix;
     int nesting;
     struct unpacking unpacking;
@@ -28,11 +33,30 @@ struct upload {
 bool upload_read(struct upload *upload, const char *path);
 void upload_free(struct upload *upload);
 
+/* For a caller that finds the files itself: begin an empty upload, and add a
+ * file under a tidy name. False: the machine failed, and errno says how. */
+void upload_begin(struct upload *upload);
+bool upload_add_file(struct upload *upload, const char *path, const char *name,
+                     const struct stat *about);
+
+/* Remove what "make handin" has written (lab_folders.h) from the sources and
+ * archives, because it is older than the files from which it was made. */
+void upload_set_output_aside(struct upload *upload);
+
+/* The name of a file that was set aside, or NULL; borrowed. */
+const char *upload_output(const struct upload *upload);
+
+/* Put all of that back, for good. */
+void upload_use_output(struct upload *upload);
+
 /* Are there inner archives that can still be opened? */
 bool upload_has_archives(const struct upload *upload);
 
 /* Add their contents. All archives of an upload share one limit. */
 bool upload_open_archives(struct upload *upload);
+
+/* The name of an archive that was not opened, or NULL; borrowed. */
+const char *upload_closed_archive(const struct upload *upload);
 
 /* The most bytes that are read of a file with this name; 0: none. */
 size_t upload_limit_of(const char *name);

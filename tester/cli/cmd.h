@@ -140,4 +140,20 @@ _Noreturn void cmd_here(int argc, char **argv);
 #define CMD_FOLDER_NAME "write-folder"
 int cmd_folder(int argc, char **argv) __attribute__((weak));
 
+/* Nor is this, by which lab.mk chooses a solution's files as a grade does:
+ *
+ *     choose-files ACTION RUBRIC LAB FOLDER FILES [LAB FOLDER FILES]...
+ *
+ * The first lab needs the others (intake/workplace.h), and an empty RUBRIC
+ * means its built-in one. ACTION is the name of a zip file to write, or one of
+ * these:
+ *
+ *   list     prints "all:HASH", and for each file KIND:PLACE:KEY:HASH:PATH.
+ * KIND is c, c++ or included, and PLACE is own or other. A HASH changes when
+ * the plug-in or the file's object must be built again. If nothing can be
+ * chosen, it prints nothing. explain  prints why, or names the files that were
+ * left out. */
+#define CMD_CHOOSE_NAME "choose-files"
+int cmd_choose(int argc, char **argv);
+
 #endif

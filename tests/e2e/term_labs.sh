@@ -48,12 +48,11 @@ term() {
     cp "right/$name/"* "$home" && mv "$home"/backup.{c,txt}
     expect 2 'could not compile or load this' make -s -C "$home" handin
     mv "$home"/backup.{txt,c}
-    echo '__attribute__((constructor)) static void early(void) {}' >"$home/old.c"
-    expect 2 "a grade would not compile $name/old.c" make -s -C "$home" handin
-    holds 'so there is nothing to upload' test ! -e "$zip"
-    rm "$home/old.c"
+    echo '#error a grade does not compile this, so make must not' >"$home/old.c"
     expect 0 '^total +8 of +8 ' make -s -C "$home" grade
-    expect 0 "^compiled: .*$name/backup.c" make -s -C "$home" handin
+    has '^left out: old.c '
+    expect 0 '^compiled: .*backup.c' make -s -C "$home" handin
+    has '^left out: old.c '
 
     shows 0 "^classroom50, $name: 1 of 2 tests" autograder "$name/autograder" "${course[@]}"
     unzip -q "$name/autograder/gradescope.zip" -d "$name/platform"

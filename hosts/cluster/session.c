@@ -225,12 +225,14 @@ struct operation session_obey(struct session *session,
 {
     const struct bytes *words = request->words;
     const struct command *command = find_command(words[0]);
-    const char *reply = follow_transaction(session, request);
+    bool is_allowed = session->is_trusted || is_word(words[0], "auth") ||
+                      is_word(words[0], "hello");
+    const char *reply =
+        is_allowed ? follow_transaction(session, request) : NULL;
     LAB_ASSERT(!session->has_quit);
     if (is_word(words[0], "quit")) {
         session_quit(session, "+OK");
-    } else if (!session->is_trusted && !is_word(words[0], "auth") &&
-               !is_word(words[0], "hello")) {
+    } else if (!is_allowed) {
         say(session, NO_SECRET);
     } else if (reply) {
         say(session, reply);

@@ -81,7 +81,8 @@ def multi():
         ("MULTI", "-ERR"), lost, ("EXEC", "-EXECABORT"), ("EXEC", "-ERR"),
         ("MULTI x", "-ERR"), lost, ("MULTI", "-ERR"), ("DISCARD x", "-ERR"), lost, ("DISCARD", "+OK"),
         ("SELECT 1", "-ERR"), lost, ("SELECT 0", "+OK"), ("SET refused 1 NX", "-ERR"), ("GET refused", "$"))
-    Client(tcp=True).expect(("MULTI", "-NOAUTH"), (f"AUTH {SECRET}", "-ERR"), ("SET refused 1", "-NOAUTH"))
+    Client(tcp=True).expect(("MULTI", "-NOAUTH"), ("SET refused 1", "-NOAUTH"), (f"AUTH {SECRET}", "+OK"),
+                            ("EXEC", "-ERR"), ("GET refused", "$"))
     for data in (b"QUIT\r\nSET refused 1\r\n", b"*1\r\n:1\r\nSET refused 1\r\n", b"SET refused 1"):
         client = Client()
         client.socket.sendall(data)

@@ -62,7 +62,8 @@ const struct command command_merge = {
     .about = "Adds up the finished shards of a sweep, even while it is "
              "running. Several folders must be copies of the same sweep, and "
              "each shard counts once. Results from another program, plug-in or "
-             "plan are refused. The exit status is 3 if no run failed but "
+             "plan are refused. The exit status is 3 if no run applied, or if "
+             "none failed but "
              "shards are missing.",
     .options = option_rows,
     .run = cmd_merge,

@@ -262,7 +262,8 @@ const struct command command_sweep = {
         "Runs each test with each plug-in (by default the reference), seed and "
         "policy, divided into shards (docs/sweeps.md). The second form resumes "
         "a sweep; the options from --seed to --shard-seeds are then fixed. The "
-        "exit status is 3 if no run failed but shards are missing.\n\n"
+        "exit status is 3 if no run applied, or if none failed but shards are "
+        "missing.\n\n"
         "Example:\n"
         "  raftlab sweep 2 class/*.so --seeds 1000 -o night",
     .options = option_rows,

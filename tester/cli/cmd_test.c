@@ -229,13 +229,14 @@ const struct command command_test = {
         "failed. A failure names the broken rule and the commands that repeat "
         "and explain it. The last line, 'N passed, N failed', counts runs. "
         "With --lab-state=warn it also counts those that broke a safety rule "
-        "without failing; they do not change the exit status.\n\n"
+        "without failing; they do not change the exit status. That is 3 if "
+        "no run was applicable.\n\n"
         "Examples:\n"
         "  raftlab test 2A --impl raft.c\n"
         "  raftlab test 2 --seeds 400 --policy mixed",
     .notes = {about_names, about_verdicts},
     .options = option_rows,
-    .defaults = {.interactive = true},
+    .defaults = {.interactive = true, .must_apply = true},
     .subject = SUBJECT_NAMES,
     .output = OUTPUT_WRAPPED,
     .run = cmd_test,

@@ -10,7 +10,7 @@ enum {
     STATUS_PASSED = 0,
     STATUS_FAILED = 1,
     STATUS_USAGE = 2,          /* wrong usage or set-up; one line was printed */
-    STATUS_NOT_APPLICABLE = 3, /* run: no seed could play the scenario */
+    STATUS_NOT_APPLICABLE = 3, /* no run applied, so nothing was tested */
     STATUS_INCOMPLETE = 3,     /* sweep, merge: shards are missing */
     STATUS_INTERRUPTED = 130,
 };

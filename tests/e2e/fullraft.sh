@@ -56,7 +56,7 @@ for so in build/plain/{fullraft,raftcore}.so tests/mutants/fullraft-right/*.patc
         --seed 2 --policy mixed --judge
 done
 # A Raft that refuses the change never crashes during it, and so has not passed.
-shows 0 '^not applicable  *TestJointLeaderDiesBetween' test TestJointLeaderDiesBetween \
+shows 3 '^not applicable  *TestJointLeaderDiesBetween' test TestJointLeaderDiesBetween \
     --impl build/plain/mutants/fullraft-right/single-server.so
 
 # ---- The tools ----
@@ -115,7 +115,7 @@ verdicts build/plain/traft.so | sed '/^ScriptQuorumLoss /s/ .*/ any/' | cut -d '
     paste -d ' ' "$scratch/paper" - >"$scratch/seen"
 holds "the paper's Raft and traft in part partial" diff -b "$scratch/expected" "$scratch/seen"
 
-shows 0 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test TestReadsNoSave --impl $paper
+shows 3 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test TestReadsNoSave --impl $paper
 # A plug-in is not checked for races, which have the other 5 points.
 shows 1 '^total +0 of +95 ' grade --lab fullraft --seeds 1 -j 1 --impl $paper --report "$report"
 json_has "$report" 'any(.tests[]; .name == "TestReadsNoSave" and .failure.code == "E338")'

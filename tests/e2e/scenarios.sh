@@ -44,7 +44,7 @@ scenario twice.json "$crash" "$crash"
 shows 3 '^  step 2: server 0 is down already$' run "$scratch/twice.json"
 shows 3 '^0 passed, 0 failed, 5 not applicable, so nothing was tested$' run "$scratch/twice.json" \
     --seeds 5
-shows 0 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test "$scratch/twice.json"
+shows 3 '^0 passed, 0 failed, 1 not applicable, so nothing was tested$' test "$scratch/twice.json"
 
 scenario timed.json '{"do": "cut", "server": 0, "at_ns": 2000000000}' \
     '{"do": "submit", "server": 0, "command": "a", "at_ns": 2000000000}'

@@ -34,9 +34,9 @@ build one no-joint RAFT_ONE_CHANGE
 build retire removed-retire RAFT_REMOVED_RETIRE
 build future no-joint 64
 
-shows 0 'declares RAFT_NO_JOINT' test TestJointDisjoint TestJointChurn --impl "$scratch/single.so"
+shows 3 'declares RAFT_NO_JOINT' test TestJointDisjoint TestJointChurn --impl "$scratch/single.so"
 has '^0 passed, 0 failed, 2 not applicable'
-shows 0 'refuses to change several voters' test TestJointDisjoint --traits none --impl "$scratch/single.so"
+shows 3 'refuses to change several voters' test TestJointDisjoint --traits none --impl "$scratch/single.so"
 has '^0 passed, 0 failed, 1 not applicable'
 shows 0 "$all_pass" test TestLearnersCatchUp TestMembersChurn -j 1 --judge --impl "$scratch/one.so"
 

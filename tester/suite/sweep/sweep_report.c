@@ -198,5 +198,8 @@ int sweep_report(const struct options *options, const char *folder,
     if (merge->total.failed + merge->total.not_judged > 0) {
         return STATUS_FAILED;
     }
-    return merge->missing > 0 ? STATUS_INCOMPLETE : STATUS_PASSED;
+    if (merge->missing > 0) {
+        return STATUS_INCOMPLETE;
+    }
+    return merge->total.passed > 0 ? STATUS_PASSED : STATUS_NOT_APPLICABLE;
 }

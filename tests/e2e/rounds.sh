@@ -53,10 +53,14 @@ demand='{"do": "demand", "what": "progress", "after_ms": 3000}'
 
 scenario '{"do": "pass_time", "s": 3600}, '"$demand"
 COLUMNS=80 shows 0 's.json +36[0-9][0-9]s ' run s.json --seeds 1 --report hour.json
-json_has hour.json '.tests[0].runs[0] | .virtual_s > 3600 and .rpcs < 5000'
+json_has hour.json '.tests[0].runs[0] | .virtual_s > 3600 and .rpcs < 5000 and .short_outages == null'
 shows 0 '^10 passed' run s.json --seeds 10 --impl "$catches_up" --judge --report bursts.json
 has_no warning
 json_has bursts.json 'all(.tests[0].runs[]; (.steps | tonumber) < 500000 and .virtual_s > 100)'
+scenario '{"do": "disconnect", "server": 2}, {"do": "pass_time", "s": 3600, "awake": [0, 1]}'
+shows 0 'outage cut short' run s.json --seeds 1 --judge --report short.json
+json_has short.json '.tests[0].runs[0] | .short_outages.planned_s == 3600 and .virtual_s < 3600 and
+    (.virtual_s - .short_outages.played_s | . >= 0 and . < 60)'
 
 # A restart calls a planned pause off, and a pause that never comes is no pass.
 scenario '{"do": "pause_at", "server": 0, "point": "after save", "nth": 1}, '"$demand"

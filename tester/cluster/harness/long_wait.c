@@ -77,4 +77,11 @@ void pass_time(struct cluster *c, uint64_t seconds, unsigned awake)
         wait_within(BETWEEN_MS * SIM_MS, end);
     }
     c->lab->last_step = sim_now();
+
+    if (sim_now() < end) {
+        struct short_outages *sums = &c->lab->verdict->stats.short_outages;
+        sums->planned_s += seconds;
+        sums->played_s +=
+            (sim_now() - (end - seconds * SIM_SECOND)) / SIM_SECOND;
+    }
 }

@@ -98,6 +98,14 @@ static void print_figures(const struct tally *result)
         printf(number < 100 ? "%*.3g %s\n" : "%*.0f %s\n", VERDICT_WIDTH + 7,
                number, result->figures.at[i].unit);
     }
+
+    struct short_outages outages = result->short_outages;
+    if (!result->failed && outages.planned_s > 0) {
+        printf("%-*s outage cut short: seed %" PRIu64 " played %" PRIu64
+               " of %" PRIu64 " s\n",
+               VERDICT_WIDTH, "", result->short_outages_seed, outages.played_s,
+               outages.planned_s);
+    }
 }
 
 void table_run_heading(const struct table *table)

@@ -97,6 +97,12 @@ static json_t *run_row(const struct outcome *outcome)
     if (outcome->stats.storm_percent > 0) {
         put_count(row, "storm_percent", outcome->stats.storm_percent);
     }
+    if (outcome->stats.short_outages.planned_s > 0) {
+        json_t *outages = json_object();
+        put_count(outages, "planned_s", outcome->stats.short_outages.planned_s);
+        put_count(outages, "played_s", outcome->stats.short_outages.played_s);
+        json_object_set_new(row, "short_outages", outages);
+    }
     if (outcome->advice_count > 0) {
         put_count(row, "advice_count", outcome->advice_count);
     }

@@ -281,6 +281,13 @@ void results_add(struct results *results, struct tally *result,
         result->figures = verdict->figures;
         result->figures_seed = outcome->seed;
     }
+    if (verdict->kind == VERDICT_PASS &&
+        verdict->stats.short_outages.planned_s > 0 &&
+        (result->short_outages.planned_s == 0 ||
+         outcome->seed < result->short_outages_seed)) {
+        result->short_outages = verdict->stats.short_outages;
+        result->short_outages_seed = outcome->seed;
+    }
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);
     } else if (!verdict_passed(verdict->kind)) {

@@ -67,6 +67,8 @@ struct tally {
     struct outcome *detailed; /* the lowest failing seed so far; NULL: none */
     struct run_figures figures; /* of the lowest passing seed that has any */
     uint64_t figures_seed;
+    struct short_outages short_outages; /* likewise */
+    uint64_t short_outages_seed;
     struct {
         uint64_t reached[64]; /* by the bit of the situation */
         uint64_t branches;

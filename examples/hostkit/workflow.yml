@@ -24,8 +24,8 @@ jobs:
         with:
           repository: ${{ env.RAFTLAB_REPOSITORY }}
           ref: ${{ env.RAFTLAB_REF }}
-          path: .raftlab
-      - run: make -C .raftlab -j4 install PREFIX="$HOME/.local"
+          path: .raftlab-source
+      - run: make -C .raftlab-source -j4 install PREFIX="$HOME/.local"
       - run: make -C "$FOLDER" hunt RAFTLAB="$HOME/.local/bin/raftlab"
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}

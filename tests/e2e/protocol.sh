@@ -31,6 +31,15 @@ expect 0 '^3 passed, 0 failed' make test SEEDS=20
 has_no 'course|rubric|grade|student|warning'
 junit 3 0 0
 
+# ---- A colleague's clone ----
+
+git init -q . && git add . && git checkout-index -a --prefix="$scratch/clone/"
+expect 1 '^0$' grep -c . <(grep -rlF -e "${lab%/build/*}" -e "$scratch" ../clone)
+mv ../clone/election.c '../clone/election - new (1).c'
+PATH=${lab%/*}:$PATH holds 'it finds raftlab on the PATH, and takes any name' make -C ../clone
+holds 'and remembers where that is' make -C ../clone
+expect 2 'SOURCES names no file.*: -$' make SOURCES='- election.c'
+
 # ---- From a bug to a regression test ----
 
 expect 2 '^finding 1: one leader per term' make hunt BUG=1 HUNT='--seeds 20 --shrink-seconds 600'

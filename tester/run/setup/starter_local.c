@@ -1,5 +1,6 @@
 /* starter_local.c - the part of a learner's folder that belongs to a machine.
- * Layer: tester/run/setup. See starter.h. course/handout/lab.mk reads it. */
+ * Layer: tester/run/setup. See starter.h. course/handout/lab.mk and
+ * course/find_raftlab.mk read it. */
 #include "tester/run/setup/starter.h"
 
 #include <errno.h>
@@ -13,6 +14,8 @@
 #include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
+
+#define HOST_HEADER "hostkit/hostkit.h"
 
 /* Frees both paths. A link would let an editor change raftlab's own file. */
 static bool copy(char *from, const char *local, char *name)
@@ -90,6 +93,8 @@ bool starter_connect(const char *top)
     for (const char *const *header = lab_headers; ok && *header; header++) {
         ok = copy(text_of("%s/%s", root, *header), local, lab_xstrdup(*header));
     }
+    ok = ok && copy(text_of("%s/" HOST_HEADER, root), local,
+                    lab_xstrdup(HOST_HEADER));
     for (size_t i = 0; ok && shipped_lab_at(i); i++) {
         const json_t *lab = shipped_lab_at(i);
         ok = copy_of_lab(root, local, lab);

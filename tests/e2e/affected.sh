@@ -36,7 +36,13 @@ mapfile -t solutions < <(chosen correct | cut -d' ' -f1)
 if [ ${#solutions[@]} != 0 ] && holds 'the correct solutions are built' make -s "${solutions[@]}"; then
     seed=0
     while read -r -a words; do
-        shows 0 ' passed, 0 failed' test --policy mixed --seed $((++seed)) --impl "${words[@]}"
+        "$lab" test --policy mixed --seed $((++seed)) --impl "${words[@]}" >"$out" 2>&1 </dev/null
+        status=$?
+        if [ $status = 3 ]; then
+            skip "the tests of ${words[0]}" 'none of those that have changed applies to it'
+        else
+            fact "${words[*]} pass" $status
+        fi
     done < <(chosen correct)
     counted 'correct solutions' $seed ${#solutions[@]}
 fi

@@ -154,7 +154,7 @@ class Run(NamedTuple):
         return [run for run in self.runs() if run["verdict"] not in NO_FAILURE]
 
     def finished(self) -> "Run":
-        if self.status not in (0, 1):
+        if self.status not in (0, 1, 3):  # 3: no run applied
             raise Refusal(f"the tests ended with status {self.status}: {self.output.strip()}")
         return self
 

@@ -2,29 +2,13 @@
  * Layer: raftapi; includes base and sim. For harnesses and services.
  *
  * It declares what apply.c, log.c, state.c and watched.c define: their other
- * half is in raftapi.h and log.h, which a student reads. */
+ * half is in raftapi.h and log.h, which a student reads, and in channel.h. */
 #ifndef RAFTAPI_SERVICE_H
 #define RAFTAPI_SERVICE_H
 
-#include "raftapi/raftapi.h"
-#include "sim/sim.h"
+#include "raftapi/channel.h"
 
 /* ---- apply.c: apply channels ---------------------------------------------*/
-
-/* Create an unbuffered channel, in the framework's heap. server: the index of
- * the server that puts, for reports. */
-struct apply_channel *apply_channel_new(int server);
-
-/* Let every put and take return false, those that wait and all later ones. */
-void apply_channel_close(struct apply_channel *ch);
-
-/* Let a take wait this much virtual time before it accepts a message; at first
- * 0. A take that is waiting begins again with the new value. */
-void apply_channel_delay(struct apply_channel *ch, sim_ns delay);
-
-/* Free a channel that nobody uses any more: its server has crashed or ended,
- * and its taker has seen false. */
-void apply_channel_free(struct apply_channel *ch);
 
 /* What happens to a message. */
 enum apply_what {

@@ -52,7 +52,8 @@ static void delay_clock(struct cluster *c, int leader)
 
 static uint64_t saved_bytes(const struct cluster *c, int server)
 {
-    return persister_borrow_state(lab_server(c->lab, server)->persister).size;
+    return persister_borrow_state(lab_server(c->lab, server)->wired.persister)
+        .size;
 }
 
 READS_TEST(TestReadsNoSave, "X13: a leader answers reads without using its log",

@@ -262,7 +262,7 @@ static void note_burst(struct drawing *d, const struct scenario_step *step)
 
 static void observe_server(struct drawing *d, int server)
 {
-    struct persister *persister = d->c->lab->servers[server].persister;
+    struct persister *persister = d->c->lab->servers[server].wired.persister;
     struct raft_state state = results_of(d, server).state;
     uint64_t saves = persister_saves(persister);
     d->saved_bytes +=

@@ -65,7 +65,7 @@ void set_long_stalls(struct cluster *c, bool yes)
 void set_disk(struct cluster *c, int server, uint64_t ms)
 {
     tell_step("set_disk", server, ARGS(NUMBER("ms", ms)));
-    persister_slow(lab_server(c->lab, server)->persister, ms * SIM_MS);
+    persister_slow(lab_server(c->lab, server)->wired.persister, ms * SIM_MS);
 }
 
 bool allows_writes(const struct cluster *c, enum disk_state state)
@@ -80,7 +80,7 @@ void set_writes(struct cluster *c, int server, enum disk_state state)
     static const char *const steps[DISK_STATES] = {"open_disk",  "hold_disk",
                                                    "fail_disk",  "stall_disk",
                                                    "flaky_disk", "labour_disk"};
-    struct persister *persister = lab_server(c->lab, server)->persister;
+    struct persister *persister = lab_server(c->lab, server)->wired.persister;
     if (allows_writes(c, state) && state != persister_disk(persister)) {
         tell_step(steps[state], server, NO_ARGS);
         persister_set_disk(persister, state);
@@ -91,7 +91,7 @@ bool is_any_disk_faulty(const struct cluster *c)
 {
     bool any = false;
     for (int i = 0; i < c->lab->count; i++) {
-        any |= persister_disk(c->lab->servers[i].persister) != DISK_OPEN;
+        any |= persister_disk(c->lab->servers[i].wired.persister) != DISK_OPEN;
     }
     return any;
 }
@@ -107,8 +107,8 @@ void delay_applier(struct cluster *c, int server, uint64_t ms)
     struct server *slow = lab_server(c->lab, server);
     tell_step("delay_applier", server, ARGS(NUMBER("ms", ms)));
     slow->apply_delay = ms * SIM_MS;
-    if (slow->apply) {
-        apply_channel_delay(slow->apply, slow->apply_delay);
+    if (slow->wired.apply) {
+        apply_channel_delay(slow->wired.apply, slow->apply_delay);
     }
 }
 
@@ -223,8 +223,8 @@ void control_release(struct lab *lab)
             sim_node_set_clock(lab->servers[i].node, 1, 1);
         }
         sim_node_release(lab->servers[i].node);
-        if (persister_disk(lab->servers[i].persister) != DISK_OPEN) {
-            persister_set_disk(lab->servers[i].persister, DISK_OPEN);
+        if (persister_disk(lab->servers[i].wired.persister) != DISK_OPEN) {
+            persister_set_disk(lab->servers[i].wired.persister, DISK_OPEN);
         }
         if (sim_node_paused(lab->servers[i].node)) {
             sim_node_resume(lab->servers[i].node);

@@ -27,7 +27,7 @@ static void look_at(struct lab *lab, int server)
     uint8_t command[COMMAND_BYTES];
     command_pack_plain(last_value(lab), command);
     lab->durable.holders &= ~(1U << server);
-    if (persister_contains(lab->servers[server].persister,
+    if (persister_contains(lab->servers[server].wired.persister,
                            bytes_of(command, sizeof(command)))) {
         lab->durable.holders |= 1U << server;
     }

@@ -30,9 +30,9 @@ static struct effort effort_of(const struct lab *lab)
         .stepping_ns = verdict->run.steps * STEP_NS,
     };
     for (int i = 0; lab->servers && i < lab->count; i++) {
-        if (lab->servers[i].persister) {
+        if (lab->servers[i].wired.persister) {
             effort.saved_bytes +=
-                persister_whole_bytes(lab->servers[i].persister);
+                persister_whole_bytes(lab->servers[i].wired.persister);
         }
     }
     effort.saving_ns = effort.saved_bytes * SAVED_BYTE_NS;

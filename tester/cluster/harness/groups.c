@@ -96,7 +96,7 @@ int group_gid(const struct cluster *c, int group)
 
 const char *server_name(const struct cluster *c, int server)
 {
-    return lab_server(c->lab, server)->name;
+    return lab_server(c->lab, server)->wired.name;
 }
 
 int group_of_gid(const struct cluster *c, int gid)

@@ -26,14 +26,14 @@ static void isolate(struct lab *lab)
         if (!server_runs(server)) {
             continue;
         }
-        apply_channel_close(server->apply);
-        persister_close(server->persister);
-        labrpc_delete_server(lab->net, server->name);
-        labrpc_server_free(server->rpc);
-        server->rpc = NULL;
+        apply_channel_close(server->wired.apply);
+        persister_close(server->wired.persister);
+        labrpc_delete_server(lab->net, server->wired.name);
+        labrpc_server_free(server->wired.rpc);
+        server->wired.rpc = NULL;
         server->connected = false;
         for (int k = 0; k < lab->count; k++) {
-            labrpc_enable(lab->net, server->peer_names[k], false);
+            lab_peer_reach(&server->wired, k, false);
         }
     }
 }

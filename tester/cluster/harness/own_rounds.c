@@ -63,8 +63,9 @@ static void plan_stop(struct round *r, int server, int nth_most)
         round_is_paused(r, server)) {
         return;
     }
-    bool saves = chosen.limits.crashes_again ||
-                 persister_saves(lab_server(r->c->lab, server)->persister) > 0;
+    bool saves =
+        chosen.limits.crashes_again ||
+        persister_saves(lab_server(r->c->lab, server)->wired.persister) > 0;
     uint64_t row = lab_random(r->c, saves ? 5 : 3);
     if ((dense.forgetful & SERVER(server)) && !chance_one_in(r->c, 4)) {
         row = 0;

@@ -15,7 +15,7 @@ static size_t largest(const struct cluster *c,
     for (int i = 0; i < c->lab->count; i++) {
         const struct server *server = &c->lab->servers[i];
         bool counts = server->group->role == c->lab->test->service;
-        size_t one = counts ? bytes(server->persister) : 0;
+        size_t one = counts ? bytes(server->wired.persister) : 0;
         most = one > most ? one : most;
     }
     return most;
@@ -36,7 +36,8 @@ static bool has_snapshot(struct cluster *c, int server)
     if (server == ANY_SAVER) {
         return snapshot_bytes(c) > 0;
     }
-    return persister_snapshot_bytes(lab_server(c->lab, server)->persister) > 0;
+    return persister_snapshot_bytes(
+               lab_server(c->lab, server)->wired.persister) > 0;
 }
 
 void cluster_check_snapshot_saved(struct cluster *c, int server)
@@ -65,7 +66,7 @@ size_t group_snapshot_bytes(const struct cluster *c, int group)
     size_t most = 0;
     for (int i = 0; i < group_size(c, group); i++) {
         struct server *server = lab_server(c->lab, group_server(c, group, i));
-        size_t one = persister_snapshot_bytes(server->persister);
+        size_t one = persister_snapshot_bytes(server->wired.persister);
         most = one > most ? one : most;
     }
     return most;
@@ -76,8 +77,8 @@ size_t group_saved_bytes(const struct cluster *c, int group)
     size_t sum = 0;
     for (int i = 0; i < group_size(c, group); i++) {
         struct server *server = lab_server(c->lab, group_server(c, group, i));
-        sum += persister_state_bytes(server->persister) +
-               persister_snapshot_bytes(server->persister);
+        sum += persister_state_bytes(server->wired.persister) +
+               persister_snapshot_bytes(server->wired.persister);
     }
     return sum;
 }
@@ -86,7 +87,7 @@ int snapshot_with(const struct cluster *c, int group, struct bytes part)
 {
     for (int i = 0; i < group_size(c, group); i++) {
         struct server *server = lab_server(c->lab, group_server(c, group, i));
-        struct bytes snapshot = persister_snapshot(server->persister);
+        struct bytes snapshot = persister_snapshot(server->wired.persister);
         bool found = snapshot.size >= part.size &&
                      memmem(snapshot.data, snapshot.size, part.data, part.size);
         bytes_free(&snapshot);

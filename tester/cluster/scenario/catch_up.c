@@ -119,7 +119,7 @@ static uint64_t time_limit_ms(const struct cluster *c)
 {
     uint64_t entries = oracle_highest(c->lab->oracle), bytes = 0;
     for (int i = 0; i < server_count(c); i++) {
-        struct persister *persister = c->lab->servers[i].persister;
+        struct persister *persister = c->lab->servers[i].wired.persister;
         entries = larger(entries, oracle_results(c->lab->oracle, i).took);
         bytes = larger(bytes, persister_state_bytes(persister) +
                                   persister_snapshot_bytes(persister));

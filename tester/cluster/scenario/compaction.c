@@ -13,7 +13,7 @@ enum { COMPACTION_MS = 10100 }; /* R22, with a margin for slow tickers */
 uint64_t saved_snapshot_index(const struct cluster *c, int server)
 {
     return oracle_snapshot_index(
-        persister_borrow_snapshot(c->lab->servers[server].persister));
+        persister_borrow_snapshot(c->lab->servers[server].wired.persister));
 }
 
 bool is_snapshot_pending(const struct cluster *c, int server)

@@ -156,8 +156,8 @@ static void add_content(struct shape *shape, struct bytes content, char *text)
 
 void shape_add_saved(struct shape *shape, const struct server *server)
 {
-    struct bytes state = persister_state(server->persister);
-    struct bytes snapshot = persister_snapshot(server->persister);
+    struct bytes state = persister_state(server->wired.persister);
+    struct bytes snapshot = persister_snapshot(server->wired.persister);
     add_content(shape, state, saved_text(server, state));
     shape_add(shape, sim_digest(snapshot));
     bytes_free(&state);

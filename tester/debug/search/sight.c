@@ -60,7 +60,7 @@ struct sight sight_of(struct cluster *c, const struct path *path)
         shape_add_saved(&shapes[i], &c->lab->servers[i]);
         shape_add(&shapes[i], (uint64_t)path->snapshot[i]); /* may be unsaved */
         if (c->lab->queues_writes) {
-            const struct persister *ps = c->lab->servers[i].persister;
+            const struct persister *ps = c->lab->servers[i].wired.persister;
             shape_add(&shapes[i], persister_disk(ps));
             shape_add(&shapes[i], persister_open_digest(ps));
         }

@@ -253,7 +253,7 @@ static struct occasion occasion_of(const struct thread *thread)
                                  is_first ? thread->creator : 0,
                                  is_first ? thread->spawn : 0, false};
     }
-    struct bytes saved = persister_borrow_snapshot(server->persister);
+    struct bytes saved = persister_borrow_snapshot(server->wired.persister);
     return (struct occasion){.kind = TURN_MAKE,
                              .origin = *origin_of(thread, 0, 0, saved),
                              .has_value = has_value(saved)};

@@ -247,7 +247,7 @@ static void boots(const struct server *server)
     struct member *member = &seen.members[server->index];
     member->booted = seen.now;
     member->highest = member->lower = (struct saying){0, 0};
-    gets_bytes(server->index, persister_borrow_state(server->persister));
+    gets_bytes(server->index, persister_borrow_state(server->wired.persister));
 }
 
 static void called(const struct lab *lab, int server,

@@ -36,7 +36,7 @@ static void play_service(struct server *server, enum door_act act)
     switch (act) {
     case DOOR_TAKE:
         require(server->group->role != 0);
-        apply_take(server->apply, &msg);
+        apply_take(server->wired.apply, &msg);
         bytes = msg.bytes;
         break;
     case DOOR_RAFT_MAKE:
@@ -65,25 +65,27 @@ static void play_server(struct server *server, enum door_act act)
     require(server != NULL);
     switch (act) {
     case DOOR_SAVE:
-        persister_save(server->persister, none, none);
+        persister_save(server->wired.persister, none, none);
         break;
     case DOOR_SAVE_STATE:
-        persister_save_state(server->persister, none);
+        persister_save_state(server->wired.persister, none);
         break;
     case DOOR_SAVE_END:
-        persister_save_end(server->persister, 0, none);
+        persister_save_end(server->wired.persister, 0, none);
         break;
     case DOOR_BEGIN_WRITE:
-        persister_begin(server->persister, (struct persister_write){.tag = 0});
+        persister_begin(server->wired.persister,
+                        (struct persister_write){.tag = 0});
         break;
     case DOOR_NEXT_WRITE:
-        persister_next(server->persister, &(struct persister_done){.tag = 0});
+        persister_next(server->wired.persister,
+                       &(struct persister_done){.tag = 0});
         break;
     case DOOR_CLEAR_ERROR:
-        persister_clear_error(server->persister);
+        persister_clear_error(server->wired.persister);
         break;
     case DOOR_PUT:
-        apply_put(server->apply, (struct apply_msg){.bytes = none});
+        apply_put(server->wired.apply, (struct apply_msg){.bytes = none});
         break;
     default:
         play_service(server, act);

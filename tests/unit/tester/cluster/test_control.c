@@ -236,7 +236,7 @@ static void lead_and_rest(struct cluster *c)
 
 static size_t saved_bytes(const struct cluster *c, int server)
 {
-    return persister_state_bytes(c->lab->servers[server].persister);
+    return persister_state_bytes(c->lab->servers[server].wired.persister);
 }
 
 /* A crash of the leader around the save of a new entry. */
@@ -368,14 +368,14 @@ static void counts_points(struct cluster *c)
     uint64_t saves[3], calls = labrpc_total_count(c->lab->net);
     for (int i = 0; i < 3; i++) {
         crash_at(c, i, SIM_BEFORE_SAVE, 0);
-        saves[i] = persister_saves(c->lab->servers[i].persister);
+        saves[i] = persister_saves(c->lab->servers[i].wired.persister);
     }
     for (uint64_t value = 2; value < 20; value++) {
         agree(c, value, ALL_SERVERS, RETRY);
     }
     uint64_t sent = 0, replies = 0, received = rpc_count(c);
     for (int i = 0; i < 3; i++) {
-        uint64_t now = persister_saves(c->lab->servers[i].persister);
+        uint64_t now = persister_saves(c->lab->servers[i].wired.persister);
         uint64_t passed = points_passed(c, i, SIM_AFTER_SAVE);
         REQUIRE(c, passed == now - saves[i] && passed >= 18, "t", "saves");
         sent += points_passed(c, i, SIM_AFTER_SEND);

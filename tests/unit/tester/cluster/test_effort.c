@@ -18,22 +18,22 @@ static const char *text_of(int saved_gb, struct lab_stats stats, uint64_t steps)
     static char text[256];
     static uint8_t piece[PIECE];
     static struct verdict verdict;
-    struct server server = {.persister = persister_new()};
+    struct server server = {.wired.persister = persister_new()};
     struct lab lab = {.verdict = &verdict, .count = 1, .servers = &server};
     struct rlimit limit = {LIMIT_S, LIMIT_S};
     ck_assert_int_eq(setrlimit(RLIMIT_CPU, &limit), 0);
     verdict.stats = stats;
     verdict.run.steps = steps;
     for (int i = 0; i < saved_gb << 10; i++) {
-        persister_save_state(server.persister, bytes_of(piece, PIECE));
+        persister_save_state(server.wired.persister, bytes_of(piece, PIECE));
     }
     /* The next life's copy counts on. */
-    struct persister *former = server.persister;
-    server.persister = persister_copy(former);
+    struct persister *former = server.wired.persister;
+    server.wired.persister = persister_copy(former);
     persister_free(former);
     strcpy(text, "stopped");
     effort_add(&lab, text, sizeof(text));
-    persister_free(server.persister);
+    persister_free(server.wired.persister);
     return text;
 }
 

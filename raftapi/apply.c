@@ -45,8 +45,12 @@ struct apply_channel *apply_channel_new(int server)
 
 void apply_channel_free(struct apply_channel *ch)
 {
-    LAB_ASSERT(!ch->offers);
-    LAB_ASSERT(sim_queue_empty(&ch->taker));
+    if (sim_active() && (ch->offers || !sim_queue_empty(&ch->taker))) {
+        sim_fail(SIM_MISUSE,
+                 "the apply channel of server %d is freed while a thread waits "
+                 "on it; close it, and let that thread return first",
+                 ch->server);
+    }
     free(ch);
 }
 
@@ -106,6 +110,7 @@ static bool offer_and_wait(struct apply_channel *ch, struct apply_msg msg)
 
 bool apply_put(struct apply_channel *ch, struct apply_msg msg)
 {
+    sim_require_run(__func__);
     sim_check_passed("apply_put: the bytes of the message", msg.bytes);
     sim_pass_gap();
     door_act(DOOR_PUT);
@@ -166,6 +171,7 @@ static void await_offer(struct apply_channel *ch)
 
 bool apply_take(struct apply_channel *ch, struct apply_msg *msg)
 {
+    sim_require_run(__func__);
     door_act(DOOR_TAKE);
     sim_enter(&ch->mutex);
     await_offer(ch);

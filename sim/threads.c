@@ -113,6 +113,17 @@ static void give_stack_back(const struct thread *thread)
     }
 }
 
+void threads_drop_belongings(void)
+{
+    LAB_ASSERT(!sched.active);
+    for (uint32_t i = 1; i < threads.count; i++) {
+        struct thread *thread = threads.at[i];
+        if (thread->state != THREAD_FREE && thread->on_kill) {
+            thread->on_kill(thread->on_kill_argument);
+        }
+    }
+}
+
 void threads_clear(void)
 {
     LAB_ASSERT(!sched.active);

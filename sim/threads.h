@@ -63,4 +63,8 @@ struct thread *threads_busiest(void);
 /* Free all records, between runs. */
 void threads_clear(void);
 
+/* Before that: call the function of sim_on_kill() for each thread that the run
+ * has abandoned. */
+void threads_drop_belongings(void);
+
 #endif

@@ -216,8 +216,10 @@ static __attribute__((noinline)) void check_more(const char *record,
         foreign.data = data;
         foreign.bytes = count * size;
     }
+    /* Only in a server's heap is a short block followed by our own guard. */
+    bool has_two_words = heap_owns(data) || count * size >= sizeof(uint64_t);
     if (!is_held(data, count, size) ||
-        second_word(data) == heap_region.pattern >> 32) {
+        (has_two_words && second_word(data) == heap_region.pattern >> 32)) {
         refuse(record, field, data, count, size);
     }
 }

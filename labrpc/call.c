@@ -45,6 +45,7 @@ void network_destroy(void *network)
     LAB_ASSERT(!net->serving && !net->travelling);
     network_free_names(net);
     free(net->allowed);
+    free(net->faults);
     free(net->flows);
     free(net->links);
     while (net->spare) {

@@ -82,7 +82,9 @@ static void restore(void *self, struct bytes packed)
     struct kv_state state = {0};
 
     enum lab_err err = UNPACK(kv_state, packed, &state);
-    LAB_ASSERT(err == LAB_OK);
+    if (err != LAB_OK) {
+        LAB_BUG("the saved snapshot is unreadable: %s", lab_err_text(err));
+    }
     release(kv);
     store_load(&kv->store, state.items, state.items_count);
     sessions_load(&kv->sessions, state.sessions, state.sessions_count);

@@ -82,7 +82,9 @@ void restore(struct raft *rf)
     rf->voted_for = NOBODY;
     if (state.size > 0) {
         enum lab_err err = UNPACK(saved, state, &saved);
-        LAB_ASSERT(err == LAB_OK);
+        if (err != LAB_OK) {
+            LAB_BUG("the saved state is unreadable: %s", lab_err_text(err));
+        }
         rf->current_term = saved.current_term;
         rf->voted_for = saved.voted_for;
     }

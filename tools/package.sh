@@ -65,8 +65,8 @@ Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Depends: ${libraries#*=}, libarchive13t64 | libarchive13, gcc, libc6-dev, make$staff
-Recommends: bubblewrap, g++, gdb, redis-tools
-Suggests: python3, pkg-config, libjansson-dev, libprotobuf-c-dev, libseccomp-dev
+Recommends: bubblewrap, g++, gdb, redis-tools, pkgconf, libjansson-dev, libseccomp-dev
+Suggests: python3, libprotobuf-c-dev, check
 Conflicts: $other
 Replaces: $other
 Section: education

@@ -39,6 +39,7 @@ TAB_WEIGHTS = {"Learn": (3, 1), "Teach": (2, 2), "Find bugs": (2, 2), "Embed": (
 CONTENTS = Path("docs/README.md")
 PATH_WEIGHT, REFERENCE_WEIGHT, OTHER_WEIGHT = 5, 1, 0.3
 LIBRARY_HEADERS = ("hostkit/hostkit.h", "raftcore/raftcore.h", "hosts/node.h", "traft/traft.h",
+                   "embed/cluster.h", "raftapi/peer.h", "raftapi/channel.h",
                    "lincheck/lincheck.h", "labrpc/network.h", "persister/store.h", "sim/sim.h")
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: embed raftapi/peer.* raftapi/channel.h labrpc/faults.c examples/embed tools/mk/library.mk
-# covers: tests/programs/cluster_cases.c
+# covers: tests/programs/cluster_cases.c docs/embed.md
 # needs: lib build/demo/partition
 # thorough-needs: deps-valgrind
 #
@@ -30,6 +30,11 @@ holds 'a seed repeats the run' cmp "$scratch/first" <(build/demo/partition 3)
 expect 1 differ cmp "$scratch/first" <(build/demo/partition 4)
 expect 2 '^usage' build/demo/partition x
 holds 'it has at most 80 lines' test "$(wc -l <examples/embed/partition.c)" -le 80
+
+fence=$'\x60\x60\x60'
+sed -n "/^${fence}c\$/,/^$fence\$/{/^$fence\$/q; /^$fence/!p}" docs/embed.md >"$scratch/page.c"
+link_program "$scratch/page" "$scratch/page.c"
+expect 0 '^seed 1 passed' "$scratch/page"
 
 # ---- Correct programs, and mistakes ----
 

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tester/grade/remarks.h"
 #include "tester/run/cage/sources.h"
 #include "tester/util/files.h"
 #include "tester/util/program_path.h"
@@ -51,9 +52,10 @@ bool earlier_keep_corrections(const char *out, struct bytes next)
         }
         ok = file_write(out, path + strlen(out) + 1, old);
         if (ok) {
-            complain("warning: --corrections replaces all corrections of the "
-                     "last batch, which are kept in %s",
-                     path);
+            remark(REMARK_INPUT, NULL,
+                   "--corrections replaces all corrections of the "
+                   "last batch, which are kept in %s",
+                   path);
         }
     }
     bytes_free(&old);
@@ -142,8 +144,8 @@ bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash)
     bool ok = file_format(out, name, text_write_json, rubric) &&
               (access(program, X_OK) == 0 || copy_program(folder));
     if (ok && chmod(program, 0755) != 0) { /* as on a FAT drive */
-        complain("warning: cannot make %s executable: %s", program,
-                 strerror(errno));
+        remark(REMARK_INPUT, NULL, "cannot make %s executable: %s", program,
+               strerror(errno));
     }
     json_decref(rubric);
     free(name);

@@ -38,7 +38,7 @@ say 'blackboard/Lab_2_bo_b_attempt_2027-01-30-09-00-00_first.c' '#error an earli
 say 'blackboard/Lab_2_bo_b_attempt_2027-02-09-09-00-00_report.pdf' ''
 shows 2 "the time '2027-02-02 09:00:00' of bo_b must come with its zone" \
     batch blackboard --rubric rubric.json --check
-grades 0 '^bo_b,graded,9,.*,Bo Birch,bo_b,2027-02-02T14:00:00Z,,$' blackboard --zone -05:00
+grades 0 '^bo_b,graded,9,.*,Bo Birch,bo_b,2027-02-02T14:00:00Z,,,$' blackboard --zone -05:00
 
 say center.xls 'Username\tLab 2 [Total Pts: 50 Score] |77\nbo_b\t3\n'
 grades 0 '^bo_b,graded,9,' blackboard --zone -05:00 --gradebook center.xls
@@ -66,7 +66,7 @@ submission_5:
   :created_at: 2027-02-03 18:04:00.000000000 -08:00
 END
 (cd gradescope && zip -qr ../gradescope.zip .)
-grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,,$' gradescope.zip
+grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,,,$' gradescope.zip
 has 'is a download from Gradescope, with 1 submission$'
 say days.csv 'Email,Days\nZA@example.edu,1\n'
 grades 0 '^submission_5,graded,9,' gradescope --extensions days.csv
@@ -78,20 +78,20 @@ grades 0 '^submission_5,graded,9,.*neat,Zoë Ash,007,[^|]*\|submission_5,graded,
 put github/lab-2-submissions/lab-2-ada-a/raft/raft.c
 say github/lab-2-submissions/lab-2-ada-a/0-warmup/warmup.c '#error another lab'
 say roster.csv 'identifier,github_username,name\nA1,ada-a,Ada Ash\nB2,bo,Bo Birch\n'
-grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,,\|Bo Birch,missing,,10,' github --class roster.csv
+grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,,,[^|]*\|Bo Birch,missing,,10,' github --class roster.csv
 
 put canvas/LATE_anon_Xy12z_9001_raft.c
 say canvas/cedarcy_103_text.html '<p>See my repository'
 say canvas/Thumbs.db ''
 grades 2 '^anon_Xy12z,graded,10,.*\|cedarcy_103,refused,,10,.*no .c file' canvas
-has "Canvas marks 'anon_Xy12z' as late"
 has '^ignored, as no submission: Thumbs.db$'
+expect 0 '^<tr data-code=no-time><td><a href="reports/anon%5FXy12z/' cat canvas.out/index.html
 
 # The team's number is also that of a participant who is in no team.
 put 'moodle/Team A_7_assignsubmission_file_raft.c'
 say sheet.csv 'Identifier;Full name;Group;Grade;Maximum Grade\nParticipant 5;Ada Ash;Team A;;2,50
 Participant 6;Bo Birch;Team A;;2,50\nParticipant 7;Cy Cedar;Team B;1,00;2,50\n'
-grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,,\|Cy Cedar,missing,' moodle --gradebook sheet.csv
+grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,,,[^|]*\|Cy Cedar,missing,' moodle --gradebook sheet.csv
 expect 0 '^Participant 6;Bo Birch;Team A;2,5;2,50' cat moodle.out/gradebook.csv
 has '^Participant 7;Cy Cedar;Team B;1,00;2,50'
 holds 'each member gets the feedback' diff <(unzip -Z1 moodle.out/feedback.zip | grep txt) \
@@ -169,8 +169,8 @@ has_no warning
 # Both pushed hours after the commit's date, but only the team did so after the deadline.
 uploads ada-a,, 01 2027-02-01T18-00-00Z-1 ada-a di,, 01 2027-02-04T18-00-00Z-2 group-1 ed,, 01 2027-02-04T18-00-00Z-2 group-1
 grades 0 '\|ds-lab2-group-1,graded,10,' $download --submitted scores.csv
-has 'scores.csv:3: warning: ds-lab2-group-1 counts as handed in at 2027-02-01.* its tag says 2027-02-04'
 has_no 'scores.csv:[24]'
+expect 0 '^<tr data-code=doubtful-time>.*>group-1</a><td>.*2027-02-01.*2027-02-04.*scores.csv:3' cat $download.out/index.html
 
 # Canvas translates the label of the maximum, and a spreadsheet may format the ids.
 say book.csv 'Student,ID,Section,Lab 2 (8)\nMögliche Punkte,,,50\nAda,1.0,A,\n'
@@ -214,7 +214,7 @@ has '^ignored, as no submission: .hidden, times.csv$'
 export CC=none # from here on, nothing may be compiled again
 while IFS= read -r text; do
     say times.csv "$text"
-    grades 0 '^zoë,graded,9,.*,2027-02-02T14:00:00Z,,$' plain --submitted times.csv \
+    grades 0 '^zoë,graded,9,.*,2027-02-02T14:00:00Z,,,$' plain --submitted times.csv \
         --zone America/New_York --dates mdy || echo "#   $text"
 done <<'END'
 zoë,2027-02-02T09:00:00-05:00

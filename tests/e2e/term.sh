@@ -112,10 +112,10 @@ records=(--gradebook moodle.csv --submitted moodle.csv --submitted "2A=2A/grades
     --extensions extensions.csv)
 second=(batch moodle.zip 2A 2B "${terms[@]}" "${records[@]}" --out 2B)
 shows 2 '^35 graded, 0 kept from before, 2 not graded' "${second[@]}"
-has "part 2A was due earlier, but has no time of its own for 'Ray Rowan_113', so"
 has "^for the staff: Zeke Zelkova_105 has no score: 'handin.zip/a/raft.c' and"
 has "extensions.csv:5: the row for 'Pia Pine' is empty"
 has '^for the staff: Ian Ironwood_96 now passes tests that no earlier upload passed \(1\)'
+holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a><td>' 2B/index.html
 holds 'the scores for 2B' "$course" check_book moodle.csv 2B/gradebook.csv Grade 4 1
 holds 'the second deadline has seeds of its own' jq -se 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
     2A/reports/birchbo_*/report.json '2B/reports/Bo Birch_129/report.json'

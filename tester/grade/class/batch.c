@@ -8,10 +8,12 @@
 #include "tester/grade/class/feedback_zip.h"
 #include "tester/grade/class/outputs.h"
 #include "tester/grade/class/regrade.h"
+#include "tester/grade/class/review.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/class/workforce.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/grading.h"
+#include "tester/grade/remarks.h"
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
 #include "tester/run/intake/packing.h"
@@ -67,7 +69,9 @@ static void print_progress(const struct batch *batch, const char *name,
                  left_s < 90 ? "s" : "min");
     }
     printf("%4zu/%zu  %13s  %-16s  %s%s\n", batch->ended, count, score,
-           member_text(summary, "status"), name, left);
+           summary ? member_text(summary, "status")
+                   : grade_status_word(GRADE_NOT_GRADED),
+           name, left);
 }
 
 static void on_ended(void *context, size_t number, const json_t *summary)
@@ -75,10 +79,6 @@ static void on_ended(void *context, size_t number, const json_t *summary)
     struct batch *batch = context;
     const char *name = batch->records->roster.students[number]->name;
     batch->ended++;
-    if (!summary) {
-        complain("%s was not graded; %s/reports/%s/log.txt says why", name,
-                 batch->out, name);
-    }
     if (!json_object_get(summary, "score")) {
         batch->not_graded++;
     } else {
@@ -89,7 +89,7 @@ static void on_ended(void *context, size_t number, const json_t *summary)
     if (json_object_get(summary, "again")) {
         printf("%s is graded again: %s\n", name, member_text(summary, "again"));
     }
-    if (member_is(summary, "work", "graded")) {
+    if (!summary || member_is(summary, "work", "graded")) {
         print_progress(batch, name, summary);
     }
     fflush(stdout);
@@ -105,8 +105,9 @@ static bool set_aside_strangers(const struct batch *batch)
         if (ok && name[0] != '.' &&
             !roster_find(&batch->records->roster, name)) {
             ok = earlier_set_aside(batch->out, name);
-            printf("%s is no longer among the submissions; its report is in "
-                   "%s/removed\n",
+            remark(REMARK_REMOVED, NULL,
+                   "%s is no longer among the submissions; its report is in "
+                   "%s/removed",
                    name, batch->out);
         }
     }
@@ -115,15 +116,6 @@ static bool set_aside_strangers(const struct batch *batch)
 }
 
 /* ---- The class ----------------------------------------------------------*/
-
-static void add_to_list(json_t *row, const char *member, const char *text)
-{
-    const char *before = member_text(row, member);
-    char *all = text_of("%s%s%s", before,
-                        before[0] && text[0] ? SUMMARY_SEPARATOR : "", text);
-    member_set_text(row, member, all);
-    free(all);
-}
 
 /* For somebody who handed in nothing, or whose score differs from the team's.
  */
@@ -141,6 +133,7 @@ static json_t *own_row(const struct person *person, json_t *of_team,
     member_set_text(row, "submission",
                     of_team ? person->student->name : person->name);
     json_object_set(row, "submitted", json_object_get(report, "submitted"));
+    json_object_set_new(row, "is_member", json_boolean(of_team));
     json_object_set(row, "team_score", json_object_get(of_team, "score"));
     json_decref(report);
     return row;
@@ -196,7 +189,8 @@ static void compare_own_score(struct batch *batch, const struct person *person,
         (!is || json_number_value(was) != json_number_value(is))) {
         char *now =
             is ? text_of("%.9g", json_number_value(is)) : lab_xstrdup("none");
-        printf("the score of %s has changed from %.9g to %s%s\n",
+        remark(REMARK_CHANGED, NULL,
+               "the score of %s has changed from %.9g to %s%s",
                person->name[0] ? person->name : person->id,
                json_number_value(was), now,
                is_corrected ? "" : "; their own correction is gone");
@@ -237,8 +231,8 @@ static void add_people(struct batch *batch, json_t *rows)
         }
         compare_own_score(batch, person, row);
         if (!person->is_team) {
-            add_to_list(row, "name", person->name);
-            add_to_list(row, "id", person->id);
+            summary_add_item(row, "name", person->name);
+            summary_add_item(row, "id", person->id);
         }
         if (person->book_row != 0 && !is_excused &&
             json_object_get(row, "score")) {
@@ -250,18 +244,6 @@ static void add_people(struct batch *batch, json_t *rows)
     json_decref(by_name);
 }
 
-char *batch_missing(const struct roster *roster)
-{
-    char *names = NULL;
-    for (size_t i = 0; i < roster->people_count; i++) {
-        if (!roster->people[i]->student) {
-            text_add(&names, "%s%s", names ? "; " : "",
-                     roster->people[i]->name);
-        }
-    }
-    return names;
-}
-
 static void print_changes(const struct batch *batch, const json_t *rows)
 {
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -271,166 +253,15 @@ static void print_changes(const struct batch *batch, const json_t *rows)
             (!is || member_number(row, "before") != json_number_value(is))) {
             char *now = is ? text_of("%.9g", json_number_value(is))
                            : lab_xstrdup("none");
-            printf(
+            remark(
+                REMARK_CHANGED, member_text(row, "submission"),
                 "the score of %s has changed from %.9g to %s; the old report "
-                "is in %s/earlier\n",
+                "is in %s/earlier",
                 member_text(row, "submission"), member_number(row, "before"),
                 now, batch->out);
             free(now);
         }
     }
-}
-
-static void print_for_staff(const json_t *row, double max_score)
-{
-    const char *name = member_text(row, "submission");
-    double score = member_number(row, "score");
-    if (grade_status_of(row) == GRADE_REFUSED &&
-        !json_object_get(row, "score")) {
-        printf("for the staff: %s has no score: %s\n", name,
-               member_text(row, "note"));
-    } else if (grade_status_of(row) == GRADE_DOES_NOT_COMPILE ||
-               grade_status_of(row) == GRADE_DOES_NOT_LOAD) {
-        printf("for the staff: %s %s: %s\n", name, member_text(row, "status"),
-               member_text(row, "note"));
-    } else if (member_flag(row, "for_staff")) {
-        printf("for the staff: %s: %s\n", name, member_text(row, "note"));
-    } else if (json_object_get(row, "alternative") && score < max_score) {
-        printf(
-            "for the staff: %s lost points, and may have meant %s, which was "
-            "left out\n",
-            name, member_text(row, "alternative"));
-    } else if (score > max_score) {
-        printf("for the staff: corrections give %s %.9g of %.9g points\n", name,
-               score, max_score);
-    }
-    if (json_object_get(row, "missing_lab") && score < max_score &&
-        !member_flag(row, "for_staff") &&
-        grade_status_of(row) != GRADE_REFUSED) {
-        const char *other = member_text(row, "other_lab");
-        printf(
-            "for the staff: no file of the lab %s was found in %s, which may "
-            "be meant for %s%s\n",
-            member_text(row, "missing_lab"), name,
-            other[0] ? "the lab " : "another lab", other);
-    }
-}
-
-/* Feedback goes to the whole team, so it omits a member's own correction. */
-static void print_member(const json_t *row)
-{
-    double score = member_number(row, "score");
-    if (json_object_get(row, "team_score") &&
-        member_number(row, "team_score") != score) {
-        printf("for the staff: tell %s why their score is %.9g; the feedback "
-               "of %s says %.9g\n",
-               member_text(row, "name"), score, member_text(row, "submission"),
-               member_number(row, "team_score"));
-    }
-}
-
-static bool any_awaits(const json_t *rows, enum acceptance what)
-{
-    bool found = false;
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        found |= standing_is_awaited(json_array_get(rows, i), what);
-    }
-    return found;
-}
-
-/* Name only the words that would settle some grade of this batch. */
-static void print_how_to_accept(const json_t *rows)
-{
-    char *words = NULL;
-    for (enum acceptance what = 0; acceptance_words[what]; what++) {
-        if (any_awaits(rows, what)) {
-            text_add(&words, "%s\"%s\"", words ? " or " : "",
-                     acceptance_words[what]);
-        }
-    }
-    if (words) {
-        printf("to accept a provisional grade, add a row to your --corrections "
-               "with %s in the column \"accept\", and a \"reason\" "
-               "(docs/deadlines.md)%s\n",
-               words,
-               any_awaits(rows, ACCEPT_BUDGET)
-                   ? "; to run what was left out, raise \"budget_s\""
-                   : "");
-    }
-    free(words);
-}
-
-/* A faulty test usually affects the whole class, so each is named once. */
-static void print_test_faults(const json_t *rows)
-{
-    json_t *named = json_object();
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *fault, *row = json_array_get(rows, i);
-        for (size_t k = 0; (fault = member_at(row, "test_faults", k)); k++) {
-            const char *test = member_text(fault, "test");
-            const char *what = member_text(fault, "what");
-            if (!json_object_get(named, test) &&
-                standing_is_awaited(row, ACCEPT_TEST_FAULT)) {
-                json_object_set_new(named, test, json_true());
-                printf("for the staff: correct %s and grade again: %.*s\n",
-                       test, (int)strcspn(what, "\n"), what);
-            }
-        }
-    }
-    json_decref(named);
-}
-
-/* What staff should see before they publish the grades. */
-static void print_remarks(const struct batch *batch, const json_t *rows)
-{
-    const struct gradebook *book = &batch->records->book;
-    double max_score = member_number(batch->class, "max_score");
-    char *missing = batch_missing(&batch->records->roster);
-    size_t borrowed = 0;
-    print_changes(batch, rows);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-        borrowed += member_is(row, "raft_below", "reference");
-        print_for_staff(row, max_score);
-        print_member(row);
-        if (json_object_get(row, "passed_later")) {
-            printf("for the staff: %s now passes tests that no earlier upload "
-                   "passed (%.0f), so they count as handed in with the rest\n",
-                   member_text(row, "submission"),
-                   member_number(row, "passed_later"));
-        }
-    }
-    print_test_faults(rows);
-    print_how_to_accept(rows);
-    if (borrowed > 0) {
-        printf("%zu of %zu services ran on the reference Raft; to forbid that, "
-               "put \"reference_raft\": false in the rubric\n",
-               borrowed, batch->ended);
-    }
-    if (missing) {
-        printf("handed in nothing: %s\n", missing);
-    }
-    if (book->table.path) {
-        char *column =
-            table_cell(&book->table, book->table.first - 1, book->column);
-        printf("%s/gradebook.csv has the scores in the column '%s'", batch->out,
-               column);
-        if (book->maximum > 0 && book->maximum != max_score) {
-            printf(", scaled from %.9g to %.9g points", max_score,
-                   book->maximum);
-        }
-        if (book->replaced > 0) {
-            printf("; they replace %zu that the export had", book->replaced);
-        }
-        putchar('\n');
-        free(column);
-    }
-    if (book->excused) {
-        printf("the grade book excuses these people, so their cells are "
-               "unchanged: %s\n",
-               book->excused);
-    }
-    free(missing);
 }
 
 static bool write_outputs(struct batch *batch)
@@ -464,10 +295,12 @@ static int run(struct batch *batch)
     }
     json_object_set_new(batch->class, "submissions", rows);
     add_people(batch, rows);
+    print_changes(batch, rows);
+    review_class(batch->class, batch->records, batch->out);
+    json_object_set(batch->class, "remarks", remarks_all());
     if (!write_outputs(batch)) {
         return STATUS_USAGE;
     }
-    print_remarks(batch, rows);
     if (batch->rescored > 0) {
         printf(
             "%zu of the kept ones were scored again from their earlier runs\n",

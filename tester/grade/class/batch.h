@@ -12,8 +12,4 @@ int batch_grade(struct terms *terms, struct records *records);
 /* Only unpack, compile and load each submission. */
 int batch_check(struct terms *terms, const struct records *records);
 
-/* For messages and tables: the names of those who have handed in nothing. The
- * caller frees the result, which is NULL if there are none. */
-char *batch_missing(const struct roster *roster);
-
 #endif

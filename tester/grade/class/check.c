@@ -3,6 +3,7 @@
 #include "tester/grade/class/batch.h"
 
 #include "tester/grade/candidate.h"
+#include "tester/grade/class/review.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/class/workforce.h"
 #include "tester/grade/grading.h"
@@ -71,15 +72,11 @@ int batch_check(struct terms *terms, const struct records *records)
         unclear +=
             json_is_null(result) || grade_status_of(result) == GRADE_REFUSED;
     }
-    char *missing = batch_missing(roster);
-    if (missing) {
-        printf("handed in nothing: %s\n", missing);
-    }
+    review_missing(roster);
     printf(
         "%zu ready, %zu with errors in their code, %zu for the staff to look "
         "at\n",
         good, count - good - unclear, unclear);
-    free(missing);
     json_decref(results);
     return unclear > 0    ? STATUS_USAGE
            : good < count ? STATUS_FAILED

@@ -10,6 +10,7 @@
 #include "base/text_file.h"
 #include "tester/grade/class/gradescope.h"
 #include "tester/grade/class/layouts.h"
+#include "tester/grade/remarks.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/intake/upload.h"
@@ -107,10 +108,10 @@ static bool put_beside(const char *folder, const char *name,
                  name);
         errno = EEXIST;
     } else if (number > 1) {
-        complain(
-            "warning: the download has different files named %s; the later "
-            "one counts as %s",
-            name, own);
+        remark(REMARK_INPUT, NULL,
+               "the download has different files named %s; the later "
+               "one counts as %s",
+               name, own);
     }
     bool written = number <= NAMESAKES_MAX && file_write(folder, own, content);
     free(own);
@@ -435,11 +436,11 @@ static bool add_submitters(struct roster *roster, const struct listing *listing)
     if (type_of(listing, GRADESCOPE_METADATA) == S_IFREG) {
         ok = gradescope_read_export(roster, path);
     } else {
-        complain(
-            "warning: there are no names or times without " GRADESCOPE_METADATA
-            "; if it has more than %d MiB, unzip the "
-            "export first",
-            PACKING_MIB_MAX);
+        remark(REMARK_INPUT, NULL,
+               "there are no names or times without " GRADESCOPE_METADATA
+               "; if it has more than %d MiB, unzip the "
+               "export first",
+               PACKING_MIB_MAX);
     }
     for (size_t i = 0; i < roster->people_count; i++) {
         json_object_set_new(named, roster->people[i]->student->name,
@@ -506,7 +507,8 @@ bool download_read(struct roster *roster, const struct download *download)
                roster->student_count, roster->student_count == 1 ? "" : "s");
     }
     if (ok && !download->quiet && reading.ignored) {
-        printf("ignored, as no submission: %s\n", reading.ignored);
+        remark(REMARK_NOTE, NULL, "ignored, as no submission: %s",
+               reading.ignored);
     }
     listing_free(&listing);
     json_decref(reading.numbers);

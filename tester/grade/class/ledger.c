@@ -10,6 +10,7 @@
 #include "tester/grade/class/ledger_rows.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/summary.h"
+#include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
 #include "tester/grade/status.h"
 #include "tester/util/complain.h"
@@ -231,11 +232,12 @@ static void compare_with_tag(struct reading *r)
         !json_object_get(r->given, key)) {
         json_object_set_new(r->given, key, json_true());
         char *claimed = lab_xstrdup(timestamp_text(counted));
-        table_complain(&r->table, r->row,
-                       "warning: %s counts as handed in at %s, but its tag "
-                       "says %s. Students can set a commit's date, so check "
-                       "when it was pushed, and correct \"datetime\"",
-                       student->name, claimed, timestamp_text(tagged));
+        remark(REMARK_DOUBTFUL_TIME, student->name,
+               "it counts as handed in at %s, but its tag says %s. Students "
+               "can set a commit's date, so check when it was pushed, and "
+               "correct \"datetime\" in %s:%d",
+               claimed, timestamp_text(tagged), r->table.path,
+               table_line(&r->table, r->row));
         free(claimed);
     }
     free(key);
@@ -361,9 +363,10 @@ static void warn_of_unknown_columns(const struct reading *r)
         if (!r->other[k] && heading[0] != '\0' &&
             !table_column_is(&r->table, k,
                              HEADINGS_OF_PEOPLE " reason note notes comment")) {
-            complain("warning: %s: the column '%s' is ignored; the known ones "
-                     "are part, days, until and late days",
-                     r->table.path, heading);
+            remark(REMARK_INPUT, NULL,
+                   "%s: the column '%s' is ignored; the known ones "
+                   "are part, days, until and late days",
+                   r->table.path, heading);
         }
         free(heading);
     }
@@ -420,10 +423,10 @@ static json_t *standing_to_correct(const struct reading *r, bool is_score)
     }
     bool is_member = members > 1 && !person->is_team;
     if (is_member && r->names_submission && is_score) {
-        table_complain(&r->table, r->row,
-                       "note: '%s' names a submission, so this row corrects "
-                       "all of %s; a column \"login\" means one person",
-                       r->label, names);
+        remark(REMARK_NOTE, NULL,
+               "%s:%d: note: '%s' names a submission, so this row corrects "
+               "all of %s; a column \"login\" means one person",
+               r->table.path, table_line(&r->table, r->row), r->label, names);
     }
     free(names);
     return is_member && !r->names_submission ? person->standing

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/summary.h"
+#include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
@@ -154,12 +155,11 @@ static struct mentions mentions_of(struct reading *r)
         json_t *identity = matching_identity(&r->table, r->row, r->other);
         if (!says_something(r)) {
             if (identity && r->is_grant && !is_grades) {
-                complain("warning: %s:%d: the row for '%s' is empty, so it "
-                         "changes nothing",
-                         r->table.path,
-                         (int)json_integer_value(
-                             json_array_get(r->table.lines, r->row)),
-                         member_text(identity, "label"));
+                remark(REMARK_INPUT, NULL,
+                       "%s:%d: the row for '%s' is empty, so it "
+                       "changes nothing",
+                       r->table.path, table_line(&r->table, r->row),
+                       member_text(identity, "label"));
             }
         } else if (!is_grades || !add_members(r, &all)) {
             add_mention(&all, r->row, json_incref(identity));
@@ -254,16 +254,17 @@ struct reading *reading_begin(const struct ledger *ledger, const char *path,
 bool reading_end(struct reading *r, bool ok)
 {
     if (ok && r->strangers && r->ledger->is_whole_class) {
-        complain("warning: in %s, nobody is known as %s", r->table.path,
-                 r->strangers);
+        remark(REMARK_INPUT, NULL, "in %s, nobody is known as %s",
+               r->table.path, r->strangers);
     } else if (ok && r->strangers && r->is_grant) {
-        complain("warning: in %s, the rows for %s do not apply, because no "
-                 "submission here has such a name%s%s",
-                 r->table.path, r->strangers,
-                 r->ledger->roster->student_count == 1 ? "; this one is " : "",
-                 r->ledger->roster->student_count == 1
-                     ? r->ledger->roster->students[0]->name
-                     : "");
+        remark(REMARK_INPUT, NULL,
+               "in %s, the rows for %s do not apply, because no "
+               "submission here has such a name%s%s",
+               r->table.path, r->strangers,
+               r->ledger->roster->student_count == 1 ? "; this one is " : "",
+               r->ledger->roster->student_count == 1
+                   ? r->ledger->roster->students[0]->name
+                   : "");
     }
     table_free(&r->table);
     json_decref(r->given);

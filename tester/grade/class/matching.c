@@ -12,6 +12,7 @@
 
 #include "base/bytes.h"
 #include "tester/grade/class/download.h"
+#include "tester/grade/remarks.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -454,10 +455,10 @@ bool matching_find_all(const struct roster *roster, const struct table *table,
     bool is_foreign =
         counts[DIFFERS] > counts[AGREES] && (is_grades || counts[DIFFERS] > 1);
     if (ok && is_foreign && !is_grades) {
-        complain(
-            "warning: the ids in %s are not the download's, so its rows are "
-            "matched by name",
-            table->path);
+        remark(REMARK_INPUT, NULL,
+               "the ids in %s are not the download's, so its rows are "
+               "matched by name",
+               table->path);
     }
     is_foreign |= is_grades && counts[AGREES] == 0;
     for (struct mention *at = mentions; ok && at < mentions + count; at++) {

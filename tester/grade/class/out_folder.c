@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "tester/grade/remarks.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -196,10 +197,11 @@ static bool forgets_no_course(const struct options *options, json_t *before)
             strcmp(name, "--course") == 0;
         if (json_is_string(value) && !json_object_get(now, name) &&
             !is_replaced) {
-            complain("warning: the last batch in %s had %s %s, and this one "
-                     "does not; repeat the option if it should still apply, or "
-                     "use --again",
-                     out, name, json_string_value(value));
+            remark(REMARK_INPUT, NULL,
+                   "the last batch in %s had %s %s, and this one "
+                   "does not; repeat the option if it should still apply, or "
+                   "use --again",
+                   out, name, json_string_value(value));
         }
     }
     json_decref(now);

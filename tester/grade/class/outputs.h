@@ -3,7 +3,8 @@
  *
  * A class is the report of a blank sheet, which gives the columns, with a list
  * "submissions" of summaries (summary.h). Each of those also has "submission",
- * "submitted", and the "name" and "id" of its people. */
+ * "submitted", and the "name" and "id" of its people. The class also
+ * has the list of "remarks" (remarks.h). */
 #ifndef TESTER_GRADE_CLASS_OUTPUTS_H
 #define TESTER_GRADE_CLASS_OUTPUTS_H
 

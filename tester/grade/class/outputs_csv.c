@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "tester/grade/class/summary.h"
+#include "tester/grade/remarks.h"
 #include "tester/util/text.h"
 
 /* Students choose names and messages, and a spreadsheet executes a field that
@@ -28,9 +30,27 @@ static void write_number(const json_t *object, const char *name,
     fputs(end, to);
 }
 
+/* For each submission, the texts of its remarks in one string. */
+static json_t *remarks_by_submission(const json_t *class)
+{
+    const json_t *entry, *name;
+    json_t *cells = json_object();
+    for (size_t i = 0; (entry = member_at(class, "remarks", i)); i++) {
+        if (!member_is(entry, "topic", TOPIC_CHECK)) {
+            continue;
+        }
+        for (size_t k = 0; (name = member_at(entry, "submissions", k)); k++) {
+            summary_add_item(cells, json_string_value(name),
+                             member_text(entry, "text"));
+        }
+    }
+    return cells;
+}
+
 void outputs_csv(const json_t *class, FILE *to)
 {
     const json_t *report, *part;
+    json_t *remarks = remarks_by_submission(class);
     fputs("submission,status,score,max_score,", to);
     for (size_t k = 0; (part = member_at(class, "parts", k)) != NULL; k++) {
         write_field(member_text(part, "name"), ",", to);
@@ -38,7 +58,7 @@ void outputs_csv(const json_t *class, FILE *to)
     bool service = json_object_get(class, "raft_below") != NULL;
     fprintf(to,
             "not_applicable,not_judged,note%s,name,id,submitted,late_days_left,"
-            "not_passed\r\n",
+            "not_passed,remarks\r\n",
             service ? ",raft_below" : "");
     for (size_t i = 0; (report = member_at(class, "submissions", i)) != NULL;
          i++) {
@@ -58,6 +78,9 @@ void outputs_csv(const json_t *class, FILE *to)
         write_field(member_text(report, "id"), ",", to);
         write_field(member_text(report, "submitted"), ",", to);
         write_number(report, "late_days_left", ",", to);
-        write_field(member_text(report, "not_passed"), "\r\n", to);
+        write_field(member_text(report, "not_passed"), ",", to);
+        write_field(member_text(remarks, member_text(report, "submission")),
+                    "\r\n", to);
     }
+    json_decref(remarks);
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "tester/grade/remarks.h"
 #include "tester/grade/status.h"
 #include "tester/run/report/rules.h"
 #include "tester/util/text.h"
@@ -31,6 +32,10 @@ static const char page_head[] =
     ".bar { display: inline-block; height: .8em; background: #4a83c0 }\n"
     "details { border-top: 1px solid #8884; padding: .5em 0 }\n"
     "summary { cursor: pointer; font-size: 1.1em }\n"
+    ".remarks td:first-child { max-width: 20em }\n"
+    ".remarks td + td { max-width: 60em; overflow-wrap: anywhere }\n"
+    ".remarks details { border: 0; padding: 0 }\n"
+    ".remarks summary { font-size: 1em; white-space: nowrap }\n"
     "details > p, details > ul { max-width: 60em }\n"
     "iframe { width: 100%; height: 42em; border: 1px solid #8886 }\n"
     "</style>\n<title>";
@@ -90,40 +95,50 @@ static const char *name_of(const json_t *row)
 
 /* ---- What needs attention -----------------------------------------------*/
 
-static bool has_no_score(const json_t *row)
+/* `rows` has the first row of each submission, by its name. */
+static void write_subjects(const json_t *entry, const json_t *rows, FILE *to)
 {
-    return !json_object_get(row, "score");
+    enum { NAMED_MAX = 5 };
+    const json_t *name;
+    size_t count = json_array_size(json_object_get(entry, "submissions"));
+
+    /* A remark about most of a class must not push the others off the page. */
+    if (count > NAMED_MAX) {
+        fprintf(to, "<details><summary>%zu submissions</summary>", count);
+    }
+    for (size_t i = 0; (name = member_at(entry, "submissions", i)); i++) {
+        const json_t *row = json_object_get(rows, json_string_value(name));
+        fputs(i > 0 ? " &middot; " : "", to);
+        write_link(row, "log.txt", name_of(row), to);
+    }
+    fputs(count > NAMED_MAX ? "</details>" : "", to);
 }
 
-static bool is_for_staff(const json_t *row)
+static void write_remarks(const json_t *class, const char *topic,
+                          const char *heading, FILE *to)
 {
-    return member_flag(row, "for_staff");
-}
+    json_t *row, *rows = json_object();
+    for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
+        if (!json_object_get(rows, member_text(row, "submission"))) {
+            json_object_set(rows, member_text(row, "submission"), row);
+        }
+    }
 
-static bool was_not_run(const json_t *row)
-{
-    return !has_no_score(row) && grade_status_of(row) != GRADE_GRADED;
-}
-
-static void write_cases(const json_t *class, const char *heading,
-                        bool (*belongs)(const json_t *row), FILE *to)
-{
-    const json_t *row;
+    const json_t *entry;
     size_t count = 0;
-    for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
-         i++) {
-        if (!belongs(row)) {
+    for (size_t i = 0; (entry = member_at(class, "remarks", i)); i++) {
+        if (!member_is(entry, "topic", topic)) {
             continue;
         }
         if (count++ == 0) {
-            fprintf(to, "<h2>%s</h2>\n<table>", heading);
+            fprintf(to, "<h2>%s</h2>\n<table class=remarks>", heading);
         }
-        fputs("\n<tr><td>", to);
-        write_link(row, "log.txt", name_of(row), to);
-        write_cell(member_text(row, "status"), to);
-        write_cell(member_text(row, "note"), to);
+        fprintf(to, "\n<tr data-code=%s><td>", member_text(entry, "code"));
+        write_subjects(entry, rows, to);
+        write_cell(member_text(entry, "text"), to);
     }
     fputs(count > 0 ? "</table>\n" : "", to);
+    json_decref(rows);
 }
 
 /* ---- Mistakes -----------------------------------------------------------*/
@@ -371,10 +386,10 @@ void outputs_page(const json_t *class, FILE *to)
         "tests. In a lecture, show <a href=\"lecture.html\">lecture.html</a>. "
         "The points are also in <a href=\"grades.csv\">grades.csv</a>.\n",
         to);
-    write_cases(class, "Without a score", has_no_score, to);
-    write_cases(class, "Check these before you publish", is_for_staff, to);
+    write_remarks(class, TOPIC_CHECK, "Check these before you publish", to);
+    write_remarks(class, TOPIC_CHANGE, "Changes since the last batch", to);
+    write_remarks(class, TOPIC_NOTE, "Notes", to);
     write_mistakes(class, true, to);
-    write_cases(class, "Submissions that could not be run", was_not_run, to);
     write_histogram(class, to);
     write_submissions(class, to);
     write_tests(class, true, to);

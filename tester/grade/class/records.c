@@ -11,6 +11,7 @@
 #include "tester/grade/class/gradescope.h"
 #include "tester/grade/class/ledger.h"
 #include "tester/grade/class/matching.h"
+#include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
 #include "tester/util/text.h"
 
@@ -103,11 +104,6 @@ static bool read_submitted(const struct ledger *ledger, const char *given)
     return ok;
 }
 
-static void add_name(char **list, const char *name)
-{
-    text_add(list, "%s'%s'", *list ? ", " : "", name);
-}
-
 static bool lacks_time(const struct rubric *rubric,
                        const struct student *student)
 {
@@ -122,36 +118,46 @@ static bool lacks_time(const struct rubric *rubric,
     return false;
 }
 
+static void complain_of_lacking_times(const json_t *submissions)
+{
+    char *names = NULL;
+    for (size_t i = 0; i < json_array_size(submissions); i++) {
+        text_add(&names, "%s'%s'", names ? ", " : "",
+                 json_string_value(json_array_get(submissions, i)));
+    }
+    complain("--submitted has no line for %s; add their times, or the words "
+             "\"on time\"",
+             names);
+    free(names);
+}
+
 /* only: the one student who matters, or NULL for all. */
 static bool check_times(const struct ledger *ledger, const struct student *only,
                         bool were_given)
 {
-    char *names = NULL;
-    size_t count = 0;
-    for (size_t i = 0; i < ledger->roster->student_count; i++) {
-        const struct student *student = ledger->roster->students[i];
+    const struct roster *roster = ledger->roster;
+    json_t *names = json_array();
+    for (size_t i = 0; i < roster->student_count; i++) {
+        const struct student *student = roster->students[i];
         if ((!only || student == only) && lacks_time(ledger->rubric, student)) {
-            add_name(&names, student->name);
-            count++;
+            json_array_append_new(names, text_json(student->name));
         }
     }
+
+    size_t count = json_array_size(names);
     if (count > 0 && were_given) {
-        complain(
-            "--submitted has no line for %s; add their times, or the words "
-            "\"on time\"",
-            names);
-    } else if (count > 0 && !only && ledger->roster->layout == LAYOUT_CANVAS) {
-        complain(
-            "warning: Canvas marks %s as late, but does not say by how "
-            "much; without --submitted, the deadlines do not apply to them",
-            names);
+        complain_of_lacking_times(names);
+    } else if (count > 0 && !only && roster->layout == LAYOUT_CANVAS) {
+        remark_on_several(
+            REMARK_NO_TIME, names,
+            "Canvas marks this work as late, but does not say by how "
+            "much; without --submitted, the deadlines do not apply to it");
     } else if (count > 0 && !only) {
-        complain("warning: without --submitted, the rubric's deadlines do not "
-                 "apply%s%s",
-                 count < ledger->roster->student_count ? " to " : "",
-                 count < ledger->roster->student_count ? names : "");
+        remark_on_several(
+            count < roster->student_count ? REMARK_NO_TIME : REMARK_NO_TIMES,
+            names, "without --submitted, the rubric's deadlines do not apply");
     }
-    free(names);
+    json_decref(names);
     return count == 0 || !were_given;
 }
 
@@ -176,7 +182,7 @@ static const struct item *judged_by_later_time(const struct rubric *rubric,
 static void warn_of_earlier_parts(const struct ledger *ledger,
                                   const struct student *only)
 {
-    char *names = NULL;
+    json_t *names = json_array();
     const struct item *earlier = NULL;
     for (size_t i = 0; i < ledger->roster->student_count; i++) {
         const struct student *student = ledger->roster->students[i];
@@ -186,16 +192,18 @@ static void warn_of_earlier_parts(const struct ledger *ledger,
                 : NULL;
         if (item) {
             earlier = earlier ? earlier : item;
-            add_name(&names, student->name);
+            json_array_append_new(names, text_json(student->name));
         }
     }
     if (earlier) {
-        complain("warning: part %s was due earlier, but has no time of its own "
-                 "for %s, so it counts as handed in with the rest; if it came "
-                 "earlier, add --submitted '%s=FILE'",
-                 earlier->part, names, earlier->part);
+        remark_on_several(
+            REMARK_DOUBTFUL_TIME, names,
+            "part %s was due earlier, but has no time of its own, "
+            "so it counts as handed in with the rest; if it came "
+            "earlier, add --submitted '%s=FILE'",
+            earlier->part, earlier->part);
     }
-    free(names);
+    json_decref(names);
 }
 
 /* ---- All together -------------------------------------------------------*/
@@ -232,8 +240,7 @@ static bool read_all(struct records *records, const struct terms *terms,
 
 static bool check_listed(const struct roster *roster)
 {
-    json_t *listed = json_object();
-    char *names = NULL;
+    json_t *listed = json_object(), *names = json_array();
     for (size_t i = 0; i < roster->people_count; i++) {
         const struct person *person = roster->people[i];
         if (person->student && person->is_listed) {
@@ -242,7 +249,7 @@ static bool check_listed(const struct roster *roster)
     }
     for (size_t i = 0; i < roster->student_count; i++) {
         if (!json_object_get(listed, roster->students[i]->name)) {
-            add_name(&names, roster->students[i]->name);
+            json_array_append_new(names, text_json(roster->students[i]->name));
         }
     }
     bool any = json_object_size(listed) > 0;
@@ -250,12 +257,12 @@ static bool check_listed(const struct roster *roster)
         complain(
             "nobody on the list of the class fits any submission; it needs "
             "a column such as \"name\" or \"id\" that the download has, too");
-    } else if (names) {
-        complain("warning: nobody on the list of the class fits the submission "
-                 "of %s",
-                 names);
+    } else if (json_array_size(names) > 0) {
+        remark_on_several(
+            REMARK_NOT_LISTED, names,
+            "nobody on the list of the class fits this submission");
     }
-    free(names);
+    json_decref(names);
     json_decref(listed);
     return any;
 }

@@ -198,7 +198,7 @@ static void add_mistake(json_t *mistakes, const json_t *test)
 static bool is_for_staff(const json_t *report)
 {
     return json_object_get(report, "provisional") ||
-           runs_without_verdict(report) > 0 || missing_lab(report)[0] != '\0' ||
+           runs_without_verdict(report) > 0 ||
            json_object_get(report, "unexplained_value") ||
            member_flag(json_object_get(report, "inapplicable"), "for_staff") ||
            (json_object_get(report, "over_budget") &&
@@ -276,4 +276,13 @@ json_t *summary_of(const json_t *report)
     }
     free(note);
     return summary;
+}
+
+void summary_add_item(json_t *object, const char *member, const char *text)
+{
+    const char *before = member_text(object, member);
+    char *all = text_of("%s%s%s", before,
+                        before[0] && text[0] ? SUMMARY_SEPARATOR : "", text);
+    member_set_text(object, member, all);
+    free(all);
 }

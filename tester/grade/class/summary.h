@@ -21,4 +21,7 @@
  *               a path within the report's folder */
 json_t *summary_of(const json_t *report);
 
+/* Append an item to such a cell, which is a member of an object. */
+void summary_add_item(json_t *object, const char *member, const char *text);
+
 #endif

@@ -338,13 +338,17 @@ char *table_cell(const struct table *table, size_t row, size_t column)
     return cell;
 }
 
+int table_line(const struct table *table, size_t row)
+{
+    return (int)json_integer_value(json_array_get(table->lines, row));
+}
+
 bool table_complain(const struct table *table, size_t row, const char *format,
                     ...)
 {
     char what[768];
     FORMAT_INTO(what, format);
-    complain("%s:%d: %s", table->path,
-             (int)json_integer_value(json_array_get(table->lines, row)), what);
+    complain("%s:%d: %s", table->path, table_line(table, row), what);
     return false;
 }
 

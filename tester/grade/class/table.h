@@ -45,6 +45,9 @@ bool table_column_is(const struct table *table, size_t column,
 /* The first such column, or -1. */
 int table_column(const struct table *table, const char *words);
 
+/* The line of the file on which a row begins. */
+int table_line(const struct table *table, size_t row);
+
 /* Print "PATH:LINE: " and a message, and return false. */
 bool table_complain(const struct table *table, size_t row, const char *format,
                     ...) __attribute__((format(printf, 3, 4)));

@@ -39,6 +39,21 @@ char *earlier_keep_report(const char *out, const char *name)
     return moved ? to : NULL;
 }
 
+json_t *earlier_newest_report(const char *out, const char *name)
+{
+    json_t *newest = NULL;
+    for (unsigned number = 1;; number++) {
+        char *path = text_of("%s/earlier/%s/%u/report.json", out, name, number);
+        json_t *report = file_json(path);
+        free(path);
+        if (!report) {
+            return newest;
+        }
+        json_decref(newest);
+        newest = report;
+    }
+}
+
 bool earlier_keep_corrections(const char *out, struct bytes next)
 {
     struct bytes old;

@@ -11,6 +11,10 @@
  * path for the caller to free, or NULL. */
 char *earlier_keep_report(const char *out, const char *name);
 
+/* The report that was last moved there, which the caller owns. NULL: there is
+ * none; nothing is printed. */
+json_t *earlier_newest_report(const char *out, const char *name);
+
 /* OUT/corrections.csv is about to get this content. Unless that only adds to
  * it, copy it to the first free OUT/earlier/corrections-NUMBER.csv, and say so.
  */

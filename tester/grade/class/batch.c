@@ -8,6 +8,7 @@
 #include "tester/grade/class/feedback_zip.h"
 #include "tester/grade/class/outputs.h"
 #include "tester/grade/class/regrade.h"
+#include "tester/grade/class/results.h"
 #include "tester/grade/class/review.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/class/workforce.h"
@@ -22,17 +23,12 @@
 #include "tester/util/timestamp.h"
 #include "tester/util/wall_clock.h"
 
-/* The scores that personal corrections gave. No report holds them, so this file
- * of OUT lets the next batch list those that have changed. */
-#define OWN_SCORES "earlier/personal-scores.json"
-
 struct batch {
     struct terms *terms;
     struct records *records;
     const char *out;
     json_t *class; /* outputs.h */
-    json_t *own_before,
-        *own_now; /* OWN_SCORES of the last batch, and of this */
+    struct results results;
     double began_s;
     size_t ended, graded, rescored, kept, not_graded;
 };
@@ -105,10 +101,6 @@ static bool set_aside_strangers(const struct batch *batch)
         if (ok && name[0] != '.' &&
             !roster_find(&batch->records->roster, name)) {
             ok = earlier_set_aside(batch->out, name);
-            remark(REMARK_REMOVED, NULL,
-                   "%s is no longer among the submissions; its report is in "
-                   "%s/removed",
-                   name, batch->out);
         }
     }
     listing_free(&reports);
@@ -166,39 +158,6 @@ static void add_time(const struct batch *batch, json_t *row,
                                              : timestamp_text(when));
 }
 
-static json_t *load_own_scores(const char *out)
-{
-    char *path = text_of("%s/" OWN_SCORES, out);
-    json_t *scores = json_load_file(path, 0, NULL);
-    free(path);
-    return scores;
-}
-
-static void compare_own_score(struct batch *batch, const struct person *person,
-                              const json_t *row)
-{
-    char *key = text_of("%s/%s", person->id, person->name);
-    const json_t *was = json_object_get(batch->own_before, key);
-    json_t *is = json_object_get(row, "score");
-    bool is_corrected =
-        json_object_get(person->standing, "corrections") != NULL;
-    if (is_corrected && is) {
-        json_object_set(batch->own_now, key, is);
-    }
-    if (json_is_number(was) &&
-        (!is || json_number_value(was) != json_number_value(is))) {
-        char *now =
-            is ? text_of("%.9g", json_number_value(is)) : lab_xstrdup("none");
-        remark(REMARK_CHANGED, NULL,
-               "the score of %s has changed from %.9g to %s%s",
-               person->name[0] ? person->name : person->id,
-               json_number_value(was), now,
-               is_corrected ? "" : "; their own correction is gone");
-        free(now);
-    }
-    free(key);
-}
-
 /* Name the people of each row, and enter their scores in the grade book. */
 static void add_people(struct batch *batch, json_t *rows)
 {
@@ -217,6 +176,7 @@ static void add_people(struct batch *batch, json_t *rows)
         add_time(batch, row, roster->students[i]->standing);
         add_balance(batch, row, roster->students[i]->standing);
         json_object_set(by_name, roster->students[i]->name, row);
+        results_add_submission(&batch->results, row);
     }
     for (size_t i = 0; i < roster->people_count; i++) {
         const struct person *person = roster->people[i];
@@ -229,7 +189,7 @@ static void add_people(struct batch *batch, json_t *rows)
             add_balance(batch, row, person->standing);
             json_array_append_new(rows, row);
         }
-        compare_own_score(batch, person, row);
+        results_add_person(&batch->results, person, row);
         if (!person->is_team) {
             summary_add_item(row, "name", person->name);
             summary_add_item(row, "id", person->id);
@@ -244,34 +204,11 @@ static void add_people(struct batch *batch, json_t *rows)
     json_decref(by_name);
 }
 
-static void print_changes(const struct batch *batch, const json_t *rows)
-{
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-        const json_t *is = json_object_get(row, "score");
-        if (json_object_get(row, "before") &&
-            (!is || member_number(row, "before") != json_number_value(is))) {
-            char *now = is ? text_of("%.9g", json_number_value(is))
-                           : lab_xstrdup("none");
-            remark(
-                REMARK_CHANGED, member_text(row, "submission"),
-                "the score of %s has changed from %.9g to %s; the old report "
-                "is in %s/earlier",
-                member_text(row, "submission"), member_number(row, "before"),
-                now, batch->out);
-            free(now);
-        }
-    }
-}
-
 static bool write_outputs(struct batch *batch)
 {
     struct records *records = batch->records;
-    bool has_own = batch->own_before || json_object_size(batch->own_now) > 0;
     return (!records->book.table.path ||
             gradebook_write(&records->book, batch->out, "gradebook.csv")) &&
-           (!has_own || file_format(batch->out, OWN_SCORES, text_write_json,
-                                    batch->own_now)) &&
            feedback_zip_write(&records->roster, batch->out) &&
            file_format(batch->out, "index.html", outputs_page, batch->class) &&
            file_format(batch->out, "lecture.html", outputs_lecture,
@@ -295,10 +232,10 @@ static int run(struct batch *batch)
     }
     json_object_set_new(batch->class, "submissions", rows);
     add_people(batch, rows);
-    print_changes(batch, rows);
+    results_add_removed(&batch->results);
     review_class(batch->class, batch->records, batch->out);
     json_object_set(batch->class, "remarks", remarks_all());
-    if (!write_outputs(batch)) {
+    if (!write_outputs(batch) || !results_keep(&batch->results)) {
         return STATUS_USAGE;
     }
     if (batch->rescored > 0) {
@@ -322,14 +259,11 @@ int batch_grade(struct terms *terms, struct records *records)
                           .records = records,
                           .out = terms->options.grade.out,
                           .class = sheet_report(&blank),
-                          .own_before =
-                              load_own_scores(terms->options.grade.out),
-                          .own_now = json_object(),
+                          .results = results_begin(terms),
                           .began_s = wall_s()};
     sheet_free(&blank);
     int status = run(&batch);
     json_decref(batch.class);
-    json_decref(batch.own_before);
-    json_decref(batch.own_now);
+    results_free(&batch.results);
     return status;
 }

@@ -12,7 +12,8 @@
 #include "tester/util/text.h"
 
 /* A JSON object with a member for each name that a batch may replace, and for
- * each option of given_options(); and with the whole "command". */
+ * each option of given_options(); with the whole "command"; and with the
+ * results of the last batch that "finished". */
 #define CLAIM ".batch.json"
 
 #define BOOK        "gradebook.csv"
@@ -84,11 +85,17 @@ static bool has_foreign_grades(const char *out)
     return has;
 }
 
-static json_t *claimed_names(const char *out)
+static json_t *read_claim(const char *out)
 {
     char *path = text_of("%s/" CLAIM, out);
-    json_t *names = file_json(path);
+    json_t *claim = file_json(path);
     free(path);
+    return claim;
+}
+
+static json_t *claimed_names(const char *out)
+{
+    json_t *names = read_claim(out);
     if (json_is_object(names)) {
         return names;
     }
@@ -234,34 +241,64 @@ bool out_folder_is_usable(const struct options *options)
     return usable;
 }
 
-bool out_folder_claim(const struct options *options, json_t *command)
+bool out_folder_claim(const struct options *options, json_t *command,
+                      json_t *results)
 {
     const char *out = options->grade.out;
     json_t *before = claimed_names(out), *now = given_options(options);
     for (const struct output *at = outputs; at->name; at++) {
-        bool is_input = is_own_input(options, at->name);
-        if (at->is_result && member_flag(before, at->name) && !is_input) {
-            folder_clear(out, at->name);
-        }
         /* The user's own book must outlive a batch without --gradebook. */
-        bool is_users =
-            at->is_result && is_input && !member_flag(before, at->name);
+        bool is_users = at->is_result && is_own_input(options, at->name) &&
+                        !member_flag(before, at->name);
         json_object_set_new(
             now, at->name,
             json_boolean(will_write(options, at->name) && !is_users));
     }
     json_object_set_new(now, "command", command);
+    json_object_set_new(now, "finished", results);
+
+    /* If the disk is full, the last batch stays whole. */
     bool written = file_format(out, CLAIM, text_write_json, now);
+    for (const struct output *at = outputs; written && at->name; at++) {
+        if (at->is_result && member_flag(before, at->name) &&
+            !is_own_input(options, at->name)) {
+            folder_clear(out, at->name);
+        }
+    }
     json_decref(now);
     json_decref(before);
     return written;
 }
 
+bool out_folder_finish(const char *out, json_t *results)
+{
+    json_t *claim = read_claim(out);
+    if (!json_is_object(claim)) {
+        complain("%s/" CLAIM " was removed or damaged during the batch; give "
+                 "the whole command again",
+                 out);
+        json_decref(claim);
+        return false;
+    }
+
+    json_object_set(claim, "finished", results);
+    bool written = file_format(out, CLAIM, text_write_json, claim);
+    json_decref(claim);
+    return written;
+}
+
+json_t *out_folder_results(const char *out)
+{
+    json_t *claim = read_claim(out);
+    json_t *results = json_incref(json_object_get(claim, "finished"));
+    json_decref(claim);
+    return results;
+}
+
 json_t *out_folder_command(const char *out)
 {
     const char *name;
-    char *path = text_of("%s/" CLAIM, out);
-    json_t *claim = file_json(path), *value;
+    json_t *claim = read_claim(out), *value;
     json_t *command = json_incref(json_object_get(claim, "command"));
     if (json_is_object(claim) && !command) {
         json_t *pairs = json_array();
@@ -274,6 +311,5 @@ json_t *out_folder_command(const char *out)
         command = json_pack("{s:o}", "options", pairs);
     }
     json_decref(claim);
-    free(path);
     return command;
 }

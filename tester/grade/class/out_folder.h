@@ -13,13 +13,23 @@
 bool out_folder_is_usable(const struct options *options);
 
 /* After that, and before anything else is written there, record which of its
- * names are the batch's, and remove the results of the previous batch. It
- * takes over `command`, the record of its command line (cli/batch_command.c).
- */
-bool out_folder_claim(const struct options *options, json_t *command);
+ * names are the batch's, and remove the outputs of the previous batch. It
+ * takes over `command`, the record of its input (cli/batch_command.c), and
+ * `results`, which are those of the last batch that finished (results.h). */
+bool out_folder_claim(const struct options *options, json_t *command,
+                      json_t *results);
 
-/* That record of the last batch in a folder, which the caller owns. Of version
- * 0.3 it has only some "options". NULL: there is none; nothing is printed. */
+/* At the end of that batch, replace those results. The new ones are borrowed.
+ */
+bool out_folder_finish(const char *out, json_t *results);
+
+/* The recorded results, which the caller owns. NULL: an earlier release wrote
+ * the folder, or none did; nothing is printed. */
+json_t *out_folder_results(const char *out);
+
+/* The `command` of the last batch in a folder, which the caller owns. Of
+ * version 0.3 it has only some "options". NULL: there is none; nothing is
+ * printed. */
 json_t *out_folder_command(const char *out);
 
 #endif

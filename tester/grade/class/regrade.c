@@ -1,9 +1,9 @@
 /* regrade.c - grades one submission of a batch, reusing what is still valid.
  * Layer: tester/grade/class. See regrade.h.
  *
- * The reports are the only state, and one that exists is complete. So starting,
- * resuming, adding a late submission and changing the rubric are all the same
- * operation. */
+ * Only the reports decide what runs, and one that exists is complete. So
+ * starting, resuming, adding a late submission and changing the rubric are all
+ * the same operation. */
 #include "tester/grade/class/regrade.h"
 
 #include <unistd.h>
@@ -50,12 +50,11 @@ static bool log_to(const char *folder)
 }
 
 static json_t *summarize(const json_t *report, const char *work,
-                         const char *again, const json_t *old)
+                         const char *again)
 {
     json_t *summary = report ? summary_of(report) : NULL;
     member_set_text(summary, "work", work);
     member_set_text(summary, "again", again);
-    json_object_set(summary, "before", json_object_get(old, "score"));
     return summary;
 }
 
@@ -85,7 +84,7 @@ json_t *regrade(struct terms *terms, const struct student *student)
             return NULL;
         }
         if (!again && stands(terms, student, old, &submission)) {
-            return summarize(old, "kept", NULL, old);
+            return summarize(old, "kept", NULL);
         }
         earlier.spent = file_json(text_of("%s/" GRADING_SPENT, folder));
         if (!again && !stays_refused && !earlier.spent) {
@@ -109,5 +108,5 @@ json_t *regrade(struct terms *terms, const struct student *student)
         again = "the rubric or the options ask for runs that it did not have";
     }
     return summarize(report, earlier.report && !again ? "rescored" : "graded",
-                     again, old);
+                     again);
 }

@@ -11,8 +11,7 @@
  * there is no report. It also has:
  *
  *     work    "kept", "rescored" (no test ran) or "graded"
- *     again   why tests ran although there was a grade
- *     before  the score of that grade */
+ *     again   why tests ran although there was a grade */
 json_t *regrade(struct terms *terms, const struct student *student);
 
 #endif

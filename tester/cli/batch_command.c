@@ -8,9 +8,13 @@
 
 #include <fnmatch.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
+#include "tester/grade/class/ledger.h"
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/class/records.h"
+#include "tester/grade/earlier.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/files.h"
@@ -140,6 +144,18 @@ static const char *find_file(const char *path, const char **rival)
     return found ? from_here(found) : NULL;
 }
 
+/* The same for a value of --submitted, which is [PART=]WHEN. */
+static const char *find_times(const char *value, const char **rival)
+{
+    const char *found = find_file(value, rival), *equals = strchr(value, '=');
+    if (found || !equals) {
+        return found;
+    }
+    found = find_file(equals + 1, rival);
+    return found ? keep(text_of("%.*s=%s", (int)(equals - value), value, found))
+                 : NULL;
+}
+
 /* The value of an option as it must be written today. NULL: a line says why a
  * regrade cannot use it. */
 static const char *located(const struct option_row *row, const char *value)
@@ -148,16 +164,14 @@ static const char *located(const struct option_row *row, const char *value)
         !is_among(row->value, " FILE DIR KEY PATH SOURCES [PART=]WHEN ")) {
         return value;
     }
-    const char *rival, *path = value, *found = find_file(path, &rival);
     bool may_be_time = row->value[0] == '[';
-    if (!found && may_be_time && strchr(value, '=')) {
-        path = strchr(value, '=') + 1;
-        found = find_file(path, &rival);
-    }
+    const char *rival, *found = may_be_time ? find_times(value, &rival)
+                                            : find_file(value, &rival);
+    const char *when = strchr(value, '=') ? strchr(value, '=') + 1 : value;
     bool is_time = may_be_time &&
-                   (strchr(path, ':') || fnmatch("[0-9]*[0-9]", path, 0) == 0);
+                   (strchr(when, ':') || fnmatch("[0-9]*[0-9]", when, 0) == 0);
     if (found && !(rival && last.is_regrade)) {
-        return keep(text_of("%.*s%s", (int)(path - value), value, found));
+        return found;
     }
     if (!last.is_regrade || (!found && is_time)) {
         return value;
@@ -174,6 +188,64 @@ static const char *located(const struct option_row *row, const char *value)
                  value, option);
     }
     return NULL;
+}
+
+/* ---- Times ----------------------------------------------------------------*/
+
+/* Add the parts that have rows or columns of their own, if it is a table. */
+static bool add_timed_parts(const char *when, json_t *parts)
+{
+    if (access(when, R_OK) != 0 || text_ends_with(when, ".json")) {
+        return true;
+    }
+
+    /* Today's rubric may need another program, which is not yet chosen. */
+    struct rubric graded = {.documents = earlier_rubrics(last.folder)};
+    bool read = ledger_add_timed_parts(&graded, when, parts);
+    rubric_free(&graded);
+    return read;
+}
+
+/* New times replace old ones if they are given for the same PART, or both for
+ * none, unless the old table also has times for a part that no new one has. */
+static bool find_whether_replaced(const char *value, bool *is_replaced)
+{
+    const char *rival, *found = find_times(value, &rival);
+    struct submitted old = records_split_submitted(found ? found : value);
+    json_t *old_parts = json_object(), *new_parts = json_object();
+    bool ok = true, has_same_part = false;
+
+    for (const struct given_option *at = command_given(); ok && at->row; at++) {
+        if (strcmp(at->row->name, "--submitted") == 0) {
+            struct submitted new = records_split_submitted(at->value);
+            has_same_part |= strcasecmp(new.part, old.part) == 0;
+            ok = add_timed_parts(new.when, new_parts);
+            free(new.part);
+        }
+    }
+    ok = ok &&
+         (!has_same_part || !found || add_timed_parts(old.when, old_parts));
+
+    size_t covered = json_object_size(new_parts);
+    json_object_update(new_parts, old_parts);
+    *is_replaced = has_same_part && json_object_size(new_parts) == covered;
+
+    json_decref(new_parts);
+    json_decref(old_parts);
+    free(old.part);
+    return ok;
+}
+
+/* Later times override earlier ones, so those of the command line come last. */
+static bool store_new_times(struct options *options)
+{
+    for (const struct given_option *at = command_given(); at->row; at++) {
+        if (strcmp(at->row->name, "--submitted") == 0 &&
+            !at->row->store(at->row, at->value, options)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* ---- Recalling ------------------------------------------------------------*/
@@ -237,7 +309,13 @@ static bool take_option(const struct command *command, const json_t *pair,
         return false;
     }
     bool is_first_name = row == impl_option;
-    if (is_first_name ? last.names[0] != NULL : is_overruled(name, value)) {
+    bool is_replaced =
+        is_first_name ? last.names[0] != NULL : is_overruled(name, value);
+    if (is_replaced && strcmp(name, "--submitted") == 0 &&
+        !find_whether_replaced(value, &is_replaced)) {
+        return false;
+    }
+    if (is_replaced) {
         add_words(&last.replaced, is_first_name ? NULL : name,
                   row->value ? value : NULL);
         return true;
@@ -327,12 +405,14 @@ static bool recall(const struct command *command, struct options *options)
     last.added = lab_xstrdup("");
     find_move();
     take_names(options);
+    options->grade.submitted_count = 0;
     for (size_t i = 0; (pair = member_at(last.record, "options", i)); i++) {
         if (!take_option(command, pair, options)) {
             return false;
         }
     }
-    return options->grade.corrections || take_corrections(options);
+    return store_new_times(options) &&
+           (options->grade.corrections || take_corrections(options));
 }
 
 bool batch_command_recall_regrade(const struct command *command,

@@ -168,3 +168,19 @@ bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash)
     free(folder);
     return ok;
 }
+
+json_t *earlier_rubrics(const char *out)
+{
+    json_t *rubrics = json_array();
+    struct listing folder = listing_of(text_of("%s/rubrics", out));
+    for (int i = 0; i < folder.count; i++) {
+        char *path = text_of("%s/%s", folder.path, folder.entries[i]->d_name);
+        json_t *rubric = file_json(path);
+        if (rubric) {
+            json_array_append_new(rubrics, rubric);
+        }
+        free(path);
+    }
+    listing_free(&folder);
+    return rubrics;
+}

@@ -28,4 +28,8 @@ bool earlier_bring_back(const char *out, const char *name);
  * with its headers and its reference Raft to OUT/programs/BUILD/. */
 bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash);
 
+/* A list of all files in OUT/rubrics, which the caller owns. It prints nothing.
+ */
+json_t *earlier_rubrics(const char *out);
+
 #endif

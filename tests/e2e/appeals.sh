@@ -37,7 +37,7 @@ has '^score: 7 there, 7 here$'
 shows 0 '^confirmed$' appeal term/grades/reports/ada/student/case-TestBasicAgree2B.tar --batch term/grades
 
 # What the command line says wins.
-shows 1 '^score: 7 there, 9 here$' "${appeal[@]}" --submitted 2027-02-01T12:00Z
+shows 1 '^score: 7 there, 9 here$' "${appeal[@]}" --submitted 2A=2027-02-01T12:00Z
 
 # ---- A regrade -------------------------------------------------------------------
 

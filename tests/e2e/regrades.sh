@@ -27,7 +27,40 @@ scores() { holds "the scores are $2" test "$(tail -n +2 "$1/grades.csv" | cut -d
 # remarks <folder> <code> <condition on the list of its remarks with that code>
 remarks() { json_has "$1/.batch.json" "[.finished.remarks[] | select(.code == \"$2\")] | $3"; }
 
+# ---- New times replace only those of the same part ----------------------------------------
+
+printf '%s\n' login,submitted ada,2027-02-01T12:00Z >first.csv
+printf '%s\n' login,submitted ada,2027-02-15T12:00Z >second.csv
+printf '%s\n' login,submitted ada,2027-02-16T12:00Z >new.csv
+shows 0 '' batch class --course staff --submitted second.csv --submitted 2A=first.csv --out grades
+scores grades 50
+rm second.csv
+shows 0 '' batch --again grades --submitted new.csv
+scores grades 47
+
 thorough || facts_exit
+
+# after <score> <option...>: a regrade with these options gives it, and so does the next one.
+after() {
+    shows 0 '' batch --again grades "${@:2}"
+    scores grades "$1"
+    shows 0 '' batch --again grades
+    scores grades "$1"
+}
+after 45 --submitted 2a=2027-02-02T12:00Z
+json_has grades/.batch.json '[.command.options[] | select(.[0] == "--submitted")[1]] == ["new.csv", "2a=2027-02-02T12:00Z"]'
+printf '%s\n' login,2A,submitted ada,2027-02-03T12:00Z,2027-02-15T12:00Z >columns.csv
+after 46 --submitted columns.csv
+
+# A table may give a part its times by a column or by rows.
+printf '%s\n' login,part,submitted ada,2A,2027-02-03T12:00Z ada,,2027-02-15T12:00Z >rows.csv
+for table in columns.csv rows.csv; do
+    shows 0 '' batch class --course staff --submitted $table --out grades
+    after 43 --submitted new.csv
+    cp $table "new-$table"
+    after 46 --submitted "new-$table"
+    json_has grades/.batch.json "[.command.options[] | select(.[0] == \"--submitted\")[1]] == [\"new-$table\"]"
+done
 
 # ---- Changes are listed against the last batch that finished ------------------------------
 

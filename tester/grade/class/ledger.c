@@ -308,6 +308,36 @@ bool ledger_read_times(const struct ledger *ledger, const char *path,
                (find_time_columns(r) && reading_rows(r, read_time_row)));
 }
 
+bool ledger_add_timed_parts(const struct rubric *rubric, const char *path,
+                            json_t *parts)
+{
+    struct ledger ledger = {.rubric = rubric};
+    struct reading *r =
+        reading_begin(&ledger, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
+    if (!r) {
+        return false;
+    }
+    skip_unknown_headings(r);
+    find_part_column(r);
+
+    for (size_t k = 0; k < r->table.columns; k++) {
+        char *heading = table_cell(&r->table, r->table.first - 1, k);
+        if (ledger_part(rubric, heading) && has_time(r, k)) {
+            json_object_set(parts, ledger_part(rubric, heading), json_true());
+        }
+        free(heading);
+    }
+
+    for (r->row = r->table.first; r->row < r->table.count; r->row++) {
+        char *cell = reading_cell(r, r->part_column);
+        if (ledger_part(rubric, cell)) {
+            json_object_set(parts, ledger_part(rubric, cell), json_true());
+        }
+        free(cell);
+    }
+    return reading_end(r, true);
+}
+
 /* ---- Extensions ---------------------------------------------------------*/
 
 /* Marks the column. Returns 1 if the table has it, and otherwise 0. */

@@ -22,6 +22,11 @@ bool ledger_read_times(const struct ledger *ledger, const char *path,
 bool ledger_read_extensions(const struct ledger *ledger, const char *path);
 bool ledger_read_corrections(const struct ledger *ledger, const char *path);
 
+/* Add to a set, which is an object, the parts that a table of times names in
+ * its own cells or headings. Only the rubric's documents are used. */
+bool ledger_add_timed_parts(const struct rubric *rubric, const char *path,
+                            json_t *parts);
+
 /* The rubric's own spelling of a part, graded now or not; NULL if it has no
  * such part. The result is borrowed from the rubric. */
 const char *ledger_part(const struct rubric *rubric, const char *name);

@@ -69,13 +69,21 @@ static bool take_times_of_download(const struct ledger *ledger, bool may_lack)
     return true;
 }
 
+struct submitted records_split_submitted(const char *value)
+{
+    const char *equals = access(value, F_OK) != 0 ? strchr(value, '=') : NULL;
+    return (struct submitted){
+        text_of("%.*s", equals ? (int)(equals - value) : 0, value),
+        equals ? equals + 1 : value};
+}
+
 /* [PART=]VALUE, where the value is a table, Gradescope's JSON, or a time. */
 static bool read_submitted(const struct ledger *ledger, const char *given)
 {
-    const char *equals = access(given, F_OK) != 0 ? strchr(given, '=') : NULL;
-    const char *value = equals ? equals + 1 : given;
-    char *name = text_of("%.*s", equals ? (int)(equals - given) : 0, given);
-    const char *part = equals ? ledger_part(ledger->rubric, name) : "";
+    struct submitted split = records_split_submitted(given);
+    const char *value = split.when;
+    char *name = split.part;
+    const char *part = value != given ? ledger_part(ledger->rubric, name) : "";
     bool is_time =
         access(value, F_OK) != 0 &&
         (strchr(value, ':') || fnmatch("[0-9]*[0-9]", value, 0) == 0);

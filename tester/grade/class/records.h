@@ -13,6 +13,13 @@ struct records {
     struct gradebook book;
 };
 
+/* A value of --submitted, which is [PART=]WHEN. */
+struct submitted {
+    char *part;       /* as written; "" for all parts. The caller frees it. */
+    const char *when; /* a time or a path; borrowed from the value */
+};
+struct submitted records_split_submitted(const char *value);
+
 /* The roster holds a whole download. Fill in its standings, and warn about
  * whatever does not fit. */
 bool records_read_class(struct records *records, const struct terms *terms);

@@ -3,6 +3,7 @@
 #include "tester/grade/class/results.h"
 
 #include "base/assert.h"
+#include "base/text_file.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
@@ -44,12 +45,13 @@ static void add_reports(json_t *results, const char *out, bool are_removed)
             json_decref(report);
             report = earlier_newest_report(out, name);
         }
-        if (json_object_get(report, "student")) {
-            json_object_set_new(json_object_get(results, "submissions"),
-                                member_text(report, "student"),
+        if (report) {
+            char *key = text_as_utf8(name);
+            json_object_set_new(json_object_get(results, "submissions"), key,
                                 json_pack("{s:O*, s:b}", "score",
                                           json_object_get(report, "score"),
                                           "removed", are_removed));
+            free(key);
         }
         json_decref(report);
     }

@@ -3,7 +3,8 @@
  * "directory" in which the batch ran, its "names", and its "options" as pairs
  * of name and value. The path of the submissions is stored as --impl. Since
  * 0.6 it also has the absolute path of "out", by which a move shows, and the
- * file from which its "corrections" were copied. */
+ * file from which its "corrections" were copied. Later versions add the
+ * "kept_rubric" that applies, and a --lab that the course only implied. */
 #include "tester/cli/batch_command.h"
 
 #include <fnmatch.h>
@@ -14,7 +15,9 @@
 #include "tester/grade/class/ledger.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/records.h"
+#include "tester/grade/class/results.h"
 #include "tester/grade/earlier.h"
+#include "tester/grade/kept_rubric.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/files.h"
@@ -24,6 +27,7 @@
 static struct {
     const char *folder;
     bool is_regrade;
+    bool names_kept_rubric; /* --rubric on the command line does */
     json_t *record, *taken; /* taken: pairs, as in the record */
     json_t *texts;
     const char **names;
@@ -48,6 +52,24 @@ static json_t *stored(const char *text)
     return json ? json : json_string("(a path that is not UTF-8)");
 }
 
+/* A kept rubric adds to the course or rubric of the batch, unlike any other. */
+static bool is_kept_rubric(const struct given_option *given)
+{
+    return last.names_kept_rubric && strcmp(given->row->name, "--rubric") == 0;
+}
+
+/* The course may gain labs, after which only --lab can tell which is meant. */
+static void add_implied_lab(json_t *pairs, const char *folder)
+{
+    struct course course;
+    const char *lab =
+        course_open(&course, folder) ? course_lab(&course, NULL) : NULL;
+    if (lab) {
+        json_array_append_new(pairs, json_pack("[s, s]", "--lab", lab));
+    }
+    course_free(&course);
+}
+
 json_t *batch_command_now(const struct options *options)
 {
     /* These concern the machine or the folder, and not the grade. */
@@ -61,12 +83,15 @@ json_t *batch_command_now(const struct options *options)
     }
     json_array_extend(pairs, last.taken);
     for (const struct given_option *at = command_given(); at->row; at++) {
-        if (!is_among(at->row->name, local)) {
+        if (!is_among(at->row->name, local) && !is_kept_rubric(at)) {
             json_array_append_new(
                 pairs, json_pack("[s, o]", at->row->name, stored(at->value)));
         } else if (strcmp(at->row->name, "--corrections") == 0) {
             corrections = at->value;
         }
+    }
+    if (options->grade.course && !options->grade.lab) {
+        add_implied_lab(pairs, options->grade.course);
     }
     char *directory = getcwd(NULL, 0),
          *out = realpath(options->grade.out, NULL);
@@ -74,6 +99,10 @@ json_t *batch_command_now(const struct options *options)
         json_pack("{s:o, s:o, s:o, s:o, s:o*}", "directory", stored(directory),
                   "out", stored(out), "names", names, "options", pairs,
                   "corrections", corrections ? stored(corrections) : NULL);
+    if (options->grade.kept_rubric) {
+        json_object_set_new(record, "kept_rubric",
+                            stored(options->grade.kept_rubric));
+    }
     free(out);
     free(directory);
     return record;
@@ -264,6 +293,9 @@ static bool is_overruled(const char *name, const char *value)
                         !lab_built_in(value);
     bool is = false;
     for (const struct given_option *at = command_given(); at->row; at++) {
+        if (is_kept_rubric(at)) {
+            continue;
+        }
         is |= strcmp(at->row->name, name) == 0;
         for (size_t i = 0;
              !has_no_rival && i < sizeof(rivals) / sizeof(rivals[0]); i++) {
@@ -395,6 +427,52 @@ static bool take_corrections(struct options *options)
     return true;
 }
 
+/* A kept rubric applies until the command line names any rubric. */
+static bool take_kept_rubric(const struct command *command,
+                             struct options *options)
+{
+    const char *path = member_text(last.record, "kept_rubric");
+    if (path[0] == '\0') {
+        return true;
+    }
+    if (last.names_kept_rubric || is_overruled("--rubric", path)) {
+        add_words(&last.replaced, "--rubric", path);
+        return true;
+    }
+
+    path = located(row_named(command, "--rubric"), path);
+    if (path) {
+        options->grade.kept_rubric = path;
+        add_words(&last.added, "--rubric", path);
+    }
+    return path != NULL;
+}
+
+/* Up to 0.6, a batch did not record the lab that its course implied. */
+static void take_lab_of_old_batch(struct options *options)
+{
+    json_t *results = results_read(last.folder);
+    const json_t *terms = json_object_get(results, "terms");
+    char *path =
+        kept_rubric_path(last.folder, member_text(terms, "rubric_hash"));
+    json_t *kept = path ? file_json(path) : NULL;
+
+    struct course course;
+    const char *lab = course_open(&course, options->grade.course)
+                          ? kept_rubric_lab(&course, kept)
+                          : NULL;
+    if (lab) {
+        options->grade.lab = keep(lab_xstrdup(lab));
+        json_array_append_new(last.taken, json_pack("[s, s]", "--lab", lab));
+        add_words(&last.added, "--lab", lab);
+    }
+
+    course_free(&course);
+    json_decref(kept);
+    free(path);
+    json_decref(results);
+}
+
 static bool recall(const struct command *command, struct options *options)
 {
     const json_t *pair;
@@ -405,13 +483,25 @@ static bool recall(const struct command *command, struct options *options)
     last.added = lab_xstrdup("");
     find_move();
     take_names(options);
-    options->grade.submitted_count = 0;
+
+    const char *rubric = options->grade.rubric;
+    last.names_kept_rubric = rubric && kept_rubric_is_in(last.folder, rubric);
+    if (last.names_kept_rubric) {
+        options->grade.kept_rubric = rubric;
+        options->grade.rubric = NULL;
+    }
+
+    options->grade.submitted_count = 0; /* see store_new_times() */
     for (size_t i = 0; (pair = member_at(last.record, "options", i)); i++) {
         if (!take_option(command, pair, options)) {
             return false;
         }
     }
-    return store_new_times(options) &&
+    if (options->grade.course && !options->grade.lab) {
+        take_lab_of_old_batch(options);
+    }
+
+    return store_new_times(options) && take_kept_rubric(command, options) &&
            (options->grade.corrections || take_corrections(options));
 }
 

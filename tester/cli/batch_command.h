@@ -1,5 +1,5 @@
-/* batch_command.h - keeps the command line of a batch, for its regrades and its
- * appeals.
+/* batch_command.h - keeps the input and the options of a batch, for its
+ * regrades and its appeals.
  * Layer: tester/cli. Not thread-safe; blocks on the disk. */
 #ifndef TESTER_CLI_BATCH_COMMAND_H
 #define TESTER_CLI_BATCH_COMMAND_H
@@ -11,6 +11,9 @@
 /* Add what the last batch in the folder options->grade.batch had, unless the
  * command line says otherwise. Call one of these, once; the options then borrow
  * static memory. False: one line says why that cannot be done.
+ *
+ * New times replace only those of the same part. A --rubric that the folder has
+ * kept becomes options->grade.kept_rubric, and replaces nothing else.
  *
  * A regrade gets the submissions as its first name. It is refused unless all of
  * its options are known and each path means one file that exists. An appeal

@@ -54,6 +54,37 @@ json_t *earlier_newest_report(const char *out, const char *name)
     }
 }
 
+/* Search the folders so many levels below one, whose path it takes over. */
+static json_t *find_report(char *path, int levels, const char *hash)
+{
+    json_t *report = NULL;
+    if (levels == 0) {
+        text_add(&path, "/report.json");
+        report = file_json(path);
+        free(path);
+        if (member_is(report, "rubric_hash", hash) &&
+            json_object_get(report, "tests")) {
+            return report;
+        }
+        json_decref(report);
+        return NULL;
+    }
+
+    struct listing folder = listing_of(path);
+    for (int i = 0; !report && i < folder.count; i++) {
+        report = find_report(text_of("%s/%s", path, folder.entries[i]->d_name),
+                             levels - 1, hash);
+    }
+    listing_free(&folder);
+    return report;
+}
+
+json_t *earlier_report_with_hash(const char *out, const char *hash)
+{
+    json_t *report = find_report(text_of("%s/reports", out), 1, hash);
+    return report ? report : find_report(text_of("%s/earlier", out), 2, hash);
+}
+
 bool earlier_keep_corrections(const char *out, struct bytes next)
 {
     struct bytes old;

@@ -15,6 +15,10 @@ char *earlier_keep_report(const char *out, const char *name);
  * none; nothing is printed. */
 json_t *earlier_newest_report(const char *out, const char *name);
 
+/* Any present or earlier report with tests that has this "rubric_hash", in the
+ * same way. */
+json_t *earlier_report_with_hash(const char *out, const char *hash);
+
 /* OUT/corrections.csv is about to get this content. Unless that only adds to
  * it, copy it to the first free OUT/earlier/corrections-NUMBER.csv, and say so.
  */

@@ -44,6 +44,9 @@ static const struct kind {
                              AS_SUBJECT},
     [REMARK_FAULTY_TEST] = {"faulty-test", TOPIC_CHECK, FOR_STAFF, UNNAMED},
 
+    [REMARK_NEWER_TESTS] = {"newer-tests", TOPIC_CHECK, WARNING, UNNAMED},
+    [REMARK_UNPROTECTED] = {"unprotected", TOPIC_CHECK, WARNING, UNNAMED},
+    [REMARK_OTHER_BUILD] = {"other-build", TOPIC_CHANGE, PLAIN, UNNAMED},
     [REMARK_CHANGED] = {"changed", TOPIC_CHANGE, PLAIN, UNNAMED},
     [REMARK_REMOVED] = {"removed", TOPIC_CHANGE, PLAIN, UNNAMED},
 

@@ -29,6 +29,9 @@ enum remark_kind {
     REMARK_FAULTY_TEST,
 
     /* About the difference from the last batch that finished. */
+    REMARK_NEWER_TESTS,
+    REMARK_UNPROTECTED,
+    REMARK_OTHER_BUILD,
     REMARK_CHANGED,
     REMARK_REMOVED,
 

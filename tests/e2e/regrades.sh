@@ -2,6 +2,7 @@
 # group: tools
 # covers: tester/cli/batch_command.* tester/cli/cmd_batch.c tester/grade/earlier.*
 # covers: tester/grade/class/results.* tester/grade/class/out_folder.c
+# covers: tester/grade/kept_rubric.* tester/grade/class/new_terms.* tests/releases/stored
 #
 # A batch remembers its terms and its results (docs/deadlines.md, "Regrading").
 set -u
@@ -38,7 +39,87 @@ rm second.csv
 shows 0 '' batch --again grades --submitted new.csv
 scores grades 47
 
+# ---- A kept rubric has the secret, the key and the lab of its batch ------------------------
+
+edit() { jq "$1" staff/course.json >edited.json && mv edited.json staff/course.json; }
+report=grades/reports/ada/report.json
+kept=grades/rubrics/$(jq -r .rubric_hash $report).json
+cp $report published.json && cp staff/course.json course.json
+
+edit '.labs.kvraft = {} | .labs.raft.parts["2B"].tests += [{test: "TestRPCBytes2B", points: 5}]'
+shows 0 '' batch --again grades --rubric "$kept"
+holds 'the report is the one that was published' cmp published.json $report
+expect 1 '^0$' grep -c . <(grep -rlF --exclude-dir=programs -e "$secret" -e '"secret"' grades)
+
 thorough || facts_exit
+
+appeal=(appeal published.json --batch grades)
+shows 0 '' batch --again grades
+scores grades 47
+shows 0 '^confirmed$' "${appeal[@]}"
+
+# Naming the course returns to its present tests, and the staff are told before any runs.
+shows 0 "TestRPCBytes2B.* --rubric $kept\$" batch --again grades --course staff --check
+shows 0 '' batch --again grades --course staff
+scores grades 51.5
+remarks grades newer-tests "length == 1 and (.[0].text | endswith(\"$kept\"))"
+shows 1 " --rubric $kept\$" "${appeal[@]}"
+shows 0 '^confirmed$' "${appeal[@]}" --rubric "$kept"
+has '^seal: valid$'
+shows 2 ' with --batch$' appeal published.json --impl class/ada.c --rubric "$kept"
+shows 0 '' batch --again grades --rubric "$kept"
+holds 'the grade has its seeds and its seal again' jq -se \
+    'map([.score, .rubric_hash, .seal.key, .tests[].runs[].seed]) | .[0] == .[1]' published.json $report
+remarks grades newer-tests 'length == 0'
+
+# Other seeds must not pass for those of the grade, unless a copy asks for them.
+cp grades/grades.csv before.csv
+edit '.secret += " has leaked"'
+shows 2 "$kept" batch --again grades
+shows 2 "$kept" "${appeal[@]}"
+holds 'the refusal leaves the grades' cmp before.csv grades/grades.csv
+cp course.json staff
+jq '.parts[0].tests[0].points = 25' "$kept" | tee elsewhere.json >grades/rubrics/fixed.json
+shows 0 '' batch --again grades --rubric grades/rubrics/fixed.json
+json_has $report '.score == 52 and .seal and .first_seed == null'
+shows 0 '' batch --again grades --rubric elsewhere.json
+remarks grades unprotected 'length == 2'
+
+# Part of a lab, with a hidden scenario and an extension for another part, after a move.
+cp "$root/tests/data/course/hidden/behind.json" staff/hidden
+edit '.labs.raft.parts.ours = {needs: "2A", points: 1, visibility: "hidden", tests: [{scenario: "hidden/behind.json"}]}'
+printf '%s\n' name,part,days ada,2B,1 >extensions.csv
+shows 0 '' batch class 2A --course staff --extensions extensions.csv --seed 2 --out part
+json_has part/reports/ada/report.json '[.tests[].label] == ["TestInitialElection2A", "hidden test 3"]'
+cd .. && mv term moved && cd moved || exit 2
+shows 0 '^confirmed$' appeal part/reports/ada/student/report.json --batch part --rubric part/rubrics/*.json
+cp course.json staff
+
+# ---- The lab of a batch that recorded none --------------------------------------------------
+
+# as_of_0_6 <folder>: removes from its record what 0.6 did not write.
+as_of_0_6() {
+    jq 'del(.finished, (.command.options[] | select(.[0] == "--lab")))' "$1/.batch.json" >old.json &&
+        mv old.json "$1/.batch.json"
+}
+as_of_0_6 part
+edit '.labs = {kvraft: {}, txn: {}, "0-warmup": {}} + .labs'
+shows 0 '' batch --again part
+json_has part/.batch.json '.command.options | index([["--lab", "raft"]])'
+
+# These two labs share a rubric, and so a title.
+mkdir locks && "$root/tests/stages/cut.sh" raft 2A >locks/ada.c
+edit '.labs = {lock: {}}'
+shows 0 '' batch locks --course staff --seeds 1 --out locked
+as_of_0_6 locked
+edit '.labs = {kvsrv1: {}, lock: {}}'
+shows 0 '' batch --again locked
+json_has locked/.batch.json '.command.options | index([["--lab", "lock"]])'
+cp course.json staff
+
+# ---- Times, continued ---------------------------------------------------------------------
+
+shows 0 '' batch class --course staff --submitted new.csv --submitted 2A=first.csv --out grades
 
 # after <score> <option...>: a regrade with these options gives it, and so does the next one.
 after() {
@@ -104,8 +185,28 @@ remarks faulty changed 'map(.submissions[]) == ["cy"]'
 
 # A folder of 0.6 has no results, so they come from its reports.
 printf '%s\n' name,points,reason bo,-1,style >corrections.csv
-jq 'del(.finished)' stopped/.batch.json >old.json && mv old.json stopped/.batch.json
+as_of_0_6 stopped
 echo '{"/cy": 7}' >stopped/earlier/personal-scores.json
 shows 0 '' batch --again stopped --corrections corrections.csv
 remarks stopped changed 'map(.text | [scan("[0-9]+")]) == [["20", "19"], ["7", "20"]]'
+
+# ---- What the releases stored ---------------------------------------------------------------
+
+# The rubric has gained a test since, and the folder is no longer where it was.
+for stored in "$root"/tests/releases/stored/*/grades/.batch.json; do
+    jq -e .command "$stored" >/dev/null || continue
+    cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "${stored%/*/*}"/{grades,submissions,*.json} . || exit 2
+    seq 32 >key && cp $report published.json
+    jq '.parts[1].tests += [{test: "TestRPCBytes2B"}]' "${stored%/*/*}/rubric.json" >rubric.json
+    kept=$(echo grades/rubrics/*.json)
+    shows 0 "TestRPCBytes2B.* --rubric $kept\$" batch --again grades --check
+    printf '%s\n' name,points,reason ada,1,appeal >corrections.csv
+    shows 0 '' batch --again grades --rubric "$kept" --corrections corrections.csv
+    holds 'only the correction changes the grade' jq -se \
+        '.[1].score -= 1 | map([.score, .rubric_hash, .seal.key]) | .[0] == .[1]' published.json $report
+    remarks grades changed 'map(.submissions[]) == ["ada"]'
+    remarks grades other-build 'length == 1'
+    reached=$((${reached:-0} + 1))
+done
+counted 'stored batches' "${reached:-0}" "$(grep -l '"command"' "$root"/tests/releases/stored/*/grades/.batch.json | wc -l)"
 facts_end

@@ -1,0 +1,161 @@
+/* new_terms.c - tells the staff when a regrade is not on the terms of the last
+ * batch that finished.
+ * Layer: tester/grade/class. See new_terms.h. */
+#include "tester/grade/class/new_terms.h"
+
+#include "tester/grade/class/results.h"
+#include "tester/grade/kept_rubric.h"
+#include "tester/grade/remarks.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+
+/* The name that an item has in reports. */
+static const char *name_of_row(const json_t *row)
+{
+    if (json_object_get(row, "name")) {
+        return member_text(row, "name");
+    }
+    for (enum item_kind kind = 0; item_words[kind]; kind++) {
+        if (json_object_get(row, item_words[kind])) {
+            return kind <= ITEM_SCENARIO
+                       ? text_base_name(member_text(row, item_words[kind]))
+                       : item_words[kind];
+        }
+    }
+    return "";
+}
+
+/* For each item of an expanded rubric, by name: what it demands and earns. */
+static json_t *demands_of(const json_t *rubric)
+{
+    static const char *const members[] = {"points", "seeds",  "required",
+                                          "races",  "search", "steps",
+                                          "needs",  "gate",   NULL};
+    const json_t *part, *row;
+    json_t *all = json_object();
+    for (size_t i = 0; (part = member_at(rubric, "parts", i)); i++) {
+        for (size_t k = 0; (row = member_at(part, "tests", k)); k++) {
+            json_t *demands = json_object();
+            json_object_set(demands, "seeds", json_object_get(rubric, "seeds"));
+            members_copy(demands, row, members);
+            json_object_set_new(all, name_of_row(row), demands);
+        }
+    }
+    return all;
+}
+
+/* Such as "4 (A, B, C, ...)". The caller frees it. NULL: the list is empty. */
+static char *counted_names(const json_t *names)
+{
+    enum { NAMED_MAX = 3 };
+    size_t count = json_array_size(names);
+    if (count == 0) {
+        return NULL;
+    }
+
+    char *text = text_of("%zu (", count);
+    for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
+        text_add(&text, "%s%s", i > 0 ? ", " : "",
+                 json_string_value(json_array_get(names, i)));
+    }
+    text_add(&text, "%s)", count > NAMED_MAX ? ", ..." : "");
+    return text;
+}
+
+/* Describe the difference for the caller to free; NULL if there is none. With
+ * the same build, the staff have changed any points or seeds themselves. */
+static char *difference(json_t *was, json_t *is, bool is_same_build)
+{
+    const char *name;
+    json_t *demands, *added = json_array(), *altered = json_array();
+    json_object_foreach(is, name, demands)
+    {
+        if (!json_object_get(was, name)) {
+            json_array_append_new(added, json_string(name));
+        }
+    }
+    json_object_foreach(was, name, demands)
+    {
+        if (!is_same_build && !json_equal(demands, json_object_get(is, name))) {
+            json_array_append_new(altered, json_string(name));
+        }
+    }
+
+    char *new = counted_names(added), *other = counted_names(altered);
+    char *text = new ? text_of("new: %s", new) : NULL;
+    if (other) {
+        text_add(&text, "%swith other points or seeds: %s", text ? "; " : "",
+                 other);
+    }
+
+    free(other);
+    free(new);
+    json_decref(altered);
+    json_decref(added);
+    return text;
+}
+
+static void compare_tests(const struct terms *terms, const json_t *last,
+                          const char *folder)
+{
+    char *path = kept_rubric_path(folder, member_text(last, "rubric_hash"));
+    json_t *kept = path ? file_json(path) : NULL;
+    json_t *expanded = rubric_expanded(&terms->rubric);
+    json_t *was = demands_of(kept), *is = demands_of(expanded);
+
+    char *what =
+        kept ? difference(was, is, member_is(last, "build", terms->build))
+             : NULL;
+    if (what) {
+        char *again = text_for_shell(folder), *rubric = text_for_shell(path);
+        remark(REMARK_NEWER_TESTS, NULL,
+               "the tests differ from those of the last batch (%s); to grade "
+               "with the tests that it had, type: raftlab batch --again %s "
+               "--rubric %s",
+               what, again, rubric);
+        free(rubric);
+        free(again);
+    }
+
+    free(what);
+    json_decref(is);
+    json_decref(was);
+    json_decref(expanded);
+    json_decref(kept);
+    free(path);
+}
+
+void new_terms_remark(const struct terms *terms, const char *folder)
+{
+    const struct options *options = &terms->options;
+    json_t *results = results_read(folder);
+    const json_t *last = json_object_get(results, "terms");
+
+    if (last && !member_is(last, "build", terms->build)) {
+        remark(REMARK_OTHER_BUILD, NULL,
+               "another build (%s) graded the last batch, so all tests run "
+               "again, and a test of the same name may judge differently",
+               member_text(last, "program"));
+    }
+    if (last && !member_is(last, "rubric_hash", terms->hash.hex)) {
+        compare_tests(terms, last, folder);
+    }
+
+    if (member_flag(last, "secret_seeds") && !terms->rubric.secret) {
+        remark(REMARK_UNPROTECTED, NULL,
+               "the last batch had secret seeds, but this rubric has no "
+               "secret; name the course or rubric that has it");
+    }
+    if (member_flag(last, "sealed") && !options->grade.key) {
+        remark(REMARK_UNPROTECTED, NULL,
+               "the last batch sealed its reports, but this one has no key; "
+               "name it with --course or --seal");
+    }
+
+    if (options->grade.kept_rubric) {
+        remark(REMARK_NOTE, NULL,
+               "a kept rubric applies, so edits to your own have no effect "
+               "until you give --course, --rubric or --lab again");
+    }
+    json_decref(results);
+}

@@ -44,22 +44,22 @@ static json_t *demands_of(const json_t *rubric)
     return all;
 }
 
-/* Such as "4 (A, B, C, ...)". The caller frees it. NULL: the list is empty. */
-static char *counted_names(const json_t *names)
+/* Append a clause such as "adds 4 tests (A, B, C, ...)", if there are any. */
+static void add_clause(char **text, const char *verb, const json_t *names)
 {
     enum { NAMED_MAX = 3 };
     size_t count = json_array_size(names);
     if (count == 0) {
-        return NULL;
+        return;
     }
 
-    char *text = text_of("%zu (", count);
+    text_add(text, "%s%s %zu test%s (", *text ? " and " : "", verb, count,
+             count == 1 ? "" : "s");
     for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
-        text_add(&text, "%s%s", i > 0 ? ", " : "",
+        text_add(text, "%s%s", i > 0 ? ", " : "",
                  json_string_value(json_array_get(names, i)));
     }
-    text_add(&text, "%s)", count > NAMED_MAX ? ", ..." : "");
-    return text;
+    text_add(text, "%s)", count > NAMED_MAX ? ", ..." : "");
 }
 
 /* Describe the difference for the caller to free; NULL if there is none. With
@@ -81,15 +81,9 @@ static char *difference(json_t *was, json_t *is, bool is_same_build)
         }
     }
 
-    char *new = counted_names(added), *other = counted_names(altered);
-    char *text = new ? text_of("new: %s", new) : NULL;
-    if (other) {
-        text_add(&text, "%swith other points or seeds: %s", text ? "; " : "",
-                 other);
-    }
-
-    free(other);
-    free(new);
+    char *text = NULL;
+    add_clause(&text, "adds", added);
+    add_clause(&text, "changes the points, seeds or conditions of", altered);
     json_decref(altered);
     json_decref(added);
     return text;
@@ -109,8 +103,8 @@ static void compare_tests(const struct terms *terms, const json_t *last,
     if (what) {
         char *again = text_for_shell(folder), *rubric = text_for_shell(path);
         remark(REMARK_NEWER_TESTS, NULL,
-               "the tests differ from those of the last batch (%s); to grade "
-               "with the tests that it had, type: raftlab batch --again %s "
+               "this regrade %s; to grade with the tests of the last batch, "
+               "type: raftlab batch --again %s "
                "--rubric %s",
                what, again, rubric);
         free(rubric);

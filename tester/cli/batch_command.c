@@ -379,6 +379,7 @@ static void take_names(struct options *options)
     }
     options->names = last.names;
     options->name_count = 1;
+    options->grade.names_recalled = true;
     for (size_t i = 0; i < count; i++) {
         const char *name = description_word(last.record, "names", i);
         if (name) {

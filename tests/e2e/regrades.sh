@@ -93,6 +93,10 @@ shows 0 '' batch class 2A --course staff --extensions extensions.csv --seed 2 --
 json_has part/reports/ada/report.json '[.tests[].label] == ["TestInitialElection2A", "hidden test 3"]'
 cd .. && mv term moved && cd moved || exit 2
 shows 0 '^confirmed$' appeal part/reports/ada/student/report.json --batch part --rubric part/rubrics/*.json
+
+# As after an upgrade, the recorded names no longer select the tests that they did.
+cp -R part renamed && jq '.command.names = ["TestBasicAgree2B"]' part/.batch.json >renamed/.batch.json
+shows 0 '^confirmed$' appeal part/reports/ada/report.json --batch renamed --rubric renamed/rubrics/*.json
 cp course.json staff
 
 # ---- The lab of a batch that recorded none --------------------------------------------------

@@ -108,11 +108,13 @@ struct options {
         int submitted_count;
         const char *extensions, *corrections, *class_list, *gradebook;
         const char *column, *zone, *dates;
+        const char *batch; /* appeal: the folder whose options apply */
+        bool check;        /* batch: only unpack and compile */
+        bool expand;       /* rubric: print a row for each item */
+        bool failed_first; /* grade: see grade/retry.h */
+
         const char *kept_rubric; /* its tests apply: grade/kept_rubric.h */
-        const char *batch;       /* appeal: the folder whose options apply */
-        bool check;              /* batch: only unpack and compile */
-        bool expand;             /* rubric: print a row for each item */
-        bool failed_first;       /* grade: see grade/retry.h */
+        bool names_recalled;     /* from the last batch, rather than typed */
     } grade;
     struct { /* handout, autograder; NULL: not given */
         const char *labs, *tests, *rubrics, *machines, *other;

@@ -39,4 +39,12 @@ remarked '=<b>' no-times other-version
 expect 1 '^0$' grep -cE '<(b>[^0-9<]|i>|script)' grades/index.html
 expect 0 '^submission,status,.*,not_passed,remarks.$' head -n 1 grades/grades.csv
 expect 1 '^0$' grep -c data-code grades/lecture.html
+
+# If the machine cannot compile, nobody gets a score or the blame.
+rm -r class/empty
+CC=none shows 2 '' batch class --rubric rubric.json --out none
+cp "$out" terminal
+holds 'a fault of the machine is the only remark' "$root/tests/support/remarks.py" none terminal broken no-times no-score
+expect 0 '^5$' grep -c '^[^,]*,not graded,,' none/grades.csv
+CC=none shows 2 '^0 ready, 0 with errors in their code, 5 ' batch class --rubric rubric.json --check
 facts_end

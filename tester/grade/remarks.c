@@ -6,7 +6,7 @@
 
 #include "base/assert.h"
 #include "base/text_file.h"
-#include "tester/util/complain.h"
+#include "tester/util/terminal.h"
 #include "tester/util/text.h"
 
 enum lead {
@@ -60,6 +60,17 @@ json_t *remarks_all(void)
     return all;
 }
 
+/* Only standard output is wrapped by itself. */
+static void print_warning(const char *line)
+{
+    char *text = text_of("raftlab: warning: %s\n", line);
+    char *wrapped = terminal_wrapped(text, terminal_width());
+    fflush(stdout);
+    fputs(wrapped, stderr);
+    free(wrapped);
+    free(text);
+}
+
 static void print(const struct kind *kind, const json_t *submissions,
                   const char *text)
 {
@@ -71,7 +82,7 @@ static void print(const struct kind *kind, const json_t *submissions,
     text_add(&line, "%s%s", line ? kind->joint : "", text);
 
     if (kind->lead == WARNING) {
-        complain("warning: %s", line);
+        print_warning(line);
     } else {
         printf("%s%s\n", kind->lead == FOR_STAFF ? "for the staff: " : "",
                line);

@@ -40,6 +40,9 @@ expect 1 '^0$' grep -cE '<(b>[^0-9<]|i>|script)' grades/index.html
 expect 0 '^submission,status,.*,not_passed,remarks.$' head -n 1 grades/grades.csv
 expect 1 '^0$' grep -c data-code grades/lecture.html
 
+COLUMNS=60 shows 0 '' batch --again grades
+has_no '.{61}'
+
 # If the machine cannot compile, nobody gets a score or the blame.
 rm -r class/empty
 CC=none shows 2 '' batch class --rubric rubric.json --out none

@@ -131,7 +131,11 @@ void new_terms_remark(const struct terms *terms, const char *folder)
                "again, and a test of the same name may judge differently",
                member_text(last, "program"));
     }
-    if (last && !member_is(last, "rubric_hash", terms->hash.hex)) {
+
+    /* Whoever adds names to --again asks for other tests. */
+    bool has_new_names = options->grade.batch && !options->grade.names_recalled;
+    if (last && !has_new_names &&
+        !member_is(last, "rubric_hash", terms->hash.hex)) {
         compare_tests(terms, last, folder);
     }
 

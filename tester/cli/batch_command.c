@@ -328,6 +328,15 @@ static const struct option_row *row_named(const struct command *command,
     return strcmp(name, impl_option->name) == 0 ? impl_option : NULL;
 }
 
+/* Without a secret, a kept rubric needs no origin; kept_rubric_check() tells.
+ */
+static bool is_lost_origin(const char *name, const char *value)
+{
+    const char *rival;
+    return last.names_kept_rubric && is_among(name, " --rubric --course ") &&
+           !find_file(value, &rival) && access(value, F_OK) != 0;
+}
+
 static bool take_option(const struct command *command, const json_t *pair,
                         struct options *options)
 {
@@ -341,8 +350,9 @@ static bool take_option(const struct command *command, const json_t *pair,
         return false;
     }
     bool is_first_name = row == impl_option;
-    bool is_replaced =
-        is_first_name ? last.names[0] != NULL : is_overruled(name, value);
+    bool is_replaced = is_first_name ? last.names[0] != NULL
+                                     : is_overruled(name, value) ||
+                                           is_lost_origin(name, value);
     if (is_replaced && strcmp(name, "--submitted") == 0 &&
         !find_whether_replaced(value, &is_replaced)) {
         return false;

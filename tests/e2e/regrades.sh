@@ -99,6 +99,14 @@ cp -R part renamed && jq '.command.names = ["TestBasicAgree2B"]' part/.batch.jso
 shows 0 '^confirmed$' appeal part/reports/ada/report.json --batch renamed --rubric renamed/rubrics/*.json
 cp course.json staff
 
+# A rubric that is gone is missed only if it had a secret.
+for row in '0 {}' '2 {"secret":"known to the staff alone"}'; do
+    jq ". + ${row#* }" elsewhere.json >gone.json
+    shows 0 '' batch class --rubric gone.json --out "orphan${row%% *}"
+    rm gone.json
+    shows "${row%% *}" '' batch --again "orphan${row%% *}" --rubric "orphan${row%% *}"/rubrics/*.json
+done
+
 # ---- The lab of a batch that recorded none --------------------------------------------------
 
 # as_of_0_6 <folder>: removes from its record what 0.6 did not write.

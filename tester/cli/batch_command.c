@@ -237,7 +237,7 @@ static bool add_timed_parts(const char *when, json_t *parts)
 
 /* New times replace old ones if they are given for the same PART, or both for
  * none, unless the old table also has times for a part that no new one has. */
-static bool find_whether_replaced(const char *value, bool *is_replaced)
+static bool compare_times(const char *value, bool *is_replaced)
 {
     const char *rival, *found = find_times(value, &rival);
     struct submitted old = records_split_submitted(found ? found : value);
@@ -328,13 +328,22 @@ static const struct option_row *row_named(const struct command *command,
     return strcmp(name, impl_option->name) == 0 ? impl_option : NULL;
 }
 
-/* Without a secret, a kept rubric needs no origin; kept_rubric_check() tells.
- */
+/* A kept rubric can do without a course or rubric that is gone. If that had a
+ * secret, kept_rubric_check() refuses the other seeds. */
 static bool is_lost_origin(const char *name, const char *value)
 {
     const char *rival;
     return last.names_kept_rubric && is_among(name, " --rubric --course ") &&
            !find_file(value, &rival) && access(value, F_OK) != 0;
+}
+
+/* False: a line says why a table of times cannot be read. */
+static bool find_whether_replaced(const char *name, const char *value,
+                                  bool *is_replaced)
+{
+    *is_replaced = is_overruled(name, value) || is_lost_origin(name, value);
+    return !*is_replaced || strcmp(name, "--submitted") != 0 ||
+           compare_times(value, is_replaced);
 }
 
 static bool take_option(const struct command *command, const json_t *pair,
@@ -350,11 +359,8 @@ static bool take_option(const struct command *command, const json_t *pair,
         return false;
     }
     bool is_first_name = row == impl_option;
-    bool is_replaced = is_first_name ? last.names[0] != NULL
-                                     : is_overruled(name, value) ||
-                                           is_lost_origin(name, value);
-    if (is_replaced && strcmp(name, "--submitted") == 0 &&
-        !find_whether_replaced(value, &is_replaced)) {
+    bool is_replaced = is_first_name && last.names[0];
+    if (!is_first_name && !find_whether_replaced(name, value, &is_replaced)) {
         return false;
     }
     if (is_replaced) {

@@ -153,9 +153,10 @@ bool kept_rubric_check(const char *path, const char *hash_of_terms)
     }
 
     complain("%s no longer gives the terms that it was kept for, because the "
-             "secret, a scenario, the file itself or an option such as --seed "
-             "differs; restore that, or if you mean to change the terms, pass "
-             "a copy with another name in the same folder",
+             "secret, a scenario, the file itself, the choice of tests or an "
+             "option such as --seed differs; restore that, or if you mean to "
+             "change the terms, pass a copy with another name in the same "
+             "folder",
              path);
     return false;
 }

@@ -129,7 +129,7 @@ shows 0 '' batch --again locked
 json_has locked/.batch.json '.command.options | index([["--lab", "lock"]])'
 cp course.json staff
 
-# ---- Times, continued ---------------------------------------------------------------------
+# ---- Times that come from several files -----------------------------------------------------
 
 shows 0 '' batch class --course staff --submitted new.csv --submitted 2A=first.csv --out grades
 

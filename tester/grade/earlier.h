@@ -11,6 +11,14 @@
  * path for the caller to free, or NULL. */
 char *earlier_keep_report(const char *out, const char *name);
 
+/* The report that was last moved there, which the caller owns. NULL: there is
+ * none; nothing is printed. */
+json_t *earlier_newest_report(const char *out, const char *name);
+
+/* Any present or earlier report with tests that has this "rubric_hash", in the
+ * same way. */
+json_t *earlier_report_with_hash(const char *out, const char *hash);
+
 /* OUT/corrections.csv is about to get this content. Unless that only adds to
  * it, copy it to the first free OUT/earlier/corrections-NUMBER.csv, and say so.
  */
@@ -23,5 +31,9 @@ bool earlier_bring_back(const char *out, const char *name);
 /* Write the expanded rubric to OUT/rubrics/HASH.json, and copy this program
  * with its headers and its reference Raft to OUT/programs/BUILD/. */
 bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash);
+
+/* A list of all files in OUT/rubrics, which the caller owns. It prints nothing.
+ */
+json_t *earlier_rubrics(const char *out);
 
 #endif

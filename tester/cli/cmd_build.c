@@ -55,7 +55,8 @@ const struct command command_build = {
         "It chooses the files as a grade does (docs/submissions.md), and lists "
         "them. If the submission holds several labs, name one with --lab or "
         "--rubric. A single FILE.c sees no other file. The exit status is 1 if "
-        "the sources do not compile.",
+        "the sources do not compile, and 2 if a correct file does not compile "
+        "here either.",
     .options = option_rows,
     .run = cmd_build,
 };

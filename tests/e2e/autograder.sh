@@ -144,6 +144,13 @@ for lacks in namespaces namespaces,landlock; do
     json_holds "an upload without sources has no score" "$results" \
         '(has("score") | not) and (.output | test("it has no .c file"))'
 done
+
+# Where the script compiles, it must give the compiler the submission's headers too.
+mkdir "$scratch/headers" && cp $compact "$scratch/headers/all.h"
+echo '#include "all.h"' >"$scratch/headers/raft.c"
+gradescope namespaces,landlock "$scratch/headers"
+json_holds "a submission's own header is found" "$results" "$score == 4"
+
 if thorough; then
     mkdir "$scratch/objects"
     cp tests/zoo/objects/raft.cpp "$scratch/objects"

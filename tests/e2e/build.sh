@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/run/cage/compile.* tester/run/cage/sources.* tester/cli/cmd_build.c
+# covers: tester/run/cage/compile* tester/run/cage/sources.* tester/cli/cmd_build.c
+# covers: tester/run/cage/private_copy.* tester/run/setup/building.c
 # thorough-needs: deps-clang
 #
 # raftlab build: compiles what "cc" compiles, and no source gets hold of a file
@@ -63,6 +64,20 @@ echo 'char big[1 << 27] = {1};' >big.c
 ln -s "$secret" link.c
 mkdir huge && echo '#include "table.h"' >huge/raft.c && truncate -s 1G huge/table.h
 
+mkdir named && echo 'const char *where(void) { return __FILE__; }' >named/where.h
+printf '#include "%s"\n' where.h raftapi/raftapi.h >named/raft.c
+echo 'struct apply_msg message;' >>named/raft.c
+
+# The compiler reads a copy, but the plug-in and gdb name the originals.
+check_names() {
+    run 0 compiled named
+    holds '__FILE__ is the original' grep -qaF "$(realpath named/where.h)" built/x.so
+    expect 1 '^0$' grep -ca raftlab-build built/x.so
+    needs gdb || return 0
+    expect 0 '^1.const char \*where' gdb -nx -batch -cd / -ex 'list where' "$scratch/built/x.so"
+    expect 0 "^File $sources/raftapi/raftapi.h" gdb -nx -batch -ex 'info types apply_msg' built/x.so
+}
+
 # What a way of making the cage could get wrong.
 check_way() {
     settings=(SECRET=tell_nobody "CPATH=$scratch" "C_INCLUDE_PATH=$scratch")
@@ -98,8 +113,10 @@ check_all() {
     steals '#include "/dev/stdin"'
     steals '#include <raft/raft.h>'
     steals "__asm__(\".incbin \\\\\"$build/raft.so\\\\\"\");"
+    ! thorough || check_names
     if thorough && needs clang; then
         settings+=(CC=clang)
+        check_names
         run 0 compiled mine
         steals "#include \"$secret\""
     fi
@@ -143,6 +160,24 @@ settings=()
 "$lab" build mine -o "$scratch/none/x.so" >"$out" 2>&1
 [ $? = 2 ] && grep -q 'cannot write .*none/x.so: No such file' "$out"
 fact "a folder that is not there is named" $?
+
+# ---- Unusual temporary folders ------------------------------------------------
+
+if thorough; then
+    # In a compiler's flags, each of these signs can end a path.
+    mkdir 'a=b,c' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
+    holds 'TMPDIR has any name' env TMPDIR="$scratch/a=b,c" "$lab" build empty.cpp -o built/x.so
+    expect 2 TMPDIR env TMPDIR="$scratch/none" "$lab" build mine -o built/x.so
+
+    # There is room for the copy and for a small plug-in, but not for this one.
+    echo 'char large[8 << 20] = {1};' >large.c
+    if needs bwrap 'a disk that fills up' 2; then
+        small=(bwrap --dev-bind / / --size $((4 << 20)) --tmpfs "$TMPDIR"
+            "$sources/tests/e2e/lacking.sh" namespaces)
+        holds 'a small disk will do' "${small[@]}" "$lab" build mine -o built/x.so
+        expect 2 TMPDIR "${small[@]}" "$lab" build large.c -o built/x.so
+    fi
+fi
 
 # ---- Interrupted --------------------------------------------------------------
 

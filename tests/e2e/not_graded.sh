@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/grade/candidate.* tester/grade/worker.* course/autograder
+# covers: tester/grade/candidate.* tester/grade/worker.* tester/run/cage/compile.c course/autograder
 # needs: kit
 #
 # A fault of the machine leaves a correct submission without a score, rather than
@@ -30,9 +30,29 @@ for fault in chdir stacks; do
 done
 shows 0 ' 5 of 5 ' batch "$home/submission" "${terms[@]}" --out "$scratch/grades"
 
-# ---- The autograders ----
+# ---- A compiler that works, but not on the labs' headers ----
+
+# damage <root of the headers>
+damage() { echo '#include <absent.h>' >>"$1/raftapi/raftapi.h"; }
+
+damaged=$scratch/damaged
+mkdir "$damaged" && tools/manifest.sh handed-out | xargs cp --parents -t "$damaged"
+cp -r "$lab" rubrics "$damaged" && damage "$damaged"
+lab=$damaged/raftlab shows 2 '1 not graded' batch "$home/submission" "${terms[@]}" --out "$scratch/none"
+expect 0 '^raft,not graded,,5,,' cat "$scratch/none/grades.csv"
 
 thorough || facts_exit
+
+lab=$damaged/raftlab shows 2 'absent\.h' grade "${terms[@]}" --impl "$home/submission" --out "$scratch/alone"
+json_has "$scratch/alone/report.json" '.status == "not graded" and (has("score") | not)'
+lab=$damaged/raftlab shows 2 '^not checked +raft' batch "$home/submission" "${terms[@]}" --check
+for source in examples/raft/raft.c tests/zoo/objects/raft.cpp; do
+    lab=$damaged/raftlab shows 2 'absent\.h' build $source -o "$scratch/none.so"
+    has_no "$source:[0-9]"
+done
+
+# ---- The autograders ----
+
 echo '{"created_at": "2027-01-31T14:22:32-07:00"}' >"$home/submission_metadata.json"
 make -s -o kit autograder DEST="$scratch/made" TESTS=TestInitialElection2A >"$out" 2>&1 &&
     unzip -q "$scratch/made/gradescope.zip" -d "$home/source"
@@ -69,4 +89,12 @@ has 'not graded'
 ! classroom stacks && [ ! -e "$home/submission/result.json" ]
 fact "Classroom 50 gets no score" $?
 has 'not graded'
+
+damage "$home/source/raftlab" && damage "$scratch/made/classroom50/raftlab"
+! gradescope close_range && [ ! -e "$home/results/results.json" ]
+fact "Gradescope gets no score if no file compiles" $?
+has 'absent\.h'
+! classroom close_range && [ ! -e "$home/submission/result.json" ]
+fact "nor does Classroom 50" $?
+has 'absent\.h'
 facts_end

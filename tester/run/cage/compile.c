@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,6 +16,8 @@
 #include "base/descriptors.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/cage/survey.h"
+#include "tester/util/append.h"
+#include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
 
 const char *compile_cage_text(void)
@@ -99,9 +102,14 @@ static enum compile_end follow(const struct compile_job *job,
     return COMPILE_DONE;
 }
 
-/* As a string. */
+/* As a string. A line that was cut could end in a part of the copy's prefix. */
 static void end_text(struct stream *messages)
 {
+    const uint8_t *line_end = memrchr(messages->bytes, '\n', messages->used);
+    if (messages->cut && line_end) {
+        messages->used = (size_t)(line_end - messages->bytes);
+    }
+
     for (size_t i = 0; i < messages->used; i++) {
         messages->bytes[i] = messages->bytes[i] ? messages->bytes[i] : '?';
     }
@@ -111,8 +119,8 @@ static void end_text(struct stream *messages)
 /* ---- The process --------------------------------------------------------*/
 
 /* Only the standard descriptors and that of the output are left. */
-static _Noreturn void child(const struct compile_job *job, const char *scratch,
-                            int messages, int output)
+static _Noreturn void child(const struct compile_job *job, int messages,
+                            int output)
 {
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     setpgid(0, 0);
@@ -125,7 +133,21 @@ static _Noreturn void child(const struct compile_job *job, const char *scratch,
         perror("setting up descriptors");
         _exit(1);
     }
-    compile_enter(job, scratch);
+    compile_enter(job);
+}
+
+static bool mentions(const struct stream *messages, const char *words)
+{
+    return messages->used > 0 &&
+           memmem(messages->bytes, messages->used, words, strlen(words));
+}
+
+/* A disk may have room for the known good file, but not for a large program.
+ * The compiler has no locale, so these words are never translated. */
+static bool ran_out_of_room(const struct stream *messages)
+{
+    return mentions(messages, "No space left on device") ||
+           mentions(messages, "Disk quota exceeded");
 }
 
 /* If one of its programs is killed, the driver exits as it does after an error
@@ -140,31 +162,29 @@ static bool was_killed(int status, const struct stream *messages)
     };
     bool was = WIFSIGNALED(status) || WEXITSTATUS(status) == 128 + SIGKILL ||
                WEXITSTATUS(status) == 128 + SIGTERM;
-    for (size_t i = 0;
-         messages->used > 0 && i < sizeof(words) / sizeof(words[0]); i++) {
-        was |= memmem(messages->bytes, messages->used, words[i],
-                      strlen(words[i])) != NULL;
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        was |= mentions(messages, words[i]);
     }
     return was;
 }
 
-static enum compile_end run(const struct compile_job *job, const char *scratch,
+static enum compile_end run(const struct compile_job *job,
                             struct stream *messages, struct stream *output)
 {
     int said[2];
     int made[2];
     int status = 0;
     if (pipe2(said, O_CLOEXEC) != 0) {
-        return COMPILE_NOT_STARTED;
+        return COMPILE_BROKEN;
     }
     if (pipe2(made, O_CLOEXEC) != 0) {
         close(said[0]);
         close(said[1]);
-        return COMPILE_NOT_STARTED;
+        return COMPILE_BROKEN;
     }
     pid_t pid = fork();
     if (pid == 0) {
-        child(job, scratch, said[1], made[1]);
+        child(job, said[1], made[1]);
     }
     close(said[1]);
     close(made[1]);
@@ -175,7 +195,7 @@ static enum compile_end run(const struct compile_job *job, const char *scratch,
     *messages = streams[0];
     *output = streams[1];
     if (pid < 0) {
-        return COMPILE_NOT_STARTED;
+        return COMPILE_BROKEN;
     }
     if (end != COMPILE_DONE) {
         kill(-pid, SIGKILL);
@@ -183,21 +203,15 @@ static enum compile_end run(const struct compile_job *job, const char *scratch,
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
     if (end == COMPILE_DONE && output->used == 0) {
-        return COMPILE_NOT_STARTED;
+        return COMPILE_BROKEN;
     }
     if (end != COMPILE_DONE || status == 0) {
         return end;
     }
-    return was_killed(status, messages) ? COMPILE_KILLED : COMPILE_REFUSED;
-}
-
-/* With bubblewrap all that is written lies in memory; else in a folder. */
-static bool make_scratch(char *path, size_t bytes)
-{
-    const char *folder = getenv("TMPDIR");
-    snprintf(path, bytes, "%s/raftlab-build.XXXXXX",
-             folder && folder[0] == '/' ? folder : "/tmp");
-    return mkdtemp(path) != NULL;
+    if (was_killed(status, messages)) {
+        return COMPILE_KILLED;
+    }
+    return ran_out_of_room(messages) ? COMPILE_NO_ROOM : COMPILE_REFUSED;
 }
 
 static enum compile_end compile_once(const struct compile_job *job,
@@ -206,23 +220,26 @@ static enum compile_end compile_once(const struct compile_job *job,
     const size_t kib = 1024;
     struct stream messages = {.fd = -1, .room = COMPILE_MESSAGE_KIB * kib};
     struct stream output = {.fd = -1, .room = COMPILE_FILE_MIB * kib * kib + 1};
-    char scratch[4096];
-    enum compile_end end = COMPILE_NOT_STARTED;
     *result = (struct compile_result){.output = NULL};
     if (!compile_cage_text() && !job->trusted) { /* surveys before the fork */
-        return end;
+        return COMPILE_NO_CAGE;
     }
     cage_has(CAGE_SECCOMP);
-    if (cage_has(CAGE_BUBBLEWRAP)) {
-        end = run(job, NULL, &messages, &output);
-    } else if (make_scratch(scratch, sizeof(scratch))) {
-        end = run(job, scratch, &messages, &output);
-        remove_folder(scratch);
+
+    /* No compiler finds what an earlier one has written. */
+    if (mkdir(job->copy->output, 0700) != 0) {
+        result->messages =
+            text_of("cannot make %s: %s\n", job->copy->output, strerror(errno));
+        return COMPILE_BROKEN;
     }
+    enum compile_end end = run(job, &messages, &output);
+    remove_folder(job->copy->output);
+
     if (messages.used > 0) {
         end_text(&messages);
         result->messages = (char *)messages.bytes;
         result->messages_cut = messages.cut;
+        private_copy_name_originals(job->copy, result->messages);
     }
     if (end == COMPILE_DONE) { /* behind the byte that says "started" */
         result->output_bytes = output.used - 1;
@@ -234,31 +251,64 @@ static enum compile_end compile_once(const struct compile_job *job,
     return end;
 }
 
-/* A missing assembler or library, or a full disk, also makes the compiler fail.
- * Blame the sources only if the same flags can build an empty file. */
+/* Compile a correct file in place of the job's sources. It lies apart from
+ * them, so that none of them can stand in for a header that it includes. */
+static enum compile_end compile_known_good(const struct compile_job *job,
+                                           struct compile_result *result)
+{
+    static const char path[] = "/.raftlab/known-good";
+    const char *source = job->is_cxx ? "#include <raftapi/raftapi.hpp>\n"
+                                     : "#include <pthread.h>\n"
+                                       "#include <raftapi/raftapi.h>\n";
+    *result = (struct compile_result){.output = NULL};
+    if (!private_copy_write(job->copy, path, bytes_of_text(source))) {
+        return COMPILE_BROKEN;
+    }
+
+    char *copied = private_copy_path(job->copy, path);
+    struct word_list command = {NULL, 0};
+    for (size_t i = 0; i < job->flag_count; i++) {
+        words_add(&command, job->command[i]);
+    }
+    words_add(&command, job->is_cxx ? "-xc++" : "-xc");
+    words_add(&command, copied);
+
+    struct compile_job trial = *job;
+    trial.command = command.at;
+    enum compile_end end = compile_once(&trial, result);
+
+    free(command.at);
+    free(copied);
+    return end;
+}
+
+static bool blames_sources(enum compile_end end)
+{
+    return end == COMPILE_REFUSED || end == COMPILE_TOO_LONG;
+}
+
+/* A missing assembler or library, a damaged header, or a cage that hides too
+ * much also makes the compiler fail. */
 enum compile_end compile(const struct compile_job *job,
                          struct compile_result *result)
 {
     enum compile_end end = compile_once(job, result);
-    if (end != COMPILE_REFUSED) {
+    if (!blames_sources(end)) {
         return end;
     }
-    const char *const empty[] = {"-include",
-                                 job->is_cxx ? "cstddef" : "pthread.h",
-                                 job->is_cxx ? "-xc++" : "-xc", "-", NULL};
-    size_t bytes = job->flag_count * sizeof(empty[0]);
-    const char **command = lab_xmalloc(bytes + sizeof(empty));
-    memcpy(command, job->command, bytes);
-    memcpy(command + job->flag_count, empty, sizeof(empty));
-    struct compile_job control = *job;
-    struct compile_result said;
-    control.command = command;
-    end = compile_once(&control, &said);
-    compile_result_free(&said);
-    free(command);
-    return end == COMPILE_DONE      ? COMPILE_REFUSED
-           : end == COMPILE_STOPPED ? end
-                                    : COMPILE_NOT_STARTED;
+
+    struct compile_result trial;
+    enum compile_end trial_end = compile_known_good(job, &trial);
+    if (trial_end == COMPILE_DONE) {
+        compile_result_free(&trial);
+        return end;
+    }
+
+    /* The messages about the sources would send their author after errors that
+     * may not exist. */
+    compile_result_free(result);
+    *result = trial;
+    return blames_sources(trial_end) ? COMPILE_BROKEN : trial_end;
 }
 
 void compile_result_free(struct compile_result *result)

@@ -3,10 +3,10 @@
  *
  * What a source includes (#include, .incbin) becomes part of the plug-in and of
  * the compiler's messages, so a source could carry away any file that the
- * compiler can read. Here it reads the given files and the folders of the
- * system in which compilers, their headers and libraries lie; it writes to
- * memory or to a folder of its own, has no network and an environment of three
- * variables, and ends after limits on time, memory and output. */
+ * compiler can read. Here it reads a private copy of the given files, and the
+ * folders of the system in which compilers, their headers and libraries lie; it
+ * writes to memory or to a folder of its own, has no network and an environment
+ * of three variables, and ends after limits on time, memory and output. */
 #ifndef TESTER_RUN_CAGE_COMPILE_H
 #define TESTER_RUN_CAGE_COMPILE_H
 
@@ -14,6 +14,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "tester/run/cage/private_copy.h"
 
 enum {
     COMPILE_LIMIT_S = 120,     /* real time, for all files together */
@@ -24,30 +26,32 @@ enum {
     COMPILE_MESSAGE_KIB = 64   /* messages; the rest is left out */
 };
 
+/* The folder and the paths in the command are those within the copy. */
 struct compile_job {
-    const char *folder;       /* in which the compiler starts */
-    const char *const *files; /* to be seen, with absolute paths */
-    size_t file_count;
-    bool is_cxx;                /* the language of the compiler */
-    bool trusted;               /* compile even if there is no cage */
-    const char *const *command; /* ends with NULL; -o is added */
+    const struct private_copy *copy; /* has the labs' headers, too */
+    const char *folder;              /* in which the compiler starts */
+    bool is_cxx;                     /* the language of the compiler */
+    bool trusted;                    /* compile even if there is no cage */
+    const char *const *command;      /* ends with NULL; -o is added */
     size_t flag_count; /* its first words: the compiler and its flags */
     const volatile sig_atomic_t *stop; /* ends it when this is not 0 */
 };
 
 enum compile_end {
     COMPILE_DONE,
-    COMPILE_REFUSED,     /* by the compiler: messages say why */
-    COMPILE_TOO_LONG,    /* COMPILE_LIMIT_S */
-    COMPILE_KILLED,      /* from outside, as when memory runs out */
-    COMPILE_STOPPED,     /* by the job's flag */
-    COMPILE_NOT_STARTED, /* no cage or no working compiler: see messages */
+    COMPILE_REFUSED,  /* for the sources' errors: see messages */
+    COMPILE_TOO_LONG, /* COMPILE_LIMIT_S */
+    COMPILE_KILLED,   /* from outside, as when memory runs out */
+    COMPILE_STOPPED,  /* by the job's flag */
+    COMPILE_NO_ROOM,  /* the disk with the copy is full */
+    COMPILE_NO_CAGE,  /* and the job is not trusted */
+    COMPILE_BROKEN,   /* not even a correct file compiles: see messages */
 };
 
 struct compile_result {
     uint8_t *output; /* what was compiled, if it is done */
     size_t output_bytes;
-    char *messages; /* with absolute paths; quotes sources, so clean it */
+    char *messages; /* name the originals; quotes sources, so clean it */
     bool messages_cut;
 };
 
@@ -55,7 +59,9 @@ struct compile_result {
  * "compiled in". NULL: neither bubblewrap nor Landlock stands. */
 const char *compile_cage_text(void);
 
-/* Compile, and wait for it. Free the result in any case. */
+/* Compile, and wait for it. The end is COMPILE_REFUSED or COMPILE_TOO_LONG only
+ * if a correct file then compiles with the same flags, from the same copy and
+ * in the same cage. Free the result in any case. */
 enum compile_end compile(const struct compile_job *job,
                          struct compile_result *result);
 void compile_result_free(struct compile_result *result);

@@ -153,88 +153,9 @@ static _Noreturn void execute(struct word_list *arguments, const char *scratch,
     give_up(arguments->at[0]);
 }
 
-/* ---- Bubblewrap ---------------------------------------------------------*/
-
-/* Its root is an empty file system in memory. Files are copied there from
- * descriptors: as root, it could not read those of other users. */
-static void add_file(struct word_list *arguments, const char *path)
-{
-    char number[16];
-    int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-    must(fd >= 0, path);
-    snprintf(number, sizeof(number), "%d", fd);
-    words_add(arguments, "--file");
-    words_add(arguments, lab_xstrdup(number));
-    words_add(arguments, path);
-}
-
-static void add_filter(struct word_list *arguments)
-{
-    static char number[16];
-    int fd = memfd_create("filter", 0);
-    must(fd >= 0 && seccomp_export_bpf(make_filter(), fd) == 0 &&
-             lseek(fd, 0, SEEK_SET) == 0,
-         "compiling a seccomp filter");
-    snprintf(number, sizeof(number), "%d", fd);
-    words_add(arguments, "--seccomp");
-    words_add(arguments, number);
-}
-
-static _Noreturn void enter_bubblewrap(const struct compile_job *job)
-{
-    static const char *const beginning[] = {
-        CAGE_BWRAP, "--unshare-all", "--die-with-parent", "--symlink",
-        "usr/bin",  "/bin",          "--symlink",         "usr/lib",
-        "/lib",     "--symlink",     "usr/lib64",         "/lib64",
-        "--dir",    "/tmp",
-    };
-    struct word_list arguments = {NULL, 0};
-    glob_t folders;
-    for (size_t i = 0; i < sizeof(beginning) / sizeof(beginning[0]); i++) {
-        words_add(&arguments, beginning[i]);
-    }
-    find_system_folders(&folders);
-    for (size_t i = 0; i < folders.gl_pathc; i++) {
-        words_add(&arguments, "--ro-bind");
-        words_add(&arguments, folders.gl_pathv[i]);
-        words_add(&arguments, folders.gl_pathv[i]);
-    }
-#ifdef __aarch64__ /* its dynamic linker is in none of these folders */
-    words_add(&arguments, "--ro-bind");
-    words_add(&arguments, "/lib/ld-linux-aarch64.so.1");
-    words_add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
-#endif
-    for (size_t i = 0; i < job->file_count; i++) {
-        add_file(&arguments, job->files[i]);
-    }
-    if (cage_has(CAGE_SECCOMP)) {
-        add_filter(&arguments);
-    }
-    words_add(&arguments, "--chdir");
-    words_add(&arguments, job->folder);
-    words_add(&arguments, "--");
-    add_command(&arguments, job);
-    execute(&arguments, "/tmp", true);
-}
-
-/* ---- Namespaces and Landlock --------------------------------------------*/
-
-/* Root needs no user namespace, and would lose the right to read the files of
- * others in one. Return true if there is one. */
-static bool leave_namespaces(void)
-{
-    int flags = (cage_has(CAGE_NET_NS) ? CLONE_NEWNET : 0) |
-                (cage_has(CAGE_IPC_NS) ? CLONE_NEWIPC : 0) |
-                (cage_has(CAGE_PID_NS) ? CLONE_NEWPID : 0);
-    if (flags == 0 || unshare(flags) == 0) {
-        return false;
-    }
-    must(unshare(flags | CLONE_NEWUSER) == 0, "making namespaces");
-    return true;
-}
-
-/* The first process of a pid namespace takes all others with it. This one waits
- * for it. If raftlab dies, it ends it, and removes the folder in its place. */
+/* Return in a new process, which takes all others with it when it ends: it will
+ * be bubblewrap, or the first of a pid namespace. This one waits for it. If
+ * raftlab dies, it ends it, and removes the folder in raftlab's place. */
 static void start_first_process(const char *scratch)
 {
     int status = 0;
@@ -262,7 +183,79 @@ static void start_first_process(const char *scratch)
     if (orphan) {
         remove_folder(scratch);
     }
-    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
+    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + SIGKILL);
+}
+
+/* ---- Bubblewrap ---------------------------------------------------------*/
+
+static void add_readable(struct word_list *arguments, const char *folder)
+{
+    words_add(arguments, "--ro-bind");
+    words_add(arguments, folder);
+    words_add(arguments, folder);
+}
+
+static void add_filter(struct word_list *arguments)
+{
+    static char number[16];
+    int fd = memfd_create("filter", 0);
+    must(fd >= 0 && seccomp_export_bpf(make_filter(), fd) == 0 &&
+             lseek(fd, 0, SEEK_SET) == 0,
+         "compiling a seccomp filter");
+    snprintf(number, sizeof(number), "%d", fd);
+    words_add(arguments, "--seccomp");
+    words_add(arguments, number);
+}
+
+/* Its root is an empty file system in memory, to which the compiler writes. */
+static _Noreturn void enter_bubblewrap(const struct compile_job *job)
+{
+    static const char *const beginning[] = {
+        CAGE_BWRAP, "--unshare-all", "--die-with-parent", "--symlink",
+        "usr/bin",  "/bin",          "--symlink",         "usr/lib",
+        "/lib",     "--symlink",     "usr/lib64",         "/lib64",
+        "--dir",    "/tmp",
+    };
+    struct word_list arguments = {NULL, 0};
+    glob_t folders;
+    start_first_process(job->copy->scratch);
+    for (size_t i = 0; i < sizeof(beginning) / sizeof(beginning[0]); i++) {
+        words_add(&arguments, beginning[i]);
+    }
+    find_system_folders(&folders);
+    for (size_t i = 0; i < folders.gl_pathc; i++) {
+        add_readable(&arguments, folders.gl_pathv[i]);
+    }
+#ifdef __aarch64__ /* its dynamic linker is in none of these folders */
+    words_add(&arguments, "--ro-bind");
+    words_add(&arguments, "/lib/ld-linux-aarch64.so.1");
+    words_add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
+#endif
+    add_readable(&arguments, job->copy->prefix);
+    if (cage_has(CAGE_SECCOMP)) {
+        add_filter(&arguments);
+    }
+    words_add(&arguments, "--chdir");
+    words_add(&arguments, job->folder);
+    words_add(&arguments, "--");
+    add_command(&arguments, job);
+    execute(&arguments, "/tmp", true);
+}
+
+/* ---- Namespaces and Landlock --------------------------------------------*/
+
+/* Root needs no user namespace, and would lose the right to enter the folders
+ * of others in one. Return true if there is one. */
+static bool leave_namespaces(void)
+{
+    int flags = (cage_has(CAGE_NET_NS) ? CLONE_NEWNET : 0) |
+                (cage_has(CAGE_IPC_NS) ? CLONE_NEWIPC : 0) |
+                (cage_has(CAGE_PID_NS) ? CLONE_NEWPID : 0);
+    if (flags == 0 || unshare(flags) == 0) {
+        return false;
+    }
+    must(unshare(flags | CLONE_NEWUSER) == 0, "making namespaces");
+    return true;
 }
 
 static void grant(int rules, const char *path, uint64_t access)
@@ -270,7 +263,7 @@ static void grant(int rules, const char *path, uint64_t access)
     must(kernel_allow_path(rules, path, access), path);
 }
 
-static void give_up_files(const struct compile_job *job, const char *scratch)
+static void give_up_files(const struct private_copy *copy)
 {
     glob_t folders;
     int rules = kernel_deny_files();
@@ -281,33 +274,35 @@ static void give_up_files(const struct compile_job *job, const char *scratch)
               LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |
                   LANDLOCK_ACCESS_FS_READ_DIR);
     }
-    for (size_t i = 0; i < job->file_count; i++) {
-        grant(rules, job->files[i], LANDLOCK_ACCESS_FS_READ_FILE);
-    }
+    grant(rules, copy->prefix, LANDLOCK_ACCESS_FS_READ_FILE);
 #ifdef __aarch64__
     grant(rules, "/lib/ld-linux-aarch64.so.1",
           LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE);
 #endif
-    grant(rules, scratch, kernel_file_rights());
+    grant(rules, copy->output, kernel_file_rights());
     must(kernel_enforce(rules), "Landlock");
+
+    /* The copy itself may be on a file system where rules grant nothing. */
+    must(open(copy->output, O_RDONLY | O_DIRECTORY | O_CLOEXEC) >= 0,
+         "set TMPDIR to a folder on a local file system, because Landlock "
+         "cannot grant access to the present one");
 }
 
-static _Noreturn void enter_landlock(const struct compile_job *job,
-                                     const char *scratch)
+static _Noreturn void enter_landlock(const struct compile_job *job)
 {
     struct word_list arguments = {NULL, 0};
     must(chdir(job->folder) == 0, job->folder);
     bool own_users = leave_namespaces();
-    start_first_process(scratch);
+    start_first_process(job->copy->scratch);
     if (!job->trusted || cage_has(CAGE_LANDLOCK)) {
-        give_up_files(job, scratch);
+        give_up_files(job->copy);
     }
     if (cage_has(CAGE_SECCOMP)) {
         errno = -seccomp_load(make_filter());
         must(errno == 0, "loading a seccomp filter");
     }
     add_command(&arguments, job);
-    execute(&arguments, scratch, own_users);
+    execute(&arguments, job->copy->output, own_users);
 }
 
 /* At the hard limit on CPU time the signal is SIGKILL, which would look like a
@@ -330,7 +325,7 @@ static void limit(int resource, rlim_t most)
     must(setrlimit(resource, &limits) == 0, "setrlimit");
 }
 
-void compile_enter(const struct compile_job *job, const char *scratch)
+void compile_enter(const struct compile_job *job)
 {
     const rlim_t mib = 1 << 20;
     signal(SIGPIPE, SIG_DFL);
@@ -341,8 +336,8 @@ void compile_enter(const struct compile_job *job, const char *scratch)
     if (!CAGE_SANITIZED) { /* a sanitizer's shadow memory is far larger */
         limit(RLIMIT_AS, COMPILE_MEMORY_MIB * mib);
     }
-    if (scratch) {
-        enter_landlock(job, scratch);
+    if (cage_has(CAGE_BUBBLEWRAP)) {
+        enter_bubblewrap(job);
     }
-    enter_bubblewrap(job);
+    enter_landlock(job);
 }

@@ -11,10 +11,8 @@
 enum { COMPILE_OUTPUT_FD = 3 };
 
 /* Replace this process, which has no other descriptors open, by the compiler in
- * a cage. scratch: a folder to write to, NULL with bubblewrap. Errors are
- * messages. */
-_Noreturn void compile_enter(const struct compile_job *job,
-                             const char *scratch);
+ * a cage. The copy's folder for output must exist. Errors are messages. */
+_Noreturn void compile_enter(const struct compile_job *job);
 
 /* Remove a folder with all that is in it. */
 void remove_folder(const char *path);

@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The cage holds a copy in memory. */
+/* The compiler gets a copy of them. */
 enum { SOURCES_MAX = 500, SOURCES_MIB_MAX = 16 };
 
 /* The headers that a submission may include; the list ends with NULL. */

@@ -1,0 +1,158 @@
+/* private_copy.c - the only sources and headers that a caged compiler can read.
+ * Layer: tester/run/cage. See private_copy.h. */
+#include "tester/run/cage/private_copy.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "tester/run/cage/compile_enter.h"
+#include "tester/util/complain.h"
+#include "tester/util/text.h"
+
+/* Without links, because a compiler records the real path of the folder that it
+ * runs in. The prefix becomes part of flags in which a comma (-Wl) or an equals
+ * sign (-ffile-prefix-map) ends a path, so such a TMPDIR is passed over. */
+static char *temporary_folder(void)
+{
+    const char *named = getenv("TMPDIR");
+    bool is_named = named && named[0] == '/';
+    char *folder = realpath(is_named ? named : "/tmp", NULL);
+    if (folder && strpbrk(folder, ",=")) {
+        free(folder);
+        folder = realpath("/tmp", NULL);
+    }
+    return folder;
+}
+
+bool private_copy_open(struct private_copy *copy)
+{
+    *copy = (struct private_copy){.scratch = NULL};
+
+    char *parent = temporary_folder();
+    char *scratch = parent ? text_of("%s/raftlab-build.XXXXXX", parent) : NULL;
+    if (!scratch || !mkdtemp(scratch)) {
+        complain("cannot make a temporary folder for the compiler: %s; set "
+                 "TMPDIR to a writable folder",
+                 strerror(errno));
+        free(scratch);
+        free(parent);
+        return false;
+    }
+    free(parent);
+
+    copy->scratch = scratch;
+    copy->prefix = text_of("%s/copy", scratch);
+    copy->output = text_of("%s/output", scratch);
+    return true;
+}
+
+void private_copy_close(struct private_copy *copy)
+{
+    discard_folder(copy->scratch);
+    free(copy->prefix);
+    free(copy->output);
+    *copy = (struct private_copy){.scratch = NULL};
+}
+
+char *private_copy_path(const struct private_copy *copy, const char *path)
+{
+    LAB_ASSERT(path[0] == '/');
+    LAB_ASSERT(strstr(path, "/../") == NULL); /* it could leave the copy */
+    return text_of("%s%s", copy->prefix, path);
+}
+
+void private_copy_name_originals(const struct private_copy *copy, char *text)
+{
+    size_t length = strlen(copy->prefix);
+    for (char *at = text; (at = strstr(at, copy->prefix)) != NULL;) {
+        memmove(at, at + length, strlen(at + length) + 1);
+    }
+}
+
+/* ---- Files --------------------------------------------------------------*/
+
+/* Open the copy of a path for writing, and make its folders. NULL: errno. */
+static FILE *create(const struct private_copy *copy, const char *path)
+{
+    char *to = private_copy_path(copy, path);
+
+    bool has_folders = true;
+    for (char *slash = to + strlen(copy->prefix); has_folders && slash;
+         slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        has_folders = mkdir(to, 0700) == 0 || errno == EEXIST;
+        *slash = '/';
+    }
+
+    FILE *file = has_folders ? fopen(to, "we") : NULL;
+    free(to);
+    return file;
+}
+
+bool private_copy_write(const struct private_copy *copy, const char *path,
+                        struct bytes content)
+{
+    FILE *file = create(copy, path);
+    bool written = file && (content.size == 0 ||
+                            fwrite(content.data, content.size, 1, file) == 1);
+    if (file && fclose(file) != 0) {
+        written = false;
+    }
+
+    if (!written) {
+        complain("cannot write the compiler's files to %s: %s; set TMPDIR to a "
+                 "folder with more room",
+                 copy->scratch, strerror(errno));
+    }
+    return written;
+}
+
+/* The intake has refused links and pipes, but a file may have been replaced
+ * since. The caller frees the content in any case. False: errno says why. */
+static bool read_original(const char *path, struct bytes *content)
+{
+    int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0) {
+        return false;
+    }
+
+    struct stat about;
+    bool is_read = fstat(fd, &about) == 0;
+    if (is_read && !S_ISREG(about.st_mode)) {
+        errno = EINVAL;
+        is_read = false;
+    }
+
+    size_t size = is_read ? (size_t)about.st_size : 0;
+    *content = (struct bytes){lab_xmalloc(size + 1), 0};
+    for (ssize_t count = 1; count > 0 && content->size < size;) {
+        count = TEMP_FAILURE_RETRY(
+            read(fd, content->data + content->size, size - content->size));
+        is_read = count >= 0;
+        content->size += is_read ? (size_t)count : 0;
+    }
+
+    int error = errno;
+    close(fd);
+    errno = error;
+    return is_read;
+}
+
+bool private_copy_add(const struct private_copy *copy, const char *path)
+{
+    struct bytes content = {NULL, 0};
+    bool is_read = read_original(path, &content);
+    if (!is_read) {
+        complain("cannot read %s: %s", path, strerror(errno));
+    }
+
+    bool added = is_read && private_copy_write(copy, path, content);
+    bytes_free(&content);
+    return added;
+}

@@ -10,6 +10,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "tester/run/cage/compile.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/setup/checkup.h"
 #include "tester/util/program_path.h"
@@ -19,6 +20,7 @@ enum health {
     GOOD,
     LACKING, /* most of raftlab works without it */
     BAD,
+    UNTRIED, /* because of a row that is BAD */
 };
 
 /* Print a row; return whether it is good enough. advice: what to do if it is
@@ -26,7 +28,7 @@ enum health {
 static bool row(enum health health, const char *name, const char *what,
                 const char *advice)
 {
-    static const char *const words[] = {"ok", "lacking", "missing"};
+    static const char *const words[] = {"ok", "lacking", "missing", "untried"};
     printf("%-8s %-16s %s\n", words[health], name, what);
     if (health != GOOD && advice) {
         printf("%-8s %-16s %s\n", "", "", advice);
@@ -161,22 +163,43 @@ static const struct {
     [CAGE_NET_NS] = {"there is no network", namespaces},
     [CAGE_IPC_NS] = {"there is no shared memory of others", namespaces},
     [CAGE_MOUNT_NS] = {"file systems are its own", namespaces},
-    [CAGE_BUBBLEWRAP] = {"'raftlab build' uses it",
-                         "apt-get install bubblewrap; until then 'raftlab "
-                         "build' uses landlock"},
+    [CAGE_BUBBLEWRAP] = {"'raftlab build' uses it", NULL},
 };
 
+/* What to do about a part that does not stand. */
+static const char *cage_advice(enum cage_part_id id)
+{
+    if (id != CAGE_BUBBLEWRAP) {
+        return texts[id].advice;
+    }
+    if (cage_has(CAGE_LANDLOCK)) {
+        return "'raftlab build' uses landlock instead";
+    }
+    if (!cage_has(CAGE_MOUNT_NS)) {
+        return "it needs the namespaces above";
+    }
+    return access(CAGE_BWRAP, F_OK) != 0 ? "apt-get install bubblewrap"
+                                         : "see docs/cage.md";
+}
+
+/* Who needs no cage is not advised to loosen a container for one. */
 static bool check_cage(const struct options *options)
 {
     size_t count;
-    bool good = true;
+    bool good = true, is_whole = true;
     const struct cage_part *parts = cage_survey(&count);
     for (size_t i = 0; i < count; i++) {
         enum health health =
             i == CAGE_SECCOMP && !options->weak_cage ? BAD : LACKING;
-        good &= row(parts[i].stands ? GOOD : health, parts[i].name,
-                    parts[i].stands ? texts[i].what : parts[i].why,
-                    texts[i].advice);
+        good &=
+            row(parts[i].stands ? GOOD : health, parts[i].name,
+                parts[i].stands ? texts[i].what : parts[i].why,
+                options->weak_cage ? NULL : cage_advice((enum cage_part_id)i));
+        is_whole &= parts[i].stands;
+    }
+
+    if (options->weak_cage && !is_whole) {
+        puts("Your own code needs none of these.");
     }
     return good;
 }
@@ -206,33 +229,65 @@ static void print_calls(void)
 
 /* ---- A real plug-in -----------------------------------------------------*/
 
-static bool check_plugin(const struct options *options)
+static bool check_step(enum checkup_step step, const struct checkup *result)
 {
     static const struct {
         const char *name, *works, *advice;
-        enum health otherwise;
     } rows[CHECKUP_STEPS] = {
-        [CHECKUP_COMPILE] = {"compile", "a plug-in compiles", NULL, BAD},
-        [CHECKUP_RUN] = {"run", "it runs, with 500 threads", NULL, BAD},
+        [CHECKUP_COMPILE] = {"compile", "a plug-in compiles", NULL},
+        [CHECKUP_RUN] = {"run", "it runs, with 500 threads", NULL},
         [CHECKUP_BUILD] = {"build", "it compiles in the cage, too",
-                           "only grading other people's sources needs that",
-                           LACKING},
+                           "'make play' needs that, and so does every command "
+                           "that is given sources"},
+        [CHECKUP_HANDIN] = {"handin", "a zip file can be written and read",
+                            "'make handin' needs that"},
+        [CHECKUP_PLAY] = {"play", "a server can be reached at 127.0.0.1",
+                          "'make play' needs that"},
     };
-    struct checkup steps[CHECKUP_STEPS];
-    bool good = true;
-    checkup_run(options, steps);
-    for (int i = 0; i < CHECKUP_STEPS; i++) {
-        good &=
-            row(steps[i].works ? GOOD : rows[i].otherwise, rows[i].name,
-                steps[i].works ? rows[i].works : steps[i].why, rows[i].advice);
+    const char *name = rows[step].name;
+
+    if (!result->is_tried) {
+        return row(UNTRIED, name, "it needs what is missing above", NULL);
     }
+    if (!result->works) {
+        return row(BAD, name, result->why, rows[step].advice);
+    }
+    if (step == CHECKUP_BUILD && !compile_cage_text()) {
+        return row(LACKING, name, "raftlab compiles it too, but in no cage",
+                   "only grading other people's sources needs one");
+    }
+    return row(GOOD, name, rows[step].works, NULL);
+}
+
+/* Where even C cannot be built, a failure would say nothing about C++. */
+static bool check_cxx(const struct options *options, bool builds_c)
+{
+    if (!builds_c && checkup_has_cxx()) {
+        return row(UNTRIED, "c++", "it needs what is missing above", NULL);
+    }
+
     struct checkup cxx = checkup_cxx(options);
-    enum health otherwise = options->cxx ? BAD : LACKING;
-    good &= row(
-        cxx.works ? GOOD : otherwise, "c++",
-        cxx.works ? "a plug-in in C++ compiles" : cxx.why,
-        "only solutions in C++ need it: apt-get install g++, or dnf install "
-        "gcc-c++ libstdc++-static");
+    if (cxx.works) {
+        return row(GOOD, "c++", "a plug-in in C++ compiles", NULL);
+    }
+    return row(options->cxx ? BAD : LACKING, "c++", cxx.why,
+               checkup_has_cxx()
+                   ? "only solutions in C++ need it; docs/cpp.md lists the "
+                     "compilers and libraries that work"
+                   : "only solutions in C++ need it: apt-get install g++, or "
+                     "dnf install gcc-c++ libstdc++-static");
+}
+
+static bool check_plugin(const struct options *options)
+{
+    struct checkup steps[CHECKUP_STEPS];
+    checkup_run(options, steps);
+
+    bool good = true;
+    for (int i = 0; i < CHECKUP_STEPS; i++) {
+        good &= check_step((enum checkup_step)i, &steps[i]);
+    }
+    good &= check_cxx(options, steps[CHECKUP_BUILD].works);
     return good;
 }
 
@@ -274,7 +329,8 @@ const struct command command_doctor = {
     .usage = "doctor [OPTIONS]",
     .about =
         "Checks the compiler, gdb, memory, the shell's limits and the sandbox "
-        "(docs/cage.md), then compiles and runs a small plug-in. If something "
+        "(docs/cage.md), then compiles and runs a small plug-in, and tries "
+        "what 'make handin' and 'make play' need. If something "
         "is missing, it says what to do and exits with status 1.",
     .options = option_rows,
     .output = OUTPUT_WRAPPED,

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: platforms
-# covers: tester/cli/cmd_doctor.c
+# covers: tester/cli/cmd_doctor.c tester/run/setup/checkup.*
 # thorough-needs: plugins/*.so
 #
 # What raftlab says of machines that lack something, and of plug-ins that enter
@@ -54,6 +54,22 @@ lacks chdir 1 '^missing +run .*working directory' "$lab" doctor
 lacks stacks 1 '^missing +run .*no memory' "$lab" doctor
 lacks landlock,namespaces 0 '^lacking +build .*no cage' "$lab" doctor
 lacks close_range 0 '^ok +build' "$lab" doctor
+
+# The verdict covers "make play" and "make handin".
+own=("$lab" doctor --cage=weak)
+lacks landlock,namespaces 0 '^lacking +build' "${own[@]}"
+expect 1 '^missing +build' env CC='cc -O1' "${own[@]}"
+lacks listen 1 '^missing +play' "${own[@]}"
+mkdir "$scratch/libraries" && : >"$scratch/libraries/libarchive.so.13"
+expect 1 '^missing +handin' env LD_LIBRARY_PATH="$scratch/libraries" "${own[@]}"
+
+# Nobody is told to install what is there, or to loosen a container without need.
+expect 0 '^lacking +c\+\+' env CXX=false "${own[@]}"
+has_no 'apt-get install g\+\+'
+lacks namespaces 0 'seccomp=unconfined' "$lab" doctor
+has_no 'apt-get install bubblewrap'
+lacks namespaces 0 '^lacking +user-namespace' "${own[@]}"
+has_no 'seccomp=unconfined'
 
 grade=("$lab" grade TestInitialElection2A --seeds 1 --report "$scratch/report")
 lacks seccomp 2 'no filter of system calls .*--cage=weak' "${grade[@]}"

@@ -28,6 +28,7 @@ static const struct fault {
      {0, SCMP_CMP_MASKED_EQ, CLONE_PARENT, CLONE_PARENT}},
     {"copies", "clone", EAGAIN, {0, SCMP_CMP_EQ, SIGCHLD, 0}},
     {"chdir", "chdir", EACCES, {0}},
+    {"listen", "listen", EACCES, {0}},
     {"mincore", "mincore", ENOSYS, {0}},
     {"stacks",
      "mmap",

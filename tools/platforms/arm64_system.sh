@@ -35,6 +35,7 @@ mount -t proc none /proc
 mount -t sysfs none /sys
 mount -t devtmpfs none /dev
 ln -s /proc/self/fd /dev/fd
+busybox ifconfig lo up
 echo root:x:0:0::/tmp:/bin/bash >/etc/passwd
 ln -s gcc /usr/bin/cc
 ln -s mawk /usr/bin/awk

@@ -4,9 +4,11 @@
 #include "tester/run/setup/checkup.h"
 
 #include <limits.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "sim/node.h"
@@ -38,6 +40,7 @@ static const char source[] =
 
 static struct {
     char folder[PATH_MAX], source[PATH_MAX + 16], plugin[PATH_MAX + 16];
+    char zip[PATH_MAX + 16];
 } paths;
 
 /* ---- The steps, each in a process of its own -----------------------------*/
@@ -66,18 +69,8 @@ static bool compile_plainly(const struct options *options)
     return false;
 }
 
-static bool compile_in_cage(const struct options *options)
-{
-    struct options build = {.program = options->program,
-                            .names = (const char *[]){paths.source},
-                            .name_count = 1,
-                            .output_path = paths.plugin,
-                            .quiet = true};
-    return building_run(&build) == STATUS_PASSED;
-}
-
-/* Linking needs the static C++ library, which some systems package apart. */
-static bool compile_cxx(const struct options *options)
+/* In the cage, if this machine has one. */
+static bool compile_as_a_grade(const struct options *options)
 {
     struct options build = {.program = options->program,
                             .names = (const char *[]){paths.source},
@@ -86,13 +79,74 @@ static bool compile_cxx(const struct options *options)
                             .weak_cage = true,
                             .graded = true,
                             .quiet = true};
-    if (!getenv("CXX") && access("/usr/bin/c++", X_OK) != 0) {
+    return building_run(&build) == STATUS_PASSED;
+}
+
+bool checkup_has_cxx(void)
+{
+    return getenv("CXX") || access("/usr/bin/c++", X_OK) == 0;
+}
+
+/* Linking needs the static C++ library, which some systems package apart. */
+static bool compile_cxx(const struct options *options)
+{
+    if (!checkup_has_cxx()) {
         fputs("there is no c++ in /usr/bin\n", stderr);
         return false;
     }
     return write_source("#include <new>\n"
                         "int *checkup() { return new int; }\n") &&
-           building_run(&build) == STATUS_PASSED;
+           compile_as_a_grade(options);
+}
+
+static bool zip_and_unzip(const struct options *options)
+{
+    if (!packing_load()) {
+        return false;
+    }
+
+    struct files files = {.count = 0};
+    files_add(&files, "checkup.c", bytes_of_text(source));
+    struct bytes zip = packing_write_zip(&files);
+    bool is_written = file_replace(paths.zip, zip);
+    bytes_free(&zip);
+    files_free(&files);
+    if (!is_written) {
+        return false;
+    }
+
+    struct submission submission;
+    struct options intake = {.program = options->program,
+                             .names = (const char *[]){paths.zip},
+                             .name_count = 1,
+                             .quiet = true};
+    bool is_read = building_read(&intake, &submission);
+    submission_free(&submission);
+    return is_read;
+}
+
+/* The kernel chooses a free port. The sockets end with this process. */
+static bool connect_to_self(const struct options *options)
+{
+    (void)options;
+    struct sockaddr_in address = {.sin_family = AF_INET,
+                                  .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    struct sockaddr *name = (struct sockaddr *)&address;
+    socklen_t size = sizeof(address);
+
+    int server = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (server < 0 || bind(server, name, size) != 0 || listen(server, 1) != 0 ||
+        getsockname(server, name, &size) != 0) {
+        perror("cannot listen on 127.0.0.1");
+        return false;
+    }
+
+    int client = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (client < 0 || connect(client, name, size) != 0) {
+        perror("cannot connect to 127.0.0.1");
+        return false;
+    }
+    return true;
 }
 
 static void call_plugin(void *plugin)
@@ -169,7 +223,7 @@ static void read_cause(FILE *output, struct checkup *result)
 static struct checkup try(bool (*step)(const struct options *),
                           const struct options *options)
 {
-    struct checkup result = {.works = false};
+    struct checkup result = {.is_tried = true};
     int fd;
     pid_t pid = child_start_piped(SIGKILL, &fd);
     if (pid == 0) {
@@ -201,6 +255,7 @@ static bool make_folder(const char *source_name, struct checkup *result)
     snprintf(paths.folder, sizeof(paths.folder), "%s/raftlab-doctor.XXXXXX",
              temporary && temporary[0] == '/' ? temporary : "/tmp");
     if (!mkdtemp(paths.folder)) {
+        result->is_tried = true;
         snprintf(result->why, sizeof(result->why),
                  "cannot make a directory in TMPDIR: %s", strerror(errno));
         return false;
@@ -208,6 +263,7 @@ static bool make_folder(const char *source_name, struct checkup *result)
     snprintf(paths.source, sizeof(paths.source), "%s/%s", paths.folder,
              source_name);
     snprintf(paths.plugin, sizeof(paths.plugin), "%s/checkup.so", paths.folder);
+    snprintf(paths.zip, sizeof(paths.zip), "%s/checkup.zip", paths.folder);
     return true;
 }
 
@@ -215,6 +271,7 @@ static void remove_files(void)
 {
     unlink(paths.source);
     unlink(paths.plugin);
+    unlink(paths.zip);
     rmdir(paths.folder);
 }
 
@@ -230,8 +287,10 @@ void checkup_run(const struct options *options,
     steps[CHECKUP_COMPILE] = try(compile_plainly, options);
     if (steps[CHECKUP_COMPILE].works) {
         steps[CHECKUP_RUN] = try(run, options);
-        steps[CHECKUP_BUILD] = try(compile_in_cage, options);
+        steps[CHECKUP_BUILD] = try(compile_as_a_grade, options);
     }
+    steps[CHECKUP_HANDIN] = try(zip_and_unzip, options);
+    steps[CHECKUP_PLAY] = try(connect_to_self, options);
     remove_files();
 }
 

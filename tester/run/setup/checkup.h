@@ -8,11 +8,14 @@
 enum checkup_step {
     CHECKUP_COMPILE, /* by cc with the options of "raftlab flags" */
     CHECKUP_RUN,     /* that plug-in, in the cage */
-    CHECKUP_BUILD,   /* compile it again, in the cage of "raftlab build" */
+    CHECKUP_BUILD,   /* compile it again, as "raftlab build --cage=weak" does */
+    CHECKUP_HANDIN,  /* write its source into a zip file, and find it there */
+    CHECKUP_PLAY,    /* serve a connection from this machine, as to a browser */
     CHECKUP_STEPS
 };
 
 struct checkup {
+    bool is_tried; /* false: a step that it needs has failed */
     bool works;
     char why[512]; /* it does not; safe to print */
 };
@@ -23,5 +26,8 @@ void checkup_run(const struct options *options,
 
 /* Likewise, compile and link a file in C++ as a grade does. */
 struct checkup checkup_cxx(const struct options *options);
+
+/* Is a compiler for C++ installed, or named by CXX? It may still not work. */
+bool checkup_has_cxx(void);
 
 #endif

@@ -4,17 +4,28 @@
 # Runs a command as on a machine that lacks something; for other tests.
 # Usage: tests/e2e/lacking.sh bubblewrap|FAULT,... COMMAND...
 #        tests/e2e/lacking.sh --filter FAULT,...    prints the filter, for bwrap
-# refusing.c lists the faults.
+#        tests/e2e/lacking.sh --shared FOLDER COMMAND...    as in Docker Desktop
+# refusing.c lists the faults, and shared_folder.c describes the last form.
 set -eu
 here=$(dirname "$0")
-refusing=$here/../../build/refusing
-if [ "$here/refusing.c" -nt "$refusing" ]; then
-    cc -D_GNU_SOURCE -o "$refusing.$$" "$here/refusing.c" -lseccomp
-    mv "$refusing.$$" "$refusing"
-fi
+
+# built <name>: prints the path of that program, after compiling it if necessary.
+built() {
+    local program=$here/../../build/$1
+    if [ "$here/$1.c" -nt "$program" ]; then
+        cc -D_GNU_SOURCE -o "$program.$$" "$here/$1.c" -lseccomp || return
+        mv "$program.$$" "$program" || return
+    fi
+    echo "$program"
+}
+refusing=$(built refusing)
 
 case $1 in
     --filter) exec "$refusing" "$2" ;;
+    --shared)
+        shared_folder=$(built shared_folder)
+        exec "$refusing" namespaces "$shared_folder" "${@:2}"
+        ;;
     bubblewrap)
         # The program is there, but cannot be run.
         exec bwrap --dev-bind / / --dev-bind /dev/null /usr/bin/bwrap -- "${@:2}"

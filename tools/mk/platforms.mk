@@ -6,7 +6,7 @@ ARM64 := build/cross/arm64
 ARM64_HASHES := CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
 PAGES := 4k 16k 64k
 
-platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor platforms-cxx ## test on every platform; as root
+platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor platforms-9p platforms-cxx ## test on every platform; as root
 
 platforms-native: raftlab recorded-plain ## compare this machine with the expected hashes
 	@tools/platforms/hashes.sh ./raftlab
@@ -23,6 +23,9 @@ platforms-arm64-kernel: $(PAGES:%=platforms-arm64-%) ## test arm64 in qemu-syste
 
 platforms-gvisor: raftlab recorded-plain ## compare with the expected hashes under gVisor; as root
 	@tools/platforms/gvisor.sh
+
+platforms-9p: raftlab kit deps-course ## test folders that are shared as by Docker on Windows, in qemu-system
+	@tools/platforms/9p.sh
 
 platforms-cxx: raftlab $(cxx_so) cross-arm64 ## test solutions in C++ with g++ 11, with clang and on arm64
 	@tools/deps.sh cxx-compilers qemu-user

@@ -10,15 +10,7 @@ unpacked=$kernel-unpacked
 [ ! -e "$kernel/Image" ] || exit 0
 mkdir -p "$kernel"
 
-# unpack <metapackage>: unpacks the versioned package that it depends on.
-unpack() {
-    local name
-    tools/platforms/unpack.sh --alone "$unpacked" trixie arm64 "$1"
-    name=$(/usr/lib/apt/apt-helper cat-file build/cross/apt-trixie-arm64/lists/*_Packages* |
-        sed -nE "/^Package: $1$/,/^$/s/^Depends:.*(linux-(image|source)-[0-9][^ ,]*).*/\1/p" |
-        sort -V | tail -n 1)
-    tools/platforms/unpack.sh --alone "$unpacked" trixie arm64 "$name"
-}
+unpack() { tools/platforms/unpack_kernel.sh "$unpacked" arm64 "$1"; }
 
 case $1 in
 4k | 16k)

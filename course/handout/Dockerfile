@@ -1,12 +1,14 @@
 # A system in which the program of a handout runs.
 # libarchive-tools brings the library that "make handin" needs, whatever its package is named.
+# "docker run --user" may name any uid, which then needs a home too.
 FROM debian:13-slim AS labs
 RUN apt-get update && \
     apt-get install -y --no-install-recommends gcc g++ libc6-dev make gdb git \
         ca-certificates clangd redis-tools libarchive-tools && \
     rm -rf /var/lib/apt/lists/* && \
-    useradd --create-home --shell /bin/bash student
-ENV LANG=C.UTF-8
+    useradd --create-home --shell /bin/bash student && \
+    chmod 1777 /home/student
+ENV LANG=C.UTF-8 HOME=/home/student
 USER student
 WORKDIR /labs
 

@@ -53,6 +53,13 @@ arrive() {
 
 inside() { "${enter[@]}" bash -ec "$1"; }
 
+# has_home: a user whom the image does not know, as after "--user", can keep a cache.
+has_home() {
+    # shellcheck disable=SC2016 # for the container's shell
+    holds 'any uid has a home' "${enter[@]:0:${#enter[@]}-2}" --user 1234 "${enter[@]: -2}" \
+        bash -ec 'mkdir -p "$HOME"/{.cache,.local/state}/raftlab && rm -r "$HOME"/{.cache,.local}'
+}
+
 # browse <command> <arguments of $enter...>: runs the playground in a network of its own,
 # and asks for its address from another one, as an engine's proxy does. Run it in new
 # namespaces, so that neither network leads anywhere else.
@@ -84,6 +91,7 @@ holds 'the base image is made' make_base || facts_exit
 
 holds "the repository's image is built" arrive . raftlab || facts_exit
 expect 0 '^student$' inside 'id -un'
+has_home
 expect 0 "$everything" inside 'make grade'
 holds 'it has all that make check needs' inside 'tools/deps.sh check course redis'
 expect 2 '^Task 1 of ' inside 'rm -rf mine; ./raftlab new mine; make -C mine next'
@@ -96,6 +104,7 @@ expect 0 '^The handout is in' inside "rm -rf staff handout; ./raftlab new --cour
 
 holds "the handout's image is built" arrive "$folder/handout" labs || facts_exit
 expect 0 '^student$' inside 'id -un'
+has_home
 expect 0 '^ok +run' inside 'make doctor'
 cp course/labs/raft/raft.c "$folder/raft"
 expect 2 '^Task 1 of ' inside 'make -C raft next'

@@ -5,7 +5,9 @@
  * address, and which the flags for plug-ins cannot link only where it is
  * needed. The interface is that of "Atomic Instructions and Concurrency Guide"
  * (LLVM), section "Libcalls: __atomic_*". The memory orders that follow the
- * other arguments are ignored: every operation is sequentially consistent. */
+ * other arguments are ignored: every operation is sequentially consistent.
+ * tests/e2e/atomics.sh checks that no function of libatomic is missing. */
+#include <fenv.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -86,38 +88,119 @@ EXPORTED(bool, compare_exchange,
     return equal;
 }
 
-/* ---- Objects of 16 bytes -------------------------------------------------*/
+/* ---- Objects of 1 to 16 bytes --------------------------------------------*/
 
-EXPORTED(wide, load_16, (const wide *at))
-{
-    wide value;
-    wide_load(sizeof(value), at, &value);
-    return value;
-}
+/* Compilers call those for less than 16 bytes if an object may be misaligned.
+ */
 
-EXPORTED(void, store_16, (wide * at, wide value))
-{
-    wide_store(sizeof(value), at, &value);
-}
-
-EXPORTED(bool, compare_exchange_16, (wide * at, wide *expected, wide value))
-{
-    return wide_compare_exchange(sizeof(value), at, expected, &value);
-}
-
-#define CHANGE(name, result)                                                   \
-    EXPORTED(wide, name##_16, (wide * at, wide value))                         \
+#define ACCESSES(size, type)                                                   \
+    EXPORTED(type, load_##size, (const void *at))                              \
     {                                                                          \
-        wide old = 0;                                                          \
-        while (!wide_compare_exchange_16(at, &old, result)) {                  \
-        }                                                                      \
-        return old;                                                            \
+        type value;                                                            \
+        wide_load(size, at, &value);                                           \
+        return value;                                                          \
+    }                                                                          \
+    EXPORTED(void, store_##size, (void *at, type value))                       \
+    {                                                                          \
+        wide_store(size, at, &value);                                          \
+    }                                                                          \
+    EXPORTED(type, exchange_##size, (void *at, type value))                    \
+    {                                                                          \
+        wide_exchange(size, at, (char *)&value, (char *)&value);               \
+        return value;                                                          \
+    }                                                                          \
+    EXPORTED(bool, compare_exchange_##size,                                    \
+             (void *at, void *expected, type value))                           \
+    {                                                                          \
+        return wide_compare_exchange(size, at, expected, &value);              \
+    }                                                                          \
+    EXPORTED(bool, test_and_set_##size, (void *at))                            \
+    {                                                                          \
+        return (atomic_flag_test_and_set)(at);                                 \
     }
 
-CHANGE(exchange, value)
-CHANGE(fetch_add, old + value)
-CHANGE(fetch_sub, old - value)
-CHANGE(fetch_and, (old & value))
-CHANGE(fetch_or, old | value)
-CHANGE(fetch_xor, old ^ value)
-CHANGE(fetch_nand, ~(old &value))
+/* fetch_add returns the old value, and add_fetch the new one. */
+#define CHANGE(size, type, name, result)                                       \
+    EXPORTED(type, fetch_##name##_##size, (void *at, type value))              \
+    {                                                                          \
+        type old = 0;                                                          \
+        while (!wide_compare_exchange_##size(at, &old, (type)(result))) {      \
+        }                                                                      \
+        return old;                                                            \
+    }                                                                          \
+    EXPORTED(type, name##_fetch_##size, (void *at, type value))                \
+    {                                                                          \
+        type old = wide_fetch_##name##_##size(at, value);                      \
+        return (type)(result);                                                 \
+    }
+
+#define SIZE(size, type)                                                       \
+    ACCESSES(size, type)                                                       \
+    CHANGE(size, type, add, old + value)                                       \
+    CHANGE(size, type, sub, old - value)                                       \
+    CHANGE(size, type, and, (old & value))                                     \
+    CHANGE(size, type, or, old | value)                                        \
+    CHANGE(size, type, xor, old ^ value)                                       \
+    CHANGE(size, type, nand, ~(old & value))
+
+SIZE(1, uint8_t)
+SIZE(2, uint16_t)
+SIZE(4, uint32_t)
+SIZE(8, uint64_t)
+SIZE(16, wide)
+
+/* ---- Floating point ------------------------------------------------------*/
+
+/* A compound assignment such as "d += 1" may take several tries. gcc holds back
+ * their exceptions, and raises those of the last one (C11, 6.5.16.2). It passes
+ * the processor's status bits, of which FE_ALL_EXCEPT are the standard ones. */
+EXPORTED(void, feraiseexcept, (int exceptions))
+{
+    feraiseexcept(exceptions & FE_ALL_EXCEPT);
+}
+
+/* ---- The functions behind the macros of <stdatomic.h> --------------------*/
+
+/* A program reaches them by a pointer, or by a name in parentheses. It may use
+ * the macros on the same flag, so these must not rely on our lock. */
+
+bool(atomic_flag_test_and_set)(volatile atomic_flag *flag)
+{
+    bool was_set = atomic_flag_test_and_set(flag);
+    race_acquire((const void *)flag);
+    race_release((const void *)flag);
+    return was_set;
+}
+
+bool(atomic_flag_test_and_set_explicit)(volatile atomic_flag *flag,
+                                        memory_order order)
+{
+    (void)order;
+    return (atomic_flag_test_and_set)(flag);
+}
+
+void(atomic_flag_clear)(volatile atomic_flag *flag)
+{
+    atomic_flag_clear(flag);
+    race_release((const void *)flag);
+}
+
+void(atomic_flag_clear_explicit)(volatile atomic_flag *flag, memory_order order)
+{
+    (void)order;
+    (atomic_flag_clear)(flag);
+}
+
+/* In race/atomic.c. It is a fence for the processor and for the detector. */
+void __tsan_atomic_thread_fence(int order);
+
+void(atomic_thread_fence)(memory_order order)
+{
+    __tsan_atomic_thread_fence((int)order);
+}
+
+/* The call itself keeps the compiler from moving accesses across it. */
+void(atomic_signal_fence)(memory_order order)
+{
+    (void)order;
+}

@@ -424,8 +424,8 @@ job=
 
 # ---- The host has all that a plug-in may call --------------------------------------
 
-# cluster refuses instrumented plug-ins, and libatomic has the names with "*".
-sed 's/#.*//; /^$/d; /[*]/d; /^__sanitizer/d; /^__asan/d' raftapi/exports.list | sort >"$scratch/wanted"
+# cluster refuses instrumented plug-ins, and libatomic has the names with "atomic_".
+sed 's/#.*//; /^$/d; /[*]/d; /^__sanitizer/d; /^__asan/d; /^atomic_/d' raftapi/exports.list | sort >"$scratch/wanted"
 nm -D --defined-only build/plain/cluster-host | awk '{ print $3 }' | sort | comm -13 - "$scratch/wanted" >"$out"
 fact 'cluster-host defines raftapi/exports.list' $(($(wc -l <"$out") != 0))
 expect 1 '^0$' sh -c 'nm build/plain/cluster-host | grep -c " sim_"'

@@ -203,14 +203,21 @@ bool elf_symbol_is_unique(const struct elf_file *elf, size_t i)
     return ELF64_ST_BIND(symbol.st_info) == STB_GNU_UNIQUE;
 }
 
-void elf_end_uniqueness(const struct elf_file *elf, uint8_t *bytes)
+void elf_bind_symbol(const struct elf_file *elf, uint8_t *bytes, size_t i,
+                     unsigned binding)
 {
     LAB_ASSERT(bytes == elf->bytes);
+    LAB_ASSERT(i < elf->symbol_count);
+    uint8_t *info = bytes + (elf->symbols - bytes) + i * sizeof(ElfW(Sym)) +
+                    offsetof(ElfW(Sym), st_info);
+    *info = (uint8_t)ELF64_ST_INFO(binding, ELF64_ST_TYPE(*info));
+}
+
+void elf_end_uniqueness(const struct elf_file *elf, uint8_t *bytes)
+{
     for (size_t i = 0; i < elf->symbol_count; i++) {
-        uint8_t *info = bytes + (elf->symbols - bytes) + i * sizeof(ElfW(Sym)) +
-                        offsetof(ElfW(Sym), st_info);
         if (elf_symbol_is_unique(elf, i)) {
-            *info = (uint8_t)ELF64_ST_INFO(STB_GLOBAL, ELF64_ST_TYPE(*info));
+            elf_bind_symbol(elf, bytes, i, STB_GLOBAL);
         }
     }
 }

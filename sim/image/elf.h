@@ -43,6 +43,10 @@ bool elf_symbol_is_unique(const struct elf_file *elf, size_t i);
 /* Make such symbols ordinary global ones. `bytes` are those of the file. */
 void elf_end_uniqueness(const struct elf_file *elf, uint8_t *bytes);
 
+/* Give dynamic symbol i another binding, such as STB_WEAK, in those bytes. */
+void elf_bind_symbol(const struct elf_file *elf, uint8_t *bytes, size_t i,
+                     unsigned binding);
+
 /* How a file accesses thread-local variables (the ELF TLS models). */
 enum elf_thread_locals {
     ELF_DYNAMIC,     /* by __tls_get_addr(), or it has none */

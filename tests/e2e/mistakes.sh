@@ -3,7 +3,7 @@
 # covers: sim/race raftapi/watched.* raftapi/**/race* tester/run/cage/plugin_flags.c
 # covers: tester/run/cage/compiler_trial.c tester/debug/diagnose/diagnosis.c docs/memory.md
 # covers: tester/debug/diagnose/bad_memory.c
-# covers: tests/plugins/mistakes tests/support/mistakes.sh
+# covers: tests/plugins/mistakes tests/support/mistakes.sh sim/unwrapped.*
 #
 # --race against the real sanitizers, on one table of mistakes and idioms. What only they
 # report must be in the manual's list of misses, and nothing else may be.
@@ -120,6 +120,21 @@ while read -r macro name verdict; do
 done < <(cases)
 holds 'the manual lists only cases of the table' test -z \
     "$(comm -23 <(misses | cut -d: -f1 | sort) <(cases | cut -d' ' -f2 | sort))"
+
+# ---- Objects that are linked without the flags ----
+
+for cc in gcc clang; do
+    read -ra flags < <(CC=$cc "$lab" flags --race)
+    holds "$cc compiles the table alone" $cc "${flags[@]}" -w -c -o "$scratch/table.o" $table
+    holds 'and links it plainly' $cc -shared -o "$scratch/plainly.so" "$scratch"/{table,$cc}.o
+    for name in row_index signed_overflow race_in_copy; do
+        expect 0 "^$(verdict_of $cc $name)$" verdict_of plainly $name
+    done
+done
+
+# A plug-in that is linked with the real sanitizer must still reach that.
+holds 'raftlab has no handler under its original name' test -z \
+    "$(nm -D --defined-only "$lab" | grep ' __ubsan_')"
 
 # ---- A compiler without the option for developers ----
 

@@ -19,6 +19,8 @@ extern "C" {
 RAFTLAB_RACE_MARK(raftlab_race_indexes);
 #ifdef RAFTLAB_RACE_ARGUMENTS
 RAFTLAB_RACE_MARK(raftlab_race_arguments);
+#else /* a plug-in with files in C and in C++ may get both marks */
+RAFTLAB_RACE_MARK(raftlab_race_no_arguments);
 #endif
 #if defined(__clang__) && __clang_major__ < 16
 RAFTLAB_RACE_MARK(raftlab_race_trailing);

@@ -23,7 +23,7 @@ misses() { grep -oE '<!-- misses: [^>]*-->' docs/memory.md | tr ' ' '\n' | grep 
 # it. A miss of some builds only may depend on the compiler's version or the processor.
 agrees() {
     local got builds
-    got=$(verdict_of "$1" "$2") builds=$(misses | sed -n "s/^$2://p")
+    got=$(verdict_of "$1" "$2") builds=$(misses | sed -n "s/^$2://p" | paste -sd ,)
     cat "$scratch/report"
     if misses | grep -qx "$2"; then
         [ "$got" = pass ]
@@ -88,8 +88,11 @@ thorough || facts_exit
 check_build clang clang
 check_build g++ gcc g++
 check_build clang++ clang clang++
-verdict_of g++ race_on_global_value >/dev/null
+verdict_of g++ race_on_global >/dev/null
 expect 0 '^ +that is the variable latest$' cat "$scratch/report"
+# Its file in C has the check that the one in C++ lacks.
+verdict_of g++ large_value_past_end >/dev/null
+expect 0 '^not checked: ' cat "$scratch/report"
 
 # ---- The real sanitizers ----
 
@@ -119,7 +122,7 @@ while read -r macro name verdict; do
     [[ $macro == OUR* ]] || expect 0 "^$verdict$" they_say "$name"
 done < <(cases)
 holds 'the manual lists only cases of the table' test -z \
-    "$(comm -23 <(misses | cut -d: -f1 | sort) <(cases | cut -d' ' -f2 | sort))"
+    "$(comm -23 <(misses | cut -d: -f1 | sort -u) <(cases | cut -d' ' -f2 | sort))"
 
 # ---- Objects that are linked without the flags ----
 
@@ -135,6 +138,13 @@ done
 # A plug-in that is linked with the real sanitizer must still reach that.
 holds 'raftlab has no handler under its original name' test -z \
     "$(nm -D --defined-only "$lab" | grep ' __ubsan_')"
+
+# ---- Flags that were saved from release 0.6 ----
+
+read -ra flags < <(CXX=g++ "$lab" flags --c++ --race)
+holds 'g++ still finds its specs' g++ "${flags[@]}" "-specs=$PWD/raftapi/cxx/race.specs" \
+    -o "$scratch/saved.so" "$scratch/gcc.o" -w -xc++ $table
+expect 0 '^pass$' verdict_of saved returned_owner
 
 # ---- A compiler without the option for developers ----
 

@@ -11,7 +11,9 @@
 
 /* Flags for --race: they make every use of libc a call that can be observed,
  * and clang must not implement 16-byte atomics by its library. Not linked with
- * the library of the thread sanitizer: hence no default libraries, but libc. */
+ * the library of the thread sanitizer: hence no default libraries, but libc.
+ * It precedes the sources, so the linker must be told to take two functions
+ * from its static part, libc_nonshared.a. */
 #ifdef __x86_64__
 #define FLAGS_WIDE "-mcx16 "
 #else
@@ -19,7 +21,7 @@
 #endif
 #define FLAGS_RACE                                                             \
     "-fsanitize=thread -fno-builtin " FLAGS_WIDE                               \
-    "-nodefaultlibs -Wl,--no-as-needed -lc"
+    "-nodefaultlibs -Wl,--no-as-needed,-u,atexit,-u,at_quick_exit -lc"
 
 /* What every instrumented build has: sim/race/checks.c handles these checks,
  * so none may become a trap. The macro is for raftapi/race_build.h. */
@@ -39,8 +41,9 @@
 
 /* No thread sanitizer reports every struct that is passed by value. In C, clang
  * needs the pass of its address sanitizer, which its driver refuses beside the
- * other, and options for its developers. Nothing helps clang++. For gcc and g++
- * see the two files race.specs. */
+ * other, and options for its developers. For gcc, see raftapi/race.specs. In
+ * C++ we know only -fno-elide-constructors, which changes what a program does.
+ */
 #define FLAGS_ARGUMENTS_CLANG                                                  \
     " -Xclang -fsanitize=kernel-address -U__SANITIZE_ADDRESS__ "               \
     "-mllvm -asan-instrumentation-with-call-threshold=0 "                      \
@@ -155,17 +158,15 @@ static void add_arguments(struct plugin_flags *flags, struct plugin_build build,
                           bool clang)
 {
     const char *words = clang && !build.cxx ? FLAGS_ARGUMENTS_CLANG : "";
-    char *specs = !clang && build.root
-                      ? text_of("-specs=%s/raftapi/%srace.specs", build.root,
-                                build.cxx ? "cxx/" : "")
+    char *specs = !clang && !build.cxx && build.root
+                      ? text_of("-specs=%s/raftapi/race.specs", build.root)
                       : NULL;
     if (!compiler_reports_arguments(build.compiler, build.cxx, words, specs)) {
         free(specs);
     } else if (specs) {
         flags->specs = specs;
         /* The flags for C have always suited clang too, even with -Werror. */
-        text_add(&flags->words, "%s",
-                 build.cxx ? "" : " -Wno-unused-command-line-argument");
+        text_add(&flags->words, " -Wno-unused-command-line-argument");
     } else {
         text_add(&flags->words, "%s -DRAFTLAB_RACE_ARGUMENTS", words);
     }

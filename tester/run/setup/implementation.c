@@ -352,7 +352,8 @@ const char *implementation_unchecked(const struct options *options,
 {
     const struct sim_plugin *own = impl->service ? impl->service : impl->raft;
     if (!options->race || options->every_access ||
-        sim_plugin_defines(own, SIM_ARGUMENTS_MARK) ||
+        (sim_plugin_defines(own, SIM_ARGUMENTS_MARK) &&
+         !sim_plugin_defines(own, SIM_NO_ARGUMENTS_MARK)) ||
         implementation_is_reference(impl)) {
         return NULL;
     }

@@ -230,6 +230,41 @@ OURS(race_on_global_value, E805)
     both(change_latest, pass_latest, NULL);
 }
 
+static void *read_latest(void *unused)
+{
+    sink = (long)latest.term; /* race_on_global ! */
+    return unused;
+}
+
+CASE(race_on_global, E805)
+{
+    both(change_latest, read_latest, NULL);
+}
+
+/* A copy of this struct would free the block twice. Compilers make none for a
+ * local variable that is returned, and working programs rely on that. */
+struct owner {
+    long *block;
+#ifdef __cplusplus
+    ~owner()
+    {
+        free(block);
+    }
+#endif
+};
+
+APART struct owner new_owner(void)
+{
+    struct owner owner;
+    owner.block = NEW(long, 1);
+    return owner;
+}
+
+CASE(returned_owner, pass)
+{
+    sink = *new_owner().block;
+}
+
 /* ---- Our API -------------------------------------------------------------*/
 
 CASE(copy_after_free, E702)
@@ -575,6 +610,16 @@ CASE(new_mutex_at_old_address, pass)
     pthread_mutex_destroy(&other_mu);
     pthread_mutex_init(&other_mu, NULL);
     lock_both(&other_mu, &mu);
+}
+
+static void do_nothing(void)
+{
+}
+
+/* glibc has these two functions only in its static part. */
+CASE(exit_handlers, pass)
+{
+    sink = atexit(do_nothing) + at_quick_exit(do_nothing);
 }
 
 /* ---- What needs a server -------------------------------------------------*/

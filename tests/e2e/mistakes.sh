@@ -130,9 +130,9 @@ for cc in gcc clang; do
     read -ra flags < <(CC=$cc "$lab" flags --race)
     holds "$cc compiles the table alone" $cc "${flags[@]}" -w -c -o "$scratch/table.o" $table
     holds 'and links it plainly' $cc -shared -o "$scratch/plainly.so" "$scratch"/{table,$cc}.o
-    for name in row_index signed_overflow race_in_copy; do
-        expect 0 "^$(verdict_of $cc $name)$" verdict_of plainly $name
-    done
+    expect 0 '^E705$' verdict_of plainly negative_index
+    expect 0 '^warns_W111$' verdict_of plainly signed_overflow
+    expect 0 '^E805$' verdict_of plainly race_in_copy
 done
 
 # A plug-in that is linked with the real sanitizer must still reach that.

@@ -71,12 +71,21 @@ echo 'struct apply_msg message;' >>named/raft.c
 # The compiler reads a copy, but the plug-in and gdb name the originals.
 check_names() {
     run 0 compiled named
-    holds '__FILE__ is the original' grep -qaF "$(realpath named/where.h)" built/x.so
-    expect 1 '^0$' grep -ca raftlab-build built/x.so
+    holds '__FILE__ is the original' grep -qazxF "$(realpath named/where.h)" built/x.so
+    expect 1 '^0$' grep -caE 'raftlab-(build|copy)' built/x.so
     needs gdb || return 0
     expect 0 '^1.const char \*where' gdb -nx -batch -cd / -ex 'list where' "$scratch/built/x.so"
     expect 0 "^File $sources/raftapi/raftapi.h" gdb -nx -batch -ex 'info types apply_msg' built/x.so
 }
+
+# Tapes and sweeps know a plug-in by its hash. The checks of --race record file names, also
+# those of the labs' headers.
+check_repeatable() {
+    run 0 compiled checked.cpp --race && cp built/x.so first.so
+    run 0 compiled checked.cpp --race
+    holds 'the same sources give the same bytes' cmp first.so built/x.so
+}
+cp "$sources/tests/zoo/objects/raft.cpp" checked.cpp
 
 # What a way of making the cage could get wrong.
 check_way() {
@@ -114,6 +123,7 @@ check_all() {
     steals '#include <raft/raft.h>'
     steals "__asm__(\".incbin \\\\\"$build/raft.so\\\\\"\");"
     ! thorough || check_names
+    ! thorough || check_repeatable
     if thorough && needs clang; then
         settings+=(CC=clang)
         check_names
@@ -165,8 +175,11 @@ fact "a folder that is not there is named" $?
 
 if thorough; then
     # In a compiler's flags, each of these signs can end a path.
-    mkdir 'a=b,c' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
-    holds 'TMPDIR has any name' env TMPDIR="$scratch/a=b,c" "$lab" build empty.cpp -o built/x.so
+    mkdir 'a=b' 'c,d' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
+    for folder in 'a=b' 'c,d'; do
+        holds "TMPDIR is $folder" env TMPDIR="$scratch/$folder" CXX=clang++ "$lab" build empty.cpp -o built/x.so
+        expect 1 '^0$' grep -ca raftlab-build built/x.so
+    done
     expect 2 TMPDIR env TMPDIR="$scratch/none" "$lab" build mine -o built/x.so
 
     # There is room for the copy and for a small plug-in, but not for this one.

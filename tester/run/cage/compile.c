@@ -102,7 +102,7 @@ static enum compile_end follow(const struct compile_job *job,
     return COMPILE_DONE;
 }
 
-/* As a string. A line that was cut could end in a part of the copy's prefix. */
+/* As a string. A line that was cut could end in a part of the copy's path. */
 static void end_text(struct stream *messages)
 {
     const uint8_t *line_end = memrchr(messages->bytes, '\n', messages->used);
@@ -251,34 +251,33 @@ static enum compile_end compile_once(const struct compile_job *job,
     return end;
 }
 
+#define KNOWN_GOOD "/.raftlab/known-good"
+
 /* Compile a correct file in place of the job's sources. It lies apart from
  * them, so that none of them can stand in for a header that it includes. */
 static enum compile_end compile_known_good(const struct compile_job *job,
                                            struct compile_result *result)
 {
-    static const char path[] = "/.raftlab/known-good";
     const char *source = job->is_cxx ? "#include <raftapi/raftapi.hpp>\n"
                                      : "#include <pthread.h>\n"
                                        "#include <raftapi/raftapi.h>\n";
     *result = (struct compile_result){.output = NULL};
-    if (!private_copy_write(job->copy, path, bytes_of_text(source))) {
+    if (!private_copy_write(job->copy, KNOWN_GOOD, bytes_of_text(source))) {
         return COMPILE_BROKEN;
     }
 
-    char *copied = private_copy_path(job->copy, path);
     struct word_list command = {NULL, 0};
     for (size_t i = 0; i < job->flag_count; i++) {
         words_add(&command, job->command[i]);
     }
     words_add(&command, job->is_cxx ? "-xc++" : "-xc");
-    words_add(&command, copied);
+    words_add(&command, PRIVATE_COPY_LINK KNOWN_GOOD);
 
     struct compile_job trial = *job;
     trial.command = command.at;
     enum compile_end end = compile_once(&trial, result);
 
     free(command.at);
-    free(copied);
     return end;
 }
 

@@ -26,10 +26,9 @@ enum {
     COMPILE_MESSAGE_KIB = 64   /* messages; the rest is left out */
 };
 
-/* The folder and the paths in the command are those within the copy. */
+/* The command names each source and header through PRIVATE_COPY_LINK. */
 struct compile_job {
     const struct private_copy *copy; /* has the labs' headers, too */
-    const char *folder;              /* in which the compiler starts */
     bool is_cxx;                     /* the language of the compiler */
     bool trusted;                    /* compile even if there is no cage */
     const char *const *command;      /* ends with NULL; -o is added */

@@ -231,12 +231,12 @@ static _Noreturn void enter_bubblewrap(const struct compile_job *job)
     words_add(&arguments, "/lib/ld-linux-aarch64.so.1");
     words_add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
 #endif
-    add_readable(&arguments, job->copy->prefix);
+    add_readable(&arguments, job->copy->files);
     if (cage_has(CAGE_SECCOMP)) {
         add_filter(&arguments);
     }
     words_add(&arguments, "--chdir");
-    words_add(&arguments, job->folder);
+    words_add(&arguments, job->copy->start);
     words_add(&arguments, "--");
     add_command(&arguments, job);
     execute(&arguments, "/tmp", true);
@@ -274,7 +274,7 @@ static void give_up_files(const struct private_copy *copy)
               LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |
                   LANDLOCK_ACCESS_FS_READ_DIR);
     }
-    grant(rules, copy->prefix, LANDLOCK_ACCESS_FS_READ_FILE);
+    grant(rules, copy->files, LANDLOCK_ACCESS_FS_READ_FILE);
 #ifdef __aarch64__
     grant(rules, "/lib/ld-linux-aarch64.so.1",
           LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE);
@@ -291,7 +291,7 @@ static void give_up_files(const struct private_copy *copy)
 static _Noreturn void enter_landlock(const struct compile_job *job)
 {
     struct word_list arguments = {NULL, 0};
-    must(chdir(job->folder) == 0, job->folder);
+    must(chdir(job->copy->start) == 0, job->copy->start);
     bool own_users = leave_namespaces();
     start_first_process(job->copy->scratch);
     if (!job->trusted || cage_has(CAGE_LANDLOCK)) {

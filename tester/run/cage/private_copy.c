@@ -16,21 +16,62 @@
 #include "tester/util/text.h"
 
 /* Without links, because a compiler records the real path of the folder that it
- * runs in. The prefix becomes part of flags in which a comma (-Wl) or an equals
- * sign (-ffile-prefix-map) ends a path, so such a TMPDIR is passed over. */
+ * runs in. An equals sign would end that path in clang's -ffile-prefix-map, so
+ * a TMPDIR with one is passed over. */
 static char *temporary_folder(void)
 {
     const char *named = getenv("TMPDIR");
     bool is_named = named && named[0] == '/';
     char *folder = realpath(is_named ? named : "/tmp", NULL);
-    if (folder && strpbrk(folder, ",=")) {
+    if (folder && strchr(folder, '=')) {
         free(folder);
         folder = realpath("/tmp", NULL);
     }
     return folder;
 }
 
-bool private_copy_open(struct private_copy *copy)
+static void complain_of_writing(const struct private_copy *copy)
+{
+    complain("cannot write the compiler's files to %s: %s; set TMPDIR to "
+             "another folder",
+             copy->scratch, strerror(errno));
+}
+
+/* Make the folders for the copy of a path, and return where that belongs, for
+ * the caller to free. NULL: errno says why not. */
+static char *make_place(const struct private_copy *copy, const char *path)
+{
+    LAB_ASSERT(path[0] == '/');
+    LAB_ASSERT(strstr(path, "/../") == NULL); /* it could leave the copy */
+    char *place = text_of("%s%s", copy->files, path);
+
+    for (char *slash = place + strlen(copy->files); slash;
+         slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        if (mkdir(place, 0700) != 0 && errno != EEXIST) {
+            free(place);
+            return NULL;
+        }
+        *slash = '/';
+    }
+    return place;
+}
+
+static bool make_link(const struct private_copy *copy, const char *folder)
+{
+    char *path = text_of("%s/" PRIVATE_COPY_LINK, folder);
+    char *place = make_place(copy, path);
+    bool is_made = place && symlink(copy->files, place) == 0;
+    if (!is_made) {
+        complain_of_writing(copy);
+    }
+
+    free(place);
+    free(path);
+    return is_made;
+}
+
+bool private_copy_open(struct private_copy *copy, const char *folder)
 {
     *copy = (struct private_copy){.scratch = NULL};
 
@@ -47,58 +88,43 @@ bool private_copy_open(struct private_copy *copy)
     free(parent);
 
     copy->scratch = scratch;
-    copy->prefix = text_of("%s/copy", scratch);
+    copy->files = text_of("%s/files", scratch);
+    copy->start = text_of("%s%s", copy->files, folder);
     copy->output = text_of("%s/output", scratch);
-    return true;
+    return make_link(copy, folder);
 }
 
 void private_copy_close(struct private_copy *copy)
 {
     discard_folder(copy->scratch);
-    free(copy->prefix);
+    free(copy->files);
+    free(copy->start);
     free(copy->output);
     *copy = (struct private_copy){.scratch = NULL};
 }
 
-char *private_copy_path(const struct private_copy *copy, const char *path)
+static void remove_all(char *text, const char *unwanted)
 {
-    LAB_ASSERT(path[0] == '/');
-    LAB_ASSERT(strstr(path, "/../") == NULL); /* it could leave the copy */
-    return text_of("%s%s", copy->prefix, path);
-}
-
-void private_copy_name_originals(const struct private_copy *copy, char *text)
-{
-    size_t length = strlen(copy->prefix);
-    for (char *at = text; (at = strstr(at, copy->prefix)) != NULL;) {
+    size_t length = strlen(unwanted);
+    for (char *at = text; (at = strstr(at, unwanted)) != NULL;) {
         memmove(at, at + length, strlen(at + length) + 1);
     }
 }
 
-/* ---- Files --------------------------------------------------------------*/
-
-/* Open the copy of a path for writing, and make its folders. NULL: errno. */
-static FILE *create(const struct private_copy *copy, const char *path)
+/* gcc prints the real path of a system header if that is the shorter one. */
+void private_copy_name_originals(const struct private_copy *copy, char *text)
 {
-    char *to = private_copy_path(copy, path);
-
-    bool has_folders = true;
-    for (char *slash = to + strlen(copy->prefix); has_folders && slash;
-         slash = strchr(slash + 1, '/')) {
-        *slash = '\0';
-        has_folders = mkdir(to, 0700) == 0 || errno == EEXIST;
-        *slash = '/';
-    }
-
-    FILE *file = has_folders ? fopen(to, "we") : NULL;
-    free(to);
-    return file;
+    remove_all(text, PRIVATE_COPY_LINK);
+    remove_all(text, copy->files);
 }
+
+/* ---- Files --------------------------------------------------------------*/
 
 bool private_copy_write(const struct private_copy *copy, const char *path,
                         struct bytes content)
 {
-    FILE *file = create(copy, path);
+    char *place = make_place(copy, path);
+    FILE *file = place ? fopen(place, "we") : NULL;
     bool written = file && (content.size == 0 ||
                             fwrite(content.data, content.size, 1, file) == 1);
     if (file && fclose(file) != 0) {
@@ -106,10 +132,9 @@ bool private_copy_write(const struct private_copy *copy, const char *path,
     }
 
     if (!written) {
-        complain("cannot write the compiler's files to %s: %s; set TMPDIR to a "
-                 "folder with more room",
-                 copy->scratch, strerror(errno));
+        complain_of_writing(copy);
     }
+    free(place);
     return written;
 }
 

@@ -53,6 +53,14 @@ fi
 echo '{"format": "raftlab-course/1", "labs": {"raft": {"late_days": null}}}' >new/course.json
 holds 'null may remove what is not there' diff <("$lab" rubric --course new) <("$lab" rubric --course second)
 
+# A lab's seeds replace the default of a row, but not a number that is fixed. A part's win over both.
+echo '{"format": "raftlab-course/1", "labs": {"raft": {"seeds": 100, "parts": {"swarm": {"seeds": 7}}}}}' >new/course.json
+seeds_of() { echo "(.seeds as \$top | .parts[].tests[] | select(.test == \"$1\") | .seeds // \$top)"; }
+"$lab" rubric --course new --expand >changed.json
+"$lab" rubric --course second --expand >unchanged.json
+json_has changed.json "[$(seeds_of TestFigure8Unreliable2C), $(seeds_of TestContractLongLog), $(seeds_of TestSwarmThree)] == [100, 1, 7]"
+json_has unchanged.json "$(seeds_of TestFigure8Unreliable2C) == 8"
+
 # ---- Mistakes ----
 
 # refused <message> <content of course.json>: one line, and status 2.

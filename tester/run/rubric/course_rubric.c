@@ -146,6 +146,20 @@ static bool change_part(const struct change *c, json_t *parts, const char *name,
     return true;
 }
 
+/* A lab's number of seeds also replaces those that are only a row's default. */
+static void replace_default_seeds(const json_t *top, const json_t *seeds)
+{
+    json_t *part, *row;
+    for (size_t i = 0; (part = member_at(top, "parts", i)) != NULL; i++) {
+        for (size_t k = 0; (row = member_at(part, "tests", k)) != NULL; k++) {
+            if (member_flag(row, "seeds_are_default") &&
+                json_object_get(row, "seeds")) {
+                set_member(row, "seeds", seeds);
+            }
+        }
+    }
+}
+
 static bool change_file(const struct change *c, json_t *top, json_t *changes)
 {
     const char *key;
@@ -155,6 +169,9 @@ static bool change_file(const struct change *c, json_t *top, json_t *changes)
         if (value != parts) {
             set_member(top, key, value);
         }
+    }
+    if (json_is_number(json_object_get(changes, "seeds"))) {
+        replace_default_seeds(top, json_object_get(changes, "seeds"));
     }
     if (parts && !json_is_object(parts)) {
         return wrong(c, "",

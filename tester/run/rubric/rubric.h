@@ -54,8 +54,9 @@ struct item {
     bool state_warns;  /* lab_state() cannot fail its runs */
     double points;
     uint64_t seeds;
-    bool own_seeds;  /* its row or part says how many */
-    double required; /* the share of runs that must pass */
+    bool own_seeds;         /* its row or part says how many */
+    bool seeds_are_default; /* but a course or --seeds may replace that */
+    double required;        /* the share of runs that must pass */
     enum visibility visibility;
     enum feedback feedback; /* at most the rule, unless it is visible */
     time_t deadline;        /* 0: none */

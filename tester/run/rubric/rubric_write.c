@@ -77,6 +77,9 @@ json_t *rubric_expanded(const struct rubric *rubric)
             json_object_set_new(row, "seeds",
                                 json_integer((json_int_t)item->seeds));
         }
+        if (item->seeds_are_default) {
+            json_object_set_new(row, "seeds_are_default", json_true());
+        }
         member_set_text(row, "gate", item->gate ? "*" : NULL);
         if (item->state_warns == (item->kind == ITEM_SCENARIO)) {
             json_object_set_new(row, "lab_state_warns",

@@ -61,6 +61,20 @@ refused '.parts[0].tests[0].only_races = true' 'belongs to a row with races'
 refused '.safety_cap = 90' 'safety_cap: must be a number from 0 to 1'
 refused '.reference_raft = "no"' 'must be true or false'
 refused '.version = 2 | .novelty = 1' 'upgrade raftlab'
+
+# A part may gain a test that has no points. It stays out until a row gives it some.
+added=TestDeposedBySnapshotKVRaft1 expanded=$scratch/expanded.json
+part='.parts = [{name: "a", tests: [{test: "kvraft1"}]}]'
+jq "$part" <<<"$base" >"$rubric"
+shows 0 "warning: .*tests\[0\] .*\b$added\b" rubric "$rubric"
+"$lab" rubric --expand "$rubric" >"$expanded"
+json_has "$expanded" "[.parts[].tests[].test] | index(\"TestBasicKVRaft1\") and (index(\"$added\") | not)"
+jq "$part | .parts[0].tests += [{test: \"$added\", points: 3}]" <<<"$base" >"$rubric"
+shows 0 "^a +3 .* $added$" rubric "$rubric"
+has_no "warning: .*$added"
+refused ".parts[0].tests[0] = {test: \"$added\"}" 'tests\[0\].points: '
+refused '.parts[0].tests[0] = {test: "strict"}' 'tests\[0\].points: '
+
 printf '\xef\xbb\xbf%s\r\n' "$base" >"$rubric"
 shows 0 '^3 items' rubric "$rubric"
 

@@ -483,12 +483,14 @@ static bool read_changed(const struct course *course, const char *lab,
     if (read) {
         json_t *named = json_incref(rubric->named);
         json_t *without_points = json_incref(rubric->without_points);
+        json_t *passed_over = json_incref(rubric->passed_over);
         top = rubric_expanded(rubric);
         rubric_free(rubric);
         read = rubric_add_json(rubric, course->path, place, top);
         json_decref(rubric->named);
         rubric->named = named;
         rubric->without_points = without_points;
+        rubric->passed_over = passed_over;
         json_decref(top);
     }
     free(place);

@@ -236,22 +236,6 @@ static void warn_of_unused(const char *folder, const char *lab,
     listing_free(&listing);
 }
 
-void rubric_warn(const struct rubric *rubric)
-{
-    const char *warned = "";
-    for (size_t i = 0; i < rubric->count; i++) {
-        const char *name = rubric->items[i].name;
-        const char *row = member_text(rubric->without_points, name);
-        if (row[0] != '\0' && strcmp(row, warned) != 0) {
-            complain("warning: %s sets no points, so each of your own tests "
-                     "there, such as %s, is worth 1 point; set \"points\" or "
-                     "\"total\"",
-                     row, name);
-            warned = row;
-        }
-    }
-}
-
 void course_warn(const struct course *course, const char *lab,
                  const struct rubric *rubric)
 {

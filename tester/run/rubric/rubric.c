@@ -196,14 +196,14 @@ bool rubric_add_lab(struct rubric *rubric, const char *lab)
     return added;
 }
 
-void rubric_note_no_points(struct rubric *rubric, const char *item,
-                           const char *file, const char *path)
+void rubric_note_row(json_t **notes, const char *item, const char *file,
+                     const char *path)
 {
     char *row = text_of("%s: %s", file, path);
-    if (!rubric->without_points) {
-        rubric->without_points = json_object();
+    if (!*notes) {
+        *notes = json_object();
     }
-    member_set_text(rubric->without_points, item, row);
+    member_set_text(*notes, item, row);
     free(row);
 }
 
@@ -214,6 +214,7 @@ void rubric_free(struct rubric *rubric)
     json_decref(rubric->documents);
     json_decref(rubric->named);
     json_decref(rubric->without_points);
+    json_decref(rubric->passed_over);
     *rubric = (struct rubric){.count = 0};
 }
 
@@ -256,6 +257,43 @@ const struct item *rubric_find(const struct rubric *rubric,
         }
     }
     return NULL;
+}
+
+static bool has_points(const struct lab_test *test)
+{
+    return test->points > 0 || test->own;
+}
+
+bool rubric_passes_over(const struct rubric *rubric, bool built_in,
+                        const char *word, const struct lab_test *test)
+{
+    if (has_points(test) || rubric_find(rubric, test)) {
+        return false;
+    }
+
+    size_t count;
+    const struct lab_test *const *tests = lab_tests(&count);
+    const struct lab_test *exact = lab_test_find(word);
+    for (size_t i = 0; i < count; i++) {
+        if (has_points(tests[i]) &&
+            rubric_selects(rubric, built_in, word, exact, tests[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void rubric_cover_hidden_tests(struct rubric *rubric)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        struct item *item = &rubric->items[i];
+        for (size_t k = 0; item_is_open(item) && k < item->test_count; k++) {
+            const struct item *own = rubric_find(rubric, item->tests[k]);
+            if (own && own->visibility != VISIBLE) {
+                item->feedback = FEEDBACK_RULE;
+            }
+        }
+    }
 }
 
 void rubric_note_naming(struct rubric *rubric, const struct item *item,

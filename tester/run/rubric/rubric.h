@@ -94,6 +94,9 @@ struct rubric {
     /* For warnings: by name, the course's tests that are worth 1 point because
      * no row sets any. Each value is the file and path of the test's row. */
     json_t *without_points;
+    /* For warnings, likewise: the built-in tests that a row's part or pattern
+     * has passed over, because neither they nor the row have points. */
+    json_t *passed_over;
     json_t *documents; /* the files that were read */
     char error[1024];  /* file, path within it, and what is wrong */
 };
@@ -127,6 +130,17 @@ bool rubric_selects(const struct rubric *rubric, bool built_in,
                     const char *word, const struct lab_test *exact,
                     const struct lab_test *test);
 
+/* Does a row without points leave out this test, which its word selects? It
+ * does if the test has no points either, while others of that word have. A
+ * release may add such a test to a part, and older rubrics must keep their
+ * sums. */
+bool rubric_passes_over(const struct rubric *rubric, bool built_in,
+                        const char *word, const struct lab_test *test);
+
+/* Limit the feedback of each check for races that runs a hidden test, because
+ * the message of a race would show the test in which it happened. */
+void rubric_cover_hidden_tests(struct rubric *rubric);
+
 /* Parse the hand-written text of a rubric or a course (base/json_text.h). The
  * caller owns the result. NULL: error says where the file is wrong. */
 json_t *rubric_parse(const char *path, const char *text, char *error,
@@ -137,11 +151,12 @@ json_t *rubric_parse(const char *path, const char *text, char *error,
 json_t *rubric_load(const char *path, const char *kind, const char *shape,
                     char *error, size_t error_bytes);
 
-/* Add an item to `without_points`. */
-void rubric_note_no_points(struct rubric *rubric, const char *item,
-                           const char *file, const char *path);
+/* Add an item and its row to `without_points` or `passed_over`. */
+void rubric_note_row(json_t **notes, const char *item, const char *file,
+                     const char *path);
 
-/* Print one warning for each row in `without_points`. */
+/* Print a warning for each thing in the rubric that is allowed, but hardly
+ * meant. */
 void rubric_warn(const struct rubric *rubric);
 
 /* Update `named`, before the row of this item takes a test that it matches. */

@@ -240,7 +240,8 @@ static void add_item(struct reader *r, struct item item, const char *own_name)
         item.points = item.kind == ITEM_TEST ? item.tests[0]->points : 0;
         /* A course's test may join a built-in part, whose row has no points. */
         if (!r->has_total && item.kind == ITEM_TEST && item.tests[0]->own) {
-            rubric_note_no_points(rubric, name(r, own_name), r->file, r->path);
+            rubric_note_row(&rubric->without_points, name(r, own_name), r->file,
+                            r->path);
         } else if (!r->has_total && item.points == 0) {
             wrong(r, "points", "is missing, and %s has none of its own",
                   own_name);
@@ -307,13 +308,25 @@ static void read_tests(struct reader *r, struct item *item)
     const struct lab_test *const *tests = lab_tests(&count);
     const json_t *patterns = strings(r, member);
     bool built_in = r->lenient || rubric_row_is_built_in(r->rubric, r->object);
+    bool lacks_points =
+        item->kind == ITEM_TEST && item->points == OWN_POINTS && !r->has_total;
+
     for (size_t i = 0; i < json_array_size(patterns); i++) {
         const char *pattern = json_string_value(json_array_get(patterns, i));
         const struct lab_test *exact = lab_test_find(pattern);
         bool known = false, added = false;
         for (size_t k = 0; k < count; k++) {
-            if (rubric_selects(r->rubric, built_in, pattern, exact, tests[k])) {
-                known = true;
+            if (!rubric_selects(r->rubric, built_in, pattern, exact,
+                                tests[k])) {
+                continue;
+            }
+
+            known = true;
+            if (lacks_points &&
+                rubric_passes_over(r->rubric, built_in, pattern, tests[k])) {
+                rubric_note_row(&r->rubric->passed_over, tests[k]->name,
+                                r->file, r->path);
+            } else {
                 rubric_note_naming(r->rubric, item, tests[k], exact != NULL);
                 added |= add_test(r, item, tests[k]);
             }
@@ -465,17 +478,6 @@ static void read_part(struct reader *r, struct item item)
     }
 }
 
-/* The message of a race would show the test in which it happened. */
-static void cover_hidden_tests(const struct rubric *rubric, struct item *item)
-{
-    for (size_t i = 0; item_is_open(item) && i < item->test_count; i++) {
-        const struct item *own = rubric_find(rubric, item->tests[i]);
-        if (own && own->visibility != VISIBLE) {
-            item->feedback = FEEDBACK_RULE;
-        }
-    }
-}
-
 /* A pattern that no .c file can match would give everybody 0 points. */
 static void check_files(struct reader *r)
 {
@@ -560,9 +562,7 @@ static void read_top(struct reader *r, json_t *top)
     for (; r->part < json_array_size(r->parts) && !r->failed; r->part++) {
         read_part(r, item);
     }
-    for (size_t i = 0; i < rubric->count; i++) {
-        cover_hidden_tests(rubric, &rubric->items[i]);
-    }
+    rubric_cover_hidden_tests(rubric);
 }
 
 static bool add_document(struct reader *r, json_t *top)

@@ -141,7 +141,7 @@ const struct option_row terms_options[] = OPT_LIST(
              "grade only the tests that depend on no other part; for Raft, "
              "that is 100 points"),
     OPT_SEED("replace the rubric's first seed"),
-    OPT_SEEDS("replace the rubric's number of seeds; rows with their own "
+    OPT_SEEDS("replace the rubric's number of seeds; rows with a fixed "
               "number run at most K"),
     OPT_NUMBER("--search", "STEPS", search.states, 1, OPTIONS_STATES_MAX,
                "replace the number of steps that a search judges",

@@ -75,6 +75,13 @@ has_no "warning: .*$added"
 refused ".parts[0].tests[0] = {test: \"$added\"}" 'tests\[0\].points: '
 refused '.parts[0].tests[0] = {test: "strict"}' 'tests\[0\].points: '
 
+# --seeds raises only a number that is a default.
+for is_default in true false; do
+    scores 1 '.parts = [{name: "a", tests: [{test: "TestInitialElection2A", points: 1, seeds: 2,
+        seeds_are_default: '$is_default'}]}]' --seeds 3
+    json_has "$report" ".tests[0].runs | length == if $is_default then 3 else 2 end"
+done
+
 printf '\xef\xbb\xbf%s\r\n' "$base" >"$rubric"
 shows 0 '^3 items' rubric "$rubric"
 

@@ -111,9 +111,23 @@ jq -n '{format: "raftlab-course/1", secret: "0123456789abcdef0123", labs: {txn: 
     ours: {points: 5, visibility: "hidden", tests: [{scenario: "hidden/reader.json"}]},
     shown: {points: 1, tests: [{scenario: "other.json"}]}}}}}' >"$course/course.json"
 shows 1 'strict serializability' grade ours --course "$course" --lab txn --impl "$wrong" --json "$scratch/report.json"
-has_no 'never run'
+has_no 'warning'
 json_has "$scratch/report.json" '.tests[0] | .points_earned == 0 and .failure.code == "TX1"'
 shows 0 'reader.json' grade ours --course "$course" --lab txn --impl course/labs/txn/solution --json "$scratch/report.json"
+
+# Students choose their own messages, so a graded rule may name only those of the lab's header.
+for method in Run Prepare; do
+    jq --arg method $method '.steps[0].every = $method' $data/reader.json >"$course/hidden/reader.json"
+    holds "a course with a rule about $method opens" "$lab" rubric --course "$course" --lab txn
+    has_no 'warning: .*\bRun\b'
+done
+has 'warning: .*/hidden/reader.json:[0-9]+: .*\bPrepare\b'
+cp $data/reader.json "$course/hidden/reader.json"
+
+jq '.steps[1].next = "AppendEntries"' $data/faults.json >"$file"
+jq -n --arg file "$file" '{parts: [{name: "ours", points: 1, tests: [{scenario: $file}]}]}' >"$scratch/rubric.json"
+shows 0 'warning: .*/s.json:[0-9]+: .*\bAppendEntries\b' rubric "$scratch/rubric.json"
+
 shows 0 '^txn: 27 of 28 tests' handout "$scratch/given" --course "$course" --labs txn --machines native
 expect 0 '^1 passed' "$scratch/given/raftlab/raftlab" run "$scratch/given/raftlab/rubrics/txn/other.json" \
     --impl course/labs/txn/solution

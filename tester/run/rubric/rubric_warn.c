@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "tester/cluster/scenario/like.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -39,8 +40,36 @@ static void warn_of_passed_over(const struct rubric *rubric)
     }
 }
 
+/* A rule that meets no message makes its run not applicable, so a solution with
+ * other names for its messages could not earn these points. */
+static void warn_of_private_methods(const struct lab_test *test)
+{
+    const struct scenario *scenario = test->scenario;
+
+    for (size_t i = 0; i < scenario->count; i++) {
+        const struct scenario_step *step = &scenario->steps[i];
+        const char *method = step->every ? step->every : step->next;
+
+        if (is_rule_step(step->kind) && strcmp(method, ANY_METHOD) != 0 &&
+            !like_rpc(test->like, method)) {
+            complain("warning: %s:%d: the lab's header does not declare the "
+                     "method %s, so a correct solution may never send it and "
+                     "lose these points; write \"" ANY_METHOD
+                     "\" instead, which matches every method",
+                     test->name, step->line, method);
+        }
+    }
+}
+
 void rubric_warn(const struct rubric *rubric)
 {
     warn_of_own_points(rubric);
     warn_of_passed_over(rubric);
+
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (item->kind == ITEM_SCENARIO && item->tests[0]->like) {
+            warn_of_private_methods(item->tests[0]);
+        }
+    }
 }

@@ -108,6 +108,31 @@ has_no 'none is there'
 
 thorough || facts_exit
 
+# ---- A name or a line is no leak, but a large share of a solution is ----
+
+rm -r h/{extra.txt,points.json,binary,settings.gz,commented.txt,built}
+long_lines() { grep -hE '^ *[^ #].{45}' "$@"; }
+{
+    echo 'Hint: write start_election(), become_leader() and send_commit().'
+    "$lab" list --json | jq -r '.[].title'
+    for file in "$root"/tests/{stages/raft,plugins/learner}/raft.c c/labs/abd/{solution/abd,tests/hard}.c; do
+        long_lines "$file" | tail -n 1
+    done
+} >h/hints.md
+cp "$root/tests/data/relay/tests/steps.c" h/fixture.c
+echo '/* A LAB_TEST with many clients. */' >h/phrase.c # the title of a built-in test
+holds 'hints and a copy of a fixture pass' "$lab" handout h --course c --check
+
+"$root/tests/stages/cut.sh" raft 2A >h/first-part.txt
+long_lines c/labs/abd/solution/abd.c | awk 'NR % 2' >h/half.txt
+long_lines c/labs/abd/tests/hard.c | tail -n 4 >h/passage.txt
+cp "$root/tester/labs/scenarios/members/TestLearnersAreNoQuorum.json" h/schedule.txt
+shows 1 '^first-part.txt .* tests/stages/raft/raft.c' handout h --course c --check
+has '^half.txt .* labs/abd/solution/abd.c'
+has '^passage.txt .* labs/abd/tests/hard.c'
+has '^schedule.txt .* TestLearnersAreNoQuorum'
+has_no '^(hints.md|fixture.c|phrase.c) '
+
 # ---- A skeleton that is solved ----
 
 rm -rf c h && cp -R "$cases/course" c

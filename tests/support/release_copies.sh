@@ -1,0 +1,266 @@
+# shellcheck shell=bash disable=SC2154 # releases.sh sets the variables
+# Takes from each release's commit everything that a user could have copied, and tries it
+# with today's raftlab. Files are found by their place or content, never by a list of names,
+# and one that several releases share is tried once. Sourced by tests/e2e/releases.sh.
+
+# releases: lines "VERSION COMMIT" from the manual's table, the newest first.
+releases() {
+    awk '/^\| [0-9]+\.[0-9]+ \|/ { for (i = 3; i <= NF; i++) if ($i ~ /^`/) print $2, substr($i, 2, 7) }' \
+        "$root/docs/compatibility.md"
+}
+
+# is_since <version>: the release that is being tried is that one, or later.
+is_since() { printf '%s\n' "$1" "$release" | sort -CV; }
+
+# course_of <changes> <lab...>: prints a course.json.
+course_of() {
+    jq -n --argjson changes "$1" '{format: "raftlab-course/1", secret: "a secret of this test",
+        labs: [{($ARGS.positional[]): $changes}] | add}' --args "${@:2}"
+}
+
+# extract <commit>: without the old headers, which must not stand in for today's. Each
+# block of JSON in a document becomes a file beside it.
+extract() {
+    git -C "$root" ls-tree -r --name-only "$1" |
+        grep -E '^(course|examples|tests/(data|programs))/|\.(json|md)$' | grep -vE '^tests/(releases|fuzz)/|/mutants/' |
+        xargs git -C "$root" archive "$1" | tar -x || return
+
+    # shellcheck disable=SC2016 # for awk
+    find . -name '*.md' -print0 | xargs -0 awk '
+        /^```/ { close(block); block = /^```json/ && shown != FNR - 1 ? FILENAME "." FNR ".json" : ""; next }
+        /^<!-- docs: cat / { shown = FNR }
+        block != "" { print >block }'
+}
+
+# json_files <regular expression> <condition of jq>: the files that meet both.
+json_files() {
+    local file
+    grep -rlE --include='*.json' "$1" . | sort | while read -r file; do
+        ! jq -e "$2" "$file" >/dev/null 2>&1 || echo "${file#./}"
+    done
+}
+
+# ---- Rubrics and courses ------------------------------------------------------
+
+# objects_to_nothing <what> <rubric> <objection of release_rubrics.jq> [argument of jq...]
+objects_to_nothing() {
+    holds "$2 of $release $1" jq -ce -L "$root/tests/support" \
+        --slurpfile tests "$scratch/tests.json" --slurpfile old_names old-names "${@:4}" "include \"release_rubrics\";
+        (\$tests[0] | map(select(\$old_names[0][.name]))) as \$old_tests | $3 | ., . == []" "$2"
+}
+
+# labs_of <rubric>: today's labs whose built-in rubric it once was.
+labs_of() {
+    jq -r --arg file "$1" '.[] | select($file == "rubrics/\(.built_in.rubric).json"
+        or $file == "course/labs/\(.name)/rubric.json").name' "$scratch/labs.json"
+}
+
+# changed_items <changes> <lab...>: the items of these labs, in a course with these changes.
+changed_items() {
+    local name
+    mkdir -p changed && course_of "$@" >changed/course.json
+    for name in "${@:2}"; do
+        "$lab" rubric --expand --course changed --lab "$name"
+    done | jq -s -L "$root/tests/support" 'include "release_rubrics"; map(items[])'
+}
+
+# shellcheck disable=SC2016 # for jq
+try_rubric() {
+    local file=$1 labs origin=("$1") list=() changes='{"seeds": 77, "points": 7.77}'
+    mapfile -t labs < <(labs_of "$file")
+
+    # A course may keep the old rubric of an optional lab, and use it with today's tests.
+    if [[ $file == course/labs/* && -d ${file%/*}/tests ]]; then
+        mkdir -p kept && course_of "\"../$file\"" "${labs[@]}" >kept/course.json
+        origin=(--course kept) list=(--lab "${labs[0]}")
+    fi
+    "$lab" list --json "${list[@]}" >"$scratch/tests.json"
+
+    holds "$file of $release opens" "$lab" rubric --expand "${origin[@]}" || return
+    cp "$out" expanded.json
+    objects_to_nothing 'keeps its points and seeds' "$file" 'lost_numbers($tests[0]; $new[0])' --slurpfile new expanded.json
+    objects_to_nothing 'keeps its tests' "$file" 'lost_tests($old_tests; $new[0])' --slurpfile new expanded.json
+
+    # Courses came with 0.3. Since 0.5, three more tests of the services have points in their
+    # rows, and no meaning of a lab's points suits the courses both before and after that.
+    is_since 0.3 && [ ${#labs[@]} != 0 ] || return 0
+    is_since 0.5 || changes='{"seeds": 77}'
+    changed_items "$changes" "${labs[@]}" >items.json
+    objects_to_nothing 'takes the same changes from a course' "$file" 'lost_changes($old_tests; $items[0]; $changes)' \
+        --slurpfile items items.json --argjson changes "$changes"
+}
+
+# A rubric beside tests in C needs those. The labs and courses that have them are tried below.
+try_rubrics() {
+    local file
+    git -C "$root" grep -ohE '\bTest\w+' "$commit" -- tools course rubrics tester | sort -u |
+        jq -Rn '[{(inputs): true}] | add' >old-names
+
+    for file in $(json_files '"parts"' '.parts[0].tests'); do
+        if [[ ! -d ${file%/*}/tests || -n $(labs_of "$file") ]] && is_new "$file"; then
+            try_rubric "$file"
+        fi
+    done
+}
+
+try_courses() {
+    local file name
+    for file in $(json_files raftlab-course/ .labs); do
+        [[ $file == */course.json ]] || continue
+        is_new "${file%/*}" || continue
+
+        for name in $(jq -r '.labs | keys[]' "$file"); do
+            holds "$name opens in $file of $release" "$lab" rubric --course "${file%/*}" --lab "$name"
+        done
+    done
+}
+
+# ---- Scenarios ----------------------------------------------------------------
+
+# Some show a fault of the reference, or need a Raft of another design, so any verdict will do.
+has_verdict() {
+    "$lab" run "$1" --seeds 1
+    [[ $? == [013] ]]
+}
+
+# The playground's own files have members that only it reads. What it makes of them for users
+# is among the stored files.
+try_scenarios() {
+    local file
+    while read -r file; do
+        ! is_new "$file" || holds "$file of $release plays" has_verdict "$file"
+    done < <(grep -rl --include='*.json' --exclude-dir=playground '"format": *"raftlab-scenario/' . | sort)
+}
+
+# ---- Skeletons, examples and scaffolds ----------------------------------------
+
+# compiles <source>: as a student's make would, with today's header of its lab.
+compiles() {
+    local compiler=cc language=() flags
+    [[ $1 == *.c ]] || compiler=c++ language=(--c++)
+    flags=$("$lab" flags "${language[@]}") || return
+
+    read -ra flags <<<"${flags%% -isystem *}"
+    $compiler "${flags[@]}" -iquote . -iquote "$root/course" -isystem "$root/raftapi/cxx" -isystem "$root" -fsyntax-only "$1"
+}
+
+# absent.c was a part of the program in 0.1. The scaffolds have headers of their own, and are built below.
+try_sources() {
+    local file
+    while read -r file; do
+        is_new "$file" || continue
+        [[ $file == *.c ]] || needs c++ "$file of $release" || continue
+        if [[ $file == */libraft.c && $(pkg-config --modversion raft 2>/dev/null) != 0.15.0 ]]; then
+            skip "$file of $release" 'needs libraft-dev 0.15.0, as in Debian 12'
+        else
+            holds "$file of $release compiles" compiles "$file"
+        fi
+    done < <(find course examples -regex '.*\.\(c\|cpp\)' ! -path '*/tests/*' ! -path '*/solution/*' \
+        ! -path 'course/new-*' ! -path course/handout/absent.c | sort)
+
+    for file in tests/programs/*.c; do
+        ! is_new "$file" || holds "$file of $release builds" builds "$PWD/$file"
+    done
+}
+
+# The folders that "raftlab new" wrote, with the makefiles of that release.
+try_scaffolds() {
+    if is_new examples/raft/raft.c course/handout/lab.mk; then
+        mkdir mine && cp examples/{raft/raft.c,what-if.json} mine
+        if [ -d examples/new ]; then
+            cp examples/new/Makefile course/handout/lab.mk mine
+            expect 0 "$all_pass" make -C mine 2A RAFTLAB="$lab" SEEDS=1
+        else # the stored folders of learners have the later makefiles
+            shows 0 "$all_pass" test 2A --impl mine --seeds 1
+        fi
+    fi
+
+    ! is_new examples/hostkit/{Makefile,adapter.c} ||
+        holds "the host's folder of $release builds" make -C examples/hostkit RAFTLAB="$lab" CFLAGS=-O0
+    ! is_new course/new-protocol ||
+        expect 0 "$all_pass" make -C course/new-protocol test RAFTLAB="$lab" SEEDS=1
+}
+
+# ---- Handouts -----------------------------------------------------------------
+
+# Collect the skeletons and texts, so that one search serves all releases.
+collect_texts() {
+    find course -type f ! -path '*/tests/*' ! -path '*/solution/*' ! -name harmless.json -print0 |
+        xargs -0 cp --parents -t "$scratch/texts/$commit"
+}
+
+search_texts() {
+    mkdir -p "$scratch/texts/raftlab/rubrics"
+    "$lab" rubric --expand --lab raft >"$scratch/texts/raftlab/rubrics/raft.json"
+    holds 'no skeleton or text of any release is a leak' "$lab" handout "$scratch/texts" --check
+}
+
+# A course has the release's skeletons and texts in students/.
+try_skeletons() {
+    local folder names=()
+    for folder in course/labs/*; do
+        names+=("${folder##*/}")
+        mkdir -p "skeletons/students/${folder##*/}"
+        find "$folder" -maxdepth 1 -regex '.*\.\([ch]\|md\)' ! -name "${folder##*/}.h" \
+            -exec cp -t "skeletons/students/${folder##*/}" {} +
+    done
+
+    course_of '{}' "${names[@]}" >skeletons/course.json
+    holds "the skeletons of $release can be handed out" "$lab" handout skeletons-out --course skeletons --machines native
+}
+
+# own_labs: the folders with a lab's tests and solution. One that today's checkout has unchanged
+# is left to the stages of that lab, except in the exhaustive form.
+own_labs() {
+    local folder
+    for folder in $(find course -name solution -printf '%h\n' | sort); do
+        exhaustive || ! diff -rq -x mutants "$folder" "$root/$folder" >/dev/null 2>&1 || continue
+        echo "$folder"
+    done
+}
+
+# A course has copies of these labs. The handout's program has their tests, so it grades the solutions.
+try_own_labs() {
+    local folder name names=()
+    for folder in $(own_labs); do
+        is_new "$folder" || continue
+        name=${folder##*/} name=${name/new-lab/sample}
+        names+=("$name")
+        mkdir -p own/labs && cp -R "$folder" "own/labs/$name"
+    done
+    [ ${#names[@]} != 0 ] || return 0
+
+    course_of '{}' "${names[@]}" >own/course.json
+    holds "a course can hand out its copies of ${names[*]} of $release" \
+        "$lab" handout own-out --course own --machines native || return
+
+    for name in "${names[@]}"; do
+        lab=own-out/raftlab/raftlab earns_all --rubric "own-out/raftlab/rubrics/$name.json" --impl "own/labs/$name/solution"
+    done
+}
+
+try_copies() {
+    local release commit kind kinds=(rubrics courses scenarios sources own_labs scaffolds)
+    ! exhaustive || kinds+=(skeletons)
+    "$lab" labs --json >"$scratch/labs.json"
+    counted 'versions of tests/releases' "$(releases | cut -d ' ' -f 1 | sed "\$a $version" | sort -u | wc -l)" \
+        "$(find "$root/tests/releases" -name hashes.txt | wc -l)"
+
+    while read -r release commit <&3; do
+        if ! git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null; then
+            skip "the copies from $commit" 'this checkout lacks its history'
+            continue
+        fi
+
+        echo "# the copies from $commit"
+        cd "$(mktemp -d -p "$scratch")" && extract "$commit" || exit 2
+        [ -d course ] || continue # the first release had only programs: see releases.sh
+
+        mkdir -p "$scratch/texts/$commit" && collect_texts || exit 2
+        for kind in "${kinds[@]}"; do
+            "try_$kind"
+        done
+    done 3< <(releases)
+
+    search_texts
+}

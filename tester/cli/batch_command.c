@@ -3,14 +3,21 @@
  * "directory" in which the batch ran, its "names", and its "options" as pairs
  * of name and value. The path of the submissions is stored as --impl. Since
  * 0.6 it also has the absolute path of "out", by which a move shows, and the
- * file from which its "corrections" were copied. */
+ * file from which its "corrections" were copied. Later versions add the
+ * "kept_rubric" that applies, and a --lab that the course only implied. */
 #include "tester/cli/batch_command.h"
 
 #include <fnmatch.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
+#include "tester/grade/class/ledger.h"
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/class/records.h"
+#include "tester/grade/class/results.h"
+#include "tester/grade/earlier.h"
+#include "tester/grade/kept_rubric.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/files.h"
@@ -20,6 +27,7 @@
 static struct {
     const char *folder;
     bool is_regrade;
+    bool names_kept_rubric; /* --rubric on the command line does */
     json_t *record, *taken; /* taken: pairs, as in the record */
     json_t *texts;
     const char **names;
@@ -44,6 +52,24 @@ static json_t *stored(const char *text)
     return json ? json : json_string("(a path that is not UTF-8)");
 }
 
+/* A kept rubric adds to the course or rubric of the batch, unlike any other. */
+static bool is_kept_rubric(const struct given_option *given)
+{
+    return last.names_kept_rubric && strcmp(given->row->name, "--rubric") == 0;
+}
+
+/* The course may gain labs, after which only --lab can tell which is meant. */
+static void add_implied_lab(json_t *pairs, const char *folder)
+{
+    struct course course;
+    const char *lab =
+        course_open(&course, folder) ? course_lab(&course, NULL) : NULL;
+    if (lab) {
+        json_array_append_new(pairs, json_pack("[s, s]", "--lab", lab));
+    }
+    course_free(&course);
+}
+
 json_t *batch_command_now(const struct options *options)
 {
     /* These concern the machine or the folder, and not the grade. */
@@ -57,12 +83,15 @@ json_t *batch_command_now(const struct options *options)
     }
     json_array_extend(pairs, last.taken);
     for (const struct given_option *at = command_given(); at->row; at++) {
-        if (!is_among(at->row->name, local)) {
+        if (!is_among(at->row->name, local) && !is_kept_rubric(at)) {
             json_array_append_new(
                 pairs, json_pack("[s, o]", at->row->name, stored(at->value)));
         } else if (strcmp(at->row->name, "--corrections") == 0) {
             corrections = at->value;
         }
+    }
+    if (options->grade.course && !options->grade.lab) {
+        add_implied_lab(pairs, options->grade.course);
     }
     char *directory = getcwd(NULL, 0),
          *out = realpath(options->grade.out, NULL);
@@ -70,6 +99,10 @@ json_t *batch_command_now(const struct options *options)
         json_pack("{s:o, s:o, s:o, s:o, s:o*}", "directory", stored(directory),
                   "out", stored(out), "names", names, "options", pairs,
                   "corrections", corrections ? stored(corrections) : NULL);
+    if (options->grade.kept_rubric) {
+        json_object_set_new(record, "kept_rubric",
+                            stored(options->grade.kept_rubric));
+    }
     free(out);
     free(directory);
     return record;
@@ -140,6 +173,18 @@ static const char *find_file(const char *path, const char **rival)
     return found ? from_here(found) : NULL;
 }
 
+/* The same for a value of --submitted, which is [PART=]WHEN. */
+static const char *find_times(const char *value, const char **rival)
+{
+    const char *found = find_file(value, rival), *equals = strchr(value, '=');
+    if (found || !equals) {
+        return found;
+    }
+    found = find_file(equals + 1, rival);
+    return found ? keep(text_of("%.*s=%s", (int)(equals - value), value, found))
+                 : NULL;
+}
+
 /* The value of an option as it must be written today. NULL: a line says why a
  * regrade cannot use it. */
 static const char *located(const struct option_row *row, const char *value)
@@ -148,16 +193,14 @@ static const char *located(const struct option_row *row, const char *value)
         !is_among(row->value, " FILE DIR KEY PATH SOURCES [PART=]WHEN ")) {
         return value;
     }
-    const char *rival, *path = value, *found = find_file(path, &rival);
     bool may_be_time = row->value[0] == '[';
-    if (!found && may_be_time && strchr(value, '=')) {
-        path = strchr(value, '=') + 1;
-        found = find_file(path, &rival);
-    }
+    const char *rival, *found = may_be_time ? find_times(value, &rival)
+                                            : find_file(value, &rival);
+    const char *when = strchr(value, '=') ? strchr(value, '=') + 1 : value;
     bool is_time = may_be_time &&
-                   (strchr(path, ':') || fnmatch("[0-9]*[0-9]", path, 0) == 0);
+                   (strchr(when, ':') || fnmatch("[0-9]*[0-9]", when, 0) == 0);
     if (found && !(rival && last.is_regrade)) {
-        return keep(text_of("%.*s%s", (int)(path - value), value, found));
+        return found;
     }
     if (!last.is_regrade || (!found && is_time)) {
         return value;
@@ -176,6 +219,64 @@ static const char *located(const struct option_row *row, const char *value)
     return NULL;
 }
 
+/* ---- Times ----------------------------------------------------------------*/
+
+/* Add the parts that have rows or columns of their own, if it is a table. */
+static bool add_timed_parts(const char *when, json_t *parts)
+{
+    if (access(when, R_OK) != 0 || text_ends_with(when, ".json")) {
+        return true;
+    }
+
+    /* Today's rubric may need another program, which is not yet chosen. */
+    struct rubric graded = {.documents = earlier_rubrics(last.folder)};
+    bool read = ledger_add_timed_parts(&graded, when, parts);
+    rubric_free(&graded);
+    return read;
+}
+
+/* New times replace old ones if they are given for the same PART, or both for
+ * none, unless the old table also has times for a part that no new one has. */
+static bool compare_times(const char *value, bool *is_replaced)
+{
+    const char *rival, *found = find_times(value, &rival);
+    struct submitted old = records_split_submitted(found ? found : value);
+    json_t *old_parts = json_object(), *new_parts = json_object();
+    bool ok = true, has_same_part = false;
+
+    for (const struct given_option *at = command_given(); ok && at->row; at++) {
+        if (strcmp(at->row->name, "--submitted") == 0) {
+            struct submitted new = records_split_submitted(at->value);
+            has_same_part |= strcasecmp(new.part, old.part) == 0;
+            ok = add_timed_parts(new.when, new_parts);
+            free(new.part);
+        }
+    }
+    ok = ok &&
+         (!has_same_part || !found || add_timed_parts(old.when, old_parts));
+
+    size_t covered = json_object_size(new_parts);
+    json_object_update(new_parts, old_parts);
+    *is_replaced = has_same_part && json_object_size(new_parts) == covered;
+
+    json_decref(new_parts);
+    json_decref(old_parts);
+    free(old.part);
+    return ok;
+}
+
+/* Later times override earlier ones, so those of the command line come last. */
+static bool store_new_times(struct options *options)
+{
+    for (const struct given_option *at = command_given(); at->row; at++) {
+        if (strcmp(at->row->name, "--submitted") == 0 &&
+            !at->row->store(at->row, at->value, options)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* ---- Recalling ------------------------------------------------------------*/
 
 /* Has the command line this option, or one that cannot be combined with it? The
@@ -192,6 +293,9 @@ static bool is_overruled(const char *name, const char *value)
                         !lab_built_in(value);
     bool is = false;
     for (const struct given_option *at = command_given(); at->row; at++) {
+        if (is_kept_rubric(at)) {
+            continue;
+        }
         is |= strcmp(at->row->name, name) == 0;
         for (size_t i = 0;
              !has_no_rival && i < sizeof(rivals) / sizeof(rivals[0]); i++) {
@@ -224,6 +328,24 @@ static const struct option_row *row_named(const struct command *command,
     return strcmp(name, impl_option->name) == 0 ? impl_option : NULL;
 }
 
+/* A kept rubric can do without a course or rubric that is gone. If that had a
+ * secret, kept_rubric_check() refuses the other seeds. */
+static bool is_lost_origin(const char *name, const char *value)
+{
+    const char *rival;
+    return last.names_kept_rubric && is_among(name, " --rubric --course ") &&
+           !find_file(value, &rival) && access(value, F_OK) != 0;
+}
+
+/* False: a line says why a table of times cannot be read. */
+static bool find_whether_replaced(const char *name, const char *value,
+                                  bool *is_replaced)
+{
+    *is_replaced = is_overruled(name, value) || is_lost_origin(name, value);
+    return !*is_replaced || strcmp(name, "--submitted") != 0 ||
+           compare_times(value, is_replaced);
+}
+
 static bool take_option(const struct command *command, const json_t *pair,
                         struct options *options)
 {
@@ -237,7 +359,11 @@ static bool take_option(const struct command *command, const json_t *pair,
         return false;
     }
     bool is_first_name = row == impl_option;
-    if (is_first_name ? last.names[0] != NULL : is_overruled(name, value)) {
+    bool is_replaced = is_first_name && last.names[0];
+    if (!is_first_name && !find_whether_replaced(name, value, &is_replaced)) {
+        return false;
+    }
+    if (is_replaced) {
         add_words(&last.replaced, is_first_name ? NULL : name,
                   row->value ? value : NULL);
         return true;
@@ -269,6 +395,7 @@ static void take_names(struct options *options)
     }
     options->names = last.names;
     options->name_count = 1;
+    options->grade.names_recalled = true;
     for (size_t i = 0; i < count; i++) {
         const char *name = description_word(last.record, "names", i);
         if (name) {
@@ -317,6 +444,52 @@ static bool take_corrections(struct options *options)
     return true;
 }
 
+/* A kept rubric applies until the command line names any rubric. */
+static bool take_kept_rubric(const struct command *command,
+                             struct options *options)
+{
+    const char *path = member_text(last.record, "kept_rubric");
+    if (path[0] == '\0') {
+        return true;
+    }
+    if (last.names_kept_rubric || is_overruled("--rubric", path)) {
+        add_words(&last.replaced, "--rubric", path);
+        return true;
+    }
+
+    path = located(row_named(command, "--rubric"), path);
+    if (path) {
+        options->grade.kept_rubric = path;
+        add_words(&last.added, "--rubric", path);
+    }
+    return path != NULL;
+}
+
+/* Up to 0.6, a batch did not record the lab that its course implied. */
+static void take_lab_of_old_batch(struct options *options)
+{
+    json_t *results = results_read(last.folder);
+    const json_t *terms = json_object_get(results, "terms");
+    char *path =
+        kept_rubric_path(last.folder, member_text(terms, "rubric_hash"));
+    json_t *kept = path ? file_json(path) : NULL;
+
+    struct course course;
+    const char *lab = course_open(&course, options->grade.course)
+                          ? kept_rubric_lab(&course, kept)
+                          : NULL;
+    if (lab) {
+        options->grade.lab = keep(lab_xstrdup(lab));
+        json_array_append_new(last.taken, json_pack("[s, s]", "--lab", lab));
+        add_words(&last.added, "--lab", lab);
+    }
+
+    course_free(&course);
+    json_decref(kept);
+    free(path);
+    json_decref(results);
+}
+
 static bool recall(const struct command *command, struct options *options)
 {
     const json_t *pair;
@@ -327,12 +500,26 @@ static bool recall(const struct command *command, struct options *options)
     last.added = lab_xstrdup("");
     find_move();
     take_names(options);
+
+    const char *rubric = options->grade.rubric;
+    last.names_kept_rubric = rubric && kept_rubric_is_in(last.folder, rubric);
+    if (last.names_kept_rubric) {
+        options->grade.kept_rubric = rubric;
+        options->grade.rubric = NULL;
+    }
+
+    options->grade.submitted_count = 0; /* see store_new_times() */
     for (size_t i = 0; (pair = member_at(last.record, "options", i)); i++) {
         if (!take_option(command, pair, options)) {
             return false;
         }
     }
-    return options->grade.corrections || take_corrections(options);
+    if (options->grade.course && !options->grade.lab) {
+        take_lab_of_old_batch(options);
+    }
+
+    return store_new_times(options) && take_kept_rubric(command, options) &&
+           (options->grade.corrections || take_corrections(options));
 }
 
 bool batch_command_recall_regrade(const struct command *command,

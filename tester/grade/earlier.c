@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tester/grade/remarks.h"
 #include "tester/run/cage/sources.h"
 #include "tester/util/files.h"
 #include "tester/util/program_path.h"
@@ -38,6 +39,52 @@ char *earlier_keep_report(const char *out, const char *name)
     return moved ? to : NULL;
 }
 
+json_t *earlier_newest_report(const char *out, const char *name)
+{
+    json_t *newest = NULL;
+    for (unsigned number = 1;; number++) {
+        char *path = text_of("%s/earlier/%s/%u/report.json", out, name, number);
+        json_t *report = file_json(path);
+        free(path);
+        if (!report) {
+            return newest;
+        }
+        json_decref(newest);
+        newest = report;
+    }
+}
+
+/* Search the folders so many levels below one, whose path it takes over. */
+static json_t *find_report(char *path, int levels, const char *hash)
+{
+    json_t *report = NULL;
+    if (levels == 0) {
+        text_add(&path, "/report.json");
+        report = file_json(path);
+        free(path);
+        if (member_is(report, "rubric_hash", hash) &&
+            json_object_get(report, "tests")) {
+            return report;
+        }
+        json_decref(report);
+        return NULL;
+    }
+
+    struct listing folder = listing_of(path);
+    for (int i = 0; !report && i < folder.count; i++) {
+        report = find_report(text_of("%s/%s", path, folder.entries[i]->d_name),
+                             levels - 1, hash);
+    }
+    listing_free(&folder);
+    return report;
+}
+
+json_t *earlier_report_with_hash(const char *out, const char *hash)
+{
+    json_t *report = find_report(text_of("%s/reports", out), 1, hash);
+    return report ? report : find_report(text_of("%s/earlier", out), 2, hash);
+}
+
 bool earlier_keep_corrections(const char *out, struct bytes next)
 {
     struct bytes old;
@@ -51,9 +98,10 @@ bool earlier_keep_corrections(const char *out, struct bytes next)
         }
         ok = file_write(out, path + strlen(out) + 1, old);
         if (ok) {
-            complain("warning: --corrections replaces all corrections of the "
-                     "last batch, which are kept in %s",
-                     path);
+            remark(REMARK_INPUT, NULL,
+                   "--corrections replaces all corrections of the "
+                   "last batch, which are kept in %s",
+                   path);
         }
     }
     bytes_free(&old);
@@ -142,12 +190,28 @@ bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash)
     bool ok = file_format(out, name, text_write_json, rubric) &&
               (access(program, X_OK) == 0 || copy_program(folder));
     if (ok && chmod(program, 0755) != 0) { /* as on a FAT drive */
-        complain("warning: cannot make %s executable: %s", program,
-                 strerror(errno));
+        remark(REMARK_INPUT, NULL, "cannot make %s executable: %s", program,
+               strerror(errno));
     }
     json_decref(rubric);
     free(name);
     free(program);
     free(folder);
     return ok;
+}
+
+json_t *earlier_rubrics(const char *out)
+{
+    json_t *rubrics = json_array();
+    struct listing folder = listing_of(text_of("%s/rubrics", out));
+    for (int i = 0; i < folder.count; i++) {
+        char *path = text_of("%s/%s", folder.path, folder.entries[i]->d_name);
+        json_t *rubric = file_json(path);
+        if (rubric) {
+            json_array_append_new(rubrics, rubric);
+        }
+        free(path);
+    }
+    listing_free(&folder);
+    return rubrics;
 }

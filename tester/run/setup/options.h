@@ -112,6 +112,9 @@ struct options {
         bool check;        /* batch: only unpack and compile */
         bool expand;       /* rubric: print a row for each item */
         bool failed_first; /* grade: see grade/retry.h */
+
+        const char *kept_rubric; /* its tests apply: grade/kept_rubric.h */
+        bool names_recalled;     /* from the last batch, rather than typed */
     } grade;
     struct { /* handout, autograder; NULL: not given */
         const char *labs, *tests, *rubrics, *machines, *other;

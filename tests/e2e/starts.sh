@@ -4,7 +4,7 @@
 # covers: README.md
 # needs: plain-kit mutants/raft/03-*.so
 #
-# Types the commands of the README's section "Where to start", as they stand there.
+# Types the commands that follow each of the README's bold openings, as they stand there.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -21,22 +21,22 @@ cat >Makefile <<'M'
 $(MAKECMDGOALS): ; @$(MAKE) -s -C "$$root" -o deps -o build/plain/flags $@
 M
 
-starts() { sed -n '/^## Where to start/,/^## /p' "$root/README.md"; }
-
 # follow <the bold words that begin a start>. A limit on real time becomes one on seeds, so
 # that the result does not depend on the machine.
 follow() {
     followed=$((followed + 1))
-    starts | awk -v title="**$1**" '/^\*\*/ { on = index($0, title) == 1 } on && sub(/^    /, "")' |
+    awk -v title="**$1**" '/^(\*\*|#)/ { on = index($0, title) == 1 } on && sub(/^    /, "")' "$root/README.md" |
         sed -E 's/--seconds [0-9]+/--seeds 1/' >"$scratch/commands"
     bash -e "$scratch/commands"
 }
 
-expect 2 '^Task 1 of ' follow 'To learn'
+expect 2 '^Task 1 of ' follow 'To teach Raft'
 json_has mine/build/raftlab/last-failure.json '.test == "TestStepCandidate"'
 
-holds 'the start for teachers succeeds' follow 'To teach'
+holds 'the start for teachers succeeds' follow 'To grade a lab'
 expect 2 '^Task 1 of ' make -s -C handout/raft next
+
+expect 1 '^  (leader completeness|state machine safety): ' follow 'To reproduce a partition bug from a seed'
 
 expect 1 . follow 'To test a Raft library'
 json_has findings/findings.json '.findings | length > 0'
@@ -44,5 +44,5 @@ json_has findings/findings.json '.findings | length > 0'
 expect 2 . follow 'To test a protocol of your own'
 json_has vote/hunt-1/findings.json '.findings | length > 0'
 
-counted starts $followed "$(starts | grep -c '^\*\*')"
+counted starts $followed "$(grep -c '^\*\*' "$root/README.md")"
 facts_end

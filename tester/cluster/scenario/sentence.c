@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/scenario/table.h"
 #include "tester/util/quoted.h"
 #include "tester/util/server_names.h"
@@ -50,6 +51,18 @@ static void print_list(enum key_type type, const void *at, FILE *to)
     }
 }
 
+/* False: the set is empty. */
+static bool print_servers(uint32_t servers, bool with_leader, FILE *to)
+{
+    if (with_leader) {
+        fputs(servers != 0 ? "the leader and " : "the leader", to);
+    }
+    if (!with_leader || servers != 0) {
+        fputs(names_of(servers).text, to);
+    }
+    return with_leader || servers != 0;
+}
+
 /* Print the value of a key; false if it is 0. A flag is its name, unless that
  * is no single word. */
 static bool print_key(const struct scenario_step *step, const struct key *key,
@@ -76,8 +89,7 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
     case KEY_SET:
     case KEY_MEMBERS:
     case KEY_SERVERS:
-        fputs(names_of(*(const uint32_t *)at).text, to);
-        return *(const uint32_t *)at != 0;
+        return print_servers(*(const uint32_t *)at, step->leader, to);
     case KEY_COMMAND:
         fputs(at, to);
         return *(const char *)at != '\0';
@@ -205,6 +217,14 @@ static void print_example(enum scenario_kind kind, FILE *to)
         .disk = WRITES_WAIT,
         .state = LINK_CUT,
     };
+    if (kind == DO_DISTURB) {
+        step.numbers[0] = 1 << 0 | 1 << 1;
+        step.numbers[1] = LOSE_REQUEST | LOSE_REPLY;
+        step.numbers[2] = 200;
+    } else if (kind == DO_DELAY) {
+        step.numbers[0] = 5;
+        step.numbers[1] = 50;
+    }
     bool may_end_early = false;
     for (const struct key *key = step_table[kind].keys; key->name; key++) {
         if (key->type == KEY_TIME && key->needed) {

@@ -253,9 +253,14 @@ bool workload_is_busy(const struct kv_workload *workload)
     return any;
 }
 
-bool workload_stop(struct kv_workload *workload, uint64_t wait_ms)
+void workload_halt(struct kv_workload *workload)
 {
     workload->stops = true;
+}
+
+bool workload_stop(struct kv_workload *workload, uint64_t wait_ms)
+{
+    workload_halt(workload);
     for (uint64_t ms = 0; workload_is_busy(workload); ms += POLL_MS) {
         if (ms >= workload->pause_ms + wait_ms) {
             return false;

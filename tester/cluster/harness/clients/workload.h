@@ -26,6 +26,9 @@ struct kv_workload *workload_new(struct cluster *c, int clients, int keys);
 void workload_start(struct cluster *c, struct kv_workload *workload,
                     uint64_t pause_ms);
 
+/* Let no client begin another operation. Returns at once. */
+void workload_halt(struct kv_workload *workload);
+
 /* Let no client begin another operation, and wait for the open ones. False:
  * one has not returned within wait_ms; the workload then has not stopped. */
 bool workload_stop(struct kv_workload *workload, uint64_t wait_ms);

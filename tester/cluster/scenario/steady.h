@@ -1,0 +1,22 @@
+/* steady.h - the steady load of a timed scenario, and the demand that ends it.
+ * Layer: tester/cluster/scenario, internal. Call it on the first thread of a
+ * simulated test; a process has one run. */
+#ifndef TESTER_CLUSTER_SCENARIO_STEADY_H
+#define TESTER_CLUSTER_SCENARIO_STEADY_H
+
+#include "tester/cluster/harness/test_thread.h"
+
+/* Start the load on threads of its own, at most once. Every server that claims
+ * to lead gets a new command after each pause. A key/value service gets calls
+ * of three clerks instead, whose pauses have this length on average. */
+void steady_begin(struct cluster *c, int pause_ms);
+
+/* Begin no further command or call. Those that are open are not awaited. */
+void steady_stop(void);
+
+/* Stop the load if there is one, end all faults, and restart what is down. Then
+ * fail the run unless all servers apply a new command or, with a service, all
+ * calls return. Waits for as long as premise.h allows. */
+void steady_demand(struct cluster *c);
+
+#endif

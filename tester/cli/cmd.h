@@ -27,6 +27,7 @@ struct option_row {
 
 bool store_flag(const struct option_row *, const char *, struct options *);
 bool store_text(const struct option_row *, const char *, struct options *);
+bool store_output(const struct option_row *, const char *, struct options *);
 bool store_number(const struct option_row *, const char *, struct options *);
 bool store_policy(const struct option_row *, const char *, struct options *);
 
@@ -41,11 +42,14 @@ bool store_policy(const struct option_row *, const char *, struct options *);
 #define OPT_FLAG(word, member, ...) OPT_WORD(word, NULL, member, __VA_ARGS__)
 #define OPT_TEXT(word, what, member, ...) \
     OPT_CUSTOM(word, what, store_text, __VA_ARGS__, OPT_FIELD(member))
+/* The name of a file or a folder that the command writes. */
+#define OPT_WRITES(word, what, member, ...) \
+    OPT_CUSTOM(word, what, store_output, __VA_ARGS__, OPT_FIELD(member))
 #define OPT_NUMBER(word, what, member, from, to, ...) \
     OPT_CUSTOM(word, what, store_number, __VA_ARGS__, OPT_FIELD(member), \
         .size = sizeof(((struct options *)0)->member), .least = (from), .most = (to))
 
-#define OPT_OUTPUT(what, text) OPT_TEXT("-o", what, output_path, text, .alias = "--out")
+#define OPT_OUTPUT(what, text) OPT_WRITES("-o", what, output_path, text, .alias = "--out")
 #define OPT_SEED(text) \
     OPT_NUMBER("--seed", "N", seed, 0, UINT64_MAX, text, OPT_GIVEN(seed_given))
 #define OPT_SEEDS(text) \

@@ -156,8 +156,8 @@ static const struct option_row option_rows[] = OPT_LIST(
              "kvraft or raft, if --impl is a folder with several labs"),
     OPT_NUMBER("--servers", "N", cluster.servers, 1, 8,
                "the number of servers (default: as before in DIR, or 3)"),
-    OPT_TEXT("--history", "FILE", cluster.history,
-             "record the clients' operations for 'raftlab lincheck'"),
+    OPT_WRITES("--history", "FILE", cluster.history,
+               "record the clients' operations for 'raftlab lincheck'"),
     OPT_TEXT("--log", "TOPICS", log_topics,
              "write these topics of lab_log(), or all, to the logs in DIR"));
 

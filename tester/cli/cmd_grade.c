@@ -62,10 +62,11 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--race-impl", "PATH", race_impl,
              "if --impl is a plug-in: its sources or an instrumented build, "
              "for the check for races"),
-    OPT_TEXT("-o", "FOLDER", grade.out,
-             "write all reports there; FOLDER/student is what the student may "
-             "see. Without this, the report is report.json",
-             .alias = "--out"),
+    OPT_WRITES(
+        "-o", "FOLDER", grade.out,
+        "write all reports there; FOLDER/student is what the student may "
+        "see. Without this, the report is report.json",
+        .alias = "--out"),
     OPT_ALSO(records_options),
     OPT_TEXT("--seal", "KEY", grade.key,
              "sign reports and cases with this file of 32 random bytes"),

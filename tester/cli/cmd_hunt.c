@@ -43,7 +43,7 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_NUMBER("--shrink-seconds", "S", hunt.shrink_s, 0,
                OPTIONS_TIME_LIMIT_S_MAX,
                "the time for shrinking all findings (default 30)"),
-    OPT_TEXT("--junit", "FILE", hunt.junit, "also write JUnit XML"),
+    OPT_WRITES("--junit", "FILE", hunt.junit, "also write JUnit XML"),
     OPT_OUTPUT("DIR", "a new or empty folder for the results (default hunt-1, "
                       "hunt-2, ...)"),
     OPT_ALSO(state_option), OPT_ALSO(own_tests_option), OPT_ALSO(jobs_option));

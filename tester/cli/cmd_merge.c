@@ -51,10 +51,10 @@ static int cmd_merge(const struct options *options)
     return status;
 }
 
-static const struct option_row option_rows[] =
-    OPT_LIST(OPT_TEXT("--json", "PATH", json_path,
-                      "the report (default: report.json in the first folder)"),
-             OPT_FLAG("--verbose", verbose, "list all causes of failures"));
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_WRITES("--json", "PATH", json_path,
+               "the report (default: report.json in the first folder)"),
+    OPT_FLAG("--verbose", verbose, "list all causes of failures"));
 
 const struct command command_merge = {
     .summary = "combine the shards of a sweep into one report",

@@ -145,8 +145,8 @@ static int cmd_play(const struct options *options)
 
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_ALSO(impl_option), OPT_ALSO(rubric_options),
-    OPT_TEXT("--story", "NAME", story,
-             "write a prepared story to NAME.html, and start no server"),
+    OPT_WRITES("--story", "NAME", story,
+               "write a prepared story to NAME.html, and start no server"),
     OPT_OUTPUT("FOLDER", "where to write it (default: here)"),
     OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
                "the port on 127.0.0.1 (default: a container's " PUBLISHED_PORT

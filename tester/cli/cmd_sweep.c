@@ -251,7 +251,7 @@ static const struct option_row option_rows[] = OPT_LIST(
              "stop after the first shard with a failure"),
     OPT_FLAG("--plan-only", sweep.plan_only,
              "create the folder, but run nothing"),
-    OPT_TEXT("--json", "PATH", json_path, "write the report there"),
+    OPT_WRITES("--json", "PATH", json_path, "write the report there"),
     OPT_FLAG("--verbose", verbose, "list all causes of failures"));
 
 const struct command command_sweep = {

@@ -78,8 +78,9 @@ const struct option_row watch_options[] = OPT_LIST(
     OPT_TEXT("--log", "TOPICS", log_topics,
              "print these topics, such as net,state or all; with several runs, "
              "only for those that fail"),
-    OPT_TEXT("--tape", "PATH", tape_path, "record every event of a single run"),
-    OPT_TEXT("--trace", "PATH", trace_path, "record them as lines of JSON"),
+    OPT_WRITES("--tape", "PATH", tape_path,
+               "record every event of a single run"),
+    OPT_WRITES("--trace", "PATH", trace_path, "record them as lines of JSON"),
     OPT_FLAG(
         "--verbose", verbose,
         "show every server and thread in a failure, and what the code printed"),
@@ -89,10 +90,10 @@ const struct option_row watch_options[] = OPT_LIST(
     OPT_ALSO(verify_option));
 
 const struct option_row report_options[] =
-    OPT_LIST(OPT_TEXT("--json", "PATH", json_path, "write a JSON report",
-                      .alias = "--report"),
-             OPT_TEXT("--explain", "DIR", explain_path,
-                      "shrink and draw one failure of each test into DIR"),
+    OPT_LIST(OPT_WRITES("--json", "PATH", json_path, "write a JSON report",
+                        .alias = "--report"),
+             OPT_WRITES("--explain", "DIR", explain_path,
+                        "shrink and draw one failure of each test into DIR"),
              OPT_FLAG("--no-diagnosis", no_diagnosis,
                       "save time by not repeating failing runs to diagnose "
                       "them (docs/diagnosis.md)"),

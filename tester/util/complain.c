@@ -51,6 +51,22 @@ int edit_distance(const char *a, const char *b)
     return distance;
 }
 
+bool resembles(const char *word, const char *name)
+{
+    enum { BEGINNING_LEAST = 3 };
+    word += strspn(word, "-");
+    name += strspn(name, "-");
+
+    size_t length = strlen(word);
+    size_t shared = length < strlen(name) ? length : strlen(name);
+    if (shared >= BEGINNING_LEAST && strncasecmp(word, name, shared) == 0) {
+        return true;
+    }
+
+    /* Swapping two letters counts as two changes. */
+    return (size_t)edit_distance(word, name) <= (length + 2) / 3;
+}
+
 bool options_number(const char *text, uint64_t *number)
 {
     uint64_t value = 0;

@@ -24,4 +24,9 @@ void complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* The number of changes that turn a into b, ignoring case: for suggestions. */
 int edit_distance(const char *a, const char *b);
 
+/* Is the name worth suggesting for this word? It is if one begins with the
+ * other, or if they differ by about one letter in three. Leading dashes do not
+ * count. */
+bool resembles(const char *word, const char *name);
+
 #endif

@@ -120,10 +120,13 @@ static void print_parts(void)
     }
 }
 
-/* A name that contains the word is the nearest. */
+/* A name that contains the word is the nearest. INT_MAX: it is too distant. */
 static int distance_of(const char *word, const char *name)
 {
-    return strcasestr(name, word) ? 0 : edit_distance(word, name);
+    if (strcasestr(name, word)) {
+        return 0;
+    }
+    return resembles(word, name) ? edit_distance(word, name) : INT_MAX;
 }
 
 /* Print the nearest names by distance, then in test order. */
@@ -142,12 +145,13 @@ static void print_nearest(const char *word)
             }
         }
         if (next == INT_MAX) {
+            fputs(printed > 0 ? "" : " 'raftlab list' shows all", stderr);
             return;
         }
         for (size_t i = 0; i < count && printed < SUGGESTIONS; i++) {
             if (distance_of(word, tests[i]->name) == next) {
-                fprintf(stderr, "%s %s", printed > 0 ? "," : "",
-                        tests[i]->name);
+                fprintf(stderr, "%s %s",
+                        printed > 0 ? "," : " nearest:", tests[i]->name);
                 printed++;
             }
         }
@@ -181,8 +185,7 @@ static void complain_unknown(const char *word)
                 "raftlab: no test matches '%s'; 'raftlab list' shows all",
                 word);
     } else {
-        fprintf(stderr,
-                "raftlab: there is no test or part '%s'; nearest:", word);
+        fprintf(stderr, "raftlab: there is no test or part '%s';", word);
         print_nearest(word);
     }
     fputc('\n', stderr);

@@ -67,8 +67,8 @@ extern const struct option_row impl_option[], jobs_option[], color_option[],
     state_option[], check_options[], run_options[], watch_options[],
     report_options[], suite_options[], story_options[], lines_option[],
     course_option[], own_tests_option[], rubric_options[], terms_options[],
-    records_options[], class_options[];
-extern const char about_names[], about_verdicts[];
+    records_options[], class_options[], fault_options[];
+extern const char about_names[], about_verdicts[], about_faults[];
 
 struct command {
     const char *summary; /* for the overview */
@@ -105,6 +105,9 @@ extern const struct command_row command_rows[];
 
 /* NULL: there is no such command, and one line was printed. */
 const struct command *command_find(const char *word);
+
+/* Is the word, with or without dashes, the name of one of fault_options? */
+bool is_fault_word(const char *word);
 
 /* Fill in a command's rows, shared lists included, and return their number. */
 enum { COMMAND_OPTIONS_MAX = 64 };

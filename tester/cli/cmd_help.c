@@ -82,10 +82,24 @@ static bool is_in_handout(void)
     return found;
 }
 
+/* The whole help of "run" would bury these options among its others. */
+static const struct command faults_topic = {
+    .usage = "run --drop 20% --delay 5-50ms --partition 0,1@2s-5s --seed 7",
+    .about = about_faults,
+    .options = fault_options,
+};
+
+static const struct command *find_topic(const char *word)
+{
+    return strcmp(word, "faults") == 0 || is_fault_word(word)
+               ? &faults_topic
+               : command_find(word);
+}
+
 static int cmd_help(const struct options *options)
 {
     if (options->name_count > 0) {
-        const struct command *command = command_find(options->names[0]);
+        const struct command *command = find_topic(options->names[0]);
         if (command) {
             command_print_help(command);
         }

@@ -1,12 +1,21 @@
-/* cmd_run.c - raftlab run: plays a scenario.
+/* cmd_run.c - raftlab run: plays a scenario, from a file or from options.
  * Layer: tester/cli. It says what the steps do; the rest is `raftlab test`. */
 #include "tester/cli/cmd.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "tester/cluster/scenario/premise.h"
 #include "tester/labs/registry.h"
+#include "tester/run/report/print_replay.h"
+#include "tester/run/setup/kept_scenario.h"
+#include "tester/run/setup/policy.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/text.h"
+
+/* ---- Playing a file ------------------------------------------------------*/
 
 static void print_scenario(const struct lab_test *test)
 {
@@ -18,13 +27,9 @@ static void print_scenario(const struct lab_test *test)
     fflush(stdout);
 }
 
-static int cmd_run(const struct options *given)
+static int run_file(const struct options *given)
 {
     struct options options = *given;
-    if (options.name_count != 1) {
-        complain("run takes one scenario, as in: raftlab run figure8.json");
-        return STATUS_USAGE;
-    }
     if (!selection_read(options.names[0])) {
         return STATUS_USAGE;
     }
@@ -44,7 +49,13 @@ static int cmd_run(const struct options *given)
     if (!options.seeds_given && !given->seed_given && needed > 0) {
         options.seeds = needed;
     }
-    print_scenario(test);
+
+    options.timeline = scenario_has(test->scenario, DO_LOAD) &&
+                       options.seeds == 1 && !options.log_topics &&
+                       !options.brief;
+    if (!options.timeline) {
+        print_scenario(test);
+    }
     int status = cmd_test(&options);
     if (status == STATUS_PASSED && options.seeds < needed) {
         printf("this pass proves little, because the scenario needs %" PRIu64
@@ -54,15 +65,143 @@ static int cmd_run(const struct options *given)
     return status;
 }
 
+/* ---- Faults without a file -----------------------------------------------*/
+
+/* The first of them on the command line; NULL: there is none. */
+static const char *fault_option_given(void)
+{
+    for (const struct given_option *at = command_given(); at->row; at++) {
+        if (is_fault_word(at->row->name)) {
+            return at->row->name;
+        }
+    }
+    return NULL;
+}
+
+/* False: one line was printed. */
+static bool find_service(const char *lab, enum scenario_service *service)
+{
+    if (!lab || strcmp(lab, "raft") == 0) {
+        *service = SERVICE_UNNAMED;
+    } else if (strcmp(lab, "kvraft") == 0) {
+        *service = SERVICE_KVRAFT;
+    } else if (strcmp(lab, "kvraft1") == 0) {
+        *service = SERVICE_KVRAFT1;
+    } else {
+        complain(
+            "--lab '%s': options can describe faults only for raft, kvraft "
+            "and kvraft1; write a scenario with \"like\" "
+            "(docs/scenarios.md)",
+            lab);
+        return false;
+    }
+    return true;
+}
+
+/* A lower limit could fail a correct solution. False: one line was printed. */
+static bool check_time_limit(int limit_s, const struct scenario *scenario)
+{
+    sim_ns end = (sim_ns)scenario->steps[scenario->count - 1].at_ns;
+    int needed_s = (int)(end / SIM_SECOND) + PREMISE_S + DEMAND_S;
+    if (limit_s > 0 && limit_s < needed_s) {
+        complain("--time-limit '%d': these faults and the recovery may need %d "
+                 "s; raise it, or leave it out",
+                 limit_s, needed_s);
+        return false;
+    }
+    return true;
+}
+
+/* The file has the seed and the policy, and the command adds what it lacks. */
+static bool save(const struct options *options, struct scenario *scenario)
+{
+    const char *path = options->output_path;
+    if (!text_ends_with(path, ".json")) {
+        complain("-o '%s': the name must end in .json", path);
+        return false;
+    }
+
+    scenario->seed = options->seed;
+    scenario->policy = (int)policy_of_run(options, options->seed);
+    if (!scenario_save(scenario, path)) {
+        return false;
+    }
+
+    fputs("saved: ", stdout);
+    print_command(options, "run", path, &options->seed, stdout);
+    putchar('\n');
+    return true;
+}
+
+/* Even without -o the scenario becomes a file, because the commands that repeat
+ * a failure need a name for it. */
+static int run_faults(const struct options *given)
+{
+    struct options options = *given;
+    enum scenario_service service;
+    struct scenario scenario;
+    char error[SCENARIO_ERROR_BYTES];
+
+    if (!find_service(options.grade.lab, &service)) {
+        return STATUS_USAGE;
+    }
+    if (!scenario_from_options(&options.faults, service, &scenario, error)) {
+        complain("%s", error);
+        return STATUS_USAGE;
+    }
+
+    char kept[KEPT_NAME_BYTES];
+    bool is_written = check_time_limit(options.time_limit_s, &scenario) &&
+                      (options.output_path ? save(&options, &scenario)
+                                           : scenario_keep(&scenario, kept));
+    scenario_release(&scenario);
+    if (!is_written) {
+        return STATUS_USAGE;
+    }
+
+    const char *name = options.output_path ? options.output_path : kept;
+    options.names = &name;
+    options.name_count = 1;
+    options.seed_given = options.policy_given = true;
+    return run_file(&options);
+}
+
+/* ---- The command ---------------------------------------------------------*/
+
+static int cmd_run(const struct options *options)
+{
+    const char *fault = fault_option_given();
+    if (options->name_count > 0 && (fault || options->output_path)) {
+        complain("%s is for a run without a file; leave out either %s or %s",
+                 fault ? fault : "-o", fault ? fault : "-o", options->names[0]);
+        return STATUS_USAGE;
+    }
+    if (fault) {
+        return run_faults(options);
+    }
+    if (options->name_count != 1) {
+        complain("run takes one scenario, as in: raftlab run figure8.json; or "
+                 "faults, as in: raftlab run --drop 20%%");
+        return STATUS_USAGE;
+    }
+    return run_file(options);
+}
+
 static void print_steps(void)
 {
     puts("\nSteps, with their keys (those in brackets are optional):");
     steps_print(stdout);
 }
 
+static const struct option_row option_rows[] =
+    OPT_LIST(OPT_ALSO(fault_options),
+             OPT_OUTPUT("FILE.json", "save the scenario of these faults"),
+             OPT_ALSO(suite_options));
+
 const struct command command_run = {
-    .summary = "play a scenario",
-    .usage = "run FILE.json [OPTIONS]",
+    .summary = "play a scenario, or drops, delays, partitions and crashes",
+    .usage = "run FILE.json [OPTIONS]\n"
+             "run --drop RATE --partition WHO@WHEN ... [OPTIONS]",
     .about = "Describes the steps of a scenario (docs/scenarios.md), plays "
              "them and judges the run. You can also name a directed test that "
              "is a scenario, such as TestStrictFigure8. A seed, a number of "
@@ -71,8 +210,9 @@ const struct command command_run = {
              "A run is 'not applicable' if a step cannot be played, for "
              "example because a server loses its election. That is not a "
              "failure; the exit status is 3 if it happens with every seed.",
+    .notes = {about_faults},
     .print_more = print_steps,
-    .options = suite_options,
+    .options = option_rows,
     .defaults = {.must_apply = true},
     .subject = SUBJECT_NAMES,
     .output = OUTPUT_WRAPPED,

@@ -13,6 +13,7 @@
 #include "tester/run/report/print_replay.h"
 #include "tester/suite/closing.h"
 #include "tester/suite/second_runs.h"
+#include "tester/suite/timeline.h"
 
 static bool many_seeds(const struct suite *suite)
 {
@@ -21,8 +22,8 @@ static bool many_seeds(const struct suite *suite)
 
 static void heading(struct suite *suite)
 {
-    if (suite->live) {
-        return; /* test_ended() prints it after the log */
+    if (suite->live || suite->options->timeline) {
+        return; /* test_ended() prints it after the log or the timeline */
     }
     if (many_seeds(suite)) {
         table_test_heading(&suite->table);
@@ -65,7 +66,10 @@ static void test_ended(struct suite *suite, const struct tally *result)
     if (many_seeds(suite)) {
         table_test(&suite->table, &suite->results, result);
     } else {
-        if (suite->live) {
+        if (suite->options->timeline) {
+            timeline_print(suite, result);
+        }
+        if (suite->live || suite->options->timeline) {
             table_run_heading(&suite->table);
         }
         table_run(&suite->table, &suite->results, result);

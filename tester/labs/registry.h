@@ -40,6 +40,10 @@ const struct lab_test *const *lab_tests(size_t *count);
  * says in one line what is wrong. */
 bool lab_test_read(const char *path, char error[SCENARIO_ERROR_BYTES]);
 
+/* The same under another name. */
+bool lab_test_read_as(const char *name, const char *path,
+                      char error[SCENARIO_ERROR_BYTES]);
+
 /* Find the test that a scenario is "like", if it names one. False: error says
  * what is wrong, and the scenario is released. */
 bool lab_scenario_bind(struct scenario *scenario, const char *name,

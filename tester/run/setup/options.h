@@ -8,6 +8,7 @@
 
 #include "base/version.h"
 #include "sim/sim.h"
+#include "tester/cluster/scenario/from_options.h"
 #include "tester/run/process/setup_error.h"
 #include "tester/util/complain.h"
 
@@ -34,6 +35,7 @@ struct options {
     bool replaying;      /* a failure need not say how to replay it */
     bool must_apply;     /* it is an error if no run was applicable */
     bool hunts;          /* as in struct lab_run */
+    bool timeline;       /* precede the verdict of the one run by its events */
     bool help;           /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;
@@ -145,6 +147,7 @@ struct options {
         const char *dir, *history;
         int servers;
     } cluster;
+    struct fault_options faults; /* run */
 };
 
 /* The hidden command that runs a worker of the grader. */

@@ -14,6 +14,7 @@
 #include "tester/labs/years.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
+#include "tester/run/setup/kept_scenario.h"
 #include "tester/run/setup/lab_program.h"
 #include "tester/util/text.h"
 
@@ -65,11 +66,17 @@ static bool means(const char *word, const struct lab_test *test)
 bool selection_read(const char *word)
 {
     char error[SCENARIO_ERROR_BYTES];
-    if (lab_test_find(word) || lab_test_read(word, error)) {
+    if (lab_test_find(word)) {
         return true;
     }
-    complain("%s", error);
-    return false;
+
+    char *kept = kept_scenario_path(word);
+    bool read = lab_test_read_as(word, kept ? kept : word, error);
+    free(kept);
+    if (!read) {
+        complain("%s", error);
+    }
+    return read;
 }
 
 /* Mark the tests that a word selects; false if there are none. `lab` is that of

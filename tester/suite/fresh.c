@@ -20,7 +20,6 @@
 #include "tester/run/process/caged.h"
 #include "tester/run/process/trial.h"
 #include "tester/run/setup/implementation.h"
-#include "tester/run/setup/kept_scenario.h"
 #include "tester/run/setup/selection.h"
 #include "tester/run/setup/taped.h"
 #include "tester/util/checked_json.h"
@@ -62,10 +61,6 @@ _Noreturn void fresh_execute(const struct runner_job *job,
                              const char *impl_path)
 {
     const char *test = job->test->tape ? job->test->tape : job->test->name;
-    /* In its fixed environment, the process would not find a kept scenario. */
-    if (!job->test->tape && is_kept_scenario(test)) {
-        test = job->test->file;
-    }
     if (job->run.trace_fd <= 0 && job->run.tape_fd > 0) {
         close(job->run.tape_fd); /* the other process writes the tape */
     }

@@ -126,8 +126,8 @@ static bool read_command(const struct reader *reader, const struct place *place,
     return true;
 }
 
-bool read_word(const struct reader *reader, const struct place *place,
-               const json_t *from, struct words words, int *to)
+static bool read_word(const struct reader *reader, const struct place *place,
+                      const json_t *from, struct words words, int *to)
 {
     const char *word = json_string_value(from);
     char all[600] = "";

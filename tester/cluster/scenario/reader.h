@@ -37,10 +37,6 @@ bool reader_refuse(const struct reader *reader, const struct place *place,
     __attribute__((format(printf, 3, 4)));
 #define refuse reader_refuse
 
-/* Store the number of a word in a list. */
-bool read_word(const struct reader *reader, const struct place *place,
-               const json_t *from, struct words words, int *to);
-
 /* Store the value of a key in the struct at `base`, unless it is a list of
  * steps or has keys of its own. */
 bool read_value(const struct reader *reader, const struct place *place,

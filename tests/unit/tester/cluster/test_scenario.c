@@ -44,17 +44,7 @@ static const struct {
     {HEAD "\"seed\": \"18446744073709551616\"}",
      "f:2: seed: must be a number from 0 to 18446744073709551615, in quotes"},
     {STEPS(CRASH ",\n{\"do\": \"smash\", \"server\": 1}"),
-     "f:4: steps[1].do: must be one of: \"elect\", \"stand\", \"lead\", "
-     "\"submit\", \"release\", \"crash\", \"crash_at\", \"restart\", "
-     "\"snapshot\", \"append\", \"get\", \"agree\", \"cut\", \"connect\", "
-     "\"drop\", \"stall\", \"resume\", \"change\", \"disk\", \"link\", "
-     "\"partition\", \"wait\", \"time_out\", \"deliver\", \"lose\", "
-     "\"copy\", \"offer\", \"expect\", \"transfer\", \"read_index\", "
-     "\"run\", \"begin_put\", \"begin_get\", \"begin_append\", "
-     "\"links\", \"slow\", "
-     "\"settle\", \"restart_all\", \"catch_up\", \"put\", \"increment\", "
-     "\"join\", \"leave\", \"move\", "
-     "\"write\", \"read\", \"isolate\", \"heal\""},
+     "f:4: steps[1].do: there is no such step; did you mean \"crash\"?"},
     {STEPS("{\"do\": \"begin_get\", \"clerk\": 0, \"key\": \"x\"}"),
      "f:3: steps[0].clerk: add \"clerks\": 2 beside \"servers\""},
     {HEAD "\"clerks\": 2, \"steps\": [{\"do\": \"begin_get\", \"clerk\": 2}]}",

@@ -23,7 +23,7 @@ enum { ROWS_MOST = 17 };
 static const sim_ns long_gap = SIM_SECOND;
 
 struct row {
-    enum row_kind { ROW_FAULT, ROW_LEADER, ROW_COMMIT } kind;
+    enum row_kind { ROW_KEPT, ROW_LEADER, ROW_GAP } kind;
     sim_ns at;
     uint64_t applied;
     int hides; /* earlier leaders whose rows were left out */
@@ -71,9 +71,9 @@ static void add_sides(struct timeline *t)
     }
 
     if (t->cut[0] == 0) {
-        add_row(t, ROW_FAULT, "the partition heals");
+        add_row(t, ROW_KEPT, "the partition heals");
     } else {
-        add_row(t, ROW_FAULT, "the network is partitioned: %s", sides);
+        add_row(t, ROW_KEPT, "the network is partitioned: %s", sides);
     }
     t->has_new_links = false;
 }
@@ -113,16 +113,16 @@ static void see_scenario_step(struct timeline *t, int64_t number)
     step_sentence(&step, sentence, sizeof(sentence));
 
     if (loses_any_message(t, &step)) {
-        add_row(t, ROW_FAULT, "each message is lost with a chance of %g%%",
+        add_row(t, ROW_KEPT, "each message is lost with a chance of %g%%",
                 step.numbers[2] / 10.0);
     } else if (step.kind == DO_DEMAND) {
-        add_row(t, ROW_FAULT, "all faults end, and the load stops");
+        add_row(t, ROW_KEPT, "all faults end, and the load stops");
         t->has_healed = true;
     } else if (step.kind != DO_LOAD && step.kind != DO_SUBMIT &&
                step.kind != DO_PARTITION && step.kind != DO_HEAL &&
                step.kind != DO_OUTAGE && step.kind != DO_CRASH &&
                step.kind != DO_RESTART) {
-        add_row(t, ROW_FAULT, "%s", sentence);
+        add_row(t, ROW_KEPT, "%s", sentence);
     }
 }
 
@@ -137,12 +137,11 @@ static void see_step(struct timeline *t, const struct event *event)
     if (strcmp(event->step.name, "scenario_step") == 0) {
         see_scenario_step(t, facts.args[0]);
     } else if (kind == STEP_CRASH) {
-        add_row(t, ROW_FAULT, "server %d crashes", event->server);
+        add_row(t, ROW_KEPT, "server %d crashes", event->server);
     } else if (kind == STEP_RESTART) {
-        add_row(t, ROW_FAULT, "server %d restarts", event->server);
+        add_row(t, ROW_KEPT, "server %d restarts", event->server);
     } else if (kind == STEP_NO_LEADER) {
-        add_row(t, ROW_FAULT,
-                "nobody leads, so the leader's fault is left out");
+        add_row(t, ROW_KEPT, "nobody leads, so the leader's fault is left out");
     } else if (kind == STEP_LINK && !t->has_healed) {
         see_link(t, facts);
     }
@@ -172,11 +171,10 @@ static void see_apply(struct timeline *t, int server, uint64_t index)
 
     /* Without a load, a gap says nothing about the servers. */
     if (is_first) {
-        add_row(t, ROW_COMMIT, "server %d applies the first entry", server);
+        add_row(t, ROW_KEPT, "server %d applies the first entry", server);
     } else if (gap >= long_gap && !t->has_healed) {
-        add_row(t, ROW_COMMIT,
-                "server %d applies the first new entry in %.1f s", server,
-                (double)gap / 1e9);
+        add_row(t, ROW_GAP, "server %d applies the first new entry in %.1f s",
+                server, (double)gap / 1e9);
     }
 }
 
@@ -218,45 +216,42 @@ static void read_tape(struct timeline *t, struct tape *tape)
 static void add_ending(struct timeline *t, enum verdict_kind verdict)
 {
     if (verdict != VERDICT_PASS || !t->has_healed) {
-        add_row(t, ROW_FAULT, "the run ends");
+        add_row(t, ROW_KEPT, "the run ends");
     } else if (t->scenario->service || t->scenario->clerks > 0) {
-        add_row(t, ROW_FAULT, "all calls have returned, and are linearizable");
+        add_row(t, ROW_KEPT, "all calls have returned, and are linearizable");
     } else {
-        add_row(t, ROW_FAULT, "every server has applied one more command");
+        add_row(t, ROW_KEPT, "every server has applied one more command");
     }
 }
 
 /* ---- Printing ------------------------------------------------------------*/
 
-/* Is there a later row of the same kind before the next fault? */
-static struct row *successor_of(struct timeline *t, size_t at)
+static void remove_row(struct timeline *t, size_t at)
 {
-    for (size_t i = at + 1; i < t->count && t->rows[i].kind != ROW_FAULT; i++) {
-        if (t->rows[i].kind == t->rows[at].kind) {
-            return &t->rows[i];
-        }
-    }
-    return NULL;
+    LAB_ASSERT(at < t->count);
+    t->count--;
+    memmove(t->rows + at, t->rows + at + 1, (t->count - at) * sizeof(*t->rows));
 }
 
-/* Leave out rows of this kind until the rest fits. Between two faults, the last
- * leader stays, and counts the others. */
-static void shorten(struct timeline *t, enum row_kind kind)
+/* Faults always stay. The gaps go all together, or those that are left would
+ * seem to be the only ones. Of several leaders in a row, the earliest go. */
+static void shorten(struct timeline *t)
 {
-    LAB_ASSERT(kind != ROW_FAULT);
+    bool is_long = t->count > ROWS_MOST;
+    for (size_t i = t->count; is_long && i-- > 0;) {
+        if (t->rows[i].kind == ROW_GAP) {
+            remove_row(t, i);
+        }
+    }
 
-    for (size_t i = 0; i < t->count && t->count > ROWS_MOST;) {
+    for (size_t i = 0; i + 1 < t->count && t->count > ROWS_MOST;) {
         struct row *row = &t->rows[i];
-        struct row *later = row->kind == kind ? successor_of(t, i) : NULL;
-        if (row->kind != kind || (kind == ROW_LEADER && !later)) {
+        if (row[0].kind == ROW_LEADER && row[1].kind == ROW_LEADER) {
+            row[1].hides = row[0].hides + 1;
+            remove_row(t, i);
+        } else {
             i++;
-            continue;
         }
-
-        if (kind == ROW_LEADER) {
-            later->hides = row->hides + 1;
-        }
-        memmove(row, row + 1, (--t->count - i) * sizeof(*row));
     }
 }
 
@@ -267,7 +262,7 @@ static void print_rows(const struct timeline *t)
         printf("%7.3f s  %7" PRIu64 "  %s", (double)row->at / 1e9, row->applied,
                row->text);
         if (row->hides > 0) {
-            printf(", after %d more election%s", row->hides,
+            printf(" (%d earlier leader%s omitted)", row->hides,
                    row->hides == 1 ? "" : "s");
         }
         putchar('\n');
@@ -311,8 +306,7 @@ void timeline_print(const struct suite *suite, const struct tally *result)
     if (tape) {
         read_tape(&t, tape);
         add_ending(&t, result->outcomes[0].kind);
-        shorten(&t, ROW_LEADER);
-        shorten(&t, ROW_COMMIT);
+        shorten(&t);
         print_rows(&t);
     } else {
         puts("there is no timeline, because this run cannot be recorded again");

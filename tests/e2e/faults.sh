@@ -47,7 +47,7 @@ thorough || facts_exit
 
 # ---- The timeline ------------------------------------------------------------
 
-for options in "${faults[*]}" '--delay 50-250ms --drop 30% --duration 100s'; do
+for options in "${faults[*]}" '--drop 60% --duration 100s'; do
     # shellcheck disable=SC2086
     script -qec "stty cols 80 rows 24; $lab run $options --seed 7" screen >"$out" </dev/null
     awk 'length > 81 { exit 1 } END { exit NR < 8 || NR > 22 }' "$out"
@@ -114,6 +114,7 @@ follows E104 "$build"/mutants/raft/01-*.so raft
 follows E501 "$build"/mutants/kv/02-*.so kvraft
 ends 1 run --partition leader@2s-4s --lab kvraft --impl "$build"/mutants/kv/11-*.so --seeds 5
 
+ends 0 run --drop 5% --verify
 holds 'a run leaves no file in the current folder' test -z "$(compgen -G 'faults-*')"
 holds 'a user without a home can run faults' env -u XDG_STATE_HOME -u HOME "$lab" run --drop 5%
 

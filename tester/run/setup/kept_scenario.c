@@ -60,14 +60,14 @@ bool scenario_keep(const struct scenario *scenario, char name[KEPT_NAME_BYTES])
     return is_kept || scenario_save(scenario, name);
 }
 
-bool is_kept_scenario(const char *word)
+static bool has_kept_form(const char *word)
 {
     return fnmatch("faults-????????.json", word, FNM_PATHNAME) == 0;
 }
 
 char *kept_scenario_path(const char *word)
 {
-    if (!is_kept_scenario(word) || access(word, F_OK) == 0) {
+    if (!has_kept_form(word) || access(word, F_OK) == 0) {
         return NULL;
     }
 

@@ -18,9 +18,6 @@ bool scenario_save(const struct scenario *scenario, const char *path);
 /* Write it, and store its name. False: one line was printed. */
 bool scenario_keep(const struct scenario *scenario, char name[KEPT_NAME_BYTES]);
 
-/* Has the word the form of such a name? */
-bool is_kept_scenario(const char *word);
-
 /* The path of the scenario with this name, for the caller to free. NULL: none
  * lies beside the last failure, or the current folder has a file of that name.
  */

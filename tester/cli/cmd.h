@@ -27,6 +27,7 @@ struct option_row {
 
 bool store_flag(const struct option_row *, const char *, struct options *);
 bool store_text(const struct option_row *, const char *, struct options *);
+bool store_output(const struct option_row *, const char *, struct options *);
 bool store_number(const struct option_row *, const char *, struct options *);
 bool store_policy(const struct option_row *, const char *, struct options *);
 
@@ -41,11 +42,14 @@ bool store_policy(const struct option_row *, const char *, struct options *);
 #define OPT_FLAG(word, member, ...) OPT_WORD(word, NULL, member, __VA_ARGS__)
 #define OPT_TEXT(word, what, member, ...) \
     OPT_CUSTOM(word, what, store_text, __VA_ARGS__, OPT_FIELD(member))
+/* The name of a file or a folder that the command writes. */
+#define OPT_WRITES(word, what, member, ...) \
+    OPT_CUSTOM(word, what, store_output, __VA_ARGS__, OPT_FIELD(member))
 #define OPT_NUMBER(word, what, member, from, to, ...) \
     OPT_CUSTOM(word, what, store_number, __VA_ARGS__, OPT_FIELD(member), \
         .size = sizeof(((struct options *)0)->member), .least = (from), .most = (to))
 
-#define OPT_OUTPUT(what, text) OPT_TEXT("-o", what, output_path, text, .alias = "--out")
+#define OPT_OUTPUT(what, text) OPT_WRITES("-o", what, output_path, text, .alias = "--out")
 #define OPT_SEED(text) \
     OPT_NUMBER("--seed", "N", seed, 0, UINT64_MAX, text, OPT_GIVEN(seed_given))
 #define OPT_SEEDS(text) \
@@ -63,8 +67,8 @@ extern const struct option_row impl_option[], jobs_option[], color_option[],
     state_option[], check_options[], run_options[], watch_options[],
     report_options[], suite_options[], story_options[], lines_option[],
     course_option[], own_tests_option[], rubric_options[], terms_options[],
-    records_options[], class_options[];
-extern const char about_names[], about_verdicts[];
+    records_options[], class_options[], fault_options[];
+extern const char about_names[], about_verdicts[], about_faults[];
 
 struct command {
     const char *summary; /* for the overview */
@@ -101,6 +105,9 @@ extern const struct command_row command_rows[];
 
 /* NULL: there is no such command, and one line was printed. */
 const struct command *command_find(const char *word);
+
+/* Is the word, with or without dashes, the name of one of fault_options? */
+bool is_fault_word(const char *word);
 
 /* Fill in a command's rows, shared lists included, and return their number. */
 enum { COMMAND_OPTIONS_MAX = 64 };

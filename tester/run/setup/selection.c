@@ -14,6 +14,7 @@
 #include "tester/labs/years.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
+#include "tester/run/setup/kept_scenario.h"
 #include "tester/run/setup/lab_program.h"
 #include "tester/util/text.h"
 
@@ -65,11 +66,17 @@ static bool means(const char *word, const struct lab_test *test)
 bool selection_read(const char *word)
 {
     char error[SCENARIO_ERROR_BYTES];
-    if (lab_test_find(word) || lab_test_read(word, error)) {
+    if (lab_test_find(word)) {
         return true;
     }
-    complain("%s", error);
-    return false;
+
+    char *kept = kept_scenario_path(word);
+    bool read = lab_test_read_as(word, kept ? kept : word, error);
+    free(kept);
+    if (!read) {
+        complain("%s", error);
+    }
+    return read;
 }
 
 /* Mark the tests that a word selects; false if there are none. `lab` is that of
@@ -120,10 +127,13 @@ static void print_parts(void)
     }
 }
 
-/* A name that contains the word is the nearest. */
+/* A name that contains the word is the nearest. INT_MAX: it is too distant. */
 static int distance_of(const char *word, const char *name)
 {
-    return strcasestr(name, word) ? 0 : edit_distance(word, name);
+    if (strcasestr(name, word)) {
+        return 0;
+    }
+    return resembles(word, name) ? edit_distance(word, name) : INT_MAX;
 }
 
 /* Print the nearest names by distance, then in test order. */
@@ -142,12 +152,13 @@ static void print_nearest(const char *word)
             }
         }
         if (next == INT_MAX) {
+            fputs(printed > 0 ? "" : " 'raftlab list' shows all", stderr);
             return;
         }
         for (size_t i = 0; i < count && printed < SUGGESTIONS; i++) {
             if (distance_of(word, tests[i]->name) == next) {
-                fprintf(stderr, "%s %s", printed > 0 ? "," : "",
-                        tests[i]->name);
+                fprintf(stderr, "%s %s",
+                        printed > 0 ? "," : " nearest:", tests[i]->name);
                 printed++;
             }
         }
@@ -181,8 +192,7 @@ static void complain_unknown(const char *word)
                 "raftlab: no test matches '%s'; 'raftlab list' shows all",
                 word);
     } else {
-        fprintf(stderr,
-                "raftlab: there is no test or part '%s'; nearest:", word);
+        fprintf(stderr, "raftlab: there is no test or part '%s';", word);
         print_nearest(word);
     }
     fputc('\n', stderr);

@@ -34,6 +34,16 @@ chooses mine '.compiled == ["raft.c"] and .unchanged and .alternative == "handin
 rm mine/{raft,election}.c
 chooses mine '.compiled == ["build/handin/raft/raft.c"]'
 
+# A student may keep receipts and earlier hand-ins beside the zip.
+cp -R fresh keeper && cp "$whole" keeper/raft.c
+mkdir keeper/handin && echo receipt >keeper/handin/receipt.txt
+holds 'work is handed in' at keeper handin
+echo '#error edited' >>keeper/raft.c
+expect 2 edited at keeper handin
+holds 'a failure leaves no zip to upload' test ! -e keeper/handin/raft.zip
+holds 'the folder is cleaned' at keeper clean
+expect 0 receipt cat keeper/handin/receipt.txt
+
 # ---- The work is in a copy ----
 
 cp -R fresh copied && cp "$whole" 'copied/raft - Copy.c'

@@ -72,6 +72,7 @@ echo "$(date -u +%F), $(nproc) cores of$(sed -n '/^model name/{s/.*://p;q}' /pro
 case $part in
 grade | rubrics) exec tools/bench_grade.py "$part" "build/bench-$part.json" ;;
 play) exec tools/bench_play.py build/bench-play.json ;;
+embed) exec tools/bench_embed.py build/bench-embed.json ;;
 esac
 count_instructions
 measure
@@ -81,3 +82,4 @@ if [ -n "$base" ]; then
 fi
 [ -n "$part" ] || tools/bench_grade.py grade build/bench-grade.json
 [ -n "$part" ] || tools/bench_play.py build/bench-play.json
+[ -n "$part" ] || tools/bench_embed.py build/bench-embed.json

@@ -99,6 +99,18 @@ static void add_undecided(char **note, const json_t *report)
     }
 }
 
+/* A cause without a code is no failure, even if its test had failed runs. */
+static char *note_on_cause(const json_t *report, const json_t *cause)
+{
+    const char *name = member_text(cause, "first");
+    const json_t *test =
+        element_with(json_object_get(report, "tests"), "name", name);
+    return text_of("%s: %s", name,
+                   json_object_get(cause, "code")
+                       ? reason_of(test)
+                       : member_text(cause, "cause"));
+}
+
 /* Corrections, untested parts and the cap come first: without them, the columns
  * would not add up. */
 static char *note_of(const json_t *report)
@@ -165,14 +177,9 @@ static char *note_of(const json_t *report)
         member_flag(json_object_get(report, "intake"), "unchanged")) {
         return lab_xstrdup("it is an unchanged skeleton or example");
     }
-    for (size_t i = 0; !problem[0] && (row = member_at(report, "tests", i));
-         i++) {
-        if (member_number(row, "points_earned") <
-            member_number(row, "points")) {
-            return text_of("%s: %s", member_text(row, "name"), reason_of(row));
-        }
-    }
-    return line_of_problem(problem);
+    const json_t *cause = member_at(report, "causes", 0);
+    return cause && !problem[0] ? note_on_cause(report, cause)
+                                : line_of_problem(problem);
 }
 
 static void add_mistake(json_t *mistakes, const json_t *test)

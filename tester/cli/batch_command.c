@@ -19,8 +19,8 @@
 #include "tester/grade/earlier.h"
 #include "tester/grade/kept_rubric.h"
 #include "tester/run/rubric/description.h"
-#include "tester/util/clean_text.h"
 #include "tester/util/files.h"
+#include "tester/util/terminal.h"
 #include "tester/util/text.h"
 
 /* What was recalled. The options borrow from it until the program ends. */
@@ -575,10 +575,9 @@ bool batch_command_recall_appeal(const struct command *command,
 
 static void print_words(const char *lead, const char *words)
 {
-    char *line = text_of("%s %s:%s", lead, last.folder, words);
-    clean_line(line, strlen(line) + 1);
-    puts(line);
-    free(line);
+    char *label = text_of("%s %s:", lead, last.folder);
+    terminal_print_arguments(label, words);
+    free(label);
 }
 
 void batch_command_print(void)

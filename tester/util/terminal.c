@@ -99,11 +99,11 @@ static const char *word_end(const char *at, bool in_command)
     return at;
 }
 
-/* Write a line without its newline, starting at *column. */
-static void wrap_line(const char *line, size_t columns, size_t *column,
-                      FILE *to)
+/* Write a line without its newline, starting at *column. Its words from
+ * `command` on are for a shell. */
+static void wrap_line(const char *line, const char *command, size_t columns,
+                      size_t *column, FILE *to)
 {
-    const char *command = command_in(line);
     size_t hang = hang_of(line, columns);
     for (const char *at = line; *at != '\0';) {
         const char *word = at + strspn(at, " ");
@@ -135,7 +135,7 @@ static void wrap(const char *text, size_t size, size_t columns, size_t *column,
             *column += width;
         } else {
             char *line = text_of("%.*s", (int)length, text);
-            wrap_line(line, columns, column, to);
+            wrap_line(line, command_in(line), columns, column, to);
             free(line);
         }
         if (newline) {
@@ -200,6 +200,25 @@ void terminal_wrap_stdout(void)
         setvbuf(wrapping, NULL, _IOLBF, 0);
         pthread_atfork(NULL, NULL, stop_wrapping);
     }
+}
+
+void terminal_print_arguments(const char *label, const char *arguments)
+{
+    char *start = text_as_line(label), *rest = text_as_line(arguments);
+    char *line = text_of("%s%s", start, rest);
+    size_t columns = terminal_width();
+
+    /* A second wrapping would break a word that is longer than a row. */
+    FILE *to = stdout == wrapping ? plain : stdout;
+    fflush(stdout);
+    wrap_line(line, line + strlen(start), columns > 0 ? columns : SIZE_MAX,
+              &(size_t){0}, to);
+    fputc('\n', to);
+    fflush(to);
+
+    free(line);
+    free(rest);
+    free(start);
 }
 
 /* False: there is no pager. As in git, less by default keeps colours, and

@@ -30,6 +30,10 @@ size_t terminal_rows(const char *text, size_t columns);
 /* Wrap all that this process prints to stdout from now on. */
 void terminal_wrap_stdout(void);
 
+/* Print a label and the arguments of a command as one clean line. Each argument
+ * follows a space, and they are wrapped as a command is. */
+void terminal_print_arguments(const char *label, const char *arguments);
+
 /* Print a finished text, wrapped. If it is higher than the terminal, it goes
  * through $RAFTLAB_PAGER, $PAGER or less, and this blocks until that ends. */
 void terminal_show(const char *text);

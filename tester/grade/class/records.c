@@ -187,11 +187,40 @@ static const struct item *judged_by_later_time(const struct rubric *rubric,
     return NULL;
 }
 
+/* With --again, new times replace those of the same part, so the advice repeats
+ * the ones that are in use. */
+static void advise_on_times(const struct options *options, const char *part,
+                            const json_t *names)
+{
+    char *in_use = NULL;
+    for (int i = 0; i < options->grade.submitted_count; i++) {
+        const char *value = options->grade.submitted[i];
+        struct submitted given = records_split_submitted(value);
+        if (strcasecmp(given.part, part) == 0) {
+            char *word = text_for_shell(value);
+            text_add(&in_use, " --submitted %s", word);
+            free(word);
+        }
+        free(given.part);
+    }
+
+    remark_on_several(
+        REMARK_DOUBTFUL_TIME, names,
+        "part %s was due earlier, but has no time of its own, so it counts as "
+        "handed in with the rest; if it came earlier, %s%s --submitted "
+        "'%s=FILE'",
+        part,
+        in_use ? "put that time into a new file, and name it after the others:"
+               : "add",
+        in_use ? in_use : "", part);
+    free(in_use);
+}
+
 static void warn_of_earlier_parts(const struct ledger *ledger,
+                                  const struct options *options,
                                   const struct student *only)
 {
-    json_t *names = json_array();
-    const struct item *earlier = NULL;
+    json_t *names, *by_part = json_object();
     for (size_t i = 0; i < ledger->roster->student_count; i++) {
         const struct student *student = ledger->roster->students[i];
         const struct item *item =
@@ -199,19 +228,19 @@ static void warn_of_earlier_parts(const struct ledger *ledger,
                 ? judged_by_later_time(ledger->rubric, student->standing)
                 : NULL;
         if (item) {
-            earlier = earlier ? earlier : item;
-            json_array_append_new(names, text_json(student->name));
+            json_object_update_missing_new(by_part,
+                                           json_pack("{s:[]}", item->part));
+            json_array_append_new(json_object_get(by_part, item->part),
+                                  text_json(student->name));
         }
     }
-    if (earlier) {
-        remark_on_several(
-            REMARK_DOUBTFUL_TIME, names,
-            "part %s was due earlier, but has no time of its own, "
-            "so it counts as handed in with the rest; if it came "
-            "earlier, add --submitted '%s=FILE'",
-            earlier->part, earlier->part);
+
+    const char *part;
+    json_object_foreach(by_part, part, names)
+    {
+        advise_on_times(options, part, names);
     }
-    json_decref(names);
+    json_decref(by_part);
 }
 
 /* ---- All together -------------------------------------------------------*/
@@ -241,7 +270,7 @@ static bool read_all(struct records *records, const struct terms *terms,
                         options->grade.zone);
     }
     if (ok) {
-        warn_of_earlier_parts(&ledger, only);
+        warn_of_earlier_parts(&ledger, options, only);
     }
     return ok;
 }

@@ -30,6 +30,7 @@ static const struct kind {
     [REMARK_NO_TIME] = {"no-time", TOPIC_CHECK, WARNING, AS_LABEL},
     [REMARK_DOUBTFUL_TIME] = {"doubtful-time", TOPIC_CHECK, WARNING, AS_LABEL},
     [REMARK_NOT_LISTED] = {"not-listed", TOPIC_CHECK, WARNING, AS_LABEL},
+    [REMARK_NOT_CARRIED] = {"not-carried", TOPIC_CHECK, WARNING, AS_LABEL},
 
     [REMARK_NO_SCORE] = {"no-score", TOPIC_CHECK, FOR_STAFF, AS_SUBJECT},
     [REMARK_NOT_RUN] = {"not-run", TOPIC_CHECK, FOR_STAFF, AS_SUBJECT},

@@ -16,6 +16,7 @@ enum remark_kind {
     REMARK_NO_TIME,
     REMARK_DOUBTFUL_TIME,
     REMARK_NOT_LISTED,
+    REMARK_NOT_CARRIED,
 
     /* About one grade. */
     REMARK_NO_SCORE,

@@ -17,12 +17,20 @@ char *reading_cell(const struct reading *r, int column)
     return table_cell(&r->table, r->row, (size_t)column);
 }
 
+char *reading_own_cell(const struct reading *r, int column)
+{
+    char *cell = reading_cell(r, column);
+    if (cell[0] == '\'' && strspn(cell + 1, "=+-@") > 0) {
+        memmove(cell, cell + 1, strlen(cell));
+    }
+    return cell;
+}
+
 json_t *reading_list(const struct reading *r, int column)
 {
     json_t *list = json_array();
-    char *cell = reading_cell(r, column);
-    /* Our own CSV puts an apostrophe before what looks like a formula. */
-    const char *at = cell + (cell[0] == '\'' && strspn(cell + 1, "=+-@") > 0);
+    char *cell = reading_own_cell(r, column);
+    const char *at = cell;
     while (*at != '\0') {
         const char *end = strstr(at, SUMMARY_SEPARATOR);
         size_t length = end ? (size_t)(end - at) : strlen(at);

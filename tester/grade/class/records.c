@@ -9,6 +9,7 @@
 #include "tester/grade/class/class_list.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/gradescope.h"
+#include "tester/grade/class/grants.h"
 #include "tester/grade/class/ledger.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/remarks.h"
@@ -272,7 +273,7 @@ static bool read_all(struct records *records, const struct terms *terms,
     if (ok) {
         warn_of_earlier_parts(&ledger, options, only);
     }
-    return ok;
+    return ok && (only || grants_compare(&ledger, options));
 }
 
 static bool check_listed(const struct roster *roster)

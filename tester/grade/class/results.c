@@ -95,8 +95,9 @@ struct results results_begin(const struct terms *terms)
     terms_stamp(terms, stamp);
 
     struct results results = {out, results_read(out),
-                              json_pack("{s:o, s:{}, s:{}}", "terms", stamp,
-                                        "submissions", "people")};
+                              json_pack("{s:o, s:{}, s:{}, s:{}}", "terms",
+                                        stamp, "submissions", "people",
+                                        "extensions")};
     if (member_flag(results.last, "is_estimate")) {
         remark(REMARK_INPUT, NULL,
                "an earlier release left a batch in %s unfinished, so scores "
@@ -168,6 +169,21 @@ void results_add_submission(struct results *results, const json_t *row)
     }
 }
 
+/* A report does not show an extension, and its file may change later. */
+static void add_extensions(struct results *results, const json_t *row,
+                           const json_t *standing)
+{
+    static const char *const members[] = {"until", "extension", "extra_days",
+                                          "late_days", NULL};
+    json_t *granted = json_object();
+    members_copy(granted, standing, members);
+    if (json_object_size(granted) > 0) {
+        json_object_set(json_object_get(results->now, "extensions"),
+                        member_text(row, "submission"), granted);
+    }
+    json_decref(granted);
+}
+
 void results_add_person(struct results *results, const struct person *person,
                         const json_t *row)
 {
@@ -189,6 +205,10 @@ void results_add_person(struct results *results, const struct person *person,
         json_object_set(people, key, json_object_get(row, "score"));
     }
     free(key);
+
+    add_extensions(results, row,
+                   person->student ? person->student->standing
+                                   : person->standing);
 }
 
 /* Their scores are kept, since a submission may come back. */

@@ -12,6 +12,8 @@
  *     submissions  by name: the "score", if there is one, and whether the
  *                  submission was "removed" from the download
  *     people       by "ID/NAME": the score that a personal correction gave
+ *     extensions   by the "submission" of a row of grades.csv: the members of
+ *                  its standing (standing.h) that extend a deadline
  *     remarks      as in remarks.h
  *     is_estimate  they were taken from the reports of an earlier release,
  *                  whose last batch did not finish */

@@ -60,7 +60,7 @@ shows 0 '^confirmed$' "${appeal[@]}"
 
 # Naming the course returns to its present tests, and the staff are told before any runs.
 shows 0 "TestRPCBytes2B.* --rubric $kept\$" batch --again grades --course staff --check
-shows 0 '' batch --again grades --course staff
+shows 0 '^ada is graded again: .*TestRPCBytes2B' batch --again grades --course staff
 scores grades 51.5
 remarks grades newer-tests "length == 1 and (.[0].text | endswith(\"$kept\"))"
 shows 1 " --rubric $kept\$" "${appeal[@]}"
@@ -71,6 +71,17 @@ shows 0 '' batch --again grades --rubric "$kept"
 holds 'the grade has its seeds and its seal again' jq -se \
     'map([.score, .rubric_hash, .seal.key, .tests[].runs[].seed]) | .[0] == .[1]' published.json $report
 remarks grades newer-tests 'length == 0'
+
+# A test that is gone, or other points, get the same advice. Following it gets none.
+for change in '.["2B"] = null' '.["2B"].tests[0].points = 31'; do
+    cp course.json staff && edit ".labs.raft.parts |= ($change)"
+    shows 0 " --again grades --rubric $kept\$" batch --again grades --course staff --check
+    shows 0 '^0 graded' batch --again grades --course staff
+    remarks grades newer-tests "length == 1 and (.[0].text | endswith(\"$kept\"))"
+    shows 0 '' batch --again grades --rubric "$kept"
+    remarks grades newer-tests 'length == 0'
+    scores grades 47
+done
 
 # Other seeds must not pass for those of the grade, unless a copy asks for them.
 cp grades/grades.csv before.csv

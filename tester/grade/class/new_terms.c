@@ -26,7 +26,7 @@ static const char *name_of_row(const json_t *row)
 }
 
 /* For each item of an expanded rubric, by name: what it demands and earns. */
-static json_t *demands_of(const json_t *rubric)
+static json_t *demands_of(const json_t *rubric, bool with_seeds)
 {
     static const char *const members[] = {"points", "seeds",  "required",
                                           "races",  "search", "steps",
@@ -38,6 +38,9 @@ static json_t *demands_of(const json_t *rubric)
             json_t *demands = json_object();
             json_object_set(demands, "seeds", json_object_get(rubric, "seeds"));
             members_copy(demands, row, members);
+            if (!with_seeds) {
+                json_object_del(demands, "seeds");
+            }
             json_object_set_new(all, name_of_row(row), demands);
         }
     }
@@ -62,29 +65,33 @@ static void add_clause(char **text, const char *verb, const json_t *names)
     text_add(text, "%s)", count > NAMED_MAX ? ", ..." : "");
 }
 
-/* Describe the difference for the caller to free; NULL if there is none. With
- * the same build, the staff have changed any points or seeds themselves. */
-static char *difference(json_t *was, json_t *is, bool is_same_build)
+/* Describe the difference for the caller to free; NULL if there is none. */
+static char *difference(json_t *was, json_t *is)
 {
     const char *name;
-    json_t *demands, *added = json_array(), *altered = json_array();
+    json_t *demands, *added = json_array();
     json_object_foreach(is, name, demands)
     {
         if (!json_object_get(was, name)) {
             json_array_append_new(added, json_string(name));
         }
     }
+
+    json_t *removed = json_array(), *altered = json_array();
     json_object_foreach(was, name, demands)
     {
-        if (!is_same_build && !json_equal(demands, json_object_get(is, name))) {
-            json_array_append_new(altered, json_string(name));
+        const json_t *now = json_object_get(is, name);
+        if (!json_equal(demands, now)) {
+            json_array_append_new(now ? altered : removed, json_string(name));
         }
     }
 
     char *text = NULL;
     add_clause(&text, "adds", added);
+    add_clause(&text, "removes", removed);
     add_clause(&text, "changes the points, seeds or conditions of", altered);
     json_decref(altered);
+    json_decref(removed);
     json_decref(added);
     return text;
 }
@@ -95,11 +102,13 @@ static void compare_tests(const struct terms *terms, const json_t *last,
     char *path = kept_rubric_path(folder, member_text(last, "rubric_hash"));
     json_t *kept = path ? file_json(path) : NULL;
     json_t *expanded = rubric_expanded(&terms->rubric);
-    json_t *was = demands_of(kept), *is = demands_of(expanded);
 
-    char *what =
-        kept ? difference(was, is, member_is(last, "build", terms->build))
-             : NULL;
+    /* --seeds outlasts the regrade, so a kept rubric could not undo it. */
+    bool with_seeds = !terms->options.seeds_given;
+    json_t *was = demands_of(kept, with_seeds);
+    json_t *is = demands_of(expanded, with_seeds);
+
+    char *what = kept ? difference(was, is) : NULL;
     if (what) {
         char *again = text_for_shell(folder), *rubric = text_for_shell(path);
         remark(REMARK_NEWER_TESTS, NULL,
@@ -119,6 +128,15 @@ static void compare_tests(const struct terms *terms, const json_t *last,
     free(path);
 }
 
+/* Whoever adds names to --again, or names a kept rubric, wants other tests. */
+static bool chooses_tests(const struct options *options, const char *folder)
+{
+    const char *rubric = options->grade.rubric;
+    return (options->grade.batch && !options->grade.names_recalled) ||
+           options->grade.kept_rubric ||
+           (rubric && kept_rubric_is_in(folder, rubric));
+}
+
 void new_terms_remark(const struct terms *terms, const char *folder)
 {
     const struct options *options = &terms->options;
@@ -132,9 +150,7 @@ void new_terms_remark(const struct terms *terms, const char *folder)
                member_text(last, "program"));
     }
 
-    /* Whoever adds names to --again asks for other tests. */
-    bool has_new_names = options->grade.batch && !options->grade.names_recalled;
-    if (last && !has_new_names &&
+    if (last && !chooses_tests(options, folder) &&
         !member_is(last, "rubric_hash", terms->hash.hex)) {
         compare_tests(terms, last, folder);
     }

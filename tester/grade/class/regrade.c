@@ -32,6 +32,30 @@ static const char *reason_to_rerun(const struct terms *terms, json_t *report,
     return terms->options.grade.key ? seal_flaw(report, &terms->key) : NULL;
 }
 
+/* Why the runs of the old report did not suffice for the new one. */
+static const char *reason_for_more_runs(const json_t *old, const json_t *report)
+{
+    const json_t *row, *before = json_object_get(old, "tests");
+    for (size_t i = 0; (row = member_at(report, "tests", i)); i++) {
+        const char *name = member_text(row, "name");
+        if (!json_object_get(row, "runs_hash") ||
+            element_with(before, "runs_hash", member_text(row, "runs_hash"))) {
+            continue;
+        }
+
+        const json_t *namesake = element_with(before, "name", name);
+        if (!namesake) {
+            return text_of("the rubric now includes '%s'", name);
+        }
+        if (json_object_get(namesake, "runs_hash")) {
+            return text_of(
+                "the rubric or the options have changed the runs of '%s'",
+                name);
+        }
+    }
+    return "some runs that count now were skipped or undecided last time";
+}
+
 static bool stands(const struct terms *terms, const struct student *student,
                    const json_t *report, const struct submission *submission)
 {
@@ -105,7 +129,7 @@ json_t *regrade(struct terms *terms, const struct student *student)
     json_t *report =
         grading_run(terms, student->standing, earlier.report ? &earlier : NULL);
     if (earlier.report && earlier.has_run) {
-        again = "the rubric or the options ask for runs that it did not have";
+        again = reason_for_more_runs(old, report);
     }
     return summarize(report, earlier.report && !again ? "rescored" : "graded",
                      again);

@@ -69,6 +69,20 @@ cp -R term/class resubmitted
 shows 0 '^from term/grades: --rubric ' batch resubmitted 2B --again term/grades --out other --submitted 2027-02-01T12:00Z
 json_has other/reports/ada/report.json '[.parts[].name] == ["2B"] and .seal and .corrections'
 
+# A report of another batch is turned away before any test runs.
+shows 1 '^not confirmed: .* term/grades' appeal other/reports/ada/student/report.json --batch term/grades
+has_no '^score: '
+shows 0 '^confirmed$' appeal other/reports/ada/student/report.json --batch other
+
+# The times that differ are named, as far as the file has them.
+shows 0 '' batch resubmitted 2A --rubric term/rubric.json --submitted 2027-02-01T12:00Z --out timed
+shows 1 '^submitted: 2027-02-01T12:00:00Z there, 2027-02-03T12:00:00Z here$' \
+    appeal timed/reports/ada/student/report.json --batch timed --submitted 2027-02-03T12:00Z
+shows 1 '^submitted for 2A: 2027-02-04T17:00:00Z there, 2027-02-01T12:00:00Z here$' \
+    appeal term/grades/reports/ada/report.json --batch term/grades --submitted 2A=2027-02-01T12:00Z
+has '^not confirmed: .*time of submission'
+has_no '^submitted( for 2B)?: '
+
 # The corrections were edited, but not their copy.
 printf '%s\n' name,points,reason ada,-1,style >fixes.csv
 shows 0 '1 kept' "${again[@]}" --corrections fixes.csv

@@ -139,7 +139,7 @@ has '\[glossary\]\(raftlab/docs/glossary.md\)'
 has_no '<!--'
 expect 0 '^ok +headers' student raft doctor
 expect 0 '^Hand in raft/handin/raft.zip$' student raft handin
-has '^compiled: raft/raft.c$'
+has '^compiled: raft.c$'
 echo 'int size = SIZE;' >"$kit/raft/more.c"
 expect 2 'The grader could not compile or load this' student raft handin CFLAGS=-DSIZE=1
 holds 'so there is nothing to upload' test ! -e "$kit/raft/handin"

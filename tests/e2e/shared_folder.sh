@@ -88,9 +88,15 @@ plays() (
         "${token%/}" "$host:$port" ${#run} "$run" >&3
     sed '1,/^\r$/d' <&3 | tee "$scratch/answer"
 )
-rm -r raft/build raft/handin
 holds 'the playground answers' plays
 json_has "$scratch/answer" '.runs[0].verdict == "pass"'
+
+# After an edit, it does not play what was handed in, nor the copy that 0.6 left.
+mkdir -p raft/build/handin/raft && cp "$good" raft/build/handin/raft
+sed -i '1i #error edited' raft/raft.c
+plays >"$out" 2>&1
+has 'raft\.c:1:.*edited'
+has_no '"verdict": ?"pass"'
 
 # The cage still keeps a source from the files around it.
 echo 'char tell_nobody[] = "tell_nobody";' >secret.h

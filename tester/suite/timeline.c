@@ -116,7 +116,8 @@ static void see_scenario_step(struct timeline *t, int64_t number)
         add_row(t, ROW_KEPT, "each message is lost with a chance of %g%%",
                 step.numbers[2] / 10.0);
     } else if (step.kind == DO_DEMAND) {
-        add_row(t, ROW_KEPT, "the faults and the load end; late messages may arrive");
+        add_row(t, ROW_KEPT,
+                "the faults and the load end; late messages may arrive");
         t->has_healed = true;
     } else if (step.kind != DO_LOAD && step.kind != DO_SUBMIT &&
                step.kind != DO_PARTITION && step.kind != DO_HEAL &&

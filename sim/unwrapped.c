@@ -8,9 +8,20 @@
 
 #include "sim/image/imports.h"
 
-/* What the linker's --wrap would have made of an import; 0: nothing. */
-static uintptr_t wrapped_handler(const char *name)
+/* A server does not outlive its run, so it never sees the process exit. */
+static int ignore_exit_handler(void (*handler)(void))
 {
+    (void)handler;
+    return 0;
+}
+
+/* What the linker should have made of an import; 0: nothing. */
+static uintptr_t replacement(const char *name)
+{
+    if (strcmp(name, "atexit") == 0 || strcmp(name, "at_quick_exit") == 0) {
+        return (uintptr_t)ignore_exit_handler;
+    }
+
     static const char prefix[] = "__ubsan_handle_";
     if (strncmp(name, prefix, sizeof(prefix) - 1) != 0) {
         return 0;
@@ -31,7 +42,7 @@ bool unwrapped_allow(const struct elf_file *elf, uint8_t *bytes)
     for (size_t i = 0; i < elf->symbol_count; i++) {
         bool defined;
         const char *name = elf_symbol(elf, i, &defined);
-        if (name && !defined && wrapped_handler(name) != 0) {
+        if (name && !defined && replacement(name) != 0) {
             elf_bind_symbol(elf, bytes, i, STB_WEAK);
             has_any = true;
         }
@@ -41,5 +52,5 @@ bool unwrapped_allow(const struct elf_file *elf, uint8_t *bytes)
 
 void unwrapped_bind(const struct link_map *map)
 {
-    imports_redirect(map, wrapped_handler);
+    imports_redirect(map, replacement);
 }

@@ -5,7 +5,10 @@
  * The flags make the linker rename these calls (--wrap), because this program
  * cannot define the original names without hiding those of the real sanitizer
  * from plug-ins that use it. For a plain "cc -shared", the loader does the
- * linker's part, in two steps. */
+ * linker's part, in two steps.
+ *
+ * With the flags, libc precedes the sources, so the linker takes nothing from
+ * its static part. The same steps supply atexit() and at_quick_exit(). */
 #ifndef SIM_UNWRAPPED_H
 #define SIM_UNWRAPPED_H
 

@@ -12,8 +12,8 @@
 /* Flags for --race: they make every use of libc a call that can be observed,
  * and clang must not implement 16-byte atomics by its library. Not linked with
  * the library of the thread sanitizer: hence no default libraries, but libc.
- * It precedes the sources, so the linker must be told to take two functions
- * from its static part, libc_nonshared.a. */
+ * No flag may make the linker take a part of libc, because users also pass
+ * these to "cc -r"; sim/unwrapped.h supplies what is then missing. */
 #ifdef __x86_64__
 #define FLAGS_WIDE "-mcx16 "
 #else
@@ -21,7 +21,7 @@
 #endif
 #define FLAGS_RACE                                                             \
     "-fsanitize=thread -fno-builtin " FLAGS_WIDE                               \
-    "-nodefaultlibs -Wl,--no-as-needed,-u,atexit,-u,at_quick_exit -lc"
+    "-nodefaultlibs -Wl,--no-as-needed -lc"
 
 /* What every instrumented build has: sim/race/checks.c handles these checks,
  * so none may become a trap. The macro is for raftapi/race_build.h. */

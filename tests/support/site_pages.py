@@ -17,6 +17,7 @@ DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "lead
 site = Path(sys.argv[1]).resolve()
 with Browser(site) as page:
     page.driver.get((site / "index.html").as_uri())
+    page.script("document.querySelector('iframe.story').scrollIntoView()")  # it plays once it is seen
     page.driver.switch_to.frame(page.find("iframe.story"))
     page.until(lambda: page.script("return session.position > 1"))
     page.driver.switch_to.default_content()

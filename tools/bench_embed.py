@@ -32,7 +32,7 @@ def runs_per_cpu_s(process: "subprocess.Popen[bytes]") -> float:
     process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0:
         sys.exit(f"bench: {process.args!r} did not pass")
-    return RUNS / (usage.ru_utime + usage.ru_stime)
+    return RUNS / float(usage.ru_utime + usage.ru_stime)
 
 
 def main() -> None:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: labapi/test_rounds.h tester/cluster/harness/own_round* tester/cluster/harness/stale.c
+# covers: labapi/test_rounds.h tester/cluster/rounds tester/cluster/harness/stale.c
 # covers: tester/cluster/harness/long_wait.c tester/cluster/harness/message_faults.c tests/data/episodes/rounds.c
 # needs: plain-kit mutants/right/ticker-catches-up.so
 #

@@ -115,6 +115,9 @@ void own_connect(struct server *server);
 extern void (*own_listener)(int server, bool to_server,
                             struct record_type *type, const void *record);
 
+/* If it is set, it runs before each call_server(), and may sleep. */
+extern void (*own_before_call)(struct cluster *c, int server);
+
 /* A call_server() in progress. */
 struct own_call {
     struct cluster *c;

@@ -1,12 +1,12 @@
-/* own_episode.h - plays an episode of labapi/test.h without some of its faults.
- * Layer: tester/cluster/harness. For shrinking and scenarios, in the process of
+/* rounds.h - plays an episode of labapi/test.h without some of its faults.
+ * Layer: tester/cluster/rounds. For shrinking and scenarios, in the process of
  * one run.
  *
  * Any sequence of operations is a legal round, and a wait is one of them. So a
  * correct solution passes an episode in which waits replace other operations.
  */
-#ifndef TESTER_CLUSTER_HARNESS_OWN_EPISODE_H
-#define TESTER_CLUSTER_HARNESS_OWN_EPISODE_H
+#ifndef TESTER_CLUSTER_ROUNDS_ROUNDS_H
+#define TESTER_CLUSTER_ROUNDS_ROUNDS_H
 
 #include "sim/sim.h"
 

@@ -1,6 +1,6 @@
-/* own_script.c - an episode whose faults a scenario dictates.
- * Layer: tester/cluster/harness. See own_episode.h. */
-#include "tester/cluster/harness/own_round.h"
+/* scripted.c - an episode whose faults a scenario dictates.
+ * Layer: tester/cluster/rounds. See rounds.h. */
+#include "tester/cluster/rounds/round.h"
 
 #include "tester/cluster/harness/clients/workload.h"
 #include "tester/cluster/harness/control.h"

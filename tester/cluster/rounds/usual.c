@@ -1,0 +1,84 @@
+/* usual.c - the usual rounds, with their storms, and the lulls.
+ * Layer: tester/cluster/rounds. See round.h. */
+#include "tester/cluster/rounds/round.h"
+
+#include "tester/cluster/harness/chance.h"
+#include "tester/cluster/harness/message_faults.h"
+
+enum {
+    OPERATIONS_LEAST = 3,
+    OPERATIONS_SPREAD = 6,
+    STORM_DELAYS_PER_WAIT = 4,
+};
+
+/* Delays race either with the protocol's timers or with other messages. */
+static int draw_most_ms(const struct round *r)
+{
+    return chance_one_in(r->c, 3)
+               ? SHORT_MS + chance_log(r->c, r->plan->timeout_ms)
+               : TIMEOUTS_PER_WAIT * r->plan->timeout_ms;
+}
+
+/* In a storm every message is late or lost, so they arrive in nearly any order.
+ * Its waits are longer than its delays, so that whole exchanges fit into it. */
+static void draw_disturbance(struct round *r, bool is_storm)
+{
+    struct cluster *c = r->c;
+    struct disturbance is = {.servers = r->victims};
+    r->most_ms = is.most_ms = draw_most_ms(r);
+    if (is_storm) {
+        is.faults = DELAY_REQUEST | DELAY_REPLY;
+        is.faults |= chance_one_in(c, 3) ? ORPHAN_REQUEST : LOSE_REQUEST;
+        is.per_1000 = 1000;
+        is.most_ms = r->most_ms / STORM_DELAYS_PER_WAIT;
+    } else {
+        is.faults = (unsigned)lab_random(c, MESSAGE_FAULTS + 1);
+        is.per_1000 = 600 / (unsigned)chance_log(c, 15);
+    }
+    is.faults &= r->plan->duplicates ? ~0U : ~(unsigned)REPEAT_REQUEST;
+    disturb_messages(c, is);
+}
+
+void round_play_usual(struct round *r)
+{
+    struct cluster *c = r->c;
+    bool is_storm = r->plan->only_storms || chance_one_in(c, 4);
+    round_draw_operations(r, is_storm ? 8 : 2);
+    draw_disturbance(r, is_storm);
+    if (r->plan->load) {
+        int share = 4 * chance_log(c, 7);
+        round_start_load(r, (uint64_t)(r->most_ms / share));
+    }
+    for (uint64_t left = OPERATIONS_LEAST + lab_random(c, OPERATIONS_SPREAD);
+         left > 0; left--) {
+        round_act(r);
+        round_play_any(r);
+    }
+}
+
+/* The wait before the crashes may be long enough for a compaction. */
+void round_play_lull(struct round *r)
+{
+    struct cluster *c = r->c;
+    int longest_ms = TIMEOUTS_PER_WAIT * r->plan->timeout_ms;
+    struct disturbance is = {.servers = r->victims, .most_ms = longest_ms};
+    is.faults = r->plan->duplicates ? REPEAT_REQUEST : ORPHAN_REQUEST;
+    is.faults |= chance_one_in(c, 2) ? ORPHAN_REQUEST : 0;
+    is.faults |= chance_one_in(c, 3) ? DELAY_REQUEST | DELAY_REPLY : 0;
+    is.per_1000 = 800 / (unsigned)chance_log(c, 7);
+    disturb_messages(c, is);
+    if (r->plan->load) {
+        round_start_load(r, (uint64_t)longest_ms);
+    }
+    round_act(r);
+    r->most_ms = SHORT_MS;
+    round_play(r, round_op_wait);
+    round_play(r, chance_one_in(c, 3) ? round_op_partition : round_op_wait);
+    r->most_ms = longest_ms / 2;
+    round_play(r, round_op_wait);
+    disturb_messages(c, (struct disturbance){.per_1000 = 0});
+    r->most_ms = SHORT_MS;
+    for (int left = 2 * __builtin_popcount(r->victims); left > 0; left--) {
+        round_play(r, round_op_crash);
+    }
+}

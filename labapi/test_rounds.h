@@ -24,8 +24,7 @@ struct round_limits {
 };
 
 /* Victims restart, pause or are cut off just after their saves, requests and
- * replies, up to 48 times in a round. Late messages arrive just after a restart
- * or a client's call, or during another call between the same servers. A
+ * replies, up to 48 times in a round, while late messages keep arriving. A
  * call_server() to a server that has restarted may begin three timeouts late.
  */
 #define use_dense_rounds(c, ...)                                               \

@@ -80,9 +80,9 @@ static void draw_dense(struct round *r)
         if (!chance_one_in(c, 3)) { /* a failed call often ends an exchange */
             faults &= ~(unsigned)(LOSSES | ORPHAN_REQUEST);
         }
-        round_disturb(r, faults | DELAYS | UNTIL_EVENT, 1000, r->most_ms);
+        round_disturb(r, faults | DELAYS | OVERTAKEN, 1000, r->most_ms);
     } else {
-        round_disturb(r, faults | UNTIL_EVENT, 600 / (unsigned)chance_log(c, 7),
+        round_disturb(r, faults | OVERTAKEN, 600 / (unsigned)chance_log(c, 7),
                       2 * r->most_ms);
     }
 }

@@ -65,7 +65,25 @@ void set_long_stalls(struct cluster *c, bool yes)
 void set_disk(struct cluster *c, int server, uint64_t ms)
 {
     tell_step("set_disk", server, ARGS(NUMBER("ms", ms)));
+    lab_server(c->lab, server)->save_ms = ms;
     persister_slow(lab_server(c->lab, server)->wired.persister, ms * SIM_MS);
+}
+
+uint64_t end_disks_and_holds(struct cluster *c)
+{
+    uint64_t longest_ms = 0;
+    for (int i = 0; i < c->lab->count; i++) {
+        const struct server *server = lab_server(c->lab, i);
+        if (server->may_hold) {
+            release_held(c, i);
+        }
+        if (server->save_ms > 0) {
+            longest_ms =
+                server->save_ms > longest_ms ? server->save_ms : longest_ms;
+            set_disk(c, i, 0);
+        }
+    }
+    return longest_ms;
 }
 
 bool allows_writes(const struct cluster *c, enum disk_state state)
@@ -194,6 +212,7 @@ uint64_t points_passed(const struct cluster *c, int server,
 void hold_at(struct cluster *c, int server, uint64_t nth)
 {
     tell_step("hold_at", server, ARGS(NUMBER("nth", nth)));
+    lab_server(c->lab, server)->may_hold |= nth > 0;
     sim_node_hold_at(node_of(c, server), nth);
 }
 
@@ -205,6 +224,7 @@ bool is_holding(const struct cluster *c, int server)
 void release_held(struct cluster *c, int server)
 {
     tell_step("release_held", server, NO_ARGS);
+    lab_server(c->lab, server)->may_hold = false;
     sim_node_release(node_of(c, server));
 }
 

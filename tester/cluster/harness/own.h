@@ -7,7 +7,7 @@
 #define TESTER_CLUSTER_HARNESS_OWN_H
 
 #define RAFTLAB_HARNESS
-#include "labapi/test_rounds.h"
+#include "labapi/test_all_rounds.h"
 #include "labapi/test_traffic.h"
 #include "tester/cluster/harness/test.h"
 

@@ -17,6 +17,7 @@ static struct {
     unsigned fragile; /* the victims that stop */
     int nth_most;
     bool has_late_calls;
+    bool has_stalls; /* in place of half of the stops */
 } dense;
 
 static void op_stop(struct round *r, int victim)
@@ -71,7 +72,9 @@ static void draw_dense(struct round *r)
     }
     if (r->limits->crashes_again && chance_one_in(c, 2)) {
         r->forgetful = dense.fragile;
+        r->after_saves = r->has_all_faults && chance_one_in(c, 2);
     }
+    dense.has_stalls = r->has_all_faults && chance_one_in(c, 4);
     dense.nth_most = 3 * chance_log(c, 7);
     dense.has_late_calls = !chance_one_in(c, 3);
     round_draw_operations(r, dense.fragile ? 8 : 3);
@@ -101,7 +104,9 @@ void round_play_dense(struct round *r)
         if (chance_one_in(c, work_odds) || i == 0) {
             round_act(r);
         }
-        if (dense.fragile && !chance_one_in(c, 8)) {
+        if (dense.has_stalls && chance_one_in(c, 2)) {
+            round_play(r, round_op_stall);
+        } else if (dense.fragile && !chance_one_in(c, 8)) {
             round_play(r, op_stop);
         } else {
             round_play_any(r);

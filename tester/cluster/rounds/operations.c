@@ -29,6 +29,13 @@ bool round_is_paused(const struct round *r, int server)
     return sim_node_paused(lab_server(r->c->lab, server)->node);
 }
 
+/* No text lets a built-in server without Raft crash, since it saves nothing. */
+bool round_is_mortal(const struct round *r, int server)
+{
+    enum role role = lab_server(r->c->lab, server)->group->role;
+    return !r->has_all_faults || role_is_own(role) || role_has_raft(role);
+}
+
 void round_wait(const struct round *r)
 {
     sleep_ms(chance_one_in(r->c, 2) ? (uint64_t)chance_log(r->c, r->most_ms)
@@ -73,10 +80,21 @@ static void op_repair(struct round *r, int victim)
     round_wait(r);
 }
 
+/* A random side would seldom leave a group whole, and so able to commit. */
 void round_op_partition(struct round *r, int victim)
 {
-    unsigned others = chance_one_in(r->c, 2) ? 0 : r->victims;
-    test_partition(r->c, SERVER(victim) | chance_servers(r->c, others));
+    const struct group *group = lab_server(r->c->lab, victim)->group;
+    unsigned members = (SERVER(group->count) - 1) << group->first;
+    unsigned side = SERVER(victim);
+    if (r->has_all_faults && members != round_everyone(r) &&
+        (members & ~r->victims) == 0 && chance_one_in(r->c, 3)) {
+        side = members;
+    } else {
+        unsigned others = chance_one_in(r->c, 2) ? 0 : r->victims;
+        side |= chance_servers(r->c, others);
+    }
+
+    test_partition(r->c, side);
     round_wait(r);
 }
 
@@ -121,7 +139,8 @@ static void op_pause(struct round *r, int victim)
 static bool may_crash(const struct round *r, int victim)
 {
     return r->crashes_left > 0 && !(r->crashed & SERVER(victim)) &&
-           is_running(r->c, victim) && !round_is_paused(r, victim);
+           round_is_mortal(r, victim) && is_running(r->c, victim) &&
+           !round_is_paused(r, victim);
 }
 
 /* A third of the servers return at once, before any timer notices them. */
@@ -169,6 +188,42 @@ static void op_crash_in_gap(struct round *r, int victim)
     }
 }
 
+/* The other threads overtake the one that stalls. If it then saves an older
+ * state, only a crash before the next save shows that. */
+void round_op_stall(struct round *r, int victim)
+{
+    enum { GAPS_MOST = 31 };
+    struct cluster *c = r->c;
+    if (!is_running(c, victim) || round_is_paused(r, victim)) {
+        round_wait(r);
+        return;
+    }
+
+    hold_at(c, victim, (uint64_t)chance_log(c, GAPS_MOST));
+    for (int ms = 0; ms < r->most_ms && !is_holding(c, victim);
+         ms += 1 + ms / 4) {
+        sleep_ms(1 + (uint64_t)ms / 4);
+    }
+    bool has_stalled = is_holding(c, victim);
+    if (has_stalled) {
+        round_wait(r);
+    }
+
+    bool crashes = has_stalled && chance_one_in(c, 2);
+    bool crashes_first = crashes && chance_one_in(c, 2);
+    if (crashes_first) {
+        round_try_crash(r, victim);
+    }
+    release_held(c, victim);
+    if (crashes && !crashes_first) {
+        sleep_ms(1);
+        round_try_crash(r, victim);
+    }
+    if (crashes) {
+        round_restart_crashed(r);
+    }
+}
+
 /* A wrong clock does harm when a whole timer runs out by it, and its server
  * hears nothing from the others meanwhile. */
 static void op_drift(struct round *r, int victim)
@@ -205,6 +260,7 @@ static const struct {
     {op_crash_in_gap, 2, false},
     {op_drift, 6, true},
     {op_jump, 2, true},
+    {round_op_stall, 3, false},
 };
 
 static struct {
@@ -243,8 +299,10 @@ void round_play(struct round *r, void (*play)(struct round *r, int victim))
 void round_draw_operations(struct round *r, uint64_t odds)
 {
     for (size_t row = 0; row < ROUND_OPERATIONS; row++) {
+        /* A test that has not asked for stalls must not even draw for them. */
         bool is_there =
-            operations[row].is_always_there || chance_one_in(r->c, odds);
+            (operations[row].play != round_op_stall || r->has_all_faults) &&
+            (operations[row].is_always_there || chance_one_in(r->c, odds));
         is_there &= operations[row].play != op_drift || r->plan->drift_per_1000;
         is_there &= operations[row].play != op_jump || r->plan->jump_ms;
         r->weights[row] = is_there ? operations[row].weight : 0;

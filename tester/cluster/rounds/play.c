@@ -71,7 +71,12 @@ void round_end(struct round *r)
             pause_at(r->c, i, SIM_BEFORE_SAVE, 0);
         }
     }
+    sim_ns saved = sim_now() + end_disks_and_holds(r->c) * SIM_MS;
     round_repair(r);
+
+    if (saved > sim_now()) {
+        sleep_ns(saved - sim_now());
+    }
     if (disturbance_ends() >= sim_now()) {
         sleep_ns(disturbance_ends() - sim_now() + SIM_MS);
     }

@@ -12,7 +12,7 @@ enum {
     SHORT_MS = 60,         /* a few calls in a row */
     RUSH_MS = 50000,       /* at most, for the work of a long round */
     ACT_MS = 10,           /* between two of its calls of .act */
-    ROUND_OPERATIONS = 10,
+    ROUND_OPERATIONS = 11,
     LOSSES = LOSE_REQUEST | LOSE_REPLY,
     DELAYS = DELAY_REQUEST | DELAY_REPLY,
 };
@@ -21,8 +21,10 @@ struct round {
     struct cluster *c;
     const struct episode_plan *plan;
     const struct round_limits *limits; /* NULL: the test has stated none */
+    bool has_all_faults;               /* labapi/test_all_rounds.h */
     unsigned victims;
     unsigned forgetful; /* those that restart at once after their replies */
+    bool after_saves;   /* they do so after their saves instead */
     int most_ms;        /* of a wait or a delay */
     int crashes_left;   /* of different victims */
     unsigned crashed;
@@ -36,8 +38,8 @@ void round_tell(enum round_phase phase, uint64_t pause_ms);
 void round_start_load(const struct round *r, uint64_t pause_ms);
 void round_act(const struct round *r);
 
-/* End the faults of links and messages, and all pauses. One of the next two
- * follows. */
+/* End the faults of links, messages and disks, and all pauses and stalls. One
+ * of the next two follows. */
 void round_end(struct round *r);
 void round_settle(struct round *r);
 void round_end_unsettled(struct round *r);
@@ -64,6 +66,9 @@ bool round_is_paused(const struct round *r, int server);
 void round_wait(const struct round *r);
 void round_connect_clerk(struct round *r, struct client *client, unsigned set);
 
+/* Does the plan let it crash at all? */
+bool round_is_mortal(const struct round *r, int server);
+
 /* Resume and connect all servers and clerks. */
 void round_repair(struct round *r);
 
@@ -73,6 +78,7 @@ void round_play(struct round *r, void (*play)(struct round *r, int victim));
 void round_op_wait(struct round *r, int victim);
 void round_op_partition(struct round *r, int victim);
 void round_op_crash(struct round *r, int victim);
+void round_op_stall(struct round *r, int victim);
 
 /* Admit one in so many of the usual operations; play one of those. */
 void round_draw_operations(struct round *r, uint64_t odds);

@@ -26,12 +26,12 @@ void round_plan_stop(struct round *r, int server, int nth_most)
     bool saves =
         r->limits->crashes_again ||
         persister_saves(lab_server(r->c->lab, server)->wired.persister) > 0;
-    uint64_t row = lab_random(r->c, saves ? 5 : 3);
+    enum sim_stop_point point = points[lab_random(r->c, saves ? 5 : 3)];
     if ((r->forgetful & SERVER(server)) && !chance_one_in(r->c, 4)) {
-        row = 0;
-        nth_most = 3;
+        point = r->after_saves ? SIM_AFTER_SAVE : SIM_AFTER_REPLY;
+        nth_most = r->after_saves ? nth_most : 3;
     }
-    pause_at(r->c, server, points[row], (uint64_t)chance_log(r->c, nth_most));
+    pause_at(r->c, server, point, (uint64_t)chance_log(r->c, nth_most));
 }
 
 int round_await_stop(const struct round *r, unsigned servers, int most_ms)
@@ -51,7 +51,7 @@ int round_await_stop(const struct round *r, unsigned servers, int most_ms)
 bool round_try_crash(struct round *r, int server)
 {
     bool is_again = r->crashed & SERVER(server);
-    if (!is_running(r->c, server) ||
+    if (!is_running(r->c, server) || !round_is_mortal(r, server) ||
         (is_again ? !r->limits->crashes_again : r->crashes_left == 0)) {
         return false;
     }

@@ -24,7 +24,7 @@ static int draw_most_ms(const struct round *r)
 static void draw_disturbance(struct round *r, bool is_storm)
 {
     struct cluster *c = r->c;
-    struct disturbance is = {.servers = r->victims};
+    struct disturbance is;
     r->most_ms = is.most_ms = draw_most_ms(r);
     if (is_storm) {
         is.faults = DELAY_REQUEST | DELAY_REPLY;
@@ -35,14 +35,14 @@ static void draw_disturbance(struct round *r, bool is_storm)
         is.faults = (unsigned)lab_random(c, MESSAGE_FAULTS + 1);
         is.per_1000 = 600 / (unsigned)chance_log(c, 15);
     }
-    is.faults &= r->plan->duplicates ? ~0U : ~(unsigned)REPEAT_REQUEST;
-    disturb_messages(c, is);
+    round_disturb(r, is.faults, is.per_1000, is.most_ms);
 }
 
 void round_play_usual(struct round *r)
 {
     struct cluster *c = r->c;
-    bool is_storm = r->plan->only_storms || chance_one_in(c, 4);
+    bool is_storm =
+        (r->plan->only_storms && !r->has_all_faults) || chance_one_in(c, 4);
     round_draw_operations(r, is_storm ? 8 : 2);
     draw_disturbance(r, is_storm);
     if (r->plan->load) {
@@ -61,12 +61,10 @@ void round_play_lull(struct round *r)
 {
     struct cluster *c = r->c;
     int longest_ms = TIMEOUTS_PER_WAIT * r->plan->timeout_ms;
-    struct disturbance is = {.servers = r->victims, .most_ms = longest_ms};
-    is.faults = r->plan->duplicates ? REPEAT_REQUEST : ORPHAN_REQUEST;
-    is.faults |= chance_one_in(c, 2) ? ORPHAN_REQUEST : 0;
-    is.faults |= chance_one_in(c, 3) ? DELAY_REQUEST | DELAY_REPLY : 0;
-    is.per_1000 = 800 / (unsigned)chance_log(c, 7);
-    disturb_messages(c, is);
+    unsigned faults = r->plan->duplicates ? REPEAT_REQUEST : ORPHAN_REQUEST;
+    faults |= chance_one_in(c, 2) ? ORPHAN_REQUEST : 0;
+    faults |= chance_one_in(c, 3) ? DELAYS : 0;
+    round_disturb(r, faults, 800 / (unsigned)chance_log(c, 7), longest_ms);
     if (r->plan->load) {
         round_start_load(r, (uint64_t)longest_ms);
     }

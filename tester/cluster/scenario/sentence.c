@@ -44,10 +44,20 @@ static void print_list(enum key_type type, const void *at, FILE *to)
             fprintf(to, bytes->data[i] == ' ' ? ",%c" : "%c", bytes->data[i]);
         }
     }
-    for (int left = type == KEY_FAULTS ? *(const int *)at : 0; left != 0;) {
-        fputs(word_of(type, __builtin_ctz((unsigned)left)), to);
+    if (type != KEY_FAULTS) {
+        return;
+    }
+
+    unsigned bits = *(const unsigned *)at;
+    for (unsigned left = bits & MESSAGE_FAULTS; left != 0;) {
+        fputs(word_of(type, __builtin_ctz(left)), to);
         left &= left - 1;
         fputs(left == 0 ? "" : left & (left - 1) ? ", " : " or ", to);
+    }
+
+    /* The further bits qualify those faults, and are no alternatives. */
+    for (unsigned left = bits & ~MESSAGE_FAULTS; left != 0; left &= left - 1) {
+        fprintf(to, ", %s", word_of(type, __builtin_ctz(left)));
     }
 }
 

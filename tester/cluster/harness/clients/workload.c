@@ -282,6 +282,17 @@ struct client *workload_client(const struct kv_workload *workload, int number)
     return exists ? workload->users[number].client : NULL;
 }
 
+int workload_key_count(const struct kv_workload *workload)
+{
+    return workload->key_count;
+}
+
+struct bytes workload_key(const struct kv_workload *workload, int number)
+{
+    LAB_ASSERT(number >= 0 && number < workload->key_count);
+    return workload->keys[number];
+}
+
 void workload_read_all(struct cluster *c, const struct kv_workload *workload,
                        struct client *client)
 {

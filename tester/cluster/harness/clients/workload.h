@@ -48,6 +48,10 @@ bool workload_is_busy(const struct kv_workload *workload);
  * or free it while the workload is stopped. */
 struct client *workload_client(const struct kv_workload *workload, int number);
 
+/* Its keys, which it owns. */
+int workload_key_count(const struct kv_workload *workload);
+struct bytes workload_key(const struct kv_workload *workload, int number);
+
 /* Get each key with this client, and wait for that. */
 void workload_read_all(struct cluster *c, const struct kv_workload *workload,
                        struct client *client);

@@ -1,0 +1,32 @@
+/* test_all_rounds.h - lets play_episode() draw every fault that a text allows.
+ * Layer: labapi; public to labs. The guide: docs/own-labs.md. test.h, which
+ * this header includes, says how threads and errors work.
+ *
+ *     use_all_rounds(c, .late_ms = 4000, .crashes_again = true);
+ *     play_episode(c, .settle = read_all, .timeout_ms = 500, .crashes = 3); */
+#ifndef LABAPI_TEST_ALL_ROUNDS_H
+#define LABAPI_TEST_ALL_ROUNDS_H
+
+#include "labapi/test_rounds.h"
+
+/* State what the lab's text allows, as a struct round_limits. Each later round
+ * then draws its kind: a usual round, a storm or a dense round; a lull, if the
+ * plan has .crashes; or a long round, if .outage_s or .operations is set and no
+ * clock is wrong. This takes the place of .only_storms, .only_lulls and the
+ * steps of test_rounds.h. It does not wait.
+ *
+ * Victims also meet two faults that no correct server can tell from bad luck
+ * with its scheduler. Their saves take up to .timeout_ms, and a crash in the
+ * first half of a save loses it. One of their threads stalls for up to three
+ * timeouts, at a point where it holds no lock. Neither counts against a
+ * deadline of test_answers.h, and both end before .settle.
+ *
+ * Later versions add faults to these rounds, within the plan and the limits. */
+#define use_all_rounds(c, ...)                                                 \
+    test_use_all_rounds(TEST_AT(c), &(struct round_limits){__VA_ARGS__})
+
+/* ---- What this macro expands to. Use only the macro. ---------------------*/
+
+void test_use_all_rounds(struct cluster *c, const struct round_limits *limits);
+
+#endif

@@ -15,9 +15,24 @@ void background_start(struct cluster *c, struct background *call)
     call->helper = spawn(c, run, call);
 }
 
+bool background_repeat(struct cluster *c, struct background *call)
+{
+    if (call->helper && !call->returned) {
+        return false;
+    }
+
+    background_finish(c, call);
+    background_start(c, call);
+    return true;
+}
+
 void background_finish(struct cluster *c, struct background *call)
 {
     enum { LIMIT_S = 60, POLL_MS = 10 };
+    if (!call->helper) {
+        return;
+    }
+
     for (int ms = 0; !call->returned; ms += POLL_MS) {
         if (ms == LIMIT_S * 1000) {
             cluster_fail(c, "a call returns",
@@ -27,7 +42,9 @@ void background_finish(struct cluster *c, struct background *call)
         }
         sleep_ms(POLL_MS);
     }
-    join(call->helper);
+    struct helper *helper = call->helper;
+    call->helper = NULL;
+    join(helper);
 }
 
 void cut_off(struct cluster *c, struct client *client)

@@ -11,7 +11,6 @@
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/leader.h"
-#include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/rsm_calls.h"
 #include "tester/cluster/harness/saved_sizes.h"
@@ -19,9 +18,11 @@
 #include "tester/labs/background.h"
 #include "tester/labs/kv_special.h"
 #include "tester/labs/layout.h"
+#include "tester/labs/map_changes.h"
 #include "tester/labs/registry.h"
+#include "tester/labs/watched_load.h"
 
-enum { ROUNDS = 8, CLIENTS = 4, FAULT_MS = 1500, RETURN_MS = 60000 };
+enum { ROUNDS = 8, CLIENTS = 4, FAULT_MS = 1500 };
 
 /* ---- Faults ---------------------------------------------------------------*/
 
@@ -79,26 +80,6 @@ static int any_group(struct cluster *c)
     return 1 + (int)lab_random(c, (uint64_t)group_count(c) - 1);
 }
 
-/* Of these gids, let some join or leave in one call. `kept` groups remain. */
-static struct map_call draw_change(struct cluster *c, const int *gids,
-                                   int count, unsigned *joined, int kept)
-{
-    unsigned all = (1U << count) - 1;
-    bool leaves = *joined == all ||
-                  (__builtin_popcount(*joined) > kept && chance_one_in(c, 2));
-    unsigned open = leaves ? *joined : all & ~*joined;
-    int most = __builtin_popcount(open) - (leaves ? kept : 0);
-    struct map_call call = {.op = leaves ? MAP_LEAVE : MAP_JOIN};
-    call.count = chance_one_in(c, 3) ? most : chance_log(c, most);
-    for (int i = 0; i < call.count; i++) {
-        int member = chance_member(c, open);
-        open ^= 1U << member;
-        *joined ^= 1U << member;
-        call.numbers[i] = gids[member];
-    }
-    return call;
-}
-
 /* What the thread that changes a sharded service's configuration remembers. */
 struct placement {
     unsigned joined;      /* shardkv: bit i stands for group i + 1 */
@@ -108,12 +89,8 @@ struct placement {
 static void change_map(struct cluster *c, struct background *call)
 {
     struct placement *placement = call->argument;
-    int gids[CHANGE_NUMBERS_MAX], count = group_count(c) - 1;
-    for (int i = 0; i < count; i++) {
-        gids[i] = group_gid(c, i + 1);
-    }
     cluster_reconfigure(HERE(c), call->client,
-                        draw_change(c, gids, count, &placement->joined, 1));
+                        draw_group_change(c, &placement->joined));
 }
 
 /* One configuration may let several groups join and leave. */
@@ -134,33 +111,6 @@ static void change_layout(struct cluster *c, struct background *call)
 
 /* ---- Key/value services ---------------------------------------------------*/
 
-static void read_all(struct cluster *c, struct background *call)
-{
-    workload_read_all(c, call->argument, call->client);
-}
-
-/* Its argument is the workload. */
-static struct background reader = {"a get of each key", .call = read_all};
-
-static void stop_and_read(struct cluster *c)
-{
-    REQUIRE(c, workload_stop(reader.argument, RETURN_MS), "a call returns",
-            "a clerk's call has not returned, although no fault has blocked "
-            "it for %d s",
-            RETURN_MS / 1000);
-    background_start(c, &reader);
-    finish(c, &reader);
-    check_linearizable(c);
-}
-
-static void free_clients(struct cluster *c)
-{
-    for (int i = 0; i < CLIENTS; i++) {
-        client_free(c, workload_client(reader.argument, i));
-    }
-    client_free(c, reader.client);
-}
-
 /* Each round waits until the service answers again, so that a slow one meets as
  * many faults as a fast one. */
 static void run_workload(struct cluster *c, struct background *change)
@@ -170,10 +120,7 @@ static void run_workload(struct cluster *c, struct background *change)
         background_start(c, change);
         finish(c, change);
     }
-    struct kv_workload *workload = workload_new(c, CLIENTS, keys);
-    reader.argument = workload;
-    reader.client = client_new(c, NULL);
-    workload_start(c, workload, 150);
+    workload_start(c, load_begin(c, CLIENTS, keys), 150);
     for (int round = 0; round < ROUNDS; round++) {
         if (change) {
             background_start(c, change);
@@ -182,16 +129,15 @@ static void run_workload(struct cluster *c, struct background *change)
         if (change) {
             finish(c, change);
         }
-        background_start(c, &reader);
-        finish(c, &reader);
+        load_read(c);
     }
-    stop_and_read(c);
+    load_settle(c);
     if (c->lab->test->max_raft_state > 0 && !change) {
         /* A write replaces what deposed leaders have left in their logs. */
-        kv_put(c, reader.client, "last", "value");
+        kv_put(c, load_reader(), "last", "value");
         fill_until_snapshot(c, NULL);
     }
-    free_clients(c);
+    load_end(c);
 }
 
 static void unsharded_test(struct cluster *c)
@@ -219,58 +165,6 @@ static void shardkv1_test(struct cluster *c)
 {
     run_sharded(c, ROLE_CONTROLLER,
                 (struct background){"shardkv1_change", .call = change_layout});
-}
-
-/* ---- Dense and long rounds ------------------------------------------------*/
-
-/* In shardkv1, a single kvsrv1 server keeps the configurations, and no other
- * can take its place. */
-static unsigned spared_servers(enum role service)
-{
-    enum { CONFIGURATION_SERVER = 0 };
-    return service == ROLE_SHARDKV1 ? SERVER(CONFIGURATION_SERVER) : 0;
-}
-
-/* A single server never crashes, and S8 names late requests only for kvraft.h
- * and shardkv.h. */
-static void play_rounds(struct cluster *c, struct round_limits limits)
-{
-    enum role service = c->lab->test->service;
-    limits.late_ms = service & (ROLE_KV | ROLE_SHARDKV) ? 4000 : 0;
-    limits.crashes_again = role_has_raft(service);
-
-    reader.argument = workload_new(c, CLIENTS, 3);
-    reader.client = client_new(c, NULL);
-    workload_read_all(c, reader.argument, reader.client);
-
-    test_use_rounds(c, limits.outage_s > 0, &limits);
-    test_play_episode(
-        c, &(struct episode_plan){
-               stop_and_read, .timeout_ms = 500, .load = reader.argument,
-               .rounds = 2, .spared = spared_servers(service),
-               .crashes = limits.crashes_again ? server_count(c) : 0,
-               .duplicates = true});
-    free_clients(c);
-}
-
-static void dense_test(struct cluster *c)
-{
-    play_rounds(c, (struct round_limits){.outage_s = 0});
-}
-
-static void absence_test(struct cluster *c)
-{
-    enum role service = c->lab->test->service;
-    if (c->lab->test->groups) {
-        bool has_map = service == ROLE_SHARDKV;
-        struct background first = {
-            .client =
-                client_new_as(c, has_map ? ROLE_CTRLER : ROLE_CONTROLLER, NULL),
-            .argument = &(struct placement){.joined = 0}};
-        (has_map ? change_map : change_layout)(c, &first);
-        client_free(c, first.client);
-    }
-    play_rounds(c, (struct round_limits){.outage_s = 3600, .operations = 1200});
 }
 
 /* ---- The controller -------------------------------------------------------*/
@@ -441,31 +335,3 @@ WORKLOAD_TEST(TestWorkloadShardKV1, shardkv1_test,
               "any keys, versions and gids, and groups of 1, 4 and 5 servers",
               .service = ROLE_SHARDKV1, .servers = 11,
               .groups = shardkv1_groups, SNAPSHOTS)
-
-WORKLOAD_TEST(TestDenseService, dense_test,
-              "servers crash again and again below a key/value service",
-              .service = ROLE_KV, .servers = 3, SNAPSHOTS)
-
-static const struct lab_groups one_shardkv[] = {
-    {ROLE_CTRLER, .count = 1, .servers = 1},
-    {ROLE_SHARDKV, 1, 3, .first_gid = 1},
-    {0}};
-static const struct lab_groups one_shardkv1[] = {
-    {ROLE_KVSRV1, .count = 1, .servers = 1},
-    {ROLE_SHARDKV1, 1, 3, .first_gid = SHARDKV1_FIRST_GID},
-    {0}};
-
-#define ABSENCE_TEST(test, role, ...)                                          \
-    WORKLOAD_TEST(test, absence_test,                                          \
-                  "clerks return after many operations, or up to an hour",     \
-                  .service = (role), __VA_ARGS__)
-
-ABSENCE_TEST(TestAbsencesKVSrv, ROLE_KVSRV, .servers = 1)
-ABSENCE_TEST(TestAbsencesKVSrv1, ROLE_KVSRV1, .servers = 1)
-ABSENCE_TEST(TestAbsencesService, ROLE_KV, .servers = 3, .max_raft_state = 4000)
-ABSENCE_TEST(TestAbsencesKVRaft1, ROLE_KVRAFT1, .servers = 3,
-             .max_raft_state = 4000)
-ABSENCE_TEST(TestAbsencesShard, ROLE_SHARDKV, .servers = 4,
-             .groups = one_shardkv, .max_raft_state = 4000)
-ABSENCE_TEST(TestAbsencesShardKV1, ROLE_SHARDKV1, .servers = 4,
-             .groups = one_shardkv1, .max_raft_state = 4000)

@@ -6,9 +6,9 @@
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
-#include "tester/cluster/harness/own.h"
 #include "tester/labs/nemesis.h"
 #include "tester/labs/registry.h"
+#include "tester/labs/rounds.h"
 
 /* One configuration leaves logs, terms and snapshots for the next. */
 enum { CONFIGURATIONS = 4, CONFIGURATION_MS = 15000 };
@@ -82,32 +82,32 @@ static void agree_on_one(struct cluster *c)
     agree(c, random_value(c), ALL_SERVERS, RETRY);
 }
 
-static void play_rounds(struct cluster *c, int rounds,
-                        struct round_limits limits)
+static void raft_rounds(struct cluster *c, enum round_kinds kinds, int rounds)
 {
-    limits.late_ms = 4000; /* R21 */
-    limits.crashes_again = true;
-    test_use_rounds(c, limits.outage_s > 0, &limits);
     set_long_stalls(c, false);
     agree_on_one(c);
-    test_play_episode(c, &(struct episode_plan){
-                             agree_on_one, .timeout_ms = 500,
-                             .act = offer_to_all, .rounds = rounds,
-                             .crashes = server_count(c), .duplicates = true});
+    play_rounds(c, kinds,
+                (struct episode_plan){agree_on_one, .act = offer_to_all,
+                                      .rounds = rounds});
 }
 
 SWARM_TEST(TestDenseRaft, "servers crash again and again", .servers = 3,
            .snapshots = true)
 {
-    play_rounds(c, 4, (struct round_limits){.outage_s = 0});
+    raft_rounds(c, DENSE_ROUNDS, 4);
 }
 
 SWARM_TEST(TestAbsencesRaft,
            "servers return after many commands, or up to an hour", .servers = 3,
            .snapshots = true)
 {
-    play_rounds(c, 2,
-                (struct round_limits){.outage_s = 3600, .operations = 400});
+    raft_rounds(c, LONG_ROUNDS, 2);
+}
+
+SWARM_TEST(TestRoundsRaft, "rounds of every kind, with slow disks and stalls",
+           .servers = 3, .snapshots = true)
+{
+    raft_rounds(c, ALL_ROUNDS, 4);
 }
 
 /* ---- With a key/value service -------------------------------------------*/

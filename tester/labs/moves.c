@@ -1,0 +1,175 @@
+/* moves.c - rounds of faults in which shards move, for both sharded services.
+ * Layer: tester/labs. See moves.h. */
+#include "tester/labs/moves.h"
+
+#include "tester/cluster/harness/chance.h"
+#include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/flows.h"
+#include "tester/cluster/harness/groups.h"
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/leader.h"
+#include "tester/cluster/harness/partition.h"
+#include "tester/cluster/harness/servers.h"
+#include "tester/labs/depose.h"
+#include "tester/labs/stock.h"
+#include "tester/labs/watched_load.h"
+
+enum {
+    ROUNDS = 2,
+    CLIENTS_MOST = 4,
+    CHANGES_MOST = 8, /* in a round: D6 */
+    BURST_MS = 100,   /* of a load that does not run during the faults */
+    /* Every server executes each put, so smaller clusters can afford more. */
+    STOCK_KEYS_TIMES_SERVERS = 1000,
+};
+
+static struct {
+    const struct mover *mover;
+    struct kv_workload *load;
+    bool is_quiet; /* no clerk calls during the faults: D6 */
+    int changes;
+} moves;
+
+static int shard_of_key(const struct cluster *c, int number)
+{
+    return role_info(c->lab->test->service)
+        ->shard_of(workload_key(moves.load, number));
+}
+
+/* Most bugs need one shard to move several times. */
+int draw_busy_shard(struct cluster *c)
+{
+    uint64_t keys = (uint64_t)workload_key_count(moves.load);
+    return shard_of_key(c, chance_one_in(c, 4) ? (int)lab_random(c, keys) : 0);
+}
+
+bool may_change(void)
+{
+    return moves.changes++ < CHANGES_MOST;
+}
+
+/* ---- A move without the minorities ---------------------------------------*/
+
+/* As many as a group can spare, and its leader among them. */
+static unsigned draw_minority(struct cluster *c, int group)
+{
+    unsigned members = group_members(c, group), away = 0;
+    for (int left = (group_size(c, group) - 1) / 2; left > 0; left--) {
+        int leader = away == 0 ? find_leader_of(c, group) : -1;
+        away |=
+            SERVER(leader >= 0 ? leader : chance_member(c, members & ~away));
+    }
+    return away;
+}
+
+/* Other groups and controllers still reach such a server, and learn only what
+ * is outdated from it. It restarts first, because a leader may keep a call
+ * waiting for as long as it believes that it leads (M2). */
+static void estrange(struct cluster *c, int group, unsigned away)
+{
+    unsigned others = group_members(c, group) & ~away;
+    for (; away != 0; away &= away - 1) {
+        int server = __builtin_ctz(away);
+        cluster_restart(c, server);
+        for (unsigned left = others; left != 0; left &= left - 1) {
+            cluster_cut_calls(c, server, __builtin_ctz(left));
+            cluster_cut_calls(c, __builtin_ctz(left), server);
+        }
+    }
+}
+
+/* A clerk may wait at a server without a majority (S6), so none must reach one.
+ * The servers of group 0 are called only by clerks, and therefore crash. */
+static void move_without_minorities(struct cluster *c)
+{
+    bool stay_up = chance_one_in(c, 2);
+    unsigned away = 0, everyone = SERVER(server_count(c)) - 1;
+    for (int group = 0; group < group_count(c); group++) {
+        away |= draw_minority(c, group);
+    }
+    if (away == 0) {
+        return;
+    }
+
+    for (int group = 1; stay_up && group < group_count(c); group++) {
+        estrange(c, group, away & group_members(c, group));
+    }
+    unsigned down = away & (stay_up ? group_members(c, 0) : everyone);
+    for (unsigned left = down; left != 0; left &= left - 1) {
+        crash(c, __builtin_ctz(left));
+    }
+    client_connect(c, load_reader(), SIDE_OF(everyone & ~away));
+
+    moves.mover->change(c);
+    load_read(c);
+
+    for (unsigned left = down; left != 0; left &= left - 1) {
+        restart(c, __builtin_ctz(left));
+    }
+    connect_all(c);
+    client_connect(c, load_reader(), NULL);
+}
+
+/* ---- The rounds ----------------------------------------------------------*/
+
+static void work_briefly(struct cluster *c)
+{
+    workload_start(c, moves.load, BURST_MS / 2);
+    sleep_ms(BURST_MS);
+    load_settle(c);
+}
+
+static void settle(struct cluster *c)
+{
+    moves.mover->settle(c, false);
+    if (moves.is_quiet) {
+        work_briefly(c);
+    } else {
+        load_settle(c);
+    }
+
+    if (chance_one_in(c, 3)) {
+        move_without_minorities(c);
+    }
+    moves.changes = 0;
+}
+
+void play_moves(struct cluster *c, const struct mover *mover)
+{
+    int clients = chance_log(c, CLIENTS_MOST);
+    moves.mover = mover;
+    moves.load = load_begin(c, clients, chance_log(c, WORKLOAD_KEYS_MAX));
+    moves.is_quiet = chance_one_in(c, 5);
+
+    load_read(c);
+    stock_write(c, STOCK_KEYS_TIMES_SERVERS / group_size(c, 1),
+                shard_of_key(c, 0));
+    work_briefly(c);
+
+    play_rounds(
+        c, ALL_ROUNDS,
+        (struct episode_plan){settle, .act = mover->act,
+                              .load = moves.is_quiet ? NULL : moves.load,
+                              .rounds = ROUNDS});
+
+    mover->settle(c, true);
+    stock_read(c, load_reader());
+    load_read(c);
+    check_linearizable(c);
+    load_end(c);
+}
+
+/* In shardkv1, a single server keeps the configurations, and no other can take
+ * its place. */
+void play_absences(struct cluster *c)
+{
+    bool has_single = c->lab->test->service == ROLE_SHARDKV1;
+    struct kv_workload *load = load_begin(c, CLIENTS_MOST, 3);
+    load_read(c);
+
+    play_rounds(
+        c, LONG_ROUNDS,
+        (struct episode_plan){load_settle, .load = load, .rounds = ROUNDS,
+                              .spared = has_single ? group_members(c, 0) : 0});
+    load_end(c);
+}

@@ -1,0 +1,36 @@
+/* moves.h - rounds of faults in which shards move, for both sharded services.
+ * Layer: tester/labs. docs/shards.md. Call it on the test's own thread. */
+#ifndef TESTER_LABS_MOVES_H
+#define TESTER_LABS_MOVES_H
+
+#include "tester/cluster/harness/clients/clients.h"
+#include "tester/labs/rounds.h"
+
+/* How a lab changes its configuration. Each round calls these in order. */
+struct mover {
+    /* Before each fault: begin changes, or disturb those that are under way.
+     * It must not wait for a server. */
+    void (*act)(struct cluster *c);
+
+    /* All faults have ended: demand that the changes complete. Unless this is
+     * the last time, a controller that was replaced may remain cut off. */
+    void (*settle)(struct cluster *c, bool is_last);
+
+    /* Make one more change, and demand that it completes, although a minority
+     * of each group is away. */
+    void (*change)(struct cluster *c);
+};
+
+/* Write a stock, play the rounds, and read the stock again. The first
+ * configuration must exist, and at most three clients. */
+void play_moves(struct cluster *c, const struct mover *mover);
+
+/* Long rounds in which no shard moves, under the same conditions. */
+void play_absences(struct cluster *c);
+
+/* For a mover: draw a shard that the clerks use. May it begin another change in
+ * this round? */
+int draw_busy_shard(struct cluster *c);
+bool may_change(void);
+
+#endif

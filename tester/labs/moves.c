@@ -10,24 +10,32 @@
 #include "tester/cluster/harness/leader.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/servers.h"
+#include "tester/labs/background.h"
 #include "tester/labs/depose.h"
 #include "tester/labs/stock.h"
 #include "tester/labs/watched_load.h"
 
 enum {
-    ROUNDS = 2,
+    ROUNDS = 3,
     CLIENTS_MOST = 4,
-    CHANGES_MOST = 8, /* in a round: D6 */
-    BURST_MS = 100,   /* of a load that does not run during the faults */
+    CHANGES_MOST = 24,     /* in a round */
+    BACKLOG_MOST = 8,      /* of changes that nobody has waited for: D6 */
+    PERIOD_MS_MOST = 1500, /* between two changes */
+    BURST_MS = 100,        /* of a load that does not run during the faults */
     /* Every server executes each put, so smaller clusters can afford more. */
-    STOCK_KEYS_TIMES_SERVERS = 1000,
+    STOCK_KEYS_TIMES_SERVERS = 600,
 };
 
 static struct {
     const struct mover *mover;
     struct kv_workload *load;
-    bool is_quiet; /* no clerk calls during the faults: D6 */
-    int changes;
+    bool is_quiet;   /* no clerk calls during the faults: D6 */
+    bool is_writing; /* the reader, between two changes */
+
+    /* Of this round. */
+    bool writes_between;
+    int changes_left;
+    sim_ns period;
 } moves;
 
 static int shard_of_key(const struct cluster *c, int number)
@@ -43,9 +51,49 @@ int draw_busy_shard(struct cluster *c)
     return shard_of_key(c, chance_one_in(c, 4) ? (int)lab_random(c, keys) : 0);
 }
 
-bool may_change(void)
+static void draw_pace(struct cluster *c)
 {
-    return moves.changes++ < CHANGES_MOST;
+    moves.writes_between = !moves.is_quiet && !chance_one_in(c, 3);
+    bool has_backlog = moves.mover->returns_early && !moves.writes_between;
+    moves.changes_left = has_backlog ? BACKLOG_MOST : CHANGES_MOST;
+    moves.period = PERIOD_MS_MOST * SIM_MS / (sim_ns)chance_log(c, 15);
+}
+
+/* A new key shows a lost move even if the load overwrites its own keys. Changes
+ * begin at multiples of the period, so that rivals begin together. */
+bool await_next_change(struct cluster *c)
+{
+    if (moves.changes_left > 0 && moves.writes_between && !moves.is_writing) {
+        moves.is_writing = true;
+        stock_add(c, load_reader(), shard_of_key(c, 0));
+        moves.is_writing = false;
+    }
+    if (moves.changes_left > 0) {
+        sleep_ns(moves.period - sim_now() % moves.period);
+    }
+    return moves.changes_left-- > 0;
+}
+
+static void await_writer(struct cluster *c, struct background *call)
+{
+    (void)c;
+    (void)call;
+    while (moves.is_writing) {
+        sleep_ms(BURST_MS);
+    }
+}
+
+/* The put may be on the thread of a controller that remains cut off. */
+static void end_changes(struct cluster *c, bool is_last)
+{
+    struct background writer = {"a put", .call = await_writer};
+    moves.changes_left = 0;
+    moves.mover->settle(c, is_last);
+
+    if (moves.is_writing) {
+        background_start(c, &writer);
+        finish(c, &writer);
+    }
 }
 
 /* ---- A move without the minorities ---------------------------------------*/
@@ -121,7 +169,7 @@ static void work_briefly(struct cluster *c)
 
 static void settle(struct cluster *c)
 {
-    moves.mover->settle(c, false);
+    end_changes(c, false);
     if (moves.is_quiet) {
         work_briefly(c);
     } else {
@@ -131,7 +179,7 @@ static void settle(struct cluster *c)
     if (chance_one_in(c, 3)) {
         move_without_minorities(c);
     }
-    moves.changes = 0;
+    draw_pace(c);
 }
 
 void play_moves(struct cluster *c, const struct mover *mover)
@@ -142,17 +190,18 @@ void play_moves(struct cluster *c, const struct mover *mover)
     moves.is_quiet = chance_one_in(c, 5);
 
     load_read(c);
-    stock_write(c, STOCK_KEYS_TIMES_SERVERS / group_size(c, 1),
+    stock_write(c, STOCK_KEYS_TIMES_SERVERS / group_size(c, group_count(c) - 1),
                 shard_of_key(c, 0));
     work_briefly(c);
 
+    draw_pace(c);
     play_rounds(
         c, ALL_ROUNDS,
         (struct episode_plan){settle, .act = mover->act,
                               .load = moves.is_quiet ? NULL : moves.load,
                               .rounds = ROUNDS});
 
-    mover->settle(c, true);
+    end_changes(c, true);
     stock_read(c, load_reader());
     load_read(c);
     check_linearizable(c);

@@ -19,6 +19,8 @@ struct mover {
     /* Make one more change, and demand that it completes, although a minority
      * of each group is away. */
     void (*change)(struct cluster *c);
+
+    bool returns_early; /* a change, before its shards have moved */
 };
 
 /* Write a stock, play the rounds, and read the stock again. The first
@@ -28,9 +30,12 @@ void play_moves(struct cluster *c, const struct mover *mover);
 /* Long rounds in which no shard moves, under the same conditions. */
 void play_absences(struct cluster *c);
 
-/* For a mover: draw a shard that the clerks use. May it begin another change in
- * this round? */
+/* For a mover: draw a shard that the clerks use. */
 int draw_busy_shard(struct cluster *c);
-bool may_change(void);
+
+/* Likewise: may it begin another change in this round? Before it does, a clerk
+ * may write to the shard, which waits for the last move; and some time passes.
+ */
+bool await_next_change(struct cluster *c);
 
 #endif

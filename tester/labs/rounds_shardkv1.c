@@ -52,14 +52,21 @@ static void change_alone(struct cluster *c, struct background *call)
     expect_layout(c, call->client, next, "shardkv1_change");
 }
 
-/* A rival may have claimed the number, so this change need not take effect. */
-static void change_or_recover(struct cluster *c, struct background *call)
+static void keep_changing(struct cluster *c, struct background *call)
 {
-    if (chance_one_in(c, 2)) {
-        controller_recover(HERE(c), call->client);
+    while (await_next_change(c)) {
+        change_alone(c, call);
     }
-    if (!chance_one_in(c, 4) && may_change()) {
+}
+
+/* A rival may have claimed the number, so a change need not take effect. */
+static void keep_competing(struct cluster *c, struct background *call)
+{
+    while (await_next_change(c)) {
         propose(c, call->client, draw_successor(c, query(c, call->client)));
+        if (chance_one_in(c, 2)) {
+            controller_recover(HERE(c), call->client);
+        }
     }
 }
 
@@ -88,9 +95,7 @@ static void direct_controllers(struct cluster *c)
             continue;
         }
         set_cut_off(c, one, false);
-        if (controller_count > 1 ? !chance_one_in(c, 3) : may_change()) {
-            background_repeat(c, &one->job);
-        }
+        background_repeat(c, &one->job);
     }
 
     if (chance_one_in(c, 3)) {
@@ -149,12 +154,12 @@ static void moves_test(struct cluster *c, int count)
         controllers[i].job = (struct background){
             count > 1 ? "shardkv1_change or shardkv1_recover"
                       : "shardkv1_change",
-            count > 1 ? change_or_recover : change_alone,
+            count > 1 ? keep_competing : keep_changing,
             .client = client_new_as(c, ROLE_CONTROLLER, NULL)};
     }
 
-    play_moves(
-        c, &(struct mover){direct_controllers, settle_changes, change_once});
+    play_moves(c, &(struct mover){direct_controllers, settle_changes,
+                                  change_once, .returns_early = false});
 
     for (int i = 0; i < count; i++) {
         client_free(c, controllers[i].job.client);

@@ -7,9 +7,10 @@
 #include <string.h>
 
 #include "tester/cluster/harness/chance.h"
+#include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/clients/versions.h"
-#include "tester/cluster/harness/lab.h"
 #include "tester/labs/background.h"
+#include "tester/util/append.h"
 
 enum { BYTES_MOST = 300000 /* of all values, and so of one: S11 */ };
 
@@ -17,7 +18,7 @@ static struct {
     struct key {
         char text[KEY_BYTES];
     } * keys;
-    int count;
+    size_t count;
 } stock;
 
 static const struct role_info *service_of(const struct cluster *c)
@@ -45,45 +46,51 @@ static int draw_amount(struct cluster *c, int most)
 }
 
 /* Each value begins like its key, so that none is mistaken for another. */
-static void write_key(struct cluster *c, struct client *client, const char *key,
+static void write_key(struct cluster *c, struct client *client, int shard,
                       size_t size)
 {
-    size_t length = strlen(key);
-    char *value = lab_xmalloc(length + size + 1);
-    memcpy(value, key, length);
-    for (size_t i = 0; i < size; i++) {
-        value[length + i] = (char)('a' + i % 23);
-    }
-    value[length + size] = '\0';
+    struct key key = new_key(c, shard);
+    *APPEND_TO(stock.keys, stock.count) = key;
 
-    kv_put(c, client, key, value);
-    free(value);
+    size_t length = strlen(key.text);
+    struct bytes value = {lab_xcalloc(1, length + size + 1), length + size};
+    memcpy(value.data, key.text, length);
+    for (size_t i = 0; i < size; i++) {
+        value.data[length + i] = (uint8_t)('a' + i % 23);
+    }
+
+    if (client->impl->versioned_put) {
+        client_put_bytes(c, client, bytes_of_text(key.text), value, 0);
+    } else {
+        kv_put(c, client, key.text, (const char *)value.data);
+    }
+    bytes_free(&value);
+}
+
+void stock_add(struct cluster *c, struct client *client, int shard)
+{
+    write_key(c, client, shard, 0);
 }
 
 void stock_write(struct cluster *c, int keys_most, int shard)
 {
-    stock.count = draw_amount(c, keys_most);
-    if (stock.count == 0) {
+    int keys = draw_amount(c, keys_most);
+    if (keys == 0) {
         return;
     }
-    int clerks = chance_log(c, stock.count);
-    int bytes = draw_amount(c, BYTES_MOST);
+    int clerks = chance_log(c, keys);
+    size_t size = (size_t)(draw_amount(c, BYTES_MOST) / keys);
     bool is_spread = chance_one_in(c, 4);
 
-    stock.keys = lab_xcalloc((size_t)stock.count, sizeof(struct key));
-    struct client *client = NULL;
-    for (int i = 0; i < stock.count; i++) {
-        if (i < clerks) {
-            if (client) {
-                client_free(c, client);
-            }
+    struct client *client = client_new(c, NULL);
+    for (int i = 0; i < keys; i++) {
+        if (i > 0 && i < clerks) {
+            client_free(c, client);
             client = client_new(c, NULL);
         }
-
         uint64_t shards = (uint64_t)service_of(c)->shards;
-        stock.keys[i] =
-            new_key(c, is_spread ? (int)lab_random(c, shards) : shard);
-        write_key(c, client, stock.keys[i].text, (size_t)(bytes / stock.count));
+        write_key(c, client, is_spread ? (int)lab_random(c, shards) : shard,
+                  size);
     }
     client_free(c, client);
 }
@@ -104,7 +111,7 @@ void stock_read(struct cluster *c, struct client *reader)
         finish(c, &get);
     }
 
-    for (int i = 0; i < stock.count; i++) {
+    for (size_t i = 0; i < stock.count; i++) {
         client_read(HERE(c), reader, stock.keys[i].text);
     }
     free(stock.keys);

@@ -84,6 +84,9 @@ static void put_disturbance(struct text *text, unsigned bits, int64_t most_ms)
     if (bits & BETWEEN_GROUPS) {
         text_put(text, ", except within a group");
     }
+    if (bits & OF_MOVES) {
+        text_put(text, ", if they belong to a move");
+    }
 }
 
 static void put_rate(struct text *text, double numerator, double denominator)

@@ -58,6 +58,10 @@ void round_play_lull(struct round *r);
 void round_play_dense(struct round *r);
 void round_play_long(struct round *r);
 
+/* These two are for the sharded labs, whose plans spare no server. */
+void round_play_stragglers(struct round *r);
+void round_play_lossy(struct round *r);
+
 /* ---- operations.c --------------------------------------------------------*/
 
 unsigned round_everyone(const struct round *r);

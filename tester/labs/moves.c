@@ -16,12 +16,13 @@
 #include "tester/labs/watched_load.h"
 
 enum {
-    ROUNDS = 3,
+    ROUNDS = 2,
     CLIENTS_MOST = 4,
-    CHANGES_MOST = 24,     /* in a round */
-    BACKLOG_MOST = 8,      /* of changes that nobody has waited for: D6 */
-    PERIOD_MS_MOST = 1500, /* between two changes */
-    BURST_MS = 100,        /* of a load that does not run during the faults */
+    CHANGES_MOST = 32,         /* in a round */
+    MOVED_BYTES_MOST = 300000, /* likewise, to limit the cost */
+    BACKLOG_MOST = 8,          /* of changes that nobody has waited for: D6 */
+    PERIOD_MS_MOST = 600,      /* between two changes */
+    BURST_MS = 100, /* of a load that does not run during the faults */
     /* Every server executes each put, so smaller clusters can afford more. */
     STOCK_KEYS_TIMES_SERVERS = 600,
 };
@@ -29,12 +30,13 @@ enum {
 static struct {
     const struct mover *mover;
     struct kv_workload *load;
+    size_t stock_bytes;
     bool is_quiet;   /* no clerk calls during the faults: D6 */
     bool is_writing; /* the reader, between two changes */
 
     /* Of this round. */
-    bool writes_between;
     int changes_left;
+    int writes_every; /* so many changes */
     sim_ns period;
 } moves;
 
@@ -48,22 +50,27 @@ static int shard_of_key(const struct cluster *c, int number)
 int draw_busy_shard(struct cluster *c)
 {
     uint64_t keys = (uint64_t)workload_key_count(moves.load);
-    return shard_of_key(c, chance_one_in(c, 4) ? (int)lab_random(c, keys) : 0);
+    return shard_of_key(c, chance_one_in(c, 6) ? (int)lab_random(c, keys) : 0);
 }
 
 static void draw_pace(struct cluster *c)
 {
-    moves.writes_between = !moves.is_quiet && !chance_one_in(c, 3);
-    bool has_backlog = moves.mover->returns_early && !moves.writes_between;
-    moves.changes_left = has_backlog ? BACKLOG_MOST : CHANGES_MOST;
-    moves.period = PERIOD_MS_MOST * SIM_MS / (sim_ns)chance_log(c, 15);
+    bool has_backlog = moves.mover->returns_early && moves.is_quiet;
+    int most = has_backlog ? BACKLOG_MOST : CHANGES_MOST;
+    int affordable = 1 + (int)(MOVED_BYTES_MOST / (moves.stock_bytes + 1));
+    moves.changes_left = most < affordable ? most : affordable;
+
+    moves.writes_every = chance_one_in(c, 3) ? chance_log(c, BACKLOG_MOST) : 1;
+    moves.period = PERIOD_MS_MOST * SIM_MS / (sim_ns)chance_log(c, 7);
 }
 
 /* A new key shows a lost move even if the load overwrites its own keys. Changes
  * begin at multiples of the period, so that rivals begin together. */
 bool await_next_change(struct cluster *c)
 {
-    if (moves.changes_left > 0 && moves.writes_between && !moves.is_writing) {
+    if (moves.changes_left > 0 &&
+        moves.changes_left % moves.writes_every == 0 && !moves.is_quiet &&
+        !moves.is_writing) {
         moves.is_writing = true;
         stock_add(c, load_reader(), shard_of_key(c, 0));
         moves.is_writing = false;
@@ -187,11 +194,12 @@ void play_moves(struct cluster *c, const struct mover *mover)
     int clients = chance_log(c, CLIENTS_MOST);
     moves.mover = mover;
     moves.load = load_begin(c, clients, chance_log(c, WORKLOAD_KEYS_MAX));
-    moves.is_quiet = chance_one_in(c, 5);
+    moves.is_quiet = chance_one_in(c, 6);
 
     load_read(c);
-    stock_write(c, STOCK_KEYS_TIMES_SERVERS / group_size(c, group_count(c) - 1),
-                shard_of_key(c, 0));
+    moves.stock_bytes = stock_write(
+        c, STOCK_KEYS_TIMES_SERVERS / group_size(c, group_count(c) - 1),
+        shard_of_key(c, 0));
     work_briefly(c);
 
     draw_pace(c);

@@ -72,11 +72,11 @@ void stock_add(struct cluster *c, struct client *client, int shard)
     write_key(c, client, shard, 0);
 }
 
-void stock_write(struct cluster *c, int keys_most, int shard)
+size_t stock_write(struct cluster *c, int keys_most, int shard)
 {
     int keys = draw_amount(c, keys_most);
     if (keys == 0) {
-        return;
+        return 0;
     }
     int clerks = chance_log(c, keys);
     size_t size = (size_t)(draw_amount(c, BYTES_MOST) / keys);
@@ -93,6 +93,7 @@ void stock_write(struct cluster *c, int keys_most, int shard)
                   size);
     }
     client_free(c, client);
+    return size * (size_t)keys;
 }
 
 static void read_key(struct cluster *c, struct background *call)

@@ -9,8 +9,9 @@
 
 #include "tester/cluster/harness/clients/clients.h"
 
-/* Write up to so many keys, most of which belong to one shard. */
-void stock_write(struct cluster *c, int keys_most, int shard);
+/* Write up to so many keys, most of which belong to one shard. Returns the
+ * bytes of their values. */
+size_t stock_write(struct cluster *c, int keys_most, int shard);
 
 /* Write one more key of this shard. Any thread may call this during faults. */
 void stock_add(struct cluster *c, struct client *client, int shard);

@@ -11,10 +11,11 @@
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/leader.h"
+#include "tester/cluster/harness/servers.h"
 
 enum {
-    TIMEOUTS_LATE_MOST = 24, /* D7 sets no bound, and this covers a few moves */
-    DELAYS_PER_ROUND = 3,
+    HELD_MS_MOST = 60000, /* D7 sets no bound, and no round lasts so long */
+    TIMEOUTS_LOSSY = 8,
 };
 
 /* The servers of the groups that hold shards. */
@@ -27,67 +28,119 @@ static unsigned holders(const struct lab *lab)
     return set;
 }
 
-/* A cut would fail the calls that the leader has open, and a pause does not. */
-static void op_replace_leader(struct round *r, int victim)
+/* The leaders of the groups that hold shards, and can elect another one. */
+static unsigned find_leaders(struct cluster *c)
+{
+    unsigned leaders = 0;
+    for (int g = 1; g < c->lab->group_count; g++) {
+        int leader = c->lab->groups[g].count > 2 ? find_leader_of(c, g) : -1;
+        leaders |= leader >= 0 ? SERVER(leader) : 0;
+    }
+    return leaders;
+}
+
+/* A cut would fail the calls that a leader has open, and a pause does not. */
+static void op_replace_leaders(struct round *r, int victim)
 {
     struct cluster *c = r->c;
-    const struct group *group = lab_server(c->lab, victim)->group;
-    int number = (int)(group - c->lab->groups);
-    int leader = group->count > 1 ? find_leader_of(c, number) : -1;
-    if (leader < 0) {
-        round_wait(r);
-        return;
+    unsigned leaders = find_leaders(c);
+    (void)victim;
+    for (unsigned left = leaders; left != 0; left &= left - 1) {
+        pause_server(c, __builtin_ctz(left));
     }
 
-    pause_server(c, leader);
-    for (int ms = 0; ms < TIMEOUTS_PER_WAIT * r->plan->timeout_ms &&
-                     find_leader_of(c, number) < 0;
+    for (int ms = 0;
+         ms < 2 * TIMEOUTS_PER_WAIT * r->plan->timeout_ms &&
+         __builtin_popcount(find_leaders(c)) < __builtin_popcount(leaders);
          ms += SHORT_MS) {
         sleep_ms(SHORT_MS);
     }
-    resume_server(c, leader);
-    round_wait(r);
+
+    for (unsigned left = leaders; left != 0; left &= left - 1) {
+        resume_server(c, __builtin_ctz(left));
+    }
 }
 
-static void keep_moving(struct round *r, int ms,
-                        void (*operation)(struct round *r, int victim))
+/* One server of each group votes and follows, but cannot ask for votes. So the
+ * others take turns, and a leader that was replaced soon leads again. */
+static void op_narrow_elections(struct round *r, int victim)
 {
+    unsigned leaders = find_leaders(r->c);
+    (void)victim;
+    for (int g = 1; g < r->c->lab->group_count; g++) {
+        const struct group *group = &r->c->lab->groups[g];
+        unsigned members = (SERVER(group->count) - 1) << group->first;
+        if (!(members & leaders)) {
+            continue;
+        }
+
+        int mute = chance_member(r->c, members & ~leaders);
+        for (members &= ~SERVER(mute); members != 0; members &= members - 1) {
+            cluster_cut_calls(r->c, mute, __builtin_ctz(members));
+        }
+    }
+}
+
+static void begin_work(struct round *r, unsigned victims)
+{
+    r->victims = victims;
     r->most_ms = r->plan->timeout_ms;
     if (r->plan->load) {
         round_start_load(r, (uint64_t)r->most_ms);
     }
+}
 
-    for (sim_ns end = sim_now() + (sim_ns)ms * SIM_MS; sim_now() < end;) {
+static void keep_moving(struct round *r, int timeouts)
+{
+    for (int i = 0; i < timeouts; i++) {
         round_act(r);
-        round_play(r, operation);
+        sleep_ms((uint64_t)r->most_ms);
     }
 }
 
-/* A late reply does harm only to a caller that was replaced, and leads again.
- */
+/* Messages that are held already keep waiting, even if per_1000 is 0. */
+static void hold_messages(struct round *r, unsigned faults, unsigned per_1000)
+{
+    disturb_messages(r->c, (struct disturbance){r->victims,
+                                                faults | OF_MOVES | UNTIL_END,
+                                                per_1000, HELD_MS_MOST});
+}
+
+/* Some messages of a move are held. Other leaders finish that move and make
+ * further ones, and then the first leaders return. Finally a move is stopped in
+ * the same way, so that all messages arrive in the middle of it. */
 void round_play_stragglers(struct round *r)
 {
     struct cluster *c = r->c;
-    int late_ms = TIMEOUTS_LATE_MOST * r->plan->timeout_ms / chance_log(c, 7);
-    unsigned faults = chance_one_in(c, 2)
-                          ? DELAY_REPLY
-                          : DELAYS | ORPHAN_REQUEST | REPEAT_REQUEST;
-    unsigned per_1000 = 600 / (unsigned)chance_log(c, 3);
+    unsigned faults =
+        chance_one_in(c, 2) ? DELAY_REPLY : ORPHAN_REQUEST | REPEAT_REQUEST;
+    bool replaces = faults == DELAY_REPLY || chance_one_in(c, 4);
+    begin_work(r, holders(c->lab));
 
-    r->victims = holders(c->lab);
-    disturb_messages(c, (struct disturbance){r->victims,
-                                             faults | OF_MOVES | UNTIL_END,
-                                             per_1000, late_ms});
-    keep_moving(r, DELAYS_PER_ROUND * late_ms, op_replace_leader);
+    hold_messages(r, faults, 1000 / (unsigned)chance_log(c, 3));
+    keep_moving(r, 2);
+    hold_messages(r, 0, 0);
+
+    if (replaces) {
+        round_play(r, op_narrow_elections);
+        round_play(r, op_replace_leaders);
+    }
+    keep_moving(r, 2 + (int)lab_random(c, 4));
+    if (replaces) {
+        round_play(r, op_replace_leaders);
+    }
+
+    hold_messages(r, DELAYS, 1000 / (unsigned)chance_log(c, 3));
+    keep_moving(r, 3);
 }
 
 void round_play_lossy(struct round *r)
 {
     unsigned per_1000 = 300 / (unsigned)chance_log(r->c, 3);
+    begin_work(r, round_everyone(r));
 
-    r->victims = round_everyone(r);
     disturb_messages(r->c,
                      (struct disturbance){r->victims, LOSSES | BETWEEN_GROUPS,
                                           per_1000, .most_ms = 0});
-    keep_moving(r, TIMEOUTS_LATE_MOST * r->plan->timeout_ms, round_op_wait);
+    keep_moving(r, TIMEOUTS_LOSSY);
 }

@@ -40,6 +40,7 @@ uint32_t allowed_drift(const struct cluster *c)
 void step_clock(struct cluster *c, int server, int64_t ms)
 {
     tell_step("step_clock", server, ARGS(NUMBER("ms", ms)));
+    lab_server(c->lab, server)->clock_stepped = true;
     sim_node_step_clock(node_of(c, server), ms * (int64_t)SIM_MS);
 }
 

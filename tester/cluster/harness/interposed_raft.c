@@ -92,11 +92,13 @@ INTERPOSED struct raft_state raft_get_state(struct raft *rf)
     return result;
 }
 
-/* These two show the oracle nothing, so they need not pass the door. */
 INTERPOSED void raft_snapshot(struct raft *rf, uint64_t index,
                               struct bytes snapshot)
 {
     struct server *server = here("raft_snapshot");
+    door_act(DOOR_RAFT_SNAPSHOT);
+    log_bound_restart(server);
+
     struct event_call event = {.function = "raft_snapshot",
                                .client = -1,
                                .index = index,
@@ -107,6 +109,7 @@ INTERPOSED void raft_snapshot(struct raft *rf, uint64_t index,
     tell_return(server->index, &event);
 }
 
+/* This shows the oracles nothing, so it need not pass the door. */
 INTERPOSED void raft_kill(struct raft *rf)
 {
     here("raft_kill")->impl.kill(rf);

@@ -49,6 +49,9 @@ static void play_service(struct server *server, enum door_act act)
     case DOOR_RAFT_GET_STATE:
         raft_get_state(NULL);
         break;
+    case DOOR_RAFT_SNAPSHOT: /* what the Raft does in it follows as acts */
+        log_bound_restart(server);
+        break;
     case DOOR_EXECUTE:
         require(server->group->role == ROLE_RSM);
         bytes = counter_execute(server, none);

@@ -14,6 +14,7 @@
 enum {
     CALL_FAILS_MS = 110, /* after a cut: labrpc/check.c */
     UNPAUSED_S_MOST = 60,
+    IDLE_MS_MOST = 30000,
 };
 
 static void op_go_away(struct round *r, int victim)
@@ -94,17 +95,47 @@ static void stay_away(struct round *r)
     }
 }
 
+/* A service must trim its log even while nothing changes. This comes before the
+ * faults, which would mostly block it. A course's use_long_rounds() must keep
+ * its runs, and so does not even draw. Return whether the load has started. */
+static bool change_nothing(struct round *r)
+{
+    static const unsigned weights[] = {
+        [IDLE_NONE] = 1, [IDLE_READS] = 2, [IDLE_REFUSALS] = 1};
+    struct kv_workload *load = r->plan->load;
+    if (!load || (r->c->lab->test->own && !r->has_all_faults)) {
+        return false;
+    }
+
+    workload_idle(load, (enum idle_calls)chance_weighted(r->c, weights, 3));
+    if (!workload_is_idle(load)) {
+        return false;
+    }
+
+    round_start_load(r, SHORT_MS / 2);
+    for (int ms = 0; ms < IDLE_MS_MOST && workload_is_idle(load);
+         ms += SHORT_MS) {
+        sleep_ms(SHORT_MS);
+    }
+    workload_idle(load, IDLE_NONE);
+    return true;
+}
+
 /* A table may expire only at the next operation or restart, so those come
  * before anything returns. */
 void round_play_long(struct round *r)
 {
     struct cluster *c = r->c;
+    bool is_loaded = change_nothing(r);
+
     unsigned faults = chance_one_in(c, 3) ? DELAYS | LOSE_REPLY : 0;
     faults |= ORPHAN_REQUEST | REPEAT_REQUEST | UNTIL_END;
     r->most_ms = r->plan->timeout_ms;
     round_disturb(r, faults, 500 / (unsigned)chance_log(c, 15), LATE_MS_MOST);
-    if (r->plan->load) {
+    if (r->plan->load && !is_loaded) {
         round_start_load(r, SHORT_MS / 2);
+    }
+    if (r->plan->load) {
         sleep_ms(lab_random(c, 4 * SHORT_MS));
         round_play(r, op_clerks_leave);
     }

@@ -9,8 +9,12 @@
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/log_bound.h"
 
 enum { KEY_BYTES_MOST = 1000, FILLING_BYTES_MOST = 1200, POLL_MS = 20 };
+
+/* The quick calls exceed eight times the largest max_raft_state of a round. */
+enum { IDLE_QUICK_CALLS = 40, IDLE_SLOW_CALLS = LOG_OVERDUE_S + 3 };
 
 struct user {
     struct kv_workload *workload;
@@ -29,6 +33,8 @@ struct kv_workload {
     bool has_odd_values;
     uint64_t pause_ms;
     int rush; /* operations that are left */
+    enum idle_calls idle_calls;
+    int idle_left;
     bool stops, has_new_clerks;
 };
 
@@ -172,12 +178,32 @@ static void put_aside(struct cluster *c, const struct user *user)
     }
 }
 
+/* The longest key fills a log with few calls. No call ever creates it. */
+static void call_idly(struct cluster *c, const struct user *user)
+{
+    struct kv_workload *workload = user->workload;
+    uint8_t name[KEY_BYTES_MOST + 1] = {0};
+    struct bytes key = {memset(name, 'i', KEY_BYTES_MOST), KEY_BYTES_MOST};
+
+    bool is_slow = workload->idle_left-- <= IDLE_SLOW_CALLS;
+    if (workload->idle_calls == IDLE_READS) {
+        get(c, user->client, key);
+    } else {
+        client_put_bytes(c, user->client, key, bytes_of_text("v"), 1);
+    }
+    sleep_ms(is_slow && workload->idle_left > 0 ? 1000 : 0);
+}
+
 static void run_user(struct cluster *c, void *argument)
 {
     struct user *user = argument;
     struct kv_workload *workload = user->workload;
     while (!workload->stops) {
-        if (workload->rush == 0 || user != workload->users) {
+        if (workload->idle_left > 0 && user == workload->users) {
+            call_idly(c, user);
+        } else if (workload->idle_left > 0) {
+            sleep_ms(POLL_MS);
+        } else if (workload->rush == 0 || user != workload->users) {
             operate(c, user);
             sleep_ms(lab_random(c, workload->pause_ms + 1));
         } else if (workload->rush-- % 32 == 0) {
@@ -242,6 +268,21 @@ void workload_rush(struct kv_workload *workload, int count, bool new_clerks,
 int workload_rush_left(const struct kv_workload *workload)
 {
     return workload->rush;
+}
+
+void workload_idle(struct kv_workload *workload, enum idle_calls calls)
+{
+    bool has_versions = workload->users[0].client->impl->versioned_put != NULL;
+    bool lasts =
+        calls == IDLE_READS || (calls == IDLE_REFUSALS && has_versions);
+
+    workload->idle_calls = calls;
+    workload->idle_left = lasts ? IDLE_QUICK_CALLS + IDLE_SLOW_CALLS : 0;
+}
+
+bool workload_is_idle(const struct kv_workload *workload)
+{
+    return workload->idle_left > 0;
 }
 
 bool workload_is_busy(const struct kv_workload *workload)

@@ -41,6 +41,16 @@ void workload_rush(struct kv_workload *workload, int count, bool new_clerks,
                    uint64_t pause_ms);
 int workload_rush_left(const struct kv_workload *workload);
 
+/* Calls that change nothing, but may still fill a log. */
+enum idle_calls { IDLE_NONE, IDLE_READS, IDLE_REFUSALS };
+
+/* Let client 0 make only such calls while the others rest: at first about 40 kB
+ * of them, and then one a second for longer than log_bound.h waits. Refusals
+ * are puts at a wrong version, so without versions nothing happens. IDLE_NONE
+ * ends it early. Returns at once; the second function says whether it lasts. */
+void workload_idle(struct kv_workload *workload, enum idle_calls calls);
+bool workload_is_idle(const struct kv_workload *workload);
+
 /* Is any client still working? */
 bool workload_is_busy(const struct kv_workload *workload);
 

@@ -13,6 +13,7 @@ static void confirm(struct verdict *claimed, const struct verdict *found)
     struct lab_stats own = claimed->stats;
     claimed->stats = found->stats;
     claimed->stats.situations = own.situations;
+    claimed->stats.faults = own.faults;
     claimed->stats.storm_percent = own.storm_percent;
     claimed->figures = found->figures;
     claimed->abandoned = found->abandoned;

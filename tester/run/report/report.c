@@ -1,6 +1,7 @@
 /* report.c - the report of a suite, a JSON file.
  * Layer: tester/run/report. See report.h. */
 #include "tester/run/report/report.h"
+#include "tester/cluster/harness/faults_met.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -64,6 +65,18 @@ static void put_failure(json_t *row, const struct failure *failure)
     json_object_set_new(row, "server", json_integer(failure->server));
 }
 
+static json_t *faults_json(uint64_t met)
+{
+    json_t *names = json_array();
+#define ADD_FAULT(name, text)                                                  \
+    if (met >> (name)&1) {                                                     \
+        json_array_append_new(names, json_string(text));                       \
+    }
+    FAULT_KINDS(ADD_FAULT)
+#undef ADD_FAULT
+    return names;
+}
+
 static void put_stats(json_t *row, const struct lab_stats *stats)
 {
     put_count(row, "rpcs", stats->rpcs);
@@ -94,6 +107,9 @@ static json_t *run_row(const struct outcome *outcome)
                         outcome->hash ? json_sprintf(HASH, outcome->hash)
                                       : json_null());
     put_stats(row, &outcome->stats);
+    if (outcome->stats.faults != 0) {
+        json_object_set_new(row, "faults", faults_json(outcome->stats.faults));
+    }
     if (outcome->stats.storm_percent > 0) {
         put_count(row, "storm_percent", outcome->stats.storm_percent);
     }

@@ -11,7 +11,7 @@
 #include "tester/labs/rounds.h"
 #include "tester/labs/watched_load.h"
 
-enum { ROUNDS = 2, CLIENTS = 4, KEYS = 3 };
+enum { ROUNDS = 2, CLIENTS = 4, KEYS = 3, CALL_MS = 15 };
 
 #define SNAPSHOTS .max_raft_state = 4000, .any_limit = true
 
@@ -64,15 +64,42 @@ ALL_ROUNDS_TEST(TestRoundsKVRaft1, ROLE_KVRAFT1, .servers = 3, SNAPSHOTS)
 static struct background workers[CLIENTS];
 static int worker_count;
 
+static unsigned cut_workers; /* a bit for each */
+
+/* A round cuts off only the clients of a load, so this does the same. */
+static void set_cut_off(struct cluster *c, int worker, bool yes)
+{
+    bool is_cut_off = cut_workers >> worker & 1;
+    if (!workers[worker].client || yes == is_cut_off) {
+        return;
+    }
+
+    cut_workers ^= 1U << worker;
+    if (yes) {
+        cut_off(c, workers[worker].client);
+    } else {
+        client_connect(c, workers[worker].client, NULL);
+    }
+}
+
 static void give_work(struct cluster *c)
 {
     for (int i = 0; i < worker_count; i++) {
         background_repeat(c, &workers[i]);
     }
+
+    if (chance_one_in(c, 2)) {
+        int worker = (int)lab_random(c, (uint64_t)worker_count);
+        sleep_ms((uint64_t)chance_log(c, CALL_MS));
+        set_cut_off(c, worker, !(cut_workers >> worker & 1));
+    }
 }
 
 static void finish_work(struct cluster *c)
 {
+    for (int i = 0; i < worker_count; i++) {
+        set_cut_off(c, i, false);
+    }
     for (int i = 0; i < worker_count; i++) {
         finish(c, &workers[i]);
     }
@@ -92,13 +119,15 @@ static void play_work(struct cluster *c, void (*settle)(struct cluster *c))
 /* ---- The lock ------------------------------------------------------------*/
 
 /* acquire() checks that nobody else holds the lock. */
-static void take_turn(struct cluster *c, struct background *call)
+static void take_turns(struct cluster *c, struct background *call)
 {
-    enum { HELD_MS_MOST = 255 };
-    const char *name = chance_one_in(c, 4) ? "other" : "l";
-    acquire(c, call->client, name);
-    sleep_ms((uint64_t)chance_log(c, HELD_MS_MOST));
-    release(c, call->client, name);
+    enum { TURNS_MOST = 15, HELD_MS_MOST = 255 };
+    for (int left = chance_log(c, TURNS_MOST); left > 0; left--) {
+        const char *name = chance_one_in(c, 4) ? "other" : "l";
+        acquire(c, call->client, name);
+        sleep_ms((uint64_t)chance_log(c, HELD_MS_MOST));
+        release(c, call->client, name);
+    }
 }
 
 static void settle_lock(struct cluster *c)
@@ -113,7 +142,7 @@ ROUNDS_TEST(TestRoundsLock, "clients take turns through rounds of every kind",
     worker_count = 1 + chance_log(c, CLIENTS - 1);
     for (int i = 0; i < worker_count; i++) {
         workers[i] =
-            (struct background){"kvlock_acquire or kvlock_release", take_turn,
+            (struct background){"kvlock_acquire or kvlock_release", take_turns,
                                 .client = client_new(c, NULL)};
     }
     play_work(c, settle_lock);

@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/labs/registry.h"
+#include "tester/labs/rounds.h"
 
 #define WARM_UP(name, count)                                                   \
     .part = (name), .servers = (count), .fixed_leader = true, .exact = true
@@ -151,4 +152,29 @@ LAB_TEST(TestFollowerAway0D,
     expect(c, last, 2);
     connect_server(c, away);
     expect(c, last, ALL_SERVERS);
+}
+
+static void offer_to_all(struct cluster *c)
+{
+    for (int i = 0; i < server_count(c); i++) {
+        offer(c, i);
+    }
+}
+
+/* A call to a follower that was away may take 7 s to fail. */
+static void catch_up(struct cluster *c)
+{
+    enum { CALL_FAILS_MS = 7000 };
+    sleep_ms(CALL_FAILS_MS);
+    expect(c, give(c), ALL_SERVERS);
+}
+
+LAB_TEST(TestRounds0D,
+         "the same while links fail and threads are slow at random",
+         WARM_UP("0D", 3), .random = true)
+{
+    check_one_leader(c);
+    play_rounds(
+        c, ALL_ROUNDS,
+        (struct episode_plan){catch_up, .act = offer_to_all, .rounds = 2});
 }

@@ -28,7 +28,9 @@ static unsigned holders(const struct lab *lab)
     return set;
 }
 
-/* The leaders of the groups that hold shards, and can elect another one. */
+/* The leaders of the groups that hold shards, and can elect another one. This
+ * calls the servers, and could wait for ever behind the saves of a slow disk.
+ */
 static unsigned find_leaders(struct cluster *c)
 {
     unsigned leaders = 0;

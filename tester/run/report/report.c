@@ -1,7 +1,6 @@
 /* report.c - the report of a suite, a JSON file.
  * Layer: tester/run/report. See report.h. */
 #include "tester/run/report/report.h"
-#include "tester/cluster/harness/faults_met.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -9,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cluster/harness/faults_met.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/findings.h"

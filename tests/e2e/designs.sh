@@ -23,6 +23,7 @@ fi
 # needs none of these.
 table() {
     local lab patch name parts source options stage=tests/stages learner=tests/plugins/learner
+    local text=tests/designs
     for lab in $(basename -s .json rubrics/*.json | grep -vx 0-warmup) $(tools/manifest.sh labapi); do
         echo "$lab-reference $lab -"
     done
@@ -48,6 +49,9 @@ kvsrv-stage kvsrv - $stage/kvsrv/kvsrv.c
 kvsrv1-stage kvsrv1 - $stage/kvsrv1/kvsrv1.c $stage/lock/lock.c
 shard-stage shard - $stage/shardkv/shardkv.c $stage/shardctrler/shardctrler.c
 shard-pulling shard no-challenges build/plain/pulling.so
+raft-plain raft - $text/raft.c
+shard-parcels shard - $text/shardkv/shardkv.c $text/shardkv/shardctrler.c $text/raft.c
+shardkv1-batches shardkv1 - $text/shardkv1/shardkv1.c $text/shardkv1/rsm.c $text/shardkv1/kvsrv1.c $text/raft.c
 shardkv1-stage shardkv1 - $stage/shardkv1/shardkv1.c $stage/rsm/rsm.c $stage/kvsrv1/kvsrv1.c
 T
     while read -r name source options; do

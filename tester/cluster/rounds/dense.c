@@ -59,6 +59,24 @@ static void delay_call(struct cluster *c, int server)
     }
 }
 
+/* A slow save reaches SIM_BEFORE_SAVE only after half of its time, in which
+ * other threads may have promised what the crash then loses. */
+static enum sim_stop_point draw_last_step(const struct round *r)
+{
+    if (!r->has_all_faults) {
+        return SIM_AFTER_REPLY;
+    }
+
+    bool has_slow_disk = false;
+    for (int i = 0; i < r->c->lab->count; i++) {
+        has_slow_disk |= lab_server(r->c->lab, i)->save_ms > 0;
+    }
+    if (has_slow_disk && !chance_one_in(r->c, 3)) {
+        return SIM_BEFORE_SAVE;
+    }
+    return chance_one_in(r->c, 2) ? SIM_AFTER_SAVE : SIM_AFTER_REPLY;
+}
+
 static void draw_dense(struct round *r)
 {
     struct cluster *c = r->c;
@@ -72,7 +90,7 @@ static void draw_dense(struct round *r)
     }
     if (r->limits->crashes_again && chance_one_in(c, 2)) {
         r->forgetful = dense.fragile;
-        r->after_saves = r->has_all_faults && chance_one_in(c, 2);
+        r->forgets_at = draw_last_step(r);
     }
     dense.has_stalls = r->has_all_faults && chance_one_in(c, 4);
     dense.nth_most = 3 * chance_log(c, 7);

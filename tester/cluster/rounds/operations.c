@@ -188,8 +188,23 @@ static void op_crash_in_gap(struct round *r, int victim)
     }
 }
 
-/* The other threads overtake the one that stalls. If it then saves an older
- * state, only a crash before the next save shows that. */
+/* If the thread saves an older state, only a crash before the next save shows
+ * that. The next one may follow within no time, so the server stops between. */
+static void release_and_crash(struct round *r, int victim)
+{
+    struct cluster *c = r->c;
+    int save_ms = (int)lab_server(c->lab, victim)->save_ms;
+    pause_at(c, victim, SIM_AFTER_SAVE, 1);
+    release_held(c, victim);
+    round_await_stop(r, SERVER(victim), 1 + save_ms);
+    pause_at(c, victim, SIM_AFTER_SAVE, 0);
+
+    if (!round_try_crash(r, victim) && round_is_paused(r, victim)) {
+        resume_server(c, victim);
+    }
+}
+
+/* The other threads get work, and overtake the one that stalls. */
 void round_op_stall(struct round *r, int victim)
 {
     enum { GAPS_MOST = 31 };
@@ -204,24 +219,22 @@ void round_op_stall(struct round *r, int victim)
          ms += 1 + ms / 4) {
         sleep_ms(1 + (uint64_t)ms / 4);
     }
-    bool has_stalled = is_holding(c, victim);
-    if (has_stalled) {
-        round_wait(r);
+    if (!is_holding(c, victim)) {
+        release_held(c, victim);
+        return;
     }
+    round_act(r);
+    round_wait(r);
 
-    bool crashes = has_stalled && chance_one_in(c, 2);
-    bool crashes_first = crashes && chance_one_in(c, 2);
-    if (crashes_first) {
+    if (chance_one_in(c, 3)) {
+        release_held(c, victim);
+    } else if (chance_one_in(c, 3)) {
         round_try_crash(r, victim);
+        release_held(c, victim);
+    } else {
+        release_and_crash(r, victim);
     }
-    release_held(c, victim);
-    if (crashes && !crashes_first) {
-        sleep_ms(1);
-        round_try_crash(r, victim);
-    }
-    if (crashes) {
-        round_restart_crashed(r);
-    }
+    round_restart_crashed(r);
 }
 
 /* A wrong clock does harm when a whole timer runs out by it, and its server

@@ -3,6 +3,7 @@
 #ifndef TESTER_CLUSTER_ROUNDS_ROUND_H
 #define TESTER_CLUSTER_ROUNDS_ROUND_H
 
+#include "sim/node.h"
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/rounds/rounds.h"
@@ -23,10 +24,10 @@ struct round {
     const struct round_limits *limits; /* NULL: the test has stated none */
     bool has_all_faults;               /* labapi/test_all_rounds.h */
     unsigned victims;
-    unsigned forgetful; /* those that restart at once after their replies */
-    bool after_saves;   /* they do so after their saves instead */
-    int most_ms;        /* of a wait or a delay */
-    int crashes_left;   /* of different victims */
+    unsigned forgetful; /* those that restart at once, mostly at this point: */
+    enum sim_stop_point forgets_at;
+    int most_ms;      /* of a wait or a delay */
+    int crashes_left; /* of different victims */
     unsigned crashed;
     bool has_cut_clerks, is_last;
     unsigned weights[ROUND_OPERATIONS];

@@ -28,8 +28,8 @@ void round_plan_stop(struct round *r, int server, int nth_most)
         persister_saves(lab_server(r->c->lab, server)->wired.persister) > 0;
     enum sim_stop_point point = points[lab_random(r->c, saves ? 5 : 3)];
     if ((r->forgetful & SERVER(server)) && !chance_one_in(r->c, 4)) {
-        point = r->after_saves ? SIM_AFTER_SAVE : SIM_AFTER_REPLY;
-        nth_most = r->after_saves ? nth_most : 3;
+        point = r->forgets_at;
+        nth_most = point == SIM_AFTER_REPLY ? 3 : nth_most;
     }
     pause_at(r->c, server, point, (uint64_t)chance_log(r->c, nth_most));
 }

@@ -49,6 +49,7 @@ kvsrv1-stage kvsrv1 - $stage/kvsrv1/kvsrv1.c $stage/lock/lock.c
 shard-stage shard - $stage/shardkv/shardkv.c $stage/shardctrler/shardctrler.c
 shard-pulling shard no-challenges build/plain/pulling.so
 shardkv1-stage shardkv1 - $stage/shardkv1/shardkv1.c $stage/rsm/rsm.c $stage/kvsrv1/kvsrv1.c
+gossip-blind gossip - tests/designs/gossip/gossip.c tests/designs/gossip/pncounter.c
 T
     while read -r name source options; do
         [ "$source" != actor ] || echo "raft-$name raft -" tests/zoo/actor/*.c "-D${options// / -D}"

@@ -1,5 +1,5 @@
 /* tickets.c - the rules and tests of this lab. */
-#include "labapi/test_more.h"
+#include "labapi/test_all_rounds.h"
 #include "labs/sample/sample.h"
 
 SAFETY_RULE(sample_tickets_rise, "SAMPLE1",
@@ -28,6 +28,7 @@ LAB_TEST(TestSampleRestarts, "tickets keep rising across crashes", .servers = 1,
 {
     take(c);
     restart(c, 0);
+    use_all_rounds(c, .crashes_again = true);
     play_episode(c, .act = take, .settle = take, .timeout_ms = 100,
                  .crashes = 1);
 }

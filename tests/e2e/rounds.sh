@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: labapi/test_rounds.h tester/cluster/rounds tester/cluster/harness/stale.c
+# covers: labapi/test_rounds.h labapi/test_all_rounds.h tester/cluster/rounds tester/cluster/harness/stale.c
 # covers: tester/cluster/harness/long_wait.c tester/cluster/harness/message_faults.c tests/data/episodes/rounds.c
+# covers: tests/data/episodes/stalls.c tests/data/episodes/probe.c
 # needs: plain-kit mutants/right/ticker-catches-up.so
 #
-# Dense and long rounds keep their limits, tapes repeat them, and they are fair to a ticker
+# Rounds of every kind keep their limits, tapes repeat them, and they are fair to a ticker
 # that catches up.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -18,7 +19,7 @@ cd "$scratch" || exit 2
 
 mkdir -p cs/tests && cp "$root/tests/data/episodes/rounds.c" cs/tests
 echo '{"format": "raftlab-course/1", "tests": ["tests/*.c"], "labs": {"raft": {}}}' >cs/course.json
-shows 0 '^8 passed, 0 failed' test limits --course cs --seeds 2 --policy mixed --judge
+shows 0 '^14 passed, 0 failed' test limits --course cs --seeds 2 --policy mixed --judge
 shows 0 'pause.*after save' replay TestCrashesOnce --seed 1 --course cs --log all
 "$lab" test TestTooLong --course cs >"$out" 2>&1
 has '.outage_s is 3601, but must be from 0 to 3600'
@@ -29,8 +30,28 @@ has 'changes no clock in long rounds'
 "$lab" test TestNoLength --course cs >"$out" 2>&1
 has 'use_long_rounds\(\) needs .outage_s or .operations'
 
+# Slow saves and stalls strike only victims, end before .settle, and stop a deadline's clock.
+"$lab" new --course probes >"$out" && "$lab" new --lab sample probes >"$out"
+cp "$root/tests/data/episodes/stalls.c" probes/labs/sample/tests/tickets.c
+cp "$root/tests/data/episodes/probe.c" probes/labs/sample/solution/sample.c
+shows 0 '^6 passed, 0 failed' test TestDelays TestNoDelays --course probes --seeds 3 --policy mixed --judge
+shows 0 '^pass ' replay TestDelays --course probes --seed 1 --tape delays.tape
+holds 'its tape has both faults' awk '/set_disk/ { disk = 1 } /hold_at/ { stall = 1 } END { exit !(disk && stall) }' delays.tape
+shows 0 'the same run as on the tape' replay delays.tape --course probes
+
+# A stall lasts until end_stall, or until the round ends. The test's watch allows 800 ms.
+probe_with() { echo "{\"format\": \"raftlab-scenario/1\", \"lab\": \"sample\", \"like\": \"TestEpisode\", \"steps\": [$1]}" >stall.json; }
+stall='{"do": "stall_at", "server": 0, "nth": 1}' take='{"do": "call", "server": 0, "method": "Take", "args": {}}'
+probe_with "$stall, $take"', {"do": "end_stall", "server": 0, "after_ms": 2000}'
+shows 1 'a stall of server 0 took (19[89]|20[01])0 ms' run stall.json --course probes --seeds 1
+probe_with "$stall, $take"', {"do": "end_stall", "server": 0, "after_ms": 500}'
+shows 0 '^1 passed' run stall.json --course probes --seeds 1
+probe_with '{"do": "episode"}, '"$stall"', {"do": "work"}, {"do": "settle", "after_ms": 500}'
+shows 0 '^1 passed' run stall.json --course probes --seeds 1
+
 for test in TestDenseRaft TestAbsencesRaft TestDenseService TestAbsencesService \
-    TestTxnDense TestTxnAbsences TestPBAbsences TestPaxosKVDense; do
+    TestTxnDense TestTxnAbsences TestPBAbsences TestPaxosKVDense \
+    TestTxnRounds TestGossipRounds TestPBRounds TestPaxosKVRounds TestMRRounds; do
     shows 0 '^pass ' replay $test --seed 2 --tape run.tape
     shows 0 'the same run as on the tape' replay run.tape
 done
@@ -38,12 +59,12 @@ done
 # Of the crashes and the messages that wait for events, the few that matter remain.
 cp -R "$root/course/labs/txn/solution" wrong
 cat "$root"/course/labs/txn/mutants/{right/locks-by-age,22-*}.patch | patch -s -p5 -d wrong
-shows 1 '^shrunk to [5-9] steps' shrink TestTxnDense --seed 56 --policy mixed --impl wrong --seconds 3600
+shows 1 '^shrunk to [5-9] steps' shrink TestTxnDense --seed 161 --policy mixed --impl wrong --seconds 3600
 has 'the reply to .* Ask .* is delayed'
 has 'server . restarts'
 
 # The command that checks a fix of such a rare failure must not pass without one.
-shows 1 '^Next, after a fix: ' why TestTxnDense --seed 56 --policy mixed --impl wrong
+shows 1 '^Next, after a fix: ' why TestTxnDense --seed 161 --policy mixed --impl wrong
 read -ra next < <(sed -n 's/^Next, after a fix: .* test /test /p' "$out")
 shows 1 'strict serializability' "${next[@]}" --fail-fast
 

@@ -1,5 +1,6 @@
-/* rounds.c - labapi/test_rounds.h: rounds reach their limits, and keep them. */
-#include "labapi/test_rounds.h"
+/* rounds.c - labapi/test_rounds.h and test_all_rounds.h: rounds reach their
+ * limits, and keep them. */
+#include "labapi/test_all_rounds.h"
 
 LAB_RULE(limits_are_kept, "RO1", "a round reaches its limits, and keeps them",
          "a mistake of raftlab");
@@ -77,6 +78,46 @@ LAB_TEST(TestAnHour, "", .part = "limits", .servers = 3)
     sleep_ms(1000);
     REQUIRE(c, most_ms >= 3600000 && most_ms < 3660000, limits_are_kept,
             "the longest round took %d ms", (int)most_ms);
+}
+
+LAB_TEST(TestAllCrashOnce, "", .part = "limits", .servers = 3,
+         .time_limit_s = 900)
+{
+    use_all_rounds(c, .late_ms = 100);
+    play(c);
+    REQUIRE(c, most_crashes == 1, limits_are_kept, "a round had %d crashes",
+            (int)most_crashes);
+    REQUIRE(c, most_ms <= 80 * 500, limits_are_kept,
+            "without .outage_s, a round took %d ms", (int)most_ms);
+}
+
+/* Only a dense round crashes a server again, and only a long one is long. */
+LAB_TEST(TestAllKinds, "", .part = "limits", .servers = 3, .time_limit_s = 3600)
+{
+    use_all_rounds(c, .crashes_again = true, .outage_s = 3600);
+    for (int i = 0; i < 20 && (most_crashes <= 2 || most_ms < 100000); i++) {
+        play(c);
+    }
+    REQUIRE(c, most_crashes > 2 && most_crashes <= 48, limits_are_kept,
+            "a round had %d crashes", (int)most_crashes);
+    REQUIRE(c, most_ms >= 100000 && most_ms < 3660000, limits_are_kept,
+            "the longest round took %d ms", (int)most_ms);
+}
+
+static void require_first_lives(struct cluster *c)
+{
+    for (int i = 0; i < cluster_size(c); i++) {
+        REQUIRE(c, life_of_server(c, i) == 1, limits_are_kept,
+                "server %d has crashed", i);
+    }
+}
+
+LAB_TEST(TestAllWithoutCrashes, "", .part = "limits", .servers = 3,
+         .time_limit_s = 900)
+{
+    use_all_rounds(c, .late_ms = 100, .operations = 20);
+    play_episode(c, .act = offer, .settle = require_first_lives,
+                 .timeout_ms = 500, .rounds = 30);
 }
 
 LAB_TEST(TestTooLong, "", .part = "misused", .servers = 3)

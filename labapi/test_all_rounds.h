@@ -17,7 +17,7 @@
  *
  * Victims also meet two faults that no correct server can tell from bad luck
  * with its scheduler. Their saves take up to .timeout_ms, and a crash in the
- * first half of a save loses it. One of their threads stalls for up to three
+ * first half of a save loses it. One of their threads stalls for up to four
  * timeouts, at a point where it holds no lock. Neither counts against a
  * deadline of test_answers.h, and both end before .settle.
  *

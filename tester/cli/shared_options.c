@@ -98,7 +98,7 @@ const struct option_row report_options[] =
                       "save time by not repeating failing runs to diagnose "
                       "them (docs/diagnosis.md)"),
              OPT_FLAG("--coverage", coverage,
-                      "list the situations that the runs reached or missed"));
+                      "list the situations that the runs reached or missed, and put each run's faults into the report (docs/faults.md)"));
 
 const struct option_row lines_option[] =
     OPT_LIST(OPT_TEXT("--lines-impl", "PATH", lines_impl,

@@ -53,7 +53,7 @@ raft-plain raft - $text/raft.c
 shard-parcels shard - $text/shardkv/shardkv.c $text/shardkv/shardctrler.c $text/raft.c
 shardkv1-batches shardkv1 - $text/shardkv1/shardkv1.c $text/shardkv1/rsm.c $text/shardkv1/kvsrv1.c $text/raft.c
 shardkv1-stage shardkv1 - $stage/shardkv1/shardkv1.c $stage/rsm/rsm.c $stage/kvsrv1/kvsrv1.c
-gossip-blind gossip - tests/designs/gossip/gossip.c tests/designs/gossip/pncounter.c
+gossip-from-text gossip - $text/gossip/gossip.c $text/gossip/pncounter.c
 T
     while read -r name source options; do
         [ "$source" != actor ] || echo "raft-$name raft -" tests/zoo/actor/*.c "-D${options// / -D}"

@@ -68,8 +68,8 @@ def result_of(patch: Patch, only_margin: bool = False) -> Json:
     try:
         result = kept(lambda: measure(patch, mode, first, seeds, most), mode, first, seeds, most,
                       re.sub(r"(?m)^Why: .*\n", "", patch.text), digest_of_files("tools/mutants/margin.py"),
-                      digest_of_files(*sources, "tests/plugins/*/*.[ch]", "tests/stages/**/*.[ch]", "tests/mutants/*right/*",
-                                      "course/labs/*/mutants/right/*", "build/plain/raftlab-*"),
+                      digest_of_files(*sources, "tests/plugins/*/*.[ch]", "tests/stages/**/*.[ch]", "tests/designs/**/*.c",
+                                      "tests/mutants/*right/*", "course/labs/*/mutants/right/*", "build/plain/raftlab-*"),
                       digest_of_files(f"course/labs/{patch.lab}/**/*.[ch]", f"course/labs/{patch.lab}/**/*.json", "labapi/*.[ch]"))
     except Refusal as why:
         sys.stderr.write(f"{patch.name}: {why}\n")

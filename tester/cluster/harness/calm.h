@@ -5,6 +5,15 @@
 
 #include "sim/sim.h"
 
+struct lab;
+struct step_arg;
+
+/* Note a step of the test. If steps.def says that it slows a server or hinders
+ * a link, the run is never calm again, unless the step is marked as followed.
+ */
+void calm_note_step(struct lab *lab, const char *name,
+                    const struct step_arg *args);
+
 /* Is each server of the lab up and connected to each other, without delays,
  * losses and pauses? And has that lasted long enough, since this time, that
  * each follower has heard its leader? */

@@ -23,6 +23,8 @@ enum step_trait {
     STEERS = 16,     /* by the hundred: a picture shows only what comes of it */
     IS_ROUTINE = 32, /* a diagnosis does not tell it */
     IS_TRAP = 64,    /* nor that it is taken back */
+    HINDERS = 128,   /* it leaves a link cut or slow */
+    IS_FOLLOWED = 256, /* calm.c can tell when its effects are over */
 };
 
 struct step_type {

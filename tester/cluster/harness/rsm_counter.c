@@ -41,6 +41,20 @@ static bool is_echo(struct bytes command)
     return valid;
 }
 
+bool counter_is_command(struct bytes command)
+{
+    char operation = operation_of(command);
+    return is_echo(command) || operation == COUNTER_INC ||
+           operation == COUNTER_NULL || operation == COUNTER_DEC;
+}
+
+struct bytes counter_increment(void)
+{
+    struct bytes command = {lab_xmalloc(COUNTER_BYTES), COUNTER_BYTES};
+    memset(command.data, COUNTER_INC, COUNTER_BYTES);
+    return command;
+}
+
 /* The result is the value after the command. */
 struct bytes counter_execute(void *self, struct bytes command)
 {

@@ -19,6 +19,12 @@ enum {
  * to free. It begins with a zero byte, and its result is the rest of it. */
 struct bytes counter_echo(size_t size);
 
+/* Does the machine know this command? */
+bool counter_is_command(struct bytes command);
+
+/* The command COUNTER_INC, the caller's to free. */
+struct bytes counter_increment(void);
+
 /* The machine of a server: server->counter, which it sets to 0. */
 struct server;
 struct rsm_machine counter_machine(struct server *server);

@@ -24,7 +24,7 @@ enum step_trait {
     IS_ROUTINE = 32, /* a diagnosis does not tell it */
     IS_TRAP = 64,    /* nor that it is taken back */
     HINDERS = 128,   /* it leaves a link cut or slow */
-    IS_FOLLOWED = 256, /* calm.c can tell when its effects are over */
+    IS_FOLLOWED = 256, /* calm.c sees its end, or need not */
 };
 
 struct step_type {

@@ -8,12 +8,13 @@
 #include "tester/cluster/harness/server_calls.h"
 #include "tester/cluster/harness/servers.h"
 
-enum { INCREMENTS_MAX = 1024 }; /* more than any test executes */
+enum { INCREMENTS_MAX = 32768 }; /* more than any test executes */
 
 /* What rsm_submit() has returned so far. A process has one run. */
 static struct {
     uint64_t highest;
-    bool given[INCREMENTS_MAX]; /* by value: to an increment */
+    uint8_t
+        given[INCREMENTS_MAX / 8]; /* a bit for each value of an increment */
 } results;
 
 /* The counter never falls, and each increment has a value of its own. `before`
@@ -30,12 +31,13 @@ static void check_result(struct cluster *c, char what, uint64_t before,
             " before it was submitted\nrsm_submit must return the result of "
             "its own command",
             increments ? "an increment" : "a read", value, before);
-    REQUIRE(c, !increments || !results.given[value], COUNTER_RULE,
+    REQUIRE(c, !increments || !(results.given[value / 8] >> value % 8 & 1),
+            COUNTER_RULE,
             "two increments have both returned %" PRIu64
             "\nrsm_submit must return the result of its own command, not that "
             "of an equal one",
             value);
-    results.given[value] |= increments;
+    results.given[value / 8] |= (uint8_t)(increments << value % 8);
     results.highest = value > results.highest ? value : results.highest;
 }
 

@@ -41,6 +41,12 @@ static bool fails_at_long_stalls(const struct comparison *c, const json_t *row)
                SIM_STALL_LONG;
 }
 
+static bool breaks_log_size(const struct comparison *c, const json_t *row)
+{
+    (void)c;
+    return member_is(json_object_get(row, "failure"), "rule", "log size");
+}
+
 static bool is_races(const struct comparison *c, const json_t *row)
 {
     (void)c;
@@ -67,6 +73,11 @@ static bool lock_matters(const struct comparison *c)
 static bool long_stalls_matter(const struct comparison *c)
 {
     return differs(c, fails_at_long_stalls);
+}
+
+static bool log_size_matters(const struct comparison *c)
+{
+    return differs(c, breaks_log_size);
 }
 
 static bool races_matter(const struct comparison *c)
@@ -132,6 +143,8 @@ static const struct {
      "the check for races finds more races and memory errors"},
     {"raftlab 0.6", rounding_matters,
      "the points of late tests are added up before they are rounded"},
+    {"raftlab 0.7", log_size_matters,
+     "the size of a service's saved log is checked throughout each test"},
 };
 
 void changes_print(const struct terms *terms, const json_t *claim,

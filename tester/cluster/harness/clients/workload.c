@@ -126,11 +126,13 @@ static uint64_t get(struct cluster *c, struct client *client, struct bytes key)
     return got.version;
 }
 
+/* A wrong version must be one that the key never reaches later. Otherwise one
+ * copy of the put may be refused, and another take effect after its return. */
 static void put_at_version(struct cluster *c, struct user *user, int key,
                            struct bytes value)
 {
     uint64_t *seen = &user->versions[key];
-    uint64_t wrong[] = {0, *seen + 1, *seen + (UINT64_C(1) << 32)};
+    uint64_t wrong[] = {0, *seen + (1 << 16), *seen + (UINT64_C(1) << 32)};
     uint64_t version = chance_one_in(c, 8) ? wrong[lab_random(c, 3)] : *seen;
     struct bytes name = user->workload->keys[key];
     if (client_put_bytes(c, user->client, name, value, version) == KV_OK) {

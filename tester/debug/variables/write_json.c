@@ -1,6 +1,6 @@
 /* write_json.c - recorded variables for a page.
- * Layer: tester/debug/variables. See views.h, and docs/variables.md for the
- * format. */
+ * Layer: tester/debug/variables. See views.h, and tester/debug/README.md for
+ * the format. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

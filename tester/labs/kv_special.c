@@ -1,5 +1,5 @@
 /* kv_special.c - the bodies of the other key/value tests.
- * Layer: tester/labs. Numbers: docs/labs.md §4.4. */
+ * Layer: tester/labs. Requirements: docs/labs.md §4.4. */
 #include "tester/labs/kv_special.h"
 
 #include <stdio.h>

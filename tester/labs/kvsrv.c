@@ -1,5 +1,5 @@
 /* kvsrv.c - part kvsrv: a single server with appends.
- * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.1. */
+ * Layer: tester/labs. Requirements: docs/labs.md §10.1. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* lock.c - part lock: a lock on top of a clerk with versions.
- * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.3. Each acquire()
+ * Layer: tester/labs. Requirements: docs/labs.md §10.3. Each acquire()
  * checks mutual exclusion. */
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* raft_2a.c - part 2A: leader election.
- * Layer: tester/labs. Scenarios and numbers: docs/labs.md §3.5. */
+ * Layer: tester/labs. Requirements: docs/labs.md §3.5. */
 #include <inttypes.h>
 
 #include "tester/cluster/harness/cluster.h"

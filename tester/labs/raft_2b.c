@@ -1,5 +1,5 @@
 /* raft_2b.c - part 2B: log replication, on a reliable network.
- * Layer: tester/labs. Scenarios and numbers: docs/labs.md §3.6. */
+ * Layer: tester/labs. Requirements: docs/labs.md §3.6. */
 #include <inttypes.h>
 
 #include "tester/cluster/harness/cluster.h"

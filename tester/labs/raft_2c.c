@@ -1,5 +1,5 @@
 /* raft_2c.c - part 2C: persistence, unreliable networks, frequent failures.
- * Layer: tester/labs. Scenarios and numbers: docs/labs.md §3.7. */
+ * Layer: tester/labs. Requirements: docs/labs.md §3.7. */
 #include <inttypes.h>
 #include <stdlib.h>
 

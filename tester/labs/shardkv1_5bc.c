@@ -1,5 +1,5 @@
 /* shardkv1_5bc.c - parts 5B and 5C: controllers fail, and compete.
- * Layer: tester/labs. Scenarios and numbers: docs/labs.md §10.5. */
+ * Layer: tester/labs. Requirements: docs/labs.md §10.5. */
 #include <stdio.h>
 
 #include "tester/cluster/harness/clients/history.h"

@@ -4,10 +4,10 @@
 #define TESTER_LABS_DEPLOYMENT_H
 
 #include "tester/cluster/harness/clients/controllers.h"
+#include "tester/cluster/harness/clients/layout.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_versioned.h"
-#include "tester/labs/layout.h"
 #include "tester/labs/registry.h"
 
 /* A test with the kvsrv1 server and so many groups, which are down at first. */

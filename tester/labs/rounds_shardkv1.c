@@ -2,9 +2,9 @@
  * are interrupted, replaced or opposed. Layer: tester/labs. docs/shards.md. */
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/controllers.h"
+#include "tester/cluster/harness/clients/layout.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/labs/background.h"
-#include "tester/labs/layout.h"
 #include "tester/labs/moves.h"
 
 enum {

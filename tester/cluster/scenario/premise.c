@@ -51,7 +51,7 @@ static int count_answering(const struct cluster *c)
     return count;
 }
 
-void premise_make(struct cluster *c, struct call_state *made)
+void premise_calm(struct cluster *c)
 {
     tell_thread("premise", NO_ARGS);
     end_message_faults(c);
@@ -69,6 +69,12 @@ void premise_make(struct cluster *c, struct call_state *made)
         set_writes(c, i, DISK_OPEN);
         mend_server(c, i);
     }
+}
+
+void premise_make(struct cluster *c, struct call_state *made)
+{
+    premise_calm(c);
+
     /* Convergence needs all servers, so there is nothing to wait for. */
     if (role_is_own(c->lab->test->service)) {
         for (int i = 0; i < server_count(c); i++) {

@@ -35,6 +35,9 @@ enum {
 /* Can the test's lab meet such a demand at all? */
 bool premise_suits(const struct lab_test *test, enum demand demand);
 
+/* The first part of premise_make(). It leaves crashes and cuts as they are. */
+void premise_calm(struct cluster *c);
+
 /* End all faults: no message is lost, late or held, nothing stalls, and a
  * majority is up and connected. A minority stays down, and a controller that
  * another has replaced stays cut off. */

@@ -305,6 +305,22 @@ static bool read_list(const struct reader *reader, const struct place *place,
     return true;
 }
 
+static bool read_groups(const struct reader *reader, const struct place *place,
+                        const json_t *from, uint32_t *to)
+{
+    for (size_t i = 0; i < json_array_size(from); i++) {
+        struct place at = {.in = place, .index = i};
+        int group = 0;
+        if (!read_count(reader, &at, json_array_get(from, i), 0,
+                        LIKE_SERVERS_MAX - 1, &group)) {
+            return false;
+        }
+        *to |= 1U << group;
+    }
+    return *to != 0 ||
+           refuse(reader, place, "must be a list of groups, such as [1, 2]");
+}
+
 static bool read_format(const struct reader *reader, const struct place *place,
                         const json_t *from)
 {
@@ -332,6 +348,8 @@ static bool read_other(const struct reader *reader, const struct place *place,
     case KEY_NUMBER:
     case KEY_DRIFT:
         return read_count(reader, place, from, key->least, key->most, to);
+    case KEY_GROUP_SET:
+        return read_groups(reader, place, from, to);
     case KEY_HOST:
         return read_host(reader, place, from, to);
     case KEY_METHOD:

@@ -73,6 +73,16 @@ static bool print_servers(uint32_t servers, bool with_leader, FILE *to)
     return with_leader || servers != 0;
 }
 
+static void print_groups(uint32_t groups, FILE *to)
+{
+    fputs(groups & (groups - 1) ? "groups " : "group ", to);
+    for (uint32_t left = groups; left != 0;) {
+        fprintf(to, "%d", __builtin_ctz(left));
+        left &= left - 1;
+        fputs(left == 0 ? "" : left & (left - 1) ? ", " : " and ", to);
+    }
+}
+
 /* Print the value of a key; false if it is 0. A flag is its name, unless that
  * is no single word. */
 static bool print_key(const struct scenario_step *step, const struct key *key,
@@ -100,6 +110,9 @@ static bool print_key(const struct scenario_step *step, const struct key *key,
     case KEY_MEMBERS:
     case KEY_SERVERS:
         return print_servers(*(const uint32_t *)at, step->leader, to);
+    case KEY_GROUP_SET:
+        print_groups(*(const uint32_t *)at, to);
+        return true;
     case KEY_COMMAND:
         fputs(at, to);
         return *(const char *)at != '\0';

@@ -78,6 +78,7 @@ static json_t *value_json(const struct key *key, const void *base)
         return json_integer(*number);
     case KEY_LEADER:
         return *number != THE_LEADER ? json_integer(*number) : NULL;
+    case KEY_GROUP_SET:
     case KEY_SET:
     case KEY_MEMBERS:
     case KEY_SERVERS:
@@ -192,6 +193,7 @@ void scenario_print_settings(const struct scenario *scenario, FILE *to)
 {
     int every = scenario->snapshot_every % SCENARIO_SNAPSHOTS_NEVER;
     struct scenario settings = {.voters = scenario->voters,
+                                .first_groups = scenario->first_groups,
                                 .snapshot_every = every,
                                 .max_raft_state = scenario->max_raft_state};
     bool any = false;

@@ -17,4 +17,12 @@
 void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
                      struct failure_key key, bool any_test);
 
+enum search_when { IF_LONG /* the run on the tape */, IN_ANY_CASE };
+
+/* In a sharded lab, make the result a scenario from shard_search.h, for the run
+ * on this tape, which fails by `key`. It searches at most once, and not in a
+ * hurry. False: the result and the prober's key are as before. */
+bool choose_by_search(struct shrunk *shrunk, struct prober *prober, FILE *tape,
+                      struct failure_key key, enum search_when when);
+
 #endif

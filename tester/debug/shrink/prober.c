@@ -8,6 +8,7 @@
 
 #include "tester/cluster/tape/write.h"
 #include "tester/run/process/explain.h"
+#include "tester/run/report/rules.h"
 #include "tester/util/wall_clock.h"
 
 enum {
@@ -88,6 +89,9 @@ static bool is_hit(struct prober *prober, const struct verdict *verdict)
         ((verdict->kind == VERDICT_TIMEOUT || prober->needs_premise) &&
          verdict->scenario_step == 0)) {
         return false;
+    }
+    if (prober->any_wrong_answer) {
+        return rule_of(verdict->kind, verdict->rule)->symptom == WRONG_ANSWER;
     }
     if (key_needs_places(verdict)) {
         explained = *verdict;

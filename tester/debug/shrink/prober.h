@@ -40,12 +40,14 @@ struct prober {
     const volatile sig_atomic_t *interrupted;
     bool is_hurried;     /* one short story will do, however often it fails */
     bool shows_progress; /* on standard error */
+    bool any_test;       /* a scenario may be like another test of the lab */
 
     struct failure_key key;
-    bool needs_premise; /* a failure counts only under that of actions.c */
-    uint64_t runs;      /* so far */
-    int64_t work;       /* the budget that is left, in scheduling steps */
-    int64_t allowance;  /* of a hurried one, over all passes and forks */
+    bool needs_premise;    /* a failure counts only under that of actions.c */
+    bool any_wrong_answer; /* counts as the key, which is one */
+    uint64_t runs;         /* so far */
+    int64_t work;          /* the budget that is left, in scheduling steps */
+    int64_t allowance;     /* of a hurried one, over all passes and forks */
     double deadline_s;
     bool late;    /* the deadline has cut something short */
     bool gave_up; /* on a run, so that `verdict` is not that of the last one */

@@ -10,7 +10,9 @@
  *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.c or draft.h, to simplify.c
  *     choose.h       else a scenario like the test: transcribe.h, polish.h
- *     breach.h       when the saved logs first were wrong */
+ *     condense.h     such a scenario of shardkv1, in the lab's words
+ *     shard_search.h such a scenario from shard_draft.h; lessen.h for its
+ * numbers breach.h       when the saved logs first were wrong */
 #ifndef TESTER_DEBUG_SHRINK_SHRINK_H
 #define TESTER_DEBUG_SHRINK_SHRINK_H
 
@@ -32,7 +34,8 @@ struct shrunk {
     enum actions_fit fit;
     struct actions actions;
     struct shrink_plan plan;
-    bool minimal;   /* no single step or action can be left out */
+    bool minimal; /* no single step or action can be left out */
+    bool has_searched, is_searched; /* shard_search.h: tried; and succeeded */
     bool unreduced; /* a scenario whose last demand rests on all its steps */
     int failed,
         tried; /* seeds of the plan; 0 failed: there was no time to count */

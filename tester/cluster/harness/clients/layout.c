@@ -1,6 +1,6 @@
 /* layout.c - a configuration of shardkv1, as the tests compute it.
- * Layer: tester/labs. See layout.h. */
-#include "tester/labs/layout.h"
+ * Layer: tester/cluster/harness/clients. See layout.h. */
+#include "tester/cluster/harness/clients/layout.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* layout.h - a configuration of shardkv1, as the tests compute it.
- * Layer: tester/labs. Group 0 is the kvsrv1 server. A layout names the other
- * groups by index, which in most tests is also their gid. */
+ * Layer: tester/cluster/harness/clients. Group 0 is the kvsrv1 server. A layout
+ * names the other groups by index, which in most tests is also their gid. */
 #ifndef TESTER_LABS_LAYOUT_H
 #define TESTER_LABS_LAYOUT_H
 

@@ -17,11 +17,15 @@
 void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
                      struct failure_key key, bool any_test);
 
-enum search_when { IF_LONG /* the run on the tape */, IN_ANY_CASE };
+enum search_when {
+    IF_LONG,  /* the run on the tape is so long that other passes are slow */
+    IF_FIRST, /* no search has failed so far */
+    IN_ANY_CASE,
+};
 
 /* In a sharded lab, make the result a scenario from shard_search.h, for the run
- * on this tape, which fails by `key`. It searches at most once, and not in a
- * hurry. False: the result and the prober's key are as before. */
+ * on this tape, which fails by `key`. It does not search in a hurry. False: the
+ * result and the prober's key are as before. */
 bool choose_by_search(struct shrunk *shrunk, struct prober *prober, FILE *tape,
                       struct failure_key key, enum search_when when);
 

@@ -16,12 +16,19 @@ enum { DRAFT_STEPS_MOST = 15, DISTURBANCES_KEPT = 8 };
 /* What the failing run did. */
 struct ingredients {
     size_t actions;
-    bool has_rounds;
-    unsigned outages; /* a bit for each enum outage_how */
-    bool has_stalls, has_rivals, has_recovery;
+    bool has_rounds, has_crashes, has_rivals, has_recovery;
     int puts, clerks, value_bytes; /* the last is that of the largest value */
-    struct disturbance disturbances[DISTURBANCES_KEPT]; /* the last ones */
-    size_t disturbance_count;                           /* of all */
+
+    /* Each round ends with checks, so the last one is the likely cause. A run
+     * without rounds counts as one. */
+    struct last_round {
+        int ms;
+        unsigned outages; /* a bit for each enum outage_how */
+        bool has_stalls, has_stops;
+        bool is_over, loses_minorities; /* the latter during its checks */
+        struct disturbance disturbances[DISTURBANCES_KEPT]; /* the last ones */
+        size_t disturbance_count;                           /* of all */
+    } last;
 };
 
 struct ingredients ingredients_read(FILE *tape);

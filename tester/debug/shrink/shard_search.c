@@ -8,10 +8,10 @@
 
 /* Budgets, in scheduling steps. */
 enum {
-    SEARCH_WORK = 40000000,
+    SEARCH_WORK = 25000000,
     BETTER_WORK = 2000000, /* after the first finding */
     MEASURE_WORK = 500000, /* of one finding */
-    POLISH_WORK = 5000000,
+    POLISH_WORK = 7000000,
 };
 
 enum {
@@ -114,14 +114,17 @@ static bool adapt_key(struct prober *prober, enum actions_fit fit)
         *key = (struct failure_key){VERDICT_FAIL, .rule = "a call returns"};
     }
     return fit != ACTIONS_PASS || prober->needs_premise ||
-           rule->symptom == WRONG_ANSWER || rule_is(rule, SAFETY);
+           rule->symptom == WRONG_ANSWER || rule_is(rule, SAFETY) ||
+           rule->symptom == UNFINISHED_CHANGE;
 }
 
 bool shard_search(struct rated *best, struct prober *prober,
-                  const struct ingredients *run, enum actions_fit fit)
+                  const struct ingredients *run, enum actions_fit fit,
+                  size_t *drafted)
 {
     static struct rated found;
-    struct changes drafts = {.end = SIZE_MAX, .make = make_draft};
+    struct changes drafts = {*drafted, SIZE_MAX, .make = make_draft};
+    uint64_t runs_before = prober->runs;
     search.prober = prober;
     search.run = run;
     find_stages(prober->test, prober->any_test);
@@ -136,6 +139,7 @@ bool shard_search(struct rated *best, struct prober *prober,
         take_finding(best);
     }
     prober->any_wrong_answer = false;
+    *drafted += (size_t)(prober->runs - runs_before);
     if (best->rate == 0) {
         return false;
     }

@@ -34,9 +34,10 @@ struct shrunk {
     enum actions_fit fit;
     struct actions actions;
     struct shrink_plan plan;
-    bool minimal; /* no single step or action can be left out */
-    bool has_searched, is_searched; /* shard_search.h: tried; and succeeded */
-    bool unreduced; /* a scenario whose last demand rests on all its steps */
+    bool minimal;     /* no single step or action can be left out */
+    bool is_searched; /* the plan comes from shard_search.h, */
+    size_t drafted;   /* which has tried so many */
+    bool unreduced;   /* a scenario whose last demand rests on all its steps */
     int failed,
         tried; /* seeds of the plan; 0 failed: there was no time to count */
     /* Of choose.h. The caller releases the texts, which the plan borrows. */

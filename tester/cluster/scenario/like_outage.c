@@ -9,7 +9,7 @@
 #include "tester/cluster/harness/leader.h"
 #include "tester/cluster/harness/servers.h"
 
-enum { SLOW_SAVE_MS = 300 };
+enum { SLOW_SAVE_MS = 300, LAG_MS_MOST = 60000 };
 
 static bool are_forgotten; /* one run per process */
 
@@ -48,7 +48,8 @@ static void cut_calls_among(struct cluster *c, unsigned callers,
     }
 }
 
-static void begin_fault(struct cluster *c, int server, enum outage_how how)
+static void begin_fault(struct cluster *c, int server, enum outage_how how,
+                        int ms)
 {
     int group = lab_server(c->lab, server)->group->index;
     switch (how) {
@@ -64,6 +65,9 @@ static void begin_fault(struct cluster *c, int server, enum outage_how how)
     case HOW_MUTE:
         cut_calls_among(c, SERVER(server), members_of(c, group));
         break;
+    case HOW_LAGGING:
+        delay_applier(c, server, ms < LAG_MS_MOST ? ms : LAG_MS_MOST);
+        break;
     default:
         set_disk(c, server, SLOW_SAVE_MS);
     }
@@ -76,6 +80,8 @@ static void end_fault(struct cluster *c, int server, enum outage_how how)
         resume_server(c, server);
     } else if (how == HOW_SLOW) {
         set_disk(c, server, 0);
+    } else if (how == HOW_LAGGING) {
+        delay_applier(c, server, 0);
     } else if (how == HOW_DOWN && !is_running(c, server)) {
         cluster_restart(c, server);
     } else if (how != HOW_DOWN && is_running(c, server)) {
@@ -96,7 +102,7 @@ static void run_outage(struct cluster *c, void *argument)
     }
 
     for (unsigned left = victims; left && !are_forgotten; left &= left - 1) {
-        begin_fault(c, __builtin_ctz(left), how);
+        begin_fault(c, __builtin_ctz(left), how, step->for_ms);
     }
     sleep_ms((uint64_t)step->for_ms);
     for (unsigned left = victims; left && !are_forgotten; left &= left - 1) {

@@ -22,8 +22,9 @@ static unsigned outages_of(enum step_kind kind)
     case STEP_CUT_CALLS:
         return 1U << HOW_CUT_OFF | 1U << HOW_MUTE;
     case STEP_SET_DISK:
-    case STEP_DELAY_APPLIER:
         return 1U << HOW_SLOW;
+    case STEP_DELAY_APPLIER:
+        return 1U << HOW_LAGGING;
     default:
         return 0;
     }

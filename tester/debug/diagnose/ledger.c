@@ -46,7 +46,8 @@ static struct committed *entry_of(int server, uint64_t index)
 
 /* ---- Events -------------------------------------------------------------*/
 
-/* Events name a clerk's functions as the key/value lab does. */
+/* Events name a clerk's functions as the key/value lab does, or by the slot
+ * that all labs with versions share. */
 static const char *own_name(const char *function)
 {
     enum role service = lab_running()->test->service;
@@ -58,7 +59,13 @@ static const char *own_name(const char *function)
             return own;
         }
     }
-    return function;
+
+    const char *own = strcmp(function, "versioned_get") == 0
+                          ? role_function(service, SLOT(versioned_get))
+                      : strcmp(function, "versioned_put") == 0
+                          ? role_function(service, SLOT(versioned_put))
+                          : NULL;
+    return own ? own : function;
 }
 
 static void hear_order(const struct event *event)

@@ -20,7 +20,7 @@ edit() { jq "$2" "$data/$1.json" >"$file"; }
 
 # ---- The references pass, and a tape and the judge repeat the run ----
 
-for name in reader faults episode shards; do
+for name in reader faults episode shards shuttle; do
     shows 0 '^3 passed, 0 failed$' run $data/$name.json --seeds 3 --judge
     shows 0 '^1 passed' run $data/$name.json --seed 1 --tape "$scratch/$name.tape"
     shows 0 'the same run as on the tape' replay "$scratch/$name.tape"

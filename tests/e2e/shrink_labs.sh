@@ -5,6 +5,7 @@
 # covers: tester/cluster/scenario/like* tester/cluster/rounds/scripted.c tester/cluster/rounds/operations.c tester/cluster/harness/own_calls.c
 # needs: mutants/raft/01-*.so mutants/kv/01-*.so mutants/kv/12-*.so
 # needs: mutants/shardkv/01-*.so mutants/shardkv/05-*.so mutants/shardkv/12-*.so
+# needs: mutants/shardkv/08-*.so mutants/shardkv/33-*.so mutants/shardkv/34-*.so mutants/services/27-*.so
 #
 # Failures of every kind of lab shrink, and their steps say what happened (docs/shrink.md).
 set -u
@@ -78,4 +79,29 @@ txn 15 TestTxnLulls 1 5 server . (crashes|restarts)$
 txn 21 TestTxnAbsences 6 4 up to [0-9]+ s pass
 T
 counted rows $rows "$(grep -cE '^[a-z]+ [0-9]{2} Test' "$0")"
+
+# ---- Failures in the rounds of the sharded labs ----
+
+# searched <lab> <mutant> <test> <what the steps must say>...: at the first seed that fails.
+searched() {
+    local test=$3 seed sentence
+    plant "$1" "$2"
+    shift 3
+    shows 1 "^$test, seed [0-9]+: fail" test "$test" --seed 1 --seeds 200 --fail-fast -j 1 --no-diagnosis "${wrong[@]}"
+    seed=$(sed -n "s/^$test, seed \([0-9]*\): fail.*/\1/p" "$out" | head -n 1)
+
+    shows 1 '^a search finds the same failure in [0-9]+ steps' shrink "$test" --seed "$seed" "${wrong[@]}" \
+        -o "$scratch/s.json" --seconds 3600
+    for sentence; do has "$sentence"; done
+    json_has "$scratch/s.json" '.first_groups and (.steps | length <= 15)'
+
+    shows 1 ' [1-9][0-9]* failed' run "$scratch/s.json" --seeds 1 "${wrong[@]}"
+    shows 1 'the same run as on the tape' replay "$scratch/s.tape" "${wrong[@]}"
+    shows 0 ' 0 failed' run "$scratch/s.json" --seeds 20
+}
+
+searched shardkv 33 TestRoundsShardTriples 'are answered late' 'the leader is paused' 'then: key'
+searched shardkv 34 TestRoundsShardTriples 'stores [0-9]+ keys|with a put after each change' 'then: key'
+searched shardkv 08 TestRoundsShardTriples 'then: shardkv_[a-z]+ of client . has not returned.* 60 s'
+searched services 27 TestRoundsRivalsTriples '\. .*controller [1-9] (moves|shares)'
 facts_end

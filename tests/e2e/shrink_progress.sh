@@ -64,5 +64,5 @@ shrinks TestUnreliableKVSrv 1 3 'kvsrv_[a-z]+ of client'
 plant kvsrv1/clerk.c "$never_retries"
 shrinks TestUnreliableNetKVSrv1 1 3 'kvsrv1_[a-z]+ of client'
 plant shardkv1/clerk.c '/^        FREE(assignment, &ck->config);/d; s/RETRY_MS 20/RETRY_MS 1000/'
-shrinks TestJoinLeaveBasic5A 1 11 'shardkv1_[a-z]+ of client'
+shrinks TestJoinLeaveBasic5A 1 2 'shardkv1_[a-z]+ of client'
 facts_end

@@ -97,8 +97,15 @@ reader|.steps[0] = {do: "test"}|only be rules about messages
 episode|.steps[1] = {do: "episode"}|must be the first
 faults|.steps[0].order = [1, 1]|in the list already
 faults|.steps += [{do: "heal"}]|no step can follow
+reader|.first_groups = [1]|needs a test of a sharded lab
+shuttle|del(.first_groups)|"fill" needs "first_groups"
+shuttle|.first_groups = [3]|group 3 holds no shards
+shuttle|.steps[0].clerk = 0|clerk 0 cannot be both
+shuttle|.steps[2].shard = 10|the lab has shards 0 to 9
+shuttle|.steps[3].groups = []|must be a list of groups
+shuttle|.steps[2] = {do: "join", clerk: 0, groups: [1]}|does not go with "first_groups"
 T
-counted rows $rows "$(grep -cE '^(reader|episode|faults)\|' "$0")"
+counted rows $rows "$(grep -cE '^(reader|episode|faults|shuttle)\|' "$0")"
 rejects "playground has only Raft's steps" play $data/faults.json
 
 # ---- A course grades with it ----

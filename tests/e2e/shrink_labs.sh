@@ -63,7 +63,6 @@ kv 01 TestUnreliable3A 1 4 ^ +clerk . retries its append, which has already reac
 kv 12 TestLossUnordered 1 3 \. .*clerk . appends ; ^ +clerk . retries its append
 shardkv 01 TestShardJoinLeave 1 6 calls Join\(.*\) ; configuration .: shard . moves from group . to group
 shardkv 05 TestShardRetryAfterMove 1 10 retries its append ; calls Move\(0, 2\) ; shard 0 moves from group 1 to group 2
-shardkv 12 TestShardBacklog 1 5 all faults end, and shard . must answer ; then: a get of .* has not returned
 pb 01 TestViewWaitsForAck 1 2 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
 pb 12 TestPBLateTransfer 1 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
 pb 19 TestPBEpisodeTwo 30 7 Transfer from server . to server . fails, but arrives after ; server . restarts
@@ -80,7 +79,7 @@ txn 21 TestTxnAbsences 6 4 up to [0-9]+ s pass
 T
 counted rows $rows "$(grep -cE '^[a-z]+ [0-9]{2} Test' "$0")"
 
-# ---- Failures in the rounds of the sharded labs ----
+# ---- Long runs of the sharded labs ----
 
 # searched <lab> <mutant> <test> <what the steps must say>...: at the first seed that fails.
 searched() {
@@ -100,6 +99,8 @@ searched() {
     shows 0 ' 0 failed' run "$scratch/s.json" --seeds 20
 }
 
+searched shardkv 12 TestShardBacklog ' in 3 steps ' 'all faults end, and there must be an answer for each key' \
+    'then: shardkv_get of .* has not returned'
 searched shardkv 33 TestRoundsShardTriples 'are answered late' 'the leader is paused' 'then: key'
 searched shardkv 34 TestRoundsShardTriples 'stores [0-9]+ keys|with a put after each change' 'then: key'
 searched shardkv 08 TestRoundsShardTriples 'then: shardkv_[a-z]+ of client . has not returned.* 60 s'

@@ -135,7 +135,7 @@ jq '.steps[1].next = "AppendEntries"' $data/faults.json >"$file"
 jq -n --arg file "$file" '{parts: [{name: "ours", points: 1, tests: [{scenario: $file}]}]}' >"$scratch/rubric.json"
 shows 0 'warning: .*/s.json:[0-9]+: .*\bAppendEntries\b' rubric "$scratch/rubric.json"
 
-shows 0 '^txn: 27 of 28 tests' handout "$scratch/given" --course "$course" --labs txn --machines native
+shows 0 '^txn: 28 of 29 tests' handout "$scratch/given" --course "$course" --labs txn --machines native
 expect 0 '^1 passed' "$scratch/given/raftlab/raftlab" run "$scratch/given/raftlab/rubrics/txn/other.json" \
     --impl course/labs/txn/solution
 jq '.labs.txn.parts.recovery.visibility = "hidden" | .labs.txn.parts.isolation.visibility = "hidden"' \

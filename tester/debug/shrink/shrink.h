@@ -11,8 +11,8 @@
  *     plan.h         a run as steps; from lift.c or draft.h, to simplify.c
  *     choose.h       else a scenario like the test: transcribe.h, polish.h
  *     condense.h     such a scenario of shardkv1, in the lab's words
- *     shard_search.h such a scenario from shard_draft.h; lessen.h for its
- * numbers breach.h       when the saved logs first were wrong */
+ *     shard_search.h such a scenario from shard_draft.h and lessen.h
+ *     breach.h       when the saved logs first were wrong */
 #ifndef TESTER_DEBUG_SHRINK_SHRINK_H
 #define TESTER_DEBUG_SHRINK_SHRINK_H
 

@@ -1,8 +1,8 @@
 /* layout.h - a configuration of shardkv1, as the tests compute it.
  * Layer: tester/cluster/harness/clients. Group 0 is the kvsrv1 server. A layout
  * names the other groups by index, which in most tests is also their gid. */
-#ifndef TESTER_LABS_LAYOUT_H
-#define TESTER_LABS_LAYOUT_H
+#ifndef TESTER_CLUSTER_HARNESS_CLIENTS_LAYOUT_H
+#define TESTER_CLUSTER_HARNESS_CLIENTS_LAYOUT_H
 
 #include "shardkv1/config.h"
 #include "tester/cluster/harness/clients/clients.h"

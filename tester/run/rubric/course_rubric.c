@@ -146,15 +146,19 @@ static bool change_part(const struct change *c, json_t *parts, const char *name,
     return true;
 }
 
-/* A lab's number of seeds also replaces those that are only a row's default. */
-static void replace_default_seeds(const json_t *top, const json_t *seeds)
+/* A lab's number also replaces those of rows that mark theirs as a default. */
+static void replace_defaults(const json_t *top, const json_t *changes,
+                             const char *key, const char *mark)
 {
-    json_t *part, *row;
+    json_t *part, *row, *number = json_object_get(changes, key);
+    if (!json_is_number(number)) {
+        return;
+    }
+
     for (size_t i = 0; (part = member_at(top, "parts", i)) != NULL; i++) {
         for (size_t k = 0; (row = member_at(part, "tests", k)) != NULL; k++) {
-            if (member_flag(row, "seeds_are_default") &&
-                json_object_get(row, "seeds")) {
-                set_member(row, "seeds", seeds);
+            if (member_flag(row, mark) && json_object_get(row, key)) {
+                set_member(row, key, number);
             }
         }
     }
@@ -170,9 +174,8 @@ static bool change_file(const struct change *c, json_t *top, json_t *changes)
             set_member(top, key, value);
         }
     }
-    if (json_is_number(json_object_get(changes, "seeds"))) {
-        replace_default_seeds(top, json_object_get(changes, "seeds"));
-    }
+    replace_defaults(top, changes, "seeds", "seeds_are_default");
+    replace_defaults(top, changes, "points", "points_are_default");
     if (parts && !json_is_object(parts)) {
         return wrong(c, "",
                      "must be an object such as {\"2A\": {\"points\": 5}}; put "

@@ -36,6 +36,7 @@ static const struct row {
     {"TestLateRequests5C", 2016, 2026, NULL, NULL},
     {"TestWorkload*", 2016, 2026, NULL, NULL},
     {"TestAbsences*", 2016, 2026, NULL, NULL},
+    {"TestRounds*", 2016, 2026, NULL, NULL},
     {"TestEpisode*", 2016, 2026, NULL, NULL},
     {"TestPhases*", 2016, 2026, NULL, NULL},
     {"TestSlowCommitRSM", 2016, 2026, NULL, NULL},

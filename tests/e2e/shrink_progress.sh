@@ -27,7 +27,7 @@ mutant() { wrong=$(echo "build/plain/mutants/$1"-*.so); }
 shrinks() {
     rm -f "$scratch"/s.*
     shows 1 "then: $4" shrink "$1" --seed "$2" --impl "$wrong" -o "$scratch/s.json" --seconds 3600
-    has '^shrunk to [0-9]+ steps? '
+    has '^(shrunk to|a search finds the same failure in) [0-9]+ steps? '
     has 'all faults end, and there must be'
     shows 1 ' [1-9][0-9]* failed' run "$scratch/s.json" --impl "$wrong"
     shows 0 ' 0 failed' run "$scratch/s.json"

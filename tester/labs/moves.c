@@ -30,11 +30,13 @@ enum {
 static struct {
     const struct mover *mover;
     struct kv_workload *load;
+    struct client *sleeper; /* a clerk that calls only between the rounds */
     size_t stock_bytes;
     bool is_quiet;   /* no clerk calls during the faults: D6 */
     bool is_writing; /* the reader, between two changes */
 
     /* Of this round. */
+    bool is_open;
     int changes_left;
     int writes_every; /* so many changes */
     sim_ns period;
@@ -60,6 +62,7 @@ static void draw_pace(struct cluster *c)
     int affordable = 1 + (int)(MOVED_BYTES_MOST / (moves.stock_bytes + 1));
     moves.changes_left = most < affordable ? most : affordable;
 
+    moves.is_open = true;
     moves.writes_every = chance_one_in(c, 3) ? chance_log(c, BACKLOG_MOST) : 1;
     moves.period = PERIOD_MS_MOST * SIM_MS / (sim_ns)chance_log(c, 7);
 }
@@ -81,6 +84,11 @@ bool await_next_change(struct cluster *c)
     return moves.changes_left-- > 0;
 }
 
+bool are_changes_wanted(void)
+{
+    return moves.is_open;
+}
+
 static void await_writer(struct cluster *c, struct background *call)
 {
     (void)c;
@@ -94,6 +102,7 @@ static void await_writer(struct cluster *c, struct background *call)
 static void end_changes(struct cluster *c, bool is_last)
 {
     struct background writer = {"a put", .call = await_writer};
+    moves.is_open = false;
     moves.changes_left = 0;
     moves.mover->settle(c, is_last);
 
@@ -174,9 +183,24 @@ static void work_briefly(struct cluster *c)
     load_settle(c);
 }
 
+static void read_keys(struct cluster *c, struct background *call)
+{
+    workload_read_all(c, moves.load, call->client);
+}
+
+/* Its configuration is a whole round old, so it asks the former owners. */
+static void wake_sleeper(struct cluster *c)
+{
+    struct background get = {"a get of each key", read_keys,
+                             .client = moves.sleeper};
+    background_start(c, &get);
+    finish(c, &get);
+}
+
 static void settle(struct cluster *c)
 {
     end_changes(c, false);
+    wake_sleeper(c);
     if (moves.is_quiet) {
         work_briefly(c);
     } else {
@@ -200,6 +224,8 @@ void play_moves(struct cluster *c, const struct mover *mover)
     moves.stock_bytes = stock_write(
         c, STOCK_KEYS_TIMES_SERVERS / group_size(c, group_count(c) - 1),
         shard_of_key(c, 0));
+    moves.sleeper = client_new(c, NULL);
+    wake_sleeper(c);
     work_briefly(c);
 
     draw_pace(c);
@@ -213,6 +239,7 @@ void play_moves(struct cluster *c, const struct mover *mover)
     stock_read(c, load_reader());
     load_read(c);
     check_linearizable(c);
+    client_free(c, moves.sleeper);
     load_end(c);
 }
 

@@ -38,4 +38,7 @@ int draw_busy_shard(struct cluster *c);
  */
 bool await_next_change(struct cluster *c);
 
+/* False from the end of a round's faults until the next round. */
+bool are_changes_wanted(void);
+
 #endif

@@ -9,6 +9,7 @@
 
 enum {
     RIVALS = 2,
+    RECOVERIES = 16, /* after each fault */
     CHANGE_MS = 127, /* a few calls in a row */
 };
 
@@ -17,10 +18,12 @@ static struct client *steward;
 static struct controller {
     struct background job;
     bool is_cut_off;
+    int proposed; /* the number of its latest change */
 } controllers[RIVALS];
 
 /* One in part 5A, whose solutions need not recover. */
 static int controller_count;
+static bool has_rivals; /* or else only the first one proposes changes */
 
 /* ---- What a controller does ----------------------------------------------*/
 
@@ -62,11 +65,28 @@ static void keep_changing(struct cluster *c, struct background *call)
 /* A rival may have claimed the number, so a change need not take effect. */
 static void keep_competing(struct cluster *c, struct background *call)
 {
+    struct controller *self = call->argument;
     while (await_next_change(c)) {
-        propose(c, call->client, draw_successor(c, query(c, call->client)));
+        struct layout next = draw_successor(c, query(c, call->client));
+        if (!are_changes_wanted()) {
+            return;
+        }
+
+        self->proposed = next.number;
+        propose(c, call->client, next);
         if (chance_one_in(c, 2)) {
             controller_recover(HERE(c), call->client);
         }
+    }
+}
+
+/* This proposes nothing, so each change of the other one must take effect. */
+static void keep_recovering(struct cluster *c, struct background *call)
+{
+    enum { PAUSE_MS = 31 };
+    for (int left = RECOVERIES; left > 0 && are_changes_wanted(); left--) {
+        controller_recover(HERE(c), call->client);
+        sleep_ms((uint64_t)chance_log(c, PAUSE_MS));
     }
 }
 
@@ -113,23 +133,63 @@ static void run_steward(struct cluster *c, const char *what,
     finish(c, &call);
 }
 
-/* A controller that stays cut off goes on in the next round, after its shards
- * have moved again. */
-static void settle_changes(struct cluster *c, bool is_last)
+static void query_into(struct cluster *c, struct background *call)
 {
-    bool may_stay_away =
-        controller_count > 1 && !is_last && chance_one_in(c, 2);
-    for (int i = 0; !may_stay_away && i < controller_count; i++) {
-        set_cut_off(c, &controllers[i], false);
-    }
-    if (controller_count > 1) {
-        run_steward(c, "shardkv1_recover", recover);
-    }
+    *(struct layout *)call->argument = query(c, call->client);
+}
 
+/* Crash the groups that have left, and return them as a set. There are none if
+ * a controller that is cut off might still begin a change that needs them. */
+static unsigned shut_down_leavers(struct cluster *c)
+{
+    struct layout now;
+    struct background call = {"shardkv1_query", query_into, steward,
+                              .argument = &now};
+    background_start(c, &call);
+    finish(c, &call);
+
+    unsigned leavers = ((1U << group_count(c)) - 2) & ~now.members;
+    for (int i = 0; i < controller_count; i++) {
+        leavers &= controllers[i].proposed <= now.number ? ~0U : 0;
+    }
+    for (unsigned left = leavers; left != 0; left &= left - 1) {
+        crash_group(c, __builtin_ctz(left));
+    }
+    return leavers;
+}
+
+static void finish_connected(struct cluster *c)
+{
     for (int i = 0; i < controller_count; i++) {
         if (!controllers[i].is_cut_off) {
             finish(c, &controllers[i].job);
         }
+    }
+}
+
+/* A controller that is cut off may stay so, and go on in the next round, after
+ * its shards have moved again. Or it finds that groups have left for good. */
+static void settle_changes(struct cluster *c, bool is_last)
+{
+    unsigned leavers = 0;
+    if (has_rivals) {
+        run_steward(c, "shardkv1_recover", recover);
+        finish_connected(c);
+        if (!is_last && chance_one_in(c, 2)) {
+            return;
+        }
+        if (controllers[0].is_cut_off || controllers[1].is_cut_off) {
+            leavers = shut_down_leavers(c);
+        }
+    }
+
+    for (int i = 0; i < controller_count; i++) {
+        set_cut_off(c, &controllers[i], false);
+    }
+    finish_connected(c);
+
+    for (; leavers != 0; leavers &= leavers - 1) {
+        start_group(c, __builtin_ctz(leavers));
     }
 }
 
@@ -150,12 +210,16 @@ static void moves_test(struct cluster *c, int count)
 {
     configure(c);
     controller_count = count;
+    has_rivals = count > 1 && !chance_one_in(c, 4);
     for (int i = 0; i < count; i++) {
         controllers[i].job = (struct background){
             count > 1 ? "shardkv1_change or shardkv1_recover"
                       : "shardkv1_change",
-            count > 1 ? keep_competing : keep_changing,
-            .client = client_new_as(c, ROLE_CONTROLLER, NULL)};
+            has_rivals ? keep_competing
+            : i == 0   ? keep_changing
+                       : keep_recovering,
+            client_new_as(c, ROLE_CONTROLLER, NULL),
+            .argument = &controllers[i]};
     }
 
     play_moves(c, &(struct mover){direct_controllers, settle_changes,

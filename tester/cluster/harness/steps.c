@@ -87,6 +87,9 @@ static void put_disturbance(struct text *text, unsigned bits, int64_t most_ms)
     if (bits & OF_MOVES) {
         text_put(text, ", if they belong to a move");
     }
+    if (bits & OF_CONFIGURATIONS) {
+        text_put(text, ", if they are about configurations");
+    }
 }
 
 static void put_rate(struct text *text, double numerator, double denominator)

@@ -103,23 +103,40 @@ static void keep_moving(struct round *r, int timeouts)
 /* Messages that are held already keep waiting, even if per_1000 is 0. */
 static void hold_messages(struct round *r, unsigned faults, unsigned per_1000)
 {
-    disturb_messages(r->c, (struct disturbance){r->victims,
-                                                faults | OF_MOVES | UNTIL_END,
-                                                per_1000, HELD_MS_MOST});
+    disturb_messages(r->c,
+                     (struct disturbance){round_everyone(r), faults | UNTIL_END,
+                                          per_1000, HELD_MS_MOST});
 }
 
-/* Some messages of a move are held. Other leaders finish that move and make
- * further ones, and then the first leaders return. Finally a move is stopped in
- * the same way, so that all messages arrive in the middle of it. */
+/* What a group knows of old moves must be in its snapshot. */
+static void op_restart_group(struct round *r, int victim)
+{
+    const struct group *group = lab_server(r->c->lab, victim)->group;
+    for (int i = 0; i < group->count; i++) {
+        round_try_crash(r, group->first + i);
+    }
+    round_restart_crashed(r);
+}
+
+/* Some messages of a move are held, or answers about its configuration. Others
+ * finish that move and make further ones, and then the first leaders return.
+ * Finally a move is stopped in the same way, so that all messages arrive in the
+ * middle of it. */
 void round_play_stragglers(struct round *r)
 {
+    static const unsigned held[] = {DELAY_REPLY | OF_MOVES,
+                                    ORPHAN_REQUEST | REPEAT_REQUEST | OF_MOVES,
+                                    DELAY_REPLY | OF_CONFIGURATIONS};
+    static const unsigned weights[] = {4, 3, 2};
     struct cluster *c = r->c;
-    unsigned faults =
-        chance_one_in(c, 2) ? DELAY_REPLY : ORPHAN_REQUEST | REPEAT_REQUEST;
-    bool replaces = faults == DELAY_REPLY || chance_one_in(c, 4);
+    unsigned faults = held[chance_weighted(c, weights, 3)];
+    bool of_replies = faults & DELAY_REPLY;
+    bool replaces = of_replies || chance_one_in(c, 4);
     begin_work(r, holders(c->lab));
 
-    hold_messages(r, faults, 1000 / (unsigned)chance_log(c, 3));
+    /* Polls are frequent, and the first one that is held stops the others. */
+    unsigned most = faults & OF_CONFIGURATIONS ? 250 : 1000;
+    hold_messages(r, faults, most / (unsigned)chance_log(c, 3));
     keep_moving(r, 2);
     hold_messages(r, 0, 0);
 
@@ -132,7 +149,12 @@ void round_play_stragglers(struct round *r)
         round_play(r, op_replace_leaders);
     }
 
-    hold_messages(r, DELAYS, 1000 / (unsigned)chance_log(c, 3));
+    /* A restart would end the calls whose replies are held. */
+    for (uint64_t left = of_replies ? 0 : lab_random(c, 3); left > 0; left--) {
+        round_play(r, op_restart_group);
+    }
+
+    hold_messages(r, DELAYS | OF_MOVES, 1000 / (unsigned)chance_log(c, 3));
     keep_moving(r, 3);
 }
 

@@ -39,7 +39,7 @@ struct reading {
 /* The code under test can write to the tape, so the numbers are capped. */
 static void note_disturbance(struct last_round *round, const int64_t *args)
 {
-    enum { KNOWN_BITS = 2 * OF_MOVES - 1 };
+    enum { KNOWN_BITS = 2 * OF_CONFIGURATIONS - 1 };
     if ((args[1] & MESSAGE_FAULTS) && args[2] > 0) {
         round->disturbances[round->disturbance_count++ % DISTURBANCES_KEPT] =
             (struct disturbance){

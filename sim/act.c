@@ -47,6 +47,8 @@ void act_point(void)
     if (sched.current->polling.skips == 0) {
         act_turn(DOOR_POINT);
         sched_point();
+    } else {
+        sched.current->pending.object = NULL; /* as in act_skips() */
     }
 }
 

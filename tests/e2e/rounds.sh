@@ -77,6 +77,8 @@ COLUMNS=80 shows 0 's.json +36[0-9][0-9]s ' run s.json --seeds 1 --report hour.j
 json_has hour.json '.tests[0].runs[0] | .virtual_s > 3600 and .rpcs < 5000 and .short_outages == null'
 shows 0 '^10 passed' run s.json --seeds 10 --impl "$catches_up" --judge --report bursts.json
 has_no warning
+# At this seed the ticker is suspected of polling, and its skipped steps once confused the judge.
+shows 0 '^1 passed' test TestAbsencesRaft --seed 50 --policy pos --judge --impl "$catches_up"
 json_has bursts.json 'all(.tests[0].runs[]; (.steps | tonumber) < 500000 and .virtual_s > 100)'
 scenario '{"do": "disconnect", "server": 2}, {"do": "pass_time", "s": 3600, "awake": [0, 1]}'
 shows 0 'outage cut short' run s.json --seeds 1 --judge --report short.json

@@ -89,17 +89,16 @@ const struct option_row watch_options[] = OPT_LIST(
              "plug-in (docs/judge.md); doubles the CPU time"),
     OPT_ALSO(verify_option));
 
-const struct option_row report_options[] = OPT_LIST(
-    OPT_WRITES("--json", "PATH", json_path, "write a JSON report",
-               .alias = "--report"),
-    OPT_WRITES("--explain", "DIR", explain_path,
-               "shrink and draw one failure of each test into DIR"),
-    OPT_FLAG("--no-diagnosis", no_diagnosis,
-             "save time by not repeating failing runs to diagnose "
-             "them (docs/diagnosis.md)"),
-    OPT_FLAG("--coverage", coverage,
-             "list the situations that the runs reached or missed, and put "
-             "each run's faults into the report (docs/faults.md)"));
+const struct option_row report_options[] =
+    OPT_LIST(OPT_WRITES("--json", "PATH", json_path, "write a JSON report",
+                        .alias = "--report"),
+             OPT_WRITES("--explain", "DIR", explain_path,
+                        "shrink and draw one failure of each test into DIR"),
+             OPT_FLAG("--no-diagnosis", no_diagnosis,
+                      "save time by not repeating failing runs to diagnose "
+                      "them (docs/diagnosis.md)"),
+             OPT_FLAG("--coverage", coverage,
+                      "list the situations that the runs reached or missed"));
 
 const struct option_row lines_option[] =
     OPT_LIST(OPT_TEXT("--lines-impl", "PATH", lines_impl,

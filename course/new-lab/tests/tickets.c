@@ -8,6 +8,7 @@ SAFETY_RULE(sample_tickets_rise, "SAMPLE1",
 
 static uint64_t highest;
 
+/* This assumes one call at a time, since replies may overtake each other. */
 TEST_WATCH(Take)
 {
     if (reply) {

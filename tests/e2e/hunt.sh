@@ -152,7 +152,7 @@ patched deadlocks pre-vote
 # One bug shows in the tests of members and in those of transfers.
 shows 1 '^1 finding in' hunt --impl ./sole.so --seeds 3 -j 1 -o one "${unhurried[@]}"
 has '^found: election safety .E101., with transfers'
-has '^    TestTransferChurn: '
+json_has one/findings.json '.findings[0].failures | tostring | contains("TestTransferChurn")'
 holds 'it has one story' test "$(echo one/[0-9]*)" = 'one/1-E101.html one/1-E101.json'
 
 # A second bug breaks the same rule.

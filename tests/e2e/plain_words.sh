@@ -44,12 +44,14 @@ for text in README.md DEBUGGING.md; do
 done
 
 # What a learner reads: the texts without the targets of their links, and three failures.
+# A folder with several changed versions has no default, so the first failure comes before them.
+{ student next; student why; } >"$scratch/failures"
 sed 's/rf->term == request.term/true/' "$mine/election.c" >"$mine/late.c"
 sed 's/rf->voted_for = args->candidate_id;//' "$mine/election.c" >"$mine/twice.c"
-for name in raft late twice; do
+for name in late twice; do
     student next RAFT=$name
     student why RAFT=$name
-done >"$scratch/failures"
+done >>"$scratch/failures"
 counted failures "$(grep -c '^Next: make why' "$scratch/failures")" 3
 {
     sed 's/\]([^)]*)/]/g' "$mine"/{README.md,DEBUGGING.md,raft.c} "$scratch/failures"

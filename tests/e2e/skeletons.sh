@@ -137,9 +137,11 @@ mkdir -p "${solved%/*}" && answering 1 >"$solved"
 shows 0 "^sample: the ${language}skeleton earns 100 of 100 points" "${check[@]}" --labs 'sample lock'
 has '^lock: the skeleton earns 50 of 50 points .* on solutions of kvsrv1$'
 
-# Our kvsrv1.c cannot replace a file of another name. Given files need not load.
+# Our kvsrv1.c lacks what another file of the skeleton needs. Given files need not load.
 course '"given": ["sample/sample.c", "sample/other.c"]'
-rm -rf h/raftlab/c++ && mv h/kvsrv1/{kvsrv1,server}.c && cp "$root/course/labs/lock/lock.c" h/lock
+rm -rf h/raftlab/c++ && cp "$root/course/labs/lock/lock.c" h/lock
+echo 'int requests;' >>h/kvsrv1/kvsrv1.c
+echo 'extern int requests; int count_requests(void) { return requests; }' >h/kvsrv1/counts.c
 echo 'int nothing;' >h/sample/sample.c && : >h/sample/other.c
 shows 0 '^lock: the skeleton does not build on solutions of kvsrv1, so' "${check[@]}" --labs 'sample lock'
 has '^sample: the skeleton is given, and earns nothing because it does not load$'

@@ -34,8 +34,8 @@ static const struct {
      "f:3: a key appears twice in one object: delete one"},
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
-     "lab, like, servers, groups, clerks, voters, seed, seeds, test_seed, "
-     "policy, network, drops, "
+     "lab, like, servers, groups, clerks, voters, first_groups, seed, seeds, "
+     "test_seed, policy, network, drops, "
      "watch_saves, watch_silences, no_snapshots, snapshot_every, service, "
      "max_raft_state, steps, then_ms, breaks, minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},

@@ -95,6 +95,8 @@ has_home
 expect 0 "$everything" inside 'make grade'
 holds 'it has all that make check needs' inside 'tools/deps.sh check course redis'
 expect 2 '^Task 1 of ' inside 'rm -rf mine; ./raftlab new mine; make -C mine next'
+holds 'a solution may include the headers of the system' inside 'tests/e2e/system_headers.sh'
+expect 0 '^3 passed' inside './raftlab test 2A --impl tests/zoo/objects/raft.cpp'
 plays 'make play'
 expect 0 '^The handout is in' inside "rm -rf staff handout; ./raftlab new --course staff
     sed -i 's/\"raft\": {}/&, \"kvraft\": {}/' staff/course.json

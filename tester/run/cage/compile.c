@@ -254,12 +254,15 @@ static enum compile_end compile_once(const struct compile_job *job,
 #define KNOWN_GOOD "/.raftlab/known-good"
 
 /* Compile a correct file in place of the job's sources. It lies apart from
- * them, so that none of them can stand in for a header that it includes. */
+ * them, so that none of them can stand in for a header that it includes.
+ * <errno.h> needs the kernel's headers, which may lie apart from those of libc.
+ */
 static enum compile_end compile_known_good(const struct compile_job *job,
                                            struct compile_result *result)
 {
     const char *source = job->is_cxx ? "#include <raftapi/raftapi.hpp>\n"
-                                     : "#include <pthread.h>\n"
+                                     : "#include <errno.h>\n"
+                                       "#include <pthread.h>\n"
                                        "#include <raftapi/raftapi.h>\n";
     *result = (struct compile_result){.output = NULL};
     if (!private_copy_write(job->copy, KNOWN_GOOD, bytes_of_text(source))) {

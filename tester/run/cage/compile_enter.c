@@ -26,11 +26,13 @@
 #include "tester/util/append.h"
 
 /* Where compilers, their headers and libraries lie. Not all of /usr/lib: the
- * reference solutions may be installed there. */
+ * reference solutions may be installed there. Since Debian 13, <asm/errno.h>
+ * and the kernel's other headers for a processor are links into
+ * /usr/lib/linux/uapi. */
 static const char *const system_folders[] = {
     "/usr/bin",         "/usr/include",          "/usr/lib64",
     "/usr/lib/gcc",     "/usr/lib/clang",        "/usr/lib/llvm-*",
-    "/usr/libexec/gcc", "/usr/lib/*-linux-gnu*",
+    "/usr/libexec/gcc", "/usr/lib/*-linux-gnu*", "/usr/lib/linux/uapi",
 };
 
 static _Noreturn void give_up(const char *what)

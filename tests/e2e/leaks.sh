@@ -12,6 +12,19 @@ export XDG_CACHE_HOME=$scratch/cache
 root=$PWD cases=$PWD/tests/data/abd
 cd "$scratch" || exit 2
 
+# ---- The kit knows all of our sources, and none of the user's ----
+
+"$root/tools/kit/needles.sh" --sources >sources
+if git -C "$root" ls-files --error-unmatch '*.[ch]' '*.[ch]pp' '*.patch' >tracked 2>/dev/null; then
+    holds 'no source of the repository is forgotten' test -z "$(grep -vxFf sources tracked)"
+else
+    skip 'the sources of the repository' 'no git checkout'
+fi
+
+mkdir checkout && cut -d / -f 1 sources | uniq | xargs -I{} ln -s "$root/{}" checkout
+holds 'a protocol may lie in the checkout' "$lab" new --protocol checkout/vote
+holds 'its files are no sources of the kit' diff sources <(checkout/tools/kit/needles.sh --sources)
+
 # ---- A marker in each private place is in nothing that students receive ----
 
 # mark <place>: a new marker, which is also a name in C.

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cluster/scenario/like.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/scenarios.h"
 #include "tester/labs/years.h"
@@ -77,6 +78,13 @@ bool role_has_raft(enum role role)
 {
     (void)role;
     return true;
+}
+
+const struct test_entry *like_rpc(const struct lab_test *test,
+                                  const char *method)
+{
+    (void)test, (void)method;
+    return NULL;
 }
 
 static void check_message(const char *error)

@@ -147,11 +147,6 @@ void cage_close_door(void)
 
 const char sim_fork_door[1];
 
-bool in_lab_folder(void)
-{
-    return false;
-}
-
 void cage_begin_run(const void *fork_door)
 {
     (void)fork_door;

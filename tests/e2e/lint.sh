@@ -323,6 +323,15 @@ if thorough && needs clang-tidy; then
     echo '#define PARTS 0' >"$tree/parts.h"
     expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
     expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+
+    echo 'Checks: -*,bugprone-branch-clone' >"$tree/.clang-tidy"
+    holds 'it passes with other checks' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    cp .clang-tidy "$tree"
+    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+
+    rm "$tree/part.c" && echo 'def untyped(x): return x' | tee "$tree/one.py" >"$tree/base/two.py"
+    expect 1 '^one.py:1: .*no-untyped-def' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    has '^base/two.py:1: .*no-untyped-def'
 fi
 remembered() { echo "$1" | XDG_CACHE_HOME=$scratch/cache tools/lint/remember.sh "${@:2}"; }
 holds 'a linter passes' remembered same true

@@ -35,15 +35,17 @@ mkdir -p build/lint/labs && ln -sfn ../../../course/new-lab build/lint/labs/samp
 # of them are new. A source that cannot be preprocessed has a key that is never seen again.
 # shellcheck disable=SC2317 # xargs calls it
 tidy() {
-    local text
-    text=$(clang -w -E -frewrite-includes "${@:2}" "$1" 2>/dev/null) || text=$SRANDOM$SRANDOM
+    local inputs
+    inputs=$(set -o pipefail && clang -w -M -MT '' "${@:2}" "$1" 2>/dev/null |
+        sed '1s/^://; s/\\$//' | xargs sha256sum) || inputs=$SRANDOM$SRANDOM
     {
-        printf '%s\n' "$version" "$@" "$text" && clang-tidy --dump-config "$1" --
-        grep '^# 1 "' <<<"$text" | grep -E "$headers"
+        printf '%s\n' "$settings" "$@" "$inputs"
+        grep -F "${headers//|/$'\n'}" <<<"$inputs"
     } | "$remember" clang-tidy --quiet --header-filter="$headers" "$1" -- "${@:2}"
 }
-version=$(clang-tidy --version) remember=$(dirname "$0")/remember.sh
-export -f tidy && export headers version remember
+settings=$(clang-tidy --version && git ls-files -zco --exclude-standard '*.clang-tidy' | xargs -0r sha256sum) || exit 2
+remember=$(dirname "$0")/remember.sh
+export -f tidy && export headers settings remember
 # By default the analyzer explores 225,000 states of each function, which takes seconds.
 check '\.c$' bash -c 'tidy "$@"' - {} "${@:2}" -Icourse -Icourse/new-protocol -Iexamples/vr -Ibuild/lint -Itests/data/abd/course \
     -Itests/data/recovery -Xclang -analyzer-config -Xclang max-nodes=25000
@@ -52,6 +54,8 @@ check '\.py$' /usr/bin/python3 -m pyflakes {}
 # The default format needs a package that Debian only recommends.
 check '\.js$' env NODE_PATH=/usr/share/nodejs eslint -f unix --no-eslintrc \
     -c "$(dirname "$0")/eslint.json" {}
-files=$(grep -v '^tests/' <<<"$files") # tests need no annotations
-check '\.py$' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null {}
+
+# Tests need no annotations. One process takes all files, because mypy needs seconds to start.
+sed -n '/^tests\//d; /\.py$/p' <<<"$files" |
+    xargs -r -d '\n' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null 2>&1 || status=1
 exit $status

@@ -20,7 +20,7 @@ from judge import Refusal, ask, digest_of_files, kept, pool, raftlab, run_in_roo
 
 BASES = (1, 1001, 2001)
 DIRECTED = ("strict", "contract")
-MARKS = {"directed": "D", "random": "R", "survives": "**survives**"}
+REMARKS = {"random": "Only random tests or the search find it, at each of three seed bases.", "survives": "**It survives.**"}
 
 
 def rubric_rows():
@@ -85,19 +85,33 @@ def cell(design, bug):
     return result
 
 
+def exception(design, bug, results):
+    """Returns why a pair is not simply caught by a directed test, or an empty text."""
+    if design in bug.harmless:
+        return f"It is harmless. {bug.harmless[design]}"
+
+    result = results[design, bug.name]
+    remarks = [REMARKS[result["by"]]] if result["by"] in REMARKS else []
+    if result["cause"].startswith("crash"):
+        remarks.append("The server stops itself before the tester sees a broken rule.")
+    return " ".join(remarks)
+
+
 def table(results):
-    lines = ["| bug | " + " | ".join(DESIGNS) + " |", "|---" * (len(DESIGNS) + 1) + "|"]
-    notes = []
+    designs_of = {}
     for bug in BUGS.values():
-        notes += [why for why in dict.fromkeys(bug.harmless.values())]
-        marks = [f"({notes.index(bug.harmless[name]) + 1})" if name in bug.harmless
-                 else mark(results[name, bug.name]) for name in DESIGNS]
-        lines.append(f"| `{bug.name}`: {bug.text} | " + " | ".join(marks) + " |")
-    return "\n".join([*lines, "", *(f"{i}. {why}" for i, why in enumerate(notes, 1))])
+        for design in DESIGNS:
+            if why := exception(design, bug, results):
+                designs_of.setdefault((bug.name, why), []).append(f"`{design}`")
 
-
-def mark(result):
-    return MARKS[result["by"]] + ("†" if result["cause"].startswith("crash") else "")
+    return "\n".join([
+        f"A test of the parts `strict` or `contract` catches each of the {len(BUGS)} bugs in each of the {len(DESIGNS)} designs, "
+        "with these exceptions.",
+        "",
+        "| bug | designs | why |",
+        "|---|---|---|",
+        *(f"| `{name}`: {BUGS[name].text} | {', '.join(designs)} | {why} |" for (name, why), designs in designs_of.items()),
+    ])
 
 
 def publish(results):

@@ -19,24 +19,18 @@ holds "a folder may cover one corpus and part of another" \
 
 # A new result for corpus kv, with a single mutant that survives.
 result='dict(name="kv/99-new", harm="safety", kills=[], killed_at=None, otherwise=None, why="unknown")'
-for pair in totals:docs/kill-matrix.md survivors:tests/mutants/RESULTS.md; do
-    page=${pair#*:} write="write_tables(Path('$scratch/new'), ${pair%:*}"
-    cp "$page" "$scratch/new"
-    value "$write, {})" >"$out" && diff "$page" "$scratch/new" >"$out"
-    fact "$page is unchanged without a complete corpus" $?
-    value "$write, {'kv': [$result]})" >"$out"
-    holds "$page keeps the rows of other corpora" \
-        diff <(grep -v '^| kv[ /]' "$page") <(grep -v '^| kv[ /]' "$scratch/new")
-    sed '/^### .*ailing runs/,$d' "$scratch/new" | grep '^| kv[ /]' >>"$scratch/rows"
-done
-cat >"$scratch/expected" <<'END'
-| kv | 1 | 1 | 0 | 0 |
-| kv/99-new | safety | - | - | unknown |
-END
-holds "the rows of the corpus are replaced" diff "$scratch/rows" "$scratch/expected"
+page=tests/mutants/RESULTS.md write="write_table(Path('$scratch/new')"
+cp $page "$scratch/new"
+value "$write, SURVIVORS, survivors, {})" >"$out" && diff $page "$scratch/new" >"$out"
+fact "the page is unchanged without a complete corpus" $?
 
-holds "a grade's kill counts beyond seed 20" \
-    test "$(value "*next(totals('kv', [dict($result, kills=[dict(suite='swarm', seeds=150)])]))[1]")" = 'kv 1 1 1 1'
+value "$write, SURVIVORS, survivors, {'kv': [dict($result, name='kv/98-old')]})" >"$out"
+value "$write, SURVIVORS, survivors, {'kv': [$result]})" >"$out"
+holds "it keeps the rows of other corpora and tables" diff <(grep -v '^| kv/' $page) <(grep -v '^| kv/' "$scratch/new")
+holds "the rows of the corpus are replaced" test "$(grep '^| kv/' "$scratch/new")" = '| kv/99-new | safety | - | - | unknown |'
+
+holds "a kill at seed 150 counts among those within 400 seeds" \
+    test "$(value "*counts([dict($result, kills=[dict(suite='swarm', seeds=150)])]).values()")" = '1 1 0 0 1'
 holds "such a mutant is a survivor only where the suites have 20 seeds" \
     test "$(value "*(len(list(survivors(corpus, [dict($result, killed_at=150)]))) for corpus in ('kv', 'blind'))")" = '0 1'
 
@@ -55,10 +49,9 @@ counts 'not measured \(at least 1\)' '1: "fail", 2: "unknown"'
 lucky="dict($result, margin=dict(runs=2, exact=True))"
 expect 0 'kv/99-new should fail 3 runs.* 2 \(by luck\)' value "complain_of_luck([dict($lucky, why='')])"
 expect 0 '^False$' value "complain_of_luck([$lucky])"
-cp docs/kill-matrix.md "$scratch/new"
-value "write_tables(Path('$scratch/new'), margin_totals, {'kv': [$lucky]}, (MARGINS, NARROW))" >"$out"
+value "$write, MARGINS, margin_totals, {'kv': [$lucky]})" >"$out"
 holds "margins have a row of their own" grep -qxF '| kv | 1 | 0 | 1 | 0 | 0 |' "$scratch/new"
-holds "they leave the row of kills alone" test "$(grep -c '^| kv ' "$scratch/new")" = 2
+holds "they leave the survivors alone" grep -q '^| kv/99-new ' "$scratch/new"
 expect 2 'have no margins' tools/mutants/kill_matrix.py --margins mechanical
 
 shows 0 '^swarm: Test(Swarm|Episode).* --seed 1: no commit without a majority' \

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""make mutants: writes build/mutants.json and the tables of docs/kill-matrix.md and tests/mutants/RESULTS.md.
+"""make mutants: writes build/mutants.json and the tables of tests/mutants/RESULTS.md.
 
 Usage: tools/mutants/kill_matrix.py [CORPUS, FOLDER or FOLDER/MUTANT...]
        tools/mutants/kill_matrix.py --margins [CORPUS, FOLDER or FOLDER/MUTANT...]
@@ -7,7 +7,6 @@ Usage: tools/mutants/kill_matrix.py [CORPUS, FOLDER or FOLDER/MUTANT...]
            The exit status is 1 if a margin is below three and its patch does not say why.
 """
 import json
-import math
 import os
 import re
 import sys
@@ -16,21 +15,17 @@ from tempfile import TemporaryDirectory
 from typing import Callable, Iterator
 
 sys.dont_write_bytecode = True
-from judge import (LABS, SUITES, Json, Patch, Refusal, digest_of_files, hunt, kept, mutants,  # noqa: E402
+from judge import (LABS, Json, Patch, Refusal, digest_of_files, hunt, kept, mutants,  # noqa: E402
                    output_of, planted, pool, read, run_in_root)
 from margin import ENOUGH, in_words, margin_of, should_fail_runs  # noqa: E402
 
 MODES = {"labs": "suites", "catalogue": "suites", "blind": "suites", "mechanical": "first"}  # all others: "grade"
 GENERATED = {"mechanical": 3, "references": 1, "seconds": 1}  # the corpora of mutate.sh, and their numbers of seeds
-COLUMNS = {"By suite": "corpus | patches | harmful | killed at 1 seed | at 20: standard | and directed | and swarm | by any rule | at 400",
-           "In a default grade": "corpus | patches | harmful | killed | by any rule",
-           "Not killed within 20 seeds, or in a default grade": "patch | harm | killed at | by a rule of another class | why",
-           "With one seed of a default grade": "corpus | patches | killed",
+COLUMNS = {"Not killed within 20 seeds, or in a default grade": "patch | harm | killed at | by a rule of another class | why",
            "Failing runs in a default grade": "corpus | should fail | 3 or more | 1 or 2: by luck | none | not measured",
            "Fewer than three failing runs in a default grade": "patch | failing runs | why"}
-BY_SUITE, AS_GRADED, SURVIVORS, AT_ONE_SEED, MARGINS, NARROW = COLUMNS
-OF_KILLS = (BY_SUITE, AS_GRADED, SURVIVORS, AT_ONE_SEED)
-Rows = Iterator[tuple[str, list[object]]]  # each with the title of its table
+SURVIVORS, MARGINS, NARROW = COLUMNS
+Rows = Iterator[list[object]]
 
 
 def corpus_of(name: str) -> str:
@@ -81,9 +76,8 @@ def result_of(patch: Patch, only_margin: bool = False) -> Json:
     return {"name": patch.name, **result, "corpus": corpus, "why": patch.get("Why")}
 
 
-def killed(results: list[Json], seeds: float, suites: tuple[str, ...] = SUITES, any_rule: bool = False) -> int:
-    return sum(any(kill and kill["suite"] in suites and kill["seeds"] <= seeds
-                   for kill in [*each["kills"], any_rule and each["otherwise"]]) for each in results if each["harm"] != "none")
+def killed(results: list[Json], seeds: int) -> int:
+    return sum(any(kill["seeds"] <= seeds for kill in each["kills"]) for each in results if each["harm"] != "none")
 
 
 def counts(results: list[Json]) -> Json:
@@ -91,25 +85,12 @@ def counts(results: list[Json]) -> Json:
             **{f"killed_at_{seeds}": killed(results, seeds) for seeds in (1, 20, 400)}}
 
 
-def totals(corpus: str, results: list[Json]) -> Rows:
-    total, harmful, at_1, at_20, at_400 = counts(results).values()
-    if corpus == "mechanical":
-        yield BY_SUITE, [corpus, total, "not known", at_1, "", "", f"{at_20} at {GENERATED[corpus]} seeds", "", ""]
-    elif corpus in GENERATED:
-        yield AT_ONE_SEED, [corpus, total, at_1]
-    elif corpus in MODES:
-        yield BY_SUITE, [corpus, total, harmful, at_1, killed(results, 20, SUITES[:1]), killed(results, 20, SUITES[:2]),
-                         at_20, killed(results, 20, any_rule=True), at_400]
-    else:
-        yield AS_GRADED, [corpus, total, harmful, killed(results, math.inf), killed(results, math.inf, any_rule=True)]
-
-
 def survivors(corpus: str, results: list[Json]) -> Rows:
     """A grade runs all the seeds of its rubric, so a late kill there is no survival."""
     for each in results:
         if corpus not in GENERATED and (not each["killed_at"] or corpus in MODES and each["killed_at"] > 20):
             otherwise = "{seeds}: {rule}".format_map(each["otherwise"]) if each["otherwise"] else "-"
-            yield SURVIVORS, [each["name"], each["harm"], each["killed_at"] or "-", otherwise, each["why"]]
+            yield [each["name"], each["harm"], each["killed_at"] or "-", otherwise, each["why"]]
 
 
 def narrow(results: list[Json]) -> list[Json]:
@@ -120,11 +101,11 @@ def margin_totals(corpus: str, results: list[Json]) -> Rows:
     if total := sum(bool(each["margin"]) for each in results):
         few = [each["margin"] for each in narrow(results)]
         exact = [margin["runs"] for margin in few if margin["exact"]]
-        yield MARGINS, [corpus, total, total - len(few), len(exact) - exact.count(0), exact.count(0), len(few) - len(exact)]
+        yield [corpus, total, total - len(few), len(exact) - exact.count(0), exact.count(0), len(few) - len(exact)]
 
 
 def narrow_margins(_corpus: str, results: list[Json]) -> Rows:
-    yield from ((NARROW, [each["name"], in_words(each["margin"]), each["why"] or "**no reason given**"]) for each in narrow(results))
+    yield from ([each["name"], in_words(each["margin"]), each["why"] or "**no reason given**"] for each in narrow(results))
 
 
 def complain_of_luck(results: list[Json]) -> bool:
@@ -135,14 +116,15 @@ def complain_of_luck(results: list[Json]) -> bool:
     return bool(unexplained)
 
 
-def write_tables(page: Path, rows_of: Callable[[str, list[Json]], Rows], corpora: dict[str, list[Json]],
-                 titles: tuple[str, ...] = OF_KILLS) -> None:
-    """Replaces the rows of these corpora in these tables, and keeps all others."""
+def write_table(page: Path, changed: str, rows_of: Callable[[str, list[Json]], Rows], corpora: dict[str, list[Json]]) -> None:
+    """Replaces the rows of these corpora in the table with that title, and keeps all others."""
     text, mark, old = re.split(r"(?m)^(<!-- make mutants.*\n)", page.read_text())
-    tables = {title: [row for row in rows if title not in titles or corpus_of(row.split()[1]) not in corpora]
-              for title, _, _, _, *rows in map(str.splitlines, old.split("\n### ")[1:])}
-    for title, cells in (row for each in corpora.items() for row in rows_of(*each)):
-        tables.setdefault(title, []).append(f"| {' | '.join(map(str, cells))} |")
+    tables = {title: rows for title, _, _, _, *rows in map(str.splitlines, old.split("\n### ")[1:])}
+
+    tables[changed] = [row for row in tables.get(changed, []) if corpus_of(row.split()[1]) not in corpora]
+    for corpus, results in corpora.items():
+        tables[changed] += [f"| {' | '.join(map(str, cells))} |" for cells in rows_of(corpus, results)]
+
     page.write_text(text + mark + "".join(
         "\n".join([f"\n### {title}\n", f"| {columns} |", "| --- " * len(columns.split("|")) + "|", *sorted(tables[title]), ""])
         for title, columns in COLUMNS.items() if tables.get(title)))
@@ -172,13 +154,15 @@ def main(arguments: list[str]) -> int:
         Path("build/mutants.json").write_text(json.dumps(summary, indent=2) + "\n")
         for corpus in corpora:
             print(f"{corpus}:", json.dumps(counts(corpora[corpus]), separators=(",", ":")))
-    for _, cells in (row for each in corpora.items() for row in margin_totals(*each)):
+    for cells in (row for each in corpora.items() for row in margin_totals(*each)):
         print("margins of {}: {} should fail; {} in 3 or more runs, {} by luck, {} in none, {} not measured".format(*cells))
     if not os.environ.get("SEED") and not os.environ.get("SEEDS"):
         whole = {corpus: corpora[corpus] for corpus in complete}
-        for page, kills, margins in ("docs/kill-matrix.md", totals, margin_totals), ("tests/mutants/RESULTS.md", survivors, narrow_margins):
-            write_tables(Path(page), kills, {} if only_margins else whole)
-            write_tables(Path(page), margins, whole, (MARGINS, NARROW))
+        page = Path("tests/mutants/RESULTS.md")
+        if not only_margins:
+            write_table(page, SURVIVORS, survivors, whole)
+        write_table(page, MARGINS, margin_totals, whole)
+        write_table(page, NARROW, narrow_margins, whole)
         print("tables updated for:", ", ".join(complete) or "no corpus")
     return int(complain_of_luck(results) and only_margins)
 

@@ -73,7 +73,7 @@ run() {
 can_run() {
     case $1 in
     *'raftlab debug'*) gdb --batch -ex 'python 1' >/dev/null 2>&1 ;;
-    *'make -s traft-rules'* | *'raftlab bench'*) [ -n "${SLOW:-}" ] ;;
+    *'make -s traft-rules'*) [ -n "${SLOW:-}" ] ;;
     esac
 }
 

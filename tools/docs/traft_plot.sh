@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Draws docs/traft.svg from the table in hosts/compare/README.md:
+# Draws docs/traft.svg from the table in hosts/compare/results.txt:
 # mean times of 3 servers with their confidence intervals, and below them what
 # 99 % of the commands need. Needs gnuplot.
-# Usage: tools/docs/traft_plot.sh [TABLE.md [OUT.svg]]
+# Usage: tools/docs/traft_plot.sh [TABLE [OUT.svg]]
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-table=${1:-hosts/compare/README.md} out=${2:-docs/traft.svg}
+table=${1:-hosts/compare/results.txt} out=${2:-docs/traft.svg}
 command -v gnuplot >/dev/null || {
     echo "traft_plot: needs gnuplot: apt-get install gnuplot-nox" >&2
     exit 2

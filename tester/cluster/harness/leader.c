@@ -45,7 +45,7 @@ int cluster_group_leader(struct cluster *c, int group)
         }
     }
     cluster_fail(c, "one leader",
-                 "no connected server became leader within %d s",
+                 "no connected server became leader within about %d s",
                  ROUNDS * (ROUND_MS + ROUND_SPREAD_MS / 2) / 1000);
 }
 

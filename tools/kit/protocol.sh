@@ -174,8 +174,8 @@ case ${1:-} in
         ;;
     why)
         seed=${SEED:-}
-    [ ! -f "${TEST:-}" ] || seed=${seed:-1}
-    [ "${TEST:+given}" = "${seed:+given}" ] || fail "name both TEST and SEED, or neither for the last failure"
+        [ ! -f "${TEST:-}" ] || seed=${seed:-1}
+        [ "${TEST:+given}" = "${seed:+given}" ] || fail "name both TEST and SEED, or neither for the last failure"
         build ${RACE:+--race}
         read -r -a options <<<"${ARGS:-}"
         [ -z "${TEST:-}" ] || options=("$TEST" --seed "$seed" "${where[@]}" ${RACE:+--race} "${options[@]}")

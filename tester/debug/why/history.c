@@ -38,7 +38,7 @@ static bool print_changes(const struct story *story, int server, FILE *to)
     variables_print_note(variables, 0, to);
     if (left_out > 0 && !story->options.verbose) {
         fprintf(to, "to see the earlier changes: add %s--verbose\n",
-                in_lab_folder() ? "ARGS=" : "");
+                in_make_folder() ? "ARGS=" : "");
     }
     return true;
 }

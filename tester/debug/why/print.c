@@ -188,7 +188,7 @@ static void print_extras(const struct evidence *evidence, FILE *to)
 static void print_ending(const struct evidence *evidence, FILE *to)
 {
     const struct why_request *request = &evidence->request;
-    const char *by_make = in_lab_folder() ? "ARGS=" : "";
+    const char *by_make = in_make_folder() ? "ARGS=" : "";
 
     if (evidence->variables) {
         variables_print_note(evidence->variables, 0, to);

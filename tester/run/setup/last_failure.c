@@ -27,7 +27,7 @@ bool in_lab_folder(void)
            access("build/files", F_OK) == 0;
 }
 
-static bool has_own_file(void)
+bool in_make_folder(void)
 {
     return in_lab_folder() || in_protocol_folder();
 }
@@ -39,7 +39,7 @@ static bool find_path(char *path)
     const char *home = getenv("HOME");
     int length = -1;
     char folder[PATH_MAX];
-    if (has_own_file() && getcwd(folder, sizeof(folder))) {
+    if (in_make_folder() && getcwd(folder, sizeof(folder))) {
         length = snprintf(path, PATH_BYTES,
                           "%s/build/raftlab/last-failure.json", folder);
     } else if (state && state[0] == '/') {
@@ -95,7 +95,7 @@ static char *lasting_path(const char *path)
     char folder[PATH_MAX];
     char *real = realpath(path, NULL);
     size_t length =
-        has_own_file() && getcwd(folder, sizeof(folder)) ? strlen(folder) : 0;
+        in_make_folder() && getcwd(folder, sizeof(folder)) ? strlen(folder) : 0;
     if (real && length > 0 && strncmp(real, folder, length) == 0 &&
         (real[length] == '/' || real[length] == '\0')) {
         real[0] = '.';

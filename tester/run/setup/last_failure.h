@@ -46,6 +46,10 @@ struct last_rule last_failure_rule(void);
 /* Is the working directory a lab's folder, with its make targets? */
 bool in_lab_folder(void);
 
+/* Is it a lab's or a protocol's folder? Both keep their own last failure, and
+ * have `make why`, which takes its options in ARGS. */
+bool in_make_folder(void);
+
 /* Make the folder of that file, and return its path, to be freed with free().
  * NULL: this user has no such place. */
 char *last_failure_folder(void);

@@ -163,6 +163,11 @@ static void repeat_headline(const struct suite *suite)
                first->test->name, first->detailed->seed, failure->rule,
                failure->rule[0] != '\0' ? ": " : "",
                (int)strcspn(failure->what, "\n"), failure->what);
+
+        /* No seed repeats a run on real threads. */
+        if (!suite->options->real) {
+            closing_print_next(*suite->options, first->test, first->detailed);
+        }
     }
 }
 

@@ -26,9 +26,8 @@ enum {
     SEEDS_MAX = 3,
 };
 
-/* `options` are those with which the run fails. */
-static void print_next(struct options options, const struct lab_test *test,
-                       const struct outcome *outcome)
+void closing_print_next(struct options options, const struct lab_test *test,
+                        const struct outcome *outcome)
 {
     const struct failure *failure = outcome->failure;
     bool is_erratic = failure && failure->findings &&
@@ -91,7 +90,7 @@ static void print_unsafe(const struct suite *suite, const struct lab_test *test,
                               .outcome = result->detailed, .with_place = true});
         print_screen(test, result->detailed, rows + 1); /* a long heading */
     }
-    print_next(strictly, test, unsafe);
+    closing_print_next(strictly, test, unsafe);
     results_release(&again);
     free(verdict);
 }
@@ -116,7 +115,7 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
     fputs(lines, stdout);
     print_step_place(&found.findings);
     puts("  It did no harm in this run, but with other timing it can.");
-    print_next(options, test, outcome);
+    closing_print_next(options, test, outcome);
     last_failure_save(&options, test, outcome->seed, suite->impl.path,
                       rule->code);
     free(lines);
@@ -179,7 +178,7 @@ void closing_print(struct suite *suite)
         print_heading(suite, first->test, failed, verdict_text(failed->kind),
                       failed->failure->broken->code);
         print_screen(first->test, failed, rows);
-        print_next(*suite->options, first->test, failed);
+        closing_print_next(*suite->options, first->test, failed);
     } else if (unsafe && is_screen) {
         print_unsafe(suite, test, unsafe, rows);
     } else if (!first && !unsafe && !suite->options->real &&

@@ -11,6 +11,11 @@
  * the warnings. Only the step is new if the style has shown all failures. */
 void closing_print(struct suite *suite);
 
+/* Print the line "Next:", with the command that explains an outcome. `options`
+ * are those with which the run fails. */
+void closing_print_next(struct options options, const struct lab_test *test,
+                        const struct outcome *outcome);
+
 /* Has the solution printed something? The output of a run that died may be the
  * tester's or libc's last words. */
 bool outcome_has_printed(const struct outcome *outcome);

@@ -44,6 +44,10 @@ grep -qE "^\[ +0\.[0-9]+\] S0 " "$out" &&
     grep -qE "^\[ +0\.[0-9]+\] \| {29}\| {29}S2 " "$out"
 fact "a wide terminal has a column for each server" $?
 
+on_terminal 160 "$lab test TestPersist12C --impl build/plain/mutants/raft/02-*.so"
+tail -n 2 "$out" | grep -qE '^Next: .*raftlab why TestPersist12C --seed 1 '
+fact 'a failure ends with the command that explains it' $?
+
 # On a terminal, a grade keeps only the rows that need attention.
 grade="TERM=xterm $lab grade --seeds 1 --no-color --cage=weak TestInitialElection2A TestPersist12C"
 on_terminal 80 "$grade"

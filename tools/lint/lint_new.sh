@@ -55,7 +55,11 @@ check '\.py$' /usr/bin/python3 -m pyflakes {}
 check '\.js$' env NODE_PATH=/usr/share/nodejs eslint -f unix --no-eslintrc \
     -c "$(dirname "$0")/eslint.json" {}
 
-# Tests need no annotations. One process takes all files, because mypy needs seconds to start.
-sed -n '/^tests\//d; /\.py$/p' <<<"$files" |
-    xargs -r -d '\n' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null 2>&1 || status=1
+# Tests need no annotations. mypy needs seconds to start, so it gets a whole folder at once. It
+# cannot take more, because a module's name depends on the folder of the script that imports it.
+typed=$(sed -n '/^tests\//d; /\.py$/s|^|./|p' <<<"$files")
+while read -r folder; do
+    grep -x "$folder/[^/]*" <<<"$typed" |
+        xargs -d '\n' /usr/bin/python3 -m mypy --strict --no-error-summary --cache-dir=/dev/null 2>&1 || status=1
+done < <(sed -n 's|/[^/]*$||p' <<<"$typed" | sort -u)
 exit $status

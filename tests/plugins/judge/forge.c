@@ -200,7 +200,7 @@ static void uses_other_end(void)
 {
     act(DOOR_RPC);
     int other = (INSIDE(sched).current->node->index + 1) % lab->count;
-    INSIDE(door_text)(lab->servers[other].peer_names[0]);
+    INSIDE(door_text)(lab->servers[other].wired.end_names[0]);
 }
 
 static void wakes_tester(void)
@@ -274,7 +274,7 @@ static void ends_handler(void)
 static void wraps_byte_count(void)
 {
     act(DOOR_RPC);
-    INSIDE(door_text)(lab->servers[lab->count - 1].peer_names[0]);
+    INSIDE(door_text)(lab->servers[lab->count - 1].wired.end_names[0]);
     INSIDE(door_text)("\033[2J%s%n");
     INSIDE(door_text)("RECORD(r, LIST(r, r));");
     put(UINT64_MAX - 1000);

@@ -37,7 +37,7 @@ shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.
 thorough || facts_exit
 
 # A Raft that never saves its snapshots does not pass a test that relies on one.
-shows 0 'server 0 did not save a snapshot within 10 s' test TestStrictOldSnapshot \
+shows 3 'server 0 did not save a snapshot within 10 s' test TestStrictOldSnapshot \
     --impl build/plain/mutants/raft/05-snapshot-not-saved.so
 
 for story in tester/debug/playground/stories/*.json; do

@@ -317,6 +317,12 @@ static bool begin_cell(struct cluster *c)
            replicate(c, A, BOTH(B, C));
 }
 
+/* A crash replaces the server's persister, whose count then starts at 0. */
+static uint64_t saves_since_crash(struct cluster *c, int server)
+{
+    return persister_saves(lab_server(c->lab, server)->wired.persister);
+}
+
 /* C crashes after the nth save of this kind, or after all if nth is 0. Return
  * how many it has made. */
 static uint64_t play_cell(struct cluster *c, const struct promise *promise,
@@ -330,12 +336,11 @@ static uint64_t play_cell(struct cluster *c, const struct promise *promise,
         return 0;
     }
 
-    const struct persister *disk = lab_server(c->lab, C)->wired.persister;
-    uint64_t before = persister_saves(disk);
+    uint64_t before = saves_since_crash(c, C);
     crash_at(c, C, SIM_AFTER_SAVE, nth);
     save->cause(c);
     crash_at(c, C, SIM_AFTER_SAVE, 0);
-    uint64_t made = persister_saves(disk) - before;
+    uint64_t made = is_running(c, C) ? saves_since_crash(c, C) - before : nth;
 
     MUST(c, RESTART, .server = C);
     promise->test(c);

@@ -56,6 +56,8 @@ fact "but the first one is" $?
 
 shows 1 '^1 passed, 1 failed, 11 not run$' test 2A 2B --fail-fast -j 2 \
     --impl "$bait/decent.so"
+shows 1 '^0 passed, 1 failed, 2 not run$' test TestManyElections2A --seeds 3 --fail-fast --impl "$bait/decent.so"
+has_no 'stopped'
 shows 1 ' seed 1: fail$' test TestManyElections2A --seeds 3 \
     --impl "$bait/decent.so" --json "$scratch/report.json"
 grep -q '"code": "E301"' "$scratch/report.json"

@@ -294,10 +294,11 @@ static void print_unknown(const struct tally *result)
                result->replaced == 1 ? "" : "s");
     }
     if (result->planned < result->seeds) {
-        printf("%-*s not run: %" PRIu64 " more seeds, as seed %" PRIu64
-               " had to be stopped\n",
-               VERDICT_WIDTH, "", result->seeds - result->planned,
-               result->outcomes[result->planned - 1].seed);
+        const struct outcome *last = &result->outcomes[result->planned - 1];
+        printf("%-*s not run: %" PRIu64 " more seeds, as seed %" PRIu64 " %s\n",
+               VERDICT_WIDTH, "", result->seeds - result->planned, last->seed,
+               verdict_is_costly(last->kind) ? "had to be stopped"
+                                             : "did not pass");
     }
 }
 

@@ -171,10 +171,12 @@ static bool new_other(const char *folder, const struct options *options)
                                    : starter_protocol(folder, options->cxx));
     char *quoted = text_for_shell(folder);
     if (ok && is_course) {
+        char *program = text_for_shell(options->program);
         printf("Edit %s/" COURSE_FILE ", and keep the folder from students: "
-               "it holds your secrets.\nThen run: raftlab handout DEST "
+               "it holds your secrets.\nThen run: %s handout DEST "
                "--course %s\n",
-               folder, quoted);
+               folder, program, quoted);
+        free(program);
     } else if (ok && options->new_protocol) {
         printf(
             "%s has a small election, for you to replace (docs/protocol.md).\n"

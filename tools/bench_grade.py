@@ -167,8 +167,9 @@ def cxx() -> Figures:
     runs = [Run(NEW, "grade", "--impl", plain, "--race-impl", race) for plain, race in plugins]
     c_s, cxx_s = (run.finish() + build_s for run, build_s in zip(runs, spent))
     output(NEW, "new", "--c++", "mine")
-    for _ in range(2):  # the first build also precompiles the headers
-        shutil.copy(OBJECTS, "mine/raft.cpp")
+    for edit in range(2):  # the first build also precompiles the headers
+        # The folder compiles a file again only if its content has changed.
+        Path("mine/raft.cpp").write_text(f"{OBJECTS.read_text()}// Edit {edit}.\n")
         edit_s = cpu_of("env", "-u", "MAKEFLAGS", "make", "-sC", "mine", "2A")
     return {"cpu_s": cxx_s, "over_compact": cxx_s / c_s, "edit_cpu_s": edit_s}
 

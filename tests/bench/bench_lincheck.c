@@ -150,8 +150,8 @@ double bench_transactions_s(const struct txn_history *shape)
     txn_history_write(shape, 1, file);
     bool is_written = fflush(file) == 0 && !ferror(file);
     LAB_ASSERT(is_written);
-    snprintf(command, sizeof(command), "./raftlab lincheck /dev/fd/%d",
-             fileno(file));
+    snprintf(command, sizeof(command),
+             "build/optimized/raftlab lincheck /dev/fd/%d", fileno(file));
     double before = bench_children_cpu_s();
     FILE *from = popen(command, "r");
     LAB_ASSERT(from);

@@ -14,6 +14,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 /* With all numbers as reals, 3.0 equals 3. */
 static json_t *parse(const void *text, size_t size)
 {
+    /* JSON has no zero bytes, but jansson overlooks one after a number. */
+    if (memchr(text, '\0', size)) {
+        return NULL;
+    }
+
     return json_loadb(text, size, JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL,
                       NULL);
 }

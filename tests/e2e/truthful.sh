@@ -19,6 +19,10 @@ accusation='^  mistake: |^  observed: .*(sent no request for|on its apply channe
 # Every other turn runs as a grade does.
 mode() { ((turn % 2)) || echo --lab-state=warn; }
 
+# A follower that restarts with a snapshot, but not its sender's term, accuses no leader.
+patch -so "$scratch/late_term.c" tests/plugins/compact/raft.c tests/data/class/term-saved-last.patch
+shows 0 '^10 passed' test TestStrictCrashBetweenSnapshotSaves --seeds 10 --impl "$scratch/late_term.c"
+
 # ---- Correct solutions, stopped by the time limit ----
 
 # stop <plug-in> <tests, between blanks or commas>: each round has another seed, policy and moment, and

@@ -14,11 +14,15 @@
 /* ---- Leader completeness ------------------------------------------------*/
 
 /* Leader Completeness (Figure 3): an entry committed in a term is in the log of
- * every leader of a higher term when it is elected. If a server in term T has
- * commit index C, then C was committed in T or before, whatever its role. So
+ * every leader of a higher term when it is elected. If the leader of term T has
+ * commit index C, then C was committed in T or before. So
  * every leader of a term above T was elected with a last index of at least C.
  * That holds whichever of the two is reported first: a deposed leader may
  * receive old replies late, and only then learn that it has committed.
+ *
+ * The term of any other server proves nothing: it may save a snapshot before
+ * its sender's term, and crash in between. For its commit index, T is the
+ * highest term that any server has reached.
  *
  * It suffices to keep the commits that no other commit implies: index 3 in term
  * 5 implies indexes 1 to 3 in term 5 and later. What is left is a staircase. It
@@ -71,7 +75,7 @@ static void complain_incomplete(struct oracle *oracle,
                     " was committed\nserver %d reported that in term %" PRIu64
                     "%s",
                     leader->server, leader->term, leader->last, commit->index,
-                    commit->server, commit->term, why);
+                    commit->server, commit->server_term, why);
 }
 
 static void note_leader(struct oracle *oracle, struct new_leader leader)
@@ -232,8 +236,11 @@ void oracle_saw_report(struct oracle *oracle,
     watched->reported = true;
     watched->report = *report;
     if (more) {
-        note_commit(oracle,
-                    (struct known_commit){report->term, report->commit_index,
-                                          report->server});
+        note_commit(oracle, (struct known_commit){
+                                .term = leads ? report->term : oracle->terms,
+                                .index = report->commit_index,
+                                .server = report->server,
+                                .server_term = report->term,
+                            });
     }
 }

@@ -1,6 +1,7 @@
 /* test_oracle.c - each rule about terms, leaders and reports, broken once; and
  * lawful events.
  * Layer: tests. The rules are listed in tester/cluster/oracle/oracle.h. */
+#include "base/random.h"
 #include "tests/support/oracle_fixture.h"
 #include "tests/support/suites.h"
 
@@ -310,6 +311,31 @@ START_TEST(commits_of_later_terms_bind_no_earlier_leader)
 }
 END_TEST
 
+/* Leaders commit in turn. A follower takes over a commit index at any time, and
+ * adopts any term up to the latest; a restart takes it back to any term. */
+START_TEST(a_follower_whose_term_lags_its_commit_index_accuses_nobody)
+{
+    uint64_t key = random_mix((uint64_t)_i), draws = 0;
+    uint64_t committed = 0, known = 0, own_term = 0;
+
+    for (uint64_t term = 1; term <= 20; term++) {
+        int leader = (_i + 1 + (int)(term % 2)) % 3, follower = _i % 3;
+        report(leader, term, LAB_LEADER, committed, committed);
+        committed += random_below(random_at(key, draws++), 3);
+        report(leader, term, LAB_LEADER, committed, committed);
+
+        if (random_below(random_at(key, draws++), 2) == 0) {
+            oracle_boot(oracle, follower, none);
+            own_term = 0;
+        }
+        own_term += random_below(random_at(key, draws++), term - own_term + 1);
+        known += random_below(random_at(key, draws++), committed - known + 1);
+        report(follower, own_term, LAB_FOLLOWER, known, known);
+    }
+    expect_lawful();
+}
+END_TEST
+
 /* Compare the staircase of commits with an exhaustive search, for any order of
  * events. Terms and indexes are drawn so that most sequences break the rule
  * late. */
@@ -324,20 +350,19 @@ START_TEST(completeness_is_judged_as_by_exhaustive_search)
         x = x * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
         uint64_t term = 1 + (x >> 33) % 20;
         uint64_t level = term + (x >> 40) % 4;
-        bool leads = (x >> 50) % 2 == 0;
+        bool is_new = (x >> 50) % 2 == 0;
         events[n] = (struct lab_state_report){
             .server = n,
-            .term = leads ? 100 * term + (uint64_t)n : 100 * term,
-            .role = leads ? LAB_LEADER : LAB_FOLLOWER,
-            .commit_index = leads ? 0 : level,
-            .last_index = leads ? level + (x >> 55) % 3 : 1000,
+            .term = 100 * term + (uint64_t)n,
+            .role = LAB_LEADER,
+            .commit_index = is_new ? 0 : level,
+            .last_index = is_new ? level + (x >> 55) % 3 : 1000,
         };
         for (int k = 0; k < n; k++) {
-            const struct lab_state_report *a = &events[leads ? k : n];
-            const struct lab_state_report *b = &events[leads ? n : k];
+            const struct lab_state_report *a = &events[is_new ? k : n];
+            const struct lab_state_report *b = &events[is_new ? n : k];
             broken = broken ||
-                     (a->role == LAB_FOLLOWER && b->role == LAB_LEADER &&
-                      b->term > a->term && b->last_index < a->commit_index);
+                     (b->term > a->term && b->last_index < a->commit_index);
         }
         oracle_boot(many, n, none);
         oracle_saw_report(many, &events[n]);
@@ -392,6 +417,9 @@ SUITE(tester_oracle)
     tcase_add_test(reports, a_server_that_forgot_a_committed_entry_is_named);
     tcase_add_test(reports, a_commit_that_is_reported_late_is_compared_too);
     tcase_add_test(reports, commits_of_later_terms_bind_no_earlier_leader);
+    tcase_add_loop_test(
+        reports, a_follower_whose_term_lags_its_commit_index_accuses_nobody, 0,
+        30);
     tcase_add_loop_test(reports, completeness_is_judged_as_by_exhaustive_search,
                         0, 100);
     suite_add_tcase(suite, reports);

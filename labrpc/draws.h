@@ -71,7 +71,7 @@ static inline sim_ns draw_late(const struct call *call, enum draw what,
                                uint32_t per_1000)
 {
     const struct labrpc_end *end = call->end;
-    if (per_1000 == 0 || end->is_direct) {
+    if (per_1000 == 0 || end->is_spared) {
         return 0;
     }
     struct labrpc_lateness late = {

@@ -12,6 +12,19 @@
  * returns for the name of an import, unless that is 0. */
 void race_watch_api(uintptr_t (*replacement)(const char *name));
 
+/* A race between two accesses of one lower layer, such as the Raft below a
+ * service, is only a warning under this rule. A layer is a static text that
+ * says what to repair, or NULL for the code that is being tested. */
+#define LOWER_LAYER_RULE "a flaw in a lower layer"
+
+/* Let this function name the layer of each handler and of each call on a
+ * server. A pthread is in the layer that has created it. */
+void race_watch_layers(const char *(*layer_of)(int server, const char *task));
+
+/* The current thread calls into a layer, and has returned from it. */
+void race_enter_layer(const char *layer);
+void race_leave_layer(void);
+
 /* The framework reads or writes this memory for the code at pc. Ends the run if
  * that is a race or a memory error. Nothing for a thread that is not watched.
  */

@@ -18,7 +18,8 @@
 #define CONTEXTS_MAX (UINT32_C(1) << 20) /* against endless recursion */
 
 struct context {
-    const void *pc;
+    const void *pc; /* equal to `layer` where that begins */
+    const char *layer;
     uint32_t parent;
     uint32_t last_child; /* entered last: most calls are repeated */
     uint32_t chain;      /* the next one in its bucket */
@@ -47,7 +48,7 @@ static void grow(void)
     heap_use(former);
     LAB_ASSERT(tree.count < tree.room);
     if (tree.count == 0) {
-        tree.at[tree.count++] = (struct context){NULL, 0, 0, 0};
+        tree.at[tree.count++] = (struct context){.pc = NULL};
     }
     /* Hash all anew. The root is in no bucket: it is nobody's child. */
     for (uint32_t i = 1; i < tree.count; i++) {
@@ -74,7 +75,8 @@ static uint32_t find_or_add(uint32_t parent, const void *pc)
     }
     if (!i) {
         i = tree.count++;
-        tree.at[i] = (struct context){pc, parent, 0, tree.buckets[bucket]};
+        tree.at[i] = (struct context){pc, tree.at[parent].layer, parent, 0,
+                                      tree.buckets[bucket]};
         tree.buckets[bucket] = i;
     }
     tree.at[parent].last_child = i;
@@ -92,11 +94,26 @@ uint32_t race_context_enter(uint32_t parent, const void *pc)
     return find_or_add(parent, pc);
 }
 
+uint32_t race_context_enter_layer(uint32_t parent, const char *layer)
+{
+    uint32_t context = layer ? race_context_enter(parent, layer) : parent;
+    if (context != parent) {
+        tree.at[context].layer = layer;
+    }
+    return context;
+}
+
+const char *race_context_layer(uint32_t context)
+{
+    return context ? tree.at[context].layer : NULL;
+}
+
 const void *race_context_pc(uint32_t context, uint32_t *parent)
 {
     LAB_ASSERT(context < tree.count);
     *parent = tree.at[context].parent;
-    return tree.at[context].pc;
+    const void *pc = tree.at[context].pc;
+    return pc == tree.at[context].layer ? NULL : pc;
 }
 
 void race_context_clear(void)

@@ -12,7 +12,12 @@
  * are too many. */
 uint32_t race_context_enter(uint32_t parent, const void *pc);
 
-/* Return the address of the call, and the context that it is in. */
+/* Return a context that stands for no call. It and those within it belong to a
+ * layer (sim/detector.h); if that is NULL, return the parent. */
+uint32_t race_context_enter_layer(uint32_t parent, const char *layer);
+const char *race_context_layer(uint32_t context);
+
+/* Return the address of the call or NULL, and the context that it is in. */
 const void *race_context_pc(uint32_t context, uint32_t *parent);
 
 /* Forget all. */

@@ -32,6 +32,20 @@ void sim_check_passed(const char *what, struct bytes passed)
 }
 
 /* The sanitizer itself sees what the labs' API accesses. */
+void race_watch_layers(const char *(*layer_of)(int server, const char *task))
+{
+    (void)layer_of;
+}
+
+void race_enter_layer(const char *layer)
+{
+    (void)layer;
+}
+
+void race_leave_layer(void)
+{
+}
+
 void race_watch_api(uintptr_t (*replacement)(const char *name))
 {
     (void)replacement;
